@@ -34,7 +34,7 @@ impl PureComponent for Probe {
 #[wasm_bindgen_test]
 async fn component_renders_only_for_new_props_or_locale() {
     let mut page = Page::with_leader("stores=3").await;
-    page.set_view(|cx| cx.memo(Probe(cx.state.commit_index()))).await;
+    page.set_view(|cx| cx.memo(Probe(cx.state.cluster().commit_index()))).await;
     assert_eq!(RENDER_COUNT.take(), 1);
     let commit: u64 = page.text("p").parse().expect("a number");
 

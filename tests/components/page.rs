@@ -141,7 +141,7 @@ impl Page {
             ToConductor::Reset { settings, is_paused } => {
                 self.conductor.handle(ToConductor::Open {
                     build: BUILD.to_owned(),
-                    cluster: self.read(|model| model.setup.cluster.clone()),
+                    cluster: self.read(|model| model.session.setup.cluster.clone()),
                     settings,
                     take_over: false,
                     is_paused,
@@ -222,7 +222,7 @@ impl Page {
 impl Page {
     /// Returns the latest frame that the page has received.
     pub(crate) fn frame(&self) -> Rc<Frame> {
-        let frame = self.read(|model| model.frame.clone());
+        let frame = self.read(|model| model.session.frame.clone());
         frame.expect("the cluster is open")
     }
 

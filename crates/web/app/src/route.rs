@@ -23,13 +23,13 @@ impl Route {
     /// Returns the page for the current state of `model`.
     #[must_use]
     pub fn of(model: &Model) -> Self {
-        if model.setup.submissions {
+        if model.session.setup.submissions {
             Self::Submissions
         } else if model.presenter.on {
             Self::Presenter
-        } else if model.setup.lab {
+        } else if model.session.setup.lab {
             Self::Lab
-        } else if model.setup.embed {
+        } else if model.session.setup.embed {
             Self::Figure
         } else if model.has_side_panel() {
             Self::Lesson

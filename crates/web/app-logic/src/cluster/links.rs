@@ -2,7 +2,7 @@
 
 use types::{action::Action, id::StoreId, link::LinkPlan};
 
-use crate::Model;
+use crate::cluster::Cluster;
 
 /// A directed link: sender and receiver.
 pub type Way = (StoreId, StoreId);
@@ -61,10 +61,10 @@ impl LinkChange {
     }
 }
 
-impl Model {
+impl<'a> Cluster<'a> {
     /// Expands `links` into directed links, excluding those of the scheduler.
     #[must_use]
-    pub fn directed_links(&self, links: Links) -> Vec<Way> {
+    pub fn directed_links(self, links: Links) -> Vec<Way> {
         match links {
             Links::One(from, to) => vec![(from, to)],
             Links::Both(one, other) => vec![(one, other), (other, one)],
@@ -79,7 +79,7 @@ impl Model {
 
     /// The custom settings of the link `way`, or `None` if it uses the cluster settings.
     #[must_use]
-    pub fn link_override(&self, way: Way) -> Option<LinkPlan> {
+    pub fn link_override(self, way: Way) -> Option<LinkPlan> {
         let pending = self.find_pending_action(|action| match action {
             Action::Link { from, to, plan } => ((*from, *to) == way).then_some(*plan),
             _ => None,
@@ -93,14 +93,14 @@ impl Model {
         plan.filter(|plan| *plan != LinkPlan::from_settings(&self.settings()))
     }
 
-    fn effective_link_plan(&self, way: Way) -> LinkPlan {
+    fn effective_link_plan(self, way: Way) -> LinkPlan {
         let own = self.link_override(way);
         own.unwrap_or_else(|| LinkPlan::from_settings(&self.settings()))
     }
 
     /// Whether `change` is already in effect on all of `links`.
     #[must_use]
-    pub fn is_link_change_applied(&self, links: Links, change: LinkChange) -> bool {
+    pub fn is_link_change_applied(self, links: Links, change: LinkChange) -> bool {
         let mut ways = self.directed_links(links).into_iter();
         ways.all(|way| {
             change.apply_to(self.effective_link_plan(way)) == self.effective_link_plan(way)
@@ -111,7 +111,7 @@ impl Model {
     /// the property reverts to the cluster setting. If `change` is `None`, the actions reset all
     /// properties and unblock the links.
     pub(crate) fn link_change_actions(
-        &self,
+        self,
         links: Links,
         change: Option<LinkChange>,
     ) -> Vec<Action> {
@@ -135,10 +135,74 @@ impl Model {
 
     /// Returns the action that unblocks `links` in both directions, or `None` if none is blocked or
     /// the action is not allowed.
-    fn unblock_action(&self, links: &[Way]) -> Option<Action> {
+    fn unblock_action(self, links: &[Way]) -> Option<Action> {
         let mut ways = self.blocked_links().to_vec();
         ways.retain(|&(from, to)| !links.contains(&(from, to)) && !links.contains(&(to, from)));
         let is_changed = ways.len() < self.blocked_links().len();
-        Some(Action::Block { ways }).filter(|action| is_changed && self.allows(action))
+        Some(Action::Block { ways })
+            .filter(|action| is_changed && self.setup.options.allows(action.permission()))
+    }
+
+    /// The groups of the network partition. There are fewer than two if there is no partition.
+    #[must_use]
+    pub fn active_partition(self) -> &'a [Vec<StoreId>] {
+        let pending = self.find_pending_action(|action| match action {
+            Action::Partition { groups } => Some(groups.as_slice()),
+            Action::Heal => Some(&[]),
+            _ => None,
+        });
+        let shown = || self.frame.map_or(&[][..], |frame| &frame.cut);
+        pending.unwrap_or_else(shown)
+    }
+
+    /// Whether a partition or a blocked link separates any stores.
+    #[must_use]
+    pub fn is_partitioned(self) -> bool {
+        self.active_partition().len() > 1 || !self.blocked_links().is_empty()
+    }
+
+    /// The blocked links, from sender to receiver.
+    #[must_use]
+    pub fn blocked_links(self) -> &'a [(StoreId, StoreId)] {
+        let pending = self.find_pending_action(|action| match action {
+            Action::Block { ways } => Some(ways.as_slice()),
+            Action::Heal => Some(&[]),
+            _ => None,
+        });
+        let shown = || self.frame.map_or(&[][..], |frame| &frame.blocked);
+        pending.unwrap_or_else(shown)
+    }
+
+    /// Whether every link between the scheduler and the stores is blocked.
+    #[must_use]
+    pub fn is_scheduler_isolated(self) -> bool {
+        let blocked = self.blocked_links();
+        self.scheduler_status().is_some()
+            && self.scheduler_links().all(|way| blocked.contains(&way))
+    }
+
+    pub(crate) fn scheduler_links(self) -> impl Iterator<Item = (StoreId, StoreId)> {
+        let both = |store| [(store, StoreId::SCHEDULER), (StoreId::SCHEDULER, store)];
+        self.stores().into_iter().flat_map(both)
+    }
+
+    /// Splits each group of the current partition in two: the stores for which `far` returns
+    /// `true`, and the rest. Returns `None` if no group is split.
+    #[must_use]
+    pub fn split_partition_groups(
+        self,
+        far: impl Fn(&StoreId) -> bool,
+    ) -> Option<Vec<Vec<StoreId>>> {
+        let whole = [self.stores()];
+        let groups = match self.active_partition() {
+            groups if groups.len() > 1 => groups,
+            _ => &whole,
+        };
+        let sides = groups.iter().flat_map(|group| {
+            let (far, near): (Vec<_>, Vec<_>) = group.iter().copied().partition(&far);
+            [near, far]
+        });
+        let parts: Vec<_> = sides.filter(|side| !side.is_empty()).collect();
+        (parts.len() > groups.len()).then_some(parts)
     }
 }

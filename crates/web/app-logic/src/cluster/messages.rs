@@ -7,6 +7,7 @@ use types::{
 
 use crate::{
     Model, Overlay,
+    cluster::Cluster,
     features::stage::motion::{MessageKey, key},
 };
 
@@ -30,13 +31,6 @@ pub fn parse_name(name: &str) -> Option<MessageKey> {
 }
 
 impl Model {
-    /// Looks up a message by key. Returns `None` if it is no longer in flight.
-    #[must_use]
-    pub fn message(&self, message_key: MessageKey) -> Option<&MessageFrame> {
-        let mut messages = self.frame.iter().flat_map(|frame| &frame.messages);
-        messages.find(|message| key(message) == message_key)
-    }
-
     /// The message whose menu is open.
     #[must_use]
     pub fn selected_message(&self) -> Option<MessageKey> {
@@ -45,10 +39,19 @@ impl Model {
             _ => None,
         }
     }
+}
+
+impl<'a> Cluster<'a> {
+    /// Looks up a message by key. Returns `None` if it is no longer in flight.
+    #[must_use]
+    pub fn message(self, message_key: MessageKey) -> Option<&'a MessageFrame> {
+        let mut messages = self.frame.iter().flat_map(|frame| &frame.messages);
+        messages.find(|message| key(message) == message_key)
+    }
 
     /// Whether the message is on hold at the user's request.
     #[must_use]
-    pub fn is_held_by_user(&self, message_key: MessageKey) -> bool {
+    pub fn is_held_by_user(self, message_key: MessageKey) -> bool {
         let held = self.message(message_key).and_then(|message| message.held);
         held.is_some_and(|held| held.by == HoldReason::User)
     }

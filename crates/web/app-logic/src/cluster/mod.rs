@@ -8,7 +8,15 @@ pub mod stalls;
 pub mod store_state;
 pub mod voters;
 
-use types::frame::ProcessStatus;
+use types::{
+    frame::{Frame, ProcessStatus, StoreFrame},
+    id::StoreId,
+    raft::{LogIndex, Role},
+    recovery::Outage,
+    settings::Settings,
+};
+
+use crate::session::{history::History, requests::Requests, setup::Setup};
 
 /// Whether `votes` of `voters` are a majority.
 #[must_use]
@@ -22,5 +30,79 @@ pub fn is_alive(status: &ProcessStatus) -> bool {
     match status {
         ProcessStatus::Up | ProcessStatus::Late | ProcessStatus::Paused => true,
         ProcessStatus::Starting | ProcessStatus::Crashed | ProcessStatus::Stopped(_) => false,
+    }
+}
+
+/// A view of the displayed cluster. Its answers include the actions that the page has sent and that
+/// no frame shows yet.
+#[derive(Debug, Clone, Copy)]
+pub struct Cluster<'a> {
+    /// The displayed frame, or `None` until the first one has arrived.
+    pub frame: Option<&'a Frame>,
+    pub(crate) setup: &'a Setup,
+    pub(crate) requests: &'a Requests,
+    pub(crate) history: &'a History,
+}
+
+impl<'a> Cluster<'a> {
+    /// The current settings, or those that the cluster will start with.
+    #[must_use]
+    pub fn settings(self) -> Settings {
+        match self.frame {
+            Some(frame) => self.with_pending_settings(frame.settings),
+            None => self.setup.settings,
+        }
+    }
+
+    /// The ids of all stores, known even before the first frame.
+    #[must_use]
+    pub fn stores(self) -> Vec<StoreId> {
+        match self.frame {
+            Some(frame) => frame.stores.iter().map(|store| store.id).collect(),
+            None => (1..=self.setup.settings.stores).map(StoreId::new).collect(),
+        }
+    }
+
+    /// The store's state in the shown frame.
+    #[must_use]
+    pub fn store(self, id: StoreId) -> Option<&'a StoreFrame> {
+        let frame = self.frame?;
+        frame.stores.iter().find(|store| store.id == id)
+    }
+
+    /// The leader with the highest term among the stores that are alive.
+    #[must_use]
+    pub fn leader(self) -> Option<&'a StoreFrame> {
+        let frame = self.frame?;
+        frame
+            .stores
+            .iter()
+            .filter(|store| store.peer.is_some())
+            .filter(|store| store.role == Role::Leader && is_alive(&store.status))
+            .max_by_key(|store| store.term)
+    }
+
+    /// The highest commit index of any store.
+    #[must_use]
+    pub fn commit_index(self) -> LogIndex {
+        let stores = self.frame.iter().flat_map(|frame| &frame.stores);
+        stores.map(|store| store.commit).max().unwrap_or_default()
+    }
+
+    /// Whether a workload is running in the displayed frame.
+    #[must_use]
+    pub fn has_workload(self) -> bool {
+        let frame = self.frame;
+        frame.is_some_and(|frame| frame.load.running.is_some())
+    }
+
+    /// The outage to recover next: a recoverable one, preferably permanent, preferably of the shown
+    /// region.
+    #[must_use]
+    pub fn outage(self) -> Option<&'a Outage> {
+        let frame = self.frame?;
+        let rank =
+            |it: &&Outage| (it.survivor.is_some(), it.is_permanent, it.region == frame.region.id);
+        frame.recovery.outages.iter().rev().max_by_key(rank)
     }
 }

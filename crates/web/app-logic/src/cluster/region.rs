@@ -1,13 +1,12 @@
 //! The region that is shown and the links between its stores, from the newest frame.
 
 use types::{
-    action::Action,
     frame::{ProcessStatus, RegionFrame},
     id::{PeerId, RegionId, StoreId},
     store::Region,
 };
 
-use crate::Model;
+use crate::cluster::Cluster;
 
 /// The CSS class for a region's color, by its rank among the ids in `all`. A split creates a higher
 /// id, so existing regions keep their colors.
@@ -17,16 +16,16 @@ pub fn region_class(all: impl Iterator<Item = RegionId>, region: RegionId) -> &'
     CLASSES[all.filter(|other| *other < region).count() % CLASSES.len()]
 }
 
-impl Model {
+impl<'a> Cluster<'a> {
     /// The region that is shown.
     #[must_use]
-    pub fn region(&self) -> Option<&Region> {
-        Some(&self.frame.as_ref()?.region)
+    pub fn region(self) -> Option<&'a Region> {
+        Some(&self.frame?.region)
     }
 
     /// The CSS class for a region's color.
     #[must_use]
-    pub fn region_class(&self, region: RegionId) -> &'static str {
+    pub fn region_class(self, region: RegionId) -> &'static str {
         let all = self.frame.iter().flat_map(|frame| &frame.regions);
         region_class(all.map(|entry| entry.region.id), region)
     }
@@ -34,34 +33,34 @@ impl Model {
     /// Whether the displayed region lists a peer on `store`, even if the store has not created that
     /// peer yet.
     #[must_use]
-    pub fn is_member(&self, store: StoreId) -> bool {
+    pub fn is_member(self, store: StoreId) -> bool {
         self.region().is_some_and(|region| region.peer_on(store).is_some())
     }
 
     /// The region that is shown, as its leader reported it to the scheduler.
-    pub(crate) fn reported_region(&self) -> Option<&RegionFrame> {
-        let frame = self.frame.as_ref()?;
+    pub(crate) fn reported_region(self) -> Option<&'a RegionFrame> {
+        let frame = self.frame?;
         let mut all = frame.regions.iter();
         all.find(|entry| entry.region.id == frame.region.id)
     }
 
     /// Whether the peer on `store` is a learner in the region that is shown.
     #[must_use]
-    pub fn is_learner(&self, store: StoreId) -> bool {
+    pub fn is_learner(self, store: StoreId) -> bool {
         let peer = self.region().and_then(|region| region.peer_on(store));
         peer.is_some_and(|peer| self.learners().contains(&peer.id))
     }
 
     /// The learners of the region that is shown.
     #[must_use]
-    pub fn learners(&self) -> &[PeerId] {
+    pub fn learners(self) -> &'a [PeerId] {
         self.reported_region().map_or(&[], |entry| &entry.learners)
     }
 
     /// The next or previous region in key order, or `None` at either end.
     #[must_use]
-    pub fn adjacent_region(&self, next: bool) -> Option<RegionId> {
-        let frame = self.frame.as_ref()?;
+    pub fn adjacent_region(self, next: bool) -> Option<RegionId> {
+        let frame = self.frame?;
         let is_shown = |id: RegionId| id == frame.region.id;
         let at = frame.regions.iter().position(|entry| is_shown(entry.region.id));
         let at = at?;
@@ -71,38 +70,7 @@ impl Model {
 
     /// The scheduler's process state, or `None` if there is no scheduler.
     #[must_use]
-    pub fn scheduler_status(&self) -> Option<&ProcessStatus> {
-        self.frame.as_ref()?.scheduler.as_ref()
-    }
-
-    /// Whether a partition or a blocked link separates any stores.
-    #[must_use]
-    pub fn is_partitioned(&self) -> bool {
-        self.active_partition().len() > 1 || !self.blocked_links().is_empty()
-    }
-
-    /// The blocked links, from sender to receiver.
-    #[must_use]
-    pub fn blocked_links(&self) -> &[(StoreId, StoreId)] {
-        let pending = self.find_pending_action(|action| match action {
-            Action::Block { ways } => Some(ways.as_slice()),
-            Action::Heal => Some(&[]),
-            _ => None,
-        });
-        let shown = || self.frame.as_ref().map_or(&[][..], |frame| &frame.blocked);
-        pending.unwrap_or_else(shown)
-    }
-
-    /// Whether every link between the scheduler and the stores is blocked.
-    #[must_use]
-    pub fn is_scheduler_isolated(&self) -> bool {
-        let blocked = self.blocked_links();
-        self.scheduler_status().is_some()
-            && self.scheduler_links().all(|way| blocked.contains(&way))
-    }
-
-    pub(crate) fn scheduler_links(&self) -> impl Iterator<Item = (StoreId, StoreId)> {
-        let both = |store| [(store, StoreId::SCHEDULER), (StoreId::SCHEDULER, store)];
-        self.stores().into_iter().flat_map(both)
+    pub fn scheduler_status(self) -> Option<&'a ProcessStatus> {
+        self.frame?.scheduler.as_ref()
     }
 }

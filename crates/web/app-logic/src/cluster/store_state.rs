@@ -9,7 +9,7 @@ use types::{
     time::{US_PER_MS, VirtualTime},
 };
 
-use crate::{Model, cluster::is_alive};
+use crate::cluster::{Cluster, is_alive};
 
 /// The number of heartbeat intervals without a message to the leader after which a follower is
 /// shown as unresponsive.
@@ -39,10 +39,10 @@ pub fn without_timestamps(store: &StoreFrame) -> StoreFrame {
     }
 }
 
-impl Model {
+impl Cluster<'_> {
     /// The regions with a peer on the store, in key order, and whether that peer acts as a leader.
     #[must_use]
-    pub fn regions_on(&self, store: &StoreFrame) -> Vec<(RegionId, bool)> {
+    pub fn regions_on(self, store: &StoreFrame) -> Vec<(RegionId, bool)> {
         let regions = self.frame.iter().flat_map(|frame| &frame.regions);
         let own = regions.filter_map(|entry| {
             let (id, role) = store.roles.iter().find(|(id, _)| *id == entry.region.id)?;
@@ -54,7 +54,7 @@ impl Model {
     /// The voters in the configuration of the store's peer. Falls back to the region's voters for a
     /// student's servers, whose traces do not report a configuration.
     #[must_use]
-    pub fn voters_seen_by(&self, store: &StoreFrame) -> Vec<StoreId> {
+    pub fn voters_seen_by(self, store: &StoreFrame) -> Vec<StoreId> {
         let members = store.members.as_ref();
         members.map_or_else(|| self.voting_stores(), |members| members.voters.clone())
     }
@@ -62,8 +62,8 @@ impl Model {
     /// How long `leader` has received nothing from `follower`, in virtual microseconds, or `None`
     /// while the replies arrive on time.
     #[must_use]
-    pub fn silence_us(&self, leader: &StoreFrame, follower: StoreId) -> Option<u64> {
-        let frame = self.frame.as_ref()?;
+    pub fn silence_us(self, leader: &StoreFrame, follower: StoreId) -> Option<u64> {
+        let frame = self.frame?;
         let mut received = leader.received_at.iter();
         let (_, at) = received.find(|(from, _)| *from == follower)?;
         let settings = frame.settings;
@@ -115,9 +115,9 @@ mod tests {
         frame.stores[0].status = ProcessStatus::Crashed;
         frame.stores[4].roles = vec![(R1, Role::Leader)];
         let state = open_page(frame.clone());
-        let crashed = state.regions_on(&frame.stores[0]);
+        let crashed = state.cluster().regions_on(&frame.stores[0]);
         assert_eq!(crashed, [(R1, false), (R2, false)]);
-        assert_eq!(state.regions_on(&frame.stores[4]), [(R1, true)]);
+        assert_eq!(state.cluster().regions_on(&frame.stores[4]), [(R1, true)]);
     }
 
     #[test]
@@ -127,8 +127,8 @@ mod tests {
         frame.stores[0].received_at =
             vec![(recent, VirtualTime::new(9_950_000)), (silent, VirtualTime::new(7_000_000))];
         let state = open_page(frame.clone());
-        assert_eq!(state.silence_us(&frame.stores[0], recent), None);
-        assert_eq!(state.silence_us(&frame.stores[0], silent), Some(3_000_000));
+        assert_eq!(state.cluster().silence_us(&frame.stores[0], recent), None);
+        assert_eq!(state.cluster().silence_us(&frame.stores[0], silent), Some(3_000_000));
     }
 
     #[test]
@@ -141,8 +141,8 @@ mod tests {
         (stale.role, stale.term) = (Role::Candidate, Term::new(9));
         stale.members = Some(Members { voters: store_ids(&[1, 2, 3]), ..Members::default() });
         let state = open_page(frame.clone());
-        assert_eq!(state.voters_seen_by(&frame.stores[1]), store_ids(&[1, 2, 3]));
-        let subject = state.joint_progress().map(|progress| progress.of);
+        assert_eq!(state.cluster().voters_seen_by(&frame.stores[1]), store_ids(&[1, 2, 3]));
+        let subject = state.cluster().joint_progress().map(|progress| progress.of);
         assert!(matches!(subject, Some(JointSubject::Entry(_))));
     }
 }

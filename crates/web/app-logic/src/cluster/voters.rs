@@ -10,7 +10,7 @@ use types::{
 
 use crate::{
     Model,
-    cluster::{is_alive, is_majority, store_state},
+    cluster::{Cluster, is_alive, is_majority, store_state},
     features::{
         logs::log::{Slot, slot},
         stage::Tool,
@@ -56,33 +56,15 @@ impl VoterSet {
 }
 
 impl Model {
-    /// The old and new voters during joint consensus.
-    #[must_use]
-    pub fn joint(&self) -> Option<&JointVoters> {
-        self.reported_region()?.joint.as_ref()
-    }
-
-    /// For the old and the new configuration, the number of running voters in `stores` and the
-    /// total number of voters. Returns `None` outside joint consensus.
-    #[must_use]
-    pub fn running_joint_voter_counts(&self, stores: &[StoreId]) -> Option<[(usize, usize); 2]> {
-        let joint = self.joint()?;
-        Some([&joint.old, &joint.new].map(|voters| {
-            let mut here = stores.to_vec();
-            here.retain(|store| voters.contains(store));
-            (self.count_running_voters(&here), voters.len())
-        }))
-    }
-
     /// The old and new voters, during joint consensus or while the user selects new voters.
     #[must_use]
     pub fn shown_voters(&self) -> Option<JointVoters> {
         match self.stage.partition.tool {
             Tool::Voters => Some(JointVoters {
-                old: self.voting_stores(),
+                old: self.cluster().voting_stores(),
                 new: self.stage.partition.voters.iter().copied().collect(),
             }),
-            Tool::Select | Tool::Partition => self.joint().cloned(),
+            Tool::Select | Tool::Partition => self.cluster().joint().cloned(),
         }
     }
 
@@ -95,12 +77,32 @@ impl Model {
             Tool::Select | Tool::Partition => self.stage.selected == Some(store),
         }
     }
+}
+
+impl<'a> Cluster<'a> {
+    /// The old and new voters during joint consensus.
+    #[must_use]
+    pub fn joint(self) -> Option<&'a JointVoters> {
+        self.reported_region()?.joint.as_ref()
+    }
+
+    /// For the old and the new configuration, the number of running voters in `stores` and the
+    /// total number of voters. Returns `None` outside joint consensus.
+    #[must_use]
+    pub fn running_joint_voter_counts(self, stores: &[StoreId]) -> Option<[(usize, usize); 2]> {
+        let joint = self.joint()?;
+        Some([&joint.old, &joint.new].map(|voters| {
+            let mut here = stores.to_vec();
+            here.retain(|store| voters.contains(store));
+            (self.count_running_voters(&here), voters.len())
+        }))
+    }
 
     /// The pending commit or election during joint consensus, and its progress.
     #[must_use]
-    pub fn joint_progress(&self) -> Option<JointProgress> {
+    pub fn joint_progress(self) -> Option<JointProgress> {
         self.joint()?;
-        let frame = self.frame.as_ref()?;
+        let frame = self.frame?;
         let is_candidate = |store: &&StoreFrame| {
             is_alive(&store.status)
                 && matches!(store.role, Role::Candidate | Role::PreCandidate)
@@ -132,7 +134,7 @@ impl Model {
     /// For the old and the new voter set, whether a majority has yet to persist the leader's entry
     /// at `index`. Returns `None` outside joint consensus or if the entry is committed.
     #[must_use]
-    pub fn missing_majorities(&self, index: LogIndex) -> Option<(bool, bool)> {
+    pub fn missing_majorities(self, index: LogIndex) -> Option<(bool, bool)> {
         let leader = self.joint().and(self.leader())?;
         let joint = store_state::joint(leader)?;
         if index <= leader.commit || index > leader.last.index {
@@ -144,6 +146,58 @@ impl Model {
             !is_majority(holders.count(), voters.len())
         };
         Some((lacks(&joint.old), lacks(&joint.new)))
+    }
+
+    /// The number of voters of the shown region among `stores`.
+    #[must_use]
+    pub fn count_voters(self, stores: &[StoreId]) -> usize {
+        let Some(region) = self.region() else {
+            return stores.len();
+        };
+        let votes =
+            |store: &&StoreId| region.peer_on(**store).is_some() && !self.is_learner(**store);
+        stores.iter().filter(votes).count()
+    }
+
+    /// Whether the running voters among `stores` form a quorum.
+    #[must_use]
+    pub fn has_quorum(self, stores: &[StoreId]) -> bool {
+        match self.running_joint_voter_counts(stores) {
+            Some(sets) => sets.iter().all(|(votes, total)| is_majority(*votes, *total)),
+            None => self.count_running_voters(stores) >= self.quorum(),
+        }
+    }
+
+    /// The number of running voters of the shown region among `stores`.
+    #[must_use]
+    pub fn count_running_voters(self, stores: &[StoreId]) -> usize {
+        let mut running = stores.to_vec();
+        running.retain(|store| self.is_up(*store));
+        self.count_voters(&running)
+    }
+
+    /// The quorum size.
+    #[must_use]
+    pub fn quorum(self) -> usize {
+        self.voter_count() / 2 + 1
+    }
+
+    /// The number of voters in the shown region.
+    #[must_use]
+    pub fn voter_count(self) -> usize {
+        self.voting_stores().len()
+    }
+
+    /// The stores with a voter of the shown region, sorted by id. May include removed stores.
+    #[must_use]
+    pub fn voting_stores(self) -> Vec<StoreId> {
+        let Some(region) = self.region() else {
+            return self.stores();
+        };
+        let mut stores: Vec<StoreId> = region.peers.iter().map(|peer| peer.store).collect();
+        stores.retain(|store| !self.is_learner(*store));
+        stores.sort();
+        stores
     }
 }
 

@@ -370,22 +370,22 @@ impl Model {
         definition: &Definition<T>,
         target: T,
     ) -> Result<Msg, DisabledReason> {
-        let is_open = self.phase == Phase::Open;
-        let options = &self.setup.options;
+        let is_open = self.session.phase == Phase::Open;
+        let options = &self.session.setup.options;
         if definition.allowed_by.is_some_and(|needed| !options.allows(needed)) {
             return Err(DisabledReason::NotAllowed);
         }
         match definition.needs {
             Needs::OpenCluster | Needs::Present if !is_open => Err(DisabledReason::NotOpen),
-            Needs::Present if self.can_act_on_own_servers() => {
-                let is_for_stores = self.scheduler_status().is_some()
+            Needs::Present if self.session.can_act_on_external_run() => {
+                let is_for_stores = self.cluster().scheduler_status().is_some()
                     && LAB_TINYKV_COMMAND_IDS.contains(&definition.id);
                 match is_for_stores || LAB_COMMAND_IDS.contains(&definition.id) {
                     true => (definition.run)(self, target),
                     false => Err(DisabledReason::OwnServers),
                 }
             }
-            Needs::Present if self.is_read_only() => Err(DisabledReason::InThePast),
+            Needs::Present if self.session.is_read_only() => Err(DisabledReason::InThePast),
             _ => (definition.run)(self, target),
         }
     }

@@ -46,7 +46,7 @@ pub static LAB: Definition = Definition {
     icon: "play",
     label: "lab-title",
     needs: Needs::Nothing,
-    ..Definition::new(|state, ()| match state.setup.embed {
+    ..Definition::new(|state, ()| match state.session.setup.embed {
         true => Err(DisabledReason::NotAllowed),
         false => Ok(Msg::Lab(LabMsg::Open(None))),
     })
@@ -68,7 +68,7 @@ pub static SCENARIOS: Definition = Definition {
     label: "scenarios-title",
     needs: Needs::Nothing,
     ..Definition::new(|model, ()| {
-        if model.setup.embed {
+        if model.session.setup.embed {
             return Err(DisabledReason::NotAllowed);
         }
         Ok(Msg::Open(Overlay::Scenarios))
@@ -125,7 +125,7 @@ pub static REGION_MENU: Definition = Definition {
     label: "command-region-menu",
     shortcut: "G",
     needs: Needs::OpenCluster,
-    ..Definition::new(|state, ()| match state.frame {
+    ..Definition::new(|state, ()| match state.session.frame {
         Some(_) => Ok(Msg::Open(Overlay::RegionMenu)),
         None => Err(DisabledReason::NotOpen),
     })
@@ -196,6 +196,7 @@ impl Model {
     #[must_use]
     pub fn should_show_details(&self) -> bool {
         let is_spread = self
+            .session
             .frame
             .as_ref()
             .is_some_and(|frame| frame.settings.replicas < frame.stores.len() as u64);
@@ -206,7 +207,7 @@ impl Model {
     #[must_use]
     pub fn should_show_scheduler(&self) -> bool {
         self.should_show_details()
-            || self.is_scheduler_isolated()
-            || self.ensure_scheduler_up() == Err(DisabledReason::SchedulerDown)
+            || self.cluster().is_scheduler_isolated()
+            || self.cluster().ensure_scheduler_up() == Err(DisabledReason::SchedulerDown)
     }
 }

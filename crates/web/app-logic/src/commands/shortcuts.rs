@@ -49,7 +49,7 @@ pub fn msg_for_key(press: &KeyPress, state: &Model) -> Option<Msg> {
     }
     let is_search = press.modified && !press.alt && press.key.eq_ignore_ascii_case("k");
     // While the *Run your own Raft* view hides the cluster, shortcuts must not change the cluster.
-    let is_hidden = state.setup.lab && !state.shows_lab_run();
+    let is_hidden = state.session.setup.lab && !state.session.shows_external_run();
     if is_hidden && state.overlay.is_none() && !is_search {
         return None;
     }
@@ -102,8 +102,8 @@ pub fn msg_for_key(press: &KeyPress, state: &Model) -> Option<Msg> {
     let tool = state.stage.partition.tool;
     match press.key.as_str() {
         " " if press.focus == Focus::Page => Some(Msg::Time(TimeMsg::PlayOrPause)),
-        "End" if state.past.is_some() => Some(Msg::Past(PastMsg::GoLive)),
-        "Home" if state.past.is_some() => {
+        "End" if state.session.past.is_some() => Some(Msg::Past(PastMsg::GoLive)),
+        "Home" if state.session.past.is_some() => {
             Some(Msg::Past(PastMsg::GoTo(Goal::Time(VirtualTime::ZERO))))
         }
         "Enter" if tool == Tool::Partition && press.focus == Focus::Page => {
@@ -160,12 +160,12 @@ fn msg_for_message_shortcut(press: &KeyPress, state: &Model) -> Option<Msg> {
 fn msg_for_digit_shortcut(key: &str, state: &Model) -> Option<Msg> {
     let number: u64 = key.parse().ok().filter(|_| key.len() == 1)?;
     let store = StoreId::try_from(number).ok()?;
-    state.stores().contains(&store).then_some(Msg::Store(StoreMsg::Select(Some(store))))
+    state.cluster().stores().contains(&store).then_some(Msg::Store(StoreMsg::Select(Some(store))))
 }
 
 /// Returns the message for a presenter view shortcut, or `None` if the key is not such a shortcut.
 fn msg_for_presenter_shortcut(press: &KeyPress, state: &Model) -> Option<Msg> {
-    let is_open = state.phase == Phase::Open && state.frame.is_some();
+    let is_open = state.session.phase == Phase::Open && state.session.frame.is_some();
     match press.key.as_str() {
         "f" | "F" if state.appearance.letters && is_open => {
             Some(Msg::Presenter(match state.presenter.on {
@@ -212,10 +212,10 @@ mod tests {
 
     fn page_with_selected_store() -> Model {
         let mut state = Model::new(Setup::default(), Theme::Auto, Lang::En);
-        state.phase = Phase::Open;
+        state.session.phase = Phase::Open;
         let mut frame = frame(1_000);
         frame.scheduler = Some(ProcessStatus::Up);
-        state.frame = Some(frame.into());
+        state.session.frame = Some(frame.into());
         state.stage.selected = Some(StoreId::new(1));
         state
     }
@@ -256,10 +256,10 @@ mod tests {
     fn region_shortcuts_require_open_cluster() {
         let mut state = page_with_selected_store();
         for (key, overlay) in [("s", Overlay::Split), ("g", Overlay::RegionMenu)] {
-            state.phase = Phase::Open;
+            state.session.phase = Phase::Open;
             let press = make_key_press(key, Focus::Page);
             assert_eq!(msg_for_key(&press, &state), Some(Msg::Open(overlay)));
-            state.phase = Phase::Opening;
+            state.session.phase = Phase::Opening;
             assert_eq!(msg_for_key(&press, &state), None);
         }
     }

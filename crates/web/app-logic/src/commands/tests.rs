@@ -28,7 +28,7 @@ const S2: StoreId = StoreId::new(2);
 
 pub(crate) fn open_page(frame: Frame) -> Model {
     let mut state = Model::new(Setup::default(), Theme::Auto, Lang::En);
-    let cluster = state.setup.cluster.clone();
+    let cluster = state.session.setup.cluster.clone();
     for message in [
         FromConductor::Opened { cluster, resumed: false, disks: DiskKind::IndexedDb },
         FromConductor::Frame(Box::new(frame)),
@@ -113,7 +113,7 @@ fn destructive_commands_require_confirmation() {
     let first = state.availability(commands::RESET.command()).expect("command is available");
     assert_eq!(dispatch_actions(&mut state, first), []);
     let effects = state.update(Event::Msg(Msg::Confirm(commands::RESET.command())), 0.0);
-    let settings = state.settings();
+    let settings = state.cluster().settings();
     assert_eq!(effects, [Effect::send(ToConductor::Reset { settings, is_paused: false })]);
 }
 
@@ -239,12 +239,12 @@ fn isolating_scheduler_keeps_other_blocked_links() {
         panic!("expected one block action, got {done:?}")
     };
     let between = |a: StoreId, b: StoreId| ways.contains(&(a, b)) && ways.contains(&(b, a));
-    let all = state.stores();
+    let all = state.cluster().stores();
     assert!(all.iter().all(|store| between(*store, StoreId::SCHEDULER)));
     assert!(ways.contains(&(S1, S2)) && ways.len() == 2 * all.len() + 1);
     frame.blocked.clone_from(ways);
     let mut state = open_page(frame.clone());
-    assert!(state.is_scheduler_isolated());
+    assert!(state.cluster().is_scheduler_isolated());
     let join =
         state.availability(commands::ISOLATE_SCHEDULER.command()).expect("command is available");
     let ways = vec![(S1, S2)];
@@ -336,9 +336,9 @@ fn learner_is_not_counted_as_voter() {
     }];
     let state = open_page(frame);
     let s5 = StoreId::new(5);
-    assert!(state.is_learner(s5) && !state.is_learner(S1));
-    assert_eq!((state.voter_count(), state.quorum()), (4, 3));
-    assert_eq!(state.count_voters(&[S1, s5]), 1);
+    assert!(state.cluster().is_learner(s5) && !state.cluster().is_learner(S1));
+    assert_eq!((state.cluster().voter_count(), state.cluster().quorum()), (4, 3));
+    assert_eq!(state.cluster().count_voters(&[S1, s5]), 1);
 }
 
 #[test]
@@ -374,12 +374,13 @@ fn queued_action_sees_result_of_previous_action() {
     assert_eq!(dispatch_actions(&mut state, Msg::Run(commands::CRASH.on(S2))).len(), 1);
     // A rejected action has no effect. The next frame replaces all acknowledged pending actions.
     let refused = types::action::Misuse::NotRunning { store: S2 };
-    let id = state.requests.pending_actions.last().expect("action should be pending").request_id;
+    let id =
+        state.session.requests.pending_actions.last().expect("action should be pending").request_id;
     let answers = [Err(refused), Ok(types::action::ActionOutcome::Done)];
     let mut receive = |message| state.update(Event::Conductor(Box::new(message)), 0.0);
     let [no, yes] = answers.map(|result| FromConductor::Acted { id, result });
     receive(no);
-    assert_eq!(state.process_state(S2), Some(ProcessStatus::Up));
+    assert_eq!(state.cluster().process_state(S2), Some(ProcessStatus::Up));
     let mut receive = |message| state.update(Event::Conductor(Box::new(message)), 0.0);
     receive(yes);
     for id in 0..100 {
@@ -387,7 +388,10 @@ fn queued_action_sees_result_of_previous_action() {
         receive(FromConductor::Acted { id, result });
     }
     receive(FromConductor::Frame(Box::new(frame_with_scheduler())));
-    assert_eq!((state.process_state(S1), state.is_partitioned()), (Some(ProcessStatus::Up), false));
+    assert_eq!(
+        (state.cluster().process_state(S1), state.cluster().is_partitioned()),
+        (Some(ProcessStatus::Up), false)
+    );
 }
 
 fn enable_setting_action(name: &str) -> Action {

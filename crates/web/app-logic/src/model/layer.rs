@@ -38,8 +38,8 @@ impl Model {
             (Layer::Comparison, is_comparing),
             (Layer::Card, self.shown_verdict().is_some()),
             (Layer::Presentation, self.presenter.on),
-            (Layer::Job, self.has_pending_view_job()),
-            (Layer::Past, self.past.is_some() && !self.shows_recording()),
+            (Layer::Job, self.session.has_pending_view_job()),
+            (Layer::Past, self.session.past.is_some() && !self.session.shows_recording()),
             (Layer::Welcome, self.shows_welcome()),
         ];
         let mut layers = topmost_first.into_iter();
@@ -53,9 +53,9 @@ impl Model {
         let open = self.findings.verdict.filter(|_| !self.is_guessing_bug())?;
         let is_available = match open {
             // The presenter view shows only *Why?* answers, not verdicts.
-            Verdict::Invariant => self.findings.violation.is_some() && !self.presenter.on,
+            Verdict::Invariant => self.session.violation.is_some() && !self.presenter.on,
             Verdict::History => {
-                let frame = self.frame.as_ref();
+                let frame = self.session.frame.as_ref();
                 let witness = frame.and_then(|frame| frame.checks.history.witness());
                 witness.is_some() && !self.presenter.on
             }
@@ -95,8 +95,8 @@ mod tests {
             ("partition", state.stage.partition.tool == Tool::Partition),
             ("card", state.findings.verdict.is_some()),
             ("presentation", state.presenter.on),
-            ("run", state.is_opening_run()),
-            ("past", state.past.is_some()),
+            ("run", state.session.is_opening_run()),
+            ("past", state.session.past.is_some()),
             ("welcome", state.shows_welcome()),
         ];
         let open = all.into_iter().filter(|(_, is_open)| *is_open);

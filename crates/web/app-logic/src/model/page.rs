@@ -51,8 +51,8 @@ impl Model {
             PageMsg::NextTheme => return self.set_theme(self.appearance.theme.next()),
             PageMsg::Lang(lang) => {
                 self.appearance.lang = lang;
-                let named = self.setup.lang.as_mut().map(|named| *named = lang);
-                let url_update = named.and_then(|()| self.update_url());
+                let named = self.session.setup.lang.as_mut().map(|named| *named = lang);
+                let url_update = named.and_then(|()| self.session.update_url());
                 return std::iter::once(Effect::Lang(lang)).chain(url_update).collect();
             }
             PageMsg::Letters(on) => {
@@ -64,18 +64,20 @@ impl Model {
                 return vec![Effect::Projector(on)];
             }
             PageMsg::DismissRecovery => {
-                let reports = self.frame.as_ref().map(|it| it.recovery.reports.clone());
+                let reports = self.session.frame.as_ref().map(|it| it.recovery.reports.clone());
                 self.findings.dismissed_reports = reports.unwrap_or_default();
             }
-            PageMsg::Dismiss(number) => self.notices.retain(|notice| notice.number != number),
+            PageMsg::Dismiss(number) => {
+                self.session.notices.retain(|notice| notice.number != number)
+            }
         }
         Vec::new()
     }
 
     fn set_theme(&mut self, theme: Theme) -> Vec<Effect> {
         self.appearance.theme = theme;
-        let named = self.setup.theme.as_mut().map(|named| *named = theme);
-        let url_update = named.and_then(|()| self.update_url());
+        let named = self.session.setup.theme.as_mut().map(|named| *named = theme);
+        let url_update = named.and_then(|()| self.session.update_url());
         let theme = std::iter::once(Effect::Theme(theme));
         theme.chain(url_update).collect()
     }

@@ -46,7 +46,7 @@ fn dispatch(state: &mut Model, msg: Msg) -> Vec<Effect> {
 
 fn opened_page() -> Model {
     let mut state = new_page();
-    let cluster = state.setup.cluster.clone();
+    let cluster = state.session.setup.cluster.clone();
     receive(
         &mut state,
         FromConductor::Opened { cluster, resumed: false, disks: DiskKind::IndexedDb },
@@ -86,7 +86,7 @@ fn cluster_opens_after_hello() {
     let build = BUILD.to_owned();
     let effects = receive(&mut state, FromConductor::Hello { build });
     assert!(matches!(sent_messages(&effects)[..], [ToConductor::Open { take_over: false, .. }]));
-    assert_eq!(state.phase, Phase::Opening);
+    assert_eq!(state.session.phase, Phase::Opening);
 }
 
 #[test]
@@ -95,14 +95,14 @@ fn worker_with_mismatched_build_is_stopped() {
     let build = "another".to_owned();
     let effects = receive(&mut state, FromConductor::Hello { build });
     assert_eq!(effects, [Effect::StopWorker]);
-    assert_eq!(state.phase, Phase::WrongBuild);
+    assert_eq!(state.session.phase, Phase::WrongBuild);
 }
 
 #[test]
 fn invalid_url_does_not_start_cluster() {
     let setup = Setup::from_pairs([("stores".to_owned(), "99".to_owned())]);
     let mut state = Model::new(setup, Theme::Auto, Lang::En);
-    assert_eq!(state.phase, Phase::BadUrl);
+    assert_eq!(state.session.phase, Phase::BadUrl);
     assert_eq!(state.initial_effects(), [Effect::StopWorker]);
     assert_eq!(state.update(Event::Restored, 0.0), []);
 }
@@ -111,7 +111,7 @@ fn invalid_url_does_not_start_cluster() {
 fn cluster_open_elsewhere_can_be_taken_over() {
     let mut state = new_page();
     receive(&mut state, FromConductor::OpenElsewhere);
-    assert_eq!(state.phase, Phase::Elsewhere);
+    assert_eq!(state.session.phase, Phase::Elsewhere);
     let effects = dispatch(&mut state, Msg::Cluster(ClusterMsg::TakeOver));
     assert!(matches!(sent_messages(&effects)[..], [ToConductor::Open { take_over: true, .. }]));
     let mut other = opened_page();
@@ -124,9 +124,9 @@ fn conductor_panic_is_shown_and_restartable() {
     let message = "injected".to_owned();
     receive(&mut state, FromConductor::Fatal { message });
     state.update(Event::Died("unreachable".to_owned()), 0.0);
-    assert_eq!(state.phase, Phase::Died("injected".to_owned()));
+    assert_eq!(state.session.phase, Phase::Died("injected".to_owned()));
     assert_eq!(dispatch(&mut state, Msg::Cluster(ClusterMsg::Restart)), [Effect::StartWorker]);
-    assert_eq!(state.phase, Phase::Booting);
+    assert_eq!(state.session.phase, Phase::Booting);
 }
 
 #[test]
@@ -158,7 +158,7 @@ fn speed_changes_between_frames_accumulate() {
     for _ in 0..2 {
         receive_frame(&mut state, frame(2_000));
     }
-    assert_eq!((state.is_running(), state.speed()), (true, 1_000));
+    assert_eq!((state.session.is_running(), state.session.speed()), (true, 1_000));
 }
 
 #[test]
@@ -177,7 +177,7 @@ fn partition_separates_selected_stores() {
     let mut state = opened_page();
     dispatch(&mut state, Msg::Network(NetworkMsg::SelectTool(Tool::Partition)));
     // A side that has every store separates nothing.
-    state.stage.partition.far_side = state.stores().into_iter().collect();
+    state.stage.partition.far_side = state.cluster().stores().into_iter().collect();
     assert_eq!(dispatch(&mut state, Msg::Network(NetworkMsg::Partition { one_way: false })), []);
     for store in [1, 2, 3, 4, 4] {
         dispatch(&mut state, Msg::Store(StoreMsg::Select(Some(StoreId::new(store)))));
@@ -215,7 +215,7 @@ fn rejected_command_shows_error_in_form() {
     let (id, result) = (*id, Err(Misuse::EmptyKey));
     receive(&mut state, FromConductor::Acted { id, result });
     assert_eq!(state.client.error, Some(Misuse::EmptyKey));
-    assert_eq!(state.notices.len(), 0);
+    assert_eq!(state.session.notices.len(), 0);
     dispatch(&mut state, Msg::Client(ClientMsg::Edit(Field::Key, "k".to_owned())));
     assert_eq!(state.client.error, None);
 }
@@ -276,14 +276,14 @@ fn generated_cluster_name_is_written_to_url() {
         let pairs = query.split('&').filter_map(|pair| pair.split_once('='));
         let pairs = pairs.map(|(name, value)| (name.to_owned(), value.to_owned()));
         let mut state = new_page();
-        state.setup = Setup::from_pairs(pairs);
+        state.session.setup = Setup::from_pairs(pairs);
         let message = FromConductor::Opened {
             cluster: ClusterName::try_from(named.to_owned()).expect("a name"),
             resumed,
             disks: DiskKind::IndexedDb,
         };
         let effects = receive(&mut state, message);
-        (effects, state.setup.is_new)
+        (effects, state.session.setup.is_new)
     };
     let url = |text: &str| vec![Effect::ReplaceUrl(text.to_owned())];
     let chosen = open("cluster=new&stores=3", "cluster-4", false);
@@ -379,7 +379,7 @@ fn store_is_shown_as_late_only_after_threshold() {
     let mut state_after = |frame: &Frame, real_ms: f64| {
         let message = FromConductor::Frame(Box::new(frame.clone()));
         state.update(Event::Conductor(Box::new(message)), real_ms);
-        state.process_state(StoreId::new(2))
+        state.cluster().process_state(StoreId::new(2))
     };
     for (at, status) in
         [(0.0, ProcessStatus::Up), (900.0, ProcessStatus::Up), (1_100.0, ProcessStatus::Late)]
@@ -394,7 +394,7 @@ fn store_is_shown_as_late_only_after_threshold() {
 fn feed_reports_store_lag_exceeding_election_timeout() {
     let mut state = opened_page();
     let lateness = |state: &Model| {
-        let lines = state.history.feed.lines.iter();
+        let lines = state.session.history.feed.lines.iter();
         let late = lines.filter(|line| matches!(line.what, What::Late(_)));
         late.map(|line| line.at.get()).collect::<Vec<_>>()
     };
@@ -453,11 +453,11 @@ fn violation_banner_stays_after_closing_details() {
     receive_frame(&mut state, stopped.clone());
     dispatch(&mut state, Msg::Store(StoreMsg::Select(Some(StoreId::new(2)))));
     assert_eq!(state.findings.verdict, None);
-    assert!(state.pausing_violation().is_some());
+    assert!(state.session.pausing_violation().is_some());
     // The cluster is now paused at a later time, so the violation is no longer the cause.
     stopped.now = VirtualTime::new(3_000);
     receive_frame(&mut state, stopped);
-    assert_eq!(state.pausing_violation(), None);
+    assert_eq!(state.session.pausing_violation(), None);
 }
 
 #[test]
@@ -468,6 +468,6 @@ fn leaderless_warning_is_hidden_in_lessons() {
     slow.stores.iter_mut().for_each(|store| store.role = Role::Follower);
     receive_frame(&mut state, slow);
     assert!(state.election_warning().is_some());
-    state.setup.lesson = Some("partition".to_owned());
+    state.session.setup.lesson = Some("partition".to_owned());
     assert_eq!(state.election_warning(), None);
 }

@@ -42,11 +42,11 @@ impl Model {
             Event::LabTimeout(reply_count) => self.on_lab_timeout(reply_count),
             Event::Died(error) => self.with_cluster_phase(|state| state.on_worker_exit(error)),
             Event::NoWorker(error) => {
-                self.with_cluster_phase(|state| state.phase = Phase::NoWorker(error));
+                self.with_cluster_phase(|state| state.session.phase = Phase::NoWorker(error));
                 Vec::new()
             }
             Event::Unreadable(reason) => {
-                self.notify(PageNotice::Unreadable(reason));
+                self.session.notify(PageNotice::Unreadable(reason));
                 Vec::new()
             }
             Event::Finder(answer) => {
@@ -61,15 +61,15 @@ impl Model {
             Event::Lesson(message) => self.on_lesson_message(message),
             Event::Scenario(text) => self.on_scenario_loaded(&text),
             // Ignore the downloaded recording, because the user has canceled loading it.
-            Event::Recording(_) if !self.is_opening_run() => Vec::new(),
+            Event::Recording(_) if !self.session.is_opening_run() => Vec::new(),
             Event::Recording(result) => self.on_recording_loaded(result),
             Event::Host(message) => self.on_host_message(&message, real_ms),
             Event::Tick => {
-                self.expire_pending_speed();
+                self.session.expire_pending_speed();
                 self.poll_inspector(real_ms)
             }
             Event::Hidden => vec![Effect::StopWorker],
-            Event::Restored if self.phase == Phase::BadUrl => Vec::new(),
+            Event::Restored if self.session.phase == Phase::BadUrl => Vec::new(),
             Event::Restored => {
                 if let Some(place) = self.view_state() {
                     self.restore(place);
@@ -80,7 +80,7 @@ impl Model {
     }
 
     pub(crate) fn dispatch(&mut self, msg: Msg, real_ms: f64) -> Vec<Effect> {
-        if requires_cluster_view(&msg) && !self.shows_lab_run() {
+        if requires_cluster_view(&msg) && !self.session.shows_external_run() {
             let mut effects = self.leave_lab_page();
             effects.extend(self.handle_msg(msg, real_ms));
             return effects;

@@ -5,13 +5,13 @@ use types::{
     frame::Frame,
 };
 
-use crate::{Model, session::notices::PageNotice};
+use crate::session::{Session, notices::PageNotice};
 
 /// Maximum age of a failure that is reported from the first frame of a run, in virtual
 /// microseconds. Older failures happened before the user opened the scenario or branch.
 const MAX_FAILURE_AGE_US: u64 = 1_000_000;
 
-impl Model {
+impl Session {
     /// Shows a notice for each failure that is new in `frame`. Removes the notice of a request that
     /// completed after its timeout.
     pub(crate) fn report_admin_results(&mut self, frame: &Frame) {
@@ -38,7 +38,7 @@ impl Model {
 
     /// Removes the notices about blocked operators once the scheduler is able to run them.
     pub(crate) fn clear_blocked_operator_notices(&mut self) {
-        if self.ensure_scheduler_can_act().is_ok() {
+        if self.cluster().ensure_scheduler_can_act().is_ok() {
             self.notices.retain(|notice| !matches!(notice.what, PageNotice::Waits(_)));
         }
     }
@@ -56,7 +56,7 @@ mod tests {
     };
 
     use super::*;
-    use crate::{Event, commands::tests::open_page, fixtures::frame};
+    use crate::{Event, Model, commands::tests::open_page, fixtures::frame};
 
     fn frame_with_admin_request(now_us: u64, state: AdminState) -> Frame {
         let (region, key) = (RegionId::new(1), None);
@@ -75,7 +75,7 @@ mod tests {
     fn notice_count_after(page: &mut Model, state: AdminState) -> usize {
         let frame = FromConductor::Frame(Box::new(frame_with_admin_request(0, state)));
         page.update(Event::Conductor(Box::new(frame)), 0.0);
-        page.notices.len()
+        page.session.notices.len()
     }
 
     const TIMED_OUT: AdminState = AdminState::Failed(AdminError::TimedOut);
@@ -84,20 +84,20 @@ mod tests {
     fn failure_is_reported_once() {
         let mut page = open_page(frame_with_admin_request(0, AdminState::Pending));
         assert_eq!(notice_count_after(&mut page, TIMED_OUT), 1);
-        page.notices.clear();
+        page.session.notices.clear();
         assert_eq!(notice_count_after(&mut page, TIMED_OUT), 0);
     }
 
     #[test]
     fn completion_after_timeout_removes_failure_notice() {
         let mut page = open_page(frame_with_admin_request(0, TIMED_OUT));
-        assert_eq!(page.notices.len(), 1);
+        assert_eq!(page.session.notices.len(), 1);
         assert_eq!(notice_count_after(&mut page, AdminState::Done), 0);
     }
 
     #[test]
     fn first_frame_ignores_old_failures() {
         let page = open_page(frame_with_admin_request(2 * MAX_FAILURE_AGE_US, TIMED_OUT));
-        assert_eq!(page.notices.len(), 0);
+        assert_eq!(page.session.notices.len(), 0);
     }
 }

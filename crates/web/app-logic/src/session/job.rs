@@ -3,7 +3,11 @@
 
 use protocol::{Goal, ReplayJob, RequestId, ToConductor};
 
-use crate::{Effect, Model, Overlay, features::checks::Verdict, session::requests::Purpose};
+use crate::{
+    Effect, Model, Overlay,
+    features::checks::Verdict,
+    session::{Session, requests::Purpose},
+};
 
 impl Purpose {
     /// Whether the request's result will replace the displayed run or time.
@@ -20,6 +24,47 @@ impl Purpose {
 }
 
 impl Model {
+    /// Cancels jobs that would replace the view, because the user is navigating away.
+    pub(crate) fn cancel_view_jobs(&mut self) -> Vec<Effect> {
+        match self.session.has_pending_view_job() {
+            true => self.cancel_jobs(),
+            false => Vec::new(),
+        }
+    }
+
+    /// Cancels all jobs. If a seek was pending, the page returns to the present.
+    pub(crate) fn cancel_jobs(&mut self) -> Vec<Effect> {
+        let mut effects = self.terminate_replay_worker();
+        let shown = self.session.frame.as_ref().filter(|_| self.session.past.is_some());
+        let shown = shown.map(|frame| (Goal::Time(frame.now), frame.region.id));
+        if self.session.is_seeking() {
+            effects.extend(self.go_live());
+        } else if let Some((moment, region)) = shown {
+            // The new replay worker has no position yet, so seek it to the shown moment.
+            effects.extend(self.session.request_seek(moment, region));
+        }
+        effects
+    }
+
+    /// Terminates the replay worker and drops the pending jobs.
+    pub(crate) fn terminate_replay_worker(&mut self) -> Vec<Effect> {
+        let opens_run = self.session.is_opening_run();
+        let is_sharing = self.session.requests.is_pending(&Purpose::Share);
+        if is_sharing && self.overlay == Some(Overlay::Share) {
+            self.overlay = None;
+        }
+        self.session.requests.queries.retain(|_, purpose| !purpose.is_job());
+        self.session.requests.job_at = None;
+        self.course.open.take_if(|open| open.run.is_none());
+        if self.findings.why.take_if(|why| why.reasons.is_none()).is_some() {
+            self.findings.verdict.take_if(|open| *open == Verdict::Why);
+        }
+        let ends = [Some(ToConductor::EndReplay), opens_run.then_some(ToConductor::EndWatch)];
+        ends.into_iter().flatten().map(Effect::send).collect()
+    }
+}
+
+impl Session {
     /// Registers a request for `purpose`, and returns the effect that starts its replay job.
     pub(crate) fn request_job(&mut self, purpose: Purpose, job: ReplayJob) -> Effect {
         let id = self.new_request(purpose);
@@ -36,44 +81,5 @@ impl Model {
     /// Whether a pending replay job will replace the displayed run or time when it completes.
     pub(crate) fn has_pending_view_job(&self) -> bool {
         self.requests.queries.values().any(Purpose::changes_view)
-    }
-
-    /// Cancels jobs that would replace the view, because the user is navigating away.
-    pub(crate) fn cancel_view_jobs(&mut self) -> Vec<Effect> {
-        match self.has_pending_view_job() {
-            true => self.cancel_jobs(),
-            false => Vec::new(),
-        }
-    }
-
-    /// Cancels all jobs. If a seek was pending, the page returns to the present.
-    pub(crate) fn cancel_jobs(&mut self) -> Vec<Effect> {
-        let mut effects = self.terminate_replay_worker();
-        let shown = self.frame.as_ref().filter(|_| self.past.is_some());
-        let shown = shown.map(|frame| (Goal::Time(frame.now), frame.region.id));
-        if self.is_seeking() {
-            effects.extend(self.go_live());
-        } else if let Some((moment, region)) = shown {
-            // The new replay worker has no position yet, so seek it to the shown moment.
-            effects.extend(self.request_seek(moment, region));
-        }
-        effects
-    }
-
-    /// Terminates the replay worker and drops the pending jobs.
-    pub(crate) fn terminate_replay_worker(&mut self) -> Vec<Effect> {
-        let opens_run = self.is_opening_run();
-        let is_sharing = self.requests.is_pending(&Purpose::Share);
-        if is_sharing && self.overlay == Some(Overlay::Share) {
-            self.overlay = None;
-        }
-        self.requests.queries.retain(|_, purpose| !purpose.is_job());
-        self.requests.job_at = None;
-        self.course.open.take_if(|open| open.run.is_none());
-        if self.findings.why.take_if(|why| why.reasons.is_none()).is_some() {
-            self.findings.verdict.take_if(|open| *open == Verdict::Why);
-        }
-        let ends = [Some(ToConductor::EndReplay), opens_run.then_some(ToConductor::EndWatch)];
-        ends.into_iter().flatten().map(Effect::send).collect()
     }
 }

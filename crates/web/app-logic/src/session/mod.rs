@@ -2,6 +2,7 @@
 
 pub(crate) mod admin;
 pub(crate) mod conductor;
+pub mod external;
 pub mod history;
 pub(crate) mod job;
 pub mod notices;
@@ -10,12 +11,29 @@ pub mod past;
 pub(crate) mod pending_actions;
 pub mod permission;
 pub mod requests;
+pub mod scenario;
 pub mod setup;
 pub mod speed;
+pub mod url;
+
+use std::rc::Rc;
 
 use protocol::{ClusterName, DiskKind, OpenError, StorageUse};
+use types::{frame::Frame, verdict::Violation};
 
-use crate::session::setup::Setup;
+use crate::{
+    cluster::Cluster,
+    session::{
+        external::ExternalRun,
+        history::History,
+        notices::{PageNotice, ShownNotice},
+        past::Past,
+        requests::Requests,
+        scenario::{Scenario, Startup},
+        setup::Setup,
+        speed::SpeedMonitor,
+    },
+};
 
 /// The state of the connection between page and conductor.
 #[derive(Debug, Clone, PartialEq, Eq, Default, strum::IntoStaticStr)]
@@ -75,4 +93,70 @@ pub struct Storage {
     /// Set while browser storage is full: the storage usage, and the cluster that the user is about
     /// to delete, if any.
     pub full: Option<(StorageUse, Option<ClusterName>)>,
+}
+
+/// What all features share: the connection to the conductor, and the run that is displayed.
+#[derive(Debug, Clone, PartialEq, Default)]
+pub struct Session {
+    /// The parsed URL parameters.
+    pub setup: Setup,
+    /// The state of the connection to the conductor.
+    pub phase: Phase,
+    pub requests: Requests,
+    pub storage: Storage,
+    /// The displayed frame: the newest one, or a past one while the user views history.
+    pub frame: Option<Rc<Frame>>,
+    /// The playback state, if a past state is displayed instead of the present.
+    pub past: Option<Past>,
+    pub history: History,
+    /// The first invariant violation of the displayed run, if any.
+    pub violation: Option<Rc<Violation>>,
+    pub startup: Startup,
+    /// The scenario of the most recently opened recording.
+    pub scenario: Scenario,
+    /// Set while the displayed run does not come from the conductor.
+    pub external: Option<ExternalRun>,
+    /// The notices that the user has not closed.
+    pub notices: Vec<ShownNotice>,
+    /// Measures whether virtual time reaches the requested speed.
+    pub(crate) speed_monitor: SpeedMonitor,
+    next_notice: u64,
+}
+
+impl Session {
+    /// The session of a page that has just loaded.
+    #[must_use]
+    pub fn new(setup: Setup) -> Self {
+        let mut session = Self {
+            phase: Phase::initial(&setup),
+            setup,
+            requests: Requests { next_id: 1, ..Requests::default() },
+            next_notice: 1,
+            ..Self::default()
+        };
+        if !session.setup.ignored.is_empty() {
+            session.notify(PageNotice::Ignored(session.setup.ignored.clone()));
+        }
+        session
+    }
+
+    /// The displayed cluster, including the actions that no frame shows yet.
+    #[must_use]
+    pub fn cluster(&self) -> Cluster<'_> {
+        Cluster {
+            frame: self.frame.as_deref(),
+            setup: &self.setup,
+            requests: &self.requests,
+            history: &self.history,
+        }
+    }
+
+    /// The invariant violation that caused the simulation to pause, if any.
+    #[must_use]
+    pub fn pausing_violation(&self) -> Option<&Violation> {
+        let violation = self.violation.as_deref()?;
+        let frame = self.frame.as_ref()?;
+        let is_current = !frame.pace.running && frame.now <= violation.moment.at;
+        (is_current && self.phase == Phase::Open && self.past.is_none()).then_some(violation)
+    }
 }

@@ -4,10 +4,15 @@ use protocol::Notice;
 use types::{
     action::{Action, CrashMoment, Misuse},
     admin::{AdminError, AdminId},
+    frame::Frame,
     id::StoreId,
+    view::FactBody,
 };
 
-use crate::{commands::DisabledReason, session::setup::SetupError};
+use crate::{
+    commands::DisabledReason,
+    session::{Session, setup::SetupError},
+};
 
 /// A notice that stays until the user closes it.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -53,3 +58,28 @@ pub enum PageNotice {
     /// The `allow` parameter forbids the action.
     NotAllowed,
 }
+
+impl Session {
+    pub(crate) fn notify(&mut self, what: PageNotice) {
+        if self.notices.iter().any(|notice| notice.what == what) {
+            return;
+        }
+        let number = self.next_notice;
+        self.next_notice += 1;
+        self.notices.push(ShownNotice { number, what });
+        if self.notices.len() > MAX_NOTICES {
+            self.notices.remove(0);
+        }
+    }
+
+    pub(crate) fn notify_planned_crashes(&mut self, frame: &Frame) {
+        for fact in &frame.facts {
+            if let FactBody::Crashed(moment) = fact.fact.body {
+                self.notify(PageNotice::Crashed(fact.store, moment));
+            }
+        }
+    }
+}
+
+/// Maximum number of open notices.
+const MAX_NOTICES: usize = 4;

@@ -1,6 +1,6 @@
 //! State for viewing past moments and recordings.
 
-use std::{cmp::Ordering, rc::Rc};
+use std::rc::Rc;
 
 use protocol::{Goal, RequestId};
 use types::{frame::Frame, settings::Settings, time::VirtualTime, verdict::Violation};
@@ -8,7 +8,7 @@ use types::{frame::Frame, settings::Settings, time::VirtualTime, verdict::Violat
 use crate::{
     Model,
     features::{events::feed::Feed, stage::ring::Ring, timeline::Timeline},
-    session::{requests::Purpose, speed::Speed},
+    session::{Session, requests::Purpose, speed::Speed},
 };
 
 /// Election timeouts above this limit are assumed to be set by a script to suppress elections.
@@ -75,6 +75,17 @@ impl Past {
 }
 
 impl Model {
+    /// Whether a heading is displayed for the current recording. Scenarios, injected bugs and
+    /// course tests have one.
+    #[must_use]
+    pub fn has_run_heading(&self) -> bool {
+        let is_named = self.session.has_scenario() || self.demo.shown_bug.is_some();
+        let has_step = !self.window.small && self.current_test_step().is_some();
+        self.session.shows_recording() && self.demo.comparison.is_none() && (is_named || has_step)
+    }
+}
+
+impl Session {
     /// Whether a recording, a prepared run or the slow replay of an action is being played.
     #[must_use]
     pub fn is_playing_recording(&self) -> bool {
@@ -85,41 +96,6 @@ impl Model {
     #[must_use]
     pub fn shows_recording(&self) -> bool {
         self.past.as_ref().is_some_and(Past::is_recording)
-    }
-
-    /// Whether a heading is displayed for the current recording. Scenarios, injected bugs and
-    /// course tests have one.
-    #[must_use]
-    pub fn has_run_heading(&self) -> bool {
-        let is_named = self.has_scenario() || self.demo.shown_bug.is_some();
-        let has_step = !self.window.small && self.current_test_step().is_some();
-        self.shows_recording() && self.demo.comparison.is_none() && (is_named || has_step)
-    }
-
-    /// Whether the displayed time is before, at or after the scenario's key moment. Returns `None`
-    /// if no scenario is open.
-    #[must_use]
-    pub fn scenario_part(&self) -> Option<ScenarioPart> {
-        if self.host.part.is_some() && !self.shows_recording() {
-            return self.host.part;
-        }
-        let (past, frame) = (self.past.as_ref()?, self.frame.as_ref()?);
-        let subject = past.subject.filter(|_| self.has_scenario())?;
-        Some(match frame.now.cmp(&subject) {
-            Ordering::Less => ScenarioPart::Before,
-            Ordering::Equal => ScenarioPart::Subject,
-            Ordering::Greater => ScenarioPart::After,
-        })
-    }
-
-    /// The id of the displayed scenario, and the displayed time formatted in seconds. The time is
-    /// `None` at the scenario's key moment, where it opens by default.
-    #[must_use]
-    pub fn scenario_and_time(&self) -> Option<(&'static str, Option<String>)> {
-        let (scenario, part) = (self.demo.scenario?, self.scenario_part()?);
-        let now = self.frame.as_ref()?.now.get();
-        let at = || format!("{}.{:06}", now / 1_000_000, now % 1_000_000);
-        Some((scenario, (part != ScenarioPart::Subject).then(at)))
     }
 
     /// The settings for a new cluster that continues from the displayed state. Prepared runs often
@@ -135,18 +111,6 @@ impl Model {
             settings.client_timeout_ms = defaults.client_timeout_ms;
         }
         Some(settings)
-    }
-
-    /// Whether the shown scenario is one that compares the logs of the stores.
-    #[must_use]
-    pub fn is_log_scenario(&self) -> bool {
-        let compares_logs = |scenario| ["longest-log", "figure-7", "figure-8"].contains(&scenario);
-        self.shows_recording() && self.demo.scenario.is_some_and(compares_logs)
-    }
-
-    /// Whether the shown scenario is about the workload graphs below the timeline.
-    pub(crate) fn is_workload_scenario(&self) -> bool {
-        self.shows_recording() && self.demo.scenario == Some("batching")
     }
 
     /// The newest frame of the live run, even while the past is shown.

@@ -10,8 +10,8 @@ use types::{
 };
 
 use crate::{
-    Model,
-    session::{Phase, speed::Speed},
+    cluster::Cluster,
+    session::{Phase, Session, speed::Speed},
 };
 
 /// An action that the conductor has not acknowledged, or that was applied after the latest frame.
@@ -31,7 +31,7 @@ pub(crate) struct PendingSpeed {
     is_next_frame_late: bool,
 }
 
-impl Model {
+impl Session {
     pub(crate) fn set_pending_speed(&mut self, run: Run) {
         match run {
             Run::Play | Run::Until(_) => self.requests.pending_speed.running = Some(true),
@@ -100,10 +100,12 @@ impl Model {
         self.requests.pending_actions.retain(|pending| !pending.is_done);
         self.expire_pending_speed();
     }
+}
 
+impl<'a> Cluster<'a> {
     /// Applies `read` to the pending actions, newest first, and returns the first `Some` result.
-    pub(crate) fn find_pending_action<'a, T>(
-        &'a self,
+    pub(crate) fn find_pending_action<T>(
+        self,
         read: impl Fn(&'a Action) -> Option<T>,
     ) -> Option<T> {
         self.requests.pending_actions.iter().rev().find_map(|pending| read(&pending.action))
@@ -112,7 +114,7 @@ impl Model {
     /// The process state of a store or the scheduler, or `None` if it does not exist. A slow
     /// process is reported as `Up` until its delay is long enough to be shown.
     #[must_use]
-    pub fn process_state(&self, machine: StoreId) -> Option<ProcessStatus> {
+    pub fn process_state(self, machine: StoreId) -> Option<ProcessStatus> {
         // In a student's cluster, the first server has the same id as the scheduler.
         let status = match self.store(machine) {
             Some(store) => &store.status,
@@ -134,20 +136,20 @@ impl Model {
     }
 
     /// Whether the store is running and not paused.
-    pub(crate) fn is_up(&self, store: StoreId) -> bool {
+    pub(crate) fn is_up(self, store: StoreId) -> bool {
         let status = self.process_state(store);
         matches!(status, Some(ProcessStatus::Up | ProcessStatus::Late))
     }
 
     /// Whether the store has crashed or stopped itself.
-    pub(crate) fn is_down(&self, store: StoreId) -> bool {
+    pub(crate) fn is_down(self, store: StoreId) -> bool {
         use ProcessStatus::{Crashed, Stopped};
         matches!(self.process_state(store), Some(Crashed | Stopped(_)))
     }
 
     /// The name of the bug injected into a store, if any.
     #[must_use]
-    pub fn injected_bug<'a>(&'a self, shown: &'a StoreFrame) -> Option<&'a str> {
+    pub fn injected_bug(self, shown: &'a StoreFrame) -> Option<&'a str> {
         let pending = self.find_pending_action(|action| match action {
             Action::Rule { store, name } if *store == shown.id => Some(name.as_deref()),
             _ => None,
@@ -156,7 +158,7 @@ impl Model {
     }
 
     /// Returns `settings` with the pending changes applied.
-    pub(crate) fn with_pending_settings(&self, mut settings: Settings) -> Settings {
+    pub(crate) fn with_pending_settings(self, mut settings: Settings) -> Settings {
         for pending in &self.requests.pending_actions {
             if let Action::Set { name, value } = &pending.action
                 && let Ok(spec) = SettingSpec::by_name(name)

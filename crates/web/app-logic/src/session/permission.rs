@@ -5,7 +5,7 @@ use types::{
     permission::{NONE, PERMISSIONS, Permission},
 };
 
-use crate::{Model, session::options::Options};
+use crate::session::{Session, options::Options};
 
 impl Options {
     /// Whether the `allow` parameter grants `permission`.
@@ -28,7 +28,7 @@ impl Options {
     }
 }
 
-impl Model {
+impl Session {
     /// Whether the `allow` parameter permits `action`.
     #[must_use]
     pub fn allows(&self, action: &Action) -> bool {
@@ -43,9 +43,9 @@ mod tests {
 
     use super::*;
     use crate::{
-        Effect, Event, Msg,
+        Effect, Event, Model, Msg, commands,
         commands::{
-            self, DisabledReason,
+            DisabledReason,
             tests::{actions, dispatch_actions, open_page},
         },
         features::settings::ClusterMsg,
@@ -57,7 +57,7 @@ mod tests {
 
     fn page_allowing(allowed: &[Permission]) -> Model {
         let mut state = open_page(frame(1_000));
-        state.setup.options.allowed = Some(allowed.to_vec());
+        state.session.setup.options.allowed = Some(allowed.to_vec());
         state
     }
 
@@ -66,7 +66,10 @@ mod tests {
         let mut state = page_allowing(&[Permission::Crash]);
         let (crash, pause) = (Action::Crash { store: STORE }, Action::Pause { store: STORE });
         assert_eq!(dispatch_actions(&mut state, Msg::Act(pause)), []);
-        assert_eq!(state.notices.last().map(|notice| &notice.what), Some(&PageNotice::NotAllowed));
+        assert_eq!(
+            state.session.notices.last().map(|notice| &notice.what),
+            Some(&PageNotice::NotAllowed)
+        );
         assert_eq!(dispatch_actions(&mut state, Msg::Act(crash.clone())), [crash]);
         let start = Msg::Cluster(ClusterMsg::Start);
         state.dialogs.forms.keeps_cluster = false;

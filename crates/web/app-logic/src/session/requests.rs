@@ -2,8 +2,8 @@
 
 use std::collections::{BTreeMap, HashSet};
 
-use protocol::RequestId;
-use types::{id::StoreId, time::VirtualTime};
+use protocol::{RequestId, Run};
+use types::{id::StoreId, time::VirtualTime, until::Until};
 
 use crate::session::pending_actions::{PendingAction, PendingSpeed};
 
@@ -20,6 +20,10 @@ pub struct Requests {
     pub(crate) pending_speed: PendingSpeed,
     /// The stores that the scheduler is draining.
     pub(crate) draining: HashSet<StoreId>,
+    /// The event at which virtual time pauses next.
+    pub(crate) awaited: Option<Until>,
+    /// The run mode to request once the page is visible again. A newer request replaces it.
+    pub(crate) deferred_run: Option<Run>,
     pub(crate) next_id: RequestId,
 }
 

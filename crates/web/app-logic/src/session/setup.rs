@@ -50,7 +50,7 @@ pub struct Setup {
     pub run: Option<OtherRun>,
     /// The id or URL of the lesson to open.
     pub lesson: Option<String>,
-    /// The first step of a lesson or the first chapter of a playlist to show, counted from 0.
+    /// The step of the lesson or the chapter of the playlist, counted from 0.
     pub step: usize,
     /// The name of the course test to play. Cleared once it starts.
     pub test: Option<String>,

@@ -5,7 +5,7 @@ use protocol::Run;
 use serde::{Deserialize, Serialize};
 use types::frame::{Frame, Pace, PendingIo};
 
-use crate::Model;
+use crate::session::Session;
 
 /// How long a slowdown or a recovery must last before the page shows it, in real milliseconds.
 const DEBOUNCE_MS: f64 = 1_500.0;
@@ -114,7 +114,7 @@ impl SpeedMonitor {
     }
 }
 
-impl Model {
+impl Session {
     /// The current slowdown and its cause, or `None` if virtual time keeps up with the requested
     /// speed.
     #[must_use]

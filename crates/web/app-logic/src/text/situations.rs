@@ -16,7 +16,7 @@ impl Model {
     #[must_use]
     pub fn operation_detail(&self, operation: &OperationFrame) -> Option<Message> {
         let is_open = |other: &OperationFrame| other.state == OperationState::Open;
-        if is_open(operation) && !self.is_running() {
+        if is_open(operation) && !self.session.is_running() {
             return Some(Message::new("operation-paused"));
         }
         if let Some(store) = operation.asked {
@@ -27,8 +27,8 @@ impl Model {
             let sentence = Message::new(key).with("store", store.to_string());
             return Some(sentence.with("times", operation.sendings.to_string()));
         }
-        let mut all = self.frame.iter().flat_map(|frame| &frame.operations);
-        let is_queued = self.settings().has_sessions()
+        let mut all = self.session.frame.iter().flat_map(|frame| &frame.operations);
+        let is_queued = self.cluster().settings().has_sessions()
             && all.any(|other| other.id < operation.id && is_open(other));
         match operation.state {
             OperationState::Open if is_queued => Some(Message::new("operation-queued")),
@@ -46,7 +46,7 @@ impl Model {
         }
         let is_stale = operation.command.consistency() == Some(Consistency::Stale);
         let (mut key, mut messages) = (is_stale.then_some("served-by-stale-read"), 0);
-        let costs = self.frame.as_ref()?.costs.iter();
+        let costs = self.session.frame.as_ref()?.costs.iter();
         for cost in costs.filter(|cost| cost.operation == operation.id) {
             messages += u64::from(cost.messages);
             key = Some(match cost.served_by {
@@ -64,9 +64,10 @@ impl Model {
     /// cluster would be reset to.
     #[must_use]
     pub fn reset_prompt_key(&self) -> &'static str {
-        if self.setup.lesson.is_some() {
+        if self.session.setup.lesson.is_some() {
             "confirm-reset-step"
-        } else if self.host.script.is_some() || self.setup.continues_recording() {
+        } else if self.session.startup.script.is_some() || self.session.setup.continues_recording()
+        {
             "confirm-reset-scenario"
         } else {
             "confirm-reset"
@@ -136,7 +137,8 @@ mod tests {
     fn reset_prompt_mentions_scenario_in_exercise() {
         let mut state = open_page(frame(1_000));
         assert_eq!(state.reset_prompt_key(), "confirm-reset");
-        state.host.script = protocol::scenario::ScenarioScript::parse("before = ['campaign S1']");
+        state.session.startup.script =
+            protocol::scenario::ScenarioScript::parse("before = ['campaign S1']");
         assert_eq!(state.reset_prompt_key(), "confirm-reset-scenario");
     }
 }

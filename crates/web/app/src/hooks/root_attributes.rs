@@ -29,10 +29,10 @@ fn attributes(model: &Model) -> [(&'static str, String); 8] {
         ("data-theme", appearance.theme.name()),
         ("data-scale", if appearance.projector { "projector" } else { "normal" }),
         ("data-route", Route::of(model).name()),
-        ("data-phase", model.phase.name()),
-        ("data-time", if model.is_running() { "running" } else { "paused" }),
-        ("data-cluster", model.setup.cluster.as_str()),
-        ("data-disks", model.storage.disks.as_ref().map_or("", variants::disk_kind_name)),
+        ("data-phase", model.session.phase.name()),
+        ("data-time", if model.session.is_running() { "running" } else { "paused" }),
+        ("data-cluster", model.session.setup.cluster.as_str()),
+        ("data-disks", model.session.storage.disks.as_ref().map_or("", variants::disk_kind_name)),
     ]
     .map(|(name, value)| (name, value.to_owned()))
 }

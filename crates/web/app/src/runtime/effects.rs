@@ -92,7 +92,8 @@ impl Runtime {
     /// Sends a message to the conductor, or to the lab worker if it concerns a student's run.
     fn send_to_shown_cluster(&mut self, message: Box<ToConductor>) {
         let is_about_run = matches!(*message, ToConductor::Replay { .. } | ToConductor::Act { .. });
-        let lab_run = self.store.read(|model| model.lab_run.as_ref().map(|_| model.lab.run_number));
+        let lab_run =
+            self.store.read(|model| model.session.external.as_ref().map(|_| model.lab.run_number));
         match lab_run.filter(|_| is_about_run) {
             Some(run) => self.lab.send(&ToLab::Stage(run, StageRequest::Conductor(message))),
             None => self.conductor.send(&message),

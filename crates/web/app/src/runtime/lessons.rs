@@ -83,7 +83,8 @@ impl Runtime {
             Input::ToLesson(ToLesson::Conductor(Uint8Array::new(&bytes).to_vec()))
         }));
         // The worker needs a frame, and a paused conductor would not send one by itself.
-        if let Some(region) = self.store.read(|model| Some(model.frame.as_ref()?.region.id)) {
+        if let Some(region) = self.store.read(|model| Some(model.session.frame.as_ref()?.region.id))
+        {
             self.conductor.send(&ToConductor::Show(region));
             self.request_frame();
         }

@@ -80,9 +80,9 @@ impl Runtime {
 
     fn new(store: Store, inputs: Callback<Input>) -> Self {
         let events = inputs.reform(Input::Event);
-        let has_hooks = store.read(|model| model.setup.hooks);
+        let has_hooks = store.read(|model| model.session.setup.hooks);
         let hooks = has_hooks.then(|| TestHooks::install(inputs.reform(Input::ToConductor)));
-        let is_embed = store.read(|model| model.setup.embed);
+        let is_embed = store.read(|model| model.session.setup.embed);
         Self {
             conductor: Conductor::new(events.clone(), hooks),
             frames: FrameClock::new(inputs.clone()),

@@ -78,7 +78,7 @@ impl Session {
         self.sim.conductor_mut().enable_ui_client_history();
         self.history = HistoryChecker::new(!resumed);
         self.deliver_to_page(FromConductor::Opened {
-            cluster: self.page.setup.cluster.clone(),
+            cluster: self.page.session.setup.cluster.clone(),
             disks: DiskKind::IndexedDb,
             resumed,
         });
@@ -90,7 +90,7 @@ impl Session {
     }
 
     pub(super) fn frame(&self) -> &Frame {
-        self.page.frame.as_ref().expect("a frame is sent on connect")
+        self.page.session.frame.as_ref().expect("a frame is sent on connect")
     }
 
     /// Advances virtual time by `ms` and sends the new cluster state to the page. Fails if an
@@ -99,7 +99,7 @@ impl Session {
     pub(super) fn run_ms(&mut self, ms: u64) -> Result<()> {
         self.sim.run_ms(ms);
         self.send_frame();
-        self.leader_ms += ms * u64::from(self.page.leader().is_some());
+        self.leader_ms += ms * u64::from(self.page.cluster().leader().is_some());
         if let Some(violation) = self.sim.conductor().violation() {
             bail!("{violation}");
         }
@@ -245,7 +245,7 @@ impl Session {
 
     fn deliver_to_page(&mut self, message: FromConductor) {
         self.page.update(Event::Conductor(Box::new(message)), 0.0);
-        let shown = self.page.notices.drain(..);
+        let shown = self.page.session.notices.drain(..);
         self.notices.extend(shown.map(|notice| notice.what));
     }
 }

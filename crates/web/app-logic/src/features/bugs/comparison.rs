@@ -69,7 +69,7 @@ impl Comparison {
     /// The time at which both runs are shown.
     #[must_use]
     pub fn now(&self) -> VirtualTime {
-        let frame = self.runs[0].state.frame.as_ref();
+        let frame = self.runs[0].state.session.frame.as_ref();
         frame.map(|frame| frame.now).unwrap_or_default()
     }
 
@@ -77,10 +77,10 @@ impl Comparison {
     pub(crate) fn seek_to(&mut self, at: VirtualTime) {
         for run in &mut self.runs {
             let next = run.frames.partition_point(|frame| frame.now <= at);
-            run.state.frame = run.frames.get(next.saturating_sub(1)).cloned();
+            run.state.session.frame = run.frames.get(next.saturating_sub(1)).cloned();
         }
         let [first, second] = &self.runs;
-        let mut stores = first.state.stores();
+        let mut stores = first.state.cluster().stores();
         stores.retain(|store| {
             first.displayed_store_state(*store) != second.displayed_store_state(*store)
         });
@@ -96,18 +96,19 @@ impl ComparedRun {
         &self,
         store: StoreId,
     ) -> Option<(&ProcessStatus, Role, Term, LogPosition, LogIndex)> {
-        let store = self.state.store(store)?;
+        let store = self.state.cluster().store(store)?;
         Some((&store.status, store.role, store.term, store.last, store.commit))
     }
 
     fn new(frames: Vec<Frame>, page: &Model) -> Self {
         let mut state = Model::new(Setup::default(), page.appearance.theme, page.appearance.lang);
-        (state.phase, state.window.stage, state.window.small) = (Phase::Open, STAGE_SIZE, true);
+        (state.session.phase, state.window.stage, state.window.small) =
+            (Phase::Open, STAGE_SIZE, true);
         let record = |mut frame: Frame| {
             frame.pace.running = false;
-            state.history.feed.record(&frame);
-            state.history.timeline.record(&frame);
-            state.history.timeline.add_marks(&state.history.feed);
+            state.session.history.feed.record(&frame);
+            state.session.history.timeline.record(&frame);
+            state.session.history.timeline.add_marks(&state.session.history.feed);
             Rc::new(frame)
         };
         let frames = frames.into_iter().map(record).collect();

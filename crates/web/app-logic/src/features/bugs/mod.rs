@@ -20,8 +20,6 @@ pub struct ShownDemo {
     pub comparison: Option<Box<Comparison>>,
     /// The stores whose state differs from the other run in a comparison.
     pub(crate) different_stores: Vec<StoreId>,
-    /// The id of the scenario that is shown instead of the live run.
-    pub scenario: Option<&'static str>,
 }
 
 /// An injected bug that a run demonstrates.

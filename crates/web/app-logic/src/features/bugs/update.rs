@@ -14,19 +14,19 @@ impl Model {
     /// Whether a search for another schedule is in progress.
     #[must_use]
     pub fn is_searching_schedule(&self) -> bool {
-        self.requests.is_pending(&Purpose::Schedule)
+        self.session.requests.is_pending(&Purpose::Schedule)
     }
 
     pub(crate) fn request_other_schedule(&mut self) -> Vec<Effect> {
-        let (Some(violation), Some(bug)) = (&self.findings.violation, &self.demo.shown_bug) else {
+        let (Some(violation), Some(bug)) = (&self.session.violation, &self.demo.shown_bug) else {
             return Vec::new();
         };
         let (invariant, demo) = (violation.invariant, bug.demo.clone());
-        if self.past.is_none() || self.is_searching_schedule() {
+        if self.session.past.is_none() || self.is_searching_schedule() {
             return Vec::new();
         }
         let job = ReplayJob::OtherSchedule { demo, invariant };
-        vec![self.request_job(Purpose::Schedule, job)]
+        vec![self.session.request_job(Purpose::Schedule, job)]
     }
 
     /// Replaces the shown run with the schedule that was found.
@@ -36,7 +36,7 @@ impl Model {
         real_ms: f64,
     ) -> Vec<Effect> {
         // The user may have closed the run in the meantime.
-        let shown = self.past.as_ref().filter(|past| past.is_recording());
+        let shown = self.session.past.as_ref().filter(|past| past.is_recording());
         let (Some(resumes), Some(bug)) = (shown.map(|past| past.resumes), &mut self.demo.shown_bug)
         else {
             return Vec::new();
@@ -49,15 +49,15 @@ impl Model {
                 // Discard the effects: the replay worker already has the new run, and the cluster
                 // must stay paused.
                 drop(self.go_live());
-                self.requests.pending_speed = PendingSpeed::default();
+                self.session.requests.pending_speed = PendingSpeed::default();
                 let effects = self.on_run_opened(Ok(result), real_ms);
-                if let Some(past) = &mut self.past {
+                if let Some(past) = &mut self.session.past {
                     past.resumes = resumes;
                 }
                 effects
             }
             Err(error) => {
-                self.notify(PageNotice::NoMoment(error));
+                self.session.notify(PageNotice::NoMoment(error));
                 Vec::new()
             }
         }
@@ -66,15 +66,16 @@ impl Model {
     /// Opens the run for the bug named in the URL, once the symptom finder has provided its steps.
     pub(crate) fn open_bug_from_url(&mut self) -> Vec<Effect> {
         let demo = self.dialogs.finder.expanded_demo();
-        let Some(demo) = demo.filter(|demo| self.setup.bug.as_ref() == Some(&demo.bug)) else {
+        let Some(demo) = demo.filter(|demo| self.session.setup.bug.as_ref() == Some(&demo.bug))
+        else {
             return Vec::new();
         };
         let has_bug = true;
         let run = OtherRun::Bug { demo, has_bug };
-        if self.phase == Phase::Open && self.frame.is_some() {
+        if self.session.phase == Phase::Open && self.session.frame.is_some() {
             return self.open_run(run);
         }
-        self.setup.run = Some(run);
+        self.session.setup.run = Some(run);
         Vec::new()
     }
 
@@ -123,11 +124,11 @@ impl Model {
     /// else the one that the demo specifies.
     #[must_use]
     pub fn affected_store(&self, bug: &ShownBug) -> Option<StoreId> {
-        let store = match &self.findings.violation {
+        let store = match &self.session.violation {
             Some(violation) => violation.store,
             None => StoreId::new(bug.demo.store),
         };
-        self.store(store).map(|store| store.id)
+        self.cluster().store(store).map(|store| store.id)
     }
 }
 
@@ -208,7 +209,7 @@ mod tests {
         let answer = library.answer(question.expect("finder should be queried"));
         // The cluster is not open yet.
         assert_eq!(state.update(Event::Finder(Ok(answer)), 0.0), []);
-        state.phase = Phase::Open;
+        state.session.phase = Phase::Open;
         let frame = FromConductor::Frame(Box::new(frame(9_000)));
         match &receive(&mut state, frame)[..] {
             [ToConductor::Watch { id, run: OtherRun::Bug { demo, has_bug: true } }] => {
@@ -231,7 +232,7 @@ mod tests {
             _ => false,
         });
         assert!(seeks, "{sent:?}");
-        assert!(!state.is_playing_recording());
+        assert!(!state.session.is_playing_recording());
     }
 
     #[test]
@@ -261,11 +262,11 @@ mod tests {
         let sent = receive(&mut state, FromConductor::Replay { id, result });
         assert!(!sent.contains(&ToConductor::EndWatch), "{sent:?}");
         assert_eq!(state.demo.shown_bug.as_ref().map(|bug| bug.demo.seed), Some(7));
-        assert!(!state.is_running());
+        assert!(!state.session.is_running());
         let closed = self::sent_messages(state.update(Event::Msg(Msg::Past(PastMsg::GoLive)), 0.0));
         let expected = [ToConductor::EndWatch, ToConductor::Run(Run::Play)];
         assert_eq!(closed, expected);
-        let now = state.frame.as_ref().map(|frame| frame.now.get());
+        let now = state.session.frame.as_ref().map(|frame| frame.now.get());
         assert_eq!(now, Some(9_000));
         assert_eq!(state.update(search, 0.0), [], "no run is open");
     }
@@ -281,7 +282,7 @@ mod tests {
         };
         let result = Err(ReplayError::NoSchedule);
         receive(&mut state, FromConductor::Replay { id, result });
-        assert!(state.past.is_some());
-        assert_eq!(state.notices.len(), 1);
+        assert!(state.session.past.is_some());
+        assert_eq!(state.session.notices.len(), 1);
     }
 }

@@ -279,22 +279,24 @@ impl Model {
     /// The report that the headline shows. There is none for a time before the action.
     #[must_use]
     pub fn shown_report(&self) -> Option<&Report> {
-        let (report, frame) = (self.report.as_ref()?, self.frame.as_ref()?);
-        let is_covered = self.presenter.on || self.setup.lab || self.shows_recording();
+        let (report, frame) = (self.report.as_ref()?, self.session.frame.as_ref()?);
+        let is_covered =
+            self.presenter.on || self.session.setup.lab || self.session.shows_recording();
         // A small window has no space for the report next to a lesson or the recovery banner.
         let has_banner = || !(self.outage_text().is_empty() && self.recovery_texts().is_empty());
-        let has_space = match self.setup.embed {
-            true => self.setup.options.shows(Part::Stage),
+        let has_space = match self.session.setup.embed {
+            true => self.session.setup.options.shows(Part::Stage),
             false => !(self.window.small && (self.shows_lesson() || has_banner())),
         };
-        let is_earlier = self.past.is_some() && frame.now < report.start();
+        let is_earlier = self.session.past.is_some() && frame.now < report.start();
         (has_space && !is_covered && !is_earlier).then_some(report)
     }
 
     /// Whether the inspector can show what the reported action has changed.
     #[must_use]
     pub fn can_show_changes(&self) -> bool {
-        let has_inspector = !self.setup.embed || self.setup.options.shows(Part::Inspector);
+        let has_inspector =
+            !self.session.setup.embed || self.session.setup.options.shows(Part::Inspector);
         has_inspector && self.shown_report().and_then(Report::changed_store).is_some()
     }
 }

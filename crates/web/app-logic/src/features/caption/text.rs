@@ -33,14 +33,14 @@ impl Model {
     #[must_use]
     pub fn describe_report(&self, report: &Report) -> Headline {
         let request = |key| Message::new(key).with("what", describe_action(&report.action));
-        let now = self.frame.as_ref().map(|frame| frame.now);
-        let is_replaying = self.past.is_some() && now < Some(report.end).max(report.at);
+        let now = self.session.frame.as_ref().map(|frame| frame.now);
+        let is_replaying = self.session.past.is_some() && now < Some(report.end).max(report.at);
         let mut sentences = match (&report.failure, &report.after) {
             _ if is_replaying => vec![request("headline-replay")],
             (Some(failure), _) => describe_page_notice(failure),
             (None, None) => return Headline::default(),
             (None, Some(_)) if report.progress == Progress::Accepted => {
-                let key = match self.is_running() {
+                let key = match self.session.is_running() {
                     true => "headline-pending",
                     false => "headline-paused",
                 };
@@ -58,25 +58,26 @@ impl Model {
 
     /// Appends the shown region's status at the displayed time. Returns whether it has a quorum.
     fn describe_region_status(&self, report: &Report, sentences: &mut Vec<Message>) -> bool {
-        let (Some(region), all) = (self.region(), [self.stores()]) else {
+        let (Some(region), all) = (self.cluster().region(), [self.cluster().stores()]) else {
             return true;
         };
         let about = |key| Message::new(key).with("region", region.id.to_string());
-        let (running, voters) = (self.count_running_voters(&all[0]), self.voter_count());
+        let (running, voters) =
+            (self.cluster().count_running_voters(&all[0]), self.cluster().voter_count());
         if running < voters && !report.is_admin() {
             let sentence = Message::new("headline-running").with("running", running);
             sentences.push(sentence.with("voters", voters));
         }
-        let groups = match self.active_partition() {
+        let groups = match self.cluster().active_partition() {
             [] => &all,
             groups => groups,
         };
-        let Some(majority) = groups.iter().find(|group| self.has_quorum(group)) else {
+        let Some(majority) = groups.iter().find(|group| self.cluster().has_quorum(group)) else {
             sentences.push(about("headline-no-quorum"));
             return false;
         };
-        let leader = self.leader();
-        let leader = leader.filter(|it| majority.contains(&it.id) && self.is_up(it.id));
+        let leader = self.cluster().leader();
+        let leader = leader.filter(|it| majority.contains(&it.id) && self.cluster().is_up(it.id));
         let mut regions = report.before.regions.iter();
         let before = regions.find(|it| it.region.id == region.id);
         let key = match leader {

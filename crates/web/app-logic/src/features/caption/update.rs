@@ -44,14 +44,14 @@ impl Model {
             return Vec::new();
         };
         let region = report.region;
-        let is_shown = self.region().is_some_and(|shown| shown.id == region);
+        let is_shown = self.cluster().region().is_some_and(|shown| shown.id == region);
         match msg {
             ReportMsg::ShowChanges => {
                 let Some((store, tab)) = report.changed_store() else {
                     return Vec::new();
                 };
                 // A merge removes its source region.
-                let exists = self.frame.iter().any(|it| report.region_in(it).is_some());
+                let exists = self.session.frame.iter().any(|it| report.region_in(it).is_some());
                 let mut effects = self.update_store(StoreMsg::Inspect(store, tab), real_ms);
                 if exists && !is_shown {
                     effects.extend(self.update_region(RegionMsg::Show(region)));
@@ -62,7 +62,7 @@ impl Model {
                 let (start, end) = (report.start(), report.end.max(report.at.unwrap_or_default()));
                 let mut effects = self.cancel_view_jobs();
                 effects.extend(self.seek_and_show_region(Goal::Time(start), Some(region)));
-                if let Some(past) = &mut self.past {
+                if let Some(past) = &mut self.session.past {
                     past.replay_end = Some(end.plus(REPLAY_TAIL_US).min(past.live.now));
                     (past.speed, past.played_ms) =
                         (Some(Speed::Fixed(REPLAY_SPEED)), Some(real_ms));
@@ -81,13 +81,14 @@ impl Model {
     pub(crate) fn start_report(&mut self, id: RequestId, action: &Action) -> Vec<Effect> {
         use Permission::{Bugs, Client, Disks, Messages, Settings, Stores};
         self.close_report();
-        let Some(frame) = self.frame.clone().filter(|_| self.lab_run.is_none()) else {
+        let Some(frame) = self.session.frame.clone().filter(|_| self.session.external.is_none())
+        else {
             return Vec::new();
         };
-        let is_large =
-            frame.load.running.is_some() || self.commit_index() > MAX_COMMIT_TO_READ_ALL_DISKS;
+        let is_large = frame.load.running.is_some()
+            || self.cluster().commit_index() > MAX_COMMIT_TO_READ_ALL_DISKS;
         let report = Report::new(id, action.clone(), frame);
-        let mut stores = self.stores();
+        let mut stores = self.cluster().stores();
         match action.permission() {
             // These actions either write no rows themselves, or would race with the read.
             Bugs | Client | Disks | Messages | Settings | Stores => stores.clear(),
@@ -99,15 +100,16 @@ impl Model {
     }
 
     fn read_rows(&mut self, store: StoreId, purpose: Purpose) -> Effect {
-        let (id, query) = (self.new_request(purpose), Query::Rows(store));
+        let (id, query) = (self.session.new_request(purpose), Query::Rows(store));
         Effect::send(ToConductor::Query { id, query })
     }
 
     /// Removes the report, together with its pending queries and the notice that it stood in for.
     pub(crate) fn close_report(&mut self) {
         let failure = self.report.take().and_then(|report| report.failure);
-        self.notices.retain(|notice| Some(&notice.what) != failure.as_ref());
-        self.requests
+        self.session.notices.retain(|notice| Some(&notice.what) != failure.as_ref());
+        self.session
+            .requests
             .queries
             .retain(|_, purpose| !matches!(purpose, Purpose::RowsBefore | Purpose::RowsAfter));
     }

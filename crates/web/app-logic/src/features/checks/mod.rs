@@ -3,10 +3,6 @@
 pub mod verdicts;
 pub mod violation;
 
-use std::rc::Rc;
-
-use types::verdict::Violation;
-
 use crate::features::why::Why;
 
 /// A kind of result whose details the user can open.
@@ -23,8 +19,6 @@ pub enum Verdict {
 /// The results that the side panel can show in place of the inspector.
 #[derive(Debug, Clone, PartialEq, Default)]
 pub struct Findings {
-    /// The first invariant violation, if any.
-    pub violation: Option<Rc<Violation>>,
     /// The current *Why?* query, if any.
     pub why: Option<Why>,
     /// The verdict whose details are open, if any.

@@ -16,6 +16,7 @@ use crate::{
         events::feed::{Line, What},
         logs::log::{Slot, slot},
     },
+    session::Session,
 };
 
 /// Maximum number of events shown as causes of a violation.
@@ -42,24 +43,14 @@ impl Line {
 }
 
 impl Model {
-    /// The violation to display, if any. Returns `None` if the shown moment precedes the violation,
-    /// or if the live cluster has continued past it.
-    #[must_use]
-    pub fn visible_violation(&self) -> Option<&Violation> {
-        let (violation, frame) = (self.findings.violation.as_deref()?, self.frame.as_deref()?);
-        let has_happened = frame.event >= violation.moment.event;
-        let is_shown = self.past.is_some() || frame.now <= violation.moment.at;
-        (has_happened && is_shown).then_some(violation)
-    }
-
     /// The reason to highlight `store` on the stage, if any.
     #[must_use]
     pub fn store_mark(&self, store: StoreId) -> Option<Mark> {
-        let violation = self.visible_violation();
+        let violation = self.session.visible_violation();
         if violation.is_some_and(|violation| violation.store == store) {
             return Some(Mark::Violation);
         }
-        if self.is_violating_server(store) {
+        if self.session.is_violating_server(store) {
             return Some(Mark::Violation);
         }
         self.demo.different_stores.contains(&store).then_some(Mark::Difference)
@@ -68,8 +59,8 @@ impl Model {
     /// The log index of the visible violation, if it concerns an entry of the shown region.
     #[must_use]
     pub fn violated_index(&self) -> Option<LogIndex> {
-        let violation = self.visible_violation()?;
-        let is_shown = self.region()?.id == violation.region;
+        let violation = self.session.visible_violation()?;
+        let is_shown = self.cluster().region()?.id == violation.region;
         (is_shown && violation.index > LogIndex::ZERO).then_some(violation.index)
     }
 
@@ -77,9 +68,9 @@ impl Model {
     /// total number of voters. Returns `None` if no available frame has that information.
     #[must_use]
     pub fn replica_count_at_violation(&self) -> Option<(usize, usize)> {
-        let violation = self.findings.violation.as_deref()?;
-        let newest = self.past.as_ref().map(|past| &*past.live);
-        let mut frames = self.frame.as_deref().into_iter().chain(newest);
+        let violation = self.session.violation.as_deref()?;
+        let newest = self.session.past.as_ref().map(|past| &*past.live);
+        let mut frames = self.session.frame.as_deref().into_iter().chain(newest);
         let frame = frames.find(|frame: &&Frame| {
             let moment = violation.moment;
             frame.now == moment.at && frame.event >= moment.event
@@ -92,7 +83,7 @@ impl Model {
             Slot::Entry(other) => other.term == entry.term && entry.index <= store.durable,
             Slot::Compacted | Slot::Missing => false,
         };
-        let voters = self.voting_stores();
+        let voters = self.cluster().voting_stores();
         let holders = voters.iter().filter_map(|voter| store(*voter)).filter(holds);
         let is_region = frame.region.id == violation.region;
         is_region.then(|| (holders.count(), voters.len()))
@@ -101,7 +92,7 @@ impl Model {
     /// A store other than the violating one that became leader in the same term, if any.
     #[must_use]
     pub fn other_leader_in_violation_term(&self) -> Option<StoreId> {
-        let violation = self.findings.violation.as_deref()?;
+        let violation = self.session.violation.as_deref()?;
         let mut steps = violation.trace.iter();
         let is_leader = |seen: TraceEvent| seen == TraceEvent::Role(Role::Leader, violation.term);
         let found = steps.find(|step| step.store != violation.store && is_leader(step.seen));
@@ -112,10 +103,10 @@ impl Model {
     /// commits.
     #[must_use]
     pub fn violation_causes(&self) -> Vec<&Line> {
-        let Some(violation) = self.findings.violation.as_deref() else {
+        let Some(violation) = self.session.violation.as_deref() else {
             return Vec::new();
         };
-        let lines = self.history.feed.lines.iter();
+        let lines = self.session.history.feed.lines.iter();
         let before = lines.filter(|line| line.latest_event_time() <= violation.moment.at);
         let reasons = before.filter(|line| self.is_violation_cause(&line.what, violation));
         let mut reasons: Vec<&Line> = reasons.take(MAX_CAUSES).collect();
@@ -154,6 +145,18 @@ impl Model {
     }
 }
 
+impl Session {
+    /// The violation to display, if any. Returns `None` if the shown moment precedes the violation,
+    /// or if the live cluster has continued past it.
+    #[must_use]
+    pub fn visible_violation(&self) -> Option<&Violation> {
+        let (violation, frame) = (self.violation.as_deref()?, self.frame.as_deref()?);
+        let has_happened = frame.event >= violation.moment.event;
+        let is_shown = self.past.is_some() || frame.now <= violation.moment.at;
+        (has_happened && is_shown).then_some(violation)
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use std::rc::Rc;
@@ -183,7 +186,7 @@ mod tests {
             store.entries = vec![entry(if store.id.get() == 2 { 6 } else { 7 })];
         }
         let mut state = open_page(frame);
-        state.findings.violation = Some(Rc::new(Violation {
+        state.session.violation = Some(Rc::new(Violation {
             invariant: Invariant::CommittedOnQuorum,
             store: StoreId::new(2),
             region: RegionId::new(1),
@@ -201,10 +204,10 @@ mod tests {
 
     #[test]
     fn violation_is_visible_only_at_its_time_in_live_view() {
-        assert_eq!(page_with_violation(3_999).visible_violation(), None);
-        assert!(page_with_violation(4_000).visible_violation().is_some());
+        assert_eq!(page_with_violation(3_999).session.visible_violation(), None);
+        assert!(page_with_violation(4_000).session.visible_violation().is_some());
         // The live run has continued past the violation.
-        assert_eq!(page_with_violation(5_000).visible_violation(), None);
+        assert_eq!(page_with_violation(5_000).session.visible_violation(), None);
     }
 
     #[test]
@@ -233,9 +236,9 @@ mod tests {
         };
         let mut earlier = frame(3_000);
         earlier.facts = vec![role(3, 2_900, Role::Leader), role(1, 2_950, Role::Follower)];
-        state.history.feed.record_action(VirtualTime::new(2_000), &Action::Heal, &[]);
-        state.history.feed.record(&earlier);
-        state.history.feed.record_action(VirtualTime::new(4_500), &Action::Heal, &[]);
+        state.session.history.feed.record_action(VirtualTime::new(2_000), &Action::Heal, &[]);
+        state.session.history.feed.record(&earlier);
+        state.session.history.feed.record_action(VirtualTime::new(4_500), &Action::Heal, &[]);
         let reasons = state.violation_causes();
         let times: Vec<u64> = reasons.iter().map(|line| line.latest_event_time().get()).collect();
         assert_eq!(times, [2_000, 2_900]);

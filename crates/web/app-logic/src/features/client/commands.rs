@@ -3,7 +3,7 @@
 use types::{action::Action, permission::Permission};
 
 use crate::{
-    Model, Msg, Overlay,
+    Msg, Overlay,
     commands::{Definition, DisabledReason},
 };
 
@@ -34,17 +34,8 @@ pub static STOP_WORKLOAD: Definition = Definition {
     allowed_by: Some(Permission::Client),
     icon: "pause",
     label: "action-stop-workload",
-    ..Definition::new(|state, ()| match state.has_workload() {
+    ..Definition::new(|state, ()| match state.cluster().has_workload() {
         true => Ok(Msg::Act(Action::Workload(None))),
         false => Err(DisabledReason::NoWorkload),
     })
 };
-
-impl Model {
-    /// Whether a workload is running in the displayed frame.
-    #[must_use]
-    pub fn has_workload(&self) -> bool {
-        let frame = self.frame.as_ref();
-        frame.is_some_and(|frame| frame.load.running.is_some())
-    }
-}

@@ -49,7 +49,7 @@ impl OperationView {
     /// The operations in the displayed frame, newest first.
     #[must_use]
     pub fn list(model: &Model) -> Vec<Self> {
-        let Some(frame) = &model.frame else {
+        let Some(frame) = &model.session.frame else {
             return Vec::new();
         };
         frame.operations.iter().rev().map(|operation| Self::new(model, frame, operation)).collect()
@@ -92,7 +92,7 @@ fn describe_wait(model: &Model, frame: &Frame, operation: &OperationFrame) -> Me
         (Some(entry), _) if operation.sendings > 1 => {
             Message::new("result-merging").with("region", entry.region.id.to_string())
         }
-        (_, Some(store)) if operation.sendings <= 1 && model.is_running() => {
+        (_, Some(store)) if operation.sendings <= 1 && model.session.is_running() => {
             Message::new("result-waiting").with("store", store.to_string())
         }
         _ => model.operation_detail(operation).unwrap_or_else(|| Message::new("operation-open")),
@@ -187,7 +187,8 @@ mod tests {
     }
 
     fn status(frame: &Frame) -> String {
-        let model = Model { frame: Some(Rc::new(frame.clone())), ..Model::default() };
+        let mut model = Model::default();
+        model.session.frame = Some(Rc::new(frame.clone()));
         text::english().format_arg(&OperationView::list(&model)[0].status)
     }
 
@@ -210,6 +211,7 @@ mod tests {
     fn retry_names_the_merging_region() {
         let mut frame = frame_with_put(OperationState::Open, 2);
         frame.regions.push(RegionFrame {
+            is_frozen: false,
             region: frame.region.clone(),
             leader: None,
             term: Term::new(1),

@@ -54,9 +54,9 @@ pub fn choices(field: Field, stores: &[StoreId]) -> Vec<Choice> {
 /// The locale key of the reason why the form cannot send a command of this kind.
 #[must_use]
 pub fn disabled_reason(model: &Model, kind: CommandKind) -> Option<&'static str> {
-    if model.phase != Phase::Open {
+    if model.session.phase != Phase::Open {
         Some("client-not-open")
-    } else if !model.setup.options.allows(Permission::Client) {
+    } else if !model.session.setup.options.allows(Permission::Client) {
         Some("client-not-allowed")
     } else if !model.client.supports(kind) {
         Some("client-default-family-only")
@@ -68,7 +68,7 @@ pub fn disabled_reason(model: &Model, kind: CommandKind) -> Option<&'static str>
 /// The throughput and latency of the running workload. Empty if none runs.
 #[must_use]
 pub fn workload_statistics(model: &Model) -> Vec<inspector::Field> {
-    let Some(load) = model.frame.as_ref().map(|frame| &frame.load) else {
+    let Some(load) = model.session.frame.as_ref().map(|frame| &frame.load) else {
         return Vec::new();
     };
     if load.running.is_none() {

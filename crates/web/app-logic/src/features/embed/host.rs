@@ -163,21 +163,21 @@ impl Model {
     /// Formats an event message for the host page. `detail` is a JSON object.
     #[must_use]
     pub fn format_event(&self, name: &str, detail: &Value) -> String {
-        let now_us = self.frame.as_ref().map_or(0, |frame| frame.now.get());
+        let now_us = self.session.frame.as_ref().map_or(0, |frame| frame.now.get());
         add_prefix(&json!({ "event": name, "time": now_us as f64 / 1e6, "detail": detail }))
     }
 
     /// The state of the cluster as JSON, without the time.
     #[must_use]
     pub fn state_json(&self) -> Value {
-        let leader = self.leader();
+        let leader = self.cluster().leader();
         let stores: Vec<Value> =
-            self.frame.iter().flat_map(|frame| &frame.stores).map(store_json).collect();
+            self.session.frame.iter().flat_map(|frame| &frame.stores).map(store_json).collect();
         json!({
             "leader": leader.map(|leader| leader.id.get()),
             "term": leader.map(|leader| leader.term.get()),
-            "commit": self.commit_index().get(),
-            "broken": self.frame.as_deref().and_then(violation_label),
+            "commit": self.cluster().commit_index().get(),
+            "broken": self.session.frame.as_deref().and_then(violation_label),
             "stores": stores,
         })
     }

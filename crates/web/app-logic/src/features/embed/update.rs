@@ -24,13 +24,13 @@ impl Model {
     /// Fetches the recording or scenario file that is needed before the cluster can open. Returns
     /// `None` if no file is needed.
     pub(crate) fn fetch_required_file(&mut self) -> Option<Effect> {
-        let options = &self.setup.options;
-        if self.setup.continues_recording() {
+        let options = &self.session.setup.options;
+        if self.session.setup.continues_recording() {
             let recording = options.recording.clone();
-            let recording = recording.filter(|_| self.setup.run.is_none());
+            let recording = recording.filter(|_| self.session.setup.run.is_none());
             return recording.map(Effect::FetchRecording);
         }
-        if self.host.script.is_some() || !self.setup.is_scenario_live() {
+        if self.session.startup.script.is_some() || !self.session.setup.is_scenario_live() {
             return None;
         }
         match options.file.clone() {
@@ -41,18 +41,20 @@ impl Model {
 
     /// Marks the run as loading while an embed's cluster replays its recording.
     pub(crate) fn mark_run_loading(&mut self) {
-        let is_continued = self.setup.continues_recording() || self.reload.replays_exercise;
-        if is_continued && !self.is_opening_run() {
-            self.new_request(Purpose::OpenRun);
+        let is_continued = self.session.setup.continues_recording() || self.reload.replays_exercise;
+        if is_continued && !self.session.is_opening_run() {
+            self.session.new_request(Purpose::OpenRun);
         }
     }
 
     /// Handles the download of the recording named in the URL. The standalone page shows the
     /// recording, whereas an embed resumes the cluster from the recording's end.
     pub(crate) fn on_recording_loaded(&mut self, result: Result<Vec<u8>, String>) -> Vec<Effect> {
-        let is_continued = self.setup.continues_recording();
+        let is_continued = self.session.setup.continues_recording();
         match result {
-            Ok(recording) if is_continued => self.setup.run = Some(OtherRun::Recording(recording)),
+            Ok(recording) if is_continued => {
+                self.session.setup.run = Some(OtherRun::Recording(recording))
+            }
             Ok(recording) => return self.open_run(OtherRun::Recording(recording)),
             Err(reason) => self.abandon_recording(reason),
         }
@@ -65,51 +67,47 @@ impl Model {
     /// Discards a recording that cannot be loaded or replayed, and notifies the user. Also drops
     /// the exercise goal, which does not apply to the fallback cluster.
     pub(crate) fn abandon_recording(&mut self, reason: String) {
-        let options = &mut self.setup.options;
-        (self.setup.run, options.recording, options.goal) = (None, None, None);
-        self.requests.discard(&Purpose::OpenRun);
-        self.notify(PageNotice::NoRecording(ReplayError::Recording { reason }));
+        let options = &mut self.session.setup.options;
+        (self.session.setup.run, options.recording, options.goal) = (None, None, None);
+        self.session.requests.discard(&Purpose::OpenRun);
+        self.session.notify(PageNotice::NoRecording(ReplayError::Recording { reason }));
     }
 
     /// Handles the loaded scenario file and opens its cluster.
     pub(crate) fn on_scenario_loaded(&mut self, text: &str) -> Vec<Effect> {
         let Some(script) = ScenarioScript::parse(text) else {
             // The file is invalid, so open the cluster without a scenario.
-            self.setup.options.scenario = None;
+            self.session.setup.options.scenario = None;
             self.report_host_error("cannot read the scenario file");
             return self.open_cluster(false);
         };
-        self.setup.settings = script.settings;
-        self.host.script = Some(script);
+        self.session.setup.settings = script.settings;
+        self.session.startup.script = Some(script);
         self.open_cluster(false)
     }
 
     /// Whether the cluster should open paused. A cluster with a scenario always does, so that no
     /// events occur before the scenario's script runs.
     pub(crate) fn starts_paused(&self) -> bool {
-        self.host.script.is_some() || self.setup.options.is_paused || self.reload.was_paused()
-    }
-
-    /// Whether the cluster is still being prepared for its scenario. A step or an action now would
-    /// change the starting state of the exercise.
-    pub(crate) const fn is_preparing_scenario(&self) -> bool {
-        self.host.script.is_some() && self.setup.lesson.is_none() && !self.host.is_ready
+        self.session.startup.script.is_some()
+            || self.session.setup.options.is_paused
+            || self.reload.was_paused()
     }
 
     /// Runs the scenario's script on a new cluster, or starts immediately if there is none.
     pub(crate) fn start_embed(&mut self) -> Vec<Effect> {
-        (self.host.is_ready, self.host.is_reached) = (false, None);
+        (self.session.startup.is_ready, self.session.startup.is_reached) = (false, None);
         self.mark_run_loading();
-        match &self.host.script {
+        match &self.session.startup.script {
             _ if self.reload.replays_exercise => Vec::new(),
             Some(script) => vec![Effect::send(ToConductor::Script {
                 lines: script.lines.clone(),
                 sequel: script.sequel.clone(),
                 line_numbers: script.line_numbers.clone(),
-                at: self.setup.options.at,
+                at: self.session.setup.options.at,
             })],
             // Wait for the conductor to finish replaying the recording.
-            None if self.setup.continues_recording() => Vec::new(),
+            None if self.session.setup.continues_recording() => Vec::new(),
             None => self.start_with_url_options(),
         }
     }
@@ -117,28 +115,30 @@ impl Model {
     /// Starts the cluster after the scenario's script has finished. `result` is `Ok(true)` if the
     /// cluster is past the scenario's key moment.
     pub(crate) fn on_script_finished(&mut self, result: Result<bool, String>) -> Vec<Effect> {
-        if self.setup.cluster.is_branch() {
+        if self.session.setup.cluster.is_branch() {
             self.reload.is_replayed = true;
             return match self.reload.was_paused() {
                 true => Vec::new(),
-                false => self.run(Run::Play),
+                false => self.session.run(Run::Play),
             };
         }
         let is_after = result == Ok(true);
         match result {
             Ok(_) => {
-                self.requests.discard(&Purpose::OpenRun);
-                self.host.part = Some(match self.setup.options.at {
+                self.session.requests.discard(&Purpose::OpenRun);
+                self.session.startup.part = Some(match self.session.setup.options.at {
                     _ if is_after => ScenarioPart::After,
                     Some(_) => ScenarioPart::Before,
                     None => ScenarioPart::Subject,
                 });
             }
             Err(reason) if self.is_replaying_exercise() => return self.abandon_exercise(reason),
-            Err(reason) if self.setup.continues_recording() => self.abandon_recording(reason),
+            Err(reason) if self.session.setup.continues_recording() => {
+                self.abandon_recording(reason)
+            }
             Err(reason) => self.abandon_scenario(&reason),
         }
-        match self.host.is_ready {
+        match self.session.startup.is_ready {
             // The cluster was already started by an earlier result from the same script.
             true => Vec::new(),
             false => self.start_with_url_options(),
@@ -147,38 +147,39 @@ impl Model {
 
     /// Reports which line of the scenario failed, and drops the goal that depended on it.
     fn abandon_scenario(&mut self, reason: &str) {
-        self.setup.options.goal = None;
-        let name = self.files.live.as_ref().map_or("scenario", |file| &file.name);
-        self.notify(PageNotice::File(format!("{name}, {reason}")));
+        self.session.setup.options.goal = None;
+        let name = self.session.startup.file.as_ref().map_or("scenario", |file| &file.name);
+        self.session.notify(PageNotice::File(format!("{name}, {reason}")));
     }
 
     /// Applies the region, speed, goal and pause state from the URL, and marks the embed as ready.
     fn start_with_url_options(&mut self) -> Vec<Effect> {
         let options = self.start_options();
         let restored = self.reload.exercise.as_ref().filter(|_| self.reload.replays_exercise);
-        self.host.is_reached = restored.and_then(|run| run.is_reached);
+        self.session.startup.is_reached = restored.and_then(|run| run.is_reached);
         let ready = self.mark_ready();
         let mut effects = Vec::new();
         if let Some(region) = options.region {
             effects.push(Effect::send(ToConductor::Show(region)));
         }
         // A scenario scripts its pauses, and the automatic speed would not skip them.
-        let is_watched =
-            options.scenario.is_some() || (self.files.live.is_some() && options.goal.is_none());
+        let is_watched = options.scenario.is_some()
+            || (self.session.startup.file.is_some() && options.goal.is_none());
         let default = if is_watched { Speed::Fixed(SCENARIO_SPEED) } else { Speed::Auto };
-        effects.extend(self.run(options.speed.unwrap_or(default).into()));
+        effects.extend(self.session.run(options.speed.unwrap_or(default).into()));
         let run = match options.until {
             Some(until) => Run::Until(until),
             None if options.is_paused => Run::Pause,
             None => Run::Play,
         };
         if self.host.is_hidden {
-            effects.extend(self.run(Run::Pause));
-            self.host.resumes = (run != Run::Pause).then_some(run);
-        } else if run != Run::Play || self.setup.is_scenario_live() || self.starts_paused() {
-            effects.extend(self.run(run));
+            effects.extend(self.session.run(Run::Pause));
+            self.session.requests.deferred_run = (run != Run::Pause).then_some(run);
+        } else if run != Run::Play || self.session.setup.is_scenario_live() || self.starts_paused()
+        {
+            effects.extend(self.session.run(run));
         }
-        if let Some(goal) = options.goal.filter(|_| self.host.is_reached.is_none()) {
+        if let Some(goal) = options.goal.filter(|_| self.session.startup.is_reached.is_none()) {
             effects.push(Effect::Lesson(Box::new(ToLesson::Goal(goal))));
         }
         effects.extend(ready);
@@ -188,15 +189,15 @@ impl Model {
     /// Marks the embed as ready for requests from the host page.
     fn mark_ready(&mut self) -> Option<Effect> {
         self.host.last_report = None;
-        let was_ready = std::mem::replace(&mut self.host.is_ready, true);
-        self.host.is_ready_pending |= self.setup.embed && !was_ready;
+        let was_ready = std::mem::replace(&mut self.session.startup.is_ready, true);
+        self.host.is_ready_pending |= self.session.setup.embed && !was_ready;
         self.report_ready()
     }
 
     /// Sends the pending `ready` event to the host page. Waits for the first frame, because the
     /// reported state would otherwise have no stores.
     pub(crate) fn report_ready(&mut self) -> Option<Effect> {
-        let can_report = self.host.is_ready && self.frame.is_some();
+        let can_report = self.session.startup.is_ready && self.session.frame.is_some();
         let is_due = can_report && std::mem::take(&mut self.host.is_ready_pending);
         is_due.then(|| Effect::PostToHost(self.format_event("ready", &json!({}))))
     }
@@ -204,16 +205,16 @@ impl Model {
     /// Pauses virtual time while the embed is not visible.
     pub(crate) fn set_visible(&mut self, is_visible: bool) -> Vec<Effect> {
         self.host.is_hidden = !is_visible;
-        match (is_visible, self.host.resumes.take()) {
-            (true, Some(run)) => self.run(run),
-            (false, None) if self.is_running() && self.past.is_none() => {
-                let until = self.host.awaited;
-                let pause = self.run(Run::Pause);
-                self.host.resumes = Some(until.map_or(Run::Play, Run::Until));
+        match (is_visible, self.session.requests.deferred_run.take()) {
+            (true, Some(run)) => self.session.run(run),
+            (false, None) if self.session.is_running() && self.session.past.is_none() => {
+                let until = self.session.requests.awaited;
+                let pause = self.session.run(Run::Pause);
+                self.session.requests.deferred_run = Some(until.map_or(Run::Play, Run::Until));
                 pause
             }
             (_, saved) => {
-                self.host.resumes = saved;
+                self.session.requests.deferred_run = saved;
                 Vec::new()
             }
         }
@@ -248,8 +249,8 @@ impl Model {
     /// Shows a notice for an invalid request from the host page.
     fn report_host_error(&mut self, reason: &str) -> Vec<Effect> {
         // Show only the latest error, so that notices do not cover the stage.
-        self.notices.retain(|notice| !matches!(notice.what, PageNotice::Host(_)));
-        self.notify(PageNotice::Host(reason.to_owned()));
+        self.session.notices.retain(|notice| !matches!(notice.what, PageNotice::Host(_)));
+        self.session.notify(PageNotice::Host(reason.to_owned()));
         Vec::new()
     }
 
@@ -262,7 +263,7 @@ impl Model {
         if let HostCommand::InView(is_visible) = command {
             return self.set_visible(is_visible);
         }
-        if self.phase != Phase::Open || !self.host.is_ready {
+        if self.session.phase != Phase::Open || !self.session.startup.is_ready {
             return self.reject_request(id, "the cluster is not ready");
         }
         let mut effects = match command {
@@ -282,7 +283,7 @@ impl Model {
             HostCommand::GoLive => self.go_live(),
             HostCommand::Run(run) => {
                 let mut effects = self.go_live();
-                effects.extend(self.run(run));
+                effects.extend(self.session.run(run));
                 effects
             }
         };
@@ -295,21 +296,21 @@ impl Model {
         host_request: RequestId,
         at: Option<VirtualTime>,
     ) -> Vec<Effect> {
-        let Some(frame) = self.frame.clone() else {
+        let Some(frame) = self.session.frame.clone() else {
             return self.reject_request(host_request, "the cluster is not open");
         };
         let region = frame.region.id;
         let mut effects = Vec::new();
         let go = |to| ReplayJob::Go { to, region };
         if let Some(at) = at {
-            effects.push(self.request_job(Purpose::Act, go(Goal::Time(at))));
+            effects.push(self.session.request_job(Purpose::Act, go(Goal::Time(at))));
         }
-        let is_live = at.is_none() && self.past.is_none();
+        let is_live = at.is_none() && self.session.past.is_none();
         let job = ReplayJob::Share { is_live };
-        effects.push(self.request_job(Purpose::HostLink(host_request), job));
-        if at.is_some() && self.past.is_some() {
+        effects.push(self.session.request_job(Purpose::HostLink(host_request), job));
+        if at.is_some() && self.session.past.is_some() {
             // Seek back to the shown moment, because later replay jobs assume that position.
-            effects.push(self.request_job(Purpose::Act, go(Goal::Event(frame.event))));
+            effects.push(self.session.request_job(Purpose::Act, go(Goal::Event(frame.event))));
         }
         effects
     }
@@ -319,7 +320,7 @@ impl Model {
         let (FromConductor::Acted { id, .. } | FromConductor::Replay { id, .. }) = message else {
             return Vec::new();
         };
-        let answer = match (self.requests.queries.get(id), message) {
+        let answer = match (self.session.requests.queries.get(id), message) {
             (Some(Purpose::HostAct(host_request)), FromConductor::Acted { result, .. }) => {
                 match result {
                     Ok(_) => Effect::PostToHost(host::response(*host_request, Value::Null)),
@@ -347,7 +348,7 @@ impl Model {
 
     /// Sends the cluster's state to the host page if it changed.
     pub(crate) fn report_state_to_host(&mut self) -> Option<Effect> {
-        if !self.setup.embed || !self.host.is_ready {
+        if !self.session.setup.embed || !self.session.startup.is_ready {
             return None;
         }
         let report = self.state_json();
@@ -361,7 +362,7 @@ impl Model {
 
     /// Reports to the host page which quiz answer the reader chose, and whether it is correct.
     pub(crate) fn report_quiz_answer(&self, nth: usize) -> Option<Effect> {
-        let view = self.lessons.open.as_ref().filter(|_| self.setup.embed)?;
+        let view = self.lessons.open.as_ref().filter(|_| self.session.setup.embed)?;
         let is_correct = view.answers.get(nth)?.correct;
         let detail = json!({ "step": view.step + 1, "answer": nth + 1, "correct": is_correct });
         Some(Effect::PostToHost(self.format_event("answer", &detail)))
@@ -371,7 +372,7 @@ impl Model {
     pub(crate) fn report_lesson_step(&mut self, view: &LessonView) -> Vec<Effect> {
         if view.state == StepState::Preparing {
             self.host.step = None;
-            self.host.is_ready = false;
+            self.session.startup.is_ready = false;
             return Vec::new();
         }
         if self.host.step.replace(view.step) == Some(view.step) {
@@ -379,7 +380,7 @@ impl Model {
         }
         let detail = json!({ "step": view.step + 1, "steps": view.steps });
         let event = Effect::PostToHost(self.format_event("step", &detail));
-        let event = self.setup.embed.then_some(event);
+        let event = self.session.setup.embed.then_some(event);
         self.mark_ready().into_iter().chain(event).collect()
     }
 
@@ -389,7 +390,7 @@ impl Model {
             return self.report_host_error(reason);
         }
         let is_reached = *result == GoalResult::Reached;
-        self.host.is_reached = Some(is_reached);
+        self.session.startup.is_reached = Some(is_reached);
         let detail = json!({ "reached": is_reached });
         vec![Effect::PostToHost(self.format_event("goal", &detail))]
     }
@@ -433,7 +434,7 @@ mod tests {
     fn embed_pauses_when_hidden_and_resumes_when_visible() {
         let mut state = open_page(frame(1_000));
         let until = Run::Until(UntilEvent::Leader.anywhere());
-        state.run(until);
+        state.session.run(until);
         assert_eq!(sent_run_commands(state.set_visible(false)), [Run::Pause]);
         assert_eq!(sent_run_commands(state.set_visible(false)), []);
         assert_eq!(sent_run_commands(state.set_visible(true)), [until]);
@@ -447,8 +448,8 @@ mod tests {
         state.set_visible(false);
         state.update(Event::Host("raft-playground/1 7 pause".to_owned()), 0.0);
         assert_eq!(sent_run_commands(state.set_visible(true)), []);
-        state.run(Run::Play);
-        state.run(Run::Pause);
+        state.session.run(Run::Play);
+        state.session.run(Run::Pause);
         assert_eq!(sent_run_commands(state.set_visible(false)), []);
         assert_eq!(sent_run_commands(state.set_visible(true)), []);
     }
@@ -456,10 +457,10 @@ mod tests {
     #[test]
     fn embed_cannot_open_another_run() {
         let mut state = open_page(frame(1_000));
-        state.setup.embed = true;
+        state.session.setup.embed = true;
         let scenario = OtherRun::BuiltIn("figure-8".to_owned());
         assert_eq!(state.open_run(scenario), []);
-        assert_eq!(state.notices.len(), 1);
+        assert_eq!(state.session.notices.len(), 1);
     }
 
     #[test]
@@ -468,7 +469,7 @@ mod tests {
         let mut request = |line: &str, real_ms: f64| {
             let message = format!("raft-playground/1 7 {line}");
             let effects = state.update(Event::Host(message), real_ms);
-            (effects.len(), state.notices.len())
+            (effects.len(), state.session.notices.len())
         };
         assert_eq!(request("state", 0.0), (1, 0));
         assert_eq!(request("pause", 0.0), (2, 0));
@@ -485,7 +486,7 @@ mod tests {
             let mut state = open_page(frame(1_000));
             let pairs = [("embed", "1"), ("recording", "a"), ("goal", "leads(S1)")];
             let pairs = pairs.map(|(name, text)| (name.to_owned(), text.to_owned()));
-            state.setup = crate::session::setup::Setup::from_pairs(pairs);
+            state.session.setup = crate::session::setup::Setup::from_pairs(pairs);
             assert_eq!(state.open_cluster(false), [Effect::FetchRecording("a".to_owned())]);
             let opened = state.update(Event::Recording(Ok(vec![7])), 0.0);
             let Some(Effect::Send(message)) = opened.first() else {
@@ -494,13 +495,13 @@ mod tests {
             let recording = Some(vec![7]);
             assert!(matches!(&**message, ToConductor::Open { recording: sent, .. }
                 if *sent == recording));
-            state.phase = Phase::Open;
+            state.session.phase = Phase::Open;
             assert_eq!(state.start_embed(), []);
             let is_replayed = result.is_ok();
             let effects = state.on_script_finished(result);
             let sets_goal = |effect: &Effect| matches!(effect, Effect::Lesson(_));
             assert_eq!(effects.iter().any(sets_goal), is_replayed);
-            assert_eq!(state.notices.len(), usize::from(!is_replayed));
+            assert_eq!(state.session.notices.len(), usize::from(!is_replayed));
             assert_eq!(sent_run_commands(effects).last(), Some(&Run::Play));
         }
     }
@@ -508,11 +509,11 @@ mod tests {
     #[test]
     fn embed_is_ready_after_first_frame() {
         let mut state = open_page(frame(1_000));
-        state.setup.embed = true;
-        let first = state.frame.take();
+        state.session.setup.embed = true;
+        let first = state.session.frame.take();
         let is_host_event = |effect: &Effect| matches!(effect, Effect::PostToHost(_));
         assert!(!state.start_embed().iter().any(is_host_event));
-        state.frame = first;
+        state.session.frame = first;
         assert!(state.report_ready().as_ref().is_some_and(is_host_event));
         assert_eq!(state.report_ready(), None);
     }
@@ -520,15 +521,15 @@ mod tests {
     #[test]
     fn scenario_applies_settings_and_script_before_playing() {
         let mut state = open_page(frame(1_000));
-        state.setup.embed = true;
-        state.setup.options.scenario = Some("figure-8");
+        state.session.setup.embed = true;
+        state.session.setup.options.scenario = Some("figure-8");
         assert_eq!(state.open_cluster(false), [Effect::FetchScenario("figure-8")]);
         let text = "settings = { stores = 3 }\nbefore = [\n  \"campaign S1\",\n]\n\n\
             after = [\n  \"crash S1\",\n]\n";
         let opened = state.on_scenario_loaded(text);
         assert!(matches!(&opened[..], [Effect::Send(open)]
             if matches!(**open, ToConductor::Open { is_paused: true, .. })));
-        assert_eq!(state.setup.settings.stores, 3);
+        assert_eq!(state.session.setup.settings.stores, 3);
         let script = ToConductor::Script {
             lines: vec!["campaign S1".to_owned()],
             sequel: vec!["crash S1".to_owned()],
@@ -536,9 +537,9 @@ mod tests {
             at: None,
         };
         assert_eq!(state.start_embed(), [Effect::send(script)]);
-        assert!(!state.host.is_ready);
-        state.phase = Phase::Open;
+        assert!(!state.session.startup.is_ready);
+        state.session.phase = Phase::Open;
         assert_eq!(sent_run_commands(state.on_script_finished(Ok(false))).last(), Some(&Run::Play));
-        assert!(state.host.is_ready);
+        assert!(state.session.startup.is_ready);
     }
 }

@@ -51,10 +51,11 @@ impl EventView {
     /// The newest `limit` events that pass the filter.
     #[must_use]
     pub fn list(model: &Model, limit: usize) -> Vec<Self> {
-        let Some(frame) = &model.frame else {
+        let Some(frame) = &model.session.frame else {
             return Vec::new();
         };
         model
+            .session
             .history
             .feed
             .lines
@@ -67,11 +68,11 @@ impl EventView {
 
     #[must_use]
     pub fn new(model: &Model, frame: &Frame, line: &Line) -> Self {
-        let is_prepared = model.shows_recording() || model.shows_lesson();
+        let is_prepared = model.session.shows_recording() || model.shows_lesson();
         let actor = if is_prepared { Author::Script } else { Author::User };
         let (author, text) = match &line.what {
             What::Fact(fact) => {
-                let text = facts::describe(fact, frame, &model.history.feed.peers);
+                let text = facts::describe(fact, frame, &model.session.history.feed.peers);
                 let text = match &line.repeats {
                     Some(repeats) => describe_repeats(text, fact, repeats),
                     None => text,

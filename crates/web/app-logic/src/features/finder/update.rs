@@ -158,15 +158,16 @@ impl Model {
     ///
     /// Fails if there is no leader or no suitable follower.
     pub fn resolve_target_store(&self, target: Target) -> Result<StoreId, DisabledReason> {
-        let leader = self.region_leader()?;
+        let leader = self.cluster().region_leader()?;
         if target == Target::Leader {
             return Ok(leader);
         }
         let is_follower = |store: &StoreId| {
-            let is_running = self.store(*store).is_some_and(|store| is_alive(&store.status));
+            let is_running =
+                self.cluster().store(*store).is_some_and(|store| is_alive(&store.status));
             *store != leader && is_running
         };
-        let voting = self.voting_stores();
+        let voting = self.cluster().voting_stores();
         let selected =
             self.stage.selected.filter(|store| voting.contains(store) && is_follower(store));
         let other = || voting.iter().copied().find(is_follower);
@@ -191,15 +192,15 @@ impl Model {
         // A recording cannot be changed, so inject the bug into the live cluster.
         let mut effects = self.go_live();
         // Elections and steps make no progress while virtual time is paused.
-        if !self.is_running() {
-            effects.extend(self.run(Run::Play));
+        if !self.session.is_running() {
+            effects.extend(self.session.run(Run::Play));
         }
         let Ok(store) = self.resolve_target_store(demo.target) else {
             self.dialogs.finder.waiting = Some((title, demo));
             return effects;
         };
         effects.extend(self.remove_bug(real_ms));
-        let stores = if demo.is_everywhere { self.stores() } else { vec![store] };
+        let stores = if demo.is_everywhere { self.cluster().stores() } else { vec![store] };
         let rules = stores.iter().map(|store| rule_msg(*store, Some(&demo.bug)));
         let select = Msg::Store(StoreMsg::Select(Some(store)));
         effects.extend(self.dispatch_all(std::iter::once(select).chain(rules).collect(), real_ms));
@@ -221,7 +222,7 @@ impl Model {
         let Some(all) = self.demo_step_msgs(nth).and_then(Result::ok) else {
             return Vec::new();
         };
-        let leader = self.leader().map(|leader| leader.id);
+        let leader = self.cluster().leader().map(|leader| leader.id);
         if let Some(guide) = &mut self.dialogs.finder.guide {
             guide.done = guide.done.max(nth + 1);
             guide.written += KEYS_PER_ISOLATED_STEP;
@@ -234,7 +235,8 @@ impl Model {
     /// Isolates a leader as soon as its peer is removed, while its last message is still in flight.
     pub(crate) fn isolate_removed_leader(&mut self, real_ms: f64) -> Vec<Effect> {
         let leaving = self.dialogs.finder.guide.as_ref().and_then(|guide| guide.leaving);
-        let is_gone = |store: &StoreId| self.store(*store).is_none_or(|it| it.peer.is_none());
+        let is_gone =
+            |store: &StoreId| self.cluster().store(*store).is_none_or(|it| it.peer.is_none());
         let Some(store) = leaving.filter(is_gone) else {
             return Vec::new();
         };
@@ -258,9 +260,10 @@ impl Model {
             return Err(DisabledReason::IsLeader);
         }
         let campaign = self.availability(commands::CAMPAIGN.on(store))?;
-        let clogged = LinkPlan { clogged: true, ..LinkPlan::from_settings(&self.settings()) };
+        let clogged =
+            LinkPlan { clogged: true, ..LinkPlan::from_settings(&self.cluster().settings()) };
         let (from, to, plan) = (leader, store, Some(clogged));
-        let others = self.stores().into_iter();
+        let others = self.cluster().stores().into_iter();
         let others = others.filter(|other| ![store, leader].contains(other));
         let ways = others.flat_map(|other| [(store, other), (other, store)]);
         let ways = ways.collect();
@@ -278,7 +281,7 @@ impl Model {
         stores: impl IntoIterator<Item = StoreId>,
         command: impl Fn(PeerMeta) -> AdminCommand,
     ) -> Result<Vec<Msg>, DisabledReason> {
-        let (leader, region) = (self.region_leader()?, self.shown_region()?);
+        let (leader, region) = (self.cluster().region_leader()?, self.cluster().shown_region()?);
         let to_msg = |on: StoreId| {
             let command = command(region.peer_on(on).ok_or(DisabledReason::NoPeer)?);
             Ok(Msg::Act(commands::admin_action(leader, region.id, command)))
@@ -300,7 +303,7 @@ impl Model {
     pub fn demo_step_msgs(&self, nth: usize) -> Option<Result<Vec<Msg>, DisabledReason>> {
         let guide = self.dialogs.finder.guide.as_ref()?;
         let (store, step) = (guide.store, *guide.demo.steps.get(nth)?);
-        let leader = || self.region_leader();
+        let leader = || self.cluster().region_leader();
         let single = |command: commands::Command| self.availability(command).map(|msg| vec![msg]);
         Some(match step {
             Step::Crash => single(commands::CRASH.on(store)),
@@ -326,7 +329,7 @@ impl Model {
                 leader().and_then(|leader| single(commands::REMOVE_PEER.on(leader)))
             }
             Step::RemoveTwo => leader().and_then(|leader| {
-                let mut followers = self.voting_stores();
+                let mut followers = self.cluster().voting_stores();
                 followers.retain(|store| *store != leader);
                 self.build_leader_admin_msgs(followers, remove_peer_command)
             }),
@@ -392,8 +395,8 @@ mod tests {
 
     fn page_with_open_cluster() -> Model {
         let mut state = Model::new(Setup::default(), Theme::Auto, Lang::En);
-        state.phase = Phase::Open;
-        state.frame = Some(frame(1_000).into());
+        state.session.phase = Phase::Open;
+        state.session.frame = Some(frame(1_000).into());
         state
     }
 
@@ -490,7 +493,7 @@ mod tests {
         let mut state = page_with_open_cluster();
         let mut early = frame(1_000);
         early.stores[0].role = Role::Follower;
-        state.frame = Some(early.into());
+        state.session.frame = Some(early.into());
         dispatch(&mut state, Msg::Open(Overlay::Finder));
         expand_cause(&mut state, "lastIndex 9 < appliedIndex 26", "snapshot-keeps-log");
         let shown = dispatch(&mut state, Msg::Finder(FinderMsg::Show));
@@ -520,10 +523,10 @@ mod tests {
         let id = watched.expect("a run is opened");
         let reply = FromConductor::Replay { id, result };
         state.update(Event::Conductor(Box::new(reply)), 0.0);
-        assert!(state.shows_recording());
+        assert!(state.session.shows_recording());
         let done = actions(&dispatch(&mut state, Msg::Finder(FinderMsg::Show)));
         assert!(matches!(done[..], [Action::Rule { .. }]), "{done:?}");
-        assert!(!state.shows_recording());
+        assert!(!state.session.shows_recording());
     }
 
     #[test]
@@ -550,7 +553,7 @@ mod tests {
         expand_cause(&mut state, "term 3 has 2 (>1) leaders", "late-vote-counted");
         dispatch(&mut state, Msg::Finder(FinderMsg::Show));
         let store = state.dialogs.finder.guide.as_ref().map(|guide| guide.store);
-        let leader = state.leader().map(|leader| leader.id);
+        let leader = state.cluster().leader().map(|leader| leader.id);
         let done = actions(&dispatch(&mut state, Msg::Finder(FinderMsg::RunStep(0))));
         let [Action::Link { from, to, plan }, Action::Block { ways }, Action::Admin { .. }] =
             &done[..]

@@ -56,7 +56,7 @@ pub fn describe_entry(model: &Model, locale: &Locale, entry: &EntryExplanation) 
     let holders = match entry.joint {
         None => Message::new("about-entry")
             .with("holders", entry.holders.to_string())
-            .with("voters", model.voter_count().to_string()),
+            .with("voters", model.cluster().voter_count().to_string()),
         Some([(old, old_voters), (new, new_voters)]) => Message::new("about-entry-joint")
             .with("old", old.to_string())
             .with("ofold", old_voters.to_string())
@@ -65,7 +65,7 @@ pub fn describe_entry(model: &Model, locale: &Locale, entry: &EntryExplanation) 
     }
     .with("index", entry.entry.index.to_string())
     .with("term", entry.entry.term.get().to_string());
-    let status = describe_status(entry, model.quorum());
+    let status = describe_status(entry, model.cluster().quorum());
     format!("{} {}", locale.translate(&holders), locale.translate(&status))
 }
 

@@ -73,29 +73,29 @@ impl Model {
     /// frame.
     #[must_use]
     pub fn explain_entry(&self, store: StoreId, index: LogIndex) -> Option<EntryExplanation> {
-        let store = self.store(store)?;
+        let store = self.cluster().store(store)?;
         let Slot::Entry(entry) = slot(store, index) else {
             return None;
         };
-        let is_committed = index <= self.committed_prefix_end(store);
+        let is_committed = index <= self.cluster().committed_prefix_end(store);
         let holds = |voter: &StoreFrame| match slot(voter, index) {
             Slot::Entry(other) => other.term == entry.term && index <= voter.durable,
             Slot::Compacted => is_committed,
             Slot::Missing => false,
         };
         let count_holders = |voters: &[StoreId]| {
-            let voters = voters.iter().filter_map(|voter| self.store(*voter));
+            let voters = voters.iter().filter_map(|voter| self.cluster().store(*voter));
             voters.filter(|voter| holds(voter)).count()
         };
-        let holders = count_holders(&self.voting_stores());
-        let joint = self.joint();
+        let holders = count_holders(&self.cluster().voting_stores());
+        let joint = self.cluster().joint();
         let joint =
             joint.map(|joint| [&joint.old, &joint.new].map(|set| (count_holders(set), set.len())));
         let has_quorum = match joint {
             Some(sets) => sets.iter().all(|(count, total)| is_majority(*count, *total)),
-            None => holders >= self.quorum(),
+            None => holders >= self.cluster().quorum(),
         };
-        let status = match self.leader() {
+        let status = match self.cluster().leader() {
             _ if index <= store.commit => CommitStatus::Committed,
             _ if is_committed => CommitStatus::CommittedElsewhere,
             None => CommitStatus::NoLeader,

@@ -9,7 +9,7 @@ use crate::{
 impl Model {
     /// Closes the welcome card if `msg` is the user's first action.
     pub(crate) fn dismiss_welcome(&mut self, msg: &Msg) -> Option<Effect> {
-        if !self.welcome || self.setup.embed || !self.should_dismiss_welcome(msg) {
+        if !self.welcome || self.session.setup.embed || !self.should_dismiss_welcome(msg) {
             return None;
         }
         self.welcome = false;

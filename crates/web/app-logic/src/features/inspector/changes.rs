@@ -58,7 +58,7 @@ impl Model {
     /// The report, if the displayed time is after its action.
     fn report_to_compare(&self) -> Option<&Report> {
         let report = self.shown_report()?;
-        let is_after = self.frame.as_ref()?.now >= report.at?;
+        let is_after = self.session.frame.as_ref()?.now >= report.at?;
         (is_after && report.after.is_some()).then_some(report)
     }
 

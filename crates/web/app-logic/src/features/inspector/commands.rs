@@ -26,9 +26,10 @@ impl StoreCommandGroups {
     #[must_use]
     pub fn new(model: &Model) -> Option<Self> {
         let store = selected_store(model)?.id;
-        let region = model.region()?;
+        let region = model.cluster().region()?;
 
-        let power = if model.is_down(store) { &commands::START } else { &commands::CRASH };
+        let power =
+            if model.cluster().is_down(store) { &commands::START } else { &commands::CRASH };
         let mut faults = vec![
             power.on(store),
             commands::PAUSE.on(store),
@@ -39,7 +40,7 @@ impl StoreCommandGroups {
         let rare_faults = commands::STORE_GROUPS.iter().flat_map(|group| group.commands);
         faults.extend(rare_faults.map(|command| command.on(store)));
 
-        let peer_commands = if model.is_member(store) {
+        let peer_commands = if model.cluster().is_member(store) {
             commands::PEER_COMMANDS
         } else {
             commands::NO_PEER_COMMANDS

@@ -77,13 +77,13 @@ fn volatile_fields(peer: &PeerView) -> Vec<Field> {
 
 fn region_fields(model: &Model, store: &StoreFrame, peer: &PeerView) -> Vec<Field> {
     let region = &peer.region;
-    let all_voters = model.voters_seen_by(store);
+    let all_voters = model.cluster().voters_seen_by(store);
     // The polled list of peers can lag behind the frame, so skip stores that have just left.
     let learners: Vec<StoreId> = region
         .peers
         .iter()
         .map(|peer| peer.store)
-        .filter(|id| !all_voters.contains(id) && model.is_member(*id))
+        .filter(|id| !all_voters.contains(id) && model.cluster().is_member(*id))
         .collect();
     let joint = store_state::joint(store);
 
@@ -144,8 +144,8 @@ pub fn process_details(model: &Model) -> Vec<FieldGroup> {
     let Some(store) = selected_store(model) else {
         return Vec::new();
     };
-    let status = model.process_state(store.id).unwrap_or_else(|| store.status.clone());
-    let tick_ms = model.settings().tick_ms;
+    let status = model.cluster().process_state(store.id).unwrap_or_else(|| store.status.clone());
+    let tick_ms = model.cluster().settings().tick_ms;
     let mut fields = vec![
         Field::new("field-life", variants::process_state_name(&status))
             .shown_as(Message::new(variants::process_state_key(&status))),

@@ -106,7 +106,7 @@ impl DiskView {
     pub fn new(model: &Model, limit: usize) -> Option<Self> {
         let store = selected_store(model)?;
         let disk = model.inspector.rows.as_ref().filter(|disk| disk.store == store.id)?;
-        let region = model.region()?.id;
+        let region = model.cluster().region()?.id;
         let before = model.rows_before_action(store);
         Some(Self {
             region,

@@ -186,7 +186,7 @@ impl Inspector {
 }
 
 fn selected_store(model: &Model) -> Option<&StoreFrame> {
-    model.store(model.stage.selected?)
+    model.cluster().store(model.stage.selected?)
 }
 
 /// The last response of the selected store.
@@ -196,14 +196,14 @@ fn selected_view(model: &Model) -> Option<&StoreView> {
 
 /// The selected store's peer of the displayed region, from its last response.
 fn selected_peer(model: &Model) -> Option<&PeerView> {
-    let region = model.region()?.id;
+    let region = model.cluster().region()?.id;
     selected_view(model)?.peers.iter().find(|peer| peer.region.id == region)
 }
 
 /// Why the state of the selected store's peer cannot be shown.
 #[must_use]
 pub fn unavailable_reason(model: &Model) -> Message {
-    match selected_store(model).zip(model.region()) {
+    match selected_store(model).zip(model.cluster().region()) {
         Some((store, _)) if !is_alive(&store.status) || model.inspector.error.is_some() => {
             Message::new("inspector-unavailable")
         }

@@ -60,8 +60,8 @@ fn badges(model: &Model, store: &StoreFrame) -> Vec<Badge> {
         label,
         explanation: Message::new(format!("{label}-explained")).with("store", store.id.to_string()),
     };
-    let (process, disk) = match &model.storage.disks {
-        _ if model.shows_recording() => return vec![badge(None, "badge-recording")],
+    let (process, disk) = match &model.session.storage.disks {
+        _ if model.session.shows_recording() => return vec![badge(None, "badge-recording")],
         None => return Vec::new(),
         Some(DiskKind::IndexedDb) => ("badge-worker", badge(Some("disk"), "badge-indexeddb")),
         Some(DiskKind::Memory { .. }) => ("badge-worker", badge(Some("memory"), "badge-memory")),
@@ -155,8 +155,10 @@ fn summary_fields(store: &StoreFrame) -> Vec<Field> {
 
 fn followers(model: &Model, leader: &StoreFrame) -> PeerList {
     // The frame keeps the progress of removed members, and has none for silent ones.
-    let mut stores = model.voters_seen_by(leader);
-    stores.extend(leader.progress.iter().map(|(id, ..)| *id).filter(|id| model.is_member(*id)));
+    let mut stores = model.cluster().voters_seen_by(leader);
+    stores.extend(
+        leader.progress.iter().map(|(id, ..)| *id).filter(|id| model.cluster().is_member(*id)),
+    );
     stores.sort();
     stores.dedup();
     stores.retain(|store| *store != leader.id);
@@ -171,7 +173,7 @@ fn followers(model: &Model, leader: &StoreFrame) -> PeerList {
 fn follower_status(model: &Model, leader: &StoreFrame, store: StoreId) -> PeerStatus {
     let progress = leader.progress.iter().find(|(id, ..)| *id == store);
     let matched = progress.map_or(LogIndex::ZERO, |(_, matched, _)| *matched);
-    let silence_us = model.silence_us(leader, store);
+    let silence_us = model.cluster().silence_us(leader, store);
     let status = match silence_us {
         Some(us) => Message::new("progress-silent")
             .with("seconds", format!("{}.{}", us / 1_000_000, us / 100_000 % 10)),
@@ -207,7 +209,7 @@ fn votes(model: &Model, candidate: &StoreFrame) -> PeerList {
         kind: PeerListKind::Votes,
         heading,
         quorum: describe_quorum(model, candidate, "votes-needed"),
-        peers: model.voters_seen_by(candidate).into_iter().map(vote_status).collect(),
+        peers: model.cluster().voters_seen_by(candidate).into_iter().map(vote_status).collect(),
     }
 }
 
@@ -215,7 +217,7 @@ fn describe_quorum(model: &Model, store: &StoreFrame, key: &'static str) -> Mess
     if store_state::joint(store).is_some() {
         return Message::new("joint-majorities");
     }
-    let voters = model.voters_seen_by(store).len();
+    let voters = model.cluster().voters_seen_by(store).len();
     Message::new(key)
         .with("quorum", (voters / 2 + 1).to_string())
         .with("voters", voters.to_string())

@@ -111,7 +111,7 @@ fn replication(model: &Model, store: &StoreFrame, peer: &PeerView, index: LogInd
             peer.progress.iter().any(|known| known.peer == member.id && known.matched >= index)
         })
     };
-    let voters = model.voters_seen_by(store);
+    let voters = model.cluster().voters_seen_by(store);
     let copies = voters.iter().filter(|voter| has_copy(**voter)).count();
     Replication::Counted { copies, voters: voters.len() }
 }

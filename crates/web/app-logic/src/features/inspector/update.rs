@@ -35,8 +35,8 @@ impl Model {
     pub(crate) fn update_store(&mut self, msg: StoreMsg, real_ms: f64) -> Vec<Effect> {
         match msg {
             StoreMsg::Select(store) => self.select_store(store, real_ms),
-            StoreMsg::CrashOrStart(store) => match self.process_state(store) {
-                Some(_) if self.is_down(store) => self.act(Action::Start { store }),
+            StoreMsg::CrashOrStart(store) => match self.cluster().process_state(store) {
+                Some(_) if self.cluster().is_down(store) => self.act(Action::Start { store }),
                 Some(_) => self.act(Action::Crash { store }),
                 None => Vec::new(),
             },
@@ -101,8 +101,8 @@ impl Model {
     pub(crate) fn shows_inspector(&self) -> bool {
         if self.presenter.on {
             false
-        } else if self.setup.embed && !self.has_side_panel() {
-            self.setup.options.shows(Part::Inspector)
+        } else if self.session.setup.embed && !self.has_side_panel() {
+            self.session.setup.options.shows(Part::Inspector)
         } else {
             let is_open = matches!(side_panel::shown_tab(self), Some(Tab::Store | Tab::Disk));
             is_open && self.demo.comparison.is_none()
@@ -111,22 +111,24 @@ impl Model {
 
     /// Sends the inspector's queries that are due.
     pub(crate) fn poll_inspector(&mut self, real_ms: f64) -> Vec<Effect> {
-        let (Some(store), Some(frame)) = (self.stage.selected, &self.frame) else {
+        let (Some(store), Some(frame)) = (self.stage.selected, &self.session.frame) else {
             return Vec::new();
         };
-        if !self.shows_inspector() || self.phase != Phase::Open {
+        if !self.shows_inspector() || self.session.phase != Phase::Open {
             return Vec::new();
         }
         let alive = |status: &ProcessStatus| u64::from(is_alive(status));
-        let process =
-            self.store(store).map_or(0, |store| 2 * store.incarnation.get() + alive(&store.status));
+        let process = self
+            .cluster()
+            .store(store)
+            .map_or(0, |store| 2 * store.incarnation.get() + alive(&store.status));
         let version = (frame.event, process);
         let tab = self.side_panel.tab.unwrap_or(Tab::Store);
         let due = self.inspector.due_queries(store, tab, version, real_ms);
         let send = |query| {
-            let id = self.new_request(Purpose::Inspect);
+            let id = self.session.new_request(Purpose::Inspect);
             self.inspector.track_request(id);
-            self.build_query_effect(id, query)
+            self.session.build_query_effect(id, query)
         };
         due.into_iter().map(send).collect()
     }

@@ -89,7 +89,7 @@ pub(crate) fn requires_cluster_view(msg: &Msg) -> bool {
 impl Model {
     pub(crate) fn update_lab(&mut self, msg: LabMsg, real_ms: f64) -> Vec<Effect> {
         match msg {
-            LabMsg::Open(_) if self.setup.embed => {}
+            LabMsg::Open(_) if self.session.setup.embed => {}
             LabMsg::Open(Some(files)) => return self.open_lab_file(files),
             LabMsg::Open(None) => return self.open_lab_page(None),
             LabMsg::Leave => return self.leave_lab_page(),
@@ -111,13 +111,13 @@ impl Model {
             }
             LabMsg::SaveOutput(on) => self.lab.saves_output = on,
             LabMsg::TypeCommand(text) => {
-                if let Some(run) = &mut self.lab_run {
+                if let Some(run) = &mut self.session.external {
                     run.command = text;
                 }
             }
             LabMsg::SendCommand => return self.send_command(),
             LabMsg::Edit(field, text) => self.lab.form.edit(field, text),
-            LabMsg::Submit(kind) if self.can_act_on_own_servers() => {
+            LabMsg::Submit(kind) if self.session.can_act_on_external_run() => {
                 return self.act(self.lab.form.action(kind));
             }
             LabMsg::Submit(_) => {}
@@ -127,7 +127,7 @@ impl Model {
 
     /// The first request to the lab worker when the URL opens *Run your own Raft* directly.
     pub(crate) const fn first_lab_request(&self) -> Effect {
-        Effect::Lab(match self.setup.lab_lesson {
+        Effect::Lab(match self.session.setup.lab_lesson {
             true => ToLab::Command(Command::Lesson),
             false => ToLab::Visible(true),
         })
@@ -188,7 +188,7 @@ impl Model {
         let failure = FileStatus::Failed(Message::new("no-worker").into(), advice.into());
         let has_started = !matches!(self.lab.view.page, Page::Start);
         if has_started {
-            self.notify(PageNotice::NoRecording(ReplayError::Ended { reason }));
+            self.session.notify(PageNotice::NoRecording(ReplayError::Ended { reason }));
         }
         // Reopen the program only if a run was open, because a crash that is caused by the program
         // or its search would repeat forever.
@@ -228,7 +228,7 @@ impl Model {
         let mut effects = self.close_lab_run();
         // Even without a file, a new worker gets the program from `raftkit.go -watch`.
         if had_run || self.lab.chosen_file.is_some() {
-            effects.push(Effect::Lab(ToLab::Visible(self.setup.lab)));
+            effects.push(Effect::Lab(ToLab::Visible(self.session.setup.lab)));
         }
         if let Some(files) = self.lab.chosen_file.clone() {
             effects.push(Effect::LabFile(files));
@@ -240,7 +240,7 @@ impl Model {
     pub(crate) fn sync_lab_worker(&mut self) -> Option<Effect> {
         let request = if !self.lab.is_staged {
             return None;
-        } else if !self.shows_lab_run() {
+        } else if !self.session.shows_external_run() {
             self.lab.is_staged = false;
             StageRequest::Close
         } else if self.lab.selected != self.stage.selected {
@@ -262,9 +262,9 @@ impl Model {
 
     fn open_lab_page(&mut self, open: Option<Effect>) -> Vec<Effect> {
         self.overlay = None;
-        (self.setup.lab, self.setup.lab_lesson) = (true, false);
+        (self.session.setup.lab, self.session.setup.lab_lesson) = (true, false);
         let mut effects = self.pause_for_lab();
-        effects.extend(self.update_url());
+        effects.extend(self.session.update_url());
         effects.push(Effect::Lab(ToLab::Visible(true)));
         effects.extend(open);
         effects
@@ -273,33 +273,33 @@ impl Model {
     /// Pauses virtual time while *Run your own Raft* is open, to free the CPU for the user's
     /// program.
     pub(crate) fn pause_for_lab(&mut self) -> Vec<Effect> {
-        if !self.setup.lab || !self.is_running() {
+        if !self.session.setup.lab || !self.session.is_running() {
             return Vec::new();
         }
-        match &mut self.past {
+        match &mut self.session.past {
             Some(past) if past.is_recording() => {
                 past.played_ms = None;
                 Vec::new()
             }
             _ => {
                 self.lab.resumes_cluster = true;
-                self.run(Run::Pause)
+                self.session.run(Run::Pause)
             }
         }
     }
 
     /// Leaves *Run your own Raft*, and resumes the cluster if it was running before.
     pub(crate) fn leave_lab_page(&mut self) -> Vec<Effect> {
-        if !std::mem::take(&mut self.setup.lab) {
+        if !std::mem::take(&mut self.session.setup.lab) {
             return Vec::new();
         }
-        self.setup.lab_lesson = false;
+        self.session.setup.lab_lesson = false;
         let mut effects = self.close_lab_run();
         effects.push(Effect::Lab(ToLab::Visible(false)));
         if std::mem::take(&mut self.lab.resumes_cluster) {
-            effects.extend(self.run(Run::Play));
+            effects.extend(self.session.run(Run::Play));
         }
-        effects.extend(self.update_url());
+        effects.extend(self.session.update_url());
         effects
     }
 }
@@ -341,7 +341,7 @@ mod tests {
         let open = || Msg::Run(commands::LAB.command());
         let mut state = open_page(frame(1_000));
         assert_eq!(dispatch(&mut state, open()), [Run::Pause]);
-        assert!(state.setup.lab && !state.is_running());
+        assert!(state.session.setup.lab && !state.session.is_running());
         assert_eq!(dispatch(&mut state, open()), []);
         assert_eq!(dispatch(&mut state, Msg::Lab(LabMsg::Leave)), [Run::Play]);
         // The cluster stays paused if the user had paused it.
@@ -361,9 +361,9 @@ mod tests {
         assert_eq!(search, Some(Msg::Open(Overlay::Search)));
         for msg in [Msg::Open(Overlay::Search), Msg::Close, Msg::Page(PageMsg::NextTheme)] {
             dispatch(&mut state, msg);
-            assert!(state.setup.lab);
+            assert!(state.session.setup.lab);
         }
         dispatch(&mut state, Msg::Run(commands::REGION_MENU.command()));
-        assert!(!state.setup.lab);
+        assert!(!state.session.setup.lab);
     }
 }

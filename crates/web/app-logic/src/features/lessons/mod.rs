@@ -9,11 +9,12 @@ use std::rc::Rc;
 
 use protocol::lesson::{Entry, Index, LessonView, StepState, Text};
 
+use crate::Model;
+
 pub use self::{
     tasks::{TaskButton, TaskState},
     update::LessonMsg,
 };
-use crate::{Model, features::lessons::files::url_param};
 
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Lessons {
@@ -42,19 +43,10 @@ impl Model {
         self.appearance.lang.pick(&text.en, &text.zh)
     }
 
-    /// The URL parameters that open the lesson at its current step.
-    #[must_use]
-    pub fn lesson_parameters(&self) -> String {
-        let open = self.lessons.open.as_ref();
-        let step = open.map_or(self.setup.step, |view| view.step);
-        let step = (step > 0).then(|| step.saturating_add(1).to_string());
-        url_param("lesson", self.setup.lesson.as_deref()) + &url_param("step", step.as_deref())
-    }
-
     /// Whether the page shows the panel of a lesson.
     #[must_use]
     pub fn shows_lesson(&self) -> bool {
-        self.setup.lesson.is_some() && !self.presenter.on
+        self.session.setup.lesson.is_some() && !self.presenter.on
     }
 
     /// Whether the lesson is shown and is running the setup for its next step.
@@ -67,7 +59,7 @@ impl Model {
     /// The lesson after the open one.
     #[must_use]
     pub fn next_lesson(&self) -> Option<&Entry> {
-        let open = self.setup.lesson.as_deref()?;
+        let open = self.session.setup.lesson.as_deref()?;
         self.lessons.all().skip_while(|lesson| lesson.id != open).nth(1)
     }
 }
@@ -83,7 +75,7 @@ pub(crate) mod tests {
     pub(crate) fn with_lesson_step(step: StepState) -> Model {
         let text = || Text { en: String::new(), zh: String::new() };
         let mut state = open_page(frame(1_000));
-        state.setup.lesson = Some("partition".to_owned());
+        state.session.setup.lesson = Some("partition".to_owned());
         state.lessons.open = Some(Rc::new(LessonView {
             lesson: Lesson {
                 title: text(),

@@ -1,15 +1,9 @@
 //! Handles lesson messages. The lesson worker observes the cluster and decides what the panel
 //! shows.
 
-use std::fmt::Display;
-
 use protocol::lesson::{FromLesson, Press, ToLesson};
-use types::{frame::Frame, id::RegionId};
 
-use crate::{
-    Effect, Model, Overlay,
-    session::{notices::PageNotice, setup::SetupError},
-};
+use crate::{Effect, Model, Overlay};
 
 /// A user action on lessons.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -25,7 +19,7 @@ impl Model {
         match msg {
             LessonMsg::Open(nth) => {
                 let lesson = self.lessons.all().nth(nth);
-                let url = lesson.map(|lesson| self.setup.lesson_url(Some(&lesson.id)));
+                let url = lesson.map(|lesson| self.session.setup.lesson_url(Some(&lesson.id)));
                 url.map(Effect::Navigate).into_iter().collect()
             }
             LessonMsg::Press(press) => {
@@ -36,29 +30,6 @@ impl Model {
                 let press = Effect::Lesson(Box::new(ToLesson::Press(press)));
                 std::iter::once(press).chain(answer).collect()
             }
-        }
-    }
-
-    /// Shows an error for a URL parameter whose number, such as a region id or a lesson step, is
-    /// not among the valid `choices`.
-    fn report_invalid_parameter(&mut self, name: &str, number: impl Display, choices: String) {
-        self.notify(PageNotice::Value(SetupError::Choice {
-            name: name.to_owned(),
-            text: number.to_string(),
-            choices,
-        }));
-    }
-
-    /// Shows an error if the region named in the URL does not exist in the cluster.
-    pub(crate) fn validate_url_region(&mut self, frame: &Frame) {
-        let is_known = self.host.is_ready && !frame.regions.is_empty();
-        let requested = self.setup.options.region.filter(|_| is_known);
-        let regions = frame.regions.iter().map(|entry| entry.region.id);
-        let regions: Vec<RegionId> = regions.collect();
-        if let Some(region) = requested.filter(|region| !regions.contains(region)) {
-            self.setup.options.region = None;
-            let choices: Vec<String> = regions.iter().map(|id| id.get().to_string()).collect();
-            self.report_invalid_parameter("region", region.get(), choices.join(", "));
         }
     }
 
@@ -75,8 +46,8 @@ impl Model {
         if !self.shows_lesson() || std::mem::replace(&mut self.lessons.has_started, true) {
             return Vec::new();
         }
-        let lesson = self.setup.lesson.clone().unwrap_or_default();
-        let step = self.setup.step;
+        let lesson = self.session.setup.lesson.clone().unwrap_or_default();
+        let step = self.session.setup.step;
         let mut effects = self.fetch_lessons();
         effects.push(Effect::FetchLesson(lesson, step));
         effects
@@ -85,10 +56,12 @@ impl Model {
     /// Zooms the timeline to the period since the current leader was elected. Lessons run so slowly
     /// that the default scale would show only the last few heartbeats.
     fn zoom_to_last_election(&mut self) {
-        let (Some(frame), Some(leader)) = (&self.frame, self.leader()) else {
+        let (Some(frame), Some(leader)) = (&self.session.frame, self.cluster().leader()) else {
             return;
         };
-        if let Some(begin) = self.history.timeline.last_elected_at(frame.region.id, leader.id) {
+        if let Some(begin) =
+            self.session.history.timeline.last_elected_at(frame.region.id, leader.id)
+        {
             let length = frame.now.since(begin);
             self.dock.viewport.fit(length + length / 4, self.window.stage.0 * 0.6);
         }
@@ -99,9 +72,9 @@ impl Model {
         match message {
             FromLesson::Show(view) => {
                 self.lessons.failure = None;
-                let requested = std::mem::take(&mut self.setup.step);
-                if requested >= view.steps {
-                    self.report_invalid_parameter(
+                let requested = std::mem::replace(&mut self.session.setup.step, view.step);
+                if self.lessons.open.is_none() && requested >= view.steps {
+                    self.session.report_invalid_parameter(
                         "step",
                         requested + 1,
                         format!("1 … {}", view.steps),
@@ -112,7 +85,7 @@ impl Model {
                 let has_moved =
                     self.lessons.open.as_ref().is_some_and(|last| last.step != view.step);
                 self.lessons.open = Some(view.into());
-                effects.extend(self.update_url().filter(|_| has_moved));
+                effects.extend(self.session.update_url().filter(|_| has_moved));
                 if was_preparing && !self.is_preparing_step() {
                     self.zoom_to_last_election();
                 }
@@ -133,7 +106,7 @@ impl Model {
             FromLesson::Refused(reason) => {
                 self.lessons.failure = Some(reason);
                 // Open the list of tests, which shows why the test in the URL cannot be played.
-                if self.setup.test.take().is_some() {
+                if self.session.setup.test.take().is_some() {
                     self.overlay = Some(Overlay::Scenarios);
                 }
             }
@@ -152,7 +125,7 @@ mod tests {
         DiskKind, FromConductor,
         lesson::{Chapter, Entry, Index, LessonView, StepState, Text},
     };
-    use types::frame::RegionFrame;
+    use types::{frame::RegionFrame, id::RegionId};
 
     use super::*;
     use crate::{
@@ -162,7 +135,10 @@ mod tests {
             settings::appearance::{Lang, Theme},
         },
         fixtures::frame,
-        session::setup::Setup,
+        session::{
+            notices::PageNotice,
+            setup::{Setup, SetupError},
+        },
     };
 
     fn open_view(model: &Model) -> Box<LessonView> {
@@ -175,7 +151,7 @@ mod tests {
         let pairs = pairs.map(|(name, text)| (name.to_owned(), text.to_owned()));
         let mut state = Model::new(Setup::from_pairs(pairs), Theme::Auto, Lang::En);
         let mut opened = || {
-            let cluster = state.setup.cluster.clone();
+            let cluster = state.session.setup.cluster.clone();
             let message =
                 FromConductor::Opened { cluster, resumed: false, disks: DiskKind::IndexedDb };
             state.update(Event::Conductor(Box::new(message)), 0.0)
@@ -189,10 +165,10 @@ mod tests {
     fn unknown_step_and_region_are_reported() {
         let mut state = with_lesson_step(StepState::Reading);
         let view = open_view(&state);
-        state.setup.step = 98;
+        state.session.setup.step = 98;
         state.on_lesson_message(FromLesson::Show(view.clone()));
         state.on_lesson_message(FromLesson::Show(view));
-        state.host.is_ready = true;
+        state.session.startup.is_ready = true;
         let mut frame = frame(1_000);
         frame.regions.push(RegionFrame {
             region: frame.region.clone(),
@@ -204,10 +180,10 @@ mod tests {
             joint: None,
         });
         for region in [frame.region.id, RegionId::new(4)] {
-            state.setup.options.region = Some(region);
-            state.validate_url_region(&frame);
+            state.session.setup.options.region = Some(region);
+            state.session.validate_url_region(&frame);
         }
-        let named = state.notices.iter().map(|notice| match &notice.what {
+        let named = state.session.notices.iter().map(|notice| match &notice.what {
             PageNotice::Value(SetupError::Choice { name, text, .. }) => format!("{name}={text}"),
             other => panic!("{other:?}"),
         });
@@ -229,7 +205,7 @@ mod tests {
             chapters: vec![chapter("partition"), chapter("commit-rule")],
             paths: Vec::new(),
         });
-        let url = state.setup.lesson_url(Some("commit-rule"));
+        let url = state.session.setup.lesson_url(Some("commit-rule"));
         let open = state.update_lesson(LessonMsg::Open(1));
         assert_eq!(open, [Effect::Navigate(url)]);
         assert_eq!(state.update_lesson(LessonMsg::Open(2)), []);
@@ -239,7 +215,7 @@ mod tests {
     fn timeline_fits_time_since_election() {
         let mut state = with_lesson_step(StepState::Preparing);
         let now = Rc::new(frame(3_001_000));
-        state.frame = Some(now);
+        state.session.frame = Some(now);
         let mut view = open_view(&state);
         state.on_lesson_message(FromLesson::Show(view.clone()));
         assert!(state.dock.viewport.is_default(), "script is still running");

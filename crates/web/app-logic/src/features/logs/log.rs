@@ -8,7 +8,7 @@ use types::{
     raft::{EntryBrief, LogIndex, Term},
 };
 
-use crate::Model;
+use crate::cluster::Cluster;
 
 /// The content of a log at an index.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -49,11 +49,11 @@ fn last_matching_index(store: &StoreFrame, other: &StoreFrame) -> Option<LogInde
     newest.map(|entry| entry.index)
 }
 
-impl Model {
+impl Cluster<'_> {
     /// The last index of the committed prefix of the log of `store`. Uncommitted entries at the end
     /// of the log are excluded.
     #[must_use]
-    pub fn committed_prefix_end(&self, store: &StoreFrame) -> LogIndex {
+    pub fn committed_prefix_end(self, store: &StoreFrame) -> LogIndex {
         let commit = self.commit_index();
         let stores = self.frame.iter().flat_map(|frame| &frame.stores);
         let up_to_date = stores.filter(|other| other.commit == commit);
@@ -65,7 +65,7 @@ impl Model {
     /// Whether `store` has persisted every committed entry. Returns `false` if nothing is committed
     /// yet.
     #[must_use]
-    pub fn has_all_committed_entries(&self, store: &StoreFrame) -> bool {
+    pub fn has_all_committed_entries(self, store: &StoreFrame) -> bool {
         let commit = self.commit_index();
         let holds = self.committed_prefix_end(store).min(store.durable) == commit;
         store.peer.is_some() && holds && commit > LogIndex::ZERO
@@ -83,6 +83,7 @@ mod tests {
 
     use super::*;
     use crate::{
+        Model,
         commands::tests::open_page,
         features::glossary::CommitStatus,
         fixtures::{frame, store},
@@ -137,10 +138,10 @@ mod tests {
             store_with_log(4, (8, 7), &[], 8),
             store_with_log(5, (5, 5), &[6, 7], 6),
         ]);
-        let stores = state.frame.as_ref().expect("a frame").stores.iter();
+        let stores = state.session.frame.as_ref().expect("a frame").stores.iter();
         let holds = |store: &StoreFrame| {
-            let up_to = state.committed_prefix_end(store);
-            (up_to.get(), state.has_all_committed_entries(store))
+            let up_to = state.cluster().committed_prefix_end(store);
+            (up_to.get(), state.cluster().has_all_committed_entries(store))
         };
         assert_eq!(
             stores.map(holds).collect::<Vec<_>>(),
@@ -181,7 +182,7 @@ mod tests {
         assert_eq!(commit_status(&state, 2, 7), (4, CommitStatus::EarlierTerm(leader, term)));
         assert_eq!(commit_status(&state, 5, 7), (1, CommitStatus::Contradicted(leader, term)));
         let mut few = figure_8_state(Some(1));
-        for store in &mut Rc::make_mut(few.frame.as_mut().expect("a frame")).stores[2..4] {
+        for store in &mut Rc::make_mut(few.session.frame.as_mut().expect("a frame")).stores[2..4] {
             store.durable = LogIndex::new(6);
         }
         assert_eq!(commit_status(&few, 2, 7), (2, CommitStatus::EarlierTermNoQuorum(leader, term)));
@@ -192,7 +193,7 @@ mod tests {
     #[test]
     fn replaced_entry_reports_replacement_commit_status() {
         let state = figure_8_state(Some(1));
-        let store = state.store(StoreId::new(2)).expect("a store");
+        let store = state.cluster().store(StoreId::new(2)).expect("a store");
         let replaced = |entry: &EntryBrief, term| {
             let index = entry.index;
             state.is_replacement_committed(store.id, LogPosition { index, term })
@@ -209,7 +210,7 @@ mod tests {
         let leader = StoreId::new(5);
         let mut state = figure_8_state(Some(5));
         assert_eq!(commit_status(&state, 5, 7), (1, CommitStatus::AwaitingDisks));
-        let frame = Rc::make_mut(state.frame.as_mut().expect("a frame"));
+        let frame = Rc::make_mut(state.session.frame.as_mut().expect("a frame"));
         for store in &mut frame.stores[..2] {
             store.entries[1].term = Term::new(9);
         }
@@ -221,7 +222,7 @@ mod tests {
         let mut unsynced = store_with_log(2, (5, 5), &[6, 6], 6);
         unsynced.durable = LogIndex::new(6);
         let state = page_with_stores(vec![store_with_log(1, (5, 5), &[6, 6], 7), unsynced.clone()]);
-        assert_eq!(state.committed_prefix_end(&unsynced), LogIndex::new(7));
-        assert!(!state.has_all_committed_entries(&unsynced));
+        assert_eq!(state.cluster().committed_prefix_end(&unsynced), LogIndex::new(7));
+        assert!(!state.cluster().has_all_committed_entries(&unsynced));
     }
 }

@@ -55,8 +55,11 @@ impl Model {
     #[must_use]
     pub fn outage_text(&self) -> Vec<Message> {
         // Lessons and exercises crash majorities on purpose, and ask what happens next.
-        let is_guided = self.setup.lesson.is_some() || self.setup.embed || self.is_read_only();
-        let Some(outage) = self.outage().filter(|it| it.is_permanent || !is_guided) else {
+        let is_guided = self.session.setup.lesson.is_some()
+            || self.session.setup.embed
+            || self.session.is_read_only();
+        let Some(outage) = self.cluster().outage().filter(|it| it.is_permanent || !is_guided)
+        else {
             return Vec::new();
         };
         let (title, reason) = match outage.is_permanent {
@@ -69,7 +72,7 @@ impl Model {
             Some(store) => store_message("outage-survivor", store),
             None => region_message("misuse-no-survivor", outage.region),
         });
-        let others = self.frame.as_ref().map_or(0, |it| it.recovery.outages.len() - 1);
+        let others = self.session.frame.as_ref().map_or(0, |it| it.recovery.outages.len() - 1);
         text.extend(
             (others > 0).then(|| Message::new("outage-others").with("count", others.to_string())),
         );
@@ -79,7 +82,7 @@ impl Model {
     /// Describes each recovery, newest first, unless the user has dismissed the reports.
     #[must_use]
     pub fn recovery_texts(&self) -> Vec<Vec<Message>> {
-        let reports = self.frame.iter().map(|frame| &frame.recovery.reports);
+        let reports = self.session.frame.iter().map(|frame| &frame.recovery.reports);
         let reports = reports.filter(|it| **it != self.findings.dismissed_reports);
         reports.flatten().rev().map(describe_report).collect()
     }

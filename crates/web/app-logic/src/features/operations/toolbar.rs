@@ -36,20 +36,22 @@ impl Model {
     /// running store is already isolated.
     #[must_use]
     pub fn default_isolated_store(&self) -> Option<StoreId> {
-        let can_isolate =
-            |store| self.is_up(store) && self.split_partition_groups(|id| *id == store).is_some();
+        let can_isolate = |store| {
+            self.cluster().is_up(store)
+                && self.cluster().split_partition_groups(|id| *id == store).is_some()
+        };
         Some(self.default_target(&can_isolate)).filter(|store| can_isolate(*store))
     }
 
     /// A follower that can receive a snapshot now.
     pub(crate) fn default_snapshot_receiver(&self) -> StoreId {
-        let leader = self.region_leader().ok();
+        let leader = self.cluster().region_leader().ok();
         self.default_target(&|store| {
             let is_cut_off = |group: &Vec<StoreId>| {
                 leader.is_some_and(|leader| group.contains(&leader) != group.contains(&store))
             };
-            self.is_up(store)
-                && !self.active_partition().iter().any(is_cut_off)
+            self.cluster().is_up(store)
+                && !self.cluster().active_partition().iter().any(is_cut_off)
                 && self.snapshot_action(store).is_ok()
         })
     }
@@ -57,8 +59,8 @@ impl Model {
     /// The first store that `is_suitable` accepts: the selected one, the leader, or any other. If
     /// it accepts none, returns the first of them, so that the command can report its reason.
     fn default_target(&self, is_suitable: &dyn Fn(StoreId) -> bool) -> StoreId {
-        let mut stores = self.stores();
-        let preferred = [self.region_leader().ok(), self.stage.selected];
+        let mut stores = self.cluster().stores();
+        let preferred = [self.cluster().region_leader().ok(), self.stage.selected];
         for store in preferred.into_iter().flatten() {
             stores.insert(0, store);
         }
@@ -187,7 +189,7 @@ mod tests {
             [(Permission::Regions, true), (Permission::Stores, true), (Permission::Crash, false)]
         {
             let mut state = open_page(fresh_frame());
-            state.setup.options.allowed = Some(vec![permission]);
+            state.session.setup.options.allowed = Some(vec![permission]);
             assert_eq!(state.is_applicable(MEMBERSHIP.command()), expected);
         }
     }

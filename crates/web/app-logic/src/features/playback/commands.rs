@@ -53,7 +53,7 @@ pub static PLAY: Definition = Definition {
     shortcut: "Space",
     needs: Needs::OpenCluster,
     toggled: Some(Toggled {
-        when: |state, ()| state.is_running(),
+        when: |state, ()| state.session.is_running(),
         id: "play",
         icon: "pause",
         label: "transport-pause",

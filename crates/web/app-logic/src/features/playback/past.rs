@@ -26,7 +26,7 @@ use crate::{
         why::Why,
     },
     session::{
-        Phase,
+        Phase, Session,
         notices::PageNotice,
         past::{LiveRun, Past},
         requests::Purpose,
@@ -161,7 +161,7 @@ impl Model {
 
     /// Returns to the present and starts virtual time.
     pub(crate) fn resume_live_run(&mut self) -> Vec<Effect> {
-        if let Some(past) = &mut self.past {
+        if let Some(past) = &mut self.session.past {
             past.resumes = true;
         }
         self.go_live()
@@ -178,19 +178,20 @@ impl Model {
         region: Option<RegionId>,
     ) -> Vec<Effect> {
         self.demo.comparison = None;
-        let Some(frame) = self.frame.clone().filter(|_| self.phase == Phase::Open) else {
+        let Some(frame) = self.session.frame.clone().filter(|_| self.session.phase == Phase::Open)
+        else {
             return Vec::new();
         };
         let region = region.unwrap_or(frame.region.id);
-        if let Some(past) = self.past.as_mut().filter(|past| past.pending_seek.is_some()) {
+        if let Some(past) = self.session.past.as_mut().filter(|past| past.pending_seek.is_some()) {
             past.next = Some(goal);
             return Vec::new();
         }
-        if self.past.is_some() {
-            return self.request_seek(goal, region).into_iter().collect();
+        if self.session.past.is_some() {
+            return self.session.request_seek(goal, region).into_iter().collect();
         }
-        let resumes = self.is_running();
-        let pause = if resumes { self.run(Run::Pause) } else { Vec::new() };
+        let resumes = self.session.is_running();
+        let pause = if resumes { self.session.run(Run::Pause) } else { Vec::new() };
         self.overlay = None;
         self.dock.viewport.pin_right_edge(frame.now);
         // A step or a search is relative to the present, so the replay must go there first.
@@ -198,7 +199,7 @@ impl Model {
             Goal::Time(_) | Goal::Event(_) | Goal::Moment(_) => (goal, None),
             _ => (Goal::Event(frame.event), Some(goal)),
         };
-        self.past = Some(Past {
+        self.session.past = Some(Past {
             begin: VirtualTime::ZERO,
             subject: None,
             played_ms: None,
@@ -210,54 +211,47 @@ impl Model {
             next,
             own: None,
         });
-        let seek = self.request_seek(first, region);
+        let seek = self.session.request_seek(first, region);
         pause.into_iter().chain(seek).collect()
     }
 
     /// Shows the end of a recording.
     pub(crate) fn go_to_end(&mut self) -> Vec<Effect> {
-        let Some(end) = self.past.as_ref().map(|past| past.live.now) else {
+        let Some(end) = self.session.past.as_ref().map(|past| past.live.now) else {
             return Vec::new();
         };
         self.dock.viewport.set_right_edge(end);
         self.go_to(Goal::Time(end))
     }
 
-    pub(crate) fn request_seek(&mut self, to: Goal, region: RegionId) -> Option<Effect> {
-        let id = self.new_request(Purpose::Moment);
-        self.past.as_mut()?.pending_seek = Some(id);
-        let job = ReplayJob::Go { to, region };
-        Some(Effect::send(ToConductor::Replay { id, job }))
-    }
-
     /// Returns to the present.
     pub(crate) fn go_live(&mut self) -> Vec<Effect> {
-        if self.lab_run.is_some() {
+        if self.session.external.is_some() {
             return self.close_lab_run();
         }
         self.demo.comparison = None;
-        let mut effects = match self.has_pending_view_job() {
+        let mut effects = match self.session.has_pending_view_job() {
             true => self.terminate_replay_worker(),
             false => Vec::new(),
         };
-        let Some(past) = self.past.take() else {
+        let Some(past) = self.session.past.take() else {
             return effects;
         };
-        self.frame = Some(past.live);
-        self.notices.retain(|notice| notice.what != PageNotice::InThePast);
+        self.session.frame = Some(past.live);
+        self.session.notices.retain(|notice| notice.what != PageNotice::InThePast);
         self.dock.viewport = Viewport::default();
         self.inspector.clear();
         if let Some(own) = past.own {
-            self.findings.violation = own.violation;
-            (self.frame, self.history.feed) = (own.frame, own.feed);
-            (self.history.timeline, self.stage.ring) = (own.timeline, own.ring);
+            self.session.violation = own.violation;
+            (self.session.frame, self.session.history.feed) = (own.frame, own.feed);
+            (self.session.history.timeline, self.stage.ring) = (own.timeline, own.ring);
             self.findings.verdict = None;
             self.select_tool(Tool::Select);
-            self.stage.selected = self.leader().map(|store| store.id);
+            self.stage.selected = self.cluster().leader().map(|store| store.id);
             effects.push(Effect::send(ToConductor::EndWatch));
         }
         if past.resumes {
-            effects.extend(self.run(Run::Play));
+            effects.extend(self.session.run(Run::Play));
         }
         effects
     }
@@ -265,8 +259,9 @@ impl Model {
     /// Starts or pauses playback of the shown recording. If the end has been reached, playback
     /// restarts from the beginning.
     pub(crate) fn toggle_playback(&mut self, real_ms: f64) -> Vec<Effect> {
-        let (is_playing, is_live) = (self.is_playing_recording(), self.has_live_servers());
-        let (Some(past), Some(frame)) = (&mut self.past, &self.frame) else {
+        let (is_playing, is_live) =
+            (self.session.is_playing_recording(), self.session.is_external_run_live());
+        let (Some(past), Some(frame)) = (&mut self.session.past, &self.session.frame) else {
             return Vec::new();
         };
         past.played_ms = (!is_playing).then_some(real_ms);
@@ -281,9 +276,10 @@ impl Model {
 
     /// Advances playback according to the real time that has elapsed since the previous call.
     pub(crate) fn advance_playback(&mut self, real_ms: f64) -> Vec<Effect> {
-        let (speed, is_live) = (f64::from(self.speed()), self.has_live_servers());
-        let is_auto = self.is_auto_speed();
-        let (Some(past), Some(frame)) = (&mut self.past, &self.frame) else {
+        let (speed, is_live) =
+            (f64::from(self.session.speed()), self.session.is_external_run_live());
+        let is_auto = self.session.is_auto_speed();
+        let (Some(past), Some(frame)) = (&mut self.session.past, &self.session.frame) else {
             return Vec::new();
         };
         let Some(last_ms) = past.played_ms.filter(|_| past.pending_seek.is_none()) else {
@@ -293,13 +289,13 @@ impl Model {
         // Clamp the step so that a busy computer slows playback down instead of skipping ahead.
         let elapsed_us = (real_ms - last_ms).clamp(16.0, 300.0) * speed;
         let next = frame.now.plus(elapsed_us as u64);
-        let end = self.lab_run.as_ref().and_then(|run| run.until);
+        let end = self.session.external.as_ref().and_then(|run| run.until);
         let end = end.or(past.replay_end);
         let end = end.unwrap_or(if is_live { next } else { past.live.now });
         // The automatic speed holds only until the next event, which may send a message.
         let next_event = frame.pace.next_event.filter(|at| is_auto && *at > frame.now);
         let next = next.min(end).min(next_event.unwrap_or(end));
-        self.go_to(match self.lab_run {
+        self.go_to(match self.session.external {
             // Step through individual messages only below real-time speed.
             Some(_) if speed < 1_000.0 => Goal::Toward(next),
             _ => Goal::Time(next),
@@ -308,7 +304,9 @@ impl Model {
 
     /// Creates and opens a new cluster that continues the run from the displayed time.
     fn create_branch(&mut self) -> Vec<Effect> {
-        let (Some(frame), Some(settings)) = (&self.frame, self.settings_for_continuation()) else {
+        let (Some(frame), Some(settings)) =
+            (&self.session.frame, self.session.settings_for_continuation())
+        else {
             return Vec::new();
         };
         let changed = TABLE.iter().filter(|spec| spec.get(&settings) != spec.get(&frame.settings));
@@ -320,68 +318,71 @@ impl Model {
         // on the old election timeout.
         let may_change = settings.read_mode != ReadMode::Lease;
         let actions = changed.filter(|_| may_change).map(set).collect();
-        let job = match self.setup.embed {
+        let job = match self.session.setup.embed {
             // An embed saves nothing and continues in place.
             true => ReplayJob::Share { is_live: false },
             false => ReplayJob::Branch { actions },
         };
-        vec![self.request_job(Purpose::Branch, job)]
+        vec![self.session.request_job(Purpose::Branch, job)]
     }
 
     /// Creates and opens a new cluster from copies of the stores' disks at the displayed time.
     fn run_on_real_disks(&mut self) -> Vec<Effect> {
-        let Some(settings) = self.settings_for_continuation() else {
+        let Some(settings) = self.session.settings_for_continuation() else {
             return Vec::new();
         };
         let job = ReplayJob::OnRealDisks {
-            stem: self.setup.cluster_name_prefix(),
+            stem: self.session.setup.cluster_name_prefix(),
             settings: Box::new(settings),
-            is_live: self.past.is_none(),
+            is_live: self.session.past.is_none(),
         };
-        vec![self.request_job(Purpose::Branch, job)]
+        vec![self.session.request_job(Purpose::Branch, job)]
     }
 
     fn on_branch_created(&mut self, result: ReplayResult) -> Vec<Effect> {
         if !result.link.is_empty() {
-            self.setup.run = Some(OtherRun::Recording(result.link));
-            (self.setup.options.scenario, self.host.script) = (None, None);
+            self.session.setup.run = Some(OtherRun::Recording(result.link));
+            (self.session.setup.options.scenario, self.session.startup.script) = (None, None);
             return self.restart_worker();
         }
-        let Some((cluster, settings)) = result.cluster.zip(self.settings_for_continuation()) else {
+        let Some((cluster, settings)) =
+            result.cluster.zip(self.session.settings_for_continuation())
+        else {
             return Vec::new();
         };
-        let setup = self.setup.with_real_disks();
+        let setup = self.session.setup.with_real_disks();
         vec![Effect::Navigate(setup.url(&cluster, settings))]
     }
 
     /// Returns to the present and clears the shown run's metadata before another run opens.
     pub(crate) fn close_shown_run(&mut self) -> Vec<Effect> {
         let effects = self.go_live();
-        (self.demo.scenario, self.demo.shown_bug, self.demo.opened_from) = (None, None, None);
-        (self.course.open, self.files.shown) = (None, None);
+        (self.session.scenario.built_in, self.demo.shown_bug, self.demo.opened_from) =
+            (None, None, None);
+        (self.course.open, self.session.scenario.file) = (None, None);
         self.select_tool(Tool::Select);
         effects
     }
 
     /// Opens a recording, scenario, bug demo or course test in place of the live run.
     pub(crate) fn open_run(&mut self, run: OtherRun) -> Vec<Effect> {
-        if self.setup.embed {
+        if self.session.setup.embed {
             // An embed cannot switch to another run.
-            self.notify(PageNotice::NotAllowed);
+            self.session.notify(PageNotice::NotAllowed);
             return Vec::new();
         }
-        if self.phase != Phase::Open || self.frame.is_none() {
+        if self.session.phase != Phase::Open || self.session.frame.is_none() {
             return Vec::new();
         }
         let opened_from = match self.overlay.take() {
             // Toggling the bug reopens the run, so remember which dialog first opened it.
-            None if self.shows_recording() => self.demo.opened_from.take(),
+            None if self.session.shows_recording() => self.demo.opened_from.take(),
             overlay => overlay.filter(|overlay| *overlay == Overlay::Finder),
         };
         let mut effects = self.leave_lab_page();
         effects.extend(self.close_shown_run());
         self.demo.opened_from = opened_from;
-        self.demo.scenario = match &run {
+        self.session.scenario.built_in = match &run {
             OtherRun::BuiltIn(id) => BUILT_IN_SCENARIOS.into_iter().find(|scenario| scenario == id),
             _ => None,
         };
@@ -394,12 +395,12 @@ impl Model {
                     has_bug: *has_bug,
                     guesses: Vec::new(),
                     is_guessed: false,
-                    is_linked: self.setup.bug.take().is_some(),
+                    is_linked: self.session.setup.bug.take().is_some(),
                 })
             }
             _ => None,
         };
-        let id = self.new_request(Purpose::OpenRun);
+        let id = self.session.new_request(Purpose::OpenRun);
         effects.push(Effect::send(ToConductor::Watch { id, run }));
         effects
     }
@@ -409,10 +410,10 @@ impl Model {
             return Vec::new();
         };
         // Stop playback, which would otherwise continue behind the comparison.
-        if let Some(past) = &mut self.past {
+        if let Some(past) = &mut self.session.past {
             past.played_ms = None;
         }
-        vec![self.request_job(Purpose::Compare, ReplayJob::Compare { demo })]
+        vec![self.session.request_job(Purpose::Compare, ReplayJob::Compare { demo })]
     }
 
     fn toggle_bug(&mut self) -> Vec<Effect> {
@@ -436,29 +437,29 @@ impl Model {
         let Some(begin) = frames.first().map(|first| first.now) else {
             return vec![Effect::send(ToConductor::EndWatch)];
         };
-        let frame = self.frame.clone();
+        let frame = self.session.frame.clone();
         let pace = frame.as_ref().map(|frame| frame.pace.clone());
         let mut pace = pace.unwrap_or_default();
         pace.running = false;
         // Scripted runs have long stretches of heartbeats, which the automatic speed does not skip.
-        let is_scripted = self.has_scenario()
+        let is_scripted = self.session.has_scenario()
             || self.course.open.is_some()
             || self.demo.shown_bug.is_some()
-            || self.lab_run.is_some();
-        pace.is_auto = self.is_auto_speed() && !is_scripted;
-        pace.requested_permille = match self.has_scenario() {
+            || self.session.external.is_some();
+        pace.is_auto = self.session.is_auto_speed() && !is_scripted;
+        pace.requested_permille = match self.session.has_scenario() {
             true => SCENARIO_SPEED,
             false => DEFAULT_SPEED,
         };
-        let resumes = self.is_running();
+        let resumes = self.session.is_running();
         let own = LiveRun {
             frame,
-            feed: std::mem::take(&mut self.history.feed),
-            timeline: std::mem::take(&mut self.history.timeline),
+            feed: std::mem::take(&mut self.session.history.feed),
+            timeline: std::mem::take(&mut self.session.history.timeline),
             ring: std::mem::take(&mut self.stage.ring),
-            violation: self.findings.violation.take(),
+            violation: self.session.violation.take(),
         };
-        self.load_history(&frames, actions);
+        self.session.load_history(&frames, actions);
         let mut last = frames.pop().expect("there is a first frame");
         last.pace = pace;
         (self.stage.selected, self.findings.verdict) = (None, None);
@@ -466,14 +467,14 @@ impl Model {
         self.dock.viewport.set_right_edge(last.now);
         let length = last.now.since(begin);
         let width = self.window.stage.0 * 0.6;
-        match self.has_scenario() {
+        match self.session.has_scenario() {
             true => self.dock.viewport.fit(length, width),
             false => self.dock.viewport.zoom_in_to_fit(length, width),
         }
         let last = Rc::new(last);
-        self.frame = Some(last.clone());
-        self.stage.selected = self.leader().map(|store| store.id);
-        self.past = Some(Past {
+        self.session.frame = Some(last.clone());
+        self.stage.selected = self.cluster().leader().map(|store| store.id);
+        self.session.past = Some(Past {
             begin,
             subject: None,
             played_ms: None,
@@ -487,6 +488,206 @@ impl Model {
         });
         let pause = resumes.then(|| Effect::send(ToConductor::Run(Run::Pause)));
         pause.into_iter().chain(self.poll_inspector(real_ms)).collect()
+    }
+
+    /// Handles the result of a replay job.
+    pub(crate) fn on_replay_result(
+        &mut self,
+        id: RequestId,
+        result: Result<ReplayResult, ReplayError>,
+        real_ms: f64,
+    ) -> Vec<Effect> {
+        self.session.requests.job_at = None;
+        if let Ok(ReplayResult { answer: Some(answer), .. }) = result {
+            return self.on_query_result(id, answer);
+        }
+        match (self.session.requests.queries.remove(&id), result) {
+            (Some(Purpose::Compare | Purpose::Branch | Purpose::Scenario), Err(error)) => {
+                self.session.notify(PageNotice::NoMoment(error));
+            }
+            (Some(Purpose::Share), result) => self.on_link_created(result),
+            (Some(Purpose::Exercise), Ok(result)) => self.on_exercise_saved(result.link),
+            (Some(Purpose::Compare), Ok(result)) if self.demo.shown_bug.is_some() => {
+                let comparison = result.compared.map(|runs| Comparison::new(*runs, self));
+                self.demo.comparison = comparison.map(Box::new);
+            }
+            (Some(Purpose::Branch), Ok(result)) => return self.on_branch_created(result),
+            (Some(Purpose::OpenRun), result) => return self.on_run_opened(result, real_ms),
+            (Some(Purpose::ReloadFrames), Ok(result)) => self.on_frames_reloaded(result),
+            (Some(Purpose::Schedule), result) => return self.on_schedule_found(result, real_ms),
+            (Some(Purpose::Scenario), Ok(ReplayResult { link: bytes, .. })) => {
+                let name = format!("{}.toml", self.session.setup.cluster.as_str());
+                return vec![Effect::Save { name, bytes }];
+            }
+            (Some(Purpose::Why), result) => {
+                self.on_why_result(id, result.map(|result| result.happenings));
+            }
+            (Some(Purpose::Moment), result) => return self.on_seek_result(id, result, real_ms),
+            _ => {}
+        }
+        Vec::new()
+    }
+
+    /// Shows a recording that was opened, or a notice if that failed.
+    pub(crate) fn on_run_opened(
+        &mut self,
+        result: Result<ReplayResult, ReplayError>,
+        real_ms: f64,
+    ) -> Vec<Effect> {
+        let result = match result {
+            Ok(result) => result,
+            Err(error) => {
+                self.course.open = None;
+                self.session.notify(PageNotice::NoRecording(error));
+                if self.session.external.is_some() {
+                    return self.close_lab_run();
+                }
+                return vec![Effect::send(ToConductor::EndWatch)];
+            }
+        };
+        let mut effects = self.show_recording(result.frames, &result.happenings, real_ms);
+        if let Some(moment) = result.frame {
+            if let Some(past) = &mut self.session.past {
+                past.subject = Some(moment.now);
+            }
+            self.show_moment(*moment);
+            self.stage.selected = self.cluster().leader().map(|store| store.id);
+            self.fit_timeline_to_key_moments();
+            if let Some(at) = self.session.setup.options.at.take() {
+                effects.extend(self.go_to(Goal::Time(at)));
+            }
+            if self.window.small && self.session.is_log_scenario() {
+                self.side_panel.open(Tab::Logs);
+            }
+        }
+        if self.session.past.is_some()
+            && let Some(violation) = result.violation
+        {
+            self.session.violation = Some(Rc::from(violation));
+            // Do not open the verdict for a course test, whose own panel shows the failure.
+            self.findings.verdict = result.test.is_none().then_some(Verdict::Invariant);
+        }
+        if let Some(open) = &mut self.course.open {
+            open.run = result.test;
+        }
+        if let Some(bug) = self.demo.shown_bug.clone().filter(|_| self.session.past.is_some()) {
+            effects.extend(self.start_bug_run(&bug, &result.happenings, real_ms));
+        }
+        if self.session.past.is_some() && self.course.open.is_some()
+            || self.session.is_external_run_live()
+        {
+            effects.extend(self.toggle_playback(real_ms));
+        }
+        if let Some(step) = self.failed_step_start() {
+            effects.extend(self.go_to(Goal::Time(step)));
+        }
+        effects.extend(self.restore_playback_position());
+        effects
+    }
+
+    /// Shows the requested moment, and requests the next one if another seek is queued.
+    fn on_seek_result(
+        &mut self,
+        id: RequestId,
+        result: Result<ReplayResult, ReplayError>,
+        real_ms: f64,
+    ) -> Vec<Effect> {
+        let Some(past) = self.session.past.as_mut().filter(|past| past.pending_seek == Some(id))
+        else {
+            return Vec::new();
+        };
+        past.pending_seek = None;
+        let next = past.next.take();
+        match result {
+            Ok(result) => {
+                if let Some(frame) = result.frame {
+                    self.session.on_external_frame(&frame, result.violation);
+                    self.show_moment(*frame);
+                    self.session.pause_after_key_moments();
+                }
+                let region = self.session.frame.as_ref().map(|frame| frame.region.id);
+                let next = next.zip(region);
+                let next = next.and_then(|(next, region)| self.session.request_seek(next, region));
+                let advance =
+                    self.session.is_playing_recording().then_some(Effect::AdvancePlayback);
+                let next = next.or(advance).into_iter();
+                next.chain(self.poll_inspector(real_ms)).collect()
+            }
+            Err(error) => self.on_seek_failed(error, next),
+        }
+    }
+
+    pub(crate) fn show_moment(&mut self, mut frame: Frame) {
+        let is_live = self.session.is_external_run_live();
+        let Some(past) = &mut self.session.past else {
+            return;
+        };
+        let chosen = past.speed.unwrap_or(Speed::of(&past.live.pace));
+        let speed = chosen.permille(&frame.pace);
+        frame.pace = Pace {
+            is_auto: chosen == Speed::Auto,
+            requested_permille: speed,
+            auto_permille: frame.pace.auto_permille,
+            next_event: frame.pace.next_event,
+            ..past.live.pace
+        };
+        if frame.now >= past.replay_end.unwrap_or(past.live.now) && !is_live {
+            past.played_ms = None;
+        }
+        frame.pace.running = past.played_ms.is_some();
+        frame.checks = past.live.checks.clone();
+        let end = past.live.now;
+        self.dock.viewport.scroll_into_view(frame.now, end, speed, self.window.stage.0);
+        self.session.frame = Some(Rc::new(frame));
+    }
+
+    /// Sends a *Why?* query.
+    fn send_why_query(&mut self, topic: WhyTopic) -> Vec<Effect> {
+        let Some(region) = self.session.frame.as_ref().map(|frame| frame.region.id) else {
+            return Vec::new();
+        };
+        let store = match topic {
+            WhyTopic::Role(store)
+            | WhyTopic::Vote(store)
+            | WhyTopic::Entry(store, _)
+            | WhyTopic::Report(store, _)
+            | WhyTopic::Cut(store) => self.cluster().store(store).cloned(),
+            WhyTopic::Operation(_) | WhyTopic::NoLeader => None,
+        };
+        self.overlay = None;
+        let id = self.session.new_request(Purpose::Why);
+        self.findings.verdict = Some(Verdict::Why);
+        self.findings.why =
+            Some(Why { topic, store: store.map(Box::new), reasons: None, request_id: id });
+        let job = ReplayJob::Why { topic, region, is_live: self.session.past.is_none() };
+        vec![Effect::send(ToConductor::Replay { id, job })]
+    }
+
+    pub(crate) fn on_why_result(
+        &mut self,
+        id: RequestId,
+        result: Result<Vec<TimelineItem>, ReplayError>,
+    ) {
+        let Some(why) = self.findings.why.as_mut().filter(|why| why.request_id == id) else {
+            return;
+        };
+        match result {
+            Ok(reasons) => why.reasons = Some(reasons),
+            Err(error) => {
+                self.findings.why = None;
+                self.findings.verdict = None;
+                self.session.notify(PageNotice::NoMoment(error));
+            }
+        }
+    }
+}
+
+impl Session {
+    pub(crate) fn request_seek(&mut self, to: Goal, region: RegionId) -> Option<Effect> {
+        let id = self.new_request(Purpose::Moment);
+        self.past.as_mut()?.pending_seek = Some(id);
+        let job = ReplayJob::Go { to, region };
+        Some(Effect::send(ToConductor::Replay { id, job }))
     }
 
     /// Fills the timeline with the history of a run.
@@ -532,193 +733,6 @@ impl Model {
         } else {
             ToConductor::Query { id, query }
         })
-    }
-
-    /// Handles the result of a replay job.
-    pub(crate) fn on_replay_result(
-        &mut self,
-        id: RequestId,
-        result: Result<ReplayResult, ReplayError>,
-        real_ms: f64,
-    ) -> Vec<Effect> {
-        self.requests.job_at = None;
-        if let Ok(ReplayResult { answer: Some(answer), .. }) = result {
-            return self.on_query_result(id, answer);
-        }
-        match (self.requests.queries.remove(&id), result) {
-            (Some(Purpose::Compare | Purpose::Branch | Purpose::Scenario), Err(error)) => {
-                self.notify(PageNotice::NoMoment(error));
-            }
-            (Some(Purpose::Share), result) => self.on_link_created(result),
-            (Some(Purpose::Exercise), Ok(result)) => self.on_exercise_saved(result.link),
-            (Some(Purpose::Compare), Ok(result)) if self.demo.shown_bug.is_some() => {
-                let comparison = result.compared.map(|runs| Comparison::new(*runs, self));
-                self.demo.comparison = comparison.map(Box::new);
-            }
-            (Some(Purpose::Branch), Ok(result)) => return self.on_branch_created(result),
-            (Some(Purpose::OpenRun), result) => return self.on_run_opened(result, real_ms),
-            (Some(Purpose::ReloadFrames), Ok(result)) => self.on_frames_reloaded(result),
-            (Some(Purpose::Schedule), result) => return self.on_schedule_found(result, real_ms),
-            (Some(Purpose::Scenario), Ok(ReplayResult { link: bytes, .. })) => {
-                let name = format!("{}.toml", self.setup.cluster.as_str());
-                return vec![Effect::Save { name, bytes }];
-            }
-            (Some(Purpose::Why), result) => {
-                self.on_why_result(id, result.map(|result| result.happenings));
-            }
-            (Some(Purpose::Moment), result) => return self.on_seek_result(id, result, real_ms),
-            _ => {}
-        }
-        Vec::new()
-    }
-
-    /// Shows a recording that was opened, or a notice if that failed.
-    pub(crate) fn on_run_opened(
-        &mut self,
-        result: Result<ReplayResult, ReplayError>,
-        real_ms: f64,
-    ) -> Vec<Effect> {
-        let result = match result {
-            Ok(result) => result,
-            Err(error) => {
-                self.course.open = None;
-                self.notify(PageNotice::NoRecording(error));
-                if self.lab_run.is_some() {
-                    return self.close_lab_run();
-                }
-                return vec![Effect::send(ToConductor::EndWatch)];
-            }
-        };
-        let mut effects = self.show_recording(result.frames, &result.happenings, real_ms);
-        if let Some(moment) = result.frame {
-            if let Some(past) = &mut self.past {
-                past.subject = Some(moment.now);
-            }
-            self.show_moment(*moment);
-            self.stage.selected = self.leader().map(|store| store.id);
-            self.fit_timeline_to_key_moments();
-            if let Some(at) = self.setup.options.at.take() {
-                effects.extend(self.go_to(Goal::Time(at)));
-            }
-            if self.window.small && self.is_log_scenario() {
-                self.side_panel.open(Tab::Logs);
-            }
-        }
-        if self.past.is_some()
-            && let Some(violation) = result.violation
-        {
-            self.findings.violation = Some(Rc::from(violation));
-            // Do not open the verdict for a course test, whose own panel shows the failure.
-            self.findings.verdict = result.test.is_none().then_some(Verdict::Invariant);
-        }
-        if let Some(open) = &mut self.course.open {
-            open.run = result.test;
-        }
-        if let Some(bug) = self.demo.shown_bug.clone().filter(|_| self.past.is_some()) {
-            effects.extend(self.start_bug_run(&bug, &result.happenings, real_ms));
-        }
-        if self.past.is_some() && self.course.open.is_some() || self.has_live_servers() {
-            effects.extend(self.toggle_playback(real_ms));
-        }
-        if let Some(step) = self.failed_step_start() {
-            effects.extend(self.go_to(Goal::Time(step)));
-        }
-        effects.extend(self.restore_playback_position());
-        effects
-    }
-
-    /// Shows the requested moment, and requests the next one if another seek is queued.
-    fn on_seek_result(
-        &mut self,
-        id: RequestId,
-        result: Result<ReplayResult, ReplayError>,
-        real_ms: f64,
-    ) -> Vec<Effect> {
-        let Some(past) = self.past.as_mut().filter(|past| past.pending_seek == Some(id)) else {
-            return Vec::new();
-        };
-        past.pending_seek = None;
-        let next = past.next.take();
-        match result {
-            Ok(result) => {
-                if let Some(frame) = result.frame {
-                    self.on_server_frame(&frame, result.violation);
-                    self.show_moment(*frame);
-                    self.pause_after_key_moments();
-                }
-                let region = self.frame.as_ref().map(|frame| frame.region.id);
-                let next = next.zip(region);
-                let next = next.and_then(|(next, region)| self.request_seek(next, region));
-                let advance = self.is_playing_recording().then_some(Effect::AdvancePlayback);
-                let next = next.or(advance).into_iter();
-                next.chain(self.poll_inspector(real_ms)).collect()
-            }
-            Err(error) => self.on_seek_failed(error, next),
-        }
-    }
-
-    pub(crate) fn show_moment(&mut self, mut frame: Frame) {
-        let is_live = self.has_live_servers();
-        let Some(past) = &mut self.past else {
-            return;
-        };
-        let chosen = past.speed.unwrap_or(Speed::of(&past.live.pace));
-        let speed = chosen.permille(&frame.pace);
-        frame.pace = Pace {
-            is_auto: chosen == Speed::Auto,
-            requested_permille: speed,
-            auto_permille: frame.pace.auto_permille,
-            next_event: frame.pace.next_event,
-            ..past.live.pace
-        };
-        if frame.now >= past.replay_end.unwrap_or(past.live.now) && !is_live {
-            past.played_ms = None;
-        }
-        frame.pace.running = past.played_ms.is_some();
-        frame.checks = past.live.checks.clone();
-        let end = past.live.now;
-        self.dock.viewport.scroll_into_view(frame.now, end, speed, self.window.stage.0);
-        self.frame = Some(Rc::new(frame));
-    }
-
-    /// Sends a *Why?* query.
-    fn send_why_query(&mut self, topic: WhyTopic) -> Vec<Effect> {
-        let Some(region) = self.frame.as_ref().map(|frame| frame.region.id) else {
-            return Vec::new();
-        };
-        let store = match topic {
-            WhyTopic::Role(store)
-            | WhyTopic::Vote(store)
-            | WhyTopic::Entry(store, _)
-            | WhyTopic::Report(store, _)
-            | WhyTopic::Cut(store) => self.store(store).cloned(),
-            WhyTopic::Operation(_) | WhyTopic::NoLeader => None,
-        };
-        self.overlay = None;
-        let id = self.new_request(Purpose::Why);
-        self.findings.verdict = Some(Verdict::Why);
-        self.findings.why =
-            Some(Why { topic, store: store.map(Box::new), reasons: None, request_id: id });
-        let job = ReplayJob::Why { topic, region, is_live: self.past.is_none() };
-        vec![Effect::send(ToConductor::Replay { id, job })]
-    }
-
-    pub(crate) fn on_why_result(
-        &mut self,
-        id: RequestId,
-        result: Result<Vec<TimelineItem>, ReplayError>,
-    ) {
-        let Some(why) = self.findings.why.as_mut().filter(|why| why.request_id == id) else {
-            return;
-        };
-        match result {
-            Ok(reasons) => why.reasons = Some(reasons),
-            Err(error) => {
-                self.findings.why = None;
-                self.findings.verdict = None;
-                self.notify(PageNotice::NoMoment(error));
-            }
-        }
     }
 }
 

@@ -9,7 +9,7 @@ use types::{
 use crate::{
     Effect, Model,
     features::events::feed::What,
-    session::{Phase, notices::PageNotice, past::Past, speed::Speed},
+    session::{Phase, Session, notices::PageNotice, past::Past, speed::Speed},
 };
 
 /// The speeds that *faster* and *slower* step through, in thousandths of real time.
@@ -47,27 +47,27 @@ pub enum TimeMsg {
 impl Model {
     pub(crate) fn update_time(&mut self, msg: TimeMsg, real_ms: f64) -> Vec<Effect> {
         match msg {
-            TimeMsg::PlayOrPause if self.past.as_ref().is_some_and(Past::is_recording) => {
+            TimeMsg::PlayOrPause if self.session.past.as_ref().is_some_and(Past::is_recording) => {
                 self.toggle_playback(real_ms)
             }
             TimeMsg::PlayOrPause if self.is_within_slow_replay() => self.toggle_playback(real_ms),
-            TimeMsg::PlayOrPause if self.past.is_some() => self.resume_live_run(),
-            TimeMsg::PlayOrPause if self.is_running() => self.run(Run::Pause),
-            TimeMsg::PlayOrPause => self.run(Run::Play),
-            TimeMsg::Step if self.shows_state_before_reload() => {
+            TimeMsg::PlayOrPause if self.session.past.is_some() => self.resume_live_run(),
+            TimeMsg::PlayOrPause if self.session.is_running() => self.session.run(Run::Pause),
+            TimeMsg::PlayOrPause => self.session.run(Run::Play),
+            TimeMsg::Step if self.session.shows_state_before_reload() => {
                 let mut effects = self.go_live();
-                effects.extend(self.run(Run::Step));
+                effects.extend(self.session.run(Run::Step));
                 effects
             }
-            TimeMsg::Step if self.past.is_some() => self.go_to(Goal::Forward),
-            TimeMsg::Step => self.run(Run::Step),
-            TimeMsg::Speed(permille) => self.run(Run::Speed(permille)),
-            TimeMsg::AutoSpeed => self.run(Run::AutoSpeed),
+            TimeMsg::Step if self.session.past.is_some() => self.go_to(Goal::Forward),
+            TimeMsg::Step => self.session.run(Run::Step),
+            TimeMsg::Speed(permille) => self.session.run(Run::Speed(permille)),
+            TimeMsg::AutoSpeed => self.session.run(Run::AutoSpeed),
             TimeMsg::Faster => self.request_speed(self.next_faster_speed()),
             TimeMsg::Slower => self.request_speed(self.next_slower_speed()),
             TimeMsg::Until(until) => {
                 self.overlay = None;
-                match self.is_read_only() {
+                match self.session.is_read_only() {
                     true => self.go_to(self.seek_target(until, true)),
                     false => self.run_until(until),
                 }
@@ -85,35 +85,35 @@ impl Model {
     }
 
     fn is_within_slow_replay(&self) -> bool {
-        let end = self.past.as_ref().and_then(|past| past.replay_end);
-        let now = self.frame.as_ref().map(|frame| frame.now);
-        self.is_playing_recording() || now.zip(end).is_some_and(|(now, end)| now < end)
+        let end = self.session.past.as_ref().and_then(|past| past.replay_end);
+        let now = self.session.frame.as_ref().map(|frame| frame.now);
+        self.session.is_playing_recording() || now.zip(end).is_some_and(|(now, end)| now < end)
     }
 
     /// Returns to the present and runs until the event occurs.
     fn run_until(&mut self, until: Until) -> Vec<Effect> {
         let mut effects = self.go_live();
-        effects.extend(self.run(Run::Until(until)));
+        effects.extend(self.session.run(Run::Until(until)));
         effects
     }
 
     /// The seek target for the previous or next occurrence of an event. If the page has no record
     /// of it, the replay worker searches for it.
     fn seek_target(&self, until: Until, is_later: bool) -> Goal {
-        let now = self.frame.as_ref().map(|frame| frame.now);
+        let now = self.session.frame.as_ref().map(|frame| frame.now);
         let is_beyond = |at| match is_later {
             true => Some(at) > now,
             false => Some(at) < now,
         };
         let known = match until.event {
             UntilEvent::Violation => {
-                let moment = self.findings.violation.as_ref().map(|found| found.moment);
+                let moment = self.session.violation.as_ref().map(|found| found.moment);
                 moment.filter(|moment| is_beyond(moment.at))
             }
             // Only these infrequent events are listed individually in the feed.
             UntilEvent::Leader | UntilEvent::Members | UntilEvent::Split if !is_later => {
                 let before = Default::default();
-                let lines = self.history.feed.lines.iter();
+                let lines = self.session.history.feed.lines.iter();
                 let lines = lines.skip_while(|line| Some(line.at) > now);
                 let mut lines = lines.take_while(|line| !matches!(line.what, What::Skipped(_)));
                 lines.find_map(|line| match &line.what {
@@ -132,7 +132,7 @@ impl Model {
 
     /// Handles a failed seek. `next` is the seek that was queued in the meantime.
     pub(crate) fn on_seek_failed(&mut self, error: ReplayError, next: Option<Goal>) -> Vec<Effect> {
-        let is_recording = self.shows_recording();
+        let is_recording = self.session.shows_recording();
         let mut keep_view = false;
         if let ReplayError::NotFound { until, is_later } = error {
             if let Some(next) = next {
@@ -142,16 +142,16 @@ impl Model {
             if is_later && !is_recording {
                 return self.run_until(until);
             }
-            let shown = self.frame.as_ref().map(|frame| frame.now);
-            keep_view = is_recording || shown < self.live_frame().map(|frame| frame.now);
+            let shown = self.session.frame.as_ref().map(|frame| frame.now);
+            keep_view = is_recording || shown < self.session.live_frame().map(|frame| frame.now);
         }
-        self.notify(PageNotice::NoMoment(error));
+        self.session.notify(PageNotice::NoMoment(error));
         if keep_view { Vec::new() } else { self.go_live() }
     }
 
     /// The speed from which *faster* and *slower* step.
     fn nominal_speed(&self) -> u32 {
-        match self.chosen_speed() {
+        match self.session.chosen_speed() {
             Speed::Auto => NOMINAL_AUTO_SPEED,
             Speed::Fixed(permille) => permille,
         }
@@ -167,9 +167,11 @@ impl Model {
     }
 
     fn request_speed(&mut self, permille: Option<u32>) -> Vec<Effect> {
-        permille.map_or_else(Vec::new, |permille| self.run(Run::Speed(permille)))
+        permille.map_or_else(Vec::new, |permille| self.session.run(Run::Speed(permille)))
     }
+}
 
+impl Session {
     pub(crate) fn run(&mut self, run: Run) -> Vec<Effect> {
         if self.phase != Phase::Open || self.is_preparing_scenario() {
             return Vec::new();
@@ -183,8 +185,12 @@ impl Model {
         }
         self.set_pending_speed(run);
         match run {
-            Run::Until(until) => (self.host.awaited, self.host.resumes) = (Some(until), None),
-            Run::Play | Run::Pause => (self.host.awaited, self.host.resumes) = (None, None),
+            Run::Until(until) => {
+                (self.requests.awaited, self.requests.deferred_run) = (Some(until), None)
+            }
+            Run::Play | Run::Pause => {
+                (self.requests.awaited, self.requests.deferred_run) = (None, None)
+            }
             Run::Step | Run::Speed(_) | Run::AutoSpeed => {}
         }
         vec![Effect::send(ToConductor::Run(run))]
@@ -236,8 +242,8 @@ mod tests {
         assert_eq!(state.seek_target(leader, false), goal(500));
         let back = Msg::Run(commands::SEEK_BACK_TO[0].command());
         state.update(Event::Msg(back), 0.0);
-        assert!(state.past.is_some());
-        state.past = None;
+        assert!(state.session.past.is_some());
+        state.session.past = None;
         let effects = state.update(Event::Msg(Msg::Run(commands::RUN_UNTIL[0].command())), 0.0);
         let run = Effect::send(ToConductor::Run(Run::Until(leader)));
         assert_eq!(effects, [run]);
@@ -261,7 +267,7 @@ mod tests {
         now.facts_skipped = 1;
         now.facts.clear();
         let mut state = state;
-        state.history.feed.record(&now);
+        state.session.history.feed.record(&now);
         assert!(is_searched(&state, leader));
     }
 
@@ -273,14 +279,14 @@ mod tests {
         let not_found = |is_later| ReplayError::NotFound { until, is_later };
         let mut past = frame(100);
         past.pace = Default::default();
-        state.frame = Some(Rc::new(past));
+        state.session.frame = Some(Rc::new(past));
         assert_eq!(state.on_seek_failed(not_found(false), None), []);
-        assert!(state.past.is_some(), "shown moment should not change");
-        assert_eq!(state.notices.len(), 1);
+        assert!(state.session.past.is_some(), "shown moment should not change");
+        assert_eq!(state.session.notices.len(), 1);
         let effects = state.on_seek_failed(not_found(true), None);
-        assert!(state.past.is_none());
+        assert!(state.session.past.is_none());
         let run = Effect::send(ToConductor::Run(Run::Until(until)));
         assert!(effects.contains(&run), "{effects:?}");
-        assert_eq!(state.notices.len(), 1);
+        assert_eq!(state.session.notices.len(), 1);
     }
 }

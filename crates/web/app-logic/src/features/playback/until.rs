@@ -14,7 +14,7 @@ impl Model {
     #[must_use]
     pub fn selectable_stop_events(&self) -> [(&'static str, UntilEvent); 8] {
         let highest = |field: fn(&StoreFrame) -> u64| {
-            let stores = self.frame.iter().flat_map(|frame| &frame.stores);
+            let stores = self.session.frame.iter().flat_map(|frame| &frame.stores);
             stores.map(field).max().unwrap_or_default()
         };
         let term = Term::new(highest(|store| store.term.get()) + 1);
@@ -41,7 +41,7 @@ impl Model {
     /// The stop condition that the user chose, restricted to the shown region.
     #[must_use]
     pub fn chosen_stop_condition(&self) -> Until {
-        let region = self.region().map(|region| region.id);
+        let region = self.cluster().region().map(|region| region.id);
         Until { region, ..self.custom_until() }
     }
 
@@ -49,7 +49,7 @@ impl Model {
     /// commit index that has already been reached cannot be reached again.
     #[must_use]
     pub fn can_still_occur(&self, until: Until) -> bool {
-        let stores = self.frame.iter().flat_map(|frame| &frame.stores);
+        let stores = self.session.frame.iter().flat_map(|frame| &frame.stores);
         let mut stores = stores.filter(|store| until.store.is_none_or(|only| store.id == only));
         stores.all(|store| match until.event {
             UntilEvent::Term(term) => store.term < term,

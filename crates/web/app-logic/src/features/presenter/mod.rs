@@ -54,7 +54,7 @@ impl Model {
 
     /// The events that the presenter view shows as headlines, newest first.
     pub(crate) fn headlines(&self) -> impl Iterator<Item = &Line> {
-        self.history.feed.lines.iter().filter(|line| match &line.what {
+        self.session.history.feed.lines.iter().filter(|line| match &line.what {
             // Skip the campaign request, because the resulting election gets its own headline.
             What::Action(Action::Admin { request, .. })
                 if request.command == AdminCommand::Campaign =>
@@ -70,7 +70,7 @@ impl Model {
     /// The times that the presenter view steps through, in no particular order: every headline, and
     /// the key moment and end of a scenario.
     pub(crate) fn presenter_step_times(&self) -> impl Iterator<Item = VirtualTime> {
-        let past = self.past.as_ref().filter(|past| past.subject.is_some());
+        let past = self.session.past.as_ref().filter(|past| past.subject.is_some());
         let scenario = past.into_iter().flat_map(|past| [past.subject, Some(past.live.now)]);
         self.headlines().map(|line| line.at).chain(scenario.flatten())
     }
@@ -79,9 +79,9 @@ impl Model {
     /// its own text for both.
     #[must_use]
     pub fn is_at_scenario_key_moment_or_end(&self) -> bool {
-        let end = self.past.as_ref().map(|past| past.live.now);
-        let is_end = self.frame.as_ref().map(|frame| frame.now) >= end;
-        match self.scenario_part() {
+        let end = self.session.past.as_ref().map(|past| past.live.now);
+        let is_end = self.session.frame.as_ref().map(|frame| frame.now) >= end;
+        match self.session.scenario_part() {
             Some(ScenarioPart::Subject) => true,
             Some(ScenarioPart::After) => is_end,
             Some(ScenarioPart::Before) | None => false,
@@ -91,7 +91,7 @@ impl Model {
     /// The most recent headline event, as of the displayed time.
     #[must_use]
     pub fn headline(&self) -> Option<&Line> {
-        let now = self.frame.as_ref()?.now;
+        let now = self.session.frame.as_ref()?.now;
         self.headlines().find(|line| line.at <= now)
     }
 
@@ -116,7 +116,7 @@ impl Model {
 
     /// Whether the event feed shows that a client command was proposed at this log index.
     fn is_client_entry(&self, index: LogIndex) -> bool {
-        self.history.feed.lines.iter().any(|line| match &line.what {
+        self.session.history.feed.lines.iter().any(|line| match &line.what {
             What::Fact(fact) => {
                 matches!(&fact.fact.body, FactBody::Proposed { at, .. } if at.index == index)
             }

@@ -15,15 +15,17 @@ impl Model {
         if self.findings.verdict == Some(Verdict::Why) && msg != Present::Leave {
             self.findings.verdict = None;
         }
-        let now = self.frame.as_ref().map(|frame| frame.now);
+        let now = self.session.frame.as_ref().map(|frame| frame.now);
         let now = now.unwrap_or_default();
         let (has_chapters, chapter) = (!self.files.chapters.is_empty(), self.files.chapter);
         match msg {
             Present::Chapter(nth) => self.open_chapter(nth),
-            Present::Next | Present::Previous if has_chapters && self.is_opening_run() => {
+            Present::Next | Present::Previous if has_chapters && self.session.is_opening_run() => {
                 Vec::new()
             }
-            Present::Next | Present::Previous if has_chapters && !self.shows_recording() => {
+            Present::Next | Present::Previous
+                if has_chapters && !self.session.shows_recording() =>
+            {
                 self.open_chapter(chapter)
             }
             Present::Enter | Present::Leave => {
@@ -42,20 +44,20 @@ impl Model {
                     (None, None) => Vec::new(),
                 }
             }
-            Present::Next if self.past.is_some() => {
+            Present::Next if self.session.past.is_some() => {
                 let next = self.presenter_step_times().filter(|at| *at > now).min();
                 match next {
                     Some(at) => self.go_to(Goal::Time(at)),
                     // Without a next chapter this does nothing, so an extra key press cannot close
                     // a recording.
-                    None if self.shows_recording() => self.open_chapter(chapter + 1),
+                    None if self.session.shows_recording() => self.open_chapter(chapter + 1),
                     None => self.go_live(),
                 }
             }
             Present::Next => {
                 let newest = self.headlines().next();
                 self.presenter.until = Some(newest.map_or(0, |line| line.number));
-                self.run(Run::Play)
+                self.session.run(Run::Play)
             }
         }
     }
@@ -67,7 +69,7 @@ impl Model {
         match self.presenter.until {
             Some(until) if newest.is_some_and(|newest| newest > until) => {
                 self.presenter.until = None;
-                self.run(Run::Pause)
+                self.session.run(Run::Pause)
             }
             _ => Vec::new(),
         }
@@ -106,7 +108,7 @@ mod tests {
         let mut state = open_page(frame(9_000));
         let store = StoreId::new(1);
         for (at, action) in [(2_000, Action::Crash { store }), (5_000, Action::Start { store })] {
-            state.history.feed.record_action(VirtualTime::new(at), &action, &[]);
+            state.session.history.feed.record_action(VirtualTime::new(at), &action, &[]);
         }
         state.update_presenter(Present::Enter);
         state
@@ -118,7 +120,7 @@ mod tests {
         assert_eq!(press_key("PageUp", &state), Some(Msg::Presenter(Present::Previous)));
         assert_eq!(state.headline().map(|line| line.at.get()), Some(5_000));
         state.update_presenter(Present::Previous);
-        assert!(state.past.is_some());
+        assert!(state.session.past.is_some());
     }
 
     #[test]
@@ -128,7 +130,7 @@ mod tests {
         assert_eq!(sent, [Effect::send(ToConductor::Run(Run::Play))]);
         assert_eq!(state.pause_at_new_headline(), []);
         let crash = Action::Crash { store: StoreId::new(2) };
-        state.history.feed.record_action(VirtualTime::new(9_500), &crash, &[]);
+        state.session.history.feed.record_action(VirtualTime::new(9_500), &crash, &[]);
         let sent = state.pause_at_new_headline();
         assert_eq!(sent, [Effect::send(ToConductor::Run(Run::Pause))]);
         assert_eq!(state.pause_at_new_headline(), []);

@@ -35,7 +35,7 @@ impl Model {
         match msg {
             RegionMsg::Show(region) => self.show_region(region),
             RegionMsg::ShowAdjacent { next } => {
-                let adjacent = self.adjacent_region(next);
+                let adjacent = self.cluster().adjacent_region(next);
                 adjacent.map_or_else(Vec::new, |region| self.show_region(region))
             }
             RegionMsg::TypeKey(text) => {
@@ -51,7 +51,7 @@ impl Model {
     /// The key in the split form, or the default key if the field is empty.
     #[must_use]
     pub fn split_form_key(&self) -> String {
-        match (self.dialogs.forms.split_key.as_str(), self.region()) {
+        match (self.dialogs.forms.split_key.as_str(), self.cluster().region()) {
             ("", Some(region)) => default_split_key(region),
             (key, _) => key.to_owned(),
         }
@@ -72,8 +72,8 @@ impl Model {
         let action_effects = self.act(action);
         // The joint configuration lasts only until the next entry commits, which is too short to
         // see. Request the pause first, because time can pass between the two messages.
-        let mut effects = self.run(Run::Until(Until {
-            region: self.region().map(|region| region.id),
+        let mut effects = self.session.run(Run::Until(Until {
+            region: self.cluster().region().map(|region| region.id),
             ..UntilEvent::Members.anywhere()
         }));
         effects.extend(action_effects);
@@ -82,21 +82,23 @@ impl Model {
 
     fn show_region(&mut self, region: RegionId) -> Vec<Effect> {
         self.overlay = None;
-        if self.phase != Phase::Open {
+        if self.session.phase != Phase::Open {
             return Vec::new();
         }
         self.inspector.refresh();
         // Do not send a recording's region to the live cluster, where it may not exist.
-        let is_own = !self.shows_recording();
+        let is_own = !self.session.shows_recording();
         let show = is_own.then(|| Effect::send(ToConductor::Show(region)));
-        let moment = self.frame.as_ref().map(|frame| match self.shows_state_before_reload() {
-            // The last event before a page reload has the same timestamp as the restart after
-            // it, so identify the position by its event id too.
-            true => Goal::Moment(ReplayMoment { event: frame.event, now: Some(frame.now) }),
-            false => Goal::Time(frame.now),
+        let moment = self.session.frame.as_ref().map(|frame| {
+            match self.session.shows_state_before_reload() {
+                // The last event before a page reload has the same timestamp as the restart after
+                // it, so identify the position by its event id too.
+                true => Goal::Moment(ReplayMoment { event: frame.event, now: Some(frame.now) }),
+                false => Goal::Time(frame.now),
+            }
         });
-        let seek = moment.filter(|_| self.past.is_some());
-        let seek = seek.and_then(|moment| self.request_seek(moment, region));
+        let seek = moment.filter(|_| self.session.past.is_some());
+        let seek = seek.and_then(|moment| self.session.request_seek(moment, region));
         show.into_iter().chain(seek).collect()
     }
 }

@@ -49,7 +49,7 @@ pub fn search(model: &Model, locale: &Locale) -> Vec<Hit> {
     let mut hits = query.rank(query.all_commands());
     hits.truncate(MAX_COMMANDS);
     // Scenarios and course tests open another run, which an embed cannot do.
-    let can_open_runs = !model.setup.embed;
+    let can_open_runs = !model.session.setup.embed;
     hits.extend(query.scenarios().filter(|_| can_open_runs));
     hits.extend(query.lessons().take(MAX_LESSONS));
     hits.extend(query.course_tests().filter(|_| can_open_runs).take(MAX_TESTS));
@@ -81,7 +81,7 @@ impl Query<'_> {
 
     /// The commands of the selected store come first, so they win ties.
     fn all_commands(&self) -> Vec<Command> {
-        let mut stores = self.model.stores();
+        let mut stores = self.model.cluster().stores();
         stores.sort_by_key(|store| Some(*store) != self.model.stage.selected);
         let mut commands = self.model.commands(&stores);
         commands.retain(|command| *command != commands::SEARCH.command());
@@ -278,7 +278,7 @@ mod tests {
         let mut model = open_page(frame(1_000));
         let is_scenario = |hit: &Hit| hit.id == "scenario-figure-8";
         assert!(search_for(&mut model, "figure 8").iter().any(is_scenario));
-        model.setup.embed = true;
+        model.session.setup.embed = true;
         assert!(!search_for(&mut model, "figure 8").iter().any(is_scenario));
     }
 

@@ -29,7 +29,7 @@ pub static ADD_STORE: Definition = Definition {
     icon: "plus",
     label: "action-add-store",
     shortcut: "A",
-    ..Definition::new(|state, ()| match state.stores().len() as u64 >= MAX_STORES {
+    ..Definition::new(|state, ()| match state.cluster().stores().len() as u64 >= MAX_STORES {
         true => Err(DisabledReason::TooManyStores),
         false => Ok(Msg::Act(Action::AddStore)),
     })
@@ -70,7 +70,7 @@ pub static CONTINUE_FROM_PAST: Definition = Definition {
     icon: "move",
     label: "past-branch",
     needs: Needs::OpenCluster,
-    ..Definition::new(|state, ()| match (&state.lab_run, &state.past) {
+    ..Definition::new(|state, ()| match (&state.session.external, &state.session.past) {
         (Some(_), _) => Err(DisabledReason::OwnServers),
         (None, None) => Err(DisabledReason::InThePresent),
         (None, Some(_)) => Ok(Msg::Past(PastMsg::Branch)),
@@ -85,7 +85,7 @@ pub static USE_REAL_DISKS: Definition = Definition {
     label: "action-real-disks",
     question: Some("confirm-real-disks"),
     needs: Needs::OpenCluster,
-    ..Definition::new(|state, ()| match state.storage.disks {
+    ..Definition::new(|state, ()| match state.session.storage.disks {
         Some(DiskKind::Simulated) => Ok(Msg::Past(PastMsg::OnRealDisks)),
         _ => Err(DisabledReason::HasRealDisks),
     })

@@ -24,7 +24,7 @@ impl GroupView {
     /// The groups of the open form. For a running cluster, they have only its live settings.
     #[must_use]
     pub fn all(model: &Model) -> Vec<Self> {
-        let settings = model.form_settings().unwrap_or_else(|_| model.settings());
+        let settings = model.form_settings().unwrap_or_else(|_| model.cluster().settings());
         let is_live = model.overlay == Some(Overlay::Settings);
         GROUPS
             .iter()
@@ -96,7 +96,7 @@ impl FieldView {
 }
 
 fn value_in_force(model: &Model, spec: &SettingSpec) -> Option<String> {
-    let settings = model.settings();
+    let settings = model.cluster().settings();
     let value = spec.format(settings.get(spec.name)?);
     (value != model.dialogs.forms.settings.text(spec.name, settings)).then_some(value)
 }

@@ -27,7 +27,7 @@ impl Shortcut {
     #[must_use]
     pub fn all(model: &Model) -> Vec<Self> {
         // The shortcuts of a store's commands are listed even if no store is selected.
-        let store = model.stage.selected.or_else(|| model.stores().first().copied());
+        let store = model.stage.selected.or_else(|| model.cluster().stores().first().copied());
         model
             .commands(store.as_slice())
             .into_iter()

@@ -46,7 +46,7 @@ fn frame_with_settings(settings: Settings) -> Frame {
 /// already existed.
 fn opened_page(url: &str, resumed: bool, settings: Settings) -> Model {
     let mut state = page_with_query(url);
-    let cluster = state.setup.cluster.clone();
+    let cluster = state.session.setup.cluster.clone();
     let disks = DiskKind::IndexedDb;
     receive(&mut state, FromConductor::Opened { cluster, resumed, disks });
     receive(&mut state, FromConductor::Frame(Box::new(frame_with_settings(settings))));
@@ -106,8 +106,9 @@ fn latency_range_applies_when_both_bounds_are_valid() {
 fn form_shows_effective_value() {
     let mut state = opened_page("", false, default_settings());
     dispatch(&mut state, Msg::Open(Overlay::Settings));
-    let shown =
-        |state: &Model| state.dialogs.forms.settings.text("loss_permille", state.settings());
+    let shown = |state: &Model| {
+        state.dialogs.forms.settings.text("loss_permille", state.cluster().settings())
+    };
     let effects = type_setting(&mut state, "loss_permille", "200");
     assert_eq!(shown(&state), "200");
     // The setting was refused, so the old value is shown again.
@@ -120,10 +121,11 @@ fn form_shows_effective_value() {
     let name = "loss_permille".to_owned();
     let result = Err(Misuse::NotLive { name });
     receive(&mut state, FromConductor::Acted { id, result });
-    assert_eq!((shown(&state), state.notices.len()), ("0".to_owned(), 1));
+    assert_eq!((shown(&state), state.session.notices.len()), ("0".to_owned(), 1));
     // The setting was accepted, so the field shows the cluster's value again.
     type_setting(&mut state, "loss_permille", "200");
-    let id = state.requests.pending_actions.last().expect("action should be pending").request_id;
+    let id =
+        state.session.requests.pending_actions.last().expect("action should be pending").request_id;
     let result = Ok(ActionOutcome::Done);
     receive(&mut state, FromConductor::Acted { id, result });
     for loss_permille in [200, 7] {
@@ -137,11 +139,11 @@ fn form_shows_effective_value() {
 fn existing_cluster_reports_ignored_url_settings() {
     let url = "stores=3&preset=etcd";
     let names = |state: &Model| {
-        let ignored_settings = state.ignored_settings();
+        let ignored_settings = state.session.ignored_settings();
         ignored_settings.iter().map(|(spec, _)| spec.name).collect::<Vec<_>>()
     };
     assert_eq!(names(&opened_page(url, true, default_settings())), ["stores", "preset"]);
-    let from_url = page_with_query(url).setup.settings;
+    let from_url = page_with_query(url).session.setup.settings;
     assert_eq!(names(&opened_page(url, true, from_url)), Vec::<&str>::new());
     assert_eq!(names(&opened_page(url, false, default_settings())), Vec::<&str>::new());
     let embed = format!("{url}&embed=1");
@@ -160,7 +162,7 @@ fn reset_to_url_settings_requires_confirmation() {
     let url = "?cluster=default&stores=3&lang=zh-CN".to_owned();
     let reset = Effect::send(ToConductor::Reset { settings, is_paused: false });
     assert_eq!(effects, [reset, Effect::ReplaceUrl(url)]);
-    assert_eq!(state.ignored_settings().len(), 0);
+    assert_eq!(state.session.ignored_settings().len(), 0);
 }
 
 #[test]
@@ -171,7 +173,7 @@ fn settings_conflict_lets_user_keep_or_switch_cluster() {
     assert_eq!(go, [Effect::Navigate(alternate)]);
     let keep = dispatch(&mut state, Msg::Cluster(ClusterMsg::KeepSettings));
     assert_eq!(keep, [Effect::ReplaceUrl("?cluster=default".to_owned())]);
-    assert_eq!(state.ignored_settings().len(), 0);
+    assert_eq!(state.session.ignored_settings().len(), 0);
 }
 
 #[test]
@@ -179,7 +181,7 @@ fn changed_setting_updates_url() {
     let mut state = opened_page(
         "loss_permille=10&stores=3",
         false,
-        page_with_query("loss_permille=10&stores=3").setup.settings,
+        page_with_query("loss_permille=10&stores=3").session.setup.settings,
     );
     dispatch(&mut state, Msg::Open(Overlay::Settings));
     let effects = type_setting(&mut state, "loss_permille", "20");
@@ -200,7 +202,7 @@ fn theme_and_language_survive_reload() {
 #[test]
 fn invalid_url_fallback_keeps_cluster_and_page_options() {
     let mut state = page_with_query("cluster=lesson&stores=99&embed=1&lang=tlh&theme=dark");
-    assert_eq!(state.phase, Phase::BadUrl);
+    assert_eq!(state.session.phase, Phase::BadUrl);
     let plain = "?cluster=lesson&embed=1&theme=dark".to_owned();
     assert_eq!(
         dispatch(&mut state, Msg::Cluster(ClusterMsg::OpenPlainUrl)),
@@ -213,7 +215,7 @@ fn tracking_parameter_is_ignored_with_notice() {
     let mut state = page_with_query("utm_source=mail&stores=3");
     assert_eq!(state.initial_effects(), [Effect::StartWorker]);
     let ignored = PageNotice::Ignored(vec!["utm_source".to_owned()]);
-    assert_eq!(state.notices.first().map(|notice| &notice.what), Some(&ignored));
+    assert_eq!(state.session.notices.first().map(|notice| &notice.what), Some(&ignored));
 }
 
 #[test]

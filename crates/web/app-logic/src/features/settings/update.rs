@@ -4,12 +4,12 @@ use protocol::{ClusterName, Query, ToConductor};
 use types::{
     action::Action,
     permission::Permission,
-    settings::{ElectionWarning, SettingError, SettingSpec, Settings},
+    settings::{ElectionWarning, SettingError, Settings},
 };
 
 use crate::{
     Effect, Model, Overlay,
-    features::{lessons::files::url_param, stage::ring::Ring},
+    features::stage::ring::Ring,
     session::{
         Phase,
         notices::PageNotice,
@@ -70,7 +70,7 @@ impl Model {
         } else if self.dialogs.forms.keeps_cluster {
             self.new_cluster_name().is_none().then_some("settings-invalid-name")
         } else {
-            let can_wipe = matches!(self.phase, Phase::Open | Phase::CannotOpen(_));
+            let can_wipe = matches!(self.session.phase, Phase::Open | Phase::CannotOpen(_));
             (!can_wipe).then_some("menu-not-open")
         }
     }
@@ -103,27 +103,28 @@ impl Model {
             }
             ClusterMsg::Start => self.start_cluster(),
             // A scenario resets to its initial settings, because its script may have changed them.
-            ClusterMsg::Reset { use_url_settings } => {
-                self.reset_cluster(match use_url_settings || self.host.script.is_some() {
-                    true => self.setup.settings,
-                    false => self.settings(),
-                })
-            }
+            ClusterMsg::Reset { use_url_settings } => self.reset_cluster(
+                match use_url_settings || self.session.startup.script.is_some() {
+                    true => self.session.setup.settings,
+                    false => self.cluster().settings(),
+                },
+            ),
             ClusterMsg::TakeOver => self.open_cluster(true),
             ClusterMsg::Restart => self.restart_worker(),
             ClusterMsg::Reload => vec![Effect::StopWorker, Effect::Reload],
             ClusterMsg::OpenPlainUrl => {
-                let setup = &self.setup;
+                let setup = &self.session.setup;
                 vec![Effect::Navigate(setup.url(&setup.named, default_settings()))]
             }
             ClusterMsg::Choose(cluster) => {
-                if let Some((_, chosen)) = &mut self.storage.full {
+                if let Some((_, chosen)) = &mut self.session.storage.full {
                     *chosen = cluster;
                 }
                 Vec::new()
             }
             ClusterMsg::Delete => {
-                let chosen = self.storage.full.as_mut().and_then(|(_, chosen)| chosen.take());
+                let chosen =
+                    self.session.storage.full.as_mut().and_then(|(_, chosen)| chosen.take());
                 let delete = chosen.map(|cluster| Effect::send(ToConductor::Delete(cluster)));
                 delete.into_iter().collect()
             }
@@ -136,13 +137,13 @@ impl Model {
 
     fn request_download(&mut self, purpose: Purpose, query: Query) -> Vec<Effect> {
         self.overlay = None;
-        let id = self.new_request(purpose);
+        let id = self.session.new_request(purpose);
         // Request the recording from the live cluster even while viewing its past, because the full
         // recording includes the displayed time.
-        let is_live = query == Query::Recording && !self.shows_recording();
+        let is_live = query == Query::Recording && !self.session.shows_recording();
         vec![match is_live {
             true => Effect::send(ToConductor::Query { id, query }),
-            false => self.build_query_effect(id, query),
+            false => self.session.build_query_effect(id, query),
         }]
     }
 
@@ -152,14 +153,14 @@ impl Model {
     ///
     /// Returns the error for the first invalid setting.
     pub fn form_settings(&self) -> Result<Settings, SettingError> {
-        let mut settings = self.settings();
+        let mut settings = self.cluster().settings();
         for (name, text) in &self.dialogs.forms.settings.touched {
             setup::set_setting(&mut settings, name, text)?;
         }
         let is_new = self.overlay == Some(Overlay::NewCluster);
         // Unless the user chose a replica count, use the default (one replica per store) for a new
         // preset or fixed membership. With fixed membership, replicas cannot be added later.
-        let is_other_preset = settings.preset != self.settings().preset;
+        let is_other_preset = settings.preset != self.cluster().settings().preset;
         let is_everywhere = is_other_preset || settings.dialect().fixed_membership;
         if is_new && is_everywhere && !self.dialogs.forms.settings.is_edited(setup::REPLICAS) {
             settings.replicas = setup::default_settings().replicas;
@@ -172,34 +173,20 @@ impl Model {
     #[must_use]
     pub fn setting_field_text(&self, name: &str) -> String {
         let settings = self.form_settings();
-        let mut settings = settings.unwrap_or_else(|_| self.settings());
+        let mut settings = settings.unwrap_or_else(|_| self.cluster().settings());
         // A region cannot have more replicas than there are stores.
         settings.replicas = settings.replicas.min(settings.stores);
         self.dialogs.forms.settings.text(name, settings)
-    }
-
-    /// The settings in the URL that were not applied because the cluster already existed.
-    #[must_use]
-    pub fn ignored_settings(&self) -> Vec<(&'static SettingSpec, u64)> {
-        match &self.frame {
-            // An embed's cluster is named after its settings, so they always match.
-            Some(frame)
-                if self.storage.resumed && self.phase == Phase::Open && !self.setup.embed =>
-            {
-                self.setup.ignored_settings(frame.settings)
-            }
-            _ => Vec::new(),
-        }
     }
 
     /// A warning if the settings prevent the shown region from electing a leader. Lessons and
     /// scripted scenarios use such settings deliberately, so the warning is suppressed for them.
     #[must_use]
     pub fn election_warning(&self) -> Option<ElectionWarning> {
-        let is_scenario = self.past.is_some() || self.host.part.is_some();
-        let is_intended = self.phase != Phase::Open || self.shows_lesson() || is_scenario;
-        let frame = self.frame.as_ref().filter(|_| !is_intended)?;
-        frame.settings.election_warning().filter(|_| self.leader().is_none())
+        let is_scenario = self.session.past.is_some() || self.session.startup.part.is_some();
+        let is_intended = self.session.phase != Phase::Open || self.shows_lesson() || is_scenario;
+        let frame = self.session.frame.as_ref().filter(|_| !is_intended)?;
+        frame.settings.election_warning().filter(|_| self.cluster().leader().is_none())
     }
 
     /// Commits the text of a settings field. In the settings dialog, all edits are applied to the
@@ -210,7 +197,7 @@ impl Model {
             return Vec::new();
         };
         let mut effects = Vec::new();
-        for (name, value) in setup::ordered_setting_changes(self.settings(), wanted) {
+        for (name, value) in setup::ordered_setting_changes(self.cluster().settings(), wanted) {
             let action = Action::Set { name: name.to_owned(), value };
             effects.extend(self.send_action(action, Purpose::Setting(name)));
         }
@@ -228,8 +215,8 @@ impl Model {
 
     /// Starts a cluster with the form's settings, alongside or in place of the current one.
     pub(crate) fn start_cluster(&mut self) -> Vec<Effect> {
-        if !self.setup.options.allows(Permission::Settings) {
-            self.notify(PageNotice::NotAllowed);
+        if !self.session.setup.options.allows(Permission::Settings) {
+            self.session.notify(PageNotice::NotAllowed);
             return Vec::new();
         }
         let Ok(settings) = self.form_settings() else {
@@ -237,14 +224,14 @@ impl Model {
         };
         match self.new_cluster_name() {
             _ if !self.dialogs.forms.keeps_cluster => {
-                let is_possible = matches!(self.phase, Phase::Open | Phase::CannotOpen(_));
+                let is_possible = matches!(self.session.phase, Phase::Open | Phase::CannotOpen(_));
                 match is_possible {
                     true => self.reset_cluster(settings),
                     false => Vec::new(),
                 }
             }
             Some(name) => {
-                let mut url = self.setup.url(&name, settings);
+                let mut url = self.session.setup.url(&name, settings);
                 if !self.dialogs.forms.new_name.is_empty() {
                     url.push_str("&new=1");
                 }
@@ -261,61 +248,32 @@ impl Model {
         self.reset_run_state();
         self.stage.selected = None;
         self.stage.ring = Ring::default();
-        self.storage.resumed = false;
-        self.setup.settings = settings;
-        let url_has_settings =
-            !self.setup.url_settings.is_empty() || std::mem::take(&mut self.setup.is_new);
-        self.host.is_ready = false;
-        self.requests.discard(&Purpose::Exercise);
+        self.session.storage.resumed = false;
+        self.session.setup.settings = settings;
+        let url_has_settings = !self.session.setup.url_settings.is_empty()
+            || std::mem::take(&mut self.session.setup.is_new);
+        self.session.startup.is_ready = false;
+        self.session.requests.discard(&Purpose::Exercise);
         if std::mem::take(&mut self.reload).replays_exercise {
             // Restart the worker, because the current one would replay the saved run again.
             return self.restart_worker();
         }
         let is_paused = self.starts_paused();
         let reset = Effect::send(ToConductor::Reset { settings, is_paused });
-        let url_update = url_has_settings.then(|| self.update_url()).flatten();
+        let url_update = url_has_settings.then(|| self.session.update_url()).flatten();
         std::iter::once(reset).chain(url_update).collect()
     }
 
     /// Keeps the cluster's settings and updates the URL to match.
     pub(crate) fn keep_settings(&mut self) -> Vec<Effect> {
-        self.setup.settings = self.settings();
-        self.setup.is_new = false;
-        self.update_url().into_iter().collect()
-    }
-
-    /// Updates a setting in the URL after the user changed it.
-    pub(crate) fn update_url_setting(&mut self, name: &str, value: u64) -> Option<Effect> {
-        let named = self.setup.url_settings.contains(&name);
-        let spec = SettingSpec::by_name(name).ok().filter(|_| named)?;
-        spec.set(&mut self.setup.settings, value).ok()?;
-        self.update_url()
-    }
-
-    /// Updates the URL so that a reload keeps the user's choices. An embed's URL is left unchanged
-    /// because it identifies the embed's cluster.
-    pub(crate) fn update_url(&self) -> Option<Effect> {
-        let setup = &self.setup;
-        let options = &setup.options;
-        let url = || match (&self.files.live, &options.file, &options.playlist) {
-            _ if setup.lesson.is_some() => {
-                setup.url(&setup.named, setup.settings) + &self.lesson_parameters()
-            }
-            (Some(_), Some(file), _) => setup.exercise_url(file),
-            (.., None) => setup.url(&setup.named, setup.settings),
-            (.., Some(playlist)) => format!(
-                "{}{}&step={}",
-                setup.url(&setup.named, setup.settings),
-                url_param("playlist", Some(playlist)),
-                self.files.chapter + 1
-            ),
-        };
-        (!setup.embed).then(|| Effect::ReplaceUrl(url()))
+        self.session.setup.settings = self.cluster().settings();
+        self.session.setup.is_new = false;
+        self.session.update_url().into_iter().collect()
     }
 
     /// Opens another cluster with the URL's settings and keeps this one.
     pub(crate) fn open_alternate_cluster(&self) -> Vec<Effect> {
-        let cluster = self.setup.alternate_cluster_name();
-        vec![Effect::Navigate(self.setup.url(&cluster, self.setup.settings))]
+        let cluster = self.session.setup.alternate_cluster_name();
+        vec![Effect::Navigate(self.session.setup.url(&cluster, self.session.setup.settings))]
     }
 }

@@ -33,11 +33,11 @@ impl SharedMoment {
     /// Returns `None` while the link is being computed.
     #[must_use]
     pub fn new(model: &Model) -> Option<Self> {
-        match model.scenario_and_time().filter(|_| !model.can_submit()) {
+        match model.session.scenario_and_time().filter(|_| !model.session.can_submit()) {
             Some((id, at)) => Some(Self::Scenario {
                 id: id.to_string(),
                 at: at.map(|at| at.to_string()),
-                needs_logs: model.is_log_scenario(),
+                needs_logs: model.session.is_log_scenario(),
             }),
             None => model.dialogs.share.link.clone().map(Self::Recording),
         }

@@ -21,21 +21,21 @@ impl Model {
     pub(crate) fn create_share_link(&mut self) -> Vec<Effect> {
         (self.dialogs.share.link, self.dialogs.share.copied) = (None, None);
         self.overlay = Some(Overlay::Share);
-        if self.scenario_and_time().is_some() {
+        if self.session.scenario_and_time().is_some() {
             // A link to a built-in scenario needs only its id and the time, so no recording is
             // required.
             return Vec::new();
         }
         // Drop any pending link request, because it refers to a different moment.
-        self.requests.discard(&Purpose::Share);
-        let is_live = self.past.is_none();
-        vec![self.request_job(Purpose::Share, ReplayJob::Share { is_live })]
+        self.session.requests.discard(&Purpose::Share);
+        let is_live = self.session.past.is_none();
+        vec![self.session.request_job(Purpose::Share, ReplayJob::Share { is_live })]
     }
 
     /// Exports the run, up to the shown moment, as a scenario file.
     pub(crate) fn save_scenario(&mut self) -> Vec<Effect> {
-        let is_live = self.past.is_none();
-        vec![self.request_job(Purpose::Scenario, ReplayJob::Write { is_live })]
+        let is_live = self.session.past.is_none();
+        vec![self.session.request_job(Purpose::Scenario, ReplayJob::Write { is_live })]
     }
 
     pub(crate) fn on_link_created(&mut self, result: Result<ReplayResult, ReplayError>) {
@@ -47,11 +47,11 @@ impl Model {
             Ok(Some(link)) => self.dialogs.share.link = Some(link),
             Ok(None) => {
                 self.overlay = None;
-                self.notify(PageNotice::TooLong);
+                self.session.notify(PageNotice::TooLong);
             }
             Err(error) => {
                 self.overlay = None;
-                self.notify(PageNotice::NoMoment(error));
+                self.session.notify(PageNotice::NoMoment(error));
             }
         }
     }

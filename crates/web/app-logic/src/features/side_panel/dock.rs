@@ -17,17 +17,17 @@ pub enum DockMsg {
 impl Model {
     pub(crate) fn update_dock(&mut self, msg: DockMsg, real_ms: f64) -> Vec<Effect> {
         match msg {
-            DockMsg::Viewport(ViewportChange::Live) if self.shows_recording() => {
+            DockMsg::Viewport(ViewportChange::Live) if self.session.shows_recording() => {
                 return self.go_to_end();
             }
-            DockMsg::Viewport(ViewportChange::Live) if self.past.is_some() => {
+            DockMsg::Viewport(ViewportChange::Live) if self.session.past.is_some() => {
                 return self.go_live();
             }
             DockMsg::Viewport(change) => {
-                if let Some(frame) = &self.frame {
+                if let Some(frame) = &self.session.frame {
                     self.dock.is_dragged = matches!(change, ViewportChange::Back(_));
-                    let now = self.live_frame().map_or(frame.now, |live| live.now);
-                    let speed = self.speed();
+                    let now = self.session.live_frame().map_or(frame.now, |live| live.now);
+                    let speed = self.session.speed();
                     self.dock.viewport.apply(change, now, speed);
                 }
             }

@@ -11,7 +11,7 @@ use crate::{
 /// The messages in flight, the event, the seed, the hash and the kind of disks.
 #[must_use]
 pub fn run_statistics(model: &Model) -> Vec<Field> {
-    let Some(frame) = &model.frame else {
+    let Some(frame) = &model.session.frame else {
         return Vec::new();
     };
     let event = match frame.event.segment {
@@ -25,9 +25,9 @@ pub fn run_statistics(model: &Model) -> Vec<Field> {
         Field { id: "run-hash", ..Field::new("status-hash", format!("{:016x}", frame.run_hash)) }
             .shown_as(format!("{:08x}", frame.run_hash >> 32)),
     ];
-    if let Some(kind) = &model.storage.disks {
+    if let Some(kind) = &model.session.storage.disks {
         let key = match kind {
-            _ if model.shows_recording() => "disks-recording",
+            _ if model.session.shows_recording() => "disks-recording",
             DiskKind::IndexedDb => "disks-real",
             DiskKind::Memory { .. } => "disks-memory",
             DiskKind::Simulated => "disks-simulated",

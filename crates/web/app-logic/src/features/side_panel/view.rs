@@ -22,7 +22,11 @@ impl SidePanelView {
             tabs: Tab::ALL.into_iter().filter(|tab| is_offered(model, *tab)).collect(),
             selected,
             is_sheet: is_sheet(model),
-            has_several_regions: model.frame.as_ref().is_some_and(|frame| frame.regions.len() > 1),
+            has_several_regions: model
+                .session
+                .frame
+                .as_ref()
+                .is_some_and(|frame| frame.regions.len() > 1),
             shows_statistics: model.details || selected == Some(Tab::Events),
         }
     }
@@ -56,7 +60,7 @@ fn is_offered(model: &Model, tab: Tab) -> bool {
 }
 
 fn has_report(model: &Model) -> bool {
-    model.findings.violation.is_some()
+    model.session.violation.is_some()
 }
 
 #[cfg(test)]

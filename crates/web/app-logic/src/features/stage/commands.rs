@@ -44,7 +44,7 @@ pub static DELIVER: MessageCommand = MessageCommand {
     label: "action-deliver",
     shortcut: "Enter",
     toggled: Some(Toggled {
-        when: Model::is_held_by_user,
+        when: |state, message| state.cluster().is_held_by_user(message),
         id: "release",
         icon: "play",
         label: "action-release",
@@ -117,14 +117,14 @@ impl Model {
         handling: Handling,
     ) -> Result<Vec<Action>, DisabledReason> {
         let (id, duplicate) = key;
-        let message = self.message(key).ok_or(DisabledReason::Arrived)?;
+        let message = self.cluster().message(key).ok_or(DisabledReason::Arrived)?;
         let holder = message.held.map(|held| held.by);
         let actions = match (handling, holder) {
             (Handling::Deliver, Some(HoldReason::Link)) => return Err(DisabledReason::Clogged),
             (Handling::Deliver, Some(HoldReason::User)) => vec![MessageAction::Release],
             // Early delivery is not supported when the cluster runs the user's own Raft
             // implementation.
-            (Handling::Deliver, None) if self.lab_run.is_some() => {
+            (Handling::Deliver, None) if self.session.external.is_some() => {
                 return Err(DisabledReason::OwnServers);
             }
             (Handling::Deliver, None) => vec![MessageAction::Hold, MessageAction::Release],
@@ -133,7 +133,7 @@ impl Model {
             }
             (Handling::Hold, _) => vec![MessageAction::Hold],
             (Handling::Delay(ms), _) => vec![MessageAction::Delay { ms }],
-            (Handling::Duplicate, _) if self.message((id, !duplicate)).is_some() => {
+            (Handling::Duplicate, _) if self.cluster().message((id, !duplicate)).is_some() => {
                 return Err(DisabledReason::AlreadyDuplicated);
             }
             (Handling::Duplicate, _) => vec![MessageAction::Double],

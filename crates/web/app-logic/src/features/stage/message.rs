@@ -42,8 +42,8 @@ impl Model {
     /// while the menu is open.
     fn select_message(&mut self, message: Option<MessageKey>) -> Vec<Effect> {
         self.overlay = message.map(Overlay::MessageMenu);
-        match self.is_running() {
-            true => self.run(Run::Pause),
+        match self.session.is_running() {
+            true => self.session.run(Run::Pause),
             false => Vec::new(),
         }
     }
@@ -51,7 +51,7 @@ impl Model {
     /// The message of the shown region that is due directly after or before the selected one. Wraps
     /// around at either end.
     fn adjacent_message(&self, next: bool) -> Option<MessageKey> {
-        let frame = self.frame.as_ref()?;
+        let frame = self.session.frame.as_ref()?;
         let all = || {
             let messages = frame.messages.iter();
             let shown = messages.filter(|message| message.region == frame.region.id);

@@ -47,11 +47,12 @@ impl Model {
     pub(crate) fn update_network(&mut self, msg: NetworkMsg) -> Vec<Effect> {
         match msg {
             NetworkMsg::Isolate(store) => {
-                if let Some(groups) = self.split_partition_groups(|other| *other == store) {
+                if let Some(groups) = self.cluster().split_partition_groups(|other| *other == store)
+                {
                     return self.act(Action::Partition { groups });
                 }
             }
-            NetworkMsg::Heal if self.is_partitioned() => return self.act(Action::Heal),
+            NetworkMsg::Heal if self.cluster().is_partitioned() => return self.act(Action::Heal),
             NetworkMsg::Heal => {}
             NetworkMsg::SelectTool(tool) => {
                 self.overlay = None;
@@ -71,7 +72,7 @@ impl Model {
             }
             NetworkMsg::MoveLine(at) => self.move_partition_line(at),
             NetworkMsg::ChangeLinks(links, change) => {
-                let actions = self.link_change_actions(links, change).into_iter();
+                let actions = self.cluster().link_change_actions(links, change).into_iter();
                 return actions.flat_map(|action| self.send_action(action, Purpose::Act)).collect();
             }
             // A line that separates no stores has no effect.
@@ -94,7 +95,7 @@ impl Model {
         self.stage.partition.far_side.clear();
         self.stage.partition.line = None;
         self.stage.partition.voters = match tool {
-            Tool::Voters => self.voting_stores().into_iter().collect(),
+            Tool::Voters => self.cluster().voting_stores().into_iter().collect(),
             Tool::Select | Tool::Partition => BTreeSet::new(),
         };
     }
@@ -123,7 +124,7 @@ impl Model {
             return;
         }
         let (left, right) = self.geometry().split_by_line(from, to);
-        let leader = self.leader().map(|leader| leader.id);
+        let leader = self.cluster().leader().map(|leader| leader.id);
         let has_leader = |side: &Vec<_>| leader.is_some_and(|leader| side.contains(&leader));
         let is_left_far = (left.len(), has_leader(&left)) <= (right.len(), has_leader(&right));
         let far = if is_left_far { left } else { right };

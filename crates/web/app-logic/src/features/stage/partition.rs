@@ -8,30 +8,10 @@ use crate::{Model, features::stage::spots::PartitionLine};
 const MIN_LINE_LENGTH: f64 = 24.0;
 
 impl Model {
-    /// Splits each group of the current partition in two: the stores for which `far` returns
-    /// `true`, and the rest. Returns `None` if no group is split.
-    #[must_use]
-    pub fn split_partition_groups(
-        &self,
-        far: impl Fn(&StoreId) -> bool,
-    ) -> Option<Vec<Vec<StoreId>>> {
-        let whole = [self.stores()];
-        let groups = match self.active_partition() {
-            groups if groups.len() > 1 => groups,
-            _ => &whole,
-        };
-        let sides = groups.iter().flat_map(|group| {
-            let (far, near): (Vec<_>, Vec<_>) = group.iter().copied().partition(&far);
-            [near, far]
-        });
-        let parts: Vec<_> = sides.filter(|side| !side.is_empty()).collect();
-        (parts.len() > groups.len()).then_some(parts)
-    }
-
     /// The groups that the partition being drawn would create, or `None` if it separates no stores.
     #[must_use]
     pub fn partition_groups(&self) -> Option<Vec<Vec<StoreId>>> {
-        self.split_partition_groups(|store| self.stage.partition.far_side.contains(store))
+        self.cluster().split_partition_groups(|store| self.stage.partition.far_side.contains(store))
     }
 
     /// The line being drawn, or `None` while it is short enough to count as a click.
@@ -67,8 +47,8 @@ mod tests {
         let mut state = Model::new(Setup::default(), Theme::Auto, Lang::En);
         let mut frame = frame(1_000);
         frame.cut = store_groups(groups);
-        state.phase = Phase::Open;
-        state.frame = Some(frame.into());
+        state.session.phase = Phase::Open;
+        state.session.frame = Some(frame.into());
         state
     }
 
@@ -82,14 +62,16 @@ mod tests {
         let mut groups = Vec::new();
         for store in [5, 4, 3] {
             let mut state = partitioned_page(&[]);
-            state.frame = state.frame.map(|frame| {
+            state.session.frame = state.session.frame.map(|frame| {
                 let mut frame = (*frame).clone();
                 frame.cut.clone_from(&groups);
                 frame.into()
             });
             let store = StoreId::new(store);
-            groups =
-                state.split_partition_groups(|other| *other == store).expect("group should split");
+            groups = state
+                .cluster()
+                .split_partition_groups(|other| *other == store)
+                .expect("group should split");
         }
         assert_eq!(groups, store_groups(&[&[1, 2], &[3], &[4], &[5]]));
     }
@@ -124,7 +106,7 @@ mod tests {
         };
         let partition = Some(Msg::Network(NetworkMsg::SelectTool(Tool::Partition)));
         assert_eq!(shortcuts::msg_for_key(&press, &state), partition);
-        state.phase = Phase::Opening;
+        state.session.phase = Phase::Opening;
         assert_eq!(shortcuts::msg_for_key(&press, &state), None);
     }
 }

@@ -24,7 +24,7 @@ impl Model {
     /// response may have been sent later, after a disk write.
     #[must_use]
     pub fn response_cause(&self, response: &MessageFrame) -> Option<EventId> {
-        let causes = self.history.feed.lines.iter().filter_map(|line| match &line.what {
+        let causes = self.session.history.feed.lines.iter().filter_map(|line| match &line.what {
             What::Fact(fact) => {
                 let is_sender = fact.store == response.from && fact.fact.region == response.region;
                 (is_sender && fact.fact.body.is_explainable()).then_some(fact.fact.cause)

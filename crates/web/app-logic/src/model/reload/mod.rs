@@ -14,10 +14,10 @@ use types::{
     time::{US_PER_MS, VirtualTime},
 };
 
-use crate::session::speed::Speed;
 use crate::{
     Model,
     features::{inspector::Section, side_panel::SidePanel},
+    session::{Session, speed::Speed},
 };
 
 /// The view state to restore after a reload. It is read from browser storage, so it is untrusted.
@@ -134,18 +134,18 @@ impl Model {
     /// configured.
     #[must_use]
     pub fn view_state(&self) -> Option<Place> {
-        if self.setup.embed || self.reload.pending.is_some() {
+        if self.session.setup.embed || self.reload.pending.is_some() {
             return self.reload.pending.clone();
         }
-        let frame = self.frame.as_ref()?;
-        let recording = self.past.as_ref().filter(|past| past.is_recording());
+        let frame = self.session.frame.as_ref()?;
+        let recording = self.session.past.as_ref().filter(|past| past.is_recording());
         let own = match recording.and_then(|past| past.own.as_ref()) {
             Some(own) => own.frame.as_ref()?,
-            None => self.live_frame()?,
+            None => self.session.live_frame()?,
         };
         let is_running = match recording {
             Some(past) => past.resumes,
-            None => self.past.is_none() && own.pace.running,
+            None => self.session.past.is_none() && own.pace.running,
         };
         let is_paused = !is_running && !self.lab.resumes_cluster;
         let moment = ShownMoment {
@@ -153,7 +153,7 @@ impl Model {
             now: frame.now,
             region: frame.region.id,
             recording: recording.map(|past| ShownRecording {
-                scenario: self.demo.scenario.map(str::to_owned),
+                scenario: self.session.scenario.built_in.map(str::to_owned),
                 run_hash: past.live.run_hash,
                 speed: past.speed,
             }),
@@ -175,21 +175,23 @@ impl Model {
         })
     }
 
+    /// The role with which the conductor's worker is started. See `Setup::worker_role`.
+    #[must_use]
+    pub fn worker_role(&self) -> &'static str {
+        match self.reload.replays_exercise {
+            true => "continued",
+            false => self.session.setup.worker_role(),
+        }
+    }
+}
+
+impl Session {
     /// Whether the cluster is persisted in browser storage and therefore survives a reload.
     #[must_use]
     pub fn is_cluster_persisted(&self) -> bool {
         match self.storage.disks {
             Some(DiskKind::Memory { .. }) => false,
             _ => !self.setup.is_simulated() || self.setup.cluster.is_branch(),
-        }
-    }
-
-    /// The role with which the conductor's worker is started. See `Setup::worker_role`.
-    #[must_use]
-    pub fn worker_role(&self) -> &'static str {
-        match self.reload.replays_exercise {
-            true => "continued",
-            false => self.setup.worker_role(),
         }
     }
 

@@ -15,7 +15,7 @@ use crate::{
 #[function_component]
 pub fn BugHeading() -> Html {
     let bug = use_selector(|model| {
-        model.demo.shown_bug.clone().filter(|_| model.past.is_some()).map(Rc::new)
+        model.demo.shown_bug.clone().filter(|_| model.session.past.is_some()).map(Rc::new)
     });
     match &*bug {
         None => Html::default(),
@@ -34,7 +34,7 @@ fn Description(BugProps { bug }: &BugProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
     let store = use_selector(|model| model.affected_store(model.demo.shown_bug.as_ref()?));
-    let has_violation = *use_selector(|model| model.findings.violation.is_some());
+    let has_violation = *use_selector(|model| model.session.violation.is_some());
     let is_searching = *use_selector(|model| model.is_searching_schedule());
     html! {
         <section class="bug-demo" data-testid="shown-bug" data-has-bug={bug.has_bug.to_string()}

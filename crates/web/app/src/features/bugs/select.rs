@@ -31,8 +31,8 @@ pub fn BugSelect(props: &BugSelectProps) -> Html {
     let dispatch = use_dispatch();
     let id = props.store;
     let injection = use_selector(move |model| {
-        let store = model.store(id).filter(|_| !model.is_guessing_bug())?;
-        let bug = model.injected_bug(store).map(str::to_owned);
+        let store = model.cluster().store(id).filter(|_| !model.is_guessing_bug())?;
+        let bug = model.cluster().injected_bug(store).map(str::to_owned);
         Some(Injection { is_pending: is_alive(&store.status) && bug != store.rules_in_force, bug })
     });
     let value = injection.as_ref().as_ref().and_then(|injection| injection.bug.clone());
@@ -95,7 +95,7 @@ pub fn BugBadge(props: &BugBadgeProps) -> Html {
     let t = use_translation();
     let id = props.store;
     let bug = use_selector(move |model| {
-        let store = model.store(id).filter(|_| !model.is_guessing_bug())?;
+        let store = model.cluster().store(id).filter(|_| !model.is_guessing_bug())?;
         store.rules_in_force.clone().filter(|_| is_alive(&store.status))
     });
     let Some(bug) = &*bug else {

@@ -72,7 +72,7 @@ struct CauseProps {
 #[function_component]
 fn Fix(CauseProps { cause }: &CauseProps) -> Html {
     let t = use_translation();
-    let is_embed = *use_selector(|model| model.setup.embed);
+    let is_embed = *use_selector(|model| model.session.setup.embed);
     let code = cause.code.iter().map(|line| {
         let text = format!("{}\n", line.text);
         match line.mark {
@@ -103,14 +103,14 @@ fn Fix(CauseProps { cause }: &CauseProps) -> Html {
 fn DemoButtons(CauseProps { cause }: &CauseProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
-    let disabled = *use_selector(|model| model.phase != Phase::Open);
+    let disabled = *use_selector(|model| model.session.phase != Phase::Open);
     let is_waiting = *use_selector(|model| model.dialogs.finder.waiting.is_some());
     let bug = cause.bug.clone();
     let test = *use_selector(move |model| {
         model.find_test_for_bug(&bug, model.dialogs.finder.shown_course()?)
     });
     let lesson = cause.lesson.clone();
-    let lesson_url = use_selector(move |model| model.setup.lesson_url(Some(&lesson)));
+    let lesson_url = use_selector(move |model| model.session.setup.lesson_url(Some(&lesson)));
     html! {
         <div class="finder__buttons">
             if let Some(demo) = &cause.demo {

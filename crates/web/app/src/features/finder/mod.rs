@@ -60,7 +60,7 @@ fn Finder() -> Html {
 fn LabOffer() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
-    let is_embed = *use_selector(|model| model.setup.embed);
+    let is_embed = *use_selector(|model| model.session.setup.embed);
     html! {
         <footer class="finder__footer">
             <p class="finder__offer">{ t.t("finder-lab") }</p>

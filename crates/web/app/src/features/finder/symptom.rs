@@ -95,9 +95,9 @@ fn Checklist(ChecklistProps { symptom }: &ChecklistProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
     let has_quiz = *use_selector(|model| {
-        model.dialogs.finder.demonstrable_causes().len() > 1 && !model.setup.embed
+        model.dialogs.finder.demonstrable_causes().len() > 1 && !model.session.setup.embed
     });
-    let is_cluster_open = *use_selector(|model| model.phase == Phase::Open);
+    let is_cluster_open = *use_selector(|model| model.session.phase == Phase::Open);
     let has_alternatives = symptom.causes.len() > 1;
     html! {
         <div class="symptom__causes" data-testid="finder-found" data-symptom={symptom.id.clone()}>

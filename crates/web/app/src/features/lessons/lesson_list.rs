@@ -13,7 +13,7 @@ use crate::{
 pub fn LessonList() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
-    let setup = use_selector(|model| model.setup.clone());
+    let setup = use_selector(|model| model.session.setup.clone());
     let index = use_selector(|model| model.lessons.index.clone());
     let failure = use_selector(|model| model.lessons.failure.clone());
     let minutes = |minutes: u64| t.tr("lesson-minutes", [("minutes", minutes.to_string().into())]);

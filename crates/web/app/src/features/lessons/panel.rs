@@ -57,7 +57,9 @@ struct HeaderProps {
 #[function_component]
 fn Header(props: &HeaderProps) -> Html {
     let t = use_translation();
-    let exit_url = use_selector(|model| (!model.setup.embed).then(|| model.setup.lesson_url(None)));
+    let exit_url = use_selector(|model| {
+        (!model.session.setup.embed).then(|| model.session.setup.lesson_url(None))
+    });
     html! {
         <header class="lesson__header">
             { props.children.clone() }
@@ -142,7 +144,7 @@ fn Navigation(StepProps { view }: &StepProps) -> Html {
     let next_lesson = use_selector(|model| {
         let lesson = model.next_lesson()?;
         Some(NextLesson {
-            url: model.setup.lesson_url(Some(&lesson.id)),
+            url: model.session.setup.lesson_url(Some(&lesson.id)),
             title: lesson.title.clone(),
         })
     });

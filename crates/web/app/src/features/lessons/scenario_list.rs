@@ -43,7 +43,7 @@ pub fn ScenarioList() -> Html {
 #[function_component]
 fn CourseTests() -> Html {
     let t = use_translation();
-    let setup = use_selector(|model| model.setup.clone());
+    let setup = use_selector(|model| model.session.setup.clone());
     let tests = use_selector(|model| model.course.all.clone());
     let failure = use_selector(|model| model.lessons.failure.clone());
     html! {
@@ -69,7 +69,7 @@ fn CourseTests() -> Html {
 #[function_component]
 fn InjectedBugs() -> Html {
     let t = use_translation();
-    let page_url = use_selector(|model| model.setup.lesson_url(None));
+    let page_url = use_selector(|model| model.session.setup.lesson_url(None));
     html! {
         <details class="catalog__more" data-testid="injected-bugs">
             <summary class="catalog__summary">

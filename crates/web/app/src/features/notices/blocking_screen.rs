@@ -36,8 +36,8 @@ impl Remedy {
 pub fn BlockingScreen() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
-    let phase = use_selector(|model| model.phase.clone());
-    let is_persisted = *use_selector(|model| model.is_cluster_persisted());
+    let phase = use_selector(|model| model.session.phase.clone());
+    let is_persisted = *use_selector(|model| model.session.is_cluster_persisted());
     let errors = {
         let t = t.clone();
         use_selector(move |model| errors(&t, model))
@@ -86,15 +86,17 @@ impl BlockingScreen {
     /// *Run your own Raft* works without a cluster, so only an invalid URL blocks it.
     #[must_use]
     pub fn is_shown(model: &Model) -> bool {
-        model.phase == Phase::BadUrl || (model.phase.is_blocked() && !model.setup.lab)
+        model.session.phase == Phase::BadUrl
+            || (model.session.phase.is_blocked() && !model.session.setup.lab)
     }
 }
 
 fn errors(t: &Locale, model: &Model) -> Vec<String> {
-    match &model.phase {
+    match &model.session.phase {
         Phase::Died(error) | Phase::NoWorker(error) => vec![error.clone()],
         Phase::CannotOpen(error) => vec![t.translate(&variants::describe_open_error(error))],
         Phase::BadUrl => model
+            .session
             .setup
             .errors
             .iter()

@@ -33,7 +33,8 @@ pub fn Notices() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
     let notices = use_selector(open_notices);
-    let is_cluster_shown = *use_selector(|model| model.phase == Phase::Open && !model.setup.lab);
+    let is_cluster_shown =
+        *use_selector(|model| model.session.phase == Phase::Open && !model.session.setup.lab);
     use_console_errors();
 
     let notices = notices.iter().map(|ShownNotice { number, what }| {
@@ -61,7 +62,13 @@ pub fn Notices() -> Html {
 /// The notices to show. The caption already says why the latest action failed.
 fn open_notices(model: &Model) -> Vec<ShownNotice> {
     let in_caption = model.shown_report().and_then(|report| report.failure.as_ref());
-    model.notices.iter().filter(|notice| Some(&notice.what) != in_caption).cloned().collect()
+    model
+        .session
+        .notices
+        .iter()
+        .filter(|notice| Some(&notice.what) != in_caption)
+        .cloned()
+        .collect()
 }
 
 /// Formats a notice.
@@ -76,13 +83,13 @@ pub fn notice_text(t: &Locale, notice: &PageNotice) -> String {
 fn use_console_errors() {
     let t = use_translation();
     let errors = use_selector(move |model| {
-        if !model.setup.embed {
+        if !model.session.setup.embed {
             return Vec::new();
         }
-        let url_errors = model.setup.errors.iter();
+        let url_errors = model.session.setup.errors.iter();
         url_errors
             .map(|error| t.translate(&variants::describe_setup_error(error)))
-            .chain(model.notices.iter().map(|notice| notice_text(&t, &notice.what)))
+            .chain(model.session.notices.iter().map(|notice| notice_text(&t, &notice.what)))
             .collect()
     });
     let logged = use_mut_ref(Vec::new);

@@ -31,8 +31,9 @@ fn use_dismissal<T: Clone + PartialEq + 'static>(cause: T) -> (bool, Callback<Mo
 pub(super) fn StorageWarning() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
-    let usage = use_selector(|model| model.storage.full.as_ref().map(|(usage, _)| usage.clone()));
-    let fallback_reason = use_selector(|model| match &model.storage.disks {
+    let usage =
+        use_selector(|model| model.session.storage.full.as_ref().map(|(usage, _)| usage.clone()));
+    let fallback_reason = use_selector(|model| match &model.session.storage.disks {
         Some(DiskKind::Memory { reason }) => Some(reason.clone()),
         _ => None,
     });
@@ -78,7 +79,7 @@ struct DeleteButtonsProps {
 fn DeleteButtons(props: &DeleteButtonsProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
-    let chosen = use_selector(|model| model.storage.full.as_ref()?.1.clone());
+    let chosen = use_selector(|model| model.session.storage.full.as_ref()?.1.clone());
     html! {
         if let Some(cluster) = &*chosen {
             <Button small=true variant={Variant::Danger} test_id="banner-delete-yes"
@@ -126,12 +127,13 @@ pub(super) fn ElectionWarning() -> Html {
 pub(super) fn SettingsWarning() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
-    let is_name_taken = *use_selector(|model| model.setup.is_new && model.storage.resumed);
+    let is_name_taken =
+        *use_selector(|model| model.session.setup.is_new && model.session.storage.resumed);
     let differences = {
         let t = t.clone();
         use_selector(move |model| {
             let describe = |(spec, requested): (&types::settings::SettingSpec, u64)| {
-                let current = spec.get(&model.settings());
+                let current = spec.get(&model.cluster().settings());
                 let args = [
                     ("setting", setting_label(&t, spec.name).into()),
                     ("asked", value_label(&t, &spec.format(requested)).into()),
@@ -139,7 +141,7 @@ pub(super) fn SettingsWarning() -> Html {
                 ];
                 t.tr("banner-setting", args)
             };
-            model.ignored_settings().into_iter().map(describe).collect::<Vec<_>>()
+            model.session.ignored_settings().into_iter().map(describe).collect::<Vec<_>>()
         })
     };
     if differences.is_empty() && !is_name_taken {

@@ -19,8 +19,8 @@ use crate::{
 pub fn SettingsMenu() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
-    let name = use_selector(|model| model.setup.cluster.as_str().to_owned());
-    let preset = *use_selector(|model| model.settings().preset);
+    let name = use_selector(|model| model.session.setup.cluster.as_str().to_owned());
+    let preset = *use_selector(|model| model.cluster().settings().preset);
     html! {
         <Menu class="settings-menu" anchor="settings-button" label={t.t("settings-title")}
             onclose={dispatch.on(Msg::Close)}>

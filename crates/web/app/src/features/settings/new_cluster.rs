@@ -19,7 +19,7 @@ pub fn NewCluster() -> Html {
     let dispatch = use_dispatch();
     let name = use_selector(|model| model.dialogs.forms.new_name.clone());
     let keeps_current = *use_selector(|model| model.dialogs.forms.keeps_cluster);
-    let is_persisted = *use_selector(|model| model.is_cluster_persisted());
+    let is_persisted = *use_selector(|model| model.session.is_cluster_persisted());
     let obstacle = *use_selector(|model| model.new_cluster_obstacle());
     let rename = dispatch.callback(|event: InputEvent| ClusterMsg::Name(field_value(&event)));
     html! {

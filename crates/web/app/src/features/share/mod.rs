@@ -20,7 +20,7 @@ pub fn ShareDialog() -> Html {
 fn Share() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
-    let is_submission = *use_selector(|model| model.can_submit());
+    let is_submission = *use_selector(|model| model.session.can_submit());
     let moment = use_selector(SharedMoment::new);
     let page_url = browser::page_url_with_suffix("").unwrap_or_default();
     html! {

@@ -61,8 +61,8 @@ pub fn TopBar() -> Html {
 #[function_component]
 fn ClusterName() -> Html {
     let name = use_selector(|model| {
-        let name = model.setup.cluster.as_str();
-        let is_generated = model.shows_lesson() || model.setup.is_scenario_live();
+        let name = model.session.setup.cluster.as_str();
+        let is_generated = model.shows_lesson() || model.session.setup.is_scenario_live();
         (name != DEFAULT_CLUSTER && !is_generated).then(|| AttrValue::from(name.to_owned()))
     });
     html! {

@@ -176,7 +176,7 @@ fn closing_report_removes_notice_of_its_failure() {
     let busy = AdminState::Failed(AdminError::Busy);
     show(&mut page, compaction_frame(1_300, busy, 3));
     dispatch(&mut page, ReportMsg::Close);
-    assert_eq!((page.report, page.notices), (None, Vec::new()));
+    assert_eq!((page.report, page.session.notices), (None, Vec::new()));
 }
 
 #[test]
@@ -273,7 +273,7 @@ fn recovery_reports_outcome_of_request_to_survivor() {
     show(&mut page, frame_with(21_000, timed_out));
     assert!(headline(&page)[1].contains("timed out"));
     let failure = page.report.clone().and_then(|report| report.failure);
-    let mut notices = page.notices.iter();
+    let mut notices = page.session.notices.iter();
     assert!(notices.all(|it| Some(&it.what) == failure.as_ref()));
 
     let mut done = frame_with(22_000, AdminState::Done);
@@ -339,7 +339,7 @@ fn slow_replay_covers_action_and_keeps_live_speed() {
     assert_eq!(dispatch(&mut page, TimeMsg::Speed(10)), []);
     let resume = dispatch(&mut page, TimeMsg::PlayOrPause);
     assert_eq!(resume, [ToConductor::Run(Run::Play)]);
-    assert_eq!((page.speed(), page.past), (1_000, None));
+    assert_eq!((page.session.speed(), page.session.past), (1_000, None));
 }
 
 #[test]
@@ -349,7 +349,7 @@ fn play_button_pauses_slow_replay() {
     let messages = dispatch(&mut page, ReportMsg::Replay);
     finish_seek(&mut page, &messages);
     dispatch(&mut page, TimeMsg::PlayOrPause);
-    assert!(page.past.is_some() && !page.is_playing_recording());
+    assert!(page.session.past.is_some() && !page.session.is_playing_recording());
 }
 
 #[test]

@@ -1,23 +1,18 @@
 //! Shows runs of the user's own servers on the stage, for *Run your own Raft*.
 
-use std::rc::Rc;
-
 use bytes::Bytes;
 use lab_protocol::Watch;
 use protocol::{FromConductor, Goal, ReplayError, ReplayJob, ReplayResult, RequestId};
 use types::{
     action::Action,
-    frame::Frame,
     id::StoreId,
     store::{ColumnFamily, Command},
     time::VirtualTime,
-    verdict::Violation,
 };
 
 use crate::{
     Effect, Model,
-    features::lab::run::LabRun,
-    session::{Phase, notices::PageNotice, requests::Purpose, speed::Speed},
+    session::{Phase, external::ExternalRun, notices::PageNotice, requests::Purpose, speed::Speed},
 };
 
 /// Minimum playback time for a run's key moments, in real seconds.
@@ -42,12 +37,12 @@ impl Model {
         result: Result<ReplayResult, ReplayError>,
         real_ms: f64,
     ) -> Vec<Effect> {
-        if !self.setup.lab {
+        if !self.session.setup.lab {
             return Vec::new();
         }
         let mut effects = self.close_shown_run();
-        let id = self.new_request(Purpose::OpenRun);
-        self.lab_run = Some(LabRun {
+        let id = self.session.new_request(Purpose::OpenRun);
+        self.session.external = Some(ExternalRun {
             request_id: id,
             can_act: watch.is_live || watch.schedule.is_some(),
             is_live: watch.is_live,
@@ -55,7 +50,7 @@ impl Model {
             moments: watch.moments,
             entry: watch.entry,
             first: watch.at,
-            phase: std::mem::replace(&mut self.phase, Phase::Open),
+            phase: std::mem::replace(&mut self.session.phase, Phase::Open),
             until: None,
         });
         effects.extend(self.on_conductor_message(FromConductor::Replay { id, result }, real_ms));
@@ -64,7 +59,8 @@ impl Model {
 
     /// Seeks to `at`. If `server` is given, selects it and shows the state right after its step.
     pub(crate) fn seek_lab_run(&mut self, at: VirtualTime, server: Option<StoreId>) -> Vec<Effect> {
-        let Some(past) = self.past.as_mut().filter(|_| self.lab_run.is_some()) else {
+        let Some(past) = self.session.past.as_mut().filter(|_| self.session.external.is_some())
+        else {
             return Vec::new();
         };
         past.played_ms = None;
@@ -73,7 +69,7 @@ impl Model {
     }
 
     pub(crate) fn play_key_moments(&mut self, real_ms: f64) -> Vec<Effect> {
-        let (Some(run), Some(past)) = (&mut self.lab_run, &mut self.past) else {
+        let (Some(run), Some(past)) = (&mut self.session.external, &mut self.session.past) else {
             return Vec::new();
         };
         let (begin, _) = run.span();
@@ -83,29 +79,19 @@ impl Model {
         self.go_to(Goal::Time(begin))
     }
 
-    /// Pauses playback once it has reached the last key moment.
-    pub(crate) fn pause_after_key_moments(&mut self) {
-        let now = self.frame.as_ref().map(|frame| frame.now);
-        if let (Some(run), Some(past)) = (&mut self.lab_run, &mut self.past)
-            && run.until.take_if(|until| now >= Some(*until)).is_some()
-        {
-            past.played_ms = None;
-        }
-    }
-
     /// Closes the run of the user's servers.
     pub(crate) fn close_lab_run(&mut self) -> Vec<Effect> {
-        let Some(run) = self.lab_run.take() else {
+        let Some(run) = self.session.external.take() else {
             return Vec::new();
         };
-        self.requests.queries.retain(|id, _| *id < run.request_id);
-        self.requests.pending_actions.retain(|action| action.request_id < run.request_id);
-        self.notices.retain(|notice| !matches!(notice.what, PageNotice::Misuse(_)));
-        let effects = match self.past.is_some() {
+        self.session.requests.queries.retain(|id, _| *id < run.request_id);
+        self.session.requests.pending_actions.retain(|action| action.request_id < run.request_id);
+        self.session.notices.retain(|notice| !matches!(notice.what, PageNotice::Misuse(_)));
+        let effects = match self.session.past.is_some() {
             true => self.go_live(),
             false => Vec::new(),
         };
-        self.phase = run.phase;
+        self.session.phase = run.phase;
         effects
     }
 
@@ -116,8 +102,9 @@ impl Model {
         real_ms: f64,
     ) -> Vec<Effect> {
         // One worker serves all runs, so a response may belong to a run that is already closed.
-        let is_stale = |run: &LabRun| request_id_of(&answer).is_some_and(|id| id < run.request_id);
-        if self.lab_run.as_ref().is_none_or(is_stale) {
+        let is_stale =
+            |run: &ExternalRun| request_id_of(&answer).is_some_and(|id| id < run.request_id);
+        if self.session.external.as_ref().is_none_or(is_stale) {
             return Vec::new();
         }
         let has_acted = matches!(&answer, FromConductor::Acted { result: Ok(_), .. });
@@ -130,63 +117,29 @@ impl Model {
 
     /// Requests the run's frames again, because a user action discards all frames after it.
     fn reload_frames(&mut self) -> Option<Effect> {
-        let now = self.frame.as_ref()?.now;
-        let run = self.lab_run.as_mut()?;
+        let now = self.session.frame.as_ref()?.now;
+        let run = self.session.external.as_mut()?;
         (run.is_live, run.until, run.entry) = (true, None, 0);
         run.moments.retain(|moment| moment.at <= now);
-        Some(self.request_job(Purpose::ReloadFrames, ReplayJob::Frames))
+        Some(self.session.request_job(Purpose::ReloadFrames, ReplayJob::Frames))
     }
 
     /// Rebuilds the history from the frames that were reloaded after a user action, and shows the
     /// state right after that action.
     pub(crate) fn on_frames_reloaded(&mut self, result: ReplayResult) {
-        self.drop_applied_actions();
-        self.history.feed.reset();
-        self.history.timeline.reset();
-        self.load_history(&result.frames, &result.happenings);
+        self.session.drop_applied_actions();
+        self.session.history.feed.reset();
+        self.session.history.timeline.reset();
+        self.session.load_history(&result.frames, &result.happenings);
         if let Some(frame) = result.frame {
-            self.extend_run(&frame);
+            self.session.extend_run(&frame);
             self.show_moment(*frame);
-        }
-    }
-
-    /// Handles a frame from manually controlled servers, and pauses on a new violation.
-    pub(crate) fn on_server_frame(&mut self, frame: &Frame, violation: Option<Box<Violation>>) {
-        let end = self.past.as_ref().map(|past| past.live.now);
-        if self.has_live_servers() && end.is_some_and(|end| frame.now > end) {
-            self.history.feed.record(frame);
-            self.history.timeline.record(frame);
-            self.history.timeline.add_marks(&self.history.feed);
-            self.extend_run(frame);
-        }
-        let Some(violation) = violation else {
-            return;
-        };
-        // The servers can keep running, so report each violation only once.
-        if self.findings.violation.as_deref() != Some(&*violation) {
-            self.findings.violation = Some(Rc::from(violation));
-            if let Some(past) = &mut self.past {
-                past.played_ms = None;
-            }
-        }
-    }
-
-    /// Makes `frame` the new end of the run. Does nothing unless the user's servers are still
-    /// running.
-    pub(crate) fn extend_run(&mut self, frame: &Frame) {
-        if !self.has_live_servers() {
-            return;
-        }
-        if let Some(past) = &mut self.past {
-            let mut live = frame.clone();
-            live.pace = past.live.pace.clone();
-            past.live = Rc::new(live);
         }
     }
 
     /// Submits the typed command to the latest leader. A numeric command is then incremented.
     pub(crate) fn send_command(&mut self) -> Vec<Effect> {
-        let Some(run) = self.lab_run.as_mut().filter(|run| !run.command.is_empty()) else {
+        let Some(run) = self.session.external.as_mut().filter(|run| !run.command.is_empty()) else {
             return Vec::new();
         };
         let command = Command::Put {
@@ -203,28 +156,22 @@ impl Model {
     /// Calls `update` with the built-in cluster's connection phase temporarily restored. While a
     /// run of the user's servers is shown, the phase is otherwise overridden with `Phase::Open`.
     pub(crate) fn with_cluster_phase<T>(&mut self, update: impl FnOnce(&mut Self) -> T) -> T {
-        self.swap_cluster_phase();
+        self.session.swap_cluster_phase();
         let result = update(self);
-        self.swap_cluster_phase();
+        self.session.swap_cluster_phase();
         result
-    }
-
-    fn swap_cluster_phase(&mut self) {
-        if let Some(run) = &mut self.lab_run {
-            std::mem::swap(&mut run.phase, &mut self.phase);
-        }
     }
 
     /// Fits the timeline to the run's key moments and picks a speed slow enough to follow them.
     pub(crate) fn fit_timeline_to_key_moments(&mut self) {
-        let Some((begin, end)) = self.lab_run.as_ref().map(LabRun::span) else {
+        let Some((begin, end)) = self.session.external.as_ref().map(ExternalRun::span) else {
             return;
         };
-        let is_live = self.has_live_servers();
+        let is_live = self.session.is_external_run_live();
         let length = if is_live { LIVE_SPAN_US } else { end.since(begin) };
-        let moment = self.shown_key_moment().and_then(|moment| moment.server);
+        let moment = self.session.shown_key_moment().and_then(|moment| moment.server);
         self.stage.selected = moment.or(self.stage.selected);
-        if let Some(past) = &mut self.past {
+        if let Some(past) = &mut self.session.past {
             self.dock.viewport.set_right_edge(end.min(past.live.now));
             // `fit` sets the scale for long runs, and `zoom_in_to_fit` for short ones.
             self.dock.viewport.fit(length, MIN_TIMELINE_WIDTH);
@@ -247,14 +194,16 @@ const fn request_id_of(message: &FromConductor) -> Option<RequestId> {
 
 #[cfg(test)]
 mod tests {
+    use std::rc::Rc;
+
     use lab_protocol::{FromLab, StageRequest, ToLab};
     use protocol::{OtherRun, ToConductor};
     use types::action::ActionOutcome;
 
     use super::*;
     use crate::{
-        Event, Msg,
-        commands::{self, DisabledReason},
+        Event, Msg, commands,
+        commands::DisabledReason,
         features::{
             lab::LabMsg,
             playback::TimeMsg,
@@ -310,8 +259,8 @@ mod tests {
     /// A page that shows a run of the user's servers at its second key moment.
     fn page_with_lab_run(schedule: Option<(u16, u32)>) -> Model {
         let mut state = Model::new(Setup::default(), Theme::Auto, Lang::En);
-        state.phase = Phase::Open;
-        state.setup.lab = true;
+        state.session.phase = Phase::Open;
+        state.session.setup.lab = true;
         let watch = Watch { at: VirtualTime::new(2_000), entry: 7, schedule, ..Watch::default() };
         open_run_from_lab(&mut state, watch, &[1_000, 2_000, 3_000], 2_000);
         state
@@ -320,7 +269,7 @@ mod tests {
     #[test]
     fn user_action_discards_later_frames_and_resumes_run() {
         let mut state = page_with_lab_run(Some((3, 7)));
-        let store = state.stores()[0];
+        let store = state.cluster().stores()[0];
         let crash = Msg::Run(commands::CRASH.on(store));
         let requests = dispatch(&mut state, crash);
         let [ToConductor::Act { id, action }] = &requests[..] else {
@@ -333,8 +282,8 @@ mod tests {
             panic!("expected a frames request, got {requests:?}");
         };
         receive(&mut state, replay_result_message(id, &[1_000, 2_000], 2_001));
-        let end = |state: &Model| state.past.as_ref().map(|past| past.live.now);
-        assert_eq!(end(&state), state.frame.as_ref().map(|frame| frame.now));
+        let end = |state: &Model| state.session.past.as_ref().map(|past| past.live.now);
+        assert_eq!(end(&state), state.session.frame.as_ref().map(|frame| frame.now));
         // Playback continues past the end of the run.
         state.update(Event::Msg(Msg::Time(TimeMsg::PlayOrPause)), 0.0);
         let requests = sent_messages(state.update(Event::AdvancePlayback, 100.0));
@@ -342,17 +291,17 @@ mod tests {
             panic!("expected a seek, got {requests:?}");
         };
         receive(&mut state, replay_result_message(id, &[], 2_100));
-        assert!(state.is_playing_recording());
-        assert_eq!(end(&state), state.frame.as_ref().map(|frame| frame.now));
+        assert!(state.session.is_playing_recording());
+        assert_eq!(end(&state), state.session.frame.as_ref().map(|frame| frame.now));
     }
 
     #[test]
     fn entry_is_marked_only_near_key_moments() {
         let mut state = page_with_lab_run(None);
-        Rc::make_mut(state.frame.as_mut().expect("a frame")).now = VirtualTime::new(2_000);
-        assert_eq!(state.key_moment_log_index().map(types::raft::LogIndex::get), Some(7));
-        state.frame = Some(Rc::new(frame(3_000_000)));
-        assert_eq!(state.key_moment_log_index(), None);
+        Rc::make_mut(state.session.frame.as_mut().expect("a frame")).now = VirtualTime::new(2_000);
+        assert_eq!(state.session.key_moment_log_index().map(types::raft::LogIndex::get), Some(7));
+        state.session.frame = Some(Rc::new(frame(3_000_000)));
+        assert_eq!(state.session.key_moment_log_index(), None);
     }
 
     #[test]
@@ -368,7 +317,7 @@ mod tests {
         // Only TinyKV has regions.
         let (mut state, split) = (state, commands::SPLIT.command());
         assert_eq!(reason(&state, split), Some(DisabledReason::OwnServers));
-        let shown = Rc::make_mut(state.frame.as_mut().expect("a frame"));
+        let shown = Rc::make_mut(state.session.frame.as_mut().expect("a frame"));
         shown.scheduler = Some(types::frame::ProcessStatus::Up);
         assert_eq!(reason(&state, split), None);
     }
@@ -380,7 +329,7 @@ mod tests {
             let message =
                 types::frame::MessageFrame { held, ..crate::fixtures::message(1, 100, 2_000) };
             let command = commands::DELIVER.on(crate::features::stage::motion::key(&message));
-            Rc::make_mut(state.frame.as_mut().expect("a frame")).messages = vec![message];
+            Rc::make_mut(state.session.frame.as_mut().expect("a frame")).messages = vec![message];
             state.availability(command).err()
         };
         assert_eq!(deliver(None), Some(DisabledReason::OwnServers));
@@ -398,7 +347,7 @@ mod tests {
             }, .. } if key == INITIAL_COMMAND_TEXT)
         };
         assert!(matches!(&requests[..], [message] if is_command(message)), "{requests:?}");
-        let next = state.lab_run.map(|run| run.command);
+        let next = state.session.external.map(|run| run.command);
         assert_eq!(next.as_deref(), Some("102"));
     }
 
@@ -414,11 +363,11 @@ mod tests {
             panic!("expected a seek, got {requests:?}");
         };
         close_run_from_lab(&mut state);
-        assert!(!state.is_opening_run() && !state.shows_lab_run());
+        assert!(!state.session.is_opening_run() && !state.session.shows_external_run());
         open_run_from_lab(&mut state, Watch::default(), &[5_000], 5_000);
         receive(&mut state, replay_result_message(id, &[], 1_000));
-        assert!(state.shows_lab_run());
-        assert_eq!(state.frame.map(|it| it.now), Some(frame(5_000).now));
+        assert!(state.session.shows_external_run());
+        assert_eq!(state.session.frame.map(|it| it.now), Some(frame(5_000).now));
     }
 
     #[test]
@@ -443,11 +392,11 @@ mod tests {
     #[test]
     fn closing_run_clears_pending_actions_and_tool() {
         let mut state = page_with_lab_run(Some((3, 7)));
-        let store = state.stores()[0];
+        let store = state.cluster().stores()[0];
         dispatch(&mut state, Msg::Run(commands::CRASH.on(store)));
         state.select_tool(Tool::Partition);
         close_run_from_lab(&mut state);
-        assert_eq!(state.requests.pending_actions, []);
+        assert_eq!(state.session.requests.pending_actions, []);
         assert_eq!(state.stage.partition.tool, Tool::Select);
     }
 
@@ -462,8 +411,8 @@ mod tests {
         state.update(Event::Conductor(scenario), 0.0);
         dispatch(&mut state, Msg::Lab(LabMsg::Open(None)));
         open_run_from_lab(&mut state, Watch::default(), &[5_000], 5_000);
-        assert!(state.shows_lab_run() && !state.has_scenario());
+        assert!(state.session.shows_external_run() && !state.session.has_scenario());
         close_run_from_lab(&mut state);
-        assert_eq!(state.frame.map(|it| it.now), Some(frame(9_000).now));
+        assert_eq!(state.session.frame.map(|it| it.now), Some(frame(9_000).now));
     }
 }

@@ -52,7 +52,7 @@ impl Model {
     #[must_use]
     pub fn shown_test(&self) -> Option<(&OpenTest, &CourseTest)> {
         let open = self.course.open.as_ref()?;
-        let is_shown = self.past.is_some() || open.run.is_none();
+        let is_shown = self.session.past.is_some() || open.run.is_none();
         self.course.all.get(open.nth).filter(|_| is_shown).map(|test| (open, test))
     }
 
@@ -68,7 +68,7 @@ impl Model {
     #[must_use]
     pub fn current_test_step(&self) -> Option<usize> {
         let run = self.shown_test()?.0.run.as_ref()?;
-        let now = self.frame.as_ref()?.now;
+        let now = self.session.frame.as_ref()?.now;
         let step = run.step_starts.iter().rposition(|begin| *begin <= now);
         // Attribute the startup time before the first step to step 0.
         Some(step.unwrap_or(0))
@@ -83,7 +83,7 @@ impl Model {
     /// Whether the panel of a lesson or of a course test is beside the stage.
     #[must_use]
     pub fn has_side_panel(&self) -> bool {
-        let is_possible = !self.presenter.on && !self.setup.embed;
+        let is_possible = !self.presenter.on && !self.session.setup.embed;
         self.shows_lesson() || is_possible && self.shown_test().is_some()
     }
 }

@@ -35,7 +35,8 @@ impl Model {
     /// Plays the test named in the URL once the cluster and the test list are available. If no test
     /// has that name, opens the search dialog to suggest similar ones.
     pub(crate) fn play_test_from_url(&mut self) -> Vec<Effect> {
-        let Some(name) = self.setup.test.clone().filter(|_| self.frame.is_some()) else {
+        let Some(name) = self.session.setup.test.clone().filter(|_| self.session.frame.is_some())
+        else {
             return Vec::new();
         };
         let tests = &self.course.all;
@@ -43,12 +44,12 @@ impl Model {
         let had_name = |test: &CourseTest| test.other_names.contains(&name);
         let nth = tests.iter().position(has_name);
         if let Some(nth) = nth.or_else(|| tests.iter().position(had_name)) {
-            self.setup.test = None;
+            self.session.setup.test = None;
             let has_bug = false;
             return self.play_test(PlayTest { nth, has_bug });
         }
         if self.course.files == FILES.len() {
-            self.setup.test = None;
+            self.session.setup.test = None;
             self.overlay = Some(Overlay::Search);
             self.dialogs.forms.search = Search { text: name };
         }
@@ -107,7 +108,7 @@ mod tests {
     fn page_with_url_test(url_test: Option<&str>) -> Model {
         let pairs = url_test.map(|name| ("test".to_owned(), name.to_owned()));
         let mut state = Model::new(Setup::from_pairs(pairs), Theme::Auto, Lang::En);
-        state.phase = Phase::Open;
+        state.session.phase = Phase::Open;
         state
     }
 
@@ -138,7 +139,7 @@ mod tests {
         for url_test in [Some("TestBasic2B"), None] {
             let mut state = page_with_url_test(url_test);
             let opened = FromConductor::Opened {
-                cluster: state.setup.cluster.clone(),
+                cluster: state.session.setup.cluster.clone(),
                 resumed: false,
                 disks: DiskKind::IndexedDb,
             };
@@ -196,9 +197,9 @@ mod tests {
         let id = watch_request_id(&receive_tests(&mut state, &["TestBasic2B"]))
             .expect("test should start");
         state.update(failed_test_event(id), 0.0);
-        let next = state.past.as_ref().and_then(|past| past.next);
+        let next = state.session.past.as_ref().and_then(|past| past.next);
         assert_eq!(next, Some(Goal::Time(VirtualTime::new(500_000))));
-        assert!(state.is_playing_recording());
+        assert!(state.session.is_playing_recording());
         let (open, _) = state.shown_test().expect("test should stay open");
         let failures = [open.failure_at(0), open.failure_at(1)];
         assert_eq!(failures, [None, Some("request timeout")]);
@@ -213,7 +214,7 @@ mod tests {
         state.update(Event::Msg(Msg::Past(PastMsg::GoLive)), 0.0);
         assert!(state.shown_test().is_none());
         state.update(failed_test_event(id), 0.0);
-        assert!(state.past.is_none());
+        assert!(state.session.past.is_none());
     }
 
     #[test]

@@ -6,12 +6,9 @@ use std::rc::Rc;
 
 use protocol::scenario::ScenarioFile;
 
-use crate::{
-    Model,
-    session::{
-        options::Options,
-        setup::{Setup, default_settings, parse_cluster_name},
-    },
+use crate::session::{
+    options::Options,
+    setup::{Setup, default_settings, parse_cluster_name},
 };
 
 /// Placeholder URL for the file that the user last dropped or selected.
@@ -26,10 +23,6 @@ pub struct Files {
     pub(crate) is_requested: bool,
     /// The number of pending downloads.
     pub(crate) awaited: usize,
-    /// The scenario file that initialized the live cluster.
-    pub live: Option<Rc<ScenarioFile>>,
-    /// The scenario file of the most recently opened recording.
-    pub(crate) shown: Option<Rc<ScenarioFile>>,
     /// The chapters of the playlist; empty without one.
     pub chapters: Vec<Chapter>,
     /// The zero-based index of the current chapter.
@@ -90,28 +83,5 @@ impl Setup {
             true => Self { simulated: None, options: Options::default(), ..self.clone() },
             false => self.clone(),
         }
-    }
-}
-
-impl Model {
-    /// The scenario file that the displayed run was started from, if any.
-    #[must_use]
-    pub fn shown_file(&self) -> Option<&ScenarioFile> {
-        match self.shows_recording() {
-            true => self.files.shown.as_deref(),
-            false => self.files.live.as_deref(),
-        }
-    }
-
-    /// Whether the most recently opened run is a built-in or custom scenario.
-    pub(crate) const fn has_scenario(&self) -> bool {
-        self.demo.scenario.is_some() || self.files.shown.is_some()
-    }
-
-    /// Whether the exercise's goal is reached and the present is shown, so that a share link is a
-    /// valid submission.
-    #[must_use]
-    pub fn can_submit(&self) -> bool {
-        self.host.is_reached == Some(true) && self.past.is_none()
     }
 }

@@ -18,19 +18,21 @@ impl Model {
 
     /// Fetches the scenario or playlist named in the URL, unless it has already been requested.
     pub(crate) fn fetch_file_from_url(&mut self) -> Option<Effect> {
-        if self.setup.is_scenario_live() || std::mem::replace(&mut self.files.is_requested, true) {
+        if self.session.setup.is_scenario_live()
+            || std::mem::replace(&mut self.files.is_requested, true)
+        {
             return None;
         }
-        let options = &self.setup.options;
+        let options = &self.session.setup.options;
         let url = options.playlist.as_ref().or(options.file.as_ref())?;
         Some(self.fetch_file(url.clone()))
     }
 
     /// Opens a file that the user dropped or chose.
     pub(crate) fn open_scenario(&mut self, text: String) -> Vec<Effect> {
-        if self.setup.embed {
+        if self.session.setup.embed {
             // An embed cannot switch to another run.
-            self.notify(PageNotice::NotAllowed);
+            self.session.notify(PageNotice::NotAllowed);
             return Vec::new();
         }
         (self.files.awaited, self.files.chapters) = (1, Vec::new());
@@ -41,7 +43,7 @@ impl Model {
 
     /// Whether the cluster is waiting for its scenario file before opening.
     fn is_waiting_for_file(&self) -> bool {
-        self.phase == Phase::Opening && self.setup.is_scenario_live()
+        self.session.phase == Phase::Opening && self.session.setup.is_scenario_live()
     }
 
     pub(crate) fn on_file_loaded(&mut self, file: ScenarioFile) -> Vec<Effect> {
@@ -58,15 +60,15 @@ impl Model {
         if !self.files.chapters.is_empty() {
             return self.on_chapter_loaded(&file);
         }
-        let is_goal_named = file.address.is_some() && self.setup.options.goal.is_some();
+        let is_goal_named = file.address.is_some() && self.session.setup.options.goal.is_some();
         if file.script.is_some() && file.goal.is_none() && !is_goal_named {
             return self.show_scenario_file(file);
         }
         // Lessons and exercises run in separate clusters, so navigate to their URL.
         let named = file.address.as_deref().unwrap_or(LOCAL_FILE_URL);
         let url = match file.script {
-            Some(_) => self.setup.without_exercise().exercise_url(named),
-            None => self.setup.lesson_url(Some(named)),
+            Some(_) => self.session.setup.without_exercise().exercise_url(named),
+            None => self.session.setup.lesson_url(Some(named)),
         };
         match file.address {
             Some(_) => vec![Effect::Redirect(url)],
@@ -77,23 +79,23 @@ impl Model {
     /// Opens the cluster of an embed or an exercise. URL parameters take precedence over the
     /// options in `file`.
     fn open_cluster_with_file(&mut self, file: Rc<ScenarioFile>) -> Vec<Effect> {
-        let options = &mut self.setup.options;
+        let options = &mut self.session.setup.options;
         options.goal = options.goal.take().or_else(|| file.goal.clone());
         options.allowed = options.allowed.take().or_else(|| file.allowed.clone());
         match &file.script {
             Some(script) => {
-                self.setup.settings = script.settings;
-                self.host.script = Some(script.clone());
-                self.files.live = Some(file);
+                self.session.setup.settings = script.settings;
+                self.session.startup.script = Some(script.clone());
+                self.session.startup.file = Some(file);
             }
-            None => self.setup.lesson = options.file.take(),
+            None => self.session.setup.lesson = options.file.take(),
         }
         self.open_cluster(false)
     }
 
     fn show_scenario_file(&mut self, file: Rc<ScenarioFile>) -> Vec<Effect> {
         let effects = self.open_run(OtherRun::Scenario(file.text.clone()));
-        self.files.shown = Some(file);
+        self.session.scenario.file = Some(file);
         effects
     }
 
@@ -101,11 +103,11 @@ impl Model {
     /// cluster without a scenario or a goal.
     pub(crate) fn reject_file(&mut self, reason: String) -> Vec<Effect> {
         (self.files.awaited, self.files.chapters) = (0, Vec::new());
-        self.notify(PageNotice::File(reason));
+        self.session.notify(PageNotice::File(reason));
         if !self.is_waiting_for_file() {
             return Vec::new();
         }
-        (self.setup.options.file, self.setup.options.goal) = (None, None);
+        (self.session.setup.options.file, self.session.setup.options.goal) = (None, None);
         self.open_cluster(false)
     }
 
@@ -144,7 +146,7 @@ impl Model {
             return Vec::new();
         }
         self.presenter.on = true;
-        let step = std::mem::take(&mut self.setup.step);
+        let step = std::mem::take(&mut self.session.setup.step);
         self.open_chapter(step.min(self.files.chapters.len() - 1))
     }
 
@@ -155,11 +157,12 @@ impl Model {
             return Vec::new();
         };
         self.files.chapter = nth;
+        self.session.setup.step = nth;
         let mut effects = match file {
             Some(file) => self.show_scenario_file(file),
             None => self.open_run(OtherRun::BuiltIn(name)),
         };
-        effects.extend(self.update_url());
+        effects.extend(self.session.update_url());
         effects
     }
 }

@@ -49,14 +49,14 @@ pub static ONE_WAY_LINK: LinkCommand = LinkCommand {
         let lost: Vec<Way> = match links {
             Links::One(from, to) | Links::Both(from, to) => vec![(to, from)],
             Links::Of(store) => {
-                let ways = state.directed_links(links).into_iter();
+                let ways = state.cluster().directed_links(links).into_iter();
                 ways.filter(|(_, to)| *to == store).collect()
             }
         };
-        let mut ways = state.blocked_links().to_vec();
-        let new = lost.into_iter().filter(|way| !state.blocked_links().contains(way));
+        let mut ways = state.cluster().blocked_links().to_vec();
+        let new = lost.into_iter().filter(|way| !state.cluster().blocked_links().contains(way));
         ways.extend(new);
-        if ways.len() == state.blocked_links().len() {
+        if ways.len() == state.cluster().blocked_links().len() {
             return Err(DisabledReason::LinkUnchanged);
         }
         ways.sort();
@@ -70,9 +70,11 @@ pub static RESET_LINK: LinkCommand = LinkCommand {
     allowed_by: Some(Permission::Messages),
     icon: "heal",
     label: "link-usual",
-    ..Definition::new(|state, links| match state.link_change_actions(links, None).is_empty() {
-        true => Err(DisabledReason::LinkUnchanged),
-        false => Ok(Msg::Network(NetworkMsg::ChangeLinks(links, None))),
+    ..Definition::new(|state, links| {
+        match state.cluster().link_change_actions(links, None).is_empty() {
+            true => Err(DisabledReason::LinkUnchanged),
+            false => Ok(Msg::Network(NetworkMsg::ChangeLinks(links, None))),
+        }
     })
 };
 
@@ -101,7 +103,7 @@ impl Model {
     }
 
     fn msg_for_link_change(&self, links: Links, change: LinkChange) -> Result<Msg, DisabledReason> {
-        match self.is_link_change_applied(links, change) {
+        match self.cluster().is_link_change_applied(links, change) {
             true => Err(DisabledReason::LinkUnchanged),
             false => Ok(Msg::Network(NetworkMsg::ChangeLinks(links, Some(change)))),
         }

@@ -19,7 +19,7 @@ pub static MERGE: Definition = Definition {
     icon: "merge",
     label: "region-merge",
     ..Definition::new(|state, ()| {
-        let region = state.shown_region()?;
+        let region = state.cluster().shown_region()?;
         let boundary = if region.end.is_empty() { &region.start } else { &region.end };
         state.merge_action(boundary).map(Msg::Act)
     })
@@ -35,7 +35,7 @@ impl Model {
     ///
     /// Returns the reason if the merge is not possible now.
     pub fn merge_action(&self, boundary: &[u8]) -> Result<Action, DisabledReason> {
-        let frame = self.frame.as_ref().ok_or(DisabledReason::NotOpen)?;
+        let frame = self.session.frame.as_ref().ok_or(DisabledReason::NotOpen)?;
         let mut pairs = frame.regions.iter().zip(frame.regions.iter().skip(1));
         let (left, right) = pairs
             .find(|(_, right)| right.region.start == boundary)
@@ -46,7 +46,7 @@ impl Model {
             let command = AdminCommand::Step(OperatorStep::Merge { target });
             return Ok(admin_action(leader, region, command));
         }
-        self.ensure_scheduler_up()?;
+        self.cluster().ensure_scheduler_up()?;
         let request = OperatorRequest::Merge { region, target };
         Ok(Action::Operator { request })
     }

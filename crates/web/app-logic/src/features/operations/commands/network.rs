@@ -38,7 +38,7 @@ pub static HEAL: Definition = Definition {
     icon: "heal",
     label: "tool-heal",
     shortcut: "H",
-    ..Definition::new(|state, ()| match state.is_partitioned() {
+    ..Definition::new(|state, ()| match state.cluster().is_partitioned() {
         true => Ok(Msg::Network(NetworkMsg::Heal)),
         false => Err(DisabledReason::NoPartition),
     })
@@ -51,12 +51,12 @@ pub static ISOLATE_SCHEDULER: Definition = Definition {
     icon: "partition",
     label: "action-cut-scheduler",
     toggled: Some(Toggled {
-        when: |state, ()| state.is_scheduler_isolated(),
+        when: |state, ()| state.cluster().is_scheduler_isolated(),
         id: "cut-scheduler",
         icon: "heal",
         label: "action-join-scheduler",
     }),
-    ..Definition::new(|state, ()| match state.scheduler_status() {
+    ..Definition::new(|state, ()| match state.cluster().scheduler_status() {
         None => Err(DisabledReason::NoScheduler),
         Some(_) => Ok(Msg::Act(state.toggle_scheduler_links_action())),
     })
@@ -69,10 +69,12 @@ pub static ISOLATE: StoreCommand = StoreCommand {
     icon: "partition",
     label: "action-isolate",
     shortcut: "X",
-    ..Definition::new(|state, store| match state.split_partition_groups(|other| *other == store) {
-        Some(_) => Ok(Msg::Network(NetworkMsg::Isolate(store))),
-        None if state.stores().len() < 2 => Err(DisabledReason::LastStore),
-        None => Err(DisabledReason::AlreadyIsolated),
+    ..Definition::new(|state, store| {
+        match state.cluster().split_partition_groups(|other| *other == store) {
+            Some(_) => Ok(Msg::Network(NetworkMsg::Isolate(store))),
+            None if state.cluster().stores().len() < 2 => Err(DisabledReason::LastStore),
+            None => Err(DisabledReason::AlreadyIsolated),
+        }
     })
 };
 
@@ -103,8 +105,8 @@ impl Model {
         &self,
         predicate: impl Fn(StoreId, StoreId) -> bool,
     ) -> Action {
-        let stores = self.stores();
-        let mut ways = self.blocked_links().to_vec();
+        let stores = self.cluster().stores();
+        let mut ways = self.cluster().blocked_links().to_vec();
         for &from in &stores {
             let others = stores.iter().filter(|to| **to != from && predicate(from, **to));
             ways.extend(others.map(|to| (from, *to)));
@@ -118,10 +120,10 @@ impl Model {
     /// are unaffected.
     fn toggle_scheduler_links_action(&self) -> Action {
         let is_scheduler_link = |way: &(StoreId, StoreId)| way.0.min(way.1) == StoreId::SCHEDULER;
-        let mut ways = self.blocked_links().to_vec();
+        let mut ways = self.cluster().blocked_links().to_vec();
         ways.retain(|way| !is_scheduler_link(way));
-        if !self.is_scheduler_isolated() {
-            ways.extend(self.scheduler_links());
+        if !self.cluster().is_scheduler_isolated() {
+            ways.extend(self.cluster().scheduler_links());
         }
         ways.sort();
         Action::Block { ways }

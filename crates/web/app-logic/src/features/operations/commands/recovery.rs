@@ -1,6 +1,6 @@
 //! Unsafe recovery, and the warning before an action makes it necessary.
 
-use types::{action::Action, permission::Permission, recovery::Outage};
+use types::{action::Action, permission::Permission};
 
 use crate::{
     Model, Msg,
@@ -19,30 +19,20 @@ pub static RECOVER: Definition = Definition {
     label: "region-recover",
     question: Some("confirm-recover"),
     ..Definition::new(|state, ()| {
-        let outage = state.outage().ok_or(DisabledReason::HasQuorum)?;
-        state.ensure_membership_can_change()?;
+        let outage = state.cluster().outage().ok_or(DisabledReason::HasQuorum)?;
+        state.cluster().ensure_membership_can_change()?;
         outage.survivor.ok_or(DisabledReason::NoSurvivor)?;
         Ok(Msg::Act(Action::Recover { region: outage.region }))
     })
 };
 
 impl Model {
-    /// The outage to recover next: a recoverable one, preferably permanent, preferably of the shown
-    /// region.
-    #[must_use]
-    pub fn outage(&self) -> Option<&Outage> {
-        let frame = self.frame.as_deref()?;
-        let rank =
-            |it: &&Outage| (it.survivor.is_some(), it.is_permanent, it.region == frame.region.id);
-        frame.recovery.outages.iter().rev().max_by_key(rank)
-    }
-
     /// The confirmation prompt for `command`, if it would destroy a quorum permanently.
     #[must_use]
     pub fn quorum_warning(&self, command: Command) -> Option<Message> {
         let destructive = [WIPE.id, CORRUPT_ROW.id, REMOVE_STORE.id];
         let store = command.store().filter(|_| destructive.contains(&command.id()))?;
-        let critical = self.frame.as_ref()?.recovery.critical.iter();
+        let critical = self.session.frame.as_ref()?.recovery.critical.iter();
         let regions = critical.filter(|(it, _)| *it == store);
         let regions: Vec<String> = regions.map(|(_, region)| region.to_string()).collect();
         let warning = Message::new(QUORUM_WARNING).with("store", store.to_string());
@@ -55,8 +45,9 @@ mod tests {
     use types::{
         frame::ProcessStatus,
         id::{ClientId, RegionId, StoreId},
-        recovery::{RecoveryFrame, RecoveryReport, Writes},
-        store::{self, Request, RequestId},
+        recovery::{Outage, RecoveryFrame, RecoveryReport, Writes},
+        store,
+        store::{Request, RequestId},
     };
 
     use super::*;

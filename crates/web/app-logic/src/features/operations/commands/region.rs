@@ -17,7 +17,7 @@ use types::{
 
 use crate::{
     Model, Msg, Overlay,
-    cluster::{is_alive, is_majority},
+    cluster::{Cluster, is_alive, is_majority},
     commands::{CANCEL_OPERATOR, CHANGE_VOTERS, Definition, DisabledReason, StoreCommand},
 };
 
@@ -44,7 +44,7 @@ pub static MEMBERSHIP: Definition = Definition {
     label: "region-membership",
     ..Definition::new(|state, ()| {
         // The menu can also add a store, so either permission is enough.
-        let options = &state.setup.options;
+        let options = &state.session.setup.options;
         match options.allows(Permission::Regions) || options.allows(Permission::Stores) {
             true => Ok(Msg::Open(Overlay::MembershipMenu)),
             false => Err(DisabledReason::NotAllowed),
@@ -73,8 +73,8 @@ pub static COMPACT: Definition = Definition {
     label: "region-compact",
     shortcut: "C",
     ..Definition::new(|state, ()| {
-        let region = state.shown_region()?.id;
-        let leader = state.region_leader()?;
+        let region = state.cluster().shown_region()?.id;
+        let leader = state.cluster().region_leader()?;
         let command = AdminCommand::CompactLog { keep: 0 };
         Ok(Msg::Act(admin_action(leader, region, command)))
     })
@@ -88,10 +88,10 @@ pub static TRANSFER_LEADER: StoreCommand = StoreCommand {
     label: "region-lead",
     shortcut: "T",
     ..Definition::new(|state, to| {
-        let region = state.shown_region()?;
-        let peer = state.voter_on(region, to)?.id;
-        state.ensure_not_paused(to)?;
-        state.leader_other_than(to)?;
+        let region = state.cluster().shown_region()?;
+        let peer = state.cluster().voter_on(region, to)?.id;
+        state.cluster().ensure_not_paused(to)?;
+        state.cluster().leader_other_than(to)?;
         let region = region.id;
         Ok(Msg::Act(match state.admin_request_route()? {
             Route::Scheduler => {
@@ -113,11 +113,11 @@ pub static CAMPAIGN: StoreCommand = StoreCommand {
     label: "region-campaign",
     shortcut: "E",
     ..Definition::new(|state, store| {
-        let region = state.shown_region()?;
-        state.voter_on(region, store)?;
-        state.ensure_not_paused(store)?;
+        let region = state.cluster().shown_region()?;
+        state.cluster().voter_on(region, store)?;
+        state.cluster().ensure_not_paused(store)?;
         // Check the store's own role, because a deposed leader may still act as the leader.
-        match state.store(store).map(|own| (own.peer, own.role)) {
+        match state.cluster().store(store).map(|own| (own.peer, own.role)) {
             Some((None, _)) => Err(DisabledReason::PeerPending),
             Some((_, Role::Leader)) => Err(DisabledReason::IsLeader),
             _ => Ok(Msg::Act(admin_action(store, region.id, AdminCommand::Campaign))),
@@ -132,7 +132,7 @@ pub static SEND_SNAPSHOT: StoreCommand = StoreCommand {
     icon: "snapshot",
     label: "region-snapshot",
     ..Definition::new(|state, store| {
-        let to = match state.region_leader() == Ok(store) {
+        let to = match state.cluster().region_leader() == Ok(store) {
             true => state.default_snapshot_receiver(),
             false => store,
         };
@@ -147,9 +147,9 @@ pub static ADD_PEER: StoreCommand = StoreCommand {
     icon: "plus",
     label: "region-add",
     ..Definition::new(|state, store| {
-        let region = state.shown_region()?;
-        state.ensure_can_add_peer(region, store)?;
-        let settings = state.settings();
+        let region = state.cluster().shown_region()?;
+        state.cluster().ensure_can_add_peer(region, store)?;
+        let settings = state.cluster().settings();
         let max_replicas = settings.scheduler_options().max_replicas;
         if settings.repair && region.peers.len() as u64 >= max_replicas {
             return Err(DisabledReason::EnoughReplicas);
@@ -167,11 +167,11 @@ pub static MOVE_PEER: StoreCommand = StoreCommand {
     icon: "move",
     label: "region-move-from",
     ..Definition::new(|state, from| {
-        let others = state.stores().into_iter().filter(|to| *to != from);
+        let others = state.cluster().stores().into_iter().filter(|to| *to != from);
         let mut moves = others.map(|to| state.move_peer_action(from, to));
-        peer_on(state.shown_region()?, from)?;
-        state.ensure_membership_can_change()?;
-        state.ensure_scheduler_up()?;
+        peer_on(state.cluster().shown_region()?, from)?;
+        state.cluster().ensure_membership_can_change()?;
+        state.cluster().ensure_scheduler_up()?;
         // Report any remaining failure as `NoTargetStore`. The original reason refers to a target
         // store, and the menu would wrongly show it as a problem with `from`.
         moves.find(Result::is_ok).ok_or(DisabledReason::NoTargetStore)??;
@@ -187,13 +187,13 @@ pub static REMOVE_PEER: StoreCommand = StoreCommand {
     icon: "x",
     label: "region-remove",
     ..Definition::new(|state, store| {
-        let region = state.shown_region()?;
+        let region = state.cluster().shown_region()?;
         let peer = peer_on(region, store)?;
         if region.peers.len() < 2 {
             return Err(DisabledReason::OnlyPeer);
         }
-        state.ensure_membership_can_change()?;
-        state.ensure_safe_to_remove(store)?;
+        state.cluster().ensure_membership_can_change()?;
+        state.cluster().ensure_safe_to_remove(store)?;
         let region = region.id;
         match state.admin_request_route()? {
             Route::Scheduler => {
@@ -224,9 +224,9 @@ impl Model {
     ///
     /// Returns the reason if the move is not possible now.
     pub fn move_peer_action(&self, from: StoreId, to: StoreId) -> Result<Action, DisabledReason> {
-        let region = self.shown_region()?;
+        let region = self.cluster().shown_region()?;
         peer_on(region, from)?;
-        self.ensure_can_add_peer(region, to)?;
+        self.cluster().ensure_can_add_peer(region, to)?;
         let region = region.id;
         let request = OperatorRequest::MovePeer { region, from, to };
         Ok(Action::Operator { request })
@@ -238,15 +238,17 @@ impl Model {
     ///
     /// Returns the reason if the split is not possible now.
     pub fn split_action(&self, key: &str) -> Result<Action, DisabledReason> {
-        let region = self.shown_region()?;
-        self.ensure_scheduler_up()?;
+        let region = self.cluster().shown_region()?;
+        self.cluster().ensure_scheduler_up()?;
         let key = (!key.is_empty()).then(|| Bytes::copy_from_slice(key.as_bytes()));
         if let Some(key) = &key
             && (!region.contains(key) || *key == region.start)
         {
             return Err(DisabledReason::KeyOutside);
         }
-        if key.is_none() && self.reported_region().is_some_and(|entry| entry.size == Some(0)) {
+        if key.is_none()
+            && self.cluster().reported_region().is_some_and(|entry| entry.size == Some(0))
+        {
             return Err(DisabledReason::NoKeys);
         }
         let region = region.id;
@@ -255,19 +257,28 @@ impl Model {
     }
 
     pub(crate) fn snapshot_action(&self, store: StoreId) -> Result<Action, DisabledReason> {
-        let region = self.shown_region()?;
+        let region = self.cluster().shown_region()?;
         let to = peer_on(region, store)?.id;
-        let leader = self.leader_other_than(store)?;
-        self.ensure_quorum_without(region, store)?;
+        let leader = self.cluster().leader_other_than(store)?;
+        self.cluster().ensure_quorum_without(region, store)?;
         let command = AdminCommand::SendSnapshot { to };
         Ok(admin_action(leader, region.id, command))
     }
 
-    pub(crate) fn shown_region(&self) -> Result<&Region, DisabledReason> {
+    fn admin_request_route(&self) -> Result<Route, DisabledReason> {
+        match self.cluster().ensure_scheduler_up() {
+            Ok(()) => Ok(Route::Scheduler),
+            Err(_) => Ok(Route::Leader(self.cluster().region_leader()?)),
+        }
+    }
+}
+
+impl<'a> Cluster<'a> {
+    pub(crate) fn shown_region(self) -> Result<&'a Region, DisabledReason> {
         self.region().ok_or(DisabledReason::NotOpen)
     }
 
-    fn ensure_can_add_peer(&self, region: &Region, store: StoreId) -> Result<(), DisabledReason> {
+    fn ensure_can_add_peer(self, region: &Region, store: StoreId) -> Result<(), DisabledReason> {
         if region.peer_on(store).is_some() {
             return Err(DisabledReason::HasPeer);
         }
@@ -277,7 +288,7 @@ impl Model {
     }
 
     /// Checks that the cluster supports membership changes.
-    pub(crate) fn ensure_membership_can_change(&self) -> Result<(), DisabledReason> {
+    pub(crate) fn ensure_membership_can_change(self) -> Result<(), DisabledReason> {
         match self.settings().dialect().fixed_membership {
             true => Err(DisabledReason::FixedMembers),
             false => Ok(()),
@@ -285,7 +296,7 @@ impl Model {
     }
 
     /// The peer on `store`, if it is a voter.
-    fn voter_on(&self, region: &Region, store: StoreId) -> Result<PeerMeta, DisabledReason> {
+    fn voter_on(self, region: &Region, store: StoreId) -> Result<PeerMeta, DisabledReason> {
         match peer_on(region, store)? {
             peer if self.learners().contains(&peer.id) => Err(DisabledReason::Learner),
             peer => Ok(peer),
@@ -295,7 +306,7 @@ impl Model {
     /// Checks that the region can commit without the peer on `store`. Sending a snapshot manually
     /// requires this, because the snapshot must be ahead of the receiver's log, so the other peers
     /// have to commit new entries first.
-    fn ensure_quorum_without(&self, region: &Region, store: StoreId) -> Result<(), DisabledReason> {
+    fn ensure_quorum_without(self, region: &Region, store: StoreId) -> Result<(), DisabledReason> {
         let stores = region.peers.iter().map(|peer| peer.store);
         let others: Vec<StoreId> = stores.filter(|other| *other != store).collect();
         match self.has_quorum(&others) {
@@ -306,14 +317,14 @@ impl Model {
 
     /// Checks that a quorum would still be running without the peer on `store`. Otherwise the
     /// leader rejects the change.
-    fn ensure_safe_to_remove(&self, store: StoreId) -> Result<(), DisabledReason> {
+    fn ensure_safe_to_remove(self, store: StoreId) -> Result<(), DisabledReason> {
         let mut others = self.voting_stores();
         others.retain(|other| *other != store);
         self.ensure_majority_running(&others)
     }
 
     /// Checks that a majority of `voters` is running.
-    pub(crate) fn ensure_majority_running(&self, voters: &[StoreId]) -> Result<(), DisabledReason> {
+    pub(crate) fn ensure_majority_running(self, voters: &[StoreId]) -> Result<(), DisabledReason> {
         let existing = voters.iter().filter(|voter| self.store(**voter).is_some());
         if !is_majority(existing.count(), voters.len()) {
             return Err(DisabledReason::VotersGone);
@@ -324,14 +335,7 @@ impl Model {
         }
     }
 
-    fn admin_request_route(&self) -> Result<Route, DisabledReason> {
-        match self.ensure_scheduler_up() {
-            Ok(()) => Ok(Route::Scheduler),
-            Err(_) => Ok(Route::Leader(self.region_leader()?)),
-        }
-    }
-
-    pub(crate) fn ensure_scheduler_up(&self) -> Result<(), DisabledReason> {
+    pub(crate) fn ensure_scheduler_up(self) -> Result<(), DisabledReason> {
         match self.process_state(StoreId::SCHEDULER) {
             None => Err(DisabledReason::NoScheduler),
             Some(status) if is_alive(&status) => Ok(()),
@@ -346,7 +350,7 @@ impl Model {
     /// # Errors
     ///
     /// Returns the reason why the scheduler cannot act.
-    pub(crate) fn ensure_scheduler_can_act(&self) -> Result<(), DisabledReason> {
+    pub(crate) fn ensure_scheduler_can_act(self) -> Result<(), DisabledReason> {
         if self.process_state(StoreId::SCHEDULER) == Some(ProcessStatus::Paused) {
             return Err(DisabledReason::SchedulerPaused);
         }
@@ -367,7 +371,7 @@ impl Model {
         }
     }
 
-    pub(crate) fn ensure_up(&self, store: StoreId) -> Result<(), DisabledReason> {
+    pub(crate) fn ensure_up(self, store: StoreId) -> Result<(), DisabledReason> {
         match self.process_state(store) {
             Some(status) if is_alive(&status) => Ok(()),
             Some(ProcessStatus::Starting) => Err(DisabledReason::Starting),
@@ -376,7 +380,7 @@ impl Model {
     }
 
     /// Checks that the store is running and not paused.
-    fn ensure_not_paused(&self, store: StoreId) -> Result<(), DisabledReason> {
+    fn ensure_not_paused(self, store: StoreId) -> Result<(), DisabledReason> {
         self.ensure_up(store)?;
         match self.process_state(store) {
             Some(ProcessStatus::Paused) => Err(DisabledReason::Paused),
@@ -384,13 +388,13 @@ impl Model {
         }
     }
 
-    pub(crate) fn region_leader(&self) -> Result<StoreId, DisabledReason> {
+    pub(crate) fn region_leader(self) -> Result<StoreId, DisabledReason> {
         let leader = self.leader().map(|leader| leader.id);
         leader.ok_or(DisabledReason::NoLeader)
     }
 
     /// Returns the leader's store, or an error if there is no leader or `store` is the leader.
-    fn leader_other_than(&self, store: StoreId) -> Result<StoreId, DisabledReason> {
+    fn leader_other_than(self, store: StoreId) -> Result<StoreId, DisabledReason> {
         match self.region_leader()? {
             leader if leader == store => Err(DisabledReason::IsLeader),
             leader => Ok(leader),

@@ -278,30 +278,33 @@ fn crash_or_start_applies_to_scheduler() {
 #[test]
 fn only_stores_with_a_peer_count_as_voters() {
     let state = open_page(frame_with_two_regions());
-    assert_eq!(state.count_voters(&[S1, S2, S4]), 2);
-    assert_eq!((state.voter_count(), state.quorum()), (3, 2));
+    assert_eq!(state.cluster().count_voters(&[S1, S2, S4]), 2);
+    assert_eq!((state.cluster().voter_count(), state.cluster().quorum()), (3, 2));
 }
 
 #[test]
 fn down_or_paused_stores_do_not_count_for_quorum() {
     for status in [ProcessStatus::Crashed, ProcessStatus::Paused] {
         let mut frame = frame_with_two_regions();
-        assert!(open_page(frame.clone()).has_quorum(&[S1, S2]));
+        assert!(open_page(frame.clone()).cluster().has_quorum(&[S1, S2]));
         let store = frame.stores.iter_mut().find(|store| store.id == S2);
         store.expect("S2 should exist").status = status;
         let state = open_page(frame);
-        assert!(!state.has_quorum(&[S1, S2]));
-        assert_eq!((state.count_running_voters(&[S1, S2]), state.voter_count()), (1, 3));
+        assert!(!state.cluster().has_quorum(&[S1, S2]));
+        assert_eq!(
+            (state.cluster().count_running_voters(&[S1, S2]), state.cluster().voter_count()),
+            (1, 3)
+        );
     }
 }
 
 #[test]
 fn member_on_removed_store_is_still_voter() {
     let mut frame = frame_with_two_regions();
-    let all = open_page(frame.clone()).voting_stores();
+    let all = open_page(frame.clone()).cluster().voting_stores();
     frame.stores.retain(|store| store.id != S2);
     assert!(all.contains(&S2));
-    assert_eq!(open_page(frame).voting_stores(), all);
+    assert_eq!(open_page(frame).cluster().voting_stores(), all);
 }
 
 #[test]
@@ -351,7 +354,7 @@ fn blocked_operator_reports_reason() {
         change(&mut frame);
         let mut state = open_page(frame);
         assert_eq!(dispatch(&mut state, Msg::Run(commands::ADD_PEER.on(S4))).len(), 1);
-        state.notices.pop().map(|notice| notice.what)
+        state.session.notices.pop().map(|notice| notice.what)
     };
     assert_eq!(notice_for(&|_| {}), None);
     let waits = |reason| Some(PageNotice::Waits(reason));
@@ -407,7 +410,7 @@ fn wiped_store_keeps_diagram_position_and_stays_voter() {
     for (old, new) in [(1, 1), (2, 6), (3, 3), (4, 4), (5, 5)] {
         assert_eq!(at(&before, old), at(&after, new), "{old}");
     }
-    assert!(state.voting_stores().contains(&S2));
+    assert!(state.cluster().voting_stores().contains(&S2));
     assert_eq!(state.stage.ring.successor_of(S2), Some(StoreId::new(6)));
 }
 

@@ -7,7 +7,7 @@ use types::{
 
 use crate::{
     Model, Msg,
-    cluster::is_alive,
+    cluster::{Cluster, is_alive},
     commands::{Definition, DisabledReason, ISOLATE_SCHEDULER, StoreCommand, Toggled},
     features::{inspector::StoreMsg, settings::ClusterMsg},
 };
@@ -26,12 +26,12 @@ pub static TOGGLE_SCHEDULER: Definition = Definition {
     icon: "power",
     label: "action-crash-scheduler",
     toggled: Some(Toggled {
-        when: |state, ()| !state.scheduler_status().is_some_and(is_alive),
+        when: |state, ()| !state.cluster().scheduler_status().is_some_and(is_alive),
         id: "scheduler-power",
         icon: "restart",
         label: "action-start-scheduler",
     }),
-    ..Definition::new(|state, ()| match state.scheduler_status() {
+    ..Definition::new(|state, ()| match state.cluster().scheduler_status() {
         None => Err(DisabledReason::NoScheduler),
         Some(_) => Ok(Msg::Store(StoreMsg::CrashOrStart(StoreId::SCHEDULER))),
     })
@@ -51,7 +51,7 @@ pub static BALANCE: Definition = Definition {
         label: "action-balance-off",
     }),
     ..Definition::new(|state, ()| {
-        state.ensure_scheduler_up()?;
+        state.cluster().ensure_scheduler_up()?;
         let on = u64::from(!is_balancing(state));
         Ok(change_settings_msg([("balance_region", on), ("balance_leader", on)]))
     })
@@ -67,14 +67,14 @@ pub static REPAIR: Definition = Definition {
     icon: "heal",
     label: "action-repair-on",
     toggled: Some(Toggled {
-        when: |state, ()| state.settings().repair,
+        when: |state, ()| state.cluster().settings().repair,
         id: "repair",
         icon: "heal",
         label: "action-repair-off",
     }),
     ..Definition::new(|state, ()| {
-        state.ensure_scheduler_up()?;
-        let settings = state.settings();
+        state.cluster().ensure_scheduler_up()?;
+        let settings = state.cluster().settings();
         if settings.repair {
             return Ok(change_settings_msg([("repair", 0)]));
         }
@@ -92,8 +92,8 @@ pub static CANCEL_OPERATOR: Definition = Definition {
     icon: "x",
     label: "region-cancel",
     ..Definition::new(|state, ()| {
-        let region = state.region().ok_or(DisabledReason::NotOpen)?.id;
-        state.ensure_scheduler_up()?;
+        let region = state.cluster().region().ok_or(DisabledReason::NotOpen)?.id;
+        state.cluster().ensure_scheduler_up()?;
         Ok(operator_msg(OperatorRequest::Cancel { region }))
     })
 };
@@ -105,7 +105,7 @@ pub static DRAIN_STORE: StoreCommand = StoreCommand {
     icon: "download",
     label: "action-empty",
     ..Definition::new(|state, store| {
-        state.ensure_drainable(store)?;
+        state.cluster().ensure_drainable(store)?;
         Ok(operator_msg(OperatorRequest::TakeOffline { store }))
     })
 };
@@ -117,13 +117,13 @@ pub static UNDRAIN_STORE: StoreCommand = StoreCommand {
     icon: "check",
     label: "action-reuse",
     ..Definition::new(|state, store| {
-        state.ensure_scheduler_up()?;
+        state.cluster().ensure_scheduler_up()?;
         Ok(operator_msg(OperatorRequest::BringOnline { store }))
     })
 };
 
 fn is_balancing(state: &Model) -> bool {
-    let settings = state.settings();
+    let settings = state.cluster().settings();
     settings.balance_region || settings.balance_leader
 }
 
@@ -135,16 +135,16 @@ fn operator_msg(request: OperatorRequest) -> Msg {
     Msg::Act(Action::Operator { request })
 }
 
-impl Model {
+impl Cluster<'_> {
     /// Checks that `store` can be drained: each of its replicas must either be movable to another
     /// store or exceed its region's replica target.
-    fn ensure_drainable(&self, store: StoreId) -> Result<(), DisabledReason> {
+    fn ensure_drainable(self, store: StoreId) -> Result<(), DisabledReason> {
         self.ensure_scheduler_up()?;
         self.ensure_membership_can_change()?;
         if !self.settings().repair {
             return Err(DisabledReason::NoRepair);
         }
-        let frame = self.frame.as_ref().ok_or(DisabledReason::NotOpen)?;
+        let frame = self.frame.ok_or(DisabledReason::NotOpen)?;
         let max_replicas = frame.settings.scheduler_options().max_replicas;
         let is_target = |other: &StoreFrame| {
             other.id != store

@@ -10,6 +10,7 @@ use types::{
 
 use crate::{
     Model, Msg,
+    cluster::Cluster,
     commands::{
         DRAIN_STORE, Definition, DisabledReason, Group, ISOLATE, Needs, Toggled, UNDRAIN_STORE,
     },
@@ -62,7 +63,7 @@ pub static CRASH: StoreCommand = StoreCommand {
     label: "action-crash",
     done: "done-crash",
     shortcut: "K",
-    ..Definition::new(|state, store| match state.is_down(store) {
+    ..Definition::new(|state, store| match state.cluster().is_down(store) {
         true => Err(DisabledReason::Down),
         false => Ok(Msg::Act(Action::Crash { store })),
     })
@@ -119,7 +120,7 @@ pub static START: StoreCommand = StoreCommand {
     done: "done-start",
     shortcut: "R",
     ..Definition::new(|state, store| {
-        state.ensure_down(store)?;
+        state.cluster().ensure_down(store)?;
         Ok(Msg::Act(Action::Start { store }))
     })
 };
@@ -134,7 +135,7 @@ pub static PAUSE: StoreCommand = StoreCommand {
     shortcut: "Z",
     toggled: Some(Toggled { when: is_paused, id: "pause", icon: "play", label: "action-resume" }),
     ..Definition::new(|state, store| {
-        state.ensure_up(store)?;
+        state.cluster().ensure_up(store)?;
         Ok(Msg::Act(match is_paused(state, store) {
             true => Action::Resume { store },
             false => Action::Pause { store },
@@ -186,7 +187,7 @@ pub static STALL_DISK: StoreCommand = StoreCommand {
     label: "action-stall-disk",
     done: "done-stall-disk",
     ..Definition::new(|state, store| {
-        state.ensure_up(store)?;
+        state.cluster().ensure_up(store)?;
         Ok(Msg::Act(Action::StallDisk { store }))
     })
 };
@@ -229,8 +230,8 @@ pub static CORRUPT_ROW: StoreCommand = StoreCommand {
     label: "action-corrupt-row",
     done: "done-corrupt-row",
     ..Definition::new(|state, store| {
-        state.ensure_down(store)?;
-        let frame = state.store(store).ok_or(DisabledReason::NotOpen)?;
+        state.cluster().ensure_down(store)?;
+        let frame = state.cluster().store(store).ok_or(DisabledReason::NotOpen)?;
         let nth = frame.last.index.get();
         Ok(Msg::Act(Action::CorruptRow { store, nth }))
     })
@@ -245,7 +246,7 @@ pub static WIPE: StoreCommand = StoreCommand {
     done: "done-wipe",
     question: Some("confirm-wipe"),
     ..Definition::new(|state, store| {
-        state.ensure_down(store)?;
+        state.cluster().ensure_down(store)?;
         let identity = Identity::New;
         Ok(Msg::Act(Action::Wipe { store, identity }))
     })
@@ -260,14 +261,16 @@ pub static REMOVE_STORE: StoreCommand = StoreCommand {
     done: "done-remove-store",
     question: Some("confirm-remove-store"),
     ..Definition::new(|state, store| {
-        if state.stores().len() < 2 {
+        if state.cluster().stores().len() < 2 {
             return Err(DisabledReason::LastStore);
         }
         // Check region membership rather than the peers that the store reports. A store that is
         // down may still have removed peers, and after a reload it has not reported any peers yet.
-        let mut regions = state.frame.iter().flat_map(|frame| &frame.regions);
-        if state.is_member(store) || regions.any(|entry| entry.region.peer_on(store).is_some()) {
-            state.ensure_membership_can_change()?;
+        let mut regions = state.session.frame.iter().flat_map(|frame| &frame.regions);
+        if state.cluster().is_member(store)
+            || regions.any(|entry| entry.region.peer_on(store).is_some())
+        {
+            state.cluster().ensure_membership_can_change()?;
             return Err(DisabledReason::HoldsPeers);
         }
         Ok(Msg::Act(Action::RemoveStore { store }))
@@ -279,7 +282,7 @@ fn schedule_crash_msg(
     store: StoreId,
     moment: Option<CrashMoment>,
 ) -> Result<Msg, DisabledReason> {
-    let planned = state.store(store).and_then(|store| store.crashes_at);
+    let planned = state.cluster().store(store).and_then(|store| store.crashes_at);
     match (planned == moment, moment) {
         (true, Some(_)) => Err(DisabledReason::CrashPlanned),
         (true, None) => Err(DisabledReason::NoCrashPlanned),
@@ -288,15 +291,15 @@ fn schedule_crash_msg(
 }
 
 fn is_paused(state: &Model, store: StoreId) -> bool {
-    state.process_state(store) == Some(ProcessStatus::Paused)
+    state.cluster().process_state(store) == Some(ProcessStatus::Paused)
 }
 
 fn is_disk_full(state: &Model, store: StoreId) -> bool {
-    state.store(store).is_some_and(|store| store.disk_full)
+    state.cluster().store(store).is_some_and(|store| store.disk_full)
 }
 
 fn has_clock_rate(state: &Model, store: StoreId, rate: ClockRate) -> bool {
-    state.store(store).is_some_and(|store| store.clock_rate == rate)
+    state.cluster().store(store).is_some_and(|store| store.clock_rate == rate)
 }
 
 /// Sets a store's clock to `rate`, or back to normal if it already has that rate.
@@ -308,8 +311,8 @@ fn toggle_clock_rate_msg(state: &Model, store: StoreId, rate: ClockRate) -> Msg 
     Msg::Act(Action::Drift { store, rate })
 }
 
-impl Model {
-    fn ensure_down(&self, store: StoreId) -> Result<(), DisabledReason> {
+impl Cluster<'_> {
+    fn ensure_down(self, store: StoreId) -> Result<(), DisabledReason> {
         match self.process_state(store) {
             Some(ProcessStatus::Crashed | ProcessStatus::Stopped(_)) => Ok(()),
             Some(ProcessStatus::Starting) => Err(DisabledReason::Starting),

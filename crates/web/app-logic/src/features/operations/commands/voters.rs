@@ -5,6 +5,7 @@ use types::{action::Action, id::StoreId, permission::Permission, store::AdminCom
 
 use crate::{
     Model, Msg,
+    cluster::Cluster,
     commands::{Definition, DisabledReason},
     features::{
         operations::commands::region::admin_action,
@@ -23,7 +24,7 @@ pub static CHANGE_VOTERS: Definition = Definition {
         let tool = match state.stage.partition.tool {
             Tool::Voters => Tool::Select,
             Tool::Select | Tool::Partition => {
-                state.ensure_voters_can_change()?;
+                state.cluster().ensure_voters_can_change()?;
                 Tool::Voters
             }
         };
@@ -32,49 +33,51 @@ pub static CHANGE_VOTERS: Definition = Definition {
 };
 
 impl Model {
-    fn ensure_voters_can_change(&self) -> Result<StoreId, DisabledReason> {
-        self.ensure_membership_can_change()?;
-        match self.joint() {
-            Some(_) => Err(DisabledReason::Changing),
-            None => self.region_leader(),
-        }
-    }
-
     /// The action that makes the selected stores the voters.
     ///
     /// # Errors
     ///
     /// Returns the reason if the leader would reject the change or could not complete it.
     pub fn change_voters_action(&self) -> Result<Action, DisabledReason> {
-        let leader = self.ensure_voters_can_change()?;
+        let leader = self.cluster().ensure_voters_can_change()?;
         let chosen: Vec<StoreId> = self.stage.partition.voters.iter().copied().collect();
-        let old = self.voting_stores();
+        let old = self.cluster().voting_stores();
         if chosen.is_empty() {
             return Err(DisabledReason::NoVoters);
         }
         if chosen == old {
             return Err(DisabledReason::SameVoters);
         }
-        if !self.has_quorum(&self.stores()) {
+        if !self.cluster().has_quorum(&self.cluster().stores()) {
             return Err(DisabledReason::NoQuorum);
         }
         // The region could neither complete nor revert a change to voters that cannot start.
-        let corrupt = self.frame.iter().flat_map(|frame| &frame.recovery.corrupt);
+        let corrupt = self.session.frame.iter().flat_map(|frame| &frame.recovery.corrupt);
         if 2 * corrupt.filter(|store| chosen.contains(store)).count() >= chosen.len() {
             return Err(DisabledReason::VotersGone);
         }
         let remaining: Vec<StoreId> =
             old.into_iter().filter(|store| chosen.contains(store)).collect();
         if !remaining.is_empty() {
-            self.ensure_majority_running(&remaining)?;
+            self.cluster().ensure_majority_running(&remaining)?;
         }
-        let region = self.shown_region()?;
+        let region = self.cluster().shown_region()?;
         let needs_ids = chosen.iter().any(|store| region.peer_on(*store).is_none());
-        if needs_ids && self.ensure_scheduler_up() == Err(DisabledReason::SchedulerDown) {
+        if needs_ids && self.cluster().ensure_scheduler_up() == Err(DisabledReason::SchedulerDown) {
             return Err(DisabledReason::SchedulerDown);
         }
         let (region, command) = (region.id, AdminCommand::ChangeVoters { voters: chosen });
         Ok(admin_action(leader, region, command))
+    }
+}
+
+impl Cluster<'_> {
+    fn ensure_voters_can_change(self) -> Result<StoreId, DisabledReason> {
+        self.ensure_membership_can_change()?;
+        match self.joint() {
+            Some(_) => Err(DisabledReason::Changing),
+            None => self.region_leader(),
+        }
     }
 }
 
@@ -207,11 +210,11 @@ mod tests {
             (&store_ids([3, 4, 5]), false),
             (&store_ids([2, 3, 4]), true),
         ] {
-            assert_eq!(state.has_quorum(group), has, "{group:?}");
+            assert_eq!(state.cluster().has_quorum(group), has, "{group:?}");
         }
         let last = LogIndex::new(8);
-        assert_eq!(state.missing_majorities(last), Some((false, true)));
-        let progress = state.joint_progress().expect("joint configuration");
+        assert_eq!(state.cluster().missing_majorities(last), Some((false, true)));
+        let progress = state.cluster().joint_progress().expect("joint configuration");
         assert_eq!(progress.of, JointSubject::Entry(last));
         let missing = progress.sets.each_ref().map(|set| (set.count(), set.missing_for_majority()));
         assert_eq!(missing, [(3, 0), (1, 1)]);

@@ -19,7 +19,7 @@ use crate::{
 
 fn page_at_time(now: u64) -> Model {
     let mut state = Model::new(Setup::default(), Theme::Auto, Lang::En);
-    state.phase = Phase::Open;
+    state.session.phase = Phase::Open;
     receive(&mut state, FromConductor::Frame(Box::new(frame(now))));
     state
 }
@@ -55,7 +55,7 @@ fn seek_result(id: RequestId, now: u64) -> FromConductor {
 }
 
 fn shown_time(state: &Model) -> u64 {
-    state.frame.as_ref().expect("a frame is shown").now.get()
+    state.session.frame.as_ref().expect("a frame is shown").now.get()
 }
 
 const fn time_goal(now: u64) -> Goal {
@@ -95,7 +95,7 @@ fn only_latest_queued_seek_runs() {
 #[test]
 fn step_back_starts_from_current_event() {
     let mut state = page_at_time(9_000);
-    let event = state.frame.as_ref().expect("a frame is shown").event;
+    let event = state.session.frame.as_ref().expect("a frame is shown").event;
     let first = seek_goals(&dispatch(&mut state, Msg::Past(PastMsg::GoTo(Goal::Back))));
     assert_eq!(first[0].1, Goal::Event(event));
     let next = seek_goals(&receive(&mut state, seek_result(first[0].0, 9_000)));
@@ -110,7 +110,7 @@ fn cluster_is_read_only_while_viewing_past() {
     let store = StoreId::new(1);
     let sent = dispatch(&mut state, Msg::Act(Action::Crash { store }));
     assert_eq!(sent, []);
-    assert!(state.notices.iter().any(|notice| notice.what == PageNotice::InThePast));
+    assert!(state.session.notices.iter().any(|notice| notice.what == PageNotice::InThePast));
 }
 
 #[test]
@@ -137,9 +137,9 @@ fn failed_seek_notifies_and_stays_live() {
     let result = Err(ReplayError::Diverged { reason });
     let id = seeks[0].0;
     receive(&mut state, FromConductor::Replay { id, result });
-    assert!(state.past.is_none());
+    assert!(state.session.past.is_none());
     assert_eq!(shown_time(&state), 9_000);
-    assert_eq!(state.notices.len(), 1);
+    assert_eq!(state.session.notices.len(), 1);
 }
 
 /// A page that shows a scenario lasting from 1,000 to 901,000 µs.
@@ -173,15 +173,15 @@ fn recording_plays_to_end_and_stays_open() {
     assert_eq!(seeks[0].1, time_goal(1_000));
     let started = Event::Conductor(Box::new(seek_result(seeks[0].0, 1_000)));
     assert!(state.update(started, 0.0).contains(&Effect::AdvancePlayback));
-    assert!(state.is_running());
+    assert!(state.session.is_running());
     // Scenarios play at 0.1×, so 100 ms of real time advance the run by 10 ms.
     let seeks = seek_goals(&sent_messages(state.update(Event::AdvancePlayback, 100.0)));
     assert_eq!(seeks[0].1, time_goal(11_000));
     let end = Event::Conductor(Box::new(seek_result(seeks[0].0, 901_000)));
     assert!(!state.update(end, 200.0).contains(&Effect::AdvancePlayback));
-    assert!(!state.is_running());
+    assert!(!state.session.is_running());
     assert_eq!(shown_time(&state), 901_000);
-    assert!(state.past.is_some());
+    assert!(state.session.past.is_some());
 }
 
 #[test]
@@ -202,54 +202,54 @@ fn jump_to_end_stays_in_recording() {
     let end = Msg::Dock(DockMsg::Viewport(ViewportChange::Live));
     let seeks = seek_goals(&dispatch(&mut state, end));
     assert_eq!(seeks[0].1, time_goal(901_000));
-    assert!(state.shows_recording());
+    assert!(state.session.shows_recording());
 }
 
 #[test]
 fn recording_speed_is_independent_of_cluster() {
     let mut state = page_with_scenario();
-    assert_eq!(state.speed(), 100, "scenarios have their own speed");
+    assert_eq!(state.session.speed(), 100, "scenarios have their own speed");
     assert_eq!(dispatch(&mut state, Msg::Time(TimeMsg::Speed(500))), []);
-    assert_eq!(state.speed(), 500);
+    assert_eq!(state.session.speed(), 500);
     dispatch(&mut state, Msg::Past(PastMsg::GoLive));
-    assert_eq!(state.speed(), 1_000);
+    assert_eq!(state.session.speed(), 1_000);
 }
 
 #[test]
 fn escape_does_not_close_recording() {
     let mut state = page_with_scenario();
     dispatch(&mut state, Msg::Close);
-    assert!(state.shows_recording());
+    assert!(state.session.shows_recording());
     dispatch(&mut state, Msg::Past(PastMsg::GoLive));
-    assert!(!state.shows_recording());
+    assert!(!state.session.shows_recording());
 }
 
 #[test]
 fn branch_from_scenario_restores_default_timeouts() {
     let mut state = page_with_scenario();
-    let defaults = state.settings();
-    let frame = Rc::make_mut(state.frame.as_mut().expect("a frame"));
+    let defaults = state.cluster().settings();
+    let frame = Rc::make_mut(state.session.frame.as_mut().expect("a frame"));
     frame.settings.election_ticks = 1_000;
     frame.settings.client_timeout_ms = 60_000;
-    assert_eq!(state.settings_for_continuation(), Some(defaults));
+    assert_eq!(state.session.settings_for_continuation(), Some(defaults));
     // Settings that the user chose for their own cluster are kept.
     dispatch(&mut state, Msg::Past(PastMsg::GoLive));
-    let frame = Rc::make_mut(state.frame.as_mut().expect("a frame"));
+    let frame = Rc::make_mut(state.session.frame.as_mut().expect("a frame"));
     frame.settings.election_ticks = 1_000;
-    let kept = state.settings_for_continuation().expect("a frame");
+    let kept = state.session.settings_for_continuation().expect("a frame");
     assert_eq!(kept.election_ticks, 1_000);
 }
 
 #[test]
 fn scenario_part_changes_with_playback_position() {
     let mut state = page_with_scenario_at(400_000);
-    assert_eq!(state.scenario_part(), Some(ScenarioPart::Subject));
-    assert_eq!(state.scenario_and_time(), Some(("election", None)));
+    assert_eq!(state.session.scenario_part(), Some(ScenarioPart::Subject));
+    assert_eq!(state.session.scenario_and_time(), Some(("election", None)));
     let seeks = seek_goals(&dispatch(&mut state, Msg::Past(PastMsg::GoTo(time_goal(500_000)))));
     receive(&mut state, seek_result(seeks[0].0, 500_000));
-    assert_eq!(state.scenario_part(), Some(ScenarioPart::After));
+    assert_eq!(state.session.scenario_part(), Some(ScenarioPart::After));
     let moment = Some("0.500000".to_owned());
-    assert_eq!(state.scenario_and_time(), Some(("election", moment)));
+    assert_eq!(state.session.scenario_and_time(), Some(("election", moment)));
 }
 
 #[test]
@@ -266,7 +266,7 @@ fn presenter_next_button_keeps_finished_scenario_open() {
         receive(&mut state, seek_result(seeks[0].0, to));
     }
     assert_eq!(state.update_presenter(Present::Next), []);
-    assert!(state.shows_recording());
+    assert!(state.session.shows_recording());
 }
 
 /// A replay result for a newly opened run.
@@ -297,7 +297,7 @@ fn run_loaded_after_navigating_away_is_ignored() {
         };
         let ends = dispatch(&mut state, msg);
         receive(&mut state, replay_result(id));
-        if state.shows_recording() || !ends.contains(&ToConductor::EndWatch) {
+        if state.session.shows_recording() || !ends.contains(&ToConductor::EndWatch) {
             replaced.push(name);
         }
     }

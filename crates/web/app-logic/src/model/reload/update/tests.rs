@@ -57,7 +57,7 @@ fn receive(state: &mut Model, message: FromConductor) -> Vec<ToConductor> {
 
 /// Opens the cluster, and returns what the page sends up to its first frame.
 fn open_cluster(state: &mut Model, resumed: bool, first: Frame) -> Vec<ToConductor> {
-    let (cluster, disks) = (state.setup.cluster.clone(), DiskKind::IndexedDb);
+    let (cluster, disks) = (state.session.setup.cluster.clone(), DiskKind::IndexedDb);
     let mut messages = sent_messages(state.open_cluster(false));
     messages.extend(receive(state, FromConductor::Opened { cluster, resumed, disks }));
     messages.extend(receive(state, FromConductor::Frame(Box::new(first))));
@@ -108,10 +108,10 @@ fn reload_restores_paused_moment_and_accepts_commands() {
 
     let result = Ok(ReplayResult { frame: Some(Box::new(before)), ..ReplayResult::default() });
     receive(&mut state, FromConductor::Replay { id, result });
-    assert!(state.shows_state_before_reload());
+    assert!(state.session.shows_state_before_reload());
     let crash = dispatch_actions(&mut state, Msg::Run(commands::CRASH.on(S3)));
     assert_eq!(crash, [Action::Crash { store: S3 }]);
-    assert!(state.past.is_none());
+    assert!(state.session.past.is_none());
 }
 
 #[test]
@@ -152,7 +152,7 @@ fn lesson_step_is_kept_in_the_url() {
 
 fn open_exercise(place: Option<Place>) -> (Model, Vec<ToConductor>) {
     let mut state = load_page(&EXERCISE_URL_PARAMS, place);
-    state.host.script = ScenarioScript::parse("before = ['campaign S1']");
+    state.session.startup.script = ScenarioScript::parse("before = ['campaign S1']");
     let messages = open_cluster(&mut state, false, paused_frame(5_000));
     (state, messages)
 }
@@ -175,7 +175,7 @@ fn exercise_continues_after_a_reload_until_it_is_reset() {
     assert!(matches!(&messages[0], ToConductor::Open { recording: Some(run), .. } if *run == [7]));
     assert!(!messages.iter().any(|message| matches!(message, ToConductor::Script { .. })));
     receive(&mut state, FromConductor::Scripted(Ok(true)));
-    assert!(state.can_submit());
+    assert!(state.session.can_submit());
 
     let effects = state.update(Event::Msg(Msg::Confirm(commands::RESET.command())), 0.0);
     assert_eq!(effects, [Effect::StartWorker]);
@@ -188,6 +188,6 @@ fn exercise_restarts_if_its_saved_run_is_damaged() {
     for event in [Event::Conductor(Box::new(refused)), Event::Died("panic".to_owned())] {
         let (mut state, _) = open_exercise(saved_state_of_solved_exercise());
         assert_eq!(state.update(event, 0.0), [Effect::StartWorker]);
-        assert_eq!((state.worker_role(), state.notices.len()), ("simulated", 1));
+        assert_eq!((state.worker_role(), state.session.notices.len()), ("simulated", 1));
     }
 }

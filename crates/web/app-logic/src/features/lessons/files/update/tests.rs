@@ -16,8 +16,8 @@ const URL: &str = "https://uni.example/a b.toml";
 fn page_with_query(query: &str) -> Model {
     let pairs = query.split('&').filter_map(|pair| pair.split_once('='));
     let mut state = open_page(frame(1_000));
-    state.setup = Setup::from_pairs(pairs.map(|(name, text)| (name.into(), text.into())));
-    assert_eq!(state.setup.errors, []);
+    state.session.setup = Setup::from_pairs(pairs.map(|(name, text)| (name.into(), text.into())));
+    assert_eq!(state.session.setup.errors, []);
     state.files.is_requested = false;
     state
 }
@@ -58,7 +58,7 @@ fn embed_options_override_scenario_file() {
     {
         let mut state = embed_page(more);
         receive(&mut state, FromLesson::File(Box::new(exercise_file())));
-        let options = &state.setup.options;
+        let options = &state.session.setup.options;
         assert_eq!(options.goal.as_deref(), Some(goal));
         assert_eq!(options.allow_parameter().as_deref(), Some(allow));
     }
@@ -68,7 +68,7 @@ fn embed_options_override_scenario_file() {
 fn reset_restores_settings_from_scenario_file() {
     let mut state = embed_page("");
     receive(&mut state, FromLesson::File(Box::new(exercise_file())));
-    state.phase = Phase::Open;
+    state.session.phase = Phase::Open;
     let reset = Msg::Cluster(ClusterMsg::Reset { use_url_settings: false });
     let settings = exercise_file().script.expect("a scenario").settings;
     let expected = Effect::send(ToConductor::Reset { settings, is_paused: true });
@@ -79,11 +79,11 @@ fn reset_restores_settings_from_scenario_file() {
 fn input_is_ignored_while_exercise_is_resetting() {
     let mut state = embed_page("");
     receive(&mut state, FromLesson::File(Box::new(exercise_file())));
-    state.phase = Phase::Open;
+    state.session.phase = Phase::Open;
     state.on_script_finished(Ok(false));
     let accepts_input = |state: &mut Model| {
         let crash = Action::Crash { store: StoreId::new(1) };
-        [state.run(Run::Step), state.act(crash)].map(|effects| !effects.is_empty())
+        [state.session.run(Run::Step), state.act(crash)].map(|effects| !effects.is_empty())
     };
     assert_eq!(accepts_input(&mut state), [true; 2]);
     state.update(Event::Msg(Msg::Cluster(ClusterMsg::Reset { use_url_settings: false })), 0.0);
@@ -101,8 +101,8 @@ fn goal_is_dropped_if_file_is_rejected_or_script_fails() {
     receive(&mut failed, FromLesson::File(Box::new(exercise_file())));
     failed.on_script_finished(Err("line 7: no".to_owned()));
     for (state, reason) in [(rejected, "line 3"), (failed, "a b.toml, line 7: no")] {
-        assert_eq!(state.setup.options.goal, None);
-        let notice = state.notices.last().map(|notice| &notice.what);
+        assert_eq!(state.session.setup.options.goal, None);
+        let notice = state.session.notices.last().map(|notice| &notice.what);
         assert_eq!(notice, Some(&PageNotice::File(reason.to_owned())));
     }
 }
@@ -117,7 +117,7 @@ fn exercise_opens_in_its_own_cluster() {
     let mut state = page_with_query(query);
     assert!(matches!(state.open_cluster(false)[..], [Effect::FetchFile(_)]));
     receive(&mut state, FromLesson::File(Box::new(exercise_file())));
-    assert_eq!(state.setup.lesson_url(None), "?cluster=default");
+    assert_eq!(state.session.setup.lesson_url(None), "?cluster=default");
 }
 
 #[test]
@@ -132,7 +132,7 @@ fn playlist_starts_only_if_all_files_are_valid() {
         file.script.take_if(|_| is_invalid);
         let effects = receive(&mut state, FromLesson::File(Box::new(file)));
         assert_eq!(state.presenter.on, !is_invalid);
-        assert_eq!(state.notices.len(), usize::from(is_invalid));
+        assert_eq!(state.session.notices.len(), usize::from(is_invalid));
         let url = "?cluster=default&playlist=week5.toml&step=2".to_owned();
         assert_eq!(effects.contains(&Effect::ReplaceUrl(url)), !is_invalid);
     }

@@ -1,0 +1,106 @@
+//! Keeps the page's URL in step with the cluster, and reports parameters that do not fit it.
+
+use std::fmt::Display;
+
+use protocol::ClusterName;
+use types::{frame::Frame, id::RegionId, settings::SettingSpec};
+
+use crate::{
+    Effect,
+    features::lessons::files::url_param,
+    session::{Phase, Session, notices::PageNotice, setup::SetupError},
+};
+
+impl Session {
+    /// Updates the URL so that a reload keeps the user's choices. An embed's URL is left unchanged
+    /// because it identifies the embed's cluster.
+    pub(crate) fn update_url(&self) -> Option<Effect> {
+        let setup = &self.setup;
+        let options = &setup.options;
+        let url = || match (&self.startup.file, &options.file, &options.playlist) {
+            _ if setup.lesson.is_some() => {
+                setup.url(&setup.named, setup.settings) + &self.lesson_parameters()
+            }
+            (Some(_), Some(file), _) => setup.exercise_url(file),
+            (.., None) => setup.url(&setup.named, setup.settings),
+            (.., Some(playlist)) => format!(
+                "{}{}&step={}",
+                setup.url(&setup.named, setup.settings),
+                url_param("playlist", Some(playlist)),
+                setup.step + 1
+            ),
+        };
+        (!setup.embed).then(|| Effect::ReplaceUrl(url()))
+    }
+
+    /// Updates a setting in the URL after the user changed it.
+    pub(crate) fn update_url_setting(&mut self, name: &str, value: u64) -> Option<Effect> {
+        let named = self.setup.url_settings.contains(&name);
+        let spec = SettingSpec::by_name(name).ok().filter(|_| named)?;
+        spec.set(&mut self.setup.settings, value).ok()?;
+        self.update_url()
+    }
+
+    /// The URL parameters that open the lesson at its current step.
+    #[must_use]
+    pub fn lesson_parameters(&self) -> String {
+        let step = self.setup.step;
+        let step = (step > 0).then(|| step.saturating_add(1).to_string());
+        url_param("lesson", self.setup.lesson.as_deref()) + &url_param("step", step.as_deref())
+    }
+
+    /// Writes the name that the conductor chose for a new cluster to the URL, so that a reload
+    /// opens the same cluster.
+    pub(crate) fn set_cluster_name(&mut self, cluster: ClusterName) -> Option<Effect> {
+        let is_chosen = self.setup.cluster != cluster;
+        if is_chosen {
+            self.setup.named = cluster.clone();
+            self.setup.cluster = cluster;
+        }
+        let is_created = self.setup.is_new && !self.storage.resumed;
+        self.setup.is_new &= !is_created;
+        (is_chosen || is_created).then(|| self.update_url())?
+    }
+
+    /// The settings in the URL that were not applied because the cluster already existed.
+    #[must_use]
+    pub fn ignored_settings(&self) -> Vec<(&'static SettingSpec, u64)> {
+        match &self.frame {
+            // An embed's cluster is named after its settings, so they always match.
+            Some(frame)
+                if self.storage.resumed && self.phase == Phase::Open && !self.setup.embed =>
+            {
+                self.setup.ignored_settings(frame.settings)
+            }
+            _ => Vec::new(),
+        }
+    }
+
+    /// Shows an error if the region named in the URL does not exist in the cluster.
+    pub(crate) fn validate_url_region(&mut self, frame: &Frame) {
+        let is_known = self.startup.is_ready && !frame.regions.is_empty();
+        let requested = self.setup.options.region.filter(|_| is_known);
+        let regions = frame.regions.iter().map(|entry| entry.region.id);
+        let regions: Vec<RegionId> = regions.collect();
+        if let Some(region) = requested.filter(|region| !regions.contains(region)) {
+            self.setup.options.region = None;
+            let choices: Vec<String> = regions.iter().map(|id| id.get().to_string()).collect();
+            self.report_invalid_parameter("region", region.get(), choices.join(", "));
+        }
+    }
+
+    /// Shows an error for a URL parameter whose number, such as a region id or a lesson step, is
+    /// not among the valid `choices`.
+    pub(crate) fn report_invalid_parameter(
+        &mut self,
+        name: &str,
+        number: impl Display,
+        choices: String,
+    ) {
+        self.notify(PageNotice::Value(SetupError::Choice {
+            name: name.to_owned(),
+            text: number.to_string(),
+            choices,
+        }));
+    }
+}
