@@ -1,8 +1,40 @@
-//! The submissions.
+//! *Check submissions* (`?view=submissions`). It starts no cluster: it sends the form to a worker,
+//! and shows the reports that come back. Its texts are in `www/locales`, because the worker shares
+//! them.
+
+mod check;
+mod form;
+mod results;
 
 use yew::prelude::*;
 
+use self::{
+    check::{Check, use_check},
+    form::SubmissionsForm,
+    results::Results,
+};
+use crate::{hooks::use_translation, platform::browser};
+
 #[function_component]
 pub fn SubmissionsPage() -> Html {
-    Html::default()
+    let t = use_translation();
+    let Check { report, error, is_running, start, reset } = use_check();
+    use_effect_with(t.t("submissions-title"), |title| browser::document().set_title(title));
+
+    let has_results = !report.rows.is_empty();
+    html! {
+        <div class="submissions" data-testid="submissions">
+            <header class="top-bar">
+                <a class="top-bar__brand submissions__home" href="./">{ t.t("brand-name") }</a>
+            </header>
+            <main class="submissions__content">
+                // The form stays mounted, so that it keeps its input.
+                <SubmissionsForm is_hidden={has_results} {error} {is_running} oncheck={start}
+                    onfile={&reset} />
+                if has_results {
+                    <Results {report} onedit={reset} />
+                }
+            </main>
+        </div>
+    }
 }

@@ -1,0 +1,163 @@
+//! The start page: how to build a program, and an example of a bug that the lab finds.
+
+use app_logic::features::lab::{BUILD_COMMAND, LabMsg};
+use lab_protocol::{
+    Command,
+    view::{EXAMPLE_STEPS, ExampleStep, Quote, SourceLine},
+};
+use yew::prelude::*;
+
+use super::{
+    file::{ProgramButton, ProgramStatus},
+    source::SourceExcerpt,
+};
+use crate::{
+    features::lessons::RichText,
+    hooks::{use_dispatch, use_selector, use_translation},
+    platform::browser,
+    ui::{Button, Variant},
+};
+
+/// A common build error, and the key of its help text.
+struct BuildError {
+    on_windows: &'static str,
+    elsewhere: &'static str,
+    help: &'static str,
+}
+
+const OLD_GO_ERROR: &str = "raftkit needs Go 1.24 or newer, and this is go1.21.6";
+
+const BUILD_ERRORS: [BuildError; 4] = [
+    BuildError { on_windows: "'go' is not recognized", elsewhere: "go: command not found", help: "help-no-go" },
+    BuildError { on_windows: OLD_GO_ERROR, elsewhere: OLD_GO_ERROR, help: "help-old-go" },
+    BuildError {
+        on_windows: r"raft\raft.go:214:5: undefined: rf.resetTimer",
+        elsewhere: "raft/raft.go:214:5: undefined: rf.resetTimer",
+        help: "help-compile",
+    },
+    BuildError { on_windows: r".\src has no Raft", elsewhere: "./src has no Raft", help: "help-folder" },
+];
+
+#[function_component]
+pub(super) fn StartPage() -> Html {
+    let t = use_translation();
+    html! {
+        <>
+            <header>
+                <h1 class="lab__title" tabindex="-1">{ t.t("start-title") }</h1>
+                <p class="lab__text">{ t.t("start-intro") }</p>
+            </header>
+            <div class="lab__columns">
+                <div><SetupSteps /><BuildErrors /></div>
+                <Example />
+            </div>
+        </>
+    }
+}
+
+#[function_component]
+fn SetupSteps() -> Html {
+    let t = use_translation();
+    let dispatch = use_dispatch();
+    let has_copied = *use_selector(|model| model.lab.has_copied);
+    html! {
+        <ol class="lab__card setup">
+            <li class="setup__step">
+                <h2 class="setup__title"><RichText text={t.t("start-save")} /></h2>
+                <Button variant={Variant::Primary} icon="download" test_id="lab-kit"
+                    onclick={dispatch.on(Command::DownloadKit)}>
+                    { t.t("start-download") }
+                </Button>
+            </li>
+            <li class="setup__step">
+                <h2 class="setup__title"><RichText text={t.t("start-run")} /></h2>
+                <div class="setup__command">
+                    <code>{ BUILD_COMMAND }</code>
+                    <Button small=true icon="double" test_id="lab-copy"
+                        onclick={dispatch.on(LabMsg::CopyCommand)}>
+                        { t.t(if has_copied { "start-copied" } else { "start-copy" }) }
+                    </Button>
+                </div>
+                for hint in ["start-run-more", "start-run-tinykv", "start-run-watch"] {
+                    <p class="lab__text"><RichText text={t.t(hint)} /></p>
+                }
+            </li>
+            <li class="setup__step">
+                <h2 class="setup__title"><RichText text={t.t("start-bring")} /></h2>
+                <ProgramStatus />
+                <div class="setup__drop-zone">
+                    <ProgramButton label={t.t("start-choose")} />
+                    { t.t("start-drop") }
+                </div>
+                <p class="lab__text">{ t.t("start-private") }</p>
+            </li>
+        </ol>
+    }
+}
+
+#[function_component]
+fn BuildErrors() -> Html {
+    let t = use_translation();
+    let is_windows = browser::window().navigator().platform().is_ok_and(|name| name.starts_with("Win"));
+    html! {
+        <details class="build-errors" data-testid="lab-help">
+            <summary>{ t.t("help-title") }</summary>
+            <dl>
+                for BuildError { on_windows, elsewhere, help } in BUILD_ERRORS {
+                    <dt><code>{ if is_windows { on_windows } else { elsewhere } }</code></dt>
+                    <dd>
+                        <b>{ t.t(help) }</b>{ " " }
+                        <RichText text={t.t(&format!("{help}-more"))} />{ " " }
+                        if help == "help-no-go" {
+                            <a href="https://go.dev/dl/" target="_blank" rel="noopener">
+                                { "go.dev/dl" }
+                            </a>
+                        }
+                    </dd>
+                }
+            </dl>
+        </details>
+    }
+}
+
+#[function_component]
+fn Example() -> Html {
+    let t = use_translation();
+    let dispatch = use_dispatch();
+    html! {
+        <aside class="lab__card lab-example" aria-label={t.t("example-label")}>
+            <p class="lab__remark">{ t.t("example-label") }</p>
+            <h2 class="lab__heading">{ t.t("example-title") }</h2>
+            <ol class="steps">
+                for step in &EXAMPLE_STEPS {
+                    <li class={classes!("steps__step", (!is_faulty(step)).then_some("steps__step--proof"))}>
+                        <p class="steps__header"><b>{ t.t(step.title) }</b><time>{ step.at }</time></p>
+                        <SourceExcerpt quote={quote(step)} />
+                    </li>
+                }
+            </ol>
+            <p class="lab__remark">{ t.t("run-passes") }</p>
+            <div class="lab__actions">
+                <Button icon="play" test_id="lab-example" onclick={dispatch.on(Command::Example)}>
+                    { t.t("bug-watch") }
+                </Button>
+                <Button icon="lesson" test_id="lab-lesson-open" onclick={dispatch.on(Command::Lesson)}>
+                    { t.t("find-label") }
+                </Button>
+            </div>
+        </aside>
+    }
+}
+
+/// Whether this step of the example clears the vote, as opposed to casting one.
+const fn is_faulty(step: &ExampleStep) -> bool {
+    step.line != EXAMPLE_STEPS[0].line
+}
+
+fn quote(step: &ExampleStep) -> Quote {
+    Quote {
+        location: Some(format!("raft.go:{}", step.line)),
+        label: step.function.into(),
+        lines: vec![SourceLine { number: step.line, text: step.code.to_owned(), is_marked: is_faulty(step) }],
+    }
+}

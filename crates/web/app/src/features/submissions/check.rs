@@ -1,0 +1,76 @@
+//! Runs a check in the submissions worker.
+
+use std::rc::Rc;
+
+use protocol::submissions::{Job, Report, Response};
+use yew::prelude::*;
+
+use crate::{hooks::use_translation, runtime::worker::LazyWorker};
+
+/// The state of the latest check.
+pub(super) struct Check {
+    /// The results so far. There are no rows before the first report.
+    pub(super) report: Rc<Report>,
+    pub(super) error: Option<AttrValue>,
+    pub(super) is_running: bool,
+    pub(super) start: Callback<Job>,
+    /// Cancels the check and discards its results.
+    pub(super) reset: Callback<()>,
+}
+
+#[derive(Default)]
+enum Progress {
+    #[default]
+    Idle,
+    Started,
+    Reported(Rc<Report>),
+    Failed(AttrValue),
+}
+
+#[hook]
+pub(super) fn use_check() -> Check {
+    let t = use_translation();
+    let progress = use_state(Progress::default);
+    let worker = use_mut_ref(|| None);
+
+    let onresponse = {
+        let progress = progress.setter();
+        Callback::from(move |response: Result<Response, String>| {
+            progress.set(match response {
+                Ok(Ok(report)) => Progress::Reported(Rc::new(report)),
+                Ok(Err(error)) => Progress::Failed(error.into()),
+                Err(reason) => Progress::Failed(format!("{} ({reason})", t.t("submissions-failed")).into()),
+            });
+        })
+    };
+    let start = {
+        let (progress, worker) = (progress.setter(), worker.clone());
+        Callback::from(move |job: Job| {
+            progress.set(Progress::Started);
+            worker.borrow_mut().insert(LazyWorker::new("submissions", onresponse.clone())).send(&job);
+        })
+    };
+    let reset = {
+        let progress = progress.setter();
+        Callback::from(move |()| progress.set(Progress::Idle))
+    };
+
+    let is_running = match &*progress {
+        Progress::Started => true,
+        Progress::Reported(report) => report.table.is_empty(),
+        Progress::Idle | Progress::Failed(_) => false,
+    };
+    // Dropping the worker terminates it, and the workers that it has started.
+    use_effect_with(is_running, move |is_running| {
+        if !is_running {
+            worker.take();
+        }
+    });
+    Check {
+        report: if let Progress::Reported(report) = &*progress { Rc::clone(report) } else { Rc::default() },
+        error: if let Progress::Failed(error) = &*progress { Some(error.clone()) } else { None },
+        is_running,
+        start,
+        reset,
+    }
+}

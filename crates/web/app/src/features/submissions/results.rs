@@ -1,0 +1,136 @@
+//! The table of results.
+
+use std::rc::Rc;
+
+use protocol::submissions::{Report, Row, Status};
+use web_sys::{HtmlElement, UrlSearchParams};
+use yew::{platform::spawn_local, prelude::*};
+
+use crate::{
+    hooks::use_translation,
+    platform::browser,
+    ui::{Button, Icon, Variant},
+};
+
+#[derive(Properties, PartialEq)]
+pub(super) struct ResultsProps {
+    pub(super) report: Rc<Report>,
+    /// Returns to the form.
+    pub(super) onedit: Callback<()>,
+}
+
+#[function_component]
+pub(super) fn Results(props: &ResultsProps) -> Html {
+    let t = use_translation();
+    let report = &props.report;
+    let is_done = !report.table.is_empty();
+    let copied = use_state(|| None);
+    let oncopy = {
+        let (report, copied) = (Rc::clone(report), copied.setter());
+        Callback::from(move |_| {
+            let (report, copied) = (Rc::clone(&report), copied.clone());
+            spawn_local(async move { copied.set(Some(browser::copy(&report.table).await)) });
+        })
+    };
+    let copy_status = copied.map(|is_copied| t.t(if is_copied { "submissions-copied" } else { "submissions-copy-manually" }));
+
+    let heading = use_node_ref();
+    use_effect_with(heading.clone(), |heading| {
+        let _ = heading.cast::<HtmlElement>().map(|heading| heading.focus());
+    });
+    html! {
+        <section id="result" class="submissions__results" data-testid="result"
+            data-state={if is_done { "done" } else { "running" }}>
+            <div class="submissions__row submissions__row--centered">
+                <div class="submissions__summary">
+                    <h1 ref={heading} class="submissions__title" data-testid="summary" tabindex="-1">
+                        { &report.summary }
+                    </h1>
+                    <p class="submissions__help">{ t.t("submissions-privacy") }</p>
+                </div>
+                <span id="copy-status" role="status">{ copy_status }</span>
+                <Button variant={Variant::Primary} icon="double" test_id="copy" disabled={!is_done}
+                    onclick={oncopy}>
+                    { t.t("submissions-copy") }
+                </Button>
+            </div>
+            if *copied == Some(false) {
+                <textarea id="table" class="field mono" rows="4" wrap="off" readonly=true
+                    aria-labelledby="copy-status" value={report.table.clone()} />
+            }
+            <div class="submissions__row submissions__row--centered">
+                <dl class="submissions__task">
+                    <dt>{ t.t("submissions-goal") }</dt><dd class="mono">{ &report.goal }</dd>
+                    <dt>{ t.t("submissions-allow") }</dt><dd class="mono">{ &report.allow }</dd>
+                </dl>
+                <Button small=true icon="settings" test_id="change" onclick={props.onedit.reform(|_| ())}>
+                    { t.t("submissions-change") }
+                </Button>
+                <Button small=true icon="plus" test_id="add" onclick={props.onedit.reform(|_| ())}>
+                    { t.t("submissions-add") }
+                </Button>
+            </div>
+            <table class="submissions__table">
+                <thead>
+                    <tr>
+                        for column in ["submissions-name", "submissions-goal", "submissions-at", "submissions-details"] {
+                            <th scope="col">{ t.t(column) }</th>
+                        }
+                        <td />
+                    </tr>
+                </thead>
+                <tbody id="rows">
+                    for (number, row) in (1..).zip(&report.rows) {
+                        <ResultRow {number} row={row.clone()} />
+                    }
+                </tbody>
+            </table>
+        </section>
+    }
+}
+
+#[derive(Properties, PartialEq)]
+struct ResultRowProps {
+    /// The position in the list, which stands in for a missing name.
+    number: usize,
+    row: Row,
+}
+
+#[function_component]
+fn ResultRow(props: &ResultRowProps) -> Html {
+    let t = use_translation();
+    let row = &props.row;
+    let (status, icon) = match row.status {
+        Status::Reached => ("reached", "check"),
+        Status::Missed => ("missed", "x"),
+        Status::Refused => ("refused", "shieldx"),
+        Status::Unchecked => ("unchecked", "warn"),
+        Status::Waiting => ("waiting", "hourglass"),
+        Status::Empty => ("empty", "minus"),
+    };
+    let name = if row.name.is_empty() { props.number.to_string() } else { row.name.clone() };
+    html! {
+        <tr data-testid="row" data-status={status}>
+            <th scope="row">{ name }</th>
+            <td class="submissions__verdict"><Icon name={icon} />{ &row.verdict }</td>
+            <td class="submissions__time">{ (!row.at.is_empty()).then(|| format!("{} s", row.at)) }</td>
+            <td class="submissions__details">{ &row.details }<b>{ &row.duplicate }</b></td>
+            <td>
+                if let Some(run) = &row.run {
+                    <a class="button button--small" data-testid="open" target="_blank"
+                        rel="noopener" href={playground_url() + run}>
+                        { t.t("submissions-open") }
+                    </a>
+                }
+            </td>
+        </tr>
+    }
+}
+
+/// The URL that opens runs. A student's own link could point anywhere.
+fn playground_url() -> String {
+    let query = browser::window().location().search().unwrap_or_default();
+    let Ok(params) = UrlSearchParams::new_with_str(&query) else { return "./?".to_owned() };
+    params.delete("view");
+    format!("./?{}", params.to_string())
+}
