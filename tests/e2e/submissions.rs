@@ -46,16 +46,20 @@ const CRASH_AND_SHARE_WHEN_READY: &str = "
 
 /// Script that fills the form fields in `a[0]` and drops the files in `a[1]` on the page.
 const FILL_FORM: &str = "
-    for (const [id, text] of Object.entries(a[0])) document.getElementById(id).value = text;
+    for (const [id, text] of Object.entries(a[0])) {
+        const field = document.getElementById(id);
+        field.value = text;
+        field.dispatchEvent(new InputEvent('input', { bubbles: true }));
+    }
     const dataTransfer = new DataTransfer();
     for (const [name, text] of Object.entries(a[1])) dataTransfer.items.add(new File([text], name));
     dispatchEvent(new DragEvent('drop', { dataTransfer, cancelable: true }));";
 
 /// Script that returns the cells of the result table, or `null` until the check has finished.
 const READ_ROWS: &str = "
-    const [result, error] = ['result', 'error'].map((id) => document.getElementById(id));
-    if (!error.hidden) throw new Error(error.textContent);
-    if (result.hidden || result.dataset.state !== 'done') return null;
+    const error = document.querySelector('[data-testid=error]');
+    if (error) throw new Error(error.textContent);
+    if (document.getElementById('result')?.dataset.state !== 'done') return null;
     const rows = [...document.getElementById('rows').rows];
     return rows.map((row) => [...row.cells].map((cell) => cell.textContent.trim()));";
 

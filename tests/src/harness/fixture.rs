@@ -18,6 +18,10 @@ use super::target_dir;
 
 /// Query parameters used by most tests: a single region with a replica on every store.
 pub const ONE_REGION: &str = "&scheduler=off&replicas=9";
+/// Query parameters that apply unless a test sets them. The page's own default speed is made for
+/// watching, and would make the tests up to fifty times slower.
+const DEFAULT_PARAMS: [(&str, &str); 2] = [("preset", "tinykv"), ("speed", "1")];
+
 /// Query parameter that runs the whole cluster in one worker, with in-memory disks.
 pub const SIMULATED_DISKS: &str = "&disks=simulated";
 
@@ -229,8 +233,13 @@ impl Fixture {
     /// every store, unless the query parameters in `params` override that.
     #[must_use]
     pub fn page_url(&self, params: &str) -> String {
-        self.server
-            .url(&format!("/?hooks=1&cluster={}{ONE_REGION}{params}", self.cluster_name("c")))
+        let defaults: String = DEFAULT_PARAMS
+            .iter()
+            .filter(|(name, _)| !params.contains(&format!("&{name}=")))
+            .map(|(name, value)| format!("&{name}={value}"))
+            .collect();
+        let cluster = self.cluster_name("c");
+        self.server.url(&format!("/?hooks=1&cluster={cluster}{ONE_REGION}{defaults}{params}"))
     }
 
     /// Returns the file name prefix for this test's artifacts, which includes the browser name.
