@@ -32,8 +32,8 @@ const LONG_WINDOW: Duration = Duration::from_secs(20);
 const SLOW_TIMEOUT: Duration = Duration::from_secs(120);
 /// The pause between two clicks.
 const CLICK_INTERVAL: Duration = Duration::from_millis(250);
-/// The buttons that are clicked in turn. Each redraws the timeline and undoes the other.
-const CLICKED_BUTTONS: [&str; 2] = ["timeline-smaller", "timeline-larger"];
+/// The buttons that are clicked in turn. Each redraws the side panel and undoes the other.
+const CLICKED_BUTTONS: [&str; 2] = ["tab-client", "tab-store"];
 
 /// Script that starts the floor at `a[0]` writes per second.
 const START_FLOOR: &str = "
@@ -287,6 +287,12 @@ async fn measure_throughput() -> Result<()> {
         sleep(WARM_UP).await;
         let moderate = Sample::take(&page, GET_COUNTERS, LONG_WINDOW).await?;
         figures.extend(moderate.compare("200/s", &moderate_floor));
+
+        let page = open_cluster(&fixture, &browser, 3).await?;
+        start_writes(&page, MODERATE_RATE, 1_000).await?;
+        sleep(WARM_UP).await;
+        let many_keys = Sample::take(&page, GET_COUNTERS, LONG_WINDOW).await?;
+        figures.extend(many_keys.compare("200/s to 1,000 keys", &moderate_floor));
 
         let mut is_valid = true;
         for case in FULL_LOAD_CASES {

@@ -1,6 +1,7 @@
 //! Benchmarks of the built page in Chromium. They are written as exclusive tests, so they run one
 //! at a time. `cargo xtask figures` runs them and prints the results next to their targets.
 
+mod animation;
 mod load;
 mod memory;
 mod page;

@@ -59,7 +59,7 @@ const RESTART_STORE: &str = "
     return performance.now() - started;";
 
 /// Script that starts counting animation frames in `window.frames_drawn`.
-const START_FRAME_COUNTER: &str = "
+pub(crate) const START_FRAME_COUNTER: &str = "
     window.frames_drawn = 0;
     const next = () => { window.frames_drawn += 1; requestAnimationFrame(next); };
     requestAnimationFrame(next);";
@@ -76,7 +76,7 @@ const START_WRITES: &str = "
     await next();";
 
 /// Script that returns the number of animation frames since [`START_FRAME_COUNTER`] ran.
-const GET_FRAME_COUNT: &str = "return window.frames_drawn ?? 0";
+pub(crate) const GET_FRAME_COUNT: &str = "return window.frames_drawn ?? 0";
 
 /// Script that seeks to each target in `a[0]` and returns the milliseconds that each seek took.
 const MEASURE_SEEKS: &str = "
@@ -155,8 +155,9 @@ async fn measure_first_election_and_store_restart() -> Result<()> {
         let mut loads: Vec<LoadTimings> = Vec::new();
         for i in 0..TIMING_SAMPLES {
             let cluster = fixture.cluster_name(&format!("n{i}"));
-            let url =
-                fixture.server.url(&format!("/?hooks=1&seed={i}&cluster={cluster}{ONE_REGION}"));
+            let url = fixture
+                .server
+                .url(&format!("/?hooks=1&speed=1&seed={i}&cluster={cluster}{ONE_REGION}"));
             session.driver.goto(url.as_str()).await?;
             let page = Page::new(session.clone(), &url);
             loads.push(page.eval_async(WAIT_FOR_LEADER, &[]).await?);
@@ -243,7 +244,7 @@ pub(crate) async fn open_cluster(
     let Browser { session, server } = browser;
     let number = OPENED.fetch_add(1, Ordering::Relaxed);
     let cluster = fixture.cluster_name(&format!("n{number}"));
-    let url = server.url(&format!("/?hooks=1&stores={stores}&cluster={cluster}"));
+    let url = server.url(&format!("/?hooks=1&speed=1&stores={stores}&cluster={cluster}"));
     session.driver.goto(url.as_str()).await?;
     let page = Page::new(session.clone(), &url);
     page.eval_async::<LoadTimings>(WAIT_FOR_LEADER, &[]).await?;
@@ -376,7 +377,7 @@ async fn measure_frame_rate_during_student_tests() -> Result<()> {
         let name = "frames, during student tests";
         save_measurements(
             &fixture,
-            "-own",
+            "-lab",
             &[per_second(name, frames / SAMPLE_WINDOW.as_secs_f64())],
         )
     })
@@ -443,12 +444,12 @@ async fn measure_long_student_run_playback() -> Result<()> {
         page.click(&by("transport-play")).await?;
         let (long, _) = open_saved_run(&fixture, &two_minutes).await?;
         let figures = [
-            Measurement::ms("own run of 60 s, open", opened),
-            Measurement::new("own run of 60 s, memory", memory, "MB"),
-            Measurement::new("own run of 60 s, frames", frames, "per second, more is better"),
-            Measurement::ms("own run of 60 s, random seek", any_moment),
+            Measurement::ms("student run of 60 s, open", opened),
+            Measurement::new("student run of 60 s, memory", memory, "MB"),
+            Measurement::new("student run of 60 s, frames", frames, "per second, more is better"),
+            Measurement::ms("student run of 60 s, random seek", any_moment),
             Measurement::ms(
-                "own run of 120 s, random seek",
+                "student run of 120 s, random seek",
                 measure_timeline_seeks(&long, 120).await?,
             ),
         ];

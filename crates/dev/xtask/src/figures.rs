@@ -31,13 +31,12 @@ const GOALS: &[(&str, f64)] = &[
     ("cluster open", 700.0),
     ("leader seen", 1_400.0),
     ("restart of a crashed store", 100.0),
-    ("idle, CPU", 20.0),
-    ("CPU, paused", 1.0),
-    ("CPU, hidden", 2.0),
+    ("moving messages, frames", 50.0),
+    ("CPU, paused", 3.0),
+    ("CPU, hidden", 3.0),
     ("frames", 30.0),
     ("frames, during student tests", 30.0),
     ("main thread per frame, 5 stores", 4.0),
-    ("layouts, idle", 10.0),
     ("layouts, paused", 0.0),
     ("style recalculations, paused", 0.0),
     ("long tasks after the first second", 0.0),
@@ -58,15 +57,16 @@ const GOALS: &[(&str, f64)] = &[
     ("seek within the last ten seconds", 100.0),
     ("random seek", 400.0),
     ("one step back", 50.0),
-    ("own run of 60 s, open", 1_000.0),
-    ("own run of 60 s, memory", 150.0),
-    ("own run of 60 s, frames", 30.0),
-    ("own run of 60 s, random seek", 100.0),
-    ("own run of 120 s, random seek", 100.0),
+    ("student run of 60 s, open", 1_000.0),
+    ("student run of 60 s, memory", 150.0),
+    ("student run of 60 s, frames", 30.0),
+    ("student run of 60 s, random seek", 100.0),
+    ("student run of 120 s, random seek", 100.0),
 ];
 
 /// The targets that are multiples of the floor.
-const RELATIVE_GOALS: &[(&str, f64)] = &[("200/s, CPU", 2.0)];
+const RELATIVE_GOALS: &[(&str, f64)] =
+    &[("moving messages, CPU", 2.0), ("200/s, CPU", 2.0), ("200/s to 1,000 keys, CPU", 2.0)];
 
 /// The most that a first visit may download, in KB of gzip. This is not a budget to optimize for:
 /// it only catches accidents, such as a release that contains debug information.

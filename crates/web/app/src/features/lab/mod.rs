@@ -16,20 +16,24 @@ mod test_results;
 mod tinykv;
 
 use lab_protocol::view::Page;
-use web_sys::{Element, HtmlElement};
 use wasm_bindgen::JsCast;
+use web_sys::{Element, HtmlElement};
 use yew::prelude::*;
 
-use self::{run::RunPage, server_controls::ServerControls, start::StartPage, test_results::TestResults};
+use self::{
+    run::RunPage, server_controls::ServerControls, start::StartPage, test_results::TestResults,
+};
 use crate::{
-    features::{logs::Logs, playback::PlaybackBar, regions::RegionBar, stage::Stage, top_bar::TopBar},
+    features::{
+        logs::Logs, playback::PlaybackBar, regions::RegionBar, stage::Stage, top_bar::TopBar,
+    },
     hooks::{use_is_phone, use_selector},
 };
 
 #[function_component]
 pub fn LabPage() -> Html {
     let is_phone = use_is_phone();
-    let shows_cluster = *use_selector(|model| model.shows_lab_run());
+    let shows_cluster = *use_selector(|model| model.session.shows_external_run());
     html! {
         <div class={classes!("lab", shows_cluster.then_some("lab--with-cluster"))}>
             <TopBar />

@@ -24,11 +24,16 @@ struct Controls {
 
 impl Controls {
     fn select(model: &Model) -> Option<Self> {
-        let run = model.lab_run.as_ref().filter(|_| model.can_act_on_own_servers())?;
-        let has_regions = model.scheduler_status().is_some();
+        let run =
+            model.session.external.as_ref().filter(|_| model.session.can_act_on_external_run())?;
+        let has_regions = model.cluster().scheduler_status().is_some();
         let mut definitions = vec![&commands::ISOLATE, &commands::CRASH, &commands::START];
         if has_regions {
-            definitions.extend([&commands::TRANSFER_LEADER, &commands::ADD_PEER, &commands::REMOVE_PEER]);
+            definitions.extend([
+                &commands::TRANSFER_LEADER,
+                &commands::ADD_PEER,
+                &commands::REMOVE_PEER,
+            ]);
         }
         let server = model.stage.selected;
         let server_commands = definitions
@@ -36,7 +41,11 @@ impl Controls {
             .filter_map(|definition| Some(definition.on(server?)))
             .filter(|command| model.is_applicable(*command))
             .collect();
-        Some(Self { server, server_commands, start_argument: (!has_regions).then(|| run.command.clone()) })
+        Some(Self {
+            server,
+            server_commands,
+            start_argument: (!has_regions).then(|| run.command.clone()),
+        })
     }
 }
 
@@ -45,7 +54,7 @@ pub(super) fn ServerControls() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
     let controls = use_selector(Controls::select);
-    let violation = use_selector(|model| model.findings.violation.clone());
+    let violation = use_selector(|model| model.session.violation.clone());
     let Some(controls) = &*controls else { return Html::default() };
     let onsubmit = dispatch.callback(|event: SubmitEvent| {
         event.prevent_default();

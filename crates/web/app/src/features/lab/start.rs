@@ -28,14 +28,22 @@ struct BuildError {
 const OLD_GO_ERROR: &str = "raftkit needs Go 1.24 or newer, and this is go1.21.6";
 
 const BUILD_ERRORS: [BuildError; 4] = [
-    BuildError { on_windows: "'go' is not recognized", elsewhere: "go: command not found", help: "help-no-go" },
+    BuildError {
+        on_windows: "'go' is not recognized",
+        elsewhere: "go: command not found",
+        help: "help-no-go",
+    },
     BuildError { on_windows: OLD_GO_ERROR, elsewhere: OLD_GO_ERROR, help: "help-old-go" },
     BuildError {
         on_windows: r"raft\raft.go:214:5: undefined: rf.resetTimer",
         elsewhere: "raft/raft.go:214:5: undefined: rf.resetTimer",
         help: "help-compile",
     },
-    BuildError { on_windows: r".\src has no Raft", elsewhere: "./src has no Raft", help: "help-folder" },
+    BuildError {
+        on_windows: r".\src has no Raft",
+        elsewhere: "./src has no Raft",
+        help: "help-folder",
+    },
 ];
 
 #[function_component]
@@ -98,7 +106,8 @@ fn SetupSteps() -> Html {
 #[function_component]
 fn BuildErrors() -> Html {
     let t = use_translation();
-    let is_windows = browser::window().navigator().platform().is_ok_and(|name| name.starts_with("Win"));
+    let is_windows =
+        browser::window().navigator().platform().is_ok_and(|name| name.starts_with("Win"));
     html! {
         <details class="build-errors" data-testid="lab-help">
             <summary>{ t.t("help-title") }</summary>
@@ -158,6 +167,10 @@ fn quote(step: &ExampleStep) -> Quote {
     Quote {
         location: Some(format!("raft.go:{}", step.line)),
         label: step.function.into(),
-        lines: vec![SourceLine { number: step.line, text: step.code.to_owned(), is_marked: is_faulty(step) }],
+        lines: vec![SourceLine {
+            number: step.line,
+            text: step.code.to_owned(),
+            is_marked: is_faulty(step),
+        }],
     }
 }

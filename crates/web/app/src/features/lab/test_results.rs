@@ -29,7 +29,8 @@ pub(super) fn TestResults(props: &TestResultsProps) -> Html {
     let has_restarted = *use_selector(|model| model.lab.has_restarted);
     let tests = &props.tests;
     let (done, all) = tests.progress;
-    let progress = t.tr("tests-progress", [("done", Arg::Count(done.into())), ("all", Arg::Count(all.into()))]);
+    let progress = t
+        .tr("tests-progress", [("done", Arg::Count(done.into())), ("all", Arg::Count(all.into()))]);
     html! {
         <>
             <header class="results__header">
@@ -104,7 +105,10 @@ fn TestSelection(props: &TestSelectionProps) -> Html {
     let options: Vec<Choice> = options
         .iter()
         .enumerate()
-        .map(|(index, label)| Choice { value: index.to_string().into(), label: t.format_arg(label).into() })
+        .map(|(index, label)| Choice {
+            value: index.to_string().into(),
+            label: t.format_arg(label).into(),
+        })
         .collect();
     let onchange = dispatch.callback(|index: String| Command::Select(index.parse().unwrap_or(0)));
     html! {

@@ -70,7 +70,9 @@ fn ClientForm(props: &ClientFormProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
     let form = use_selector(|model| model.lab.form.clone());
-    let edit = |field| dispatch.callback(move |event: InputEvent| LabMsg::Edit(field, field_value(&event)));
+    let edit = |field| {
+        dispatch.callback(move |event: InputEvent| LabMsg::Edit(field, field_value(&event)))
+    };
     let onsubmit = dispatch.callback(|event: SubmitEvent| {
         event.prevent_default();
         LabMsg::Submit(CommandKind::Put)
@@ -139,7 +141,9 @@ fn action_text(action: &Action) -> String {
         Action::Operator { request } => match request {
             OperatorRequest::AddPeer { region, store } => format!("add {region} {store}"),
             OperatorRequest::RemovePeer { region, store } => format!("remove {region} {store}"),
-            OperatorRequest::MovePeer { region, from, to } => format!("move {region} {from} → {to}"),
+            OperatorRequest::MovePeer { region, from, to } => {
+                format!("move {region} {from} → {to}")
+            }
             OperatorRequest::TransferLeader { region, to } => format!("transfer {region} → {to}"),
             OperatorRequest::Split { region, key } => {
                 format!("split {region} {}", key.as_deref().map(display_bytes).unwrap_or_default())

@@ -39,7 +39,9 @@ pub(super) fn use_check() -> Check {
             progress.set(match response {
                 Ok(Ok(report)) => Progress::Reported(Rc::new(report)),
                 Ok(Err(error)) => Progress::Failed(error.into()),
-                Err(reason) => Progress::Failed(format!("{} ({reason})", t.t("submissions-failed")).into()),
+                Err(reason) => {
+                    Progress::Failed(format!("{} ({reason})", t.t("submissions-failed")).into())
+                }
             });
         })
     };
@@ -47,7 +49,10 @@ pub(super) fn use_check() -> Check {
         let (progress, worker) = (progress.setter(), worker.clone());
         Callback::from(move |job: Job| {
             progress.set(Progress::Started);
-            worker.borrow_mut().insert(LazyWorker::new("submissions", onresponse.clone())).send(&job);
+            worker
+                .borrow_mut()
+                .insert(LazyWorker::new("submissions", onresponse.clone()))
+                .send(&job);
         })
     };
     let reset = {
@@ -67,7 +72,11 @@ pub(super) fn use_check() -> Check {
         }
     });
     Check {
-        report: if let Progress::Reported(report) = &*progress { Rc::clone(report) } else { Rc::default() },
+        report: if let Progress::Reported(report) = &*progress {
+            Rc::clone(report)
+        } else {
+            Rc::default()
+        },
         error: if let Progress::Failed(error) = &*progress { Some(error.clone()) } else { None },
         is_running,
         start,

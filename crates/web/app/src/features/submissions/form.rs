@@ -67,7 +67,8 @@ impl Reducible for Form {
 /// Reads an exercise if the file has the extension of one, and a list of submissions otherwise.
 async fn read_file(file: File, legacy_encoding: &str) -> Edit {
     let name = file.name();
-    let is_exercise = [".toml", ".raftrec"].iter().any(|suffix| name.to_lowercase().ends_with(suffix));
+    let is_exercise =
+        [".toml", ".raftrec"].iter().any(|suffix| name.to_lowercase().ends_with(suffix));
     let edit = files::read_bytes(&file).await.map(|bytes| {
         if is_exercise {
             return Edit::Exercise(Some(submissions::File { name, bytes }));

@@ -32,7 +32,9 @@ pub(super) fn Results(props: &ResultsProps) -> Html {
             spawn_local(async move { copied.set(Some(browser::copy(&report.table).await)) });
         })
     };
-    let copy_status = copied.map(|is_copied| t.t(if is_copied { "submissions-copied" } else { "submissions-copy-manually" }));
+    let copy_status = copied.map(|is_copied| {
+        t.t(if is_copied { "submissions-copied" } else { "submissions-copy-manually" })
+    });
 
     let heading = use_node_ref();
     use_effect_with(heading.clone(), |heading| {
