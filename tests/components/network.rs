@@ -10,7 +10,7 @@ async fn partition_stores(page: &mut Page, minority: &[StoreId]) {
     page.click(&by("do-partition")).await;
     for id in minority {
         page.click(&store_selector(*id)).await;
-        assert_eq!(page.data_attr(&store_selector(*id), "far"), "true");
+        assert!(page.has_element(&(store_selector(*id) + "[aria-pressed='true']")));
     }
     page.click(&by("partition-apply")).await;
 }
@@ -25,7 +25,7 @@ async fn partition_tool_separates_selected_stores_until_healed() {
     assert_eq!(page.take_actions(), [Action::Partition { groups }]);
     assert!(page.has_element(&by("partition")));
 
-    page.click(&by("heal")).await;
+    page.click(&by("do-heal")).await;
     assert_eq!(page.take_actions(), [Action::Heal]);
     assert!(!page.has_element(&by("partition")));
 }
@@ -33,7 +33,6 @@ async fn partition_tool_separates_selected_stores_until_healed() {
 #[wasm_bindgen_test]
 async fn isolated_store_keeps_its_term_with_etcd_preset() {
     let mut page = Page::with_leader("scheduler=off&preset=etcd").await;
-    assert_eq!(page.text(&by("preset")), "etcd");
     let leader = page.wait_for_leader().await;
     let term = page.data_attr(&store_selector(leader), "term");
     page.run_ms(500).await;
@@ -43,7 +42,7 @@ async fn isolated_store_keeps_its_term_with_etcd_preset() {
     assert_eq!(page.data_attr(&store_selector(isolated), "role"), "pre-candidate");
     assert_eq!(page.data_attr(&store_selector(isolated), "term"), term);
 
-    page.click(&by("heal")).await;
+    page.click(&by("do-heal")).await;
     page.run_ms(1_000).await;
     assert_eq!(page.data_attr(&store_selector(isolated), "role"), "follower");
     assert_eq!(page.data_attr(&store_selector(isolated), "term"), term);

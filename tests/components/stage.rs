@@ -1,55 +1,96 @@
-//! Tests of the stage, the view that draws the stores.
+//! Tests of the stage: its stores, actors, tools and menus.
 
-use std::rc::Rc;
-
-use app::animation::Painter;
-use types::{action::Action, frame::Frame};
+use app_logic::features::stage::{NetworkMsg, Pick, Tool};
+use types::{action::Action, id::StoreId};
+use wasm_bindgen::JsCast;
 use wasm_bindgen_test::wasm_bindgen_test;
+use web_sys::{HtmlElement, PointerEvent, PointerEventInit};
 
 use crate::page::{Page, by, store_selector};
 
 #[wasm_bindgen_test]
-async fn crash_button_crashes_selected_store() {
+async fn store_menu_crashes_selected_store() {
     let mut page = Page::with_leader("stores=3").await;
     let leader = page.wait_for_leader().await;
     assert_eq!(page.find_all(&by("store")).len(), 3);
     assert_eq!(page.data_attr(&store_selector(leader), "role"), "leader");
 
     page.click(&store_selector(leader)).await;
-    page.click(&by("inspector-crash")).await;
+    page.click(&by("store-menu")).await;
+    page.click(&by("menu-crash")).await;
     assert_eq!(page.take_actions(), [Action::Crash { store: leader }]);
     assert_eq!(page.data_attr(&store_selector(leader), "life"), "crashed");
 }
 
-/// Runs the cluster until its next frame, and paints that frame as if it ran at 1× speed.
-async fn paint_next_frame(page: &mut Page, painter: &mut Painter, running: bool) {
-    let start = page.frame().now;
-    let next = |frame: &Frame| (frame.now > start).then(|| frame.clone());
-    let mut frame = page.run_until(next).await;
-    (frame.pace.running, frame.pace.requested_permille) = (running, 1_000);
-    let real_ms = frame.now.get() as f64 / 1_000.0;
-    painter.motion.push_frame(Rc::new(frame), real_ms);
-    painter.update_layout(page.geometry(), Default::default(), false);
-    painter.paint(real_ms);
+#[wasm_bindgen_test]
+async fn crash_tool_offers_leader() {
+    let mut page = Page::with_leader("stores=3").await;
+    let leader = page.wait_for_leader().await;
+    page.dispatch(NetworkMsg::SelectTool(Tool::Pick(Pick::Crash))).await;
+    let offer = page.text(&by("pick-apply"));
+    assert!(offer.contains(&format!("Crash {leader} (leader)")), "{offer}");
+    assert!(page.has_element(&(by("pick-apply") + ":focus")));
+
+    page.click(&by("pick-apply")).await;
+    assert_eq!(page.take_actions(), [Action::Crash { store: leader }]);
+    assert!(!page.has_element(&by("prompt")));
 }
 
 #[wasm_bindgen_test]
-async fn heartbeats_are_flows_until_paused() {
+async fn stores_are_one_tab_stop_with_arrow_keys() {
     let mut page = Page::with_leader("stores=3").await;
-    let mut painter = Painter::default();
-    for _ in 0..60 {
-        paint_next_frame(&mut page, &mut painter, true).await;
-    }
-    assert!(painter.motion.is_steady());
-    assert_eq!(page.find_all(&by("flow")).len(), 4, "two per follower");
-    assert!(!page.has_element(&by("message")));
+    assert_eq!(page.find_all(&(by("store") + "[tabindex='0']")).len(), 1);
+    let first: HtmlElement = page.find(&store_selector(StoreId::new(1))).unchecked_into();
+    first.focus().expect("a store is focusable");
+    page.press("ArrowLeft").await;
+    assert_eq!(page.data_attr(&(by("store") + ":focus"), "store"), "3");
+}
 
-    // One of two consecutive frames includes a round of heartbeats.
-    let mut dots = 0;
-    for _ in 0..2 {
-        paint_next_frame(&mut page, &mut painter, false).await;
-        assert!(!page.has_element(&by("flow")));
-        dots += page.find_all(&by("message")).len();
+#[wasm_bindgen_test]
+async fn client_shows_latest_operation() {
+    let mut page = Page::with_leader("stores=3").await;
+    assert_eq!(page.text(&by("stage-client")), "Client");
+    page.put("apple", "1").await;
+    let text = page.text(&by("stage-client"));
+    assert!(text.contains("apple") && text.contains("done"), "{text}");
+}
+
+#[wasm_bindgen_test]
+async fn scheduler_appears_when_it_is_down() {
+    let mut page = Page::with_leader("stores=3").await;
+    assert!(!page.has_element(&by("scheduler")));
+    page.act(Action::Crash { store: StoreId::SCHEDULER }).await;
+    assert_eq!(page.data_attr(&by("scheduler"), "life"), "crashed");
+    page.click(&by("scheduler")).await;
+    page.click(&by("menu-scheduler-power")).await;
+    assert_eq!(page.take_actions(), [Action::Start { store: StoreId::SCHEDULER }]);
+}
+
+/// Drags horizontally at the height `y`, and ends with the event `end`.
+async fn drag(page: &mut Page, y: f64, length: i32, end: &str) {
+    for (kind, x) in [("pointerdown", 100), ("pointermove", 100 + length), (end, 100 + length)] {
+        let init = PointerEventInit::new();
+        init.set_bubbles(true);
+        init.set_client_x(x);
+        init.set_client_y(y as i32);
+        let event = PointerEvent::new_with_event_init_dict(kind, &init).expect("a valid event");
+        page.dispatch_event(&by("partition-surface"), &event).await;
     }
-    assert!(dots > 0);
+}
+
+#[wasm_bindgen_test]
+async fn dragged_line_partitions_only_if_it_separates_stores() {
+    let mut page = Page::with_leader("stores=3").await;
+    page.dispatch(NetworkMsg::SelectTool(Tool::Partition)).await;
+    let top = page.find(&store_selector(StoreId::new(1))).get_bounding_client_rect();
+
+    drag(&mut page, top.top(), 200, "pointerup").await;
+    drag(&mut page, top.bottom(), 10, "pointerup").await;
+    drag(&mut page, top.bottom(), 200, "pointercancel").await;
+    assert_eq!(page.take_actions(), []);
+    assert!(!page.has_element(&by("partition-side")));
+
+    drag(&mut page, top.bottom(), 200, "pointerup").await;
+    let groups = vec![[2, 3].map(StoreId::new).to_vec(), vec![StoreId::new(1)]];
+    assert_eq!(page.take_actions(), [Action::Partition { groups }]);
 }

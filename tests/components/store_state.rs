@@ -33,12 +33,11 @@ async fn isolated_leader_is_rendered_from_its_stale_state() {
     let (region, key) = (page.frame().region.id, Some("m".into()));
     let request = OperatorRequest::Split { region, key };
     page.act(Action::Operator { request }).await;
-    for id in others {
+    for &id in &others {
         page.wait_for_store(id, |store| store.roles.len() == 2).await;
     }
-    assert_eq!(page.find_all(&by("chip")).len(), 4 * 2 + 1);
-    let own_chips = format!("{} {}", store_selector(isolated), by("chip"));
-    assert_eq!(page.find_all(&own_chips).len(), 1);
+    assert!(page.text(&store_selector(isolated)).contains("leads 1 of 1 regions"));
+    assert!(page.text(&store_selector(others[0])).contains("of 2 regions"));
     let inspector = page.text(&by("inspector"));
     assert_eq!(inspector.matches("no reply for").count(), 4, "{inspector}");
 }
@@ -64,9 +63,7 @@ async fn wiped_store_keeps_position_and_shows_lost_vote() {
     let wiped = page.followers()[0];
     let position = |page: &Page, id: StoreId| {
         let style = page.find(&store_selector(id)).get_attribute("style");
-        let style = style.expect("a store has a style");
-        let transform = style.split(';').find(|rule| rule.contains("translate"));
-        transform.expect("a store has a position").to_owned()
+        style.expect("a store has a position")
     };
     let ids = [1, 2, 3, 4, 5].map(StoreId::new);
     let before = ids.map(|id| position(&page, id));
@@ -77,6 +74,6 @@ async fn wiped_store_keeps_position_and_shows_lost_vote() {
     page.wait_for_store(replacement, |store| store.status == ProcessStatus::Up).await;
     let ids = ids.map(|id| if id == wiped { replacement } else { id });
     assert_eq!(ids.map(|id| position(&page, id)), before);
-    let lost_voter = page.data_attr(&by("gone-voter"), "store");
-    assert_eq!(lost_voter, wiped.get().to_string());
+    let description = page.text(&store_selector(replacement));
+    assert!(description.contains(&format!("wiped {wiped} is still a voter")), "{description}");
 }

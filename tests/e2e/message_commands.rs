@@ -35,7 +35,7 @@ async fn clicking_held_message_opens_its_menu() -> Result<()> {
         press(&page, "n").await?;
         page.click(&by("menu-hold")).await?;
         let held = by("message").with("held", "hand");
-        page.click_center(&held.clone().inside("pill")).await?;
+        page.click_center(&held).await?;
         page.wait_for_data(&held, "picked", "true").await?;
         page.find(&by("menu-release")).await.map(drop)
     })

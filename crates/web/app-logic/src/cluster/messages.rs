@@ -5,11 +5,15 @@ use types::{
     frame::{HoldReason, MessageFrame},
 };
 
-use crate::{
-    Model, Overlay,
-    cluster::Cluster,
-    features::stage::motion::{MessageKey, key},
-};
+use crate::{Model, Overlay, cluster::Cluster};
+
+/// Identifies a message in flight. The flag is true for the second copy of a duplicated message.
+pub type MessageKey = (OutputId, bool);
+
+#[must_use]
+pub const fn key(message: &MessageFrame) -> MessageKey {
+    (message.id, message.duplicate)
+}
 
 /// Formats the id of an in-flight message as `segment.seq#nth`. The second copy of a duplicated
 /// message gets a trailing `'`.

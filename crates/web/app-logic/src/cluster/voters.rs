@@ -9,12 +9,8 @@ use types::{
 };
 
 use crate::{
-    Model,
     cluster::{Cluster, is_alive, is_majority, store_state},
-    features::{
-        logs::log::{Slot, slot},
-        stage::Tool,
-    },
+    features::logs::log::{Slot, slot},
 };
 
 /// Progress toward the two majorities of a joint configuration.
@@ -52,30 +48,6 @@ impl VoterSet {
     #[must_use]
     pub fn missing_for_majority(&self) -> usize {
         (self.voters.len() / 2 + 1).saturating_sub(self.count())
-    }
-}
-
-impl Model {
-    /// The old and new voters, during joint consensus or while the user selects new voters.
-    #[must_use]
-    pub fn shown_voters(&self) -> Option<JointVoters> {
-        match self.stage.partition.tool {
-            Tool::Voters => Some(JointVoters {
-                old: self.cluster().voting_stores(),
-                new: self.stage.partition.voters.iter().copied().collect(),
-            }),
-            Tool::Select | Tool::Partition => self.cluster().joint().cloned(),
-        }
-    }
-
-    /// Whether the button of `store` is shown as pressed. With the voters tool, this means that the
-    /// store is chosen as a voter. With any other tool, it means that the store is selected.
-    #[must_use]
-    pub fn is_store_button_pressed(&self, store: StoreId) -> bool {
-        match self.stage.partition.tool {
-            Tool::Voters => self.stage.partition.voters.contains(&store),
-            Tool::Select | Tool::Partition => self.stage.selected == Some(store),
-        }
     }
 }
 

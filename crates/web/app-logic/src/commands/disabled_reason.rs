@@ -72,6 +72,8 @@ pub enum DisabledReason {
     NoRepair,
     /// No running store can take the replica.
     NoTargetStore,
+    /// The stores chosen for a partition are whole groups already.
+    SeparatesNothing,
     /// The store is already isolated.
     AlreadyIsolated,
     /// The cluster has the maximum number of stores.
@@ -163,6 +165,7 @@ impl DisabledReason {
             Self::NoPartition => "menu-no-partition",
             Self::NoRepair => "why-no-repair",
             Self::NoTargetStore => "why-nowhere-to-go",
+            Self::SeparatesNothing => "why-separates-nothing",
             Self::AlreadyIsolated => "why-alone",
             Self::TooManyStores => "why-too-many-stores",
             Self::LastStore => "why-last-store",

@@ -33,7 +33,7 @@ pub use crate::features::{
     stage::commands::*,
 };
 use crate::{
-    Model, Msg, Overlay, cluster::links::Links, features::stage::motion::MessageKey, session::Phase,
+    Model, Msg, Overlay, cluster::links::Links, cluster::messages::MessageKey, session::Phase,
 };
 
 /// The IDs of the commands that remain available when the cluster runs the user's own Raft

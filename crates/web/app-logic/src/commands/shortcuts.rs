@@ -106,11 +106,8 @@ pub fn msg_for_key(press: &KeyPress, state: &Model) -> Option<Msg> {
         "Home" if state.session.past.is_some() => {
             Some(Msg::Past(PastMsg::GoTo(Goal::Time(VirtualTime::ZERO))))
         }
-        "Enter" if tool == Tool::Partition && press.focus == Focus::Page => {
-            Some(Msg::Network(NetworkMsg::Partition { one_way: false }))
-        }
-        "Enter" if tool == Tool::Voters && press.focus == Focus::Page => {
-            Some(Msg::Region(RegionMsg::ChangeVoters))
+        "Enter" if tool != Tool::Select && state.overlay.is_none() => {
+            Some(Msg::Network(NetworkMsg::ApplyTool))
         }
         key if state.appearance.letters => msg_for_character_shortcut(key, state),
         _ => None,

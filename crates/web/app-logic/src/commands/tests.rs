@@ -16,7 +16,7 @@ use crate::{
     features::{
         inspector::StoreMsg,
         settings::appearance::{Lang, Theme},
-        stage::{NetworkMsg, Tool, geometry::Point},
+        stage::{NetworkMsg, Tool},
     },
     fixtures::{frame, store},
     session::setup::Setup,
@@ -173,58 +173,6 @@ fn one_way_partition_blocks_sends_from_selected_stores() {
         [Action::Block { ways }]
     );
     assert_eq!(state.stage.partition.tool, Tool::Select);
-}
-
-#[test]
-fn drawn_line_partitions_only_if_it_separates_stores() {
-    let mut state = open_page(frame_with_scheduler());
-    let draw = |state: &mut Model, from: Point, to: Point| {
-        state.update(Event::Msg(Msg::Network(NetworkMsg::SelectTool(Tool::Partition))), 0.0);
-        state.update(Event::Msg(Msg::Network(NetworkMsg::StartLine(from))), 0.0);
-        state.update(Event::Msg(Msg::Network(NetworkMsg::MoveLine(to))), 0.0);
-        dispatch_actions(state, Msg::Network(NetworkMsg::EndLine { one_way: false }))
-    };
-    let geometry = state.geometry();
-    let y = geometry.place(StoreId::new(2)).expect("store is placed").at.y + 60.0;
-    let cut = draw(&mut state, Point::new(10.0, y), Point::new(1_000.0, y));
-    let groups = vec![vec![S1, S2, StoreId::new(5)], vec![StoreId::new(3), StoreId::new(4)]];
-    assert_eq!(cut, [Action::Partition { groups }]);
-    let aside = draw(&mut state, Point::new(2.0, 10.0), Point::new(2.0, 400.0));
-    assert_eq!(aside, []);
-    let click = draw(&mut state, Point::new(500.0, y), Point::new(505.0, y));
-    assert_eq!(click, []);
-}
-
-#[test]
-fn canceled_partition_drag_clears_selection() {
-    let mut state = open_page(frame_with_scheduler());
-    state.update(Event::Msg(Msg::Network(NetworkMsg::SelectTool(Tool::Partition))), 0.0);
-    let y = state.geometry().place(S2).expect("store is placed").at.y + 60.0;
-    let mut dropped = |from: f64, to: f64| {
-        state.update(Event::Msg(Msg::Store(StoreMsg::Select(Some(S2)))), 0.0);
-        state.update(Event::Msg(Msg::Network(NetworkMsg::StartLine(Point::new(from, y)))), 0.0);
-        state.update(Event::Msg(Msg::Network(NetworkMsg::MoveLine(Point::new(to, y)))), 0.0);
-        let acts = dispatch_actions(&mut state, Msg::Network(NetworkMsg::CancelLine));
-        assert_eq!((acts, state.stage.partition.line), (Vec::new(), None));
-        state.stage.partition.far_side.iter().copied().collect::<Vec<_>>()
-    };
-    assert_eq!(dropped(500.0, 505.0), [S2]);
-    assert_eq!(dropped(10.0, 1_000.0), []);
-}
-
-#[test]
-fn short_drag_does_not_draw_partition_line() {
-    let mut state = open_page(frame_with_scheduler());
-    state.update(Event::Msg(Msg::Network(NetworkMsg::SelectTool(Tool::Partition))), 0.0);
-    state.update(Event::Msg(Msg::Store(StoreMsg::Select(Some(S2)))), 0.0);
-    let mut drawn = |msg| {
-        state.update(Event::Msg(msg), 0.0);
-        state.drawn_line().is_some()
-    };
-    let y = 300.0;
-    assert!(!drawn(Msg::Network(NetworkMsg::StartLine(Point::new(100.0, y)))));
-    assert!(!drawn(Msg::Network(NetworkMsg::MoveLine(Point::new(110.0, y)))));
-    assert!(drawn(Msg::Network(NetworkMsg::MoveLine(Point::new(200.0, y)))));
 }
 
 #[test]
@@ -415,7 +363,7 @@ fn inspector_commands_target_latest_selection() {
         [rule]
     );
     // A menu acts on its own store, not on the selected one.
-    state.overlay = Some(Overlay::StoreMenu(S1, 0.0, 0.0));
+    state.overlay = Some(Overlay::StoreMenu(S1));
     let rule = Action::Rule { store: S1, name: name.clone() };
     assert_eq!(dispatch_actions(&mut state, Msg::Store(StoreMsg::InjectBugHere(name))), [rule]);
 }

@@ -31,11 +31,7 @@ use crate::{
         presenter::Presenter,
         settings::appearance::{Appearance, Lang, Theme},
         side_panel::{Dock, SidePanel},
-        stage::{
-            Stage,
-            geometry::{Geometry, Room},
-            ring::Ring,
-        },
+        stage::{Stage, ring::Ring},
     },
     model::{forms::Dialogs, reload::Reload, window::Window},
     session::{Phase, Session, setup::Setup},
@@ -124,31 +120,6 @@ impl Model {
             self.overlay = Some(Overlay::Finder);
         }
         self
-    }
-
-    /// The stage's geometry.
-    #[must_use]
-    pub fn geometry(&self) -> Geometry {
-        let (width, height) = self.window.stage;
-        let is_bare = self.presenter.on || self.session.external.is_some();
-        // While a past state is shown, the playback bar covers the bottom of the stage.
-        let bar = match (&self.session.past, self.window.small) {
-            _ if is_bare => 0.0,
-            (None, _) => 0.0,
-            (Some(_), false) => 46.0,
-            (Some(_), true) => 54.0,
-        };
-        let height = height - bar;
-        // In an embed, a partition leaves no space for store cards beside the dials.
-        let is_partitioned = self.cluster().active_partition().len() > 1;
-        let min_width = if is_partitioned { 900.0 } else { 560.0 };
-        let room = Room {
-            width,
-            height,
-            small: self.is_stage_small() || self.session.setup.embed && width < min_width,
-            has_tools: !is_bare,
-        };
-        Geometry::new(room, self.ring_order().order(), self.cluster().active_partition())
     }
 
     /// The order of the stores on the ring, updated to match the displayed frame.

@@ -2,15 +2,15 @@
 
 use types::id::StoreId;
 
-use crate::{cluster::links::Links, commands::Command, features::stage::motion::MessageKey};
+use crate::{cluster::links::Links, cluster::messages::MessageKey, commands::Command};
 
 /// A dialog or menu.
 #[derive(Debug, Clone, PartialEq)]
 pub enum Overlay {
-    /// The menu of a store, at this position in page pixels.
-    StoreMenu(StoreId, f64, f64),
-    /// The menu for one or more network links, at this position in page pixels.
-    LinkMenu(Links, f64, f64),
+    /// The menu of a store.
+    StoreMenu(StoreId),
+    /// The menu for one or more network links.
+    LinkMenu(Links),
     /// The workload dialog.
     Workload,
     /// The menu of a message in flight.

@@ -92,9 +92,7 @@ impl Model {
             self.dialogs.forms = Forms::default();
         }
         match &overlay {
-            // This menu is anchored to the scheduler, so the scheduler must be visible.
-            Overlay::SchedulerMenu => self.details = true,
-            Overlay::StoreMenu(store, ..) if self.stage.partition.tool == Tool::Select => {
+            Overlay::StoreMenu(store) if self.stage.partition.tool == Tool::Select => {
                 self.stage.selected = Some(*store);
             }
             _ => {}

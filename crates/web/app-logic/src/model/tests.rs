@@ -224,7 +224,7 @@ fn rejected_command_shows_error_in_form() {
 fn inspector_defaults_to_leader_and_polls_periodically() {
     let mut state = opened_page();
     assert_eq!(state.stage.selected, Some(StoreId::new(1)));
-    state.overlay = Some(Overlay::StoreMenu(StoreId::new(1), 0.0, 0.0));
+    state.overlay = Some(Overlay::StoreMenu(StoreId::new(1)));
     state.inspector.sections.insert(Section::Process);
     let effects = state.update(Event::Msg(SidePanelMsg::Open(Tab::Store).into()), 5_000.0);
     assert_eq!(state.overlay, None);

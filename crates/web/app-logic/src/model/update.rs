@@ -113,7 +113,7 @@ impl Model {
             Msg::Store(msg) => self.update_store(msg, real_ms),
             Msg::Region(msg) => self.update_region(msg),
             Msg::Report(msg) => self.update_report(msg, real_ms),
-            Msg::Network(msg) => self.update_network(msg),
+            Msg::Network(msg) => self.update_network(msg, real_ms),
             Msg::Message(msg) => self.update_message(msg),
             Msg::Client(msg) => self.update_client(msg),
             Msg::Cluster(msg) => self.update_cluster(msg),

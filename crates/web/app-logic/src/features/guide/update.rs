@@ -2,7 +2,7 @@
 
 use crate::{
     Effect, Model, Msg, Overlay,
-    features::{inspector::StoreMsg, search::SearchMsg, stage::NetworkMsg},
+    features::{inspector::StoreMsg, search::SearchMsg},
     model::{layer::Layer, page::PageMsg},
 };
 
@@ -26,13 +26,7 @@ impl Model {
             ),
             Msg::Time(_) => false,
             Msg::Store(msg) => !matches!(msg, StoreMsg::Select(None)),
-            Msg::Network(msg) => !matches!(
-                msg,
-                NetworkMsg::StartLine(_)
-                    | NetworkMsg::MoveLine(_)
-                    | NetworkMsg::EndLine { .. }
-                    | NetworkMsg::CancelLine
-            ),
+            Msg::Network(_) => true,
             Msg::Page(msg) => matches!(msg, PageMsg::ShowVerdict(_) | PageMsg::ToggleVerdict(_)),
             Msg::Search(msg) => !matches!(msg, SearchMsg::Type(_)),
             _ => true,

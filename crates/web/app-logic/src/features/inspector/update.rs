@@ -71,21 +71,14 @@ impl Model {
         let Some(store) = store else {
             return Vec::new();
         };
-        let chosen = match self.stage.partition.tool {
-            Tool::Partition => &mut self.stage.partition.far_side,
-            Tool::Voters => &mut self.stage.partition.voters,
-            Tool::Select => {
-                self.findings.verdict = None;
-                if self.side_panel.tab != Some(Tab::Disk) {
-                    self.side_panel.open(Tab::Store);
-                }
-                return self.inspect_store(store, real_ms);
-            }
-        };
-        if !chosen.remove(&store) {
-            chosen.insert(store);
+        if self.stage.partition.tool != Tool::Select {
+            return self.use_tool_on(store, real_ms);
         }
-        Vec::new()
+        self.findings.verdict = None;
+        if self.side_panel.tab != Some(Tab::Disk) {
+            self.side_panel.open(Tab::Store);
+        }
+        self.inspect_store(store, real_ms)
     }
 
     /// Selects `store` and loads it into the inspector.

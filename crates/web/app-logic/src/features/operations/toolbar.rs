@@ -58,7 +58,7 @@ impl Model {
 
     /// The first store that `is_suitable` accepts: the selected one, the leader, or any other. If
     /// it accepts none, returns the first of them, so that the command can report its reason.
-    fn default_target(&self, is_suitable: &dyn Fn(StoreId) -> bool) -> StoreId {
+    pub(crate) fn default_target(&self, is_suitable: &dyn Fn(StoreId) -> bool) -> StoreId {
         let mut stores = self.cluster().stores();
         let preferred = [self.cluster().region_leader().ok(), self.stage.selected];
         for store in preferred.into_iter().flatten() {

@@ -8,8 +8,9 @@ use types::{
 
 use crate::{
     Model, Msg,
+    cluster::messages::MessageKey,
     commands::{Definition, DisabledReason, Toggled},
-    features::stage::{MessageMsg, motion::MessageKey},
+    features::stage::MessageMsg,
 };
 
 /// A command that targets an in-flight message.
@@ -157,12 +158,13 @@ mod tests {
     use super::*;
     use crate::{
         Effect, Event, Msg,
+        cluster::messages::key,
         commands::{
             DisabledReason, Handling,
             shortcuts::{Focus, KeyPress, msg_for_key},
             tests::{dispatch_actions, open_page},
         },
-        features::stage::{MessageMsg, motion::key},
+        features::stage::MessageMsg,
         fixtures::{frame, message},
     };
 

@@ -4,8 +4,8 @@ use protocol::Run;
 
 use crate::{
     Effect, Model, Overlay,
+    cluster::messages::{MessageKey, key},
     commands::Handling,
-    features::stage::motion::{MessageKey, key},
 };
 
 /// A user action on in-flight messages.

@@ -1,46 +1,52 @@
-//! The stage: where the stores are, what moves between them, and what is selected.
+//! The stage: what it shows, where, what moves on it, and what the user has selected.
 
+mod actors;
+mod annotations;
 pub mod commands;
-pub mod flow;
-pub mod geometry;
+mod geometry;
+mod layout;
 pub(crate) mod message;
-pub mod motion;
+mod motion;
 pub(crate) mod network;
-pub mod partition;
+mod partition;
+mod playhead;
 pub mod ring;
-pub mod spots;
+mod scene;
+mod selection;
+mod store;
+mod tool;
+mod traffic;
 
 use std::collections::BTreeSet;
 
 use types::id::StoreId;
 
-pub use self::message::MessageMsg;
-pub use self::network::NetworkMsg;
-use crate::features::stage::{ring::Ring, spots::PartitionLine};
+use self::ring::Ring;
+pub use self::{
+    actors::{Actor, ClientScene, SchedulerScene, Severity},
+    annotations::{Annotations, Slot, Subjects, runs},
+    geometry::{Point, Rect, Segment, path_data},
+    layout::Layout,
+    message::MessageMsg,
+    motion::{Dot, FlowLine, Motion, Picture, TimerRing},
+    network::NetworkMsg,
+    scene::{Group, JointScene, LinkScene, Scene},
+    selection::Selection,
+    store::{Note, Shape, StoreScene},
+    tool::{Pick, Prompt, Tool},
+    traffic::{Fate, Glyph, Traffic},
+};
 
 /// The active stage tool and its current selection.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub struct PartitionTool {
-    /// The selected tool.
     pub tool: Tool,
     /// The stores that the new partition separates from the others.
     pub far_side: BTreeSet<StoreId>,
-    /// The start point and current end point of the partition line being drawn.
-    pub line: Option<PartitionLine>,
     /// The stores selected as voters.
     pub voters: BTreeSet<StoreId>,
-}
-
-/// A tool that determines what pointer input on the stage does.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub enum Tool {
-    /// Selects stores.
-    #[default]
-    Select,
-    /// Draws a partition.
-    Partition,
-    /// Selects the voters of the shown region.
-    Voters,
+    /// The target of [`Tool::Pick`], or `None` for its default.
+    pub aimed: Option<StoreId>,
 }
 
 /// The selection and the arrangement of the stores on the stage.

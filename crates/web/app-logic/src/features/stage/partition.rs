@@ -2,10 +2,7 @@
 
 use types::id::StoreId;
 
-use crate::{Model, features::stage::spots::PartitionLine};
-
-/// The shortest partition line, in pixels. A shorter one counts as a click.
-const MIN_LINE_LENGTH: f64 = 24.0;
+use crate::Model;
 
 impl Model {
     /// The groups that the partition being drawn would create, or `None` if it separates no stores.
@@ -13,17 +10,6 @@ impl Model {
     pub fn partition_groups(&self) -> Option<Vec<Vec<StoreId>>> {
         self.cluster().split_partition_groups(|store| self.stage.partition.far_side.contains(store))
     }
-
-    /// The line being drawn, or `None` while it is short enough to count as a click.
-    #[must_use]
-    pub fn drawn_line(&self) -> Option<PartitionLine> {
-        self.stage.partition.line.filter(is_drag)
-    }
-}
-
-/// Whether the line is long enough to count as a drag rather than a click.
-pub(crate) fn is_drag((from, to): &PartitionLine) -> bool {
-    from.distance(*to) >= MIN_LINE_LENGTH
 }
 
 #[cfg(test)]

@@ -12,7 +12,7 @@ use std::collections::{BTreeMap, HashMap, VecDeque};
 use types::{
     action::Action,
     event::EventId,
-    frame::{Frame, LostMessage, MAX_FRAME_ARRIVALS, ProcessStatus, StoreFrame},
+    frame::{Frame, LostMessage, MAX_FRAME_ARRIVALS, MessageFrame, ProcessStatus, StoreFrame},
     id::{RegionId, StoreId},
     raft::{MessageKind, RaftFact, Role, Term},
     time::VirtualTime,
@@ -20,10 +20,35 @@ use types::{
     workload::{LoadSample, SAMPLE_INTERVAL_US},
 };
 
-use crate::features::{
-    events::feed::{Feed, Line, What},
-    stage::motion::{Flight, MessageKey, key},
+use crate::{
+    cluster::messages::{MessageKey, key},
+    features::events::feed::{Feed, Line, What},
 };
+
+/// A message on the timeline.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Flight {
+    /// The message data from the frame.
+    pub message: MessageFrame,
+    /// When the message arrived or was lost, or `None` while it is in flight.
+    pub end: Option<VirtualTime>,
+    /// Whether the message was lost at `end`.
+    pub is_lost: bool,
+}
+
+impl Flight {
+    /// All messages in a frame, in flight, arrived or lost.
+    pub fn all_in(frame: &Frame) -> impl Iterator<Item = Self> {
+        let flight =
+            |message: &MessageFrame, end, is_lost| Self { message: message.clone(), end, is_lost };
+        let arrived = frame.arrived.iter();
+        let arrived = arrived.map(move |item| flight(item, Some(item.due), false));
+        let lost = frame.lost.iter();
+        let lost = lost.map(move |item| flight(&item.message, Some(item.at), true));
+        let flying = frame.messages.iter().map(move |item| flight(item, None, false));
+        arrived.chain(lost).chain(flying)
+    }
+}
 
 /// Maximum number of workload samples kept (20 minutes).
 const MAX_LOAD_SAMPLES: usize = 2_400;

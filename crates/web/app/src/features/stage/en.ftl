@@ -6,33 +6,10 @@ held-disk = waiting for { $store }'s disk
 held-load = { $store } is loading
 
 stage-label = Cluster
-stage-summary = { $stores ->
-    [one] 1 store
-   *[other] { $stores } stores
-}, { $down ->
-    [0] all running.
-    [one] one down.
-   *[other] { $down } down.
-}
 stage-leader = { $store } is the leader of term { $term }.
 stage-no-leader = There is no leader.
 stage-cut = The network is partitioned into { $groups } groups.
-stage-writes = Every write goes to the leader first
-stage-writes-more = It commits once { $quorum } of { $voters } disks have it.
-stage-waits = No writes without a leader
-stage-waits-more = A store becomes leader with { $quorum } of { $voters } votes.
 
-store-term = , term { $term }
-store-card-last = last
-store-card-commit = commit
-store-card-writes = { $rate } writes/s
-store-card-disk-full = disk full
-store-card-slow-clock = slow clock
-store-card-fast-clock = fast clock
-store-card-crash-planned = will crash
-store-card-crash-vote = crashes on vote
-store-card-crash-append = crashes on append
-store-card-crash-snapshot = crashes on snapshot
 
 role-none = No peer
 role-leader = Leader
@@ -41,12 +18,7 @@ role-pre-candidate = Pre-candidate
 role-candidate = Candidate
 role-learner = Learner
 
-legend-flow = Steady traffic
-legend-others = other regions
 
-gauge-committed = committed
-gauge-starting = starting stores
-gauge-holders = on { $holders } of { $voters } disks
 
 life-starting = starting
 life-up = running
@@ -78,7 +50,6 @@ message-wake-up = Wake-up
 message-merge = Merge
 message-yes = granted
 message-no = refused
-message-now = election
 message-entry = entry { $index }
 message-entries = entries { $first }–{ $last }
 message-matched = log matches up to { $index }
@@ -91,19 +62,11 @@ tool-select = Select
 tool-partition = Partition
 tool-heal = Heal
 
-island-name = Group { $letter }
 
-partition-hint = Click the stores on one side, or draw a line between the sides.
 partition-apply = Partition
 partition-one-way = One way
 partition-one-way-explained = The selected stores can receive messages but not send them.
 partition-cancel = Cancel
-partition-release = Release to cut { $links ->
-    [one] 1 link
-   *[other] { $links } links
-}
-partition-release-one-way = one way
-partition-release-cancel = cancel
 
 link-slow = Add latency
 link-lossy = Drop messages
@@ -123,3 +86,71 @@ links-of = all of { $store }
 lab-hand-label = Your servers
 lab-hand-command = Command
 lab-hand-broken = { $store } violates a rule: { $rule }
+
+stage-stores = Stores
+stage-messages = Messages in flight
+stage-client = Client
+
+store-menu = Actions for { $store }
+store-term = term { $term }
+store-no-replica = No replica
+store-votes = { $granted } of { $voters } votes
+store-disk-full = disk full
+store-slow-clock = slow clock
+store-fast-clock = fast clock
+store-crash-vote = crashes on vote
+store-crash-append = crashes on append
+store-crash-snapshot = crashes on snapshot
+store-bug = bug: { $rule }
+store-superseded = replaced by a recovery
+store-frozen = frozen for a merge
+store-outgoing = outgoing voter
+store-incoming = incoming voter
+store-old-and-new = old and new voter
+store-regions = leads { $leads } of { $count } regions
+store-indexes = last { $last }, commit { $commit }
+store-entry = entry { $index }: term { $term }
+store-gone-voter = wiped { $store } is still a voter
+
+client-waits-for = waiting for { $store }
+client-workload-runs = running a workload
+client-write-lost = lost in a recovery
+client-outcome-unknown = outcome unknown
+
+scheduler-step-destroy = destroy { $region } on { $store }
+scheduler-step-add = add { $region } on { $store }
+scheduler-step-promote = promote { $region } on { $store }
+scheduler-step-remove = remove { $region } from { $store }
+scheduler-step-transfer = let { $store } lead { $region }
+scheduler-step-split = split { $region }
+scheduler-step-merge = merge { $region }
+
+side-quorum = quorum
+side-old-quorum = old quorum
+side-no-quorum = no quorum
+side-count = { $votes } of { $voters }: { $verdict }
+side-joint = old { $old }, new { $new }: { $verdict }
+
+link-ms = { $ms } ms
+link-rate = { $rate } KB/s
+
+legend-title = Legend
+legend-timer = Time until an election
+legend-other = Other request
+legend-reply = Reply
+legend-refusal = Refusal
+legend-lost = Lost
+
+partition-hint = Click stores, or drag a line between them.
+
+prompt-store = { $store }
+prompt-leader = { $store } (leader)
+prompt-isolate = Isolate { $store }
+prompt-crash = Crash { $store }
+prompt-crash-hint = Click the store to crash.
+prompt-restart = Restart { $store }
+prompt-restart-hint = Click the store to restart.
+prompt-snapshot = Send to { $store }
+prompt-snapshot-hint = Click the store that gets the leader's snapshot.
+
+why-separates-nothing = Choose some stores of a group, but not all.

@@ -1,13 +1,35 @@
-//! The stage.
+//! The stage: the stores on their ring, the client, the scheduler and the messages between them.
 
+mod actors;
+mod backdrop;
+mod canvas;
+mod joint;
+mod legend;
+mod link_menu;
+mod links;
+mod menus;
+mod message_menu;
+mod messages;
+mod painter;
+mod partition_line;
+mod prompt;
+mod store;
+mod view;
+
+use std::rc::Rc;
+
+use app_logic::features::stage::{Scene, Selection};
 use yew::prelude::*;
 
+pub use self::{menus::StageDialogs, view::StageView};
+use crate::hooks::{use_dispatch, use_selector};
+
+/// The interactive stage of the displayed run.
 #[function_component]
 pub fn Stage() -> Html {
-    Html::default()
-}
-
-#[function_component]
-pub fn StageDialogs() -> Html {
-    Html::default()
+    let dispatch = use_dispatch();
+    let onaction = use_callback((), move |msg: app_logic::Msg, ()| dispatch.send(msg));
+    let scene: Rc<Scene> = use_selector(Scene::new);
+    let selection = use_selector(Selection::new);
+    html! { <StageView id="stage" {scene} {selection} {onaction} /> }
 }

@@ -6,29 +6,10 @@ held-disk = 等待 { $store } 的磁盘
 held-load = 等待 { $store } 加载
 
 stage-label = 集群
-stage-summary = { $stores } 个节点，{ $down ->
-    [0] 全部运行中。
-   *[other] { $down } 个未运行。
-}
 stage-leader = { $store } 是任期 { $term } 的 Leader。
 stage-no-leader = 当前没有 Leader。
 stage-cut = 网络被分成 { $groups } 组。
-stage-writes = 每次写入都先到 Leader
-stage-writes-more = { $voters } 块磁盘中有 { $quorum } 块存下它，写入就成功。
-stage-waits = 没有 Leader，就无法写入
-stage-waits-more = 在 { $voters } 票中获得 { $quorum } 票的节点会成为 Leader。
 
-store-term = ，任期 { $term }
-store-card-last = 末尾
-store-card-commit = 提交
-store-card-writes = 写 { $rate } 次/秒
-store-card-disk-full = 磁盘已满
-store-card-slow-clock = 时钟慢
-store-card-fast-clock = 时钟快
-store-card-crash-planned = 将宕机
-store-card-crash-vote = 投票时将宕机
-store-card-crash-append = 追加时将宕机
-store-card-crash-snapshot = 快照中将宕机
 
 role-none = 无 Peer
 role-leader = Leader
@@ -37,12 +18,7 @@ role-pre-candidate = Pre-Candidate
 role-candidate = Candidate
 role-learner = Learner
 
-legend-flow = 持续流量
-legend-others = 其他 Region
 
-gauge-committed = 已提交
-gauge-starting = 节点启动中
-gauge-holders = 已落盘 { $holders }/{ $voters }
 
 life-starting = 启动中
 life-up = 运行中
@@ -74,7 +50,6 @@ message-wake-up = 唤醒
 message-merge = 合并
 message-yes = 同意
 message-no = 拒绝
-message-now = 选举
 message-entry = 条目 { $index }
 message-entries = 条目 { $first }–{ $last }
 message-matched = 日志匹配到 { $index }
@@ -87,16 +62,11 @@ tool-select = 选择
 tool-partition = 网络分区
 tool-heal = 恢复网络
 
-island-name = 组 { $letter }
 
-partition-hint = 点击其中一侧的节点，或在两侧之间划一条线。
 partition-apply = 分区
 partition-one-way = 单向
 partition-one-way-explained = 所选节点仍能收到消息，但发出的消息会丢失。
 partition-cancel = 取消
-partition-release = 松开即切断 { $links } 条链路
-partition-release-one-way = 单向
-partition-release-cancel = 取消
 
 link-slow = 减慢消息
 link-lossy = 丢失消息
@@ -116,3 +86,71 @@ links-of = { $store } 的全部
 lab-hand-label = 你的服务器
 lab-hand-command = 命令
 lab-hand-broken = { $store } 违反了规则：{ $rule }
+
+stage-stores = 节点
+stage-messages = 传输中的消息
+stage-client = 客户端
+
+store-menu = { $store } 的操作
+store-term = 任期 { $term }
+store-no-replica = 无副本
+store-votes = { $granted }/{ $voters } 票
+store-disk-full = 磁盘已满
+store-slow-clock = 时钟偏慢
+store-fast-clock = 时钟偏快
+store-crash-vote = 投票时将宕机
+store-crash-append = 追加时将宕机
+store-crash-snapshot = 安装快照时将宕机
+store-bug = 缺陷：{ $rule }
+store-superseded = 已被恢复取代
+store-frozen = 因合并而冻结
+store-outgoing = 即将退出的投票者
+store-incoming = 即将加入的投票者
+store-old-and-new = 新旧配置的投票者
+store-regions = 领导 { $leads }/{ $count } 个 Region
+store-indexes = 最新 { $last }，已提交 { $commit }
+store-entry = 条目 { $index }：任期 { $term }
+store-gone-voter = 已清空的 { $store } 仍是投票者
+
+client-waits-for = 等待 { $store }
+client-workload-runs = 正在运行负载
+client-write-lost = 已在恢复中丢失
+client-outcome-unknown = 结果未知
+
+scheduler-step-destroy = 销毁 { $store } 上的 { $region }
+scheduler-step-add = 在 { $store } 上添加 { $region }
+scheduler-step-promote = 提升 { $store } 上的 { $region }
+scheduler-step-remove = 从 { $store } 移除 { $region }
+scheduler-step-transfer = 让 { $store } 领导 { $region }
+scheduler-step-split = 分裂 { $region }
+scheduler-step-merge = 合并 { $region }
+
+side-quorum = 多数派
+side-old-quorum = 旧多数派
+side-no-quorum = 无多数派
+side-count = { $votes }/{ $voters }：{ $verdict }
+side-joint = 旧 { $old }，新 { $new }：{ $verdict }
+
+link-ms = { $ms } ms
+link-rate = { $rate } KB/s
+
+legend-title = 图例
+legend-timer = 距选举超时
+legend-other = 其他请求
+legend-reply = 回复
+legend-refusal = 拒绝
+legend-lost = 丢失
+
+partition-hint = 点击节点，或在节点之间划线。
+
+prompt-store = { $store }
+prompt-leader = { $store }（Leader）
+prompt-isolate = 隔离 { $store }
+prompt-crash = 让 { $store } 宕机
+prompt-crash-hint = 点击要宕机的节点。
+prompt-restart = 重启 { $store }
+prompt-restart-hint = 点击要重启的节点。
+prompt-snapshot = 发送到 { $store }
+prompt-snapshot-hint = 点击要接收 Leader 快照的节点。
+
+why-separates-nothing = 请选择一组中的部分节点，而非全部。

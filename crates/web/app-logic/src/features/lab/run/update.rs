@@ -328,7 +328,7 @@ mod tests {
         let mut deliver = |held| {
             let message =
                 types::frame::MessageFrame { held, ..crate::fixtures::message(1, 100, 2_000) };
-            let command = commands::DELIVER.on(crate::features::stage::motion::key(&message));
+            let command = commands::DELIVER.on(crate::cluster::messages::key(&message));
             Rc::make_mut(state.session.frame.as_mut().expect("a frame")).messages = vec![message];
             state.availability(command).err()
         };

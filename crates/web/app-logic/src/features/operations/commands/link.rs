@@ -1,7 +1,7 @@
 //! Commands for the network links between stores. A command targets one direction of a link, both
 //! directions, or all links of a store.
 
-use types::{action::Action, id::StoreId, permission::Permission};
+use types::{action::Action, permission::Permission};
 
 use crate::{
     Model, Msg, Overlay,
@@ -84,24 +84,10 @@ pub static LINK_MENU: StoreCommand = StoreCommand {
     allowed_by: Some(Permission::Messages),
     icon: "settings",
     label: "action-links",
-    ..Definition::new(|state, store| {
-        let (x, y) = state.menu_position(store);
-        Ok(Msg::Open(Overlay::LinkMenu(Links::Of(store), x, y)))
-    })
+    ..Definition::new(|_, store| Ok(Msg::Open(Overlay::LinkMenu(Links::Of(store)))))
 };
 
 impl Model {
-    /// Returns the position at which to open a menu for `store`. If a store menu is already open,
-    /// its position is reused. Otherwise, the menu opens at the store's position in the cluster
-    /// diagram.
-    pub(crate) fn menu_position(&self, store: StoreId) -> (f64, f64) {
-        if let Some(Overlay::StoreMenu(_, x, y)) = self.overlay {
-            return (x, y);
-        }
-        let place = self.geometry().place(store);
-        place.map_or((0.0, 0.0), |place| (place.at.x, place.at.y))
-    }
-
     fn msg_for_link_change(&self, links: Links, change: LinkChange) -> Result<Msg, DisabledReason> {
         match self.cluster().is_link_change_applied(links, change) {
             true => Err(DisabledReason::LinkUnchanged),

@@ -25,7 +25,7 @@ pub static PARTITION: Definition = Definition {
     ..Definition::new(|state, ()| {
         let tool = match state.stage.partition.tool {
             Tool::Partition => Tool::Select,
-            Tool::Select | Tool::Voters => Tool::Partition,
+            Tool::Select | Tool::Voters | Tool::Pick(_) => Tool::Partition,
         };
         Ok(Msg::Network(NetworkMsg::SelectTool(tool)))
     })

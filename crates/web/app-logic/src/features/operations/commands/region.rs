@@ -175,8 +175,7 @@ pub static MOVE_PEER: StoreCommand = StoreCommand {
         // Report any remaining failure as `NoTargetStore`. The original reason refers to a target
         // store, and the menu would wrongly show it as a problem with `from`.
         moves.find(Result::is_ok).ok_or(DisabledReason::NoTargetStore)??;
-        let (x, y) = state.menu_position(from);
-        Ok(Msg::Open(Overlay::StoreMenu(from, x, y)))
+        Ok(Msg::Open(Overlay::StoreMenu(from)))
     })
 };
 

@@ -18,7 +18,7 @@ use crate::{
         shortcuts::{Focus, KeyPress, msg_for_key},
         tests::open_page,
     },
-    features::{inspector::StoreMsg, regions::RegionMsg, stage::geometry::Geometry},
+    features::{inspector::StoreMsg, regions::RegionMsg},
     fixtures::{frame, store},
     session::notices::PageNotice,
 };
@@ -401,15 +401,10 @@ fn split_key_typed_before_render_is_kept() {
 fn wiped_store_keeps_diagram_position_and_stays_voter() {
     let mut frame = frame_with_two_regions();
     let mut state = open_page(frame.clone());
-    let before = state.geometry();
     frame.stores.remove(1);
     frame.stores.push(store(6));
     state.update(Event::Conductor(Box::new(FromConductor::Frame(Box::new(frame)))), 0.0);
-    let after = state.geometry();
-    let at = |geometry: &Geometry, store: u64| geometry.place(StoreId::new(store)).map(|it| it.at);
-    for (old, new) in [(1, 1), (2, 6), (3, 3), (4, 4), (5, 5)] {
-        assert_eq!(at(&before, old), at(&after, new), "{old}");
-    }
+    assert_eq!(state.ring_order().order(), [1, 6, 3, 4, 5].map(StoreId::new));
     assert!(state.cluster().voting_stores().contains(&S2));
     assert_eq!(state.stage.ring.successor_of(S2), Some(StoreId::new(6)));
 }

@@ -23,7 +23,7 @@ pub static CHANGE_VOTERS: Definition = Definition {
     ..Definition::new(|state, ()| {
         let tool = match state.stage.partition.tool {
             Tool::Voters => Tool::Select,
-            Tool::Select | Tool::Partition => {
+            Tool::Select | Tool::Partition | Tool::Pick(_) => {
                 state.cluster().ensure_voters_can_change()?;
                 Tool::Voters
             }

@@ -1,0 +1,138 @@
+//! The client and the scheduler, as the stage shows them.
+
+use types::{
+    frame::{
+        Frame, OperationFrame, OperationState, ProcessStatus, SchedulerCommand,
+        SchedulerCommandKind,
+    },
+    id::StoreId,
+    scheduler::OperatorStep,
+};
+
+use crate::text::{Message, variants};
+
+/// How long the stage shows a command of the scheduler, in virtual microseconds.
+const COMMAND_DISPLAY_US: u64 = 1_500_000;
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Actor {
+    Client,
+    Scheduler,
+}
+
+/// How much attention a status deserves.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Default)]
+pub enum Severity {
+    #[default]
+    Normal,
+    Warning,
+    Danger,
+}
+
+#[derive(Debug, Clone, PartialEq, Default)]
+pub struct ClientScene {
+    /// The oldest pending operation or else the latest one, such as `put x = 1`.
+    pub operation: Option<String>,
+    pub status: Option<Message>,
+    pub severity: Severity,
+    /// The store whose reply the client is waiting for.
+    pub target: Option<StoreId>,
+}
+
+impl ClientScene {
+    #[must_use]
+    pub fn new(frame: &Frame) -> Self {
+        let pending = frame.operations.iter().find(|one| one.state == OperationState::Open);
+        if pending.is_none() && frame.load.running.is_some() {
+            return Self { status: Some(Message::new("client-workload-runs")), ..Self::default() };
+        }
+        let Some(operation) = pending.or(frame.operations.last()) else {
+            return Self::default();
+        };
+        let (status, severity) = if frame.is_lost(operation.id) {
+            (Message::new("client-write-lost"), Severity::Danger)
+        } else {
+            describe_operation(operation)
+        };
+        Self {
+            operation: Some(variants::command_text(&operation.command)),
+            status: Some(status),
+            severity,
+            target: pending.and_then(|operation| operation.asked),
+        }
+    }
+}
+
+fn describe_operation(operation: &OperationFrame) -> (Message, Severity) {
+    let state = Message::new(variants::operation_state_key(&operation.state));
+    match (&operation.state, operation.asked) {
+        (OperationState::Open, Some(store)) => {
+            (Message::new("client-waits-for").with("store", store.to_string()), Severity::Normal)
+        }
+        (OperationState::Open, None) => {
+            (Message::new("operation-looks-for-leader"), Severity::Normal)
+        }
+        (OperationState::Done { .. }, _) => (state, Severity::Normal),
+        (OperationState::Unknown { .. }, _) => {
+            (Message::new("client-outcome-unknown"), Severity::Warning)
+        }
+        (OperationState::Failed { .. } | OperationState::NeverSent { .. }, _) => {
+            (state, Severity::Danger)
+        }
+    }
+}
+
+#[derive(Debug, Clone, PartialEq)]
+pub struct SchedulerScene {
+    pub process: ProcessStatus,
+    pub is_isolated: bool,
+    pub is_balancing: bool,
+    pub status: Message,
+    pub severity: Severity,
+    /// The store that received the scheduler's current command.
+    pub target: Option<StoreId>,
+}
+
+impl SchedulerScene {
+    /// Returns `None` if there is no scheduler, or if it is idle, healthy and not `is_pinned`.
+    #[must_use]
+    pub fn new(frame: &Frame, is_isolated: bool, is_pinned: bool) -> Option<Self> {
+        let process = frame.scheduler.clone()?;
+        let is_balancing = frame.settings.balance_region || frame.settings.balance_leader;
+        let is_faulty =
+            !matches!(process, ProcessStatus::Up | ProcessStatus::Late | ProcessStatus::Starting);
+        let command = frame
+            .scheduler_commands
+            .iter()
+            .rfind(|command| frame.now.since(command.last_sent) < COMMAND_DISPLAY_US)
+            .filter(|_| !is_faulty && !is_isolated);
+        let process_status = Message::new(variants::process_state_key(&process));
+        let (status, severity) = match command {
+            Some(command) => (describe_command(command), Severity::Normal),
+            None if is_faulty => (process_status, Severity::Danger),
+            None if is_isolated => (Message::new("scheduler-cut"), Severity::Warning),
+            None if is_balancing => (Message::new("scheduler-balances"), Severity::Normal),
+            None if is_pinned => (process_status, Severity::Normal),
+            None => return None,
+        };
+        let target = command.map(|command| command.store);
+        Some(Self { process, is_isolated, is_balancing, status, severity, target })
+    }
+}
+
+fn describe_command(command: &SchedulerCommand) -> Message {
+    let (key, store) = match &command.kind {
+        SchedulerCommandKind::DestroyReplica => ("scheduler-step-destroy", command.store),
+        SchedulerCommandKind::Step { step, .. } => match step {
+            OperatorStep::AddPeer { peer } | OperatorStep::AddLearner { peer } => {
+                ("scheduler-step-add", peer.store)
+            }
+            OperatorStep::PromoteLearner { peer } => ("scheduler-step-promote", peer.store),
+            OperatorStep::RemovePeer { peer } => ("scheduler-step-remove", peer.store),
+            OperatorStep::TransferLeader { to } => ("scheduler-step-transfer", to.store),
+            OperatorStep::Split { .. } => ("scheduler-step-split", command.store),
+            OperatorStep::Merge { .. } => ("scheduler-step-merge", command.store),
+        },
+    };
+    Message::new(key).with("store", store.to_string()).with("region", command.region.to_string())
+}

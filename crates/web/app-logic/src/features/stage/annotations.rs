@@ -1,0 +1,277 @@
+//! What the stage adds around the stores: the tints and cut lines of a partition, and the labels
+//! that take whatever space is free. A label that does not fit is shortened or left out.
+
+use types::id::StoreId;
+
+use super::{
+    geometry::{FreeSpace, Point, Rect, Segment, segments},
+    layout::Layout,
+    scene::{Group, LinkScene},
+};
+
+const LINE_HEIGHT: f64 = 18.0;
+const MENU_BUTTON_SIZE: f64 = 26.0;
+
+/// The room for a label.
+#[derive(Debug, Clone, Copy, PartialEq)]
+pub struct Slot {
+    pub rect: Rect,
+    /// Whether only the short form of the label fits.
+    pub is_short: bool,
+}
+
+/// What needs room on the stage.
+#[derive(Debug, Clone, PartialEq, Default)]
+pub struct Subjects {
+    pub groups: Vec<Group>,
+    /// Whether `groups` are those of a partition that the user is still choosing.
+    pub is_preview: bool,
+    pub links: Vec<LinkScene>,
+    /// The size of the larger voter set during joint consensus.
+    pub joint_voters: Option<usize>,
+    pub selected: Option<StoreId>,
+}
+
+#[derive(Debug, Clone, PartialEq, Default)]
+pub struct Annotations {
+    /// The lines that separate the groups of a partition.
+    pub cuts: Vec<Vec<Point>>,
+    /// The button that opens the menu of the selected store.
+    pub menu_button: Option<Rect>,
+    pub joint: Option<Slot>,
+    /// One entry for each of [`Subjects::groups`].
+    pub group_labels: Vec<Option<Slot>>,
+    /// One entry for each of [`Subjects::links`].
+    pub link_labels: Vec<Option<Slot>>,
+}
+
+impl Annotations {
+    #[must_use]
+    pub fn new(layout: &Layout, subjects: &Subjects) -> Self {
+        let mut space = layout.free_space();
+        let cuts = cut_lines(layout, &subjects.groups);
+        let menu_button =
+            subjects.selected.and_then(|store| place_menu_button(layout, &mut space, store));
+        let joint = subjects.joint_voters.and_then(|voters| {
+            let sizes = [(150.0 + 20.0 * voters as f64, 72.0), (112.0, 54.0)];
+            place_label(&mut space, layout.ring.center(), sizes, 90.0, |_| true)
+        });
+        let group_labels = subjects
+            .groups
+            .iter()
+            .map(|group| place_group_label(layout, &mut space, group, &cuts))
+            .collect();
+        let link_labels =
+            subjects.links.iter().map(|link| place_link_label(layout, &mut space, link)).collect();
+        Self { cuts, menu_button, joint, group_labels, link_labels }
+    }
+
+    /// The fraction of `path` at which a blocked message stops.
+    #[must_use]
+    pub fn blocked_at(&self, path: Segment) -> f64 {
+        self.cuts
+            .iter()
+            .flat_map(|cut| segments(cut))
+            .filter_map(|cut| path.crossing(cut))
+            .min_by(f64::total_cmp)
+            .unwrap_or(0.5)
+    }
+}
+
+/// Places a label at its full size or, failing that, at its short size.
+fn place_label(
+    space: &mut FreeSpace,
+    near: Point,
+    sizes: [(f64, f64); 2],
+    reach: f64,
+    is_acceptable: impl Fn(Rect) -> bool,
+) -> Option<Slot> {
+    sizes.into_iter().zip([false, true]).find_map(|((width, height), is_short)| {
+        let rect = space.take(Rect::around(near, width, height), reach, &is_acceptable)?;
+        Some(Slot { rect, is_short })
+    })
+}
+
+fn place_menu_button(layout: &Layout, space: &mut FreeSpace, store: StoreId) -> Option<Rect> {
+    let distance = layout.store_radius + MENU_BUTTON_SIZE / 2.0 + 3.0;
+    let near = layout.center_of(store)?.offset(-distance, -layout.store_radius + 4.0);
+    let wanted = Rect::around(near, MENU_BUTTON_SIZE, MENU_BUTTON_SIZE);
+    [24.0, 150.0].into_iter().find_map(|reach| space.take(wanted, reach, |_| true))
+}
+
+fn place_link_label(layout: &Layout, space: &mut FreeSpace, link: &LinkScene) -> Option<Slot> {
+    let path = layout.link(link.from, link.to).filter(|_| !link.overrides.is_empty())?;
+    let width = 96.0 * link.overrides.len() as f64;
+    let near = path.shifted(14.0).at(if link.is_symmetric { 0.5 } else { 0.3 });
+    place_label(space, near, [(width, LINE_HEIGHT), (68.0, LINE_HEIGHT)], 24.0, |_| true)
+}
+
+/// Places the label closer to a store of its group than to any other, and off the cut lines.
+fn place_group_label(
+    layout: &Layout,
+    space: &mut FreeSpace,
+    group: &Group,
+    cuts: &[Vec<Point>],
+) -> Option<Slot> {
+    let longest = runs(layout, &group.stores).into_iter().max_by_key(Vec::len)?;
+    let middle = longest[(longest.len() - 1) / 2].lerp(longest[longest.len() / 2], 0.5);
+    let is_acceptable = |rect: Rect| {
+        let nearest = layout.places.iter().min_by(|a, b| {
+            a.center.distance(rect.center()).total_cmp(&b.center.distance(rect.center()))
+        });
+        let diagonals = [
+            Point::new(rect.left, rect.top),
+            Point::new(rect.right(), rect.bottom()),
+            Point::new(rect.right(), rect.top),
+            Point::new(rect.left, rect.bottom()),
+        ];
+        let is_crossed = cuts
+            .iter()
+            .flat_map(|cut| segments(cut))
+            .any(|cut| segments(&diagonals).any(|line| line.crossing(cut).is_some()));
+        !is_crossed && nearest.is_some_and(|place| group.stores.contains(&place.store))
+    };
+    let width = if group.quorum.outgoing.is_some() { 196.0 } else { 124.0 };
+    let sizes = [(width, LINE_HEIGHT), (72.0, LINE_HEIGHT)];
+    let near = middle.toward(layout.ring.center(), 8.0);
+    place_label(space, near, sizes, 132.0, is_acceptable)
+}
+
+/// The centers of `stores`, split into runs of neighbors on the ring.
+#[must_use]
+pub fn runs(layout: &Layout, stores: &[StoreId]) -> Vec<Vec<Point>> {
+    let mut places = layout.places.clone();
+    let outsider = places.iter().position(|place| !stores.contains(&place.store));
+    places.rotate_left(outsider.unwrap_or(0));
+    places
+        .split(|place| !stores.contains(&place.store))
+        .filter(|run| !run.is_empty())
+        .map(|run| run.iter().map(|place| place.center).collect())
+        .collect()
+}
+
+/// A line around each group of neighbors. The largest group needs none, as it is what remains.
+fn cut_lines(layout: &Layout, groups: &[Group]) -> Vec<Vec<Point>> {
+    let mut by_size: Vec<&Group> = groups.iter().collect();
+    by_size.sort_by_key(|group| group.stores.len());
+    by_size.pop();
+    by_size
+        .into_iter()
+        .filter_map(|group| match runs(layout, &group.stores).as_slice() {
+            [run] => cut_around(layout, run),
+            _ => None,
+        })
+        .collect()
+}
+
+/// A line through the gaps at both ends of `run`, which bends around stores that are in its way.
+fn cut_around(layout: &Layout, run: &[Point]) -> Option<Vec<Point>> {
+    let count = layout.places.len();
+    let first = layout.places.iter().position(|place| Some(&place.center) == run.first())?;
+    let center = |index: usize| layout.places[index % count].center;
+    let from = center(first + count - 1).lerp(center(first), 0.5);
+    let to = center(first + run.len() - 1).lerp(center(first + run.len()), 0.5);
+    let radius = layout.store_radius;
+    let bends: Vec<Point> = run
+        .iter()
+        .filter(|store| Segment { from, to }.signed_distance(**store).abs() < 1.4 * radius)
+        .map(|store| store.toward(layout.ring.center(), 2.2 * radius))
+        .collect();
+    let start = from.toward(*bends.first().unwrap_or(&to), -2.0 * radius);
+    let end = to.toward(*bends.last().unwrap_or(&from), -2.0 * radius);
+    Some([vec![start], bends, vec![end]].concat())
+}
+
+#[cfg(test)]
+mod tests {
+    use types::frame::{Quorum, Tally};
+
+    use super::*;
+
+    fn ids(count: u64) -> Vec<StoreId> {
+        (1..=count).map(StoreId::new).collect()
+    }
+
+    fn partition(stores: &[StoreId], minority: usize) -> Vec<Group> {
+        let voters = Tally { running: 1, total: 5 };
+        let quorum = Quorum { voters, outgoing: None, is_superseded: false };
+        [&stores[..minority], &stores[minority..]]
+            .map(|stores| Group { stores: stores.to_vec(), quorum: quorum })
+            .to_vec()
+    }
+
+    fn boxes(layout: &Layout, annotations: &Annotations) -> Vec<Rect> {
+        let slots = annotations.group_labels.iter().chain([&annotations.joint]).flatten();
+        let mut boxes = vec![layout.footer];
+        if layout.has_actors_in_footer() {
+            boxes.clear();
+        }
+        boxes.extend([layout.client, layout.scheduler]);
+        boxes.extend(layout.places.iter().map(|place| layout.store_rect(place)));
+        boxes.extend(layout.places.iter().filter_map(|place| place.label));
+        boxes.extend(slots.map(|slot| slot.rect).chain(annotations.menu_button));
+        boxes
+    }
+
+    #[test]
+    fn nothing_overlaps_or_is_clipped_at_any_size() {
+        for width in [300.0, 320.0, 390.0, 540.0, 770.0, 1100.0, 1900.0] {
+            for height in [130.0, 199.0, 200.0, 260.0, 335.0, 470.0, 620.0, 1000.0] {
+                for count in 2..=9 {
+                    let case = format!("{count} stores at {width}x{height}");
+                    let stores = ids(count);
+                    let layout = Layout::new(width, height, &stores);
+                    let subjects = Subjects {
+                        groups: partition(&stores, stores.len() / 2),
+                        joint_voters: Some(3),
+                        selected: stores.last().copied(),
+                        ..Subjects::default()
+                    };
+                    let annotations = Annotations::new(&layout, &subjects);
+                    assert_eq!(layout.places.len(), stores.len(), "{case}");
+                    assert!(layout.store_radius >= 12.0, "{case}: a store is too small to tap");
+                    assert!(annotations.menu_button.is_some(), "{case}");
+                    let boxes = boxes(&layout, &annotations);
+                    for (index, rect) in boxes.iter().enumerate() {
+                        assert!(layout.bounds.contains(*rect), "{case}: {rect:?} is clipped");
+                        let other = boxes[..index].iter().find(|other| other.overlaps(*rect));
+                        assert_eq!(other, None, "{case}: {rect:?} overlaps");
+                    }
+                }
+            }
+        }
+    }
+
+    #[test]
+    fn both_sides_are_labeled_on_laptops_and_phones() {
+        for (width, height) in [(770.0, 470.0), (390.0, 395.0), (320.0, 300.0)] {
+            for count in [3, 5, 9] {
+                let stores = ids(count);
+                let layout = Layout::new(width, height, &stores);
+                for minority in 1..=stores.len() / 2 {
+                    let groups = partition(&stores, minority);
+                    let subjects = Subjects { groups, ..Subjects::default() };
+                    let labels = Annotations::new(&layout, &subjects).group_labels;
+                    assert!(labels.iter().all(Option::is_some), "{minority}/{count} at {width}");
+                }
+            }
+        }
+    }
+
+    #[test]
+    fn laptop_has_room_for_store_labels() {
+        for count in 3..=9 {
+            let layout = Layout::new(770.0, 470.0, &ids(count));
+            assert!(layout.places.iter().all(|place| place.label.is_some()), "{count} stores");
+        }
+    }
+
+    #[test]
+    fn line_selects_smaller_side() {
+        let stores = ids(5);
+        let layout = Layout::new(770.0, 470.0, &stores);
+        let y = layout.places[0].center.y + 20.0;
+        let line = Segment { from: Point::new(0.0, y), to: Point::new(770.0, y) };
+        assert_eq!(layout.minority_side(line, None), stores[..1]);
+    }
+}

@@ -1,0 +1,221 @@
+//! Everything that the stage draws, as plain data. A scene does not say whether it comes from a
+//! live cluster, a recording, a comparison or a student's trace.
+
+use std::{cmp::Reverse, rc::Rc};
+
+use types::{
+    frame::{Frame, Quorum, StoreFrame, Tally},
+    id::StoreId,
+    joint::JointVoters,
+    link::LinkPlan,
+};
+
+use super::{
+    actors::{ClientScene, SchedulerScene},
+    store::{Note, Shape, StoreScene},
+    traffic::Traffic,
+};
+use crate::{
+    Model, Overlay,
+    cluster::voters::JointProgress,
+    features::{
+        checks::violation::Mark,
+        logs::log::{Slot, slot},
+    },
+    text::Message,
+};
+
+/// The stores on one side of a partition.
+#[derive(Debug, Clone, PartialEq)]
+pub struct Group {
+    pub stores: Vec<StoreId>,
+    pub quorum: Quorum,
+}
+
+impl Group {
+    /// Counts each group's quorum by the configuration that its own stores have applied.
+    #[must_use]
+    pub fn all(frame: &Frame, groups: &[Vec<StoreId>]) -> Vec<Self> {
+        groups
+            .iter()
+            .filter(|_| groups.len() > 1)
+            .map(|stores| Self { stores: stores.clone(), quorum: frame.quorum_among(stores) })
+            .collect()
+    }
+
+    #[must_use]
+    pub fn verdict(&self) -> Message {
+        Message::new(match (self.quorum.is_reached(), self.quorum.is_superseded) {
+            (true, false) => "side-quorum",
+            (true, true) => "side-old-quorum",
+            (false, _) => "side-no-quorum",
+        })
+    }
+
+    /// The verdict with the counts behind it.
+    #[must_use]
+    pub fn label(&self) -> Message {
+        let ratio = |tally: Tally| format!("{}/{}", tally.running, tally.total);
+        let voters = self.quorum.voters;
+        let label = match self.quorum.outgoing {
+            Some(old) => {
+                Message::new("side-joint").with("old", ratio(old)).with("new", ratio(voters))
+            }
+            None => Message::new("side-count")
+                .with("votes", voters.running)
+                .with("voters", voters.total),
+        };
+        label.with("verdict", self.verdict())
+    }
+}
+
+/// A link that differs from the cluster's settings.
+#[derive(Debug, Clone, PartialEq)]
+pub struct LinkScene {
+    pub from: StoreId,
+    pub to: StoreId,
+    pub is_blocked: bool,
+    pub overrides: Vec<Message>,
+    /// Whether this also stands for the opposite direction, which is the same.
+    pub is_symmetric: bool,
+}
+
+#[derive(Debug, Clone, PartialEq, Default)]
+pub struct Scene {
+    /// The stores, clockwise from the top.
+    pub stores: Vec<StoreScene>,
+    /// The sides of the network partition, or empty if there is none.
+    pub groups: Vec<Group>,
+    pub links: Vec<LinkScene>,
+    pub joint: Option<JointScene>,
+    pub client: Option<ClientScene>,
+    pub scheduler: Option<SchedulerScene>,
+    pub traffic: Rc<Traffic>,
+}
+
+/// The two voter sets during joint consensus.
+#[derive(Debug, Clone, PartialEq)]
+pub struct JointScene {
+    pub voters: JointVoters,
+    /// The commit or election that needs both majorities, if any.
+    pub progress: Option<JointProgress>,
+}
+
+impl Scene {
+    #[must_use]
+    pub fn new(model: &Model) -> Self {
+        let ring = model.ring_order();
+        let Some(frame) = model.session.frame.as_deref() else {
+            let starting = |&id| StoreScene { id, ..StoreScene::default() };
+            return Self { stores: ring.order().iter().map(starting).collect(), ..Self::default() };
+        };
+        let stores = ring.order().iter().filter_map(|id| model.cluster().store(*id));
+        // Automatic speed slows down for every message, unless a workload keeps it at real time.
+        let is_always_slow = frame.pace.is_auto && frame.load.running.is_none();
+        let speed = if is_always_slow { 1 } else { model.session.speed() };
+        let has_client = model.session.external.is_none() || !frame.operations.is_empty();
+        let is_pinned = model.details || model.overlay == Some(Overlay::SchedulerMenu);
+        Self {
+            stores: stores.map(|store| store_scene(model, frame, store)).collect(),
+            groups: Group::all(frame, model.cluster().active_partition()),
+            links: link_scenes(model),
+            joint: model.cluster().joint().map(|voters| JointScene {
+                voters: voters.clone(),
+                progress: model.cluster().joint_progress(),
+            }),
+            client: has_client.then(|| ClientScene::new(frame)),
+            scheduler: SchedulerScene::new(
+                frame,
+                model.cluster().is_scheduler_isolated(),
+                is_pinned,
+            ),
+            traffic: Rc::new(Traffic::new(frame, model.session.is_running(), speed)),
+        }
+    }
+
+    /// The leader with the highest term.
+    #[must_use]
+    pub fn leader(&self) -> Option<&StoreScene> {
+        self.stores
+            .iter()
+            .filter(|store| store.shape == Shape::Leader)
+            .max_by_key(|store| store.term)
+    }
+}
+
+fn store_scene(model: &Model, frame: &Frame, store: &StoreFrame) -> StoreScene {
+    let mut scene = StoreScene::new(store, frame, &model.cluster().voters_seen_by(store));
+    if model.is_guessing_bug() {
+        scene.notes.retain(|note| note.id != Note::BUG_ID);
+    }
+    scene.mark = model.store_mark(store.id);
+    if scene.mark == Some(Mark::Difference) {
+        let text = Message::new("store-indexes")
+            .with("last", store.last.index.to_string())
+            .with("commit", store.commit.to_string());
+        scene.notes.insert(0, Note::plain("store-indexes", text));
+    }
+    if let Some(Slot::Entry(entry)) = model.violated_index().map(|index| slot(store, index)) {
+        let text = Message::new("store-entry")
+            .with("index", entry.index.to_string())
+            .with("term", entry.term.get().to_string());
+        scene.notes.insert(0, Note::plain("store-entry", text));
+    }
+    // A voter whose disk was wiped still counts toward the quorum. Its successor has its place.
+    for voter in model.cluster().voting_stores() {
+        if model.cluster().store(voter).is_none()
+            && model.ring_order().successor_of(voter) == Some(store.id)
+        {
+            let text = Message::new("store-gone-voter").with("store", voter.to_string());
+            scene.notes.push(Note::warning("gone-voter", "wipe", text));
+        }
+    }
+    scene.notes.sort_by_key(|note| Reverse(note.severity));
+    scene
+}
+
+fn link_scenes(model: &Model) -> Vec<LinkScene> {
+    let default = LinkPlan::from_settings(&model.cluster().settings());
+    let state =
+        |way| (model.cluster().blocked_links().contains(&way), model.cluster().link_override(way));
+    let stores = model.cluster().stores();
+    let mut links = Vec::new();
+    for &from in &stores {
+        for &to in stores.iter().filter(|to| **to != from) {
+            let (is_blocked, plan) = state((from, to));
+            let is_symmetric = state((to, from)) == (is_blocked, plan);
+            if (is_blocked || plan.is_some()) && (from < to || !is_symmetric) {
+                let overrides = plan.map(|plan| describe_overrides(plan, default));
+                let overrides = overrides.unwrap_or_default();
+                links.push(LinkScene { from, to, is_blocked, overrides, is_symmetric });
+            }
+        }
+    }
+    links
+}
+
+/// Describes how `plan` differs from `default`.
+fn describe_overrides(plan: LinkPlan, default: LinkPlan) -> Vec<Message> {
+    let latency = |plan: LinkPlan| match (plan.latency_ms_min, plan.latency_ms_max) {
+        (min, max) if min == max => min.to_string(),
+        (min, max) => format!("{min}–{max}"),
+    };
+    let percent = |permille: u64| format!("{} %", permille as f64 / 10.0);
+    let properties = [
+        (plan.clogged, Message::new("link-clogged")),
+        (latency(plan) != latency(default), Message::new("link-ms").with("ms", latency(plan))),
+        (
+            plan.loss_permille != default.loss_permille,
+            Message::new("link-lost").with("share", percent(plan.loss_permille)),
+        ),
+        (
+            plan.reorder_permille != default.reorder_permille,
+            Message::new("link-disordered").with("share", percent(plan.reorder_permille)),
+        ),
+        (
+            plan.bytes_per_ms != default.bytes_per_ms,
+            Message::new("link-rate").with("rate", plan.bytes_per_ms.to_string()),
+        ),
+    ];
+    properties.into_iter().filter_map(|(differs, text)| differs.then_some(text)).collect()
+}

@@ -1,0 +1,47 @@
+//! What the user has selected on the stage, and the tool that is active.
+
+use types::{id::StoreId, permission::Permission};
+
+use super::{Prompt, Scene, Subjects};
+use crate::{Model, cluster::messages::MessageKey};
+
+#[derive(Debug, Clone, PartialEq, Default)]
+pub struct Selection {
+    pub store: Option<StoreId>,
+    /// The message whose menu is open.
+    pub message: Option<MessageKey>,
+    pub prompt: Option<Prompt>,
+    pub can_edit_links: bool,
+}
+
+impl Selection {
+    #[must_use]
+    pub fn new(model: &Model) -> Self {
+        let prompt = Prompt::new(model);
+        Self {
+            store: model.stage.selected,
+            message: model.selected_message(),
+            can_edit_links: prompt.is_none()
+                && model.session.external.is_none()
+                && model.session.setup.options.allows(Permission::Messages),
+            prompt,
+        }
+    }
+}
+
+impl Subjects {
+    /// A partition that the user is choosing replaces the current one.
+    #[must_use]
+    pub fn new(scene: &Scene, selection: &Selection) -> Self {
+        let prompt = selection.prompt.as_ref();
+        let preview = prompt.map(|prompt| &prompt.preview).filter(|groups| !groups.is_empty());
+        let joint = scene.joint.as_ref().map(|joint| &joint.voters);
+        Self {
+            groups: preview.unwrap_or(&scene.groups).clone(),
+            is_preview: preview.is_some(),
+            links: scene.links.clone(),
+            joint_voters: joint.map(|voters| voters.old.len().max(voters.new.len())),
+            selected: selection.store.filter(|_| prompt.is_none()),
+        }
+    }
+}

@@ -1,0 +1,214 @@
+//! A store as the stage shows it. Everything comes from the store's own state, even if it is stale.
+
+use std::cmp::Ordering;
+
+use types::{
+    action::CrashMoment,
+    frame::{Frame, ProcessStatus, StoreFrame},
+    id::StoreId,
+    raft::{LogIndex, Role, Term},
+};
+
+use super::actors::Severity;
+use crate::{
+    cluster::{is_alive, store_state},
+    features::{bugs::injected_bugs, checks::violation::Mark},
+    text::{Message, variants},
+};
+
+/// How a store is drawn.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default, strum::IntoStaticStr)]
+#[strum(serialize_all = "kebab-case")]
+pub enum Shape {
+    Leader,
+    Follower,
+    PreCandidate,
+    Candidate,
+    Learner,
+    /// The store runs, but has no replica of the displayed region.
+    Empty,
+    /// The store is not running.
+    #[default]
+    Down,
+}
+
+impl Shape {
+    #[must_use]
+    pub fn of(store: &StoreFrame) -> Self {
+        match store.role {
+            _ if !is_alive(&store.status) => Self::Down,
+            _ if store.peer.is_none() => Self::Empty,
+            _ if store_state::is_learner(store) => Self::Learner,
+            Role::Leader => Self::Leader,
+            Role::Follower => Self::Follower,
+            Role::PreCandidate => Self::PreCandidate,
+            Role::Candidate => Self::Candidate,
+        }
+    }
+}
+
+/// Something unusual about a store.
+#[derive(Debug, Clone, PartialEq)]
+pub struct Note {
+    /// Identifies the kind of note, for example in tests.
+    pub id: &'static str,
+    /// The icon that stands for the note on the store's badge, if the note deserves one.
+    pub icon: Option<&'static str>,
+    pub severity: Severity,
+    pub text: Message,
+}
+
+impl Note {
+    /// The ID of the note about an injected bug.
+    pub(super) const BUG_ID: &str = "bug-mark";
+
+    pub(super) const fn plain(id: &'static str, text: Message) -> Self {
+        Self { id, icon: None, severity: Severity::Normal, text }
+    }
+
+    pub(super) const fn warning(id: &'static str, icon: &'static str, text: Message) -> Self {
+        Self { id, icon: Some(icon), severity: Severity::Warning, text }
+    }
+
+    pub(super) const fn danger(id: &'static str, icon: &'static str, text: Message) -> Self {
+        Self { id, icon: Some(icon), severity: Severity::Danger, text }
+    }
+}
+
+/// The votes that a candidate has received, including its own.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Votes {
+    pub granted: usize,
+    pub voters: usize,
+}
+
+#[derive(Debug, Clone, PartialEq, Default)]
+pub struct StoreScene {
+    pub id: StoreId,
+    pub shape: Shape,
+    pub status: ProcessStatus,
+    /// The name of the last known role, or `none` without a replica.
+    pub role: &'static str,
+    pub term: Term,
+    pub vote: Option<StoreId>,
+    pub last: LogIndex,
+    pub commit: LogIndex,
+    pub applied: LogIndex,
+    pub votes: Option<Votes>,
+    /// The most severe note comes first.
+    pub notes: Vec<Note>,
+    pub mark: Option<Mark>,
+}
+
+impl StoreScene {
+    /// `voters` is the configuration that the store has applied.
+    pub(super) fn new(store: &StoreFrame, frame: &Frame, voters: &[StoreId]) -> Self {
+        let shape = Shape::of(store);
+        let has_voted =
+            |voter: &&StoreId| **voter == store.id || store.votes.contains(&(**voter, true));
+        let votes = matches!(shape, Shape::Candidate | Shape::PreCandidate).then(|| Votes {
+            granted: voters.iter().filter(has_voted).count(),
+            voters: voters.len(),
+        });
+        let mut notes = fault_notes(store);
+        if shape != Shape::Down {
+            notes.extend(replica_notes(store, frame));
+        }
+        if let Some(Votes { granted, voters }) = votes {
+            let text = Message::new("store-votes").with("granted", granted).with("voters", voters);
+            notes.insert(0, Note::plain("votes", text));
+        }
+        Self {
+            id: store.id,
+            shape,
+            status: store.status.clone(),
+            role: match store.peer {
+                None => "none",
+                Some(_) if store_state::is_learner(store) => "learner",
+                Some(_) => variants::role_name(store.role),
+            },
+            term: store.term,
+            vote: store.vote,
+            last: store.last.index,
+            commit: store.commit,
+            applied: store.applied,
+            votes,
+            notes,
+            mark: None,
+        }
+    }
+
+    /// The locale key of the store's role, or of its process state if it is not running.
+    #[must_use]
+    pub const fn title_key(&self) -> &'static str {
+        match self.shape {
+            Shape::Leader => "role-leader",
+            Shape::Follower => "role-follower",
+            Shape::PreCandidate => "role-pre-candidate",
+            Shape::Candidate => "role-candidate",
+            Shape::Learner => "role-learner",
+            Shape::Empty => "store-no-replica",
+            Shape::Down => variants::process_state_key(&self.status),
+        }
+    }
+}
+
+fn fault_notes(store: &StoreFrame) -> Vec<Note> {
+    let status = Message::new(variants::process_state_key(&store.status));
+    let mut notes = Vec::from_iter(match &store.status {
+        ProcessStatus::Paused => Some(Note::warning("paused", "pause", status)),
+        ProcessStatus::Late => Some(Note::warning("late", "hourglass", status)),
+        ProcessStatus::Stopped(stop) => {
+            Some(Note::danger("stopped", "warn", variants::describe_stop_reason(stop)))
+        }
+        ProcessStatus::Starting | ProcessStatus::Up | ProcessStatus::Crashed => None,
+    });
+    if store.disk_full {
+        notes.push(Note::danger("disk-full", "disk", Message::new("store-disk-full")));
+    }
+    if let Some(moment) = store.crashes_at {
+        let key = match moment {
+            CrashMoment::BeforeVote => "store-crash-vote",
+            CrashMoment::AfterAppend => "store-crash-append",
+            CrashMoment::InSnapshot => "store-crash-snapshot",
+        };
+        notes.push(Note::warning("will-crash", "power", Message::new(key)));
+    }
+    let clock = match store.clock_rate.numer.cmp(&store.clock_rate.denom) {
+        Ordering::Less => Some("store-slow-clock"),
+        Ordering::Equal => None,
+        Ordering::Greater => Some("store-fast-clock"),
+    };
+    notes.extend(clock.map(|key| Note::warning("clock", "hourglass", Message::new(key))));
+    if let Some(name) = store.rules_in_force.as_ref().filter(|_| is_alive(&store.status)) {
+        let text = Message::new("store-bug").with("rule", injected_bugs::title(name));
+        notes.push(Note::danger(Note::BUG_ID, "bolt", text));
+    }
+    notes
+}
+
+fn replica_notes(store: &StoreFrame, frame: &Frame) -> Vec<Note> {
+    let mut notes = Vec::new();
+    if store.peer.is_some() && store.generation < frame.region.epoch.generation {
+        notes.push(Note::danger("superseded", "warn", Message::new("store-superseded")));
+    }
+    if store.is_frozen {
+        notes.push(Note::warning("frozen", "merge", Message::new("store-frozen")));
+    }
+    if let Some(joint) = store_state::joint(store) {
+        let text = |key| Message::new(key);
+        notes.extend(match (joint.old.contains(&store.id), joint.new.contains(&store.id)) {
+            (true, false) => Some(Note::warning("voter-of", "minus", text("store-outgoing"))),
+            (false, true) => Some(Note::warning("voter-of", "plus", text("store-incoming"))),
+            (true, true) => Some(Note::plain("voter-of", text("store-old-and-new"))),
+            (false, false) => None,
+        });
+    }
+    if frame.regions.len() > 1 && !store.roles.is_empty() {
+        let leaders = store.roles.iter().filter(|(_, role)| *role == Role::Leader).count();
+        let text =
+            Message::new("store-regions").with("count", store.roles.len()).with("leads", leaders);
+        notes.push(Note::plain("store-regions", text));
+    }
+    notes
+}

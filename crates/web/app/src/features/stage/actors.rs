@@ -1,0 +1,75 @@
+//! The client and the scheduler, each with a line to the store that it addresses.
+
+use std::rc::Rc;
+
+use app_logic::{
+    Msg, Overlay,
+    features::stage::{Actor, ClientScene, Layout, SchedulerScene, path_data},
+    text::variants,
+};
+use yew::prelude::*;
+
+use super::store::severity_class;
+use crate::{hooks::use_translation, ui::Icon};
+
+/// The ID of the scheduler's button, to which its menu is anchored.
+pub(super) const SCHEDULER_ID: &str = "scheduler";
+
+#[derive(Properties, PartialEq)]
+pub(super) struct ActorsProps {
+    pub layout: Rc<Layout>,
+    pub client: Option<ClientScene>,
+    pub scheduler: Option<SchedulerScene>,
+    pub onaction: Callback<Msg>,
+}
+
+#[function_component]
+pub(super) fn Actors(props: &ActorsProps) -> Html {
+    let ActorsProps { layout, client, scheduler, onaction } = props;
+    let t = use_translation();
+    let lines: String = [
+        (Actor::Client, client.as_ref().and_then(|client| client.target)),
+        (Actor::Scheduler, scheduler.as_ref().and_then(|scheduler| scheduler.target)),
+    ]
+    .into_iter()
+    .filter_map(|(actor, store)| layout.actor_link(actor, store?))
+    .map(|line| path_data(&[line.from, line.to]))
+    .collect();
+
+    let class = classes!("actor", (layout.client.height < 40.0).then_some("actor--low"));
+
+    html! {
+        <>
+            <svg class="stage__layer" aria-hidden="true"><path class="actor__line" d={lines} /></svg>
+            if let Some(client) = client {
+                <div class={class.clone()} style={layout.client.style()} data-testid="stage-client"
+                    role="group" aria-label={t.t("stage-client")}>
+                    <Icon name="client" class="actor__icon" />
+                    <span class="actor__title" title={client.operation.clone()}>
+                        { client.operation.clone().unwrap_or_else(|| t.t("stage-client")) }
+                    </span>
+                    if let Some(status) = &client.status {
+                        <span class={classes!("actor__status", severity_class(client.severity))}>
+                            { t.translate(status) }
+                        </span>
+                    }
+                </div>
+            }
+            if let Some(scheduler) = scheduler {
+                <button type="button" id={SCHEDULER_ID} class={classes!(class, "actor--scheduler")}
+                    style={layout.scheduler.style()} aria-haspopup="dialog"
+                    title={t.translate(&scheduler.status)} data-testid="scheduler"
+                    data-life={variants::process_state_name(&scheduler.process)}
+                    data-balance={scheduler.is_balancing.to_string()}
+                    data-cut={scheduler.is_isolated.to_string()}
+                    onclick={onaction.reform(|_| Msg::Open(Overlay::SchedulerMenu))}>
+                    <Icon name="balance" class="actor__icon" />
+                    <span class="actor__title">{ t.t("scheduler-title") }</span>
+                    <span class={classes!("actor__status", severity_class(scheduler.severity))}>
+                        { t.translate(&scheduler.status) }
+                    </span>
+                </button>
+            }
+        </>
+    }
+}

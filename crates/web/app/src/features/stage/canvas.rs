@@ -1,0 +1,134 @@
+//! The one component that draws outside of Yew: messages and election timers move at the display's
+//! refresh rate, while frames arrive only about ten times per second.
+
+use std::{cell::RefCell, rc::Rc};
+
+use app_logic::{
+    Msg,
+    cluster::messages::MessageKey,
+    features::stage::{Annotations, Layout, MessageMsg, Motion, Picture, Point, Traffic},
+};
+use gloo_events::EventListener;
+use gloo_render::{AnimationFrame, request_animation_frame};
+use wasm_bindgen::JsCast;
+use web_sys::{Element, HtmlCanvasElement};
+use yew::prelude::*;
+
+use super::{painter::Painter, partition_line::pointer_position};
+use crate::{
+    hooks::{use_media_query, use_reduced_motion, use_selector},
+    platform::browser::now_ms,
+};
+
+/// How far from a moving message's edge a press still selects the message, in pixels.
+const HIT_MARGIN: f64 = 6.0;
+
+#[derive(Properties, PartialEq)]
+pub(super) struct MotionCanvasProps {
+    pub layout: Rc<Layout>,
+    pub annotations: Rc<Annotations>,
+    pub traffic: Rc<Traffic>,
+    /// The element that receives the pointer events, which pass through the canvas.
+    pub stage: NodeRef,
+    pub onaction: Option<Callback<Msg>>,
+}
+
+#[function_component]
+pub(super) fn MotionCanvas(props: &MotionCanvasProps) -> Html {
+    let canvas = use_node_ref();
+    let animation = use_mut_ref(Animation::default);
+    let is_reduced = use_reduced_motion();
+    let appearance = use_selector(|model| model.appearance.clone());
+    let is_dark = use_media_query("(prefers-color-scheme: dark)");
+
+    {
+        let (canvas, animation) = (canvas.clone(), animation.clone());
+        use_effect_with((props.layout.clone(), appearance, is_dark), move |(layout, ..)| {
+            let canvas = canvas.cast::<HtmlCanvasElement>();
+            animation.borrow_mut().painter = canvas.and_then(|canvas| Painter::new(canvas, layout));
+            draw(&animation);
+        });
+    }
+    {
+        let animation = animation.clone();
+        let inputs = (props.traffic.clone(), props.annotations.clone());
+        use_effect_with(inputs, move |(traffic, annotations)| {
+            animation.borrow_mut().push(traffic, annotations, is_reduced);
+            if animation.borrow().next_frame.is_none() {
+                draw(&animation);
+            }
+        });
+    }
+    {
+        let stage = props.stage.clone();
+        use_effect_with(props.onaction.clone(), move |onaction| {
+            let listener =
+                stage.cast::<Element>().zip(onaction.clone()).map(|(stage, onaction)| {
+                    EventListener::new(&stage.clone(), "pointerup", move |event| {
+                        let point = pointer_position(event.unchecked_ref(), &stage);
+                        let message = animation.borrow().moving_message_at(point);
+                        if let Some(key) = message {
+                            onaction.emit(MessageMsg::Select(key).into());
+                        }
+                    })
+                });
+            move || drop(listener)
+        });
+    }
+
+    html! { <canvas ref={canvas} class="stage__layer stage__canvas" aria-hidden="true" /> }
+}
+
+#[derive(Default)]
+struct Animation {
+    motion: Motion,
+    annotations: Rc<Annotations>,
+    painter: Option<Painter>,
+    picture: Picture,
+    is_running: bool,
+    next_frame: Option<AnimationFrame>,
+}
+
+impl Animation {
+    fn push(&mut self, traffic: &Rc<Traffic>, annotations: &Rc<Annotations>, is_reduced: bool) {
+        let is_on_screen = self.painter.as_ref().is_some_and(Painter::is_on_screen);
+        self.motion.push(Rc::clone(traffic), now_ms(), is_reduced || !is_on_screen);
+        self.annotations = Rc::clone(annotations);
+        self.is_running = traffic.is_running;
+    }
+
+    /// While time is paused, the messages' buttons handle the pointer instead.
+    fn moving_message_at(&self, point: Point) -> Option<MessageKey> {
+        let layout = self.painter.as_ref().filter(|_| self.is_running)?.layout();
+        let is_on_store =
+            layout.places.iter().any(|place| place.center.distance(point) < layout.store_radius);
+        let reach = layout.message_radius() + HIT_MARGIN;
+        self.picture
+            .dots
+            .iter()
+            .filter(|dot| !is_on_store && dot.center.distance(point) < reach)
+            .min_by(|a, b| a.center.distance(point).total_cmp(&b.center.distance(point)))?
+            .key
+    }
+}
+
+/// Draws the current picture, and schedules the next one for as long as anything moves.
+fn draw(shared: &Rc<RefCell<Animation>>) {
+    let animation = &mut *shared.borrow_mut();
+    let Some(painter) = &mut animation.painter else {
+        return;
+    };
+    let real_ms = now_ms();
+    animation.picture = animation.motion.picture(real_ms, painter.layout(), &animation.annotations);
+    painter.paint(&animation.picture, real_ms);
+
+    // The weak reference ends the loop when the component is unmounted.
+    let weak = Rc::downgrade(shared);
+    animation.next_frame = animation.motion.is_animating(real_ms).then(|| {
+        request_animation_frame(move |_| {
+            if let Some(shared) = weak.upgrade() {
+                draw(&shared);
+            }
+        })
+    });
+}

@@ -1,0 +1,89 @@
+//! The old and the new voters during joint consensus, and how far each set is from a majority.
+
+use app_logic::{
+    cluster::voters::{JointSubject, VoterSet},
+    features::stage::{JointScene, Slot},
+    text::format::join_stores,
+};
+use types::id::StoreId;
+use yew::prelude::*;
+
+use crate::hooks::use_translation;
+
+#[derive(Properties, PartialEq)]
+pub(super) struct JointPanelProps {
+    pub joint: JointScene,
+    pub slot: Slot,
+}
+
+#[function_component]
+pub(super) fn JointPanel(props: &JointPanelProps) -> Html {
+    let t = use_translation();
+    let JointScene { voters, progress } = &props.joint;
+    let title = match progress.as_ref().map(|progress| progress.of) {
+        Some(JointSubject::Entry(index)) => {
+            t.tr("joint-entry-on", [("index", index.to_string().into())])
+        }
+        Some(JointSubject::Election(store)) => {
+            t.tr("joint-votes-for", [("store", store.to_string().into())])
+        }
+        None => t.t("joint-consensus"),
+    };
+    let idle = |stores: &[StoreId]| VoterSet {
+        voters: stores.iter().map(|store| (*store, false)).collect(),
+    };
+    let [old, new] = match progress {
+        Some(progress) => progress.sets.clone(),
+        None => [idle(&voters.old), idle(&voters.new)],
+    };
+    let has_progress = progress.is_some();
+    let is_short = props.slot.is_short;
+    html! {
+        <div class={classes!("joint", is_short.then_some("joint--short"))}
+            style={props.slot.rect.style()} data-testid="joint"
+            data-old={join_stores(&voters.old, " ")} data-new={join_stores(&voters.new, " ")}>
+            <span class="joint__title" data-about="joint-consensus">{ title }</span>
+            <VoterRow name="joint-old" set={old} {has_progress} {is_short} />
+            <VoterRow name="joint-new" set={new} {has_progress} {is_short} />
+        </div>
+    }
+}
+
+#[derive(Properties, PartialEq)]
+struct VoterRowProps {
+    /// The locale key of the set's name.
+    name: &'static str,
+    set: VoterSet,
+    has_progress: bool,
+    is_short: bool,
+}
+
+#[function_component]
+fn VoterRow(props: &VoterRowProps) -> Html {
+    let t = use_translation();
+    let set = &props.set;
+    let voters = set.voters.iter().map(|&(store, counts)| {
+        html! {
+            <span class={classes!("joint__voter", counts.then_some("joint__voter--counted"))}
+                data-testid="joint-pip" data-set={props.name}
+                data-store={store.get().to_string()} data-holds={counts.to_string()}>
+                { store.get() }
+            </span>
+        }
+    });
+    let missing = set.missing_for_majority();
+    let verdict = match missing {
+        _ if props.is_short => format!("{}/{}", set.count(), set.voters.len()),
+        0 => t.t("joint-enough"),
+        _ => t.tr("joint-missing", [("count", missing.into())]),
+    };
+    html! {
+        <>
+            <span>{ t.t(props.name) }</span>
+            <span class="joint__voters">if !props.is_short { { for voters } }</span>
+            <span class={if missing == 0 { "joint__enough" } else { "stage__warning" }}>
+                if props.has_progress { { verdict } }
+            </span>
+        </>
+    }
+}

@@ -1,0 +1,126 @@
+//! The menus of the things on the stage.
+
+use app_logic::{Msg, Overlay, commands, features::stage::Scene};
+use types::{id::StoreId, permission::Permission};
+use yew::prelude::*;
+
+use super::{actors::SCHEDULER_ID, link_menu::LinkMenu, message_menu::MessageMenu, store};
+use crate::{
+    features::{bugs::BugSelect, commands::CommandMenuItem},
+    hooks::{use_dispatch, use_selector, use_translation},
+    ui::{Menu, MenuGroup, MenuItem, MenuSeparator},
+};
+
+/// The open menu of a store, a message, a link or the scheduler.
+#[function_component]
+pub fn StageDialogs() -> Html {
+    match *use_selector(|model| model.overlay.clone()) {
+        Some(Overlay::StoreMenu(store)) => html! { <StoreMenu {store} /> },
+        Some(Overlay::MessageMenu(message)) => html! { <MessageMenu {message} /> },
+        Some(Overlay::LinkMenu(links)) => html! { <LinkMenu {links} /> },
+        Some(Overlay::SchedulerMenu) => html! { <SchedulerMenu /> },
+        _ => Html::default(),
+    }
+}
+
+#[derive(Properties, PartialEq)]
+struct StoreProps {
+    store: StoreId,
+}
+
+#[function_component]
+fn StoreMenu(&StoreProps { store }: &StoreProps) -> Html {
+    let t = use_translation();
+    let dispatch = use_dispatch();
+    let title = use_selector(move |model| {
+        Scene::new(model).stores.iter().find(|one| one.id == store).map(|one| one.title_key())
+    });
+    let region = use_selector(|model| model.cluster().region().map(|region| region.id));
+    let is_member = *use_selector(move |model| model.cluster().is_member(store));
+    let can_inject_bugs = *use_selector(|model| {
+        model.session.setup.options.allows(Permission::Bugs) && !model.is_guessing_bug()
+    });
+    let peer_commands =
+        if is_member { commands::PEER_COMMANDS } else { commands::NO_PEER_COMMANDS };
+    let items = |commands: &[&'static commands::StoreCommand]| -> Html {
+        commands
+            .iter()
+            .map(|one| html! { <CommandMenuItem command={one.on(store)} hide_inapplicable=true /> })
+            .collect()
+    };
+
+    html! {
+        <Menu label={store.to_string()} anchor={store::element_id(store)}
+            onclose={dispatch.on(Msg::Close)}>
+            <p class="stage-menu__heading">
+                <b>{ store.to_string() }</b>
+                if let Some(key) = *title { <span class="muted">{ t.t(key) }</span> }
+            </p>
+            { items(commands::COMMON_COMMANDS) }
+            if let Some(region) = *region {
+                <MenuSeparator />
+                <p class="stage-menu__text">
+                    { t.tr("region-here", [("region", region.to_string().into())]) }
+                </p>
+                { items(peer_commands) }
+                if is_member { <MoveReplica {store} /> }
+            }
+            <MenuSeparator />
+            { for commands::STORE_GROUPS.iter().map(|group| html! {
+                <MenuGroup label={t.t(group.label)} icon={group.icon}>
+                    { items(group.commands) }
+                </MenuGroup>
+            }) }
+            if can_inject_bugs {
+                <MenuGroup label={t.t("bugs-label")} icon="shield">
+                    <BugSelect {store} test_id="menu-rules" />
+                </MenuGroup>
+            }
+        </Menu>
+    }
+}
+
+/// Lists the stores to which this store's replica can move.
+#[function_component]
+fn MoveReplica(&StoreProps { store }: &StoreProps) -> Html {
+    let t = use_translation();
+    let dispatch = use_dispatch();
+    let command = commands::MOVE_PEER.on(store);
+    let moves = use_selector(move |model| {
+        let stores =
+            model.availability(command).map(|_| model.cluster().stores()).unwrap_or_default();
+        stores
+            .into_iter()
+            .filter_map(|to| Some((to, model.move_peer_action(store, to).ok()?)))
+            .collect::<Vec<_>>()
+    });
+    if moves.is_empty() {
+        return html! { <CommandMenuItem {command} /> };
+    }
+    html! {
+        <MenuGroup label={t.t("region-move")} icon={commands::MOVE_PEER.icon}
+            test_id="menu-move-peer">
+            { for moves.iter().map(|(to, action)| html! {
+                <MenuItem test_id={format!("menu-move-peer-{}", to.get())}
+                    onclick={dispatch.on(Msg::Act(action.clone()))}>
+                    { to.to_string() }
+                </MenuItem>
+            }) }
+        </MenuGroup>
+    }
+}
+
+#[function_component]
+fn SchedulerMenu() -> Html {
+    let t = use_translation();
+    let dispatch = use_dispatch();
+    html! {
+        <Menu label={t.t("scheduler-title")} anchor={SCHEDULER_ID}
+            onclose={dispatch.on(Msg::Close)}>
+            <p class="stage-menu__heading"><b>{ t.t("scheduler-title") }</b></p>
+            { for commands::SCHEDULER_COMMANDS.iter().map(|one| html! {
+                <CommandMenuItem command={one.command()} />
+            }) }
+        </Menu>
+    }
+}

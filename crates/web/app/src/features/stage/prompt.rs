@@ -1,0 +1,91 @@
+use app_logic::{
+    Msg,
+    features::stage::{NetworkMsg, Prompt, Rect, Tool},
+};
+use wasm_bindgen::JsCast;
+use web_sys::HtmlElement;
+use yew::prelude::*;
+
+use crate::{
+    hooks::use_translation,
+    platform::browser::document,
+    ui::{Button, Variant},
+};
+
+const CONFIRM_ID: &str = "tool-confirm";
+
+#[derive(Properties, PartialEq)]
+pub(super) struct ToolPromptProps {
+    pub prompt: Prompt,
+    pub rect: Rect,
+    pub onaction: Callback<Msg>,
+}
+
+/// Asks for the target of the active tool, and offers a default.
+#[function_component]
+pub(super) fn ToolPrompt(props: &ToolPromptProps) -> Html {
+    let ToolPromptProps { prompt, onaction, .. } = props;
+    let t = use_translation();
+    use_effect_with(prompt.tool, |_| focus_confirm_button());
+
+    let name = match prompt.tool {
+        Tool::Partition => "partition",
+        Tool::Voters => "voters",
+        Tool::Select | Tool::Pick(_) => "pick",
+    };
+    let problem = prompt.problem.map(|reason| AttrValue::from(t.t(reason.key())));
+    let hint = prompt.warning().map_or_else(|| t.translate(&prompt.hint), |why| t.t(why.key()));
+    // Enter confirms everywhere else. Here it must press the focused button, which may be Cancel.
+    let onkeydown = |event: KeyboardEvent| {
+        if event.key() == "Enter" {
+            event.stop_propagation();
+        }
+    };
+    html! {
+        <div class="prompt" style={props.rect.style()} role="group" data-testid="prompt"
+            aria-labelledby="tool-hint" {onkeydown}>
+            <div class="prompt__card">
+                <p id="tool-hint" role="status" data-testid={format!("{name}-change")}
+                    class={classes!("prompt__hint", prompt.warning().map(|_| "stage__warning"))}>
+                    { hint }
+                </p>
+                <Button id={CONFIRM_ID} variant={Variant::Primary} small=true
+                    test_id={format!("{name}-apply")} disabled_reason={problem.clone()}
+                    onclick={onaction.reform(|_| NetworkMsg::ApplyTool.into())}>
+                    { t.translate(&prompt.action) }<kbd class="prompt__key">{ "Enter" }</kbd>
+                </Button>
+                if prompt.tool == Tool::Partition {
+                    <Button small=true test_id="partition-one-way" disabled_reason={problem.clone()}
+                        title={t.t("partition-one-way-explained")}
+                        onclick={onaction.reform(|_| NetworkMsg::Partition { one_way: true }.into())}>
+                        { t.t("partition-one-way") }
+                    </Button>
+                }
+                <Button small=true variant={Variant::Quiet} test_id={format!("{name}-cancel")}
+                    onclick={onaction.reform(|_| NetworkMsg::SelectTool(Tool::Select).into())}>
+                    { t.t("partition-cancel") }
+                </Button>
+            </div>
+        </div>
+    }
+}
+
+/// Moves the focus to the prompt, and returns the function that moves it back when the tool ends.
+fn focus_confirm_button() -> impl FnOnce() {
+    let previous = document().active_element();
+    focus(document().get_element_by_id(CONFIRM_ID));
+    move || {
+        let is_unclaimed = document().active_element() == document().body().map(Into::into);
+        let is_confirm =
+            document().active_element().is_some_and(|active| active.id() == CONFIRM_ID);
+        if is_unclaimed || is_confirm {
+            focus(previous);
+        }
+    }
+}
+
+fn focus(element: Option<web_sys::Element>) {
+    if let Some(element) = element.as_ref().and_then(JsCast::dyn_ref::<HtmlElement>) {
+        let _ = element.focus();
+    }
+}

@@ -1,0 +1,247 @@
+use std::rc::Rc;
+
+use app_logic::{
+    Msg, Overlay,
+    commands::DisabledReason,
+    features::stage::{Layout, NetworkMsg, Rect, Selection, Severity, Shape, StoreScene, Tool},
+    features::{checks::violation::Mark, inspector::StoreMsg},
+    text::{Locale, variants},
+};
+use types::id::StoreId;
+use yew::prelude::*;
+
+use crate::{
+    features::term_class,
+    hooks::use_translation,
+    ui::{Icon, focus::move_with_arrows},
+};
+
+/// The ID of a store's button, to which menus are anchored.
+pub(super) fn element_id(store: StoreId) -> String {
+    format!("store-{}", store.get())
+}
+
+pub(super) const fn severity_class(severity: Severity) -> Option<&'static str> {
+    match severity {
+        Severity::Normal => None,
+        Severity::Warning => Some("stage__warning"),
+        Severity::Danger => Some("stage__danger"),
+    }
+}
+
+#[derive(Properties, PartialEq)]
+pub(super) struct StoresProps {
+    pub layout: Rc<Layout>,
+    pub stores: Vec<StoreScene>,
+    pub selection: Rc<Selection>,
+    pub menu_button: Option<Rect>,
+    pub onaction: Callback<Msg>,
+}
+
+/// The stores with their labels, and the button for the menu of the selected store.
+#[function_component]
+pub(super) fn Stores(props: &StoresProps) -> Html {
+    let StoresProps { layout, stores, selection, onaction, .. } = props;
+    let t = use_translation();
+    let prompt = selection.prompt.as_ref();
+    let tool = prompt.map_or(Tool::Select, |prompt| prompt.tool);
+    let tab_stop = stores
+        .iter()
+        .find(|store| Some(store.id) == selection.store)
+        .or(stores.first())
+        .map(|store| store.id);
+
+    let buttons = stores.iter().zip(&layout.places).map(|(store, place)| {
+        let is_pressed = match prompt {
+            Some(prompt) => prompt.chosen.contains(&store.id),
+            None => selection.store == Some(store.id),
+        };
+        html! {
+            <StoreButton key={store.id.get()} store={store.clone()} rect={layout.store_rect(place)}
+                {tool} {is_pressed} is_tab_stop={tab_stop == Some(store.id)} onaction={onaction}
+                refusal={prompt.and_then(|prompt| prompt.refusal(store.id))} />
+        }
+    });
+    let labels = stores.iter().zip(&layout.places).filter_map(|(store, place)| {
+        Some(html! {
+            <StoreLabel key={store.id.get()} store={store.clone()} rect={place.label?}
+                is_on_left={layout.is_on_left(place)} />
+        })
+    });
+    let group = use_node_ref();
+    let node = group.clone();
+    let onkeydown = move |event: KeyboardEvent| {
+        // Space toggles playback elsewhere. With a tool, it must choose the focused store.
+        let is_choice = tool != Tool::Select && event.key() == " ";
+        if is_choice || move_with_arrows(&event, &node, "button").is_some() {
+            event.stop_propagation();
+        }
+    };
+
+    html! {
+        <>
+            <div ref={group} role="toolbar" aria-label={t.t("stage-stores")} {onkeydown}>
+                { for buttons }
+            </div>
+            <div aria-hidden="true">{ for labels }</div>
+            if let Some((store, rect)) = selection.store.zip(props.menu_button) {
+                <button type="button" class="stage__menu-button" data-testid="store-menu"
+                    style={rect.style()} aria-haspopup="dialog"
+                    aria-label={t.tr("store-menu", [("store", store.to_string().into())])}
+                    title={t.tr("store-menu", [("store", store.to_string().into())])}
+                    onclick={onaction.reform(move |event| open_menu(store, &event))}>
+                    <svg viewBox="0 0 16 16" aria-hidden="true"><path d="M3 8h0M8 8h0M13 8h0" /></svg>
+                </button>
+            }
+        </>
+    }
+}
+
+fn open_menu(store: StoreId, event: &MouseEvent) -> Msg {
+    event.prevent_default();
+    Msg::Open(Overlay::StoreMenu(store))
+}
+
+#[derive(Properties, PartialEq)]
+struct StoreButtonProps {
+    store: StoreScene,
+    rect: Rect,
+    tool: Tool,
+    is_pressed: bool,
+    is_tab_stop: bool,
+    /// Why the active tool does not apply to this store.
+    refusal: Option<DisabledReason>,
+    onaction: Callback<Msg>,
+}
+
+#[function_component]
+fn StoreButton(props: &StoreButtonProps) -> Html {
+    let StoreButtonProps { store, tool, onaction, .. } = props;
+    let t = use_translation();
+    let id = store.id;
+    let shape: &str = store.shape.into();
+    let class = classes!(
+        "store",
+        format!("store--{shape}"),
+        term_class(store.term),
+        props.refusal.map(|_| "store--ineligible"),
+        store.mark.map(|mark| match mark {
+            Mark::Violation => "store--violation",
+            Mark::Difference => "store--different",
+        }),
+    );
+    let term = t.tr("store-term", [("term", store.term.get().to_string().into())]);
+    let detail = match store.shape {
+        Shape::Down => Some(t.t(store.title_key())),
+        Shape::Empty => None,
+        _ => Some(term),
+    };
+    let description = describe(store, props.refusal, &t);
+    let badge = store.notes.iter().find_map(|note| Some((note.icon?, note.severity)));
+    let onfocus =
+        matches!(tool, Tool::Pick(_)).then(|| onaction.reform(move |_| NetworkMsg::Aim(id).into()));
+    let ondblclick = (*tool == Tool::Select)
+        .then(|| onaction.reform(move |_| StoreMsg::CrashOrStart(id).into()));
+
+    html! {
+        <button type="button" id={element_id(id)} {class} style={props.rect.style()}
+            tabindex={if props.is_tab_stop { "0" } else { "-1" }} title={description.clone()}
+            aria-pressed={props.is_pressed.to_string()}
+            data-testid="store" data-store={id.get().to_string()} data-role={store.role}
+            data-life={variants::process_state_name(&store.status)}
+            data-term={store.term.get().to_string()} data-last={store.last.to_string()}
+            data-vote={store.vote.map(|vote| vote.get().to_string()).unwrap_or_default()}
+            data-commit={store.commit.to_string()} data-applied={store.applied.to_string()}
+            onclick={onaction.reform(move |_| StoreMsg::Select(Some(id)).into())}
+            oncontextmenu={onaction.reform(move |event| open_menu(id, &event))}
+            {onfocus} {ondblclick}>
+            <StoreShape shape={store.shape} />
+            if store.shape == Shape::Leader {
+                <Icon name="crown" class="store__crown" />
+            }
+            <span class="store__name">{ id.to_string() }</span>
+            if let Some(detail) = detail {
+                <span class="store__detail">{ detail }</span>
+            }
+            <span class="visually-hidden">{ description }</span>
+            if let Some(votes) = store.votes {
+                <span class="store__votes" aria-hidden="true">
+                    { format!("{}/{}", votes.granted, votes.voters) }
+                </span>
+            } else if let Some((icon, severity)) = badge {
+                <span class={classes!("store__badge", severity_class(severity))}>
+                    <Icon name={icon} />
+                </span>
+            }
+        </button>
+    }
+}
+
+/// The store's role and all its notes, also those for which the label has no room.
+fn describe(store: &StoreScene, refusal: Option<DisabledReason>, locale: &Locale) -> String {
+    let mut parts = vec![locale.t(store.title_key())];
+    parts.extend(store.notes.iter().map(|note| locale.translate(&note.text)));
+    parts.extend(refusal.map(|reason| locale.t(reason.key())));
+    parts.join(" · ")
+}
+
+#[derive(Properties, PartialEq)]
+struct StoreShapeProps {
+    shape: Shape,
+}
+
+/// The outline of a store. The canvas draws the election timer over its track.
+#[function_component]
+fn StoreShape(props: &StoreShapeProps) -> Html {
+    let outline = match props.shape {
+        Shape::Leader => html! {
+            <path class="store__hexagon" d="M0-35 30.3-17.5v35L0 35l-30.3-17.5v-35z" />
+        },
+        Shape::Learner => html! {
+            <rect class="store__square" x="-29" y="-29" width="58" height="58" rx="10" />
+        },
+        Shape::Empty | Shape::Down => html! { <circle class="store__outline" r="34" /> },
+        Shape::Follower | Shape::Candidate | Shape::PreCandidate => html! {
+            <circle class="store__track" r="33.5" />
+        },
+    };
+    html! {
+        <svg class="store__shape" viewBox="-36 -36 72 72" aria-hidden="true">
+            { outline }
+            if matches!(props.shape, Shape::Candidate | Shape::PreCandidate) {
+                <path class="store__diamond" d="M0-30 30 0 0 30-30 0z" />
+            }
+        </svg>
+    }
+}
+
+#[derive(Properties, PartialEq)]
+struct StoreLabelProps {
+    store: StoreScene,
+    rect: Rect,
+    is_on_left: bool,
+}
+
+#[function_component]
+fn StoreLabel(props: &StoreLabelProps) -> Html {
+    let t = use_translation();
+    let store = &props.store;
+    let class = classes!(
+        "store-label",
+        props.is_on_left.then_some("store-label--left"),
+        (store.shape == Shape::Leader).then_some("store-label--leader"),
+    );
+    html! {
+        <div {class} style={props.rect.style()} data-store={store.id.get().to_string()}>
+            <span class="stage__label store-label__role" data-about={store.title_key()}>
+                { t.t(store.title_key()) }
+            </span>
+            if let Some(note) = store.notes.first() {
+                <span class={classes!("stage__label", severity_class(note.severity))}
+                    data-testid={note.id} title={t.translate(&note.text)}>
+                    { t.translate(&note.text) }
+                </span>
+            }
+        </div>
+    }
+}
