@@ -1,30 +1,8 @@
 //! Tests that form fields show the current state of the cluster.
 
-use types::{action::Action, id::StoreId};
 use wasm_bindgen_test::wasm_bindgen_test;
 
-use crate::page::{Page, by, store_selector};
-
-#[wasm_bindgen_test]
-async fn bug_dropdown_follows_selected_store() {
-    const BUG: &str = "multiple_votes_per_term";
-    let mut page = Page::with_leader("stores=3").await;
-    let [first, second] = [1, 2].map(StoreId::new);
-    let inject = |name: Option<String>| Action::Rule { store: first, name };
-    let dropdown = by("inspector-rules");
-    page.click(&store_selector(first)).await;
-    page.click(&by("tab-store")).await;
-    page.fill(&dropdown, BUG).await;
-    assert_eq!(page.take_actions(), [inject(Some(BUG.to_owned()))]);
-
-    page.click(&store_selector(second)).await;
-    assert_eq!(page.input_value(&dropdown), "");
-    page.click(&store_selector(first)).await;
-    assert_eq!(page.input_value(&dropdown), BUG);
-
-    page.fill(&dropdown, "").await;
-    assert_eq!(page.take_actions(), [inject(None)]);
-}
+use crate::page::{Page, by};
 
 #[wasm_bindgen_test]
 async fn new_cluster_form_reflects_preset_and_store_count() {

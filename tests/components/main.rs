@@ -10,20 +10,25 @@ mod fake_conductor;
 mod page;
 
 // mod checks;
+mod client;
 // mod commands;
 mod errors;
+mod events;
 // mod finder;
 // mod first_visit;
 // mod forms;
+mod inspector;
 // mod lessons;
+mod logs;
 mod message_menu;
 mod network;
 // mod operations;
 // mod recovery;
 // mod regions;
 // mod report;
+mod side_panel;
 mod stage;
 mod store_state;
-// mod workloads;
+mod workloads;
 
 wasm_bindgen_test::wasm_bindgen_test_configure!(run_in_browser);

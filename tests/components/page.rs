@@ -375,6 +375,11 @@ impl Page {
         }
     }
 
+    pub(crate) fn focus(&self, selector: &str) {
+        let element: HtmlElement = self.find(selector).unchecked_into();
+        element.focus().expect("the element can be focused");
+    }
+
     /// Presses a key on the focused element, or on the page. Default actions, such as activating a
     /// button, do not run.
     pub(crate) async fn press(&mut self, key: &str) {

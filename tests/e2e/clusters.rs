@@ -237,7 +237,12 @@ async fn full_storage_allows_reads_and_exports() -> Result<()> {
         .await?;
         server.reconfigure(Hosting::default());
         page.click(&by("banner-retry")).await?;
-        page.wait_for_data(&by("disks"), "value", "indexeddb").await?;
+        let read_disks = "return document.documentElement.dataset.disks ?? ''";
+        until("the disks are in IndexedDB", TIMEOUT, || async {
+            let disks: Option<String> = page.eval(read_disks, &[]).await.ok();
+            Ok(disks.filter(|disks| disks == "indexeddb").map(drop))
+        })
+        .await?;
         page.wait_until_open().await?;
         page.wait_for_leader().await?;
         ensure!(page.get("kept").await?.as_deref() == Some("1"));

@@ -62,11 +62,11 @@ fn to_hex(bytes: &[u8]) -> String {
     bytes.iter().map(|byte| format!("{byte:02x}")).collect()
 }
 
-/// Reads the storage tab of a store from top to bottom. The list renders only its visible rows.
+/// Reads all rows in the *Disk* tab of a store.
 async fn read_inspector_rows(page: &Page, store: StoreId) -> Result<Vec<InspectorRow>> {
     page.click(&by("store").with("store", &store.get().to_string())).await?;
     page.wait_for_data(&by("inspector"), "store", &store.get().to_string()).await?;
-    page.click(&by("tab-storage")).await?;
+    page.click(&by("tab-disk")).await?;
     // Read the list and its rows in a single script call, because the page may render between two
     // calls.
     let script = "
@@ -74,9 +74,7 @@ async fn read_inspector_rows(page: &Page, store: StoreId) -> Result<Vec<Inspecto
         if (!list) return [0, []];
         const rows = Array.from(list.querySelectorAll('[data-testid=row]'),
             (row) => Object.assign({}, row.dataset));
-        // Start over at the end, because rows are missed if the page renders late.
-        const isAtEnd = list.scrollTop + list.clientHeight >= list.scrollHeight - 1;
-        list.scrollTop = isAtEnd ? 0 : list.scrollTop + 60;
+        document.querySelector('[data-testid=show-more]')?.click();
         return [Number(list.dataset.count), rows];";
     let found: RefCell<BTreeMap<(usize, String), InspectorRow>> = RefCell::default();
     until(format!("all rows of {store} were shown"), TIMEOUT, || async {

@@ -33,7 +33,8 @@ async fn paused_joint_consensus_survives_reloads() -> Result<()> {
         press(&page, "j1245\u{e007}").await?;
         page.find(&by("joint")).await?;
         wait_until_saved(&page, page.pause().await?.now).await?;
-        page.click(&by("tab-log")).await?;
+        page.click(&by("tab-store")).await?;
+        page.click(&by("section-log")).await?;
         let before = read_store_attributes(&page).await?;
         for _ in 0..2 {
             reload_page(&page).await?;

@@ -70,7 +70,7 @@ async fn hung_leader_does_not_block_cluster_or_page() -> Result<()> {
         page.inject_fault(Hook::BusyLoop { store, ms: HANG_MS, then_write: false }).await?;
         // The page handles input and renders during the hang. The list of events shows the reason
         // for the election.
-        page.click(&by("dock-events")).await?;
+        page.click(&by("tab-events")).await?;
         let reason = by("late").with("store", &store.get().to_string());
         page.find(&reason).await?;
         page.wait_for_frame("another store is the leader", |frame| {

@@ -25,7 +25,7 @@ use crate::{
             ClusterMsg,
             appearance::{Lang, Theme},
         },
-        side_panel::{SidePanelMsg, Tab},
+        side_panel::Tab,
         stage::{NetworkMsg, Tool},
     },
     fixtures::frame,
@@ -224,10 +224,8 @@ fn rejected_command_shows_error_in_form() {
 fn inspector_defaults_to_leader_and_polls_periodically() {
     let mut state = opened_page();
     assert_eq!(state.stage.selected, Some(StoreId::new(1)));
-    state.overlay = Some(Overlay::StoreMenu(StoreId::new(1)));
     state.inspector.sections.insert(Section::Process);
-    let effects = state.update(Event::Msg(SidePanelMsg::Open(Tab::Store).into()), 5_000.0);
-    assert_eq!(state.overlay, None);
+    let effects = state.update(Event::Msg(StoreMsg::Watch(Some(Tab::Store)).into()), 5_000.0);
     let queries: Vec<_> = sent_messages(&effects)
         .into_iter()
         .map(|message| match message {
@@ -298,12 +296,12 @@ fn generated_cluster_name_is_written_to_url() {
 #[test]
 fn hidden_inspector_sends_no_queries() {
     let mut state = opened_page();
+    dispatch(&mut state, StoreMsg::Watch(Some(Tab::Store)).into());
     assert_eq!(state.update(Event::Tick, 5_000.0), [], "the summary comes from the frame");
     state.inspector.sections.insert(Section::Log);
-    dispatch(&mut state, SidePanelMsg::Open(Tab::Client).into());
+    dispatch(&mut state, StoreMsg::Watch(None).into());
     assert_eq!(state.update(Event::Tick, 10_000.0), []);
-    let effects = dispatch(&mut state, StoreMsg::Select(Some(StoreId::new(2))).into());
-    assert_eq!(state.side_panel.tab, Some(Tab::Store));
+    let effects = dispatch(&mut state, StoreMsg::Watch(Some(Tab::Store)).into());
     assert_eq!(sent_messages(&effects).len(), 1);
 }
 

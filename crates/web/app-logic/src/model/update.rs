@@ -12,12 +12,7 @@ impl Model {
     /// Handles an event at real time `real_ms`, in milliseconds, and returns the effects to
     /// perform.
     pub fn update(&mut self, event: Event, real_ms: f64) -> Vec<Effect> {
-        let was_inspector_hidden = !self.shows_inspector();
         let mut effects = self.handle_event(event, real_ms);
-        if was_inspector_hidden {
-            // Refresh an inspector that has just appeared. A paused cluster sends no frame for it.
-            effects.extend(self.poll_inspector(real_ms));
-        }
         // Send this first, because the lab worker needs the selected server to handle a seek.
         if let Some(change) = self.sync_lab_worker() {
             effects.insert(0, change);
@@ -118,7 +113,7 @@ impl Model {
             Msg::Client(msg) => self.update_client(msg),
             Msg::Cluster(msg) => self.update_cluster(msg),
             Msg::Dock(msg) => self.update_dock(msg, real_ms),
-            Msg::SidePanel(msg) => side_panel::update(self, msg, real_ms),
+            Msg::SidePanel(msg) => side_panel::update(self, msg),
             Msg::Events(msg) => {
                 self.event_filter.update(msg);
                 Vec::new()

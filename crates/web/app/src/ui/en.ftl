@@ -1,3 +1,5 @@
 close = Close
 
 cancel = Cancel
+
+show-more = Show more

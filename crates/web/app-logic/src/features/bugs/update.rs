@@ -109,8 +109,7 @@ impl Model {
         let (tab, section) = match bug.demo.panel.as_str() {
             "client" => (Tab::Client, None),
             "storage" => (Tab::Disk, None),
-            "log" if self.window.small => (Tab::Logs, None),
-            "log" => (Tab::Store, Some(Section::Log)),
+            "log" => (Tab::Logs, None),
             "raft" => (Tab::Store, Some(Section::Raft)),
             "store" => (Tab::Store, Some(Section::Regions)),
             _ => return,

@@ -80,6 +80,21 @@ pub enum Field {
 }
 
 impl Field {
+    /// The locale key of the field's name.
+    #[must_use]
+    pub const fn label(self) -> &'static str {
+        match self {
+            Self::Key => "client-key-hint",
+            Self::Value => "client-value-hint",
+            Self::Expected => "client-expected-hint",
+            Self::End => "client-end-hint",
+            Self::Limit => "client-limit-hint",
+            Self::Family => "client-family",
+            Self::Via => "client-via",
+            Self::Replica => "client-replica",
+        }
+    }
+
     /// The command to send when the user presses Enter in this field. Only the value fields trigger
     /// a write.
     #[must_use]

@@ -56,7 +56,7 @@ impl OperationView {
     }
 
     fn new(model: &Model, frame: &Frame, operation: &OperationFrame) -> Self {
-        let is_lost = false;
+        let is_lost = frame.is_lost(operation.id);
         let (outcome, status) = match &operation.state {
             _ if is_lost => (Outcome::Failed, Message::new("result-lost").into()),
             OperationState::Open => {
@@ -87,7 +87,7 @@ impl OperationView {
 
 fn describe_wait(model: &Model, frame: &Frame, operation: &OperationFrame) -> Message {
     let key = operation.command.key();
-    let frozen = frame.regions.iter().find(|entry| entry.region.contains(key));
+    let frozen = frame.regions.iter().find(|entry| entry.is_frozen && entry.region.contains(key));
     match (frozen, operation.asked) {
         (Some(entry), _) if operation.sendings > 1 => {
             Message::new("result-merging").with("region", entry.region.id.to_string())
@@ -218,6 +218,7 @@ mod tests {
             size: None,
             learners: Vec::new(),
             joint: None,
+            is_frozen: true,
         });
         assert_eq!(status(&frame), "retrying: R1 is merging");
     }

@@ -81,6 +81,8 @@ impl Section {
 pub struct Inspector {
     /// The open sections.
     pub sections: BTreeSet<Section>,
+    /// The tab that shows the store, or `None` while the inspector is hidden.
+    visible_tab: Option<Tab>,
     /// The state that the store last reported.
     pub view: Option<Box<StoreView>>,
     /// The disk rows that the store last reported.
@@ -102,9 +104,10 @@ impl Inspector {
         self.sections.contains(&section)
     }
 
-    /// Clears the store's data but keeps the open sections.
+    /// Clears the store's data but keeps what is open.
     pub fn clear(&mut self) {
-        *self = Self { sections: std::mem::take(&mut self.sections), ..Self::default() };
+        let sections = std::mem::take(&mut self.sections);
+        *self = Self { sections, visible_tab: self.visible_tab, ..Self::default() };
     }
 
     /// Makes the next poll due at once.

@@ -55,25 +55,32 @@ impl StoreHeader {
 }
 
 fn badges(model: &Model, store: &StoreFrame) -> Vec<Badge> {
-    let badge = |icon, label: &'static str| Badge {
+    let badge = |icon, label, explanation: &'static str| Badge {
         icon,
         label,
-        explanation: Message::new(format!("{label}-explained")).with("store", store.id.to_string()),
+        explanation: Message::new(explanation).with("store", store.id.to_string()),
     };
+    let worker = badge(None, "badge-worker", "badge-worker-explained");
+    let memory = badge(Some("memory"), "badge-memory", "badge-memory-explained");
     let (process, disk) = match &model.session.storage.disks {
-        _ if model.session.shows_recording() => return vec![badge(None, "badge-recording")],
+        _ if model.session.shows_recording() => {
+            return vec![badge(None, "badge-recording", "badge-recording-explained")];
+        }
         None => return Vec::new(),
-        Some(DiskKind::IndexedDb) => ("badge-worker", badge(Some("disk"), "badge-indexeddb")),
-        Some(DiskKind::Memory { .. }) => ("badge-worker", badge(Some("memory"), "badge-memory")),
-        Some(DiskKind::Simulated) => ("badge-simulated", badge(Some("memory"), "badge-memory")),
+        Some(DiskKind::IndexedDb) => {
+            (worker, badge(Some("disk"), "badge-indexeddb", "badge-indexeddb-explained"))
+        }
+        Some(DiskKind::Memory { .. }) => (worker, memory),
+        Some(DiskKind::Simulated) => {
+            (badge(None, "badge-simulated", "badge-simulated-explained"), memory)
+        }
     };
-    let process = if is_alive(&store.status) {
-        badge(None, process)
+    if is_alive(&store.status) {
+        vec![process, disk]
     } else {
-        let label = variants::process_state_key(&store.status);
-        Badge { icon: Some("power"), label, explanation: Message::new(label) }
-    };
-    vec![process, disk]
+        let status = variants::process_state_key(&store.status);
+        vec![badge(Some("power"), status, status), disk]
+    }
 }
 
 fn question(store: &StoreFrame) -> &'static str {
@@ -147,7 +154,7 @@ fn summary_fields(store: &StoreFrame) -> Vec<Field> {
             .explained_by(WhyTopic::Entry(store.id, store.commit)),
         Field::new("field-applied", store.applied),
     ];
-    if false {
+    if store.is_frozen {
         fields.push(Field::new("field-merge", "frozen").shown_as(Message::new("merge-frozen")));
     }
     fields

@@ -12,6 +12,7 @@ use super::{details::describe_range, selected_peer, selected_store, selected_vie
 use crate::{
     Model,
     cluster::is_alive,
+    features::logs::labels,
     text::{
         Arg, Message,
         format::{display_bytes, display_key, truncate},
@@ -61,7 +62,7 @@ impl LogTable {
         let entries = peer.log.iter().rev().take(limit).map(|view| LogTableEntry {
             index: view.entry.index,
             term: view.entry.term,
-            text: describe_entry(view),
+            text: describe_entry(store, view),
             replication: replication(model, store, peer, view.entry.index),
         });
         Some(Self {
@@ -73,7 +74,7 @@ impl LogTable {
     }
 }
 
-fn describe_entry(view: &LogEntryView) -> Arg {
+fn describe_entry(store: &StoreFrame, view: &LogEntryView) -> Arg {
     let message = match &view.proposal {
         Some(Proposal::Request(request)) => {
             return truncate(&variants::command_text(&request.command), MAX_TEXT_CHARS).into();
@@ -91,7 +92,17 @@ fn describe_entry(view: &LogEntryView) -> Arg {
             Message::new("entry-commit-merge").with("region", merge.source.id.to_string())
         }
         Some(Proposal::RollbackMerge { .. }) => Message::new("entry-rollback-merge"),
-        None => Message::new(variants::entry_kind_key(view.entry.kind)),
+        None => {
+            // The frame says which member changes, but may already have another entry here.
+            let is_in_frame = store
+                .entries
+                .iter()
+                .any(|entry| entry.index == view.entry.index && entry.term == view.entry.term);
+            match store.summary(view.entry.index) {
+                Some(summary) if is_in_frame => return labels::full(summary),
+                _ => Message::new(variants::entry_kind_key(view.entry.kind)),
+            }
+        }
     };
     message.into()
 }

@@ -5,12 +5,8 @@ use types::{action::Action, frame::ProcessStatus, id::StoreId};
 use crate::{
     Effect, Model, Overlay,
     cluster::is_alive,
-    features::{
-        inspector::Section,
-        side_panel::{self, Tab},
-        stage::Tool,
-    },
-    session::{Phase, options::Part, requests::Purpose},
+    features::{inspector::Section, side_panel::Tab, stage::Tool},
+    session::{Phase, requests::Purpose},
 };
 
 /// A user action on a store.
@@ -29,6 +25,8 @@ pub enum StoreMsg {
     ShowSection(StoreId, Section),
     /// Expands or collapses a section of the *Store* tab.
     ToggleSection(Section),
+    /// The *Store* or the *Disk* tab has appeared, or neither is visible any more.
+    Watch(Option<Tab>),
 }
 
 impl Model {
@@ -55,6 +53,12 @@ impl Model {
             StoreMsg::ShowSection(store, section) => {
                 self.inspector.sections = [section].into();
                 self.update_store(StoreMsg::Inspect(store, Tab::Store), real_ms)
+            }
+            StoreMsg::Watch(tab) => {
+                self.inspector.visible_tab = tab;
+                self.inspector.clear();
+                self.inspector.refresh();
+                self.poll_inspector(real_ms)
             }
             StoreMsg::ToggleSection(section) => {
                 if !self.inspector.sections.remove(&section) {
@@ -90,33 +94,21 @@ impl Model {
         self.poll_inspector(real_ms)
     }
 
-    /// Whether the *Store* or the *Disk* tab is visible.
-    pub(crate) fn shows_inspector(&self) -> bool {
-        if self.presenter.on {
-            false
-        } else if self.session.setup.embed && !self.has_side_panel() {
-            self.session.setup.options.shows(Part::Inspector)
-        } else {
-            let is_open = matches!(side_panel::shown_tab(self), Some(Tab::Store | Tab::Disk));
-            is_open && self.demo.comparison.is_none()
-        }
-    }
-
     /// Sends the inspector's queries that are due.
     pub(crate) fn poll_inspector(&mut self, real_ms: f64) -> Vec<Effect> {
         let (Some(store), Some(frame)) = (self.stage.selected, &self.session.frame) else {
             return Vec::new();
         };
-        if !self.shows_inspector() || self.session.phase != Phase::Open {
+        let Some(tab) = self.inspector.visible_tab.filter(|_| self.session.phase == Phase::Open)
+        else {
             return Vec::new();
-        }
+        };
         let alive = |status: &ProcessStatus| u64::from(is_alive(status));
         let process = self
             .cluster()
             .store(store)
             .map_or(0, |store| 2 * store.incarnation.get() + alive(&store.status));
         let version = (frame.event, process);
-        let tab = self.side_panel.tab.unwrap_or(Tab::Store);
         let due = self.inspector.due_queries(store, tab, version, real_ms);
         let send = |query| {
             let id = self.session.new_request(Purpose::Inspect);

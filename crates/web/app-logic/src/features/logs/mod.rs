@@ -1,3 +1,13 @@
 //! The logs of a region's peers, side by side.
 
+mod columns;
+pub(crate) mod labels;
 pub mod log;
+#[cfg(test)]
+mod tests;
+mod view;
+
+pub use self::{
+    columns::{Columns, Direction, EntryId, Space},
+    view::{Cell, LogEntry, LogRow, LogsView, Progress, Standing},
+};

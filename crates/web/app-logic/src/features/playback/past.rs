@@ -556,7 +556,7 @@ impl Model {
             if let Some(at) = self.session.setup.options.at.take() {
                 effects.extend(self.go_to(Goal::Time(at)));
             }
-            if self.window.small && self.session.is_log_scenario() {
+            if self.session.is_log_scenario() {
                 self.side_panel.open(Tab::Logs);
             }
         }

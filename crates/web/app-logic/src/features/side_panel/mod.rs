@@ -6,11 +6,7 @@ mod view;
 
 use serde::{Deserialize, Serialize};
 
-pub use self::{
-    dock::DockMsg,
-    statistics::run_statistics,
-    view::{SidePanelView, shown_tab},
-};
+pub use self::{dock::DockMsg, statistics::run_statistics, view::SidePanelView};
 use crate::{
     Effect, Model,
     features::timeline::{message_filter::MessageFilter, viewport::Viewport},
@@ -98,12 +94,11 @@ impl Tab {
     }
 }
 
-pub(crate) fn update(model: &mut Model, msg: SidePanelMsg, real_ms: f64) -> Vec<Effect> {
+pub(crate) fn update(model: &mut Model, msg: SidePanelMsg) -> Vec<Effect> {
     model.side_panel.tab = match msg {
         SidePanelMsg::Open(tab) => Some(tab),
         SidePanelMsg::Close => None,
     };
     model.overlay = None;
-    model.inspector.refresh();
-    model.poll_inspector(real_ms)
+    Vec::new()
 }

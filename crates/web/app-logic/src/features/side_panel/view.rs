@@ -16,12 +16,16 @@ pub struct SidePanelView {
 
 impl SidePanelView {
     #[must_use]
-    pub fn new(model: &Model) -> Self {
-        let selected = shown_tab(model);
+    pub fn new(model: &Model, is_phone: bool) -> Self {
+        let is_sheet = is_phone || model.has_side_panel();
+        let tabs: Vec<Tab> =
+            Tab::ALL.into_iter().filter(|tab| is_offered(model, *tab, is_phone)).collect();
+        let default = tabs.first().copied().filter(|_| !is_sheet);
+        let selected = model.side_panel.tab.filter(|tab| tabs.contains(tab)).or(default);
         Self {
-            tabs: Tab::ALL.into_iter().filter(|tab| is_offered(model, *tab)).collect(),
+            tabs,
             selected,
-            is_sheet: is_sheet(model),
+            is_sheet,
             has_several_regions: model
                 .session
                 .frame
@@ -32,28 +36,11 @@ impl SidePanelView {
     }
 }
 
-/// The tab whose content is visible, or `None` while the sheet is closed.
-#[must_use]
-pub fn shown_tab(model: &Model) -> Option<Tab> {
-    let chosen = model.side_panel.tab.filter(|tab| is_offered(model, *tab));
-    if chosen.is_some() || is_sheet(model) {
-        chosen
-    } else if is_offered(model, Tab::Start) {
-        Some(Tab::Start)
-    } else {
-        Some(Tab::Store)
-    }
-}
-
-fn is_sheet(model: &Model) -> bool {
-    model.window.small || model.has_side_panel()
-}
-
-fn is_offered(model: &Model, tab: Tab) -> bool {
+fn is_offered(model: &Model, tab: Tab, is_phone: bool) -> bool {
     match tab {
         Tab::Start => model.shows_welcome(),
         // Wider layouts always show the logs.
-        Tab::Logs => model.window.small,
+        Tab::Logs => is_phone,
         Tab::Checks => model.side_panel.tab == Some(Tab::Checks) || has_report(model),
         Tab::Store | Tab::Disk | Tab::Client | Tab::Events => true,
     }
@@ -70,28 +57,26 @@ mod tests {
     #[test]
     fn guide_is_the_default_tab_until_dismissed() {
         let mut model = Model { welcome: true, ..Model::default() };
-        assert_eq!(shown_tab(&model), Some(Tab::Start));
+        assert_eq!(SidePanelView::new(&model, false).selected, Some(Tab::Start));
         model.side_panel.open(Tab::Start);
         model.welcome = false;
-        assert_eq!(shown_tab(&model), Some(Tab::Store));
+        assert_eq!(SidePanelView::new(&model, false).selected, Some(Tab::Store));
     }
 
     #[test]
     fn logs_are_a_tab_only_on_a_phone() {
         let mut model = Model::default();
-        model.window.small = true;
-        assert_eq!(shown_tab(&model), None);
+        assert_eq!(SidePanelView::new(&model, true).selected, None);
         model.side_panel.open(Tab::Logs);
-        assert_eq!(shown_tab(&model), Some(Tab::Logs));
-        model.window.small = false;
-        assert_eq!(shown_tab(&model), Some(Tab::Store));
+        assert_eq!(SidePanelView::new(&model, true).selected, Some(Tab::Logs));
+        assert_eq!(SidePanelView::new(&model, false).selected, Some(Tab::Store));
     }
 
     #[test]
     fn checks_tab_appears_when_opened() {
         let mut model = Model::default();
-        assert!(!SidePanelView::new(&model).tabs.contains(&Tab::Checks));
+        assert!(!SidePanelView::new(&model, false).tabs.contains(&Tab::Checks));
         model.side_panel.open(Tab::Checks);
-        assert!(SidePanelView::new(&model).tabs.contains(&Tab::Checks));
+        assert!(SidePanelView::new(&model, false).tabs.contains(&Tab::Checks));
     }
 }

@@ -1,8 +1,21 @@
-//! The client.
+//! The key-value client: a form, the results of its operations, and the generated workload.
+
+mod form;
+mod results;
+mod workload;
 
 use yew::prelude::*;
 
+pub use self::workload::ClientDialogs;
+use self::{form::Form, results::Results, workload::WorkloadStatus};
+
 #[function_component]
-pub fn ClientDialogs() -> Html {
-    Html::default()
+pub fn ClientTab() -> Html {
+    html! {
+        <div class="client" data-testid="client">
+            <Form />
+            <WorkloadStatus />
+            <Results />
+        </div>
+    }
 }

@@ -1,1 +1,87 @@
-//! The events.
+//! The list of what has happened, newest first.
+
+mod filters;
+
+use app_logic::{
+    features::{
+        events::{Author, EventView},
+        playback::PastMsg,
+    },
+    text::format::format_seconds,
+};
+use protocol::Goal;
+use yew::prelude::*;
+
+use self::filters::Filters;
+use crate::{
+    features::{term_class, why::WhyButton},
+    hooks::{use_dispatch, use_selector, use_translation},
+    ui::{ArrowKeyGroup, ShowMore, use_list_limit},
+};
+
+#[function_component]
+pub fn EventsTab() -> Html {
+    let t = use_translation();
+    let limit = use_list_limit();
+    let count = limit.get();
+    // One extra event reveals whether there are more.
+    let events = use_selector(move |model| EventView::list(model, count + 1));
+    html! {
+        <div class="events">
+            <Filters />
+            if events.is_empty() {
+                <p class="muted">{ t.t("feed-empty") }</p>
+            } else {
+                <ArrowKeyGroup>
+                    <ol class="events__list" data-testid="feed" aria-label={t.t("feed-title")}>
+                        for event in events.iter().take(count) {
+                            <Line key={event.number} event={event.clone()} />
+                        }
+                    </ol>
+                </ArrowKeyGroup>
+            }
+            <ShowMore {limit} total={events.len()} />
+        </div>
+    }
+}
+
+#[derive(Debug, Properties, PartialEq)]
+struct LineProps {
+    event: EventView,
+}
+
+#[function_component]
+fn Line(LineProps { event }: &LineProps) -> Html {
+    let t = use_translation();
+    let dispatch = use_dispatch();
+    let (test_id, store, name) = match event.author {
+        Author::Store(store) => (Some("fact"), Some(store), store.to_string()),
+        Author::LateStore(store) => (Some("late"), Some(store), store.to_string()),
+        Author::User => (Some("your-action"), None, t.t("feed-you")),
+        Author::Script => (Some("your-action"), None, t.t("feed-someone")),
+        Author::Page => (None, None, String::new()),
+    };
+    let is_action = matches!(event.author, Author::User | Author::Script);
+    html! {
+        <li class={classes!("events__line", is_action.then_some("events__line--action"))}
+            data-testid={test_id} data-store={store.map(|store| store.get().to_string())}
+            data-fact={event.fact} data-count={event.count.to_string()}>
+            <button type="button" class="events__time mono" data-testid="feed-moment"
+                data-at={event.at.get().to_string()} title={t.t("feed-show")}
+                onclick={dispatch.on(PastMsg::GoTo(Goal::Time(event.at)))}>
+                { format_seconds(event.at.get()) }
+            </button>
+            <span class={classes!("events__dot", event.term.map(term_class))} />
+            <span>
+                <b>{ name }</b>{ " " }
+                if let Some(region) = event.region {
+                    <span class="badge">{ region.to_string() }</span>{ " " }
+                }
+                { t.translate(&event.text) }
+                if let Some(topic) = event.why {
+                    { " " }<WhyButton {topic} />
+                }
+            </span>
+        </li>
+    }
+}

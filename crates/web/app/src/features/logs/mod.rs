@@ -1,8 +1,72 @@
-//! The logs.
+//! The Raft logs of a region's replicas, side by side.
 
+mod row;
+mod table;
+
+use app_logic::features::{logs::LogsView, playback::PastMsg};
+use types::frame::WhyTopic;
 use yew::prelude::*;
 
+pub use self::table::LogsTable;
+use crate::{
+    hooks::{use_dispatch, use_selector, use_translation},
+    ui::{IconButton, Menu, MenuItem},
+};
+
+const OPTIONS_BUTTON_ID: &str = "logs-options";
+
+#[derive(Debug, Properties, PartialEq)]
+pub struct LogsProps {
+    /// Shows only the term of each entry, and no heading.
+    #[prop_or_default]
+    pub compact: bool,
+    #[prop_or(true)]
+    pub heading: bool,
+}
+
+/// The logs of the displayed region.
 #[function_component]
-pub fn Logs() -> Html {
-    Html::default()
+pub fn Logs(&LogsProps { compact, heading }: &LogsProps) -> Html {
+    let t = use_translation();
+    let dispatch = use_dispatch();
+    let logs = use_selector(LogsView::new);
+    let is_menu_open = use_state(|| false);
+    let terms_only = use_state(|| false);
+    let shows_progress = use_state(|| false);
+    let onwhy = use_callback((), move |topic: WhyTopic, ()| {
+        dispatch.send(PastMsg::WhyTopic(topic));
+    });
+
+    let toggle = |option: &UseStateHandle<bool>| {
+        let option = option.clone();
+        let is_menu_open = is_menu_open.clone();
+        Callback::from(move |_| {
+            is_menu_open.set(false);
+            option.set(!*option);
+        })
+    };
+    let onclose = {
+        let is_menu_open = is_menu_open.clone();
+        move |()| is_menu_open.set(false)
+    };
+    html! {
+        <LogsTable id="logs" {logs} {onwhy} compact={compact || *terms_only}
+            heading={heading && !compact} shows_progress={*shows_progress}>
+            <IconButton id={OPTIONS_BUTTON_ID} icon="chevron" label={t.t("log-options")}
+                small=true test_id="logs-options"
+                expanded={*is_menu_open} onclick={toggle(&is_menu_open)} />
+            if *is_menu_open {
+                <Menu label={t.t("log-options")} anchor={OPTIONS_BUTTON_ID} {onclose}>
+                    <MenuItem test_id="logs-terms-only" checked={*terms_only}
+                        onclick={toggle(&terms_only)}>
+                        { t.t("log-option-terms") }
+                    </MenuItem>
+                    <MenuItem test_id="logs-progress" checked={*shows_progress}
+                        onclick={toggle(&shows_progress)}>
+                        { t.t("log-option-progress") }
+                    </MenuItem>
+                </Menu>
+            }
+        </LogsTable>
+    }
 }

@@ -1,5 +1,5 @@
-disks-memory = memory only
-disks-real = real disks
+disks-memory = in memory
+disks-real = IndexedDB
 disks-simulated = simulated
 disks-recording = recording
 
@@ -17,7 +17,7 @@ status-label = Run status
 status-yours = You:
 status-yours-last = Your last { $count }:
 status-workload = Workload:
-status-in-flight = in flight
+status-in-flight = messages in flight
 status-event = event
 status-segment = part { $segment }
 status-seed = seed
@@ -29,3 +29,13 @@ panels-label = Panels
 panel-inspect = Inspect
 
 list-comma = { $head }, { $tail }
+
+tab-start = Start
+tab-logs = Logs
+tab-disk = Disk
+tab-client = Client
+tab-events = Events
+tab-checks = Checks
+panel-close = Close the panel
+panel-resize = Resize the side panel
+status-disks = disks

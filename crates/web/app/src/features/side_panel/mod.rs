@@ -1,8 +1,108 @@
-//! The side panel.
+//! The panel beside the stage: the logs, and below them the tabs. On a phone it is a row of tabs
+//! that open a sheet.
 
+mod resize_handle;
+mod statistics;
+
+use app_logic::features::side_panel::{SidePanelMsg, SidePanelView, Tab};
 use yew::prelude::*;
+
+use self::{
+    resize_handle::{DEFAULT_WIDTH, ResizeHandle},
+    statistics::RunStatistics,
+};
+use crate::{
+    features::{
+        checks::ChecksPanel,
+        client::ClientTab,
+        events::EventsTab,
+        guide::Guide,
+        inspector::{DiskTab, StoreTab},
+        logs::Logs,
+    },
+    hooks::{use_dispatch, use_is_phone, use_preference, use_selector, use_translation},
+    ui::{self, IconButton, Tabs},
+};
+
+const CONTENT_ID: &str = "side-panel-content";
 
 #[function_component]
 pub fn SidePanel() -> Html {
-    Html::default()
+    let t = use_translation();
+    let dispatch = use_dispatch();
+    let is_phone = use_is_phone();
+    let view = use_selector(move |model| SidePanelView::new(model, is_phone));
+    let panel = use_node_ref();
+    let (width, set_width) = use_preference("side-panel-width", DEFAULT_WIDTH);
+
+    let tabs: Vec<ui::Tab> = view
+        .tabs
+        .iter()
+        .map(|tab| ui::Tab { id: tab.name().into(), label: t.t(tab.label()).into() })
+        .collect();
+    let onselect = dispatch.callback({
+        let view = view.clone();
+        move |name: AttrValue| match Tab::from_name(&name) {
+            Some(tab) if !(view.is_sheet && view.selected == Some(tab)) => SidePanelMsg::Open(tab),
+            _ => SidePanelMsg::Close,
+        }
+    });
+    let class = classes!(
+        "side-panel",
+        if view.is_sheet { "side-panel--sheet" } else { "side-panel--column" },
+        view.has_several_regions.then_some("side-panel--with-regions"),
+    );
+    html! {
+        <aside ref={panel.clone()} {class} data-testid="side-panel" aria-label={t.t("panels-label")}
+            style={(width != DEFAULT_WIDTH).then(|| format!("--side-panel-width: {width}px"))}>
+            if !view.is_sheet {
+                <div class="side-panel__logs"><Logs /></div>
+            }
+            <div class="side-panel__tabs">
+                <Tabs label={t.t("panels-label")} {tabs} {onselect} controls={CONTENT_ID}
+                    selected={view.selected.map(|tab| AttrValue::from(tab.name()))} />
+                if view.is_sheet && view.selected.is_some() {
+                    <IconButton icon="x" label={t.t("panel-close")}
+                        test_id="sheet-close" onclick={dispatch.on(SidePanelMsg::Close)} />
+                }
+            </div>
+            if let Some(tab) = view.selected {
+                <TabContent {tab} shows_statistics={view.shows_statistics} />
+            }
+            if !view.is_sheet {
+                <ResizeHandle {panel} onresize={set_width} />
+            }
+        </aside>
+    }
+}
+
+#[derive(Debug, Properties, PartialEq)]
+struct TabContentProps {
+    tab: Tab,
+    shows_statistics: bool,
+}
+
+/// The panel's only scroll area.
+#[function_component]
+fn TabContent(&TabContentProps { tab, shows_statistics }: &TabContentProps) -> Html {
+    let t = use_translation();
+    let content = match tab {
+        Tab::Start => html! { <Guide /> },
+        Tab::Logs => html! { <Logs /> },
+        Tab::Store => html! { <StoreTab /> },
+        Tab::Disk => html! { <DiskTab /> },
+        Tab::Client => html! { <ClientTab /> },
+        Tab::Events => html! { <EventsTab /> },
+        Tab::Checks => html! { <ChecksPanel /> },
+    };
+    // The key makes each tab start scrolled to its top.
+    html! {
+        <div key={tab.name()} id={CONTENT_ID} class="side-panel__content" role="tabpanel"
+            aria-label={t.t(tab.label())}>
+            if shows_statistics {
+                <RunStatistics />
+            }
+            { content }
+        </div>
+    }
 }

@@ -62,9 +62,7 @@ impl Model {
         };
         let effects = self.open_run(OtherRun::Test { test, has_bug });
         if !effects.is_empty() {
-            if self.window.small {
-                self.side_panel.tab = None;
-            }
+            self.side_panel.tab = None;
             self.course.open = Some(OpenTest { nth, has_bug, run: None });
         }
         effects

@@ -1,0 +1,83 @@
+//! The names of commands in the table of logs.
+
+use types::{frame::EntrySummary, raft::EntryKind};
+
+use crate::text::{Arg, Message};
+
+/// The summary of an entry whose payload is unknown, as in a student's trace.
+pub(super) const fn from_kind(kind: EntryKind) -> Option<EntrySummary> {
+    match kind {
+        EntryKind::NoOp => Some(EntrySummary::NoOp),
+        EntryKind::ConfChange => Some(EntrySummary::ConfChange),
+        EntryKind::Normal => None,
+    }
+}
+
+/// A label that fits into a cell, unless the key or the value is long.
+pub(super) fn short(summary: &EntrySummary) -> Arg {
+    let word = |key| Message::new(key).into();
+    match summary {
+        EntrySummary::NoOp => "no-op".into(),
+        EntrySummary::Put { key, value } => format!("{key}={value}").into(),
+        EntrySummary::Delete { key } => format!("del {key}").into(),
+        EntrySummary::Append { key, value } => format!("{key}+={value}").into(),
+        EntrySummary::CompareAndSet { key, .. } => format!("cas {key}").into(),
+        EntrySummary::Get { key } => format!("get {key}").into(),
+        EntrySummary::Scan { .. } => "scan".into(),
+        EntrySummary::Batch { .. } => "batch".into(),
+        EntrySummary::Split { key, .. } => {
+            Message::new("cell-split").with("key", key.as_str()).into()
+        }
+        EntrySummary::Compact { .. } => word("cell-compact"),
+        EntrySummary::AddVoter(store) | EntrySummary::AddLearner(store) => {
+            format!("+{store}").into()
+        }
+        EntrySummary::Remove(store) => format!("−{store}").into(),
+        EntrySummary::EnterJoint => word("cell-enter-joint"),
+        EntrySummary::LeaveJoint => word("cell-leave-joint"),
+        EntrySummary::ConfChange => word("cell-conf-change"),
+        EntrySummary::PrepareMerge { .. } => word("cell-prepare-merge"),
+        EntrySummary::CommitMerge { .. } => word("cell-commit-merge"),
+        EntrySummary::RollbackMerge => word("cell-rollback-merge"),
+    }
+}
+
+/// The whole command.
+pub(crate) fn full(summary: &EntrySummary) -> Arg {
+    let message = match summary {
+        EntrySummary::Put { key, value } => return format!("put {key} = {value}").into(),
+        EntrySummary::Delete { key } => return format!("delete {key}").into(),
+        EntrySummary::Append { key, value } => return format!("append {key} += {value}").into(),
+        EntrySummary::CompareAndSet { key, value } => {
+            return format!("compare-and-set {key} → {value}").into();
+        }
+        EntrySummary::Get { .. } | EntrySummary::Scan { .. } | EntrySummary::Batch { .. } => {
+            return short(summary);
+        }
+        EntrySummary::NoOp => Message::new("entry-no-op"),
+        EntrySummary::Split { key, new_region } => Message::new("entry-split")
+            .with("key", key.as_str())
+            .with("region", new_region.to_string()),
+        EntrySummary::Compact { to } => Message::new("entry-compact").with("index", to.to_string()),
+        EntrySummary::AddVoter(store) => {
+            Message::new("entry-add-voter").with("store", store.to_string())
+        }
+        EntrySummary::AddLearner(store) => {
+            Message::new("entry-add-learner").with("store", store.to_string())
+        }
+        EntrySummary::Remove(store) => {
+            Message::new("entry-remove").with("store", store.to_string())
+        }
+        EntrySummary::EnterJoint => Message::new("entry-enter-joint"),
+        EntrySummary::LeaveJoint => Message::new("entry-leave-joint"),
+        EntrySummary::ConfChange => Message::new("entry-conf-change"),
+        EntrySummary::PrepareMerge { target } => {
+            Message::new("entry-prepare-merge").with("region", target.to_string())
+        }
+        EntrySummary::CommitMerge { source } => {
+            Message::new("entry-commit-merge").with("region", source.to_string())
+        }
+        EntrySummary::RollbackMerge => Message::new("entry-rollback-merge"),
+    };
+    message.into()
+}

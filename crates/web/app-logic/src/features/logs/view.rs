@@ -1,0 +1,270 @@
+//! The logs of a region's replicas as plain data.
+
+use std::rc::Rc;
+
+use types::{
+    frame::{EntrySummary, Frame, StoreFrame},
+    id::{RegionId, StoreId},
+    raft::{EntryBrief, LogIndex, Role, Term},
+    verdict::Invariant,
+};
+
+use super::{Columns, labels};
+use crate::{
+    Model,
+    cluster::is_alive,
+    text::{Arg, Message},
+};
+
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct LogsView {
+    /// The region, or `None` if the cluster has only one.
+    pub region: Option<RegionId>,
+    pub rows: Vec<Rc<LogRow>>,
+    /// The index that a violation or a lab result is about.
+    pub highlighted: Option<u64>,
+    missing_majorities: Vec<MissingMajority>,
+}
+
+/// An entry that still needs a majority of the old or the new voters during joint consensus.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+struct MissingMajority {
+    index: u64,
+    /// The locale key of the voters' name.
+    voters: &'static str,
+}
+
+/// One store's log, according to that store.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct LogRow {
+    pub store: StoreId,
+    pub standing: Standing,
+    /// The last index that a snapshot has replaced, or 0.
+    pub compacted: u64,
+    pub commit: u64,
+    pub last: u64,
+    /// The newest entries, oldest first.
+    pub entries: Vec<LogEntry>,
+    /// The leader's progress for this store, if it knows it.
+    pub progress: Option<Progress>,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Standing {
+    Leader,
+    Replica,
+    NoReplica,
+    Down,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Progress {
+    pub matched: LogIndex,
+    pub next: LogIndex,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+#[expect(clippy::struct_excessive_bools, reason = "the properties are independent")]
+pub struct LogEntry {
+    pub store: StoreId,
+    pub index: u64,
+    pub term: Term,
+    pub summary: Option<EntrySummary>,
+    pub is_committed: bool,
+    pub is_durable: bool,
+    /// Whether the leader has an entry of another term at this index.
+    pub is_conflicting: bool,
+    pub is_highlighted: bool,
+}
+
+/// What a log has at an index.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Cell<'a> {
+    Entry(&'a LogEntry),
+    Compacted,
+    /// An entry that is too old to be included in the frame.
+    Omitted,
+    Empty,
+}
+
+impl LogsView {
+    /// The logs of the displayed frame, with the entry of a violation highlighted.
+    #[must_use]
+    pub fn new(model: &Model) -> Self {
+        let Some(frame) = &model.session.frame else {
+            return Self::default();
+        };
+        let mut logs = Self::from_frame(frame);
+        match (model.session.visible_violation(), model.violated_index()) {
+            (Some(violation), Some(index)) => {
+                let is_mismatch = violation.invariant == Invariant::LogMatching;
+                logs.highlight_violation(violation.store, index.get(), is_mismatch);
+            }
+            _ => logs.highlighted = model.session.key_moment_log_index().map(LogIndex::get),
+        }
+        let leader_entries =
+            model.cluster().leader().into_iter().flat_map(|leader| &leader.entries);
+        logs.missing_majorities = leader_entries
+            .filter_map(|entry| {
+                let voters = match model.cluster().missing_majorities(entry.index)? {
+                    (true, true) => "joint-both",
+                    (true, false) => "joint-old",
+                    (false, true) => "joint-new",
+                    (false, false) => return None,
+                };
+                Some(MissingMajority { index: entry.index.get(), voters })
+            })
+            .collect();
+        logs
+    }
+
+    #[must_use]
+    pub fn from_frame(frame: &Frame) -> Self {
+        let leader = frame
+            .stores
+            .iter()
+            .filter(|store| standing(store) == Standing::Leader)
+            .max_by_key(|store| (store.generation, store.term));
+        Self {
+            region: (frame.regions.len() > 1).then_some(frame.region.id),
+            rows: frame
+                .stores
+                .iter()
+                .map(|store| Rc::new(LogRow::new(frame, store, leader)))
+                .collect(),
+            ..Self::default()
+        }
+    }
+
+    /// The locale key of the voters whose majority the entry at `index` still lacks.
+    #[must_use]
+    pub fn missing_majority(&self, index: u64) -> Option<&'static str> {
+        let missing = self.missing_majorities.iter().find(|missing| missing.index == index)?;
+        Some(missing.voters)
+    }
+
+    /// A Log Matching violation is detected at an entry that both logs share, so `is_mismatch`
+    /// highlights the last entry up to `index` at which they differ.
+    fn highlight_violation(&mut self, store: StoreId, index: u64, is_mismatch: bool) {
+        self.highlighted = Some(index);
+        let Some(row) = self.rows.iter_mut().find(|row| row.store == store) else {
+            return;
+        };
+        let entries = &mut Rc::make_mut(row).entries;
+        let position = entries
+            .iter()
+            .rposition(|entry| is_mismatch && entry.is_conflicting && entry.index <= index)
+            .or_else(|| entries.iter().position(|entry| entry.index == index));
+        if let Some(position) = position {
+            entries[position].is_highlighted = true;
+            self.highlighted = Some(entries[position].index);
+        }
+    }
+}
+
+fn standing(store: &StoreFrame) -> Standing {
+    if !is_alive(&store.status) {
+        Standing::Down
+    } else if store.peer.is_none() {
+        Standing::NoReplica
+    } else if store.role == Role::Leader {
+        Standing::Leader
+    } else {
+        Standing::Replica
+    }
+}
+
+impl LogRow {
+    fn new(frame: &Frame, store: &StoreFrame, leader: Option<&StoreFrame>) -> Self {
+        let mut row = Self {
+            store: store.id,
+            standing: standing(store),
+            compacted: 0,
+            commit: store.commit.get(),
+            last: 0,
+            entries: Vec::new(),
+            progress: None,
+        };
+        if store.peer.is_some() {
+            row.compacted = store.truncated.index.get();
+            row.last = store.last.index.get();
+            row.entries =
+                store.entries.iter().map(|entry| LogEntry::new(store, entry, leader)).collect();
+        }
+        // A leader stops tracking a removed member, but reports no fact when it does.
+        if frame.region.peer_on(store.id).is_some() {
+            row.progress = leader.and_then(|leader| Progress::known_to(leader, store.id));
+        }
+        row
+    }
+
+    #[must_use]
+    pub fn cell(&self, index: u64) -> Cell<'_> {
+        match self.entries.iter().find(|entry| entry.index == index) {
+            _ if index <= self.compacted => Cell::Compacted,
+            Some(entry) => Cell::Entry(entry),
+            None if index <= self.last => Cell::Omitted,
+            None => Cell::Empty,
+        }
+    }
+
+    /// The text that replaces the cells, if they would hide why the row is empty.
+    #[must_use]
+    pub fn note(&self, columns: &Columns) -> Option<Message> {
+        if self.standing == Standing::NoReplica {
+            return Some(Message::new("log-no-replica"));
+        }
+        let is_behind = self.last > self.compacted && self.last < columns.first;
+        is_behind.then(|| Message::new("log-ends-at").with("index", self.last.to_string()))
+    }
+}
+
+impl Progress {
+    /// A `match` index of 0 means that a new leader has not heard from the follower yet.
+    fn known_to(leader: &StoreFrame, follower: StoreId) -> Option<Self> {
+        let &(_, matched, next) = leader.progress.iter().find(|(id, ..)| *id == follower)?;
+        (follower != leader.id && matched > LogIndex::ZERO).then_some(Self { matched, next })
+    }
+}
+
+impl LogEntry {
+    fn new(store: &StoreFrame, entry: &EntryBrief, leader: Option<&StoreFrame>) -> Self {
+        let mut leader_entries = leader.into_iter().flat_map(|leader| &leader.entries);
+        Self {
+            store: store.id,
+            index: entry.index.get(),
+            term: entry.term,
+            summary: store.summary(entry.index).cloned().or_else(|| labels::from_kind(entry.kind)),
+            is_committed: entry.index <= store.commit,
+            is_durable: entry.index <= store.durable,
+            is_conflicting: leader_entries
+                .any(|other| other.index == entry.index && other.term != entry.term),
+            is_highlighted: false,
+        }
+    }
+
+    /// The command in a few characters, if it is known.
+    #[must_use]
+    pub fn label(&self) -> Option<Arg> {
+        self.summary.as_ref().map(labels::short)
+    }
+
+    /// Everything that the cell shows, in words.
+    #[must_use]
+    pub fn description(&self) -> Message {
+        let mut parts: Vec<Arg> = self.summary.iter().map(labels::full).collect();
+        let status = if self.is_committed { "log-committed" } else { "log-not-committed" };
+        parts.push(Message::new(status).into());
+        if !self.is_durable {
+            parts.push(Message::new("log-entry-unsaved").into());
+        }
+        if self.is_conflicting {
+            parts.push(Message::new("log-entry-conflicting").into());
+        }
+        Message::new("log-entry")
+            .with("store", self.store.to_string())
+            .with("index", self.index.to_string())
+            .with("term", self.term.get().to_string())
+            .with("details", Arg::join("log-entry-list", parts))
+    }
+}

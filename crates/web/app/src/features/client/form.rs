@@ -1,0 +1,161 @@
+//! The form that sends reads and writes.
+
+use app_logic::{
+    commands,
+    features::client::{self, ClientMsg, CommandKind, Field},
+    text::variants,
+};
+use yew::prelude::*;
+
+use crate::{
+    features::commands::CommandButton,
+    hooks::{use_dispatch, use_selector, use_translation},
+    ui::{self, Button, Choice, Select, Variant},
+};
+
+#[function_component]
+pub(super) fn Form() -> Html {
+    let t = use_translation();
+    let dispatch = use_dispatch();
+    let error = use_selector(|model| model.client.error.clone());
+    let has_options = *use_selector(|model| model.client.has_options());
+    let shows_more = use_state(|| has_options);
+
+    let onsubmit = dispatch.callback(|event: SubmitEvent| {
+        event.prevent_default();
+        ClientMsg::Submit(CommandKind::Put)
+    });
+    let toggle_more = {
+        let shows_more = shows_more.clone();
+        move |_| shows_more.set(!*shows_more)
+    };
+    html! {
+        <form class="client__form" autocomplete="off" aria-label={t.t("client-title")} {onsubmit}>
+            <div class="client__row">
+                <TextInput field={Field::Key} test_id="client-key" />
+                <TextInput field={Field::Value} test_id="client-value" />
+                <SendButton kind={CommandKind::Put} name="client-put" variant={Variant::Primary} />
+                <SendButton kind={CommandKind::Get} name="client-get" />
+                <Button variant={Variant::Quiet} test_id="client-more" expanded={*shows_more}
+                    onclick={toggle_more}>
+                    { t.t("client-more") }
+                </Button>
+            </div>
+            if *shows_more {
+                <MoreCommands />
+            } else if has_options {
+                <p class="muted">{ t.t("client-options-active") }</p>
+            }
+            if let Some(misuse) = &*error {
+                <p class="client__error" role="alert" data-testid="client-error">
+                    { t.translate(&variants::describe_misuse(misuse)) }
+                </p>
+            }
+        </form>
+    }
+}
+
+#[function_component]
+fn MoreCommands() -> Html {
+    html! {
+        <div class="client__more">
+            <div class="client__row">
+                <SendButton kind={CommandKind::Delete} name="client-delete" />
+                <SendButton kind={CommandKind::Append} name="client-append" />
+                <CommandButton command={commands::WORKLOAD.command()} />
+            </div>
+            <div class="client__row">
+                <TextInput field={Field::Expected} test_id="client-expected" />
+                <SendButton kind={CommandKind::CompareAndSet} name="client-compare-and-set" />
+            </div>
+            <div class="client__row">
+                <TextInput field={Field::End} test_id="client-end" />
+                <TextInput field={Field::Limit} test_id="client-limit" />
+                <SendButton kind={CommandKind::Scan} name="client-scan" />
+            </div>
+            <OptionSelect field={Field::Via} test_id="client-via" />
+            <OptionSelect field={Field::Replica} test_id="client-replica" />
+            <OptionSelect field={Field::Family} test_id="client-family" />
+        </div>
+    }
+}
+
+#[derive(Debug, Properties, PartialEq)]
+struct FieldProps {
+    field: Field,
+    test_id: &'static str,
+}
+
+#[function_component]
+fn TextInput(&FieldProps { field, test_id }: &FieldProps) -> Html {
+    let t = use_translation();
+    let dispatch = use_dispatch();
+    let value = use_selector(move |model| model.client.text(field));
+    let label = t.t(field.label());
+    // Renders again after every edit, which removes the characters that the form has rejected.
+    let rerender = use_force_update();
+    let oninput = dispatch.callback(move |event: InputEvent| {
+        let text = ui::field_value(&event);
+        rerender.force_update();
+        ClientMsg::Edit(field, text)
+    });
+    let onkeydown = move |event: KeyboardEvent| {
+        // During IME composition, Enter confirms the composed text.
+        if event.key() != "Enter" || event.is_composing() {
+            return;
+        }
+        event.prevent_default();
+        if !event.repeat() {
+            dispatch.send(ClientMsg::Submit(field.command_on_enter()));
+        }
+    };
+    html! {
+        <input type="text" class="field client__input" data-testid={test_id}
+            value={(*value).clone()} placeholder={label.clone()} title={label.clone()}
+            aria-label={label} spellcheck="false" autocapitalize="off" {oninput} {onkeydown} />
+    }
+}
+
+#[function_component]
+fn OptionSelect(&FieldProps { field, test_id }: &FieldProps) -> Html {
+    let t = use_translation();
+    let dispatch = use_dispatch();
+    let value = use_selector(move |model| model.client.text(field));
+    let choices = use_selector(move |model| client::choices(field, &model.cluster().stores()));
+    let options: Vec<Choice> = choices
+        .iter()
+        .map(|choice| Choice {
+            value: choice.value.clone().into(),
+            label: t.format_arg(&choice.label).into(),
+        })
+        .collect();
+    html! {
+        <label class="client__option">
+            { t.t(field.label()) }
+            <Select label={t.t(field.label())} {test_id} {options} value={(*value).clone()}
+                onchange={dispatch.callback(move |text| ClientMsg::Edit(field, text))} />
+        </label>
+    }
+}
+
+#[derive(Debug, Properties, PartialEq)]
+struct SendButtonProps {
+    kind: CommandKind,
+    /// The test ID, which is also the key of the label.
+    name: &'static str,
+    #[prop_or(Variant::Default)]
+    variant: Variant,
+}
+
+#[function_component]
+fn SendButton(&SendButtonProps { kind, name, variant }: &SendButtonProps) -> Html {
+    let t = use_translation();
+    let dispatch = use_dispatch();
+    let reason = *use_selector(move |model| client::disabled_reason(model, kind));
+    html! {
+        <Button {variant} test_id={name} onclick={dispatch.on(ClientMsg::Submit(kind))}
+            disabled_reason={reason.map(|key| AttrValue::from(t.t(key)))}>
+            { t.t(name) }
+        </Button>
+    }
+}

@@ -1,0 +1,84 @@
+//! The client's operations and what became of them.
+
+use app_logic::{
+    features::client::{OperationView, Outcome},
+    text::format::find_duplicate_append,
+};
+use types::frame::WhyTopic;
+use yew::prelude::*;
+
+use crate::{
+    features::why::WhyButton,
+    hooks::{use_selector, use_translation},
+    ui::ArrowKeyGroup,
+};
+
+#[function_component]
+pub(super) fn Results() -> Html {
+    let t = use_translation();
+    let operations = use_selector(OperationView::list);
+    let Some(latest) = operations.first() else {
+        return html! { <p class="muted">{ t.t("operations-empty") }</p> };
+    };
+    html! {
+        <ArrowKeyGroup>
+            <p class="visually-hidden" role="status">
+                if latest.outcome != Outcome::Waiting {
+                    { format!("{}: {}", latest.command, t.format_arg(&latest.status)) }
+                }
+            </p>
+            <ul class="results" aria-label={t.t("operations-label")}>
+                for operation in operations.iter() {
+                    <Operation key={operation.id.get()} operation={operation.clone()} />
+                }
+            </ul>
+        </ArrowKeyGroup>
+    }
+}
+
+#[derive(Debug, Properties, PartialEq)]
+struct OperationProps {
+    operation: OperationView,
+}
+
+#[function_component]
+fn Operation(OperationProps { operation }: &OperationProps) -> Html {
+    let t = use_translation();
+    let is_expanded = use_state(|| false);
+    let onclick = {
+        let is_expanded = is_expanded.clone();
+        move |_| is_expanded.set(!*is_expanded)
+    };
+    let status = t.format_arg(&operation.status);
+    let is_value = operation.outcome == Outcome::Value;
+    let class = match operation.outcome {
+        Outcome::Waiting | Outcome::Uncertain => "results__status--warning",
+        Outcome::Succeeded => "results__status--success",
+        Outcome::Value => "mono",
+        Outcome::Failed => "results__status--error",
+    };
+    let details: Vec<String> = operation.details.iter().map(|part| t.format_arg(part)).collect();
+    html! {
+        <li data-testid="operation" data-kind={operation.kind} data-state={operation.state}>
+            <button type="button" class="results__summary" data-testid="operation-details"
+                aria-expanded={is_expanded.to_string()} {onclick}>
+                <code class="mono">{ &operation.command }</code>
+                <span class={classes!("results__status", class)} data-found={is_value.to_string()}
+                    data-testid={
+                        (operation.outcome != Outcome::Waiting).then_some("operation-result")
+                    }>
+                    if let Some(part) = find_duplicate_append(&status).filter(|_| is_value) {
+                        <mark>{ t.tr("operation-twice", [("part", part.into())]) }</mark>{ " " }
+                    }
+                    { &status }
+                </span>
+            </button>
+            if *is_expanded {
+                <p class="results__details">
+                    { details.join(" · ") }{ " " }
+                    <WhyButton topic={WhyTopic::Operation(operation.id)} />
+                </p>
+            }
+        </li>
+    }
+}

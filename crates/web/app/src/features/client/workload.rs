@@ -1,0 +1,120 @@
+//! The generated workload: its dialog and its statistics.
+
+use app_logic::{
+    Msg, Overlay, commands,
+    features::client::{ClientMsg, workload_statistics},
+    text::Arg,
+};
+use types::workload::WORKLOAD_PARAMETERS;
+use yew::prelude::*;
+
+use crate::{
+    features::commands::CommandButton,
+    hooks::{use_dispatch, use_selector, use_translation},
+    ui::{Button, Choice, Dialog, Select, Variant},
+};
+
+/// The locale keys of the names of [`WORKLOAD_PARAMETERS`].
+const PARAMETER_LABELS: [&str; 5] = [
+    "workload-per-second",
+    "workload-write-percent",
+    "workload-keys",
+    "workload-value-bytes",
+    "workload-clients",
+];
+
+#[function_component]
+pub fn ClientDialogs() -> Html {
+    let is_open = use_selector(|model| model.overlay == Some(Overlay::Workload));
+    html! {
+        if *is_open {
+            <WorkloadDialog />
+        }
+    }
+}
+
+#[function_component]
+fn WorkloadDialog() -> Html {
+    let t = use_translation();
+    let dispatch = use_dispatch();
+    let is_running = use_selector(|model| model.cluster().has_workload());
+    let done =
+        *use_selector(|model| model.session.frame.as_ref().map_or(0, |frame| frame.load.done));
+    html! {
+        <Dialog title={t.t("workload-title")} onclose={dispatch.on(Msg::Close)}>
+            <div class="workload-form">
+                <p>{ t.t("workload-explained") }</p>
+                for index in 0..WORKLOAD_PARAMETERS.len() {
+                    <Parameter {index} />
+                }
+                <div class="client__row">
+                    <Button variant={Variant::Primary} test_id="workload-start"
+                        onclick={dispatch.on(Msg::Run(commands::START_WORKLOAD.command()))}>
+                        { t.t("action-start-workload") }
+                    </Button>
+                    if *is_running {
+                        <CommandButton command={commands::STOP_WORKLOAD.command()} />
+                    }
+                    if done > 0 {
+                        <span class="muted">
+                            { t.tr("workload-done", [("count", Arg::Count(done))]) }
+                        </span>
+                    }
+                </div>
+            </div>
+        </Dialog>
+    }
+}
+
+#[derive(Debug, Properties, PartialEq)]
+struct ParameterProps {
+    /// The index in [`WORKLOAD_PARAMETERS`].
+    index: usize,
+}
+
+#[function_component]
+fn Parameter(&ParameterProps { index }: &ParameterProps) -> Html {
+    let t = use_translation();
+    let dispatch = use_dispatch();
+    let parameter = &WORKLOAD_PARAMETERS[index];
+    let value = use_selector(move |model| parameter.get(model.client.workload));
+    let name = PARAMETER_LABELS[index];
+    let options: Vec<Choice> = parameter
+        .choices
+        .iter()
+        .map(|number| Choice { value: number.to_string().into(), label: number.to_string().into() })
+        .collect();
+    html! {
+        <label class="client__option">
+            { t.t(name) }
+            <Select label={t.t(name)} test_id={name} {options} value={value.to_string()}
+                onchange={dispatch.callback(move |text| ClientMsg::EditWorkload(index, text))} />
+        </label>
+    }
+}
+
+/// What the running workload achieves.
+#[function_component]
+pub(super) fn WorkloadStatus() -> Html {
+    let t = use_translation();
+    let statistics = use_selector(workload_statistics);
+    html! {
+        if !statistics.is_empty() {
+            <section class="workload-status">
+                <header class="client__row">
+                    <h3 class="workload-status__title">{ t.t("workload-title") }</h3>
+                    <CommandButton command={commands::STOP_WORKLOAD.command()} small=true />
+                </header>
+                <dl class="fields">
+                    for statistic in statistics.iter() {
+                        <div class="fields__item fields__item--wide" data-testid={statistic.label}
+                            data-value={statistic.value.clone()}>
+                            <dt>{ t.t(statistic.label) }</dt>
+                            <dd class="mono">{ t.format_arg(&statistic.text) }</dd>
+                        </div>
+                    }
+                </dl>
+            </section>
+        }
+    }
+}

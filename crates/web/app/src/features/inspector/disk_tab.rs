@@ -1,0 +1,151 @@
+//! The *Disk* tab: the rows that the selected store has saved.
+
+use app_logic::features::{
+    inspector::{ChangeKind, DiskChanges, DiskRow, DiskView, SavedState},
+    side_panel::Tab,
+};
+use yew::prelude::*;
+
+use super::{fields::Fields, header::Inspector};
+use crate::{
+    features::glossary::Term,
+    hooks::{use_selector, use_translation},
+    ui::{ShowMore, use_list_limit},
+};
+
+#[function_component]
+pub fn DiskTab() -> Html {
+    html! { <Inspector tab={Tab::Disk}><Disk /></Inspector> }
+}
+
+#[function_component]
+fn Disk() -> Html {
+    let t = use_translation();
+    let limit = use_list_limit();
+    let count = limit.get();
+    let disk = use_selector(move |model| DiskView::new(model, count));
+    let Some(disk) = &*disk else {
+        return html! { <p class="muted">{ t.t("inspector-loading") }</p> };
+    };
+    html! {
+        <>
+            if let Some(changes) = &disk.changes {
+                <Changes changes={changes.clone()} />
+            }
+            <Fields fields={disk.fields.clone()} />
+            <h3 class="inspector__heading">
+                { t.t("heading-rows") }<small>{ t.t("rows-note") }</small>
+            </h3>
+            <table class="inspector__table" data-testid="row-list"
+                data-count={disk.total.to_string()}>
+                <thead><tr>
+                    <th scope="col"><Term name="column-meaning" /></th>
+                    <th scope="col"><Term name="column-key" /></th>
+                    <th scope="col"><Term name="column-bytes" /></th>
+                </tr></thead>
+                <tbody>
+                    for row in &disk.rows {
+                        <Row row={row.clone()} />
+                    }
+                </tbody>
+            </table>
+            <ShowMore {limit} total={disk.total} />
+            if !disk.states.is_empty() {
+                <h3 class="inspector__heading">
+                    { t.t("heading-states") }<small>{ disk.region.to_string() }</small>
+                </h3>
+            }
+            for state in &disk.states {
+                <State state={state.clone()} />
+            }
+        </>
+    }
+}
+
+const fn change_class(kind: ChangeKind) -> &'static str {
+    match kind {
+        ChangeKind::Deleted => "disk-row--deleted",
+        ChangeKind::Added => "disk-row--added",
+        ChangeKind::Changed => "disk-row--changed",
+    }
+}
+
+#[derive(Debug, Properties, PartialEq)]
+struct ChangesProps {
+    changes: DiskChanges,
+}
+
+/// The rows that have changed since the user's latest action.
+#[function_component]
+fn Changes(ChangesProps { changes }: &ChangesProps) -> Html {
+    let t = use_translation();
+    html! {
+        <>
+            <h3 class="inspector__heading">
+                { t.t("heading-changes") }<small>{ t.translate(&changes.counts) }</small>
+            </h3>
+            <ul class="disk-changes">
+                for row in &changes.rows {
+                    <li class={change_class(row.kind)} data-testid={row.kind.label()}>
+                        <span class="disk-changes__kind">{ t.t(row.kind.label()) }</span>
+                        <b>{ t.format_arg(&row.meaning) }</b>
+                        for value in &row.values {
+                            <span class="disk-row__values mono">
+                                { &value.name }{ " " }
+                                if let Some(previous) = &value.previous {
+                                    <del>{ previous }</del>{ " → " }
+                                }
+                                { &value.value }
+                            </span>
+                        }
+                    </li>
+                }
+            </ul>
+        </>
+    }
+}
+
+#[derive(Debug, Properties, PartialEq)]
+struct RowProps {
+    row: DiskRow,
+}
+
+#[function_component]
+fn Row(RowProps { row }: &RowProps) -> Html {
+    html! {
+        <tr class={row.change.map(change_class)} data-testid="row" data-table={row.table}
+            data-row-key={row.key.clone()} data-crc={row.crc.to_string()}
+            data-bytes={row.bytes.clone()}>
+            <th scope="row" class="inspector__text" title={row.table}>
+                <b>{ &row.meaning }</b>
+                <span class="disk-row__values mono">{ &row.values }</span>
+            </th>
+            <td class="mono muted" title={row.key.clone()}>{ &row.short_key }</td>
+            <td>{ row.size }</td>
+        </tr>
+    }
+}
+
+#[derive(Debug, Properties, PartialEq)]
+struct StateProps {
+    state: SavedState,
+}
+
+#[function_component]
+fn State(StateProps { state }: &StateProps) -> Html {
+    html! {
+        <>
+            <h4 class="inspector__heading mono">{ state.table }</h4>
+            <dl class="fields">
+                for field in &state.fields {
+                    <div class="fields__item fields__item--wide" data-testid="state-field"
+                        data-table={state.table} data-field={field.name.clone()}
+                        data-value={field.value.clone()}>
+                        <dt>{ &field.name }</dt>
+                        <dd class="mono">{ &field.value }</dd>
+                    </div>
+                }
+            </dl>
+        </>
+    }
+}

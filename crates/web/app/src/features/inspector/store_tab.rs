@@ -1,0 +1,87 @@
+//! The *Store* tab: a summary of the selected store, and the details in collapsed sections.
+
+use app_logic::features::{
+    inspector::{self, FieldGroup, Section, StoreSummary},
+    side_panel::Tab,
+};
+use yew::prelude::*;
+
+use super::{
+    commands::StoreCommands,
+    fields::Fields,
+    header::Inspector,
+    lists::{DataList, LogList, RegionList},
+    peers::Peers,
+    section::{Collapsible, Unavailable},
+};
+use crate::{
+    hooks::{use_selector, use_translation},
+    ui::ArrowKeyGroup,
+};
+
+#[function_component]
+pub fn StoreTab() -> Html {
+    html! {
+        <Inspector tab={Tab::Store}>
+            <Summary />
+            <div>
+                <Collapsible section={Section::Raft}><RaftDetails /></Collapsible>
+                <Collapsible section={Section::Log}><LogList /></Collapsible>
+                <Collapsible section={Section::Data}><DataList /></Collapsible>
+                <Collapsible section={Section::Regions}><RegionList /></Collapsible>
+                <Collapsible section={Section::Process}><ProcessDetails /></Collapsible>
+                <Collapsible section={Section::Commands}><StoreCommands /></Collapsible>
+            </div>
+        </Inspector>
+    }
+}
+
+#[function_component]
+fn Summary() -> Html {
+    let summary = use_selector(StoreSummary::new);
+    let Some(summary) = &*summary else {
+        return html! { <div data-testid="no-peer"><Unavailable /></div> };
+    };
+    html! {
+        <>
+            <ArrowKeyGroup><Fields fields={summary.fields.clone()} /></ArrowKeyGroup>
+            if let Some(peers) = &summary.peers {
+                <Peers peers={peers.clone()} />
+            }
+        </>
+    }
+}
+
+#[function_component]
+fn RaftDetails() -> Html {
+    let groups = use_selector(inspector::raft_details);
+    html! { <FieldGroups groups={(*groups).clone()} /> }
+}
+
+#[function_component]
+fn ProcessDetails() -> Html {
+    let groups = use_selector(inspector::process_details);
+    html! { <FieldGroups groups={(*groups).clone()} /> }
+}
+
+#[derive(Debug, Properties, PartialEq)]
+struct FieldGroupsProps {
+    groups: Vec<FieldGroup>,
+}
+
+#[function_component]
+fn FieldGroups(FieldGroupsProps { groups }: &FieldGroupsProps) -> Html {
+    let t = use_translation();
+    html! {
+        if groups.is_empty() {
+            <Unavailable />
+        } else {
+            for group in groups {
+                if let Some(heading) = &group.heading {
+                    <h4 class="inspector__heading">{ t.translate(heading) }</h4>
+                }
+                <Fields fields={group.fields.clone()} />
+            }
+        }
+    }
+}

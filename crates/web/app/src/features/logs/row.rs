@@ -1,0 +1,155 @@
+//! One store's log.
+
+use std::rc::Rc;
+
+use app_logic::features::logs::{Cell, Columns, Direction, EntryId, LogEntry, LogRow, Standing};
+use types::{frame::WhyTopic, raft::LogIndex};
+use yew::prelude::*;
+
+use crate::{features::term_class, hooks::use_translation, ui::Icon};
+
+#[derive(Debug, Properties, PartialEq)]
+pub(super) struct RowProps {
+    pub row: Rc<LogRow>,
+    pub columns: Columns,
+    pub shows_progress: bool,
+    /// The table's tab stop, if it is in this row.
+    pub tab_stop: Option<EntryId>,
+    pub onmove: Callback<(EntryId, Direction)>,
+    pub onwhy: Option<Callback<WhyTopic>>,
+}
+
+#[function_component]
+pub(super) fn Row(props: &RowProps) -> Html {
+    let t = use_translation();
+    let RowProps { row, columns, .. } = props;
+    let cell = |index: u64| match row.cell(index) {
+        Cell::Entry(entry) => {
+            let id = EntryId { store: row.store, index };
+            html! {
+                <Entry {id} entry={entry.clone()} terms_only={columns.terms_only}
+                    is_tab_stop={props.tab_stop == Some(id)} onmove={props.onmove.clone()}
+                    onwhy={props.onwhy.clone()} />
+            }
+        }
+        Cell::Compacted => html! {
+            <span class="logs__cell logs__cell--compacted" title={t.t("log-cell-compacted")}>
+                <span class="visually-hidden">{ t.t("log-cell-compacted") }</span>
+            </span>
+        },
+        Cell::Omitted => html! {
+            <span class="logs__cell logs__cell--omitted" title={t.t("log-cell-omitted")}>
+                <span aria-hidden="true">{ "…" }</span>
+                <span class="visually-hidden">{ t.t("log-cell-omitted") }</span>
+            </span>
+        },
+        Cell::Empty => html! { <span class="logs__cell" /> },
+    };
+    let class =
+        classes!("logs__row", (row.standing == Standing::Down).then_some("logs__row--down"));
+    html! {
+        <tr {class} data-testid="log-row" data-store={row.store.get().to_string()}
+            data-commit={row.commit.to_string()}>
+            <th scope="row" class="logs__store">
+                { row.store.to_string() }
+                if let Some((icon, label)) = standing_mark(row.standing) {
+                    <Icon name={icon} />
+                    <span class="visually-hidden">{ t.t(label) }</span>
+                }
+            </th>
+            if columns.has_snapshots {
+                <td>
+                    if row.compacted > 0 {
+                        <span class="logs__cell logs__cell--compacted" data-testid="log-before"
+                            data-last={row.compacted.to_string()}
+                            title={t.tr("log-compacted",
+                                [("index", row.compacted.to_string().into())])}>
+                            { format!("≤{}", row.compacted) }
+                        </span>
+                    }
+                </td>
+            }
+            if let Some(note) = row.note(columns) {
+                <td colspan={columns.count.to_string()}>
+                    <span class="logs__cell logs__cell--note" data-testid="log-note">
+                        { t.translate(&note) }
+                    </span>
+                </td>
+            } else {
+                for index in columns.indexes() {
+                    <td>{ cell(index) }</td>
+                }
+            }
+            if props.shows_progress {
+                <td class="logs__progress" data-testid="log-progress">
+                    if let Some(progress) = row.progress {
+                        { format!("{} / {}", progress.matched, progress.next) }
+                    }
+                </td>
+            }
+        </tr>
+    }
+}
+
+/// The icon beside a store's name, and the key of its text.
+const fn standing_mark(standing: Standing) -> Option<(&'static str, &'static str)> {
+    match standing {
+        Standing::Leader => Some(("crown", "role-leader")),
+        Standing::Down => Some(("power", "log-store-down")),
+        Standing::Replica | Standing::NoReplica => None,
+    }
+}
+
+#[derive(Debug, Properties, PartialEq)]
+struct EntryProps {
+    id: EntryId,
+    entry: LogEntry,
+    terms_only: bool,
+    is_tab_stop: bool,
+    onmove: Callback<(EntryId, Direction)>,
+    onwhy: Option<Callback<WhyTopic>>,
+}
+
+#[function_component]
+fn Entry(props: &EntryProps) -> Html {
+    let t = use_translation();
+    let EntryProps { entry, .. } = props;
+    let id = props.id;
+    let topic = WhyTopic::Entry(id.store, LogIndex::new(id.index));
+    let onclick = props.onwhy.as_ref().map(|onwhy| onwhy.reform(move |_: MouseEvent| topic));
+    let onkeydown = {
+        let onmove = props.onmove.clone();
+        move |event: KeyboardEvent| {
+            if let Some(direction) = Direction::from_key(&event.key()) {
+                event.prevent_default();
+                event.stop_propagation();
+                onmove.emit((id, direction));
+            }
+        }
+    };
+    let class = classes!(
+        "logs__cell",
+        term_class(entry.term),
+        if entry.is_committed { "logs__cell--committed" } else { "logs__cell--uncommitted" },
+        (!entry.is_durable).then_some("logs__cell--unsaved"),
+        entry.is_conflicting.then_some("logs__cell--conflicting"),
+        entry.is_highlighted.then_some("logs__cell--highlighted"),
+    );
+    let label = entry.label().filter(|_| !props.terms_only);
+    html! {
+        <button type="button" {class} tabindex={if props.is_tab_stop { "0" } else { "-1" }}
+            aria-label={t.translate(&entry.description())} {onclick} {onkeydown}
+            data-testid="cell" data-about={props.onwhy.is_some().then_some("entry")}
+            data-store={id.store.get().to_string()} data-index={id.index.to_string()}
+            data-term={entry.term.get().to_string()}
+            data-committed={entry.is_committed.to_string()}>
+            <b class="logs__term">{ entry.term.get() }</b>
+            if let Some(label) = label {
+                <span class="logs__command">{ t.format_arg(&label) }</span>
+            }
+            if !entry.is_durable && !props.terms_only {
+                <Icon name="hourglass" />
+            }
+        </button>
+    }
+}

@@ -1,0 +1,196 @@
+//! The table of logs. It takes plain data, so it can show any run.
+
+use std::rc::Rc;
+
+use app_logic::features::logs::{Columns, Direction, EntryId, LogsView, Space};
+use types::frame::WhyTopic;
+use wasm_bindgen::JsCast;
+use web_sys::{Element, HtmlElement};
+use yew::prelude::*;
+
+use super::row::Row;
+use crate::{
+    hooks::{use_element_size, use_translation},
+    ui::{Button, Icon, Variant},
+};
+
+/// With more stores than this, the rows are lower.
+const MAX_TALL_ROWS: usize = 5;
+
+#[derive(Debug, Properties, PartialEq)]
+pub struct LogsTableProps {
+    pub logs: Rc<LogsView>,
+    /// Shows only the term of each entry.
+    #[prop_or_default]
+    pub compact: bool,
+    #[prop_or(true)]
+    pub heading: bool,
+    /// Adds a column with the leader's `match` and `next` index for each store.
+    #[prop_or_default]
+    pub shows_progress: bool,
+    /// Called when the user asks *Why?* about an entry.
+    #[prop_or_default]
+    pub onwhy: Option<Callback<WhyTopic>>,
+    #[prop_or_default]
+    pub id: Option<AttrValue>,
+    /// Controls at the end of the heading.
+    #[prop_or_default]
+    pub children: Html,
+}
+
+#[function_component]
+pub fn LogsTable(props: &LogsTableProps) -> Html {
+    let t = use_translation();
+    let LogsTableProps { logs, shows_progress, .. } = props;
+    let root = use_node_ref();
+    let width = use_element_size(&root).width;
+    // The first visible index, or `None` to follow the newest entry.
+    let scrolled_to = use_state_eq(|| None::<u64>);
+    let cursor = use_state_eq(|| None::<EntryId>);
+    use_focus_on_cursor(&root, *cursor);
+
+    let space = Space { width, terms_only: props.compact, has_progress: *shows_progress };
+    let columns = logs.columns(space, *scrolled_to);
+    let tab_stop = logs.tab_stop(&columns, *cursor);
+    let onmove = use_callback((logs.clone(), columns), {
+        let scrolled_to = scrolled_to.setter();
+        let cursor = cursor.setter();
+        move |(from, direction): (EntryId, Direction), (logs, columns)| {
+            let target = logs.neighbor(from, direction);
+            scrolled_to.set(columns.reveal(target.index));
+            cursor.set(Some(target));
+        }
+    });
+    let onscroll = Callback::from(move |first| scrolled_to.set(first));
+
+    let title = match logs.region {
+        Some(region) => t.tr("log-title-of", [("region", region.to_string().into())]),
+        None => t.t("log-heading"),
+    };
+    let class = classes!(
+        "logs",
+        columns.terms_only.then_some("logs--terms-only"),
+        (logs.rows.len() > MAX_TALL_ROWS).then_some("logs--many-stores"),
+    );
+    html! {
+        <section ref={root} id={props.id.clone()} {class} data-testid="logs">
+            if props.heading {
+                <header class="logs__header">
+                    <h2 class="logs__title">{ title.clone() }</h2>
+                    <span class="logs__legend">
+                        if !columns.is_paged() && !columns.terms_only {
+                            <span class="logs__legend-cells">{ t.t("log-legend-cells") }</span>
+                        }
+                        { t.t("log-legend-dashed") }
+                    </span>
+                    <Pager {columns} onscroll={onscroll.clone()} />
+                    { props.children.clone() }
+                </header>
+            }
+            <table class="logs__table" aria-label={title}>
+                <Head logs={logs.clone()} {columns} shows_progress={*shows_progress} />
+                <tbody>
+                    for row in &logs.rows {
+                        <Row key={row.store.get()} row={row.clone()} {columns}
+                            shows_progress={*shows_progress} onmove={onmove.clone()}
+                            tab_stop={tab_stop.filter(|entry| entry.store == row.store)}
+                            onwhy={props.onwhy.clone()} />
+                    }
+                </tbody>
+            </table>
+            if !props.heading {
+                <Pager {columns} {onscroll} />
+            }
+        </section>
+    }
+}
+
+/// Moves the focus to the entry that the arrow keys have reached, once it is rendered.
+#[hook]
+fn use_focus_on_cursor(root: &NodeRef, cursor: Option<EntryId>) {
+    use_effect_with((root.clone(), cursor), |(root, cursor)| {
+        let button = cursor.zip(root.cast::<Element>()).and_then(|(entry, root)| {
+            let selector =
+                format!("button[data-store='{}'][data-index='{}']", entry.store.get(), entry.index);
+            root.query_selector(&selector).ok()??.dyn_into::<HtmlElement>().ok()
+        });
+        if let Some(button) = button {
+            button.focus().ok();
+        }
+    });
+}
+
+#[derive(Debug, Properties, PartialEq)]
+struct HeadProps {
+    logs: Rc<LogsView>,
+    columns: Columns,
+    shows_progress: bool,
+}
+
+#[function_component]
+fn Head(HeadProps { logs, columns, shows_progress }: &HeadProps) -> Html {
+    let t = use_translation();
+    let is_waiting = columns.indexes().any(|index| logs.missing_majority(index).is_some());
+    html! {
+        <thead>
+            <tr>
+                <th scope="col" class="logs__corner">{ t.t("column-index") }</th>
+                if columns.has_snapshots {
+                    <th scope="col" class="logs__snapshot-heading" title={t.t("log-snapshot")}>
+                        <Icon name="snapshot" />
+                        <span class="visually-hidden">{ t.t("log-snapshot") }</span>
+                    </th>
+                }
+                for index in columns.indexes() {
+                    <th scope="col" class={classes!(
+                        "logs__index",
+                        (logs.highlighted == Some(index)).then_some("logs__index--highlighted"),
+                    )}>
+                        { index }
+                    </th>
+                }
+                if *shows_progress {
+                    <th scope="col" class="logs__progress-heading">{ t.t("log-progress") }</th>
+                }
+            </tr>
+            if is_waiting {
+                <tr class="logs__majorities" data-testid="log-lacks">
+                    <th scope="row" colspan={if columns.has_snapshots { "2" } else { "1" }}>
+                        { t.t("joint-lacks") }
+                    </th>
+                    for index in columns.indexes() {
+                        <td>{ logs.missing_majority(index).map(|key| t.t(key)) }</td>
+                    }
+                </tr>
+            }
+        </thead>
+    }
+}
+
+#[derive(Debug, Properties, PartialEq)]
+struct PagerProps {
+    columns: Columns,
+    onscroll: Callback<Option<u64>>,
+}
+
+/// Buttons for the entries that do not fit. They are no tab stops, because the arrow keys reach
+/// every entry.
+#[function_component]
+fn Pager(PagerProps { columns, onscroll }: &PagerProps) -> Html {
+    let t = use_translation();
+    let columns = *columns;
+    html! {
+        if columns.is_paged() {
+            <span class="logs__pager">
+                <Button icon="earlier" label={t.t("log-show-earlier")} test_id="logs-earlier"
+                    title={t.t("log-show-earlier")} class="button--icon" small=true
+                    variant={Variant::Quiet} tabindex="-1" disabled={!columns.has_earlier()}
+                    onclick={onscroll.reform(move |_| columns.earlier_page())} />
+                <Button icon="earlier" label={t.t("log-show-later")} test_id="logs-later"
+                    title={t.t("log-show-later")} class="button--icon logs__later" small=true
+                    variant={Variant::Quiet} tabindex="-1" disabled={!columns.has_later()}
+                    onclick={onscroll.reform(move |_| columns.later_page())} />
+            </span>
+        }
+    }
+}

@@ -1,0 +1,87 @@
+//! Tests of the *Store* and *Disk* tabs.
+
+use app_logic::features::inspector::StoreMsg;
+use types::{action::Action, id::StoreId};
+use wasm_bindgen_test::wasm_bindgen_test;
+
+use crate::{
+    page::{Page, by},
+    side_panel::mount_tab,
+};
+
+fn field(page: &Page, name: &str) -> String {
+    page.data_attr(&format!("{}[data-field='{name}']", by("field")), "value")
+}
+
+async fn inspect_leader(page: &mut Page) -> StoreId {
+    let leader = page.wait_for_leader().await;
+    page.dispatch(StoreMsg::Select(Some(leader))).await;
+    leader
+}
+
+#[wasm_bindgen_test]
+async fn leader_lists_its_followers_and_which_are_silent() {
+    let mut page = mount_tab("preset=raft&stores=5", "tab-store").await;
+    inspect_leader(&mut page).await;
+    page.put("x", "1").await;
+    page.run_ms(500).await;
+    assert_eq!([field(&page, "commit"), field(&page, "applied")], ["2", "2"]);
+    assert_eq!(page.text(&by("inspector")).matches("match 2").count(), 4);
+
+    page.act(Action::Crash { store: page.followers()[0] }).await;
+    page.run_ms(2_000).await;
+    assert_eq!(page.text(&by("inspector")).matches("no reply").count(), 1);
+}
+
+#[wasm_bindgen_test]
+async fn simulated_cluster_does_not_claim_real_disks() {
+    let page = mount_tab("stores=3", "tab-store").await;
+    let text = page.text(&by("inspector"));
+    assert!(text.contains("in memory") && !text.contains("IndexedDB"), "{text}");
+}
+
+#[wasm_bindgen_test]
+async fn sections_show_the_log_the_data_and_the_regions() {
+    let mut page = mount_tab("preset=raft&stores=3", "tab-store").await;
+    inspect_leader(&mut page).await;
+    page.put("color", "red").await;
+    assert!(!page.has_element(&by("log-list")));
+    for section in ["section-log", "section-data", "section-regions"] {
+        page.click(&by(section)).await;
+    }
+    assert!(page.text(&by("entry")).contains("put color = red"));
+    assert_eq!(page.text(&by("pair")), "colorred");
+    assert_eq!(page.data_attr(&by("store-region"), "region"), "1");
+}
+
+#[wasm_bindgen_test]
+async fn crashed_store_has_no_followers_but_a_readable_disk() {
+    let mut page = mount_tab("stores=3", "tab-store").await;
+    let store = inspect_leader(&mut page).await;
+    page.put("color", "red").await;
+    page.act(Action::Crash { store }).await;
+    assert!(!page.has_element(&by("progress")));
+    page.click(&by("inspector-rows")).await;
+    page.run_ms(500).await;
+    assert!(page.has_element(&format!("{}[data-table='raft_log']", by("row"))));
+}
+
+#[wasm_bindgen_test]
+async fn bug_dropdown_follows_selected_store() {
+    const BUG: &str = "multiple_votes_per_term";
+    let mut page = mount_tab("stores=3", "tab-store").await;
+    let [first, second] = [1, 2].map(StoreId::new);
+    let inject = |name: Option<String>| Action::Rule { store: first, name };
+    let dropdown = by("inspector-rules");
+    page.dispatch(StoreMsg::Select(Some(first))).await;
+    page.click(&by("section-commands")).await;
+    page.fill(&dropdown, BUG).await;
+    assert_eq!(page.take_actions(), [inject(Some(BUG.to_owned()))]);
+
+    page.dispatch(StoreMsg::Select(Some(second))).await;
+    assert_eq!(page.input_value(&dropdown), "");
+    page.dispatch(StoreMsg::Select(Some(first))).await;
+    assert_eq!(page.input_value(&dropdown), BUG);
+    page.fill(&dropdown, "").await;
+    assert_eq!(page.take_actions(), [inject(None)]);
+}
