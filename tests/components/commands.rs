@@ -50,15 +50,9 @@ async fn run_store_command(
 ) -> Vec<Action> {
     match input {
         Button => {
-            let (tab, prefix) = match command {
-                "crash" | "start" => ("tab-store", "inspector"),
-                "lead" | "campaign" | "snapshot" | "add-peer" | "remove-peer" => ("tab-raft", "do"),
-                _ => ("tab-store", "do"),
-            };
-            page.click(&store_selector(id)).await;
-            page.click(&by(tab)).await;
-            let button = by(&format!("{prefix}-{command}"));
-            page.click(&format!("{} {button}", by("inspector"))).await;
+            page.inspect(id, "commands").await;
+            let button = by(&format!("do-{command}"));
+            page.click(&format!("{} {button}", by("side-panel"))).await;
         }
         Menu => {
             page.fire_event(&store_selector(id), "contextmenu").await;
@@ -79,16 +73,20 @@ async fn run_global_command(page: &mut Page, command: &str, input: Input) -> Vec
             page.click(&by("do-membership")).await;
             page.click(&by("menu-add-store")).await;
         }
-        Button => page.click(&by(&format!("do-{command}"))).await,
-        Menu => {
-            let menu = match command {
-                "compact" | "split" => "region-menu",
-                "balance" | "cut-scheduler" | "repair" => "scheduler-menu",
-                _ => "cluster-menu",
-            };
-            page.click(&by(menu)).await;
+        Button if ["balance", "cut-scheduler"].contains(&command) => {
+            page.click(&by("scheduler")).await;
             page.click(&by(&format!("menu-{command}"))).await;
         }
+        Button => page.click(&by(&format!("do-{command}"))).await,
+        Menu if ["compact", "split"].contains(&command) => {
+            page.click_more("region-menu").await;
+            page.click(&by(&format!("menu-{command}"))).await;
+        }
+        Menu if ["partition", "heal"].contains(&command) => {
+            page.fire_event(&store_selector(SPARE_STORE), "contextmenu").await;
+            page.click(&by(&format!("menu-{command}"))).await;
+        }
+        Menu => page.click_more(command).await,
         Key(key) => page.press(key).await,
     }
     page.take_actions()
@@ -188,7 +186,7 @@ async fn scheduled_crash_is_shown_before_and_after_it_occurs() {
     run_store_command(&mut page, id, "campaign", Menu).await;
     wait_for_status(&mut page, id, ProcessStatus::Crashed).await;
     assert!(page.has_element("[data-notice='Crashed']"));
-    page.click(&by("dock-events")).await;
+    page.click(&by("tab-events")).await;
     assert!(page.has_element("[data-fact='crashed']"));
 }
 
@@ -318,12 +316,13 @@ async fn voter_change_pauses_in_joint_consensus() {
     };
     assert!(has_voter("joint-old", removed) && !has_voter("joint-new", removed));
     assert!(has_voter("joint-new", SPARE_STORE) && !has_voter("joint-old", SPARE_STORE));
+    page.inspect(removed, "raft").await;
     let field = |id| page.data_attr(&format!("[data-field='{id}']"), "value");
     assert_eq!(field("outgoing"), "S1 S2 S3");
     assert!(field("voters").contains("S4") && !field("voters").contains(&removed.to_string()));
 
     page.wait_for_store(removed, |store| store.peer.is_none()).await;
-    page.click(&by("dock-events")).await;
+    page.click(&by("tab-events")).await;
     let events = page.text(&by("feed"));
     assert!(events.contains("old voters and"), "{events}");
 }
@@ -358,7 +357,11 @@ async fn added_store_stays_empty_until_balancing_is_enabled() {
         assert_eq!(sent, [Action::AddStore], "{add:?}");
         page.run_ms(1_500).await;
         assert_eq!(page.data_attr(&store_selector(NEW_STORE), "life"), "up");
-        assert!(!page.has_element(&format!("{} .chips > *", store_selector(NEW_STORE))));
+        assert!(!page.has_element(&format!(
+            "{} {}",
+            store_selector(NEW_STORE),
+            by("store-region")
+        )));
 
         run_global_command(&mut page, "balance", balance).await;
         assert_eq!(page.data_attr(&by("scheduler"), "balance"), "true");

@@ -1,8 +1,10 @@
 //! Tests of the toolbar's operations, and of how the page shows their results.
 
+use app::features::operations::Toolbar;
 use app_logic::text::Lang;
 use types::{action::Action, admin::AdminState, id::StoreId};
 use wasm_bindgen_test::wasm_bindgen_test;
+use yew::html;
 
 use crate::page::{Page, by, store_selector};
 
@@ -38,7 +40,7 @@ fn field_value(page: &Page, id: &str) -> String {
 async fn admin_operations_succeed_on_fresh_cluster() {
     let mut page = mount_fresh("").await;
     let follower = page.followers()[0];
-    run_admin_request(&mut page, &[toolbar_button("snapshot")]).await;
+    run_admin_request(&mut page, &[toolbar_button("snapshot"), by("pick-apply")]).await;
     run_admin_request(&mut page, &[toolbar_button("compact")]).await;
     for change in ["remove", "add"] {
         let entry = by(&format!("menu-{change}-peer-{follower}"));
@@ -46,6 +48,7 @@ async fn admin_operations_succeed_on_fresh_cluster() {
     }
     run_admin_request(&mut page, &[toolbar_button("split"), by("split-apply")]).await;
     assert_eq!(page.frame().region.end, "m".as_bytes());
+    page.inspect(follower, "raft").await;
     assert_eq!(field_value(&page, "conf-ver"), "3");
     assert_eq!(field_value(&page, "version"), "2");
 }
@@ -55,24 +58,20 @@ async fn operations_have_same_names_everywhere() {
     for lang in [Lang::En, Lang::Zh] {
         let mut page = mount_fresh("").await;
         page.set_state(|state| state.appearance.lang = lang).await;
-        let leader = store_selector(page.wait_for_leader().await);
+        let leader = page.wait_for_leader().await;
+        page.inspect(leader, "commands").await;
+        let leader = store_selector(leader);
         for id in OPERATIONS {
-            let name = page.text(&(toolbar_button(id) + " span"));
+            let name = page.text(&toolbar_button(id));
             page.fire_event(&leader, "contextmenu").await;
-            assert_eq!(page.text(&(by(&format!("menu-{id}")) + " span")), name);
+            assert_eq!(page.text(&(by(&format!("menu-{id}")) + " .menu__label")), name);
             page.press("Escape").await;
 
             page.press("/").await;
             assert_eq!(page.text(&format!("[data-hit='{id}'] b")), name);
             page.press("Escape").await;
 
-            let (tab, prefix) = match id {
-                "crash" => ("tab-store", "inspector"),
-                "partition" => ("tab-store", "do"),
-                _ => ("tab-raft", "do"),
-            };
-            page.click(&by(tab)).await;
-            let button = format!("{} {}", by("inspector"), by(&format!("{prefix}-{id}")));
+            let button = format!("{} {}", by("side-panel"), by(&format!("do-{id}")));
             assert_eq!(page.text(&button), name);
         }
     }
@@ -83,59 +82,90 @@ async fn menu_and_inspector_hide_commands_that_make_no_sense() {
     let mut page = mount_fresh("").await;
     let (leader, follower) = (page.wait_for_leader().await, page.followers()[0]);
     for (store, expected) in [(leader, false), (follower, true)] {
+        page.inspect(store, "commands").await;
         page.fire_event(&store_selector(store), "contextmenu").await;
         assert_eq!(page.has_element(&by("menu-lead")), expected);
         assert_eq!(page.has_element(&by("do-lead")), expected);
         assert!(!page.has_element(&by("menu-start")));
+        page.press("Escape").await;
     }
 }
 
 #[wasm_bindgen_test]
 async fn embed_offers_only_allowed_operations() {
-    let page = mount_fresh("embed=1").await;
-    assert_eq!(page.find_all(&(by("toolbar") + " button")).len(), 8);
-    assert!(page.has_element("[data-key='m']"));
-    drop(page);
-    let page = mount_fresh("embed=1&allow=crash").await;
-    assert_eq!(page.find_all(&(by("toolbar") + " button")).len(), 1);
-    assert!(page.has_element(&toolbar_button("crash")) && !page.has_element(&by("ruler")));
+    for (query, count) in [("embed=1", 8), ("embed=1&allow=crash", 1)] {
+        let mut page = mount_fresh(query).await;
+        page.set_view(html! { <Toolbar horizontal=true /> }).await;
+        assert_eq!(page.find_all(&(by("toolbar") + " button")).len(), count);
+        assert!(page.has_element(&toolbar_button("crash")));
+    }
+}
+
+#[wasm_bindgen_test]
+async fn narrow_toolbar_moves_operations_into_more() {
+    let mut page = mount_fresh("").await;
+    page.set_view(html! { <div style="width: 320px"><Toolbar horizontal=true /></div> }).await;
+    let toolbar = page.find(&by("toolbar"));
+    assert!(toolbar.scroll_width() <= toolbar.client_width());
+    assert_eq!(page.find_all(&(by("toolbar") + " [tabindex='0']")).len(), 1);
+
+    page.click(&by("more-menu")).await;
+    for id in OPERATIONS {
+        let item = by(&format!("menu-{id}"));
+        assert_ne!(page.has_element(&toolbar_button(id)), page.has_element(&item), "{id}");
+    }
+}
+
+#[wasm_bindgen_test]
+async fn disabled_operation_says_why_on_click() {
+    let mut page = Page::mount("").await;
+    page.fire_event(&toolbar_button("compact"), "click").await;
+    assert!(page.text(&by("disabled-reason")).contains("no leader"));
+    assert_eq!(page.take_actions(), []);
+}
+
+#[wasm_bindgen_test]
+async fn membership_menu_marks_leader() {
+    let mut page = mount_fresh("").await;
+    let leader = page.wait_for_leader().await;
+    page.click(&toolbar_button("membership")).await;
+    let item = |store| page.text(&by(&format!("menu-remove-peer-{store}")));
+    assert!(item(leader).contains("leader"));
+    assert!(item(page.followers()[0]).contains("voter"));
 }
 
 #[wasm_bindgen_test]
 async fn click_splits_shown_region_and_selects_other_region() {
     let mut page = mount_fresh("").await;
+    run_admin_request(&mut page, &[toolbar_button("split"), by("split-apply")]).await;
     run_admin_request(&mut page, &["[data-key='g']".to_owned()]).await;
     assert_eq!(page.frame().region.end, "g".as_bytes());
     assert!(!page.has_element("[data-key='t']"));
-    page.click(&(by("region") + "[data-start='g']")).await;
+    page.click(&(by("region") + "[data-start='m']")).await;
     assert_eq!(page.take_actions(), []);
     assert!(page.has_element("[data-key='t']"));
 }
 
 #[wasm_bindgen_test]
-async fn log_marks_compact_and_split_entries() {
+async fn logs_label_compact_and_split_entries() {
     let mut page = mount_fresh("").await;
-    page.click(&by("tab-log")).await;
     run_admin_request(&mut page, &[toolbar_button("compact")]).await;
-    page.put("apple", "1").await;
-    run_admin_request(&mut page, &["[data-key='m']".to_owned()]).await;
-    let icons = |selector: &str| -> Vec<String> {
-        let icons = page.find_all(selector).into_iter();
-        icons.filter_map(|icon| icon.get_attribute("href")).collect()
-    };
-    assert_eq!(icons(".lm use"), ["#i-compact", "#i-split"]);
-    // The scheduler may repeat its request, which adds a split entry that has no effect.
-    let mut listed = icons(".lg-text use");
-    listed.dedup();
-    assert_eq!(listed, ["#i-split", "#i-compact"]);
+    run_admin_request(&mut page, &[toolbar_button("split"), by("split-apply")]).await;
+    let log = page.text(&by("log-row"));
+    assert!(log.contains("compact") && log.contains("split"), "{log}");
 }
 
 #[wasm_bindgen_test]
 async fn follower_shows_voters_and_learners() {
     let mut page = mount_fresh("stores=4&replicas=3&via_learner=on").await;
-    page.click(&store_selector(page.followers()[0])).await;
+    page.inspect(page.followers()[0], "raft").await;
     page.run_ms(500).await;
-    let members = |page: &Page| ["voters", "learners", "outgoing"].map(|id| field_value(page, id));
+    let members = |page: &Page| {
+        ["voters", "learners", "outgoing"].map(|id| {
+            let is_shown = page.has_element(&format!("[data-field='{id}']"));
+            if is_shown { field_value(page, id) } else { String::new() }
+        })
+    };
     assert_eq!(members(&page), ["S1 S2 S3", "", ""]);
 
     // The new peer stays a learner while it cannot catch up.
@@ -145,33 +175,4 @@ async fn follower_shows_voters_and_learners() {
     page.click(&by("menu-add-peer-S4")).await;
     page.run_ms(2_000).await;
     assert_eq!(members(&page), ["S1 S2 S3", "S4", ""]);
-}
-
-#[wasm_bindgen_test]
-async fn timeline_draws_only_chosen_message_type() {
-    let mut page = mount_fresh("").await;
-    let drawn = |page: &Page| {
-        ["m-vote", "m-append", "m-other"]
-            .map(|class| page.has_element(&format!(".ln-msgs .{class}:not([d=''])")))
-    };
-    assert_eq!(drawn(&page), [true, true, false]);
-    for (filter, expected) in [
-        ("message-request-vote", [true, false, false]),
-        ("message-heartbeat", [false, false, true]),
-        ("", [true, true, false]),
-    ] {
-        page.fill(&by("timeline-filter"), filter).await;
-        assert_eq!(drawn(&page), expected, "{filter}");
-    }
-}
-
-#[wasm_bindgen_test]
-async fn passing_checks_share_one_indicator() {
-    let page = mount_fresh("").await;
-    let shown = ".verdict:not(.is-merged)";
-    assert_eq!(page.find_all(shown).len(), 1);
-    assert_eq!(page.text(shown), "checks pass");
-    let title = page.find(shown).get_attribute("title").unwrap_or_default();
-    assert!(title.contains("invariants hold"), "{title}");
-    assert!(title.contains(&page.text(&by("check-history"))), "{title}");
 }

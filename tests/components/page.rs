@@ -404,3 +404,22 @@ impl Drop for Page {
         self.root.remove();
     }
 }
+
+/// Shortcuts through the page's menus and panels.
+impl Page {
+    /// Opens the toolbar's *More* menu, and clicks the item of this command.
+    pub(crate) async fn click_more(&mut self, command: &str) {
+        self.click(&by("more-menu")).await;
+        self.click(&by(&format!("menu-{command}"))).await;
+    }
+
+    /// Selects a store, and expands a section of its tab.
+    pub(crate) async fn inspect(&mut self, store: StoreId, section: &str) {
+        self.click(&store_selector(store)).await;
+        self.click(&by("tab-store")).await;
+        let heading = by(&format!("section-{section}"));
+        if self.has_element(&format!("{heading}[aria-expanded='false']")) {
+            self.click(&heading).await;
+        }
+    }
+}

@@ -46,8 +46,7 @@ fn assert_key_space_shows_split(page: &Page) {
 async fn split_form_adds_region_to_key_space() {
     let mut page = mount_with_keys("replicas=3").await;
     let (region, key) = (page.frame().region.id, Some("m".into()));
-    page.click(&by("region-menu")).await;
-    page.click(&by("menu-split")).await;
+    page.click(&by("do-split")).await;
     page.fill(&by("split-key"), "m").await;
     page.click(&by("split-apply")).await;
     let request = OperatorRequest::Split { region, key };
@@ -66,12 +65,14 @@ async fn split_form_adds_region_to_key_space() {
 async fn boundary_button_merges_adjacent_regions() {
     let mut page = mount_with_keys("replicas=3").await;
     assert!(!page.has_element(&by("merge-boundary")));
-    for key in ["s", "m", "Enter"] {
-        page.press(key).await;
-    }
+    page.press("s").await;
+    page.click(&by("split-apply")).await;
     wait_for_split(&mut page).await;
     let right = page.frame().regions[1].region.id;
     page.click(&by("merge-boundary")).await;
+    page.run_until(|frame| frame.regions[0].is_frozen.then_some(())).await;
+    assert_eq!(page.data_attr(&by("region"), "status"), "frozen");
+    assert!(page.text(&by("report-title")).contains("is frozen while it merges"));
     page.run_until(|frame| (frame.regions.len() == 1).then_some(())).await;
     let region = page.frame().region.clone();
     assert_eq!((region.id, region.start.len(), region.end.len()), (right, 0, 0));
@@ -81,16 +82,14 @@ async fn boundary_button_merges_adjacent_regions() {
 #[wasm_bindgen_test]
 async fn first_split_adds_no_scheduler_controls() {
     let mut page = mount_with_keys("").await;
-    assert!(page.has_element(&by("ruler")) && !page.has_element(&by("scheduler")));
-    for key in ["s", "m", "Enter"] {
-        page.press(key).await;
-    }
+    assert!(!page.has_element(&by("region-bar")) && !page.has_element(&by("scheduler")));
+    page.press("s").await;
+    page.click(&by("split-apply")).await;
     wait_for_split(&mut page).await;
     assert_key_space_shows_split(&page);
-    assert!(!page.has_element(&by("scheduler")) && page.has_element(".is-calm"));
+    assert!(!page.has_element(&by("scheduler")));
 
-    page.click(&by("region-menu")).await;
-    page.click(&by("scheduler-menu")).await;
+    page.click(&by("more-menu")).await;
     assert!(page.has_element(&by("menu-balance")));
 }
 
@@ -122,7 +121,7 @@ async fn store_menu_transfers_leadership() {
     let request = OperatorRequest::TransferLeader { region, to };
     assert_eq!(page.take_actions(), [Action::Operator { request }]);
     page.run_ms(2_000).await;
-    assert_eq!(page.data_attr(&by("region"), "leader"), to.get().to_string());
+    assert_eq!(page.data_attr(&store_selector(to), "role"), "leader");
 }
 
 #[wasm_bindgen_test]
@@ -130,16 +129,13 @@ async fn inspector_shows_compacted_index_and_follower_progress() {
     let mut page = mount_with_keys("replicas=3").await;
     let leader = page.wait_for_leader().await;
     let commit = page.data_attr(&store_selector(leader), "commit");
-    page.click(&by("region-menu")).await;
-    page.click(&by("menu-compact")).await;
+    page.click(&by("do-compact")).await;
     page.run_ms(1_000).await;
     for id in [page.followers()[0], leader] {
-        page.click(&store_selector(id)).await;
-        page.click(&by("tab-log")).await;
+        page.inspect(id, "log").await;
         assert_eq!(page.data_attr(&by("log-truncated"), "index"), commit, "{id}");
     }
 
-    page.click(&by("tab-raft")).await;
     let last = page.data_attr(&store_selector(leader), "last");
     let caught_up = format!("{}[data-match='{last}']", by("progress"));
     assert_eq!(page.find_all(&caught_up).len(), 3);
@@ -148,7 +144,7 @@ async fn inspector_shows_compacted_index_and_follower_progress() {
 #[wasm_bindgen_test]
 async fn rejected_scheduler_request_shows_reason() {
     let mut page = mount_with_keys("replicas=3").await;
-    page.click(&by("region-menu")).await;
+    page.click_more("region-menu").await;
     page.click(&by("menu-cancel")).await;
     page.run_ms(1_000).await;
     let text = page.text(&by("report-details"));
@@ -159,19 +155,20 @@ async fn rejected_scheduler_request_shows_reason() {
 async fn split_is_disabled_while_scheduler_is_down() {
     let mut page = mount_with_keys("replicas=3").await;
     let disabled_split = by("menu-split") + "[aria-disabled='true']";
-    page.click(&by("do-scheduler-power")).await;
+    page.click_more("scheduler-power").await;
     assert_eq!(page.data_attr(&by("scheduler"), "life"), "crashed");
-    page.click(&by("region-menu")).await;
+    page.click_more("region-menu").await;
     assert!(page.text(&disabled_split).contains("the scheduler is down"));
+    page.press("Escape").await;
     // Writes do not need the scheduler.
     page.put("plum", "3").await;
 
-    page.click(&by("do-scheduler-power")).await;
+    page.click_more("scheduler-power").await;
     let store = StoreId::SCHEDULER;
     let expected = [Action::Crash { store }, Action::Start { store }];
     assert_eq!(page.take_actions(), expected);
     let is_up = |frame: &Frame| (frame.scheduler == Some(ProcessStatus::Up)).then_some(());
     page.run_until(is_up).await;
-    page.click(&by("region-menu")).await;
+    page.click_more("region-menu").await;
     assert!(page.has_element(&by("menu-split")) && !page.has_element(&disabled_split));
 }

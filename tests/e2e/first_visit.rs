@@ -1,15 +1,16 @@
-//! Tests of the first minute of a visit: the welcome card, the keyboard and a new cluster.
+//! Tests of the first minute of a visit: the guide, the keyboard and a new cluster.
 
 use anyhow::{Result, ensure};
 use tests::harness::{Page, TIMEOUT, by, run_parallel, until};
 use types::frame::{Frame, ProcessStatus};
 use types::id::StoreId;
 
-use crate::rows::press;
+use app_logic::commands::NEW_CLUSTER;
+
+use crate::{registry, rows::press};
 
 /// WebDriver code of the Enter key.
 const ENTER: &str = "\u{e007}";
-const ESCAPE: &str = "\u{e00c}";
 
 /// Waits until the element with this test ID is hidden or removed.
 async fn wait_until_hidden(page: &Page, id: &str) -> Result<()> {
@@ -19,26 +20,47 @@ async fn wait_until_hidden(page: &Page, id: &str) -> Result<()> {
     .await
 }
 
+async fn wait_for_title(page: &Page, expected: &str) -> Result<()> {
+    until(format!("the caption says {expected:?}"), TIMEOUT, || async {
+        Ok(page.text(&by("report-title")).await?.contains(expected).then_some(()))
+    })
+    .await
+}
+
+/// Opens the page without test hooks and with the default preset and speed, as a visitor would.
 #[tokio::test]
-async fn welcome_card_appears_only_on_first_visit() -> Result<()> {
+async fn first_minute_leads_from_election_to_lessons() -> Result<()> {
     run_parallel(|fixture| async move {
         let with_hooks = fixture.page("").await?;
-        ensure!(!with_hooks.is_visible(&by("welcome")).await?);
-        // Open the page without test hooks, as a real visitor would.
+        ensure!(!with_hooks.is_visible(&by("guide")).await?);
         let url = fixture.server.url(&format!("/?cluster={}", fixture.cluster_name("v")));
-        let page = Page::new(with_hooks.session.clone(), &url);
+        let page = &Page::new(with_hooks.session.clone(), &url);
         page.session.driver.goto(&url).await?;
         page.wait_for_phase("open").await?;
-        page.find(&by("welcome")).await?;
-        press(&page, ESCAPE).await?;
-        wait_until_hidden(&page, "welcome").await?;
+
+        wait_for_title(page, "is asking for votes").await?;
+        wait_for_title(page, "is the leader").await?;
+        ensure!(!page.is_visible(&by("region-bar")).await?);
+        page.click(&by("do-write")).await?;
+        wait_for_title(page, "is replicating x = 1").await?;
+        wait_for_title(page, "x = 1 is committed").await?;
+        page.wait_for_data(&by("guide-write"), "done", "true").await?;
+        page.click(&by("guide-crash")).await?;
+        wait_for_title(page, "is now the leader").await?;
+        page.click(&by("guide-partition")).await?;
+        wait_for_title(page, "The majority has no leader").await?;
+        wait_for_title(page, "is now the leader").await?;
+        page.find(&by("guide-finished")).await?;
+
+        // The guide stays dismissed, unless the URL asks for it.
+        page.click(&by("guide-dismiss")).await?;
         page.session.driver.refresh().await?;
         page.wait_for_phase("open").await?;
-        page.find(&by("inspector")).await?;
-        ensure!(!page.is_visible(&by("welcome")).await?, "welcome shown again");
-        // The URL can request the welcome card on any visit.
+        page.find(&by("tab-store")).await?;
+        ensure!(!page.is_visible(&by("tab-start")).await?, "the guide is shown again");
         page.session.driver.goto(format!("{url}&welcome=1")).await?;
-        page.find(&by("welcome")).await.map(drop)
+        page.click(&by("guide-lessons")).await?;
+        page.find(&by("lessons")).await.map(drop)
     })
     .await
 }
@@ -64,8 +86,7 @@ async fn creating_cluster_preserves_previous_cluster() -> Result<()> {
         let page = fixture.live_page("").await?;
         page.wait_for_leader().await?;
         page.put("old", "1").await?;
-        page.click(&by("cluster-menu")).await?;
-        page.click(&by("menu-new-cluster")).await?;
+        registry::run_command(&page, NEW_CLUSTER.command()).await?;
         page.click(&by("preset-etcd")).await?;
         page.click(&by("stores-3")).await?;
         page.click(&by("dialog-apply")).await?;

@@ -18,17 +18,8 @@ use crate::rows::{
 /// search box and choosing the target in the store menu.
 async fn move_peer(page: &Page, from: StoreId, to: StoreId) -> Result<()> {
     registry::run_command(page, MOVE_PEER.on(from)).await?;
-    let script = "const list = document.querySelector(arguments[0]);
-        if (!list) return false;
-        list.value = arguments[1];
-        list.dispatchEvent(new Event('change', { bubbles: true }));
-        return true;";
-    let list = by("menu-move-peer");
-    page.find(&list).await?;
-    let args = [serde_json::json!(list.to_string()), serde_json::json!(to.get().to_string())];
-    let chosen: bool = page.eval(script, &args).await?;
-    ensure!(chosen, "the menu has no list of stores");
-    Ok(())
+    page.click(&by("menu-move-peer")).await?;
+    page.click(&by(&format!("menu-move-peer-{to}"))).await
 }
 
 /// Isolates a store until the entries that it missed are compacted. It must then catch up with a
@@ -61,8 +52,7 @@ async fn check_snapshot_catch_up(ctx: TestEnv<'_>) -> Result<()> {
             (leader.flushed == leader.last.index).then(|| (leader.id, leader.commit.get()))
         })
         .await?;
-    page.click(&by("region-menu")).await?;
-    page.click(&by("menu-compact")).await?;
+    page.click(&by("do-compact").enabled()).await?;
     page.play().await?;
     wait_for_truncation(ctx, leader, commit).await?;
     let row =

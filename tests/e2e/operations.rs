@@ -30,6 +30,7 @@ async fn toolbar_performs_six_operations_on_fresh_cluster() -> Result<()> {
         let compacted =
             |frame: &Frame| frame.stores.iter().filter(|store| is_compacted(store)).count();
         click_operation(page, "snapshot", "Snapshot").await?;
+        page.click(&by("pick-apply")).await?;
         wait_until(page, "one log is replaced", |frame| compacted(frame) == 1).await?;
         click_operation(page, "compact", "Compact").await?;
         wait_until(page, "all logs are compacted", |frame| compacted(frame) == 5).await?;
@@ -40,13 +41,14 @@ async fn toolbar_performs_six_operations_on_fresh_cluster() -> Result<()> {
         ensure!(!page.is_visible(&by("scheduler")).await?);
 
         let removed = find_follower(page).await?;
-        click_operation(page, "membership", "Membership").await?;
+        click_operation(page, "membership", "Members").await?;
         page.click(&by(&format!("menu-remove-peer-{removed}")).enabled()).await?;
         wait_until(page, "a peer is removed", |frame| frame.region.peers.len() == 4).await?;
 
         let all_up =
             |frame: &Frame| frame.stores.iter().all(|store| store.status == ProcessStatus::Up);
         click_operation(page, "crash", "Crash").await?;
+        page.click(&by("pick-apply")).await?;
         wait_until(page, "a store is down", |frame| !all_up(frame)).await?;
         click_operation(page, "start", "Restart").await?;
         wait_until(page, "all stores are up", all_up).await?;
@@ -57,7 +59,7 @@ async fn toolbar_performs_six_operations_on_fresh_cluster() -> Result<()> {
         click_operation(page, "heal", "Heal").await?;
         wait_until(page, "the network is healed", |frame| frame.cut.is_empty()).await?;
 
-        // The key space can split a region without a pointer, too.
+        // The region bar can split a region without a pointer, too.
         page.find(&by("region-list")).await?.focus().await?;
         press(page, ENTER).await?;
         page.find(&by("split-key")).await.map(drop)

@@ -24,15 +24,15 @@ async fn compaction_reports_deleted_rows_and_replays_slowly() -> Result<()> {
         let before = read_rows((&fixture, page), leader).await?;
 
         press(page, "c").await?;
-        wait_for_text(page, "report-title", "and deleted").await?;
+        wait_for_text(page, "report-details", "It deleted").await?;
         let after = read_rows((&fixture, page), leader).await?;
         let is_kept = |old: &StoredRow| {
             let mut rows = after.iter();
             rows.any(|new| (&new.table, &new.key) == (&old.table, &old.key))
         };
         let deleted = before.iter().filter(|old| !is_kept(old)).count();
-        let title = page.text(&by("report-title")).await?;
-        ensure!(title.ends_with(&format!("deleted {deleted} rows.")), "{title}");
+        let details = page.text(&by("report-details")).await?;
+        ensure!(details.starts_with(&format!("It deleted {deleted} log rows")), "{details}");
         page.click(&by("report-changes")).await?;
         page.find(&by("row-deleted")).await?;
         let listed: Vec<serde_json::Value> = page.datasets(&by("row-deleted")).await?;
@@ -41,7 +41,7 @@ async fn compaction_reports_deleted_rows_and_replays_slowly() -> Result<()> {
 
         page.click(&by("report-replay")).await?;
         wait_for_text(page, "report-title", "Replay").await?;
-        wait_for_text(page, "report-title", "and deleted").await?;
+        wait_for_text(page, "report-details", "It deleted").await?;
         page.wait_for_data(&by("live-pill"), "state", "paused").await?;
         page.click(&by("past-live")).await?;
         page.wait_for_frame("the cluster runs at its previous speed", |frame| {

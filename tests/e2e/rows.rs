@@ -142,11 +142,10 @@ pub(crate) async fn click_store_menu(page: &Page, store: StoreId, item: &str) ->
     page.click(&by(item)).await
 }
 
-/// Splits the shown region at a key, through its menu. Returns the new region.
+/// Splits the shown region at a key, through the toolbar. Returns the new region.
 pub(crate) async fn split_region(page: &Page, key: &str) -> Result<RegionId> {
     let before = page.frame().await?.regions.len();
-    page.click(&by("region-menu")).await?;
-    page.click(&by("menu-split")).await?;
+    page.click(&by("do-split").enabled()).await?;
     page.fill(&by("split-key"), key).await?;
     page.click(&by("split-apply")).await?;
     page.wait_for_frame("there is one more region", |frame| {
@@ -158,7 +157,7 @@ pub(crate) async fn split_region(page: &Page, key: &str) -> Result<RegionId> {
     .await
 }
 
-/// Selects a region by clicking it in the key space.
+/// Selects a region by clicking it in the region bar.
 pub(crate) async fn show_region(page: &Page, region: RegionId) -> Result<()> {
     let segment = by("region").with("region", &region.get().to_string());
     // A click on the region that is already shown would split it.

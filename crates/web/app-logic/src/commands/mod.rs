@@ -23,10 +23,10 @@ pub use crate::features::{
     client::commands::*,
     operations::{
         commands::{
-            link::*, merge::*, network::*, recovery::*, region::*, scheduler::*, store::*,
-            voters::*,
+            link::*, menus::*, merge::*, network::*, recovery::*, region::*, scheduler::*,
+            store::*, voters::*, write::*,
         },
-        toolbar::*,
+        targets::*,
     },
     playback::commands::*,
     settings::commands::*,
@@ -289,6 +289,7 @@ impl Model {
             store_commands().map(move |command| command.on(store)).chain(links)
         };
         let global = [
+            CLIENT_COMMANDS,
             REGION_COMMANDS,
             SCHEDULER_COMMANDS,
             TIME_COMMANDS,

@@ -87,8 +87,8 @@ pub enum Effect {
     Letters(bool),
     /// Apply and persist projector mode.
     Projector(bool),
-    /// Persist that the welcome card was dismissed.
-    DismissWelcome,
+    /// Persist that the guide was dismissed.
+    DismissGuide,
 }
 
 impl Effect {

@@ -23,8 +23,6 @@ pub enum Layer {
     /// The view of a past state. Escape does not close a recording, because the user might not be
     /// able to reopen it.
     Past,
-    /// The welcome message shown on a first visit.
-    Welcome,
 }
 
 impl Model {
@@ -40,7 +38,6 @@ impl Model {
             (Layer::Presentation, self.presenter.on),
             (Layer::Job, self.session.has_pending_view_job()),
             (Layer::Past, self.session.past.is_some() && !self.session.shows_recording()),
-            (Layer::Welcome, self.shows_welcome()),
         ];
         let mut layers = topmost_first.into_iter();
         layers.find_map(|(layer, is_open)| is_open.then_some(layer))
@@ -97,7 +94,6 @@ mod tests {
             ("presentation", state.presenter.on),
             ("run", state.session.is_opening_run()),
             ("past", state.session.past.is_some()),
-            ("welcome", state.shows_welcome()),
         ];
         let open = all.into_iter().filter(|(_, is_open)| *is_open);
         open.map(|(name, _)| name).collect()
@@ -115,10 +111,7 @@ mod tests {
                 "card" => Msg::Past(PastMsg::WhyTopic(WhyTopic::Role(StoreId::new(1)))),
                 "partition" => Msg::Network(NetworkMsg::SelectTool(Tool::Partition)),
                 "dialog" => Msg::Open(Overlay::Shortcuts),
-                _ => {
-                    state.welcome = true;
-                    continue;
-                }
+                _ => unreachable!("unknown layer {name}"),
             };
             dispatch(&mut state, msg);
         }
@@ -127,12 +120,11 @@ mod tests {
 
     #[test]
     fn escape_closes_layers_top_down() {
-        let cases: [&[&str]; 5] = [
+        let cases: [&[&str]; 4] = [
             &["dialog", "partition", "card", "past"],
             &["dialog", "card", "presentation", "past"],
             &["card", "past"],
             &["dialog", "run"],
-            &["dialog", "welcome"],
         ];
         let mut failures = Vec::new();
         for names in cases {

@@ -48,8 +48,7 @@ pub struct Model {
     pub(crate) report: Option<Report>,
     pub demo: ShownDemo,
     pub appearance: Appearance,
-    /// Whether the welcome message, which is shown on a first visit, is still open.
-    pub welcome: bool,
+    pub guide: crate::features::guide::Guide,
     /// Whether the scheduler and the run statistics are shown.
     pub details: bool,
     /// The size of the window.

@@ -39,6 +39,8 @@ pub enum Msg {
     Open(Overlay),
     /// Closes the topmost open [`Layer`].
     Close,
+    /// Hides the guide for first-time visitors permanently.
+    DismissGuide,
     /// Controls virtual time: play, pause, step and speed.
     Time(TimeMsg),
     /// Seeks to a past moment or opens another run.

@@ -27,6 +27,8 @@ pub enum Overlay {
     Split,
     /// The cluster's menu.
     ClusterMenu,
+    /// The toolbar's menu of further operations.
+    MoreMenu,
     /// The form for creating a new cluster.
     NewCluster,
     /// The menu of the settings button.

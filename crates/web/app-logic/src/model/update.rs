@@ -24,12 +24,7 @@ impl Model {
 
     pub(crate) fn handle_event(&mut self, event: Event, real_ms: f64) -> Vec<Effect> {
         match event {
-            Event::Msg(msg) => {
-                let welcomed = self.dismiss_welcome(&msg);
-                let mut effects = self.dispatch(msg, real_ms);
-                effects.extend(welcomed);
-                effects
-            }
+            Event::Msg(msg) => self.dispatch(msg, real_ms),
             Event::Conductor(message) => {
                 self.with_cluster_phase(|state| state.on_conductor_message(*message, real_ms))
             }
@@ -102,6 +97,7 @@ impl Model {
             }
             Msg::Act(action) => self.act(action),
             Msg::Open(overlay) => self.open_overlay(overlay),
+            Msg::DismissGuide => self.guide.dismiss(),
             Msg::Close => self.close_top_layer(real_ms),
             Msg::Time(msg) => self.update_time(msg, real_ms),
             Msg::Past(msg) => self.update_past(msg),
@@ -137,8 +133,7 @@ impl Model {
             Some(Layer::Presentation) => return self.update_presenter(Present::Leave),
             Some(Layer::Job) => return self.cancel_jobs(),
             Some(Layer::Past) => return self.go_live(),
-            // The welcome card is closed by `dismiss_welcome`.
-            Some(Layer::Welcome) | None => {}
+            None => {}
         }
         Vec::new()
     }

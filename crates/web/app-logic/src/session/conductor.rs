@@ -260,6 +260,9 @@ impl Model {
         self.session.notify_planned_crashes(&frame);
         self.session.report_admin_results(&frame);
         self.session.history.record(&frame);
+        if let Some(previous) = self.session.live_frame().cloned() {
+            self.guide.record(&previous, &frame);
+        }
         self.dialogs.forms.settings.drop_unchanged(frame.settings);
         let frame = Rc::new(frame);
         let mut effects = Vec::from_iter(self.follow_report(&frame));
@@ -412,8 +415,9 @@ impl Model {
         if matches!(purpose, Purpose::HostAct(_)) {
             self.close_report();
         }
-        // The client and settings forms show their own results.
-        let is_reported = purpose == Purpose::Act;
+        // Reads and settings show their results in their forms.
+        let is_write = matches!(&action, Action::Submit { command, .. } if command.is_write());
+        let is_reported = purpose == Purpose::Act || purpose == Purpose::Submit && is_write;
         let id = self.session.new_request(purpose);
         if is_reported {
             effects.extend(self.start_report(id, &action));

@@ -44,7 +44,7 @@ pub struct Setup {
     pub lang: Option<Lang>,
     /// The theme, if the URL specifies it.
     pub theme: Option<Theme>,
-    /// Whether to show the welcome card, if the URL specifies it.
+    /// Whether to show the guide, if the URL specifies it.
     pub welcome: Option<bool>,
     /// The scenario or recording to open.
     pub run: Option<OtherRun>,

@@ -77,7 +77,7 @@ impl Runtime {
             Effect::Lang(lang) => preferences::LANGUAGE.save(lang.tag()),
             Effect::Letters(is_on) => preferences::LETTER_SHORTCUTS.save_flag(is_on),
             Effect::Projector(is_on) => preferences::PROJECTOR.save_flag(is_on),
-            Effect::DismissWelcome => preferences::GUIDE.save_flag(false),
+            Effect::DismissGuide => preferences::GUIDE.save_flag(false),
             Effect::StoreFile(text) => preferences::LOCAL_FILE.save(&text),
             Effect::StoreLabChoices(text) => preferences::LAB_CHOICES.save(&text),
         }

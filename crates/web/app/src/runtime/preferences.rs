@@ -58,7 +58,7 @@ pub fn initial_model() -> Model {
     let mut model = Model::new(setup, theme, lang);
     model.appearance.letters = LETTER_SHORTCUTS.load_flag(true);
     model.appearance.projector = is_large;
-    model.welcome = shows_guide;
+    model.guide.is_open = shows_guide;
     if !is_embed && let Some(saved) = view_state::load() {
         model.restore(saved);
     }

@@ -8,7 +8,7 @@ use types::{
     action::Action,
     admin::AdminState,
     disk::RowKey,
-    frame::{Frame, RegionFrame, StoreFrame},
+    frame::{Frame, OperationState, RegionFrame, StoreFrame},
     id::{RegionId, StoreId},
     raft::{LogIndex, RaftFact, Role},
     scheduler::OperatorRequest,
@@ -107,6 +107,21 @@ impl Report {
         )
     }
 
+    /// Whether the action is a write of the client.
+    pub(crate) fn is_write(&self) -> bool {
+        matches!(&self.action, Action::Submit { command, .. } if command.is_write())
+    }
+
+    /// Whether a frame shows the action, or it was rejected.
+    pub(crate) const fn is_shown_by_frame(&self) -> bool {
+        self.after.is_some() || self.failure.is_some()
+    }
+
+    /// The time of the newest frame that the report has followed. Later events are not its result.
+    pub(crate) fn last_followed(&self) -> VirtualTime {
+        self.after.as_ref().unwrap_or(&self.before).now
+    }
+
     /// Whether `listed`, from [`Frame::admin`], is the request that carries out the action.
     fn is_request(&self, listed: &Action) -> bool {
         match (&self.action, listed) {
@@ -135,6 +150,12 @@ impl Report {
                 _ => continue,
             }
             self.end = fact.at;
+        }
+        if self.is_write()
+            && let Some(OperationState::Done { at, .. }) =
+                frame.operations.last().map(|operation| &operation.state)
+        {
+            self.end = self.end.max(*at);
         }
         // A frame has the Raft state of only one region, and the user may have selected another.
         let is_merged = self.region_in(frame).is_none();
@@ -276,20 +297,13 @@ impl Report {
 }
 
 impl Model {
-    /// The report that the headline shows. There is none for a time before the action.
+    /// The report that the caption shows. There is none for a time before the action.
     #[must_use]
     pub fn shown_report(&self) -> Option<&Report> {
         let (report, frame) = (self.report.as_ref()?, self.session.frame.as_ref()?);
-        let is_covered =
-            self.presenter.on || self.session.setup.lab || self.session.shows_recording();
-        // A small window has no space for the report next to a lesson or the recovery banner.
-        let has_banner = || !(self.outage_text().is_empty() && self.recovery_texts().is_empty());
-        let has_space = match self.session.setup.embed {
-            true => self.session.setup.options.shows(Part::Stage),
-            false => !(self.window.small && (self.shows_lesson() || has_banner())),
-        };
+        let is_covered = self.session.setup.lab || self.session.shows_recording();
         let is_earlier = self.session.past.is_some() && frame.now < report.start();
-        (has_space && !is_covered && !is_earlier).then_some(report)
+        (!is_covered && !is_earlier).then_some(report)
     }
 
     /// Whether the inspector can show what the reported action has changed.

@@ -211,7 +211,6 @@ mod tests {
     fn retry_names_the_merging_region() {
         let mut frame = frame_with_put(OperationState::Open, 2);
         frame.regions.push(RegionFrame {
-            is_frozen: false,
             region: frame.region.clone(),
             leader: None,
             term: Term::new(1),

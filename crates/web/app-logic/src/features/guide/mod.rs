@@ -1,50 +1,127 @@
-//! The welcome card for first-time visitors, which suggests an action based on the cluster's state.
+//! The guide for first-time visitors: write a value, crash the leader, and cut the network.
 
-pub(crate) mod update;
+#[cfg(test)]
+mod tests;
 
-use types::id::StoreId;
+use types::{
+    action::Action,
+    frame::{Frame, OperationState, ProcessStatus},
+    id::StoreId,
+    raft::Role,
+};
 
-use crate::{Model, session::Phase};
+use crate::{
+    Effect, Model, Msg,
+    commands::{CRASH, DisabledReason, PARTITION, WRITE},
+};
 
-/// The action that the welcome card suggests.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum FirstStep {
-    /// Wait for the stores to elect a leader.
-    Wait,
-    /// Start virtual time.
-    Play,
-    /// Crash this leader.
-    Crash(StoreId),
-    /// Restart this store, because the others do not form a quorum.
-    Restart(StoreId),
+/// A step of the guide.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, strum::IntoStaticStr)]
+#[strum(serialize_all = "kebab-case")]
+pub enum Step {
+    Write,
+    Crash,
+    Partition,
 }
 
-impl Model {
-    /// Whether the page shows the welcome card.
-    #[must_use]
-    pub fn shows_welcome(&self) -> bool {
-        let is_usable = matches!(self.session.phase, Phase::Booting | Phase::Opening | Phase::Open);
-        let is_unobstructed = self.findings.verdict.is_none()
-            && self.session.past.is_none()
-            && self.session.setup.lesson.is_none();
-        self.welcome && is_usable && !self.session.setup.is_scenario_live() && is_unobstructed
+/// The user's progress through the guide.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct Guide {
+    /// Whether the user has yet to dismiss the guide.
+    pub is_open: bool,
+    done: Vec<Step>,
+}
+
+/// A step as the guide shows it.
+#[derive(Debug, Clone, PartialEq)]
+pub struct StepView {
+    pub step: Step,
+    pub is_done: bool,
+    /// What performs the step, or why it is not possible now.
+    pub action: Result<Msg, DisabledReason>,
+}
+
+impl Step {
+    const ALL: [Self; 3] = [Self::Write, Self::Crash, Self::Partition];
+
+    /// Whether the step has happened by the time of `frame`, which follows `previous`.
+    fn has_happened(self, previous: &Frame, frame: &Frame) -> bool {
+        match self {
+            Self::Write => frame.operations.iter().any(|operation| {
+                operation.command.is_write()
+                    && matches!(operation.state, OperationState::Done { .. })
+            }),
+            Self::Crash => previous.stores.iter().zip(&frame.stores).any(|(before, now)| {
+                let was_leader = before.role == Role::Leader && before.status != now.status;
+                was_leader && before.id == now.id && now.status == ProcessStatus::Crashed
+            }),
+            Self::Partition => frame.cut.len() > 1,
+        }
     }
 
-    /// The action that the welcome card should suggest in the current state.
-    #[must_use]
-    pub fn suggested_first_step(&self) -> FirstStep {
-        let is_down = |store: &StoreId| self.cluster().is_down(*store);
-        if self.session.phase == Phase::Open && !self.session.is_running() {
-            return FirstStep::Play;
-        }
-        if !self.cluster().has_quorum(&self.cluster().stores())
-            && let Some(store) = self.cluster().voting_stores().into_iter().find(is_down)
-        {
-            return FirstStep::Restart(store);
-        }
-        match self.cluster().leader() {
-            Some(leader) => FirstStep::Crash(leader.id),
-            None => FirstStep::Wait,
+    fn action(self, model: &Model) -> Result<Msg, DisabledReason> {
+        match self {
+            Self::Write => model.availability(WRITE.command()),
+            Self::Crash => model.availability(CRASH.on(model.cluster().region_leader()?)),
+            Self::Partition => {
+                model.availability(PARTITION.command())?;
+                Ok(Msg::Act(cut_off_leader(model)?))
+            }
         }
     }
+}
+
+impl Guide {
+    /// Ticks off the steps that have happened, in whichever way the user performed them.
+    pub(crate) fn record(&mut self, previous: &Frame, frame: &Frame) {
+        for step in Step::ALL {
+            if !self.done.contains(&step) && step.has_happened(previous, frame) {
+                self.done.push(step);
+            }
+        }
+    }
+
+    pub(crate) fn dismiss(&mut self) -> Vec<Effect> {
+        self.is_open = false;
+        vec![Effect::DismissGuide]
+    }
+}
+
+/// Whether the side panel has the *Start* tab.
+#[must_use]
+pub fn is_shown(model: &Model) -> bool {
+    let has_other_purpose = model.session.setup.embed
+        || model.session.setup.lesson.is_some()
+        || model.session.setup.is_scenario_live()
+        || model.session.shows_recording();
+    model.guide.is_open && !has_other_purpose
+}
+
+/// The steps, in order.
+#[must_use]
+pub fn steps(model: &Model) -> [StepView; 3] {
+    Step::ALL.map(|step| StepView {
+        step,
+        is_done: model.guide.done.contains(&step),
+        action: step.action(model),
+    })
+}
+
+/// Puts the leader into a minority. Crashed stores join it first, so that the other side keeps a
+/// quorum after the previous step. Then its neighbors do, so that one line separates the sides.
+fn cut_off_leader(model: &Model) -> Result<Action, DisabledReason> {
+    let leader = model.cluster().region_leader()?;
+    let mut stores = model.cluster().stores();
+    if stores.len() < 2 {
+        return Err(DisabledReason::LastStore);
+    }
+    stores
+        .sort_by_key(|store| (*store != leader, !model.cluster().is_down(*store), *store < leader));
+    let (minority, majority) = stores.split_at(((stores.len() - 1) / 2).max(1));
+    let sorted = |side: &[StoreId]| {
+        let mut side = side.to_vec();
+        side.sort();
+        side
+    };
+    Ok(Action::Partition { groups: vec![sorted(majority), sorted(minority)] })
 }

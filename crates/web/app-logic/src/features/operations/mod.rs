@@ -1,5 +1,13 @@
 //! Operations on the cluster: faults, repairs and changes to regions.
 
 pub mod commands;
+mod members;
 pub mod recovery;
-pub mod toolbar;
+pub(crate) mod targets;
+mod toolbar;
+
+pub use self::{
+    members::{Member, Membership},
+    targets::main_commands,
+    toolbar::Operation,
+};

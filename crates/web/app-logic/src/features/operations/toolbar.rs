@@ -1,196 +1,162 @@
-//! The toolbar's commands and their default targets, and which commands a menu hides.
+//! The buttons of the toolbar.
 
 use types::id::StoreId;
 
 use crate::{
-    Model,
-    commands::{
-        COMPACT, CRASH, Command, Definition, DisabledReason, HEAL, MEMBERSHIP, PARTITION,
-        SEND_SNAPSHOT, SPLIT, START,
-    },
+    Model, Msg, Overlay,
+    commands::{self, Command, DisabledReason},
+    features::stage::{NetworkMsg, Pick, Tool},
 };
 
-/// The toolbar's commands that target no store. A store's menu and the inspector list them, too.
-pub static GLOBAL_OPERATIONS: &[&Definition] = &[&PARTITION, &HEAL, &COMPACT, &MEMBERSHIP, &SPLIT];
+/// A button of the toolbar.
+#[derive(Debug, Clone, PartialEq)]
+pub struct Operation {
+    /// The ID of the command.
+    pub id: &'static str,
+    pub icon: &'static str,
+    /// The locale key of the label.
+    pub label: &'static str,
+    /// Whether the operation is asking for its target.
+    pub is_active: bool,
+    /// Whether the operation undoes a fault that is in effect.
+    pub is_repair: bool,
+    /// What a click does, or why the operation is disabled.
+    pub action: Result<Msg, DisabledReason>,
+}
 
-impl Model {
-    /// The six main operations, and the two commands that undo a partition and a crash.
+impl Operation {
+    /// *Write* and the six operations, without those that an embed forbids. *Heal* takes the place
+    /// of *Partition* during a partition, and *Restart* appears while a store is down.
     #[must_use]
-    pub fn toolbar_commands(&self) -> [Command; 8] {
-        let on_default = |command: &'static Definition<StoreId>| {
-            command.on(self.default_target(&|store| self.availability(command.on(store)).is_ok()))
+    pub fn all(model: &Model) -> Vec<Self> {
+        let with_overlay = |command: Command, overlay| Self {
+            is_active: model.overlay == Some(overlay),
+            ..Self::new(model, command)
         };
-        [
-            PARTITION.command(),
-            HEAL.command(),
-            on_default(&CRASH),
-            on_default(&START),
-            SEND_SNAPSHOT.on(self.default_snapshot_receiver()),
-            COMPACT.command(),
-            MEMBERSHIP.command(),
-            SPLIT.command(),
-        ]
+        let operations = [
+            Some(Self::new(model, commands::WRITE.command())),
+            Some(Self::network(model)),
+            Some(Self::picking(model, Pick::Crash)),
+            Self::restart(model),
+            Some(Self::picking(model, Pick::Snapshot)),
+            Some(Self::new(model, commands::COMPACT.command())),
+            Some(with_overlay(commands::MEMBERSHIP.command(), Overlay::MembershipMenu)),
+            Some(with_overlay(commands::SPLIT.command(), Overlay::Split)),
+        ];
+        operations
+            .into_iter()
+            .flatten()
+            .filter(|operation| operation.action != Err(DisabledReason::NotAllowed))
+            .collect()
     }
 
-    /// The store that the partition tool isolates if the user chooses none, or `None` if every
-    /// running store is already isolated.
-    #[must_use]
-    pub fn default_isolated_store(&self) -> Option<StoreId> {
-        let can_isolate = |store| {
-            self.cluster().is_up(store)
-                && self.cluster().split_partition_groups(|id| *id == store).is_some()
+    fn new(model: &Model, command: Command) -> Self {
+        let view = model.command(command);
+        Self {
+            id: view.id,
+            icon: view.icon,
+            label: view.label,
+            is_active: false,
+            is_repair: false,
+            action: view.availability.map(|_| Msg::Run(command)),
+        }
+    }
+
+    fn network(model: &Model) -> Self {
+        let is_active = model.stage.partition.tool == Tool::Partition;
+        if model.cluster().is_partitioned() && !is_active {
+            Self { is_repair: true, ..Self::new(model, commands::HEAL.command()) }
+        } else {
+            Self { is_active, ..Self::new(model, commands::PARTITION.command()) }
+        }
+    }
+
+    fn restart(model: &Model) -> Option<Self> {
+        let down: Vec<StoreId> = model
+            .cluster()
+            .stores()
+            .into_iter()
+            .filter(|store| model.cluster().is_down(*store))
+            .collect();
+        let operation = match down[..] {
+            [] => return None,
+            [store] => Self::new(model, commands::START.on(store)),
+            _ => Self::picking(model, Pick::Restart),
         };
-        Some(self.default_target(&can_isolate)).filter(|store| can_isolate(*store))
+        Some(Self { is_repair: true, ..operation })
     }
 
-    /// A follower that can receive a snapshot now.
-    pub(crate) fn default_snapshot_receiver(&self) -> StoreId {
-        let leader = self.cluster().region_leader().ok();
-        self.default_target(&|store| {
-            let is_cut_off = |group: &Vec<StoreId>| {
-                leader.is_some_and(|leader| group.contains(&leader) != group.contains(&store))
-            };
-            self.cluster().is_up(store)
-                && !self.cluster().active_partition().iter().any(is_cut_off)
-                && self.snapshot_action(store).is_ok()
-        })
-    }
-
-    /// The first store that `is_suitable` accepts: the selected one, the leader, or any other. If
-    /// it accepts none, returns the first of them, so that the command can report its reason.
-    pub(crate) fn default_target(&self, is_suitable: &dyn Fn(StoreId) -> bool) -> StoreId {
-        let mut stores = self.cluster().stores();
-        let preferred = [self.cluster().region_leader().ok(), self.stage.selected];
-        for store in preferred.into_iter().flatten() {
-            stores.insert(0, store);
-        }
-        let suitable = stores.iter().find(|store| is_suitable(**store));
-        *suitable.or(stores.first()).unwrap_or(&StoreId::ZERO)
-    }
-
-    /// Whether `command` makes sense for its target. Menus hide commands that do not, such as
-    /// *Restart* for a running store. A command that only has an unmet precondition, such as *Wipe
-    /// the disk* for a running store, stays visible with its reason.
-    #[must_use]
-    pub fn is_applicable(&self, command: Command) -> bool {
-        use DisabledReason as Reason;
-        match self.availability(command) {
-            Err(Reason::Up) => command.id() != START.id,
-            Err(
-                Reason::NotAllowed
-                | Reason::Down
-                | Reason::IsLeader
-                | Reason::Learner
-                | Reason::AlreadyIsolated
-                | Reason::NoPartition
-                | Reason::NoCrashPlanned,
-            ) => false,
-            _ => true,
-        }
+    /// An operation that asks for its store on the stage. If no store qualifies, it is disabled
+    /// for the reason of the first one.
+    fn picking(model: &Model, pick: Pick) -> Self {
+        let stores = model.cluster().stores();
+        let target = stores
+            .iter()
+            .find(|store| model.availability(pick.command().on(**store)).is_ok())
+            .or(stores.first())
+            .copied()
+            .unwrap_or_default();
+        let operation = Self::new(model, pick.command().on(target));
+        let is_active = model.stage.partition.tool == Tool::Pick(pick);
+        let tool = if is_active { Tool::Select } else { Tool::Pick(pick) };
+        let action = operation.action.map(|_| NetworkMsg::SelectTool(tool).into());
+        Self { is_active, action, ..operation }
     }
 }
 
 #[cfg(test)]
 mod tests {
-    use types::{
-        action::Action,
-        frame::{Frame, ProcessStatus},
-        permission::Permission,
-    };
+    use types::{action::Action, frame::ProcessStatus, permission::Permission, store};
 
     use super::*;
     use crate::{
-        Msg,
-        commands::{
-            TRANSFER_LEADER, WIPE,
-            tests::{dispatch_actions, open_page},
-        },
-        features::stage::NetworkMsg,
+        commands::tests::{dispatch_actions, open_page},
         fixtures::frame,
     };
 
-    fn fresh_frame() -> Frame {
+    fn fresh_cluster() -> Model {
         let mut frame = frame(1_000);
         frame.scheduler = Some(ProcessStatus::Up);
-        frame
+        open_page(frame)
     }
 
-    /// The targets of *Crash*, *Restart* and *Snapshot*, or 0 for a disabled command.
-    fn targets(state: &Model) -> [u64; 3] {
-        let [_, _, crash, start, snapshot, ..] = state.toolbar_commands();
-        [crash, start, snapshot].map(|command| match state.availability(command) {
-            Ok(_) => command.store().map_or(0, StoreId::get),
-            Err(_) => 0,
-        })
-    }
-
-    #[test]
-    fn six_operations_are_enabled_on_fresh_cluster() {
-        let state = open_page(fresh_frame());
-        let commands = state.toolbar_commands().into_iter();
-        let enabled = commands.filter(|command| state.availability(*command).is_ok());
-        let ids: Vec<_> = enabled.map(|command| command.id()).collect();
-        let six = "partition crash snapshot compact membership split";
-        assert_eq!(ids.join(" "), six);
+    fn enabled(model: &Model) -> String {
+        let operations = Operation::all(model).into_iter();
+        let ids: Vec<_> = operations
+            .filter(|operation| operation.action.is_ok())
+            .map(|operation| operation.id)
+            .collect();
+        ids.join(" ")
     }
 
     #[test]
-    fn targets_follow_selection_where_it_makes_sense() {
-        let mut state = open_page(fresh_frame());
-        assert_eq!(targets(&state), [1, 0, 2], "the leader is selected");
-        state.stage.selected = Some(StoreId::new(4));
-        assert_eq!(targets(&state), [4, 0, 4]);
-        dispatch_actions(&mut state, Msg::Run(CRASH.on(StoreId::new(4))));
-        assert_eq!(targets(&state), [1, 4, 2]);
+    fn write_and_six_operations_are_enabled_on_fresh_cluster() {
+        let expected = "write partition crash snapshot compact membership split";
+        assert_eq!(enabled(&fresh_cluster()), expected);
     }
 
     #[test]
-    fn default_snapshot_skips_unreachable_followers() {
-        let mut frame = fresh_frame();
-        let group = |ids: &[u64]| ids.iter().copied().map(StoreId::new).collect();
-        frame.cut = vec![group(&[2]), group(&[1, 3, 4, 5])];
-        frame.stores[2].status = ProcessStatus::Crashed;
-        assert_eq!(targets(&open_page(frame))[2], 4);
+    fn repairs_appear_with_their_faults() {
+        let mut model = fresh_cluster();
+        dispatch_actions(&mut model, Msg::Run(commands::CRASH.on(StoreId::new(4))));
+        dispatch_actions(&mut model, Msg::Run(commands::ISOLATE.on(StoreId::new(5))));
+        assert_eq!(enabled(&model), "write heal crash start snapshot compact membership split");
     }
 
     #[test]
-    fn partition_tool_isolates_selected_store_by_default() {
-        let mut state = open_page(fresh_frame());
-        state.stage.selected = Some(StoreId::new(5));
-        dispatch_actions(&mut state, Msg::Run(PARTITION.command()));
-        let apply = Msg::Network(NetworkMsg::Partition { one_way: false });
-        let groups = vec![(1..5).map(StoreId::new).collect(), vec![StoreId::new(5)]];
-        assert_eq!(dispatch_actions(&mut state, apply), [Action::Partition { groups }]);
+    fn embed_hides_forbidden_operations() {
+        let mut model = fresh_cluster();
+        model.session.setup.options.allowed = Some(vec![Permission::Crash]);
+        assert_eq!(Operation::all(&model).len(), 1);
     }
 
     #[test]
-    fn partition_tool_does_not_default_to_crashed_store() {
-        let mut frame = fresh_frame();
-        frame.stores[4].status = ProcessStatus::Crashed;
-        let mut state = open_page(frame);
-        state.stage.selected = Some(StoreId::new(5));
-        assert_eq!(state.default_isolated_store(), Some(StoreId::new(1)));
-    }
-
-    #[test]
-    fn menus_hide_pointless_but_not_blocked_commands() {
-        let (state, leader) = (open_page(fresh_frame()), StoreId::new(1));
-        for command in [START.on(leader), TRANSFER_LEADER.on(leader), HEAL.command()] {
-            assert!(!state.is_applicable(command), "{command:?}");
-        }
-        for command in [CRASH.on(leader), SEND_SNAPSHOT.on(leader), WIPE.on(leader)] {
-            assert!(state.is_applicable(command), "{command:?}");
-        }
-    }
-
-    #[test]
-    fn membership_needs_permission_for_regions_or_stores() {
-        for (permission, expected) in
-            [(Permission::Regions, true), (Permission::Stores, true), (Permission::Crash, false)]
-        {
-            let mut state = open_page(fresh_frame());
-            state.session.setup.options.allowed = Some(vec![permission]);
-            assert_eq!(state.is_applicable(MEMBERSHIP.command()), expected);
+    fn quick_writes_count_up_before_any_frame_shows_them() {
+        let mut model = fresh_cluster();
+        for (key, value) in [("x", "1"), ("y", "2"), ("z", "3"), ("a", "4")] {
+            let sent = dispatch_actions(&mut model, Msg::Run(commands::WRITE.command()));
+            let command = store::Command::put(key, value);
+            assert_eq!(sent, [Action::Submit { command, via: None }]);
         }
     }
 }

@@ -1,11 +1,14 @@
 //! Updates which region is shown, and the form that splits it.
 
+mod summary;
+
 use protocol::{Goal, ReplayMoment, Run, ToConductor};
 use types::{
     id::RegionId,
     until::{Until, UntilEvent},
 };
 
+pub use self::summary::{RegionStatus, RegionSummary, describe_range, region_color};
 use crate::{
     Effect, Model, cluster::split_keys::default_split_key, features::stage::Tool, session::Phase,
 };

@@ -71,8 +71,7 @@ impl Query<'_> {
 
     fn suggested_commands(&self) -> Vec<Command> {
         let others = [&commands::FIND_SYMPTOM, &commands::NEW_CLUSTER, &commands::SHORTCUTS];
-        self.model
-            .toolbar_commands()
+        crate::features::operations::main_commands(self.model)
             .into_iter()
             .chain(others.map(commands::Definition::command))
             .filter(|command| self.model.is_applicable(*command))

@@ -38,7 +38,7 @@ impl SidePanelView {
 
 fn is_offered(model: &Model, tab: Tab, is_phone: bool) -> bool {
     match tab {
-        Tab::Start => model.shows_welcome(),
+        Tab::Start => crate::features::guide::is_shown(model),
         // Wider layouts always show the logs.
         Tab::Logs => is_phone,
         Tab::Checks => model.side_panel.tab == Some(Tab::Checks) || has_report(model),
@@ -56,10 +56,11 @@ mod tests {
 
     #[test]
     fn guide_is_the_default_tab_until_dismissed() {
-        let mut model = Model { welcome: true, ..Model::default() };
+        let mut model = Model::default();
+        model.guide.is_open = true;
         assert_eq!(SidePanelView::new(&model, false).selected, Some(Tab::Start));
         model.side_panel.open(Tab::Start);
-        model.welcome = false;
+        model.guide.is_open = false;
         assert_eq!(SidePanelView::new(&model, false).selected, Some(Tab::Store));
     }
 

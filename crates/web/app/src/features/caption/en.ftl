@@ -1,30 +1,126 @@
-headline-label = Result of your last action
-headline-action = You { $what }.
-headline-replay = Replay: you { $what }.
-headline-pending = Waiting for the result…
-headline-paused = The request is not complete yet. Press play to continue.
-headline-crashed = { $store } crashed and lost everything that was not on its disk.
-headline-restarted = { $store } restarted from its disk.
-headline-compacted = { $rows ->
-        [0] { $store } compacted its log of { $region } up to index { $index }.
-        [one] { $store } compacted its log of { $region } up to index { $index } and deleted { $rows } row.
-       *[other] { $store } compacted its log of { $region } up to index { $index } and deleted { $rows } rows.
+caption-label = What is happening
+caption-expand = Show the whole caption
+caption-collapse = Show less
+caption-replay-button = Replay
+caption-replay-hint = Replay your last action slowly
+caption-changes = Show changes
+caption-dismiss = Dismiss the result
+caption-in-region = { $region }: { $title }
+
+## Leadership
+
+caption-starting = The stores are starting.
+caption-no-leader-yet = There is no leader yet.
+caption-no-leader = There is no leader.
+caption-leader-cut-off = The majority has no leader.
+caption-timers = The first store whose timer runs out asks the others for their votes.
+caption-pre-candidate = { $store } is checking whether it could win an election.
+caption-pre-votes-needed = It starts one if { $quorum } agree.
+caption-candidate = { $store } is asking for votes.
+caption-votes-needed = To lead term { $term }, it needs the votes of { $quorum }.
+caption-votes = So far, it has { $count }.
+caption-leader = { $store } is the leader.
+caption-elected = It won the election for term { $term }.
+caption-write-rule = Every write goes to the leader, and commits when { $quorum } have saved it.
+caption-new-leader = { $store } is now the leader, in term { $term }.
+caption-same-leader = { $store } is still the leader.
+caption-stale-leader = { $store } still acts as the leader of term { $term }, but it cannot reach a majority.
+caption-other-leader = { $store } also still acts as a leader, in term { $term }.
+caption-running = { $count ->
+        [one] { $running } is running.
+       *[other] { $running } are running.
     }
-headline-snapshot = { $store } replaced its log and data of { $region } with a snapshot at index { $index }.
-headline-split = { $region } split into { $region } { $left } and { $new } { $right }.
-headline-merged = { $region } merged into { $target }, which now covers { $range }.
-headline-voters = The voters of { $region } changed from { $old } to { $new }.
-headline-deposed = { $store } stepped down as leader.
-headline-installed = { $store } installed a snapshot at index { $index }.
-headline-caught-up = { $store } caught up from commit index { $from } to { $to }.
-headline-rows = Rows on the disk of { $store }: { $counts }.
-headline-running = Running voters: { $running } of { $voters }.
-headline-no-quorum = { $region } has no quorum and cannot commit writes.
-headline-no-leader = { $region } has no leader that can reach a quorum.
-headline-new-leader = { $store } is now the leader of { $region }, in term { $term }.
-headline-same-leader = { $store } is still the leader of { $region }, in term { $term }.
-headline-changes = Show changes
-headline-replay-slowly = Replay slowly
+caption-still-quorum = That is still a majority.
+caption-no-quorum = No quorum, so no write can commit.
+caption-disconnected = Too few of the running stores can reach each other.
+caption-quorum-rule = Electing a leader and committing a write both take { $quorum }.
+caption-of-stores = { $count } of the { $total } stores
+caption-of-voters = { $count } of the { $total } voters
+caption-both-majorities = a majority of the old voters and a majority of the new voters
+caption-workload = { $store } is leading under a workload.
+caption-workload-rate = The workload is set to { $rate } operations per second. Open the timeline to see its throughput and latency.
+
+## Writes
+
+caption-write-sending = The client is sending { $write }.
+caption-write-to-leader = Only the leader accepts writes. A follower redirects the client.
+caption-write-waiting = The client is waiting for the result of { $write }.
+caption-write-replicating = { $store } is replicating { $write }.
+caption-write-stuck = { $store } cannot commit { $write }.
+caption-write-needs = It commits when { $quorum } have saved it.
+caption-write-saved = { $count ->
+        [0] So far, none has.
+        [one] So far, 1 has.
+       *[other] So far, { $count } have.
+    }
+caption-write-acknowledging = They have, and { $store } is waiting for their replies.
+caption-write-committed-by = { $store } has committed { $write }.
+caption-write-replying = A majority has saved it. The client is waiting for the reply.
+caption-write-committed = { $write } is committed.
+caption-write-durable = A majority saved it, so every future leader will have it.
+caption-write-index = Its log index is { $index }.
+caption-write-failed = { $write } was not written.
+caption-write-error = Reason: { $reason }
+caption-write-gave-up = The client found no leader in time, and gave up.
+caption-write-unknown = The result of { $write } is unknown.
+caption-write-may-commit = The client received no definite reply. The write may or may not take effect.
+caption-write-lost = { $write } was lost in an unsafe recovery.
+
+## Results of actions
+
+caption-action = You { $what }.
+caption-replay = Replay: you { $what }.
+caption-pending = Waiting for the result…
+caption-paused = Press play to complete the request.
+caption-failed = The request did not succeed.
+caption-crashed = { $store } crashed.
+caption-lost-memory = It kept only what was on its disk.
+caption-restarted = { $store } restarted from its disk.
+caption-partitioned = The network was cut: { $groups }.
+caption-healed = The network is healed.
+caption-deposed = { $store } stepped down as leader.
+caption-caught-up = { $store } caught up from commit index { $from } to { $to }.
+caption-installed = { $store } installed a snapshot at index { $index }.
+caption-snapshot-replaced = A copy of the leader’s data replaced its own data and log.
+caption-compacted = { $store } compacted its log up to index { $index }.
+caption-discarded = { $rows ->
+        [0] It discarded these entries,
+        [one] It deleted 1 log row,
+       *[other] It deleted { $rows } log rows,
+    } because the data already includes their effect.
+caption-rows = Rows on the disk of { $store }: { $counts }.
+caption-voter-added = { $store } is now a voter.
+caption-voter-removed = { $store } is no longer a voter.
+caption-voters = The voters of { $region } changed from { $old } to { $new }. A majority is now { $quorum }.
+caption-recovered = { $region } was recovered by force.
+caption-recovery-report = The checks panel lists the consequences.
+
+## Regions
+
+caption-split = { $region } split into { $region } and { $new }.
+caption-split-ranges = { $region } has the keys { $left }, and { $new } has { $right }.
+caption-was-split = The key range of { $region } comes from a split.
+caption-independent-regions = Each region has its own leader and log.
+caption-frozen = { $region } is frozen while it merges into { $target }.
+caption-prepare-entry = It has applied PrepareMerge, so it rejects writes until the merge ends.
+caption-merged = { $region } merged into { $target }.
+caption-merged-range = { $target } now has the keys { $range }.
+caption-took-over = { $region } took over the keys of its left neighbor.
+caption-rolled-back = The merge of { $region } was rolled back.
+caption-rollback-entry = It has applied RollbackMerge, so it accepts writes again.
+caption-joint = The voters are changing by joint consensus.
+caption-joint-rule = Every decision needs a majority of the old voters ({ $old }) and of the new ones ({ $new }).
+caption-members-changed = The members of { $region } changed.
+caption-members = Its members are now { $stores }.
+caption-destroyed = { $store } destroyed its replica of { $region }.
+caption-not-member = { $store } is no longer a member of the region.
+caption-scheduler-destroyed = The scheduler had { $store } destroy its replica of { $region }.
+caption-scheduler-adds = The scheduler requested a replica of { $region } on { $store }.
+caption-scheduler-removes = The scheduler requested to remove { $store } from { $region }.
+caption-scheduler-transfers = The scheduler requested that { $store } lead { $region }.
+caption-scheduler-role = It replaces lost replicas and balances the stores by sending commands to leaders.
+caption-authored = { $text }
+
 
 shown-bug-off = Same run without the bug
 shown-bug-on = Same run with the bug

@@ -1,8 +1,87 @@
-//! The caption.
+//! The caption above the stage, which says what has just happened.
 
+mod actions;
+
+use app_logic::features::caption;
 use yew::prelude::*;
 
+use self::actions::{OfferButtons, ReportButtons};
+use crate::{
+    features::why::WhyButton,
+    hooks::{use_element_size, use_selector, use_translation},
+    ui::IconButton,
+};
+
+#[derive(Properties, PartialEq)]
+pub struct CaptionProps {
+    /// Uses less height, for figures.
+    #[prop_or_default]
+    pub compact: bool,
+}
+
+/// Has a fixed height, so that it never resizes the stage. Text that does not fit unfolds over the
+/// stage on demand.
 #[function_component]
-pub fn Caption() -> Html {
-    Html::default()
+pub fn Caption(&CaptionProps { compact }: &CaptionProps) -> Html {
+    let t = use_translation();
+    let caption = use_selector(caption::Caption::narrate);
+    let is_tall = use_selector(caption::has_authored_text);
+    let is_expanded = use_state(|| false);
+    let window_ref = use_node_ref();
+    let text_ref = use_node_ref();
+    let window = use_element_size(&window_ref);
+    let text = use_element_size(&text_ref);
+
+    let toggle = {
+        let is_expanded = is_expanded.clone();
+        Callback::from(move |_| is_expanded.set(!*is_expanded))
+    };
+    let sentence = t.translate(&caption.title);
+    let title = sentence.trim_end_matches(['.', '。']);
+    let details: Vec<String> = caption.details.iter().map(|detail| t.translate(detail)).collect();
+    let tone: &str = caption.tone.into();
+    let class = classes!(
+        "caption",
+        compact.then_some("caption--compact"),
+        is_tall.then_some("caption--tall"),
+        is_expanded.then_some("caption--expanded"),
+        (text.height > window.height + 1.0).then_some("caption--clipped"),
+    );
+
+    html! {
+        <section {class} data-testid="caption" data-tone={tone} aria-label={t.t("caption-label")}>
+            <div class="caption__card">
+                <div class="caption__window" ref={window_ref}>
+                    <div ref={text_ref} role="status" data-testid="report-announcement">
+                        <h2 class="caption__title" data-testid="report-title">
+                            { title }
+                            <span class="visually-hidden">{ &sentence[title.len()..] }</span>
+                        </h2>
+                        { " " }
+                        <p class="caption__detail" data-testid="report-details">
+                            { details.join(" ") }
+                        </p>
+                    </div>
+                </div>
+                <div class="caption__actions">
+                    if let Some(offer) = caption.offer {
+                        <OfferButtons {offer} />
+                    } else if let Some(topic) = caption.why {
+                        <WhyButton {topic} />
+                    }
+                    if caption.has_report {
+                        <ReportButtons />
+                    }
+                </div>
+                <IconButton
+                    class="caption__toggle"
+                    icon="chevron"
+                    label={t.t(if *is_expanded { "caption-collapse" } else { "caption-expand" })}
+                    expanded={Some(*is_expanded)}
+                    test_id="caption-toggle"
+                    onclick={toggle}
+                />
+            </div>
+        </section>
+    }
 }

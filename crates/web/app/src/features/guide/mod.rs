@@ -1,8 +1,68 @@
-//! The guide.
+//! The *Start* tab: three steps for a first visit, which lead to the lessons.
 
+mod step;
+
+use app_logic::{Msg, commands, features::guide};
+use protocol::DiskKind;
 use yew::prelude::*;
+
+use self::step::GuideStep;
+use crate::{
+    hooks::{use_dispatch, use_selector, use_translation},
+    ui::{Button, Variant},
+};
 
 #[function_component]
 pub fn Guide() -> Html {
-    Html::default()
+    let t = use_translation();
+    let dispatch = use_dispatch();
+    let steps = use_selector(guide::steps);
+    let about_cluster = use_selector(|model| match model.session.storage.disks.as_ref()? {
+        DiskKind::IndexedDb => Some("guide-real"),
+        DiskKind::Memory { .. } => Some("guide-real-memory"),
+        DiskKind::Simulated => Some("guide-real-simulated"),
+    });
+
+    let current = steps.iter().position(|step| !step.is_done);
+    let items = steps.iter().enumerate().map(|(index, view)| {
+        html! {
+            <GuideStep view={view.clone()} number={index + 1} is_current={current == Some(index)} />
+        }
+    });
+
+    html! {
+        <section class="guide" data-testid="guide" aria-label={t.t("guide-first-steps")}>
+            <ol class="guide__steps">{ for items }</ol>
+            if current.is_none() {
+                <p data-testid="guide-finished">{ t.t("guide-finished") }</p>
+            }
+            if let Some(key) = *about_cluster {
+                <p class="muted" data-testid="guide-about">{ t.t(key) }</p>
+            }
+            <div class="guide__links">
+                <Button
+                    icon="lesson"
+                    variant={if current.is_none() { Variant::Primary } else { Variant::Default }}
+                    test_id="guide-lessons"
+                    onclick={dispatch.on(Msg::Run(commands::LESSONS.command()))}
+                >
+                    { t.t("guide-lessons") }
+                </Button>
+                <Button
+                    icon="play"
+                    test_id="guide-lab"
+                    onclick={dispatch.on(Msg::Run(commands::LAB.command()))}
+                >
+                    { t.t("guide-lab") }
+                </Button>
+                <Button
+                    variant={Variant::Quiet}
+                    test_id="guide-dismiss"
+                    onclick={dispatch.on(Msg::DismissGuide)}
+                >
+                    { t.t("guide-dismiss") }
+                </Button>
+            </div>
+        </section>
+    }
 }

@@ -1,3 +1,25 @@
+operation-write = Write
+operations-more = More
+operations-transfer = Transfer leadership
+members-intro = Members keep a copy of the data and vote. The change itself goes through the log.
+members-add = Add { $store }
+members-remove = Remove { $store }
+members-leader = leader
+members-voter = voter
+members-outgoing = outgoing voter
+members-learner = learner
+members-none = not a member
+confirm-cancel = Cancel
+operation-write-hint = Send a write from the client
+operation-partition-hint = Cut the network between stores
+operation-heal-hint = Reconnect all stores
+operation-crash-hint = Kill a store’s process, and keep its disk
+operation-start-hint = Start a crashed store from its disk
+operation-snapshot-hint = Send a copy of the leader’s data to a follower
+operation-compact-hint = Discard the log entries that are already applied
+operation-membership-hint = Add or remove a member
+operation-split-hint = Split the keys into two Raft groups
+
 scheduler-title = Scheduler
 scheduler-name = the scheduler
 scheduler-none = none
@@ -86,8 +108,6 @@ confirm-reset-scenario = This discards your changes and restores the cluster’s
 confirm-reset-as-asked = This wipes all disks and restarts the cluster with the settings in the URL.
 
 split-title = Split { $region }
-split-explained = The region covers { $range }. The new region starts at this key.
-split-key-hint = Split key
 split-apply = Split
 split-half = Split in half by size
 

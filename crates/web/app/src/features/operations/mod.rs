@@ -1,13 +1,30 @@
-//! The operations.
+//! The toolbar, and the menus and dialogs of its operations.
 
+mod confirm;
+mod membership;
+mod more;
+mod toolbar;
+
+use app_logic::Overlay;
 use yew::prelude::*;
 
-#[function_component]
-pub fn Toolbar() -> Html {
-    Html::default()
-}
+pub use self::toolbar::Toolbar;
+use self::{confirm::ConfirmDialog, membership::MembershipMenu};
+use crate::{
+    features::regions::{RegionMenu, SplitDialog},
+    hooks::use_selector,
+};
 
+/// Renders the open menu or dialog, if it belongs to an operation.
 #[function_component]
 pub fn OperationDialogs() -> Html {
-    Html::default()
+    let overlay = use_selector(|model| model.overlay.clone());
+
+    match *overlay {
+        Some(Overlay::MembershipMenu) => html! { <MembershipMenu /> },
+        Some(Overlay::RegionMenu) => html! { <RegionMenu /> },
+        Some(Overlay::Split) => html! { <SplitDialog /> },
+        Some(Overlay::Confirm(command)) => html! { <ConfirmDialog {command} /> },
+        _ => Html::default(),
+    }
 }

@@ -1,3 +1,25 @@
+operation-write = 写入
+operations-more = 更多
+operations-transfer = 转移 Leader
+members-intro = 成员保存数据的副本并参与投票。成员变更本身也要写入日志。
+members-add = 添加 { $store }
+members-remove = 移除 { $store }
+members-leader = Leader
+members-voter = 投票者
+members-outgoing = 即将退出的投票者
+members-learner = Learner
+members-none = 不是成员
+confirm-cancel = 取消
+operation-write-hint = 从客户端发送一次写入
+operation-partition-hint = 切断节点之间的网络
+operation-heal-hint = 重新连通所有节点
+operation-crash-hint = 终止节点的进程，保留其磁盘
+operation-start-hint = 从磁盘启动宕机的节点
+operation-snapshot-hint = 把 Leader 数据的副本发给一个 Follower
+operation-compact-hint = 丢弃已应用的日志条目
+operation-membership-hint = 添加或移除成员
+operation-split-hint = 把键分给两个 Raft 组
+
 scheduler-title = 调度器
 scheduler-name = 调度器
 scheduler-none = 无
@@ -86,8 +108,6 @@ confirm-reset-scenario = 你所做的更改将被丢弃，集群会回到预设�
 confirm-reset-as-asked = 此集群的所有磁盘都将被清空。集群会以网址中的设置重新开始。
 
 split-title = 分裂 { $region }
-split-explained = 该 Region 包含 { $range }。新 Region 从此键开始。
-split-key-hint = 分裂键
 split-apply = 分裂
 split-half = 按大小对半分裂
 

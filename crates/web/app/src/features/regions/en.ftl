@@ -1,3 +1,22 @@
+regions-label = Regions in key order. Press Enter to split the selected one.
+regions-menu = Region menu
+regions-description = { $region }, keys { $range }, { $status }, epoch { $epoch }
+regions-range = { $start } to { $end }
+regions-range-first = start to { $end }
+regions-range-last = { $start } to end
+regions-leader = leader { $store }
+regions-no-leader = no leader
+regions-no-quorum = no quorum
+regions-frozen = frozen
+regions-epoch = epoch { $epoch }
+regions-learners = learners { $stores }
+regions-size-limit = Regions split by themselves at { $size }.
+regions-split-at = Split at { $key }
+regions-merge = Merge these two regions
+split-intro = A region is a range of keys with its own Raft group. A split moves the upper part of the range to a new region.
+split-key-label = First key of the new region
+split-new-region = New region
+
 region-all-keys = all keys
 region-voters = { $voters ->
     [one] 1 voter
@@ -8,7 +27,7 @@ region-lead = Transfer leadership here
 region-campaign = Start an election
 region-snapshot = Snapshot
 region-compact = Compact
-region-membership = Membership
+region-membership = Members
 region-split = Split
 region-recover = Unsafe recovery…
 # Menus, panels and replays
@@ -20,17 +39,6 @@ region-voters-change = Change the voters (joint consensus)
 region-merge = Merge with its neighbor
 region-cancel = Cancel the scheduler’s operator
 
-ruler-title = Key space
-ruler-label = Regions by key. Press Enter to split.
-ruler-menu = Region menu
-ruler-count = { $count ->
-    [one] 1 region
-   *[other] { $count } regions
 }
-ruler-limit = size limit { $size }
-ruler-region = { $region }, keys { $start } to { $end }, leader { $leader }, epoch { $epoch }
-ruler-no-leader = no leader
-ruler-split = click to split
-ruler-merge = Merge these two regions
 
 regions-led = { $regions } here, leads { $leads }

@@ -1,8 +1,14 @@
-//! The regions.
+//! The key space: the bar of regions, the region menu, and the split dialog.
 
-use yew::prelude::*;
+mod bar;
+mod menu;
+mod segment;
+mod split;
 
-#[function_component]
-pub fn RegionBar() -> Html {
-    Html::default()
+pub use self::{bar::RegionBar, menu::RegionMenu, split::SplitDialog};
+
+/// The CSS class that sets `--region-color` to the color with this number.
+#[must_use]
+pub fn region_class(color: usize) -> String {
+    format!("region-color-{color}")
 }

@@ -1,3 +1,22 @@
+regions-label = 按键排序的 Region。按 Enter 分裂选中的 Region。
+regions-menu = Region 菜单
+regions-description = { $region }，键：{ $range }，{ $status }，epoch { $epoch }
+regions-range = { $start } 到 { $end }
+regions-range-first = 开头到 { $end }
+regions-range-last = { $start } 到末尾
+regions-leader = Leader { $store }
+regions-no-leader = 无 Leader
+regions-no-quorum = 无多数派
+regions-frozen = 已冻结
+regions-epoch = epoch { $epoch }
+regions-learners = Learner { $stores }
+regions-size-limit = Region 达到 { $size } 时会自动分裂。
+regions-split-at = 在 { $key } 处分裂
+regions-merge = 合并这两个 Region
+split-intro = Region 是一段键范围，拥有自己的 Raft 组。分裂会把范围的后一部分交给新的 Region。
+split-key-label = 新 Region 的第一个键
+split-new-region = 新 Region
+
 region-all-keys = 所有键
 region-voters = { $voters } 个投票者，多数派 { $quorum }
 region-here = 此节点上的 { $region }
@@ -17,14 +36,5 @@ region-voters-change = 更改投票成员（联合共识）
 region-merge = 与相邻 Region 合并
 region-cancel = 取消调度器的 Operator
 
-ruler-title = 键空间
-ruler-label = 按键排序的 Region。按 Enter 分裂。
-ruler-menu = Region 菜单
-ruler-count = { $count } 个 Region
-ruler-limit = 上限 { $size }
-ruler-region = { $region }，键从 { $start } 到 { $end }，Leader { $leader }，epoch { $epoch }
-ruler-no-leader = 无 Leader
-ruler-split = 点击以分裂
-ruler-merge = 合并这两个 Region
 
 regions-led = 共 { $regions } 个，{ $leads } 个是 Leader

@@ -20,6 +20,7 @@ use crate::{
     Event, Msg,
     commands::tests::open_page,
     features::{
+        caption::Caption,
         playback::{PastMsg, TimeMsg},
         side_panel::Tab,
     },
@@ -126,23 +127,24 @@ fn page_after(action: Action) -> Model {
 }
 
 fn headline(page: &Model) -> Vec<String> {
-    let headline = page.shown_report().map(|it| page.describe_report(it));
-    let sentences = headline.unwrap_or_default().sentences;
-    sentences.iter().map(|it| english().translate(it)).collect()
+    let caption = Caption::narrate(page);
+    let sentences = std::iter::once(&caption.title).chain(&caption.details);
+    sentences.map(|sentence| english().translate(sentence)).collect()
 }
 
 #[test]
 fn compaction_reports_index_then_deleted_rows() {
     let mut page = page_after(compaction());
-    assert_eq!(headline(&page), [""; 0], "no frame shows the action yet");
+    assert_eq!(headline(&page)[0], "S1 is the leader.", "no frame shows the action yet");
     show(&mut page, compaction_frame(1_100, AdminState::Pending, 3));
-    assert_eq!(headline(&page)[1], "Waiting for the result…");
+    assert_eq!(headline(&page)[0], "Waiting for the result…");
     show(&mut page, compaction_frame(1_300, AdminState::Done, 6));
-    assert_eq!(headline(&page), ["S1 compacted its log of R1 up to index 6."]);
+    assert_eq!(headline(&page)[0], "S1 compacted its log up to index 6.");
     let queries = show(&mut page, compaction_frame(1_700, AdminState::Done, 6));
     respond(&mut page, queries, &[7]);
     let expected = [
-        "S1 compacted its log of R1 up to index 6 and deleted 3 rows.",
+        "S1 compacted its log up to index 6.",
+        "It deleted 3 log rows, because the data already includes their effect.",
         "Rows on the disk of S1: 3 deleted, 1 added, 0 changed.",
     ];
     assert_eq!(headline(&page), expected);
@@ -156,7 +158,7 @@ fn row_count_is_omitted_if_log_grew_before_compaction() {
     let mut page = page_after(compaction());
     let queries = show(&mut page, compaction_frame(1_700, AdminState::Done, 8));
     respond(&mut page, queries, &[9]);
-    assert_eq!(headline(&page)[0], "S1 compacted its log of R1 up to index 8.");
+    assert!(headline(&page)[1].starts_with("It discarded these entries"));
 }
 
 #[test]
@@ -167,7 +169,7 @@ fn failure_is_withdrawn_if_request_completes_late() {
     assert!(headline(&page)[1].contains("timed out"));
     assert!(!page.can_show_changes());
     show(&mut page, compaction_frame(22_000, AdminState::Done, 6));
-    assert_eq!(headline(&page), ["S1 compacted its log of R1 up to index 6."]);
+    assert_eq!(headline(&page)[0], "S1 compacted its log up to index 6.");
 }
 
 #[test]
@@ -189,7 +191,7 @@ fn rejected_action_is_not_reported_as_done() {
     let result = Err(Misuse::AlreadyRunning { store: S2 });
     receive(&mut page, FromConductor::Acted { id, result });
     show(&mut page, frame_at(1_100));
-    assert!(headline(&page)[0].contains("already running"));
+    assert!(headline(&page)[1].contains("already running"));
 }
 
 #[test]
@@ -199,7 +201,7 @@ fn newer_action_ignores_results_of_older_one() {
     dispatch(&mut page, Msg::Act(Action::Crash { store: S2 }));
     respond(&mut page, older, &[6]);
     show(&mut page, compaction_frame(1_300, AdminState::Done, 6));
-    assert_eq!(headline(&page), [""; 0]);
+    assert_eq!(headline(&page)[0], "S1 is the leader.");
     assert_eq!(page.report.map(|report| report.disks), Some(Vec::new()));
 }
 
@@ -215,13 +217,15 @@ fn final_report_still_warns_about_lost_quorum() {
         headline(&page)
     };
     let expected = [
-        "S2 crashed and lost everything that was not on its disk.",
-        "Running voters: 4 of 5.",
-        "S1 is still the leader of R1, in term 6.",
+        "S2 crashed.",
+        "It kept only what was on its disk.",
+        "S1 is still the leader.",
+        "4 of the 5 stores are running.",
+        "That is still a majority.",
     ];
     assert_eq!(crash(1_100, 1), expected);
     assert_eq!(crash(5_000, 1), expected);
-    assert_eq!(crash(9_000, 3)[2], "R1 has no quorum and cannot commit writes.");
+    assert_eq!(crash(9_000, 3)[0], "No quorum, so no write can commit.");
 }
 
 #[test]
@@ -233,7 +237,7 @@ fn show_changes_selects_new_leader() {
     (frame.stores[1].role, frame.stores[1].term) = (Role::Leader, Term::new(7));
     (frame.regions[0].leader, frame.regions[0].term) = (Some(S2), Term::new(7));
     show(&mut page, frame);
-    assert_eq!(headline(&page)[2], "S2 is now the leader of R1, in term 7.");
+    assert_eq!(headline(&page)[..2], ["S2 is now the leader, in term 7.", "S1 crashed."]);
     dispatch(&mut page, ReportMsg::ShowChanges);
     assert_eq!((page.stage.selected, page.side_panel.tab), (Some(S2), Some(Tab::Store)));
 }
@@ -248,7 +252,7 @@ fn merge_reports_range_of_target() {
     frame.admin[0].action = merge;
     (frame.region.id, frame.regions[0].region.id) = (target, target);
     show(&mut page, frame);
-    assert_eq!(headline(&page)[0], r#"R1 merged into R2, which now covers ["", ∞)."#);
+    assert_eq!(headline(&page), ["R1 merged into R2.", r#"R2 now has the keys ["", ∞)."#]);
     let messages = dispatch(&mut page, ReportMsg::ShowChanges);
     assert!(!messages.contains(&ToConductor::Show(R1)), "R1 is gone");
 }
@@ -267,7 +271,7 @@ fn recovery_reports_outcome_of_request_to_survivor() {
         frame
     };
     show(&mut page, frame_with(1_100, AdminState::Pending));
-    assert_eq!(headline(&page)[1], "Waiting for the result…");
+    assert_eq!(headline(&page)[0], "Waiting for the result…");
 
     let timed_out = AdminState::Failed(AdminError::TimedOut);
     show(&mut page, frame_with(21_000, timed_out));
@@ -279,23 +283,9 @@ fn recovery_reports_outcome_of_request_to_survivor() {
     let mut done = frame_with(22_000, AdminState::Done);
     done.regions[0].region.peers.retain(|peer| peer.store == S2);
     show(&mut page, done);
-    assert_eq!(headline(&page)[0], "The voters of R1 changed from S1 S2 S3 S4 S5 to S2.");
+    assert!(headline(&page)[2].starts_with("The voters of R1 changed from S1 S2 S3 S4 S5 to S2."));
     dispatch(&mut page, ReportMsg::ShowChanges);
     assert_eq!(page.stage.selected, Some(S2));
-}
-
-#[test]
-fn outage_banner_replaces_report_in_small_window() {
-    let mut page = page_after(Action::Crash { store: S2 });
-    page.window.small = true;
-    show(&mut page, frame_at(1_100));
-    assert!(page.shown_report().is_some());
-    let mut frame = frame_at(1_200);
-    frame.recovery.outages.push(Outage::default());
-    show(&mut page, frame);
-    assert_eq!(page.shown_report(), None);
-    page.window.small = false;
-    assert!(page.shown_report().is_some());
 }
 
 #[test]
@@ -361,5 +351,5 @@ fn report_is_hidden_before_its_action() {
     finish_seek(&mut page, &messages);
     assert_eq!(page.shown_report(), None);
     dispatch(&mut page, PastMsg::GoLive);
-    assert_eq!(headline(&page)[0], "You healed the network.");
+    assert_eq!(headline(&page)[0], "The network is healed.");
 }

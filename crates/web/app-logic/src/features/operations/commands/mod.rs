@@ -1,6 +1,7 @@
 //! The commands that change the cluster.
 
 pub mod link;
+pub mod menus;
 pub mod merge;
 pub mod network;
 pub mod recovery;
@@ -10,3 +11,4 @@ pub(crate) mod region_tests;
 pub mod scheduler;
 pub mod store;
 pub mod voters;
+pub mod write;

@@ -1,8 +1,11 @@
-//! Tests of the headline that reports an action's result, and of the highlighted changes.
+//! Tests of the caption that reports an action's result, and of the highlighted changes.
 
+use app::features::caption::Caption;
 use app_logic::{Event, Msg, commands};
+use types::frame::ProcessStatus;
 use types::{action::Action, scheduler::OperatorRequest, workload::Workload};
 use wasm_bindgen_test::wasm_bindgen_test;
+use yew::html;
 
 use crate::page::{Page, by, store_selector};
 
@@ -14,7 +17,7 @@ async fn mount_with_keys(query: &str) -> Page {
     page
 }
 
-/// Sends `msg` as the user, waits for its consequences, and returns the announced headline.
+/// Sends `msg` as the user, waits for its consequences, and returns the announced caption.
 async fn perform(page: &mut Page, msg: Msg) -> String {
     page.inject_event(Event::Msg(msg)).await;
     page.run_ms(3_500).await;
@@ -23,7 +26,7 @@ async fn perform(page: &mut Page, msg: Msg) -> String {
 
 /// The text of a highlighted field of the inspector.
 fn changed_field(page: &Page, id: &str) -> String {
-    page.text(&format!(".is-changed[data-field='{id}'] dd"))
+    page.text(&format!(".fields__item--changed[data-field='{id}'] dd"))
 }
 
 #[wasm_bindgen_test]
@@ -32,7 +35,8 @@ async fn compaction_shows_deleted_rows_and_old_values() {
     let leader = page.wait_for_leader().await;
     page.click(&store_selector(page.followers()[0])).await;
     perform(&mut page, Msg::Run(commands::COMPACT.command())).await;
-    let title = format!("{leader} compacted its log of R1 up to index 8 and deleted 3 rows.");
+    let title = format!("{leader} compacted its log up to index 8.");
+    assert!(page.text(&by("report-details")).starts_with("It deleted 3 log rows"));
     assert_eq!(page.text(&by("report-title")), title);
 
     page.click(&by("report-changes")).await;
@@ -40,14 +44,14 @@ async fn compaction_shows_deleted_rows_and_old_values() {
     assert_eq!(shown, leader.get().to_string());
     assert_eq!(page.find_all(&by("row-deleted")).len(), 3);
     assert!(page.text(&by("row-added")).contains("R1 raft log 9"));
-    let changes = page.text(".changes");
+    let changes = page.text(".disk-changes");
     assert!(changes.contains("truncated_state.index 5 → 8"), "{changes}");
-    page.click(&by("tab-raft")).await;
+    page.click(&by("tab-store")).await;
     assert_eq!(changed_field(&page, "commit"), "8 → 9");
-    assert!(!page.has_element(".is-changed[data-field='term']"));
+    assert!(!page.has_element(".fields__item--changed[data-field='term']"));
 
     page.click(&by("report-close")).await;
-    assert!(!page.has_element(&by("report")) && !page.has_element(".is-changed"));
+    assert!(!page.has_element(&by("report-close")) && !page.has_element(".fields__item--changed"));
 }
 
 #[wasm_bindgen_test]
@@ -65,10 +69,10 @@ async fn partition_and_heal_report_leader_change() {
     let old = page.wait_for_leader().await;
     let groups = vec![vec![old], page.followers()];
     page.inject_event(Event::Msg(Msg::Act(Action::Partition { groups }))).await;
-    assert!(page.text(&by("report-details")).contains("no leader that can reach"));
+    assert!(page.text(&by("report-title")).contains("The majority has no leader"));
     page.run_ms(3_500).await;
     let new = page.wait_for_leader().await;
-    let text = page.text(&by("report-details"));
+    let text = page.text(&by("report-title"));
     assert!(text.contains(&format!("{new} is now the leader")), "{text}");
 
     let text = perform(&mut page, Msg::Act(Action::Heal)).await;
@@ -94,7 +98,7 @@ async fn restart_and_snapshot_report_snapshot_index() {
     assert_eq!(changed_field(&page, "applied"), "8 → 10");
 
     let text = perform(&mut page, Msg::Run(commands::SEND_SNAPSHOT.on(store))).await;
-    let expected = format!("{store} replaced its log and data of R1 with a snapshot at index 11.");
+    let expected = format!("{store} installed a snapshot at index 11.");
     assert!(text.starts_with(&expected), "{text}");
 }
 
@@ -105,18 +109,21 @@ async fn split_and_removal_report_ranges_and_voters() {
     let request = OperatorRequest::Split { region, key };
     let text = perform(&mut page, Msg::Act(Action::Operator { request })).await;
     let new = page.frame().regions[1].region.id;
-    let expected = format!("R1 split into R1 [\"\", m) and {new} [m, ∞).");
+    let expected = format!("R1 split into R1 and {new}. R1 has the keys [\"\", m), and {new} has");
     assert!(text.starts_with(&expected), "{text}");
+    page.inspect(page.followers()[0], "raft").await;
     assert_eq!(changed_field(&page, "range"), "all keys → [\"\", m)");
 
     let store = page.followers()[0];
     let text = perform(&mut page, Msg::Run(commands::REMOVE_PEER.on(store))).await;
     let others = ["S1", "S2", "S3"].into_iter().filter(|name| *name != store.to_string());
     let others = Vec::from_iter(others).join(" ");
-    let expected = format!("The voters of R1 changed from S1 S2 S3 to {others}.");
+    let expected = format!(
+        "{store} is no longer a voter. The voters of R1 changed from S1 S2 S3 to {others}."
+    );
     assert!(text.starts_with(&expected), "{text}");
     page.click(&by("report-changes")).await;
-    assert!(page.text(".changes").contains("Normal → Tombstone"));
+    assert!(page.text(".disk-changes").contains("Normal → Tombstone"));
 }
 
 #[wasm_bindgen_test]
@@ -132,4 +139,33 @@ async fn failure_is_notice_only_after_another_action() {
     page.inject_event(Event::Msg(cancel)).await;
     perform(&mut page, Msg::Act(Action::Heal)).await;
     assert!(page.text(&by("notice")).contains("no running operator"));
+}
+
+#[wasm_bindgen_test]
+async fn long_text_unfolds_without_changing_height() {
+    let mut page = Page::mount("").await;
+    page.set_view(html! { <div style="width: 320px"><Caption /></div> }).await;
+    let height = page.find(&by("caption")).client_height();
+    let store = page.wait_for_leader().await;
+    perform(&mut page, Msg::Act(Action::Crash { store })).await;
+
+    page.click(&by("caption-toggle")).await;
+    let (window, text) = (page.find(".caption__window"), page.find(&by("report-announcement")));
+    assert!(window.client_height() >= text.client_height());
+    assert_eq!(page.find(&by("caption")).client_height(), height);
+}
+
+#[wasm_bindgen_test]
+async fn replica_that_scheduler_moves_is_narrated() {
+    let mut page = mount_with_keys("stores=4&replicas=3&repair=on&store_down_ms=2000").await;
+    let store = page.followers()[0];
+    page.act(Action::Crash { store }).await;
+    page.run_until(|frame| frame.region.peer_on(store).is_none().then_some(())).await;
+    assert_eq!(page.text(&by("report-title")), "The members of R1 changed.");
+
+    page.act(Action::Start { store }).await;
+    page.wait_for_store(store, |store| store.peer.is_none() && store.status == ProcessStatus::Up)
+        .await;
+    let title = page.text(&by("report-title"));
+    assert!(title.contains(&store.to_string()) && title.contains("destroy"), "{title}");
 }

@@ -1,4 +1,4 @@
-//! Tests of the first minute of a visit: the welcome card, a new cluster, and the event list.
+//! Tests of the first minute of a visit: the guide, a new cluster, and the event list.
 
 use app_logic::Effect;
 use protocol::{Goal, ReplayJob, ToConductor};
@@ -8,14 +8,30 @@ use wasm_bindgen_test::wasm_bindgen_test;
 use crate::page::{Page, by};
 
 #[wasm_bindgen_test]
-async fn welcome_card_suggests_crash_and_closes_on_first_action() {
-    let mut page = Page::with_leader("").await;
-    let leader = page.wait_for_leader().await;
-    page.set_state(|state| state.welcome = true).await;
-    assert_eq!(page.data_attr(&by("welcome-step"), "step"), "crash");
-    page.click(&by("welcome-do")).await;
-    assert_eq!(page.take_actions(), [Action::Crash { store: leader }]);
-    assert!(!page.has_element(&by("welcome")));
+async fn steps_tick_off_and_end_with_two_leaders() {
+    let mut page = Page::with_leader("preset=raft").await;
+    page.set_state(|model| model.guide.is_open = true).await;
+    assert!(page.text(&by("guide-about")).contains("in memory"));
+
+    for (step, result) in [
+        ("write", "x = 1 is committed"),
+        ("crash", "now the leader"),
+        ("partition", "now the leader"),
+    ] {
+        let button = by(&format!("guide-{step}"));
+        assert_eq!(page.data_attr(&button, "done"), "false");
+        page.click(&button).await;
+        page.run_ms(5_000).await;
+        assert_eq!(page.data_attr(&button, "done"), "true");
+        let title = page.text(&by("report-title"));
+        assert!(title.contains(result), "{step}: {title}");
+    }
+    assert!(page.text(&by("report-details")).contains("still acts as the leader"));
+    assert!(page.has_element(&by("guide-finished")));
+
+    page.click(&by("guide-dismiss")).await;
+    assert!(!page.has_element(&by("tab-start")));
+    assert!(page.take_effects().contains(&Effect::DismissGuide));
 }
 
 #[wasm_bindgen_test]
@@ -41,7 +57,7 @@ async fn repeated_campaigns_collapse_into_one_event_that_seeks_on_click() {
     let groups = vec![vec![isolated], majority];
     page.act(Action::Partition { groups }).await;
     page.run_ms(5_000).await;
-    page.click(&by("dock-events")).await;
+    page.click(&by("tab-events")).await;
     let role_changes = by("fact") + "[data-fact='role-changed']";
     let line = format!("{role_changes}[data-store='{}']", isolated.get());
     let count: u64 = page.data_attr(&line, "count").parse().expect("a number");

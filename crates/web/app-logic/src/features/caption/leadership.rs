@@ -1,0 +1,242 @@
+//! Who leads the shown region, judged by each store's own state and by the network.
+
+use types::{
+    frame::{Frame, Members, ProcessStatus, StoreFrame, WhyTopic},
+    id::StoreId,
+    raft::Role,
+};
+
+use super::{Caption, store_message};
+use crate::text::{Arg, Message};
+
+/// Whether the shown region can accept writes, and if not, how far it is from that.
+#[derive(Debug, Clone, Copy)]
+pub(super) enum Leadership<'a> {
+    /// This leader can reach a quorum.
+    Leader(&'a StoreFrame),
+    /// No leader can reach a quorum, but this candidate can.
+    Candidate(&'a StoreFrame),
+    /// A quorum is connected, and its election timers are running.
+    Waiting,
+    /// Stores are still loading their disks.
+    Starting,
+    NoQuorum,
+}
+
+impl<'a> Leadership<'a> {
+    pub(super) fn new(frame: &'a Frame) -> Self {
+        let connected: Vec<&StoreFrame> =
+            peers(frame).filter(|store| reaches_quorum(frame, store)).collect();
+        let newest = |roles: &[Role]| {
+            connected
+                .iter()
+                .copied()
+                .filter(|store| roles.contains(&store.role))
+                .max_by_key(|store| (store.term, granted_votes(store)))
+        };
+
+        if let Some(leader) = newest(&[Role::Leader]) {
+            Self::Leader(leader)
+        } else if let Some(candidate) = newest(&[Role::Candidate, Role::PreCandidate]) {
+            Self::Candidate(candidate)
+        } else if !connected.is_empty() {
+            Self::Waiting
+        } else if frame.stores.iter().any(|store| store.status == ProcessStatus::Starting) {
+            Self::Starting
+        } else {
+            Self::NoQuorum
+        }
+    }
+
+    pub(super) const fn leader(self) -> Option<&'a StoreFrame> {
+        match self {
+            Self::Leader(leader) => Some(leader),
+            _ => None,
+        }
+    }
+
+    /// Describes the region when nothing else has happened recently.
+    pub(super) fn describe(self, frame: &Frame) -> Caption {
+        match self {
+            Self::Leader(leader) => {
+                let term = leader.term.get();
+                Caption::new(store_message("caption-leader", leader.id))
+                    .detail(Message::new("caption-elected").with("term", term))
+                    .detail(Quorum::new(frame, leader).message("caption-write-rule"))
+                    .why(WhyTopic::Role(leader.id))
+            }
+            Self::Candidate(candidate) => describe_candidate(frame, candidate),
+            Self::Waiting if is_new_cluster(frame) => {
+                Caption::new(Message::new("caption-no-leader-yet"))
+                    .detail(Message::new("caption-timers"))
+            }
+            Self::Waiting => {
+                let has_leader = peers(frame).any(|store| store.role == Role::Leader);
+                let title = if has_leader { "caption-leader-cut-off" } else { "caption-no-leader" };
+                Caption::new(Message::new(title))
+                    .detail(Message::new("caption-timers"))
+                    .why(WhyTopic::NoLeader)
+            }
+            Self::Starting => Caption::new(Message::new("caption-starting")),
+            Self::NoQuorum => describe_lost_quorum(frame),
+        }
+    }
+
+    /// Describes the other stores that act as leaders.
+    pub(super) fn describe_other_leaders(self, frame: &Frame) -> Vec<Message> {
+        let leader = self.leader().map(|leader| leader.id);
+        peers(frame)
+            .filter(|store| store.role == Role::Leader && Some(store.id) != leader)
+            .map(|store| {
+                let key = if reaches_quorum(frame, store) {
+                    "caption-other-leader"
+                } else {
+                    "caption-stale-leader"
+                };
+                store_message(key, store.id).with("term", store.term.get())
+            })
+            .collect()
+    }
+}
+
+/// The voters by which one store counts its quorum.
+#[derive(Debug)]
+pub(super) struct Quorum {
+    members: Members,
+    /// Whether every store is a voter, so that a newcomer need not know the word.
+    includes_all_stores: bool,
+}
+
+impl Quorum {
+    pub(super) fn new(frame: &Frame, store: &StoreFrame) -> Self {
+        let members = store.members.clone().unwrap_or_else(|| newest_members(frame));
+        Self::of(frame, members)
+    }
+
+    fn of(frame: &Frame, members: Members) -> Self {
+        let stores = frame.stores.iter().map(|store| &store.id);
+        Self { includes_all_stores: stores.eq(&members.voters), members }
+    }
+
+    pub(super) const fn is_joint(&self) -> bool {
+        self.members.joint.is_some()
+    }
+
+    /// Counts the voters for which `agrees` returns `true`.
+    pub(super) fn count(&self, agrees: impl Fn(StoreId) -> bool) -> usize {
+        self.members.voters.iter().filter(|voter| agrees(**voter)).count()
+    }
+
+    /// Whether the voters for which `agrees` returns `true` form a quorum.
+    pub(super) fn is_reached(&self, agrees: impl Fn(StoreId) -> bool) -> bool {
+        let has_majority = |voters: &[StoreId]| {
+            voters.iter().filter(|voter| agrees(**voter)).count() > voters.len() / 2
+        };
+        match &self.members.joint {
+            Some(joint) => has_majority(&joint.old) && has_majority(&joint.new),
+            None => has_majority(&self.members.voters),
+        }
+    }
+
+    /// The message `key` with the argument `quorum`, such as "3 of the 5 stores".
+    pub(super) fn message(&self, key: &'static str) -> Message {
+        let quorum = if self.is_joint() {
+            Message::new("caption-both-majorities").into()
+        } else {
+            self.fraction(self.members.voters.len() / 2 + 1)
+        };
+        Message::new(key).with("quorum", quorum)
+    }
+
+    fn fraction(&self, count: usize) -> Arg {
+        let key = if self.includes_all_stores { "caption-of-stores" } else { "caption-of-voters" };
+        Message::new(key).with("count", count).with("total", self.members.voters.len()).into()
+    }
+
+    /// Says how many voters are running, or returns `None` if all are.
+    pub(super) fn describe_running(&self, frame: &Frame) -> Option<Message> {
+        let running = self.count(|voter| find_store(frame, voter).is_some_and(is_running));
+        (running < self.members.voters.len()).then(|| {
+            Message::new("caption-running")
+                .with("count", running)
+                .with("running", self.fraction(running))
+        })
+    }
+}
+
+/// Whether `store` can exchange messages with a quorum of the voters in its configuration.
+pub(super) fn reaches_quorum(frame: &Frame, store: &StoreFrame) -> bool {
+    Quorum::new(frame, store).is_reached(|voter| {
+        find_store(frame, voter).is_some_and(is_running) && are_connected(frame, store.id, voter)
+    })
+}
+
+pub(super) fn find_store(frame: &Frame, id: StoreId) -> Option<&StoreFrame> {
+    frame.stores.iter().find(|store| store.id == id)
+}
+
+/// The running stores that have a peer of the shown region.
+pub(super) fn peers(frame: &Frame) -> impl Iterator<Item = &StoreFrame> {
+    frame.stores.iter().filter(|store| store.peer.is_some() && is_running(store))
+}
+
+const fn is_running(store: &StoreFrame) -> bool {
+    matches!(store.status, ProcessStatus::Up | ProcessStatus::Late)
+}
+
+fn are_connected(frame: &Frame, a: StoreId, b: StoreId) -> bool {
+    let is_blocked = frame.blocked.contains(&(a, b)) || frame.blocked.contains(&(b, a));
+    !is_blocked && frame.cut.iter().all(|group| group.contains(&a) == group.contains(&b))
+}
+
+/// The newest membership that any peer of the shown region has applied.
+fn newest_members(frame: &Frame) -> Members {
+    let shown = frame.regions.iter().find(|entry| entry.region.id == frame.region.id);
+    let mut voters: Vec<StoreId> = frame
+        .region
+        .peers
+        .iter()
+        .filter(|peer| shown.is_none_or(|entry| !entry.learners.contains(&peer.id)))
+        .map(|peer| peer.store)
+        .collect();
+    voters.sort();
+    Members { voters, joint: shown.and_then(|entry| entry.joint.clone()), is_learner: false }
+}
+
+/// Whether no leader has ever appended an entry.
+fn is_new_cluster(frame: &Frame) -> bool {
+    frame.stores.iter().all(|store| store.entries.is_empty() && store.role != Role::Leader)
+}
+
+fn granted_votes(candidate: &StoreFrame) -> usize {
+    candidate.votes.iter().filter(|(_, is_granted)| *is_granted).count()
+}
+
+fn describe_candidate(frame: &Frame, candidate: &StoreFrame) -> Caption {
+    let quorum = Quorum::new(frame, candidate);
+    let caption = if candidate.role == Role::PreCandidate {
+        Caption::new(store_message("caption-pre-candidate", candidate.id))
+            .detail(quorum.message("caption-pre-votes-needed"))
+    } else {
+        let needed = quorum.message("caption-votes-needed").with("term", candidate.term.get());
+        Caption::new(store_message("caption-candidate", candidate.id))
+            .detail(needed)
+            .detail(Message::new("caption-votes").with("count", granted_votes(candidate)))
+    };
+    caption.why(WhyTopic::Role(candidate.id))
+}
+
+fn describe_lost_quorum(frame: &Frame) -> Caption {
+    let quorum = Quorum::of(frame, newest_members(frame));
+    let is_quorum_running =
+        quorum.is_reached(|voter| find_store(frame, voter).is_some_and(is_running));
+    let reason = if is_quorum_running {
+        Some(Message::new("caption-disconnected"))
+    } else {
+        quorum.describe_running(frame)
+    };
+    Caption::new(Message::new("caption-no-quorum"))
+        .details(reason)
+        .detail(quorum.message("caption-quorum-rule"))
+        .warning()
+}

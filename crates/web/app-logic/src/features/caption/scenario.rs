@@ -1,0 +1,35 @@
+//! The text that the author of a scenario or an exercise wrote for the displayed moment.
+
+use crate::{Model, session::past::ScenarioPart, text::Message};
+
+/// Whether the shown run has authored text at any moment. Such text needs more space.
+#[must_use]
+pub fn has_authored_text(model: &Model) -> bool {
+    model.session.shown_file().is_some() || model.session.scenario_part().is_some()
+}
+
+/// The authored sentences, or none if the scenario has not reached its key moment.
+pub(super) fn authored_text(model: &Model) -> Vec<Message> {
+    if let Some(file) = model.session.shown_file() {
+        let caption = file
+            .caption
+            .as_ref()
+            .map(|text| Message::new("caption-authored").with("text", model.text(text)));
+        let goal = model.session.setup.options.goal.clone();
+        let goal = goal.map(|goal| Message::new("exercise-goal").with("goal", goal));
+        return caption.or(goal).into_iter().collect();
+    }
+
+    // An embed runs its scenario on the live cluster, so the name comes from the URL.
+    let Some(scenario) = model.session.scenario.built_in.or(model.session.setup.options.scenario)
+    else {
+        return Vec::new();
+    };
+    let parts: &[&str] = match model.session.scenario_part() {
+        None | Some(ScenarioPart::Before) => &[],
+        Some(ScenarioPart::Subject) if model.session.setup.embed => &["text"],
+        Some(ScenarioPart::Subject) => &["text", "next"],
+        Some(ScenarioPart::After) => &["after"],
+    };
+    parts.iter().map(|part| Message::new(format!("scenario-{scenario}-{part}"))).collect()
+}

@@ -1,0 +1,122 @@
+//! Tests of what the caption says about a frame. The results of actions are tested with the report.
+
+use types::{
+    action::OperationId,
+    frame::{Frame, LoggedOperation, Members, OperationFrame, OperationState, ProcessStatus},
+    id::StoreId,
+    raft::{LogIndex, LogPosition, Role, Term},
+    recovery::Outage,
+    store::Command,
+};
+
+use super::{Caption, Offer};
+use crate::{commands::tests::open_page, fixtures::frame, text::english};
+
+fn stores(ids: &[u64]) -> Vec<StoreId> {
+    ids.iter().copied().map(StoreId::new).collect()
+}
+
+fn narrate(frame: Frame) -> String {
+    let caption = Caption::narrate(&open_page(frame));
+    let sentences: Vec<String> = std::iter::once(&caption.title)
+        .chain(&caption.details)
+        .map(|sentence| english().translate(sentence))
+        .collect();
+    sentences.join(" ")
+}
+
+#[track_caller]
+fn assert_starts_with(frame: Frame, expected: &str) {
+    let text = narrate(frame);
+    assert!(text.starts_with(expected), "{text}");
+}
+
+/// A frame in which S1 has appended `put x = 1` at index 7, and `saved` stores have it on disk.
+fn frame_with_write(saved: usize) -> Frame {
+    let mut frame = frame(1_000);
+    let id = OperationId::new(1);
+    let at = LogPosition { term: Term::new(6), index: LogIndex::new(7) };
+    frame.operations.push(OperationFrame {
+        id,
+        command: Command::put("x", "1"),
+        via: None,
+        asked: Some(StoreId::new(1)),
+        sendings: 1,
+        submitted: frame.now,
+        state: OperationState::Open,
+    });
+    frame.logged.push(LoggedOperation { operation: id, region: frame.region.id, at });
+    for store in &mut frame.stores[..saved] {
+        store.last = at;
+        store.durable = at.index;
+    }
+    frame
+}
+
+#[test]
+fn first_election_is_narrated() {
+    let mut frame = frame(1_000);
+    frame.stores[0].role = Role::Follower;
+    assert_starts_with(frame.clone(), "There is no leader yet. The first store whose timer");
+
+    frame.stores[2].role = Role::Candidate;
+    frame.stores[2].votes = vec![(StoreId::new(3), true), (StoreId::new(1), false)];
+    let expected = "S3 is asking for votes. To lead term 6, it needs the votes of 3 of the 5 \
+                    stores. So far, it has 1.";
+    assert_eq!(narrate(frame.clone()), expected);
+
+    frame.stores[2].role = Role::Leader;
+    assert_starts_with(frame, "S3 is the leader. It won the election for term 6.");
+}
+
+#[test]
+fn write_counts_disks_until_it_commits() {
+    let expected = "S1 is replicating x = 1. It commits when 3 of the 5 stores have saved it. \
+                    So far, 2 have.";
+    assert_eq!(narrate(frame_with_write(2)), expected);
+    assert!(narrate(frame_with_write(3)).ends_with("S1 is waiting for their replies."));
+
+    let mut frame = frame_with_write(3);
+    frame.stores[0].commit = LogIndex::new(7);
+    assert_starts_with(frame, "S1 has committed x = 1.");
+}
+
+#[test]
+fn write_to_minority_cannot_commit() {
+    let mut frame = frame_with_write(2);
+    frame.cut = vec![stores(&[1, 2]), stores(&[3, 4, 5])];
+    assert_starts_with(frame, "S1 cannot commit x = 1.");
+}
+
+#[test]
+fn isolated_leader_is_not_the_leader_of_the_majority() {
+    let mut frame = frame(1_000);
+    frame.cut = vec![stores(&[1, 2]), stores(&[3, 4, 5])];
+    assert_starts_with(frame.clone(), "The majority has no leader.");
+
+    frame.stores[2].role = Role::Leader;
+    frame.stores[2].term = Term::new(7);
+    let text = narrate(frame);
+    assert!(text.starts_with("S3 is the leader."), "{text}");
+    assert!(text.contains("S1 still acts as the leader of term 6, but it cannot"), "{text}");
+}
+
+#[test]
+fn leader_counts_quorum_by_its_own_configuration() {
+    let mut frame = frame(1_000);
+    frame.cut = vec![stores(&[1, 2]), stores(&[3, 4, 5])];
+    frame.stores[0].members = Some(Members { voters: stores(&[1, 2, 3]), ..Members::default() });
+    let text = narrate(frame);
+    assert!(text.starts_with("S1 is the leader.") && text.contains("2 of the 3 voters"), "{text}");
+}
+
+#[test]
+fn lost_quorum_offers_recovery() {
+    let mut frame = frame(1_000);
+    for store in &mut frame.stores[2..] {
+        store.status = ProcessStatus::Crashed;
+    }
+    frame.recovery.outages.push(Outage { region: frame.region.id, ..Outage::default() });
+    assert_eq!(Caption::narrate(&open_page(frame.clone())).offer, Some(Offer::Recovery));
+    assert_starts_with(frame, "No quorum, so no write can commit. 2 of the 5 stores are running.");
+}

@@ -1,0 +1,137 @@
+//! Follows a write from the client to the logs of a quorum and back.
+
+use types::{
+    frame::{Frame, OperationFrame, OperationState, StoreFrame, WhyTopic},
+    raft::{LogPosition, Role},
+    store::{ColumnFamily, Command},
+};
+
+use super::{
+    Caption,
+    leadership::{Leadership, Quorum, find_store, peers, reaches_quorum},
+    store_message,
+};
+use crate::text::{
+    Message,
+    format::elide_middle,
+    variants::{command_text, describe_reply_error},
+};
+
+/// The maximum length of a command in a sentence.
+const MAX_COMMAND_CHARS: usize = 28;
+
+/// The most recent write of the page's client.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Write<'a> {
+    pub(super) operation: &'a OperationFrame,
+    frame: &'a Frame,
+}
+
+impl<'a> Write<'a> {
+    pub(super) fn latest(frame: &'a Frame) -> Option<Self> {
+        let operation = frame.operations.iter().rfind(|operation| operation.command.is_write())?;
+        Some(Self { operation, frame })
+    }
+
+    pub(super) fn is_open(self) -> bool {
+        self.operation.state == OperationState::Open
+    }
+
+    /// A sentence for a caption that is about something else.
+    pub(super) fn describe_waiting(self) -> Option<Message> {
+        self.is_open().then(|| self.message("caption-write-waiting"))
+    }
+
+    /// Returns `None` while the write only waits for a leader, which is then the bigger news.
+    pub(super) fn describe(self, leadership: Leadership<'_>) -> Option<Caption> {
+        let caption = match &self.operation.state {
+            OperationState::Open => self.describe_progress(leadership)?,
+            OperationState::Done { .. } if self.frame.is_lost(self.operation.id) => {
+                Caption::new(self.message("caption-write-lost"))
+                    .detail(Message::new("caption-recovery-report"))
+                    .warning()
+            }
+            OperationState::Done { .. } => self.describe_commit(),
+            OperationState::Failed { error, .. } => {
+                let reason = describe_reply_error(error);
+                Caption::new(self.message("caption-write-failed"))
+                    .detail(Message::new("caption-write-error").with("reason", reason))
+                    .warning()
+            }
+            OperationState::Unknown { .. } => Caption::new(self.message("caption-write-unknown"))
+                .detail(Message::new("caption-write-may-commit"))
+                .warning(),
+            OperationState::NeverSent { .. } => Caption::new(self.message("caption-write-failed"))
+                .detail(Message::new("caption-write-gave-up"))
+                .warning(),
+        };
+        Some(caption.why(WhyTopic::Operation(self.operation.id)))
+    }
+
+    fn describe_progress(self, leadership: Leadership<'_>) -> Option<Caption> {
+        let Some((entry, proposer)) = self.entry().zip(self.proposer()) else {
+            leadership.leader()?;
+            let detail = Message::new("caption-write-to-leader");
+            return Some(Caption::new(self.message("caption-write-sending")).detail(detail));
+        };
+        let by_proposer = |key| store_message(key, proposer.id).with("write", self.text());
+        if proposer.commit >= entry.index {
+            let detail = Message::new("caption-write-replying");
+            return Some(Caption::new(by_proposer("caption-write-committed-by")).detail(detail));
+        }
+
+        let quorum = Quorum::new(self.frame, proposer);
+        let has_saved = |voter| {
+            find_store(self.frame, voter)
+                .is_some_and(|store| store.has_persisted(proposer, entry.index))
+        };
+        let progress = if quorum.is_reached(has_saved) {
+            store_message("caption-write-acknowledging", proposer.id)
+        } else {
+            Message::new("caption-write-saved").with("count", quorum.count(has_saved))
+        };
+        let caption = if reaches_quorum(self.frame, proposer) {
+            Caption::new(by_proposer("caption-write-replicating"))
+        } else {
+            Caption::new(by_proposer("caption-write-stuck")).warning()
+        };
+        Some(caption.detail(quorum.message("caption-write-needs")).detail(progress))
+    }
+
+    fn describe_commit(self) -> Caption {
+        let position = self
+            .entry()
+            .map(|entry| Message::new("caption-write-index").with("index", entry.index.get()));
+        Caption::new(self.message("caption-write-committed"))
+            .detail(Message::new("caption-write-durable"))
+            .details(position)
+    }
+
+    /// The position of the write's newest entry, if it is in the log of the shown region.
+    fn entry(self) -> Option<LogPosition> {
+        let logged =
+            self.frame.logged.iter().rfind(|logged| logged.operation == self.operation.id)?;
+        (logged.region == self.frame.region.id).then_some(logged.at)
+    }
+
+    /// The store that appended the entry, if it still acts as the leader of that term.
+    fn proposer(self) -> Option<&'a StoreFrame> {
+        let term = self.entry()?.term;
+        peers(self.frame).find(|store| store.role == Role::Leader && store.term == term)
+    }
+
+    fn message(self, key: &'static str) -> Message {
+        Message::new(key).with("write", self.text())
+    }
+
+    /// The command, where a plain put is shortened to `x = 1`.
+    fn text(self) -> String {
+        let command = &self.operation.command;
+        let text = command_text(command);
+        let short = match command {
+            Command::Put { cf: ColumnFamily::Default, .. } => text.trim_start_matches("put "),
+            _ => &text,
+        };
+        elide_middle(short, MAX_COMMAND_CHARS)
+    }
+}

@@ -1,0 +1,25 @@
+use super::*;
+use crate::{commands::tests::open_page, fixtures::frame};
+
+fn with_crashed(index: usize) -> Frame {
+    let mut frame = frame(2_000);
+    frame.stores[index].status = ProcessStatus::Crashed;
+    frame
+}
+
+#[test]
+fn only_crash_of_leader_completes_its_step() {
+    let mut guide = Guide::default();
+    guide.record(&frame(1_000), &with_crashed(1));
+    assert_eq!(guide.done, []);
+    guide.record(&frame(1_000), &with_crashed(0));
+    assert_eq!(guide.done, [Step::Crash]);
+}
+
+#[test]
+fn partition_leaves_quorum_without_leader() {
+    let groups = [&[2, 3, 5][..], &[1, 4]]
+        .map(|ids| ids.iter().copied().map(StoreId::new).collect())
+        .to_vec();
+    assert_eq!(cut_off_leader(&open_page(with_crashed(3))), Ok(Action::Partition { groups }));
+}

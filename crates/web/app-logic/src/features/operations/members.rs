@@ -1,0 +1,73 @@
+//! The rows of the membership menu.
+
+use types::id::StoreId;
+
+use crate::{
+    Model,
+    commands::{ADD_PEER, Command, DisabledReason, REMOVE_PEER},
+};
+
+/// A store's part in the shown region.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Membership {
+    Leader,
+    Voter,
+    /// A voter of the old configuration only, during joint consensus.
+    Outgoing,
+    Learner,
+    None,
+}
+
+impl Membership {
+    /// The locale key of the name.
+    #[must_use]
+    pub const fn key(self) -> &'static str {
+        match self {
+            Self::Leader => "members-leader",
+            Self::Voter => "members-voter",
+            Self::Outgoing => "members-outgoing",
+            Self::Learner => "members-learner",
+            Self::None => "members-none",
+        }
+    }
+}
+
+/// A store, and the command that adds it to the shown region or removes it.
+#[derive(Debug, Clone, Copy, PartialEq)]
+pub struct Member {
+    pub store: StoreId,
+    pub membership: Membership,
+    pub command: Command,
+    pub disabled: Option<DisabledReason>,
+}
+
+impl Member {
+    /// One row per store, or none if an embed forbids membership changes.
+    #[must_use]
+    pub fn all(model: &Model) -> Vec<Self> {
+        model
+            .cluster()
+            .stores()
+            .into_iter()
+            .map(|store| Self::new(model, store))
+            .filter(|member| member.disabled != Some(DisabledReason::NotAllowed))
+            .collect()
+    }
+
+    fn new(model: &Model, store: StoreId) -> Self {
+        let membership = if !model.cluster().is_member(store) {
+            Membership::None
+        } else if model.cluster().leader().is_some_and(|leader| leader.id == store) {
+            Membership::Leader
+        } else if model.cluster().is_learner(store) {
+            Membership::Learner
+        } else if model.cluster().joint().is_some_and(|joint| !joint.new.contains(&store)) {
+            Membership::Outgoing
+        } else {
+            Membership::Voter
+        };
+        let definition = if membership == Membership::None { &ADD_PEER } else { &REMOVE_PEER };
+        let command = definition.on(store);
+        Self { store, membership, command, disabled: model.availability(command).err() }
+    }
+}

@@ -1,0 +1,139 @@
+//! What the region bar and the region menu show about each region.
+
+use types::{
+    action::Action,
+    frame::{Frame, RegionFrame},
+    id::{RegionId, StoreId},
+    store::Region,
+};
+
+use crate::{
+    Model, Overlay,
+    cluster::{is_alive, split_keys::split_keys},
+    commands::{MERGE, SPLIT},
+    text::{Message, format::truncated_bounds},
+};
+
+/// The number of colors that regions cycle through.
+const COLORS: usize = 8;
+
+/// The most important fact about a region's availability.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, strum::IntoStaticStr)]
+#[strum(serialize_all = "kebab-case")]
+pub enum RegionStatus {
+    Led(StoreId),
+    NoLeader,
+    NoQuorum,
+    /// The region is the source of a merge, and rejects writes.
+    Frozen,
+}
+
+impl RegionStatus {
+    /// A label of a few words.
+    #[must_use]
+    pub fn describe(self) -> Message {
+        match self {
+            Self::Led(store) => Message::new("regions-leader").with("store", store.to_string()),
+            Self::NoLeader => Message::new("regions-no-leader"),
+            Self::NoQuorum => Message::new("regions-no-quorum"),
+            Self::Frozen => Message::new("regions-frozen"),
+        }
+    }
+}
+
+/// One region in the key space.
+#[derive(Debug, Clone, PartialEq)]
+pub struct RegionSummary {
+    pub region: Region,
+    pub status: RegionStatus,
+    /// The leader, if its store is alive.
+    pub leader: Option<StoreId>,
+    pub learners: Vec<StoreId>,
+    /// The size in bytes, if the leader has reported it.
+    pub size: Option<u64>,
+    /// The number of the region's color.
+    pub color: usize,
+    pub is_shown: bool,
+    /// The keys at which a click splits the region. Only the shown region has any.
+    pub split_keys: Vec<String>,
+    /// Merges the region with its left neighbor. Only the shown region's boundaries offer this.
+    pub merge: Option<Action>,
+}
+
+impl RegionSummary {
+    /// All regions, in key order.
+    #[must_use]
+    pub fn all(model: &Model) -> Vec<Self> {
+        let Some(frame) = &model.session.frame else {
+            return Vec::new();
+        };
+        frame.regions.iter().map(|entry| Self::new(model, frame, entry)).collect()
+    }
+
+    /// Like [`RegionSummary::all`], but empty while regions are not relevant yet: there is only
+    /// one, and the user is not splitting it.
+    #[must_use]
+    pub fn for_bar(model: &Model) -> Vec<Self> {
+        let has_several = model.session.frame.as_ref().is_some_and(|frame| frame.regions.len() > 1);
+        if has_several || model.overlay == Some(Overlay::Split) {
+            Self::all(model)
+        } else {
+            Vec::new()
+        }
+    }
+
+    fn new(model: &Model, frame: &Frame, entry: &RegionFrame) -> Self {
+        let region = &entry.region;
+        let leader = entry
+            .leader
+            .filter(|id| model.cluster().store(*id).is_some_and(|store| is_alive(&store.status)));
+        let status = if frame.recovery.outages.iter().any(|outage| outage.region == region.id) {
+            RegionStatus::NoQuorum
+        } else if entry.is_frozen {
+            RegionStatus::Frozen
+        } else {
+            leader.map_or(RegionStatus::NoLeader, RegionStatus::Led)
+        };
+
+        let is_shown = region.id == frame.region.id;
+        let is_enabled = |command| !model.presenter.on && model.availability(command).is_ok();
+        let can_split = is_shown && is_enabled(SPLIT.command());
+        let can_merge =
+            (is_shown || frame.region.is_left_neighbor_of(region)) && is_enabled(MERGE.command());
+        Self {
+            region: region.clone(),
+            status,
+            leader,
+            learners: entry
+                .learners
+                .iter()
+                .filter_map(|peer| Some(region.peer(*peer)?.store))
+                .collect(),
+            size: entry.size,
+            color: region_color(frame, region.id),
+            is_shown,
+            split_keys: if can_split { split_keys(region) } else { Vec::new() },
+            merge: can_merge.then(|| model.merge_action(&region.start).ok()).flatten(),
+        }
+    }
+}
+
+/// The number of a region's color, by the rank of its ID. A split creates a higher ID, so existing
+/// regions keep their colors.
+#[must_use]
+pub fn region_color(frame: &Frame, region: RegionId) -> usize {
+    frame.regions.iter().filter(|entry| entry.region.id < region).count() % COLORS
+}
+
+/// Describes a key range in words, such as "start to m".
+#[must_use]
+pub fn describe_range(region: &Region) -> Message {
+    let key = match (region.start.is_empty(), region.end.is_empty()) {
+        (true, true) => "region-all-keys",
+        (true, false) => "regions-range-first",
+        (false, true) => "regions-range-last",
+        (false, false) => "regions-range",
+    };
+    let (start, end) = truncated_bounds(region);
+    Message::new(key).with("start", start).with("end", end)
+}

@@ -1,0 +1,94 @@
+//! The menu with every operation that has no button in the toolbar.
+
+use app_logic::{
+    Msg,
+    commands::{self, Definition},
+    features::operations::Operation,
+};
+use yew::prelude::*;
+
+use super::toolbar::MORE_ID;
+use crate::{
+    features::commands::CommandMenuItem,
+    hooks::{use_dispatch, use_selector, use_translation},
+    ui::{Menu, MenuGroup, MenuItem, MenuSeparator},
+};
+
+#[derive(Properties, PartialEq)]
+pub(super) struct MoreMenuProps {
+    /// The operations that do not fit into the toolbar.
+    pub(super) overflow: Vec<Operation>,
+}
+
+#[function_component]
+pub(super) fn MoreMenu(MoreMenuProps { overflow }: &MoreMenuProps) -> Html {
+    let t = use_translation();
+    let dispatch = use_dispatch();
+    let followers = use_selector(|model| {
+        let mut stores = model.cluster().voting_stores();
+        stores.retain(|store| model.is_applicable(commands::TRANSFER_LEADER.on(*store)));
+        stores
+    });
+    let is_partitioned = use_selector(|model| model.cluster().is_partitioned());
+    let has_scheduler = use_selector(|model| model.cluster().scheduler_status().is_some());
+
+    let overflow = overflow.iter().map(|operation| {
+        let reason = operation.action.as_ref().err();
+        html! {
+            <MenuItem
+                icon={operation.icon}
+                disabled_reason={reason.map(|reason| AttrValue::from(t.t(reason.key())))}
+                test_id={format!("menu-{}", operation.id)}
+                onclick={operation.action.clone().map(|msg| dispatch.on(msg)).unwrap_or_default()}
+            >
+                { t.t(operation.label) }
+            </MenuItem>
+        }
+    });
+    let transfers = followers.iter().map(|&store| {
+        html! { <CommandMenuItem command={commands::TRANSFER_LEADER.on(store)} {store} /> }
+    });
+
+    html! {
+        <Menu label={t.t("operations-more")} anchor={MORE_ID} onclose={dispatch.on(Msg::Close)}>
+            { for overflow }
+            if *is_partitioned {
+                <CommandMenuItem command={commands::PARTITION.command()} />
+            }
+            <CommandItems commands={commands::MORE_OPERATIONS} />
+            if !followers.is_empty() {
+                <MenuGroup icon="transfer" label={t.t("operations-transfer")}>
+                    { for transfers }
+                </MenuGroup>
+            }
+            if *has_scheduler {
+                <MenuGroup icon="balance" label={t.t("scheduler-title")}>
+                    <CommandItems commands={commands::SCHEDULER_COMMANDS} />
+                </MenuGroup>
+            }
+            <MenuSeparator />
+            <CommandItems commands={commands::RUN_COMMANDS} />
+        </Menu>
+    }
+}
+
+#[derive(Properties)]
+struct CommandItemsProps {
+    commands: &'static [&'static Definition],
+}
+
+impl PartialEq for CommandItemsProps {
+    fn eq(&self, other: &Self) -> bool {
+        std::ptr::eq(self.commands, other.commands)
+    }
+}
+
+/// A menu item for each command.
+#[function_component]
+fn CommandItems(props: &CommandItemsProps) -> Html {
+    props
+        .commands
+        .iter()
+        .map(|definition| html! { <CommandMenuItem command={definition.command()} /> })
+        .collect()
+}

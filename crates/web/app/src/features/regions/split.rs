@@ -1,0 +1,97 @@
+//! The form that asks for the key at which to split the shown region.
+
+use app_logic::{
+    Msg,
+    features::regions::{RegionMsg, describe_range},
+};
+use types::store::Region;
+use yew::prelude::*;
+
+use crate::{
+    hooks::{use_dispatch, use_selector, use_translation},
+    ui::{self, Button, Dialog, Variant},
+};
+
+/// Suggests a key, so that Enter alone splits the region.
+#[function_component]
+pub fn SplitDialog() -> Html {
+    let t = use_translation();
+    let dispatch = use_dispatch();
+    let region = use_selector(|model| model.cluster().region().cloned());
+    let typed = use_selector(|model| model.dialogs.forms.split_key.clone());
+    let key = use_selector(|model| model.split_form_key());
+    let error = use_selector(|model| model.split_action(&model.split_form_key()).err());
+    let can_halve = use_selector(|model| model.split_action("").is_ok());
+    let Some(region) = &*region else {
+        return Html::default();
+    };
+
+    let onsubmit = dispatch.callback(|event: SubmitEvent| {
+        event.prevent_default();
+        RegionMsg::Split
+    });
+    let oninput =
+        dispatch.callback(|event: InputEvent| RegionMsg::TypeKey(ui::field_value(&event)));
+    let left = Region { end: key.to_string().into(), ..region.clone() };
+    let right = Region { start: key.to_string().into(), ..region.clone() };
+
+    html! {
+        <Dialog
+            title={t.tr("split-title", [("region", region.id.to_string().into())])}
+            test_id="split"
+            onclose={dispatch.on(Msg::Close)}
+        >
+            <form class="split-form" autocomplete="off" {onsubmit}>
+                <p>{ t.t("split-intro") }</p>
+                <label class="split-form__key">
+                    { t.t("split-key-label") }
+                    <input
+                        class="field"
+                        type="text"
+                        autofocus=true
+                        spellcheck="false"
+                        autocapitalize="off"
+                        placeholder={key.to_string()}
+                        value={typed.to_string()}
+                        data-testid="split-key"
+                        {oninput}
+                    />
+                </label>
+                if let Some(reason) = *error {
+                    <p class="split-form__error" role="alert" data-testid="split-error">
+                        { t.t(reason.key()) }
+                    </p>
+                } else {
+                    <div class="split-form__preview">
+                        <p class="split-form__part region-color-0">
+                            <b>{ region.id.to_string() }</b>
+                            { " " }{ t.translate(&describe_range(&left)) }
+                        </p>
+                        <p class="split-form__part region-color-1">
+                            <b>{ t.t("split-new-region") }</b>
+                            { " " }{ t.translate(&describe_range(&right)) }
+                        </p>
+                    </div>
+                }
+                <div class="split-form__actions">
+                    if *can_halve {
+                        <Button
+                            test_id="split-half"
+                            onclick={dispatch.on(RegionMsg::SplitAt(String::new()))}
+                        >
+                            { t.t("split-half") }
+                        </Button>
+                    }
+                    <Button
+                        submit=true
+                        variant={Variant::Primary}
+                        disabled={error.is_some()}
+                        test_id="split-apply"
+                    >
+                        { t.t("split-apply") }
+                    </Button>
+                </div>
+            </form>
+        </Dialog>
+    }
+}
