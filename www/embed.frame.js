@@ -3,7 +3,7 @@
 
 const MESSAGE_PREFIX = "raft-playground/1";
 // The stage height as a fraction of its width, and its limits in pixels.
-const [STAGE_RATIO, MIN_STAGE_HEIGHT, MAX_STAGE_HEIGHT] = [0.55, 260, 420];
+const [STAGE_RATIO, MIN_STAGE_HEIGHT, MAX_STAGE_HEIGHT] = [0.44, 260, 420];
 // Minimum interval between height measurements, in milliseconds.
 const MEASURE_INTERVAL_MS = 150;
 
@@ -31,26 +31,20 @@ export function fetchThroughPage(address, error) {
 
 // Computes the content height. Ignores the current height, to avoid a resize loop with the host.
 function neededHeight() {
-  const embed = document.querySelector(".app.embed");
-  if (!embed) return 0;
-  const sum = (boxes) => boxes.reduce((all, box) => all + box.offsetHeight, 0);
-  const stage = document.getElementById("stage");
-  const preferred = embed.clientWidth * STAGE_RATIO;
-  const stageHeight = Math.min(Math.max(preferred, MIN_STAGE_HEIGHT), MAX_STAGE_HEIGHT);
-  const boxes = [...embed.querySelectorAll(":scope > :not(.card, .em-side), .em-side > *")];
-  const height = (box) => {
-    if (box === stage) return stageHeight;
-    // The lesson's own box stretches to the height of the stage, so measure its children.
-    return box.matches(".lesson") ? sum([...box.children]) : box.offsetHeight;
-  };
-  // Heights of the full-width boxes, the left column and the right column.
-  const columns = [0, 0, 0];
-  for (const box of boxes) {
-    const isFullWidth = box.offsetWidth > embed.clientWidth - 2;
-    columns[isFullWidth ? 0 : box.offsetLeft < 2 ? 1 : 2] += height(box);
-  }
+  const figure = document.querySelector(".figure");
+  if (!figure) return 0;
+  const body = figure.querySelector(".figure__body");
+  const stage = body.querySelector(".figure__stage");
+  const aside = body.querySelector(".figure__aside");
+  const preferred = figure.clientWidth * STAGE_RATIO;
+  const stageHeight = stage ? Math.min(Math.max(preferred, MIN_STAGE_HEIGHT), MAX_STAGE_HEIGHT) : 0;
+  const asideHeight = aside?.offsetHeight ?? 0;
+  const isStacked = getComputedStyle(body).flexDirection === "column";
+  const bodyHeight = isStacked ? stageHeight + asideHeight : Math.max(stageHeight, asideHeight);
+  // Only the body stretches.
+  const height = figure.scrollHeight - body.offsetHeight + bodyHeight;
   const zoom = Number(getComputedStyle(document.documentElement).getPropertyValue("--ui-zoom"));
-  return Math.ceil((columns[0] + Math.max(columns[1], columns[2])) * (zoom || 1));
+  return Math.ceil(height * (zoom || 1));
 }
 
 let [reportedHeight, timer, isStale] = [0, 0, false];

@@ -26,6 +26,7 @@ builder-show-timeline = timeline
 builder-show-log = log
 builder-show-client = client
 builder-show-inspector = inspector
+builder-show-operations = operations
 builder-show-controls = controls
 builder-speed = Speed
 builder-default = Default

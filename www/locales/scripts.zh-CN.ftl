@@ -26,6 +26,7 @@ builder-show-timeline = 时间线
 builder-show-log = 日志
 builder-show-client = 客户端
 builder-show-inspector = 检查器
+builder-show-operations = 操作
 builder-show-controls = 控制栏
 builder-speed = 速度
 builder-default = 默认

@@ -30,8 +30,9 @@ use crate::{
         lessons::{Lessons, course::CourseTests, files::Files},
         presenter::Presenter,
         settings::appearance::{Appearance, Lang, Theme},
-        side_panel::{Dock, SidePanel},
+        side_panel::SidePanel,
         stage::{Stage, ring::Ring},
+        timeline::TimelineView,
     },
     model::{forms::Dialogs, reload::Reload, window::Window},
     session::{Phase, Session, setup::Setup},
@@ -43,6 +44,7 @@ pub struct Model {
     pub session: Session,
     /// The state of *Run your own Raft*, which is preserved while the cluster is shown.
     pub lab: Lab,
+    pub timeline: TimelineView,
     pub findings: Findings,
     /// The result of the user's latest action, until the user closes it.
     pub(crate) report: Option<Report>,
@@ -57,7 +59,6 @@ pub struct Model {
     /// The dialog or menu that is open.
     pub overlay: Option<Overlay>,
     pub dialogs: Dialogs,
-    pub dock: Dock,
     pub side_panel: SidePanel,
     pub event_filter: Filter,
     pub client: ClientForm,

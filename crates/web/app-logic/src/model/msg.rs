@@ -18,8 +18,9 @@ use crate::{
         regions::RegionMsg,
         search::SearchMsg,
         settings::ClusterMsg,
-        side_panel::{DockMsg, SidePanelMsg},
+        side_panel::SidePanelMsg,
         stage::{MessageMsg, NetworkMsg},
+        timeline::TimelineMsg,
     },
     model::page::PageMsg,
 };
@@ -45,6 +46,8 @@ pub enum Msg {
     Time(TimeMsg),
     /// Seeks to a past moment or opens another run.
     Past(PastMsg),
+    /// Zooms, scrolls or filters the space-time diagram.
+    Timeline(TimelineMsg),
     /// Selects and inspects stores.
     Store(StoreMsg),
     /// Shows or splits regions.
@@ -59,8 +62,6 @@ pub enum Msg {
     Client(ClientMsg),
     /// Changes settings, and starts clusters.
     Cluster(ClusterMsg),
-    /// An action in the dock.
-    Dock(DockMsg),
     /// Opens or closes a tab of the side panel.
     SidePanel(SidePanelMsg),
     /// Filters the list of events.
@@ -94,6 +95,7 @@ macro_rules! msg_from {
 msg_from! {
     Time: TimeMsg;
     Past: PastMsg;
+    Timeline: TimelineMsg;
     Store: StoreMsg;
     Region: RegionMsg;
     Report: ReportMsg;
@@ -101,7 +103,6 @@ msg_from! {
     Message: MessageMsg;
     Client: ClientMsg;
     Cluster: ClusterMsg;
-    Dock: DockMsg;
     SidePanel: SidePanelMsg;
     Events: EventsMsg;
     Page: PageMsg;

@@ -149,7 +149,7 @@ fn speed_changes_between_frames_accumulate() {
         (Msg::Time(TimeMsg::PlayOrPause), Run::Play),
         (Msg::Time(TimeMsg::Faster), Run::Speed(4_000)),
         (Msg::Time(TimeMsg::Faster), Run::Speed(10_000)),
-        (Msg::Time(TimeMsg::NextSpeed), Run::Speed(10)),
+        (Msg::Time(TimeMsg::Slower), Run::Speed(4_000)),
     ] {
         let effects = dispatch(&mut state, msg);
         assert_eq!(sent_messages(&effects), [&ToConductor::Run(run)]);

@@ -101,6 +101,7 @@ impl Model {
             Msg::Close => self.close_top_layer(real_ms),
             Msg::Time(msg) => self.update_time(msg, real_ms),
             Msg::Past(msg) => self.update_past(msg),
+            Msg::Timeline(msg) => self.update_timeline(msg),
             Msg::Store(msg) => self.update_store(msg, real_ms),
             Msg::Region(msg) => self.update_region(msg),
             Msg::Report(msg) => self.update_report(msg, real_ms),
@@ -108,7 +109,6 @@ impl Model {
             Msg::Message(msg) => self.update_message(msg),
             Msg::Client(msg) => self.update_client(msg),
             Msg::Cluster(msg) => self.update_cluster(msg),
-            Msg::Dock(msg) => self.update_dock(msg, real_ms),
             Msg::SidePanel(msg) => side_panel::update(self, msg),
             Msg::Events(msg) => {
                 self.event_filter.update(msg);

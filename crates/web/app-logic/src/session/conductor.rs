@@ -178,7 +178,7 @@ impl Model {
         self.session.history.feed.reset();
         self.session.history.timeline.reset();
         self.session.history.stalls = Stalls::default();
-        self.dock.viewport = Viewport::default();
+        self.timeline.viewport = Viewport::default();
         self.session.requests.draining.clear();
         self.session.requests.pending_actions.clear();
         self.session.violation = None;

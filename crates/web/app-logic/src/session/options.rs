@@ -52,16 +52,19 @@ pub enum Part {
     Client,
     /// The inspector for the selected store.
     Inspector,
-    /// The step, speed and reset controls. The play button is always shown.
+    /// The toolbar with the operations that `allow` permits.
+    Operations,
+    /// The speed, in addition to the step and reset buttons that the default figure has.
     Controls,
 }
 
-const PARTS: [(&str, Part); 6] = [
+const PARTS: [(&str, Part); 7] = [
     ("stage", Part::Stage),
     ("timeline", Part::Timeline),
     ("log", Part::Log),
     ("client", Part::Client),
     ("inspector", Part::Inspector),
+    ("operations", Part::Operations),
     ("controls", Part::Controls),
 ];
 
@@ -118,7 +121,7 @@ impl Options {
     #[must_use]
     pub fn shows(&self, part: Part) -> bool {
         match self.parts.is_empty() {
-            true => matches!(part, Part::Stage | Part::Controls),
+            true => matches!(part, Part::Stage | Part::Log),
             false => self.parts.contains(&part),
         }
     }
@@ -152,7 +155,7 @@ impl Setup {
                 self.options.at = self.parse(name, text, parse, "0.5, 12, …");
             }
             "show" => {
-                let all = "stage, timeline, log, client, inspector, controls";
+                let all = "stage, timeline, log, client, inspector, operations, controls";
                 let parts = self.parse(name, text, |text| parse_names(&PARTS, text), all);
                 self.options.parts = parts.unwrap_or_default();
             }
@@ -299,8 +302,8 @@ mod tests {
     #[test]
     fn show_parameter_selects_parts() {
         let defaults = parse(&[("embed", "1")]).options;
-        assert!(defaults.shows(Part::Stage) && defaults.shows(Part::Controls));
-        assert!(!defaults.shows(Part::Log));
+        assert!(defaults.shows(Part::Stage) && defaults.shows(Part::Log));
+        assert!(!defaults.shows(Part::Operations));
         let chosen = parse(&[("embed", "1"), ("show", "log  timeline")]).options;
         assert_eq!(chosen.parts, [Part::Log, Part::Timeline]);
         assert!(!chosen.shows(Part::Stage));

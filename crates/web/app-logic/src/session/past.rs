@@ -6,7 +6,6 @@ use protocol::{Goal, RequestId};
 use types::{frame::Frame, settings::Settings, time::VirtualTime, verdict::Violation};
 
 use crate::{
-    Model,
     features::{events::feed::Feed, stage::ring::Ring, timeline::Timeline},
     session::{Session, requests::Purpose, speed::Speed},
 };
@@ -71,17 +70,6 @@ impl Past {
     /// Whether the play and speed controls apply to the playback instead of the live cluster.
     pub(crate) const fn is_playback(&self) -> bool {
         self.is_recording() || self.replay_end.is_some()
-    }
-}
-
-impl Model {
-    /// Whether a heading is displayed for the current recording. Scenarios, injected bugs and
-    /// course tests have one.
-    #[must_use]
-    pub fn has_run_heading(&self) -> bool {
-        let is_named = self.session.has_scenario() || self.demo.shown_bug.is_some();
-        let has_step = !self.window.small && self.current_test_step().is_some();
-        self.session.shows_recording() && self.demo.comparison.is_none() && (is_named || has_step)
     }
 }
 

@@ -66,7 +66,8 @@ impl Session {
     }
 
     /// Whether the shown scenario is about the workload graphs below the timeline.
-    pub(crate) fn is_workload_scenario(&self) -> bool {
+    #[must_use]
+    pub fn is_workload_scenario(&self) -> bool {
         self.shows_recording() && self.scenario.built_in == Some("batching")
     }
 

@@ -7,6 +7,7 @@ use protocol::ToConductor;
 use yew::platform::spawn_local;
 
 use super::{Input, Runtime, preferences};
+use crate::features::timeline::picture;
 use crate::{
     features::notices::notice_text,
     hooks::Translator,
@@ -71,7 +72,7 @@ impl Runtime {
             Effect::Copy(text) => spawn_local(async move {
                 browser::copy(&text).await;
             }),
-            Effect::Picture(_) => {}
+            Effect::Picture(picture) => picture::download(picture),
 
             Effect::Theme(theme) => preferences::THEME.save(theme.name()),
             Effect::Lang(lang) => preferences::LANGUAGE.save(lang.tag()),

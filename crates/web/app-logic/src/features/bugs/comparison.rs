@@ -51,8 +51,8 @@ impl Comparison {
             None => (end, end.since(begin)),
         };
         for run in &mut comparison.runs {
-            run.state.dock.viewport.pin_right_edge(shown);
-            run.state.dock.viewport.zoom_in_to_fit(length, TIMELINE_WIDTH);
+            run.state.timeline.viewport.pin_right_edge(shown);
+            run.state.timeline.viewport.zoom_in_to_fit(length, TIMELINE_WIDTH);
         }
         comparison.seek_to(shown);
         comparison

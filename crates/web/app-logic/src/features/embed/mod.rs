@@ -1,8 +1,10 @@
 //! A figure that is embedded in another page, and its connection to that page.
 
+mod figure;
 pub mod host;
 pub(crate) mod update;
 
+pub use self::figure::{Figure, FullPage, Steps};
 use crate::features::embed::host::RateLimiter;
 
 /// The state of an embed's connection to its host page.

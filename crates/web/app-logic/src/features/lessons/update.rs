@@ -3,7 +3,7 @@
 
 use protocol::lesson::{FromLesson, Press, ToLesson};
 
-use crate::{Effect, Model, Overlay};
+use crate::{Effect, Model, Overlay, features::timeline::viewport::TYPICAL_WIDTH};
 
 /// A user action on lessons.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -63,7 +63,7 @@ impl Model {
             self.session.history.timeline.last_elected_at(frame.region.id, leader.id)
         {
             let length = frame.now.since(begin);
-            self.dock.viewport.fit(length + length / 4, self.window.stage.0 * 0.6);
+            self.timeline.viewport.fit(length + length / 4, TYPICAL_WIDTH);
         }
     }
 
@@ -218,12 +218,12 @@ mod tests {
         state.session.frame = Some(now);
         let mut view = open_view(&state);
         state.on_lesson_message(FromLesson::Show(view.clone()));
-        assert!(state.dock.viewport.is_default(), "script is still running");
+        assert!(state.timeline.viewport.is_default(), "script is still running");
         view.state = StepState::Reading;
         state.on_lesson_message(FromLesson::Show(view));
         // The leader was elected three seconds ago.
-        let scale = state.dock.viewport.scale(50);
-        assert!(scale * 3.0 < state.window.stage.0, "{scale} pixels per second");
+        let scale = state.timeline.viewport.scale(50);
+        assert!(scale * 3.0 < TYPICAL_WIDTH, "{scale} pixels per second");
     }
 
     #[test]

@@ -22,7 +22,10 @@ use crate::{
         checks::Verdict,
         side_panel::Tab,
         stage::Tool,
-        timeline::viewport::Viewport,
+        timeline::{
+            update::scale_speed,
+            viewport::{TYPICAL_WIDTH, Viewport},
+        },
         why::Why,
     },
     session::{
@@ -44,8 +47,8 @@ const SCENARIO_SPEED: u32 = 100;
 pub enum PastMsg {
     /// Seeks to another point in the run.
     GoTo(Goal),
-    /// Seeks to the time that the user clicked on the timeline. Ignored if the click ends a drag.
-    Click(VirtualTime),
+    /// Seeks to a time on the scrubber. The end of a live run is the present.
+    Scrub(VirtualTime),
     /// Returns to the present.
     GoLive,
     /// Continues from the shown moment in a new cluster with the same state.
@@ -117,8 +120,7 @@ impl Model {
     fn handle_past_msg(&mut self, msg: PastMsg) -> Vec<Effect> {
         match msg {
             PastMsg::GoTo(goal) => self.go_to(goal),
-            PastMsg::Click(_) if self.dock.is_dragged => Vec::new(),
-            PastMsg::Click(at) => self.go_to(Goal::Time(at)),
+            PastMsg::Scrub(at) => self.scrub_to(at),
             PastMsg::GoLive => self.go_live(),
             PastMsg::Branch => self.create_branch(),
             PastMsg::OnRealDisks => self.run_on_real_disks(),
@@ -193,7 +195,7 @@ impl Model {
         let resumes = self.session.is_running();
         let pause = if resumes { self.session.run(Run::Pause) } else { Vec::new() };
         self.overlay = None;
-        self.dock.viewport.pin_right_edge(frame.now);
+        self.timeline.viewport.pin_right_edge(frame.now);
         // A step or a search is relative to the present, so the replay must go there first.
         let (first, next) = match goal {
             Goal::Time(_) | Goal::Event(_) | Goal::Moment(_) => (goal, None),
@@ -215,12 +217,21 @@ impl Model {
         pause.into_iter().chain(seek).collect()
     }
 
+    fn scrub_to(&mut self, at: VirtualTime) -> Vec<Effect> {
+        let is_at_end = self.session.live_frame().is_some_and(|live| at >= live.now);
+        if is_at_end && !self.session.shows_recording() {
+            self.go_live()
+        } else {
+            self.go_to(Goal::Time(at))
+        }
+    }
+
     /// Shows the end of a recording.
     pub(crate) fn go_to_end(&mut self) -> Vec<Effect> {
         let Some(end) = self.session.past.as_ref().map(|past| past.live.now) else {
             return Vec::new();
         };
-        self.dock.viewport.set_right_edge(end);
+        self.timeline.viewport.set_right_edge(end);
         self.go_to(Goal::Time(end))
     }
 
@@ -239,7 +250,7 @@ impl Model {
         };
         self.session.frame = Some(past.live);
         self.session.notices.retain(|notice| notice.what != PageNotice::InThePast);
-        self.dock.viewport = Viewport::default();
+        self.timeline.viewport = Viewport::default();
         self.inspector.clear();
         if let Some(own) = past.own {
             self.session.violation = own.violation;
@@ -464,12 +475,11 @@ impl Model {
         last.pace = pace;
         (self.stage.selected, self.findings.verdict) = (None, None);
         self.inspector.clear();
-        self.dock.viewport.set_right_edge(last.now);
+        self.timeline.viewport.set_right_edge(last.now);
         let length = last.now.since(begin);
-        let width = self.window.stage.0 * 0.6;
         match self.session.has_scenario() {
-            true => self.dock.viewport.fit(length, width),
-            false => self.dock.viewport.zoom_in_to_fit(length, width),
+            true => self.timeline.viewport.fit(length, TYPICAL_WIDTH),
+            false => self.timeline.viewport.zoom_in_to_fit(length, TYPICAL_WIDTH),
         }
         let last = Rc::new(last);
         self.session.frame = Some(last.clone());
@@ -637,7 +647,8 @@ impl Model {
         frame.pace.running = past.played_ms.is_some();
         frame.checks = past.live.checks.clone();
         let end = past.live.now;
-        self.dock.viewport.scroll_into_view(frame.now, end, speed, self.window.stage.0);
+        let scale_speed = scale_speed(self);
+        self.timeline.viewport.scroll_into_view(frame.now, end, scale_speed, TYPICAL_WIDTH);
         self.session.frame = Some(Rc::new(frame));
     }
 

@@ -13,7 +13,7 @@ use crate::{
 };
 
 /// The speeds that *faster* and *slower* step through, in thousandths of real time.
-const SPEEDS: [u32; 6] = [10, 100, 500, 1_000, 4_000, 10_000];
+pub const SPEEDS: [u32; 6] = [10, 100, 500, 1_000, 4_000, 10_000];
 /// Where the automatic speed lies among [`SPEEDS`]: about its average in an idle cluster.
 const NOMINAL_AUTO_SPEED: u32 = 30;
 
@@ -33,8 +33,6 @@ pub enum TimeMsg {
     Faster,
     /// Sets the next lower speed.
     Slower,
-    /// Sets the next higher speed, or the lowest one after the highest.
-    NextSpeed,
     /// Runs until the event occurs. If a past moment is shown, seeks to the next occurrence
     /// instead.
     Until(Until),
@@ -80,7 +78,6 @@ impl Model {
                 self.dialogs.until = Some(until);
                 Vec::new()
             }
-            TimeMsg::NextSpeed => self.request_speed(self.next_faster_speed().or(Some(SPEEDS[0]))),
         }
     }
 

@@ -1,27 +1,12 @@
 //! The side panel and its tabs.
 
-mod dock;
 mod statistics;
 mod view;
 
 use serde::{Deserialize, Serialize};
 
-pub use self::{dock::DockMsg, statistics::run_statistics, view::SidePanelView};
-use crate::{
-    Effect, Model,
-    features::timeline::{message_filter::MessageFilter, viewport::Viewport},
-};
-
-/// The state of the dock.
-#[derive(Debug, Clone, Default, PartialEq)]
-pub struct Dock {
-    /// The only type of message that the timeline draws, or `None` for all types.
-    pub message_filter: Option<MessageFilter>,
-    /// The visible part of the timeline.
-    pub viewport: Viewport,
-    /// Whether the timeline has been dragged since the pointer button was pressed.
-    pub(crate) is_dragged: bool,
-}
+pub use self::{statistics::run_statistics, view::SidePanelView};
+use crate::{Effect, Model};
 
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SidePanel {

@@ -4,7 +4,10 @@
 //! The history is built only from frames and the facts (state changes) that they report. It has a
 //! gap wherever facts were skipped.
 
+mod diagram;
+mod flight;
 pub mod message_filter;
+pub(crate) mod update;
 pub mod viewport;
 
 use std::collections::{BTreeMap, HashMap, VecDeque};
@@ -12,7 +15,7 @@ use std::collections::{BTreeMap, HashMap, VecDeque};
 use types::{
     action::Action,
     event::EventId,
-    frame::{Frame, LostMessage, MAX_FRAME_ARRIVALS, MessageFrame, ProcessStatus, StoreFrame},
+    frame::{Frame, LostMessage, MAX_FRAME_ARRIVALS, ProcessStatus, StoreFrame},
     id::{RegionId, StoreId},
     raft::{MessageKind, RaftFact, Role, Term},
     time::VirtualTime,
@@ -20,35 +23,15 @@ use types::{
     workload::{LoadSample, SAMPLE_INTERVAL_US},
 };
 
+pub use self::{
+    diagram::*,
+    flight::Flight,
+    update::{TimelineMsg, TimelineView},
+};
 use crate::{
     cluster::messages::{MessageKey, key},
     features::events::feed::{Feed, Line, What},
 };
-
-/// A message on the timeline.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Flight {
-    /// The message data from the frame.
-    pub message: MessageFrame,
-    /// When the message arrived or was lost, or `None` while it is in flight.
-    pub end: Option<VirtualTime>,
-    /// Whether the message was lost at `end`.
-    pub is_lost: bool,
-}
-
-impl Flight {
-    /// All messages in a frame, in flight, arrived or lost.
-    pub fn all_in(frame: &Frame) -> impl Iterator<Item = Self> {
-        let flight =
-            |message: &MessageFrame, end, is_lost| Self { message: message.clone(), end, is_lost };
-        let arrived = frame.arrived.iter();
-        let arrived = arrived.map(move |item| flight(item, Some(item.due), false));
-        let lost = frame.lost.iter();
-        let lost = lost.map(move |item| flight(&item.message, Some(item.at), true));
-        let flying = frame.messages.iter().map(move |item| flight(item, None, false));
-        arrived.chain(lost).chain(flying)
-    }
-}
 
 /// Maximum number of workload samples kept (20 minutes).
 const MAX_LOAD_SAMPLES: usize = 2_400;
@@ -136,6 +119,23 @@ pub struct Trace {
     pub is_complete: bool,
 }
 
+/// The period during which a store was the leader of a term.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Leadership {
+    pub term: Term,
+    pub store: StoreId,
+    pub begin: VirtualTime,
+    /// `None` if the store still leads.
+    pub end: Option<VirtualTime>,
+}
+
+impl Leadership {
+    #[must_use]
+    pub fn contains(&self, at: VirtualTime) -> bool {
+        self.begin <= at && self.end.is_none_or(|end| at < end)
+    }
+}
+
 /// The history of all stores, built from the frames received so far.
 #[derive(Debug, Clone, PartialEq, Default)]
 pub struct Timeline {
@@ -221,6 +221,22 @@ impl Timeline {
     #[must_use]
     pub fn role(&self, region: RegionId, store: StoreId) -> Option<&Track<RegionRole>> {
         self.roles.get(&(region, store))
+    }
+
+    /// The known leaders of a region, ordered by term. A leadership ends when its store goes down.
+    #[must_use]
+    pub fn leaderships(&self, region: RegionId) -> Vec<Leadership> {
+        let mut leaderships = Vec::new();
+        for &store in self.processes.keys() {
+            for (begin, end, role) in self.role(region, store).into_iter().flat_map(Track::spans) {
+                if let RegionRole::Peer { role: Role::Leader, term, .. } = *role {
+                    let end = end.into_iter().chain(self.first_down_time_since(store, begin)).min();
+                    leaderships.push(Leadership { term, store, begin, end });
+                }
+            }
+        }
+        leaderships.sort_by_key(|leadership| (leadership.term, leadership.begin, leadership.store));
+        leaderships
     }
 
     /// When the store last became leader of the region, if ever.

@@ -5,6 +5,8 @@ use types::time::VirtualTime;
 /// The default scale, in pixels per second of real time. Because it is based on real time, a second
 /// of virtual time takes up more pixels at lower playback speeds.
 const DEFAULT_SCALE: f64 = 100.0;
+/// The width of the diagram on a laptop, in pixels. Runs are fitted to it even while it is closed.
+pub const TYPICAL_WIDTH: f64 = 600.0;
 /// The smallest and the largest scale, in pixels per second of virtual time.
 const SCALE_RANGE: (f64, f64) = (2.0, 50_000.0);
 /// Microseconds in a second.
@@ -18,8 +20,6 @@ pub enum ViewportChange {
     Zoom(f64, f64),
     /// Pans toward the past by this many pixels.
     Back(f64),
-    /// The pointer was pressed on the timeline.
-    Grab,
     /// Scrolls to the latest time and restores the default scale.
     Live,
 }
@@ -100,7 +100,6 @@ impl Viewport {
                 end + (offset / next - offset / scale) * US_PER_SECOND
             }
             ViewportChange::Back(pixels) => end - pixels / scale * US_PER_SECOND,
-            ViewportChange::Grab => return,
             ViewportChange::Live => {
                 *self = Self::default();
                 return;

@@ -1,10 +1,5 @@
-embed-summary = { $stores ->
-    [one] one store
-   *[other] { $stores } stores
-}, { $regions ->
-    [one] one region
-   *[other] { $regions } regions
-}
-embed-goal-reached = Goal reached
-embed-goal-missed = Goal missed
-embed-open-full = Open full
+figure-back = Back
+figure-next = Next
+figure-reset = Reset
+figure-explore = Explore
+figure-explore-more = Open in the full playground, in a new tab

@@ -1,8 +1,65 @@
-//! The embed.
+//! The page in an iframe (`?embed=1`): a figure for a textbook or a slide.
 
+mod controls;
+
+use app_logic::features::embed::Figure;
 use yew::prelude::*;
 
+use self::controls::FigureControls;
+use crate::{
+    features::{
+        caption::Caption, lessons::LessonPanel, logs::Logs, operations::Toolbar,
+        regions::RegionBar, side_panel::SidePanel, stage::Stage, timeline::Timeline,
+    },
+    hooks::use_selector,
+};
+
+/// The stage, the logs, a caption and a few controls. The URL opts in to anything else.
+///
+/// `www/embed.frame.js` measures the elements of this page to compute its preferred height.
 #[function_component]
 pub fn FigurePage() -> Html {
-    Html::default()
+    let figure = use_selector(Figure::new);
+    let has_aside = figure.has_lesson || figure.has_logs || figure.has_side_panel;
+    html! {
+        <main class="figure">
+            if let Some(title) = figure.title.clone() {
+                <h1 class="figure__title" data-testid="figure-title">{ title }</h1>
+            }
+            <RegionBar />
+            <div class="figure__body">
+                if figure.has_stage {
+                    <div class="figure__stage"><Stage /></div>
+                }
+                if has_aside {
+                    <div class="figure__aside">
+                        if figure.has_lesson {
+                            <LessonPanel />
+                        }
+                        if figure.has_side_panel {
+                            <div class="figure__side-panel"><SidePanel /></div>
+                        } else if figure.has_logs {
+                            <Logs compact=true heading=false />
+                        }
+                    </div>
+                }
+            </div>
+            <div class="figure__caption" data-testid="figure-caption">
+                if let Some(caption) = figure.caption.clone() {
+                    if !caption.is_empty() {
+                        <p class="figure__text">{ caption }</p>
+                    }
+                } else {
+                    <Caption compact=true />
+                }
+            </div>
+            if figure.has_toolbar {
+                <Toolbar horizontal=true />
+            }
+            if figure.has_timeline {
+                <Timeline />
+            }
+            <FigureControls has_steps={figure.has_steps} has_speed={figure.has_speed} />
+        </main>
+    }
 }

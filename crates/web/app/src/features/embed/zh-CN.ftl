@@ -1,4 +1,5 @@
-embed-summary = { $stores } 个节点，{ $regions } 个 Region
-embed-goal-reached = 已达成目标
-embed-goal-missed = 未达成目标
-embed-open-full = 完整打开
+figure-back = 上一步
+figure-next = 下一步
+figure-reset = 重置
+figure-explore = 探索
+figure-explore-more = 在新标签页中打开完整的 Playground

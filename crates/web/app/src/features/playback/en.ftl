@@ -1,20 +1,23 @@
-transport-label = Time
+transport-label = Playback
 transport-play = Play
 transport-pause = Pause
 transport-step = Next event
+clock-virtual = Virtual time in seconds
+run-status-live = Live
+run-status-replay = Replay
+run-status-paused = Paused
+run-status-loading = Loading
+run-status-stopped = Stopped
+
+scrubber-label = Time in this run
+scrubber-value = { $now } of { $end } seconds
+scrubber-term = term { $term }
 
 speed-label = Speed
-
-clock-virtual = Virtual time in seconds
-
-live-running = Live
-live-replay = Replay
-live-paused = Paused
-live-loading = Loading
-live-off = Stopped
-
-run-label = What this run shows
-
+speed-prefix = Speed:
+speed-auto = auto
+speed-auto-item = Auto: slow for messages, fast for waiting
+speed-real-time = 1× (real time)
 slow = overloaded: { $reached }
 slow-explained = This computer cannot keep up, so the speed is { $reached } instead of { $asked }. Lower the speed or the workload rate.
 
@@ -26,6 +29,15 @@ until-commit = Run until an entry commits
 until-snapshot = Run until a snapshot is sent
 until-members = Run until membership changes
 until-split = Run until a region splits
+until-back = Go back to an earlier event
+back-to-leader = Back to the last election
+back-to-vote = Back to the last vote
+back-to-commit = Back to the last commit
+back-to-snapshot = Back to the last snapshot
+back-to-members = Back to the last membership change
+back-to-split = Back to the last split
+until-store = Store
+until-event = Event
 until-any = any store
 until-event-leader = becomes leader
 until-event-vote = votes
@@ -37,29 +49,28 @@ until-event-operation = ends an operation
 until-event-violation = breaks an invariant
 until-last = Back to last match
 until-next = Run until it happens
+until-reached = This has already happened. Enter a higher number.
 
-past-label = The past
+# The past
 past-title = You are { $seconds } s in the past.
-past-note = The past is read-only.
 past-reload = Paused before the reload.
 past-reload-note = The stores restart from their disks when you continue.
+past-recording = Recording, { $seconds } s before its end
 past-back = Previous event
-past-forward = Next event
 past-live = Go live
-past-ago = −{ $seconds } s
-past-file = Recording, { $seconds } s before its end
-past-file-end = End of the recording
 past-branch = Continue from here
 past-branch-more = Starts a new cluster from this moment, with the same leader, timers, logs and messages
 past-close = Back to your cluster
 
+job-running = Replaying the run…
 job-at = { $at } s replayed.
+job-cancel = Cancel
 
-back-to-leader = Back to the last election
-back-to-vote = Back to the last vote
-back-to-commit = Back to the last commit
-back-to-snapshot = Back to the last snapshot
-back-to-members = Back to the last membership change
-back-to-split = Back to the last split
-
+# The heading of a recording or an exercise
+run-label = What this run shows
+run-recording = Recording
+run-exit-exercise = Exit exercise
 chapters-label = Chapters
+goal-reached = Goal reached
+goal-missed = Goal missed
+goal-submit = Submit

@@ -1,5 +1,3 @@
-# Presentation view
-present-action = { $who } { $what }.
-present-store = { $store } { $what }.
-present-leads = { $store } won term { $term } with votes from { $voters }.
-present-list = { $rest } and { $last }
+present-previous = Previous event (PageUp)
+present-next = Next event (PageDown)
+present-leave = Exit the presentation view (Esc)

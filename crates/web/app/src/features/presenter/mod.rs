@@ -1,8 +1,53 @@
-//! The presenter.
+//! The presentation view: a large caption, the stage and the logs, for a projector.
 
+use app_logic::{Msg, features::presenter::Present};
 use yew::prelude::*;
 
+use crate::{
+    features::{
+        caption::Caption,
+        logs::Logs,
+        playback::{Chapters, Clock, PlayButton, RunStatus},
+        regions::RegionBar,
+        stage::Stage,
+        timeline::Timeline,
+    },
+    hooks::{use_dispatch, use_selector, use_translation},
+    ui::IconButton,
+};
+
+/// The whole page while the user presents. A presentation remote steps through the events.
 #[function_component]
 pub fn PresenterPage() -> Html {
-    Html::default()
+    let t = use_translation();
+    let dispatch = use_dispatch();
+    let is_loading = *use_selector(|model| model.session.is_opening_run());
+    let has_load = *use_selector(|model| !model.session.history.timeline.load_samples().is_empty());
+    let present = |action| dispatch.on(Msg::Presenter(action));
+    html! {
+        <main class="presenter" data-testid="presenter" aria-busy={is_loading.to_string()}>
+            <div class="presenter__caption" data-testid="headline"><Caption /></div>
+            <div class="presenter__regions"><RegionBar /></div>
+            <div class="presenter__stage"><Stage /></div>
+            <div class="presenter__details">
+                if has_load {
+                    <Timeline />
+                } else {
+                    <Logs />
+                }
+            </div>
+            <footer class="presenter__controls">
+                <PlayButton />
+                <IconButton icon="earlier" test_id="present-previous"
+                    label={t.t("present-previous")} onclick={present(Present::Previous)} />
+                <IconButton icon="step" test_id="present-next"
+                    label={t.t("present-next")} onclick={present(Present::Next)} />
+                <div class="presenter__chapters"><Chapters /></div>
+                <Clock />
+                <RunStatus />
+                <IconButton icon="x" test_id="present-leave"
+                    label={t.t("present-leave")} onclick={present(Present::Leave)} />
+            </footer>
+        </main>
+    }
 }

@@ -1,5 +1,3 @@
-# 演示视图
-present-action = { $who }{ $what }。
-present-store = { $store } { $what }。
-present-leads = { $store } 成为任期 { $term } 的 Leader，因为 { $voters } 投票给它。
-present-list = { $rest } 和 { $last }
+present-previous = 上一个事件（PageUp）
+present-next = 下一个事件（PageDown）
+present-leave = 退出演示视图（Esc）

@@ -4,6 +4,7 @@ use app_logic::{Msg, Overlay, features::playback::PastMsg, features::share::Shar
 use yew::prelude::*;
 
 use crate::{
+    features::timeline::PictureButtons,
     hooks::{use_dispatch, use_selector, use_translation},
     platform::browser,
     ui::{Button, Dialog, Variant},
@@ -46,6 +47,7 @@ fn Share() -> Html {
                     <span class="muted">{ t.t("share-scenario-more") }</span>
                 </div>
                 <h3 class="share__heading">{ t.t("picture-title") }</h3>
+                <PictureButtons />
             }
         </Dialog>
     }

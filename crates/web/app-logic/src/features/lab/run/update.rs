@@ -172,11 +172,11 @@ impl Model {
         let moment = self.session.shown_key_moment().and_then(|moment| moment.server);
         self.stage.selected = moment.or(self.stage.selected);
         if let Some(past) = &mut self.session.past {
-            self.dock.viewport.set_right_edge(end.min(past.live.now));
+            self.timeline.viewport.set_right_edge(end.min(past.live.now));
             // `fit` sets the scale for long runs, and `zoom_in_to_fit` for short ones.
-            self.dock.viewport.fit(length, MIN_TIMELINE_WIDTH);
+            self.timeline.viewport.fit(length, MIN_TIMELINE_WIDTH);
             if length < ZOOM_THRESHOLD_US {
-                self.dock.viewport.zoom_in_to_fit(length, MIN_TIMELINE_WIDTH);
+                self.timeline.viewport.zoom_in_to_fit(length, MIN_TIMELINE_WIDTH);
             }
             let permille = length / (MIN_PLAYBACK_SECS * 1_000);
             let speed = SPEEDS.into_iter().rev().find(|speed| u64::from(*speed) <= permille);

@@ -10,8 +10,7 @@ use crate::{
         playback::TimeMsg,
         presenter::Present,
         settings::appearance::{Lang, Theme},
-        side_panel::DockMsg,
-        timeline::viewport::ViewportChange,
+        timeline::{TimelineMsg, viewport::ViewportChange},
     },
     fixtures::frame,
     session::{past::ScenarioPart, setup::Setup},
@@ -195,11 +194,18 @@ fn scenario_opens_and_plays_from_key_moment() {
 }
 
 #[test]
+fn scrubbing_to_end_stays_in_recording() {
+    let mut state = page_with_scenario();
+    dispatch(&mut state, Msg::Past(PastMsg::Scrub(VirtualTime::new(901_000))));
+    assert!(state.session.shows_recording());
+}
+
+#[test]
 fn jump_to_end_stays_in_recording() {
     let mut state = page_with_scenario();
     let seeks = seek_goals(&dispatch(&mut state, Msg::Past(PastMsg::GoTo(time_goal(1_000)))));
     receive(&mut state, seek_result(seeks[0].0, 1_000));
-    let end = Msg::Dock(DockMsg::Viewport(ViewportChange::Live));
+    let end = Msg::Timeline(TimelineMsg::Viewport(ViewportChange::Live));
     let seeks = seek_goals(&dispatch(&mut state, end));
     assert_eq!(seeks[0].1, time_goal(901_000));
     assert!(state.session.shows_recording());

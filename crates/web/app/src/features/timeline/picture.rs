@@ -1,6 +1,7 @@
 //! Exports part of the page as an image for slides: an SVG file, or a PNG file at twice the size.
 
-use js_sys::{Promise, encode_uri_component};
+use app_logic::{features::playback::Picture, text::decimals::px};
+use js_sys::{Array, Function, Promise, encode_uri_component};
 use wasm_bindgen::prelude::*;
 use wasm_bindgen_futures::{JsFuture, spawn_local};
 use web_sys::{
@@ -8,13 +9,9 @@ use web_sys::{
     HtmlImageElement, XmlSerializer,
 };
 
-use crate::{
-    platform::{
-        animate::is_animated,
-        browser::{document, download_blob, download_file, window},
-    },
-    state::decimals::px,
-    update::Picture,
+use crate::platform::{
+    browser::{document, property, window},
+    files::{download_blob, download_bytes},
 };
 
 /// The height of the title above the exported part, in CSS pixels.
@@ -22,8 +19,9 @@ const TITLE_HEIGHT: f64 = 36.0;
 /// Image pixels per CSS pixel in a PNG file.
 const PNG_SCALE: f64 = 2.0;
 /// Selects the controls, which are omitted from the image.
-const CONTROLS: &str = ".past-bar, .heal, .dk-head :is(.btn, .ib, .in)";
-const PAGE_STYLE: &str = "font:400 13px/1.4 var(--font-ui);color:var(--text);background:var(--bg)";
+const CONTROLS: &str = ".button, .timeline__tools";
+const PAGE_STYLE: &str =
+    "font:400 14px/1.4 var(--font-ui);color:var(--text);background:var(--surface)";
 
 /// An SVG document, with its size in CSS pixels.
 struct Svg {
@@ -32,37 +30,38 @@ struct Svg {
     height: f64,
 }
 
-/// Downloads `picture`.
-///
-/// # Errors
-///
-/// Returns an error if the part is not on the page, or if the browser blocks the download.
-pub fn export(picture: Picture) -> Result<(), JsValue> {
-    let source = document().get_element_by_id(picture.part);
-    let svg = render_svg(&source.ok_or("the part is not on the page")?)?;
-    let name = format!("raft-{}.{}", picture.part, picture.format);
-    if picture.format == "svg" {
-        return download_file(&name, svg.text.as_bytes());
-    }
+/// Downloads `picture`, and logs a warning if the browser blocks that.
+pub fn download(picture: Picture) {
     spawn_local(async move {
-        if let Err(error) = download_png(&name, &svg).await {
+        if let Err(error) = try_download(picture).await {
             web_sys::console::warn_1(&error);
         }
     });
-    Ok(())
+}
+
+async fn try_download(picture: Picture) -> Result<(), JsValue> {
+    let source = document().get_element_by_id(picture.part).ok_or("the part is not on the page")?;
+    let svg = render_svg(&source)?;
+    let name = format!("raft-{}.{}", picture.part, picture.format);
+    if picture.format == "svg" {
+        download_bytes(&name, svg.text.as_bytes())
+    } else {
+        download_png(&name, &svg).await
+    }
 }
 
 fn render_svg(source: &Element) -> Result<Svg, JsValue> {
-    let bounds = source.get_bounding_client_rect();
-    let (width, height) = (bounds.width(), bounds.height() + TITLE_HEIGHT);
+    let width = f64::from(source.client_width());
+    let part_height = f64::from(source.client_height());
+    let height = part_height + TITLE_HEIGHT;
     let copy: HtmlElement = source.clone_node_with_deep(true)?.unchecked_into();
-    copy_animated_styles(source, &copy)?;
+    copy_live_state(source, &copy)?;
     while let Some(control) = copy.query_selector(CONTROLS)? {
         control.remove();
     }
     let style = copy.style();
     style.set_property("width", &format!("{}px", px(width)))?;
-    style.set_property("height", &format!("{}px", px(bounds.height())))?;
+    style.set_property("height", &format!("{}px", px(part_height)))?;
 
     let title = document().create_element("p")?;
     let title_height = px(TITLE_HEIGHT);
@@ -88,24 +87,34 @@ fn render_svg(source: &Element) -> Result<Svg, JsValue> {
     Ok(Svg { text, width, height })
 }
 
-/// Sets the current values of animated properties on `copy`, which is a deep clone of `source`.
-/// Animations are not cloned, and only the computed style has their values.
-fn copy_animated_styles(source: &Element, copy: &Element) -> Result<(), JsValue> {
-    let originals = source.query_selector_all("*")?;
-    let copies = copy.query_selector_all("*")?;
-    for index in 0..originals.length() {
-        if let (Some(original), Some(copy)) = (originals.get(index), copies.get(index))
-            && is_animated(original.unchecked_ref())
+/// Gives `copy`, a deep clone of `source`, what cloning omits: the pixels of canvases and the
+/// current values of animations.
+fn copy_live_state(source: &Element, copy: &Element) -> Result<(), JsValue> {
+    let originals = Array::from(source.query_selector_all("*")?.as_ref());
+    let copies = Array::from(copy.query_selector_all("*")?.as_ref());
+    for (original, copy) in originals.iter().zip(copies.iter()) {
+        // SVG elements have the same `style` property.
+        let copy: HtmlElement = copy.unchecked_into();
+        if let Some(canvas) = original.dyn_ref::<HtmlCanvasElement>() {
+            let image = HtmlImageElement::new()?;
+            image.set_src(&canvas.to_data_url()?);
+            image.set_class_name(&canvas.class_name());
+            copy.replace_with_with_node_1(&image)?;
+        } else if is_animated(&original)?
             && let Some(computed) = window().get_computed_style(original.unchecked_ref())?
         {
-            // SVG elements have the same `style` property.
-            let style = copy.unchecked_ref::<HtmlElement>().style();
-            for name in ["transform", "opacity"] {
-                style.set_property(name, &computed.get_property_value(name)?)?;
+            for name in ["transform", "opacity", "stroke-dasharray", "stroke-dashoffset"] {
+                copy.style().set_property(name, &computed.get_property_value(name)?)?;
             }
         }
     }
     Ok(())
+}
+
+/// `web-sys` has `getAnimations` only as an unstable API.
+fn is_animated(element: &JsValue) -> Result<bool, JsValue> {
+    let get_animations: Function = property(element, "getAnimations").dyn_into()?;
+    Ok(Array::from(&get_animations.call0(element)?).length() > 0)
 }
 
 /// Returns the rules of all style sheets that are readable. In a sandboxed iframe, the linked ones

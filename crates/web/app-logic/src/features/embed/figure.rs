@@ -1,0 +1,144 @@
+//! What an embedded figure shows.
+
+use protocol::Goal;
+
+use crate::{
+    Model, Msg,
+    features::checks::Verdict,
+    features::{
+        playback::{PastMsg, TimeMsg},
+        presenter::Present,
+    },
+    session::{options::Part, setup::Setup},
+    text::decimals::decimals,
+};
+
+/// The parts of a figure, as chosen by its URL and its scenario file.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Figure {
+    pub title: Option<String>,
+    /// The author's text, which replaces the narration. An empty string hides the caption.
+    pub caption: Option<String>,
+    pub has_stage: bool,
+    pub has_logs: bool,
+    pub has_timeline: bool,
+    pub has_toolbar: bool,
+    pub has_lesson: bool,
+    /// The side panel includes the logs.
+    pub has_side_panel: bool,
+    pub has_steps: bool,
+    pub has_speed: bool,
+}
+
+impl Figure {
+    #[must_use]
+    pub fn new(model: &Model) -> Self {
+        let options = &model.session.setup.options;
+        let file_title = model.session.shown_file().map(|file| model.text(&file.title).to_owned());
+        // A reader who has a goal or specific permissions is meant to act.
+        let invites_action = options.goal.is_some()
+            || options.allowed.as_ref().is_some_and(|allowed| !allowed.is_empty());
+        // The report of a failed check is in the side panel.
+        let shows_report = model.shown_verdict().is_some_and(|verdict| verdict != Verdict::Why);
+        Self {
+            title: options.title.clone().or(file_title).filter(|title| !title.is_empty()),
+            caption: options.caption.clone(),
+            has_stage: options.shows(Part::Stage),
+            has_logs: options.shows(Part::Log),
+            has_timeline: options.shows(Part::Timeline),
+            has_toolbar: options.shows(Part::Operations) || invites_action,
+            has_lesson: model.shows_lesson(),
+            has_side_panel: options.shows(Part::Client)
+                || options.shows(Part::Inspector)
+                || shows_report,
+            has_steps: options.parts.is_empty() || options.shows(Part::Controls),
+            has_speed: options.shows(Part::Controls),
+        }
+    }
+}
+
+/// What a figure's *Back* and *Next* buttons do.
+#[derive(Debug, Clone, PartialEq)]
+pub struct Steps {
+    pub back: Msg,
+    pub next: Msg,
+}
+
+impl Steps {
+    /// A scenario steps through its important events. Any other run may never have another one, so
+    /// it steps through all events.
+    #[must_use]
+    pub fn new(model: &Model) -> Self {
+        if model.session.setup.options.scenario.is_some() {
+            Self { back: Msg::Presenter(Present::Previous), next: Msg::Presenter(Present::Next) }
+        } else {
+            Self { back: PastMsg::GoTo(Goal::Back).into(), next: TimeMsg::Step.into() }
+        }
+    }
+}
+
+/// Where a figure's link to the full playground leads.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum FullPage {
+    /// The page with this query string.
+    Query(String),
+    /// The recording at this URL, or else the run in the fragment of the figure's URL.
+    Run { recording: Option<String> },
+}
+
+impl FullPage {
+    /// Some browsers partition storage between frames and tabs. In those, the tab cannot take over
+    /// the figure's cluster, and starts a new one with the same settings and seed.
+    #[must_use]
+    pub fn new(model: &Model) -> Self {
+        let options = &model.session.setup.options;
+        if model.session.setup.continues_recording() {
+            return Self::Run { recording: options.recording.clone() };
+        }
+        let setup = Setup { embed: false, ..model.session.setup.clone() };
+        Self::Query(if let Some(file) = &options.file {
+            setup.exercise_url(file)
+        } else if let Some(scenario) = options.scenario {
+            let at = options.at.map(|at| format!("&at={}", decimals(at.get() as f64 / 1e6, 6)));
+            format!("?scenario={scenario}{}", at.unwrap_or_default())
+        } else if setup.lesson.is_some() {
+            setup.lesson_cluster_url() + &model.session.lesson_parameters()
+        } else {
+            setup.url(&setup.cluster, model.cluster().settings()) + "&take_over=1"
+        })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use types::permission::Permission;
+
+    use super::*;
+
+    #[test]
+    fn default_figure_has_stage_logs_and_steps() {
+        let figure = Figure::new(&Model::default());
+        assert!(figure.has_stage && figure.has_logs && figure.has_steps);
+        assert!(!figure.has_toolbar && !figure.has_side_panel && !figure.has_speed);
+    }
+
+    #[test]
+    fn goal_or_permissions_add_the_toolbar() {
+        let mut model = Model::default();
+        model.session.setup.options.allowed = Some(Vec::new());
+        assert!(!Figure::new(&model).has_toolbar);
+        model.session.setup.options.allowed = Some(vec![Permission::Crash]);
+        assert!(Figure::new(&model).has_toolbar);
+        model.session.setup.options.allowed = None;
+        model.session.setup.options.goal = Some("leads(S3)".to_owned());
+        assert!(Figure::new(&model).has_toolbar);
+    }
+
+    #[test]
+    fn link_opens_scenario_at_same_time() {
+        let mut model = Model::default();
+        model.session.setup.options.scenario = Some("figure-8");
+        model.session.setup.options.at = Some(types::time::VirtualTime::new(500_000));
+        assert_eq!(FullPage::new(&model), FullPage::Query("?scenario=figure-8&at=0.5".to_owned()));
+    }
+}

@@ -1,0 +1,50 @@
+use types::{
+    frame::{Frame, ProcessStatus},
+    id::StoreId,
+    time::VirtualTime,
+};
+
+use super::*;
+use crate::fixtures::{frame, message};
+
+fn diagram(frames: &[Frame], filter: Option<MessageFilter>) -> Diagram {
+    let mut history = History::default();
+    for frame in frames {
+        history.record(frame);
+    }
+    let last = frames.last().expect("a frame");
+    let source = DiagramSource::new(last, &history, Viewport::default());
+    Diagram::new(&DiagramSource { filter, ..source })
+}
+
+#[test]
+fn leader_band_ends_when_its_store_crashes() {
+    let mut crashed = frame(3_000_000);
+    crashed.stores[0].status = ProcessStatus::Crashed;
+    let diagram = diagram(&[frame(1_000_000), crashed], None);
+    let [band] = diagram.leaders.as_slice() else { panic!("{:?}", diagram.leaders) };
+    assert_eq!(band.store, StoreId::new(1));
+    assert_eq!(band.span, Span { left: 100.0, right: 300.0 });
+    let kinds: Vec<BarKind> = diagram.rows[0].bars.iter().map(|bar| bar.kind).collect();
+    assert_eq!(kinds, [BarKind::Leader, BarKind::Down]);
+}
+
+#[test]
+fn filter_draws_heartbeats_at_any_scale() {
+    let mut sending = frame(1_000_000);
+    sending.messages.push(message(0, 1_000_000, 1_010_000));
+    let frames = [sending];
+    assert_eq!(diagram(&frames, None).messages, MessageLines::default());
+    let [appends, heartbeats, ..] = MessageFilter::ALL;
+    assert_eq!(diagram(&frames, Some(heartbeats)).messages.complete.others, "M100 47L101 69");
+    assert_eq!(diagram(&frames, Some(appends)).messages, MessageLines::default());
+}
+
+#[test]
+fn scrolling_moves_no_shapes() {
+    let before = diagram(&[frame(1_000_000)], None);
+    let after = diagram(&[frame(1_000_000), frame(2_000_000)], None);
+    assert_eq!(before.rows, after.rows);
+    assert_eq!(before.axis, after.axis);
+    assert_eq!(after.projection.time_before_edge(50.0), VirtualTime::new(1_500_000));
+}

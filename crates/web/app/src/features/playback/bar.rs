@@ -1,0 +1,84 @@
+use app_logic::{commands, features::playback::PastMsg};
+use protocol::Goal;
+use yew::prelude::*;
+
+use super::{
+    Clock, PastActions, PlayButton, RunStatus, Slowdown, SpeedButton, StepButton,
+    scrubber::RunScrubber,
+};
+use crate::{
+    features::{commands::CommandMenuItem, timeline::Timeline},
+    hooks::{use_dispatch, use_element_size, use_preference, use_selector, use_translation},
+    ui::{Button, IconButton, MenuItem, Variant},
+};
+
+/// In a narrower bar, the less common actions move into the speed menu.
+const MIN_WIDE_WIDTH: f64 = 600.0;
+
+/// Play, step, the scrubber and the speed. *Timeline* expands the bar into the space-time diagram.
+#[function_component]
+pub fn PlaybackBar() -> Html {
+    let t = use_translation();
+    let dispatch = use_dispatch();
+    let bar = use_node_ref();
+    let is_wide = use_element_size(&bar).width >= MIN_WIDE_WIDTH;
+    let is_past = *use_selector(|model| model.session.past.is_some());
+    let (prefers_timeline, set_prefers_timeline) = use_preference("timeline", false);
+    // A scenario about the load graphs opens the timeline without changing the preference.
+    let needs_timeline = *use_selector(|model| model.session.is_workload_scenario());
+    let choice = use_state(|| None);
+    let is_expanded = choice.unwrap_or(prefers_timeline || needs_timeline);
+    let toggle_timeline = Callback::from(move |_| {
+        choice.set(Some(!is_expanded));
+        set_prefers_timeline.emit(!is_expanded);
+    });
+    // The actions for the past wait for the end of a drag, or they would resize the scrubber under
+    // the pointer.
+    let drags_from_present = use_state(|| false);
+    let ondrag = {
+        let drags_from_present = drags_from_present.clone();
+        Callback::from(move |is_dragging| drags_from_present.set(is_dragging && !is_past))
+    };
+    let shows_past = is_past && !*drags_from_present;
+
+    html! {
+        <section class="playback" aria-label={t.t("transport-label")} data-testid="playback">
+            <div ref={bar} class={classes!("playback__bar", is_past.then_some("playback__bar--past"))}>
+                <PlayButton />
+                if shows_past {
+                    <IconButton icon="earlier" test_id="past-back"
+                        label={t.t("past-back")} onclick={dispatch.on(PastMsg::GoTo(Goal::Back))} />
+                }
+                <StepButton />
+                <RunScrubber {ondrag} />
+                <Clock />
+                <Slowdown />
+                if shows_past {
+                    <PastActions can_branch={is_wide} />
+                }
+                <SpeedButton compact={shows_past || !is_wide}>
+                    if !is_wide {
+                        if is_past {
+                            <CommandMenuItem command={commands::CONTINUE_FROM_PAST.command()} />
+                        }
+                        <MenuItem test_id="timeline-toggle" checked={Some(is_expanded)}
+                            onclick={toggle_timeline.clone()}>
+                            { t.t("timeline-title") }
+                        </MenuItem>
+                    }
+                </SpeedButton>
+                if is_wide {
+                    <Button class="playback__expand" variant={Variant::Quiet} icon="chevron"
+                        test_id="timeline-toggle" expanded={Some(is_expanded)}
+                        onclick={toggle_timeline}>
+                        { t.t("timeline-title") }
+                    </Button>
+                }
+                <RunStatus />
+            </div>
+            if is_expanded {
+                <Timeline />
+            }
+        </section>
+    }
+}

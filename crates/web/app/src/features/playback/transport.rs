@@ -1,0 +1,47 @@
+//! The buttons that start, pause and step virtual time.
+
+use app_logic::{features::playback::TimeMsg, session::Phase};
+use yew::prelude::*;
+
+use crate::{
+    hooks::{use_dispatch, use_selector, use_translation},
+    ui::{Icon, IconButton},
+};
+
+#[derive(Properties, PartialEq)]
+pub struct PlayButtonProps {
+    /// Whether to show the label beside the icon.
+    #[prop_or_default]
+    pub labeled: bool,
+}
+
+#[function_component]
+pub fn PlayButton(&PlayButtonProps { labeled }: &PlayButtonProps) -> Html {
+    let t = use_translation();
+    let dispatch = use_dispatch();
+    let is_open = *use_selector(|model| model.session.phase == Phase::Open);
+    let is_running = *use_selector(|model| model.session.is_running());
+    let label = t.t(if is_running { "transport-pause" } else { "transport-play" });
+    html! {
+        <button type="button" class="button button--primary play-button" disabled={!is_open}
+            title={format!("{label} (Space)")} data-testid="transport-play"
+            data-running={is_running.to_string()} onclick={dispatch.on(TimeMsg::PlayOrPause)}>
+            <Icon name={if is_running { "pause" } else { "play" }} />
+            <span class={if labeled { "play-button__label" } else { "visually-hidden" }}>
+                { label }
+            </span>
+        </button>
+    }
+}
+
+/// Advances by one event, in the present or in the past.
+#[function_component]
+pub fn StepButton() -> Html {
+    let t = use_translation();
+    let dispatch = use_dispatch();
+    let is_open = *use_selector(|model| model.session.phase == Phase::Open);
+    html! {
+        <IconButton icon="step" label={t.t("transport-step")}
+            test_id="transport-step" disabled={!is_open} onclick={dispatch.on(TimeMsg::Step)} />
+    }
+}
