@@ -1,19 +1,14 @@
-// Returns a list of the text layout problems on the page. Text must be at least `arguments[0]`
-// pixels in size and fit its background shape. It must not be clipped, except by an ellipsis if a
-// `title` has the full text. It must not overlap other text, a control, a store's dial or a network
-// link on the stage. No message may pass over a store name.
+// Returns a list of the layout problems on the page. Text must be at least `arguments[0]` pixels in
+// size and fit its button. It must not be clipped, except by an ellipsis if a `title` has the full
+// text. No text, control or store may overlap another, and no store may be clipped.
 const minFontSize = arguments[0];
 const problems = new Set();
-// Elements that may cover other content: dialogs, menus, the timeline's current time label, and the
-// buttons pinned below a scrolling panel.
-const OVERLAYS = '.dialog, .menu, .toast, .blocking-screen, .card, .about, .ln-now, .own-ask, .mobile .partition-preview';
-// Moving elements, which may overlap or be clipped: messages cross each other, and the live
-// timeline scrolls under its labels and out of view.
-const MOVING_ELEMENTS = '#messages, #lanes-ground';
-// Distance in pixels between a message and the line of its network link (`geometry::LANE_OFFSET`).
-const LANE_OFFSET = 8;
-// Half the width and height, in pixels, of a message with a two-digit label.
-const MESSAGE_HALF_SIZE = { x: 22, y: 10 };
+// Elements that may cover other content.
+const OVERLAYS = 'dialog, [popover], .notices, .blocking-screen, [data-testid=job]';
+// Moving elements, which may overlap or be clipped: messages cross each other, and the timeline
+// scrolls under its labels and out of view.
+const MOVING_ELEMENTS = '[data-testid=message], [data-testid=timeline] svg';
+
 const style = new Map();
 const styleOf = (element) => {
   if (!style.has(element)) style.set(element, getComputedStyle(element));
@@ -85,17 +80,12 @@ function placeholderWidth(input) {
   return canvas.measureText(input.placeholder).width + padding + border;
 }
 
-// The shape that a text is drawn on: a button, or the rectangle of a log cell or a message.
-const backingShape = (element) =>
-  element.closest('.btn') ??
-  element.closest('.lm-c, .lm-before, .carry')?.querySelector('rect:last-of-type');
-
 const items = [];
 const walker = document.createTreeWalker(document.body, NodeFilter.SHOW_TEXT);
 for (let node = walker.nextNode(); node; node = walker.nextNode()) {
   const element = node.parentElement;
   const text = node.data.trim();
-  if (!text || element.closest('script, style, noscript, title, select, .heard, #boot, #failed')) {
+  if (!text || element.closest('script, style, noscript, title, select, .visually-hidden, #boot, #failed')) {
     continue;
   }
   // Chromium reports the text of a hidden SVG as visible, so also check the width.
@@ -115,7 +105,7 @@ for (let node = walker.nextNode(); node; node = walker.nextNode()) {
     if (part.clippedBy && !(hasEllipsis && hasTitle) && !element.closest(MOVING_ELEMENTS)) {
       problems.add(`cut by ${describe(part.clippedBy)}: ${what}`);
     }
-    const edge = backingShape(element)?.getBoundingClientRect();
+    const edge = element.closest('.button, .store')?.getBoundingClientRect();
     if (edge && hasArea(part) && Math.max(edge.left - part.left, part.right - edge.right) > 1.5) {
       problems.add(`wider than its frame: ${what}`);
     }
@@ -128,9 +118,9 @@ for (let node = walker.nextNode(); node; node = walker.nextNode()) {
   }
 }
 // Controls, icons, and panels on the stage hide what is below them.
-const OPAQUE_ELEMENTS = 'button, input, select, a[href], .ic, .isl-label';
+const OPAQUE_ELEMENTS = 'button, input:not([type=file]), select, a[href], .icon';
 for (const element of document.querySelectorAll(OPAQUE_ELEMENTS)) {
-  if (element.closest('.store') || !element.checkVisibility(VISIBILITY_OPTIONS)) continue;
+  if (element.closest('.store, .visually-hidden') || !element.checkVisibility(VISIBILITY_OPTIONS)) continue;
   const part = visiblePart(element, element.getBoundingClientRect());
   items.push({ element, what: `control (${describe(element)})`, ...part });
   // Measure form controls separately, because their text has no text node with a layout box.
@@ -144,8 +134,7 @@ for (const element of document.querySelectorAll(OPAQUE_ELEMENTS)) {
 
 const shown = items.filter(hasArea).sort((a, b) => a.left - b.left);
 const layerOf = (item) => (item.layer ??= item.element.closest(OVERLAYS) ?? document.body);
-const isMoving = (item) =>
-  item.element.closest(MOVING_ELEMENTS) && !item.element.closest('.ln-body.is-past');
+const isMoving = (item) => item.element.closest(MOVING_ELEMENTS);
 shown.forEach((a, index) => {
   for (let next = index + 1; next < shown.length && shown[next].left < a.right - 1.5; next += 1) {
     const b = shown[next];
@@ -156,67 +145,29 @@ shown.forEach((a, index) => {
   }
 });
 
-// Whether a text on the stage has its own background, which covers links and messages.
-function isOpaque(element) {
-  for (let el = element; el && !el.matches('.store, .stage'); el = el.parentElement) {
-    const background = styleOf(el).backgroundColor;
-    if (background !== 'transparent' && !/, 0\)$|\/ 0\)$/.test(background)) return true;
-  }
-  return false;
-}
-
-// The horizontal and vertical distance from a box to a point.
-const distance = (box, { x, y }) => ({
-  x: Math.max(box.left - x, x - box.right, 0),
-  y: Math.max(box.top - y, y - box.bottom, 0),
+// A store is a disc. It must be fully visible, and cover nothing else.
+const discs = [...document.querySelectorAll('.store')].map((store) => {
+  const box = store.getBoundingClientRect();
+  const [x, y] = [box.x + box.width / 2, box.y + box.height / 2];
+  return { store, box, x, y, radius: box.width / 2, what: `S${store.dataset.store}` };
 });
-
-// Check that no link or message crosses a label, by sampling points along each straight link.
-const bareLabels = shown.filter(
-  ({ element }) => element.closest('.store-card, .tag-under, .isl-label') && !isOpaque(element),
-);
-const bareNames = bareLabels.filter(({ element }) => element.matches('.p-name'));
-for (const link of document.querySelectorAll('#stage .link')) {
-  const matrix = link.getScreenCTM();
-  const length = link.getTotalLength();
-  const pointAt = (fraction) => link.getPointAtLength(length * fraction).matrixTransform(matrix);
-  const points = Array.from({ length: 41 }, (_, step) => pointAt(step / 40));
-  // Every position that a message can have on this link, whether or not one is there now.
-  const [from, to] = [points[0], points[40]];
-  const side = {
-    x: ((from.y - to.y) / length) * LANE_OFFSET,
-    y: ((to.x - from.x) / length) * LANE_OFFSET,
-  };
-  const clear = Math.ceil(40 * Math.min((MESSAGE_HALF_SIZE.x + 5) / length, 0.3));
-  const pills = points
-    .slice(clear, -clear)
-    .flatMap(({ x, y }) => [-1, 1].map((sign) => ({ x: x + sign * side.x, y: y + sign * side.y })));
-  for (const item of bareNames) {
-    const covers = (pill) => {
-      const { x, y } = distance(item, pill);
-      return x < MESSAGE_HALF_SIZE.x * matrix.a && y < MESSAGE_HALF_SIZE.y * matrix.a;
-    };
-    if (pills.some(covers)) problems.add(`messages pass over ${item.what}`);
+const distance = (box, { x, y }) =>
+  Math.hypot(Math.max(box.left - x, x - box.right, 0), Math.max(box.top - y, y - box.bottom, 0));
+for (const disc of discs) {
+  const { clippedBy } = visiblePart(disc.store, disc.box);
+  if (clippedBy) problems.add(`cut by ${describe(clippedBy)}: ${disc.what}`);
+  if (disc.radius < 10) problems.add(`${disc.what} is only ${disc.box.width} px wide`);
+  for (const other of discs.filter((other) => other.what > disc.what)) {
+    if (Math.hypot(other.x - disc.x, other.y - disc.y) < disc.radius + other.radius - 1) {
+      problems.add(`${disc.what} and ${other.what} overlap`);
+    }
   }
-  for (const item of bareLabels) {
-    const inside = ({ x, y }) =>
-      x > item.left + 1 && x < item.right - 1 && y > item.top + 1 && y < item.bottom - 1;
-    if (points.some(inside)) problems.add(`a link runs through ${item.what}`);
-  }
-}
-
-// Check that no store's dial, which is an opaque disc, covers other content on the stage.
-const onStage = shown.filter(
-  (item) => item.element.closest('#stage') && layerOf(item) === document.body,
-);
-for (const disc of document.querySelectorAll('#stage .d-bg')) {
-  const { x, y, width } = disc.getBoundingClientRect();
-  const store = disc.closest('.store');
-  for (const item of onStage.filter((item) => !store.contains(item.element) && !isMoving(item))) {
-    const away = distance(item, { x: x + width / 2, y: y + width / 2 });
-    if (Math.hypot(away.x, away.y) < width / 2 - 3) {
-      problems.add(`the dial of S${store.dataset.store} and ${item.what} overlap`);
+  for (const item of shown) {
+    if (disc.store.contains(item.element) || isMoving(item)) continue;
+    if (layerOf(item) === document.body && distance(item, disc) < disc.radius - 3) {
+      problems.add(`${disc.what} and ${item.what} overlap`);
     }
   }
 }
+
 return [...problems];

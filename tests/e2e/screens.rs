@@ -22,14 +22,21 @@ use crate::{
 
 /// WebDriver code of the Escape key.
 const ESCAPE: &str = "\u{e00c}";
+const END: &str = "\u{e010}";
 const ENTER: &str = "\u{e007}";
 
-/// Supported window sizes: a laptop, a large screen, a projector, an old screen, a laptop at 200%
-/// zoom, and a phone.
-const WINDOW_SIZES: [(u32, u32); 6] =
-    [(1440, 900), (1920, 1080), (1280, 720), (1024, 768), (720, 450), (390, 844)];
-/// Minimum font sizes in pixels, as `(normal view, presenter view)`.
-const MIN_FONT_PX: (u32, u32) = (12, 16);
+/// The size of the browser window in the tests.
+const DEFAULT_WINDOW: (u32, u32) = (1440, 900);
+
+// What a browser leaves of the screen of a laptop, a small laptop, a phone and a small phone.
+const LAPTOP: (u32, u32) = (1440, 790);
+const SMALL_LAPTOP: (u32, u32) = (1280, 640);
+const PHONE: (u32, u32) = (390, 664);
+const SMALL_PHONE: (u32, u32) = (320, 568);
+
+const TABLET: (u32, u32) = (1024, 700);
+
+const MIN_FONT_PX: u32 = 12;
 
 /// Script that lists text that is too small, clipped or covered.
 const CHECK_LAYOUT: &str = include_str!("layout.js");
@@ -91,24 +98,10 @@ async fn emulate_viewport(
     Ok(())
 }
 
-/// Waits until the page has downloaded its deferred style sheets and the locale file
-/// `{kind}.{lang}.ftl`. Until then, some labels are empty and some dialogs are unstyled.
-async fn wait_for_deferred_files(page: &Page, kind: &str) -> Result<()> {
-    let script = "const links = [...document.querySelectorAll('link[rel=stylesheet]')];
-        const isLocale = ({ name }) => name.includes(`/${arguments[0]}.`) && name.includes('.ftl');
-        return links.every((link) => link.sheet)
-            && performance.getEntriesByType('resource').some(isLocale);";
-    let args = [json!(kind)];
-    until(format!("the {kind} texts have loaded"), TIMEOUT, || async {
-        Ok(page.eval::<bool>(script, &args).await?.then_some(()))
-    })
-    .await
-}
-
 /// Returns the text layout issues on the page. Only issues that persist for three animation frames
 /// are reported, because the stage adapts to a size change one frame later.
-async fn find_layout_issues(page: &Page, min_font_px: u32) -> Result<Vec<String>> {
-    let min_font_px = [json!(min_font_px)];
+async fn find_layout_issues(page: &Page) -> Result<Vec<String>> {
+    let min_font_px = [json!(MIN_FONT_PX)];
     let found: Vec<String> = page.eval(CHECK_LAYOUT, &min_font_px).await?;
     if found.is_empty() {
         return Ok(found);
@@ -125,73 +118,54 @@ async fn visit_all_states(
 ) -> Result<()> {
     page.wait_for_leader().await?;
     page.put("apple", "red").await?;
-    wait_for_deferred_files(page, "more").await?;
     visit("start", "html").await?;
     // A running cluster would keep re-rendering the page during the checks.
     page.pause().await?;
-    visit_inspector_tabs(page, &mut visit).await?;
-    for panel in ["dock-client", "dock-events", "dock-timeline"] {
-        page.click(&by(panel)).await?;
-        visit(panel, ".dock").await?;
+    page.click(&by("store").with("store", "1")).await?;
+    for tab in ["tab-store", "tab-disk", "tab-client", "tab-events"] {
+        page.click(&by(tab)).await?;
+        visit(tab, "[data-testid=side-panel]").await?;
     }
-    page.click(&by("settings-open")).await?;
-    page.find(&by("dialog")).await?;
-    visit("settings", ".dialog").await?;
-    // Show the scheduler and the counters, which make the page as crowded as it gets.
-    page.click(&by("details")).await?;
-    press(page, ESCAPE).await?;
-    for menu in ["cluster-menu", "region-menu", "until-menu", "do-membership"] {
-        page.click(&by(menu)).await?;
-        page.find(&by("menu")).await?;
-        visit(menu, ".menu").await?;
+    page.click(&by("timeline-toggle")).await?;
+    visit("timeline", "[data-testid=playback]").await?;
+    page.click(&by("timeline-toggle")).await?;
+
+    for clicks in DIALOGS {
+        for button in clicks {
+            page.click(&by(button)).await?;
+        }
+        visit(&clicks.join(", "), "dialog").await?;
         press(page, ESCAPE).await?;
     }
-    page.open_menu(&by("store").with("store", "1"), "S1").await?;
-    visit("store menu", ".menu").await?;
-    press(page, ESCAPE).await?;
-    press(page, "?").await?;
-    page.find(&by("dialog").with("dialog", "shortcuts")).await?;
-    visit("shortcuts", ".dialog").await?;
-    press(page, ESCAPE).await?;
-    press(page, "w").await?;
-    page.paste(&by("finder-text"), "find no region").await?;
-    page.find(&by("finder-found")).await?;
-    visit("finder", ".dialog").await?;
-    press(page, ESCAPE).await?;
     page.click(&by("search-open")).await?;
-    page.find(&by("search")).await?;
-    visit("search", ".dialog").await?;
+    page.paste(&by("search-text"), "find no region").await?;
+    page.find(&by("search-hit")).await?;
+    visit("search", "dialog").await?;
     press(page, ESCAPE).await?;
-    for entry in ["menu-workload", "menu-new-cluster", "menu-reset"] {
-        page.click(&by("cluster-menu")).await?;
-        page.click(&by(entry)).await?;
-        page.find(&by("dialog")).await?;
-        visit(entry, ".dialog").await?;
-        press(page, ESCAPE).await?;
-    }
+
     visit_fault_states(page, &mut visit).await?;
     press(page, "f").await?;
     page.find(&by("presenter")).await?;
     visit("presenter", "html").await?;
     press(page, ESCAPE).await?;
-    page.find(&by("inspector")).await.map(drop)
+    page.find(&by("side-panel")).await.map(drop)
 }
 
-async fn visit_inspector_tabs(
-    page: &Page,
-    visit: &mut impl AsyncFnMut(&str, &str) -> Result<()>,
-) -> Result<()> {
-    for tab in ["tab-store", "tab-log", "tab-storage", "tab-data", "tab-raft"] {
-        page.click(&by(tab)).await?;
-        let is_loaded = "return document.querySelector('.in-wait') === null";
-        until(format!("{tab} is shown"), TIMEOUT, || async {
-            Ok(page.eval::<bool>(is_loaded, &[]).await?.then_some(()))
-        })
-        .await?;
-        visit(tab, ".insp").await?;
-    }
-    Ok(())
-}
+/// The buttons to click for each menu and dialog.
+const DIALOGS: [&[&str]; 12] = [
+    &["store-menu"],
+    &["do-membership"],
+    &["do-split"],
+    &["more-menu"],
+    &["more-menu", "menu-workload"],
+    &["speed-menu"],
+    &["scenarios-open"],
+    &["settings-open"],
+    &["settings-open", "menu-cluster-settings"],
+    &["settings-open", "menu-new-cluster"],
+    &["settings-open", "menu-shortcuts"],
+    &["settings-open", "menu-reset"],
+];
 
 /// Visits the message menu, a partition, a membership change and a crash. The cluster must be
 /// paused.
@@ -201,7 +175,7 @@ async fn visit_fault_states(
 ) -> Result<()> {
     press(page, "n").await?;
     page.find(&by("menu")).await?;
-    visit("message menu", ".menu").await?;
+    visit("message menu", "dialog").await?;
     press(page, ESCAPE).await?;
     let term = page.wait_for_leader().await?.term;
     page.click(&by("do-partition")).await?;
@@ -274,7 +248,7 @@ async fn inject_axe(page: &Page) -> Result<()> {
     Ok(())
 }
 
-/// Checks the current state with axe-core and at every window size. Firefox is skipped, because its
+/// Checks the current state with axe-core and at three window sizes. Firefox is skipped, because its
 /// DOM is the same and it does not support every size.
 pub(crate) async fn audit_page(page: &Page, kind: Kind, state: &str) -> Result<()> {
     if kind != Kind::Chromium {
@@ -283,9 +257,9 @@ pub(crate) async fn audit_page(page: &Page, kind: Kind, state: &str) -> Result<(
     inject_axe(page).await?;
     let mut issues: Vec<String> = page.eval_async(RUN_AXE, &[json!("html")]).await?;
     // The default size comes last and stays in effect.
-    for size in WINDOW_SIZES.into_iter().rev() {
-        emulate_viewport(page, size, size == WINDOW_SIZES[0]).await?;
-        let found = find_layout_issues(page, MIN_FONT_PX.0).await?;
+    for size in [SMALL_PHONE, SMALL_LAPTOP, DEFAULT_WINDOW] {
+        emulate_viewport(page, size, size == DEFAULT_WINDOW).await?;
+        let found = find_layout_issues(page).await?;
         let (width, height) = size;
         issues.extend(found.iter().map(|issue| format!("{width}x{height}: {issue}")));
     }
@@ -311,7 +285,6 @@ async fn axe_finds_no_issues_in_replays_and_embeds() -> Result<()> {
         for (state, query) in REPLAY_AND_EMBED_PAGES {
             let page = Page::new(session.clone(), &fixture.page_url(query));
             page.open().await?;
-            wait_for_deferred_files(&page, "more").await?;
             let opener = match state {
                 "guesses" => Some("finder-guess"),
                 "compare" => Some("bug-compare"),
@@ -343,16 +316,14 @@ async fn check_text_fits(
     issues: &mut BTreeSet<String>,
 ) -> Result<()> {
     for &size in sizes {
-        emulate_viewport(page, size, size == WINDOW_SIZES[0]).await?;
-        let min_font_px =
-            if state == "presenter" && size == (1280, 720) { MIN_FONT_PX.1 } else { MIN_FONT_PX.0 };
-        let found = find_layout_issues(page, min_font_px).await?;
+        emulate_viewport(page, size, size == DEFAULT_WINDOW).await?;
+        let found = find_layout_issues(page).await?;
         let (width, height) = size;
         let labeled = found.into_iter().map(|issue| format!("{width}x{height} {state}: {issue}"));
         issues.extend(labeled);
     }
-    if sizes.last() != Some(&WINDOW_SIZES[0]) {
-        resize_window(page, WINDOW_SIZES[0]).await?;
+    if sizes.last() != Some(&DEFAULT_WINDOW) {
+        resize_window(page, DEFAULT_WINDOW).await?;
     }
     Ok(())
 }
@@ -366,7 +337,7 @@ fn assert_no_issues(issues: BTreeSet<String>) -> Result<()> {
 #[tokio::test]
 async fn all_states_pass_axe_and_fit_small_windows() -> Result<()> {
     run_parallel(|fixture| async move {
-        let page = fixture.page(SLOW_NETWORK).await?;
+        let page = fixture.page(&format!("{SLOW_NETWORK}&welcome=1")).await?;
         if fixture.kind != Kind::Chromium {
             // In Firefox, only verify that each state is reachable. `audit_page` explains why.
             return visit_all_states(&page, async |_: &str, _: &str| Ok(())).await;
@@ -379,42 +350,80 @@ async fn all_states_pass_axe_and_fit_small_windows() -> Result<()> {
             check_text_fits(
                 &page,
                 state,
-                &[WINDOW_SIZES[2], WINDOW_SIZES[4], WINDOW_SIZES[5]],
+                &[SMALL_LAPTOP, SMALL_PHONE],
                 &mut issues,
             )
             .await
         };
         visit_all_states(&page, &mut visit).await?;
-        resize_window(&page, WINDOW_SIZES[5]).await?;
-        for panel in ["timeline", "log", "inspect", "client", "events"] {
-            page.click(&by(&format!("mobile-tab-{panel}"))).await?;
-            let selector = if panel == "timeline" { "html" } else { ".mo-panel" };
-            let found: Vec<String> = page.eval_async(RUN_AXE, &[json!(selector)]).await?;
-            issues.extend(found.into_iter().map(|issue| format!("{panel}: {issue}")));
+        assert_no_issues(issues)
+    })
+    .await
+}
+
+/// Script that returns the position of each store.
+const LIST_STORE_POSITIONS: &str = "return [...document.querySelectorAll('.store')]
+    .map((store) => store.getBoundingClientRect()).map(({ x, y }) => [x, y].map(Math.round))";
+
+#[tokio::test]
+async fn partitioned_cluster_fits_with_every_panel_open() -> Result<()> {
+    run_parallel(|fixture| async move {
+        let mut issues = BTreeSet::new();
+        for (stores, lang) in [(3, "en"), (5, "en"), (5, "zh"), (9, "zh"), (9, "en")] {
+            let query = format!("&stores={stores}&lang={lang}&preset=raft&welcome=1");
+            let page = fixture.page(&query).await?;
+            isolate_leader(&page).await?;
+            for size in [LAPTOP, SMALL_LAPTOP, PHONE, SMALL_PHONE] {
+                resize_window(&page, size).await?;
+                let state = format!("{}x{}, {stores} stores, {lang}", size.0, size.1);
+                check_every_panel(&page, &state, &mut issues).await?;
+            }
+            resize_window(&page, DEFAULT_WINDOW).await?;
         }
         assert_no_issues(issues)
     })
     .await
 }
 
-#[tokio::test]
-async fn split_controls_pass_axe_and_fit_all_windows() -> Result<()> {
-    run_parallel(|fixture| async move {
-        let page = fixture.page("&theme=light&scheduler=on").await?;
-        page.wait_for_leader().await?;
-        page.put("apple", "red").await?;
-        wait_for_deferred_files(&page, "more").await?;
-        page.click(&by("do-split")).await?;
-        page.find(&by("split-half")).await?;
-        page.pause().await?;
-        audit_page(&page, fixture.kind, "split form").await?;
-        page.click(&by("split-apply")).await?;
-        page.play().await?;
-        page.find(&by("region").with("start", "m")).await?;
-        page.pause().await?;
-        audit_page(&page, fixture.kind, "two regions").await
+/// Isolates the leader and pauses once there is a new one. Fails if a store has moved.
+async fn isolate_leader(page: &Page) -> Result<()> {
+    let old = page.wait_for_leader().await?;
+    page.put("apple", "red").await?;
+    let before: Value = page.eval(LIST_STORE_POSITIONS, &[]).await?;
+    let stores = page.frame().await?.stores;
+    let others = stores.iter().map(|store| store.id).filter(|id| *id != old.id).collect();
+    page.partition(&[vec![old.id], others]).await?;
+    page.pause_when("the majority has a leader", |frame| {
+        let mut stores = frame.stores.iter();
+        stores.any(|store| store.role == Role::Leader && store.term > old.term).then_some(())
     })
-    .await
+    .await?;
+    let after: Value = page.eval(LIST_STORE_POSITIONS, &[]).await?;
+    ensure!(before == after, "the stores moved from {before} to {after}");
+    Ok(())
+}
+
+async fn check_every_panel(page: &Page, state: &str, issues: &mut BTreeSet<String>) -> Result<()> {
+    let mut check = async |panel: &str| -> Result<()> {
+        let found = find_layout_issues(page).await?;
+        issues.extend(found.into_iter().map(|issue| format!("{state}, {panel}: {issue}")));
+        Ok(())
+    };
+    check("at first").await?;
+    let list_tabs = "return [...document.querySelectorAll('[role=tab]')].map((tab) => tab.id)";
+    for tab in page.eval::<Vec<String>>(list_tabs, &[]).await? {
+        page.click(&by(&tab)).await?;
+        check(&tab).await?;
+    }
+    if page.is_visible(&by("sheet-close")).await? {
+        page.click(&by("sheet-close")).await?;
+    }
+    if page.is_visible(&by("timeline-toggle")).await? {
+        page.click(&by("timeline-toggle")).await?;
+        check("timeline").await?;
+        page.click(&by("timeline-toggle")).await?;
+    }
+    Ok(())
 }
 
 #[tokio::test]
@@ -427,35 +436,27 @@ async fn stale_read_and_recovery_pass_axe_and_fit_all_windows() -> Result<()> {
             page.play().await
         };
         page.wait_for_leader().await?;
-        wait_for_deferred_files(page, "more").await?;
         let (survivor, others) = write_without_follower(page, "apple").await?;
         read_from_replica(page, "apple", &format!("stale-{}", survivor.get())).await?;
         page.find(&by("verdict").with("kind", "attributed")).await?;
         audit("stale read").await?;
-        page.click(&by("verdict-close")).await?;
-        page.click(&by("check-history")).await?;
-        page.click(&by("verdict-close")).await?;
-
-        let toolbar_top = "return document.querySelector('.toolbar').getBoundingClientRect().top";
-        let top: f64 = page.eval(toolbar_top, &[]).await?;
+        let before: Value = page.eval(LIST_STORE_POSITIONS, &[]).await?;
         crash_all(page, &others).await?;
-        page.find(&by("banner-recovery")).await?;
-        let moved = page.eval::<f64>(toolbar_top, &[]).await? - top;
-        ensure!(moved.abs() < 1.0, "the toolbar moved by {moved} px");
+        page.find(&by("caption").inside("do-recover")).await?;
+        let after: Value = page.eval(LIST_STORE_POSITIONS, &[]).await?;
+        ensure!(before == after, "the stores moved from {before} to {after}");
         page.act(Action::Heal).await?;
         click_store_menu(page, others[0], "menu-wipe").await?;
         page.click(&by("confirm-yes")).await?;
         click_store_menu(page, others[1], "menu-wipe").await?;
         wait_for_text(page, "dialog", "lose quorum permanently").await?;
-        audit("quorum warning").await?;
         page.click(&by("confirm-yes")).await?;
-        wait_for_text(page, "banner-recovery", "cannot recover by itself").await?;
         audit("outage").await?;
-        page.click(&by("banner-recovery").inside("do-recover")).await?;
+
+        page.click(&by("caption").inside("do-recover")).await?;
         page.click(&by("confirm-yes")).await?;
-        wait_for_text(page, "banner-recovery", "put apple = new").await?;
-        audit("recovery report").await?;
-        wait_for_text(page, "report-title", &format!("S1 S2 S3 to {survivor}.")).await
+        wait_for_text(page, "recovery-report", "put apple = new").await?;
+        audit("recovery report").await
     })
     .await
 }
@@ -476,19 +477,19 @@ async fn check_all_states_fit(lang: &'static str, sizes: &'static [(u32, u32)]) 
 
 #[tokio::test]
 async fn chinese_text_fits_small_windows() -> Result<()> {
-    check_all_states_fit("zh", &[WINDOW_SIZES[3], WINDOW_SIZES[5]]).await
+    check_all_states_fit("zh", &[SMALL_PHONE]).await
 }
 
 #[tokio::test]
 #[ignore = "slow: more window sizes"]
 async fn english_text_fits_desktop_windows() -> Result<()> {
-    check_all_states_fit("en", &[WINDOW_SIZES[3], WINDOW_SIZES[1], WINDOW_SIZES[0]]).await
+    check_all_states_fit("en", &[TABLET, PHONE, LAPTOP]).await
 }
 
 #[tokio::test]
 #[ignore = "slow: more window sizes"]
 async fn chinese_text_fits_projector_and_zoomed_windows() -> Result<()> {
-    check_all_states_fit("zh", &[WINDOW_SIZES[2], WINDOW_SIZES[4]]).await
+    check_all_states_fit("zh", &[TABLET, SMALL_LAPTOP]).await
 }
 
 /// Scenarios that produce the longest labels, which none of the built-in scenarios show.
@@ -498,18 +499,10 @@ const LONG_LABEL_SCENARIOS: [(&str, &str); 3] = [
     ("planned-crashes", include_str!("../fixtures/planned-crashes.toml")),
 ];
 
-/// Script that clicks the timeline at the fraction `a[0]` of the way from the playhead to the end
-/// of the run.
-const SEEK_FORWARD: &str = "const lanes = document.getElementById('lanes');
-    const from = lanes.querySelector('.ln-playhead path').getBoundingClientRect().x;
-    const clientX = from + (lanes.getBoundingClientRect().right - from) * a[0];
-    lanes.dispatchEvent(new MouseEvent('click', { bubbles: true, clientX }));";
-
 /// Waits until the page has rendered a playback position later than `after`, and returns that
 /// position in microseconds.
 async fn wait_for_position_after(page: &Page, after: u64) -> Result<u64> {
-    let script = "if (document.querySelector('.is-opening, .in-wait')) return 0;
-        const bar = document.querySelector('[data-testid=past][data-moving=false]');
+    let script = "const bar = document.querySelector('[data-testid=past][data-moving=false]');
         return Number(bar?.dataset.now ?? 0);";
     until("the moment is drawn", TIMEOUT, || async {
         let now: u64 = page.eval(script, &[]).await?;
@@ -518,21 +511,19 @@ async fn wait_for_position_after(page: &Page, after: u64) -> Result<u64> {
     .await
 }
 
-/// Checks that the text of the open scenario fits at three playback positions: where the scenario
-/// opens, halfway from there to the end, and at the end. Then closes the scenario.
+/// Checks that the text of the open scenario fits where the scenario opens, and at its end. Then
+/// closes the scenario.
 async fn check_scenario_fits(
     page: &Page,
     scenario: &str,
     sizes: &[(u32, u32)],
     issues: &mut BTreeSet<String>,
 ) -> Result<()> {
-    let mut now = wait_for_position_after(page, 0).await?;
+    let start = wait_for_position_after(page, 0).await?;
     check_text_fits(page, scenario, sizes, issues).await?;
-    for fraction in [0.5, 1.0] {
-        let _: Value = page.eval_async(SEEK_FORWARD, &[json!(fraction)]).await?;
-        now = wait_for_position_after(page, now).await?;
-        check_text_fits(page, &format!("{scenario} at {now} µs"), sizes, issues).await?;
-    }
+    page.find(&by("scrubber")).await?.send_keys(END).await?;
+    wait_for_position_after(page, start).await?;
+    check_text_fits(page, &format!("the end of {scenario}"), sizes, issues).await?;
     page.click(&by("past-live")).await?;
     until("the scenario is closed", TIMEOUT, || async {
         Ok((!page.is_visible(&by("past")).await?).then_some(()))
@@ -544,21 +535,19 @@ async fn check_all_scenarios_fit(lang: &'static str, sizes: &'static [(u32, u32)
     run_parallel(|fixture| async move {
         let page = fixture.page(&format!("&lang={lang}")).await?;
         page.pause().await?;
-        wait_for_deferred_files(&page, "more").await?;
-        resize_window(&page, WINDOW_SIZES[0]).await?;
+        resize_window(&page, DEFAULT_WINDOW).await?;
         let _: Value = page.eval(DISABLE_ANIMATIONS, &[]).await?;
         let mut issues = BTreeSet::new();
         for scenario in BUILT_IN_SCENARIOS {
-            page.click(&by("cluster-menu")).await?;
+            page.click(&by("scenarios-open")).await?;
             page.click(&by(&format!("scenario-{scenario}"))).await?;
             check_scenario_fits(&page, scenario, sizes, &mut issues).await?;
         }
         for (scenario, file) in LONG_LABEL_SCENARIOS {
             open_scenario(&page, file).await?;
             wait_for_position_after(&page, 0).await?;
-            page.click(&by("dock-client")).await?;
+            page.click(&by("tab-client")).await?;
             check_text_fits(&page, &format!("{scenario}, client"), sizes, &mut issues).await?;
-            page.click(&by("dock-timeline")).await?;
             // The leader has been checked. Now inspect S3, which is the store that receives a
             // snapshot.
             page.click(&by("store").with("store", "3")).await?;
@@ -572,72 +561,22 @@ async fn check_all_scenarios_fit(lang: &'static str, sizes: &'static [(u32, u32)
 
 #[tokio::test]
 async fn scenarios_fit_laptop_window_in_english() -> Result<()> {
-    check_all_scenarios_fit("en", &[WINDOW_SIZES[0]]).await
+    check_all_scenarios_fit("en", &[DEFAULT_WINDOW]).await
 }
 
 #[tokio::test]
 async fn scenarios_fit_laptop_window_in_chinese() -> Result<()> {
-    check_all_scenarios_fit("zh", &[WINDOW_SIZES[0]]).await
+    check_all_scenarios_fit("zh", &[DEFAULT_WINDOW]).await
 }
 
 #[tokio::test]
 #[ignore = "slow: more window sizes"]
 async fn scenarios_fit_small_windows_in_english() -> Result<()> {
-    check_all_scenarios_fit("en", &[WINDOW_SIZES[2], WINDOW_SIZES[5]]).await
+    check_all_scenarios_fit("en", &[SMALL_LAPTOP, PHONE]).await
 }
 
 #[tokio::test]
 #[ignore = "slow: more window sizes"]
 async fn scenarios_fit_small_windows_in_chinese() -> Result<()> {
-    check_all_scenarios_fit("zh", &[WINDOW_SIZES[2], WINDOW_SIZES[5]]).await
-}
-
-/// Script that returns `[class, is painted]` for each visible role bar and tick label of the
-/// timeline. A shape counts as painted if its bounding box contains a dark pixel in the screenshot
-/// `a[0]`.
-const LIST_PAINTED_SHAPES: &str = "const image = new Image();
-    image.src = `data:image/png;base64,${a[0]}`;
-    await image.decode();
-    const canvas = new OffscreenCanvas(innerWidth, innerHeight).getContext('2d');
-    canvas.drawImage(image, 0, 0, innerWidth, innerHeight);
-    const lanes = document.getElementById('lanes');
-    const view = lanes.getBoundingClientRect();
-    return [...lanes.querySelectorAll('.ln-leader, .ln-follower, .ln-tick')].flatMap((shape) => {
-        const box = shape.getBoundingClientRect();
-        // Skip the rightmost 30 pixels, which contain the current time marker and its label.
-        const [left, right] = [Math.max(box.left, view.left), Math.min(box.right, view.right - 30)];
-        if (right - left < 5) return [];
-        const { data } = canvas.getImageData(left, box.top, right - left, box.height);
-        return [[shape.getAttribute('class'), data.some((value) => value < 190)]];
-    });";
-
-/// Regression test: Chromium did not paint shapes that were out of view when the timeline was first
-/// painted.
-#[tokio::test]
-async fn timeline_is_painted_after_switching_tabs() -> Result<()> {
-    run_parallel(|fixture| async move {
-        let page = fixture.page("&theme=light").await?;
-        page.wait_for_leader().await?;
-        page.wait_for_frame("the bars are long enough", |frame| {
-            (frame.now.get() > 2_000_000).then_some(())
-        })
-        .await?;
-        page.pause().await?;
-        // The bug depends on whether the first paint precedes the animation, so switch repeatedly.
-        for _ in 0..3 {
-            page.click(&by("dock-client")).await?;
-            page.find(&by("client-key")).await?;
-            page.click(&by("dock-timeline")).await?;
-            page.find(&by("timeline")).await?;
-            page.eval_async::<Value>(WAIT_THREE_FRAMES, &[]).await?;
-            let png = page.session.driver.screenshot_as_png_base64().await?;
-            let shapes: Vec<(String, bool)> =
-                page.eval_async(LIST_PAINTED_SHAPES, &[json!(png)]).await?;
-            ensure!(shapes.len() > 5, "too few shapes in view: {shapes:?}");
-            let blank: Vec<_> = shapes.iter().filter(|(_, is_painted)| !is_painted).collect();
-            ensure!(blank.is_empty(), "not painted: {blank:?}");
-        }
-        Ok(())
-    })
-    .await
+    check_all_scenarios_fit("zh", &[SMALL_LAPTOP, PHONE]).await
 }

@@ -14,7 +14,7 @@ pub(crate) struct Shots {
     /// Use the existing build in `dist/`.
     #[arg(long)]
     no_build: bool,
-    /// Also replace the screenshot in the README.
+    /// Also replace the screenshots of the README and the tour.
     #[arg(long)]
     readme: bool,
 }
@@ -32,8 +32,10 @@ pub(crate) fn run(options: &Shots, steps: &mut Steps) -> Result<()> {
     command.env("E2E_SHOTS", &dir);
     steps.run_command("shots", &mut command)?;
     if options.readme {
-        let image = exec::root().join("docs/guide/images/screenshot.png");
-        std::fs::copy(dir.join("partition-1440-light.png"), image)?;
+        let images = exec::root().join("docs/guide/images");
+        for (shot, image) in [("partition", "screenshot"), ("snapshot", "snapshot"), ("split", "split")] {
+            std::fs::copy(dir.join(format!("{shot}-1280-light.png")), images.join(format!("{image}.png")))?;
+        }
     }
     println!("the screenshots are in {}", dir.display());
     Ok(())

@@ -75,6 +75,7 @@ const CHROMIUM_ONLY_TESTS: &[&str] = &[
     "screens::axe_finds",
     "screens::chinese_text_fits",
     "screens::english_text_fits",
+    "screens::partitioned_cluster_fits",
     "screens::scenarios_fit",
     "time::drawn_messages_match",
     "trunk_serve::",
