@@ -347,13 +347,7 @@ async fn all_states_pass_axe_and_fit_small_windows() -> Result<()> {
         let mut visit = async |state: &str, selector: &str| -> Result<()> {
             let found: Vec<String> = page.eval_async(RUN_AXE, &[json!(selector)]).await?;
             issues.extend(found.into_iter().map(|issue| format!("{state}: {issue}")));
-            check_text_fits(
-                &page,
-                state,
-                &[SMALL_LAPTOP, SMALL_PHONE],
-                &mut issues,
-            )
-            .await
+            check_text_fits(&page, state, &[SMALL_LAPTOP, SMALL_PHONE], &mut issues).await
         };
         visit_all_states(&page, &mut visit).await?;
         assert_no_issues(issues)

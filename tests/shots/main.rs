@@ -133,7 +133,8 @@ async fn capture_lesson_and_figure() -> Result<()> {
     run_exclusive(|fixture| async move {
         for variant in VARIANTS {
             for size in WINDOW_SIZES {
-                let camera = Camera::open(&fixture, size, variant, "lesson=majority-quorum").await?;
+                let camera =
+                    Camera::open(&fixture, size, variant, "lesson=majority-quorum").await?;
                 camera.page.find(&by("lesson-step")).await?;
                 camera.capture("lesson").await?;
             }

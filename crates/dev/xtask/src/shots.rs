@@ -33,8 +33,13 @@ pub(crate) fn run(options: &Shots, steps: &mut Steps) -> Result<()> {
     steps.run_command("shots", &mut command)?;
     if options.readme {
         let images = exec::root().join("docs/guide/images");
-        for (shot, image) in [("partition", "screenshot"), ("snapshot", "snapshot"), ("split", "split")] {
-            std::fs::copy(dir.join(format!("{shot}-1280-light.png")), images.join(format!("{image}.png")))?;
+        for (shot, image) in
+            [("partition", "screenshot"), ("snapshot", "snapshot"), ("split", "split")]
+        {
+            std::fs::copy(
+                dir.join(format!("{shot}-1280-light.png")),
+                images.join(format!("{image}.png")),
+            )?;
         }
     }
     println!("the screenshots are in {}", dir.display());
