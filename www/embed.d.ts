@@ -24,7 +24,7 @@ interface RaftPlaygroundAttributes {
   scenario?: string;
   /** Any of `stage timeline log client inspector operations controls`. */
   show?: string;
-  /** Speed relative to real time, from 0.01 to 10. */
+  /** `"auto"`, or the speed relative to real time, from 0.01 to 10. */
   speed?: number | string;
   /** The lesson step, starting at 1. */
   step?: number | string;
