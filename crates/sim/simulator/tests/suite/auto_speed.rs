@@ -115,9 +115,14 @@ fn lost_leader_is_replaced_within_seconds() {
 fn write_is_followed_from_the_client_and_back() {
     let (mut sim, _) = quiet_cluster(1, Preset::Raft);
     let id = submit(&mut sim, put("x", "1"), None);
-    let request = frame(&mut sim).client_messages.pop().expect("no request");
-    assert_eq!((request.operation, request.is_reply), (Some(id), false));
-    let viewing = watch(&mut sim, |sim, _| operation_state(sim, id) != OperationState::Open);
+    // The client first probes for the leader, which is skipped.
+    let is_sent = |sim: &mut Sim| {
+        frame(sim).client_messages.iter().any(|message| message.operation == Some(id))
+    };
+    assert!(watch(&mut sim, |sim, _| is_sent(sim)).duration_us < SECOND_US / 2);
+    let earlier = frame(&mut sim).messages;
+    let mut viewing = watch(&mut sim, |sim, _| operation_state(sim, id) != OperationState::Open);
+    viewing.travel_us.retain(|id, _| earlier.iter().all(|message| message.id != *id));
     assert_all_followed(&viewing);
     assert!((2 * SECOND_US..6 * SECOND_US).contains(&viewing.duration_us));
 }

@@ -56,6 +56,6 @@ fn region_ids_are_consecutive_across_restarts() {
 fn region_id_is_not_handed_out_before_it_is_on_disk() {
     let mut sim = paper_cluster();
     sim.run_ms(1_000);
-    act(&mut sim, Action::StallDisk { store: StoreId::SCHEDULER });
+    act(&mut sim, Action::FillDisk { store: StoreId::SCHEDULER, full: true });
     assert_eq!(split(&mut sim, "m"), [1]);
 }
