@@ -1,6 +1,10 @@
-//! Tests of bug injection, the status chips of the checks, and the violation panel.
+//! Tests of bug injection, the status of the checks, and the *Checks* tab.
 
-use types::{action::Action, id::StoreId, store::Command};
+use types::{
+    action::{Action, Identity},
+    id::StoreId,
+    store::Command,
+};
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use crate::page::{Page, by, store_selector};
@@ -30,8 +34,7 @@ async fn violation_panel_shows_invariant_store_and_event() {
     let mut page = Page::with_leader("scheduler=off&stores=4").await;
     let leader = page.wait_for_leader().await;
     inject_bug(&mut page, leader, "commit_quorum_too_small").await;
-    let badge = format!("{} {}", store_selector(leader), by("bug-mark"));
-    assert_eq!(page.data_attr(&badge, "rule"), "commit_quorum_too_small");
+    assert_eq!(page.data_attr(&by("bug-mark"), "rule"), "commit_quorum_too_small");
     write_without_quorum(&mut page, leader).await;
     let violation = page.run_until(|frame| frame.checks.broken).await;
     for (field, expected) in [
@@ -44,8 +47,8 @@ async fn violation_panel_shows_invariant_store_and_event() {
     }
     assert_eq!(page.data_attr(&by("check-invariants"), "state"), "broken");
 
-    page.click(&by("verdict-close")).await;
-    assert!(page.has_element(&by("inspector")) && !page.has_element(&by("verdict")));
+    page.click(&by("tab-store")).await;
+    assert!(!page.has_element(&by("verdict")));
     page.click(&by("check-invariants")).await;
     assert_eq!(page.data_attr(&by("verdict"), "kind"), "invariant");
 }
@@ -59,8 +62,8 @@ async fn removed_bug_causes_no_violation_on_write_without_quorum() {
     write_without_quorum(&mut page, leader).await;
     page.run_ms(5_000).await;
     assert!(page.frame().checks.checked > 100);
-    assert_eq!(page.data_attr(&by("check-invariants"), "state"), "hold");
-    assert!(!page.has_element(&by("verdict")));
+    assert_eq!(page.text(&by("check-invariants")), "Checks pass");
+    assert!(!page.has_element(&by("tab-checks")));
 }
 
 #[wasm_bindgen_test]
@@ -75,14 +78,15 @@ async fn replica_ignoring_snapshot_is_reported_as_stalled() {
     page.press("c").await;
     page.run_ms(1_000).await;
     page.act(Action::Start { store: follower }).await;
-    let chip = by("check-progress");
-    assert!(!page.has_element(&chip));
+    assert_eq!(page.text(&by("check-invariants")), "Checks pass, with a bug injected");
 
     page.run_ms(10_000).await;
-    assert_eq!(page.data_attr(&chip, "state"), "snapshot");
-    let title = page.find(&chip).get_attribute("title").unwrap_or_default();
+    assert_eq!(page.text(&by("check-invariants")), format!("{follower} is stalled"));
+    page.click(&by("check-invariants")).await;
+    assert_eq!(page.data_attr(&by("check-progress"), "state"), "snapshot");
+    let text = page.text(&by("check-progress"));
     let expected = format!("{} on {follower} has waited", page.frame().region.id);
-    assert!(title.contains(&expected), "{title}");
+    assert!(text.contains(&expected), "{text}");
 }
 
 #[wasm_bindgen_test]
@@ -93,7 +97,8 @@ async fn stale_read_shows_witness_without_alarm() {
     page.run_ms(500).await;
     page.act(Action::FillDisk { store, full: true }).await;
     page.put("x", "new").await;
-    page.click(&by("dock-client")).await;
+    page.click(&by("tab-client")).await;
+    page.click(&by("client-more")).await;
     page.fill(&by("client-key"), "x").await;
     page.fill(&by("client-replica"), &format!("stale-{}", store.get())).await;
     page.click(&by("client-get")).await;
@@ -102,7 +107,20 @@ async fn stale_read_shows_witness_without_alarm() {
     assert_eq!(page.data_attr(&by("verdict"), "kind"), "attributed");
     assert_eq!(page.text(&by("verdict-operation")), "stale-get x → old");
     assert!(page.text(&by("verdict")).contains("You asked for this"));
+    assert_eq!(page.data_attr(&by("check-invariants"), "severity"), "exception");
+    assert_eq!(page.text(&by("check-invariants")), "Stale read");
+    page.click(&by("tab-client")).await;
+    page.click(&by("operation-details")).await;
     assert!(page.text(&by("operation")).contains("stale read, 0 Raft messages"));
-    assert_eq!(page.data_attr(&by("check-invariants"), "state"), "hold");
-    assert!(!page.has_element(".verdict.bad"));
+}
+
+#[wasm_bindgen_test]
+async fn wiped_disk_is_an_exception_to_the_checks() {
+    let mut page = Page::with_leader("scheduler=off").await;
+    let store = page.followers()[0];
+    page.act(Action::Crash { store }).await;
+    page.act(Action::Wipe { store, identity: Identity::New }).await;
+    assert_eq!(page.text(&by("check-invariants")), "Checks pass, with a disk wiped");
+    page.click(&by("tab-checks")).await;
+    assert!(page.text(&by("incidents")).contains(&format!("The disk of {store} was wiped")));
 }

@@ -9,7 +9,7 @@
 mod fake_conductor;
 mod page;
 
-// mod checks;
+mod checks;
 mod client;
 // mod commands;
 mod embed;
@@ -26,13 +26,14 @@ mod network;
 // mod operations;
 mod playback;
 mod presenter;
-// mod recovery;
+mod recovery;
 // mod regions;
 mod caption;
 mod side_panel;
 mod stage;
 mod store_state;
 mod timeline;
+mod why;
 mod workloads;
 
 wasm_bindgen_test::wasm_bindgen_test_configure!(run_in_browser);

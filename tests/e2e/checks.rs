@@ -54,10 +54,10 @@ async fn violation_pauses_conductor_until_user_resumes() -> Result<()> {
             frame.event,
             frame.now
         );
-        // Selecting a store closes the violation panel. The banner must lead back to it.
+        // Selecting a store leaves the violation. The caption must lead back to it.
         page.click(&by("store").with("store", &leader.get().to_string())).await?;
         page.find(&by("inspector")).await?;
-        page.click(&by("banner-stopped").inside("banner-why")).await?;
+        page.click(&by("banner-why")).await?;
         page.click(&by("verdict-go-on")).await?;
         page.wait_for_frame("the simulation resumes", |later| {
             (later.event > frame.event && later.checks.broken == Some(broken)).then_some(())
@@ -258,7 +258,7 @@ async fn killing_replay_worker_does_not_affect_cluster() -> Result<()> {
         }
         let what = "no notification is shown";
         until(what, Duration::from_secs(5), || async {
-            let notices = page.session.driver.find_all(By::Css(".toast")).await?;
+            let notices = page.session.driver.find_all(By::Css("[data-testid=notice]")).await?;
             Ok(notices.is_empty().then_some(()))
         })
         .await

@@ -25,14 +25,19 @@ async fn wait_for_explanation(page: &Page, expected: &[&str]) -> Result<()> {
     .await
 }
 
+async fn ask_about_newest_operation(page: &Page) -> Result<()> {
+    page.click(&by("operation-details")).await?;
+    page.click(&by("operation").inside("why-this")).await
+}
+
 #[tokio::test]
 async fn page_explains_finished_and_pending_writes() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.page("&stores=3&replicas=3").await?;
         let leader = page.wait_for_leader().await?.id;
         page.put("color", "red").await?;
-        page.click(&by("dock-client")).await?;
-        page.click(&by("why-operation")).await?;
+        page.click(&by("tab-client")).await?;
+        ask_about_newest_operation(&page).await?;
         let name = leader.to_string();
         wait_for_explanation(&page, &["sent put color = red", &name, "entry is committed."])
             .await?;
@@ -50,7 +55,7 @@ async fn page_explains_finished_and_pending_writes() -> Result<()> {
             (leader_frame.last.index > leader_frame.commit).then_some(())
         };
         page.wait_for_frame("the leader has an uncommitted entry", has_entry).await?;
-        page.click(&by("why-operation")).await?;
+        ask_about_newest_operation(&page).await?;
         wait_for_explanation(&page, &["on 1 of 3 disks", "once 2 disks have it"]).await
     })
     .await
@@ -67,7 +72,6 @@ async fn explanations_of_vote_and_disabled_command_cite_crash() -> Result<()> {
         let stores = page.frame().await?.stores.into_iter().map(|store| store.id);
         let mut others = stores.filter(|id| ![first, second].contains(id));
         select_store(&page, others.next().context("no third store")?).await?;
-        page.click(&by("tab-raft")).await?;
         page.click(&by("why-vote")).await?;
         let crash = format!("You crashed {first}");
         wait_for_explanation(&page, &[&crash, &format!("voted for {second}"), "Its log"]).await?;

@@ -15,7 +15,10 @@ use crate::{
 
 /// Reads `key` through the client form. `replica` is an option of the replica list.
 pub(crate) async fn read_from_replica(page: &Page, key: &str, replica: &str) -> Result<()> {
-    page.click(&by("dock-client")).await?;
+    page.click(&by("tab-client")).await?;
+    if !page.is_visible(&by("client-replica")).await? {
+        page.click(&by("client-more")).await?;
+    }
     page.fill(&by("client-key"), key).await?;
     let choose = "const list = document.querySelector('[data-testid=client-replica]');
         list.value = arguments[0];
@@ -65,6 +68,7 @@ async fn merged_region_is_recovered_and_survives_reload() -> Result<()> {
         let followers = running_members(page, &[leader]).await?;
         let replica = format!("follower-{}", followers[0].get());
         read_from_replica(page, "apple", &replica).await?;
+        page.click(&by("operation-details")).await?;
         wait_for_text(page, "operation", "follower read").await?;
         ensure!(page.text(&by("operation-result")).await? == "old");
 
@@ -73,10 +77,10 @@ async fn merged_region_is_recovered_and_survives_reload() -> Result<()> {
         }
         let (survivor, others) = write_without_follower(page, "zebra").await?;
         crash_all(page, &others).await?;
-        page.click(&by("banner-recovery").inside("do-recover")).await?;
+        page.click(&by("caption").inside("do-recover")).await?;
         page.click(&by("confirm-yes")).await?;
-        wait_for_text(page, "banner-recovery", "lost: 1. (put zebra = new)").await?;
-        wait_for_text(page, "banner-recovery", &format!("from {survivor}.")).await?;
+        wait_for_text(page, "recovery-writes", "put zebra = new").await?;
+        wait_for_text(page, "recovery-report", &format!("from {survivor}")).await?;
         page.act(Action::Heal).await?;
         page.put("plum", "new").await?;
 
@@ -89,6 +93,9 @@ async fn merged_region_is_recovered_and_survives_reload() -> Result<()> {
         for (check, state) in [("check-invariants", "hold"), ("check-history", "yes")] {
             page.wait_for_data(&by(check), "state", state).await?;
         }
+        wait_for_text(page, "check-invariants", "1 write lost").await?;
+        page.click(&by("check-invariants")).await?;
+        wait_for_text(page, "recovery-writes", "put zebra = new").await?;
         Ok(())
     })
     .await

@@ -1,9 +1,6 @@
 //! UI layers and the order in which Escape closes them.
 
-use crate::{
-    Model,
-    features::{checks::Verdict, stage::Tool},
-};
+use crate::{Model, features::stage::Tool};
 
 /// A UI layer that the Escape key closes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -14,8 +11,8 @@ pub enum Layer {
     Tool,
     /// The side-by-side comparison of two runs, which covers the layers below.
     Comparison,
-    /// The answer to *Why?*, or the details of a verdict.
-    Card,
+    /// The answer to a *Why?* query.
+    Why,
     /// The presentation view.
     Presentation,
     /// A pending job that will change the view, such as loading a run. Escape cancels it.
@@ -34,31 +31,13 @@ impl Model {
             (Layer::Overlay, self.overlay.is_some()),
             (Layer::Tool, self.stage.partition.tool != Tool::Select),
             (Layer::Comparison, is_comparing),
-            (Layer::Card, self.shown_verdict().is_some()),
+            (Layer::Why, self.findings.why.is_some()),
             (Layer::Presentation, self.presenter.on),
             (Layer::Job, self.session.has_pending_view_job()),
             (Layer::Past, self.session.past.is_some() && !self.session.shows_recording()),
         ];
         let mut layers = topmost_first.into_iter();
         layers.find_map(|(layer, is_open)| is_open.then_some(layer))
-    }
-
-    /// The verdict whose details are currently displayed, if any.
-    #[must_use]
-    pub fn shown_verdict(&self) -> Option<Verdict> {
-        // Hide the verdict while the user is guessing the bug, because it would reveal the answer.
-        let open = self.findings.verdict.filter(|_| !self.is_guessing_bug())?;
-        let is_available = match open {
-            // The presenter view shows only *Why?* answers, not verdicts.
-            Verdict::Invariant => self.session.violation.is_some() && !self.presenter.on,
-            Verdict::History => {
-                let frame = self.session.frame.as_ref();
-                let witness = frame.and_then(|frame| frame.checks.history.witness());
-                witness.is_some() && !self.presenter.on
-            }
-            Verdict::Why => self.findings.why.is_some(),
-        };
-        is_available.then_some(open)
     }
 }
 
@@ -90,7 +69,7 @@ mod tests {
         let all = [
             ("dialog", state.overlay.is_some()),
             ("partition", state.stage.partition.tool == Tool::Partition),
-            ("card", state.findings.verdict.is_some()),
+            ("why", state.findings.why.is_some()),
             ("presentation", state.presenter.on),
             ("run", state.session.is_opening_run()),
             ("past", state.session.past.is_some()),
@@ -108,7 +87,7 @@ mod tests {
                 "past" => Msg::Past(PastMsg::GoTo(Goal::Time(VirtualTime::new(4_000)))),
                 "run" => Msg::Past(PastMsg::Open(OtherRun::BuiltIn("election".to_owned()))),
                 "presentation" => Msg::Presenter(Present::Enter),
-                "card" => Msg::Past(PastMsg::WhyTopic(WhyTopic::Role(StoreId::new(1)))),
+                "why" => Msg::Past(PastMsg::WhyTopic(WhyTopic::Role(StoreId::new(1)))),
                 "partition" => Msg::Network(NetworkMsg::SelectTool(Tool::Partition)),
                 "dialog" => Msg::Open(Overlay::Shortcuts),
                 _ => unreachable!("unknown layer {name}"),
@@ -121,9 +100,9 @@ mod tests {
     #[test]
     fn escape_closes_layers_top_down() {
         let cases: [&[&str]; 4] = [
-            &["dialog", "partition", "card", "past"],
-            &["dialog", "card", "presentation", "past"],
-            &["card", "past"],
+            &["dialog", "partition", "why", "past"],
+            &["dialog", "why", "presentation", "past"],
+            &["why", "past"],
             &["dialog", "run"],
         ];
         let mut failures = Vec::new();

@@ -21,6 +21,7 @@ use crate::{
         side_panel::SidePanelMsg,
         stage::{MessageMsg, NetworkMsg},
         timeline::TimelineMsg,
+        why::WhyMsg,
     },
     model::page::PageMsg,
 };
@@ -64,6 +65,8 @@ pub enum Msg {
     Cluster(ClusterMsg),
     /// Opens or closes a tab of the side panel.
     SidePanel(SidePanelMsg),
+    /// Closes the answer to a *Why?* query.
+    Why(WhyMsg),
     /// Filters the list of events.
     Events(EventsMsg),
     /// Changes the page's layout or appearance.
@@ -104,6 +107,7 @@ msg_from! {
     Client: ClientMsg;
     Cluster: ClusterMsg;
     SidePanel: SidePanelMsg;
+    Why: WhyMsg;
     Events: EventsMsg;
     Page: PageMsg;
     Finder: FinderMsg;

@@ -3,7 +3,6 @@
 use crate::{
     Effect, Model, Overlay,
     features::{
-        checks::Verdict,
         settings::appearance::{Lang, Theme},
         stage::Tool,
     },
@@ -13,10 +12,6 @@ use crate::{
 /// A user action on the page's layout or appearance.
 #[derive(Debug, Clone, PartialEq)]
 pub enum PageMsg {
-    /// Opens the details of a correctness check's verdict. `None` closes them.
-    ShowVerdict(Option<Verdict>),
-    /// Opens the details of this verdict, or closes them if they are open.
-    ToggleVerdict(Verdict),
     /// Shows or hides the scheduler and the run statistics.
     Details(bool),
     /// Changes the theme.
@@ -31,21 +26,11 @@ pub enum PageMsg {
     Projector(bool),
     /// Dismisses the notice with this number.
     Dismiss(u64),
-    /// Dismisses the reports of past recoveries.
-    DismissRecovery,
 }
 
 impl Model {
-    pub(crate) fn update_page(&mut self, msg: PageMsg, real_ms: f64) -> Vec<Effect> {
+    pub(crate) fn update_page(&mut self, msg: PageMsg) -> Vec<Effect> {
         match msg {
-            PageMsg::ShowVerdict(verdict) => {
-                self.findings.verdict = verdict;
-                return self.poll_inspector(real_ms);
-            }
-            PageMsg::ToggleVerdict(verdict) => {
-                self.findings.verdict = (self.findings.verdict != Some(verdict)).then_some(verdict);
-                return self.poll_inspector(real_ms);
-            }
             PageMsg::Details(on) => self.details = on,
             PageMsg::Theme(theme) => return self.set_theme(theme),
             PageMsg::NextTheme => return self.set_theme(self.appearance.theme.next()),
@@ -62,10 +47,6 @@ impl Model {
             PageMsg::Projector(on) => {
                 self.appearance.projector = on;
                 return vec![Effect::Projector(on)];
-            }
-            PageMsg::DismissRecovery => {
-                let reports = self.session.frame.as_ref().map(|it| it.recovery.reports.clone());
-                self.findings.dismissed_reports = reports.unwrap_or_default();
             }
             PageMsg::Dismiss(number) => {
                 self.session.notices.retain(|notice| notice.number != number)

@@ -450,7 +450,7 @@ fn violation_banner_stays_after_closing_details() {
     stopped.pace.running = false;
     receive_frame(&mut state, stopped.clone());
     dispatch(&mut state, Msg::Store(StoreMsg::Select(Some(StoreId::new(2)))));
-    assert_eq!(state.findings.verdict, None);
+    assert_eq!(state.side_panel.tab, Some(Tab::Store));
     assert!(state.session.pausing_violation().is_some());
     // The cluster is now paused at a later time, so the violation is no longer the cause.
     stopped.now = VirtualTime::new(3_000);

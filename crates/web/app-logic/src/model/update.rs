@@ -3,8 +3,10 @@
 
 use crate::{
     Effect, Event, Model, Msg,
-    features::{lab::update::requires_cluster_view, presenter::Present, side_panel, stage::Tool},
-    model::{layer::Layer, page::PageMsg},
+    features::{
+        lab::update::requires_cluster_view, presenter::Present, side_panel, stage::Tool, why,
+    },
+    model::layer::Layer,
     session::{Phase, notices::PageNotice},
 };
 
@@ -98,7 +100,7 @@ impl Model {
             Msg::Act(action) => self.act(action),
             Msg::Open(overlay) => self.open_overlay(overlay),
             Msg::DismissGuide => self.guide.dismiss(),
-            Msg::Close => self.close_top_layer(real_ms),
+            Msg::Close => self.close_top_layer(),
             Msg::Time(msg) => self.update_time(msg, real_ms),
             Msg::Past(msg) => self.update_past(msg),
             Msg::Timeline(msg) => self.update_timeline(msg),
@@ -109,12 +111,13 @@ impl Model {
             Msg::Message(msg) => self.update_message(msg),
             Msg::Client(msg) => self.update_client(msg),
             Msg::Cluster(msg) => self.update_cluster(msg),
+            Msg::Why(msg) => why::update(self, msg),
             Msg::SidePanel(msg) => side_panel::update(self, msg),
             Msg::Events(msg) => {
                 self.event_filter.update(msg);
                 Vec::new()
             }
-            Msg::Page(msg) => self.update_page(msg, real_ms),
+            Msg::Page(msg) => self.update_page(msg),
             Msg::Finder(msg) => self.update_finder(msg, real_ms),
             Msg::Lesson(msg) => self.update_lesson(msg),
             Msg::CourseTest(test) => self.play_test(test),
@@ -124,12 +127,12 @@ impl Model {
         }
     }
 
-    pub(crate) fn close_top_layer(&mut self, real_ms: f64) -> Vec<Effect> {
+    pub(crate) fn close_top_layer(&mut self) -> Vec<Effect> {
         match self.top_layer() {
             Some(Layer::Overlay) => self.overlay = None,
             Some(Layer::Tool) => self.select_tool(Tool::Select),
             Some(Layer::Comparison) => self.demo.comparison = None,
-            Some(Layer::Card) => return self.update_page(PageMsg::ShowVerdict(None), real_ms),
+            Some(Layer::Why) => self.findings.why = None,
             Some(Layer::Presentation) => return self.update_presenter(Present::Leave),
             Some(Layer::Job) => return self.cancel_jobs(),
             Some(Layer::Past) => return self.go_live(),

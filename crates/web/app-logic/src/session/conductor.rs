@@ -18,7 +18,7 @@ use types::{
 use crate::{
     Effect, Model, Overlay,
     cluster::stalls::Stalls,
-    features::{checks::Verdict, timeline::viewport::Viewport},
+    features::{checks, side_panel::Tab, timeline::viewport::Viewport},
     session::{
         Phase, Session, history::Lateness, notices::PageNotice, past::ScenarioPart,
         requests::Purpose,
@@ -135,7 +135,7 @@ impl Model {
             }
             FromConductor::Violated(violation) => {
                 self.session.violation = Some(Rc::from(violation));
-                self.findings.verdict = Some(Verdict::Invariant);
+                self.side_panel.open(Tab::Checks);
                 Vec::new()
             }
             FromConductor::Fatal { message } => self.on_worker_exit(message),
@@ -182,7 +182,7 @@ impl Model {
         self.session.requests.draining.clear();
         self.session.requests.pending_actions.clear();
         self.session.violation = None;
-        self.findings.verdict = None;
+        self.findings.why = None;
         self.dialogs.finder.guide = None;
     }
 
@@ -244,14 +244,10 @@ impl Model {
             self.session.past = None;
             self.reset_run_state();
         }
-        let violator = |frame: &Frame| {
-            let (witness, _) = frame.checks.history.witness()?;
-            Some((witness.operation.client, witness.operation.operation))
-        };
-        let known = self.session.live_frame().and_then(|frame| violator(frame));
-        let is_new = violator(&frame).is_some_and(|operation| Some(operation) != known);
-        if is_new && self.findings.verdict.is_none() {
-            self.findings.verdict = Some(Verdict::History);
+        if !is_other_run
+            && self.session.live_frame().is_some_and(|last| checks::has_new_finding(last, &frame))
+        {
+            self.side_panel.open(Tab::Checks);
         }
         if frame.pace.running && self.session.startup.part == Some(ScenarioPart::Subject) {
             self.session.startup.part = Some(ScenarioPart::After);

@@ -5,7 +5,6 @@ use protocol::{Goal, ReplayJob, RequestId, ToConductor};
 
 use crate::{
     Effect, Model, Overlay,
-    features::checks::Verdict,
     session::{Session, requests::Purpose},
 };
 
@@ -56,9 +55,7 @@ impl Model {
         self.session.requests.queries.retain(|_, purpose| !purpose.is_job());
         self.session.requests.job_at = None;
         self.course.open.take_if(|open| open.run.is_none());
-        if self.findings.why.take_if(|why| why.reasons.is_none()).is_some() {
-            self.findings.verdict.take_if(|open| *open == Verdict::Why);
-        }
+        self.findings.why.take_if(|why| why.reasons.is_none());
         let ends = [Some(ToConductor::EndReplay), opens_run.then_some(ToConductor::EndWatch)];
         ends.into_iter().flatten().map(Effect::send).collect()
     }

@@ -1,28 +1,55 @@
-//! The results of the invariant and linearizability checks.
+//! The results of the invariant and linearizability checks, and the damage that the user asked for.
 
+mod damage;
+mod report;
+mod status;
 pub mod verdicts;
 pub mod violation;
 
-use crate::features::why::Why;
+use std::rc::Rc;
 
-/// A kind of result whose details the user can open.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Verdict {
-    /// An invariant violation.
-    Invariant,
-    /// The linearizability of the clients' history.
-    History,
-    /// The answer to a *Why?* query.
-    Why,
-}
+use types::frame::Frame;
 
-/// The results that the side panel can show in place of the inspector.
+pub use self::{
+    damage::{IncidentView, RecoveryView, WriteList},
+    report::{Coverage, Field, Report, StallView, Step, ViolationView, WitnessView},
+    status::{Severity, Status},
+};
+use crate::{Model, features::why::Why};
+
+/// What the workers have found out about the run.
 #[derive(Debug, Clone, PartialEq, Default)]
 pub struct Findings {
-    /// The current *Why?* query, if any.
+    /// The open *Why?* query, if any.
     pub why: Option<Why>,
-    /// The verdict whose details are open, if any.
-    pub verdict: Option<Verdict>,
-    /// The recovery reports that the user has dismissed. They reappear when they change.
-    pub dismissed_reports: Vec<types::recovery::RecoveryReport>,
+}
+
+/// Whether the *Checks* tab has more to say than that all checks pass.
+#[must_use]
+pub fn has_report(model: &Model) -> bool {
+    Status::new(model).is_some_and(|status| status.severity != Severity::Pass)
+}
+
+/// Whether `frame` has a recovery or a non-linearizable operation that the `previous` frame lacks.
+pub(crate) fn has_new_finding(previous: &Frame, frame: &Frame) -> bool {
+    let findings = |frame: &Frame| {
+        let witness = frame.checks.history.witness().map(|(witness, _)| &witness.operation);
+        let recovery = frame.recovery.reports.last().map(|report| report.regions.clone());
+        (witness.map(|operation| (operation.client, operation.operation)), recovery)
+    };
+    let (witness, recovery) = findings(frame);
+    let (known_witness, known_recovery) = findings(previous);
+    (witness.is_some() && witness != known_witness)
+        || (recovery.is_some() && recovery != known_recovery)
+}
+
+/// The frame whose results the page reports. The checks cover the whole run, also while its past is
+/// shown. Returns `None` during a quiz, because the results would reveal the bug.
+fn checked_frame(model: &Model) -> Option<&Frame> {
+    let frame = if model.session.shows_recording() {
+        model.session.frame.as_ref()
+    } else {
+        model.session.live_frame()
+    };
+    frame.map(Rc::as_ref).filter(|_| !model.is_guessing_bug())
 }

@@ -4,10 +4,11 @@ use protocol::Goal;
 
 use crate::{
     Model, Msg,
-    features::checks::Verdict,
     features::{
+        checks,
         playback::{PastMsg, TimeMsg},
         presenter::Present,
+        side_panel::Tab,
     },
     session::{options::Part, setup::Setup},
     text::decimals::decimals,
@@ -39,7 +40,7 @@ impl Figure {
         let invites_action = options.goal.is_some()
             || options.allowed.as_ref().is_some_and(|allowed| !allowed.is_empty());
         // The report of a failed check is in the side panel.
-        let shows_report = model.shown_verdict().is_some_and(|verdict| verdict != Verdict::Why);
+        let shows_report = model.side_panel.tab == Some(Tab::Checks) && checks::has_report(model);
         Self {
             title: options.title.clone().or(file_title).filter(|title| !title.is_empty()),
             caption: options.caption.clone(),

@@ -78,7 +78,6 @@ impl Model {
         if self.stage.partition.tool != Tool::Select {
             return self.use_tool_on(store, real_ms);
         }
-        self.findings.verdict = None;
         if self.side_panel.tab != Some(Tab::Disk) {
             self.side_panel.open(Tab::Store);
         }

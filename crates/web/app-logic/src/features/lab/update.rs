@@ -73,7 +73,7 @@ pub(crate) fn requires_cluster_view(msg: &Msg) -> bool {
                 | Overlay::ClusterMenu
                 | Overlay::UntilMenu
         ),
-        Msg::Page(msg) => matches!(msg, PageMsg::ShowVerdict(Some(_)) | PageMsg::Details(true)),
+        Msg::Page(msg) => *msg == PageMsg::Details(true),
         Msg::Finder(msg) => *msg == FinderMsg::Show,
         // These messages only dispatch other messages, or open and close dialogs.
         Msg::Run(_)
@@ -81,6 +81,7 @@ pub(crate) fn requires_cluster_view(msg: &Msg) -> bool {
         | Msg::Confirm(_)
         | Msg::Close
         | Msg::Search(_)
+        | Msg::Why(_)
         | Msg::Lab(_) => false,
         _ => true,
     }

@@ -1,20 +1,11 @@
-//! The text of lost quorums and unsafe recoveries. The first sentence of each text is its heading.
+//! The text of lost quorums. The first sentence of each text is its heading.
 
-use types::{
-    id::{RegionId, StoreId},
-    recovery::{RecoveryReport, Writes},
-};
+use types::id::{RegionId, StoreId};
 
 use crate::{
     Model,
-    text::{
-        Message,
-        format::{elide_middle, join_stores},
-        variants::{command_text, store_message},
-    },
+    text::{Message, format::join_stores, variants::store_message},
 };
-
-const MAX_COMMAND_CHARS: usize = 48;
 
 pub(crate) fn region_message(key: &'static str, region: RegionId) -> Message {
     Message::new(key).with("region", region.to_string())
@@ -22,32 +13,6 @@ pub(crate) fn region_message(key: &'static str, region: RegionId) -> Message {
 
 fn stores_message(key: &'static str, stores: &[StoreId]) -> Option<Message> {
     (!stores.is_empty()).then(|| Message::new(key).with("stores", join_stores(stores, ", ")))
-}
-
-fn describe_writes(key: &'static str, Writes { count, listed }: &Writes, text: &mut Vec<Message>) {
-    text.push(Message::new(key).with("count", count.to_string()));
-    let commands =
-        listed.iter().map(|it| elide_middle(&command_text(&it.command), MAX_COMMAND_CHARS));
-    let commands = commands.collect::<Vec<_>>().join(" · ");
-    let key = match count.saturating_sub(listed.len() as u64) {
-        _ if listed.is_empty() => return,
-        0 => Message::new("recovery-writes"),
-        earlier => Message::new("recovery-writes-more").with("count", earlier.to_string()),
-    };
-    text.push(key.with("writes", commands));
-}
-
-fn describe_report(report: &RecoveryReport) -> Vec<Message> {
-    let regions: Vec<String> = report.regions.iter().map(|it| it.id.to_string()).collect();
-    let mut text =
-        vec![store_message("recovery-done", report.survivor).with("regions", regions.join(", "))];
-    describe_writes("recovery-lost", &report.lost, &mut text);
-    describe_writes("recovery-committed", &report.committed, &mut text);
-    text.extend((!report.is_exact).then(|| Message::new("recovery-inexact")));
-    text.extend(report.rival.map(|store| store_message("recovery-split-brain", store)));
-    text.extend(stores_message("recovery-stale", &report.stale));
-    text.extend(stores_message("recovery-tombstoned", &report.tombstoned));
-    text
 }
 
 impl Model {
@@ -77,13 +42,5 @@ impl Model {
             (others > 0).then(|| Message::new("outage-others").with("count", others.to_string())),
         );
         text
-    }
-
-    /// Describes each recovery, newest first, unless the user has dismissed the reports.
-    #[must_use]
-    pub fn recovery_texts(&self) -> Vec<Vec<Message>> {
-        let reports = self.session.frame.iter().map(|frame| &frame.recovery.reports);
-        let reports = reports.filter(|it| **it != self.findings.dismissed_reports);
-        reports.flatten().rev().map(describe_report).collect()
     }
 }

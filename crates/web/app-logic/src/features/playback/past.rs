@@ -19,7 +19,6 @@ use crate::{
     Effect, Model, Overlay,
     features::{
         bugs::{ShownBug, comparison::Comparison},
-        checks::Verdict,
         side_panel::Tab,
         stage::Tool,
         timeline::{
@@ -256,7 +255,7 @@ impl Model {
             self.session.violation = own.violation;
             (self.session.frame, self.session.history.feed) = (own.frame, own.feed);
             (self.session.history.timeline, self.stage.ring) = (own.timeline, own.ring);
-            self.findings.verdict = None;
+            self.findings.why = None;
             self.select_tool(Tool::Select);
             self.stage.selected = self.cluster().leader().map(|store| store.id);
             effects.push(Effect::send(ToConductor::EndWatch));
@@ -473,7 +472,7 @@ impl Model {
         self.session.load_history(&frames, actions);
         let mut last = frames.pop().expect("there is a first frame");
         last.pace = pace;
-        (self.stage.selected, self.findings.verdict) = (None, None);
+        (self.stage.selected, self.findings.why) = (None, None);
         self.inspector.clear();
         self.timeline.viewport.set_right_edge(last.now);
         let length = last.now.since(begin);
@@ -574,8 +573,10 @@ impl Model {
             && let Some(violation) = result.violation
         {
             self.session.violation = Some(Rc::from(violation));
-            // Do not open the verdict for a course test, whose own panel shows the failure.
-            self.findings.verdict = result.test.is_none().then_some(Verdict::Invariant);
+            // A course test has a panel of its own, which shows the failure.
+            if result.test.is_none() {
+                self.side_panel.open(Tab::Checks);
+            }
         }
         if let Some(open) = &mut self.course.open {
             open.run = result.test;
@@ -667,7 +668,6 @@ impl Model {
         };
         self.overlay = None;
         let id = self.session.new_request(Purpose::Why);
-        self.findings.verdict = Some(Verdict::Why);
         self.findings.why =
             Some(Why { topic, store: store.map(Box::new), reasons: None, request_id: id });
         let job = ReplayJob::Why { topic, region, is_live: self.session.past.is_none() };
@@ -686,7 +686,6 @@ impl Model {
             Ok(reasons) => why.reasons = Some(reasons),
             Err(error) => {
                 self.findings.why = None;
-                self.findings.verdict = None;
                 self.session.notify(PageNotice::NoMoment(error));
             }
         }

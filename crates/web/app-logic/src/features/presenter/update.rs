@@ -5,15 +5,14 @@ use protocol::{Goal, Run};
 use crate::{
     Effect, Model,
     features::{
-        checks::Verdict,
         presenter::{Present, Presenter},
     },
 };
 
 impl Model {
     pub(crate) fn update_presenter(&mut self, msg: Present) -> Vec<Effect> {
-        if self.findings.verdict == Some(Verdict::Why) && msg != Present::Leave {
-            self.findings.verdict = None;
+        if msg != Present::Leave {
+            self.findings.why = None;
         }
         let now = self.session.frame.as_ref().map(|frame| frame.now);
         let now = now.unwrap_or_default();

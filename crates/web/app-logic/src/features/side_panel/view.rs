@@ -1,7 +1,7 @@
 //! Which tabs the side panel offers, and which one it shows.
 
 use super::Tab;
-use crate::Model;
+use crate::{Model, features::checks::has_report};
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct SidePanelView {
@@ -44,10 +44,6 @@ fn is_offered(model: &Model, tab: Tab, is_phone: bool) -> bool {
         Tab::Checks => model.side_panel.tab == Some(Tab::Checks) || has_report(model),
         Tab::Store | Tab::Disk | Tab::Client | Tab::Events => true,
     }
-}
-
-fn has_report(model: &Model) -> bool {
-    model.session.violation.is_some()
 }
 
 #[cfg(test)]

@@ -1,12 +1,27 @@
 //! A *Why?* query and the replay worker's response.
 
+mod answer;
+
 use protocol::RequestId;
 use types::{
     event::EventId,
     frame::{MessageFrame, StoreFrame, TimelineItem, WhyTopic},
 };
 
-use crate::{Model, features::events::feed::What};
+pub use self::answer::{Answer, Reason, WhyView};
+use crate::{Effect, Model, features::events::feed::What};
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum WhyMsg {
+    Close,
+}
+
+pub(crate) fn update(model: &mut Model, msg: WhyMsg) -> Vec<Effect> {
+    match msg {
+        WhyMsg::Close => model.findings.why = None,
+    }
+    Vec::new()
+}
 
 /// A *Why?* query and, once available, its answer.
 #[derive(Debug, Clone, PartialEq)]

@@ -4,10 +4,9 @@ use app_logic::{
     commands,
     features::{
         caption::{Offer, ReportMsg},
-        checks::Verdict,
         playback::TimeMsg,
+        side_panel::{SidePanelMsg, Tab},
     },
-    model::page::PageMsg,
 };
 use yew::prelude::*;
 
@@ -36,7 +35,7 @@ pub(super) fn OfferButtons(&OfferButtonsProps { offer }: &OfferButtonsProps) -> 
                 <Button
                     small=true
                     test_id="banner-why"
-                    onclick={dispatch.on(PageMsg::ShowVerdict(Some(Verdict::Invariant)))}
+                    onclick={dispatch.on(SidePanelMsg::Open(Tab::Checks))}
                 >
                     { t.t("banner-why") }
                 </Button>

@@ -127,3 +127,10 @@ shown-bug-on = Same run with the bug
 shown-bug-schedule = Find another schedule
 shown-bug-look = Look at { $store }.
 shown-bug-is-off = The same steps without the bug.
+
+outage-permanent = { $region } has lost its quorum and cannot recover by itself.
+outage-disks-lost = The data on { $stores } is gone. Electing a leader and replacing a voter both need a majority of the voters.
+outage-temporary = { $region } has no quorum.
+outage-stores-down = Not running: { $stores }. Restart stores to resume without losing data.
+outage-survivor = An unsafe recovery would continue from the log of { $store }.
+outage-others = Other regions without a quorum: { $count }.

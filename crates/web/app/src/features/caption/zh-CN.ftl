@@ -119,3 +119,10 @@ shown-bug-on = 同样的步骤，带上缺陷
 shown-bug-schedule = 换一种时序再找一次
 shown-bug-look = 看 { $store }。
 shown-bug-is-off = 同样的步骤，没有缺陷。
+
+outage-permanent = { $region } 已失去多数派，无法自行恢复。
+outage-disks-lost = { $stores } 上的数据已丢失。选举 Leader 和替换投票成员都需要多数派。
+outage-temporary = { $region } 没有多数派。
+outage-stores-down = 未运行：{ $stores }。重启节点即可继续服务，不会丢失数据。
+outage-survivor = 有损恢复将以 { $store } 的日志为准。
+outage-others = 其他没有多数派的 Region：{ $count } 个。

@@ -1,35 +1,53 @@
-checks-label = Checks
-checks-pass = checks pass
-checks-hold-short = invariants hold
-checks-hold = invariants hold · { $count ->
+checks-pass = Checks pass
+checks-pass-with-bug = Checks pass, with a bug injected
+checks-pass-with-wipe = Checks pass, with a disk wiped
+checks-undecided = History undecided
+checks-split-brain = Split brain
+checks-lost = { $count ->
+    [one] 1 write lost
+   *[other] { $count } writes lost
+}
+checks-recovered = Unsafely recovered
+checks-stale-read = Stale read
+checks-stopped = Stopped at the violation
+checks-stalled = A replica is stalled
+checks-invariants = Invariants
+checks-history = Client history
+checks-incidents = Earlier in this cluster
+checks-your-lost-writes = Your writes that were acknowledged, and then lost:
+checks-recording = A recording is not checked while it plays.
+checks-hold = Held in { $count ->
     [one] 1 check
    *[other] { $count } checks
-}
-checks-begin = no checks yet
-checks-broken = violated: { $name }
-checks-explained = Checks each store's state, messages and disk writes
+} since the page was loaded
+checks-broken = Violated: { $name }
+checks-explained = Raft’s safety rules, checked against each store’s state, messages and disk writes.
 
-history-none = no new operations to check
-history-yes = linearizable · { $count } checked
+history-none = No new operations to check
+history-yes = Linearizable · { $count } checked
+history-recovered = Linearizable apart from the effects of unsafe recovery · { $count } checked
 history-behind = { $count ->
-    [one] checking 1 event
-   *[other] checking { $count } events
+    [one] Checking 1 event
+   *[other] Checking { $count } events
 }
-history-undecided = undecided for { $key }
-history-no = not linearizable
-history-unwatched = history not checked
-history-explained = Whether one ordering of all operations explains every reply. Covers your operations and workloads since the cluster was opened.
+history-undecided = Undecided for { $key }
+history-no = Not linearizable
+history-unwatched = History not checked
+history-explained = Whether one ordering of all operations explains every reply. Covers your operations and workloads since the page was loaded.
 history-undecided-explained = A response for this key exceeded the limits of the check. Checking continues.
 history-unwatched-explained = The history is unavailable or too long to check.
-history-attributed = not linearizable, as requested
+history-attributed = Not linearizable, because of a stale read
 
-verdict-label = Verdict
 verdict-at = Invariant violated at { $at } s
 verdict-history = No ordering of operations explains the replies
 verdict-requested = You asked for this. It is not a Raft bug.
 verdict-who = store
 verdict-invariant = invariant
 verdict-key = key
+verdict-region = region
+verdict-term = term
+verdict-index = index
+verdict-event = event
 verdict-client = client
 verdict-culprit = { $store } has an injected bug: { $rule }
 verdict-show = Show the violation
@@ -43,22 +61,21 @@ verdict-not-placed = No ordering explains this reply
 verdict-stopped = You can continue, but invariant checks are off, because this violation could cause others.
 verdict-go-on = Continue
 
-outage-permanent = { $region } has lost its quorum and cannot recover by itself.
-outage-disks-lost = The data on { $stores } is gone. Electing a leader and replacing a voter both need a majority of the voters.
-outage-temporary = { $region } has no quorum.
-outage-stores-down = Not running: { $stores }. Restart stores to resume without losing data.
-outage-survivor = An unsafe recovery would continue from the log of { $store }.
-outage-others = Other regions without a quorum: { $count }.
-
-recovery-done = Recovered { $regions } from { $store }.
-recovery-lost = Acknowledged writes lost: { $count }.
-recovery-committed = Unacknowledged writes committed: { $count }.
-recovery-writes = ({ $writes })
-recovery-writes-more = ({ $writes }, and { $count } earlier)
+recovery-done = Recovered { $regions } from { $store }
+recovery-lost = Acknowledged writes lost: { $count }
+recovery-committed = Unacknowledged writes committed: { $count }
+recovery-writes-omitted = { $count } earlier
 recovery-inexact = These lists may be incomplete or include acknowledged writes, because the page did not track all earlier writes, for example before a reload.
 recovery-split-brain = Split brain: the old replicas have formed a second quorum, led by { $store }. Every write that it acknowledges will be lost.
 recovery-stale = Replicas from before the recovery remain on { $stores }.
 recovery-tombstoned = The old replicas on { $stores } received the new epoch and were tombstoned.
+
+incident-wipe = The disk of { $store } was wiped, and the store was replaced.
+incident-wipe-kept = The disk of { $store } was wiped. The store kept its ID, but forgot its votes and its log.
+incident-bug = A bug was injected into { $store }: { $rule }
+incident-violation = { $store } violated an invariant: { $name }
+incident-stale-read = A stale read returned an outdated value of { $key }.
+incident-history = The history of { $key } was not linearizable.
 
 broke-two-leaders = { $store } and { $other } both became leader in term { $term }.
 broke-leader = { $store } illegally became leader in term { $term }.
@@ -140,3 +157,39 @@ invariant-merge-safety = A merge has one outcome
     .rule = A merge joins a frozen region to its neighbor, and is never both committed and rolled back.
 invariant-liveness = Liveness
     .rule = Once faults stop, a region has one leader and matching logs, and accepts writes.
+
+progress-none = { $store } is stalled
+progress-peer = { $store } is a member of { $region } but has had no peer for { $seconds } s.
+progress-snapshot = { $region } on { $store } has waited { $seconds } s for a snapshot.
+progress-snapshot-sent = { $region } on { $store } has waited { $seconds } s for a snapshot. { $snapshots ->
+    [one] The leader has sent one, and { $store } has not used it.
+   *[other] The leader has sent { $snapshots }, and { $store } has not used them.
+}
+progress-entries = { $region } on { $store } has not received committed entries for { $seconds } s.
+
+cause-stale-read = Stale read
+    .rule = A stale read skips the leader, so this replica returned an outdated value. Choose a follower read to get the latest one. All other operations are still checked.
+seen-started = started in term { $term } with a log up to { $index }
+seen-down = process exited
+seen-voted = voted for { $store } in term { $term }
+seen-refused = refused { $store } in term { $term }
+seen-counted-yes = got a vote from { $store }
+seen-counted-no = was refused by { $store }
+seen-appended = appended entries up to { $index }
+seen-committed = committed entries up to { $index }
+seen-membership = has { $voters ->
+    [one] 1 voter
+   *[other] { $voters } voters
+}
+seen-membership-joint = entered joint consensus with { $voters } new voters
+seen-transfer-ended = ended the leadership transfer to { $store }
+seen-read-asked = received a read from { $store }
+seen-read-confirmed = confirmed a read from { $store } at index { $index }
+seen-disk = wrote to its disk: { $what }
+seen-disk-term = term { $term }
+seen-disk-vote = vote for { $store }
+seen-disk-log = log up to { $index }
+seen-sent = sent { $store }: { $kind }, term { $term }, index { $index }
+seen-candidate = started an election in term { $term }
+seen-pre-candidate = started a pre-vote; its term stays { $term }
+seen-follower = is a follower in term { $term }

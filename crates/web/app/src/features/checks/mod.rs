@@ -1,13 +1,10 @@
-//! The checks.
+//! The results of the invariant and linearizability checks, and the damage that the user asked for.
 
-use yew::prelude::*;
+mod damage;
+mod finding;
+mod panel;
+mod status;
+mod violation;
+mod witness;
 
-#[function_component]
-pub fn CheckStatus() -> Html {
-    Html::default()
-}
-
-#[function_component]
-pub fn ChecksPanel() -> Html {
-    Html::default()
-}
+pub use self::{panel::ChecksPanel, status::CheckStatus};

@@ -26,9 +26,6 @@ describe-title = Describe this moment
 
 gone-voter = { $store } no longer exists but counts as a voter until it is removed from the region.
 
-cause-stale-read = Stale read
-    .rule = A stale read skips the leader, so this replica returned an outdated value. Choose a follower read to get the latest one. All other operations are still checked.
-
 done-crash = crashed { $store }
 done-start = restarted { $store }
 done-partition = partitioned the network: { $groups }
@@ -181,28 +178,3 @@ fact-peer-removed = destroyed its peer of the region
 fact-crashed-vote = crashed as scheduled, before persisting its vote
 fact-crashed-append = crashed as scheduled, after persisting entries but before acknowledging them
 fact-crashed-snapshot = crashed as scheduled while installing a snapshot
-
-seen-started = started in term { $term } with a log up to { $index }
-seen-down = process exited
-seen-voted = voted for { $store } in term { $term }
-seen-refused = refused { $store } in term { $term }
-seen-counted-yes = got a vote from { $store }
-seen-counted-no = was refused by { $store }
-seen-appended = appended entries up to { $index }
-seen-committed = committed entries up to { $index }
-seen-membership = has { $voters ->
-    [one] 1 voter
-   *[other] { $voters } voters
-}
-seen-membership-joint = entered joint consensus with { $voters } new voters
-seen-transfer-ended = ended the leadership transfer to { $store }
-seen-read-asked = received a read from { $store }
-seen-read-confirmed = confirmed a read from { $store } at index { $index }
-seen-disk = wrote to its disk: { $what }
-seen-disk-term = term { $term }
-seen-disk-vote = vote for { $store }
-seen-disk-log = log up to { $index }
-seen-sent = sent { $store }: { $kind }, term { $term }, index { $index }
-seen-candidate = started an election in term { $term }
-seen-pre-candidate = started a pre-vote; its term stays { $term }
-seen-follower = is a follower in term { $term }

@@ -23,9 +23,6 @@ describe-title = 用文字描述此刻
 
 gone-voter = { $store } 已不存在，但在 Region 移除它之前仍算作投票者。
 
-cause-stale-read = Stale Read
-    .rule = Stale Read 不经过 Leader，所以这个副本返回了过期的值。要读到最新值，请选择 Follower Read。其他操作仍在接受检查。
-
 done-crash = 让 { $store } 宕机
 done-start = 重启了 { $store }
 done-partition = 划分了网络：{ $groups }
@@ -174,25 +171,3 @@ fact-peer-removed = 销毁了它在这个 Region 的 Peer
 fact-crashed-vote = 按计划宕机：已经投票，但选票还没有落盘
 fact-crashed-append = 按计划宕机：新条目已经落盘，但还没有确认
 fact-crashed-snapshot = 按计划宕机：快照只安装了一部分
-
-seen-started = 在任期 { $term } 启动，日志到 { $index }
-seen-down = 进程结束
-seen-voted = 在任期 { $term } 投票给 { $store }
-seen-refused = 在任期 { $term } 拒绝 { $store }
-seen-counted-yes = 得到 { $store } 的选票
-seen-counted-no = 被 { $store } 拒绝
-seen-appended = 追加条目到 { $index }
-seen-committed = 提交条目到 { $index }
-seen-membership = 有 { $voters } 个投票者
-seen-membership-joint = 进入联合共识，新投票者 { $voters } 个
-seen-transfer-ended = 结束向 { $store } 转移 Leader
-seen-read-asked = 收到 { $store } 的读请求
-seen-read-confirmed = 确认了 { $store } 在索引 { $index } 处的读请求
-seen-disk = 写入磁盘：{ $what }
-seen-disk-term = 任期 { $term }
-seen-disk-vote = 投给 { $store } 的票
-seen-disk-log = 日志到 { $index }
-seen-sent = 发给 { $store }：{ $kind }，任期 { $term }，索引 { $index }
-seen-candidate = 在任期 { $term } 发起选举
-seen-pre-candidate = 发起预投票；任期仍是 { $term }
-seen-follower = 在任期 { $term } 是 Follower

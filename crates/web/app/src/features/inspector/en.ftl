@@ -63,14 +63,6 @@ progress-silent = no reply, { $seconds } s
 progress-unknown = unknown
 progress-behind = { $count } behind
 progress-quorum = quorum { $quorum } of { $voters }
-progress-none = { $store } is stalled
-progress-peer = { $store } is a member of { $region } but has had no peer for { $seconds } s.
-progress-snapshot = { $region } on { $store } has waited { $seconds } s for a snapshot.
-progress-snapshot-sent = { $region } on { $store } has waited { $seconds } s for a snapshot. { $snapshots ->
-    [one] The leader has sent one, and { $store } has not used it.
-   *[other] The leader has sent { $snapshots }, and { $store } has not used them.
-}
-progress-entries = { $region } on { $store } has not received committed entries for { $seconds } s.
 
 vote-self = self
 vote-granted = granted

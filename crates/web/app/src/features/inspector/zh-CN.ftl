@@ -63,11 +63,6 @@ progress-silent = { $seconds } 秒无响应
 progress-unknown = 未知
 progress-behind = 落后 { $count } 条
 progress-quorum = 多数派 { $quorum }/{ $voters }
-progress-none = { $store } 没有进展
-progress-peer = { $store } 是 { $region } 的成员，但 { $seconds } 秒以来还没有 Peer。
-progress-snapshot = { $store } 上的 { $region } 已等待快照 { $seconds } 秒。
-progress-snapshot-sent = { $store } 上的 { $region } 已等待快照 { $seconds } 秒。Leader 已发送 { $snapshots } 次，但 { $store } 没有使用。
-progress-entries = { $store } 上的 { $region } 已经 { $seconds } 秒没有收到已提交的条目。
 
 vote-self = 自己
 vote-granted = 同意

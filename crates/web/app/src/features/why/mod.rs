@@ -1,18 +1,28 @@
-//! The why.
+//! *Why?*: the chain of events that led to a state or an action.
 
+mod cause;
+mod dialog;
+
+use app_logic::features::playback::PastMsg;
+use types::frame::WhyTopic;
 use yew::prelude::*;
 
-#[function_component]
-pub fn WhyDialog() -> Html {
-    Html::default()
-}
+pub use self::{cause::Cause, dialog::WhyDialog};
+use crate::hooks::{use_dispatch, use_translation};
 
 #[derive(Properties, PartialEq)]
 pub struct WhyButtonProps {
-    pub topic: types::frame::WhyTopic,
+    pub topic: WhyTopic,
 }
 
 #[function_component]
-pub fn WhyButton(_: &WhyButtonProps) -> Html {
-    Html::default()
+pub fn WhyButton(props: &WhyButtonProps) -> Html {
+    let t = use_translation();
+    let dispatch = use_dispatch();
+    html! {
+        <button type="button" class="why-button" data-testid="why-this"
+            aria-haspopup="dialog" onclick={dispatch.on(PastMsg::WhyTopic(props.topic))}>
+            { t.t("why-ask") }
+        </button>
+    }
 }

@@ -44,17 +44,12 @@ impl Model {
 mod tests {
     use types::{
         frame::ProcessStatus,
-        id::{ClientId, RegionId, StoreId},
-        recovery::{Outage, RecoveryFrame, RecoveryReport, Writes},
-        store,
-        store::{Request, RequestId},
+        id::{RegionId, StoreId},
+        recovery::{Outage, RecoveryFrame},
     };
 
     use super::*;
-    use crate::{
-        Event, Overlay, commands::tests::open_page, fixtures::frame, model::page::PageMsg,
-        text::english,
-    };
+    use crate::{Overlay, commands::tests::open_page, fixtures::frame, text::english};
 
     const R1: RegionId = RegionId::new(1);
     const S1: StoreId = StoreId::new(1);
@@ -115,25 +110,5 @@ mod tests {
         assert!(describe(true).contains("cannot recover by itself"));
         assert!(describe(true).contains("S1, S2"));
         assert!(describe(false).contains("Restart"));
-    }
-
-    #[test]
-    fn report_counts_unlisted_writes_until_dismissed() {
-        let request = Request {
-            id: RequestId { client: ClientId::new(1), seq: 1 },
-            region: R1,
-            epoch: store::RegionEpoch::default(),
-            command: store::Command::put("k", "v"),
-            session: None,
-        };
-        let lost = Writes { count: 30, listed: vec![request] };
-        let reports = vec![RecoveryReport { lost, rival: Some(S2), ..RecoveryReport::default() }];
-        let mut state = page(RecoveryFrame { reports, ..RecoveryFrame::default() });
-        let shown = text(&state.recovery_texts()[0]);
-        for part in ["lost: 30", "put k = v", "29", "Split brain", "may be incomplete"] {
-            assert!(shown.contains(part), "{part}: {shown}");
-        }
-        state.update(Event::Msg(PageMsg::DismissRecovery.into()), 0.0);
-        assert!(state.recovery_texts().is_empty());
     }
 }

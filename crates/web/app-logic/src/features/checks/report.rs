@@ -1,0 +1,302 @@
+//! The *Checks* tab as plain data.
+
+use types::{
+    event::EventId,
+    frame::{Frame, Incident, IncidentKind},
+    id::StoreId,
+    time::VirtualTime,
+    verdict::{Cause, HistoryCheck, HistoryVerdict, NonLinearizable, TraceStep, Violation},
+};
+
+use super::{
+    checked_frame,
+    damage::{IncidentView, RecoveryView, WriteList},
+    verdicts,
+};
+use crate::{
+    Model,
+    cluster::stalls::{Need, Stall},
+    features::{
+        bugs::injected_bugs,
+        events::{
+            Author, EventView,
+            feed::{Line, What},
+        },
+    },
+    text::{
+        Arg, Message,
+        format::{display_key, group_digits},
+    },
+};
+
+/// The maximum number of steps that are shown of a checker's trace.
+const MAX_TRACE_STEPS: usize = 60;
+
+/// The findings of the checks, and the damage that explains their exceptions.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct Report {
+    pub witness: Option<WitnessView>,
+    /// Newest first.
+    pub recoveries: Vec<RecoveryView>,
+    pub lost_operations: Option<WriteList>,
+    /// Newest first.
+    pub incidents: Vec<IncidentView>,
+    pub stall: Option<StallView>,
+}
+
+/// What the two checks have covered.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Coverage {
+    pub invariants: Message,
+    pub history: Message,
+    pub history_note: &'static str,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct ViolationView {
+    /// The locale key of the invariant.
+    pub name: &'static str,
+    pub at: VirtualTime,
+    /// The event to seek to, unless it is shown already.
+    pub hidden_event: Option<EventId>,
+    pub summary: Message,
+    pub injected_bug: Option<Message>,
+    /// The events that led to the violation, which is the last one.
+    pub causes: Vec<Step>,
+    /// Whether the violation has ended the checks of the live cluster.
+    pub is_live: bool,
+    pub is_paused: bool,
+    pub fields: Vec<Field>,
+    pub trace: Vec<Step>,
+    pub trace_note: Message,
+}
+
+/// One event in a chain of events.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Step {
+    pub actor: Arg,
+    pub text: Message,
+    pub at: VirtualTime,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Field {
+    pub id: &'static str,
+    /// The locale key of the field's name.
+    pub label: &'static str,
+    pub value: String,
+}
+
+/// An operation whose result no order of the operations explains.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct WitnessView {
+    /// Whether the user gave up linearizability with a stale read.
+    pub is_requested: bool,
+    pub fields: Vec<Field>,
+    pub operation: String,
+    /// The end of a valid order of the other operations.
+    pub order: Vec<String>,
+    /// The number of operations before `order`.
+    pub earlier: u64,
+}
+
+/// A replica that does not catch up, although no fault blocks it.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct StallView {
+    /// The untranslated name of what the replica waits for.
+    pub need: &'static str,
+    pub text: Message,
+}
+
+impl Report {
+    #[must_use]
+    pub fn new(model: &Model) -> Self {
+        let Some(frame) = checked_frame(model) else {
+            return Self::default();
+        };
+        let witness = frame.checks.history.witness();
+        let violation = model.session.violation.as_deref();
+        let has_details = |incident: &Incident| match &incident.kind {
+            IncidentKind::Violation { .. } => {
+                violation.is_some_and(|violation| violation.moment == incident.moment)
+            }
+            IncidentKind::NotLinearizable { key, cause } => witness
+                .is_some_and(|(shown, shown_cause)| shown.key == key && shown_cause == *cause),
+            IncidentKind::Wipe { .. } | IncidentKind::BugInjected { .. } => false,
+        };
+        let incidents = frame.damage.incidents.iter().rev();
+        let stall = model.session.history.stalls.longest_stall(frame.now);
+        Self {
+            witness: witness.map(|(witness, cause)| WitnessView::new(witness, cause)),
+            recoveries: frame.recovery.reports.iter().rev().map(RecoveryView::new).collect(),
+            lost_operations: WriteList::of_lost_operations(frame),
+            incidents: incidents
+                .filter(|incident| !has_details(incident))
+                .map(IncidentView::new)
+                .collect(),
+            stall: stall
+                .filter(|_| !model.session.shows_recording())
+                .map(|stall| StallView::new(stall, frame.now)),
+        }
+    }
+}
+
+impl Coverage {
+    /// Returns `None` for a recording, which is not checked while it plays.
+    #[must_use]
+    pub fn new(model: &Model) -> Option<Self> {
+        let frame = checked_frame(model).filter(|_| !model.session.shows_recording())?;
+        let checks = &frame.checks;
+        let key = if checks.broken.is_some() { "checks-stopped" } else { "checks-hold" };
+        Some(Self {
+            invariants: Message::new(key).with("count", Arg::Count(checks.checked)),
+            history: describe_history(&checks.history, !frame.recovery.reports.is_empty()),
+            history_note: match checks.history.verdict {
+                HistoryVerdict::Undecided { .. } => "history-undecided-explained",
+                HistoryVerdict::Unchecked => "history-unwatched-explained",
+                HistoryVerdict::Linearizable | HistoryVerdict::Broken(_) => "history-explained",
+            },
+        })
+    }
+}
+
+fn describe_history(check: &HistoryCheck, is_recovered: bool) -> Message {
+    let count = |key, count| Message::new(key).with("count", Arg::Count(count));
+    match &check.verdict {
+        HistoryVerdict::Linearizable if check.attributed.is_some() => {
+            Message::new("history-attributed")
+        }
+        HistoryVerdict::Linearizable if check.behind > 0 => count("history-behind", check.behind),
+        HistoryVerdict::Linearizable if check.checked == 0 => Message::new("history-none"),
+        HistoryVerdict::Linearizable if is_recovered => count("history-recovered", check.checked),
+        HistoryVerdict::Linearizable => count("history-yes", check.checked),
+        HistoryVerdict::Undecided { cf, key } => {
+            Message::new("history-undecided").with("key", display_key(*cf, key))
+        }
+        HistoryVerdict::Broken(_) => Message::new("history-no"),
+        HistoryVerdict::Unchecked => Message::new("history-unwatched"),
+    }
+}
+
+impl ViolationView {
+    #[must_use]
+    pub fn new(model: &Model) -> Option<Self> {
+        let frame = checked_frame(model)?;
+        let violation = model.session.violation.as_deref()?;
+        let store = frame.stores.iter().find(|store| store.id == violation.store);
+        let trace = &violation.trace[violation.trace.len().saturating_sub(MAX_TRACE_STEPS)..];
+        Some(Self {
+            name: verdicts::invariant_key(violation.invariant),
+            at: violation.moment.at,
+            hidden_event: model
+                .session
+                .visible_violation()
+                .is_none()
+                .then_some(violation.moment.event),
+            summary: verdicts::describe_violation(
+                violation,
+                model.replica_count_at_violation(),
+                model.other_leader_in_violation_term(),
+            ),
+            injected_bug: store.and_then(|store| store.rules_in_force.as_ref()).map(|name| {
+                Message::new("verdict-culprit")
+                    .with("store", violation.store.to_string())
+                    .with("rule", injected_bugs::title(name))
+            }),
+            causes: causes(model, frame, violation),
+            is_live: model.session.past.is_none(),
+            is_paused: !model.session.is_running(),
+            fields: violation_fields(violation),
+            trace: trace.iter().map(|step| Step::of_trace(step, frame)).collect(),
+            trace_note: Message::new("verdict-steps-shown")
+                .with("shown", trace.len().to_string())
+                .with("all", violation.trace.len().to_string()),
+        })
+    }
+}
+
+fn causes(model: &Model, frame: &Frame, violation: &Violation) -> Vec<Step> {
+    let lines = model.violation_causes();
+    let is_violation = |line: &&Line| {
+        matches!(&line.what, What::Fact(fact)
+            if fact.store == violation.store && fact.at == violation.moment.at)
+    };
+    let last = violation.trace.last().filter(|_| !lines.last().is_some_and(is_violation));
+    lines
+        .iter()
+        .map(|line| {
+            let EventView { author, text, .. } = EventView::new(model, frame, line);
+            Step { actor: author_name(author), text, at: line.latest_event_time() }
+        })
+        .chain(last.map(|step| Step::of_trace(step, frame)))
+        .collect()
+}
+
+fn author_name(author: Author) -> Arg {
+    match author {
+        Author::Store(store) | Author::LateStore(store) => store_name(store),
+        Author::User => Message::new("feed-you").into(),
+        Author::Script | Author::Page => Message::new("feed-someone").into(),
+    }
+}
+
+fn store_name(store: StoreId) -> Arg {
+    store.to_string().into()
+}
+
+fn violation_fields(violation: &Violation) -> Vec<Field> {
+    let invariant = violation.invariant;
+    let label = format!("{}{}", invariant.label_prefix(), invariant.number());
+    vec![
+        Field { id: "invariant", label: "verdict-invariant", value: label },
+        Field { id: "store", label: "verdict-who", value: violation.store.to_string() },
+        Field { id: "region", label: "verdict-region", value: violation.region.to_string() },
+        Field { id: "term", label: "verdict-term", value: violation.term.get().to_string() },
+        Field { id: "index", label: "verdict-index", value: violation.index.to_string() },
+        Field { id: "event", label: "verdict-event", value: violation.moment.event.to_string() },
+    ]
+}
+
+impl Step {
+    fn of_trace(step: &TraceStep, frame: &Frame) -> Self {
+        Self {
+            actor: store_name(step.store),
+            text: verdicts::describe_trace_event(&step.seen, &frame.region),
+            at: step.moment.at,
+        }
+    }
+}
+
+impl WitnessView {
+    fn new(witness: &NonLinearizable, cause: Option<Cause>) -> Self {
+        let key = display_key(witness.cf, &witness.key);
+        let client = witness.operation.client.to_string();
+        Self {
+            is_requested: cause.is_some(),
+            fields: vec![
+                Field { id: "key", label: "verdict-key", value: key },
+                Field { id: "client", label: "verdict-client", value: client },
+            ],
+            operation: verdicts::format_operation(&witness.operation),
+            order: witness.prefix.iter().map(verdicts::format_operation).collect(),
+            earlier: witness.earlier,
+        }
+    }
+}
+
+impl StallView {
+    fn new(stall: &Stall, now: VirtualTime) -> Self {
+        let (need, key) = match stall.need {
+            Need::Peer => ("peer", "progress-peer"),
+            Need::Snapshot if stall.snapshots > 0 => ("snapshot", "progress-snapshot-sent"),
+            Need::Snapshot => ("snapshot", "progress-snapshot"),
+            Need::Entries => ("entries", "progress-entries"),
+        };
+        let text = Message::new(key)
+            .with("region", stall.region.to_string())
+            .with("store", stall.store.to_string())
+            .with("seconds", group_digits(now.since(stall.since) / 1_000_000))
+            .with("snapshots", Arg::Count(stall.snapshots.into()));
+        Self { need, text }
+    }
+}

@@ -1,0 +1,172 @@
+//! The one-line result of all checks. It never says that they pass without naming an exception.
+
+use types::{
+    frame::{Frame, IncidentKind},
+    verdict::{HistoryVerdict, Invariant},
+};
+
+use super::{checked_frame, verdicts};
+use crate::{
+    Model,
+    text::{Arg, Message},
+};
+
+/// How much attention a result needs.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, strum::IntoStaticStr)]
+#[strum(serialize_all = "kebab-case")]
+pub enum Severity {
+    Pass,
+    /// Raft has not failed, but the user has given up a guarantee, or a check is incomplete.
+    Exception,
+    Violation,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Status {
+    pub severity: Severity,
+    pub label: Message,
+    /// The untranslated results of the invariant checks and of the history check.
+    pub invariants: &'static str,
+    pub history: &'static str,
+}
+
+impl Status {
+    /// Returns `None` if nothing is known, as for a recording without findings.
+    #[must_use]
+    pub fn new(model: &Model) -> Option<Self> {
+        let frame = checked_frame(model)?;
+        let shown = model.session.violation.as_ref().map(|violation| violation.invariant);
+        let broken = frame.checks.broken.map(|broken| broken.invariant).or(shown);
+        let (severity, label) = if let Some(label) = violation_label(frame, broken) {
+            (Severity::Violation, label)
+        } else if let Some(label) = damage_label(frame) {
+            (Severity::Exception, label)
+        } else if model.session.shows_recording() {
+            return None;
+        } else if let Some(label) = exception_label(model, frame) {
+            (Severity::Exception, label)
+        } else {
+            (Severity::Pass, Message::new("checks-pass"))
+        };
+        let invariants = match broken {
+            Some(_) => "broken",
+            None if frame.checks.checked == 0 => "begin",
+            None => "hold",
+        };
+        let history = verdicts::history_verdict_name(&frame.checks.history.verdict);
+        Some(Self { severity, label, invariants, history })
+    }
+}
+
+fn violation_label(frame: &Frame, broken: Option<Invariant>) -> Option<Message> {
+    let earlier = frame.damage.incidents.iter().rev().find_map(|incident| match incident.kind {
+        IncidentKind::Violation { invariant, .. } => Some(invariant),
+        IncidentKind::NotLinearizable { cause: None, .. } => Some(Invariant::Linearizable),
+        _ => None,
+    });
+    let is_history_broken = matches!(frame.checks.history.verdict, HistoryVerdict::Broken(_));
+    Some(match broken.or(is_history_broken.then_some(Invariant::Linearizable)).or(earlier)? {
+        Invariant::Linearizable => Message::new("history-no"),
+        invariant => Message::new("checks-broken")
+            .with("name", Message::new(verdicts::invariant_key(invariant))),
+    })
+}
+
+/// The worst of the damage that the user has asked for.
+fn damage_label(frame: &Frame) -> Option<Message> {
+    let reports = &frame.recovery.reports;
+    let counted: u64 = reports.iter().map(|report| report.lost.count).sum();
+    // A report does not count the writes from before a reload.
+    let lost = counted.max(frame.damage.lost_operations.len() as u64);
+    let has_stale_read = frame.checks.history.attributed.is_some()
+        || has_incident(frame, |kind| matches!(kind, IncidentKind::NotLinearizable { .. }));
+    // A reload can come between a recovery and its report.
+    let is_recovered =
+        !reports.is_empty() || frame.regions.iter().any(|shown| shown.region.epoch.generation > 0);
+    if reports.iter().any(|report| report.rival.is_some()) {
+        Some(Message::new("checks-split-brain"))
+    } else if lost > 0 {
+        Some(Message::new("checks-lost").with("count", Arg::Count(lost)))
+    } else if is_recovered {
+        Some(Message::new("checks-recovered"))
+    } else {
+        has_stale_read.then(|| Message::new("checks-stale-read"))
+    }
+}
+
+/// What limits the meaning of checks that pass.
+fn exception_label(model: &Model, frame: &Frame) -> Option<Message> {
+    if let Some(stall) = model.session.history.stalls.longest_stall(frame.now) {
+        return Some(Message::new("progress-none").with("store", stall.store.to_string()));
+    }
+    let key = match frame.checks.history.verdict {
+        HistoryVerdict::Unchecked => "history-unwatched",
+        HistoryVerdict::Undecided { .. } => "checks-undecided",
+        _ if frame.stores.iter().any(|store| store.rules.is_some()) => "checks-pass-with-bug",
+        _ if has_incident(frame, |kind| matches!(kind, IncidentKind::Wipe { .. })) => {
+            "checks-pass-with-wipe"
+        }
+        _ => return None,
+    };
+    Some(Message::new(key))
+}
+
+fn has_incident(frame: &Frame, is_wanted: impl Fn(&IncidentKind) -> bool) -> bool {
+    frame.damage.incidents.iter().any(|incident| is_wanted(&incident.kind))
+}
+
+#[cfg(test)]
+mod tests {
+    use types::{
+        action::{Identity, OperationId},
+        frame::Incident,
+        id::StoreId,
+        recovery::RecoveryReport,
+        verdict::{Cause, Moment},
+    };
+
+    use super::*;
+    use crate::{commands::tests::open_page, fixtures::frame};
+
+    fn status_after(change: impl FnOnce(&mut Frame)) -> (Severity, Message) {
+        let mut frame = frame(0);
+        change(&mut frame);
+        let status = Status::new(&open_page(frame)).expect("the cluster is live");
+        (status.severity, status.label)
+    }
+
+    fn status_after_incident(kind: IncidentKind) -> (Severity, Message) {
+        status_after(|frame| {
+            frame.damage.incidents.push(Incident { moment: Moment::default(), kind });
+        })
+    }
+
+    #[test]
+    fn undamaged_cluster_passes() {
+        assert_eq!(status_after(|_| ()), (Severity::Pass, Message::new("checks-pass")));
+    }
+
+    #[test]
+    fn lost_write_counts_even_if_the_report_misses_it() {
+        let (severity, label) = status_after(|frame| {
+            frame.recovery.reports.push(RecoveryReport::default());
+            frame.damage.lost_operations.push(OperationId::new(1));
+        });
+        let expected = Message::new("checks-lost").with("count", Arg::Count(1));
+        assert_eq!((severity, label), (Severity::Exception, expected));
+    }
+
+    #[test]
+    fn incidents_from_before_a_reload_still_count() {
+        let store = StoreId::new(1);
+        let read = |cause| IncidentKind::NotLinearizable { key: "x".into(), cause };
+        for (kind, expected) in [
+            (IncidentKind::Wipe { store, identity: Identity::Kept }, Severity::Exception),
+            (read(Some(Cause::StaleRead)), Severity::Exception),
+            (read(None), Severity::Violation),
+            (IncidentKind::Violation { invariant: Invariant::Order, store }, Severity::Violation),
+        ] {
+            assert_eq!(status_after_incident(kind.clone()).0, expected, "{kind:?}");
+        }
+    }
+}

@@ -1,0 +1,200 @@
+//! The question and the answer of a *Why?* query, as text.
+
+use protocol::Goal;
+use types::{
+    action::OperationId,
+    frame::{Frame, ProcessStatus, StoreFrame, TimelineItem, WhyTopic},
+    id::StoreId,
+    raft::{LogIndex, LogPosition, RaftFact, Role, VoteVerdict},
+    time::VirtualTime,
+    view::{FIRST_TERM, FactBody},
+};
+
+use super::Why;
+use crate::{
+    Model,
+    cluster::is_alive,
+    features::glossary::describe_entry,
+    text::{Locale, Message, facts, format::truncate, variants},
+};
+
+const MAX_COMMAND_CHARS: usize = 40;
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct WhyView {
+    pub question: String,
+    pub store: Option<StoreId>,
+    /// `None` while the run is being replayed.
+    pub answer: Option<Answer>,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Answer {
+    /// Oldest first.
+    pub reasons: Vec<Reason>,
+    /// The present state of the entry, operation or store in question.
+    pub conclusion: Option<String>,
+}
+
+/// An action or an event that led to the state in question.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Reason {
+    pub actor: String,
+    pub text: String,
+    pub at: VirtualTime,
+    pub goal: Goal,
+}
+
+impl WhyView {
+    /// Returns `None` if no question is open.
+    #[must_use]
+    pub fn new(model: &Model, locale: &Locale) -> Option<Self> {
+        let why = model.findings.why.as_ref()?;
+        let frame = model.session.frame.as_deref()?;
+        let answer = why.reasons.as_ref().map(|items| Answer {
+            reasons: items.iter().map(|item| Reason::new(model, frame, locale, item)).collect(),
+            conclusion: conclusion(model, locale, why, items),
+        });
+        Some(Self {
+            question: locale.translate(&question(frame, why)),
+            store: why.store.as_ref().map(|store| store.id),
+            answer,
+        })
+    }
+}
+
+impl Reason {
+    fn new(model: &Model, frame: &Frame, locale: &Locale, item: &TimelineItem) -> Self {
+        match item {
+            TimelineItem::Fact(fact) => {
+                let event = facts::describe(fact, frame, &model.session.history.feed.peers);
+                let parts = [Some(event), compared_logs(&fact.fact.body)];
+                Self {
+                    actor: fact.store.to_string(),
+                    text: parts.iter().flatten().map(|part| locale.translate(part)).collect(),
+                    at: fact.at,
+                    goal: Goal::Event(fact.fact.cause),
+                }
+            }
+            TimelineItem::Act { at, action, .. } => {
+                let is_scripted = model.session.shows_recording() || model.shows_lesson();
+                Self {
+                    actor: locale.t(if is_scripted { "feed-someone" } else { "feed-you" }),
+                    text: locale.translate(&variants::describe_action(action)),
+                    at: *at,
+                    goal: Goal::Time(*at),
+                }
+            }
+        }
+    }
+}
+
+/// The last log positions that a voter compared before granting its vote.
+fn compared_logs(body: &FactBody) -> Option<Message> {
+    let FactBody::Raft(RaftFact::VoteDecided {
+        verdict: VoteVerdict::Granted,
+        candidate_last,
+        own_last,
+        ..
+    }) = body
+    else {
+        return None;
+    };
+    let message = Message::new("why-logs").with("theirs", candidate_last.to_string());
+    Some(message.with("own", own_last.to_string()))
+}
+
+fn question(frame: &Frame, why: &Why) -> Message {
+    let region = frame.region.id.to_string();
+    match (why.topic, &why.store) {
+        (WhyTopic::Operation(id), _) => {
+            let operation = frame.operations.iter().find(|operation| operation.id == id);
+            let command = operation.map(|operation| variants::command_text(&operation.command));
+            Message::new("why-operation")
+                .with("command", truncate(&command.unwrap_or_default(), MAX_COMMAND_CHARS))
+        }
+        (WhyTopic::NoLeader, _) => Message::new("why-nobody-leads").with("region", region),
+        (_, None) => Message::new("why-label"),
+        (topic, Some(store)) => {
+            let index = match topic {
+                WhyTopic::Entry(_, index) => index,
+                _ => LogIndex::ZERO,
+            };
+            Message::new(question_about_store(topic, store))
+                .with("store", store.id.to_string())
+                .with("term", store.term.get().to_string())
+                .with("index", index.to_string())
+                .with("region", region)
+                .with("candidate", store.vote.map(|vote| vote.to_string()).unwrap_or_default())
+        }
+    }
+}
+
+fn question_about_store(topic: WhyTopic, store: &StoreFrame) -> &'static str {
+    match (topic, store.role) {
+        (WhyTopic::Report(..), _) => "why-report",
+        (WhyTopic::Cut(_), _) => "why-cut",
+        (WhyTopic::Vote(_), _) if store.vote.is_some() => "why-vote",
+        (WhyTopic::Vote(_), _) => "why-no-vote",
+        (WhyTopic::Entry(_, index), _) if index <= store.commit => "why-committed",
+        (WhyTopic::Entry(..), _) => "why-not-committed",
+        _ if !is_alive(&store.status) => "why-down",
+        _ if store.status == ProcessStatus::Paused => "why-store-paused",
+        _ if store.peer.is_none() => "why-no-replica",
+        (_, Role::Leader) => "why-leader",
+        (_, Role::Candidate | Role::PreCandidate) => "why-candidate",
+        (_, Role::Follower) => "why-follower",
+    }
+}
+
+fn conclusion(model: &Model, locale: &Locale, why: &Why, items: &[TimelineItem]) -> Option<String> {
+    let frame = model.session.frame.as_deref()?;
+    let (store, index) = match why.topic {
+        WhyTopic::Role(_) => return Some(locale.t(role_note(frame, why.store.as_ref()?)?)),
+        WhyTopic::Entry(store, index) => (store, index),
+        WhyTopic::Operation(id) if frame.is_lost(id) => return Some(locale.t("why-lost")),
+        WhyTopic::Operation(id) => {
+            let Some((store, at)) = items.iter().rev().find_map(proposal) else {
+                return Some(locale.t(missing_entry_note(frame, id)));
+            };
+            match model.is_replacement_committed(store, at) {
+                Some(true) => return Some(locale.t("why-replaced")),
+                Some(false) => return Some(locale.t("why-overwritten")),
+                None => (store, at.index),
+            }
+        }
+        _ => return None,
+    };
+    Some(describe_entry(model, locale, &model.explain_entry(store, index)?))
+}
+
+fn role_note(frame: &Frame, store: &StoreFrame) -> Option<&'static str> {
+    match store.peer {
+        _ if !is_alive(&store.status) => None,
+        None if frame.region.peer_on(store.id).is_some() => Some("why-replica-comes"),
+        None => Some("why-no-member"),
+        Some(_) => {
+            let starts_late = !frame.settings.dialect().empty_log_at_start;
+            (starts_late && store.term == FIRST_TERM).then_some("why-first-term")
+        }
+    }
+}
+
+fn missing_entry_note(frame: &Frame, id: OperationId) -> &'static str {
+    let needs_no_entry = frame
+        .operations
+        .iter()
+        .any(|operation| operation.id == id && operation.command.consistency().is_some());
+    if needs_no_entry { "why-read-outside-log" } else { "why-not-taken" }
+}
+
+/// The leader that appended the entry, and its position, if `item` is a proposal.
+fn proposal(item: &TimelineItem) -> Option<(StoreId, LogPosition)> {
+    match item {
+        TimelineItem::Fact(fact) => match fact.fact.body {
+            FactBody::Proposed { at, .. } => Some((fact.store, at)),
+            _ => None,
+        },
+        TimelineItem::Act { .. } => None,
+    }
+}

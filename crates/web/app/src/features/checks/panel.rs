@@ -1,0 +1,62 @@
+//! The *Checks* tab.
+
+use app_logic::features::checks::{Coverage, Report, Severity};
+use yew::prelude::*;
+
+use super::{
+    damage::{Incidents, Recovery, Writes},
+    finding::Finding,
+    violation::Violation,
+    witness::Witness,
+};
+use crate::hooks::{use_selector, use_translation};
+
+/// Lists the violations, then the damage that the user asked for, then what has been checked.
+#[function_component]
+pub fn ChecksPanel() -> Html {
+    let t = use_translation();
+    let report = use_selector(Report::new);
+    html! {
+        <div class="checks" data-testid="checks">
+            <Violation />
+            if let Some(witness) = report.witness.clone() {
+                <Witness {witness} />
+            }
+            if let Some(stall) = &report.stall {
+                <Finding severity={Severity::Exception} title={t.t("checks-stalled")}>
+                    <p data-testid="check-progress" data-state={stall.need}>
+                        { t.translate(&stall.text) }
+                    </p>
+                </Finding>
+            }
+            if let Some(writes) = report.lost_operations.clone() {
+                <Writes {writes} />
+            }
+            { for report.recoveries.iter().cloned().map(|recovery| html! { <Recovery {recovery} /> }) }
+            if !report.incidents.is_empty() {
+                <Incidents incidents={report.incidents.clone()} />
+            }
+            <Totals />
+        </div>
+    }
+}
+
+/// What has been checked. The counts change with every frame, unlike the rest of the tab.
+#[function_component]
+fn Totals() -> Html {
+    let t = use_translation();
+    let coverage = use_selector(Coverage::new);
+    let Some(coverage) = &*coverage else {
+        return html! { <p class="muted">{ t.t("checks-recording") }</p> };
+    };
+    html! {
+        <dl class="checks__totals">
+            <dt>{ t.t("checks-invariants") }</dt>
+            <dd data-testid="invariants-total">{ t.translate(&coverage.invariants) }</dd>
+            <dd class="muted">{ t.t("checks-explained") }</dd>
+            <dt>{ t.t("checks-history") }</dt>
+            <dd data-testid="history-total">{ t.translate(&coverage.history) }</dd>
+            <dd class="muted">{ t.t(coverage.history_note) }</dd>
+        </dl>
+    }
+}

@@ -1,0 +1,45 @@
+//! A history that is not linearizable.
+
+use app_logic::{
+    features::checks::{Severity, WitnessView},
+    text::Arg,
+};
+use yew::prelude::*;
+
+use super::finding::{Fields, Finding};
+use crate::hooks::use_translation;
+
+#[derive(Properties, PartialEq)]
+pub(super) struct WitnessProps {
+    pub(super) witness: WitnessView,
+}
+
+/// The operation whose result cannot be explained, after a valid order of the others.
+#[function_component]
+pub(super) fn Witness(WitnessProps { witness }: &WitnessProps) -> Html {
+    let t = use_translation();
+    let (severity, kind, name, subtitle) = if witness.is_requested {
+        (Severity::Exception, "attributed", "cause-stale-read", "verdict-requested")
+    } else {
+        (Severity::Violation, "history", "invariant-linearizable", "verdict-history")
+    };
+    html! {
+        <Finding {severity} {kind} title={t.t(name)} subtitle={t.t(subtitle)} test_id="verdict">
+            <p>{ t.attribute(name, "rule") }</p>
+            <Fields fields={witness.fields.clone()} />
+            <h4 class="finding__heading">{ t.t("verdict-order") }</h4>
+            <ol class="finding__commands">
+                if witness.earlier > 0 {
+                    <li class="muted">
+                        { t.tr("verdict-order-earlier", [("count", Arg::Count(witness.earlier))]) }
+                    </li>
+                }
+                { for witness.order.iter().map(|operation| html! { <li>{ operation }</li> }) }
+            </ol>
+            <h4 class="finding__heading">{ t.t("verdict-not-placed") }</h4>
+            <p class="finding__highlight mono" data-testid="verdict-operation">
+                { &witness.operation }
+            </p>
+        </Finding>
+    }
+}
