@@ -599,10 +599,12 @@ impl Live {
 
     /// Returns the timeout for a store or a disk, in real microseconds.
     const fn io_timeout_us(&self) -> u64 {
+        // The automatic speed promises no rate, so a busy computer need not change the run.
+        let is_slowed = self.clock.is_auto() && self.clock.speed_permille() < 1_000;
         if self.is_simulated {
             // Simulated stores respond synchronously, so waiting longer cannot help.
             0
-        } else if self.conductor.event().seq == 0 || !self.clock.is_running() {
+        } else if self.conductor.event().seq == 0 || !self.clock.is_running() || is_slowed {
             PAUSED_STORE_TIMEOUT_US
         } else {
             STORE_TIMEOUT_US

@@ -63,7 +63,8 @@ impl RecoveryView {
             about_stores("recovery-tombstoned", &report.tombstoned),
         ];
         Self {
-            title: about_store("recovery-done", report.survivor).with("regions", regions.join(", ")),
+            title: about_store("recovery-done", report.survivor)
+                .with("regions", regions.join(", ")),
             split_brain: report.rival.map(|store| about_store("recovery-split-brain", store)),
             lost: WriteList::new("recovery-lost", &report.lost),
             committed: WriteList::new("recovery-committed", &report.committed),
@@ -78,8 +79,9 @@ impl WriteList {
         Self {
             title: Message::new(title).with("count", Arg::Count(writes.count)),
             commands: writes.listed.iter().map(|write| short_text(&write.command)).collect(),
-            omitted: (omitted > 0 && !writes.listed.is_empty())
-                .then(|| Message::new("recovery-writes-omitted").with("count", Arg::Count(omitted))),
+            omitted: (omitted > 0 && !writes.listed.is_empty()).then(|| {
+                Message::new("recovery-writes-omitted").with("count", Arg::Count(omitted))
+            }),
         }
     }
 
@@ -113,8 +115,10 @@ impl IncidentView {
             IncidentKind::BugInjected { store, name } => {
                 about_store("incident-bug", *store).with("rule", injected_bugs::title(name))
             }
-            IncidentKind::Violation { invariant, store } => about_store("incident-violation", *store)
-                .with("name", Message::new(invariant_key(*invariant))),
+            IncidentKind::Violation { invariant, store } => {
+                about_store("incident-violation", *store)
+                    .with("name", Message::new(invariant_key(*invariant)))
+            }
             IncidentKind::NotLinearizable { key, cause } => {
                 let text = if cause.is_some() { "incident-stale-read" } else { "incident-history" };
                 Message::new(text).with("key", display_bytes(key))

@@ -4,9 +4,7 @@ use protocol::{Goal, Run};
 
 use crate::{
     Effect, Model,
-    features::{
-        presenter::{Present, Presenter},
-    },
+    features::presenter::{Present, Presenter},
 };
 
 impl Model {
