@@ -133,8 +133,10 @@ fn place_group_label(
     };
     let width = if group.quorum.outgoing.is_some() { 196.0 } else { 124.0 };
     let sizes = [(width, LINE_HEIGHT), (72.0, LINE_HEIGHT)];
-    let near = middle.toward(layout.ring.center(), 8.0);
-    place_label(space, near, sizes, 132.0, is_acceptable)
+    // Messages travel on the tint. A small group has room outside the ring, a large one inside.
+    let inward = if longest.len() > 2 { 2.6 } else { -2.2 };
+    let near = middle.toward(layout.ring.center(), inward * layout.store_radius);
+    place_label(space, near, sizes, 156.0, is_acceptable)
 }
 
 /// The centers of `stores`, split into runs of neighbors on the ring.

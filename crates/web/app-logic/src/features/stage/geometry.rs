@@ -120,6 +120,13 @@ impl Rect {
     }
 
     #[must_use]
+    pub fn union(self, other: Self) -> Self {
+        let (left, top) = (self.left.min(other.left), self.top.min(other.top));
+        let width = self.right().max(other.right()) - left;
+        Self::new(left, top, width, self.bottom().max(other.bottom()) - top)
+    }
+
+    #[must_use]
     pub fn overlaps(self, other: Self) -> bool {
         self.left < other.right()
             && other.left < self.right()

@@ -19,7 +19,7 @@ const LOW_HEIGHT: f64 = 200.0;
 const CIRCLE_HEIGHT: f64 = 280.0;
 const MIN_STORE_RADIUS: f64 = 8.0;
 /// The widths that are tried for the labels beside the stores.
-const LABEL_WIDTHS: [f64; 3] = [160.0, 124.0, 92.0];
+const LABEL_WIDTHS: [f64; 4] = [160.0, 136.0, 112.0, 88.0];
 const LABEL_HEIGHT: f64 = 34.0;
 const ACTOR_WIDTH: f64 = 176.0;
 
@@ -116,13 +116,13 @@ impl Layout {
     /// A label on the outer side of each store, or `None` if any of them does not fit.
     fn fit_labels(&self, width: f64) -> Option<Vec<Rect>> {
         let mut space = self.free_space();
-        let distance = self.store_radius + 12.0 + width / 2.0;
+        let distance = self.store_radius + 14.0 + width / 2.0;
         self.places
             .iter()
             .map(|place| {
                 let x = if self.is_on_left(place) { -distance } else { distance };
                 let wanted = Rect::around(place.center.offset(x, 0.0), width, LABEL_HEIGHT);
-                space.take(wanted, 24.0, |_| true)
+                space.take(wanted, 24.0, |rect| (rect.left - wanted.left).abs() < 1.0)
             })
             .collect()
     }

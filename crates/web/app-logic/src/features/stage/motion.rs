@@ -13,7 +13,7 @@ use types::{
 
 use super::{
     annotations::Annotations,
-    geometry::{Point, Segment},
+    geometry::{Point, Rect, Segment},
     layout::Layout,
     playhead::Playhead,
     traffic::{ActorMessage, Fate, Flight, Glyph, Timer, Traffic, fraction},
@@ -32,7 +32,7 @@ const FLOW_MS: f64 = 450.0;
 /// How long a lost message takes to reach the point where it stops, in real milliseconds.
 const LOSS_TRAVEL_MS: f64 = 250.0;
 /// How long the cross of a lost message stays while time runs, in real milliseconds.
-const LOSS_MS: f64 = 1_000.0;
+const LOSS_MS: f64 = 1_500.0;
 /// How long a timer's ring swells after a reset, in real milliseconds.
 const PULSE_MS: f64 = 300.0;
 const TRAIL_LENGTH: f64 = 48.0;
@@ -74,6 +74,21 @@ pub struct Picture {
     pub flows: Vec<FlowLine>,
     pub dots: Vec<Dot>,
     pub rings: Vec<TimerRing>,
+}
+
+impl Picture {
+    /// A rectangle that contains everything in the picture.
+    #[must_use]
+    pub fn bounds(&self, layout: &Layout) -> Rect {
+        let dots = self.dots.iter().flat_map(|dot| [dot.center, dot.tail]);
+        let flows = self.flows.iter().flat_map(|flow| [flow.path.from, flow.path.to]);
+        let rings = self.rings.iter().map(|ring| ring.center);
+        dots.chain(flows)
+            .chain(rings)
+            .map(|point| Rect::around(point, 0.0, 0.0))
+            .reduce(Rect::union)
+            .map_or_else(Rect::default, |rect| rect.grown(layout.store_radius + 5.0))
+    }
 }
 
 #[derive(Debug)]

@@ -9,6 +9,7 @@ use crate::hooks::use_translation;
 pub(super) struct LegendProps {
     pub traffic: Rc<Traffic>,
     pub rect: Rect,
+    pub is_hidden: bool,
 }
 
 /// Explains the election timer, and each kind of message once the first one has appeared.
@@ -20,6 +21,9 @@ pub(super) fn Legend(props: &LegendProps) -> Html {
         Fate::Lost { .. } => Glyph::Lost,
         Fate::InFlight | Fate::Blocked | Fate::Arrived => Glyph::of(&flight.message),
     }));
+    if props.is_hidden {
+        return Html::default();
+    }
     let glyphs = seen.borrow().clone();
     html! {
         <ul class="legend" style={props.rect.style()} aria-label={t.t("legend-title")}>

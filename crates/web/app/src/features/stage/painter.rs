@@ -6,7 +6,7 @@ use std::{
     rc::Rc,
 };
 
-use app_logic::features::stage::{Dot, FlowLine, Glyph, Layout, Picture, Point, TimerRing};
+use app_logic::features::stage::{Dot, FlowLine, Glyph, Layout, Picture, Point, Rect, TimerRing};
 use types::raft::Term;
 use wasm_bindgen::JsCast;
 use web_sys::{CanvasRenderingContext2d, HtmlCanvasElement, Path2d};
@@ -51,6 +51,8 @@ pub(super) struct Painter {
     layout: Rc<Layout>,
     palette: Palette,
     glyphs: BTreeMap<Glyph, Path2d>,
+    /// The area of the previous picture.
+    painted: Rect,
 }
 
 impl Painter {
@@ -65,7 +67,7 @@ impl Painter {
         context.set_line_cap("round");
         context.set_line_join("round");
         let palette = Palette::of(&canvas)?;
-        Some(Self { canvas, context, layout: Rc::clone(layout), palette, glyphs: BTreeMap::new() })
+        Some(Self { canvas, context, layout: Rc::clone(layout), palette, glyphs: BTreeMap::new(), painted: Rect::default() })
     }
 
     pub(super) fn layout(&self) -> &Layout {
@@ -79,8 +81,10 @@ impl Painter {
     }
 
     pub(super) fn paint(&mut self, picture: &Picture, real_ms: f64) {
-        let bounds = self.layout.bounds;
-        self.context.clear_rect(0.0, 0.0, bounds.width, bounds.height);
+        // Without a GPU, the cost of a frame grows with the area that changes.
+        let Rect { left, top, width, height } = self.painted;
+        self.context.clear_rect(left, top, width, height);
+        self.painted = picture.bounds(&self.layout);
         picture.flows.iter().for_each(|flow| self.paint_flow(flow, real_ms));
         picture.rings.iter().for_each(|ring| self.paint_ring(ring));
         picture.dots.iter().for_each(|dot| self.paint_dot(dot));

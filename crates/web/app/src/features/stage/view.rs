@@ -24,6 +24,8 @@ use crate::hooks::{use_element_size, use_translation};
 
 /// Stores with a smaller radius, in pixels, have room only for their name.
 const ROOMY_RADIUS: f64 = 26.0;
+/// A narrower stage has no legend.
+const LEGEND_WIDTH: f64 = 480.0;
 
 #[derive(Properties, PartialEq)]
 pub struct StageViewProps {
@@ -91,9 +93,9 @@ pub fn StageView(props: &StageViewProps) -> Html {
                     <RestingMessages layout={&layout} annotations={&annotations}
                         traffic={&scene.traffic} selected={selection.message}
                         onaction={&onaction} />
-                    if !layout.has_actors_in_footer() {
-                        <Legend traffic={&scene.traffic} rect={layout.footer} />
-                    }
+                }
+                if !layout.has_actors_in_footer() && layout.footer.width >= LEGEND_WIDTH {
+                    <Legend traffic={&scene.traffic} rect={layout.footer} is_hidden={has_prompt} />
                 }
             </div>
         </section>
