@@ -2,9 +2,8 @@
 //! tests cover the buttons, menu entries and shortcuts.
 
 use anyhow::{Result, ensure};
-use tests::harness::{Page, TIMEOUT, by, run_parallel, until};
-use types::frame::ProcessStatus;
-use types::id::StoreId;
+use tests::harness::{by, run_parallel};
+use types::{frame::ProcessStatus, id::StoreId};
 
 use crate::rows::{click_store_menu, find_follower, wait_for_empty_disk};
 
@@ -13,7 +12,7 @@ async fn reset_deletes_all_keys() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.page("").await?;
         page.put("key", "1").await?;
-        page.click(&by("cluster-menu")).await?;
+        page.click(&by("settings-open")).await?;
         page.click(&by("menu-reset")).await?;
         page.click(&by("confirm-yes")).await?;
         page.wait_for_frame("the cluster is reset", |frame| {

@@ -1,7 +1,8 @@
 //! Tests of keyboard focus, and of shortcuts after a click.
 
-use anyhow::Result;
+use anyhow::{Result, ensure};
 use tests::harness::{Page, TIMEOUT, by, run_parallel, until};
+use types::{frame::{Frame, ProcessStatus}, id::StoreId};
 
 use crate::rows::press;
 
@@ -10,6 +11,7 @@ const ENTER: &str = "\u{e007}";
 const ESCAPE: &str = "\u{e00c}";
 const TAB: &str = "\u{e004}";
 const ARROW_LEFT: &str = "\u{e012}";
+const ARROW_RIGHT: &str = "\u{e014}";
 
 /// Waits until the element with the test ID `expected` is focused. Pass `BODY` to wait until no
 /// element is focused.
@@ -34,11 +36,11 @@ async fn space_key_pauses_instead_of_pressing_last_clicked_button() -> Result<()
     run_parallel(|fixture| async move {
         let page = fixture.page("").await?;
         page.wait_for_leader().await?;
-        page.click(&by("speed-500")).await?;
+        page.click(&by("do-write")).await?;
         wait_for_focus(&page, "BODY").await?;
         press(&page, " ").await?;
-        let paused = |frame: &types::frame::Frame| {
-            (!frame.pace.running && frame.pace.requested_permille == 500).then_some(())
+        let paused = |frame: &Frame| {
+            (!frame.pace.running && frame.operations.len() == 1).then_some(())
         };
         page.wait_for_frame("the simulation is paused", paused).await
     })
@@ -49,39 +51,65 @@ async fn space_key_pauses_instead_of_pressing_last_clicked_button() -> Result<()
 async fn dialog_traps_and_restores_focus() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.page("").await?;
-        focus_element(&page, "settings-open").await?;
+        focus_element(&page, "lessons-open").await?;
         press(&page, ENTER).await?;
-        wait_for_focus(&page, "dialog").await?;
+        page.find(&by("dialog-close")).await?;
         press(&page, TAB).await?;
         wait_for_focus(&page, "dialog-close").await?;
-        // Pressing Tab on the dialog's last button wraps the focus around to its first button.
-        let focus_last = "const all = [...document.querySelectorAll('.dialog button')];
-            all[all.length - 1].focus();";
-        let _: serde_json::Value = page.eval(focus_last, &[]).await?;
-        press(&page, TAB).await?;
-        wait_for_focus(&page, "dialog-close").await?;
+        let steal_focus = "const button = document.querySelector('[data-testid=lessons-open]');
+            button.focus();
+            return document.activeElement === button;";
+        ensure!(!page.eval::<bool>(steal_focus, &[]).await?, "the page behind takes the focus");
         press(&page, ESCAPE).await?;
-        wait_for_focus(&page, "settings-open").await
+        wait_for_focus(&page, "lessons-open").await
     })
     .await
 }
 
 #[tokio::test]
-async fn arrow_keys_select_speeds_and_tabs() -> Result<()> {
+async fn arrow_keys_select_tabs() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.page("").await?;
         page.wait_for_leader().await?;
-        focus_element(&page, "speed-1000").await?;
-        press(&page, ARROW_LEFT).await?;
-        wait_for_focus(&page, "speed-500").await?;
-        let slower =
-            |frame: &types::frame::Frame| (frame.pace.requested_permille == 500).then_some(());
-        page.wait_for_frame("the speed is 0.5x", slower).await?;
-        focus_element(&page, "tab-raft").await?;
+        page.click(&by("tab-disk")).await?;
+        focus_element(&page, "tab-disk").await?;
         press(&page, ARROW_LEFT).await?;
         wait_for_focus(&page, "tab-store").await?;
-        page.find(&by("inspector").inside("inspector-rules")).await?;
-        Ok(())
+        page.find(&by("section-raft")).await.map(drop)
+    })
+    .await
+}
+
+#[tokio::test]
+async fn enter_isolates_offered_store_and_returns_focus() -> Result<()> {
+    run_parallel(|fixture| async move {
+        let page = fixture.page("").await?;
+        let leader = page.wait_for_leader().await?.id;
+        focus_element(&page, "do-partition").await?;
+        press(&page, ENTER).await?;
+        wait_for_focus(&page, "partition-apply").await?;
+        press(&page, ENTER).await?;
+        let is_isolated = |frame: &Frame| frame.cut.contains(&vec![leader]).then_some(());
+        page.wait_for_frame("the leader is isolated", is_isolated).await?;
+        wait_for_focus(&page, "do-heal").await
+    })
+    .await
+}
+
+#[tokio::test]
+async fn store_menu_opens_by_keyboard() -> Result<()> {
+    run_parallel(|fixture| async move {
+        let page = fixture.page("").await?;
+        page.wait_for_leader().await?;
+        focus_element(&page, "store").await?;
+        for key in [ARROW_RIGHT, ENTER] {
+            press(&page, key).await?;
+        }
+        press(&page, TAB).await?;
+        wait_for_focus(&page, "store-menu").await?;
+        press(&page, ENTER).await?;
+        page.click(&by("menu-crash")).await?;
+        page.wait_for_state(StoreId::new(2), &ProcessStatus::Crashed).await.map(drop)
     })
     .await
 }

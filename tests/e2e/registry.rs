@@ -196,7 +196,7 @@ async fn commands_work_by_touch_on_phone() -> Result<()> {
         let store = find_follower(page).await?;
         page.pause().await?;
         resize_window(page, (390, 844)).await?;
-        page.wait_for_data(&by("app"), "layout", "mobile").await?;
+        page.find(&by("navigation-menu")).await?;
         let run_command = async |command| {
             tap(page, &by("search-open")).await?;
             tap(page, &search_command(page, command).await?).await

@@ -461,7 +461,7 @@ mod tests {
     fn stale_answer_is_ignored() {
         let mut state = page_with_open_cluster();
         search(&mut state, "request timeout");
-        let old = state.dialogs.finder.answer.clone().expect("answer should be set");
+        let old = state.dialogs.finder.answer.as_deref().cloned().expect("answer should be set");
         dispatch(&mut state, Msg::Finder(FinderMsg::Query("something else".to_owned())));
         state.update(Event::Finder(Ok(old)), 0.0);
         assert!(state.dialogs.finder.is_query_pending());

@@ -1,7 +1,7 @@
 //! The one component that draws outside of Yew: messages and election timers move at the display's
 //! refresh rate, while frames arrive only about ten times per second.
 
-use std::{cell::RefCell, rc::Rc};
+use std::{cell::{Cell, RefCell}, rc::Rc};
 
 use app_logic::{
     Msg,
@@ -77,6 +77,28 @@ pub(super) fn MotionCanvas(props: &MotionCanvasProps) -> Html {
     }
 
     html! { <canvas ref={canvas} class="stage__layer stage__canvas" aria-hidden="true" /> }
+}
+
+/// Selects the message that was under the pointer when the click began, as it has moved since.
+fn listen_for_clicks(
+    stage: &Element,
+    animation: Rc<RefCell<Animation>>,
+    onaction: Callback<Msg>,
+) -> [EventListener; 2] {
+    let pressed = Rc::new(Cell::new(None));
+    let press = {
+        let (element, pressed) = (stage.clone(), pressed.clone());
+        EventListener::new(stage, "pointerdown", move |event| {
+            let point = pointer_position(event.unchecked_ref(), &element);
+            pressed.set(animation.borrow().moving_message_at(point));
+        })
+    };
+    let click = EventListener::new(stage, "click", move |_| {
+        if let Some(key) = pressed.take() {
+            onaction.emit(MessageMsg::Select(key).into());
+        }
+    });
+    [press, click]
 }
 
 #[derive(Default)]

@@ -45,9 +45,11 @@ pub(super) fn Stores(props: &StoresProps) -> Html {
     let t = use_translation();
     let prompt = selection.prompt.as_ref();
     let tool = prompt.map_or(Tool::Select, |prompt| prompt.tool);
-    let tab_stop = stores
-        .iter()
-        .find(|store| Some(store.id) == selection.store)
+    let focused = use_state_eq(|| None);
+    let onfocus = use_callback(focused.setter(), |store, focused| focused.set(Some(store)));
+    let tab_stop = [*focused, selection.store]
+        .into_iter()
+        .find_map(|id| stores.iter().find(|store| Some(store.id) == id))
         .or(stores.first())
         .map(|store| store.id);
 
@@ -59,7 +61,7 @@ pub(super) fn Stores(props: &StoresProps) -> Html {
         html! {
             <StoreButton key={store.id.get()} store={store.clone()} rect={layout.store_rect(place)}
                 {tool} {is_pressed} is_tab_stop={tab_stop == Some(store.id)} onaction={onaction}
-                refusal={prompt.and_then(|prompt| prompt.refusal(store.id))} />
+                refusal={prompt.and_then(|prompt| prompt.refusal(store.id))} onfocus={&onfocus} />
         }
     });
     let labels = stores.iter().zip(&layout.places).filter_map(|(store, place)| {
@@ -111,6 +113,7 @@ struct StoreButtonProps {
     is_tab_stop: bool,
     /// Why the active tool does not apply to this store.
     refusal: Option<DisabledReason>,
+    onfocus: Callback<StoreId>,
     onaction: Callback<Msg>,
 }
 

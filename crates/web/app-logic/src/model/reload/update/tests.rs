@@ -143,7 +143,7 @@ fn invalid_saved_state_is_rejected_or_clamped() {
 #[test]
 fn lesson_step_is_kept_in_the_url() {
     let mut state = with_lesson_step(StepState::Reading);
-    let mut view = state.lessons.open.clone().expect("a lesson");
+    let mut view = Box::new(state.lessons.open.as_deref().expect("a lesson").clone());
     view.step = 2;
     let effects = state.update(Event::Lesson(FromLesson::Show(view)), 0.0);
     let url = "?cluster=default&lesson=partition&step=3".to_owned();
