@@ -2,7 +2,10 @@
 
 use anyhow::{Result, ensure};
 use tests::harness::{Page, TIMEOUT, by, run_parallel, until};
-use types::{frame::{Frame, ProcessStatus}, id::StoreId};
+use types::{
+    frame::{Frame, ProcessStatus},
+    id::StoreId,
+};
 
 use crate::rows::press;
 
@@ -39,9 +42,8 @@ async fn space_key_pauses_instead_of_pressing_last_clicked_button() -> Result<()
         page.click(&by("do-write")).await?;
         wait_for_focus(&page, "BODY").await?;
         press(&page, " ").await?;
-        let paused = |frame: &Frame| {
-            (!frame.pace.running && frame.operations.len() == 1).then_some(())
-        };
+        let paused =
+            |frame: &Frame| (!frame.pace.running && frame.operations.len() == 1).then_some(());
         page.wait_for_frame("the simulation is paused", paused).await
     })
     .await

@@ -100,7 +100,8 @@ impl Layout {
         let client = Rect::new(20.0, 12.0, ACTOR_WIDTH, 44.0);
         let scheduler = Rect { left: self.bounds.width - client.right(), ..client };
         let space = self.free_space();
-        if space.is_free(client.grown(12.0)) && space.is_free(scheduler.grown(12.0)) {
+        let fits = [client, scheduler].into_iter().all(|rect| space.is_free(rect.grown(12.0)));
+        if fits && !client.grown(12.0).overlaps(scheduler) {
             self.client = client;
             self.scheduler = scheduler;
         }

@@ -1,7 +1,10 @@
 //! The one component that draws outside of Yew: messages and election timers move at the display's
 //! refresh rate, while frames arrive only about ten times per second.
 
-use std::{cell::{Cell, RefCell}, rc::Rc};
+use std::{
+    cell::{Cell, RefCell},
+    rc::Rc,
+};
 
 use app_logic::{
     Msg,
@@ -62,17 +65,11 @@ pub(super) fn MotionCanvas(props: &MotionCanvasProps) -> Html {
     {
         let stage = props.stage.clone();
         use_effect_with(props.onaction.clone(), move |onaction| {
-            let listener =
-                stage.cast::<Element>().zip(onaction.clone()).map(|(stage, onaction)| {
-                    EventListener::new(&stage.clone(), "pointerup", move |event| {
-                        let point = pointer_position(event.unchecked_ref(), &stage);
-                        let message = animation.borrow().moving_message_at(point);
-                        if let Some(key) = message {
-                            onaction.emit(MessageMsg::Select(key).into());
-                        }
-                    })
-                });
-            move || drop(listener)
+            let listeners = stage
+                .cast::<Element>()
+                .zip(onaction.clone())
+                .map(|(stage, onaction)| listen_for_clicks(&stage, animation, onaction));
+            move || drop(listeners)
         });
     }
 

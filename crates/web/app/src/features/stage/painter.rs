@@ -67,7 +67,14 @@ impl Painter {
         context.set_line_cap("round");
         context.set_line_join("round");
         let palette = Palette::of(&canvas)?;
-        Some(Self { canvas, context, layout: Rc::clone(layout), palette, glyphs: BTreeMap::new(), painted: Rect::default() })
+        Some(Self {
+            canvas,
+            context,
+            layout: Rc::clone(layout),
+            palette,
+            glyphs: BTreeMap::new(),
+            painted: Rect::default(),
+        })
     }
 
     pub(super) fn layout(&self) -> &Layout {

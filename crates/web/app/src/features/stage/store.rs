@@ -141,8 +141,16 @@ fn StoreButton(props: &StoreButtonProps) -> Html {
     };
     let description = describe(store, props.refusal, &t);
     let badge = store.notes.iter().find_map(|note| Some((note.icon?, note.severity)));
-    let onfocus =
-        matches!(tool, Tool::Pick(_)).then(|| onaction.reform(move |_| NetworkMsg::Aim(id).into()));
+    let onfocus = {
+        let (onfocus, onaction) = (props.onfocus.clone(), onaction.clone());
+        let is_picking = matches!(tool, Tool::Pick(_));
+        move |_| {
+            onfocus.emit(id);
+            if is_picking {
+                onaction.emit(NetworkMsg::Aim(id).into());
+            }
+        }
+    };
     let ondblclick = (*tool == Tool::Select)
         .then(|| onaction.reform(move |_| StoreMsg::CrashOrStart(id).into()));
 
