@@ -48,7 +48,7 @@ async fn user_finds_cause_by_error_message_and_injects_bug() {
     let name = Some(bug.to_owned());
     assert_eq!(page.take_actions(), [Action::Rule { store, name }]);
 
-    let isolate_step = by("guide-step") + "[data-step='isolate']";
+    let isolate_step = by("guide-step-isolate");
     page.click(&isolate_step).await;
     assert!(page.frame().cut.contains(&vec![store]));
     page.take_actions();
@@ -86,7 +86,7 @@ async fn unknown_symptom_suggests_catalog_and_lab() {
     answer_query(&mut page).await;
     assert!(page.has_element(&by("finder-none")) && !page.has_element(&by("finder-symptom")));
 
-    let course = by("finder-course") + "[data-course='mit']";
+    let course = by("finder-course-mit");
     page.click(&course).await;
     answer_query(&mut page).await;
     assert!(page.has_element(&symptom_selector("no-leader")));

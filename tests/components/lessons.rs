@@ -1,10 +1,103 @@
-//! Tests of the lesson panel.
+//! Tests of the lesson panel and of the list of scenarios.
 
 use app_logic::{Effect, Event};
-use protocol::lesson::FromLesson;
+use protocol::lesson::{
+    Answer, FromLesson, Lesson, LessonView, Press, StepState, Task, Text, ToLesson,
+};
+use types::id::StoreId;
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use crate::page::{Page, by};
+
+fn first_step() -> LessonView {
+    let text = Text::untranslated("Text");
+    LessonView {
+        lesson: Lesson {
+            title: text.clone(),
+            summary: text.clone(),
+            minutes: 5,
+            logs: false,
+            reading: text.clone(),
+            follow_up: text.clone(),
+        },
+        steps: 3,
+        step: 0,
+        text,
+        state: StepState::Reading,
+        answers: Vec::new(),
+        prediction: None,
+        tasks: Vec::new(),
+        tasks_done: 0,
+        is_task_ready: false,
+    }
+}
+
+/// Shows a step, as the lesson worker would.
+async fn show(page: &mut Page, view: LessonView) {
+    page.inject_event(Event::Lesson(FromLesson::Show(Box::new(view)))).await;
+}
+
+fn has_pressed(page: &mut Page, press: Press) -> bool {
+    page.take_effects().contains(&Effect::Lesson(Box::new(ToLesson::Press(press))))
+}
+
+#[wasm_bindgen_test]
+async fn wrong_answer_is_marked_beside_right_one() {
+    let answer = |text, correct| Answer {
+        text: Text::untranslated(text),
+        feedback: Text::untranslated("Because."),
+        correct,
+    };
+    let mut page = Page::mount("lesson=partition").await;
+    let question =
+        LessonView { answers: vec![answer("juice", false), answer("milk", true)], ..first_step() };
+    show(&mut page, question.clone()).await;
+    assert!(!page.has_element(".answer--right"), "the answer is given away");
+
+    page.click(&(by("lesson-answer") + "[data-answer='0']")).await;
+    assert!(has_pressed(&mut page, Press::Answer(0)));
+    show(&mut page, LessonView { prediction: Some(answer("juice", false)), ..question }).await;
+    assert_eq!(page.text(".answer--wrong"), "Your answer: juice");
+    assert_eq!(page.text(".answer--right"), "milk");
+    assert_eq!(page.text(&by("lesson-reply")), "Because.");
+}
+
+#[wasm_bindgen_test]
+async fn next_task_is_the_primary_action() {
+    let mut page = Page::mount("lesson=partition").await;
+    let step = LessonView {
+        state: StepState::Open { is_scripted: false, is_late: false },
+        tasks: vec![Task::Heal, Task::Crash(vec![StoreId::new(1)]), Task::Merge],
+        tasks_done: 1,
+        is_task_ready: true,
+        ..first_step()
+    };
+    show(&mut page, step).await;
+    let enabled = by("lesson-task-ready");
+    assert_eq!(page.find_all(&by("lesson-task")).len(), 2);
+    assert_eq!(page.text(&enabled), "Crash S1");
+    page.click(&enabled).await;
+    assert!(has_pressed(&mut page, Press::Task));
+}
+
+#[wasm_bindgen_test]
+async fn toolbar_is_hidden_until_requested() {
+    let mut page = Page::mount("lesson=partition").await;
+    show(&mut page, first_step()).await;
+    assert!(!page.has_element(&by("do-partition")));
+    page.click(&by("lesson-controls")).await;
+    assert!(page.has_element(&by("do-partition")));
+}
+
+#[wasm_bindgen_test]
+async fn scenarios_lead_to_course_tests_and_finder() {
+    let mut page = Page::mount("").await;
+    page.click(&by("scenarios-open")).await;
+    assert!(page.take_effects().contains(&Effect::FetchTests));
+    assert!(page.has_element(&by("scenario-figure-8")));
+    page.click(&by("do-finder")).await;
+    assert!(page.has_element(&by("finder-text")));
+}
 
 #[wasm_bindgen_test]
 async fn unknown_lesson_shows_error_and_cluster_runs() {

@@ -44,12 +44,14 @@ async fn completing_lesson_offers_next_one() -> Result<()> {
         let page = fixture.page("&lesson=majority-quorum").await?;
         ensure!(wait_for_lesson_step(&page, 0).await? == "open", "no task");
         // Perform the first write manually, as a user would.
-        page.click(&by("dock-client")).await?;
+        page.click(&by("tab-client")).await?;
         page.fill(&by("client-key"), "drink").await?;
         page.fill(&by("client-value"), "tea").await?;
         page.click(&by("client-put")).await?;
         ensure!(fast_forward_to_step(&page, 1).await? == "open", "no task");
-        page.click(&by("lesson-do")).await?;
+        let task = by("lesson-task-ready");
+        page.click(&task).await?;
+        page.click(&task).await?;
         ensure!(fast_forward_to_step(&page, 2).await? == "reading", "no question");
         page.click(&by("lesson-answer").with("answer", "3")).await?;
         page.find(&by("lesson-reply")).await?;
@@ -91,7 +93,7 @@ async fn every_lesson_in_the_list_opens() -> Result<()> {
         wait_for_lesson_step(&page, 1).await?;
         page.click(&by("lessons-open")).await?;
         page.find(&by("lesson-leader-election")).await?;
-        let links = "return Array.from(document.querySelectorAll('.ls-list li a[data-testid]'), \
+        let links = "return Array.from(document.querySelectorAll('a[data-testid^=lesson-].catalog__item'), \
             (link) => link.dataset.testid.slice('lesson-'.length))";
         let lessons: Vec<String> = page.eval(links, &[]).await?;
         ensure!(lessons.len() >= 16, "too few lessons: {lessons:?}");
@@ -111,7 +113,7 @@ async fn scenario_plays_and_user_cluster_resumes_afterward() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.page("").await?;
         page.wait_for_leader().await?;
-        page.click(&by("cluster-menu")).await?;
+        page.click(&by("scenarios-open")).await?;
         page.click(&by("scenario-election")).await?;
         page.find(&by("scenario")).await?;
         let paused_at = page

@@ -16,7 +16,7 @@ const CHOOSE_FILE: &str = "const field = document.querySelector('.menu [data-tes
     return true;";
 
 pub(crate) async fn open_scenario(page: &Page, text: &str) -> Result<()> {
-    page.click(&by("cluster-menu")).await?;
+    page.click(&by("settings-open")).await?;
     page.find(&by("menu")).await?;
     let _: bool = page.eval_async(CHOOSE_FILE, &[json!(text)]).await?;
     Ok(())

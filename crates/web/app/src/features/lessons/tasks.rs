@@ -26,7 +26,8 @@ pub fn Tasks(StepProps { view }: &StepProps) -> Html {
             TaskState::Waiting => (Variant::Default, Some("lesson-task-waiting")),
         };
         html! {
-            <Button class="lesson__task" test_id="lesson-task" {variant} icon={task.icon}
+            <Button class="lesson__task" {variant} icon={task.icon}
+                test_id={if reason.is_none() { "lesson-task-ready" } else { "lesson-task" }}
                 disabled_reason={reason.map(|key| AttrValue::from(t.t(key)))}
                 onclick={press(Press::Task)}>
                 { t.translate(&task.label) }

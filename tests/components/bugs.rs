@@ -1,0 +1,33 @@
+//! Tests of injecting a bug into a store.
+
+use app::features::bugs::BugSelect;
+use app_logic::features::inspector::StoreMsg;
+use types::{action::Action, id::StoreId};
+use wasm_bindgen_test::wasm_bindgen_test;
+use yew::html;
+
+use crate::page::{Page, by};
+
+async fn show_store(page: &mut Page, store: StoreId) {
+    page.dispatch(StoreMsg::Select(Some(store))).await;
+    page.set_view(html! { <BugSelect {store} test_id="bugs" /> }).await;
+}
+
+#[wasm_bindgen_test]
+async fn bug_select_follows_selected_store() {
+    const BUG: &str = "multiple_votes_per_term";
+    let mut page = Page::with_leader("stores=3").await;
+    let [first, second] = [1, 2].map(StoreId::new);
+    let inject = |name: Option<String>| Action::Rule { store: first, name };
+    let select = by("bugs");
+    show_store(&mut page, first).await;
+    page.fill(&select, BUG).await;
+    assert_eq!(page.take_actions(), [inject(Some(BUG.to_owned()))]);
+
+    show_store(&mut page, second).await;
+    assert_eq!(page.input_value(&select), "");
+    show_store(&mut page, first).await;
+    assert_eq!(page.input_value(&select), BUG);
+    page.fill(&select, "").await;
+    assert_eq!(page.take_actions(), [inject(None)]);
+}

@@ -1,0 +1,33 @@
+//! Tests of the glossary's tooltip.
+
+use app::features::glossary::{GlossaryTooltip, Term};
+use gloo_timers::future::TimeoutFuture;
+use wasm_bindgen_test::wasm_bindgen_test;
+use yew::html;
+
+use crate::page::{Page, by};
+
+/// Moves the pointer to an element, and waits for longer than the tooltip's delay.
+async fn hover(page: &mut Page, selector: &str) {
+    page.fire_event(selector, "pointerover").await;
+    TimeoutFuture::new(500).await;
+    page.settle().await;
+}
+
+#[wasm_bindgen_test]
+async fn tooltip_is_hoverable_and_dismissible() {
+    let mut page = Page::mount("").await;
+    page.set_view(html! { <><Term name="role-learner" /><hr /><GlossaryTooltip /></> }).await;
+    let tooltip = by("about");
+
+    hover(&mut page, "[data-about]").await;
+    assert!(page.text(&tooltip).contains("no vote"));
+    hover(&mut page, &tooltip).await;
+    assert!(page.has_element(&tooltip));
+    hover(&mut page, "hr").await;
+    assert!(!page.has_element(&tooltip));
+
+    hover(&mut page, "[data-about]").await;
+    page.press("Escape").await;
+    assert!(!page.has_element(&tooltip));
+}
