@@ -44,7 +44,7 @@ async fn user_finds_cause_by_error_message_and_injects_bug() {
     page.click(&cause).await;
     page.click(&by("finder-show")).await;
     let bug = "snapshot_keeps_stale_log";
-    assert_eq!(page.data_attr(&by("guide"), "bug"), bug);
+    assert_eq!(page.data_attr(&by("bug-guide"), "bug"), bug);
     let name = Some(bug.to_owned());
     assert_eq!(page.take_actions(), [Action::Rule { store, name }]);
 

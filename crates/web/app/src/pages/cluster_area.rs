@@ -6,7 +6,6 @@ use crate::{
     features::{
         bugs::Comparison,
         caption::Caption,
-        logs::Logs,
         playback::{PlaybackBar, RunHeading},
         regions::RegionBar,
         stage::Stage,
@@ -16,9 +15,9 @@ use crate::{
 
 #[derive(Properties, PartialEq)]
 pub(super) struct ClusterAreaProps {
-    /// Whether the logs are beside the stage, because the page has no side panel for them.
+    /// A column beside the stage, for a page that has no side panel.
     #[prop_or_default]
-    pub(super) shows_logs: bool,
+    pub(super) aside: Html,
     /// Controls between the stage and the playback bar.
     #[prop_or_default]
     pub(super) children: Html,
@@ -37,9 +36,7 @@ pub(super) fn ClusterArea(props: &ClusterAreaProps) -> Html {
                 <RegionBar />
                 <div class="cluster-area__view">
                     <Stage />
-                    if props.shows_logs {
-                        <div class="cluster-area__logs"><Logs /></div>
-                    }
+                    { props.aside.clone() }
                 </div>
                 { props.children.clone() }
                 <PlaybackBar />

@@ -6,6 +6,8 @@ use super::cluster_area::ClusterArea;
 use crate::{
     features::{
         lessons::{LessonControls, LessonPanel},
+        logs::Logs,
+        side_panel::SidePanel,
         top_bar::TopBar,
     },
     hooks::use_is_phone,
@@ -14,11 +16,22 @@ use crate::{
 #[function_component]
 pub fn LessonPage() -> Html {
     let is_phone = use_is_phone();
+    let aside = html! {
+        if !is_phone {
+            <div class="lesson-page__details">
+                <div class="lesson-page__logs"><Logs /></div>
+                <SidePanel />
+            </div>
+        }
+    };
     html! {
         <div class="lesson-page">
             <TopBar />
             <div class="lesson-page__text"><LessonPanel /></div>
-            <ClusterArea shows_logs={!is_phone}><LessonControls /></ClusterArea>
+            <ClusterArea {aside}><LessonControls /></ClusterArea>
+            if is_phone {
+                <SidePanel />
+            }
         </div>
     }
 }

@@ -42,12 +42,12 @@ impl Explanation {
     }
 }
 
-/// The keys of the terms that have an explanation.
+/// The keys of the terms that have an explanation. For a setting, there is only a citation.
 pub(crate) fn terms(locale: &Locale) -> impl Iterator<Item = &str> {
     locale
         .keys()
         .filter_map(|key| key.strip_prefix(TERM_PREFIX))
-        .filter(|key| locale.has_message(key))
+        .filter(|key| locale.has_message(key) && !key.starts_with("settings-"))
 }
 
 /// Says how many voters hold an entry, and whether it is committed or what it still needs.

@@ -10,6 +10,8 @@ use crate::{Effect, Model, Overlay, features::timeline::viewport::TYPICAL_WIDTH}
 pub enum LessonMsg {
     /// Opens the lesson at this index in the lesson list.
     Open(usize),
+    /// Shows or hides the toolbar.
+    ToggleControls,
     /// Forwards a button press in the lesson panel to the lesson worker.
     Press(Press),
 }
@@ -21,6 +23,10 @@ impl Model {
                 let lesson = self.lessons.all().nth(nth);
                 let url = lesson.map(|lesson| self.session.setup.lesson_url(Some(&lesson.id)));
                 url.map(Effect::Navigate).into_iter().collect()
+            }
+            LessonMsg::ToggleControls => {
+                self.lessons.shows_controls = !self.lessons.shows_controls;
+                Vec::new()
             }
             LessonMsg::Press(press) => {
                 let answer = match press {

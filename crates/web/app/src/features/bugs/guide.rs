@@ -26,7 +26,7 @@ pub fn BugGuide() -> Html {
         t.tr("guide-place", [("store", guide.store.to_string().into())])
     };
     html! {
-        <section class="bug-demo" data-testid="guide" data-bug={guide.demo.bug.clone()}
+        <section class="bug-demo" data-testid="bug-guide" data-bug={guide.demo.bug.clone()}
             aria-label={t.t("guide-label")}>
             <p class="bug-demo__text">
                 <b class="bug-demo__title"><RichText text={guide.title.clone()} /></b>

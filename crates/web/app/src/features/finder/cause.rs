@@ -19,15 +19,17 @@ use crate::{
 };
 
 #[derive(Properties, PartialEq)]
-pub struct CauseItemProps {
-    pub cause: Rc<Cause>,
-    pub position: usize,
+pub(super) struct CauseItemProps {
+    pub(super) cause: Rc<Cause>,
+    pub(super) position: usize,
     /// Whether the symptom has other causes, from which the user needs to tell this one apart.
-    pub has_alternatives: bool,
+    pub(super) has_alternatives: bool,
 }
 
 #[function_component]
-pub fn CauseItem(CauseItemProps { cause, position, has_alternatives }: &CauseItemProps) -> Html {
+pub(super) fn CauseItem(
+    CauseItemProps { cause, position, has_alternatives }: &CauseItemProps,
+) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
     let is_expanded = *use_selector(|model| model.dialogs.finder.cause) == Some(*position);

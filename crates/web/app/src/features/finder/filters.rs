@@ -12,12 +12,12 @@ use crate::{
 };
 
 #[derive(Properties, PartialEq)]
-pub struct AnswerProps {
-    pub answer: Rc<Answer>,
+pub(super) struct AnswerProps {
+    pub(super) answer: Rc<Answer>,
 }
 
 #[function_component]
-pub fn Filters(AnswerProps { answer }: &AnswerProps) -> Html {
+pub(super) fn Filters(AnswerProps { answer }: &AnswerProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
     let courses = Course::ALL.into_iter().map(|course| {
@@ -66,7 +66,7 @@ pub fn Filters(AnswerProps { answer }: &AnswerProps) -> Html {
 
 /// Says whether a known error message matched, and what to do next.
 #[function_component]
-pub fn MatchStatus(AnswerProps { answer }: &AnswerProps) -> Html {
+pub(super) fn MatchStatus(AnswerProps { answer }: &AnswerProps) -> Html {
     let t = use_translation();
     let next = match (answer.course, answer.outcome) {
         (None, MatchQuality::Empty | MatchQuality::NoMatch) => "finder-select-course",

@@ -14,14 +14,14 @@ use crate::{
 };
 
 #[derive(Properties, PartialEq)]
-pub struct SymptomsProps {
-    pub answer: Rc<Answer>,
+pub(super) struct SymptomsProps {
+    pub(super) answer: Rc<Answer>,
     /// Whether to list the symptoms that print an error line, or the others.
-    pub have_error_line: bool,
+    pub(super) have_error_line: bool,
 }
 
 #[function_component]
-pub fn Symptoms(props: &SymptomsProps) -> Html {
+pub(super) fn Symptoms(props: &SymptomsProps) -> Html {
     let t = use_translation();
     let expanded = *use_selector(|model| model.dialogs.finder.symptom);
     let items: Vec<_> = props

@@ -1,8 +1,16 @@
-//! The playground's controls, for readers who want to leave the lesson's path.
+//! The playground's operations, for readers who want to leave the lesson's path.
 
 use yew::prelude::*;
 
+use crate::{features::operations::Toolbar, hooks::use_selector};
+
+/// The toolbar, once the reader has asked for it.
 #[function_component]
 pub fn LessonControls() -> Html {
-    Html::default()
+    let is_shown = *use_selector(|model| model.lessons.shows_controls);
+    html! {
+        if is_shown {
+            <div class="lesson-controls"><Toolbar horizontal=true /></div>
+        }
+    }
 }

@@ -17,7 +17,7 @@ use crate::{
 };
 
 #[function_component]
-pub fn CourseTestPanel() -> Html {
+pub(super) fn CourseTestPanel() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
     let test = use_selector(TestView::new);
@@ -33,7 +33,7 @@ pub fn CourseTestPanel() -> Html {
             data-has-bug={test.has_bug.to_string()} aria-label={t.t("course-title")}>
             <header class="lesson__header">
                 <h2 class="lesson__title">{ &test.title }</h2>
-                <IconButton class="lesson__exit" test_id="course-leave" icon="x"
+                <IconButton class="lesson__tools" test_id="course-leave" icon="x"
                     label={t.t("past-close")} onclick={dispatch.on(PastMsg::GoLive)} />
             </header>
             <div class="lesson__body" aria-busy={test.is_running.to_string()}>

@@ -92,7 +92,7 @@ lesson-play = Play
 lesson-tasks = What to do
 lesson-task-done = Already done.
 lesson-task-waiting = Wait for this button to be highlighted, or choose “Do it for me”.
-lesson-controls = All controls
+lesson-controls = Toolbar
 
 course-title = Course tests
 course-running = The test is running. This takes a few seconds.

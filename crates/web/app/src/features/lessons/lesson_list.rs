@@ -10,7 +10,7 @@ use crate::{
 };
 
 #[function_component]
-pub fn LessonList() -> Html {
+pub(super) fn LessonList() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
     let setup = use_selector(|model| model.session.setup.clone());
@@ -60,14 +60,14 @@ pub fn LessonList() -> Html {
 }
 
 #[derive(Properties, PartialEq)]
-pub struct SectionProps {
-    pub title: AttrValue,
-    pub children: Html,
+pub(super) struct SectionProps {
+    pub(super) title: AttrValue,
+    pub(super) children: Html,
 }
 
 /// A heading above a list of [`Link`]s.
 #[function_component]
-pub fn Section(props: &SectionProps) -> Html {
+pub(super) fn Section(props: &SectionProps) -> Html {
     html! {
         <section class="catalog">
             <h3 class="catalog__heading">{ &props.title }</h3>
@@ -77,23 +77,23 @@ pub fn Section(props: &SectionProps) -> Html {
 }
 
 #[derive(Properties, PartialEq)]
-pub struct LinkProps {
-    pub href: AttrValue,
-    pub title: AttrValue,
+pub(super) struct LinkProps {
+    pub(super) href: AttrValue,
+    pub(super) title: AttrValue,
     /// A second line below the title.
     #[prop_or_default]
-    pub detail: Option<AttrValue>,
+    pub(super) detail: Option<AttrValue>,
     /// A short text beside the title.
     #[prop_or_default]
-    pub note: Option<AttrValue>,
+    pub(super) note: Option<AttrValue>,
     #[prop_or_default]
-    pub is_current: bool,
+    pub(super) is_current: bool,
     #[prop_or_default]
-    pub test_id: Option<AttrValue>,
+    pub(super) test_id: Option<AttrValue>,
 }
 
 #[function_component]
-pub fn Link(props: &LinkProps) -> Html {
+pub(super) fn Link(props: &LinkProps) -> Html {
     html! {
         <li>
             <a class="catalog__item" href={&props.href} data-testid={props.test_id.clone()}

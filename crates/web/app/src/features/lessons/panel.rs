@@ -57,25 +57,33 @@ struct HeaderProps {
 #[function_component]
 fn Header(props: &HeaderProps) -> Html {
     let t = use_translation();
-    let exit_url = use_selector(|model| {
-        (!model.session.setup.embed).then(|| model.session.setup.lesson_url(None))
-    });
+    let dispatch = use_dispatch();
+    let is_embed = *use_selector(|model| model.session.setup.embed);
+    let exit_url = use_selector(|model| model.session.setup.lesson_url(None));
+    let shows_controls = *use_selector(|model| model.lessons.shows_controls);
     html! {
         <header class="lesson__header">
             { props.children.clone() }
-            if let Some(url) = &*exit_url {
-                <a class="button button--quiet lesson__exit" data-testid="lesson-leave"
-                    href={url.clone()} title={t.t("lesson-leave")} aria-label={t.t("lesson-leave")}>
-                    <Icon name="x" />
-                </a>
+            if !is_embed {
+                <div class="lesson__tools">
+                    <Button small=true variant={Variant::Quiet} test_id="lesson-controls"
+                        pressed={shows_controls} onclick={dispatch.on(LessonMsg::ToggleControls)}>
+                        { t.t("lesson-controls") }
+                    </Button>
+                    <a class="button button--quiet button--icon" data-testid="lesson-leave"
+                        href={(*exit_url).clone()} title={t.t("lesson-leave")}
+                        aria-label={t.t("lesson-leave")}>
+                        <Icon name="x" />
+                    </a>
+                </div>
             }
         </header>
     }
 }
 
 #[derive(Properties, PartialEq)]
-pub struct StepProps {
-    pub view: Rc<LessonView>,
+pub(super) struct StepProps {
+    pub(super) view: Rc<LessonView>,
 }
 
 #[function_component]

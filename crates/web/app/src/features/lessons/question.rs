@@ -12,7 +12,7 @@ use crate::{
 
 /// The possible answers. Choosing one marks it, marks the right one, and shows the feedback.
 #[function_component]
-pub fn Question(StepProps { view }: &StepProps) -> Html {
+pub(super) fn Question(StepProps { view }: &StepProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
     let chosen = view.chosen_answer();
@@ -56,13 +56,13 @@ pub fn Question(StepProps { view }: &StepProps) -> Html {
 }
 
 #[derive(Properties, PartialEq)]
-pub struct PredictionProps {
-    pub answer: Answer,
+pub(super) struct PredictionProps {
+    pub(super) answer: Answer,
 }
 
 /// The reader's answer to an earlier question, to compare with what the cluster does.
 #[function_component]
-pub fn Prediction(PredictionProps { answer }: &PredictionProps) -> Html {
+pub(super) fn Prediction(PredictionProps { answer }: &PredictionProps) -> Html {
     let t = use_translation();
     html! {
         <p class={classes!("answer", mark_class(answer))} data-testid="lesson-prediction">

@@ -9,7 +9,7 @@ const MARGIN_PX: f64 = 8.0;
 /// Returns a reference to an element that is scrolled into view whenever `is_shown` becomes true.
 /// Unlike `scrollIntoView`, this never scrolls the page around an embed.
 #[hook]
-pub fn use_reveal(is_shown: bool) -> NodeRef {
+pub(super) fn use_reveal(is_shown: bool) -> NodeRef {
     let node = use_node_ref();
     use_effect_with((node.clone(), is_shown), |(node, is_shown)| {
         if *is_shown && let Some(element) = node.cast::<Element>() {

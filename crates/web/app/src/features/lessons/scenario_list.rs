@@ -12,7 +12,7 @@ use crate::{
 };
 
 #[function_component]
-pub fn ScenarioList() -> Html {
+pub(super) fn ScenarioList() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
     let scenarios = BUILT_IN_SCENARIOS.into_iter().map(|id| {

@@ -12,7 +12,7 @@ use crate::{
 
 /// One button for each task, of which the next one is highlighted.
 #[function_component]
-pub fn Tasks(StepProps { view }: &StepProps) -> Html {
+pub(super) fn Tasks(StepProps { view }: &StepProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
     let StepState::Open { is_scripted, is_late } = view.state else {

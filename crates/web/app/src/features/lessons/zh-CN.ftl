@@ -89,7 +89,7 @@ lesson-play = 播放
 lesson-tasks = 要做的事
 lesson-task-done = 已完成。
 lesson-task-waiting = 请等这个按钮高亮，或者选择“帮我完成”。
-lesson-controls = 全部操作
+lesson-controls = 工具栏
 
 course-title = 课程测试
 course-running = 正在运行测试，需要几秒钟。

@@ -37,7 +37,7 @@ fn Search() -> Html {
     let has_query = !query.trim().is_empty();
     // Nothing is highlighted until the user types or presses an arrow key, so that a stray Enter
     // does not change the cluster.
-    let chosen = use_state(|| None::<usize>);
+    let chosen = use_state_eq(|| None::<usize>);
     let highlighted = chosen.or(has_query.then_some(0)).filter(|position| *position < hits.len());
 
     let activate = Callback::from({

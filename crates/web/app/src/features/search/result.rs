@@ -7,22 +7,22 @@ use yew::prelude::*;
 use crate::ui::Icon;
 
 /// The element id of the result at this position.
-pub fn result_id(position: usize) -> String {
+pub(super) fn result_id(position: usize) -> String {
     format!("hit-{position}")
 }
 
 #[derive(Properties, PartialEq)]
-pub struct SearchResultProps {
-    pub hit: Hit,
-    pub position: usize,
-    pub query: AttrValue,
+pub(super) struct SearchResultProps {
+    pub(super) hit: Hit,
+    pub(super) position: usize,
+    pub(super) query: AttrValue,
     /// Whether Enter opens this result.
-    pub is_highlighted: bool,
-    pub onactivate: Callback<Msg>,
+    pub(super) is_highlighted: bool,
+    pub(super) onactivate: Callback<Msg>,
 }
 
 #[function_component]
-pub fn SearchResult(props: &SearchResultProps) -> Html {
+pub(super) fn SearchResult(props: &SearchResultProps) -> Html {
     let hit = &props.hit;
     let node = use_node_ref();
     use_effect_with((node.clone(), props.is_highlighted), |(node, is_highlighted)| {

@@ -5,15 +5,15 @@ use yew::prelude::*;
 use crate::ui::is_checked;
 
 #[derive(Properties, PartialEq)]
-pub struct CheckboxProps {
-    pub label: AttrValue,
-    pub checked: bool,
-    pub onchange: Callback<bool>,
-    pub test_id: AttrValue,
+pub(super) struct CheckboxProps {
+    pub(super) label: AttrValue,
+    pub(super) checked: bool,
+    pub(super) onchange: Callback<bool>,
+    pub(super) test_id: AttrValue,
 }
 
 #[function_component]
-pub fn Checkbox(props: &CheckboxProps) -> Html {
+pub(super) fn Checkbox(props: &CheckboxProps) -> Html {
     html! {
         <label class="settings__checkbox">
             <input type="checkbox" data-testid={&props.test_id} checked={props.checked}

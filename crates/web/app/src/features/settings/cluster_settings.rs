@@ -11,7 +11,7 @@ use crate::{
 };
 
 #[function_component]
-pub fn ClusterSettings() -> Html {
+pub(super) fn ClusterSettings() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
     html! {

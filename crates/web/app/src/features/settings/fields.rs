@@ -15,7 +15,7 @@ use crate::{
 
 /// The settings of the open form.
 #[function_component]
-pub fn SettingGroups() -> Html {
+pub(super) fn SettingGroups() -> Html {
     let t = use_translation();
     let groups = use_selector(GroupView::all);
     html! {
@@ -84,7 +84,7 @@ fn Field(FieldProps { field }: &FieldProps) -> Html {
 
 /// The form's error, or a warning that the settings prevent elections.
 #[function_component]
-pub fn Validation() -> Html {
+pub(super) fn Validation() -> Html {
     let t = use_translation();
     match &*use_selector(|model| model.form_settings().map(|settings| settings.election_warning()))
     {

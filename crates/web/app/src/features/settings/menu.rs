@@ -16,7 +16,7 @@ use crate::{
 };
 
 #[function_component]
-pub fn SettingsMenu() -> Html {
+pub(super) fn SettingsMenu() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
     let name = use_selector(|model| model.session.setup.cluster.as_str().to_owned());

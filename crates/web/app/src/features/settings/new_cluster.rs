@@ -14,7 +14,7 @@ use crate::{
 };
 
 #[function_component]
-pub fn NewCluster() -> Html {
+pub(super) fn NewCluster() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
     let name = use_selector(|model| model.dialogs.forms.new_name.clone());
@@ -65,10 +65,12 @@ fn Presets() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
     let chosen = use_selector(|model| model.setting_field_text("preset"));
+    let mut presets = Preset::ALL;
+    presets.sort_by_key(|preset| *preset != Preset::Raft);
     html! {
         <fieldset class="presets" data-testid="presets" data-value={(*chosen).clone()}>
             <legend class="settings__heading">{ t.t("settings-preset") }</legend>
-            { for Preset::ALL.into_iter().map(|preset| html! {
+            { for presets.into_iter().map(|preset| html! {
                 <label class="presets__preset">
                     <input type="radio" name="preset" checked={*chosen == preset.name()}
                         data-testid={format!("preset-{}", preset.name())}

@@ -10,7 +10,7 @@ use crate::{
 };
 
 #[function_component]
-pub fn Shortcuts() -> Html {
+pub(super) fn Shortcuts() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
     let shortcuts = use_selector(Shortcut::all);

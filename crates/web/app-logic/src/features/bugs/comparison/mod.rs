@@ -1,5 +1,7 @@
 //! Side-by-side comparison of a run with an injected bug and the same run without it.
 
+mod view;
+
 use std::rc::Rc;
 
 use protocol::{Compared, Difference};
@@ -10,15 +12,14 @@ use types::{
     time::VirtualTime,
 };
 
+pub use self::view::{ComparisonView, DifferingEvent, RunView};
 use crate::{
     Model,
     session::{Phase, setup::Setup},
 };
 
-/// The size of each run's stage, in pixels.
-const STAGE_SIZE: (f64, f64) = (360.0, 270.0);
 /// The visible width of a timeline, in pixels.
-const TIMELINE_WIDTH: f64 = 760.0;
+const TIMELINE_WIDTH: f64 = 480.0;
 /// The time span shown before and after the divergence, in microseconds.
 const MARGIN_US: u64 = 500_000;
 
@@ -102,8 +103,7 @@ impl ComparedRun {
 
     fn new(frames: Vec<Frame>, page: &Model) -> Self {
         let mut state = Model::new(Setup::default(), page.appearance.theme, page.appearance.lang);
-        (state.session.phase, state.window.stage, state.window.small) =
-            (Phase::Open, STAGE_SIZE, true);
+        state.session.phase = Phase::Open;
         let record = |mut frame: Frame| {
             frame.pace.running = false;
             state.session.history.feed.record(&frame);
