@@ -257,7 +257,7 @@ async fn duplicate_cluster_name_prompts_user() -> Result<()> {
         let page = fixture.live_page("&stores=3").await?;
         page.wait_for_leader().await?;
         page.put("kept", "1").await?;
-        page.click(&by("cluster-menu")).await?;
+        page.click(&by("settings-open")).await?;
         page.click(&by("menu-new-cluster")).await?;
         page.fill(&by("other-cluster"), &fixture.cluster_name("c")).await?;
         page.click(&by("dialog-apply")).await?;

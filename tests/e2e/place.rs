@@ -62,7 +62,7 @@ async fn lesson_step_and_scenario_position_survive_reload() -> Result<()> {
 
         let page = Page::new(page.session.clone(), &fixture.page_url("&disks=simulated"));
         page.open().await?;
-        page.click(&by("cluster-menu")).await?;
+        page.click(&by("scenarios-open")).await?;
         page.click(&by("scenario-figure-8")).await?;
         page.find(&by("scenario")).await?;
         page.click(&by("past-back")).await?;
@@ -118,7 +118,8 @@ async fn exercise_survives_a_reload_in_its_own_tab_only() -> Result<()> {
         driver.close_window().await?;
         driver.switch_to_window(first).await?;
 
-        page.click(&by("do-reset")).await?;
+        page.click(&by("settings-open")).await?;
+        page.click(&by("menu-reset")).await?;
         ensure!(!page.text(&by("dialog")).await?.contains("exercise"));
         page.click(&by("confirm-yes")).await?;
         wait_for_start().await

@@ -83,7 +83,7 @@ async fn reset_creates_cluster_with_requested_size() -> Result<()> {
         page.wait_for_leader().await?;
         page.put("old", "1").await?;
         let before = page.frame().await?;
-        page.click(&by("cluster-menu")).await?;
+        page.click(&by("settings-open")).await?;
         page.click(&by("menu-new-cluster")).await?;
         page.click(&by("stores-3")).await?;
         page.click(&by("keep-cluster")).await?;

@@ -16,7 +16,7 @@ use protocol::{Answer, Hashes, Query, QueryError, RequestId};
 use serde::{Deserialize, Serialize};
 use types::{
     event::EventId,
-    frame::StoreFrame,
+    frame::{ProcessStatus, StoreFrame},
     id::StoreId,
     view::{PeerView, RowsView, StoreView},
 };
@@ -81,6 +81,8 @@ impl Section {
 pub struct Inspector {
     /// The open sections.
     pub sections: BTreeSet<Section>,
+    /// The section that a command has opened, which the tab scrolls to.
+    pub revealed: Option<Section>,
     /// The tab that shows the store, or `None` while the inspector is hidden.
     visible_tab: Option<Tab>,
     /// The state that the store last reported.
@@ -207,6 +209,9 @@ fn selected_peer(model: &Model) -> Option<&PeerView> {
 #[must_use]
 pub fn unavailable_reason(model: &Model) -> Message {
     match selected_store(model).zip(model.cluster().region()) {
+        Some((store, _)) if store.status == ProcessStatus::Starting => {
+            Message::new("inspector-loading")
+        }
         Some((store, _)) if !is_alive(&store.status) || model.inspector.error.is_some() => {
             Message::new("inspector-unavailable")
         }

@@ -52,7 +52,9 @@ impl Model {
             }
             StoreMsg::ShowSection(store, section) => {
                 self.inspector.sections = [section].into();
-                self.update_store(StoreMsg::Inspect(store, Tab::Store), real_ms)
+                let effects = self.update_store(StoreMsg::Inspect(store, Tab::Store), real_ms);
+                self.inspector.revealed = Some(section);
+                effects
             }
             StoreMsg::Watch(tab) => {
                 self.inspector.visible_tab = tab;
@@ -64,6 +66,7 @@ impl Model {
                 if !self.inspector.sections.remove(&section) {
                     self.inspector.sections.insert(section);
                 }
+                self.inspector.revealed = None;
                 self.inspector.refresh();
                 self.poll_inspector(real_ms)
             }

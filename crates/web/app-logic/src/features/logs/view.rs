@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use types::{
-    frame::{EntrySummary, Frame, StoreFrame},
+    frame::{EntrySummary, Frame, ProcessStatus, StoreFrame},
     id::{RegionId, StoreId},
     raft::{EntryBrief, LogIndex, Role, Term},
     verdict::Invariant,
@@ -54,6 +54,7 @@ pub enum Standing {
     Leader,
     Replica,
     NoReplica,
+    Starting,
     Down,
 }
 
@@ -163,7 +164,9 @@ impl LogsView {
 }
 
 fn standing(store: &StoreFrame) -> Standing {
-    if !is_alive(&store.status) {
+    if store.status == ProcessStatus::Starting {
+        Standing::Starting
+    } else if !is_alive(&store.status) {
         Standing::Down
     } else if store.peer.is_none() {
         Standing::NoReplica

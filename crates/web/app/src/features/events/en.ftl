@@ -16,13 +16,10 @@ feed-skipped = { $count ->
 feed-campaigned = started { $count } elections, terms { $from } to { $to }
 feed-repeated = { $words } ({ $count } times, until { $until } s)
 feed-show = Show this moment
-feed-older = Show older events
 feed-kind-yours = actions
 feed-kind-elections = elections
 feed-kind-log = log and snapshots
 feed-kind-members = starts and members
-
-describe-title = Describe this moment
 
 gone-voter = { $store } no longer exists but counts as a voter until it is removed from the region.
 

@@ -13,13 +13,10 @@ feed-skipped = 另有 { $count } 个事件未显示
 feed-campaigned = 发起了 { $count } 次选举，任期 { $from } 到 { $to }
 feed-repeated = { $words }（{ $count } 次，直到 { $until } s）
 feed-show = 显示这一刻
-feed-older = 显示更早的事件
 feed-kind-yours = 操作
 feed-kind-elections = 选举
 feed-kind-log = 日志与快照
 feed-kind-members = 启动与成员
-
-describe-title = 用文字描述此刻
 
 gone-voter = { $store } 已不存在，但在 Region 移除它之前仍算作投票者。
 

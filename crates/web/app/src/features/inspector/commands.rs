@@ -17,6 +17,7 @@ pub(super) fn StoreCommands() -> Html {
     };
     html! {
         <>
+            <BugSelect store={commands.store} test_id="inspector-rules" />
             for group in &commands.groups {
                 <h4 class="inspector__heading">{ t.translate(&group.heading) }</h4>
                 <div class="inspector__commands">
@@ -25,7 +26,6 @@ pub(super) fn StoreCommands() -> Html {
                     }
                 </div>
             }
-            <BugSelect store={commands.store} test_id="inspector-rules" />
         </>
     }
 }

@@ -1,23 +1,12 @@
 inspector-label = Inspector
 inspector-empty = Select a store to inspect it.
-inspector-peer = peer { $peer }
 inspector-no-peer = This store has no replica of { $region }.
 inspector-last-said = Showing the last known state.
-inspector-disk-left = You can still read its disk.
 
-heading-store = Store
-heading-region = Region
-heading-regions = Regions
-heading-apply = Apply state
-heading-peer = Peer state
-heading-progress = Replication progress
 heading-votes = Votes in term { $term }
 heading-pre-votes = Pre-votes for term { $term }
-heading-hashes = Hashes
-heading-disk = Disk
 heading-states = States on disk
 heading-rows = Rows on disk
-heading-data = Keys and values
 heading-changes = Since your action
 
 field-range = keys
@@ -42,7 +31,6 @@ field-heartbeat = heartbeat timer
 field-election = election timer
 field-peer = peer
 field-of-ticks = of { $ticks } ticks
-field-on-disk = on disk
 field-merge = merge
 field-life = state
 field-incarnation = starts
@@ -57,11 +45,8 @@ field-event = event
 field-last-on-disk = log on disk
 field-rows = rows
 
-progress-self = self
-progress-level = all acknowledged
 progress-silent = no reply, { $seconds } s
 progress-unknown = unknown
-progress-behind = { $count } behind
 progress-quorum = quorum { $quorum } of { $voters }
 
 vote-self = self
@@ -73,8 +58,6 @@ vote-silent = no reply yet
 
 votes-needed = needs { $quorum } of { $voters }
 
-column-store = store
-column-state = state
 column-index = index
 column-term = term
 column-entry = entry

@@ -1,23 +1,12 @@
 inspector-label = 检查器
 inspector-empty = 选择一个节点，查看它的内部。
-inspector-peer = peer { $peer }
 inspector-no-peer = 此节点上没有 { $region } 的副本。
 inspector-last-said = 这是它最后已知的状态。
-inspector-disk-left = 它的磁盘仍可读取。
 
-heading-store = 节点
-heading-region = Region
-heading-regions = Region
-heading-apply = 应用状态
-heading-peer = Peer 状态
-heading-progress = 复制进度
 heading-votes = 任期 { $term } 的选票
 heading-pre-votes = 任期 { $term } 的预投票
-heading-hashes = 哈希
-heading-disk = 磁盘
 heading-states = 磁盘上的状态
 heading-rows = 磁盘上的行
-heading-data = 键与值
 heading-changes = 操作之后的变化
 
 field-range = 键
@@ -42,7 +31,6 @@ field-heartbeat = 心跳计时器
 field-election = 选举计时器
 field-peer = peer
 field-of-ticks = / { $ticks } tick
-field-on-disk = 已落盘
 field-merge = 合并
 field-life = 状态
 field-incarnation = 启动次数
@@ -57,11 +45,8 @@ field-event = 事件
 field-last-on-disk = 日志已落盘
 field-rows = 行数
 
-progress-self = 自己
-progress-level = 已全部确认
 progress-silent = { $seconds } 秒无响应
 progress-unknown = 未知
-progress-behind = 落后 { $count } 条
 progress-quorum = 多数派 { $quorum }/{ $voters }
 
 vote-self = 自己
@@ -73,8 +58,6 @@ vote-silent = 尚无响应
 
 votes-needed = 需要 { $quorum }/{ $voters }
 
-column-store = 节点
-column-state = 状态
 column-index = 索引
 column-term = 任期
 column-entry = 内容

@@ -1,23 +1,9 @@
-fate-quorum = quorum · { $votes } of { $voters } voters
-fate-no-quorum = no quorum · { $votes } of { $voters } voters
-fate-quorum-short = quorum
-fate-no-quorum-short = no quorum
-fate-keeps-leader = { $store } stays leader · { $votes } of { $voters } voters
-fate-joint = quorum · old { $old } · new { $new }
-fate-no-joint = no quorum · old { $old } · new { $new }
-
-log-title = Log
-log-terms = terms in { $region }
-log-values = terms and values in { $region }
 log-committed = committed
 log-not-committed = not committed
 log-match = match
 log-next = next
 log-before = before
 log-compacted = Compacted up to { $index }; a snapshot replaces these entries
-log-earlier = Earlier entries, up to { $index }
-log-empty = No data yet
-log-aria = Log entries { $first } to { $last } on each store
 log-truncated = Compacted up to index { $index }, term { $term }.
 
 entry-normal = command
@@ -36,7 +22,6 @@ log-legend-dashed = dashed: not committed
 log-options = Log options
 log-option-terms = Show only terms
 log-option-progress = Show the leader's match and next index
-log-progress = match / next
 log-snapshot = Snapshot
 log-show-earlier = Show earlier entries
 log-show-later = Show later entries

@@ -96,7 +96,7 @@ const fn standing_mark(standing: Standing) -> Option<(&'static str, &'static str
     match standing {
         Standing::Leader => Some(("crown", "role-leader")),
         Standing::Down => Some(("power", "log-store-down")),
-        Standing::Replica | Standing::NoReplica => None,
+        Standing::Replica | Standing::NoReplica | Standing::Starting => None,
     }
 }
 

@@ -10,6 +10,7 @@ use yew::prelude::*;
 
 use super::row::Row;
 use crate::{
+    features::glossary::Term,
     hooks::{use_element_size, use_translation},
     ui::{Button, Icon, Variant},
 };
@@ -150,7 +151,9 @@ fn Head(HeadProps { logs, columns, shows_progress }: &HeadProps) -> Html {
                     </th>
                 }
                 if *shows_progress {
-                    <th scope="col" class="logs__progress-heading">{ t.t("log-progress") }</th>
+                    <th scope="col" class="logs__progress-heading">
+                        <Term name="log-match" />{ " / " }<Term name="log-next" />
+                    </th>
                 }
             </tr>
             if is_waiting {

@@ -1,23 +1,9 @@
-fate-quorum = 有多数派 · { $votes }/{ $voters } 票
-fate-no-quorum = 无多数派 · { $votes }/{ $voters } 票
-fate-quorum-short = 有多数派
-fate-no-quorum-short = 无多数派
-fate-keeps-leader = { $store } 仍是 Leader · { $votes }/{ $voters } 票
-fate-joint = 多数派 · 旧 { $old } · 新 { $new }
-fate-no-joint = 不足多数派 · 旧 { $old } · 新 { $new }
-
-log-title = 日志
-log-terms = { $region } 的任期
-log-values = { $region } 的任期和值
 log-committed = 已提交
 log-not-committed = 未提交
 log-match = match
 log-next = next
 log-before = 之前
 log-compacted = 已压缩到 { $index }，由快照代替
-log-earlier = 更早的条目，到 { $index } 为止
-log-empty = 还没有数据
-log-aria = 各节点的日志条目 { $first } 到 { $last }
 log-truncated = 已压缩到索引 { $index }，任期 { $term }。
 
 entry-normal = 命令
@@ -36,7 +22,6 @@ log-legend-dashed = 虚线：未提交
 log-options = 日志选项
 log-option-terms = 只显示任期
 log-option-progress = 显示 Leader 记录的 match 和 next 索引
-log-progress = match / next
 log-snapshot = 快照
 log-show-earlier = 显示更早的条目
 log-show-later = 显示更新的条目
