@@ -280,7 +280,7 @@ async fn check_message_hold_and_release(page: &Page) -> Result<()> {
         page.wait_for_data(&play, "running", running).await?;
     }
     // Another message may be covering the held one. If so, advance time until it can be clicked.
-    let pill = [serde_json::json!(held.clone().inside("pill").to_string())];
+    let pill = [serde_json::json!(held.to_string())];
     until("the held message is clicked", TIMEOUT, || async {
         let is_clicked: bool = page.eval_async(CLICK_IF_ON_TOP, &pill).await?;
         if !is_clicked {

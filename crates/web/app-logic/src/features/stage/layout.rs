@@ -108,14 +108,16 @@ impl Layout {
     }
 
     fn add_labels(&mut self) {
-        let labels = LABEL_WIDTHS.into_iter().find_map(|width| self.fit_labels(width));
+        let fit = |shift| LABEL_WIDTHS.into_iter().find_map(|width| self.fit_labels(width, shift));
+        let labels = fit(0.0).or_else(|| fit(24.0));
         for (place, label) in self.places.iter_mut().zip(labels.unwrap_or_default()) {
             place.label = Some(label);
         }
     }
 
-    /// A label on the outer side of each store, or `None` if any of them does not fit.
-    fn fit_labels(&self, width: f64) -> Option<Vec<Rect>> {
+    /// A label on the outer side of each store, at most `max_shift` pixels above or below it, or
+    /// `None` if any of them does not fit.
+    fn fit_labels(&self, width: f64, max_shift: f64) -> Option<Vec<Rect>> {
         let mut space = self.free_space();
         let distance = self.store_radius + 14.0 + width / 2.0;
         self.places
@@ -123,7 +125,7 @@ impl Layout {
             .map(|place| {
                 let x = if self.is_on_left(place) { -distance } else { distance };
                 let wanted = Rect::around(place.center.offset(x, 0.0), width, LABEL_HEIGHT);
-                space.take(wanted, 24.0, |rect| (rect.left - wanted.left).abs() < 1.0)
+                space.take(wanted, max_shift, |rect| (rect.left - wanted.left).abs() < 1.0)
             })
             .collect()
     }

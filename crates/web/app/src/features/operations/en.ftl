@@ -22,8 +22,6 @@ operation-split-hint = Split the keys into two Raft groups
 
 scheduler-title = Scheduler
 scheduler-name = the scheduler
-scheduler-none = none
-scheduler-menu = Scheduler menu
 scheduler-cut = isolated
 scheduler-balances = balancing
 
@@ -155,9 +153,6 @@ joint-new = new
 joint-both = both
 joint-lacks = lacks
 joint-majorities = old and new majorities
-joint-entry-needs = Entry { $index } needs two majorities
-joint-election-needs = { $store } needs two majorities to lead
-joint-needs-more = { $needold } of the old voters { $old }, and { $neednew } of the new voters { $new }.
 joint-entry-on = entry { $index } is on
 joint-votes-for = votes for { $store }
 joint-enough = enough

@@ -22,8 +22,6 @@ operation-split-hint = 把键分给两个 Raft 组
 
 scheduler-title = 调度器
 scheduler-name = 调度器
-scheduler-none = 无
-scheduler-menu = 调度器菜单
 scheduler-cut = 已隔离
 scheduler-balances = 均衡中
 
@@ -155,9 +153,6 @@ joint-new = 新
 joint-both = 两边
 joint-lacks = 还缺
 joint-majorities = 新旧成员各需多数派
-joint-entry-needs = 条目 { $index } 需要两个多数派
-joint-election-needs = { $store } 需要两个多数派才能当选
-joint-needs-more = 旧成员 { $old } 中的 { $needold } 个，以及新成员 { $new } 中的 { $neednew } 个。
 joint-entry-on = 条目 { $index } 位于
 joint-votes-for = 投给 { $store } 的票
 joint-enough = 足够

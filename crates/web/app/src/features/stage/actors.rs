@@ -40,7 +40,9 @@ pub(super) fn Actors(props: &ActorsProps) -> Html {
 
     html! {
         <>
-            <svg class="stage__layer" aria-hidden="true"><path class="actor__line" d={lines} /></svg>
+            <svg class="stage__layer" aria-hidden="true">
+                <path class="actor__line" d={lines} />
+            </svg>
             if let Some(client) = client {
                 <div class={class.clone()} style={layout.client.style()} data-testid="stage-client"
                     role="group" aria-label={t.t("stage-client")}>

@@ -73,7 +73,7 @@ pub(super) fn MotionCanvas(props: &MotionCanvasProps) -> Html {
         });
     }
 
-    html! { <canvas ref={canvas} class="stage__layer stage__canvas" aria-hidden="true" /> }
+    html! { <canvas ref={canvas} class="stage__layer" aria-hidden="true" /> }
 }
 
 /// Selects the message that was under the pointer when the click began, as it has moved since.

@@ -11,7 +11,6 @@ stage-no-leader = There is no leader.
 stage-cut = The network is partitioned into { $groups } groups.
 
 
-role-none = No peer
 role-leader = Leader
 role-follower = Follower
 role-pre-candidate = Pre-candidate

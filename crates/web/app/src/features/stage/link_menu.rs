@@ -64,7 +64,9 @@ pub(super) fn LinkMenu(&LinkMenuProps { links }: &LinkMenuProps) -> Html {
     html! {
         <Menu label={t.t("links-title")} anchor={(*anchor).clone()}
             onclose={dispatch.on(Msg::Close)}>
-            <p class="stage-menu__heading"><b data-about="links-title">{ t.t("links-title") }</b></p>
+            <p class="stage-menu__heading">
+                <b data-about="links-title">{ t.t("links-title") }</b>
+            </p>
             <div class="stage-menu__choices">
                 { for related(links, &stores).into_iter().map(|other| html! {
                     <Button small=true test_id="links-choice" pressed={other == links}
@@ -81,7 +83,9 @@ pub(super) fn LinkMenu(&LinkMenuProps { links }: &LinkMenuProps) -> Html {
                 <CommandMenuItem command={command.on(links)} />
             }) }
             <MenuSeparator />
-            { for PROPERTIES.into_iter().map(|property| html! { <PropertyRow {links} {property} /> }) }
+            for property in PROPERTIES {
+                <PropertyRow {links} {property} />
+            }
         </Menu>
     }
 }

@@ -41,6 +41,7 @@ pub(super) fn ToolPrompt(props: &ToolPromptProps) -> Html {
             event.stop_propagation();
         }
     };
+    let cut_one_way = onaction.reform(|_| NetworkMsg::Partition { one_way: true }.into());
     html! {
         <div class="prompt" style={props.rect.style()} role="group" data-testid="prompt"
             aria-labelledby="tool-hint" {onkeydown}>
@@ -57,7 +58,7 @@ pub(super) fn ToolPrompt(props: &ToolPromptProps) -> Html {
                 if prompt.tool == Tool::Partition {
                     <Button small=true test_id="partition-one-way" disabled_reason={problem.clone()}
                         title={t.t("partition-one-way-explained")}
-                        onclick={onaction.reform(|_| NetworkMsg::Partition { one_way: true }.into())}>
+                        onclick={cut_one_way}>
                         { t.t("partition-one-way") }
                     </Button>
                 }

@@ -92,7 +92,9 @@ pub(super) fn Stores(props: &StoresProps) -> Html {
                     aria-label={t.tr("store-menu", [("store", store.to_string().into())])}
                     title={t.tr("store-menu", [("store", store.to_string().into())])}
                     onclick={onaction.reform(move |event| open_menu(store, &event))}>
-                    <svg viewBox="0 0 16 16" aria-hidden="true"><path d="M3 8h0M8 8h0M13 8h0" /></svg>
+                    <svg viewBox="0 0 16 16" aria-hidden="true">
+                        <path d="M3 8h0M8 8h0M13 8h0" />
+                    </svg>
                 </button>
             }
         </>

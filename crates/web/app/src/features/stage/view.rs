@@ -57,11 +57,12 @@ pub fn StageView(props: &StageViewProps) -> Html {
     let ignore = use_callback((), |_, ()| {});
     let onaction = props.onaction.clone().unwrap_or(ignore);
     let tool = selection.prompt.as_ref().map_or(Tool::Select, |prompt| prompt.tool);
+    let is_small = layout.store_radius < ROOMY_RADIUS;
     let has_prompt = selection.prompt.is_some();
 
     html! {
         <section ref={&root} id={&props.id} aria-label={t.t("stage-label")}
-            class={classes!("stage", (layout.store_radius < ROOMY_RADIUS).then_some("stage--small"))}
+            class={classes!("stage", is_small.then_some("stage--small"))}
             style={format!("--store-radius:{}px", layout.store_radius)}>
             <p class="visually-hidden">{ describe(scene, &t) }</p>
             <div class="stage__content" inert={props.onaction.is_none()}>

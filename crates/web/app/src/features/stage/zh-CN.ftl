@@ -11,7 +11,6 @@ stage-no-leader = 当前没有 Leader。
 stage-cut = 网络被分成 { $groups } 组。
 
 
-role-none = 无 Peer
 role-leader = Leader
 role-follower = Follower
 role-pre-candidate = Pre-Candidate
