@@ -167,12 +167,15 @@ async fn scenario_embed_opens_paused_and_fits_content() -> Result<()> {
         let get_state = "return document.querySelector('raft-playground').ask('state');";
         let state: State = page.eval_async(get_state, &[]).await?;
         ensure!((state.leader, state.term) == (1, 8));
-        let height = "return document.querySelector('raft-playground').firstChild.offsetHeight;";
+        // The frame starts 420 pixels high, which is less than a stage of this width needs.
+        page.session.driver.enter_frame(0).await?;
+        let fits = "const figure = document.querySelector('.figure');
+            return innerHeight > 450 && figure.scrollHeight <= figure.clientHeight + 1;";
         until("the frame fits its content", TIMEOUT, || async {
-            let height: f64 = page.eval(height, &[]).await?;
-            Ok((height > 500.0).then_some(()))
+            Ok(page.eval::<bool>(fits, &[]).await?.then_some(()))
         })
         .await?;
+        page.session.driver.enter_default_frame().await?;
         // Play the rest of Figure 8 of the Raft paper: S1 crashes, and S5 overwrites the entry.
         let play = "const cluster = document.querySelector('raft-playground');
             await cluster.ask('speed 2');
@@ -303,10 +306,10 @@ async fn embed_resumes_recording_from_host_page() -> Result<()> {
 }
 
 #[tokio::test]
-async fn narrow_embed_shows_lesson_and_key_space() -> Result<()> {
+async fn narrow_embed_shows_lesson_and_region_bar() -> Result<()> {
     run_parallel(|fixture| async move {
         let body = "<div style=\"width: 390px\">\
-            <raft-playground lesson=\"majority-quorum\" show=\"stage client controls\">\
+            <raft-playground lesson=\"majority-quorum\" show=\"stage client operations controls\">\
             </raft-playground><raft-playground scenario=\"region-split\"></raft-playground>";
         let (_outer, page) = open_course_page(&fixture, body, &Options::default()).await?;
         let driver = &page.session.driver;
@@ -316,7 +319,7 @@ async fn narrow_embed_shows_lesson_and_key_space() -> Result<()> {
         .await?;
         // The host page resizes the frame only some time after the step appears.
         let fits = "const text = document.querySelector('[data-state=open]');
-            return !!text && [text, text.closest('.em-side')].every((box) =>
+            return !!text && [text, text.closest('.figure')].every((box) =>
                 box.scrollHeight <= box.clientHeight + 1);";
         until("the step is shown unclipped", TIMEOUT * 3, || async {
             // Firefox returns `null` if the frame navigates while the script runs.
@@ -337,7 +340,7 @@ async fn narrow_embed_shows_lesson_and_key_space() -> Result<()> {
             Ok(driver.enter_frame(1).await.ok())
         })
         .await?;
-        page.find(&by("ruler")).await.map(drop)
+        page.find(&by("region-bar")).await.map(drop)
     })
     .await
 }

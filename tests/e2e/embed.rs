@@ -3,7 +3,6 @@
 use std::collections::BTreeMap;
 
 use anyhow::{Result, ensure};
-use serde_json::json;
 use tests::harness::{
     Database, Fixture, Hosting, Options, Page, Server, TIMEOUT, by, run_parallel, until,
 };
@@ -44,9 +43,8 @@ async fn cross_origin_embed_handles_crash_shortcut() -> Result<()> {
         let session = fixture.browser(&Options::default()).await?;
         let page = Page::new(session, &outer.url("/course.html"));
         open_embed(&page).await?;
-        let layout: Vec<serde_json::Value> = page.datasets(&by("app")).await?;
-        ensure!(layout == [json!({ "testid": "app", "layout": "embed" })]);
-        for part in ["ruler", "inspector", "client-key", "dock", "settings-open"] {
+        page.wait_for_data(&by("app"), "route", "figure").await?;
+        for part in ["region-bar", "toolbar", "side-panel", "timeline", "settings-open"] {
             ensure!(!page.is_visible(&by(part)).await?, "{part} is shown");
         }
         let leader = page.wait_for_leader().await?;

@@ -145,8 +145,8 @@ async fn exercise_works_on_host_without_cors() -> Result<()> {
             send_command(&page, line).await?;
         }
         enter_embed(&page).await?;
-        wait_for_text(&page, ".em-top", "Two leaders").await?;
-        wait_for_text(&page, ".em-caption", "S4 or S5").await?;
+        wait_for_text(&page, "[data-testid=figure-title]", "Two leaders").await?;
+        wait_for_text(&page, "[data-testid=figure-caption]", "S4 or S5").await?;
         page.click(&by("hand-in")).await?;
         let link = page.find(&by("share-link")).await?.value().await?;
         ensure!(link.is_some_and(|link| link.contains("#run=")));
@@ -179,7 +179,7 @@ async fn embed_loads_lesson_file_and_reports_errors() -> Result<()> {
         for (attributes, selector, expected) in [
             ("scenario=lesson.toml lang=zh", step, "Only in English."),
             ("lesson=lesson.toml", step, "Only in English."),
-            ("lesson=stuck.toml", "[role=alert].ls-body", "stuck.toml, line 12: "),
+            ("lesson=stuck.toml", "[data-testid=lesson-failure]", "stuck.toml, line 12: "),
             ("scenario=word.toml", notice, "word.toml, line 3: "),
             ("scenario=run.toml", notice, "run.toml, line 3: "),
             ("scenario=none.toml", notice, "none.toml could not be loaded"),
@@ -234,9 +234,9 @@ async fn saved_scenario_becomes_exercise() -> Result<()> {
         let example = "/?hooks=1&scenario=examples/week5.toml&disks=simulated";
         page.session.driver.goto(fixture.server.url(example)).await?;
         wait_for_text(&page, "[data-testid=file]", "Two leaders").await?;
-        page.find(&by("tab-raft")).await?;
+        page.find(&by("do-partition")).await?;
         ensure!(
-            !page.is_visible(&by("inspector-crash")).await?,
+            !page.is_visible(&by("do-crash")).await?,
             "the exercise must hide the crash button"
         );
         page.click(&by("exercise-leave")).await?;

@@ -33,13 +33,37 @@ async fn read_view_state(page: &Page) -> Result<ViewState> {
             shown['store ' + store.dataset.store] = JSON.stringify(store.dataset);
         for (const row of document.querySelectorAll('[data-testid=log-row]'))
             shown['log ' + row.dataset.store] = row.textContent;
-        const body = document.querySelector('[data-testid=inspector] .in-body');
-        // Remove the election timer from the text, because replayed frames do not include it.
-        shown.inspector = (body?.innerText ?? '').replace(/\\d+ of \\d+ ticks/, '');
+        for (const field of document.querySelectorAll('[data-testid=inspector] [data-field]'))
+            // Replayed frames do not include the timers.
+            if (!field.textContent.includes('ticks')) shown[field.dataset.field] = field.dataset.value;
         for (const id of ['event', 'run-hash', 'in-flight'])
             shown[id] = document.querySelector(`[data-testid=${id}]`).dataset.value;
         return shown;";
     page.eval(script, &[]).await
+}
+
+/// Shows the event number and the run hash in the side panel.
+async fn show_statistics(page: &Page) -> Result<()> {
+    page.click(&by("more-menu")).await?;
+    page.click(&by("menu-details")).await
+}
+
+/// Shows everything that [`read_view_state`] reads.
+async fn show_details(page: &Page, store: StoreId) -> Result<()> {
+    select_store(page, store).await?;
+    let section = page.find(&by("section-raft")).await?;
+    if section.attr("aria-expanded").await?.as_deref() != Some("true") {
+        page.click(&by("section-raft")).await?;
+    }
+    if !page.is_visible(&by("event")).await? {
+        show_statistics(page).await?;
+    }
+    Ok(())
+}
+
+async fn open_until_menu(page: &Page) -> Result<()> {
+    page.click(&by("speed-menu")).await?;
+    page.click(&by("until-menu")).await
 }
 
 /// Waits until the page has finished seeking and shows `event`.
@@ -91,15 +115,16 @@ async fn record_view_states(
             let (frame, shown) = (page.frame().await?, read_view_state(page).await?);
             let store = frame.stores.iter().find(|store| store.id == watched);
             let store = store.context("the watched store is missing")?;
-            let values = [
-                ("last", format!("{} t", store.last.index)),
-                ("on disk", format!("{}\n", store.durable)),
-                ("commit", format!("{}\n", store.commit)),
-                ("applied", format!("{}\n", store.applied)),
-                ("applied on disk", format!("{}\n", store.flushed)),
+            let indexes = [
+                ("last", store.last.index),
+                ("persisted", store.durable),
+                ("commit", store.commit),
+                ("applied", store.applied),
+                ("flushed", store.flushed),
             ];
-            let mut values = values.iter().map(|(name, value)| format!("\n{name}\n{value}"));
-            Ok(values.all(|value| shown["inspector"].contains(&value)).then_some(shown))
+            let is_current =
+                indexes.iter().all(|(field, index)| shown.get(*field) == Some(&index.to_string()));
+            Ok(is_current.then_some(shown))
         });
         moments.push(caught_up.await?);
     }
@@ -146,7 +171,7 @@ async fn compare_replay_with_live(count: usize) -> Result<()> {
             Action::Partition { groups },
             Action::Start { store: follower },
         ] {
-            select_store(&page, third).await?;
+            show_details(&page, third).await?;
             phases.push(record_view_states(&page, third, count, Some(fault)).await?);
             page.play().await?;
         }
@@ -161,7 +186,7 @@ async fn compare_replay_with_live(count: usize) -> Result<()> {
             (frame.regions.len() == 2).then_some(())
         })
         .await?;
-        select_store(&page, third).await?;
+        show_details(&page, third).await?;
         phases.push(record_view_states(&page, third, count, None).await?);
         // Let the stores persist their commit indexes, so that no entry commits again after the
         // reload.
@@ -174,7 +199,7 @@ async fn compare_replay_with_live(count: usize) -> Result<()> {
         wait_until_saved(&page, now).await?;
         page.open().await?;
         elect_leader(&page, leader).await?;
-        select_store(&page, third).await?;
+        show_details(&page, third).await?;
         phases.push(
             record_view_states(&page, third, count, Some(Action::Crash { store: leader })).await?,
         );
@@ -191,7 +216,7 @@ async fn check_replayed_view_states(
 ) -> Result<()> {
     let present = page.frame().await?.event.to_string();
     for (index, moments) in phases.iter().rev() {
-        page.click(&by("until-menu")).await?;
+        open_until_menu(page).await?;
         select_option(page, &by("until-event"), "until-event-index").await?;
         page.fill(&by("until-number"), &index.to_string()).await?;
         page.click(&by("until-last")).await?;
@@ -214,6 +239,7 @@ async fn check_replayed_view_states(
 async fn timeline_click_shows_former_leader() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.page("&stores=5").await?;
+        page.click(&by("timeline-toggle")).await?;
         let first = page.wait_for_leader().await?;
         let elected_at = page.frame().await?.now;
         page.wait_for_frame("the first leader has led for 2 s", |frame| {
@@ -230,13 +256,13 @@ async fn timeline_click_shows_former_leader() -> Result<()> {
         .await?;
         // The timeline scrolls by 100 pixels per second, so compute the position and click in one
         // script.
-        let click = "const lanes = document.getElementById('lanes');
-            const area = lanes.getBoundingClientRect();
+        let click = "const diagram = document.getElementById('timeline');
+            const area = diagram.getBoundingClientRect();
             const { now } = JSON.parse(window.playground.frame());
             const clientX = area.right - (now - arguments[0]) / 10000;
             const at = { bubbles: true, clientX, clientY: area.top + 60 };
-            lanes.dispatchEvent(new PointerEvent('pointerdown', at));
-            lanes.dispatchEvent(new MouseEvent('click', at));
+            diagram.dispatchEvent(new PointerEvent('pointerdown', at));
+            diagram.dispatchEvent(new MouseEvent('click', at));
             return true;";
         let clicked_us = elected_at.plus(1_000_000).get();
         let _: bool = page.eval(click, &[clicked_us.into()]).await?;
@@ -271,8 +297,9 @@ async fn leader_explanation_links_to_crash_that_caused_election() -> Result<()> 
         let (prefix, end) =
             (format!("You crashed {first}"), format!("{second} became leader of term"));
         ensure!(reasons.starts_with(&prefix) && reasons.contains(&end), "{reasons}");
-        let _: bool =
-            page.eval("document.querySelector('.why-at').click(); return true;", &[]).await?;
+        let _: bool = page
+            .eval("document.querySelector('[data-testid=cause-time]').click(); return true;", &[])
+            .await?;
         page.wait_for_data(&by("past"), "moving", "false").await?;
         let crashed = by("store").with("store", &first.get().to_string());
         page.wait_for_data(&crashed, "life", "crashed").await?;
@@ -308,7 +335,7 @@ async fn opening_recording_preserves_own_cluster() -> Result<()> {
                 let middle = bytes.len() / 2;
                 bytes[middle] ^= 1;
             }
-            student.click(&by("cluster-menu")).await?;
+            student.click(&by("settings-open")).await?;
             student.find(&by("menu")).await?;
             let _: bool = student.eval_async(choose_file, &[bytes.into()]).await?;
             if corrupt {
@@ -317,6 +344,7 @@ async fn opening_recording_preserves_own_cluster() -> Result<()> {
             }
         }
         student.wait_for_data(&by("past"), "moving", "false").await?;
+        show_statistics(&student).await?;
         student.wait_for_data(&by("event"), "value", &end.event.to_string()).await?;
         let hash = format!("{:016x}", end.run);
         student.wait_for_data(&by("run-hash"), "value", &hash).await?;
@@ -353,6 +381,7 @@ async fn share_link_opens_at_same_event() -> Result<()> {
         let (_, run) = link.split_once('#').context("the link has no fragment")?;
         let student = fixture.page(&format!("&stores=3#{run}")).await?;
         student.wait_for_data(&by("past"), "moving", "false").await?;
+        show_statistics(&student).await?;
         student.wait_for_data(&by("event"), "value", &moment.event.to_string()).await?;
         let hash = format!("{:016x}", moment.run);
         student.wait_for_data(&by("run-hash"), "value", &hash).await?;
@@ -408,7 +437,7 @@ async fn run_until_finds_new_leader_forward_and_backward() -> Result<()> {
         let first = page.wait_for_leader().await?;
         let paused = page.pause().await?;
         page.crash(first.id).await?;
-        page.click(&by("until-menu")).await?;
+        open_until_menu(&page).await?;
         page.click(&by("menu-until-leader")).await?;
         let elected = wait_for_next_pause(&page, &paused).await?;
         page.wait_for_data(&by("live-pill"), "state", "paused").await?;
@@ -416,8 +445,9 @@ async fn run_until_finds_new_leader_forward_and_backward() -> Result<()> {
         ensure!(leaders.any(|store| store.id != first.id), "the run paused without a new leader");
         page.play().await?;
         page.put("key", "1").await?;
-        page.click(&by("until-menu")).await?;
+        open_until_menu(&page).await?;
         page.click(&by("menu-back-to-leader")).await?;
+        show_statistics(&page).await?;
         wait_for_event(&page, &elected.event.to_string()).await
     })
     .await
@@ -430,7 +460,7 @@ async fn run_until_stops_at_next_request_vote_and_previous_vote() -> Result<()> 
         let leader = page.wait_for_leader().await?;
         let (first, paused) = (leader.id, page.pause().await?);
         page.crash(first).await?;
-        page.click(&by("until-menu")).await?;
+        open_until_menu(&page).await?;
         select_option(&page, &by("until-message"), "request-vote").await?;
         page.click(&by("until-next")).await?;
         let frame = wait_for_next_pause(&page, &paused).await?;
@@ -448,7 +478,7 @@ async fn run_until_stops_at_next_request_vote_and_previous_vote() -> Result<()> 
         let others = page.frame().await?.stores;
         let voter = others.iter().find(|store| ![first, second].contains(&store.id));
         let voter = voter.context("no third store")?.id;
-        page.click(&by("until-menu")).await?;
+        open_until_menu(&page).await?;
         select_option(&page, &by("until-store"), &voter.get().to_string()).await?;
         select_option(&page, &by("until-event"), "until-event-vote").await?;
         page.click(&by("until-last")).await?;

@@ -71,7 +71,7 @@ async fn download_from_menu(
     dir: &Path,
     save_path: &Path,
 ) -> Result<Vec<u8>> {
-    page.click(&by("cluster-menu")).await?;
+    page.click(&by("settings-open")).await?;
     page.click(&by(entry)).await?;
     let file = wait_for_download(dir).await?;
     let bytes = std::fs::read(&file)?;
@@ -233,17 +233,18 @@ async fn compare_workers_with_native(seeds: Range<u64>) -> Result<()> {
 }
 
 #[tokio::test]
-async fn cluster_and_timeline_can_be_exported_as_svg_and_png() -> Result<()> {
+async fn stage_logs_and_timeline_can_be_exported_as_svg_and_png() -> Result<()> {
     run_parallel(|fixture| async move {
         let dir = tempfile::tempdir()?;
         let options = Options { downloads: Some(dir.path().to_owned()), ..Options::default() };
         let page = Page::new(fixture.browser(&options).await?, &fixture.page_url(SIMULATED_DISKS));
         page.open().await?;
         page.wait_for_leader().await?;
+        page.click(&by("timeline-toggle")).await?;
         page.click(&by("share-open")).await?;
         // The buttons move when the link appears above them.
         page.find(&by("share-link")).await?;
-        for part in ["stage", "dock"] {
+        for part in ["stage", "logs", "timeline"] {
             for format in ["svg", "png"] {
                 page.click(&by(&format!("picture-{part}-{format}"))).await?;
                 let file = wait_for_download(dir.path()).await?;

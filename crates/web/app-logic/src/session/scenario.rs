@@ -37,7 +37,8 @@ impl Session {
     #[must_use]
     pub fn scenario_part(&self) -> Option<ScenarioPart> {
         if self.startup.part.is_some() && !self.shows_recording() {
-            return self.startup.part;
+            // The time of a live scenario's key moment is unknown, so its past has no part.
+            return self.startup.part.filter(|_| self.past.is_none());
         }
         let (past, frame) = (self.past.as_ref()?, self.frame.as_ref()?);
         let subject = past.subject.filter(|_| self.has_scenario())?;

@@ -5,7 +5,7 @@ use types::{raft::Term, time::VirtualTime};
 use crate::features::timeline::Leadership;
 
 /// The shortest time that the scrubber of a live run covers, in microseconds.
-const MIN_LIVE_LENGTH_US: u64 = 4_000_000;
+const MIN_LIVE_LENGTH_US: u64 = 2_000_000;
 
 /// A period with one leader, or without any.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -13,7 +13,6 @@ use types::{
 use crate::{
     Model,
     features::events::feed::{Line, What},
-    session::past::ScenarioPart,
 };
 
 /// A user action in the presenter view.
@@ -41,17 +40,7 @@ pub struct Presenter {
     pub(crate) until: Option<u64>,
 }
 
-/// Minimum stage width for cards beside the stores, in pixels.
-const MIN_WIDE_STAGE_WIDTH: f64 = 560.0;
-
 impl Model {
-    /// Whether the stage uses the small layout: in a small window, or in the presenter view if the
-    /// stage is narrow.
-    #[must_use]
-    pub fn is_stage_small(&self) -> bool {
-        self.window.small || self.presenter.on && self.window.stage.0 < MIN_WIDE_STAGE_WIDTH
-    }
-
     /// The events that the presenter view shows as headlines, newest first.
     pub(crate) fn headlines(&self) -> impl Iterator<Item = &Line> {
         self.session.history.feed.lines.iter().filter(|line| match &line.what {
@@ -73,26 +62,6 @@ impl Model {
         let past = self.session.past.as_ref().filter(|past| past.subject.is_some());
         let scenario = past.into_iter().flat_map(|past| [past.subject, Some(past.live.now)]);
         self.headlines().map(|line| line.at).chain(scenario.flatten())
-    }
-
-    /// Whether the displayed time is the scenario's key moment or its end. The scenario provides
-    /// its own text for both.
-    #[must_use]
-    pub fn is_at_scenario_key_moment_or_end(&self) -> bool {
-        let end = self.session.past.as_ref().map(|past| past.live.now);
-        let is_end = self.session.frame.as_ref().map(|frame| frame.now) >= end;
-        match self.session.scenario_part() {
-            Some(ScenarioPart::Subject) => true,
-            Some(ScenarioPart::After) => is_end,
-            Some(ScenarioPart::Before) | None => false,
-        }
-    }
-
-    /// The most recent headline event, as of the displayed time.
-    #[must_use]
-    pub fn headline(&self) -> Option<&Line> {
-        let now = self.session.frame.as_ref()?.now;
-        self.headlines().find(|line| line.at <= now)
     }
 
     fn is_headline(&self, body: &FactBody) -> bool {

@@ -115,7 +115,7 @@ mod tests {
     fn page_up_seeks_to_previous_headline() {
         let mut state = page_in_presenter_view();
         assert_eq!(press_key("PageUp", &state), Some(Msg::Presenter(Present::Previous)));
-        assert_eq!(state.headline().map(|line| line.at.get()), Some(5_000));
+        assert_eq!(state.headlines().next().map(|line| line.at.get()), Some(5_000));
         state.update_presenter(Present::Previous);
         assert!(state.session.past.is_some());
     }

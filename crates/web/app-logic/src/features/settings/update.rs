@@ -183,7 +183,7 @@ impl Model {
     /// scripted scenarios use such settings deliberately, so the warning is suppressed for them.
     #[must_use]
     pub fn election_warning(&self) -> Option<ElectionWarning> {
-        let is_scenario = self.session.past.is_some() || self.session.startup.part.is_some();
+        let is_scenario = self.session.past.is_some() || self.session.startup.script.is_some();
         let is_intended = self.session.phase != Phase::Open || self.shows_lesson() || is_scenario;
         let frame = self.session.frame.as_ref().filter(|_| !is_intended)?;
         frame.settings.election_warning().filter(|_| self.cluster().leader().is_none())

@@ -54,7 +54,7 @@ pub(super) fn FigureControls(
                     <SpeedButton compact=true />
                 }
                 if has_steps {
-                    <Button variant={Variant::Quiet} icon="reset" test_id="do-reset"
+                    <Button variant={Variant::Quiet} icon="restart" test_id="do-reset"
                         onclick={dispatch.on(Msg::Run(commands::RESET.command()))}>
                         <span class="figure-controls__label">{ t.t("figure-reset") }</span>
                     </Button>

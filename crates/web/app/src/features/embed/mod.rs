@@ -8,8 +8,14 @@ use yew::prelude::*;
 use self::controls::FigureControls;
 use crate::{
     features::{
-        caption::Caption, lessons::LessonPanel, logs::Logs, operations::Toolbar,
-        regions::RegionBar, side_panel::SidePanel, stage::Stage, timeline::Timeline,
+        caption::Caption,
+        lessons::{LessonControls, LessonPanel},
+        logs::Logs,
+        operations::Toolbar,
+        regions::RegionBar,
+        side_panel::SidePanel,
+        stage::Stage,
+        timeline::Timeline,
     },
     hooks::use_selector,
 };
@@ -39,7 +45,7 @@ pub fn FigurePage() -> Html {
                         if figure.has_side_panel {
                             <div class="figure__side-panel"><SidePanel /></div>
                         } else if figure.has_logs {
-                            <Logs compact=true heading=false />
+                            <div class="figure__logs"><Logs compact=true heading=false /></div>
                         }
                     </div>
                 }
@@ -55,6 +61,8 @@ pub fn FigurePage() -> Html {
             </div>
             if figure.has_toolbar {
                 <Toolbar horizontal=true />
+            } else if figure.has_lesson {
+                <LessonControls />
             }
             if figure.has_timeline {
                 <Timeline />

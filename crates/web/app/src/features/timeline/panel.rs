@@ -29,7 +29,7 @@ pub fn Timeline() -> Html {
     let t = use_translation();
     let diagram = use_selector(|model| Diagram::of_displayed_run(model).map(Rc::new));
     html! {
-        <section id="timeline" class="timeline" aria-label={t.t("timeline-title")}>
+        <section class="timeline" aria-label={t.t("timeline-title")}>
             <Tools />
             if let Some(diagram) = (*diagram).clone() {
                 <Viewport {diagram} />
@@ -141,7 +141,7 @@ fn Viewport(ViewportProps { diagram }: &ViewportProps) -> Html {
         <div ref={node} class="timeline__viewport" role="group" tabindex="0" data-testid="timeline"
             data-scale={diagram.projection.scale.to_string()} aria-label={t.t("timeline-view")}
             {onpointerdown} {onpointermove} {onclick} {onwheel} {onkeydown}>
-            <SpaceTimeDiagram diagram={diagram.clone()} />
+            <div id="timeline"><SpaceTimeDiagram diagram={diagram.clone()} /></div>
         </div>
     }
 }

@@ -16,10 +16,12 @@ use crate::platform::{
 
 /// The height of the title above the exported part, in CSS pixels.
 const TITLE_HEIGHT: f64 = 36.0;
+/// The space beside and below the exported part, in CSS pixels.
+const MARGIN: f64 = 16.0;
 /// Image pixels per CSS pixel in a PNG file.
 const PNG_SCALE: f64 = 2.0;
 /// Selects the controls, which are omitted from the image.
-const CONTROLS: &str = ".button, .timeline__tools";
+const CONTROLS: &str = ".button, .stage__menu-button";
 const PAGE_STYLE: &str =
     "font:400 14px/1.4 var(--font-ui);color:var(--text);background:var(--surface)";
 
@@ -51,25 +53,26 @@ async fn try_download(picture: Picture) -> Result<(), JsValue> {
 }
 
 fn render_svg(source: &Element) -> Result<Svg, JsValue> {
-    let width = f64::from(source.client_width());
+    let part_width = f64::from(source.client_width());
     let part_height = f64::from(source.client_height());
-    let height = part_height + TITLE_HEIGHT;
+    let width = part_width + 2.0 * MARGIN;
+    let height = part_height + TITLE_HEIGHT + MARGIN;
     let copy: HtmlElement = source.clone_node_with_deep(true)?.unchecked_into();
     copy_live_state(source, &copy)?;
     while let Some(control) = copy.query_selector(CONTROLS)? {
         control.remove();
     }
     let style = copy.style();
-    style.set_property("width", &format!("{}px", px(width)))?;
+    style.set_property("width", &format!("{}px", px(part_width)))?;
     style.set_property("height", &format!("{}px", px(part_height)))?;
 
     let title = document().create_element("p")?;
     let title_height = px(TITLE_HEIGHT);
-    let title_style = format!("height:{title_height}px;margin:0;padding:10px 16px;font-weight:600");
+    let title_style = format!("height:{title_height}px;margin:0;padding:10px 0;font-weight:600");
     title.set_attribute("style", &title_style)?;
     title.set_text_content(Some(&document().title()));
     let page = document().create_element("div")?;
-    page.set_attribute("style", PAGE_STYLE)?;
+    page.set_attribute("style", &format!("{PAGE_STYLE};height:100%;padding:0 {MARGIN}px"))?;
     if let Some(sprite) = document().query_selector(".sprite")? {
         page.append_child(&sprite.clone_node_with_deep(true)?)?;
     }
