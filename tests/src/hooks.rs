@@ -1,10 +1,10 @@
 //! Test hooks, enabled by `?hooks=1`, that let end-to-end test scripts call the conductor. Messages
 //! are JSON text, so that 64-bit hashes stay exact. The page's counterpart is
-//! [`app::platform::hooks`].
+//! [`app::runtime::test_hooks`].
 
 use std::{cell::RefCell, collections::BTreeMap, rc::Rc};
 
-use app::platform::hooks::{FIRST_REQUEST_ID, PORT_PROPERTY};
+use app::runtime::test_hooks::{FIRST_REQUEST_ID, PORT_PROPERTY};
 use js_sys::{ArrayBuffer, Function, Object, Promise, Reflect, Uint8Array};
 use protocol::{BUILD, FromConductor, RequestId, ToConductor};
 use serde::{Serialize, de::DeserializeOwned};
