@@ -9,7 +9,7 @@ use app::{
 };
 use app_logic::{
     Effect, Event as PageEvent, Model, Msg, features::settings::appearance::Theme,
-    session::setup::Setup, text::Lang,
+    model::lifecycle::initial_effects, session::setup::Setup, text::Lang,
 };
 use gloo_timers::future::TimeoutFuture;
 use js_sys::Reflect;
@@ -100,7 +100,7 @@ impl Page {
             actions: Vec::new(),
             effects: Vec::new(),
         };
-        let effects = page.store.write(Model::initial_effects);
+        let effects = page.store.write(initial_effects);
         page.run_effects(effects);
         page.settle().await;
         page

@@ -11,7 +11,7 @@ async fn link_and_embed_appear_once_the_run_is_encoded() {
     page.click(&by("share-open")).await;
     assert!(page.has_element(&by("share")) && !page.has_element(&by("share-link")));
 
-    page.set_state(|model| model.dialogs.share.link = Some("#run=abc".to_owned())).await;
+    page.set_state(|model| model.share.link = Some("#run=abc".to_owned())).await;
     let link = page.input_value(&by("share-link"));
     assert!(link.starts_with("http") && link.ends_with("/#run=abc"), "{link}");
     assert!(page.input_value(&by("share-html")).contains(&format!(r#"link="{link}""#)));

@@ -1,7 +1,7 @@
 //! Tests of the *Why?* dialog. The test answers for the replay worker.
 
 use app::features::why::{WhyButton, WhyDialog};
-use app_logic::features::playback::PastMsg;
+use app_logic::features::why::WhyMsg;
 use types::frame::{TimelineItem, WhyTopic};
 use wasm_bindgen_test::wasm_bindgen_test;
 use yew::html;
@@ -19,7 +19,7 @@ async fn dialog_asks_the_question_and_lists_the_causes() {
     let frame = page.frame();
     let action = types::action::Action::Heal;
     let reasons = vec![TimelineItem::Act { at: frame.now, event: frame.event, action }];
-    page.set_state(|model| model.findings.why.as_mut().expect("no query").reasons = Some(reasons))
+    page.set_state(|model| model.why.query.as_mut().expect("no query").reasons = Some(reasons))
         .await;
     assert!(page.text(&by("why-reasons")).starts_with("You healed"));
 
@@ -30,7 +30,7 @@ async fn dialog_asks_the_question_and_lists_the_causes() {
 #[wasm_bindgen_test]
 async fn escape_closes_the_dialog() {
     let mut page = Page::with_leader("scheduler=off").await;
-    page.dispatch(PastMsg::WhyTopic(WhyTopic::NoLeader)).await;
+    page.dispatch(WhyMsg::Ask(WhyTopic::NoLeader)).await;
     assert!(page.has_element(&by("why")));
     page.press("Escape").await;
     assert!(!page.has_element(&by("why")));

@@ -11,8 +11,6 @@
 //! Store internals are out of scope. The page depends only on `types`, `protocol`, `symptoms`
 //! and `lab-protocol`.
 
-#![allow(clippy::match_bool, clippy::disallowed_names, reason = "the page is about to be rebuilt")]
-
 pub mod cluster;
 pub mod commands;
 pub mod features;

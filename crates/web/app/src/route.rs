@@ -1,6 +1,6 @@
 //! The pages of the application.
 
-use app_logic::Model;
+use app_logic::{Model, features::lessons::course::has_side_panel};
 
 /// The page that is shown. The URL's query selects it, because static hosts cannot route paths.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, strum::IntoStaticStr)]
@@ -31,7 +31,7 @@ impl Route {
             Self::Lab
         } else if model.session.setup.embed {
             Self::Figure
-        } else if model.has_side_panel() {
+        } else if has_side_panel(model) {
             Self::Lesson
         } else {
             Self::Playground

@@ -85,9 +85,11 @@ impl<'a> Cluster<'a> {
             _ => None,
         });
         let shown = || {
-            let mut links = self.frame.iter().flat_map(|frame| &frame.links);
-            let link = links.find(|link| (link.from, link.to) == way);
-            link.map(|link| link.plan)
+            self.frame
+                .iter()
+                .flat_map(|frame| &frame.links)
+                .find(|link| (link.from, link.to) == way)
+                .map(|link| link.plan)
         };
         let plan = pending.unwrap_or_else(shown);
         plan.filter(|plan| *plan != LinkPlan::from_settings(&self.settings()))
@@ -101,8 +103,7 @@ impl<'a> Cluster<'a> {
     /// Whether `change` is already in effect on all of `links`.
     #[must_use]
     pub fn is_link_change_applied(self, links: Links, change: LinkChange) -> bool {
-        let mut ways = self.directed_links(links).into_iter();
-        ways.all(|way| {
+        self.directed_links(links).into_iter().all(|way| {
             change.apply_to(self.effective_link_plan(way)) == self.effective_link_plan(way)
         })
     }
@@ -198,11 +199,14 @@ impl<'a> Cluster<'a> {
             groups if groups.len() > 1 => groups,
             _ => &whole,
         };
-        let sides = groups.iter().flat_map(|group| {
-            let (far, near): (Vec<_>, Vec<_>) = group.iter().copied().partition(&far);
-            [near, far]
-        });
-        let parts: Vec<_> = sides.filter(|side| !side.is_empty()).collect();
+        let parts: Vec<_> = groups
+            .iter()
+            .flat_map(|group| {
+                let (far, near): (Vec<_>, Vec<_>) = group.iter().copied().partition(&far);
+                [near, far]
+            })
+            .filter(|side| !side.is_empty())
+            .collect();
         (parts.len() > groups.len()).then_some(parts)
     }
 }

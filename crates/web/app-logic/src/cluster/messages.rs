@@ -5,7 +5,7 @@ use types::{
     frame::{HoldReason, MessageFrame},
 };
 
-use crate::{Model, Overlay, cluster::Cluster};
+use crate::cluster::Cluster;
 
 /// Identifies a message in flight. The flag is true for the second copy of a duplicated message.
 pub type MessageKey = (OutputId, bool);
@@ -34,23 +34,14 @@ pub fn parse_name(name: &str) -> Option<MessageKey> {
     Some((OutputId { event, nth }, duplicate))
 }
 
-impl Model {
-    /// The message whose menu is open.
-    #[must_use]
-    pub fn selected_message(&self) -> Option<MessageKey> {
-        match self.overlay {
-            Some(Overlay::MessageMenu(message_key)) => Some(message_key),
-            _ => None,
-        }
-    }
-}
-
 impl<'a> Cluster<'a> {
     /// Looks up a message by key. Returns `None` if it is no longer in flight.
     #[must_use]
     pub fn message(self, message_key: MessageKey) -> Option<&'a MessageFrame> {
-        let mut messages = self.frame.iter().flat_map(|frame| &frame.messages);
-        messages.find(|message| key(message) == message_key)
+        self.frame
+            .iter()
+            .flat_map(|frame| &frame.messages)
+            .find(|message| key(message) == message_key)
     }
 
     /// Whether the message is on hold at the user's request.

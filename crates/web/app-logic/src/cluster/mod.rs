@@ -2,6 +2,7 @@
 
 pub mod links;
 pub mod messages;
+pub mod preconditions;
 pub mod region;
 pub mod split_keys;
 pub mod stalls;
@@ -85,8 +86,12 @@ impl<'a> Cluster<'a> {
     /// The highest commit index of any store.
     #[must_use]
     pub fn commit_index(self) -> LogIndex {
-        let stores = self.frame.iter().flat_map(|frame| &frame.stores);
-        stores.map(|store| store.commit).max().unwrap_or_default()
+        self.frame
+            .iter()
+            .flat_map(|frame| &frame.stores)
+            .map(|store| store.commit)
+            .max()
+            .unwrap_or_default()
     }
 
     /// Whether a workload is running in the displayed frame.
@@ -101,8 +106,9 @@ impl<'a> Cluster<'a> {
     #[must_use]
     pub fn outage(self) -> Option<&'a Outage> {
         let frame = self.frame?;
-        let rank =
-            |it: &&Outage| (it.survivor.is_some(), it.is_permanent, it.region == frame.region.id);
+        let rank = |outage: &&Outage| {
+            (outage.survivor.is_some(), outage.is_permanent, outage.region == frame.region.id)
+        };
         frame.recovery.outages.iter().rev().max_by_key(rank)
     }
 }

@@ -40,8 +40,7 @@ impl<'a> Cluster<'a> {
     /// The region that is shown, as its leader reported it to the scheduler.
     pub(crate) fn reported_region(self) -> Option<&'a RegionFrame> {
         let frame = self.frame?;
-        let mut all = frame.regions.iter();
-        all.find(|entry| entry.region.id == frame.region.id)
+        frame.regions.iter().find(|entry| entry.region.id == frame.region.id)
     }
 
     /// Whether the peer on `store` is a learner in the region that is shown.

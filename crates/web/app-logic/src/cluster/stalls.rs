@@ -51,18 +51,23 @@ impl Stalls {
     /// Updates the tracker from a frame of the live run.
     pub fn record(&mut self, frame: &Frame) {
         let before = std::mem::take(&mut self.waiting);
-        let leaders = frame.stores.iter();
-        let leaders = leaders.filter(|store| store.role == Role::Leader && is_up(store));
+        let leaders =
+            frame.stores.iter().filter(|store| store.role == Role::Leader && is_up(store));
         let Some(leader) = leaders.max_by_key(|store| store.term) else {
             return;
         };
-        let members = frame.region.peers.iter().map(|peer| peer.store);
-        let members = members.filter_map(|id| frame.stores.iter().find(|store| store.id == id));
+        let members = frame
+            .region
+            .peers
+            .iter()
+            .map(|peer| peer.store)
+            .filter_map(|id| frame.stores.iter().find(|store| store.id == id));
         for store in members.filter(|store| is_up(store) && are_connected(frame, leader, store)) {
             let Some(need) = stall_reason(leader, store) else {
                 continue;
             };
-            let (region, last) = (frame.region.id, store.last.index);
+            let region = frame.region.id;
+            let last = store.last.index;
             let same = before.get(&store.id).filter(|stall| {
                 (stall.region, stall.need, stall.last) == (region, need, last)
                     && stall.since <= frame.now
@@ -83,8 +88,7 @@ impl Stalls {
     /// The replica that has been stalled longest, if it is past the reporting threshold.
     #[must_use]
     pub fn longest_stall(&self, now: VirtualTime) -> Option<&Stall> {
-        let stalls = self.waiting.values();
-        let longest = stalls.min_by_key(|stall| (stall.since, stall.store))?;
+        let longest = self.waiting.values().min_by_key(|stall| (stall.since, stall.store))?;
         (now.since(longest.since) >= STALL_THRESHOLD_US).then_some(longest)
     }
 }
@@ -95,7 +99,8 @@ fn is_up(store: &StoreFrame) -> bool {
 
 /// Whether neither a partition nor a blocked link separates two stores.
 fn are_connected(frame: &Frame, a: &StoreFrame, b: &StoreFrame) -> bool {
-    let (a, b) = (a.id, b.id);
+    let a = a.id;
+    let b = b.id;
     let is_open = !frame.blocked.contains(&(a, b)) && !frame.blocked.contains(&(b, a));
     let group = |store| frame.cut.iter().position(|group| group.contains(&store));
     a != b && is_open && group(a) == group(b)

@@ -43,20 +43,24 @@ impl Cluster<'_> {
     /// The regions with a peer on the store, in key order, and whether that peer acts as a leader.
     #[must_use]
     pub fn regions_on(self, store: &StoreFrame) -> Vec<(RegionId, bool)> {
-        let regions = self.frame.iter().flat_map(|frame| &frame.regions);
-        let own = regions.filter_map(|entry| {
-            let (id, role) = store.roles.iter().find(|(id, _)| *id == entry.region.id)?;
-            Some((*id, *role == Role::Leader && is_alive(&store.status)))
-        });
-        own.collect()
+        self.frame
+            .iter()
+            .flat_map(|frame| &frame.regions)
+            .filter_map(|entry| {
+                let (id, role) = store.roles.iter().find(|(id, _)| *id == entry.region.id)?;
+                Some((*id, *role == Role::Leader && is_alive(&store.status)))
+            })
+            .collect()
     }
 
     /// The voters in the configuration of the store's peer. Falls back to the region's voters for a
     /// student's servers, whose traces do not report a configuration.
     #[must_use]
     pub fn voters_seen_by(self, store: &StoreFrame) -> Vec<StoreId> {
-        let members = store.members.as_ref();
-        members.map_or_else(|| self.voting_stores(), |members| members.voters.clone())
+        store
+            .members
+            .as_ref()
+            .map_or_else(|| self.voting_stores(), |members| members.voters.clone())
     }
 
     /// How long `leader` has received nothing from `follower`, in virtual microseconds, or `None`

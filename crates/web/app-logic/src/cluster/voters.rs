@@ -81,9 +81,12 @@ impl<'a> Cluster<'a> {
                 && store_state::joint(store).is_some()
         };
         let leader = self.leader();
-        let candidate = frame.stores.iter().filter(is_candidate).max_by_key(|store| store.term);
-        let candidate =
-            candidate.filter(|candidate| leader.is_none_or(|leader| leader.term < candidate.term));
+        let candidate = frame
+            .stores
+            .iter()
+            .filter(is_candidate)
+            .max_by_key(|store| store.term)
+            .filter(|candidate| leader.is_none_or(|leader| leader.term < candidate.term));
         // Use the configuration that the candidate or leader has applied, because it counts its
         // quorum by that one.
         let joint = store_state::joint(candidate.or(leader)?)?;
@@ -113,8 +116,10 @@ impl<'a> Cluster<'a> {
             return None;
         }
         let lacks = |voters: &[StoreId]| {
-            let stores = voters.iter().filter_map(|voter| self.store(*voter));
-            let holders = stores.filter(|store| has_persisted(store, leader, index));
+            let holders = voters
+                .iter()
+                .filter_map(|voter| self.store(*voter))
+                .filter(|store| has_persisted(store, leader, index));
             !is_majority(holders.count(), voters.len())
         };
         Some((lacks(&joint.old), lacks(&joint.new)))

@@ -13,9 +13,12 @@ pub(crate) mod tests;
 
 use std::fmt;
 
-use types::{
-    permission::Permission,
-    {action::Action, id::StoreId},
+use types::{action::Action, id::StoreId, permission::Permission};
+
+use crate::{
+    Model, Msg, Overlay,
+    cluster::{links::Links, messages::MessageKey},
+    session::Phase,
 };
 
 pub use self::{disabled_reason::DisabledReason, page::*};
@@ -31,9 +34,6 @@ pub use crate::features::{
     playback::commands::*,
     settings::commands::*,
     stage::commands::*,
-};
-use crate::{
-    Model, Msg, Overlay, cluster::links::Links, cluster::messages::MessageKey, session::Phase,
 };
 
 /// The IDs of the commands that remain available when the cluster runs the user's own Raft
@@ -238,6 +238,40 @@ impl Command {
             other => other,
         }
     }
+
+    /// Returns the current label, icon and availability of `command`.
+    #[must_use]
+    pub fn view(self, model: &Model) -> CommandView {
+        match self {
+            Command::Global(definition) => command_view(model, self, definition, ()),
+            Command::Store(definition, store) => command_view(model, self, definition, store),
+            Command::Links(definition, links) => command_view(model, self, definition, links),
+            Command::Message(definition, message) => command_view(model, self, definition, message),
+        }
+    }
+
+    /// Checks that `command` is available, and returns the message to dispatch when it is clicked.
+    ///
+    /// # Errors
+    ///
+    /// Returns the reason if the command is disabled.
+    pub fn availability(self, model: &Model) -> Result<Msg, DisabledReason> {
+        self.view(model).availability
+    }
+
+    /// The message to dispatch after the user confirms `command`.
+    ///
+    /// # Errors
+    ///
+    /// Returns the reason if the command has since become disabled.
+    pub fn msg_after_confirmation(self, model: &Model) -> Result<Msg, DisabledReason> {
+        match self {
+            Command::Global(definition) => msg_if_enabled(model, definition, ()),
+            Command::Store(definition, store) => msg_if_enabled(model, definition, store),
+            Command::Links(definition, links) => msg_if_enabled(model, definition, links),
+            Command::Message(definition, message) => msg_if_enabled(model, definition, message),
+        }
+    }
 }
 
 impl PartialEq for Command {
@@ -279,115 +313,77 @@ pub struct CommandView {
     pub availability: Result<Msg, DisabledReason>,
 }
 
-impl Model {
-    /// Returns the store and link commands for each of `stores`, followed by the global commands.
-    #[must_use]
-    pub fn commands(&self, stores: &[StoreId]) -> Vec<Command> {
-        let on = |store: &StoreId| {
-            let store = *store;
-            let links = LINK_COMMANDS.iter().map(move |command| command.on(Links::Of(store)));
-            store_commands().map(move |command| command.on(store)).chain(links)
-        };
-        let global = [
-            CLIENT_COMMANDS,
-            REGION_COMMANDS,
-            SCHEDULER_COMMANDS,
-            TIME_COMMANDS,
-            RUN_UNTIL,
-            SEEK_BACK_TO,
-            NON_MENU_COMMANDS,
-            DIALOG_COMMANDS,
-        ];
-        let global = CLUSTER_MENU.into_iter().chain(global).flatten();
-        let global = global.map(|command| command.command());
-        stores.iter().flat_map(on).chain(global).collect()
-    }
+/// Returns the store and link commands for each of `stores`, followed by the global commands.
+#[must_use]
+pub fn all_commands(stores: &[StoreId]) -> Vec<Command> {
+    let on = |store: &StoreId| {
+        let store = *store;
+        let links = LINK_COMMANDS.iter().map(move |command| command.on(Links::Of(store)));
+        store_commands().map(move |command| command.on(store)).chain(links)
+    };
+    let global = [
+        CLIENT_COMMANDS,
+        REGION_COMMANDS,
+        SCHEDULER_COMMANDS,
+        TIME_COMMANDS,
+        RUN_UNTIL,
+        SEEK_BACK_TO,
+        NON_MENU_COMMANDS,
+        DIALOG_COMMANDS,
+    ];
+    let global = CLUSTER_MENU.into_iter().chain(global).flatten().map(|command| command.command());
+    stores.iter().flat_map(on).chain(global).collect()
+}
 
-    /// Returns the current label, icon and availability of `command`.
-    #[must_use]
-    pub fn command(&self, command: Command) -> CommandView {
-        match command {
-            Command::Global(definition) => self.command_view(command, definition, ()),
-            Command::Store(definition, store) => self.command_view(command, definition, store),
-            Command::Links(definition, links) => self.command_view(command, definition, links),
-            Command::Message(definition, message) => {
-                self.command_view(command, definition, message)
+fn command_view<T: Copy>(
+    model: &Model,
+    command: Command,
+    definition: &'static Definition<T>,
+    target: T,
+) -> CommandView {
+    let toggled = definition.toggled.as_ref();
+    let (id, icon, label) = match toggled.filter(|toggled| (toggled.when)(model, target)) {
+        Some(toggled) => (toggled.id, toggled.icon, toggled.label),
+        None => (definition.id, definition.icon, definition.label),
+    };
+    let result = msg_if_enabled(model, definition, target);
+    let question =
+        quorum_warning(&model.session, command).map(|_| QUORUM_WARNING).or(definition.question);
+    CommandView {
+        id,
+        icon,
+        label,
+        shortcut: definition.shortcut,
+        question,
+        availability: match question {
+            Some(_) => result.map(|_| Msg::Open(Overlay::Confirm(command))),
+            None => result,
+        },
+    }
+}
+
+fn msg_if_enabled<T>(
+    model: &Model,
+    definition: &Definition<T>,
+    target: T,
+) -> Result<Msg, DisabledReason> {
+    let is_open = model.session.phase == Phase::Open;
+    let options = &model.session.setup.options;
+    if definition.allowed_by.is_some_and(|needed| !options.allows(needed)) {
+        return Err(DisabledReason::NotAllowed);
+    }
+    match definition.needs {
+        Needs::OpenCluster | Needs::Present if !is_open => Err(DisabledReason::NotOpen),
+        Needs::Present if model.session.can_act_on_external_run() => {
+            let is_for_stores = model.cluster().scheduler_status().is_some()
+                && LAB_TINYKV_COMMAND_IDS.contains(&definition.id);
+            if is_for_stores || LAB_COMMAND_IDS.contains(&definition.id) {
+                (definition.run)(model, target)
+            } else {
+                Err(DisabledReason::OwnServers)
             }
         }
-    }
-
-    /// Checks that `command` is available, and returns the message to dispatch when it is clicked.
-    ///
-    /// # Errors
-    ///
-    /// Returns the reason if the command is disabled.
-    pub fn availability(&self, command: Command) -> Result<Msg, DisabledReason> {
-        self.command(command).availability
-    }
-
-    /// The message to dispatch after the user confirms `command`.
-    ///
-    /// # Errors
-    ///
-    /// Returns the reason if the command has since become disabled.
-    pub fn msg_after_confirmation(&self, command: Command) -> Result<Msg, DisabledReason> {
-        match command {
-            Command::Global(definition) => self.msg_if_enabled(definition, ()),
-            Command::Store(definition, store) => self.msg_if_enabled(definition, store),
-            Command::Links(definition, links) => self.msg_if_enabled(definition, links),
-            Command::Message(definition, message) => self.msg_if_enabled(definition, message),
-        }
-    }
-
-    fn command_view<T: Copy>(
-        &self,
-        command: Command,
-        definition: &'static Definition<T>,
-        target: T,
-    ) -> CommandView {
-        let toggled = definition.toggled.as_ref();
-        let (id, icon, label) = match toggled.filter(|toggled| (toggled.when)(self, target)) {
-            Some(toggled) => (toggled.id, toggled.icon, toggled.label),
-            None => (definition.id, definition.icon, definition.label),
-        };
-        let result = self.msg_if_enabled(definition, target);
-        let warning = self.quorum_warning(command).map(|_| QUORUM_WARNING);
-        let question = warning.or(definition.question);
-        CommandView {
-            id,
-            icon,
-            label,
-            shortcut: definition.shortcut,
-            question,
-            availability: match question {
-                Some(_) => result.map(|_| Msg::Open(Overlay::Confirm(command))),
-                None => result,
-            },
-        }
-    }
-
-    fn msg_if_enabled<T>(
-        &self,
-        definition: &Definition<T>,
-        target: T,
-    ) -> Result<Msg, DisabledReason> {
-        let is_open = self.session.phase == Phase::Open;
-        let options = &self.session.setup.options;
-        if definition.allowed_by.is_some_and(|needed| !options.allows(needed)) {
-            return Err(DisabledReason::NotAllowed);
-        }
-        match definition.needs {
-            Needs::OpenCluster | Needs::Present if !is_open => Err(DisabledReason::NotOpen),
-            Needs::Present if self.session.can_act_on_external_run() => {
-                let is_for_stores = self.cluster().scheduler_status().is_some()
-                    && LAB_TINYKV_COMMAND_IDS.contains(&definition.id);
-                match is_for_stores || LAB_COMMAND_IDS.contains(&definition.id) {
-                    true => (definition.run)(self, target),
-                    false => Err(DisabledReason::OwnServers),
-                }
-            }
-            Needs::Present if self.session.is_read_only() => Err(DisabledReason::InThePast),
-            _ => (definition.run)(self, target),
-        }
+        Needs::Present if model.session.is_read_only() => Err(DisabledReason::InThePast),
+        _ => (definition.run)(model, target),
     }
 }

@@ -3,15 +3,15 @@
 use types::permission::Permission;
 
 use crate::{
-    Model, Msg, Overlay,
+    Msg, Overlay,
     commands::{CONTINUE_FROM_PAST, Definition, DisabledReason, Needs, Toggled, USE_REAL_DISKS},
     features::{
         lab::LabMsg,
-        presenter::Present,
+        presenter::PresenterMsg,
+        settings::AppearanceMsg,
         side_panel::{SidePanelMsg, Tab},
         stage::{NetworkMsg, Tool},
     },
-    model::page::PageMsg,
 };
 
 /// The commands that do not appear in a menu.
@@ -46,9 +46,12 @@ pub static LAB: Definition = Definition {
     icon: "play",
     label: "lab-title",
     needs: Needs::Nothing,
-    ..Definition::new(|state, ()| match state.session.setup.embed {
-        true => Err(DisabledReason::NotAllowed),
-        false => Ok(Msg::Lab(LabMsg::Open(None))),
+    ..Definition::new(|state, ()| {
+        if state.session.setup.embed {
+            Err(DisabledReason::NotAllowed)
+        } else {
+            Ok(Msg::Lab(LabMsg::Open(None)))
+        }
     })
 };
 
@@ -82,7 +85,7 @@ pub static OPEN_PRESENTER_VIEW: Definition = Definition {
     label: "key-present",
     shortcut: "F",
     needs: Needs::OpenCluster,
-    ..Definition::new(|_, ()| Ok(Msg::Presenter(Present::Enter)))
+    ..Definition::new(|_, ()| Ok(Msg::Presenter(PresenterMsg::Enter)))
 };
 
 /// Shows the form for sending client requests.
@@ -110,12 +113,14 @@ pub static DETAILS: Definition = Definition {
     label: "command-details",
     needs: Needs::Nothing,
     toggled: Some(Toggled {
-        when: |state, ()| state.details,
+        when: |state, ()| state.appearance.details,
         id: "details",
         icon: "x",
         label: "command-fewer-details",
     }),
-    ..Definition::new(|state, ()| Ok(Msg::Page(PageMsg::Details(!state.details))))
+    ..Definition::new(|state, ()| {
+        Ok(Msg::Appearance(AppearanceMsg::Details(!state.appearance.details)))
+    })
 };
 
 /// Opens the menu of the region that is shown.
@@ -187,27 +192,5 @@ pub static THEME: Definition = Definition {
     icon: "auto",
     label: "command-theme",
     needs: Needs::Nothing,
-    ..Definition::new(|_, ()| Ok(Msg::Page(PageMsg::NextTheme)))
+    ..Definition::new(|_, ()| Ok(Msg::Appearance(AppearanceMsg::NextTheme)))
 };
-
-impl Model {
-    /// Returns whether to show the scheduler and the run statistics. They are shown if the user has
-    /// turned them on, or if there are fewer replicas than stores.
-    #[must_use]
-    pub fn should_show_details(&self) -> bool {
-        let is_spread = self
-            .session
-            .frame
-            .as_ref()
-            .is_some_and(|frame| frame.settings.replicas < frame.stores.len() as u64);
-        self.details || is_spread
-    }
-
-    /// Whether to show the scheduler. It also appears when a fault keeps it from working.
-    #[must_use]
-    pub fn should_show_scheduler(&self) -> bool {
-        self.should_show_details()
-            || self.cluster().is_scheduler_isolated()
-            || self.cluster().ensure_scheduler_up() == Err(DisabledReason::SchedulerDown)
-    }
-}

@@ -4,14 +4,16 @@ use protocol::Goal;
 use types::{id::StoreId, time::VirtualTime};
 
 use crate::{
-    Model, Msg, Overlay, commands,
+    Model, Msg, Overlay,
+    commands::{self, all_commands},
     features::{
         inspector::StoreMsg,
         playback::{PastMsg, TimeMsg},
-        presenter::Present,
+        presenter::PresenterMsg,
         regions::RegionMsg,
-        stage::{MessageMsg, NetworkMsg, Tool},
+        stage::{MessageMsg, Tool, selected_message},
     },
+    model::layer::top_layer,
     session::Phase,
 };
 
@@ -50,20 +52,20 @@ pub fn msg_for_key(press: &KeyPress, state: &Model) -> Option<Msg> {
     let is_search = press.modified && !press.alt && press.key.eq_ignore_ascii_case("k");
     // While the *Run your own Raft* view hides the cluster, shortcuts must not change the cluster.
     let is_hidden = state.session.setup.lab && !state.session.shows_external_run();
-    if is_hidden && state.overlay.is_none() && !is_search {
+    if is_hidden && state.session.overlay.is_none() && !is_search {
         return None;
     }
-    let is_plain = !press.modified && press.focus != Focus::Text && state.overlay.is_none();
+    let is_plain = !press.modified && press.focus != Focus::Text && state.session.overlay.is_none();
     if let Some(msg) = msg_for_presenter_shortcut(press, state).filter(|_| is_plain) {
         return Some(msg);
     }
     if press.key == "Escape" {
-        return state.top_layer().map(|_| Msg::Close);
+        return top_layer(state).map(|_| Msg::Close);
     }
     if is_search {
         return Some(Msg::Open(Overlay::Search));
     }
-    if press.alt && press.focus != Focus::Text && state.overlay.is_none() {
+    if press.alt && press.focus != Focus::Text && state.session.overlay.is_none() {
         return match press.key.as_str() {
             "ArrowLeft" => Some(Msg::Region(RegionMsg::ShowAdjacent { next: false })),
             "ArrowRight" => Some(Msg::Region(RegionMsg::ShowAdjacent { next: true })),
@@ -73,11 +75,11 @@ pub fn msg_for_key(press: &KeyPress, state: &Model) -> Option<Msg> {
     if press.modified || press.focus == Focus::Text {
         return None;
     }
-    if state.overlay == Some(Overlay::Split) && press.focus == Focus::Page {
+    if state.session.overlay == Some(Overlay::Split) && press.focus == Focus::Page {
         return msg_for_split_form(&press.key, state);
     }
     if matches!(
-        state.overlay,
+        state.session.overlay,
         Some(
             Overlay::NewCluster
                 | Overlay::Settings
@@ -92,8 +94,8 @@ pub fn msg_for_key(press: &KeyPress, state: &Model) -> Option<Msg> {
     }
     // The shortcut list and the run comparison are read-only overlays, so keys must not affect the
     // page behind them.
-    let is_covered = state.demo.comparison.is_some() && !state.presenter.on;
-    if (state.overlay == Some(Overlay::Shortcuts) || is_covered) && press.key != "?" {
+    let is_covered = state.bugs.comparison.is_some() && !state.presenter.on;
+    if (state.session.overlay == Some(Overlay::Shortcuts) || is_covered) && press.key != "?" {
         return None;
     }
     if let Some(msg) = msg_for_message_shortcut(press, state) {
@@ -106,9 +108,7 @@ pub fn msg_for_key(press: &KeyPress, state: &Model) -> Option<Msg> {
         "Home" if state.session.past.is_some() => {
             Some(Msg::Past(PastMsg::GoTo(Goal::Time(VirtualTime::ZERO))))
         }
-        "Enter" if tool != Tool::Select && state.overlay.is_none() => {
-            Some(Msg::Network(NetworkMsg::ApplyTool))
-        }
+        "Enter" if tool != Tool::Select && state.session.overlay.is_none() => Some(Msg::ApplyTool),
         key if state.appearance.letters => msg_for_character_shortcut(key, state),
         _ => None,
     }
@@ -120,7 +120,7 @@ fn msg_for_split_form(key: &str, state: &Model) -> Option<Msg> {
     match key {
         "Enter" => Some(Msg::Region(RegionMsg::Split)),
         key if key.chars().count() == 1 => {
-            Some(Msg::Region(RegionMsg::TypeKey(format!("{}{key}", state.dialogs.forms.split_key))))
+            Some(Msg::Region(RegionMsg::TypeKey(format!("{}{key}", state.regions.split_key))))
         }
         _ => None,
     }
@@ -134,8 +134,9 @@ fn msg_for_character_shortcut(key: &str, state: &Model) -> Option<Msg> {
         _ => {}
     }
     let key = key.to_ascii_uppercase();
-    let commands = state.commands(state.stage.selected.as_slice()).into_iter();
-    let mut views = commands.map(|command| state.command(command));
+    let mut views = all_commands(state.stage.selected.as_slice())
+        .into_iter()
+        .map(|command| command.view(state));
     match views.find(|view| view.shortcut == key) {
         Some(view) => view.availability.ok(),
         None => msg_for_digit_shortcut(&key, state),
@@ -150,8 +151,8 @@ fn msg_for_message_shortcut(press: &KeyPress, state: &Model) -> Option<Msg> {
         "Delete" => &commands::DROP,
         _ => return None,
     };
-    let message = state.selected_message()?;
-    state.availability(command.on(message)).ok()
+    let message = selected_message(&state.session)?;
+    command.on(message).availability(state).ok()
 }
 
 fn msg_for_digit_shortcut(key: &str, state: &Model) -> Option<Msg> {
@@ -165,14 +166,15 @@ fn msg_for_presenter_shortcut(press: &KeyPress, state: &Model) -> Option<Msg> {
     let is_open = state.session.phase == Phase::Open && state.session.frame.is_some();
     match press.key.as_str() {
         "f" | "F" if state.appearance.letters && is_open => {
-            Some(Msg::Presenter(match state.presenter.on {
-                true => Present::Leave,
-                false => Present::Enter,
+            Some(Msg::Presenter(if state.presenter.on {
+                PresenterMsg::Leave
+            } else {
+                PresenterMsg::Enter
             }))
         }
         _ if !state.presenter.on => None,
-        "PageDown" | "ArrowRight" | "ArrowDown" => Some(Msg::Presenter(Present::Next)),
-        "PageUp" | "ArrowLeft" | "ArrowUp" => Some(Msg::Presenter(Present::Previous)),
+        "PageDown" | "ArrowRight" | "ArrowDown" => Some(Msg::Presenter(PresenterMsg::Next)),
+        "PageUp" | "ArrowLeft" | "ArrowUp" => Some(Msg::Presenter(PresenterMsg::Previous)),
         // Presentation remotes send one of these keys for their "blank screen" button.
         "." | "b" | "B" => Some(Msg::Time(TimeMsg::PlayOrPause)),
         _ => None,
@@ -220,7 +222,7 @@ mod tests {
     #[test]
     fn shortcuts_are_ignored_while_shortcut_list_is_open() {
         let mut state = page_with_selected_store();
-        state.overlay = Some(Overlay::Shortcuts);
+        state.session.overlay = Some(Overlay::Shortcuts);
         for key in ["k", "a", " ", "1", "h"] {
             assert_eq!(msg_for_key(&make_key_press(key, Focus::Page), &state), None, "{key}");
         }

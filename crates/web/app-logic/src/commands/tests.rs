@@ -12,7 +12,7 @@ use types::{
 
 use crate::{
     Effect, Event, Model, Msg, Overlay,
-    commands::{self, DisabledReason},
+    commands::{self, DisabledReason, all_commands},
     features::{
         inspector::StoreMsg,
         settings::appearance::{Lang, Theme},
@@ -75,7 +75,7 @@ fn disabled_store_commands_have_reasons() {
         (commands::DRAIN_STORE.on(S1), DisabledReason::NoRepair),
         (commands::REMOVE_STORE.on(S1), DisabledReason::HoldsPeers),
     ] {
-        assert_eq!(state.availability(command), Err(reason), "{command:?}");
+        assert_eq!(command.availability(&state), Err(reason), "{command:?}");
     }
     let topic = |reason: DisabledReason| reason.why_topic(Some(S2));
     assert_eq!(topic(DisabledReason::Down), Some(WhyTopic::Role(S2)));
@@ -84,13 +84,13 @@ fn disabled_store_commands_have_reasons() {
     nine.stores.extend((6..=9).map(store));
     let state = open_page(nine);
     assert_eq!(
-        state.availability(commands::ADD_STORE.command()),
+        commands::ADD_STORE.command().availability(&state),
         Err(DisabledReason::TooManyStores)
     );
     let mut one = frame_with_scheduler();
     one.stores.truncate(1);
     let state = open_page(one);
-    assert_eq!(state.availability(commands::REMOVE_STORE.on(S1)), Err(DisabledReason::LastStore));
+    assert_eq!(commands::REMOVE_STORE.on(S1).availability(&state), Err(DisabledReason::LastStore));
 }
 
 #[test]
@@ -104,13 +104,13 @@ fn destructive_commands_require_confirmation() {
         (commands::WIPE.on(S1), Action::Wipe { store, identity }),
         (commands::REMOVE_STORE.on(S2), Action::RemoveStore { store: S2 }),
     ] {
-        let first = state.availability(command).expect("command is available");
+        let first = command.availability(&state).expect("command is available");
         assert_eq!(dispatch_actions(&mut state, first), []);
-        assert_eq!(state.overlay, Some(Overlay::Confirm(command)));
+        assert_eq!(state.session.overlay, Some(Overlay::Confirm(command)));
         assert_eq!(dispatch_actions(&mut state, Msg::Confirm(command)), [action]);
-        assert_eq!(state.overlay, None);
+        assert_eq!(state.session.overlay, None);
     }
-    let first = state.availability(commands::RESET.command()).expect("command is available");
+    let first = commands::RESET.command().availability(&state).expect("command is available");
     assert_eq!(dispatch_actions(&mut state, first), []);
     let effects = state.update(Event::Msg(Msg::Confirm(commands::RESET.command())), 0.0);
     let settings = state.cluster().settings();
@@ -121,7 +121,7 @@ fn destructive_commands_require_confirmation() {
 fn student_server_0_is_not_treated_as_scheduler() {
     let (mut frame, store) = (frame(1_000), StoreId::new(0));
     (frame.stores[0].id, frame.stores[0].status) = (store, ProcessStatus::Crashed);
-    let start = open_page(frame).availability(commands::START.on(store));
+    let start = commands::START.on(store).availability(&open_page(frame));
     assert!(start.is_ok(), "{start:?}");
     let message = variants::describe_student_cluster_action(&Action::Crash { store });
     assert_eq!(message.args, [("store".into(), "S0".into())]);
@@ -130,10 +130,10 @@ fn student_server_0_is_not_treated_as_scheduler() {
 #[test]
 fn pause_toggles_to_resume() {
     let mut frame = frame_with_scheduler();
-    let pause = open_page(frame.clone()).availability(commands::PAUSE.on(S1));
+    let pause = commands::PAUSE.on(S1).availability(&open_page(frame.clone()));
     assert_eq!(pause, Ok(Msg::Act(Action::Pause { store: S1 })));
     frame.stores[0].status = ProcessStatus::Paused;
-    let resume = open_page(frame).availability(commands::PAUSE.on(S1));
+    let resume = commands::PAUSE.on(S1).availability(&open_page(frame));
     assert_eq!(resume, Ok(Msg::Act(Action::Resume { store: S1 })));
 }
 
@@ -144,15 +144,15 @@ fn drop_outgoing_and_incoming_add_blocked_links() {
     frame.blocked = vec![(S2, S1)];
     let mut state = open_page(frame);
     let s3 = StoreId::new(3);
-    let mute = state.availability(commands::DROP_OUTGOING.on(S1)).expect("command is available");
+    let mute = commands::DROP_OUTGOING.on(S1).availability(&state).expect("command is available");
     let ways = vec![(S1, S2), (S1, s3), (S2, S1)];
     assert_eq!(dispatch_actions(&mut state, mute), [Action::Block { ways }]);
-    let deafen = state.availability(commands::DROP_INCOMING.on(s3)).expect("command is available");
+    let deafen = commands::DROP_INCOMING.on(s3).availability(&state).expect("command is available");
     // The second command must preserve the links blocked by the first, although no frame reflects
     // them yet.
     let ways = vec![(S1, S2), (S1, s3), (S2, S1), (S2, s3)];
     assert_eq!(dispatch_actions(&mut state, deafen), [Action::Block { ways }]);
-    assert_eq!(state.availability(commands::HEAL.command()), Ok(Msg::Network(NetworkMsg::Heal)));
+    assert_eq!(commands::HEAL.command().availability(&state), Ok(Msg::Network(NetworkMsg::Heal)));
     assert_eq!(dispatch_actions(&mut state, Msg::Network(NetworkMsg::Heal)), [Action::Heal]);
 }
 
@@ -181,7 +181,7 @@ fn isolating_scheduler_keeps_other_blocked_links() {
     frame.blocked = vec![(S1, S2)];
     let mut state = open_page(frame.clone());
     let cut =
-        state.availability(commands::ISOLATE_SCHEDULER.command()).expect("command is available");
+        commands::ISOLATE_SCHEDULER.command().availability(&state).expect("command is available");
     let done = dispatch_actions(&mut state, cut);
     let [Action::Block { ways }] = done.as_slice() else {
         panic!("expected one block action, got {done:?}")
@@ -194,11 +194,11 @@ fn isolating_scheduler_keeps_other_blocked_links() {
     let mut state = open_page(frame.clone());
     assert!(state.cluster().is_scheduler_isolated());
     let join =
-        state.availability(commands::ISOLATE_SCHEDULER.command()).expect("command is available");
+        commands::ISOLATE_SCHEDULER.command().availability(&state).expect("command is available");
     let ways = vec![(S1, S2)];
     assert_eq!(dispatch_actions(&mut state, join), [Action::Block { ways }]);
     frame.scheduler = None;
-    let gone = open_page(frame).availability(commands::ISOLATE_SCHEDULER.command());
+    let gone = commands::ISOLATE_SCHEDULER.command().availability(&open_page(frame));
     assert_eq!(gone, Err(DisabledReason::NoScheduler));
 }
 
@@ -206,17 +206,17 @@ fn isolating_scheduler_keeps_other_blocked_links() {
 fn balance_and_drain_require_scheduler() {
     let mut frame = frame_with_scheduler();
     let mut state = open_page(frame.clone());
-    let on = state.availability(commands::BALANCE.command()).expect("command is available");
+    let on = commands::BALANCE.command().availability(&state).expect("command is available");
     let set = |name: &str, value: u64| Action::Set { name: name.to_owned(), value };
     let both = |value| vec![set("balance_region", value), set("balance_leader", value)];
     assert_eq!(dispatch_actions(&mut state, on), both(1));
     frame.settings.balance_leader = true;
     frame.settings.repair = true;
     let mut state = open_page(frame.clone());
-    let off = state.availability(commands::BALANCE.command()).expect("command is available");
+    let off = commands::BALANCE.command().availability(&state).expect("command is available");
     assert_eq!(dispatch_actions(&mut state, off), both(0));
     let request = OperatorRequest::TakeOffline { store: S1 };
-    let drain = state.availability(commands::DRAIN_STORE.on(S1));
+    let drain = commands::DRAIN_STORE.on(S1).availability(&state);
     assert_eq!(drain, Ok(Msg::Act(Action::Operator { request })));
     frame.scheduler = None;
     let state = open_page(frame);
@@ -226,7 +226,7 @@ fn balance_and_drain_require_scheduler() {
         commands::DRAIN_STORE.on(S1),
         commands::UNDRAIN_STORE.on(S1),
     ] {
-        assert_eq!(state.availability(command), Err(DisabledReason::NoScheduler));
+        assert_eq!(command.availability(&state), Err(DisabledReason::NoScheduler));
     }
 }
 
@@ -249,25 +249,26 @@ fn drain_requires_target_store_for_each_replica() {
     let mut state = open_page(frame.clone());
     let drain = |store: u64| commands::DRAIN_STORE.on(StoreId::new(store));
     for store in [4, 5] {
-        assert!(state.availability(drain(1)).is_ok());
-        let msg = state.availability(drain(store)).expect("empty store is drainable");
+        assert!(drain(1).availability(&state).is_ok());
+        let msg = drain(store).availability(&state).expect("empty store is drainable");
         assert_eq!(dispatch_actions(&mut state, msg).len(), 1);
     }
-    assert_eq!(state.availability(drain(1)), Err(DisabledReason::NoTargetStore));
-    let back = state
-        .availability(commands::UNDRAIN_STORE.on(StoreId::new(4)))
+    assert_eq!(drain(1).availability(&state), Err(DisabledReason::NoTargetStore));
+    let back = commands::UNDRAIN_STORE
+        .on(StoreId::new(4))
+        .availability(&state)
         .expect("command is available");
     assert_eq!(dispatch_actions(&mut state, back).len(), 1);
-    assert!(state.availability(drain(1)).is_ok());
+    assert!(drain(1).availability(&state).is_ok());
     // No other store is available for the replica.
     frame.stores.truncate(3);
     let state = open_page(frame.clone());
-    assert_eq!(state.availability(drain(1)), Err(DisabledReason::NoTargetStore));
+    assert_eq!(drain(1).availability(&state), Err(DisabledReason::NoTargetStore));
     // A surplus replica is simply removed.
     frame.settings.replicas = 2;
     one.region.peers.truncate(3);
     frame.regions = vec![one];
-    assert!(open_page(frame).availability(drain(1)).is_ok());
+    assert!(drain(1).availability(&open_page(frame)).is_ok());
 }
 
 #[test]
@@ -292,9 +293,9 @@ fn learner_is_not_counted_as_voter() {
 #[test]
 fn split_is_enabled_and_transfer_to_leader_is_disabled() {
     let state = open_page(frame_with_scheduler());
-    let split = state.availability(commands::SPLIT.command());
+    let split = commands::SPLIT.command().availability(&state);
     assert_eq!(split, Ok(Msg::Open(Overlay::Split)));
-    let lead = state.availability(commands::TRANSFER_LEADER.on(S1));
+    let lead = commands::TRANSFER_LEADER.on(S1).availability(&state);
     assert_eq!(lead, Err(DisabledReason::IsLeader));
 }
 
@@ -363,7 +364,7 @@ fn inspector_commands_target_latest_selection() {
         [rule]
     );
     // A menu acts on its own store, not on the selected one.
-    state.overlay = Some(Overlay::StoreMenu(S1));
+    state.session.overlay = Some(Overlay::StoreMenu(S1));
     let rule = Action::Rule { store: S1, name: name.clone() };
     assert_eq!(dispatch_actions(&mut state, Msg::Store(StoreMsg::InjectBugHere(name))), [rule]);
 }
@@ -371,8 +372,8 @@ fn inspector_commands_target_latest_selection() {
 #[test]
 fn command_ids_and_shortcuts_are_unique() {
     let state = open_page(frame_with_scheduler());
-    let all = state.commands(&[S1]).into_iter();
-    let all: Vec<_> = all.map(|command| state.command(command)).collect();
+    let all = all_commands(&[S1]).into_iter();
+    let all: Vec<_> = all.map(|command| command.view(&state)).collect();
     let ids: BTreeSet<_> = all.iter().map(|command| command.id).collect();
     assert_eq!(ids.len(), all.len());
     let shortcuts = all.iter().map(|command| command.shortcut);
@@ -381,25 +382,14 @@ fn command_ids_and_shortcuts_are_unique() {
 }
 
 #[test]
-fn details_are_shown_if_enabled_or_partially_replicated() {
-    let mut state = open_page(frame(1_000));
-    assert!(!state.should_show_details());
-    state.details = true;
-    assert!(state.should_show_details());
-    let mut spread = frame(1_000);
-    spread.settings.replicas = 3;
-    assert!(open_page(spread).should_show_details());
-}
-
-#[test]
 fn store_commands_are_searchable_and_have_text_and_permission() {
     let mut frame = frame_with_scheduler();
     frame.stores[1].status = ProcessStatus::Crashed;
     let state = open_page(frame);
     let (mut found, locale) = (BTreeSet::new(), english());
-    for command in state.commands(&[S1, S2]) {
+    for command in all_commands(&[S1, S2]) {
         found.insert(command.id());
-        if let Ok(Msg::Act(action)) = state.msg_after_confirmation(command) {
+        if let Ok(Msg::Act(action)) = command.msg_after_confirmation(&state) {
             let key = variants::describe_action(&action).key;
             assert!(locale.has_message(&key), "{command:?} has no text: {key}");
             assert_eq!(command.allowed_by(), Some(action.permission()));
@@ -408,12 +398,4 @@ fn store_commands_are_searchable_and_have_text_and_permission() {
     for id in ["inspect", "fill-disk", "corrupt-row", "scheduler-power"] {
         assert!(found.contains(id), "{id} is not searchable");
     }
-}
-
-#[test]
-fn scheduler_is_shown_while_it_is_down() {
-    let mut frame = frame_with_scheduler();
-    assert!(!open_page(frame.clone()).should_show_scheduler());
-    frame.scheduler = Some(ProcessStatus::Crashed);
-    assert!(open_page(frame).should_show_scheduler());
 }

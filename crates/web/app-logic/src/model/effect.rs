@@ -7,8 +7,8 @@ use symptoms::Question;
 
 use crate::{
     features::{
-        playback::Picture,
         settings::appearance::{Lang, Theme},
+        share::Picture,
     },
     session::notices::PageNotice,
 };

@@ -1,6 +1,13 @@
-//! UI layers and the order in which Escape closes them.
+//! Opens dialogs, and closes the layers of the UI in order when the user presses Escape.
 
-use crate::{Model, features::stage::Tool};
+use crate::{
+    Effect, Model, Overlay,
+    features::{
+        presenter::Presenter, regions::Regions, search::Search, settings::SettingsDialog,
+        stage::Tool,
+    },
+    model::{jobs::cancel_jobs, navigation::go_live},
+};
 
 /// A UI layer that the Escape key closes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -22,23 +29,60 @@ pub enum Layer {
     Past,
 }
 
-impl Model {
-    /// The layer that Escape closes next, if any.
-    #[must_use]
-    pub fn top_layer(&self) -> Option<Layer> {
-        let is_comparing = self.demo.comparison.is_some() && !self.presenter.on;
-        let topmost_first = [
-            (Layer::Overlay, self.overlay.is_some()),
-            (Layer::Tool, self.stage.partition.tool != Tool::Select),
-            (Layer::Comparison, is_comparing),
-            (Layer::Why, self.findings.why.is_some()),
-            (Layer::Presentation, self.presenter.on),
-            (Layer::Job, self.session.has_pending_view_job()),
-            (Layer::Past, self.session.past.is_some() && !self.session.shows_recording()),
-        ];
-        let mut layers = topmost_first.into_iter();
-        layers.find_map(|(layer, is_open)| is_open.then_some(layer))
+/// The layer that Escape closes next, if any.
+#[must_use]
+pub fn top_layer(model: &Model) -> Option<Layer> {
+    let is_comparing = model.bugs.comparison.is_some() && !model.presenter.on;
+    let topmost_first = [
+        (Layer::Overlay, model.session.overlay.is_some()),
+        (Layer::Tool, model.stage.partition.tool != Tool::Select),
+        (Layer::Comparison, is_comparing),
+        (Layer::Why, model.why.query.is_some()),
+        (Layer::Presentation, model.presenter.on),
+        (Layer::Job, model.session.has_pending_view_job()),
+        (Layer::Past, model.session.past.is_some() && !model.session.shows_recording()),
+    ];
+    topmost_first.into_iter().find_map(|(layer, is_open)| is_open.then_some(layer))
+}
+
+pub(crate) fn open_overlay(model: &mut Model, overlay: Overlay) -> Vec<Effect> {
+    if model.session.overlay.as_ref() == Some(&overlay) {
+        model.session.overlay = None;
+        return Vec::new();
     }
+    // Keep the form input for a confirmation dialog, because its command may need that input.
+    if !matches!(overlay, Overlay::Confirm(_)) {
+        model.settings = SettingsDialog::default();
+        model.regions = Regions::default();
+        model.search = Search::default();
+    }
+    if let Overlay::StoreMenu(store) = overlay
+        && model.stage.partition.tool == Tool::Select
+    {
+        model.stage.selected = Some(store);
+    }
+    let effects = match overlay {
+        Overlay::Finder => vec![model.finder.query(model.appearance.lang)],
+        Overlay::Lessons => model.lessons.fetch_index(),
+        Overlay::Scenarios => model.course.fetch_tests().into_iter().collect(),
+        _ => Vec::new(),
+    };
+    model.session.overlay = Some(overlay);
+    effects
+}
+
+pub(crate) fn close_top_layer(model: &mut Model) -> Vec<Effect> {
+    match top_layer(model) {
+        Some(Layer::Overlay) => model.session.overlay = None,
+        Some(Layer::Tool) => model.stage.select_tool(model.session.cluster(), Tool::Select),
+        Some(Layer::Comparison) => model.bugs.comparison = None,
+        Some(Layer::Why) => model.why.query = None,
+        Some(Layer::Presentation) => model.presenter = Presenter::default(),
+        Some(Layer::Job) => return cancel_jobs(model),
+        Some(Layer::Past) => return go_live(model),
+        None => {}
+    }
+    Vec::new()
 }
 
 #[cfg(test)]
@@ -54,8 +98,9 @@ mod tests {
         },
         features::{
             playback::PastMsg,
-            presenter::Present,
+            presenter::PresenterMsg,
             stage::{NetworkMsg, Tool},
+            why::WhyMsg,
         },
         fixtures::frame,
     };
@@ -67,9 +112,9 @@ mod tests {
     /// The names of the open layers, topmost first.
     fn open_layers(state: &Model) -> Vec<&'static str> {
         let all = [
-            ("dialog", state.overlay.is_some()),
+            ("dialog", state.session.overlay.is_some()),
             ("partition", state.stage.partition.tool == Tool::Partition),
-            ("why", state.findings.why.is_some()),
+            ("why", state.why.query.is_some()),
             ("presentation", state.presenter.on),
             ("run", state.session.is_opening_run()),
             ("past", state.session.past.is_some()),
@@ -86,8 +131,8 @@ mod tests {
             let msg = match *name {
                 "past" => Msg::Past(PastMsg::GoTo(Goal::Time(VirtualTime::new(4_000)))),
                 "run" => Msg::Past(PastMsg::Open(OtherRun::BuiltIn("election".to_owned()))),
-                "presentation" => Msg::Presenter(Present::Enter),
-                "why" => Msg::Past(PastMsg::WhyTopic(WhyTopic::Role(StoreId::new(1)))),
+                "presentation" => Msg::Presenter(PresenterMsg::Enter),
+                "why" => Msg::Why(WhyMsg::Ask(WhyTopic::Role(StoreId::new(1)))),
                 "partition" => Msg::Network(NetworkMsg::SelectTool(Tool::Partition)),
                 "dialog" => Msg::Open(Overlay::Shortcuts),
                 _ => unreachable!("unknown layer {name}"),

@@ -1,108 +1,108 @@
-//! All of the page's state, and what is derived from it. [`crate::update`] changes it.
+//! The page's state, and the flows that involve several features.
+//!
+//! A feature changes only its own state and the [`Session`]. For anything else it returns an
+//! `Intent`, which the functions in this module carry out.
 
+pub(crate) mod actions;
+pub(crate) mod conductor;
 pub(crate) mod effect;
 pub(crate) mod event;
-pub mod forms;
+pub(crate) mod intent;
+pub(crate) mod jobs;
 pub mod layer;
+pub mod lifecycle;
 pub(crate) mod msg;
+pub(crate) mod navigation;
 pub(crate) mod overlay;
-pub mod page;
 pub mod reload;
+pub(crate) mod runs;
 #[cfg(test)]
 pub(crate) mod tests;
 pub(crate) mod update;
-pub mod window;
-
-use types::{action::Action, view::FactBody};
 
 use crate::{
-    Overlay,
+    Effect, Event, Overlay,
     cluster::Cluster,
     features::{
-        bugs::ShownDemo,
-        caption::report::Report,
-        checks::Findings,
+        bugs::Bugs,
+        caption::Reporter,
         client::ClientForm,
         embed::Host,
-        events::feed::{Filter, What},
+        events::Filter,
+        finder::Finder,
+        guide::Guide,
         inspector::Inspector,
         lab::Lab,
         lessons::{Lessons, course::CourseTests, files::Files},
+        playback::Playback,
         presenter::Presenter,
-        settings::appearance::{Appearance, Lang, Theme},
+        regions::Regions,
+        search::Search,
+        settings::{
+            SettingsDialog,
+            appearance::{Appearance, Lang, Theme},
+        },
+        share::Share,
         side_panel::SidePanel,
-        stage::{Stage, ring::Ring},
+        stage::Stage,
         timeline::TimelineView,
+        why::WhyDialog,
     },
-    model::{forms::Dialogs, reload::Reload, window::Window},
+    model::{
+        reload::{Reload, update::finish_restore},
+        update::handle_event,
+    },
     session::{Phase, Session, setup::Setup},
 };
 
-/// All of the page's state.
+/// The session, and the state of each feature.
 #[derive(Debug, Clone, PartialEq, Default)]
 pub struct Model {
     pub session: Session,
-    /// The state of *Run your own Raft*, which is preserved while the cluster is shown.
-    pub lab: Lab,
-    pub timeline: TimelineView,
-    pub findings: Findings,
-    /// The result of the user's latest action, until the user closes it.
-    pub(crate) report: Option<Report>,
-    pub demo: ShownDemo,
     pub appearance: Appearance,
-    pub guide: crate::features::guide::Guide,
-    /// Whether the scheduler and the run statistics are shown.
-    pub details: bool,
-    /// The size of the window.
-    pub window: Window,
-    pub stage: Stage,
-    /// The dialog or menu that is open.
-    pub overlay: Option<Overlay>,
-    pub dialogs: Dialogs,
-    pub side_panel: SidePanel,
-    pub event_filter: Filter,
+    pub bugs: Bugs,
+    pub caption: Reporter,
     pub client: ClientForm,
-    pub inspector: Inspector,
-    /// The list of lessons, and the open lesson.
-    pub lessons: Lessons,
     pub course: CourseTests,
-    pub presenter: Presenter,
-    /// The connection to the host page of an embed.
-    pub host: Host,
-    /// Custom scenario and playlist files.
+    pub events: Filter,
     pub files: Files,
-    /// The state to restore after a reload.
-    pub(crate) reload: Reload,
+    pub finder: Finder,
+    pub guide: Guide,
+    pub host: Host,
+    pub inspector: Inspector,
+    pub lab: Lab,
+    pub lessons: Lessons,
+    pub playback: Playback,
+    pub presenter: Presenter,
+    pub regions: Regions,
+    pub reload: Reload,
+    pub search: Search,
+    pub settings: SettingsDialog,
+    pub share: Share,
+    pub side_panel: SidePanel,
+    pub stage: Stage,
+    pub timeline: TimelineView,
+    pub why: WhyDialog,
 }
 
 impl Model {
-    /// Whether the user is still guessing the bug, in which case the UI must not reveal it.
-    #[must_use]
-    pub fn is_guessing_bug(&self) -> bool {
-        let bug = self.demo.shown_bug.as_ref().filter(|_| self.session.past.is_some());
-        bug.is_some_and(|bug| !bug.guesses.is_empty())
-    }
-
-    /// Whether the event feed line `what` would reveal the bug that the user is guessing.
-    #[must_use]
-    pub fn reveals_bug(&self, what: &What) -> bool {
-        let names_bug = match what {
-            What::Action(action) => matches!(action, Action::Rule { .. }),
-            What::Fact(fact) => matches!(fact.fact.body, FactBody::RulesChanged { .. }),
-            _ => false,
-        };
-        names_bug && self.is_guessing_bug()
-    }
-
-    /// The state of a page that has just loaded.
+    /// The state of a page that has just loaded. If the URL has a symptom or a bug, the symptom
+    /// finder is open.
     #[must_use]
     pub fn new(setup: Setup, theme: Theme, lang: Lang) -> Self {
-        let model = Self {
+        let symptom = setup.symptom.clone().or_else(|| setup.bug.clone());
+        let mut model = Self {
             session: Session::new(setup),
             appearance: Appearance { theme, lang, ..Appearance::default() },
             ..Self::default()
         };
-        model.apply_url_options()
+        if let Some(text) = symptom
+            && model.session.phase != Phase::BadUrl
+        {
+            model.finder.text = text;
+            model.session.overlay = Some(Overlay::Finder);
+        }
+        model
     }
 
     /// The displayed cluster. See [`Session::cluster`].
@@ -111,22 +111,16 @@ impl Model {
         self.session.cluster()
     }
 
-    /// Opens the symptom finder if the URL has a symptom or a bug.
-    fn apply_url_options(mut self) -> Self {
-        let symptom = self.session.setup.symptom.clone();
-        let symptom = symptom.or_else(|| self.session.setup.bug.clone());
-        if let Some(text) = symptom.filter(|_| self.session.phase != Phase::BadUrl) {
-            self.dialogs.finder.text = text;
-            self.overlay = Some(Overlay::Finder);
+    /// Handles an event at real time `real_ms`, in milliseconds, and returns the effects to
+    /// perform.
+    pub fn update(&mut self, event: Event, real_ms: f64) -> Vec<Effect> {
+        let mut effects = handle_event(self, event, real_ms);
+        // Send this first, because the lab worker needs the selected server to handle a seek.
+        if let Some(change) = self.lab.sync_lab_worker(&self.session, &self.stage) {
+            effects.insert(0, change);
         }
-        self
-    }
-
-    /// The order of the stores on the ring, updated to match the displayed frame.
-    #[must_use]
-    pub fn ring_order(&self) -> Ring {
-        let mut ring = self.stage.ring.clone();
-        ring.sync(&self.cluster().stores());
-        ring
+        effects.extend(finish_restore(self));
+        effects.extend(self.reload.autosave_exercise(&mut self.session, real_ms));
+        effects
     }
 }

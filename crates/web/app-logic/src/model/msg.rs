@@ -6,24 +6,25 @@ use crate::{
     Overlay,
     commands::Command,
     features::{
+        bugs::BugMsg,
         caption::ReportMsg,
         client::ClientMsg,
         events::EventsMsg,
-        finder::FinderMsg,
+        finder::{DemoMsg, FinderMsg},
         inspector::StoreMsg,
         lab::LabMsg,
         lessons::{LessonMsg, course::PlayTest},
         playback::{PastMsg, TimeMsg},
-        presenter::Present,
+        presenter::PresenterMsg,
         regions::RegionMsg,
         search::SearchMsg,
-        settings::ClusterMsg,
+        settings::{AppearanceMsg, ClusterMsg},
+        share::ShareMsg,
         side_panel::SidePanelMsg,
         stage::{MessageMsg, NetworkMsg},
         timeline::TimelineMsg,
         why::WhyMsg,
     },
-    model::page::PageMsg,
 };
 
 /// A user action.
@@ -39,10 +40,14 @@ pub enum Msg {
     Act(Action),
     /// Opens a dialog or menu, or closes it if it is open.
     Open(Overlay),
-    /// Closes the topmost open [`Layer`].
+    /// Closes the topmost open [`Layer`](crate::model::layer::Layer).
     Close,
     /// Hides the guide for first-time visitors permanently.
     DismissGuide,
+    /// Closes the notice with this number.
+    DismissNotice(u64),
+    /// Applies the tool that is active on the stage to the chosen stores.
+    ApplyTool,
     /// Controls virtual time: play, pause, step and speed.
     Time(TimeMsg),
     /// Seeks to a past moment or opens another run.
@@ -65,12 +70,18 @@ pub enum Msg {
     Cluster(ClusterMsg),
     /// Opens or closes a tab of the side panel.
     SidePanel(SidePanelMsg),
-    /// Closes the answer to a *Why?* query.
+    /// Asks a *Why?* question, or closes its answer.
     Why(WhyMsg),
     /// Filters the list of events.
     Events(EventsMsg),
-    /// Changes the page's layout or appearance.
-    Page(PageMsg),
+    /// Changes the theme, the language or the level of detail.
+    Appearance(AppearanceMsg),
+    /// Varies or compares the run that demonstrates an injected bug.
+    Bug(BugMsg),
+    /// Injects a bug into the live cluster, and performs the steps that show it.
+    Demo(DemoMsg),
+    /// Shares or exports the displayed run.
+    Share(ShareMsg),
     /// An action in the symptom finder.
     Finder(FinderMsg),
     /// An action in the lesson list or the open lesson.
@@ -82,7 +93,21 @@ pub enum Msg {
     /// An action in the search dialog.
     Search(SearchMsg),
     /// An action in the presenter view.
-    Presenter(Present),
+    Presenter(PresenterMsg),
+}
+
+impl Msg {
+    /// Whether a run that is still loading must not replace the view after this message.
+    pub(crate) const fn cancels_view_jobs(&self) -> bool {
+        matches!(
+            self,
+            Self::Past(
+                PastMsg::GoTo(_) | PastMsg::Scrub(_) | PastMsg::Branch | PastMsg::OnRealDisks
+            ) | Self::Bug(BugMsg::Compare)
+                | Self::Why(WhyMsg::Ask(_) | WhyMsg::AskAboutSelected)
+                | Self::Share(ShareMsg::CreateLink | ShareMsg::SaveScenario)
+        )
+    }
 }
 
 macro_rules! msg_from {
@@ -109,7 +134,11 @@ msg_from! {
     SidePanel: SidePanelMsg;
     Why: WhyMsg;
     Events: EventsMsg;
-    Page: PageMsg;
+    Appearance: AppearanceMsg;
+    Bug: BugMsg;
+    Demo: DemoMsg;
+    Share: ShareMsg;
+    Presenter: PresenterMsg;
     Finder: FinderMsg;
     Lesson: LessonMsg;
     CourseTest: PlayTest;

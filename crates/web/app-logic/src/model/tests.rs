@@ -24,11 +24,13 @@ use crate::{
         settings::{
             ClusterMsg,
             appearance::{Lang, Theme},
+            election_warning,
         },
         side_panel::Tab,
         stage::{NetworkMsg, Tool},
     },
     fixtures::frame,
+    model::lifecycle::initial_effects,
     session::{Phase, setup::Setup},
 };
 
@@ -82,7 +84,7 @@ fn sent_action(effects: &[Effect]) -> Option<&Action> {
 #[test]
 fn cluster_opens_after_hello() {
     let mut state = new_page();
-    assert_eq!(state.initial_effects(), [Effect::StartWorker]);
+    assert_eq!(initial_effects(&mut state), [Effect::StartWorker]);
     let build = BUILD.to_owned();
     let effects = receive(&mut state, FromConductor::Hello { build });
     assert!(matches!(sent_messages(&effects)[..], [ToConductor::Open { take_over: false, .. }]));
@@ -103,7 +105,7 @@ fn invalid_url_does_not_start_cluster() {
     let setup = Setup::from_pairs([("stores".to_owned(), "99".to_owned())]);
     let mut state = Model::new(setup, Theme::Auto, Lang::En);
     assert_eq!(state.session.phase, Phase::BadUrl);
-    assert_eq!(state.initial_effects(), [Effect::StopWorker]);
+    assert_eq!(initial_effects(&mut state), [Effect::StopWorker]);
     assert_eq!(state.update(Event::Restored, 0.0), []);
 }
 
@@ -465,7 +467,7 @@ fn leaderless_warning_is_hidden_in_lessons() {
     slow.settings.election_ticks = 1_000;
     slow.stores.iter_mut().for_each(|store| store.role = Role::Follower);
     receive_frame(&mut state, slow);
-    assert!(state.election_warning().is_some());
+    assert!(election_warning(&state).is_some());
     state.session.setup.lesson = Some("partition".to_owned());
-    assert_eq!(state.election_warning(), None);
+    assert_eq!(election_warning(&state), None);
 }

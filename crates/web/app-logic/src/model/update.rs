@@ -1,143 +1,155 @@
-//! The update function, which applies an event to the state and returns the side effects to
-//! perform. Each group of messages has its own module.
+//! Routes each event and message to the feature or flow that handles it.
 
 use crate::{
     Effect, Event, Model, Msg,
     features::{
-        lab::update::requires_cluster_view, presenter::Present, side_panel, stage::Tool, why,
+        bugs::update::open_bug_from_url,
+        embed::update::{on_host_message, on_recording_loaded, on_scenario_loaded},
+        finder::demo::update_demo,
+        inspector::update::update_store,
+        lab::{
+            run::update::with_cluster_phase,
+            update::{
+                leave_lab_page, on_lab_replies, on_lab_timeout, requires_cluster_view, update_lab,
+            },
+        },
+        lessons::{course::update::play_test, update::on_lesson_message},
+        playback::past::update_past,
+        presenter::PresenterMsg,
+        stage::{message::update_message, tool::apply_tool},
     },
-    model::layer::Layer,
+    model::{
+        conductor::on_conductor_message,
+        intent::{Intent, carry_out},
+        jobs::cancel_view_jobs,
+        layer::{close_top_layer, open_overlay},
+        lifecycle::{on_worker_exit, restart_worker},
+        navigation::advance_playback,
+        reload::{restore_view_state, view_state},
+    },
     session::{Phase, notices::PageNotice},
 };
 
-impl Model {
-    /// Handles an event at real time `real_ms`, in milliseconds, and returns the effects to
-    /// perform.
-    pub fn update(&mut self, event: Event, real_ms: f64) -> Vec<Effect> {
-        let mut effects = self.handle_event(event, real_ms);
-        // Send this first, because the lab worker needs the selected server to handle a seek.
-        if let Some(change) = self.sync_lab_worker() {
-            effects.insert(0, change);
+pub(crate) fn handle_event(model: &mut Model, event: Event, real_ms: f64) -> Vec<Effect> {
+    match event {
+        Event::Msg(msg) => dispatch(model, msg, real_ms),
+        Event::Conductor(message) => {
+            with_cluster_phase(model, |state| on_conductor_message(state, *message, real_ms))
         }
-        effects.extend(self.finish_restore());
-        effects.extend(self.autosave_exercise(real_ms));
-        effects
+        Event::Lab(replies) => on_lab_replies(model, replies, real_ms),
+        Event::LabTimeout(reply_count) => on_lab_timeout(model, reply_count),
+        Event::Died(error) => with_cluster_phase(model, |state| on_worker_exit(state, error)),
+        Event::NoWorker(error) => {
+            with_cluster_phase(model, |state| state.session.phase = Phase::NoWorker(error));
+            Vec::new()
+        }
+        Event::Unreadable(reason) => {
+            model.session.notify(PageNotice::Unreadable(reason));
+            Vec::new()
+        }
+        Event::Finder(answer) => {
+            model.finder.on_response(answer);
+            let mut effects = open_bug_from_url(model);
+            if model.finder.needs_course_tests() {
+                effects.extend(model.course.fetch_tests());
+            }
+            effects
+        }
+        Event::AdvancePlayback => advance_playback(model, real_ms),
+        Event::Lesson(message) => on_lesson_message(model, message),
+        Event::Scenario(text) => on_scenario_loaded(model, &text),
+        // Ignore the downloaded recording, because the user has canceled loading it.
+        Event::Recording(_) if !model.session.is_opening_run() => Vec::new(),
+        Event::Recording(result) => on_recording_loaded(model, result),
+        Event::Host(message) => on_host_message(model, &message, real_ms),
+        Event::Tick => {
+            model.session.expire_pending_speed();
+            model.inspector.poll(&mut model.session, &model.stage, real_ms)
+        }
+        Event::Hidden => vec![Effect::StopWorker],
+        Event::Restored if model.session.phase == Phase::BadUrl => Vec::new(),
+        Event::Restored => {
+            if let Some(place) = view_state(model) {
+                restore_view_state(model, place);
+            }
+            restart_worker(model)
+        }
     }
+}
 
-    pub(crate) fn handle_event(&mut self, event: Event, real_ms: f64) -> Vec<Effect> {
-        match event {
-            Event::Msg(msg) => self.dispatch(msg, real_ms),
-            Event::Conductor(message) => {
-                self.with_cluster_phase(|state| state.on_conductor_message(*message, real_ms))
-            }
-            Event::Lab(replies) => self.on_lab_replies(replies, real_ms),
-            Event::LabTimeout(reply_count) => self.on_lab_timeout(reply_count),
-            Event::Died(error) => self.with_cluster_phase(|state| state.on_worker_exit(error)),
-            Event::NoWorker(error) => {
-                self.with_cluster_phase(|state| state.session.phase = Phase::NoWorker(error));
-                Vec::new()
-            }
-            Event::Unreadable(reason) => {
-                self.session.notify(PageNotice::Unreadable(reason));
-                Vec::new()
-            }
-            Event::Finder(answer) => {
-                self.on_finder_response(answer);
-                let mut effects = self.open_bug_from_url();
-                if self.dialogs.finder.needs_course_tests() {
-                    effects.extend(self.fetch_tests());
-                }
-                effects
-            }
-            Event::AdvancePlayback => self.advance_playback(real_ms),
-            Event::Lesson(message) => self.on_lesson_message(message),
-            Event::Scenario(text) => self.on_scenario_loaded(&text),
-            // Ignore the downloaded recording, because the user has canceled loading it.
-            Event::Recording(_) if !self.session.is_opening_run() => Vec::new(),
-            Event::Recording(result) => self.on_recording_loaded(result),
-            Event::Host(message) => self.on_host_message(&message, real_ms),
-            Event::Tick => {
-                self.session.expire_pending_speed();
-                self.poll_inspector(real_ms)
-            }
-            Event::Hidden => vec![Effect::StopWorker],
-            Event::Restored if self.session.phase == Phase::BadUrl => Vec::new(),
-            Event::Restored => {
-                if let Some(place) = self.view_state() {
-                    self.restore(place);
-                }
-                self.restart_worker()
-            }
-        }
+/// Handles a message, after leaving whatever would hide or replace its result.
+pub(crate) fn dispatch(model: &mut Model, msg: Msg, real_ms: f64) -> Vec<Effect> {
+    let mut effects = Vec::new();
+    if requires_cluster_view(&msg) && !model.session.shows_external_run() {
+        effects.extend(leave_lab_page(model));
     }
+    if msg.cancels_view_jobs() {
+        effects.extend(cancel_view_jobs(model));
+    }
+    effects.extend(handle_msg(model, msg, real_ms));
+    effects
+}
 
-    pub(crate) fn dispatch(&mut self, msg: Msg, real_ms: f64) -> Vec<Effect> {
-        if requires_cluster_view(&msg) && !self.session.shows_external_run() {
-            let mut effects = self.leave_lab_page();
-            effects.extend(self.handle_msg(msg, real_ms));
-            return effects;
+fn handle_msg(model: &mut Model, msg: Msg, real_ms: f64) -> Vec<Effect> {
+    let intents = match msg {
+        Msg::Run(command) => command.availability(model).into_iter().map(Intent::Msg).collect(),
+        Msg::RunOnSelected(command) => match model.stage.selected {
+            Some(store) => vec![Intent::Msg(Msg::Run(command.on(store)))],
+            None => Vec::new(),
+        },
+        Msg::Confirm(command) => {
+            model.session.overlay = None;
+            command.msg_after_confirmation(model).into_iter().map(Intent::Msg).collect()
         }
-        self.handle_msg(msg, real_ms)
-    }
+        Msg::Act(action) => vec![Intent::Act(action)],
+        Msg::DismissNotice(number) => {
+            model.session.notices.retain(|notice| notice.number != number);
+            Vec::new()
+        }
 
-    pub(crate) fn handle_msg(&mut self, msg: Msg, real_ms: f64) -> Vec<Effect> {
-        match msg {
-            Msg::Run(command) => match self.availability(command) {
-                Ok(msg) => self.dispatch(msg, real_ms),
-                Err(_) => Vec::new(),
-            },
-            Msg::RunOnSelected(command) => match self.stage.selected {
-                Some(store) => self.dispatch(Msg::Run(command.on(store)), real_ms),
-                None => Vec::new(),
-            },
-            Msg::Confirm(command) => {
-                self.overlay = None;
-                match self.msg_after_confirmation(command) {
-                    Ok(msg) => self.dispatch(msg, real_ms),
-                    Err(_) => Vec::new(),
-                }
-            }
-            Msg::Act(action) => self.act(action),
-            Msg::Open(overlay) => self.open_overlay(overlay),
-            Msg::DismissGuide => self.guide.dismiss(),
-            Msg::Close => self.close_top_layer(),
-            Msg::Time(msg) => self.update_time(msg, real_ms),
-            Msg::Past(msg) => self.update_past(msg),
-            Msg::Timeline(msg) => self.update_timeline(msg),
-            Msg::Store(msg) => self.update_store(msg, real_ms),
-            Msg::Region(msg) => self.update_region(msg),
-            Msg::Report(msg) => self.update_report(msg, real_ms),
-            Msg::Network(msg) => self.update_network(msg, real_ms),
-            Msg::Message(msg) => self.update_message(msg),
-            Msg::Client(msg) => self.update_client(msg),
-            Msg::Cluster(msg) => self.update_cluster(msg),
-            Msg::Why(msg) => why::update(self, msg),
-            Msg::SidePanel(msg) => side_panel::update(self, msg),
-            Msg::Events(msg) => {
-                self.event_filter.update(msg);
-                Vec::new()
-            }
-            Msg::Page(msg) => self.update_page(msg),
-            Msg::Finder(msg) => self.update_finder(msg, real_ms),
-            Msg::Lesson(msg) => self.update_lesson(msg),
-            Msg::CourseTest(test) => self.play_test(test),
-            Msg::Lab(msg) => self.update_lab(msg, real_ms),
-            Msg::Search(msg) => self.update_search(msg, real_ms),
-            Msg::Presenter(msg) => self.update_presenter(msg),
+        // Messages for one feature.
+        Msg::Appearance(msg) => return model.appearance.update(msg, &mut model.session),
+        Msg::Bug(msg) => model.bugs.update(msg, &mut model.session),
+        Msg::Client(msg) => model.client.update(msg, &mut model.session),
+        Msg::Cluster(msg) => model.settings.update(msg, &mut model.session),
+        Msg::DismissGuide => return model.guide.dismiss(),
+        Msg::Events(msg) => {
+            model.events.update(msg);
+            Vec::new()
         }
-    }
+        Msg::Finder(msg) => model.finder.update(msg, model.appearance.lang, real_ms),
+        Msg::Lesson(msg) => return model.lessons.update(msg, &model.session),
+        Msg::Message(msg) => update_message(msg, &mut model.session),
+        Msg::Network(msg) => model.stage.update(msg, &mut model.session),
+        Msg::Presenter(msg) => {
+            if msg != PresenterMsg::Leave {
+                model.why.query = None;
+            }
+            model.presenter.update(msg, &mut model.session, &model.files)
+        }
+        Msg::Region(msg) => {
+            model.regions.update(msg, &mut model.session, &mut model.inspector, &mut model.stage)
+        }
+        Msg::Report(msg) => model.caption.update(msg, &mut model.session),
+        Msg::Search(msg) => model.search.update(msg, &mut model.session, &mut model.finder),
+        Msg::Share(msg) => return model.share.update(msg, &mut model.session),
+        Msg::SidePanel(msg) => {
+            model.side_panel.update(msg, &mut model.session);
+            Vec::new()
+        }
+        Msg::Time(msg) => model.playback.update(msg, &mut model.session),
+        Msg::Timeline(msg) => model.timeline.update(msg, &model.session),
+        Msg::Why(msg) => return model.why.update(msg, &mut model.session, &model.stage),
 
-    pub(crate) fn close_top_layer(&mut self) -> Vec<Effect> {
-        match self.top_layer() {
-            Some(Layer::Overlay) => self.overlay = None,
-            Some(Layer::Tool) => self.select_tool(Tool::Select),
-            Some(Layer::Comparison) => self.demo.comparison = None,
-            Some(Layer::Why) => self.findings.why = None,
-            Some(Layer::Presentation) => return self.update_presenter(Present::Leave),
-            Some(Layer::Job) => return self.cancel_jobs(),
-            Some(Layer::Past) => return self.go_live(),
-            None => {}
-        }
-        Vec::new()
-    }
+        // Flows that involve several features.
+        Msg::ApplyTool => return apply_tool(model, real_ms),
+        Msg::Close => return close_top_layer(model),
+        Msg::CourseTest(test) => return play_test(model, test),
+        Msg::Demo(msg) => return update_demo(model, msg, real_ms),
+        Msg::Lab(msg) => return update_lab(model, msg, real_ms),
+        Msg::Open(overlay) => return open_overlay(model, overlay),
+        Msg::Past(msg) => return update_past(model, msg),
+        Msg::Store(msg) => return update_store(model, msg, real_ms),
+    };
+    carry_out(model, intents, real_ms)
 }

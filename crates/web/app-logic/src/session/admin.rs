@@ -15,8 +15,7 @@ impl Session {
     /// Shows a notice for each failure that is new in `frame`. Removes the notice of a request that
     /// completed after its timeout.
     pub(crate) fn report_admin_results(&mut self, frame: &Frame) {
-        let previous = self.live_frame();
-        let previous = previous.filter(|it| it.event.segment == frame.event.segment);
+        let previous = self.live_frame().filter(|last| last.event.segment == frame.event.segment);
         let is_new = |operation: &&AdminOperation| match previous {
             Some(previous) => !previous.admin.contains(operation),
             None => frame.now.since(operation.updated_at) <= MAX_FAILURE_AGE_US,

@@ -52,22 +52,25 @@ impl Session {
     /// The key moment at the shown time, if any.
     #[must_use]
     pub fn shown_key_moment(&self) -> Option<&KeyMoment> {
-        let (run, frame) = (self.external.as_ref()?, self.frame.as_ref()?);
+        let run = self.external.as_ref()?;
+        let frame = self.frame.as_ref()?;
         run.moments.iter().rfind(|moment| moment.at == frame.now)
     }
 
     /// The log index that the key moments refer to, or `None` if the shown time is not near them.
     #[must_use]
     pub fn key_moment_log_index(&self) -> Option<LogIndex> {
-        let (run, frame) = (self.external.as_ref()?, self.frame.as_ref()?);
+        let run = self.external.as_ref()?;
+        let frame = self.frame.as_ref()?;
         let (begin, end) = run.span();
         (run.entry > 0 && begin <= frame.now && frame.now <= end).then(|| LogIndex::new(run.entry))
     }
 
     /// Whether the shown key moment is evidence that `server` violated an invariant.
     pub(crate) fn is_violating_server(&self, server: StoreId) -> bool {
-        let moment = self.shown_key_moment().filter(|moment| moment.is_proof);
-        moment.is_some_and(|moment| moment.server == Some(server))
+        self.shown_key_moment()
+            .filter(|moment| moment.is_proof)
+            .is_some_and(|moment| moment.server == Some(server))
     }
 
     /// Whether the stage shows a run of the user's own servers.

@@ -2,11 +2,17 @@
 
 use std::collections::BTreeMap;
 
-use types::{frame::Frame, id::StoreId, time::VirtualTime};
+use types::{
+    action::Action,
+    frame::{Frame, ProcessStatus, StoreFrame, TimelineItem},
+    id::StoreId,
+    time::{US_PER_MS, VirtualTime},
+};
 
 use crate::{
     cluster::stalls::Stalls,
     features::{events::feed::Feed, timeline::Timeline},
+    session::Session,
 };
 
 /// The recent past of the shown run.
@@ -42,3 +48,55 @@ pub(crate) struct Lateness {
     /// Whether the delay has been added to the event feed.
     pub(crate) is_reported: bool,
 }
+
+impl Session {
+    /// Tracks stores that lag behind virtual time. Brief lag is normal on a busy machine, so the
+    /// stage shows only persistent lag, and the feed reports only lag that exceeds the election
+    /// timeout.
+    pub(crate) fn track_late_stores(&mut self, frame: &Frame, real_ms: f64) {
+        let now = frame.now;
+        let settings = frame.settings;
+        let timeout = settings.election_ticks * settings.tick_ms * US_PER_MS;
+        let is_late = |store: &&StoreFrame| store.status == ProcessStatus::Late;
+        let late = || frame.stores.iter().filter(is_late).map(|store| store.id);
+        for store in late() {
+            self.history.late_stores.entry(store).or_insert(Lateness {
+                since: now,
+                since_real_ms: real_ms,
+                is_shown: false,
+                is_reported: false,
+            });
+        }
+        for (store, late) in &mut self.history.late_stores {
+            if !late.is_reported && now.since(late.since) >= timeout {
+                late.is_reported = true;
+                self.history.feed.record_unresponsive_store(late.since, *store);
+            }
+            late.is_shown = real_ms - late.since_real_ms >= STORE_LAG_THRESHOLD_MS;
+        }
+        self.history.late_stores.retain(|store, _| late().any(|late| late == *store));
+    }
+
+    /// Fills the timeline with the history of a run.
+    pub(crate) fn load_history(&mut self, frames: &[Frame], actions: &[TimelineItem]) {
+        let mut actions = actions.iter().peekable();
+        let mut blocked = Vec::new();
+        for frame in frames {
+            while let Some(TimelineItem::Act { at, action, .. }) = actions
+                .next_if(|next| matches!(next, TimelineItem::Act { at, .. } if *at <= frame.now))
+            {
+                self.history.feed.record_action(*at, action, &blocked);
+                if let Action::Block { ways } = action {
+                    blocked.clone_from(ways);
+                }
+            }
+            blocked.clone_from(&frame.blocked);
+            self.history.feed.record(frame);
+            self.history.timeline.record(frame);
+            self.history.timeline.add_marks(&self.history.feed);
+        }
+    }
+}
+
+/// How long a store must lag behind virtual time before it is shown as late, in real milliseconds.
+const STORE_LAG_THRESHOLD_MS: f64 = 1_000.0;

@@ -1,7 +1,6 @@
 //! The connection to the conductor, and the run that is displayed.
 
 pub(crate) mod admin;
-pub(crate) mod conductor;
 pub mod external;
 pub mod history;
 pub(crate) mod job;
@@ -22,6 +21,7 @@ use protocol::{ClusterName, DiskKind, OpenError, StorageUse};
 use types::{frame::Frame, verdict::Violation};
 
 use crate::{
+    Overlay,
     cluster::Cluster,
     session::{
         external::ExternalRun,
@@ -64,10 +64,7 @@ pub enum Phase {
 impl Phase {
     /// The phase in which the page starts.
     pub(crate) fn initial(setup: &Setup) -> Self {
-        match setup.errors.is_empty() {
-            true => Self::Booting,
-            false => Self::BadUrl,
-        }
+        if setup.errors.is_empty() { Self::Booting } else { Self::BadUrl }
     }
 
     /// Whether the page cannot open a cluster until the user intervenes.
@@ -95,7 +92,8 @@ pub struct Storage {
     pub full: Option<(StorageUse, Option<ClusterName>)>,
 }
 
-/// What all features share: the connection to the conductor, and the run that is displayed.
+/// What all features share: the connection to the conductor, the run that is displayed, and the
+/// notices and the dialog on top of it.
 #[derive(Debug, Clone, PartialEq, Default)]
 pub struct Session {
     /// The parsed URL parameters.
@@ -116,6 +114,8 @@ pub struct Session {
     pub scenario: Scenario,
     /// Set while the displayed run does not come from the conductor.
     pub external: Option<ExternalRun>,
+    /// The dialog or menu that is open.
+    pub overlay: Option<Overlay>,
     /// The notices that the user has not closed.
     pub notices: Vec<ShownNotice>,
     /// Measures whether virtual time reaches the requested speed.
@@ -158,5 +158,25 @@ impl Session {
         let frame = self.frame.as_ref()?;
         let is_current = !frame.pace.running && frame.now <= violation.moment.at;
         (is_current && self.phase == Phase::Open && self.past.is_none()).then_some(violation)
+    }
+
+    /// The violation to display, if any. Returns `None` if the shown moment precedes the violation,
+    /// or if the live cluster has continued past it.
+    #[must_use]
+    pub fn visible_violation(&self) -> Option<&Violation> {
+        let violation = self.violation.as_deref()?;
+        let frame = self.frame.as_deref()?;
+        let has_happened = frame.event >= violation.moment.event;
+        let is_shown = self.past.is_some() || frame.now <= violation.moment.at;
+        (has_happened && is_shown).then_some(violation)
+    }
+
+    /// Whether the cluster is persisted in browser storage and therefore survives a reload.
+    #[must_use]
+    pub fn is_cluster_persisted(&self) -> bool {
+        match self.storage.disks {
+            Some(DiskKind::Memory { .. }) => false,
+            _ => !self.setup.is_simulated() || self.setup.cluster.is_branch(),
+        }
     }
 }

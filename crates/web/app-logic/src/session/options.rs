@@ -120,17 +120,21 @@ impl Options {
     /// Whether the embed shows a part.
     #[must_use]
     pub fn shows(&self, part: Part) -> bool {
-        match self.parts.is_empty() {
-            true => matches!(part, Part::Stage | Part::Log),
-            false => self.parts.contains(&part),
+        if self.parts.is_empty() {
+            matches!(part, Part::Stage | Part::Log)
+        } else {
+            self.parts.contains(&part)
         }
     }
 
     /// The value of the `show` parameter, or `None` for the default parts.
     #[must_use]
     pub fn show_parameter(&self) -> Option<String> {
-        let names = PARTS.iter().filter(|(_, part)| self.parts.contains(part));
-        let names: Vec<&str> = names.map(|(name, _)| *name).collect();
+        let names: Vec<&str> = PARTS
+            .iter()
+            .filter(|(_, part)| self.parts.contains(part))
+            .map(|(name, _)| *name)
+            .collect();
         (!names.is_empty()).then(|| names.join("+"))
     }
 }
@@ -195,19 +199,20 @@ impl Setup {
         }
         true
     }
-}
 
-impl Setup {
     /// Reports duplicate, incomplete and unsupported embed parameters. Does nothing for a full
     /// page, where links often repeat a parameter and the last value wins.
     pub(crate) fn validate_embed_parameters(&mut self, names: &[String]) {
         if !self.embed {
             return;
         }
-        let known = names.iter().enumerate().filter(|(nth, name)| {
-            names[..*nth].contains(name) && closest_parameter(name) == Some(name.as_str())
-        });
-        let duplicates = known.map(|(_, name)| SetupError::Duplicate(name.clone()));
+        let duplicates = names
+            .iter()
+            .enumerate()
+            .filter(|(nth, name)| {
+                names[..*nth].contains(name) && closest_parameter(name) == Some(name.as_str())
+            })
+            .map(|(_, name)| SetupError::Duplicate(name.clone()));
         self.errors.extend(duplicates);
         let has_scenario = self.options.scenario.is_some() || self.options.file.is_some();
         let may_have_steps = self.lesson.is_some() || self.options.file.is_some();
@@ -232,8 +237,8 @@ fn lookup_by_name<T: Copy>(all: &[(&str, T)], name: &str) -> Option<T> {
 
 /// Looks up a space-separated list of names. Returns `None` if it is empty or a name is unknown.
 fn parse_names<T: Copy>(all: &[(&str, T)], names: &str) -> Option<Vec<T>> {
-    let names = names.split_whitespace().map(|name| lookup_by_name(all, name));
-    let values: Option<Vec<T>> = names.collect();
+    let values: Option<Vec<T>> =
+        names.split_whitespace().map(|name| lookup_by_name(all, name)).collect();
     values.filter(|values| !values.is_empty())
 }
 

@@ -2,11 +2,18 @@
 
 use std::rc::Rc;
 
-use protocol::{Goal, RequestId};
-use types::{frame::Frame, settings::Settings, time::VirtualTime, verdict::Violation};
+use protocol::{Goal, ReplayJob, RequestId, ToConductor};
+use types::{
+    frame::Frame,
+    id::RegionId,
+    settings::Settings,
+    time::{US_PER_MS, VirtualTime},
+    verdict::Violation,
+};
 
 use crate::{
-    features::{events::feed::Feed, stage::ring::Ring, timeline::Timeline},
+    Effect,
+    features::{events::feed::Feed, timeline::Timeline},
     session::{Session, requests::Purpose, speed::Speed},
 };
 
@@ -47,16 +54,15 @@ pub struct Past {
     /// The next seek target. Only the latest one is kept.
     pub(crate) next: Option<Goal>,
     /// The page's own run, saved while a recording is shown.
-    pub(crate) own: Option<Box<LiveRun>>,
+    pub(crate) own: Option<Box<StashedRun>>,
 }
 
 /// The state of the page's own run, restored when the recording is closed.
 #[derive(Debug, Clone, PartialEq)]
-pub(crate) struct LiveRun {
+pub(crate) struct StashedRun {
     pub(crate) frame: Option<Rc<Frame>>,
     pub(crate) feed: Feed,
     pub(crate) timeline: Timeline,
-    pub(crate) ring: Ring,
     pub(crate) violation: Option<Rc<Violation>>,
 }
 
@@ -104,8 +110,7 @@ impl Session {
     /// The newest frame of the live run, even while the past is shown.
     #[must_use]
     pub fn live_frame(&self) -> Option<&Rc<Frame>> {
-        let past = self.past.as_ref().map(|past| &past.live);
-        past.or(self.frame.as_ref())
+        self.past.as_ref().map(|past| &past.live).or(self.frame.as_ref())
     }
 
     /// Whether another run is loading. The previous one is still shown.
@@ -119,4 +124,50 @@ impl Session {
     pub fn is_seeking(&self) -> bool {
         self.past.as_ref().is_some_and(|past| past.pending_seek.is_some())
     }
+
+    pub(crate) fn request_seek(&mut self, to: Goal, region: RegionId) -> Option<Effect> {
+        let id = self.new_request(Purpose::Moment);
+        self.past.as_mut()?.pending_seek = Some(id);
+        let job = ReplayJob::Go { to, region };
+        Some(Effect::send(ToConductor::Replay { id, job }))
+    }
+
+    /// Saves `frame` for later and returns `None` if a recording is shown in place of the live run.
+    /// Otherwise returns `frame` for the caller to display.
+    pub(crate) fn stash_live_frame(&mut self, frame: Frame) -> Option<Frame> {
+        let own = self.past.as_mut().and_then(|past| past.own.as_mut());
+        let Some(own) = own else {
+            return Some(frame);
+        };
+        own.feed.record(&frame);
+        own.timeline.record(&frame);
+        own.timeline.add_marks(&own.feed);
+        own.frame = Some(Rc::new(frame));
+        None
+    }
+
+    /// Whether the page shows the state just before a reload, and the cluster has not run since.
+    /// The present is not shown because the reload restarted every store, which leaves no leader
+    /// and no messages in flight.
+    #[must_use]
+    pub fn shows_state_before_reload(&self) -> bool {
+        let (Some(past), Some(frame)) = (&self.past, &self.frame) else {
+            return false;
+        };
+        !past.is_recording()
+            && frame.event.segment < past.live.event.segment
+            && is_same_instant(frame.now, past.live.now)
+    }
+
+    /// Whether a past state is displayed, in which case commands cannot change the cluster.
+    #[must_use]
+    pub fn is_read_only(&self) -> bool {
+        self.past.is_some() && !self.shows_state_before_reload()
+    }
+}
+
+/// Whether `now` is equal to `then` or less than a millisecond later. The tolerance is needed
+/// because stores restart at the next whole millisecond after a reload.
+pub(crate) fn is_same_instant(then: VirtualTime, now: VirtualTime) -> bool {
+    then <= now && now.since(then) < US_PER_MS
 }

@@ -1,7 +1,7 @@
 //! Actions that the page has sent and that no frame shows yet. If the user presses two keys
 //! quickly, the second one must apply to the result of the first.
 
-use protocol::{RequestId, Run};
+use protocol::{RequestId, Run, ToConductor};
 use types::{
     action::Action,
     frame::{ProcessStatus, StoreFrame},
@@ -10,6 +10,7 @@ use types::{
 };
 
 use crate::{
+    Effect,
     cluster::Cluster,
     session::{Phase, Session, speed::Speed},
 };
@@ -83,22 +84,49 @@ impl Session {
     }
 
     pub(crate) fn add_pending_action(&mut self, id: RequestId, action: &Action) {
-        let (action, is_done) = (action.clone(), false);
+        let action = action.clone();
+        let is_done = false;
         self.requests.pending_actions.push(PendingAction { request_id: id, action, is_done });
     }
 
     /// Handles the conductor's response to an action. The next frame shows its result.
     pub(crate) fn acknowledge_action(&mut self, id: RequestId, is_accepted: bool) {
         self.requests.pending_actions.retain(|pending| is_accepted || pending.request_id != id);
-        let matching =
-            self.requests.pending_actions.iter_mut().filter(|pending| pending.request_id == id);
-        matching.for_each(|pending| pending.is_done = true);
+        self.requests
+            .pending_actions
+            .iter_mut()
+            .filter(|pending| pending.request_id == id)
+            .for_each(|pending| pending.is_done = true);
     }
 
     /// Drops the pending actions that a new frame reflects.
     pub(crate) fn drop_applied_actions(&mut self) {
         self.requests.pending_actions.retain(|pending| !pending.is_done);
         self.expire_pending_speed();
+    }
+
+    pub(crate) fn run(&mut self, run: Run) -> Vec<Effect> {
+        if self.phase != Phase::Open || self.is_preparing_scenario() {
+            return Vec::new();
+        }
+        if let (Some(past), Some(speed)) = (&mut self.past, Speed::requested_by(run))
+            && past.is_playback()
+        {
+            // Change only the playback speed. The live cluster keeps its own speed.
+            past.speed = Some(speed);
+            return Vec::new();
+        }
+        self.set_pending_speed(run);
+        match run {
+            Run::Until(until) => {
+                (self.requests.awaited, self.requests.deferred_run) = (Some(until), None)
+            }
+            Run::Play | Run::Pause => {
+                (self.requests.awaited, self.requests.deferred_run) = (None, None)
+            }
+            Run::Step | Run::Speed(_) | Run::AutoSpeed => {}
+        }
+        vec![Effect::send(ToConductor::Run(run))]
     }
 }
 

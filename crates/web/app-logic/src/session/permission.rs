@@ -11,20 +11,19 @@ impl Options {
     /// Whether the `allow` parameter grants `permission`.
     #[must_use]
     pub fn allows(&self, permission: Permission) -> bool {
-        let allowed = self.allowed.as_ref();
-        allowed.is_none_or(|allowed| allowed.contains(&permission))
+        self.allowed.as_ref().is_none_or(|allowed| allowed.contains(&permission))
     }
 
     /// The value of the `allow` parameter, or `None` if everything is allowed.
     #[must_use]
     pub fn allow_parameter(&self) -> Option<String> {
         let allowed = self.allowed.as_ref()?;
-        let names = PERMISSIONS.iter().filter(|(_, permission)| allowed.contains(permission));
-        let names: Vec<&str> = names.map(|(name, _)| *name).collect();
-        Some(match names.is_empty() {
-            true => NONE.to_owned(),
-            false => names.join("+"),
-        })
+        let names: Vec<&str> = PERMISSIONS
+            .iter()
+            .filter(|(_, permission)| allowed.contains(permission))
+            .map(|(name, _)| *name)
+            .collect();
+        Some(if names.is_empty() { NONE.to_owned() } else { names.join("+") })
     }
 }
 
@@ -45,7 +44,7 @@ mod tests {
     use crate::{
         Effect, Event, Model, Msg, commands,
         commands::{
-            DisabledReason,
+            DisabledReason, all_commands,
             tests::{actions, dispatch_actions, open_page},
         },
         features::settings::ClusterMsg,
@@ -72,7 +71,7 @@ mod tests {
         );
         assert_eq!(dispatch_actions(&mut state, Msg::Act(crash.clone())), [crash]);
         let start = Msg::Cluster(ClusterMsg::Start);
-        state.dialogs.forms.keeps_cluster = false;
+        state.settings.keeps_cluster = false;
         assert_eq!(state.update(Event::Msg(start), 0.0), []);
     }
 
@@ -83,9 +82,9 @@ mod tests {
         frame.stores[1].status = types::frame::ProcessStatus::Crashed;
         let state = open_page(frame);
         let mut count = 0;
-        for command in state.commands(&[STORE, StoreId::new(2)]) {
+        for command in all_commands(&[STORE, StoreId::new(2)]) {
             // Skip confirmation dialogs.
-            let Ok(msg) = state.msg_after_confirmation(command) else {
+            let Ok(msg) = command.msg_after_confirmation(&state) else {
                 continue;
             };
             for action in dispatch_actions(&mut state.clone(), msg) {
@@ -100,10 +99,10 @@ mod tests {
     fn disallowed_commands_are_disabled() {
         let state = page_allowing(&[Permission::Crash]);
         let refusal = Err(DisabledReason::NotAllowed);
-        assert!(state.availability(commands::CRASH.on(STORE)).is_ok());
-        assert_eq!(state.availability(commands::PAUSE.on(STORE)), refusal);
+        assert!(commands::CRASH.on(STORE).availability(&state).is_ok());
+        assert_eq!(commands::PAUSE.on(STORE).availability(&state), refusal);
         for command in [&commands::PARTITION, &commands::SETTINGS] {
-            assert_eq!(state.availability(command.command()), refusal, "{}", command.id);
+            assert_eq!(command.command().availability(&state), refusal, "{}", command.id);
         }
     }
 

@@ -2,10 +2,16 @@
 
 use std::collections::{BTreeMap, HashSet};
 
-use protocol::{RequestId, Run};
-use types::{id::StoreId, time::VirtualTime, until::Until};
+use protocol::{Query, ReplayJob, RequestId, Run, ToConductor};
+use types::{id::StoreId, scheduler::OperatorRequest, time::VirtualTime, until::Until};
 
-use crate::session::pending_actions::{PendingAction, PendingSpeed};
+use crate::{
+    Effect,
+    session::{
+        Session,
+        pending_actions::{PendingAction, PendingSpeed},
+    },
+};
 
 /// The requests that are in progress.
 #[derive(Debug, Clone, PartialEq, Default)]
@@ -82,4 +88,35 @@ pub enum Purpose {
     HostAct(RequestId),
     /// A link requested by the host page, with its request id.
     HostLink(RequestId),
+}
+
+impl Session {
+    /// Allocates a request id and records the request's purpose.
+    pub(crate) fn new_request(&mut self, purpose: Purpose) -> RequestId {
+        let id = self.requests.next_id;
+        // Test hooks use the upper half of the id range.
+        self.requests.next_id = (id + 1) & 0x7fff_ffff;
+        self.requests.queries.insert(id, purpose);
+        id
+    }
+
+    /// Tracks which stores the scheduler is draining, because frames do not report it.
+    pub(crate) fn track_draining(&mut self, request: &OperatorRequest) {
+        match request {
+            OperatorRequest::TakeOffline { store } => drop(self.requests.draining.insert(*store)),
+            OperatorRequest::BringOnline { store } => drop(self.requests.draining.remove(store)),
+            _ => {}
+        }
+    }
+
+    /// Builds the effect that sends `query`. It goes to the replay worker while a past moment is
+    /// shown, and to the live cluster otherwise.
+    pub(crate) fn build_query_effect(&self, id: RequestId, query: Query) -> Effect {
+        Effect::send(if self.past.is_some() {
+            let job = ReplayJob::Query(query);
+            ToConductor::Replay { id, job }
+        } else {
+            ToConductor::Query { id, query }
+        })
+    }
 }

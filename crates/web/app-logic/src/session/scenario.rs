@@ -40,7 +40,8 @@ impl Session {
             // The time of a live scenario's key moment is unknown, so its past has no part.
             return self.startup.part.filter(|_| self.past.is_none());
         }
-        let (past, frame) = (self.past.as_ref()?, self.frame.as_ref()?);
+        let past = self.past.as_ref()?;
+        let frame = self.frame.as_ref()?;
         let subject = past.subject.filter(|_| self.has_scenario())?;
         Some(match frame.now.cmp(&subject) {
             Ordering::Less => ScenarioPart::Before,
@@ -53,7 +54,8 @@ impl Session {
     /// `None` at the scenario's key moment, where it opens by default.
     #[must_use]
     pub fn scenario_and_time(&self) -> Option<(&'static str, Option<String>)> {
-        let (scenario, part) = (self.scenario.built_in?, self.scenario_part()?);
+        let scenario = self.scenario.built_in?;
+        let part = self.scenario_part()?;
         let now = self.frame.as_ref()?.now.get();
         let at = || format!("{}.{:06}", now / 1_000_000, now % 1_000_000);
         Some((scenario, (part != ScenarioPart::Subject).then(at)))
@@ -75,9 +77,10 @@ impl Session {
     /// The scenario file that the displayed run was started from, if any.
     #[must_use]
     pub fn shown_file(&self) -> Option<&ScenarioFile> {
-        match self.shows_recording() {
-            true => self.scenario.file.as_deref(),
-            false => self.startup.file.as_deref(),
+        if self.shows_recording() {
+            self.scenario.file.as_deref()
+        } else {
+            self.startup.file.as_deref()
         }
     }
 

@@ -93,7 +93,8 @@ impl SpeedMonitor {
         let is_behind =
             pace.running && is_expected && reached * 4 < u64::from(pace.requested_permille) * 3;
         if is_behind != self.is_behind {
-            (self.is_behind, self.since_ms) = (is_behind, real_ms);
+            self.is_behind = is_behind;
+            self.since_ms = real_ms;
         }
         if !pace.running {
             self.slow = None;

@@ -80,8 +80,7 @@ impl Session {
     pub(crate) fn validate_url_region(&mut self, frame: &Frame) {
         let is_known = self.startup.is_ready && !frame.regions.is_empty();
         let requested = self.setup.options.region.filter(|_| is_known);
-        let regions = frame.regions.iter().map(|entry| entry.region.id);
-        let regions: Vec<RegionId> = regions.collect();
+        let regions: Vec<RegionId> = frame.regions.iter().map(|entry| entry.region.id).collect();
         if let Some(region) = requested.filter(|region| !regions.contains(region)) {
             self.setup.options.region = None;
             let choices: Vec<String> = regions.iter().map(|id| id.get().to_string()).collect();

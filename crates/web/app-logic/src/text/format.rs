@@ -48,7 +48,8 @@ pub fn elide_middle(text: &str, limit: usize) -> String {
         return text.to_owned();
     }
     let part = |chars: &[char]| chars.iter().collect::<String>();
-    let (begin, end) = (&chars[..limit / 2], &chars[chars.len() - limit / 2..]);
+    let begin = &chars[..limit / 2];
+    let end = &chars[chars.len() - limit / 2..];
     format!("{} … {}", part(begin), part(end))
 }
 

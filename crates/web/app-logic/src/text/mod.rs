@@ -22,3 +22,5 @@ pub(crate) use self::tests::{english, locale};
 
 #[cfg(test)]
 mod tests;
+
+pub use self::situations::{operation_cost, operation_detail, reset_prompt_key};

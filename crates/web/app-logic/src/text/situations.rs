@@ -6,72 +6,70 @@ use types::{
 };
 
 use crate::{
-    Model,
+    session::Session,
     text::{Arg, Message},
 };
 
-impl Model {
-    /// Describes where an operation was sent or what it is waiting for. Returns `None` if neither
-    /// is known.
-    #[must_use]
-    pub fn operation_detail(&self, operation: &OperationFrame) -> Option<Message> {
-        let is_open = |other: &OperationFrame| other.state == OperationState::Open;
-        if is_open(operation) && !self.session.is_running() {
-            return Some(Message::new("operation-paused"));
-        }
-        if let Some(store) = operation.asked {
-            let key = match operation.sendings {
-                0 | 1 => "operation-asked",
-                _ => "operation-asked-often",
-            };
-            let sentence = Message::new(key).with("store", store.to_string());
-            return Some(sentence.with("times", operation.sendings.to_string()));
-        }
-        let mut all = self.session.frame.iter().flat_map(|frame| &frame.operations);
-        let is_queued = self.cluster().settings().has_sessions()
-            && all.any(|other| other.id < operation.id && is_open(other));
-        match operation.state {
-            OperationState::Open if is_queued => Some(Message::new("operation-queued")),
-            OperationState::Open => Some(Message::new("operation-looks-for-leader")),
-            _ => None,
-        }
+/// Describes where an operation was sent or what it is waiting for. Returns `None` if neither
+/// is known.
+#[must_use]
+pub fn operation_detail(session: &Session, operation: &OperationFrame) -> Option<Message> {
+    let is_open = |other: &OperationFrame| other.state == OperationState::Open;
+    if is_open(operation) && !session.is_running() {
+        return Some(Message::new("operation-paused"));
     }
-
-    /// Describes how a completed operation was served and how many Raft messages it waited for.
-    /// Returns `None` if that is unknown, for example after a reload.
-    #[must_use]
-    pub fn operation_cost(&self, operation: &OperationFrame) -> Option<Message> {
-        if !matches!(operation.state, OperationState::Done { .. }) {
-            return None;
-        }
-        let is_stale = operation.command.consistency() == Some(Consistency::Stale);
-        let (mut key, mut messages) = (is_stale.then_some("served-by-stale-read"), 0);
-        let costs = self.session.frame.as_ref()?.costs.iter();
-        for cost in costs.filter(|cost| cost.operation == operation.id) {
-            messages += u64::from(cost.messages);
-            key = Some(match cost.served_by {
-                ServedBy::Log => "served-by-log",
-                ServedBy::ReadIndex => "served-by-read-index",
-                ServedBy::Lease => "served-by-lease",
-                ServedBy::FollowerRead => "served-by-follower-read",
-            });
-        }
-        let cost = Message::new("operation-cost").with("how", Message::new(key?));
-        Some(cost.with("count", Arg::Count(messages)))
+    if let Some(store) = operation.asked {
+        let key = match operation.sendings {
+            0 | 1 => "operation-asked",
+            _ => "operation-asked-often",
+        };
+        let sentence = Message::new(key).with("store", store.to_string());
+        return Some(sentence.with("times", operation.sendings.to_string()));
     }
+    let mut all = session.frame.iter().flat_map(|frame| &frame.operations);
+    let is_queued = session.cluster().settings().has_sessions()
+        && all.any(|other| other.id < operation.id && is_open(other));
+    match operation.state {
+        OperationState::Open if is_queued => Some(Message::new("operation-queued")),
+        OperationState::Open => Some(Message::new("operation-looks-for-leader")),
+        _ => None,
+    }
+}
 
-    /// The locale key of the reset confirmation prompt. The wording depends on the state that the
-    /// cluster would be reset to.
-    #[must_use]
-    pub fn reset_prompt_key(&self) -> &'static str {
-        if self.session.setup.lesson.is_some() {
-            "confirm-reset-step"
-        } else if self.session.startup.script.is_some() || self.session.setup.continues_recording()
-        {
-            "confirm-reset-scenario"
-        } else {
-            "confirm-reset"
-        }
+/// Describes how a completed operation was served and how many Raft messages it waited for.
+/// Returns `None` if that is unknown, for example after a reload.
+#[must_use]
+pub fn operation_cost(session: &Session, operation: &OperationFrame) -> Option<Message> {
+    if !matches!(operation.state, OperationState::Done { .. }) {
+        return None;
+    }
+    let is_stale = operation.command.consistency() == Some(Consistency::Stale);
+    let mut key = is_stale.then_some("served-by-stale-read");
+    let mut messages = 0;
+    let costs = session.frame.as_ref()?.costs.iter();
+    for cost in costs.filter(|cost| cost.operation == operation.id) {
+        messages += u64::from(cost.messages);
+        key = Some(match cost.served_by {
+            ServedBy::Log => "served-by-log",
+            ServedBy::ReadIndex => "served-by-read-index",
+            ServedBy::Lease => "served-by-lease",
+            ServedBy::FollowerRead => "served-by-follower-read",
+        });
+    }
+    let cost = Message::new("operation-cost").with("how", Message::new(key?));
+    Some(cost.with("count", Arg::Count(messages)))
+}
+
+/// The locale key of the reset confirmation prompt. The wording depends on the state that the
+/// cluster would be reset to.
+#[must_use]
+pub fn reset_prompt_key(session: &Session) -> &'static str {
+    if session.setup.lesson.is_some() {
+        "confirm-reset-step"
+    } else if session.startup.script.is_some() || session.setup.continues_recording() {
+        "confirm-reset-scenario"
+    } else {
+        "confirm-reset"
     }
 }
 
@@ -98,7 +96,7 @@ mod tests {
     fn operation_that_ended_unsent_has_no_detail_text() {
         let (state, at) = (open_page(frame(1_000)), VirtualTime::ZERO);
         for end in [OperationState::NeverSent { at }, OperationState::Unknown { since: at }] {
-            assert!(state.operation_detail(&make_operation(1, end, 0)).is_none());
+            assert!(operation_detail(&state.session, &make_operation(1, end, 0)).is_none());
         }
     }
 
@@ -108,7 +106,7 @@ mod tests {
         frame.settings.set("sessions", "on").expect("a setting");
         let queued = make_operation(2, OperationState::Open, 0);
         frame.operations = vec![make_operation(1, OperationState::Open, 1), queued.clone()];
-        let detail = open_page(frame).operation_detail(&queued);
+        let detail = operation_detail(&open_page(frame).session, &queued);
         assert_eq!(detail, Some(Message::new("operation-queued")));
     }
 
@@ -124,7 +122,7 @@ mod tests {
         }));
         let state = open_page(frame);
         let text = |read: &OperationFrame| {
-            Some(crate::text::english().translate(&state.operation_cost(read)?))
+            Some(crate::text::english().translate(&operation_cost(&state.session, read)?))
         };
         assert_eq!(text(&read).as_deref(), Some("follower read, 12 Raft messages"));
         read.id = OperationId::new(3);
@@ -136,9 +134,9 @@ mod tests {
     #[test]
     fn reset_prompt_mentions_scenario_in_exercise() {
         let mut state = open_page(frame(1_000));
-        assert_eq!(state.reset_prompt_key(), "confirm-reset");
+        assert_eq!(reset_prompt_key(&state.session), "confirm-reset");
         state.session.startup.script =
             protocol::scenario::ScenarioScript::parse("before = ['campaign S1']");
-        assert_eq!(state.reset_prompt_key(), "confirm-reset-scenario");
+        assert_eq!(reset_prompt_key(&state.session), "confirm-reset-scenario");
     }
 }

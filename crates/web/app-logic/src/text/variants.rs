@@ -492,7 +492,7 @@ pub const fn disk_kind_name(kind: &DiskKind) -> &'static str {
 pub fn describe_action(action: &Action) -> Message {
     match action {
         Action::Partition { groups } => {
-            let groups: Vec<String> = groups.iter().map(|it| join_stores(it, " ")).collect();
+            let groups: Vec<String> = groups.iter().map(|group| join_stores(group, " ")).collect();
             Message::new("done-partition").with("groups", groups.join(" | "))
         }
         Action::Heal => Message::new("done-heal"),

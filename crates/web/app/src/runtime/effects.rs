@@ -26,9 +26,9 @@ impl Runtime {
 
     fn perform(&mut self, effect: Effect) {
         match effect {
-            Effect::StartWorker => {
-                self.conductor.start(self.store.read(|model| model.worker_role()))
-            }
+            Effect::StartWorker => self
+                .conductor
+                .start(self.store.read(|model| model.reload.worker_role(&model.session))),
             Effect::StopWorker => self.conductor.stop(),
             Effect::Send(message) => self.send_to_shown_cluster(message),
             Effect::AdvancePlayback => self.spawn_task(async {

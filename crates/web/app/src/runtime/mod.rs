@@ -14,7 +14,7 @@ pub mod test_hooks;
 mod view_state;
 pub mod worker;
 
-use app_logic::{Effect, Event, Model, Msg};
+use app_logic::{Effect, Event, Msg, model::lifecycle::initial_effects};
 use futures_channel::mpsc;
 use futures_util::StreamExt;
 use gloo_events::EventListener;
@@ -26,12 +26,13 @@ use wasm_bindgen::JsCast;
 use web_sys::PageTransitionEvent;
 use yew::{Callback, platform::spawn_local};
 
-pub use self::preferences::initial_model;
 use self::{
     conductor::Conductor, frames::FrameClock, host::HostWindow, lab::LabWorker,
     test_hooks::TestHooks, worker::LazyWorker,
 };
 use crate::{platform::browser, store::Store};
+
+pub use self::preferences::initial_model;
 
 /// Something that the runtime must react to.
 enum Input {
@@ -69,7 +70,7 @@ impl Runtime {
         let inputs = Callback::from(move |input| drop(sender.unbounded_send(input)));
         let mut runtime = Self::new(store, inputs.clone());
         spawn_local(async move {
-            let effects = runtime.store.write(Model::initial_effects);
+            let effects = runtime.store.write(initial_effects);
             runtime.perform_all(effects);
             while let Some(input) = receiver.next().await {
                 runtime.handle(input);

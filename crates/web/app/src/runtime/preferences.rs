@@ -1,6 +1,9 @@
 //! Creates the model from the URL and from what the browser remembers.
 
-use app_logic::{Model, features::settings::appearance::Theme, session::setup::Setup};
+use app_logic::{
+    Model, features::settings::appearance::Theme, model::reload::restore_view_state,
+    session::setup::Setup,
+};
 use i18n::Lang;
 use js_sys::Array;
 use protocol::OtherRun;
@@ -60,7 +63,7 @@ pub fn initial_model() -> Model {
     model.appearance.projector = is_large;
     model.guide.is_open = shows_guide;
     if !is_embed && let Some(saved) = view_state::load() {
-        model.restore(saved);
+        restore_view_state(&mut model, saved);
     }
     model
 }

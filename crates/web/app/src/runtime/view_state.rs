@@ -1,7 +1,10 @@
 //! Saves the user's view state (layout, selection and timeline position) in `sessionStorage`, per
 //! tab and URL.
 
-use app_logic::{Model, model::reload::Place};
+use app_logic::{
+    Model,
+    model::reload::{ViewState, view_state},
+};
 use js_sys::Reflect;
 use web_sys::Storage;
 
@@ -15,7 +18,7 @@ fn session_storage_and_key() -> Option<(Storage, String)> {
 /// Saves the view state. Best effort: if the storage is full or blocked, a reload restores only the
 /// state in the URL.
 pub(super) fn save(model: &Model) {
-    let place = model.view_state();
+    let place = view_state(model);
     if let Some((place, (storage, key))) = place.zip(session_storage_and_key()) {
         let _ = storage.remove_item(&key);
         let _ = storage.set_item(&key, &place.encode());
@@ -24,12 +27,12 @@ pub(super) fn save(model: &Model) {
 
 /// Loads the saved view state after a reload or a history navigation. Returns `None` if the page
 /// was opened by a link.
-pub(super) fn load() -> Option<Place> {
+pub(super) fn load() -> Option<ViewState> {
     let (storage, key) = session_storage_and_key()?;
     let text = storage.get_item(&key).ok()??;
     // Remove the entry first, so that a state that crashes the page cannot cause a crash loop.
     storage.remove_item(&key).ok()?;
     let entries = window().performance()?.get_entries_by_type("navigation");
     let kind = Reflect::get(&entries.get(0), &"type".into()).ok()?;
-    Place::decode(&text).filter(|_| kind != "navigate")
+    ViewState::decode(&text).filter(|_| kind != "navigate")
 }

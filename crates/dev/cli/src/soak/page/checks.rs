@@ -241,7 +241,7 @@ fn is_caught_up(session: &Session, id: RegionId) -> bool {
         return false;
     };
     let members = leader.conf_state();
-    let is_running = |store| session.page.process_state(store) == Some(ProcessStatus::Up);
+    let is_running = |store| session.page.cluster().process_state(store) == Some(ProcessStatus::Up);
     let has_caught_up = |voter: PeerId| {
         groups().any(|(_, raft)| raft.id() == voter && raft.applied_index() >= leader.commit())
     };

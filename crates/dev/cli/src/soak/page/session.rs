@@ -133,7 +133,7 @@ impl Session {
 
     /// Runs a command as if the user clicked and confirmed it. Returns whether it sent an action.
     pub(super) fn click(&mut self, command: Command) -> bool {
-        self.page.msg_after_confirmation(command).is_ok_and(|msg| self.send_inputs([msg]))
+        command.msg_after_confirmation(&self.page).is_ok_and(|msg| self.send_inputs([msg]))
     }
 
     /// Sends a sequence of user inputs to the page, and returns whether they produced a cluster

@@ -116,7 +116,7 @@ fn split_waits_until_joint_consensus_ends() -> Result<()> {
     session.click(commands::CRASH.on(S4));
     let voters = request_voter_change(&mut session, &[1, 4]);
     session.run_ms(1_000)?;
-    assert!(session.page.joint().is_some());
+    assert!(session.page.cluster().joint().is_some());
     assert!(split_region(&mut session, "m"));
     session.run_ms(1_000)?;
     assert_eq!(session.notices, [PageNotice::Waits(DisabledReason::NoQuorum)]);
@@ -179,7 +179,7 @@ fn wrong_scan_fails_the_history_check() -> Result<()> {
     session.run_ms(2_000)?;
     session.act(Action::Submit { command: Command::put("k", "v"), via: None })?;
     session.run_ms(1_000)?;
-    let stores: Vec<StoreId> = session.page.stores();
+    let stores: Vec<StoreId> = session.page.cluster().stores();
     for store in stores {
         session.act(Action::Rule { store, name: Some("scan_skips_start_key".to_owned()) })?;
     }

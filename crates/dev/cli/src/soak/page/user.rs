@@ -3,10 +3,11 @@
 use anyhow::Result;
 use app_logic::{
     Msg,
-    commands::{self, Command},
+    commands::{self, Command, all_commands},
     features::{
         client::{ClientMsg, CommandKind, Field, replica_option},
         inspector::StoreMsg,
+        operations::commands::region::move_peer_action,
         regions::RegionMsg,
         settings::ClusterMsg,
         stage::{NetworkMsg, Tool, motion},
@@ -105,7 +106,7 @@ impl User {
     fn send_random_request(&mut self, session: &mut Session) -> Option<Goal> {
         session.show_region(self.rng.index(session.frame().regions.len()));
         let region = session.frame().region.id;
-        let stores = session.page.stores();
+        let stores = session.page.cluster().stores();
         let store = self.pick(&stores);
         let other = self.pick(&stores);
         let (command, goal) = match self.rng.below(15) {
@@ -113,7 +114,7 @@ impl User {
             3 | 11 => return self.split_at_random_key(session),
             12 | 13 => return merge_regions(session),
             4 => {
-                let action = session.page.move_peer_action(store, other).ok()?;
+                let action = move_peer_action(session.page.cluster(), store, other).ok()?;
                 session.send_inputs([Msg::Act(action)]);
                 return Some(Goal::NoPeer(region, store));
             }
@@ -147,8 +148,8 @@ impl User {
             split_region(session, "");
             return;
         }
-        let store = self.pick(&session.page.stores());
-        let mut all = session.page.commands(&[store]);
+        let store = self.pick(&session.page.cluster().stores());
+        let mut all = all_commands(&[store]);
         all.push(commands::ADD_STORE.command());
         if let Some(message) = session.frame().messages.first() {
             let on_message = commands::MESSAGE_COMMANDS.iter();
@@ -164,7 +165,7 @@ impl User {
 
     fn can_click(&self, session: &Session, command: Command) -> bool {
         use Action::{CorruptRow, RemoveStore, Wipe};
-        match session.page.msg_after_confirmation(command) {
+        match command.msg_after_confirmation(&session.page) {
             Ok(Msg::Act(Wipe { .. } | CorruptRow { .. } | RemoveStore { .. })) => {
                 self.destroys_data
             }
@@ -175,7 +176,7 @@ impl User {
     /// Crashes a store, then wipes or corrupts its disk. Random clicks would rarely do this,
     /// because both commands require a crashed store.
     fn wipe_or_corrupt_disk(&mut self, session: &mut Session) {
-        let store = self.pick(&session.page.stores());
+        let store = self.pick(&session.page.cluster().stores());
         session.click(commands::CRASH.on(store));
         session.click(self.pick(&[&commands::WIPE, &commands::CORRUPT_ROW]).on(store));
     }
@@ -192,7 +193,7 @@ impl User {
 
     /// Pauses or resumes a store. Random clicks would rarely resume a store that they paused.
     fn toggle_pause(&mut self, session: &mut Session) {
-        let store = self.pick(&session.page.stores());
+        let store = self.pick(&session.page.cluster().stores());
         session.click(commands::PAUSE.on(store));
     }
 
@@ -214,6 +215,7 @@ impl User {
         let kind = self.pick(&[Put, Put, Put, Get, Get, Delete, Scan, Append, CompareAndSet]);
         let replicas: Vec<_> = session
             .page
+            .cluster()
             .stores()
             .into_iter()
             .flat_map(|store| Consistency::ALL.map(|consistency| Some((store, consistency))))
@@ -233,7 +235,7 @@ impl User {
     }
 
     fn random_stores(&mut self, session: &Session) -> Vec<StoreId> {
-        let mut stores = session.page.stores();
+        let mut stores = session.page.cluster().stores();
         stores.retain(|_| self.rng.chance(450));
         stores
     }
@@ -245,8 +247,8 @@ impl User {
 
 /// Makes `voters` the voters of the selected region. Returns whether the page sent the request.
 pub(super) fn change_voters(session: &mut Session, voters: &[StoreId]) -> bool {
-    let current = session.page.voting_stores();
-    let mut toggled = session.page.stores();
+    let current = session.page.cluster().voting_stores();
+    let mut toggled = session.page.cluster().stores();
     toggled.retain(|store| voters.contains(store) != current.contains(store));
     apply_tool_to_stores(session, Tool::Voters, toggled, RegionMsg::ChangeVoters.into())
 }
@@ -279,7 +281,7 @@ fn apply_tool_to_stores(
 /// Heals the network and restarts all stores, so that faults do not pile up for the whole run.
 fn heal_and_restart_stores(session: &mut Session) {
     session.click(commands::HEAL.command());
-    for store in session.page.stores() {
+    for store in session.page.cluster().stores() {
         session.click(commands::START.on(store));
     }
 }

@@ -1,17 +1,23 @@
-//! Prepared runs: scenarios, and demos of injected bugs.
+//! Runs that demonstrate an injected bug.
 
 pub mod comparison;
 pub mod injected_bugs;
 pub(crate) mod update;
 
 use symptoms::Demo;
-use types::id::StoreId;
+use types::{action::Action, id::StoreId, view::FactBody};
 
-use crate::{Overlay, features::bugs::comparison::Comparison};
+use crate::{
+    Overlay,
+    features::{bugs::comparison::Comparison, events::feed::What},
+    session::Session,
+};
 
-/// The prepared run that is shown instead of the live run, if any.
+pub use self::update::{BugMsg, affected_store, is_searching_schedule};
+
+/// The bug that the displayed recording demonstrates, if any.
 #[derive(Debug, Clone, PartialEq, Default)]
-pub struct ShownDemo {
+pub struct Bugs {
     /// The injected bug that the shown run demonstrates.
     pub shown_bug: Option<ShownBug>,
     /// The dialog that opened the displayed run, which is the symptom finder.
@@ -64,4 +70,26 @@ pub struct Guess {
     pub effect: String,
     /// Whether the user picked this answer and it was wrong.
     pub is_wrong: bool,
+}
+
+impl Bugs {
+    /// Whether the user is still guessing the bug, in which case the UI must not reveal it.
+    #[must_use]
+    pub fn is_guessing(&self, session: &Session) -> bool {
+        self.shown_bug
+            .as_ref()
+            .filter(|_| session.past.is_some())
+            .is_some_and(|bug| !bug.guesses.is_empty())
+    }
+
+    /// Whether the event feed line `what` would reveal the bug that the user is guessing.
+    #[must_use]
+    pub fn reveals_bug(&self, session: &Session, what: &What) -> bool {
+        let names_bug = match what {
+            What::Action(action) => matches!(action, Action::Rule { .. }),
+            What::Fact(fact) => matches!(fact.fact.body, FactBody::RulesChanged { .. }),
+            _ => false,
+        };
+        names_bug && self.is_guessing(session)
+    }
 }

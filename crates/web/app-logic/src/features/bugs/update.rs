@@ -2,133 +2,198 @@
 //! parameter.
 
 use protocol::{Goal, OtherRun, ReplayError, ReplayJob, ReplayResult};
-use types::{frame::TimelineItem, id::StoreId};
+use types::{frame::TimelineItem, id::StoreId, time::VirtualTime};
 
 use crate::{
     Effect, Model,
-    features::{bugs::ShownBug, inspector::Section, side_panel::Tab},
-    session::{Phase, notices::PageNotice, pending_actions::PendingSpeed, requests::Purpose},
+    features::{
+        bugs::{Bugs, ShownBug},
+        inspector::Section,
+        side_panel::Tab,
+    },
+    model::{
+        intent::Intent,
+        navigation::{go_live, go_to, toggle_playback},
+        runs::{on_run_opened, open_run},
+    },
+    session::{
+        Phase, Session, notices::PageNotice, pending_actions::PendingSpeed, requests::Purpose,
+    },
 };
 
-impl Model {
-    /// Whether a search for another schedule is in progress.
-    #[must_use]
-    pub fn is_searching_schedule(&self) -> bool {
-        self.session.requests.is_pending(&Purpose::Schedule)
-    }
+/// A user action on the run that demonstrates an injected bug.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum BugMsg {
+    /// Runs the shown demo again with its bug toggled on or off.
+    Switch,
+    /// Compares the run of an injected bug with the same run without it.
+    Compare,
+    /// Seeks both compared runs to this time.
+    CompareAt(VirtualTime),
+    /// Closes the comparison and returns to the run with the bug.
+    EndCompare,
+    /// Searches for another schedule on which the bug violates the same invariant.
+    OtherSchedule,
+    /// Answers the quiz about which bug the shown run has, using the option at this index.
+    Guess(usize),
+}
 
-    pub(crate) fn request_other_schedule(&mut self) -> Vec<Effect> {
-        let (Some(violation), Some(bug)) = (&self.session.violation, &self.demo.shown_bug) else {
-            return Vec::new();
-        };
-        let (invariant, demo) = (violation.invariant, bug.demo.clone());
-        if self.session.past.is_none() || self.is_searching_schedule() {
-            return Vec::new();
-        }
-        let job = ReplayJob::OtherSchedule { demo, invariant };
-        vec![self.session.request_job(Purpose::Schedule, job)]
-    }
-
-    /// Replaces the shown run with the schedule that was found.
-    pub(crate) fn on_schedule_found(
-        &mut self,
-        result: Result<ReplayResult, ReplayError>,
-        real_ms: f64,
-    ) -> Vec<Effect> {
-        // The user may have closed the run in the meantime.
-        let shown = self.session.past.as_ref().filter(|past| past.is_recording());
-        let (Some(resumes), Some(bug)) = (shown.map(|past| past.resumes), &mut self.demo.shown_bug)
-        else {
-            return Vec::new();
-        };
-        match result {
-            Ok(result) => {
-                if let Some(demo) = &result.demo {
-                    bug.demo = demo.clone();
+impl Bugs {
+    pub(crate) fn update(&mut self, msg: BugMsg, session: &mut Session) -> Vec<Intent> {
+        match msg {
+            BugMsg::Switch => {
+                if let Some(bug) = &self.shown_bug {
+                    return vec![Intent::OpenBug(ShownBug {
+                        has_bug: !bug.has_bug,
+                        ..bug.clone()
+                    })];
                 }
-                // Discard the effects: the replay worker already has the new run, and the cluster
-                // must stay paused.
-                drop(self.go_live());
-                self.session.requests.pending_speed = PendingSpeed::default();
-                let effects = self.on_run_opened(Ok(result), real_ms);
-                if let Some(past) = &mut self.session.past {
-                    past.resumes = resumes;
-                }
-                effects
             }
-            Err(error) => {
-                self.session.notify(PageNotice::NoMoment(error));
-                Vec::new()
+            BugMsg::Compare => return self.request_comparison(session),
+            BugMsg::CompareAt(at) => {
+                if let Some(comparison) = &mut self.comparison {
+                    comparison.seek_to(at);
+                }
+            }
+            BugMsg::EndCompare => self.comparison = None,
+            BugMsg::OtherSchedule => return self.request_other_schedule(session),
+            BugMsg::Guess(index) => {
+                if let Some(bug) = &mut self.shown_bug {
+                    bug.guess(index);
+                }
             }
         }
-    }
-
-    /// Opens the run for the bug named in the URL, once the symptom finder has provided its steps.
-    pub(crate) fn open_bug_from_url(&mut self) -> Vec<Effect> {
-        let demo = self.dialogs.finder.expanded_demo();
-        let Some(demo) = demo.filter(|demo| self.session.setup.bug.as_ref() == Some(&demo.bug))
-        else {
-            return Vec::new();
-        };
-        let has_bug = true;
-        let run = OtherRun::Bug { demo, has_bug };
-        if self.session.phase == Phase::Open && self.session.frame.is_some() {
-            return self.open_run(run);
-        }
-        self.session.setup.run = Some(run);
         Vec::new()
     }
 
-    /// Starts playing the run that demonstrates `bug`. If the run was opened from a link, seeks to
-    /// just before the last action instead, so that the user can watch its consequences.
-    pub(crate) fn start_bug_run(
-        &mut self,
-        bug: &ShownBug,
-        actions: &[TimelineItem],
-        real_ms: f64,
-    ) -> Vec<Effect> {
-        self.select_affected_store_and_panel(bug);
-        let mut actions = actions.iter().rev();
-        let last = actions.find_map(|action| match action {
-            TimelineItem::Act { at, .. } => Some(at.prev()),
-            TimelineItem::Fact(_) => None,
-        });
-        match last.filter(|_| bug.is_linked) {
-            Some(before) => self.go_to(Goal::Time(before)),
-            None => self.toggle_playback(real_ms),
+    pub(crate) fn request_other_schedule(&self, session: &mut Session) -> Vec<Intent> {
+        let (Some(violation), Some(bug)) = (&session.violation, &self.shown_bug) else {
+            return Vec::new();
+        };
+        let invariant = violation.invariant;
+        let demo = bug.demo.clone();
+        if session.past.is_none() || is_searching_schedule(session) {
+            return Vec::new();
+        }
+        let job = ReplayJob::OtherSchedule { demo, invariant };
+        vec![Intent::Effect(session.request_job(Purpose::Schedule, job))]
+    }
+
+    fn request_comparison(&self, session: &mut Session) -> Vec<Intent> {
+        let Some(demo) = self.shown_bug.as_ref().map(|bug| bug.demo.clone()) else {
+            return Vec::new();
+        };
+        // Stop playback, which would otherwise continue behind the comparison.
+        if let Some(past) = &mut session.past {
+            past.played_ms = None;
+        }
+        vec![Intent::Effect(session.request_job(Purpose::Compare, ReplayJob::Compare { demo }))]
+    }
+}
+
+/// Whether a search for another schedule is in progress.
+#[must_use]
+pub fn is_searching_schedule(session: &Session) -> bool {
+    session.requests.is_pending(&Purpose::Schedule)
+}
+
+/// Replaces the shown run with the schedule that was found.
+pub(crate) fn on_schedule_found(
+    model: &mut Model,
+    result: Result<ReplayResult, ReplayError>,
+    real_ms: f64,
+) -> Vec<Effect> {
+    // The user may have closed the run in the meantime.
+    let shown = model.session.past.as_ref().filter(|past| past.is_recording());
+    let (Some(resumes), Some(bug)) = (shown.map(|past| past.resumes), &mut model.bugs.shown_bug)
+    else {
+        return Vec::new();
+    };
+    match result {
+        Ok(result) => {
+            if let Some(demo) = &result.demo {
+                bug.demo = demo.clone();
+            }
+            // Discard the effects: the replay worker already has the new run, and the cluster
+            // must stay paused.
+            drop(go_live(model));
+            model.session.requests.pending_speed = PendingSpeed::default();
+            let effects = on_run_opened(model, Ok(result), real_ms);
+            if let Some(past) = &mut model.session.past {
+                past.resumes = resumes;
+            }
+            effects
+        }
+        Err(error) => {
+            model.session.notify(PageNotice::NoMoment(error));
+            Vec::new()
         }
     }
+}
 
-    /// Selects the store on which the effect of the bug will be visible, and opens the panel that
-    /// shows it.
-    fn select_affected_store_and_panel(&mut self, bug: &ShownBug) {
-        let Some(store) = self.affected_store(bug) else {
-            return;
-        };
-        self.stage.selected = Some(store);
-        let (tab, section) = match bug.demo.panel.as_str() {
-            "client" => (Tab::Client, None),
-            "storage" => (Tab::Disk, None),
-            "log" => (Tab::Logs, None),
-            "raft" => (Tab::Store, Some(Section::Raft)),
-            "store" => (Tab::Store, Some(Section::Regions)),
-            _ => return,
-        };
-        self.side_panel.open(tab);
-        self.inspector.sections.extend(section);
-        self.inspector.refresh();
+/// Opens the run for the bug named in the URL, once the symptom finder has provided its steps.
+pub(crate) fn open_bug_from_url(model: &mut Model) -> Vec<Effect> {
+    let demo = model.finder.expanded_demo();
+    let Some(demo) = demo.filter(|demo| model.session.setup.bug.as_ref() == Some(&demo.bug)) else {
+        return Vec::new();
+    };
+    let has_bug = true;
+    let run = OtherRun::Bug { demo, has_bug };
+    if model.session.phase == Phase::Open && model.session.frame.is_some() {
+        return open_run(model, run);
     }
+    model.session.setup.run = Some(run);
+    Vec::new()
+}
 
-    /// The store on which the effect of `bug` is visible: the one that violated an invariant, or
-    /// else the one that the demo specifies.
-    #[must_use]
-    pub fn affected_store(&self, bug: &ShownBug) -> Option<StoreId> {
-        let store = match &self.session.violation {
-            Some(violation) => violation.store,
-            None => StoreId::new(bug.demo.store),
-        };
-        self.cluster().store(store).map(|store| store.id)
+/// Starts playing the run that demonstrates `bug`. If the run was opened from a link, seeks to
+/// just before the last action instead, so that the user can watch its consequences.
+pub(crate) fn start_bug_run(
+    model: &mut Model,
+    bug: &ShownBug,
+    actions: &[TimelineItem],
+    real_ms: f64,
+) -> Vec<Effect> {
+    select_affected_store_and_panel(model, bug);
+    let last = actions.iter().rev().find_map(|action| match action {
+        TimelineItem::Act { at, .. } => Some(at.prev()),
+        TimelineItem::Fact(_) => None,
+    });
+    match last.filter(|_| bug.is_linked) {
+        Some(before) => go_to(model, Goal::Time(before)),
+        None => toggle_playback(model, real_ms),
     }
+}
+
+/// Selects the store on which the effect of the bug will be visible, and opens the panel that
+/// shows it.
+fn select_affected_store_and_panel(model: &mut Model, bug: &ShownBug) {
+    let Some(store) = affected_store(&model.session, bug) else {
+        return;
+    };
+    model.stage.selected = Some(store);
+    let (tab, section) = match bug.demo.panel.as_str() {
+        "client" => (Tab::Client, None),
+        "storage" => (Tab::Disk, None),
+        "log" => (Tab::Logs, None),
+        "raft" => (Tab::Store, Some(Section::Raft)),
+        "store" => (Tab::Store, Some(Section::Regions)),
+        _ => return,
+    };
+    model.side_panel.open(tab);
+    model.inspector.sections.extend(section);
+    model.inspector.refresh();
+}
+
+/// The store on which the effect of `bug` is visible: the one that violated an invariant, or
+/// else the one that the demo specifies.
+#[must_use]
+pub fn affected_store(session: &Session, bug: &ShownBug) -> Option<StoreId> {
+    let store = match &session.violation {
+        Some(violation) => violation.store,
+        None => StoreId::new(bug.demo.store),
+    };
+    session.cluster().store(store).map(|store| store.id)
 }
 
 #[cfg(test)]
@@ -147,10 +212,12 @@ mod tests {
     use crate::{
         Event, Msg,
         features::{
+            bugs::BugMsg,
             playback::PastMsg,
             settings::appearance::{Lang, Theme},
         },
         fixtures::frame,
+        model::lifecycle::initial_effects,
         session::setup::Setup,
     };
 
@@ -199,7 +266,7 @@ mod tests {
     fn page_with_bug_link() -> (Model, protocol::RequestId, Demo) {
         let setup = Setup::from_pairs([("bug".to_owned(), BUG_NAME.to_owned())]);
         let mut state = Model::new(setup, Theme::Auto, Lang::En);
-        let effects = state.initial_effects();
+        let effects = initial_effects(&mut state);
         let question = effects.iter().find_map(|effect| match effect {
             Effect::Finder(question) => Some(question),
             _ => None,
@@ -237,7 +304,7 @@ mod tests {
     #[test]
     fn bug_run_selects_affected_store_and_panel() {
         let (mut state, id, demo) = page_with_bug_link();
-        let bug = state.demo.shown_bug.as_mut().expect("a run was opened");
+        let bug = state.bugs.shown_bug.as_mut().expect("a run was opened");
         (bug.demo.store, bug.demo.panel) = (2, "client".to_owned());
         let violation = None;
         let result = Ok(ReplayResult { violation, ..bug_run_result(demo) });
@@ -251,7 +318,7 @@ mod tests {
         let (mut state, id, demo) = page_with_bug_link();
         let result = Ok(bug_run_result(demo.clone()));
         receive(&mut state, FromConductor::Replay { id, result });
-        let search = Event::Msg(Msg::Past(PastMsg::OtherSchedule));
+        let search = Event::Msg(Msg::Bug(BugMsg::OtherSchedule));
         let requests = sent_messages(state.update(search.clone(), 0.0));
         let [ToConductor::Replay { id, .. }] = requests[..] else {
             panic!("{requests:?}");
@@ -260,7 +327,7 @@ mod tests {
         let result = Ok(bug_run_result(Demo { seed: 7, ..demo }));
         let sent = receive(&mut state, FromConductor::Replay { id, result });
         assert!(!sent.contains(&ToConductor::EndWatch), "{sent:?}");
-        assert_eq!(state.demo.shown_bug.as_ref().map(|bug| bug.demo.seed), Some(7));
+        assert_eq!(state.bugs.shown_bug.as_ref().map(|bug| bug.demo.seed), Some(7));
         assert!(!state.session.is_running());
         let closed = self::sent_messages(state.update(Event::Msg(Msg::Past(PastMsg::GoLive)), 0.0));
         let expected = [ToConductor::EndWatch, ToConductor::Run(Run::Play)];
@@ -274,7 +341,7 @@ mod tests {
     fn failed_schedule_search_keeps_run_and_notifies() {
         let (mut state, id, demo) = page_with_bug_link();
         receive(&mut state, FromConductor::Replay { id, result: Ok(bug_run_result(demo)) });
-        let search = Event::Msg(Msg::Past(PastMsg::OtherSchedule));
+        let search = Event::Msg(Msg::Bug(BugMsg::OtherSchedule));
         let requests = sent_messages(state.update(search, 0.0));
         let [ToConductor::Replay { id, .. }] = requests[..] else {
             panic!("{requests:?}");

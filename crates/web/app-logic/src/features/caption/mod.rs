@@ -89,3 +89,10 @@ impl Caption {
         Self { why: Some(topic), ..self }
     }
 }
+
+/// Follows the user's latest action, so that the caption can report its result.
+#[derive(Debug, Clone, PartialEq, Default)]
+pub struct Reporter {
+    /// `None` before the first action, and after the user has closed the report.
+    pub(crate) report: Option<report::Report>,
+}

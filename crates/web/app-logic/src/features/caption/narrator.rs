@@ -16,7 +16,7 @@ use super::{
 };
 use crate::{
     Model,
-    features::checks::verdicts::invariant_key,
+    features::{checks::verdicts::invariant_key, operations::recovery::outage_text},
     text::{
         Message,
         format::join_stores,
@@ -32,7 +32,7 @@ impl Caption {
             return Self::new(Message::new("caption-starting"));
         };
         if let Some(violation) =
-            model.session.pausing_violation().filter(|_| !model.is_guessing_bug())
+            model.session.pausing_violation().filter(|_| !model.bugs.is_guessing(&model.session))
         {
             let name = Message::new(invariant_key(violation.invariant));
             return Self {
@@ -47,7 +47,10 @@ impl Caption {
             model,
             frame,
             leadership: Leadership::new(frame),
-            report: model.shown_report().filter(|report| report.is_shown_by_frame()),
+            report: model
+                .caption
+                .shown_report(&model.session)
+                .filter(|report| report.is_shown_by_frame()),
         };
         let mut caption = narrator.narrate();
         let authored = scenario::authored_text(model);
@@ -255,7 +258,7 @@ impl Narrator<'_> {
 
     /// Explains a lost quorum of any region, and offers to recover it.
     fn add_outage(&self, caption: Caption) -> Caption {
-        let sentences = self.model.outage_text();
+        let sentences = outage_text(&self.model.session);
         let Some(outage) = self.model.cluster().outage().filter(|_| !sentences.is_empty()) else {
             return caption;
         };

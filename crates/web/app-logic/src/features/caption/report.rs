@@ -18,10 +18,9 @@ use types::{
 };
 
 use crate::{
-    Model,
     cluster::is_alive,
-    features::{inspector::changes::RowChanges, side_panel::Tab},
-    session::{notices::PageNotice, options::Part},
+    features::{caption::Reporter, inspector::changes::RowChanges, side_panel::Tab},
+    session::{Session, notices::PageNotice, options::Part},
 };
 
 /// How long the report follows the cluster after an admin request has completed, in virtual
@@ -139,7 +138,7 @@ impl Report {
         if matches!(self.progress, Progress::Sent | Progress::Final) {
             return false;
         }
-        for fact in frame.facts.iter().filter(|it| it.fact.region == self.region) {
+        for fact in frame.facts.iter().filter(|fact| fact.fact.region == self.region) {
             match fact.fact.body {
                 FactBody::Raft(RaftFact::SnapshotRestored { last, .. }) => {
                     if self.snapshot.is_none() || Some(fact.store) == self.subject() {
@@ -178,7 +177,8 @@ impl Report {
             return;
         }
         // The user may have made the same request before, so take the newest one.
-        let Some(request) = frame.admin.iter().rfind(|it| self.is_request(&it.action)) else {
+        let Some(request) = frame.admin.iter().rfind(|request| self.is_request(&request.action))
+        else {
             return;
         };
         self.end = self.end.max(request.updated_at);
@@ -235,21 +235,25 @@ impl Report {
                     | OperatorRequest::MovePeer { to: store, .. },
             } => Some(*store),
             Action::Recover { region } => {
-                let mut outages = self.before.recovery.outages.iter();
-                outages.find(|it| it.region == *region)?.survivor
+                self.before
+                    .recovery
+                    .outages
+                    .iter()
+                    .find(|outage| outage.region == *region)?
+                    .survivor
             }
             action => action.store().or(region?.leader),
         }
     }
 
     pub(crate) fn region_in<'a>(&self, frame: &'a Frame) -> Option<&'a RegionFrame> {
-        frame.regions.iter().find(|it| it.region.id == self.region)
+        frame.regions.iter().find(|entry| entry.region.id == self.region)
     }
 
     /// The state of the region's peer on `store`, or `None` if `frame` shows another region.
     pub(crate) fn peer_in<'a>(&self, frame: &'a Frame, store: StoreId) -> Option<&'a StoreFrame> {
-        let found = frame.stores.iter().find(|it| it.id == store);
-        found.filter(|it| it.peer.is_some() && frame.region.id == self.region)
+        let found = frame.stores.iter().find(|peer| peer.id == store);
+        found.filter(|peer| peer.peer.is_some() && frame.region.id == self.region)
     }
 
     /// The store that was the leader before the action and is now a running follower.
@@ -259,7 +263,7 @@ impl Report {
             peer.is_some_and(|peer| peer.role == role && is_alive(&peer.status))
         };
         let after = self.after.as_ref()?;
-        self.before.stores.iter().map(|it| it.id).find(|store| {
+        self.before.stores.iter().map(|peer| peer.id).find(|store| {
             has_role(&self.before, *store, Role::Leader) && has_role(after, *store, Role::Follower)
         })
     }
@@ -270,12 +274,18 @@ impl Report {
         use Action::{Heal, Resume, Start};
         let is_repair = matches!(self.action, Start { .. } | Resume { .. } | Heal);
         let after = self.after.as_ref().filter(|_| is_repair)?;
-        let target = self.before.stores.iter().map(|it| it.commit).max()?;
-        let caught_up = self.before.stores.iter().filter(|old| {
-            let new = self.peer_in(after, old.id);
-            old.peer.is_some() && old.commit < target && new.is_some_and(|it| it.commit >= target)
-        });
-        let old = caught_up.min_by_key(|old| old.commit)?;
+        let target = self.before.stores.iter().map(|peer| peer.commit).max()?;
+        let old = self
+            .before
+            .stores
+            .iter()
+            .filter(|old| {
+                let new = self.peer_in(after, old.id);
+                old.peer.is_some()
+                    && old.commit < target
+                    && new.is_some_and(|peer| peer.commit >= target)
+            })
+            .min_by_key(|old| old.commit)?;
         Some((old.id, old.commit, target))
     }
 
@@ -286,31 +296,32 @@ impl Report {
             return Some((store?, Tab::Disk));
         }
         let after = self.after.as_ref()?;
-        let peers = self.before.stores.iter();
-        let in_new_term =
-            peers.filter_map(|old| self.peer_in(after, old.id).filter(|new| new.term > old.term));
-        let in_new_term = in_new_term.max_by_key(|new| new.role == Role::Leader);
-        let store = self.caught_up().map(|(store, ..)| store);
-        let store = store.or(self.deposed_leader());
+        let in_new_term = self
+            .before
+            .stores
+            .iter()
+            .filter_map(|old| self.peer_in(after, old.id).filter(|new| new.term > old.term))
+            .max_by_key(|new| new.role == Role::Leader);
+        let store = self.caught_up().map(|(store, ..)| store).or(self.deposed_leader());
         Some((store.or(in_new_term.map(|new| new.id))?, Tab::Store))
     }
 }
 
-impl Model {
+impl Reporter {
     /// The report that the caption shows. There is none for a time before the action.
     #[must_use]
-    pub fn shown_report(&self) -> Option<&Report> {
-        let (report, frame) = (self.report.as_ref()?, self.session.frame.as_ref()?);
-        let is_covered = self.session.setup.lab || self.session.shows_recording();
-        let is_earlier = self.session.past.is_some() && frame.now < report.start();
+    pub fn shown_report<'a>(&'a self, session: &'a Session) -> Option<&'a Report> {
+        let report = self.report.as_ref()?;
+        let frame = session.frame.as_ref()?;
+        let is_covered = session.setup.lab || session.shows_recording();
+        let is_earlier = session.past.is_some() && frame.now < report.start();
         (!is_covered && !is_earlier).then_some(report)
     }
 
     /// Whether the inspector can show what the reported action has changed.
     #[must_use]
-    pub fn can_show_changes(&self) -> bool {
-        let has_inspector =
-            !self.session.setup.embed || self.session.setup.options.shows(Part::Inspector);
-        has_inspector && self.shown_report().and_then(Report::changed_store).is_some()
+    pub fn can_show_changes(&self, session: &Session) -> bool {
+        let has_inspector = !session.setup.embed || session.setup.options.shows(Part::Inspector);
+        has_inspector && self.shown_report(session).and_then(Report::changed_store).is_some()
     }
 }

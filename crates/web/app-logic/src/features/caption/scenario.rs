@@ -14,9 +14,14 @@ pub(super) fn authored_text(model: &Model) -> Vec<Message> {
         let caption = file
             .caption
             .as_ref()
-            .map(|text| Message::new("caption-authored").with("text", model.text(text)));
-        let goal = model.session.setup.options.goal.clone();
-        let goal = goal.map(|goal| Message::new("exercise-goal").with("goal", goal));
+            .map(|text| Message::new("caption-authored").with("text", model.appearance.text(text)));
+        let goal = model
+            .session
+            .setup
+            .options
+            .goal
+            .clone()
+            .map(|goal| Message::new("exercise-goal").with("goal", goal));
         return caption.or(goal).into_iter().collect();
     }
 

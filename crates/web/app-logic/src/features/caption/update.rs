@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use protocol::{Goal, Query, RequestId, ToConductor};
+use protocol::{Query, RequestId, ToConductor};
 use types::{
     action::{Action, ActionOutcome, Misuse},
     frame::Frame,
@@ -12,17 +12,19 @@ use types::{
 };
 
 use crate::{
-    Effect, Model,
+    Effect,
     features::{
-        caption::report::{Progress, Report},
+        caption::{
+            Reporter,
+            report::{Progress, Report},
+        },
         inspector::StoreMsg,
         regions::RegionMsg,
     },
-    session::{notices::PageNotice, requests::Purpose, speed::Speed},
+    model::intent::Intent,
+    session::{Session, notices::PageNotice, requests::Purpose},
 };
 
-/// The speed of a slow replay, in thousandths of real time.
-const REPLAY_SPEED: u32 = 100;
 /// How long a replay continues after the action's last consequence, in virtual microseconds.
 const REPLAY_TAIL_US: u64 = 200_000;
 /// Above this commit index, the disks may be large, so only one of them is read before an action.
@@ -38,39 +40,32 @@ pub enum ReportMsg {
     Close,
 }
 
-impl Model {
-    pub(crate) fn update_report(&mut self, msg: ReportMsg, real_ms: f64) -> Vec<Effect> {
-        let Some(report) = self.shown_report() else {
+impl Reporter {
+    pub(crate) fn update(&mut self, msg: ReportMsg, session: &mut Session) -> Vec<Intent> {
+        let Some(report) = self.shown_report(session) else {
             return Vec::new();
         };
         let region = report.region;
-        let is_shown = self.cluster().region().is_some_and(|shown| shown.id == region);
+        let is_shown = session.cluster().region().is_some_and(|shown| shown.id == region);
         match msg {
             ReportMsg::ShowChanges => {
                 let Some((store, tab)) = report.changed_store() else {
                     return Vec::new();
                 };
                 // A merge removes its source region.
-                let exists = self.session.frame.iter().any(|it| report.region_in(it).is_some());
-                let mut effects = self.update_store(StoreMsg::Inspect(store, tab), real_ms);
+                let exists = session.frame.iter().any(|frame| report.region_in(frame).is_some());
+                let mut intents = vec![Intent::Msg(StoreMsg::Inspect(store, tab).into())];
                 if exists && !is_shown {
-                    effects.extend(self.update_region(RegionMsg::Show(region)));
+                    intents.push(Intent::Msg(RegionMsg::Show(region).into()));
                 }
-                effects
+                intents
             }
             ReportMsg::Replay => {
-                let (start, end) = (report.start(), report.end.max(report.at.unwrap_or_default()));
-                let mut effects = self.cancel_view_jobs();
-                effects.extend(self.seek_and_show_region(Goal::Time(start), Some(region)));
-                if let Some(past) = &mut self.session.past {
-                    past.replay_end = Some(end.plus(REPLAY_TAIL_US).min(past.live.now));
-                    (past.speed, past.played_ms) =
-                        (Some(Speed::Fixed(REPLAY_SPEED)), Some(real_ms));
-                }
-                effects
+                let end = report.end.max(report.at.unwrap_or_default()).plus(REPLAY_TAIL_US);
+                vec![Intent::ReplaySlowly { region, start: report.start(), end }]
             }
             ReportMsg::Close => {
-                self.close_report();
+                self.close(session);
                 Vec::new()
             }
         }
@@ -78,48 +73,47 @@ impl Model {
 
     /// Replaces the report with one for `action`. Returns the queries that read the disks, which
     /// must be sent before the action.
-    pub(crate) fn start_report(&mut self, id: RequestId, action: &Action) -> Vec<Effect> {
+    pub(crate) fn start(
+        &mut self,
+        session: &mut Session,
+        id: RequestId,
+        action: &Action,
+    ) -> Vec<Effect> {
         use Permission::{Bugs, Client, Disks, Messages, Settings, Stores};
-        self.close_report();
-        let Some(frame) = self.session.frame.clone().filter(|_| self.session.external.is_none())
-        else {
+        self.close(session);
+        let Some(frame) = session.frame.clone().filter(|_| session.external.is_none()) else {
             return Vec::new();
         };
         let is_large = frame.load.running.is_some()
-            || self.cluster().commit_index() > MAX_COMMIT_TO_READ_ALL_DISKS;
+            || session.cluster().commit_index() > MAX_COMMIT_TO_READ_ALL_DISKS;
         let report = Report::new(id, action.clone(), frame);
-        let mut stores = self.cluster().stores();
+        let mut stores = session.cluster().stores();
         match action.permission() {
             // These actions either write no rows themselves, or would race with the read.
             Bugs | Client | Disks | Messages | Settings | Stores => stores.clear(),
             _ => stores.retain(|store| !is_large || Some(*store) == report.subject()),
         }
         self.report = Some(report);
-        let read = |store| self.read_rows(store, Purpose::RowsBefore);
+        let read = |store| read_rows(session, store, Purpose::RowsBefore);
         stores.into_iter().map(read).collect()
     }
 
-    fn read_rows(&mut self, store: StoreId, purpose: Purpose) -> Effect {
-        let (id, query) = (self.session.new_request(purpose), Query::Rows(store));
-        Effect::send(ToConductor::Query { id, query })
-    }
-
     /// Removes the report, together with its pending queries and the notice that it stood in for.
-    pub(crate) fn close_report(&mut self) {
+    pub(crate) fn close(&mut self, session: &mut Session) {
         let failure = self.report.take().and_then(|report| report.failure);
-        self.session.notices.retain(|notice| Some(&notice.what) != failure.as_ref());
-        self.session
+        session.notices.retain(|notice| Some(&notice.what) != failure.as_ref());
+        session
             .requests
             .queries
             .retain(|_, purpose| !matches!(purpose, Purpose::RowsBefore | Purpose::RowsAfter));
     }
 
-    pub(crate) fn report_action_result(
+    pub(crate) fn on_action_result(
         &mut self,
         id: RequestId,
         result: &Result<ActionOutcome, Misuse>,
     ) {
-        match (self.report.as_mut().filter(|it| it.request == id), result) {
+        match (self.report.as_mut().filter(|report| report.request == id), result) {
             (Some(report), Ok(_)) => report.progress = Progress::Accepted,
             (Some(report), Err(misuse)) => {
                 report.failure = Some(PageNotice::Misuse(misuse.clone()));
@@ -130,14 +124,20 @@ impl Model {
 
     /// Passes a frame of the live run to the report. Once an admin request has taken effect, reads
     /// the disk again to count the changed rows.
-    pub(crate) fn follow_report(&mut self, frame: &Rc<Frame>) -> Option<Effect> {
+    pub(crate) fn follow(&mut self, session: &mut Session, frame: &Rc<Frame>) -> Option<Effect> {
         let report = self.report.as_mut()?;
         let is_final = report.record(frame);
         // The rows that a workload writes would be counted as the action's.
         let is_countable = is_final && report.is_admin() && frame.load.running.is_none();
         let store = report.subject().filter(|_| is_countable)?;
-        Some(self.read_rows(store, Purpose::RowsAfter))
+        Some(read_rows(session, store, Purpose::RowsAfter))
     }
+}
+
+fn read_rows(session: &mut Session, store: StoreId, purpose: Purpose) -> Effect {
+    let id = session.new_request(purpose);
+    let query = Query::Rows(store);
+    Effect::send(ToConductor::Query { id, query })
 }
 
 #[cfg(test)]

@@ -10,19 +10,13 @@ use std::rc::Rc;
 
 use types::frame::Frame;
 
+use crate::Model;
+
 pub use self::{
     damage::{IncidentView, RecoveryView, WriteList},
     report::{Coverage, Field, Report, StallView, Step, ViolationView, WitnessView},
     status::{Severity, Status},
 };
-use crate::{Model, features::why::Why};
-
-/// What the workers have found out about the run.
-#[derive(Debug, Clone, PartialEq, Default)]
-pub struct Findings {
-    /// The open *Why?* query, if any.
-    pub why: Option<Why>,
-}
 
 /// Whether the *Checks* tab has more to say than that all checks pass.
 #[must_use]
@@ -51,5 +45,5 @@ fn checked_frame(model: &Model) -> Option<&Frame> {
     } else {
         model.session.live_frame()
     };
-    frame.map(Rc::as_ref).filter(|_| !model.is_guessing_bug())
+    frame.map(Rc::as_ref).filter(|_| !model.bugs.is_guessing(&model.session))
 }

@@ -18,6 +18,9 @@ use crate::{
     cluster::stalls::{Need, Stall},
     features::{
         bugs::injected_bugs,
+        checks::violation::{
+            other_leader_in_violation_term, replica_count_at_violation, violation_causes,
+        },
         events::{
             Author, EventView,
             feed::{Line, What},
@@ -195,8 +198,8 @@ impl ViolationView {
                 .then_some(violation.moment.event),
             summary: verdicts::describe_violation(
                 violation,
-                model.replica_count_at_violation(),
-                model.other_leader_in_violation_term(),
+                replica_count_at_violation(&model.session),
+                other_leader_in_violation_term(&model.session),
             ),
             injected_bug: store.and_then(|store| store.rules_in_force.as_ref()).map(|name| {
                 Message::new("verdict-culprit")
@@ -216,7 +219,7 @@ impl ViolationView {
 }
 
 fn causes(model: &Model, frame: &Frame, violation: &Violation) -> Vec<Step> {
-    let lines = model.violation_causes();
+    let lines = violation_causes(model);
     let is_violation = |line: &&Line| {
         matches!(&line.what, What::Fact(fact)
             if fact.store == violation.store && fact.at == violation.moment.at)

@@ -42,119 +42,109 @@ impl Line {
     }
 }
 
-impl Model {
-    /// The reason to highlight `store` on the stage, if any.
-    #[must_use]
-    pub fn store_mark(&self, store: StoreId) -> Option<Mark> {
-        let violation = self.session.visible_violation();
-        if violation.is_some_and(|violation| violation.store == store) {
-            return Some(Mark::Violation);
-        }
-        if self.session.is_violating_server(store) {
-            return Some(Mark::Violation);
-        }
-        self.demo.different_stores.contains(&store).then_some(Mark::Difference)
+/// The reason to highlight `store` on the stage, if any.
+#[must_use]
+pub fn store_mark(model: &Model, store: StoreId) -> Option<Mark> {
+    let violation = model.session.visible_violation();
+    if violation.is_some_and(|violation| violation.store == store) {
+        return Some(Mark::Violation);
     }
-
-    /// The log index of the visible violation, if it concerns an entry of the shown region.
-    #[must_use]
-    pub fn violated_index(&self) -> Option<LogIndex> {
-        let violation = self.session.visible_violation()?;
-        let is_shown = self.cluster().region()?.id == violation.region;
-        (is_shown && violation.index > LogIndex::ZERO).then_some(violation.index)
+    if model.session.is_violating_server(store) {
+        return Some(Mark::Violation);
     }
-
-    /// The number of voters that had persisted the entry at the time of the violation, and the
-    /// total number of voters. Returns `None` if no available frame has that information.
-    #[must_use]
-    pub fn replica_count_at_violation(&self) -> Option<(usize, usize)> {
-        let violation = self.session.violation.as_deref()?;
-        let newest = self.session.past.as_ref().map(|past| &*past.live);
-        let mut frames = self.session.frame.as_deref().into_iter().chain(newest);
-        let frame = frames.find(|frame: &&Frame| {
-            let moment = violation.moment;
-            frame.now == moment.at && frame.event >= moment.event
-        })?;
-        let store = |id: StoreId| frame.stores.iter().find(move |store| store.id == id);
-        let Slot::Entry(entry) = slot(store(violation.store)?, violation.index) else {
-            return None;
-        };
-        let holds = |store: &&StoreFrame| match slot(store, entry.index) {
-            Slot::Entry(other) => other.term == entry.term && entry.index <= store.durable,
-            Slot::Compacted | Slot::Missing => false,
-        };
-        let voters = self.cluster().voting_stores();
-        let holders = voters.iter().filter_map(|voter| store(*voter)).filter(holds);
-        let is_region = frame.region.id == violation.region;
-        is_region.then(|| (holders.count(), voters.len()))
-    }
-
-    /// A store other than the violating one that became leader in the same term, if any.
-    #[must_use]
-    pub fn other_leader_in_violation_term(&self) -> Option<StoreId> {
-        let violation = self.session.violation.as_deref()?;
-        let mut steps = violation.trace.iter();
-        let is_leader = |seen: TraceEvent| seen == TraceEvent::Role(Role::Leader, violation.term);
-        let found = steps.find(|step| step.store != violation.store && is_leader(step.seen));
-        found.map(|step| step.store)
-    }
-
-    /// The events that led to the violation, oldest first: what the user did, elections, and
-    /// commits.
-    #[must_use]
-    pub fn violation_causes(&self) -> Vec<&Line> {
-        let Some(violation) = self.session.violation.as_deref() else {
-            return Vec::new();
-        };
-        let lines = self.session.history.feed.lines.iter();
-        let before = lines.filter(|line| line.latest_event_time() <= violation.moment.at);
-        let reasons = before.filter(|line| self.is_violation_cause(&line.what, violation));
-        let mut reasons: Vec<&Line> = reasons.take(MAX_CAUSES).collect();
-        reasons.sort_by_key(|line| (line.latest_event_time(), line.number));
-        reasons
-    }
-
-    fn is_violation_cause(&self, what: &What, violation: &Violation) -> bool {
-        let fact = match what {
-            What::Action(Action::Set { .. } | Action::Message { .. }) => return false,
-            What::Action(Action::Rule { .. }) => return !self.reveals_bug(what),
-            What::Action(_) | What::Links { .. } => return true,
-            What::Late(_) | What::Skipped(_) => return false,
-            What::Fact(fact) => &fact.fact,
-        };
-        let is_about_votes =
-            matches!(violation.invariant, Invariant::ElectionSafety | Invariant::OneVotePerTerm);
-        fact.region == violation.region
-            && match &fact.body {
-                FactBody::RegionChanged { .. } => true,
-                FactBody::Raft(fact) => match fact {
-                    RaftFact::RoleChanged { role, .. } => *role == Role::Leader,
-                    RaftFact::VoteDecided {
-                        verdict: VoteVerdict::Granted,
-                        pre_vote: false,
-                        ..
-                    } => is_about_votes,
-                    RaftFact::ConflictsDeleted { .. } | RaftFact::SnapshotRestored { .. } => true,
-                    RaftFact::Committed { evidence, .. } => {
-                        matches!(evidence, CommitEvidence::Quorum { .. })
-                    }
-                    _ => false,
-                },
-                _ => false,
-            }
-    }
+    model.bugs.different_stores.contains(&store).then_some(Mark::Difference)
 }
 
-impl Session {
-    /// The violation to display, if any. Returns `None` if the shown moment precedes the violation,
-    /// or if the live cluster has continued past it.
-    #[must_use]
-    pub fn visible_violation(&self) -> Option<&Violation> {
-        let (violation, frame) = (self.violation.as_deref()?, self.frame.as_deref()?);
-        let has_happened = frame.event >= violation.moment.event;
-        let is_shown = self.past.is_some() || frame.now <= violation.moment.at;
-        (has_happened && is_shown).then_some(violation)
-    }
+/// The log index of the visible violation, if it concerns an entry of the shown region.
+#[must_use]
+pub fn violated_index(session: &Session) -> Option<LogIndex> {
+    let violation = session.visible_violation()?;
+    let is_shown = session.cluster().region()?.id == violation.region;
+    (is_shown && violation.index > LogIndex::ZERO).then_some(violation.index)
+}
+
+/// The number of voters that had persisted the entry at the time of the violation, and the
+/// total number of voters. Returns `None` if no available frame has that information.
+#[must_use]
+pub fn replica_count_at_violation(session: &Session) -> Option<(usize, usize)> {
+    let violation = session.violation.as_deref()?;
+    let newest = session.past.as_ref().map(|past| &*past.live);
+    let mut frames = session.frame.as_deref().into_iter().chain(newest);
+    let frame = frames.find(|frame: &&Frame| {
+        let moment = violation.moment;
+        frame.now == moment.at && frame.event >= moment.event
+    })?;
+    let store = |id: StoreId| frame.stores.iter().find(move |store| store.id == id);
+    let Slot::Entry(entry) = slot(store(violation.store)?, violation.index) else {
+        return None;
+    };
+    let holds = |store: &&StoreFrame| match slot(store, entry.index) {
+        Slot::Entry(other) => other.term == entry.term && entry.index <= store.durable,
+        Slot::Compacted | Slot::Missing => false,
+    };
+    let voters = session.cluster().voting_stores();
+    let holders = voters.iter().filter_map(|voter| store(*voter)).filter(holds);
+    let is_region = frame.region.id == violation.region;
+    is_region.then(|| (holders.count(), voters.len()))
+}
+
+/// A store other than the violating one that became leader in the same term, if any.
+#[must_use]
+pub fn other_leader_in_violation_term(session: &Session) -> Option<StoreId> {
+    let violation = session.violation.as_deref()?;
+    let mut steps = violation.trace.iter();
+    let is_leader = |seen: TraceEvent| seen == TraceEvent::Role(Role::Leader, violation.term);
+    let found = steps.find(|step| step.store != violation.store && is_leader(step.seen));
+    found.map(|step| step.store)
+}
+
+/// The events that led to the violation, oldest first: what the user did, elections, and
+/// commits.
+#[must_use]
+pub fn violation_causes(model: &Model) -> Vec<&Line> {
+    let Some(violation) = model.session.violation.as_deref() else {
+        return Vec::new();
+    };
+    let mut reasons: Vec<&Line> = model
+        .session
+        .history
+        .feed
+        .lines
+        .iter()
+        .filter(|line| line.latest_event_time() <= violation.moment.at)
+        .filter(|line| is_violation_cause(model, &line.what, violation))
+        .take(MAX_CAUSES)
+        .collect();
+    reasons.sort_by_key(|line| (line.latest_event_time(), line.number));
+    reasons
+}
+
+fn is_violation_cause(model: &Model, what: &What, violation: &Violation) -> bool {
+    let fact = match what {
+        What::Action(Action::Set { .. } | Action::Message { .. }) => return false,
+        What::Action(Action::Rule { .. }) => return !model.bugs.reveals_bug(&model.session, what),
+        What::Action(_) | What::Links { .. } => return true,
+        What::Late(_) | What::Skipped(_) => return false,
+        What::Fact(fact) => &fact.fact,
+    };
+    let is_about_votes =
+        matches!(violation.invariant, Invariant::ElectionSafety | Invariant::OneVotePerTerm);
+    fact.region == violation.region
+        && match &fact.body {
+            FactBody::RegionChanged { .. } => true,
+            FactBody::Raft(fact) => match fact {
+                RaftFact::RoleChanged { role, .. } => *role == Role::Leader,
+                RaftFact::VoteDecided {
+                    verdict: VoteVerdict::Granted, pre_vote: false, ..
+                } => is_about_votes,
+                RaftFact::ConflictsDeleted { .. } | RaftFact::SnapshotRestored { .. } => true,
+                RaftFact::Committed { evidence, .. } => {
+                    matches!(evidence, CommitEvidence::Quorum { .. })
+                }
+                _ => false,
+            },
+            _ => false,
+        }
 }
 
 #[cfg(test)]
@@ -212,8 +202,8 @@ mod tests {
 
     #[test]
     fn replica_count_includes_only_matching_entries() {
-        assert_eq!(page_with_violation(4_000).replica_count_at_violation(), Some((1, 5)));
-        assert_eq!(page_with_violation(3_999).replica_count_at_violation(), None);
+        assert_eq!(replica_count_at_violation(&page_with_violation(4_000).session), Some((1, 5)));
+        assert_eq!(replica_count_at_violation(&page_with_violation(3_999).session), None);
     }
 
     #[test]
@@ -239,7 +229,7 @@ mod tests {
         state.session.history.feed.record_action(VirtualTime::new(2_000), &Action::Heal, &[]);
         state.session.history.feed.record(&earlier);
         state.session.history.feed.record_action(VirtualTime::new(4_500), &Action::Heal, &[]);
-        let reasons = state.violation_causes();
+        let reasons = violation_causes(&state);
         let times: Vec<u64> = reasons.iter().map(|line| line.latest_event_time().get()).collect();
         assert_eq!(times, [2_000, 2_900]);
     }

@@ -34,8 +34,11 @@ pub static STOP_WORKLOAD: Definition = Definition {
     allowed_by: Some(Permission::Client),
     icon: "pause",
     label: "action-stop-workload",
-    ..Definition::new(|state, ()| match state.cluster().has_workload() {
-        true => Ok(Msg::Act(Action::Workload(None))),
-        false => Err(DisabledReason::NoWorkload),
+    ..Definition::new(|state, ()| {
+        if state.cluster().has_workload() {
+            Ok(Msg::Act(Action::Workload(None)))
+        } else {
+            Err(DisabledReason::NoWorkload)
+        }
     })
 };

@@ -207,7 +207,8 @@ impl ClientForm {
     #[must_use]
     pub fn action(&self, kind: CommandKind) -> Action {
         let bytes = |text: &str| Bytes::copy_from_slice(text.as_bytes());
-        let (cf, key) = (self.cf, bytes(&self.key));
+        let cf = self.cf;
+        let key = bytes(&self.key);
         let command = match kind {
             CommandKind::Put => Command::Put { cf, key, value: bytes(&self.value) },
             CommandKind::Get => Command::Get { cf, key },

@@ -13,7 +13,7 @@ use crate::{
     text::{
         Arg, Message,
         format::{display_bytes, format_seconds, truncate},
-        variants,
+        operation_cost, operation_detail, variants,
     },
 };
 
@@ -95,7 +95,8 @@ fn describe_wait(model: &Model, frame: &Frame, operation: &OperationFrame) -> Me
         (_, Some(store)) if operation.sendings <= 1 && model.session.is_running() => {
             Message::new("result-waiting").with("store", store.to_string())
         }
-        _ => model.operation_detail(operation).unwrap_or_else(|| Message::new("operation-open")),
+        _ => operation_detail(&model.session, operation)
+            .unwrap_or_else(|| Message::new("operation-open")),
     }
 }
 
@@ -149,11 +150,11 @@ fn format_pairs(pairs: &[(Bytes, Bytes)]) -> String {
 fn details(model: &Model, operation: &OperationFrame) -> Vec<Arg> {
     let submitted = format_seconds(operation.submitted.get());
     let mut details = vec![Message::new("result-started").with("seconds", submitted).into()];
-    details.extend(model.operation_detail(operation).map(Arg::from));
+    details.extend(operation_detail(&model.session, operation).map(Arg::from));
     if let OperationState::Done { at, .. } | OperationState::Failed { at, .. } = &operation.state {
         details.push(format!("{} ms", at.since(operation.submitted) / 1_000).into());
     }
-    details.extend(model.operation_cost(operation).map(Arg::from));
+    details.extend(operation_cost(&model.session, operation).map(Arg::from));
     details
 }
 

@@ -3,9 +3,9 @@
 use types::workload::WORKLOAD_PARAMETERS;
 
 use crate::{
-    Effect, Model,
-    features::client::{CommandKind, Field},
-    session::requests::Purpose,
+    features::client::{ClientForm, CommandKind, Field},
+    model::intent::Intent,
+    session::{Session, requests::Purpose},
 };
 
 /// A user action in the client form.
@@ -19,27 +19,27 @@ pub enum ClientMsg {
     EditWorkload(usize, String),
 }
 
-impl Model {
-    pub(crate) fn update_client(&mut self, msg: ClientMsg) -> Vec<Effect> {
+impl ClientForm {
+    pub(crate) fn update(&mut self, msg: ClientMsg, session: &mut Session) -> Vec<Intent> {
         match msg {
             ClientMsg::Edit(field, text) => {
-                self.client.edit(field, text);
-                self.client.error = None;
+                self.edit(field, text);
+                self.error = None;
                 Vec::new()
             }
             ClientMsg::EditWorkload(index, text) => {
                 if let Some((parameter, value)) =
                     WORKLOAD_PARAMETERS.get(index).zip(text.parse().ok())
                 {
-                    *(parameter.place)(&mut self.client.workload) = value;
+                    *(parameter.place)(&mut self.workload) = value;
                 }
                 Vec::new()
             }
-            ClientMsg::Submit(request) if !self.client.supports(request) => Vec::new(),
+            ClientMsg::Submit(request) if !self.supports(request) => Vec::new(),
             ClientMsg::Submit(request) => {
-                self.client.error = None;
-                self.overlay = None;
-                self.send_action(self.client.action(request), Purpose::Submit)
+                self.error = None;
+                session.overlay = None;
+                vec![Intent::Send(self.action(request), Purpose::Submit)]
             }
         }
     }

@@ -6,8 +6,9 @@ use crate::{
     Model, Msg,
     features::{
         checks,
+        lessons::shows_lesson,
         playback::{PastMsg, TimeMsg},
-        presenter::Present,
+        presenter::PresenterMsg,
         side_panel::Tab,
     },
     session::{options::Part, setup::Setup},
@@ -35,7 +36,8 @@ impl Figure {
     #[must_use]
     pub fn new(model: &Model) -> Self {
         let options = &model.session.setup.options;
-        let file_title = model.session.shown_file().map(|file| model.text(&file.title).to_owned());
+        let file_title =
+            model.session.shown_file().map(|file| model.appearance.text(&file.title).to_owned());
         // A reader who has a goal or specific permissions is meant to act.
         let invites_action = options.goal.is_some()
             || options.allowed.as_ref().is_some_and(|allowed| !allowed.is_empty());
@@ -48,7 +50,7 @@ impl Figure {
             has_logs: options.shows(Part::Log),
             has_timeline: options.shows(Part::Timeline),
             has_toolbar: options.shows(Part::Operations) || invites_action,
-            has_lesson: model.shows_lesson(),
+            has_lesson: shows_lesson(model),
             has_side_panel: options.shows(Part::Client)
                 || options.shows(Part::Inspector)
                 || shows_report,
@@ -71,7 +73,10 @@ impl Steps {
     #[must_use]
     pub fn new(model: &Model) -> Self {
         if model.session.setup.options.scenario.is_some() {
-            Self { back: Msg::Presenter(Present::Previous), next: Msg::Presenter(Present::Next) }
+            Self {
+                back: Msg::Presenter(PresenterMsg::Previous),
+                next: Msg::Presenter(PresenterMsg::Next),
+            }
         } else {
             Self { back: PastMsg::GoTo(Goal::Back).into(), next: TimeMsg::Step.into() }
         }

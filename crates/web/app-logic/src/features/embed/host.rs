@@ -11,7 +11,11 @@ use types::{
     verdict::{HistoryVerdict, Invariant},
 };
 
-use crate::{Model, cluster::is_alive, session::options, text::variants::role_name};
+use crate::{
+    cluster::is_alive,
+    session::{Session, options},
+    text::variants::role_name,
+};
 
 /// The prefix of every message.
 pub const PREFIX: &str = "raft-playground/";
@@ -111,8 +115,7 @@ fn parse_command(line: &str) -> Result<HostCommand, &'static str> {
 
 /// Parses a virtual time in seconds.
 fn parse_time(text: &str) -> Result<VirtualTime, &'static str> {
-    let us = options::parse_decimal(text, 6).map(VirtualTime::new);
-    us.ok_or("expected a time in seconds")
+    options::parse_decimal(text, 6).map(VirtualTime::new).ok_or("expected a time in seconds")
 }
 
 /// Rate limiter for requests.
@@ -132,7 +135,8 @@ impl RateLimiter {
     /// once.
     pub fn acquire(&mut self, real_ms: f64) -> Result<(), bool> {
         if real_ms - self.since_ms >= 1_000.0 {
-            (self.since_ms, self.count) = (real_ms, 0);
+            self.since_ms = real_ms;
+            self.count = 0;
         }
         self.count = self.count.saturating_add(1);
         match self.count {
@@ -159,28 +163,26 @@ pub fn error_response(id: RequestId, reason: &str) -> String {
     add_prefix(&json!({ "answer": id, "error": reason }))
 }
 
-impl Model {
-    /// Formats an event message for the host page. `detail` is a JSON object.
-    #[must_use]
-    pub fn format_event(&self, name: &str, detail: &Value) -> String {
-        let now_us = self.session.frame.as_ref().map_or(0, |frame| frame.now.get());
-        add_prefix(&json!({ "event": name, "time": now_us as f64 / 1e6, "detail": detail }))
-    }
+/// Formats an event message for the host page. `detail` is a JSON object.
+#[must_use]
+pub fn format_event(session: &Session, name: &str, detail: &Value) -> String {
+    let now_us = session.frame.as_ref().map_or(0, |frame| frame.now.get());
+    add_prefix(&json!({ "event": name, "time": now_us as f64 / 1e6, "detail": detail }))
+}
 
-    /// The state of the cluster as JSON, without the time.
-    #[must_use]
-    pub fn state_json(&self) -> Value {
-        let leader = self.cluster().leader();
-        let stores: Vec<Value> =
-            self.session.frame.iter().flat_map(|frame| &frame.stores).map(store_json).collect();
-        json!({
-            "leader": leader.map(|leader| leader.id.get()),
-            "term": leader.map(|leader| leader.term.get()),
-            "commit": self.cluster().commit_index().get(),
-            "broken": self.session.frame.as_deref().and_then(violation_label),
-            "stores": stores,
-        })
-    }
+/// The state of the cluster as JSON, without the time.
+#[must_use]
+pub fn state_json(session: &Session) -> Value {
+    let leader = session.cluster().leader();
+    let stores: Vec<Value> =
+        session.frame.iter().flat_map(|frame| &frame.stores).map(store_json).collect();
+    json!({
+        "leader": leader.map(|leader| leader.id.get()),
+        "term": leader.map(|leader| leader.term.get()),
+        "commit": session.cluster().commit_index().get(),
+        "broken": session.frame.as_deref().and_then(violation_label),
+        "stores": stores,
+    })
 }
 
 /// The label of the violated invariant, for example `R7`.
@@ -291,7 +293,7 @@ mod tests {
     #[test]
     fn state_event_is_json_with_all_stores() {
         let state = open_page(frame(1_500_000));
-        let event = state.format_event("state", &state.state_json());
+        let event = format_event(&state.session, "state", &state_json(&state.session));
         let json = event.strip_prefix("raft-playground/1 ").expect("missing prefix");
         let event: serde_json::Value = serde_json::from_str(json).expect("valid JSON");
         assert_eq!(event["time"], 1.5);

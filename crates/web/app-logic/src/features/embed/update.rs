@@ -11,175 +11,78 @@ use types::{action::Action, time::VirtualTime};
 use crate::{
     Effect, Model,
     features::{
-        embed::host::{self, HostCommand, Rejection, Request},
+        embed::{
+            Host,
+            host::{self, HostCommand, Rejection, Request, format_event, state_json},
+        },
+        lessons::{Lessons, files::Files},
         share::update::encode_link,
     },
-    session::{Phase, notices::PageNotice, past::ScenarioPart, requests::Purpose, speed::Speed},
+    model::{
+        actions::send_action,
+        lifecycle::open_cluster,
+        navigation::{go_live, go_to},
+        reload::{Reload, update::abandon_exercise},
+        runs::open_run,
+    },
+    session::{
+        Phase, Session, notices::PageNotice, past::ScenarioPart, requests::Purpose, speed::Speed,
+    },
 };
 
 /// The default speed for a scenario, in thousandths of real time. Slow enough to follow messages.
 const SCENARIO_SPEED: u32 = 100;
 
-impl Model {
-    /// Fetches the recording or scenario file that is needed before the cluster can open. Returns
-    /// `None` if no file is needed.
-    pub(crate) fn fetch_required_file(&mut self) -> Option<Effect> {
-        let options = &self.session.setup.options;
-        if self.session.setup.continues_recording() {
-            let recording = options.recording.clone();
-            let recording = recording.filter(|_| self.session.setup.run.is_none());
-            return recording.map(Effect::FetchRecording);
-        }
-        if self.session.startup.script.is_some() || !self.session.setup.is_scenario_live() {
-            return None;
-        }
-        match options.file.clone() {
-            Some(address) => Some(self.fetch_file(address)),
-            None => options.scenario.map(Effect::FetchScenario),
-        }
-    }
-
-    /// Marks the run as loading while an embed's cluster replays its recording.
-    pub(crate) fn mark_run_loading(&mut self) {
-        let is_continued = self.session.setup.continues_recording() || self.reload.replays_exercise;
-        if is_continued && !self.session.is_opening_run() {
-            self.session.new_request(Purpose::OpenRun);
-        }
-    }
-
-    /// Handles the download of the recording named in the URL. The standalone page shows the
-    /// recording, whereas an embed resumes the cluster from the recording's end.
-    pub(crate) fn on_recording_loaded(&mut self, result: Result<Vec<u8>, String>) -> Vec<Effect> {
-        let is_continued = self.session.setup.continues_recording();
-        match result {
-            Ok(recording) if is_continued => {
-                self.session.setup.run = Some(OtherRun::Recording(recording))
-            }
-            Ok(recording) => return self.open_run(OtherRun::Recording(recording)),
-            Err(reason) => self.abandon_recording(reason),
-        }
-        match is_continued {
-            true => self.open_cluster(false),
-            false => Vec::new(),
-        }
-    }
-
-    /// Discards a recording that cannot be loaded or replayed, and notifies the user. Also drops
-    /// the exercise goal, which does not apply to the fallback cluster.
-    pub(crate) fn abandon_recording(&mut self, reason: String) {
-        let options = &mut self.session.setup.options;
-        (self.session.setup.run, options.recording, options.goal) = (None, None, None);
-        self.session.requests.discard(&Purpose::OpenRun);
-        self.session.notify(PageNotice::NoRecording(ReplayError::Recording { reason }));
-    }
-
-    /// Handles the loaded scenario file and opens its cluster.
-    pub(crate) fn on_scenario_loaded(&mut self, text: &str) -> Vec<Effect> {
-        let Some(script) = ScenarioScript::parse(text) else {
-            // The file is invalid, so open the cluster without a scenario.
-            self.session.setup.options.scenario = None;
-            self.report_host_error("cannot read the scenario file");
-            return self.open_cluster(false);
-        };
-        self.session.setup.settings = script.settings;
-        self.session.startup.script = Some(script);
-        self.open_cluster(false)
-    }
-
-    /// Whether the cluster should open paused. A cluster with a scenario always does, so that no
-    /// events occur before the scenario's script runs.
-    pub(crate) fn starts_paused(&self) -> bool {
-        self.session.startup.script.is_some()
-            || self.session.setup.options.is_paused
-            || self.reload.was_paused()
-    }
-
+impl Host {
     /// Runs the scenario's script on a new cluster, or starts immediately if there is none.
-    pub(crate) fn start_embed(&mut self) -> Vec<Effect> {
-        (self.session.startup.is_ready, self.session.startup.is_reached) = (false, None);
-        self.mark_run_loading();
-        match &self.session.startup.script {
-            _ if self.reload.replays_exercise => Vec::new(),
+    pub(crate) fn start_embed(&mut self, session: &mut Session, reload: &Reload) -> Vec<Effect> {
+        session.startup.is_ready = false;
+        session.startup.is_reached = None;
+        mark_run_loading(session, reload);
+        match &session.startup.script {
+            _ if reload.replays_exercise => Vec::new(),
             Some(script) => vec![Effect::send(ToConductor::Script {
                 lines: script.lines.clone(),
                 sequel: script.sequel.clone(),
                 line_numbers: script.line_numbers.clone(),
-                at: self.session.setup.options.at,
+                at: session.setup.options.at,
             })],
             // Wait for the conductor to finish replaying the recording.
-            None if self.session.setup.continues_recording() => Vec::new(),
-            None => self.start_with_url_options(),
+            None if session.setup.continues_recording() => Vec::new(),
+            None => self.start_with_url_options(session, reload),
         }
-    }
-
-    /// Starts the cluster after the scenario's script has finished. `result` is `Ok(true)` if the
-    /// cluster is past the scenario's key moment.
-    pub(crate) fn on_script_finished(&mut self, result: Result<bool, String>) -> Vec<Effect> {
-        if self.session.setup.cluster.is_branch() {
-            self.reload.is_replayed = true;
-            return match self.reload.was_paused() {
-                true => Vec::new(),
-                false => self.session.run(Run::Play),
-            };
-        }
-        let is_after = result == Ok(true);
-        match result {
-            Ok(_) => {
-                self.session.requests.discard(&Purpose::OpenRun);
-                self.session.startup.part = Some(match self.session.setup.options.at {
-                    _ if is_after => ScenarioPart::After,
-                    Some(_) => ScenarioPart::Before,
-                    None => ScenarioPart::Subject,
-                });
-            }
-            Err(reason) if self.is_replaying_exercise() => return self.abandon_exercise(reason),
-            Err(reason) if self.session.setup.continues_recording() => {
-                self.abandon_recording(reason)
-            }
-            Err(reason) => self.abandon_scenario(&reason),
-        }
-        match self.session.startup.is_ready {
-            // The cluster was already started by an earlier result from the same script.
-            true => Vec::new(),
-            false => self.start_with_url_options(),
-        }
-    }
-
-    /// Reports which line of the scenario failed, and drops the goal that depended on it.
-    fn abandon_scenario(&mut self, reason: &str) {
-        self.session.setup.options.goal = None;
-        let name = self.session.startup.file.as_ref().map_or("scenario", |file| &file.name);
-        self.session.notify(PageNotice::File(format!("{name}, {reason}")));
     }
 
     /// Applies the region, speed, goal and pause state from the URL, and marks the embed as ready.
-    fn start_with_url_options(&mut self) -> Vec<Effect> {
-        let options = self.start_options();
-        let restored = self.reload.exercise.as_ref().filter(|_| self.reload.replays_exercise);
-        self.session.startup.is_reached = restored.and_then(|run| run.is_reached);
-        let ready = self.mark_ready();
+    fn start_with_url_options(&mut self, session: &mut Session, reload: &Reload) -> Vec<Effect> {
+        let options = reload.start_options(session);
+        let restored = reload.exercise.as_ref().filter(|_| reload.replays_exercise);
+        session.startup.is_reached = restored.and_then(|run| run.is_reached);
+        let ready = self.mark_ready(session);
         let mut effects = Vec::new();
         if let Some(region) = options.region {
             effects.push(Effect::send(ToConductor::Show(region)));
         }
         // A scenario scripts its pauses, and the automatic speed would not skip them.
         let is_watched = options.scenario.is_some()
-            || (self.session.startup.file.is_some() && options.goal.is_none());
+            || (session.startup.file.is_some() && options.goal.is_none());
         let default = if is_watched { Speed::Fixed(SCENARIO_SPEED) } else { Speed::Auto };
-        effects.extend(self.session.run(options.speed.unwrap_or(default).into()));
+        effects.extend(session.run(options.speed.unwrap_or(default).into()));
         let run = match options.until {
             Some(until) => Run::Until(until),
             None if options.is_paused => Run::Pause,
             None => Run::Play,
         };
-        if self.host.is_hidden {
-            effects.extend(self.session.run(Run::Pause));
-            self.session.requests.deferred_run = (run != Run::Pause).then_some(run);
-        } else if run != Run::Play || self.session.setup.is_scenario_live() || self.starts_paused()
+        if self.is_hidden {
+            effects.extend(session.run(Run::Pause));
+            session.requests.deferred_run = (run != Run::Pause).then_some(run);
+        } else if run != Run::Play
+            || session.setup.is_scenario_live()
+            || starts_paused(session, reload)
         {
-            effects.extend(self.session.run(run));
+            effects.extend(session.run(run));
         }
-        if let Some(goal) = options.goal.filter(|_| self.session.startup.is_reached.is_none()) {
+        if let Some(goal) = options.goal.filter(|_| session.startup.is_reached.is_none()) {
             effects.push(Effect::Lesson(Box::new(ToLesson::Goal(goal))));
         }
         effects.extend(ready);
@@ -187,229 +90,348 @@ impl Model {
     }
 
     /// Marks the embed as ready for requests from the host page.
-    fn mark_ready(&mut self) -> Option<Effect> {
-        self.host.last_report = None;
-        let was_ready = std::mem::replace(&mut self.session.startup.is_ready, true);
-        self.host.is_ready_pending |= self.session.setup.embed && !was_ready;
-        self.report_ready()
+    fn mark_ready(&mut self, session: &mut Session) -> Option<Effect> {
+        self.last_report = None;
+        let was_ready = std::mem::replace(&mut session.startup.is_ready, true);
+        self.is_ready_pending |= session.setup.embed && !was_ready;
+        self.report_ready(session)
     }
 
     /// Sends the pending `ready` event to the host page. Waits for the first frame, because the
     /// reported state would otherwise have no stores.
-    pub(crate) fn report_ready(&mut self) -> Option<Effect> {
-        let can_report = self.session.startup.is_ready && self.session.frame.is_some();
-        let is_due = can_report && std::mem::take(&mut self.host.is_ready_pending);
-        is_due.then(|| Effect::PostToHost(self.format_event("ready", &json!({}))))
+    pub(crate) fn report_ready(&mut self, session: &Session) -> Option<Effect> {
+        let can_report = session.startup.is_ready && session.frame.is_some();
+        let is_due = can_report && std::mem::take(&mut self.is_ready_pending);
+        is_due.then(|| Effect::PostToHost(format_event(session, "ready", &json!({}))))
     }
 
     /// Pauses virtual time while the embed is not visible.
-    pub(crate) fn set_visible(&mut self, is_visible: bool) -> Vec<Effect> {
-        self.host.is_hidden = !is_visible;
-        match (is_visible, self.session.requests.deferred_run.take()) {
-            (true, Some(run)) => self.session.run(run),
-            (false, None) if self.session.is_running() && self.session.past.is_none() => {
-                let until = self.session.requests.awaited;
-                let pause = self.session.run(Run::Pause);
-                self.session.requests.deferred_run = Some(until.map_or(Run::Play, Run::Until));
+    pub(crate) fn set_visible(&mut self, session: &mut Session, is_visible: bool) -> Vec<Effect> {
+        self.is_hidden = !is_visible;
+        match (is_visible, session.requests.deferred_run.take()) {
+            (true, Some(run)) => session.run(run),
+            (false, None) if session.is_running() && session.past.is_none() => {
+                let until = session.requests.awaited;
+                let pause = session.run(Run::Pause);
+                session.requests.deferred_run = Some(until.map_or(Run::Play, Run::Until));
                 pause
             }
             (_, saved) => {
-                self.session.requests.deferred_run = saved;
+                session.requests.deferred_run = saved;
                 Vec::new()
             }
         }
     }
 
-    /// Handles a message from the host page.
-    pub(crate) fn on_host_message(&mut self, message: &str, real_ms: f64) -> Vec<Effect> {
-        let Some(request) = host::parse_request(message) else {
-            return Vec::new();
-        };
-        match (self.host.limiter.acquire(real_ms), request) {
-            (Ok(()), Ok(request)) => self.execute_host_request(request),
-            (Ok(()), Err(Rejection { id, reason })) => match id {
-                Some(id) => self.reject_request(id, reason),
-                None => self.report_host_error(reason),
-            },
-            (Err(is_first), request) => {
-                const REASON: &str = "too many requests per second";
-                if is_first {
-                    self.report_host_error(REASON);
-                }
-                let id = match request {
-                    Ok(request) => Some(request.id),
-                    Err(rejection) => rejection.id,
-                };
-                let answer = id.map(|id| Effect::PostToHost(host::error_response(id, REASON)));
-                answer.into_iter().collect()
-            }
-        }
-    }
-
-    /// Shows a notice for an invalid request from the host page.
-    fn report_host_error(&mut self, reason: &str) -> Vec<Effect> {
-        // Show only the latest error, so that notices do not cover the stage.
-        self.session.notices.retain(|notice| !matches!(notice.what, PageNotice::Host(_)));
-        self.session.notify(PageNotice::Host(reason.to_owned()));
-        Vec::new()
-    }
-
-    pub(crate) fn reject_request(&mut self, id: RequestId, reason: &str) -> Vec<Effect> {
-        self.report_host_error(reason);
-        vec![Effect::RejectHostRequest(id, PageNotice::Host(reason.to_owned()))]
-    }
-
-    fn execute_host_request(&mut self, Request { id, command }: Request) -> Vec<Effect> {
-        if let HostCommand::InView(is_visible) = command {
-            return self.set_visible(is_visible);
-        }
-        if self.session.phase != Phase::Open || !self.session.startup.is_ready {
-            return self.reject_request(id, "the cluster is not ready");
-        }
-        let mut effects = match command {
-            HostCommand::State => {
-                let state = self.state_json();
-                return vec![Effect::PostToHost(host::response(id, state))];
-            }
-            HostCommand::InView(_) => return Vec::new(),
-            HostCommand::Link(at) => return self.request_share_link(id, at),
-            HostCommand::Line(line) => {
-                let mut effects = self.go_live();
-                let line = ToLesson::Line { id, line };
-                effects.push(Effect::Lesson(Box::new(line)));
-                return effects;
-            }
-            HostCommand::Go(at) => self.go_to(Goal::Time(at)),
-            HostCommand::GoLive => self.go_live(),
-            HostCommand::Run(run) => {
-                let mut effects = self.go_live();
-                effects.extend(self.session.run(run));
-                effects
-            }
-        };
-        effects.push(Effect::PostToHost(host::response(id, Value::Null)));
-        effects
-    }
-
-    fn request_share_link(
-        &mut self,
-        host_request: RequestId,
-        at: Option<VirtualTime>,
-    ) -> Vec<Effect> {
-        let Some(frame) = self.session.frame.clone() else {
-            return self.reject_request(host_request, "the cluster is not open");
-        };
-        let region = frame.region.id;
-        let mut effects = Vec::new();
-        let go = |to| ReplayJob::Go { to, region };
-        if let Some(at) = at {
-            effects.push(self.session.request_job(Purpose::Act, go(Goal::Time(at))));
-        }
-        let is_live = at.is_none() && self.session.past.is_none();
-        let job = ReplayJob::Share { is_live };
-        effects.push(self.session.request_job(Purpose::HostLink(host_request), job));
-        if at.is_some() && self.session.past.is_some() {
-            // Seek back to the shown moment, because later replay jobs assume that position.
-            effects.push(self.session.request_job(Purpose::Act, go(Goal::Event(frame.event))));
-        }
-        effects
-    }
-
-    /// Responds to the host page if `message` completes one of its requests.
-    pub(crate) fn respond_to_host(&mut self, message: &FromConductor) -> Vec<Effect> {
-        let (FromConductor::Acted { id, .. } | FromConductor::Replay { id, .. }) = message else {
-            return Vec::new();
-        };
-        let answer = match (self.session.requests.queries.get(id), message) {
-            (Some(Purpose::HostAct(host_request)), FromConductor::Acted { result, .. }) => {
-                match result {
-                    Ok(_) => Effect::PostToHost(host::response(*host_request, Value::Null)),
-                    Err(misuse) => {
-                        Effect::RejectHostRequest(*host_request, PageNotice::Misuse(misuse.clone()))
-                    }
-                }
-            }
-            (Some(Purpose::HostLink(host_request)), FromConductor::Replay { result, .. }) => {
-                match result {
-                    Ok(result) => match encode_link(&result.link) {
-                        Some(link) => Effect::SendLinkToHost(*host_request, link),
-                        None => Effect::RejectHostRequest(*host_request, PageNotice::TooLong),
-                    },
-                    Err(error) => Effect::RejectHostRequest(
-                        *host_request,
-                        PageNotice::NoMoment(error.clone()),
-                    ),
-                }
-            }
-            _ => return Vec::new(),
-        };
-        vec![answer]
-    }
-
     /// Sends the cluster's state to the host page if it changed.
-    pub(crate) fn report_state_to_host(&mut self) -> Option<Effect> {
-        if !self.session.setup.embed || !self.session.startup.is_ready {
+    pub(crate) fn report_state_to_host(&mut self, session: &Session) -> Option<Effect> {
+        if !session.setup.embed || !session.startup.is_ready {
             return None;
         }
-        let report = self.state_json();
-        if self.host.last_report.as_ref() == Some(&report) {
+        let report = state_json(session);
+        if self.last_report.as_ref() == Some(&report) {
             return None;
         }
-        let event = self.format_event("state", &report);
-        self.host.last_report = Some(report);
+        let event = format_event(session, "state", &report);
+        self.last_report = Some(report);
         Some(Effect::PostToHost(event))
     }
 
-    /// Reports to the host page which quiz answer the reader chose, and whether it is correct.
-    pub(crate) fn report_quiz_answer(&self, nth: usize) -> Option<Effect> {
-        let view = self.lessons.open.as_ref().filter(|_| self.session.setup.embed)?;
-        let is_correct = view.answers.get(nth)?.correct;
-        let detail = json!({ "step": view.step + 1, "answer": nth + 1, "correct": is_correct });
-        Some(Effect::PostToHost(self.format_event("answer", &detail)))
-    }
-
     /// Notifies the host page when the lesson moves to another step.
-    pub(crate) fn report_lesson_step(&mut self, view: &LessonView) -> Vec<Effect> {
+    pub(crate) fn report_lesson_step(
+        &mut self,
+        session: &mut Session,
+        view: &LessonView,
+    ) -> Vec<Effect> {
         if view.state == StepState::Preparing {
-            self.host.step = None;
-            self.session.startup.is_ready = false;
+            self.step = None;
+            session.startup.is_ready = false;
             return Vec::new();
         }
-        if self.host.step.replace(view.step) == Some(view.step) {
+        if self.step.replace(view.step) == Some(view.step) {
             return Vec::new();
         }
         let detail = json!({ "step": view.step + 1, "steps": view.steps });
-        let event = Effect::PostToHost(self.format_event("step", &detail));
-        let event = self.session.setup.embed.then_some(event);
-        self.mark_ready().into_iter().chain(event).collect()
+        let event = Effect::PostToHost(format_event(session, "step", &detail));
+        let event = session.setup.embed.then_some(event);
+        self.mark_ready(session).into_iter().chain(event).collect()
     }
+}
 
-    /// Handles the lesson worker's verdict on the goal of an exercise.
-    pub(crate) fn on_goal_result(&mut self, result: &GoalResult) -> Vec<Effect> {
-        if let GoalResult::Unreadable(reason) = result {
-            return self.report_host_error(reason);
+/// Fetches the recording or scenario file that is needed before the cluster can open. Returns
+/// `None` if no file is needed.
+pub(crate) fn fetch_required_file(session: &Session, files: &mut Files) -> Option<Effect> {
+    let options = &session.setup.options;
+    if session.setup.continues_recording() {
+        return options
+            .recording
+            .clone()
+            .filter(|_| session.setup.run.is_none())
+            .map(Effect::FetchRecording);
+    }
+    if session.startup.script.is_some() || !session.setup.is_scenario_live() {
+        return None;
+    }
+    match options.file.clone() {
+        Some(address) => Some(files.fetch_file(address)),
+        None => options.scenario.map(Effect::FetchScenario),
+    }
+}
+
+/// Marks the run as loading while an embed's cluster replays its recording.
+pub(crate) fn mark_run_loading(session: &mut Session, reload: &Reload) {
+    let is_continued = session.setup.continues_recording() || reload.replays_exercise;
+    if is_continued && !session.is_opening_run() {
+        session.new_request(Purpose::OpenRun);
+    }
+}
+
+/// Handles the download of the recording named in the URL. The standalone page shows the
+/// recording, whereas an embed resumes the cluster from the recording's end.
+pub(crate) fn on_recording_loaded(
+    model: &mut Model,
+    result: Result<Vec<u8>, String>,
+) -> Vec<Effect> {
+    let is_continued = model.session.setup.continues_recording();
+    match result {
+        Ok(recording) if is_continued => {
+            model.session.setup.run = Some(OtherRun::Recording(recording))
         }
-        let is_reached = *result == GoalResult::Reached;
-        self.session.startup.is_reached = Some(is_reached);
-        let detail = json!({ "reached": is_reached });
-        vec![Effect::PostToHost(self.format_event("goal", &detail))]
+        Ok(recording) => return open_run(model, OtherRun::Recording(recording)),
+        Err(reason) => abandon_recording(&mut model.session, reason),
     }
+    if is_continued { open_cluster(model, false) } else { Vec::new() }
+}
 
-    /// Executes the actions of one request. The result of the last one becomes the response.
-    pub(crate) fn execute_host_actions(
-        &mut self,
-        host_request: RequestId,
-        mut actions: Vec<Action>,
-    ) -> Vec<Effect> {
-        let Some(last) = actions.pop() else {
-            return vec![Effect::PostToHost(host::response(host_request, Value::Null))];
-        };
-        let earlier = actions.into_iter();
-        let mut effects: Vec<Effect> =
-            earlier.flat_map(|action| self.send_action(action, Purpose::Act)).collect();
-        effects.extend(self.send_action(last, Purpose::HostAct(host_request)));
-        effects
+/// Discards a recording that cannot be loaded or replayed, and notifies the user. Also drops
+/// the exercise goal, which does not apply to the fallback cluster.
+pub(crate) fn abandon_recording(session: &mut Session, reason: String) {
+    let options = &mut session.setup.options;
+    session.setup.run = None;
+    options.recording = None;
+    options.goal = None;
+    session.requests.discard(&Purpose::OpenRun);
+    session.notify(PageNotice::NoRecording(ReplayError::Recording { reason }));
+}
+
+/// Handles the loaded scenario file and opens its cluster.
+pub(crate) fn on_scenario_loaded(model: &mut Model, text: &str) -> Vec<Effect> {
+    let Some(script) = ScenarioScript::parse(text) else {
+        // The file is invalid, so open the cluster without a scenario.
+        model.session.setup.options.scenario = None;
+        report_host_error(&mut model.session, "cannot read the scenario file");
+        return open_cluster(model, false);
+    };
+    model.session.setup.settings = script.settings;
+    model.session.startup.script = Some(script);
+    open_cluster(model, false)
+}
+
+/// Whether the cluster should open paused. A cluster with a scenario always does, so that no
+/// events occur before the scenario's script runs.
+pub(crate) fn starts_paused(session: &Session, reload: &Reload) -> bool {
+    session.startup.script.is_some() || session.setup.options.is_paused || reload.was_paused()
+}
+
+/// Starts the cluster after the scenario's script has finished. `result` is `Ok(true)` if the
+/// cluster is past the scenario's key moment.
+pub(crate) fn on_script_finished(model: &mut Model, result: Result<bool, String>) -> Vec<Effect> {
+    if model.session.setup.cluster.is_branch() {
+        model.reload.is_replayed = true;
+        return if model.reload.was_paused() { Vec::new() } else { model.session.run(Run::Play) };
     }
+    let is_after = result == Ok(true);
+    match result {
+        Ok(_) => {
+            model.session.requests.discard(&Purpose::OpenRun);
+            model.session.startup.part = Some(match model.session.setup.options.at {
+                _ if is_after => ScenarioPart::After,
+                Some(_) => ScenarioPart::Before,
+                None => ScenarioPart::Subject,
+            });
+        }
+        Err(reason) if model.reload.is_replaying_exercise(&model.session) => {
+            return abandon_exercise(model, reason);
+        }
+        Err(reason) if model.session.setup.continues_recording() => {
+            abandon_recording(&mut model.session, reason)
+        }
+        Err(reason) => abandon_scenario(&mut model.session, &reason),
+    }
+    if model.session.startup.is_ready {
+        // The cluster was already started by an earlier result from the same script.
+        Vec::new()
+    } else {
+        model.host.start_with_url_options(&mut model.session, &model.reload)
+    }
+}
+
+/// Reports which line of the scenario failed, and drops the goal that depended on it.
+fn abandon_scenario(session: &mut Session, reason: &str) {
+    session.setup.options.goal = None;
+    let name = session.startup.file.as_ref().map_or("scenario", |file| &file.name);
+    session.notify(PageNotice::File(format!("{name}, {reason}")));
+}
+
+/// Handles a message from the host page.
+pub(crate) fn on_host_message(model: &mut Model, message: &str, real_ms: f64) -> Vec<Effect> {
+    let Some(request) = host::parse_request(message) else {
+        return Vec::new();
+    };
+    match (model.host.limiter.acquire(real_ms), request) {
+        (Ok(()), Ok(request)) => execute_host_request(model, request),
+        (Ok(()), Err(Rejection { id, reason })) => match id {
+            Some(id) => reject_request(&mut model.session, id, reason),
+            None => report_host_error(&mut model.session, reason),
+        },
+        (Err(is_first), request) => {
+            const REASON: &str = "too many requests per second";
+            if is_first {
+                report_host_error(&mut model.session, REASON);
+            }
+            let id = match request {
+                Ok(request) => Some(request.id),
+                Err(rejection) => rejection.id,
+            };
+            id.map(|id| Effect::PostToHost(host::error_response(id, REASON))).into_iter().collect()
+        }
+    }
+}
+
+/// Shows a notice for an invalid request from the host page.
+fn report_host_error(session: &mut Session, reason: &str) -> Vec<Effect> {
+    // Show only the latest error, so that notices do not cover the stage.
+    session.notices.retain(|notice| !matches!(notice.what, PageNotice::Host(_)));
+    session.notify(PageNotice::Host(reason.to_owned()));
+    Vec::new()
+}
+
+pub(crate) fn reject_request(session: &mut Session, id: RequestId, reason: &str) -> Vec<Effect> {
+    report_host_error(session, reason);
+    vec![Effect::RejectHostRequest(id, PageNotice::Host(reason.to_owned()))]
+}
+
+fn execute_host_request(model: &mut Model, Request { id, command }: Request) -> Vec<Effect> {
+    if let HostCommand::InView(is_visible) = command {
+        return model.host.set_visible(&mut model.session, is_visible);
+    }
+    if model.session.phase != Phase::Open || !model.session.startup.is_ready {
+        return reject_request(&mut model.session, id, "the cluster is not ready");
+    }
+    let mut effects = match command {
+        HostCommand::State => {
+            let state = state_json(&model.session);
+            return vec![Effect::PostToHost(host::response(id, state))];
+        }
+        HostCommand::InView(_) => return Vec::new(),
+        HostCommand::Link(at) => return request_share_link(&mut model.session, id, at),
+        HostCommand::Line(line) => {
+            let mut effects = go_live(model);
+            let line = ToLesson::Line { id, line };
+            effects.push(Effect::Lesson(Box::new(line)));
+            return effects;
+        }
+        HostCommand::Go(at) => go_to(model, Goal::Time(at)),
+        HostCommand::GoLive => go_live(model),
+        HostCommand::Run(run) => {
+            let mut effects = go_live(model);
+            effects.extend(model.session.run(run));
+            effects
+        }
+    };
+    effects.push(Effect::PostToHost(host::response(id, Value::Null)));
+    effects
+}
+
+fn request_share_link(
+    session: &mut Session,
+    host_request: RequestId,
+    at: Option<VirtualTime>,
+) -> Vec<Effect> {
+    let Some(frame) = session.frame.clone() else {
+        return reject_request(session, host_request, "the cluster is not open");
+    };
+    let region = frame.region.id;
+    let mut effects = Vec::new();
+    let go = |to| ReplayJob::Go { to, region };
+    if let Some(at) = at {
+        effects.push(session.request_job(Purpose::Act, go(Goal::Time(at))));
+    }
+    let is_live = at.is_none() && session.past.is_none();
+    let job = ReplayJob::Share { is_live };
+    effects.push(session.request_job(Purpose::HostLink(host_request), job));
+    if at.is_some() && session.past.is_some() {
+        // Seek back to the shown moment, because later replay jobs assume that position.
+        effects.push(session.request_job(Purpose::Act, go(Goal::Event(frame.event))));
+    }
+    effects
+}
+
+/// Responds to the host page if `message` completes one of its requests.
+pub(crate) fn respond_to_host(session: &Session, message: &FromConductor) -> Vec<Effect> {
+    let (FromConductor::Acted { id, .. } | FromConductor::Replay { id, .. }) = message else {
+        return Vec::new();
+    };
+    let answer = match (session.requests.queries.get(id), message) {
+        (Some(Purpose::HostAct(host_request)), FromConductor::Acted { result, .. }) => match result
+        {
+            Ok(_) => Effect::PostToHost(host::response(*host_request, Value::Null)),
+            Err(misuse) => {
+                Effect::RejectHostRequest(*host_request, PageNotice::Misuse(misuse.clone()))
+            }
+        },
+        (Some(Purpose::HostLink(host_request)), FromConductor::Replay { result, .. }) => {
+            match result {
+                Ok(result) => match encode_link(&result.link) {
+                    Some(link) => Effect::SendLinkToHost(*host_request, link),
+                    None => Effect::RejectHostRequest(*host_request, PageNotice::TooLong),
+                },
+                Err(error) => {
+                    Effect::RejectHostRequest(*host_request, PageNotice::NoMoment(error.clone()))
+                }
+            }
+        }
+        _ => return Vec::new(),
+    };
+    vec![answer]
+}
+
+/// Reports to the host page which quiz answer the reader chose, and whether it is correct.
+pub(crate) fn report_quiz_answer(
+    session: &Session,
+    lessons: &Lessons,
+    nth: usize,
+) -> Option<Effect> {
+    let view = lessons.open.as_ref().filter(|_| session.setup.embed)?;
+    let is_correct = view.answers.get(nth)?.correct;
+    let detail = json!({ "step": view.step + 1, "answer": nth + 1, "correct": is_correct });
+    Some(Effect::PostToHost(format_event(session, "answer", &detail)))
+}
+
+/// Handles the lesson worker's verdict on the goal of an exercise.
+pub(crate) fn on_goal_result(session: &mut Session, result: &GoalResult) -> Vec<Effect> {
+    if let GoalResult::Unreadable(reason) = result {
+        return report_host_error(session, reason);
+    }
+    let is_reached = *result == GoalResult::Reached;
+    session.startup.is_reached = Some(is_reached);
+    let detail = json!({ "reached": is_reached });
+    vec![Effect::PostToHost(format_event(session, "goal", &detail))]
+}
+
+/// Executes the actions of one request. The result of the last one becomes the response.
+pub(crate) fn execute_host_actions(
+    model: &mut Model,
+    host_request: RequestId,
+    mut actions: Vec<Action>,
+) -> Vec<Effect> {
+    let Some(last) = actions.pop() else {
+        return vec![Effect::PostToHost(host::response(host_request, Value::Null))];
+    };
+    let mut effects: Vec<Effect> =
+        actions.into_iter().flat_map(|action| send_action(model, action, Purpose::Act)).collect();
+    effects.extend(send_action(model, last, Purpose::HostAct(host_request)));
+    effects
 }
 
 #[cfg(test)]
@@ -435,23 +457,26 @@ mod tests {
         let mut state = open_page(frame(1_000));
         let until = Run::Until(UntilEvent::Leader.anywhere());
         state.session.run(until);
-        assert_eq!(sent_run_commands(state.set_visible(false)), [Run::Pause]);
-        assert_eq!(sent_run_commands(state.set_visible(false)), []);
-        assert_eq!(sent_run_commands(state.set_visible(true)), [until]);
-        assert_eq!(sent_run_commands(state.set_visible(true)), []);
+        assert_eq!(
+            sent_run_commands(state.host.set_visible(&mut state.session, false)),
+            [Run::Pause]
+        );
+        assert_eq!(sent_run_commands(state.host.set_visible(&mut state.session, false)), []);
+        assert_eq!(sent_run_commands(state.host.set_visible(&mut state.session, true)), [until]);
+        assert_eq!(sent_run_commands(state.host.set_visible(&mut state.session, true)), []);
     }
 
     #[test]
     fn paused_embed_stays_paused_when_visible() {
         let mut state = open_page(frame(1_000));
         // The host page can pause while the embed is out of view.
-        state.set_visible(false);
+        state.host.set_visible(&mut state.session, false);
         state.update(Event::Host("raft-playground/1 7 pause".to_owned()), 0.0);
-        assert_eq!(sent_run_commands(state.set_visible(true)), []);
+        assert_eq!(sent_run_commands(state.host.set_visible(&mut state.session, true)), []);
         state.session.run(Run::Play);
         state.session.run(Run::Pause);
-        assert_eq!(sent_run_commands(state.set_visible(false)), []);
-        assert_eq!(sent_run_commands(state.set_visible(true)), []);
+        assert_eq!(sent_run_commands(state.host.set_visible(&mut state.session, false)), []);
+        assert_eq!(sent_run_commands(state.host.set_visible(&mut state.session, true)), []);
     }
 
     #[test]
@@ -459,7 +484,7 @@ mod tests {
         let mut state = open_page(frame(1_000));
         state.session.setup.embed = true;
         let scenario = OtherRun::BuiltIn("figure-8".to_owned());
-        assert_eq!(state.open_run(scenario), []);
+        assert_eq!(open_run(&mut state, scenario), []);
         assert_eq!(state.session.notices.len(), 1);
     }
 
@@ -487,7 +512,7 @@ mod tests {
             let pairs = [("embed", "1"), ("recording", "a"), ("goal", "leads(S1)")];
             let pairs = pairs.map(|(name, text)| (name.to_owned(), text.to_owned()));
             state.session.setup = crate::session::setup::Setup::from_pairs(pairs);
-            assert_eq!(state.open_cluster(false), [Effect::FetchRecording("a".to_owned())]);
+            assert_eq!(open_cluster(&mut state, false), [Effect::FetchRecording("a".to_owned())]);
             let opened = state.update(Event::Recording(Ok(vec![7])), 0.0);
             let Some(Effect::Send(message)) = opened.first() else {
                 panic!("{opened:?}");
@@ -496,9 +521,9 @@ mod tests {
             assert!(matches!(&**message, ToConductor::Open { recording: sent, .. }
                 if *sent == recording));
             state.session.phase = Phase::Open;
-            assert_eq!(state.start_embed(), []);
+            assert_eq!(state.host.start_embed(&mut state.session, &state.reload), []);
             let is_replayed = result.is_ok();
-            let effects = state.on_script_finished(result);
+            let effects = on_script_finished(&mut state, result);
             let sets_goal = |effect: &Effect| matches!(effect, Effect::Lesson(_));
             assert_eq!(effects.iter().any(sets_goal), is_replayed);
             assert_eq!(state.session.notices.len(), usize::from(!is_replayed));
@@ -512,10 +537,12 @@ mod tests {
         state.session.setup.embed = true;
         let first = state.session.frame.take();
         let is_host_event = |effect: &Effect| matches!(effect, Effect::PostToHost(_));
-        assert!(!state.start_embed().iter().any(is_host_event));
+        assert!(
+            !state.host.start_embed(&mut state.session, &state.reload).iter().any(is_host_event)
+        );
         state.session.frame = first;
-        assert!(state.report_ready().as_ref().is_some_and(is_host_event));
-        assert_eq!(state.report_ready(), None);
+        assert!(state.host.report_ready(&state.session).as_ref().is_some_and(is_host_event));
+        assert_eq!(state.host.report_ready(&state.session), None);
     }
 
     #[test]
@@ -523,10 +550,10 @@ mod tests {
         let mut state = open_page(frame(1_000));
         state.session.setup.embed = true;
         state.session.setup.options.scenario = Some("figure-8");
-        assert_eq!(state.open_cluster(false), [Effect::FetchScenario("figure-8")]);
+        assert_eq!(open_cluster(&mut state, false), [Effect::FetchScenario("figure-8")]);
         let text = "settings = { stores = 3 }\nbefore = [\n  \"campaign S1\",\n]\n\n\
             after = [\n  \"crash S1\",\n]\n";
-        let opened = state.on_scenario_loaded(text);
+        let opened = on_scenario_loaded(&mut state, text);
         assert!(matches!(&opened[..], [Effect::Send(open)]
             if matches!(**open, ToConductor::Open { is_paused: true, .. })));
         assert_eq!(state.session.setup.settings.stores, 3);
@@ -536,10 +563,16 @@ mod tests {
             line_numbers: Vec::new(),
             at: None,
         };
-        assert_eq!(state.start_embed(), [Effect::send(script)]);
+        assert_eq!(
+            state.host.start_embed(&mut state.session, &state.reload),
+            [Effect::send(script)]
+        );
         assert!(!state.session.startup.is_ready);
         state.session.phase = Phase::Open;
-        assert_eq!(sent_run_commands(state.on_script_finished(Ok(false))).last(), Some(&Run::Play));
+        assert_eq!(
+            sent_run_commands(on_script_finished(&mut state, Ok(false))).last(),
+            Some(&Run::Play)
+        );
         assert!(state.session.startup.is_ready);
     }
 }

@@ -240,8 +240,7 @@ impl Feed {
     /// Records a user action. `blocked` lists the links that were blocked before the action.
     pub fn record_action(&mut self, at: VirtualTime, action: &Action, blocked: &[Way]) {
         let only_in = |these: &[Way], others: &[Way]| {
-            let new = these.iter().filter(|way| !others.contains(way));
-            new.copied().collect()
+            these.iter().filter(|way| !others.contains(way)).copied().collect()
         };
         let what = match action {
             Action::Submit { .. } => return,

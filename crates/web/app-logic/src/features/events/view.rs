@@ -11,6 +11,7 @@ use types::{
 use super::feed::{Line, Repeats, What};
 use crate::{
     Model,
+    features::lessons::shows_lesson,
     text::{
         Arg, Message, facts,
         format::{format_seconds, group_digits},
@@ -60,7 +61,9 @@ impl EventView {
             .feed
             .lines
             .iter()
-            .filter(|line| line.matches(model.event_filter) && !model.reveals_bug(&line.what))
+            .filter(|line| {
+                line.matches(model.events) && !model.bugs.reveals_bug(&model.session, &line.what)
+            })
             .take(limit)
             .map(|line| Self::new(model, frame, line))
             .collect()
@@ -68,7 +71,7 @@ impl EventView {
 
     #[must_use]
     pub fn new(model: &Model, frame: &Frame, line: &Line) -> Self {
-        let is_prepared = model.session.shows_recording() || model.shows_lesson();
+        let is_prepared = model.session.shows_recording() || shows_lesson(model);
         let actor = if is_prepared { Author::Script } else { Author::User };
         let (author, text) = match &line.what {
             What::Fact(fact) => {

@@ -1,6 +1,7 @@
 //! The state of the symptom finder (*My test fails*): the query, the checklist of causes, and the
 //! running demo.
 
+pub(crate) mod demo;
 pub(crate) mod update;
 
 use std::rc::Rc;
@@ -8,7 +9,10 @@ use std::rc::Rc;
 use symptoms::{Answer, Cause, Course, Demo, Found, MatchQuality};
 use types::id::StoreId;
 
-pub use self::update::FinderMsg;
+pub use self::{
+    demo::{DemoMsg, demo_step_msgs, resolve_target_store},
+    update::FinderMsg,
+};
 
 /// The state of the finder.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -104,8 +108,8 @@ impl Finder {
     /// The causes of the expanded symptom that have a replayable demo, each with its index.
     #[must_use]
     pub fn demonstrable_causes(&self) -> Vec<(usize, &Cause)> {
-        let causes = self.expanded_symptom().into_iter().flat_map(|found| &found.causes);
-        let numbered = causes.enumerate();
+        let numbered =
+            self.expanded_symptom().into_iter().flat_map(|found| &found.causes).enumerate();
         let can_replay = |demo: &Demo| !demo.is_fatal;
         let can_replay = |cause: &Cause| cause.demo.as_ref().is_some_and(can_replay);
         numbered.filter(|(_, cause)| can_replay(cause)).collect()
@@ -114,9 +118,11 @@ impl Finder {
     /// Whether any cause has an injected bug but no demo, so that only a course test can reproduce
     /// it.
     pub(crate) fn needs_course_tests(&self) -> bool {
-        let found = self.answer.iter().flat_map(|answer| &answer.found);
-        let mut causes = found.flat_map(|found| &found.causes);
-        causes.any(|cause| cause.demo.is_none() && !cause.bug.is_empty())
+        self.answer
+            .iter()
+            .flat_map(|answer| &answer.found)
+            .flat_map(|found| &found.causes)
+            .any(|cause| cause.demo.is_none() && !cause.bug.is_empty())
     }
 
     /// Whether the latest query is still pending.

@@ -1,33 +1,17 @@
-//! Handles symptom finder queries and the steps that demonstrate an injected bug.
+//! Queries the symptom finder, and opens the runs that its answer offers.
 
-use bytes::Bytes;
-use protocol::{OtherRun, Run};
-use symptoms::{Answer, Cause, Course, Demo, Question, Step, Target};
-use types::{
-    action::Action,
-    id::StoreId,
-    link::LinkPlan,
-    scheduler::OperatorStep,
-    store::{AdminCommand, ColumnFamily, Command, PeerMeta},
-};
+use i18n::Lang;
+use protocol::OtherRun;
+use symptoms::{Answer, Course, Question};
 
 use crate::{
-    Effect, Event, Model, Msg, Overlay,
-    cluster::is_alive,
-    commands::{self, DisabledReason},
+    Effect,
     features::{
-        bugs::Guess, finder::Guide, inspector::StoreMsg, playback::TimeMsg, stage::NetworkMsg,
+        bugs::{Guess, ShownBug},
+        finder::Finder,
     },
+    model::intent::Intent,
 };
-
-/// The number of keys that a demo step writes. A step that writes to an isolated store uses
-/// `KEYS_PER_ISOLATED_STEP` instead, so that this store's log becomes the longer one.
-const KEYS_PER_STEP: u64 = 3;
-const KEYS_PER_ISOLATED_STEP: u64 = 6;
-/// The speed for demo steps that must intercept a message, in thousandths of real time. At this
-/// speed, a message with 10 ms of latency is in flight for many frames.
-const SLOW_SPEED: u32 = 100;
-const NORMAL_SPEED: u32 = 1_000;
 
 /// A user action in the finder.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -46,535 +30,103 @@ pub enum FinderMsg {
     Cause(Option<usize>),
     /// Marks the cause with this id as ruled out, or removes the mark.
     RuleOut(String, bool),
-    /// Injects the bug of the selected cause and shows the steps of its demonstration.
-    Show,
     /// Opens a recorded run that demonstrates the bug of the selected cause.
     Watch,
     /// Opens a run with the bug of a random cause, and asks the user to guess the cause.
     Guess,
-    /// Runs the step at this index.
-    RunStep(usize),
-    /// Removes the injected bug.
-    Remove,
 }
 
-impl Model {
-    /// Sends the current query text and filters to the symptom finder's worker.
-    pub(crate) fn query_finder(&mut self) -> Vec<Effect> {
-        self.dialogs.finder.query_number += 1;
-        vec![Effect::Finder(Question {
-            number: self.dialogs.finder.query_number,
-            lang: self.appearance.lang,
-            text: self.dialogs.finder.text.clone(),
-            course: self.dialogs.finder.course,
-            test: self.dialogs.finder.test.clone(),
-        })]
-    }
-
-    /// Handles the worker's response, or its failure to start.
-    pub(crate) fn on_finder_response(&mut self, answer: Result<Answer, String>) {
-        match answer {
-            Ok(answer) if answer.number == self.dialogs.finder.query_number => {
-                self.dialogs.finder.set_answer(answer);
-            }
-            // Ignore a stale response: the user has changed the query text since it was sent.
-            Ok(_) => {}
-            Err(reason) => self.dialogs.finder.failure = Some(reason),
-        }
-    }
-
-    pub(crate) fn update_finder(&mut self, msg: FinderMsg, real_ms: f64) -> Vec<Effect> {
-        self.dialogs.finder.waiting = None;
+impl Finder {
+    /// `real_ms` is the source of randomness for the quiz.
+    pub(crate) fn update(&mut self, msg: FinderMsg, lang: Lang, real_ms: f64) -> Vec<Intent> {
+        self.waiting = None;
         match msg {
             FinderMsg::Query(text) => {
-                self.dialogs.finder.text = text;
-                return self.query_finder();
+                self.text = text;
+                return vec![Intent::Effect(self.query(lang))];
             }
-            FinderMsg::Course(course) => return self.filter_catalog(Some(course), None),
+            FinderMsg::Course(course) => return self.filter_catalog(Some(course), None, lang),
             FinderMsg::Test(test) => {
-                return self.filter_catalog(self.dialogs.finder.shown_course(), Some(test));
+                return self.filter_catalog(self.shown_course(), Some(test), lang);
             }
             FinderMsg::Browse => {
-                self.dialogs.finder.text.clear();
-                return self.filter_catalog(self.dialogs.finder.shown_course(), None);
+                self.text.clear();
+                return self.filter_catalog(self.shown_course(), None, lang);
             }
             FinderMsg::RuleOut(id, is_ruled_out) => {
-                self.dialogs.finder.ruled_out.retain(|other| *other != id);
-                self.dialogs.finder.ruled_out.extend(is_ruled_out.then_some(id));
+                self.ruled_out.retain(|other| *other != id);
+                self.ruled_out.extend(is_ruled_out.then_some(id));
             }
-            FinderMsg::Symptom(nth) => self.dialogs.finder.expand(nth),
-            FinderMsg::Cause(nth) => self.dialogs.finder.cause = nth,
-            FinderMsg::Show => return self.start_selected_demo(real_ms),
-            FinderMsg::Watch => return self.open_run_for_selected_cause(),
-            FinderMsg::Guess => return self.start_quiz(real_ms),
-            FinderMsg::RunStep(nth) => return self.run_demo_step(nth, real_ms),
-            FinderMsg::Remove => return self.remove_bug(real_ms),
+            FinderMsg::Symptom(index) => self.expand(index),
+            FinderMsg::Cause(index) => self.cause = index,
+            FinderMsg::Watch => {
+                if let Some(demo) = self.expanded_demo() {
+                    return vec![Intent::OpenRun(OtherRun::Bug { demo, has_bug: true })];
+                }
+            }
+            FinderMsg::Guess => {
+                if let Some(bug) = self.quiz(real_ms as usize) {
+                    return vec![Intent::OpenBug(bug)];
+                }
+            }
         }
         Vec::new()
     }
 
-    fn filter_catalog(&mut self, course: Option<Course>, test: Option<String>) -> Vec<Effect> {
-        (self.dialogs.finder.course, self.dialogs.finder.test) = (course, test);
-        self.query_finder()
-    }
-
-    /// Opens a run with the bug of the selected cause.
-    fn open_run_for_selected_cause(&mut self) -> Vec<Effect> {
-        let has_bug = true;
-        match self.dialogs.finder.expanded_demo() {
-            Some(demo) => self.open_run(OtherRun::Bug { demo, has_bug }),
-            None => Vec::new(),
-        }
-    }
-
-    /// Starts a quiz by opening a run with the bug of a random cause. `real_ms` is the source of
-    /// randomness.
-    fn start_quiz(&mut self, real_ms: f64) -> Vec<Effect> {
-        let causes = self.dialogs.finder.demonstrable_causes();
-        let Some((nth, _)) = causes.get(real_ms as usize % causes.len().max(1)) else {
-            return Vec::new();
-        };
-        let nth = *nth;
-        let guess = |(_, cause): &(usize, &Cause)| Guess {
-            title: cause.title.clone(),
-            effect: { cause.demo.iter() }.map(|demo| demo.effect.as_str()).collect(),
-            is_wrong: false,
-        };
-        let guesses = causes.iter().map(guess).collect();
-        // Select the cause only temporarily, so that the finder does not reveal the answer.
-        let selected = self.dialogs.finder.cause.replace(nth);
-        let effects = self.open_run_for_selected_cause();
-        self.dialogs.finder.cause = selected;
-        if let Some(bug) = &mut self.demo.shown_bug {
-            bug.guesses = guesses;
-        }
-        effects
-    }
-
-    /// Chooses the store that a demo targets: the leader or a running follower, depending on
-    /// `target`. Prefers the selected store if it is a suitable follower.
-    ///
-    /// # Errors
-    ///
-    /// Fails if there is no leader or no suitable follower.
-    pub fn resolve_target_store(&self, target: Target) -> Result<StoreId, DisabledReason> {
-        let leader = self.cluster().region_leader()?;
-        if target == Target::Leader {
-            return Ok(leader);
-        }
-        let is_follower = |store: &StoreId| {
-            let is_running =
-                self.cluster().store(*store).is_some_and(|store| is_alive(&store.status));
-            *store != leader && is_running
-        };
-        let voting = self.cluster().voting_stores();
-        let selected =
-            self.stage.selected.filter(|store| voting.contains(store) && is_follower(store));
-        let other = || voting.iter().copied().find(is_follower);
-        selected.or_else(other).ok_or(DisabledReason::NoPeer)
-    }
-
-    fn start_selected_demo(&mut self, real_ms: f64) -> Vec<Effect> {
-        let cause = self.dialogs.finder.expanded_cause();
-        let demo = cause.and_then(|cause| Some((cause.title.clone(), cause.demo.clone()?)));
-        demo.map_or_else(Vec::new, |demo| self.start_demo(demo, real_ms))
-    }
-
-    /// Retries a demo that was deferred until a leader exists, unless the user has closed the
-    /// finder.
-    pub(crate) fn retry_deferred_demo(&mut self, real_ms: f64) -> Vec<Effect> {
-        let waiting = self.dialogs.finder.waiting.take();
-        let waiting = waiting.filter(|_| self.overlay == Some(Overlay::Finder));
-        waiting.map_or_else(Vec::new, |demo| self.start_demo(demo, real_ms))
-    }
-
-    fn start_demo(&mut self, (title, demo): (String, Demo), real_ms: f64) -> Vec<Effect> {
-        // A recording cannot be changed, so inject the bug into the live cluster.
-        let mut effects = self.go_live();
-        // Elections and steps make no progress while virtual time is paused.
-        if !self.session.is_running() {
-            effects.extend(self.session.run(Run::Play));
-        }
-        let Ok(store) = self.resolve_target_store(demo.target) else {
-            self.dialogs.finder.waiting = Some((title, demo));
-            return effects;
-        };
-        effects.extend(self.remove_bug(real_ms));
-        let stores = if demo.is_everywhere { self.cluster().stores() } else { vec![store] };
-        let rules = stores.iter().map(|store| rule_msg(*store, Some(&demo.bug)));
-        let select = Msg::Store(StoreMsg::Select(Some(store)));
-        effects.extend(self.dispatch_all(std::iter::once(select).chain(rules).collect(), real_ms));
-        self.overlay = None;
-        self.dialogs.finder.guide =
-            Some(Guide { title, demo, store, stores, done: 0, written: 0, leaving: None });
-        effects
-    }
-
-    fn remove_bug(&mut self, real_ms: f64) -> Vec<Effect> {
-        let Some(guide) = self.dialogs.finder.guide.take() else {
-            return Vec::new();
-        };
-        let rules = guide.stores.iter().map(|store| rule_msg(*store, None));
-        self.dispatch_all(rules.collect(), real_ms)
-    }
-
-    fn run_demo_step(&mut self, nth: usize, real_ms: f64) -> Vec<Effect> {
-        let Some(all) = self.demo_step_msgs(nth).and_then(Result::ok) else {
-            return Vec::new();
-        };
-        let leader = self.cluster().leader().map(|leader| leader.id);
-        if let Some(guide) = &mut self.dialogs.finder.guide {
-            guide.done = guide.done.max(nth + 1);
-            guide.written += KEYS_PER_ISOLATED_STEP;
-            let isolates_leader = guide.demo.steps[nth] == Step::RemoveAndIsolateLeader;
-            guide.leaving = leader.filter(|_| isolates_leader);
-        }
-        self.dispatch_all(all, real_ms)
-    }
-
-    /// Isolates a leader as soon as its peer is removed, while its last message is still in flight.
-    pub(crate) fn isolate_removed_leader(&mut self, real_ms: f64) -> Vec<Effect> {
-        let leaving = self.dialogs.finder.guide.as_ref().and_then(|guide| guide.leaving);
-        let is_gone =
-            |store: &StoreId| self.cluster().store(*store).is_none_or(|it| it.peer.is_none());
-        let Some(store) = leaving.filter(is_gone) else {
-            return Vec::new();
-        };
-        if let Some(guide) = &mut self.dialogs.finder.guide {
-            guide.leaving = None;
-        }
-        self.dispatch_all(
-            vec![Msg::Network(NetworkMsg::Isolate(store)), Msg::Time(TimeMsg::Speed(NORMAL_SPEED))],
-            real_ms,
-        )
-    }
-
-    /// Builds the messages that make `store` start an election. Its vote requests reach only the
-    /// leader, and the leader's replies are delayed.
-    fn build_delayed_vote_msgs(
-        &self,
-        store: StoreId,
-        leader: StoreId,
-    ) -> Result<Vec<Msg>, DisabledReason> {
-        if store == leader {
-            return Err(DisabledReason::IsLeader);
-        }
-        let campaign = self.availability(commands::CAMPAIGN.on(store))?;
-        let clogged =
-            LinkPlan { clogged: true, ..LinkPlan::from_settings(&self.cluster().settings()) };
-        let (from, to, plan) = (leader, store, Some(clogged));
-        let others = self.cluster().stores().into_iter();
-        let others = others.filter(|other| ![store, leader].contains(other));
-        let ways = others.flat_map(|other| [(store, other), (other, store)]);
-        let ways = ways.collect();
-        Ok(vec![
-            Msg::Act(Action::Link { from, to, plan }),
-            Msg::Act(Action::Block { ways }),
-            campaign,
-        ])
-    }
-
-    /// Builds one admin request per store in `stores`, addressed directly to the leader. This
-    /// bypasses the scheduler, which would run the requests one at a time.
-    fn build_leader_admin_msgs(
-        &self,
-        stores: impl IntoIterator<Item = StoreId>,
-        command: impl Fn(PeerMeta) -> AdminCommand,
-    ) -> Result<Vec<Msg>, DisabledReason> {
-        let (leader, region) = (self.cluster().region_leader()?, self.cluster().shown_region()?);
-        let to_msg = |on: StoreId| {
-            let command = command(region.peer_on(on).ok_or(DisabledReason::NoPeer)?);
-            Ok(Msg::Act(commands::admin_action(leader, region.id, command)))
-        };
-        stores.into_iter().map(to_msg).collect()
-    }
-
-    fn dispatch_all(&mut self, all: Vec<Msg>, real_ms: f64) -> Vec<Effect> {
-        let mut effects = Vec::new();
-        for msg in all {
-            effects.extend(self.update(Event::Msg(msg), real_ms));
-        }
-        effects
-    }
-
-    /// The messages that perform the demo step at index `nth`, or the reason why that step is
-    /// disabled. Returns `None` if there is no such step.
-    #[must_use]
-    pub fn demo_step_msgs(&self, nth: usize) -> Option<Result<Vec<Msg>, DisabledReason>> {
-        let guide = self.dialogs.finder.guide.as_ref()?;
-        let (store, step) = (guide.store, *guide.demo.steps.get(nth)?);
-        let leader = || self.cluster().region_leader();
-        let single = |command: commands::Command| self.availability(command).map(|msg| vec![msg]);
-        Some(match step {
-            Step::Crash => single(commands::CRASH.on(store)),
-            Step::Restart => single(commands::START.on(store)),
-            Step::CrashLeader => leader().and_then(|leader| single(commands::CRASH.on(leader))),
-            Step::Isolate => single(commands::ISOLATE.on(store)),
-            Step::Heal => single(commands::HEAL.command()),
-            Step::Write => Ok(build_put_msgs(KEYS_PER_STEP, guide.written, None)),
-            Step::WriteHere => {
-                Ok(build_put_msgs(KEYS_PER_ISOLATED_STEP, guide.written, Some(store)))
-            }
-            Step::ReadHere => Ok(vec![build_get_msg(store)]),
-            Step::Compact => single(commands::COMPACT.command()),
-            Step::Lead => self.build_leader_admin_msgs([store], |peer| {
-                AdminCommand::TransferLeader { to: peer.id }
-            }),
-            Step::Campaign => single(commands::CAMPAIGN.on(store)),
-            Step::HoldVote => {
-                leader().and_then(|leader| self.build_delayed_vote_msgs(store, leader))
-            }
-            Step::Remove => single(commands::REMOVE_PEER.on(store)),
-            Step::RemoveLeader => {
-                leader().and_then(|leader| single(commands::REMOVE_PEER.on(leader)))
-            }
-            Step::RemoveTwo => leader().and_then(|leader| {
-                let mut followers = self.cluster().voting_stores();
-                followers.retain(|store| *store != leader);
-                self.build_leader_admin_msgs(followers, remove_peer_command)
-            }),
-            Step::RemoveAndIsolateLeader => leader().and_then(|leader| {
-                let mut all = vec![Msg::Time(TimeMsg::Speed(SLOW_SPEED))];
-                all.extend(self.build_leader_admin_msgs([leader], remove_peer_command)?);
-                Ok(all)
-            }),
-            Step::Add => single(commands::ADD_PEER.on(store)),
-            Step::Split => self.split_action("").map(|action| vec![Msg::Act(action)]),
-            Step::FillDisk => Ok(vec![Msg::Act(Action::FillDisk { store, full: true })]),
-            Step::FreeDisk => Ok(vec![Msg::Act(Action::FillDisk { store, full: false })]),
+    /// Sends the current text and filters to the symptom finder's worker.
+    pub(crate) fn query(&mut self, lang: Lang) -> Effect {
+        self.query_number += 1;
+        Effect::Finder(Question {
+            number: self.query_number,
+            lang,
+            text: self.text.clone(),
+            course: self.course,
+            test: self.test.clone(),
         })
     }
-}
 
-/// Builds the message that injects `bug` into `store`, or removes the injected bug for `None`.
-fn rule_msg(store: StoreId, bug: Option<&str>) -> Msg {
-    let name = bug.map(str::to_owned);
-    Msg::Act(Action::Rule { store, name })
-}
-
-fn remove_peer_command(peer: PeerMeta) -> AdminCommand {
-    AdminCommand::Step(OperatorStep::RemovePeer { peer })
-}
-
-fn nth_key(nth: u64) -> Bytes {
-    Bytes::from(format!("k{}", nth + 1))
-}
-
-/// Builds `count` put requests. Every call uses the same keys with new values, so that stale values
-/// are recognizable.
-fn build_put_msgs(count: u64, written: u64, via: Option<StoreId>) -> Vec<Msg> {
-    let put = |nth| Command::Put {
-        cf: ColumnFamily::Default,
-        key: nth_key(nth),
-        value: Bytes::from(format!("v{}", written + nth + 1)),
-    };
-    let submit = |command| Msg::Act(Action::Submit { command, via });
-    (0..count).map(put).map(submit).collect()
-}
-
-fn build_get_msg(store: StoreId) -> Msg {
-    let command = Command::Get { cf: ColumnFamily::Default, key: nth_key(0) };
-    let via = Some(store);
-    Msg::Act(Action::Submit { command, via })
-}
-
-#[cfg(test)]
-mod tests {
-    use i18n::Lang;
-    use protocol::{FromConductor, ReplayResult, ToConductor};
-    use symptoms::Library;
-    use types::raft::Role;
-
-    use super::*;
-    use crate::{
-        commands::tests::actions,
-        features::{playback::PastMsg, settings::appearance::Theme},
-        fixtures::frame,
-        session::{Phase, setup::Setup},
-    };
-
-    fn page_with_open_cluster() -> Model {
-        let mut state = Model::new(Setup::default(), Theme::Auto, Lang::En);
-        state.session.phase = Phase::Open;
-        state.session.frame = Some(frame(1_000).into());
-        state
-    }
-
-    fn dispatch(state: &mut Model, msg: Msg) -> Vec<Effect> {
-        state.update(Event::Msg(msg), 0.0)
-    }
-
-    /// Dispatches `msg` and responds to the resulting query as the worker would.
-    fn dispatch_and_answer_query(state: &mut Model, msg: Msg) {
-        let effects = dispatch(state, msg);
-        let [Effect::Finder(question)] = &effects[..] else {
-            panic!("{effects:?}");
-        };
-        let answer = Library::read().expect("valid data").answer(question);
-        state.update(Event::Finder(Ok(answer)), 0.0);
-    }
-
-    fn search(state: &mut Model, text: &str) {
-        dispatch_and_answer_query(state, Msg::Finder(FinderMsg::Query(text.to_owned())));
-    }
-
-    fn expand_cause(state: &mut Model, text: &str, id: &str) {
-        search(state, text);
-        let causes = &state.dialogs.finder.expanded_symptom().expect("a match").causes;
-        let nth = causes.iter().position(|cause| cause.id == id);
-        dispatch(state, Msg::Finder(FinderMsg::Cause(nth)));
-    }
-
-    #[test]
-    fn only_exact_matches_expand_and_no_cause_is_preselected() {
-        let mut state = page_with_open_cluster();
-        search(&mut state, "request timeout");
-        assert_eq!(state.dialogs.finder.expanded_symptom(), None);
-        search(&mut state, "panic: request timeout");
-        assert!(state.dialogs.finder.expanded_symptom().is_some());
-        assert_eq!(state.dialogs.finder.expanded_cause(), None);
-    }
-
-    #[test]
-    fn ruled_out_causes_persist_until_symptom_changes() {
-        let mut state = page_with_open_cluster();
-        expand_cause(&mut state, "panic: request timeout", "last-two");
-        let id = "slow-machine".to_owned();
-        dispatch(&mut state, Msg::Finder(FinderMsg::RuleOut(id.clone(), true)));
-        dispatch_and_answer_query(&mut state, Msg::Open(Overlay::Finder));
-        assert_eq!(state.dialogs.finder.ruled_out, [id]);
-        assert!(state.dialogs.finder.expanded_cause().is_some_and(|cause| cause.id == "last-two"));
-        search(&mut state, "find no region");
-        assert!(state.dialogs.finder.ruled_out.is_empty() && state.dialogs.finder.cause.is_none());
-    }
-
-    #[test]
-    fn browsing_keeps_course_detected_from_query() {
-        let mut state = page_with_open_cluster();
-        search(&mut state, "one(101) failed to reach agreement");
-        dispatch_and_answer_query(&mut state, Msg::Finder(FinderMsg::Browse));
-        assert_eq!(state.dialogs.finder.shown_course(), Some(Course::Mit));
-        assert_eq!(state.dialogs.finder.expanded_symptom(), None);
-    }
-
-    #[test]
-    fn stale_answer_is_ignored() {
-        let mut state = page_with_open_cluster();
-        search(&mut state, "request timeout");
-        let old = state.dialogs.finder.answer.as_deref().cloned().expect("answer should be set");
-        dispatch(&mut state, Msg::Finder(FinderMsg::Query("something else".to_owned())));
-        state.update(Event::Finder(Ok(old)), 0.0);
-        assert!(state.dialogs.finder.is_query_pending());
-    }
-
-    #[test]
-    fn demo_injects_and_removes_bug() {
-        let mut state = page_with_open_cluster();
-        dispatch(&mut state, Msg::Open(Overlay::Finder));
-        expand_cause(&mut state, "lastIndex 9 < appliedIndex 26", "snapshot-keeps-log");
-        let bug = Some("snapshot_keeps_stale_log".to_owned());
-        let shown = actions(&dispatch(&mut state, Msg::Finder(FinderMsg::Show)));
-        let store = StoreId::new(1);
-        assert!(shown.contains(&Action::Rule { store, name: bug }));
-        assert_eq!(state.overlay, None);
-        assert_eq!(state.stage.selected, Some(store));
-
-        let cut = actions(&dispatch(&mut state, Msg::Finder(FinderMsg::RunStep(0))));
-        assert!(matches!(cut[..], [Action::Partition { .. }]), "{cut:?}");
-        assert_eq!(state.dialogs.finder.guide.as_ref().map(|guide| guide.done), Some(1));
-
-        let ended = actions(&dispatch(&mut state, Msg::Finder(FinderMsg::Remove)));
-        assert_eq!(ended, [Action::Rule { store, name: None }]);
-        assert_eq!(state.dialogs.finder.guide, None);
-    }
-
-    #[test]
-    fn demo_waits_for_first_leader() {
-        let mut state = page_with_open_cluster();
-        let mut early = frame(1_000);
-        early.stores[0].role = Role::Follower;
-        state.session.frame = Some(early.into());
-        dispatch(&mut state, Msg::Open(Overlay::Finder));
-        expand_cause(&mut state, "lastIndex 9 < appliedIndex 26", "snapshot-keeps-log");
-        let shown = dispatch(&mut state, Msg::Finder(FinderMsg::Show));
-        assert_eq!(actions(&shown), []);
-        let frame = FromConductor::Frame(Box::new(frame(2_000)));
-        let shown = state.update(Event::Conductor(Box::new(frame)), 0.0);
-        assert!(matches!(actions(&shown)[..], [Action::Rule { .. }]));
-        assert!(state.dialogs.finder.guide.is_some() && state.overlay.is_none());
-    }
-
-    #[test]
-    fn bug_can_be_injected_after_watching_run() {
-        let mut state = page_with_open_cluster();
-        expand_cause(&mut state, "lastIndex 9 < appliedIndex 26", "snapshot-keeps-log");
-        let effects = dispatch(&mut state, Msg::Finder(FinderMsg::Watch));
-        let watched = effects.iter().find_map(|effect| match effect {
-            Effect::Send(message) => match **message {
-                ToConductor::Watch { id, .. } => Some(id),
-                _ => None,
-            },
-            _ => None,
-        });
-        let result = Ok(ReplayResult {
-            frames: vec![frame(1_000), frame(901_000)],
-            ..ReplayResult::default()
-        });
-        let id = watched.expect("a run is opened");
-        let reply = FromConductor::Replay { id, result };
-        state.update(Event::Conductor(Box::new(reply)), 0.0);
-        assert!(state.session.shows_recording());
-        let done = actions(&dispatch(&mut state, Msg::Finder(FinderMsg::Show)));
-        assert!(matches!(done[..], [Action::Rule { .. }]), "{done:?}");
-        assert!(!state.session.shows_recording());
-    }
-
-    #[test]
-    fn quiz_hides_bug_until_guessed() {
-        let mut state = page_with_open_cluster();
-        search(&mut state, "find no region");
-        dispatch(&mut state, Msg::Finder(FinderMsg::Guess));
-        assert_eq!(state.dialogs.finder.cause, None, "the finder does not show the answer");
-        let bug = state.demo.shown_bug.clone().expect("a run was opened");
-        let is_right = |guess: &Guess| guess.title == bug.title;
-        let right = bug.guesses.iter().position(is_right).expect("correct guess is offered");
-        for nth in (0..bug.guesses.len()).filter(|nth| *nth != right).chain([right]) {
-            let shown = state.demo.shown_bug.as_ref();
-            assert!(shown.is_some_and(|bug| !bug.is_guessed && !bug.guesses.is_empty()));
-            assert!(!bug.guesses[nth].effect.is_empty());
-            dispatch(&mut state, Msg::Past(PastMsg::Guess(nth)));
+    /// Handles the worker's response, or its failure to start.
+    pub(crate) fn on_response(&mut self, answer: Result<Answer, String>) {
+        match answer {
+            Ok(answer) if answer.number == self.query_number => self.set_answer(answer),
+            // Ignore a stale response: the user has changed the query text since it was sent.
+            Ok(_) => {}
+            Err(reason) => self.failure = Some(reason),
         }
-        assert!(state.demo.shown_bug.is_some_and(|bug| bug.is_guessed));
     }
 
-    #[test]
-    fn hold_vote_step_delays_leader_reply() {
-        let mut state = page_with_open_cluster();
-        expand_cause(&mut state, "term 3 has 2 (>1) leaders", "late-vote-counted");
-        dispatch(&mut state, Msg::Finder(FinderMsg::Show));
-        let store = state.dialogs.finder.guide.as_ref().map(|guide| guide.store);
-        let leader = state.cluster().leader().map(|leader| leader.id);
-        let done = actions(&dispatch(&mut state, Msg::Finder(FinderMsg::RunStep(0))));
-        let [Action::Link { from, to, plan }, Action::Block { ways }, Action::Admin { .. }] =
-            &done[..]
-        else {
-            panic!("{done:?}");
-        };
-        assert_eq!((Some(*from), Some(*to)), (leader, store));
-        assert!(plan.is_some_and(|plan| plan.clogged));
-        assert!(!ways.contains(&(*to, *from)), "leader must receive the request");
-        assert!(ways.iter().all(|(a, b)| a == to || b == to));
+    fn filter_catalog(
+        &mut self,
+        course: Option<Course>,
+        test: Option<String>,
+        lang: Lang,
+    ) -> Vec<Intent> {
+        self.course = course;
+        self.test = test;
+        vec![Intent::Effect(self.query(lang))]
     }
 
-    #[test]
-    fn disabled_step_has_reason() {
-        let mut state = page_with_open_cluster();
-        search(&mut state, "heartbeat_commit_not_clamped");
-        dispatch(&mut state, Msg::Finder(FinderMsg::Show));
-        let guide = state.dialogs.finder.guide.clone().expect("a bug is shown");
-        let heal = guide.demo.steps.iter().position(|step| *step == Step::Heal);
-        let heal = heal.expect("demo has a heal step");
-        assert_eq!(state.demo_step_msgs(heal), Some(Err(DisabledReason::NoPartition)));
-        assert_eq!(dispatch(&mut state, Msg::Finder(FinderMsg::RunStep(heal))), []);
+    /// The bug of a random cause of the expanded symptom, with all causes as possible answers.
+    fn quiz(&self, random: usize) -> Option<ShownBug> {
+        let causes = self.demonstrable_causes();
+        let (_, answer) = causes.get(random.checked_rem(causes.len())?)?;
+        let demo = answer.demo.clone()?;
+        let guesses = causes
+            .iter()
+            .map(|(_, cause)| Guess {
+                title: cause.title.clone(),
+                effect: cause.demo.as_ref().map(|demo| demo.effect.clone()).unwrap_or_default(),
+                is_wrong: false,
+            })
+            .collect();
+        Some(ShownBug {
+            title: answer.title.clone(),
+            effect: demo.effect.clone(),
+            demo: Box::new(demo),
+            has_bug: true,
+            guesses,
+            is_guessed: false,
+            is_linked: false,
+        })
     }
 }

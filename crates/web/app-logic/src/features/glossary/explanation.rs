@@ -5,6 +5,7 @@ use types::{id::StoreId, raft::Term};
 use super::{CommitStatus, EntryExplanation, Topic};
 use crate::{
     Model,
+    features::glossary::explain_entry,
     text::{Locale, Message},
 };
 
@@ -25,7 +26,7 @@ impl Explanation {
         match topic {
             Topic::Term(key) => Self::of_term(locale, key),
             Topic::Entry(store, index) => {
-                let entry = model.explain_entry(*store, *index)?;
+                let entry = explain_entry(model.cluster(), *store, *index)?;
                 Some(Self {
                     text: describe_entry(model, locale, &entry),
                     source: Some(paper_section(entry.status).to_owned()),

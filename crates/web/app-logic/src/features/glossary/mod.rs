@@ -8,13 +8,13 @@ use types::{
     raft::{EntryBrief, LogIndex, LogPosition, Term},
 };
 
-pub(crate) use self::explanation::terms;
-pub use self::explanation::{Explanation, describe_entry};
 use crate::{
-    Model,
-    cluster::is_majority,
+    cluster::{Cluster, is_majority},
     features::logs::log::{Slot, slot},
 };
+
+pub(crate) use self::explanation::terms;
+pub use self::explanation::{Explanation, describe_entry};
 
 /// The subject of an explanation.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -58,61 +58,66 @@ pub struct EntryExplanation {
     pub status: CommitStatus,
 }
 
-impl Model {
-    /// Whether the entry that replaced `entry` on `store` is committed, or `None` if it was not
-    /// replaced.
-    #[must_use]
-    pub fn is_replacement_committed(&self, store: StoreId, entry: LogPosition) -> Option<bool> {
-        let current = self.explain_entry(store, entry.index)?;
-        let is_committed =
-            matches!(current.status, CommitStatus::Committed | CommitStatus::CommittedElsewhere);
-        (current.entry.term != entry.term).then_some(is_committed)
-    }
+/// Whether the entry that replaced `entry` on `store` is committed, or `None` if it was not
+/// replaced.
+#[must_use]
+pub fn is_replacement_committed(
+    cluster: Cluster<'_>,
+    store: StoreId,
+    entry: LogPosition,
+) -> Option<bool> {
+    let current = explain_entry(cluster, store, entry.index)?;
+    let is_committed =
+        matches!(current.status, CommitStatus::Committed | CommitStatus::CommittedElsewhere);
+    (current.entry.term != entry.term).then_some(is_committed)
+}
 
-    /// Explains the entry at `index` in the log of `store`. Returns `None` if it is not in the
-    /// frame.
-    #[must_use]
-    pub fn explain_entry(&self, store: StoreId, index: LogIndex) -> Option<EntryExplanation> {
-        let store = self.cluster().store(store)?;
-        let Slot::Entry(entry) = slot(store, index) else {
-            return None;
-        };
-        let is_committed = index <= self.cluster().committed_prefix_end(store);
-        let holds = |voter: &StoreFrame| match slot(voter, index) {
-            Slot::Entry(other) => other.term == entry.term && index <= voter.durable,
-            Slot::Compacted => is_committed,
-            Slot::Missing => false,
-        };
-        let count_holders = |voters: &[StoreId]| {
-            let voters = voters.iter().filter_map(|voter| self.cluster().store(*voter));
-            voters.filter(|voter| holds(voter)).count()
-        };
-        let holders = count_holders(&self.cluster().voting_stores());
-        let joint = self.cluster().joint();
-        let joint =
-            joint.map(|joint| [&joint.old, &joint.new].map(|set| (count_holders(set), set.len())));
-        let has_quorum = match joint {
-            Some(sets) => sets.iter().all(|(count, total)| is_majority(*count, *total)),
-            None => holders >= self.cluster().quorum(),
-        };
-        let status = match self.cluster().leader() {
-            _ if index <= store.commit => CommitStatus::Committed,
-            _ if is_committed => CommitStatus::CommittedElsewhere,
-            None => CommitStatus::NoLeader,
-            Some(leader) if !may_contain_entry(leader, &entry) => {
-                CommitStatus::Contradicted(leader.id, leader.term)
-            }
-            Some(leader) if entry.term < leader.term && !has_quorum => {
-                CommitStatus::EarlierTermNoQuorum(leader.id, leader.term)
-            }
-            Some(leader) if entry.term < leader.term => {
-                CommitStatus::EarlierTerm(leader.id, leader.term)
-            }
-            Some(_) if !has_quorum => CommitStatus::AwaitingDisks,
-            Some(leader) => CommitStatus::AwaitingReplies(leader.id),
-        };
-        Some(EntryExplanation { entry, holders, joint, status })
-    }
+/// Explains the entry at `index` in the log of `store`. Returns `None` if it is not in the
+/// frame.
+#[must_use]
+pub fn explain_entry(
+    cluster: Cluster<'_>,
+    store: StoreId,
+    index: LogIndex,
+) -> Option<EntryExplanation> {
+    let store = cluster.store(store)?;
+    let Slot::Entry(entry) = slot(store, index) else {
+        return None;
+    };
+    let is_committed = index <= cluster.committed_prefix_end(store);
+    let holds = |voter: &StoreFrame| match slot(voter, index) {
+        Slot::Entry(other) => other.term == entry.term && index <= voter.durable,
+        Slot::Compacted => is_committed,
+        Slot::Missing => false,
+    };
+    let count_holders = |voters: &[StoreId]| {
+        voters.iter().filter_map(|voter| cluster.store(*voter)).filter(|voter| holds(voter)).count()
+    };
+    let holders = count_holders(&cluster.voting_stores());
+    let joint = cluster
+        .joint()
+        .map(|joint| [&joint.old, &joint.new].map(|set| (count_holders(set), set.len())));
+    let has_quorum = match joint {
+        Some(sets) => sets.iter().all(|(count, total)| is_majority(*count, *total)),
+        None => holders >= cluster.quorum(),
+    };
+    let status = match cluster.leader() {
+        _ if index <= store.commit => CommitStatus::Committed,
+        _ if is_committed => CommitStatus::CommittedElsewhere,
+        None => CommitStatus::NoLeader,
+        Some(leader) if !may_contain_entry(leader, &entry) => {
+            CommitStatus::Contradicted(leader.id, leader.term)
+        }
+        Some(leader) if entry.term < leader.term && !has_quorum => {
+            CommitStatus::EarlierTermNoQuorum(leader.id, leader.term)
+        }
+        Some(leader) if entry.term < leader.term => {
+            CommitStatus::EarlierTerm(leader.id, leader.term)
+        }
+        Some(_) if !has_quorum => CommitStatus::AwaitingDisks,
+        Some(leader) => CommitStatus::AwaitingReplies(leader.id),
+    };
+    Some(EntryExplanation { entry, holders, joint, status })
 }
 
 /// Whether the store's log may contain `entry`. A frame includes only the newest entries, so older

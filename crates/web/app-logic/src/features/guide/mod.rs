@@ -61,10 +61,10 @@ impl Step {
 
     fn action(self, model: &Model) -> Result<Msg, DisabledReason> {
         match self {
-            Self::Write => model.availability(WRITE.command()),
-            Self::Crash => model.availability(CRASH.on(model.cluster().region_leader()?)),
+            Self::Write => WRITE.command().availability(model),
+            Self::Crash => CRASH.on(model.cluster().region_leader()?).availability(model),
             Self::Partition => {
-                model.availability(PARTITION.command())?;
+                PARTITION.command().availability(model)?;
                 Ok(Msg::Act(cut_off_leader(model)?))
             }
         }

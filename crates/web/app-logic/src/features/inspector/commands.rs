@@ -62,7 +62,7 @@ impl StoreCommandGroups {
             },
         ];
         for group in &mut groups {
-            group.commands.retain(|command| model.is_applicable(*command));
+            group.commands.retain(|command| command.is_applicable(model));
         }
         Some(Self { store, groups })
     }

@@ -13,6 +13,7 @@ use super::{Field, FieldGroup, field::mark_changes, selected_peer, selected_stor
 use crate::{
     Model,
     cluster::{is_alive, store_state},
+    features::inspector::changes::peer_before_action,
     text::{
         Arg, Message,
         format::{format_range, format_seconds, join_stores},
@@ -27,7 +28,7 @@ pub fn raft_details(model: &Model) -> Vec<FieldGroup> {
         return Vec::new();
     };
     let mut groups = peer_groups(model, store, peer);
-    if let Some((old_store, old_peer)) = model.peer_before_action(store, peer) {
+    if let Some((old_store, old_peer)) = peer_before_action(model, store, peer) {
         for (group, old) in groups.iter_mut().zip(peer_groups(model, old_store, &old_peer)) {
             mark_changes(&mut group.fields, &old.fields);
         }

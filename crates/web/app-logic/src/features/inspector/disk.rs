@@ -16,6 +16,7 @@ use super::{
 use crate::{
     Model,
     cluster::is_alive,
+    features::inspector::changes::rows_before_action,
     text::{
         Arg, Message,
         format::{abbreviated_hex, hex, truncate},
@@ -107,7 +108,7 @@ impl DiskView {
         let store = selected_store(model)?;
         let disk = model.inspector.rows.as_ref().filter(|disk| disk.store == store.id)?;
         let region = model.cluster().region()?.id;
-        let before = model.rows_before_action(store);
+        let before = rows_before_action(model, store);
         Some(Self {
             region,
             fields: disk_fields(store, disk),

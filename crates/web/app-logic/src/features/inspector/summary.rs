@@ -11,6 +11,7 @@ use super::{Field, field::mark_changes, selected_store};
 use crate::{
     Model,
     cluster::{is_alive, store_state},
+    features::inspector::changes::store_before_action,
     text::{Message, variants},
 };
 
@@ -128,7 +129,7 @@ impl StoreSummary {
     pub fn new(model: &Model) -> Option<Self> {
         let store = selected_store(model).filter(|store| store.peer.is_some())?;
         let mut fields = summary_fields(store);
-        if let Some(before) = model.store_before_action(store) {
+        if let Some(before) = store_before_action(model, store) {
             mark_changes(&mut fields, &summary_fields(before));
         }
         let peers = match store.role {

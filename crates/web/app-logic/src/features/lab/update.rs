@@ -16,11 +16,19 @@ use crate::{
     Effect, Model, Msg, Overlay,
     features::{
         client::{ClientForm, CommandKind, Field},
-        finder::FinderMsg,
-        lab::BUILD_COMMAND,
+        finder::DemoMsg,
+        lab::{
+            BUILD_COMMAND, Lab,
+            run::update::{
+                on_lab_run_response, open_lab_run, play_key_moments, seek_lab_run, send_command,
+            },
+        },
+        settings::AppearanceMsg,
+        stage::Stage,
+        why::WhyMsg,
     },
-    model::page::PageMsg,
-    session::notices::PageNotice,
+    model::{actions::act, runs::close_external_run},
+    session::{Session, notices::PageNotice},
 };
 
 /// Maximum number of keys that a scan from the TinyKV client form returns.
@@ -73,199 +81,76 @@ pub(crate) fn requires_cluster_view(msg: &Msg) -> bool {
                 | Overlay::ClusterMenu
                 | Overlay::UntilMenu
         ),
-        Msg::Page(msg) => *msg == PageMsg::Details(true),
-        Msg::Finder(msg) => *msg == FinderMsg::Show,
+        Msg::Appearance(msg) => *msg == AppearanceMsg::Details(true),
+        Msg::Demo(msg) => *msg == DemoMsg::Start,
         // These messages only dispatch other messages, or open and close dialogs.
         Msg::Run(_)
         | Msg::RunOnSelected(_)
         | Msg::Confirm(_)
         | Msg::Close
         | Msg::Search(_)
-        | Msg::Why(_)
+        | Msg::DismissNotice(_)
+        | Msg::Finder(_)
+        | Msg::Why(WhyMsg::Close)
         | Msg::Lab(_) => false,
         _ => true,
     }
 }
 
-impl Model {
-    pub(crate) fn update_lab(&mut self, msg: LabMsg, real_ms: f64) -> Vec<Effect> {
-        match msg {
-            LabMsg::Open(_) if self.session.setup.embed => {}
-            LabMsg::Open(Some(files)) => return self.open_lab_file(files),
-            LabMsg::Open(None) => return self.open_lab_page(None),
-            LabMsg::Leave => return self.leave_lab_page(),
-            LabMsg::Command(command) => {
-                let mut effects = vec![Effect::Lab(ToLab::Command(command))];
-                if command == Command::Back {
-                    effects.extend(self.start_lab_timer());
-                }
-                return effects;
-            }
-            LabMsg::Seek(us, server) => {
-                let at = VirtualTime::try_from(us).unwrap_or_default();
-                return self.seek_lab_run(at, server.map(|server| StoreId::new(server.into())));
-            }
-            LabMsg::Play => return self.play_key_moments(real_ms),
-            LabMsg::CopyCommand => {
-                self.lab.has_copied = true;
-                return vec![Effect::Copy(BUILD_COMMAND.to_owned())];
-            }
-            LabMsg::SaveOutput(on) => self.lab.saves_output = on,
-            LabMsg::TypeCommand(text) => {
-                if let Some(run) = &mut self.session.external {
-                    run.command = text;
-                }
-            }
-            LabMsg::SendCommand => return self.send_command(),
-            LabMsg::Edit(field, text) => self.lab.form.edit(field, text),
-            LabMsg::Submit(kind) if self.session.can_act_on_external_run() => {
-                return self.act(self.lab.form.action(kind));
-            }
-            LabMsg::Submit(_) => {}
-        }
-        Vec::new()
-    }
-
-    /// The first request to the lab worker when the URL opens *Run your own Raft* directly.
-    pub(crate) const fn first_lab_request(&self) -> Effect {
-        Effect::Lab(match self.session.setup.lab_lesson {
-            true => ToLab::Command(Command::Lesson),
-            false => ToLab::Visible(true),
-        })
-    }
-
-    pub(crate) fn on_lab_replies(
-        &mut self,
-        replies: Result<Vec<FromLab>, String>,
-        real_ms: f64,
-    ) -> Vec<Effect> {
-        let replies = match replies {
-            Ok(replies) => replies,
-            Err(reason) => return self.on_lab_failure(reason),
-        };
-        self.lab.reply_count = self.lab.reply_count.wrapping_add(1);
-        let mut effects = Vec::new();
-        for reply in replies {
-            match reply {
-                FromLab::View(view) => self.on_lab_view(Rc::from(view)),
-                FromLab::Watch(watch, result) => {
-                    (self.lab.run_number, self.lab.is_staged) = (watch.run, true);
-                    self.lab.selected = watch.server;
-                    self.lab.form = ClientForm::default();
-                    self.lab.form.limit = SCAN_LIMIT.to_string();
-                    effects.extend(self.open_lab_run(watch, *result, real_ms));
-                }
-                FromLab::Conductor(answer) => {
-                    effects.extend(self.on_lab_run_response(*answer, real_ms));
-                }
-                FromLab::Close => {
-                    self.lab.is_staged = false;
-                    effects.extend(self.close_lab_run());
-                }
-                FromLab::Save { name, bytes } => effects.push(Effect::Save { name, bytes }),
-                FromLab::Remember(choices) => effects.push(Effect::StoreLabChoices(choices)),
-            }
-        }
-        effects
-    }
-
+impl Lab {
     /// Shows `view`. If the worker has just opened the chosen file as a program, keeps that file.
-    fn on_lab_view(&mut self, view: Rc<View>) {
+    fn on_view(&mut self, view: Rc<View>) {
         let is_opening = |view: &View| matches!(view.file, Some(FileStatus::Opening(_)));
-        if is_opening(&self.lab.view)
+        if is_opening(&self.view)
             && !is_opening(&view)
-            && let Some(file) = self.lab.chosen_file.take()
+            && let Some(file) = self.chosen_file.take()
             && view.file.is_none()
             && matches!(view.page, Page::Tests(_))
         {
-            self.lab.program_file = Some(file);
+            self.program_file = Some(file);
         }
-        self.lab.view = view;
-    }
-
-    /// Handles a crash of the lab worker, or its failure to start.
-    fn on_lab_failure(&mut self, reason: String) -> Vec<Effect> {
-        let advice = Message::new("no-worker-more").with("reason", reason.as_str());
-        let failure = FileStatus::Failed(Message::new("no-worker").into(), advice.into());
-        let has_started = !matches!(self.lab.view.page, Page::Start);
-        if has_started {
-            self.session.notify(PageNotice::NoRecording(ReplayError::Ended { reason }));
-        }
-        // Reopen the program only if a run was open, because a crash that is caused by the program
-        // or its search would repeat forever.
-        self.lab.chosen_file = None;
-        if self.lab.run().is_none() {
-            self.lab.program_file = None;
-        }
-        self.reset_lab((!has_started).then_some(failure))
+        self.view = view;
     }
 
     /// Starts the hang timer when the user tries to leave a run. The user's servers run in the lab
     /// worker, so an infinite loop in their code blocks it. Other requests have no timeout, because
     /// taking over a long test can legitimately be slow.
-    fn start_lab_timer(&self) -> Option<Effect> {
-        let timer = Effect::StartLabTimer(self.lab.reply_count);
-        self.lab.run().map(|_| timer)
-    }
-
-    /// Replaces the lab worker if it has not replied since the timer was started.
-    pub(crate) fn on_lab_timeout(&mut self, reply_count: u32) -> Vec<Effect> {
-        if reply_count != self.lab.reply_count || self.lab.run().is_none() {
-            return Vec::new();
-        }
-        let mut effects = vec![Effect::StopLabWorker];
-        effects.extend(self.reset_lab(None));
-        effects
-    }
-
-    /// Returns to the start page after the worker's state was lost. Sends a new worker the file
-    /// that the user has just chosen, or else the previous program.
-    fn reset_lab(&mut self, file: Option<FileStatus>) -> Vec<Effect> {
-        let lab = &mut self.lab;
-        let (page, had_run) = (Page::Start, lab.run().is_some());
-        (lab.view, lab.is_staged) = (Rc::new(View { file, page }), false);
-        lab.has_restarted = lab.chosen_file.is_none();
-        lab.chosen_file = lab.chosen_file.take().or(lab.program_file.take());
-        let mut effects = self.close_lab_run();
-        // Even without a file, a new worker gets the program from `raftkit.go -watch`.
-        if had_run || self.lab.chosen_file.is_some() {
-            effects.push(Effect::Lab(ToLab::Visible(self.session.setup.lab)));
-        }
-        if let Some(files) = self.lab.chosen_file.clone() {
-            effects.push(Effect::LabFile(files));
-        }
-        effects
+    fn start_timer(&self) -> Option<Effect> {
+        let timer = Effect::StartLabTimer(self.reply_count);
+        self.run().map(|_| timer)
     }
 
     /// Notifies the lab worker if the user has closed its run or selected another server.
-    pub(crate) fn sync_lab_worker(&mut self) -> Option<Effect> {
-        let request = if !self.lab.is_staged {
+    pub(crate) fn sync_lab_worker(&mut self, session: &Session, stage: &Stage) -> Option<Effect> {
+        let request = if !self.is_staged {
             return None;
-        } else if !self.session.shows_external_run() {
-            self.lab.is_staged = false;
+        } else if !session.shows_external_run() {
+            self.is_staged = false;
             StageRequest::Close
-        } else if self.lab.selected != self.stage.selected {
-            self.lab.selected = self.stage.selected;
-            StageRequest::Select(self.stage.selected)
+        } else if self.selected != stage.selected {
+            self.selected = stage.selected;
+            StageRequest::Select(stage.selected)
         } else {
             return None;
         };
-        Some(Effect::Lab(ToLab::Stage(self.lab.run_number, request)))
+        Some(Effect::Lab(ToLab::Stage(self.run_number, request)))
     }
 
     /// Opens the page with the first of `files`, which is a program or a saved run.
-    pub(crate) fn open_lab_file(&mut self, files: Array) -> Vec<Effect> {
-        (self.lab.chosen_file, self.lab.has_restarted) = (Some(files.clone()), false);
-        let mut effects = self.open_lab_page(Some(Effect::LabFile(files)));
-        effects.extend(self.start_lab_timer());
+    pub(crate) fn open_lab_file(&mut self, session: &mut Session, files: Array) -> Vec<Effect> {
+        self.chosen_file = Some(files.clone());
+        self.has_restarted = false;
+        let mut effects = self.open_lab_page(session, Some(Effect::LabFile(files)));
+        effects.extend(self.start_timer());
         effects
     }
 
-    fn open_lab_page(&mut self, open: Option<Effect>) -> Vec<Effect> {
-        self.overlay = None;
-        (self.session.setup.lab, self.session.setup.lab_lesson) = (true, false);
-        let mut effects = self.pause_for_lab();
-        effects.extend(self.session.update_url());
+    fn open_lab_page(&mut self, session: &mut Session, open: Option<Effect>) -> Vec<Effect> {
+        session.overlay = None;
+        session.setup.lab = true;
+        session.setup.lab_lesson = false;
+        let mut effects = self.pause_for_lab(session);
+        effects.extend(session.update_url());
         effects.push(Effect::Lab(ToLab::Visible(true)));
         effects.extend(open);
         effects
@@ -273,36 +158,167 @@ impl Model {
 
     /// Pauses virtual time while *Run your own Raft* is open, to free the CPU for the user's
     /// program.
-    pub(crate) fn pause_for_lab(&mut self) -> Vec<Effect> {
-        if !self.session.setup.lab || !self.session.is_running() {
+    pub(crate) fn pause_for_lab(&mut self, session: &mut Session) -> Vec<Effect> {
+        if !session.setup.lab || !session.is_running() {
             return Vec::new();
         }
-        match &mut self.session.past {
+        match &mut session.past {
             Some(past) if past.is_recording() => {
                 past.played_ms = None;
                 Vec::new()
             }
             _ => {
-                self.lab.resumes_cluster = true;
-                self.session.run(Run::Pause)
+                self.resumes_cluster = true;
+                session.run(Run::Pause)
             }
         }
     }
+}
 
-    /// Leaves *Run your own Raft*, and resumes the cluster if it was running before.
-    pub(crate) fn leave_lab_page(&mut self) -> Vec<Effect> {
-        if !std::mem::take(&mut self.session.setup.lab) {
-            return Vec::new();
+pub(crate) fn update_lab(model: &mut Model, msg: LabMsg, real_ms: f64) -> Vec<Effect> {
+    match msg {
+        LabMsg::Open(_) if model.session.setup.embed => {}
+        LabMsg::Open(Some(files)) => return model.lab.open_lab_file(&mut model.session, files),
+        LabMsg::Open(None) => return model.lab.open_lab_page(&mut model.session, None),
+        LabMsg::Leave => return leave_lab_page(model),
+        LabMsg::Command(command) => {
+            let mut effects = vec![Effect::Lab(ToLab::Command(command))];
+            if command == Command::Back {
+                effects.extend(model.lab.start_timer());
+            }
+            return effects;
         }
-        self.session.setup.lab_lesson = false;
-        let mut effects = self.close_lab_run();
-        effects.push(Effect::Lab(ToLab::Visible(false)));
-        if std::mem::take(&mut self.lab.resumes_cluster) {
-            effects.extend(self.session.run(Run::Play));
+        LabMsg::Seek(us, server) => {
+            let at = VirtualTime::try_from(us).unwrap_or_default();
+            return seek_lab_run(model, at, server.map(|server| StoreId::new(server.into())));
         }
-        effects.extend(self.session.update_url());
-        effects
+        LabMsg::Play => return play_key_moments(model, real_ms),
+        LabMsg::CopyCommand => {
+            model.lab.has_copied = true;
+            return vec![Effect::Copy(BUILD_COMMAND.to_owned())];
+        }
+        LabMsg::SaveOutput(on) => model.lab.saves_output = on,
+        LabMsg::TypeCommand(text) => {
+            if let Some(run) = &mut model.session.external {
+                run.command = text;
+            }
+        }
+        LabMsg::SendCommand => return send_command(model),
+        LabMsg::Edit(field, text) => model.lab.form.edit(field, text),
+        LabMsg::Submit(kind) if model.session.can_act_on_external_run() => {
+            return act(model, model.lab.form.action(kind));
+        }
+        LabMsg::Submit(_) => {}
     }
+    Vec::new()
+}
+
+/// The first request to the lab worker when the URL opens *Run your own Raft* directly.
+pub(crate) const fn first_lab_request(session: &Session) -> Effect {
+    Effect::Lab(if session.setup.lab_lesson {
+        ToLab::Command(Command::Lesson)
+    } else {
+        ToLab::Visible(true)
+    })
+}
+
+pub(crate) fn on_lab_replies(
+    model: &mut Model,
+    replies: Result<Vec<FromLab>, String>,
+    real_ms: f64,
+) -> Vec<Effect> {
+    let replies = match replies {
+        Ok(replies) => replies,
+        Err(reason) => return on_lab_failure(model, reason),
+    };
+    model.lab.reply_count = model.lab.reply_count.wrapping_add(1);
+    let mut effects = Vec::new();
+    for reply in replies {
+        match reply {
+            FromLab::View(view) => model.lab.on_view(Rc::from(view)),
+            FromLab::Watch(watch, result) => {
+                model.lab.run_number = watch.run;
+                model.lab.is_staged = true;
+                model.lab.selected = watch.server;
+                model.lab.form = ClientForm::default();
+                model.lab.form.limit = SCAN_LIMIT.to_string();
+                effects.extend(open_lab_run(model, watch, *result, real_ms));
+            }
+            FromLab::Conductor(answer) => {
+                effects.extend(on_lab_run_response(model, *answer, real_ms));
+            }
+            FromLab::Close => {
+                model.lab.is_staged = false;
+                effects.extend(close_external_run(model));
+            }
+            FromLab::Save { name, bytes } => effects.push(Effect::Save { name, bytes }),
+            FromLab::Remember(choices) => effects.push(Effect::StoreLabChoices(choices)),
+        }
+    }
+    effects
+}
+
+/// Handles a crash of the lab worker, or its failure to start.
+fn on_lab_failure(model: &mut Model, reason: String) -> Vec<Effect> {
+    let advice = Message::new("no-worker-more").with("reason", reason.as_str());
+    let failure = FileStatus::Failed(Message::new("no-worker").into(), advice.into());
+    let has_started = !matches!(model.lab.view.page, Page::Start);
+    if has_started {
+        model.session.notify(PageNotice::NoRecording(ReplayError::Ended { reason }));
+    }
+    // Reopen the program only if a run was open, because a crash that is caused by the program
+    // or its search would repeat forever.
+    model.lab.chosen_file = None;
+    if model.lab.run().is_none() {
+        model.lab.program_file = None;
+    }
+    reset_lab(model, (!has_started).then_some(failure))
+}
+
+/// Replaces the lab worker if it has not replied since the timer was started.
+pub(crate) fn on_lab_timeout(model: &mut Model, reply_count: u32) -> Vec<Effect> {
+    if reply_count != model.lab.reply_count || model.lab.run().is_none() {
+        return Vec::new();
+    }
+    let mut effects = vec![Effect::StopLabWorker];
+    effects.extend(reset_lab(model, None));
+    effects
+}
+
+/// Returns to the start page after the worker's state was lost. Sends a new worker the file
+/// that the user has just chosen, or else the previous program.
+fn reset_lab(model: &mut Model, file: Option<FileStatus>) -> Vec<Effect> {
+    let lab = &mut model.lab;
+    let page = Page::Start;
+    let had_run = lab.run().is_some();
+    lab.view = Rc::new(View { file, page });
+    lab.is_staged = false;
+    lab.has_restarted = lab.chosen_file.is_none();
+    lab.chosen_file = lab.chosen_file.take().or(lab.program_file.take());
+    let mut effects = close_external_run(model);
+    // Even without a file, a new worker gets the program from `raftkit.go -watch`.
+    if had_run || model.lab.chosen_file.is_some() {
+        effects.push(Effect::Lab(ToLab::Visible(model.session.setup.lab)));
+    }
+    if let Some(files) = model.lab.chosen_file.clone() {
+        effects.push(Effect::LabFile(files));
+    }
+    effects
+}
+
+/// Leaves *Run your own Raft*, and resumes the cluster if it was running before.
+pub(crate) fn leave_lab_page(model: &mut Model) -> Vec<Effect> {
+    if !std::mem::take(&mut model.session.setup.lab) {
+        return Vec::new();
+    }
+    model.session.setup.lab_lesson = false;
+    let mut effects = close_external_run(model);
+    effects.push(Effect::Lab(ToLab::Visible(false)));
+    if std::mem::take(&mut model.lab.resumes_cluster) {
+        effects.extend(model.session.run(Run::Play));
+    }
+    effects.extend(model.session.update_url());
+    effects
 }
 
 #[cfg(test)]
@@ -360,7 +376,9 @@ mod tests {
         }
         let search = msg_for_key(&key_press("k", true), &state);
         assert_eq!(search, Some(Msg::Open(Overlay::Search)));
-        for msg in [Msg::Open(Overlay::Search), Msg::Close, Msg::Page(PageMsg::NextTheme)] {
+        for msg in
+            [Msg::Open(Overlay::Search), Msg::Close, Msg::Appearance(AppearanceMsg::NextTheme)]
+        {
             dispatch(&mut state, msg);
             assert!(state.session.setup.lab);
         }

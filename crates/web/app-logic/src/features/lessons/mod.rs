@@ -7,9 +7,9 @@ pub(crate) mod update;
 
 use std::rc::Rc;
 
-use protocol::lesson::{Entry, Index, LessonView, StepState, Text};
+use protocol::lesson::{Entry, Index, LessonView, StepState};
 
-use crate::Model;
+use crate::{Model, session::Session};
 
 pub use self::{
     tasks::{TaskButton, TaskState},
@@ -33,43 +33,38 @@ pub struct Lessons {
 impl Lessons {
     /// All lessons, in the order of the list.
     pub fn all(&self) -> impl Iterator<Item = &Entry> {
-        let chapters = self.index.iter().flat_map(|index| &index.chapters);
-        chapters.flat_map(|chapter| &chapter.lessons)
-    }
-}
-
-impl Model {
-    /// Returns the translation of `text` for the page's language.
-    #[must_use]
-    pub fn text<'a>(&self, text: &'a Text) -> &'a str {
-        self.appearance.lang.pick(&text.en, &text.zh)
-    }
-
-    /// Whether the page shows the panel of a lesson.
-    #[must_use]
-    pub fn shows_lesson(&self) -> bool {
-        self.session.setup.lesson.is_some() && !self.presenter.on
-    }
-
-    /// Whether the lesson is shown and is running the setup for its next step.
-    #[must_use]
-    pub fn is_preparing_step(&self) -> bool {
-        let open = self.lessons.open.as_ref().filter(|_| self.shows_lesson());
-        open.is_some_and(|view| view.state == StepState::Preparing)
+        self.index.iter().flat_map(|index| &index.chapters).flat_map(|chapter| &chapter.lessons)
     }
 
     /// The lesson after the open one.
     #[must_use]
-    pub fn next_lesson(&self) -> Option<&Entry> {
-        let open = self.session.setup.lesson.as_deref()?;
-        self.lessons.all().skip_while(|lesson| lesson.id != open).nth(1)
+    pub fn next_lesson<'a>(&'a self, session: &'a Session) -> Option<&'a Entry> {
+        let open = session.setup.lesson.as_deref()?;
+        self.all().skip_while(|lesson| lesson.id != open).nth(1)
     }
+}
+
+/// Whether the page shows the panel of a lesson.
+#[must_use]
+pub fn shows_lesson(model: &Model) -> bool {
+    model.session.setup.lesson.is_some() && !model.presenter.on
+}
+
+/// Whether the lesson is shown and is running the setup for its next step.
+#[must_use]
+pub fn is_preparing_step(model: &Model) -> bool {
+    model
+        .lessons
+        .open
+        .as_ref()
+        .filter(|_| shows_lesson(model))
+        .is_some_and(|view| view.state == StepState::Preparing)
 }
 
 /// Lesson fixtures and tests.
 #[cfg(test)]
 pub(crate) mod tests {
-    use protocol::lesson::Lesson;
+    use protocol::lesson::{Lesson, Text};
 
     use super::*;
     use crate::{commands::tests::open_page, fixtures::frame};
@@ -102,7 +97,7 @@ pub(crate) mod tests {
 
     #[test]
     fn is_preparing_step_is_true_only_during_setup() {
-        assert!(with_lesson_step(StepState::Preparing).is_preparing_step());
-        assert!(!with_lesson_step(StepState::Reading).is_preparing_step());
+        assert!(is_preparing_step(&with_lesson_step(StepState::Preparing)));
+        assert!(!is_preparing_step(&with_lesson_step(StepState::Reading)));
     }
 }

@@ -3,7 +3,20 @@
 
 use protocol::lesson::{FromLesson, Press, ToLesson};
 
-use crate::{Effect, Model, Overlay, features::timeline::viewport::TYPICAL_WIDTH};
+use crate::{
+    Effect, Model, Overlay,
+    features::{
+        embed::update::{execute_host_actions, on_goal_result, reject_request, report_quiz_answer},
+        lessons::{
+            Lessons,
+            course::update::on_tests_loaded,
+            files::update::{on_file_loaded, on_playlist_loaded, reject_file},
+            is_preparing_step, shows_lesson,
+        },
+        timeline::viewport::TYPICAL_WIDTH,
+    },
+    session::Session,
+};
 
 /// A user action on lessons.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -16,21 +29,24 @@ pub enum LessonMsg {
     Press(Press),
 }
 
-impl Model {
-    pub(crate) fn update_lesson(&mut self, msg: LessonMsg) -> Vec<Effect> {
+impl Lessons {
+    pub(crate) fn update(&mut self, msg: LessonMsg, session: &Session) -> Vec<Effect> {
         match msg {
             LessonMsg::Open(nth) => {
-                let lesson = self.lessons.all().nth(nth);
-                let url = lesson.map(|lesson| self.session.setup.lesson_url(Some(&lesson.id)));
-                url.map(Effect::Navigate).into_iter().collect()
+                let lesson = self.all().nth(nth);
+                lesson
+                    .map(|lesson| session.setup.lesson_url(Some(&lesson.id)))
+                    .map(Effect::Navigate)
+                    .into_iter()
+                    .collect()
             }
             LessonMsg::ToggleControls => {
-                self.lessons.shows_controls = !self.lessons.shows_controls;
+                self.shows_controls = !self.shows_controls;
                 Vec::new()
             }
             LessonMsg::Press(press) => {
                 let answer = match press {
-                    Press::Answer(nth) => self.report_quiz_answer(nth),
+                    Press::Answer(nth) => report_quiz_answer(session, self, nth),
                     _ => None,
                 };
                 let press = Effect::Lesson(Box::new(ToLesson::Press(press)));
@@ -39,88 +55,86 @@ impl Model {
         }
     }
 
-    pub(crate) fn fetch_lessons(&self) -> Vec<Effect> {
-        match self.lessons.index {
+    pub(crate) fn fetch_index(&self) -> Vec<Effect> {
+        match self.index {
             Some(_) => Vec::new(),
             None => vec![Effect::FetchLessons],
         }
     }
+}
 
-    /// Starts the URL's lesson once its cluster is open. Runs only once, because a lesson opens new
-    /// clusters itself.
-    pub(crate) fn start_lesson(&mut self) -> Vec<Effect> {
-        if !self.shows_lesson() || std::mem::replace(&mut self.lessons.has_started, true) {
-            return Vec::new();
-        }
-        let lesson = self.session.setup.lesson.clone().unwrap_or_default();
-        let step = self.session.setup.step;
-        let mut effects = self.fetch_lessons();
-        effects.push(Effect::FetchLesson(lesson, step));
-        effects
+/// Starts the URL's lesson once its cluster is open. Runs only once, because a lesson opens new
+/// clusters itself.
+pub(crate) fn start_lesson(model: &mut Model) -> Vec<Effect> {
+    if !shows_lesson(model) || std::mem::replace(&mut model.lessons.has_started, true) {
+        return Vec::new();
     }
+    let lesson = model.session.setup.lesson.clone().unwrap_or_default();
+    let step = model.session.setup.step;
+    let mut effects = model.lessons.fetch_index();
+    effects.push(Effect::FetchLesson(lesson, step));
+    effects
+}
 
-    /// Zooms the timeline to the period since the current leader was elected. Lessons run so slowly
-    /// that the default scale would show only the last few heartbeats.
-    fn zoom_to_last_election(&mut self) {
-        let (Some(frame), Some(leader)) = (&self.session.frame, self.cluster().leader()) else {
-            return;
-        };
-        if let Some(begin) =
-            self.session.history.timeline.last_elected_at(frame.region.id, leader.id)
-        {
-            let length = frame.now.since(begin);
-            self.timeline.viewport.fit(length + length / 4, TYPICAL_WIDTH);
-        }
+/// Zooms the timeline to the period since the current leader was elected. Lessons run so slowly
+/// that the default scale would show only the last few heartbeats.
+fn zoom_to_last_election(model: &mut Model) {
+    let (Some(frame), Some(leader)) = (&model.session.frame, model.cluster().leader()) else {
+        return;
+    };
+    if let Some(begin) = model.session.history.timeline.last_elected_at(frame.region.id, leader.id)
+    {
+        let length = frame.now.since(begin);
+        model.timeline.viewport.fit(length + length / 4, TYPICAL_WIDTH);
     }
+}
 
-    /// Handles a message from the lesson worker.
-    pub(crate) fn on_lesson_message(&mut self, message: FromLesson) -> Vec<Effect> {
-        match message {
-            FromLesson::Show(view) => {
-                self.lessons.failure = None;
-                let requested = std::mem::replace(&mut self.session.setup.step, view.step);
-                if self.lessons.open.is_none() && requested >= view.steps {
-                    self.session.report_invalid_parameter(
-                        "step",
-                        requested + 1,
-                        format!("1 … {}", view.steps),
-                    );
-                }
-                let mut effects = self.report_lesson_step(&view);
-                let was_preparing = self.is_preparing_step();
-                let has_moved =
-                    self.lessons.open.as_ref().is_some_and(|last| last.step != view.step);
-                self.lessons.open = Some(view.into());
-                effects.extend(self.session.update_url().filter(|_| has_moved));
-                if was_preparing && !self.is_preparing_step() {
-                    self.zoom_to_last_election();
-                }
-                return effects;
+/// Handles a message from the lesson worker.
+pub(crate) fn on_lesson_message(model: &mut Model, message: FromLesson) -> Vec<Effect> {
+    match message {
+        FromLesson::Show(view) => {
+            model.lessons.failure = None;
+            let requested = std::mem::replace(&mut model.session.setup.step, view.step);
+            if requested >= view.steps {
+                model.session.report_invalid_parameter(
+                    "step",
+                    requested + 1,
+                    format!("1 … {}", view.steps),
+                );
             }
-            FromLesson::Tests(tests) => return self.on_tests_loaded(tests),
-            FromLesson::Line { id, result } => match result {
-                Ok(actions) => return self.execute_host_actions(id, actions),
-                Err(reason) => return self.reject_request(id, &reason),
-            },
-            FromLesson::Goal(result) => return self.on_goal_result(&result),
-            FromLesson::Index(index) => self.lessons.index = Some(index),
-            FromLesson::File(file) => return self.on_file_loaded(*file),
-            FromLesson::Playlist(names) => return self.on_playlist_loaded(names),
-            FromLesson::Refused(reason) if self.files.awaited > 0 => {
-                return self.reject_file(reason);
+            let mut effects = model.host.report_lesson_step(&mut model.session, &view);
+            let was_preparing = is_preparing_step(model);
+            let has_moved = model.lessons.open.as_ref().is_some_and(|last| last.step != view.step);
+            model.lessons.open = Some(view.into());
+            effects.extend(model.session.update_url().filter(|_| has_moved));
+            if was_preparing && !is_preparing_step(model) {
+                zoom_to_last_election(model);
             }
-            FromLesson::Refused(reason) => {
-                self.lessons.failure = Some(reason);
-                // Open the list of tests, which shows why the test in the URL cannot be played.
-                if self.session.setup.test.take().is_some() {
-                    self.overlay = Some(Overlay::Scenarios);
-                }
-            }
-            // This message was already forwarded to the conductor.
-            FromLesson::Conductor(_) => {}
+            return effects;
         }
-        Vec::new()
+        FromLesson::Tests(tests) => return on_tests_loaded(model, tests),
+        FromLesson::Line { id, result } => match result {
+            Ok(actions) => return execute_host_actions(model, id, actions),
+            Err(reason) => return reject_request(&mut model.session, id, &reason),
+        },
+        FromLesson::Goal(result) => return on_goal_result(&mut model.session, &result),
+        FromLesson::Index(index) => model.lessons.index = Some(index),
+        FromLesson::File(file) => return on_file_loaded(model, *file),
+        FromLesson::Playlist(names) => return on_playlist_loaded(model, names),
+        FromLesson::Refused(reason) if model.files.awaited > 0 => {
+            return reject_file(model, reason);
+        }
+        FromLesson::Refused(reason) => {
+            model.lessons.failure = Some(reason);
+            // Open the list of tests, which shows why the test in the URL cannot be played.
+            if model.session.setup.test.take().is_some() {
+                model.session.overlay = Some(Overlay::Scenarios);
+            }
+        }
+        // This message was already forwarded to the conductor.
+        FromLesson::Conductor(_) => {}
     }
+    Vec::new()
 }
 
 #[cfg(test)]
@@ -172,8 +186,8 @@ mod tests {
         let mut state = with_lesson_step(StepState::Reading);
         let view = open_view(&state);
         state.session.setup.step = 98;
-        state.on_lesson_message(FromLesson::Show(view.clone()));
-        state.on_lesson_message(FromLesson::Show(view));
+        on_lesson_message(&mut state, FromLesson::Show(view.clone()));
+        on_lesson_message(&mut state, FromLesson::Show(view));
         state.session.startup.is_ready = true;
         let mut frame = frame(1_000);
         frame.regions.push(RegionFrame {
@@ -212,9 +226,9 @@ mod tests {
             paths: Vec::new(),
         });
         let url = state.session.setup.lesson_url(Some("commit-rule"));
-        let open = state.update_lesson(LessonMsg::Open(1));
+        let open = state.lessons.update(LessonMsg::Open(1), &state.session);
         assert_eq!(open, [Effect::Navigate(url)]);
-        assert_eq!(state.update_lesson(LessonMsg::Open(2)), []);
+        assert_eq!(state.lessons.update(LessonMsg::Open(2), &state.session), []);
     }
 
     #[test]
@@ -223,10 +237,10 @@ mod tests {
         let now = Rc::new(frame(3_001_000));
         state.session.frame = Some(now);
         let mut view = open_view(&state);
-        state.on_lesson_message(FromLesson::Show(view.clone()));
+        on_lesson_message(&mut state, FromLesson::Show(view.clone()));
         assert!(state.timeline.viewport.is_default(), "script is still running");
         view.state = StepState::Reading;
-        state.on_lesson_message(FromLesson::Show(view));
+        on_lesson_message(&mut state, FromLesson::Show(view));
         // The leader was elected three seconds ago.
         let scale = state.timeline.viewport.scale(50);
         assert!(scale * 3.0 < TYPICAL_WIDTH, "{scale} pixels per second");

@@ -55,9 +55,12 @@ impl Cluster<'_> {
     #[must_use]
     pub fn committed_prefix_end(self, store: &StoreFrame) -> LogIndex {
         let commit = self.commit_index();
-        let stores = self.frame.iter().flat_map(|frame| &frame.stores);
-        let up_to_date = stores.filter(|other| other.commit == commit);
-        let agreed = up_to_date.filter_map(|other| last_matching_index(store, other));
+        let agreed = self
+            .frame
+            .iter()
+            .flat_map(|frame| &frame.stores)
+            .filter(|other| other.commit == commit)
+            .filter_map(|other| last_matching_index(store, other));
         let known = store.commit.max(store.truncated.index);
         agreed.fold(known, LogIndex::max).min(commit)
     }
@@ -85,7 +88,7 @@ mod tests {
     use crate::{
         Model,
         commands::tests::open_page,
-        features::glossary::CommitStatus,
+        features::glossary::{CommitStatus, explain_entry, is_replacement_committed},
         fixtures::{frame, store},
     };
 
@@ -170,7 +173,7 @@ mod tests {
     }
 
     fn commit_status(state: &Model, store: u64, index: u64) -> (usize, CommitStatus) {
-        let explanation = state.explain_entry(StoreId::new(store), LogIndex::new(index));
+        let explanation = explain_entry(state.cluster(), StoreId::new(store), LogIndex::new(index));
         let explanation = explanation.expect("entry should exist");
         (explanation.holders, explanation.status)
     }
@@ -196,7 +199,7 @@ mod tests {
         let store = state.cluster().store(StoreId::new(2)).expect("a store");
         let replaced = |entry: &EntryBrief, term| {
             let index = entry.index;
-            state.is_replacement_committed(store.id, LogPosition { index, term })
+            is_replacement_committed(state.cluster(), store.id, LogPosition { index, term })
         };
         let last = store.entries.len() - 1;
         let (committed, open) = (&store.entries[last - 1], &store.entries[last]);

@@ -13,6 +13,7 @@ use super::{Columns, labels};
 use crate::{
     Model,
     cluster::is_alive,
+    features::checks::violation::violated_index,
     text::{Arg, Message},
 };
 
@@ -96,7 +97,7 @@ impl LogsView {
             return Self::default();
         };
         let mut logs = Self::from_frame(frame);
-        match (model.session.visible_violation(), model.violated_index()) {
+        match (model.session.visible_violation(), violated_index(&model.session)) {
             (Some(violation), Some(index)) => {
                 let is_mismatch = violation.invariant == Invariant::LogMatching;
                 logs.highlight_violation(violation.store, index.get(), is_mismatch);

@@ -68,6 +68,6 @@ impl Member {
         };
         let definition = if membership == Membership::None { &ADD_PEER } else { &REMOVE_PEER };
         let command = definition.on(store);
-        Self { store, membership, command, disabled: model.availability(command).err() }
+        Self { store, membership, command, disabled: command.availability(model).err() }
     }
 }

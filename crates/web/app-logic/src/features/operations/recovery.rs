@@ -3,7 +3,7 @@
 use types::id::{RegionId, StoreId};
 
 use crate::{
-    Model,
+    session::Session,
     text::{Message, format::join_stores, variants::store_message},
 };
 
@@ -15,32 +15,30 @@ fn stores_message(key: &'static str, stores: &[StoreId]) -> Option<Message> {
     (!stores.is_empty()).then(|| Message::new(key).with("stores", join_stores(stores, ", ")))
 }
 
-impl Model {
-    /// Explains the current outage. Empty if there is none to show.
-    #[must_use]
-    pub fn outage_text(&self) -> Vec<Message> {
-        // Lessons and exercises crash majorities on purpose, and ask what happens next.
-        let is_guided = self.session.setup.lesson.is_some()
-            || self.session.setup.embed
-            || self.session.is_read_only();
-        let Some(outage) = self.cluster().outage().filter(|it| it.is_permanent || !is_guided)
-        else {
-            return Vec::new();
-        };
-        let (title, reason) = match outage.is_permanent {
-            true => ("outage-permanent", "outage-disks-lost"),
-            false => ("outage-temporary", "outage-stores-down"),
-        };
-        let mut text = vec![region_message(title, outage.region)];
-        text.extend(stores_message(reason, &outage.missing));
-        text.push(match outage.survivor {
-            Some(store) => store_message("outage-survivor", store),
-            None => region_message("misuse-no-survivor", outage.region),
-        });
-        let others = self.session.frame.as_ref().map_or(0, |it| it.recovery.outages.len() - 1);
-        text.extend(
-            (others > 0).then(|| Message::new("outage-others").with("count", others.to_string())),
-        );
-        text
-    }
+/// Explains the current outage. Empty if there is none to show.
+#[must_use]
+pub fn outage_text(session: &Session) -> Vec<Message> {
+    // Lessons and exercises crash majorities on purpose, and ask what happens next.
+    let is_guided = session.setup.lesson.is_some() || session.setup.embed || session.is_read_only();
+    let Some(outage) =
+        session.cluster().outage().filter(|outage| outage.is_permanent || !is_guided)
+    else {
+        return Vec::new();
+    };
+    let (title, reason) = if outage.is_permanent {
+        ("outage-permanent", "outage-disks-lost")
+    } else {
+        ("outage-temporary", "outage-stores-down")
+    };
+    let mut text = vec![region_message(title, outage.region)];
+    text.extend(stores_message(reason, &outage.missing));
+    text.push(match outage.survivor {
+        Some(store) => store_message("outage-survivor", store),
+        None => region_message("misuse-no-survivor", outage.region),
+    });
+    let others = session.frame.as_ref().map_or(0, |frame| frame.recovery.outages.len() - 1);
+    text.extend(
+        (others > 0).then(|| Message::new("outage-others").with("count", others.to_string())),
+    );
+    text
 }

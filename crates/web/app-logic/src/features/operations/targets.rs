@@ -1,7 +1,5 @@
 //! The default targets of operations, and which commands a menu hides.
 
-use types::id::StoreId;
-
 use crate::{
     Model,
     commands::{
@@ -17,7 +15,9 @@ pub static GLOBAL_OPERATIONS: &[&Definition] = &[&PARTITION, &HEAL, &COMPACT, &M
 #[must_use]
 pub fn main_commands(model: &Model) -> [Command; 9] {
     let on_default = |command: &'static StoreCommand| {
-        command.on(model.default_target(&|store| model.availability(command.on(store)).is_ok()))
+        command.on(model.stage.default_target(model.cluster(), &|store| {
+            command.on(store).availability(model).is_ok()
+        }))
     };
     [
         WRITE.command(),
@@ -25,58 +25,22 @@ pub fn main_commands(model: &Model) -> [Command; 9] {
         HEAL.command(),
         on_default(&CRASH),
         on_default(&START),
-        SEND_SNAPSHOT.on(model.default_snapshot_receiver()),
+        SEND_SNAPSHOT.on(model.stage.default_snapshot_receiver(model.cluster())),
         COMPACT.command(),
         MEMBERSHIP.command(),
         SPLIT.command(),
     ]
 }
 
-impl Model {
-    /// The store that the partition tool isolates if the user chooses none, or `None` if every
-    /// running store is already isolated.
-    #[must_use]
-    pub fn default_isolated_store(&self) -> Option<StoreId> {
-        let can_isolate = |store| {
-            self.cluster().is_up(store)
-                && self.cluster().split_partition_groups(|id| *id == store).is_some()
-        };
-        Some(self.default_target(&can_isolate)).filter(|store| can_isolate(*store))
-    }
-
-    /// A follower that can receive a snapshot now.
-    pub(crate) fn default_snapshot_receiver(&self) -> StoreId {
-        let leader = self.cluster().region_leader().ok();
-        self.default_target(&|store| {
-            let is_cut_off = |group: &Vec<StoreId>| {
-                leader.is_some_and(|leader| group.contains(&leader) != group.contains(&store))
-            };
-            self.cluster().is_up(store)
-                && !self.cluster().active_partition().iter().any(is_cut_off)
-                && self.snapshot_action(store).is_ok()
-        })
-    }
-
-    /// The first store that `is_suitable` accepts: the selected one, the leader, or any other. If
-    /// it accepts none, returns the first of them, so that the command can report its reason.
-    pub(crate) fn default_target(&self, is_suitable: &dyn Fn(StoreId) -> bool) -> StoreId {
-        let mut stores = self.cluster().stores();
-        let preferred = [self.cluster().region_leader().ok(), self.stage.selected];
-        for store in preferred.into_iter().flatten() {
-            stores.insert(0, store);
-        }
-        let suitable = stores.iter().find(|store| is_suitable(**store));
-        *suitable.or(stores.first()).unwrap_or(&StoreId::ZERO)
-    }
-
+impl Command {
     /// Whether `command` makes sense for its target. Menus hide commands that do not, such as
     /// *Restart* for a running store. A command that only has an unmet precondition, such as *Wipe
     /// the disk* for a running store, stays visible with its reason.
     #[must_use]
-    pub fn is_applicable(&self, command: Command) -> bool {
+    pub fn is_applicable(self, model: &Model) -> bool {
         use DisabledReason as Reason;
-        match self.availability(command) {
-            Err(Reason::Up) => command.id() != START.id,
+        match self.availability(model) {
+            Err(Reason::Up) => self.id() != START.id,
             Err(
                 Reason::NotAllowed
                 | Reason::Down
@@ -96,6 +60,7 @@ mod tests {
     use types::{
         action::Action,
         frame::{Frame, ProcessStatus},
+        id::StoreId,
         permission::Permission,
     };
 
@@ -122,7 +87,8 @@ mod tests {
         let group = |ids: &[u64]| ids.iter().copied().map(StoreId::new).collect();
         frame.cut = vec![group(&[2]), group(&[1, 3, 4, 5])];
         frame.stores[2].status = ProcessStatus::Crashed;
-        assert_eq!(open_page(frame).default_snapshot_receiver(), StoreId::new(4));
+        let model = open_page(frame);
+        assert_eq!(model.stage.default_snapshot_receiver(model.cluster()), StoreId::new(4));
     }
 
     #[test]
@@ -141,17 +107,17 @@ mod tests {
         frame.stores[4].status = ProcessStatus::Crashed;
         let mut state = open_page(frame);
         state.stage.selected = Some(StoreId::new(5));
-        assert_eq!(state.default_isolated_store(), Some(StoreId::new(1)));
+        assert_eq!(state.stage.default_isolated_store(state.cluster()), Some(StoreId::new(1)));
     }
 
     #[test]
     fn menus_hide_pointless_but_not_blocked_commands() {
         let (state, leader) = (open_page(fresh_frame()), StoreId::new(1));
         for command in [START.on(leader), TRANSFER_LEADER.on(leader), HEAL.command()] {
-            assert!(!state.is_applicable(command), "{command:?}");
+            assert!(!command.is_applicable(&state), "{command:?}");
         }
         for command in [CRASH.on(leader), SEND_SNAPSHOT.on(leader), WIPE.on(leader)] {
-            assert!(state.is_applicable(command), "{command:?}");
+            assert!(command.is_applicable(&state), "{command:?}");
         }
     }
 
@@ -162,7 +128,7 @@ mod tests {
         {
             let mut state = open_page(fresh_frame());
             state.session.setup.options.allowed = Some(vec![permission]);
-            assert_eq!(state.is_applicable(MEMBERSHIP.command()), expected);
+            assert_eq!(MEMBERSHIP.command().is_applicable(&state), expected);
         }
     }
 }

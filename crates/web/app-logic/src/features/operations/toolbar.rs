@@ -30,7 +30,7 @@ impl Operation {
     #[must_use]
     pub fn all(model: &Model) -> Vec<Self> {
         let with_overlay = |command: Command, overlay| Self {
-            is_active: model.overlay == Some(overlay),
+            is_active: model.session.overlay == Some(overlay),
             ..Self::new(model, command)
         };
         let operations = [
@@ -51,7 +51,7 @@ impl Operation {
     }
 
     fn new(model: &Model, command: Command) -> Self {
-        let view = model.command(command);
+        let view = command.view(model);
         Self {
             id: view.id,
             icon: view.icon,
@@ -92,7 +92,7 @@ impl Operation {
         let stores = model.cluster().stores();
         let target = stores
             .iter()
-            .find(|store| model.availability(pick.command().on(**store)).is_ok())
+            .find(|store| pick.command().on(**store).availability(model).is_ok())
             .or(stores.first())
             .copied()
             .unwrap_or_default();

@@ -6,7 +6,11 @@ use types::until::UntilEvent;
 use crate::{
     Msg,
     commands::{Definition, Needs, Toggled},
-    features::playback::{PastMsg, TimeMsg},
+    features::{
+        playback::{PastMsg, TimeMsg},
+        share::ShareMsg,
+        why::WhyMsg,
+    },
 };
 
 pub(crate) static TIME_COMMANDS: &[&Definition] =
@@ -108,7 +112,7 @@ pub static WHY: Definition = Definition {
     label: "why-label",
     shortcut: "Y",
     needs: Needs::OpenCluster,
-    ..Definition::new(|_, ()| Ok(Msg::Past(PastMsg::Why)))
+    ..Definition::new(|_, ()| Ok(Msg::Why(WhyMsg::AskAboutSelected)))
 };
 
 /// Creates a share link to the displayed point in time.
@@ -117,5 +121,5 @@ pub static SHARE: Definition = Definition {
     icon: "transfer",
     label: "share-title",
     needs: Needs::OpenCluster,
-    ..Definition::new(|_, ()| Ok(Msg::Past(PastMsg::Share)))
+    ..Definition::new(|_, ()| Ok(Msg::Share(ShareMsg::CreateLink)))
 };

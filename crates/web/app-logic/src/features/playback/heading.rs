@@ -24,7 +24,7 @@ impl RunTitle {
             .chapters
             .iter()
             .map(|chapter| match &chapter.file {
-                Some(file) => Self::File(model.text(&file.title).to_owned()),
+                Some(file) => Self::File(model.appearance.text(&file.title).to_owned()),
                 None => Self::Scenario(chapter.name.clone()),
             })
             .collect()
@@ -55,14 +55,14 @@ impl Heading {
     pub fn new(model: &Model) -> Option<Self> {
         let is_recording = model.session.shows_recording();
         let title = if let Some(file) = model.session.shown_file() {
-            RunTitle::File(model.text(&file.title).to_owned())
+            RunTitle::File(model.appearance.text(&file.title).to_owned())
         } else if !is_recording || model.session.external.is_some() {
             return None;
         } else if let Some(id) = model.session.scenario.built_in {
             RunTitle::Scenario(id.to_owned())
-        } else if model.demo.shown_bug.is_some() {
+        } else if model.bugs.shown_bug.is_some() {
             RunTitle::Bug
-        } else if let Some((_, test)) = model.shown_test() {
+        } else if let Some((_, test)) = model.course.shown_test(&model.session) {
             RunTitle::CourseTest(test.title())
         } else {
             RunTitle::Recording

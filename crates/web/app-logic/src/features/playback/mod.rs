@@ -8,10 +8,19 @@ pub(crate) mod time;
 pub mod until;
 mod view;
 
+use types::until::Until;
+
 pub use self::{
     heading::{Heading, RunTitle},
-    past::{PastMsg, Picture},
+    past::PastMsg,
     scrubber::{Scrubber, Segment},
     time::{SPEEDS, TimeMsg},
     view::{PastKind, PastView, RunStatus},
 };
+
+/// The user's choices in the playback bar. The position of the playback is part of the session.
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
+pub struct Playback {
+    /// The stop condition that the user has built in the *Run until…* menu.
+    until: Option<Until>,
+}

@@ -1,15 +1,15 @@
 //! Controls virtual time: play, pause, step, speed, and running until an event.
 
-use protocol::{Goal, ReplayError, Run, ToConductor};
+use protocol::{Goal, Run};
 use types::{
     until::{Occurrence, Until, UntilEvent},
     verdict::Moment,
 };
 
 use crate::{
-    Effect, Model,
-    features::events::feed::What,
-    session::{Phase, Session, notices::PageNotice, past::Past, speed::Speed},
+    features::{events::feed::What, playback::Playback},
+    model::intent::Intent,
+    session::{Session, past::Past, speed::Speed},
 };
 
 /// The speeds that *faster* and *slower* step through, in thousandths of real time.
@@ -42,162 +42,119 @@ pub enum TimeMsg {
     ChooseUntil(Until),
 }
 
-impl Model {
-    pub(crate) fn update_time(&mut self, msg: TimeMsg, real_ms: f64) -> Vec<Effect> {
+impl Playback {
+    pub(crate) fn update(&mut self, msg: TimeMsg, session: &mut Session) -> Vec<Intent> {
         match msg {
-            TimeMsg::PlayOrPause if self.session.past.as_ref().is_some_and(Past::is_recording) => {
-                self.toggle_playback(real_ms)
+            TimeMsg::PlayOrPause if session.past.as_ref().is_some_and(Past::is_recording) => {
+                vec![Intent::TogglePlayback]
             }
-            TimeMsg::PlayOrPause if self.is_within_slow_replay() => self.toggle_playback(real_ms),
-            TimeMsg::PlayOrPause if self.session.past.is_some() => self.resume_live_run(),
-            TimeMsg::PlayOrPause if self.session.is_running() => self.session.run(Run::Pause),
-            TimeMsg::PlayOrPause => self.session.run(Run::Play),
-            TimeMsg::Step if self.session.shows_state_before_reload() => {
-                let mut effects = self.go_live();
-                effects.extend(self.session.run(Run::Step));
-                effects
+            TimeMsg::PlayOrPause if is_within_slow_replay(session) => vec![Intent::TogglePlayback],
+            TimeMsg::PlayOrPause => match &mut session.past {
+                Some(past) => {
+                    past.resumes = true;
+                    vec![Intent::GoLive]
+                }
+                None => {
+                    let run = if session.is_running() { Run::Pause } else { Run::Play };
+                    vec![Intent::Run(run)]
+                }
+            },
+            TimeMsg::Step if session.shows_state_before_reload() => {
+                vec![Intent::GoLive, Intent::Run(Run::Step)]
             }
-            TimeMsg::Step if self.session.past.is_some() => self.go_to(Goal::Forward),
-            TimeMsg::Step => self.session.run(Run::Step),
-            TimeMsg::Speed(permille) => self.session.run(Run::Speed(permille)),
-            TimeMsg::AutoSpeed => self.session.run(Run::AutoSpeed),
-            TimeMsg::Faster => self.request_speed(self.next_faster_speed()),
-            TimeMsg::Slower => self.request_speed(self.next_slower_speed()),
+            TimeMsg::Step if session.past.is_some() => vec![Intent::Seek(Goal::Forward)],
+            TimeMsg::Step => vec![Intent::Run(Run::Step)],
+            TimeMsg::Speed(permille) => vec![Intent::Run(Run::Speed(permille))],
+            TimeMsg::AutoSpeed => vec![Intent::Run(Run::AutoSpeed)],
+            TimeMsg::Faster => request_speed(next_faster_speed(session)),
+            TimeMsg::Slower => request_speed(next_slower_speed(session)),
             TimeMsg::Until(until) => {
-                self.overlay = None;
-                match self.session.is_read_only() {
-                    true => self.go_to(self.seek_target(until, true)),
-                    false => self.run_until(until),
+                session.overlay = None;
+                if session.is_read_only() {
+                    vec![Intent::Seek(seek_target(session, until, true))]
+                } else {
+                    vec![Intent::GoLive, Intent::Run(Run::Until(until))]
                 }
             }
             TimeMsg::Last(until) => {
-                self.overlay = None;
-                self.go_to(self.seek_target(until, false))
+                session.overlay = None;
+                vec![Intent::Seek(seek_target(session, until, false))]
             }
             TimeMsg::ChooseUntil(until) => {
-                self.dialogs.until = Some(until);
+                self.until = Some(until);
                 Vec::new()
             }
         }
     }
+}
 
-    fn is_within_slow_replay(&self) -> bool {
-        let end = self.session.past.as_ref().and_then(|past| past.replay_end);
-        let now = self.session.frame.as_ref().map(|frame| frame.now);
-        self.session.is_playing_recording() || now.zip(end).is_some_and(|(now, end)| now < end)
-    }
+fn is_within_slow_replay(session: &Session) -> bool {
+    let end = session.past.as_ref().and_then(|past| past.replay_end);
+    let now = session.frame.as_ref().map(|frame| frame.now);
+    session.is_playing_recording() || now.zip(end).is_some_and(|(now, end)| now < end)
+}
 
-    /// Returns to the present and runs until the event occurs.
-    fn run_until(&mut self, until: Until) -> Vec<Effect> {
-        let mut effects = self.go_live();
-        effects.extend(self.session.run(Run::Until(until)));
-        effects
-    }
-
-    /// The seek target for the previous or next occurrence of an event. If the page has no record
-    /// of it, the replay worker searches for it.
-    fn seek_target(&self, until: Until, is_later: bool) -> Goal {
-        let now = self.session.frame.as_ref().map(|frame| frame.now);
-        let is_beyond = |at| match is_later {
-            true => Some(at) > now,
-            false => Some(at) < now,
-        };
-        let known = match until.event {
-            UntilEvent::Violation => {
-                let moment = self.session.violation.as_ref().map(|found| found.moment);
-                moment.filter(|moment| is_beyond(moment.at))
-            }
-            // Only these infrequent events are listed individually in the feed.
-            UntilEvent::Leader | UntilEvent::Members | UntilEvent::Split if !is_later => {
-                let before = Default::default();
-                let lines = self.session.history.feed.lines.iter();
-                let lines = lines.skip_while(|line| Some(line.at) > now);
-                let mut lines = lines.take_while(|line| !matches!(line.what, What::Skipped(_)));
-                lines.find_map(|line| match &line.what {
-                    What::Fact(fact) => {
-                        let (at, event) = (fact.at, fact.fact.cause);
-                        let is_match = until.is_met(&Occurrence::Fact { fact, before });
-                        (is_match && is_beyond(at)).then_some(Moment { at, event })
-                    }
-                    _ => None,
-                })
-            }
-            _ => None,
-        };
-        known.map_or(Goal::Search { until, is_later }, |moment| Goal::Event(moment.event))
-    }
-
-    /// Handles a failed seek. `next` is the seek that was queued in the meantime.
-    pub(crate) fn on_seek_failed(&mut self, error: ReplayError, next: Option<Goal>) -> Vec<Effect> {
-        let is_recording = self.session.shows_recording();
-        let mut keep_view = false;
-        if let ReplayError::NotFound { until, is_later } = error {
-            if let Some(next) = next {
-                return self.go_to(next);
-            }
-            // The event may still occur in the live run.
-            if is_later && !is_recording {
-                return self.run_until(until);
-            }
-            let shown = self.session.frame.as_ref().map(|frame| frame.now);
-            keep_view = is_recording || shown < self.session.live_frame().map(|frame| frame.now);
+/// The seek target for the previous or next occurrence of an event. If the page has no record
+/// of it, the replay worker searches for it.
+fn seek_target(session: &Session, until: Until, is_later: bool) -> Goal {
+    let now = session.frame.as_ref().map(|frame| frame.now);
+    let is_beyond = |at| if is_later { Some(at) > now } else { Some(at) < now };
+    let known = match until.event {
+        UntilEvent::Violation => session
+            .violation
+            .as_ref()
+            .map(|found| found.moment)
+            .filter(|moment| is_beyond(moment.at)),
+        // Only these infrequent events are listed individually in the feed.
+        UntilEvent::Leader | UntilEvent::Members | UntilEvent::Split if !is_later => {
+            let before = Default::default();
+            let mut lines = session
+                .history
+                .feed
+                .lines
+                .iter()
+                .skip_while(|line| Some(line.at) > now)
+                .take_while(|line| !matches!(line.what, What::Skipped(_)));
+            lines.find_map(|line| match &line.what {
+                What::Fact(fact) => {
+                    let at = fact.at;
+                    let event = fact.fact.cause;
+                    let is_match = until.is_met(&Occurrence::Fact { fact, before });
+                    (is_match && is_beyond(at)).then_some(Moment { at, event })
+                }
+                _ => None,
+            })
         }
-        self.session.notify(PageNotice::NoMoment(error));
-        if keep_view { Vec::new() } else { self.go_live() }
-    }
+        _ => None,
+    };
+    known.map_or(Goal::Search { until, is_later }, |moment| Goal::Event(moment.event))
+}
 
-    /// The speed from which *faster* and *slower* step.
-    fn nominal_speed(&self) -> u32 {
-        match self.session.chosen_speed() {
-            Speed::Auto => NOMINAL_AUTO_SPEED,
-            Speed::Fixed(permille) => permille,
-        }
-    }
-
-    fn next_faster_speed(&self) -> Option<u32> {
-        SPEEDS.into_iter().find(|speed| *speed > self.nominal_speed())
-    }
-
-    fn next_slower_speed(&self) -> Option<u32> {
-        let mut speeds = SPEEDS.into_iter().rev();
-        speeds.find(|speed| *speed < self.nominal_speed())
-    }
-
-    fn request_speed(&mut self, permille: Option<u32>) -> Vec<Effect> {
-        permille.map_or_else(Vec::new, |permille| self.session.run(Run::Speed(permille)))
+/// The speed from which *faster* and *slower* step.
+fn nominal_speed(session: &Session) -> u32 {
+    match session.chosen_speed() {
+        Speed::Auto => NOMINAL_AUTO_SPEED,
+        Speed::Fixed(permille) => permille,
     }
 }
 
-impl Session {
-    pub(crate) fn run(&mut self, run: Run) -> Vec<Effect> {
-        if self.phase != Phase::Open || self.is_preparing_scenario() {
-            return Vec::new();
-        }
-        if let (Some(past), Some(speed)) = (&mut self.past, Speed::requested_by(run))
-            && past.is_playback()
-        {
-            // Change only the playback speed. The live cluster keeps its own speed.
-            past.speed = Some(speed);
-            return Vec::new();
-        }
-        self.set_pending_speed(run);
-        match run {
-            Run::Until(until) => {
-                (self.requests.awaited, self.requests.deferred_run) = (Some(until), None)
-            }
-            Run::Play | Run::Pause => {
-                (self.requests.awaited, self.requests.deferred_run) = (None, None)
-            }
-            Run::Step | Run::Speed(_) | Run::AutoSpeed => {}
-        }
-        vec![Effect::send(ToConductor::Run(run))]
-    }
+fn next_faster_speed(session: &Session) -> Option<u32> {
+    SPEEDS.into_iter().find(|speed| *speed > nominal_speed(session))
+}
+
+fn next_slower_speed(session: &Session) -> Option<u32> {
+    SPEEDS.into_iter().rev().find(|speed| *speed < nominal_speed(session))
+}
+
+fn request_speed(permille: Option<u32>) -> Vec<Intent> {
+    permille.map(Run::Speed).into_iter().map(Intent::Run).collect()
 }
 
 #[cfg(test)]
 mod tests {
     use std::rc::Rc;
 
+    use protocol::{ReplayError, ToConductor};
     use types::{
         event::EventId,
         frame::FactFrame,
@@ -209,9 +166,10 @@ mod tests {
 
     use super::*;
     use crate::{
-        Event, Msg,
-        commands::{self, tests::open_page},
+        Effect, Event, Model, Msg, commands,
+        commands::tests::open_page,
         fixtures::frame,
+        model::navigation::{go_to, on_seek_failed},
     };
 
     fn election_fact(at: u64) -> FactFrame {
@@ -236,7 +194,7 @@ mod tests {
         let mut state = open_page(now);
         let goal = |seq| Goal::Event(EventId { segment: 1, seq });
         let leader = UntilEvent::Leader.anywhere();
-        assert_eq!(state.seek_target(leader, false), goal(500));
+        assert_eq!(seek_target(&state.session, leader, false), goal(500));
         let back = Msg::Run(commands::SEEK_BACK_TO[0].command());
         state.update(Event::Msg(back), 0.0);
         assert!(state.session.past.is_some());
@@ -253,7 +211,7 @@ mod tests {
         let state = open_page(now.clone());
         let is_searched = |state: &Model, until| {
             let search = Goal::Search { until, is_later: false };
-            state.seek_target(until, false) == search
+            seek_target(&state.session, until, false) == search
         };
         let leader = UntilEvent::Leader.anywhere();
         let store = Some(StoreId::new(2));
@@ -271,16 +229,16 @@ mod tests {
     #[test]
     fn failed_forward_search_resumes_cluster_until_event() {
         let mut state = open_page(frame(900));
-        state.go_to(Goal::Time(VirtualTime::new(100)));
+        go_to(&mut state, Goal::Time(VirtualTime::new(100)));
         let until = UntilEvent::Operation.anywhere();
         let not_found = |is_later| ReplayError::NotFound { until, is_later };
         let mut past = frame(100);
         past.pace = Default::default();
         state.session.frame = Some(Rc::new(past));
-        assert_eq!(state.on_seek_failed(not_found(false), None), []);
+        assert_eq!(on_seek_failed(&mut state, not_found(false), None), []);
         assert!(state.session.past.is_some(), "shown moment should not change");
         assert_eq!(state.session.notices.len(), 1);
-        let effects = state.on_seek_failed(not_found(true), None);
+        let effects = on_seek_failed(&mut state, not_found(true), None);
         assert!(state.session.past.is_none());
         let run = Effect::send(ToConductor::Run(Run::Until(until)));
         assert!(effects.contains(&run), "{effects:?}");

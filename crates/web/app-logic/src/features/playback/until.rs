@@ -6,57 +6,59 @@ use types::{
     until::{Until, UntilEvent},
 };
 
-use crate::Model;
+use crate::{cluster::Cluster, features::playback::Playback, session::Session};
 
-impl Model {
-    /// The events that the user can choose as a stop condition, with their translation keys. The
-    /// term and index events default to one more than the highest term and commit index.
-    #[must_use]
-    pub fn selectable_stop_events(&self) -> [(&'static str, UntilEvent); 8] {
-        let highest = |field: fn(&StoreFrame) -> u64| {
-            let stores = self.session.frame.iter().flat_map(|frame| &frame.stores);
-            stores.map(field).max().unwrap_or_default()
-        };
-        let term = Term::new(highest(|store| store.term.get()) + 1);
-        let index = LogIndex::new(highest(|store| store.commit.get()) + 1);
-        [
-            ("until-event-leader", UntilEvent::Leader),
-            ("until-event-vote", UntilEvent::AnyVote),
-            ("until-event-term", UntilEvent::Term(term)),
-            ("until-event-index", UntilEvent::Index(index)),
-            ("until-event-sent", UntilEvent::Sent(MessageKind::Append)),
-            ("until-event-received", UntilEvent::Received(MessageKind::Append)),
-            ("until-event-operation", UntilEvent::Operation),
-            ("until-event-violation", UntilEvent::Violation),
-        ]
-    }
-
+impl Playback {
     /// The stop condition that the user chose. Defaults to receiving an append message.
     #[must_use]
     pub fn custom_until(&self) -> Until {
         let default = UntilEvent::Received(MessageKind::Append).anywhere();
-        self.dialogs.until.unwrap_or(default)
+        self.until.unwrap_or(default)
     }
 
     /// The stop condition that the user chose, restricted to the shown region.
     #[must_use]
-    pub fn chosen_stop_condition(&self) -> Until {
-        let region = self.cluster().region().map(|region| region.id);
+    pub fn chosen_stop_condition(&self, cluster: Cluster<'_>) -> Until {
+        let region = cluster.region().map(|region| region.id);
         Until { region, ..self.custom_until() }
     }
+}
 
-    /// Whether the stop condition `until` can still be met after the displayed time. A term or
-    /// commit index that has already been reached cannot be reached again.
-    #[must_use]
-    pub fn can_still_occur(&self, until: Until) -> bool {
-        let stores = self.session.frame.iter().flat_map(|frame| &frame.stores);
-        let mut stores = stores.filter(|store| until.store.is_none_or(|only| store.id == only));
-        stores.all(|store| match until.event {
+/// The events that the user can choose as a stop condition, with their translation keys. The
+/// term and index events default to one more than the highest term and commit index.
+#[must_use]
+pub fn selectable_stop_events(session: &Session) -> [(&'static str, UntilEvent); 8] {
+    let highest = |field: fn(&StoreFrame) -> u64| {
+        session.frame.iter().flat_map(|frame| &frame.stores).map(field).max().unwrap_or_default()
+    };
+    let term = Term::new(highest(|store| store.term.get()) + 1);
+    let index = LogIndex::new(highest(|store| store.commit.get()) + 1);
+    [
+        ("until-event-leader", UntilEvent::Leader),
+        ("until-event-vote", UntilEvent::AnyVote),
+        ("until-event-term", UntilEvent::Term(term)),
+        ("until-event-index", UntilEvent::Index(index)),
+        ("until-event-sent", UntilEvent::Sent(MessageKind::Append)),
+        ("until-event-received", UntilEvent::Received(MessageKind::Append)),
+        ("until-event-operation", UntilEvent::Operation),
+        ("until-event-violation", UntilEvent::Violation),
+    ]
+}
+
+/// Whether the stop condition `until` can still be met after the displayed time. A term or
+/// commit index that has already been reached cannot be reached again.
+#[must_use]
+pub fn can_still_occur(session: &Session, until: Until) -> bool {
+    session
+        .frame
+        .iter()
+        .flat_map(|frame| &frame.stores)
+        .filter(|store| until.store.is_none_or(|only| store.id == only))
+        .all(|store| match until.event {
             UntilEvent::Term(term) => store.term < term,
             UntilEvent::Index(index) => store.commit < index,
             _ => true,
         })
-    }
 }
 
 #[cfg(test)]
@@ -75,12 +77,12 @@ mod tests {
         }
         let behind = now.stores[2].id;
         let state = open_page(now);
-        let next = state.selectable_stop_events();
+        let next = selectable_stop_events(&state.session);
         assert!(next.contains(&("until-event-term", UntilEvent::Term(Term::new(8)))));
         let reached = UntilEvent::Term(Term::new(7)).anywhere();
         let at = |store: StoreId| Until { store: Some(store), ..reached };
-        assert!(!state.can_still_occur(reached));
-        assert!(state.can_still_occur(at(behind)));
-        assert!(next.iter().all(|(_, event)| state.can_still_occur(event.anywhere())));
+        assert!(!can_still_occur(&state.session, reached));
+        assert!(can_still_occur(&state.session, at(behind)));
+        assert!(next.iter().all(|(_, event)| can_still_occur(&state.session, event.anywhere())));
     }
 }

@@ -3,7 +3,7 @@
 use types::time::VirtualTime;
 
 use super::scrubber::{Scrubber, segments};
-use crate::{Model, session::Phase};
+use crate::{Model, features::lessons::is_preparing_step, session::Phase};
 
 /// Whether time runs.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, strum::IntoStaticStr)]
@@ -21,7 +21,7 @@ impl RunStatus {
     pub fn new(model: &Model) -> Self {
         match model.session.phase {
             Phase::Booting | Phase::Opening => Self::Loading,
-            Phase::Open if model.is_preparing_step() || model.session.is_opening_run() => {
+            Phase::Open if is_preparing_step(model) || model.session.is_opening_run() => {
                 Self::Loading
             }
             Phase::Open if !model.session.is_running() => Self::Paused,

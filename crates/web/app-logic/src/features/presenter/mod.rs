@@ -11,13 +11,13 @@ use types::{
 };
 
 use crate::{
-    Model,
     features::events::feed::{Line, What},
+    session::Session,
 };
 
 /// A user action in the presenter view.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Present {
+pub enum PresenterMsg {
     /// Enters the presenter view.
     Enter,
     /// Leaves the presenter view.
@@ -40,56 +40,58 @@ pub struct Presenter {
     pub(crate) until: Option<u64>,
 }
 
-impl Model {
-    /// The events that the presenter view shows as headlines, newest first.
-    pub(crate) fn headlines(&self) -> impl Iterator<Item = &Line> {
-        self.session.history.feed.lines.iter().filter(|line| match &line.what {
-            // Skip the campaign request, because the resulting election gets its own headline.
-            What::Action(Action::Admin { request, .. })
-                if request.command == AdminCommand::Campaign =>
-            {
-                false
-            }
-            What::Action(_) | What::Links { .. } => true,
-            What::Fact(fact) => self.is_headline(&fact.fact.body),
-            What::Late(_) | What::Skipped(_) => false,
-        })
-    }
-
-    /// The times that the presenter view steps through, in no particular order: every headline, and
-    /// the key moment and end of a scenario.
-    pub(crate) fn presenter_step_times(&self) -> impl Iterator<Item = VirtualTime> {
-        let past = self.session.past.as_ref().filter(|past| past.subject.is_some());
-        let scenario = past.into_iter().flat_map(|past| [past.subject, Some(past.live.now)]);
-        self.headlines().map(|line| line.at).chain(scenario.flatten())
-    }
-
-    fn is_headline(&self, body: &FactBody) -> bool {
-        match body {
-            FactBody::RegionChanged { .. }
-            | FactBody::RulesChanged { .. }
-            | FactBody::Crashed(_) => true,
-            FactBody::Raft(fact) => match fact {
-                RaftFact::RoleChanged { role, reason, .. } => {
-                    *role != Role::Follower || *reason == RoleReason::QuorumLost
-                }
-                RaftFact::SnapshotRestored { .. } => true,
-                RaftFact::Committed { to, evidence: CommitEvidence::Quorum { .. }, .. } => {
-                    self.is_client_entry(*to)
-                }
-                _ => false,
-            },
-            _ => false,
+/// The events that the presenter view shows as headlines, newest first.
+pub(crate) fn headlines(session: &Session) -> impl Iterator<Item = &Line> {
+    session.history.feed.lines.iter().filter(|line| match &line.what {
+        // Skip the campaign request, because the resulting election gets its own headline.
+        What::Action(Action::Admin { request, .. })
+            if request.command == AdminCommand::Campaign =>
+        {
+            false
         }
-    }
+        What::Action(_) | What::Links { .. } => true,
+        What::Fact(fact) => is_headline(session, &fact.fact.body),
+        What::Late(_) | What::Skipped(_) => false,
+    })
+}
 
-    /// Whether the event feed shows that a client command was proposed at this log index.
-    fn is_client_entry(&self, index: LogIndex) -> bool {
-        self.session.history.feed.lines.iter().any(|line| match &line.what {
-            What::Fact(fact) => {
-                matches!(&fact.fact.body, FactBody::Proposed { at, .. } if at.index == index)
+/// The times that the presenter view steps through, in no particular order: every headline, and
+/// the key moment and end of a scenario.
+pub(crate) fn presenter_step_times(session: &Session) -> impl Iterator<Item = VirtualTime> {
+    let scenario = session
+        .past
+        .as_ref()
+        .filter(|past| past.subject.is_some())
+        .into_iter()
+        .flat_map(|past| [past.subject, Some(past.live.now)]);
+    headlines(session).map(|line| line.at).chain(scenario.flatten())
+}
+
+fn is_headline(session: &Session, body: &FactBody) -> bool {
+    match body {
+        FactBody::RegionChanged { .. } | FactBody::RulesChanged { .. } | FactBody::Crashed(_) => {
+            true
+        }
+        FactBody::Raft(fact) => match fact {
+            RaftFact::RoleChanged { role, reason, .. } => {
+                *role != Role::Follower || *reason == RoleReason::QuorumLost
+            }
+            RaftFact::SnapshotRestored { .. } => true,
+            RaftFact::Committed { to, evidence: CommitEvidence::Quorum { .. }, .. } => {
+                is_client_entry(session, *to)
             }
             _ => false,
-        })
+        },
+        _ => false,
     }
+}
+
+/// Whether the event feed shows that a client command was proposed at this log index.
+fn is_client_entry(session: &Session, index: LogIndex) -> bool {
+    session.history.feed.lines.iter().any(|line| match &line.what {
+        What::Fact(fact) => {
+            matches!(&fact.fact.body, FactBody::Proposed { at, .. } if at.index == index)
+        }
+        _ => false,
+    })
 }

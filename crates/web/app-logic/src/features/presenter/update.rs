@@ -3,70 +3,81 @@
 use protocol::{Goal, Run};
 
 use crate::{
-    Effect, Model,
-    features::presenter::{Present, Presenter},
+    Effect,
+    features::{
+        lessons::files::Files,
+        presenter::{Presenter, PresenterMsg, headlines, presenter_step_times},
+    },
+    model::intent::Intent,
+    session::Session,
 };
 
-impl Model {
-    pub(crate) fn update_presenter(&mut self, msg: Present) -> Vec<Effect> {
-        if msg != Present::Leave {
-            self.findings.why = None;
-        }
-        let now = self.session.frame.as_ref().map(|frame| frame.now);
-        let now = now.unwrap_or_default();
-        let (has_chapters, chapter) = (!self.files.chapters.is_empty(), self.files.chapter);
+impl Presenter {
+    pub(crate) fn update(
+        &mut self,
+        msg: PresenterMsg,
+        session: &mut Session,
+        files: &Files,
+    ) -> Vec<Intent> {
+        let now = session.frame.as_ref().map(|frame| frame.now).unwrap_or_default();
+        let has_chapters = !files.chapters.is_empty();
+        let chapter = files.chapter;
         match msg {
-            Present::Chapter(nth) => self.open_chapter(nth),
-            Present::Next | Present::Previous if has_chapters && self.session.is_opening_run() => {
-                Vec::new()
-            }
-            Present::Next | Present::Previous
-                if has_chapters && !self.session.shows_recording() =>
+            PresenterMsg::Chapter(nth) => vec![Intent::OpenChapter(nth)],
+            PresenterMsg::Next | PresenterMsg::Previous
+                if has_chapters && session.is_opening_run() =>
             {
-                self.open_chapter(chapter)
-            }
-            Present::Enter | Present::Leave => {
-                let on = msg == Present::Enter;
-                self.presenter = Presenter { on, until: None };
-                self.overlay = None;
                 Vec::new()
             }
-            Present::Previous => {
-                let shown = self.presenter_step_times().filter(|at| *at <= now).max();
-                let before = self.presenter_step_times();
+            PresenterMsg::Next | PresenterMsg::Previous
+                if has_chapters && !session.shows_recording() =>
+            {
+                vec![Intent::OpenChapter(chapter)]
+            }
+            PresenterMsg::Enter | PresenterMsg::Leave => {
+                let on = msg == PresenterMsg::Enter;
+                *self = Presenter { on, until: None };
+                session.overlay = None;
+                Vec::new()
+            }
+            PresenterMsg::Previous => {
+                let shown = presenter_step_times(session).filter(|at| *at <= now).max();
+                let before = presenter_step_times(session);
                 let before = before.filter(|at| shown.is_some_and(|shown| *at < shown));
                 match (before.max(), chapter.checked_sub(1)) {
-                    (Some(at), _) => self.go_to(Goal::Time(at)),
-                    (None, Some(earlier)) => self.open_chapter(earlier),
+                    (Some(at), _) => vec![Intent::Seek(Goal::Time(at))],
+                    (None, Some(earlier)) => vec![Intent::OpenChapter(earlier)],
                     (None, None) => Vec::new(),
                 }
             }
-            Present::Next if self.session.past.is_some() => {
-                let next = self.presenter_step_times().filter(|at| *at > now).min();
+            PresenterMsg::Next if session.past.is_some() => {
+                let next = presenter_step_times(session).filter(|at| *at > now).min();
                 match next {
-                    Some(at) => self.go_to(Goal::Time(at)),
+                    Some(at) => vec![Intent::Seek(Goal::Time(at))],
                     // Without a next chapter this does nothing, so an extra key press cannot close
                     // a recording.
-                    None if self.session.shows_recording() => self.open_chapter(chapter + 1),
-                    None => self.go_live(),
+                    None if session.shows_recording() => {
+                        vec![Intent::OpenChapter(chapter + 1)]
+                    }
+                    None => vec![Intent::GoLive],
                 }
             }
-            Present::Next => {
-                let newest = self.headlines().next();
-                self.presenter.until = Some(newest.map_or(0, |line| line.number));
-                self.session.run(Run::Play)
+            PresenterMsg::Next => {
+                let newest = headlines(session).next();
+                self.until = Some(newest.map_or(0, |line| line.number));
+                vec![Intent::Run(Run::Play)]
             }
         }
     }
 
     /// Pauses virtual time once a new headline event appears after the presenter has pressed
     /// *Next*.
-    pub(crate) fn pause_at_new_headline(&mut self) -> Vec<Effect> {
-        let newest = self.headlines().next().map(|line| line.number);
-        match self.presenter.until {
+    pub(crate) fn pause_at_new_headline(&mut self, session: &mut Session) -> Vec<Effect> {
+        let newest = headlines(session).next().map(|line| line.number);
+        match self.until {
             Some(until) if newest.is_some_and(|newest| newest > until) => {
-                self.presenter.until = None;
-                self.session.run(Run::Pause)
+                self.until = None;
+                session.run(Run::Pause)
             }
             _ => Vec::new(),
         }
@@ -80,7 +91,7 @@ mod tests {
 
     use super::*;
     use crate::{
-        Msg,
+        Event, Model, Msg,
         commands::{
             shortcuts::{Focus, KeyPress, msg_for_key},
             tests::open_page,
@@ -107,38 +118,38 @@ mod tests {
         for (at, action) in [(2_000, Action::Crash { store }), (5_000, Action::Start { store })] {
             state.session.history.feed.record_action(VirtualTime::new(at), &action, &[]);
         }
-        state.update_presenter(Present::Enter);
+        state.update(Event::Msg(PresenterMsg::Enter.into()), 0.0);
         state
     }
 
     #[test]
     fn page_up_seeks_to_previous_headline() {
         let mut state = page_in_presenter_view();
-        assert_eq!(press_key("PageUp", &state), Some(Msg::Presenter(Present::Previous)));
-        assert_eq!(state.headlines().next().map(|line| line.at.get()), Some(5_000));
-        state.update_presenter(Present::Previous);
+        assert_eq!(press_key("PageUp", &state), Some(Msg::Presenter(PresenterMsg::Previous)));
+        assert_eq!(headlines(&state.session).next().map(|line| line.at.get()), Some(5_000));
+        state.update(Event::Msg(PresenterMsg::Previous.into()), 0.0);
         assert!(state.session.past.is_some());
     }
 
     #[test]
     fn next_button_plays_until_new_headline() {
         let mut state = page_in_presenter_view();
-        let sent = state.update_presenter(Present::Next);
+        let sent = state.update(Event::Msg(PresenterMsg::Next.into()), 0.0);
         assert_eq!(sent, [Effect::send(ToConductor::Run(Run::Play))]);
-        assert_eq!(state.pause_at_new_headline(), []);
+        assert_eq!(state.presenter.pause_at_new_headline(&mut state.session), []);
         let crash = Action::Crash { store: StoreId::new(2) };
         state.session.history.feed.record_action(VirtualTime::new(9_500), &crash, &[]);
-        let sent = state.pause_at_new_headline();
+        let sent = state.presenter.pause_at_new_headline(&mut state.session);
         assert_eq!(sent, [Effect::send(ToConductor::Run(Run::Pause))]);
-        assert_eq!(state.pause_at_new_headline(), []);
+        assert_eq!(state.presenter.pause_at_new_headline(&mut state.session), []);
     }
 
     #[test]
     fn presenter_keys_apply_only_in_presenter_view() {
         let mut state = page_in_presenter_view();
         assert_eq!(press_key("b", &state), Some(Msg::Time(TimeMsg::PlayOrPause)));
-        state.update_presenter(Present::Leave);
+        state.update(Event::Msg(PresenterMsg::Leave.into()), 0.0);
         assert_eq!(press_key("b", &state), None);
-        assert_eq!(press_key("f", &state), Some(Msg::Presenter(Present::Enter)));
+        assert_eq!(press_key("f", &state), Some(Msg::Presenter(PresenterMsg::Enter)));
     }
 }

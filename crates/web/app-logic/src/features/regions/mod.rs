@@ -8,10 +8,26 @@ use types::{
     until::{Until, UntilEvent},
 };
 
-pub use self::summary::{RegionStatus, RegionSummary, describe_range, region_color};
 use crate::{
-    Effect, Model, cluster::split_keys::default_split_key, features::stage::Tool, session::Phase,
+    Effect,
+    cluster::{Cluster, split_keys::default_split_key},
+    features::{
+        inspector::Inspector,
+        operations::commands::{region::split_action, voters::change_voters_action},
+        stage::{Stage, Tool},
+    },
+    model::intent::Intent,
+    session::{Phase, Session},
 };
+
+pub use self::summary::{RegionStatus, RegionSummary, describe_range, region_color};
+
+/// The input of the form that splits a region.
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
+pub struct Regions {
+    /// The key at which to split the region.
+    pub split_key: String,
+}
 
 /// A user action on regions.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -33,75 +49,83 @@ pub enum RegionMsg {
     ChangeVoters,
 }
 
-impl Model {
-    pub(crate) fn update_region(&mut self, msg: RegionMsg) -> Vec<Effect> {
+impl Regions {
+    pub(crate) fn update(
+        &mut self,
+        msg: RegionMsg,
+        session: &mut Session,
+        inspector: &mut Inspector,
+        stage: &mut Stage,
+    ) -> Vec<Intent> {
         match msg {
-            RegionMsg::Show(region) => self.show_region(region),
+            RegionMsg::Show(region) => show_region(session, inspector, region),
             RegionMsg::ShowAdjacent { next } => {
-                let adjacent = self.cluster().adjacent_region(next);
-                adjacent.map_or_else(Vec::new, |region| self.show_region(region))
+                let adjacent = session.cluster().adjacent_region(next);
+                adjacent.map_or_else(Vec::new, |region| show_region(session, inspector, region))
             }
             RegionMsg::TypeKey(text) => {
-                self.dialogs.forms.split_key = text;
+                self.split_key = text;
                 Vec::new()
             }
-            RegionMsg::Split => self.split_region(&self.split_form_key()),
-            RegionMsg::SplitAt(key) => self.split_region(&key),
-            RegionMsg::ChangeVoters => self.change_voters(),
+            RegionMsg::Split => {
+                split_region(session.cluster(), &self.split_form_key(session.cluster()))
+            }
+            RegionMsg::SplitAt(key) => split_region(session.cluster(), &key),
+            RegionMsg::ChangeVoters => change_voters(session, stage),
         }
     }
 
     /// The key in the split form, or the default key if the field is empty.
     #[must_use]
-    pub fn split_form_key(&self) -> String {
-        match (self.dialogs.forms.split_key.as_str(), self.cluster().region()) {
+    pub fn split_form_key(&self, cluster: Cluster<'_>) -> String {
+        match (self.split_key.as_str(), cluster.region()) {
             ("", Some(region)) => default_split_key(region),
             (key, _) => key.to_owned(),
         }
     }
+}
 
-    fn split_region(&mut self, key: &str) -> Vec<Effect> {
-        match self.split_action(key) {
-            Ok(action) => self.act(action),
-            Err(_) => Vec::new(),
-        }
+fn split_region(cluster: Cluster<'_>, key: &str) -> Vec<Intent> {
+    match split_action(cluster, key) {
+        Ok(action) => vec![Intent::Act(action)],
+        Err(_) => Vec::new(),
     }
+}
 
-    fn change_voters(&mut self) -> Vec<Effect> {
-        let Ok(action) = self.change_voters_action() else {
-            return Vec::new();
+fn change_voters(session: &Session, stage: &mut Stage) -> Vec<Intent> {
+    let Ok(action) = change_voters_action(session, stage) else {
+        return Vec::new();
+    };
+    stage.select_tool(session.cluster(), Tool::Select);
+    // The joint configuration lasts only until the next entry commits, which is too short to
+    // see. Request the pause first, because time can pass between the two messages.
+    let region = session.cluster().region().map(|region| region.id);
+    let until = Until { region, ..UntilEvent::Members.anywhere() };
+    vec![Intent::Run(Run::Until(until)), Intent::Act(action)]
+}
+
+fn show_region(session: &mut Session, inspector: &mut Inspector, region: RegionId) -> Vec<Intent> {
+    session.overlay = None;
+    if session.phase != Phase::Open {
+        return Vec::new();
+    }
+    inspector.refresh();
+    let mut effects = Vec::new();
+    // Do not send a recording's region to the live cluster, where it may not exist.
+    if !session.shows_recording() {
+        effects.push(Effect::send(ToConductor::Show(region)));
+    }
+    if session.past.is_some()
+        && let Some(frame) = &session.frame
+    {
+        // The last event before a page reload has the same timestamp as the restart after it,
+        // so identify that position by its event id too.
+        let moment = if session.shows_state_before_reload() {
+            Goal::Moment(ReplayMoment { event: frame.event, now: Some(frame.now) })
+        } else {
+            Goal::Time(frame.now)
         };
-        self.select_tool(Tool::Select);
-        let action_effects = self.act(action);
-        // The joint configuration lasts only until the next entry commits, which is too short to
-        // see. Request the pause first, because time can pass between the two messages.
-        let mut effects = self.session.run(Run::Until(Until {
-            region: self.cluster().region().map(|region| region.id),
-            ..UntilEvent::Members.anywhere()
-        }));
-        effects.extend(action_effects);
-        effects
+        effects.extend(session.request_seek(moment, region));
     }
-
-    fn show_region(&mut self, region: RegionId) -> Vec<Effect> {
-        self.overlay = None;
-        if self.session.phase != Phase::Open {
-            return Vec::new();
-        }
-        self.inspector.refresh();
-        // Do not send a recording's region to the live cluster, where it may not exist.
-        let is_own = !self.session.shows_recording();
-        let show = is_own.then(|| Effect::send(ToConductor::Show(region)));
-        let moment = self.session.frame.as_ref().map(|frame| {
-            match self.session.shows_state_before_reload() {
-                // The last event before a page reload has the same timestamp as the restart after
-                // it, so identify the position by its event id too.
-                true => Goal::Moment(ReplayMoment { event: frame.event, now: Some(frame.now) }),
-                false => Goal::Time(frame.now),
-            }
-        });
-        let seek = moment.filter(|_| self.session.past.is_some());
-        let seek = seek.and_then(|moment| self.session.request_seek(moment, region));
-        show.into_iter().chain(seek).collect()
-    }
+    effects.into_iter().map(Intent::Effect).collect()
 }

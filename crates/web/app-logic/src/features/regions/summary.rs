@@ -10,7 +10,8 @@ use types::{
 use crate::{
     Model, Overlay,
     cluster::{is_alive, split_keys::split_keys},
-    commands::{MERGE, SPLIT},
+    commands::{Command, MERGE, SPLIT},
+    features::operations::commands::merge::merge_action,
     text::{Message, format::truncated_bounds},
 };
 
@@ -75,7 +76,7 @@ impl RegionSummary {
     #[must_use]
     pub fn for_bar(model: &Model) -> Vec<Self> {
         let has_several = model.session.frame.as_ref().is_some_and(|frame| frame.regions.len() > 1);
-        if has_several || model.overlay == Some(Overlay::Split) {
+        if has_several || model.session.overlay == Some(Overlay::Split) {
             Self::all(model)
         } else {
             Vec::new()
@@ -96,7 +97,8 @@ impl RegionSummary {
         };
 
         let is_shown = region.id == frame.region.id;
-        let is_enabled = |command| !model.presenter.on && model.availability(command).is_ok();
+        let is_enabled =
+            |command: Command| !model.presenter.on && command.availability(model).is_ok();
         let can_split = is_shown && is_enabled(SPLIT.command());
         let can_merge =
             (is_shown || frame.region.is_left_neighbor_of(region)) && is_enabled(MERGE.command());
@@ -113,7 +115,7 @@ impl RegionSummary {
             color: region_color(frame, region.id),
             is_shown,
             split_keys: if can_split { split_keys(region) } else { Vec::new() },
-            merge: can_merge.then(|| model.merge_action(&region.start).ok()).flatten(),
+            merge: can_merge.then(|| merge_action(&model.session, &region.start).ok()).flatten(),
         }
     }
 }

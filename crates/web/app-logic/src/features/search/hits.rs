@@ -8,11 +8,12 @@ use symptoms::MatchQuality;
 use super::{SearchMsg, command_score, match_score};
 use crate::{
     Model, Msg,
-    commands::{self, Command},
+    commands::{self, Command, all_commands},
     features::{
         glossary::{self, Explanation},
         lessons::{LessonMsg, course::PlayTest},
         playback::PastMsg,
+        why::WhyMsg,
     },
     text::{Locale, localize},
 };
@@ -42,7 +43,7 @@ pub struct Hit {
 /// The results for the current query. Without a query, these are the most common commands.
 #[must_use]
 pub fn search(model: &Model, locale: &Locale) -> Vec<Hit> {
-    let query = Query { model, locale, text: model.dialogs.forms.search.text.trim() };
+    let query = Query { model, locale, text: model.search.text.trim() };
     if query.text.is_empty() {
         return query.rank(query.suggested_commands());
     }
@@ -74,7 +75,7 @@ impl Query<'_> {
         crate::features::operations::main_commands(self.model)
             .into_iter()
             .chain(others.map(commands::Definition::command))
-            .filter(|command| self.model.is_applicable(*command))
+            .filter(|command| command.is_applicable(self.model))
             .collect()
     }
 
@@ -82,7 +83,7 @@ impl Query<'_> {
     fn all_commands(&self) -> Vec<Command> {
         let mut stores = self.model.cluster().stores();
         stores.sort_by_key(|store| Some(*store) != self.model.stage.selected);
-        let mut commands = self.model.commands(&stores);
+        let mut commands = all_commands(&stores);
         commands.retain(|command| *command != commands::SEARCH.command());
         commands
     }
@@ -90,7 +91,7 @@ impl Query<'_> {
     /// The commands that match, with the enabled ones first, and then the best matches.
     fn rank(&self, mut commands: Vec<Command>) -> Vec<Hit> {
         let score = |command: Command| {
-            let view = self.model.command(command);
+            let view = command.view(self.model);
             let score = command_score(self.locale, self.text, &view, &target_name(command))?;
             Some((view.availability.is_err(), score))
         };
@@ -107,7 +108,7 @@ impl Query<'_> {
     }
 
     fn command_hit(&self, command: Command) -> Hit {
-        let view = self.model.command(command);
+        let view = command.view(self.model);
         let store = command.store();
         // Shortcuts act on the selected store.
         let has_shortcut = store.is_none() || store == self.model.stage.selected;
@@ -122,7 +123,7 @@ impl Query<'_> {
         };
         if let Err(reason) = view.availability {
             hit.detail = format!("{} {}", hit.detail, self.locale.t(reason.key()));
-            hit.msg = reason.why_topic(store).map(|topic| PastMsg::WhyTopic(topic).into());
+            hit.msg = reason.why_topic(store).map(|topic| WhyMsg::Ask(topic).into());
             if hit.msg.is_some() {
                 hit.detail = format!("{}. {}", hit.detail, self.locale.t("why-ask"));
             }
@@ -183,7 +184,7 @@ impl Query<'_> {
 
     /// If the user must choose a course first, returns one result that opens the finder.
     fn symptoms(&self) -> Vec<Hit> {
-        let finder = &self.model.dialogs.finder;
+        let finder = &self.model.finder;
         let Some(answer) = finder.answer.as_ref().filter(|_| finder.text.trim() == self.text)
         else {
             return Vec::new();
@@ -246,7 +247,7 @@ mod tests {
     };
 
     fn search_for(model: &mut Model, query: &str) -> Vec<Hit> {
-        query.clone_into(&mut model.dialogs.forms.search.text);
+        query.clone_into(&mut model.search.text);
         search(model, &locale(Lang::En))
     }
 
@@ -254,8 +255,8 @@ mod tests {
     fn every_command_is_found_by_its_label() {
         let mut model = open_page(frame(1_000));
         let english = locale(Lang::En);
-        for command in model.commands(&[StoreId::new(2)]) {
-            let view = model.command(command);
+        for command in all_commands(&[StoreId::new(2)]) {
+            let view = command.view(&model);
             let query = format!("{} {} {}", english.t(view.label), view.id, target_name(command));
             let is_found = search_for(&mut model, &query).iter().any(|hit| hit.id == view.id);
             assert!(is_found || view.id == "search", "{query}");

@@ -48,16 +48,16 @@ mod tests {
 
     use super::*;
     use crate::{
-        commands::tests::open_page,
+        commands::{all_commands, tests::open_page},
         fixtures::frame,
         text::{Lang, locale},
     };
 
     fn best_command(lang: Lang, query: &str) -> Option<&'static str> {
         let (state, locale) = (open_page(frame(1_000)), locale(lang));
-        let commands = state.commands(&[StoreId::new(2)]).into_iter();
+        let commands = all_commands(&[StoreId::new(2)]).into_iter();
         let scores = commands.filter_map(|command| {
-            let view = state.command(command);
+            let view = command.view(&state);
             Some((command_score(&locale, query, &view, "")?, view.id))
         });
         scores.min_by_key(|(score, _)| *score).map(|(_, id)| id)

@@ -1,8 +1,13 @@
 //! Handles input in the search dialog.
 
 use crate::{
-    Effect, Model, Overlay,
-    features::{finder::FinderMsg, search::Search},
+    Overlay,
+    features::{
+        finder::{Finder, FinderMsg},
+        search::Search,
+    },
+    model::intent::Intent,
+    session::Session,
 };
 
 /// A user action in the search dialog.
@@ -19,30 +24,30 @@ pub enum SearchMsg {
 /// Minimum query length for the finder. A single letter matches half of all symptoms.
 const MIN_QUERY_CHARS: usize = 2;
 
-impl Model {
-    pub(crate) fn update_search(&mut self, msg: SearchMsg, real_ms: f64) -> Vec<Effect> {
+impl Search {
+    pub(crate) fn update(
+        &mut self,
+        msg: SearchMsg,
+        session: &mut Session,
+        finder: &mut Finder,
+    ) -> Vec<Intent> {
         match msg {
             SearchMsg::Type(text) => {
-                let is_long_enough = text.trim().chars().count() >= MIN_QUERY_CHARS;
-                self.dialogs.forms.search = Search { text: text.clone() };
-                self.dialogs.finder.text = text;
-                if is_long_enough {
-                    let mut effects = self.query_finder();
-                    effects.extend(self.fetch_lessons());
-                    effects.extend(self.fetch_tests());
-                    return effects;
+                self.text.clone_from(&text);
+                if text.trim().chars().count() < MIN_QUERY_CHARS {
+                    finder.text = text;
+                    return Vec::new();
                 }
+                vec![Intent::Msg(FinderMsg::Query(text).into()), Intent::FetchCatalog]
             }
             SearchMsg::Lookup(text) => {
-                self.dialogs.finder.text = text;
-                self.overlay = Some(Overlay::Finder);
-                return self.query_finder();
+                session.overlay = Some(Overlay::Finder);
+                vec![Intent::Msg(FinderMsg::Query(text).into())]
             }
-            SearchMsg::Symptom(nth) => {
-                self.overlay = Some(Overlay::Finder);
-                return self.update_finder(FinderMsg::Symptom(Some(nth)), real_ms);
+            SearchMsg::Symptom(index) => {
+                session.overlay = Some(Overlay::Finder);
+                vec![Intent::Msg(FinderMsg::Symptom(Some(index)).into())]
             }
         }
-        Vec::new()
     }
 }

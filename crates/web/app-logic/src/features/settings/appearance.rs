@@ -1,5 +1,9 @@
 //! The theme and the language of the page.
 
+use protocol::lesson::Text;
+
+use crate::{Effect, session::Session};
+
 pub use i18n::Lang;
 
 /// The color theme.
@@ -51,7 +55,7 @@ impl Theme {
     }
 }
 
-/// Display preferences, persisted in the browser.
+/// Display preferences.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Appearance {
     pub theme: Theme,
@@ -60,10 +64,79 @@ pub struct Appearance {
     pub letters: bool,
     /// Whether the page is enlarged for a projector.
     pub projector: bool,
+    /// Whether the scheduler and the run statistics are always shown.
+    pub details: bool,
 }
 
 impl Default for Appearance {
     fn default() -> Self {
-        Self { theme: Theme::default(), lang: Lang::default(), letters: true, projector: false }
+        Self {
+            theme: Theme::default(),
+            lang: Lang::default(),
+            letters: true,
+            projector: false,
+            details: false,
+        }
     }
+}
+
+impl Appearance {
+    /// Returns the translation of `text` for the page's language.
+    #[must_use]
+    pub fn text<'a>(&self, text: &'a Text) -> &'a str {
+        self.lang.pick(&text.en, &text.zh)
+    }
+
+    pub(crate) fn update(&mut self, msg: AppearanceMsg, session: &mut Session) -> Vec<Effect> {
+        match msg {
+            AppearanceMsg::Details(on) => self.details = on,
+            AppearanceMsg::Theme(theme) => return self.set_theme(session, theme),
+            AppearanceMsg::NextTheme => return self.set_theme(session, self.theme.next()),
+            AppearanceMsg::Lang(lang) => {
+                self.lang = lang;
+                let mut effects = vec![Effect::Lang(lang)];
+                if let Some(in_url) = &mut session.setup.lang {
+                    *in_url = lang;
+                    effects.extend(session.update_url());
+                }
+                return effects;
+            }
+            AppearanceMsg::Letters(on) => {
+                self.letters = on;
+                return vec![Effect::Letters(on)];
+            }
+            AppearanceMsg::Projector(on) => {
+                self.projector = on;
+                return vec![Effect::Projector(on)];
+            }
+        }
+        Vec::new()
+    }
+
+    fn set_theme(&mut self, session: &mut Session, theme: Theme) -> Vec<Effect> {
+        self.theme = theme;
+        let mut effects = vec![Effect::Theme(theme)];
+        if let Some(in_url) = &mut session.setup.theme {
+            *in_url = theme;
+            effects.extend(session.update_url());
+        }
+        effects
+    }
+}
+
+/// A user action on the page's appearance.
+#[derive(Debug, Clone, PartialEq)]
+pub enum AppearanceMsg {
+    /// Shows or hides the scheduler and the run statistics.
+    Details(bool),
+    /// Changes the theme.
+    Theme(Theme),
+    /// Switches to the next theme.
+    NextTheme,
+    /// Changes the language.
+    Lang(Lang),
+    /// Enables or disables single-character shortcuts.
+    Letters(bool),
+    /// Sets whether the page is enlarged for a projector.
+    Projector(bool),
 }

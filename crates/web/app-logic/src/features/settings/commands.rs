@@ -29,9 +29,12 @@ pub static ADD_STORE: Definition = Definition {
     icon: "plus",
     label: "action-add-store",
     shortcut: "A",
-    ..Definition::new(|state, ()| match state.cluster().stores().len() as u64 >= MAX_STORES {
-        true => Err(DisabledReason::TooManyStores),
-        false => Ok(Msg::Act(Action::AddStore)),
+    ..Definition::new(|state, ()| {
+        if state.cluster().stores().len() as u64 >= MAX_STORES {
+            Err(DisabledReason::TooManyStores)
+        } else {
+            Ok(Msg::Act(Action::AddStore))
+        }
     })
 };
 

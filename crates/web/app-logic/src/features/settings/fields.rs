@@ -24,8 +24,11 @@ impl GroupView {
     /// The groups of the open form. For a running cluster, they have only its live settings.
     #[must_use]
     pub fn all(model: &Model) -> Vec<Self> {
-        let settings = model.form_settings().unwrap_or_else(|_| model.cluster().settings());
-        let is_live = model.overlay == Some(Overlay::Settings);
+        let settings = model
+            .settings
+            .form_settings(&model.session)
+            .unwrap_or_else(|_| model.cluster().settings());
+        let is_live = model.session.overlay == Some(Overlay::Settings);
         GROUPS
             .iter()
             .map(|group| Self {
@@ -39,7 +42,7 @@ impl GroupView {
                     .filter(|spec| !is_live || spec.scope == Scope::Live)
                     .map(|spec| FieldView {
                         name: spec.name,
-                        text: model.setting_field_text(spec.name),
+                        text: model.settings.setting_field_text(&model.session, spec.name),
                         unit: spec.unit(),
                         options: spec.option_names(),
                         is_on_by_preset: spec.option_names().contains(&"preset")
@@ -98,7 +101,7 @@ impl FieldView {
 fn value_in_force(model: &Model, spec: &SettingSpec) -> Option<String> {
     let settings = model.cluster().settings();
     let value = spec.format(settings.get(spec.name)?);
-    (value != model.dialogs.forms.settings.text(spec.name, settings)).then_some(value)
+    (value != model.settings.form.text(spec.name, settings)).then_some(value)
 }
 
 /// A short summary of a group's values.

@@ -11,8 +11,28 @@ mod shortcuts;
 pub(crate) mod tests;
 pub(crate) mod update;
 
+use crate::features::settings::form::SettingsForm;
+
 pub use self::{
+    appearance::AppearanceMsg,
     fields::{FieldView, GroupView},
     shortcuts::Shortcut,
-    update::ClusterMsg,
+    update::{ClusterMsg, election_warning},
 };
+
+/// The input in the dialogs for the settings and for a new cluster. It is reset whenever a dialog
+/// opens.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct SettingsDialog {
+    pub form: SettingsForm,
+    /// The name entered for the new cluster.
+    pub new_name: String,
+    /// Whether to keep the current cluster when starting a new one.
+    pub keeps_cluster: bool,
+}
+
+impl Default for SettingsDialog {
+    fn default() -> Self {
+        Self { form: SettingsForm::default(), new_name: String::new(), keeps_cluster: true }
+    }
+}

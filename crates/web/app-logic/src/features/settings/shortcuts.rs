@@ -1,6 +1,6 @@
 //! The rows of the list of keyboard shortcuts.
 
-use crate::Model;
+use crate::{Model, commands::all_commands};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Shortcut {
@@ -28,10 +28,9 @@ impl Shortcut {
     pub fn all(model: &Model) -> Vec<Self> {
         // The shortcuts of a store's commands are listed even if no store is selected.
         let store = model.stage.selected.or_else(|| model.cluster().stores().first().copied());
-        model
-            .commands(store.as_slice())
+        all_commands(store.as_slice())
             .into_iter()
-            .map(|command| model.command(command))
+            .map(|command| command.view(model))
             .filter(|view| !view.shortcut.is_empty())
             .map(|view| Self { keys: view.shortcut, label: view.label })
             .chain(OTHER_KEYS)

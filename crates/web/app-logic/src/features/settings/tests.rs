@@ -10,11 +10,11 @@ use types::{
 use crate::{
     Effect, Event, Model, Msg, Overlay, commands,
     features::settings::{
-        ClusterMsg,
+        AppearanceMsg, ClusterMsg,
         appearance::{Lang, Theme},
     },
     fixtures::frame,
-    model::page::PageMsg,
+    model::lifecycle::initial_effects,
     session::{
         Phase,
         notices::PageNotice,
@@ -96,7 +96,7 @@ fn latency_range_applies_when_both_bounds_are_valid() {
     let mut state = opened_page("", false, default_settings());
     dispatch(&mut state, Msg::Open(Overlay::Settings));
     assert_eq!(type_setting(&mut state, "latency_ms_min", "50"), []);
-    assert!(state.form_settings().is_err());
+    assert!(state.settings.form_settings(&state.session).is_err());
     let effects = type_setting(&mut state, "latency_ms_max", "80");
     let both = [("latency_ms_max", 80), ("latency_ms_min", 50)];
     assert_eq!(sent_setting_changes(&effects), both);
@@ -106,9 +106,8 @@ fn latency_range_applies_when_both_bounds_are_valid() {
 fn form_shows_effective_value() {
     let mut state = opened_page("", false, default_settings());
     dispatch(&mut state, Msg::Open(Overlay::Settings));
-    let shown = |state: &Model| {
-        state.dialogs.forms.settings.text("loss_permille", state.cluster().settings())
-    };
+    let shown =
+        |state: &Model| state.settings.form.text("loss_permille", state.cluster().settings());
     let effects = type_setting(&mut state, "loss_permille", "200");
     assert_eq!(shown(&state), "200");
     // The setting was refused, so the old value is shown again.
@@ -154,9 +153,9 @@ fn existing_cluster_reports_ignored_url_settings() {
 fn reset_to_url_settings_requires_confirmation() {
     let mut state = opened_page("stores=3&lang=zh", true, default_settings());
     let first =
-        state.command(commands::RESET_TO_URL.command()).availability.expect("command is available");
+        commands::RESET_TO_URL.command().view(&state).availability.expect("command is available");
     assert_eq!(dispatch(&mut state, first), []);
-    assert_eq!(state.overlay, Some(Overlay::Confirm(commands::RESET_TO_URL.command())));
+    assert_eq!(state.session.overlay, Some(Overlay::Confirm(commands::RESET_TO_URL.command())));
     let effects = dispatch(&mut state, Msg::Confirm(commands::RESET_TO_URL.command()));
     let settings = Settings { stores: 3, ..default_settings() };
     let url = "?cluster=default&stores=3&lang=zh-CN".to_owned();
@@ -192,10 +191,10 @@ fn changed_setting_updates_url() {
 #[test]
 fn theme_and_language_survive_reload() {
     let mut state = page_with_query("lang=zh&stores=3");
-    let chosen = dispatch(&mut state, Msg::Page(PageMsg::Lang(Lang::En)));
+    let chosen = dispatch(&mut state, Msg::Appearance(AppearanceMsg::Lang(Lang::En)));
     let url = "?cluster=default&stores=3&lang=en".to_owned();
     assert_eq!(chosen, [Effect::Lang(Lang::En), Effect::ReplaceUrl(url)]);
-    let chosen = dispatch(&mut state, Msg::Page(PageMsg::Theme(Theme::Dark)));
+    let chosen = dispatch(&mut state, Msg::Appearance(AppearanceMsg::Theme(Theme::Dark)));
     assert_eq!(chosen, [Effect::Theme(Theme::Dark)]);
 }
 
@@ -213,7 +212,7 @@ fn invalid_url_fallback_keeps_cluster_and_page_options() {
 #[test]
 fn tracking_parameter_is_ignored_with_notice() {
     let mut state = page_with_query("utm_source=mail&stores=3");
-    assert_eq!(state.initial_effects(), [Effect::StartWorker]);
+    assert_eq!(initial_effects(&mut state), [Effect::StartWorker]);
     let ignored = PageNotice::Ignored(vec!["utm_source".to_owned()]);
     assert_eq!(state.session.notices.first().map(|notice| &notice.what), Some(&ignored));
 }
@@ -229,7 +228,7 @@ fn changing_preset_resets_derived_settings() {
             &mut state,
             Msg::Cluster(ClusterMsg::EditSetting(name.to_owned(), text.to_owned())),
         );
-        state.form_settings().map(|settings| settings.replicas)
+        state.settings.form_settings(&state.session).map(|settings| settings.replicas)
     };
     for (preset, replicas) in [("tinykv", 9), ("mit6824", 9), ("etcd", 9)] {
         assert_eq!(choose("preset", preset), Ok(replicas), "{preset}");

@@ -9,9 +9,10 @@ use types::{
 
 use crate::{
     Effect, Model, Overlay,
-    features::stage::ring::Ring,
+    features::{lessons::shows_lesson, settings::SettingsDialog},
+    model::intent::Intent,
     session::{
-        Phase,
+        Phase, Session,
         notices::PageNotice,
         requests::Purpose,
         setup::{self, default_settings},
@@ -61,90 +62,87 @@ pub enum ClusterMsg {
     SaveDisks,
 }
 
-impl Model {
+impl SettingsDialog {
     /// The key of the reason why the form cannot start its cluster, if there is one.
     #[must_use]
-    pub fn new_cluster_obstacle(&self) -> Option<&'static str> {
-        if self.form_settings().is_err() {
+    pub fn new_cluster_obstacle(&self, session: &Session) -> Option<&'static str> {
+        if self.form_settings(session).is_err() {
             Some("settings-invalid")
-        } else if self.dialogs.forms.keeps_cluster {
+        } else if self.keeps_cluster {
             self.new_cluster_name().is_none().then_some("settings-invalid-name")
         } else {
-            let can_wipe = matches!(self.session.phase, Phase::Open | Phase::CannotOpen(_));
+            let can_wipe = matches!(session.phase, Phase::Open | Phase::CannotOpen(_));
             (!can_wipe).then_some("menu-not-open")
         }
     }
 
-    pub(crate) fn update_cluster(&mut self, msg: ClusterMsg) -> Vec<Effect> {
+    pub(crate) fn update(&mut self, msg: ClusterMsg, session: &mut Session) -> Vec<Intent> {
         match msg {
             ClusterMsg::EditSetting(name, text) => {
                 // Do not apply the value until the field loses focus, because a partially typed
                 // number would also be valid.
-                self.dialogs.forms.settings.edit(name, text);
+                self.form.edit(name, text);
                 Vec::new()
             }
-            ClusterMsg::ApplySetting(name, text) => self.apply_setting(name, text),
-            ClusterMsg::Set(settings) => {
-                let set = |(name, value): (&str, u64)| {
-                    let name = name.to_owned();
-                    self.act(Action::Set { name, value })
-                };
-                settings.into_iter().flat_map(set).collect()
+            ClusterMsg::ApplySetting(name, text) => self.apply_setting(session, name, text),
+            ClusterMsg::Set(settings) => settings
+                .into_iter()
+                .map(|(name, value)| Intent::Act(Action::Set { name: name.to_owned(), value }))
+                .collect(),
+            ClusterMsg::KeepSettings => {
+                keep_settings(session).into_iter().map(Intent::Effect).collect()
             }
-            ClusterMsg::KeepSettings => self.keep_settings(),
-            ClusterMsg::OpenAlternate => self.open_alternate_cluster(),
+            ClusterMsg::OpenAlternate => {
+                let setup = &session.setup;
+                let url = setup.url(&setup.alternate_cluster_name(), setup.settings);
+                vec![Intent::Effect(Effect::Navigate(url))]
+            }
             ClusterMsg::Name(text) => {
-                self.dialogs.forms.new_name = text;
+                self.new_name = text;
                 Vec::new()
             }
             ClusterMsg::KeepCurrent(on) => {
-                self.dialogs.forms.keeps_cluster = on;
+                self.keeps_cluster = on;
                 Vec::new()
             }
-            ClusterMsg::Start => self.start_cluster(),
+            ClusterMsg::Start => self.start_cluster(session),
             // A scenario resets to its initial settings, because its script may have changed them.
-            ClusterMsg::Reset { use_url_settings } => self.reset_cluster(
-                match use_url_settings || self.session.startup.script.is_some() {
-                    true => self.session.setup.settings,
-                    false => self.cluster().settings(),
-                },
-            ),
-            ClusterMsg::TakeOver => self.open_cluster(true),
-            ClusterMsg::Restart => self.restart_worker(),
-            ClusterMsg::Reload => vec![Effect::StopWorker, Effect::Reload],
+            ClusterMsg::Reset { use_url_settings } => {
+                let settings = if use_url_settings || session.startup.script.is_some() {
+                    session.setup.settings
+                } else {
+                    session.cluster().settings()
+                };
+                vec![Intent::ResetCluster(settings)]
+            }
+            ClusterMsg::TakeOver => vec![Intent::TakeOver],
+            ClusterMsg::Restart => vec![Intent::RestartWorker],
+            ClusterMsg::Reload => {
+                vec![Intent::Effect(Effect::StopWorker), Intent::Effect(Effect::Reload)]
+            }
             ClusterMsg::OpenPlainUrl => {
-                let setup = &self.session.setup;
-                vec![Effect::Navigate(setup.url(&setup.named, default_settings()))]
+                let setup = &session.setup;
+                vec![Intent::Effect(Effect::Navigate(setup.url(&setup.named, default_settings())))]
             }
             ClusterMsg::Choose(cluster) => {
-                if let Some((_, chosen)) = &mut self.session.storage.full {
+                if let Some((_, chosen)) = &mut session.storage.full {
                     *chosen = cluster;
                 }
                 Vec::new()
             }
             ClusterMsg::Delete => {
-                let chosen =
-                    self.session.storage.full.as_mut().and_then(|(_, chosen)| chosen.take());
-                let delete = chosen.map(|cluster| Effect::send(ToConductor::Delete(cluster)));
-                delete.into_iter().collect()
+                let chosen = session.storage.full.as_mut().and_then(|(_, chosen)| chosen.take());
+                chosen
+                    .map(|cluster| Effect::send(ToConductor::Delete(cluster)))
+                    .into_iter()
+                    .map(Intent::Effect)
+                    .collect()
             }
             ClusterMsg::SaveRecording => {
-                self.request_download(Purpose::Recording, Query::Recording)
+                request_download(session, Purpose::Recording, Query::Recording)
             }
-            ClusterMsg::SaveDisks => self.request_download(Purpose::Disks, Query::Disks),
+            ClusterMsg::SaveDisks => request_download(session, Purpose::Disks, Query::Disks),
         }
-    }
-
-    fn request_download(&mut self, purpose: Purpose, query: Query) -> Vec<Effect> {
-        self.overlay = None;
-        let id = self.session.new_request(purpose);
-        // Request the recording from the live cluster even while viewing its past, because the full
-        // recording includes the displayed time.
-        let is_live = query == Query::Recording && !self.session.shows_recording();
-        vec![match is_live {
-            true => Effect::send(ToConductor::Query { id, query }),
-            false => self.session.build_query_effect(id, query),
-        }]
     }
 
     /// The current settings with the user's edits from the form applied.
@@ -152,17 +150,17 @@ impl Model {
     /// # Errors
     ///
     /// Returns the error for the first invalid setting.
-    pub fn form_settings(&self) -> Result<Settings, SettingError> {
-        let mut settings = self.cluster().settings();
-        for (name, text) in &self.dialogs.forms.settings.touched {
+    pub fn form_settings(&self, session: &Session) -> Result<Settings, SettingError> {
+        let mut settings = session.cluster().settings();
+        for (name, text) in &self.form.touched {
             setup::set_setting(&mut settings, name, text)?;
         }
-        let is_new = self.overlay == Some(Overlay::NewCluster);
+        let is_new = session.overlay == Some(Overlay::NewCluster);
         // Unless the user chose a replica count, use the default (one replica per store) for a new
         // preset or fixed membership. With fixed membership, replicas cannot be added later.
-        let is_other_preset = settings.preset != self.cluster().settings().preset;
+        let is_other_preset = settings.preset != session.cluster().settings().preset;
         let is_everywhere = is_other_preset || settings.dialect().fixed_membership;
-        if is_new && is_everywhere && !self.dialogs.forms.settings.is_edited(setup::REPLICAS) {
+        if is_new && is_everywhere && !self.form.is_edited(setup::REPLICAS) {
             settings.replicas = setup::default_settings().replicas;
         }
         settings.validate()
@@ -171,109 +169,97 @@ impl Model {
     /// The text to show in the form field of setting `name`: what the user typed, or else the
     /// setting's effective value.
     #[must_use]
-    pub fn setting_field_text(&self, name: &str) -> String {
-        let settings = self.form_settings();
-        let mut settings = settings.unwrap_or_else(|_| self.cluster().settings());
+    pub fn setting_field_text(&self, session: &Session, name: &str) -> String {
+        let mut settings =
+            self.form_settings(session).unwrap_or_else(|_| session.cluster().settings());
         // A region cannot have more replicas than there are stores.
         settings.replicas = settings.replicas.min(settings.stores);
-        self.dialogs.forms.settings.text(name, settings)
-    }
-
-    /// A warning if the settings prevent the shown region from electing a leader. Lessons and
-    /// scripted scenarios use such settings deliberately, so the warning is suppressed for them.
-    #[must_use]
-    pub fn election_warning(&self) -> Option<ElectionWarning> {
-        let is_scenario = self.session.past.is_some() || self.session.startup.script.is_some();
-        let is_intended = self.session.phase != Phase::Open || self.shows_lesson() || is_scenario;
-        let frame = self.session.frame.as_ref().filter(|_| !is_intended)?;
-        frame.settings.election_warning().filter(|_| self.cluster().leader().is_none())
+        self.form.text(name, settings)
     }
 
     /// Commits the text of a settings field. In the settings dialog, all edits are applied to the
     /// running cluster as soon as the whole form is valid.
-    pub(crate) fn apply_setting(&mut self, name: String, text: String) -> Vec<Effect> {
-        self.dialogs.forms.settings.edit(name, text);
-        let (Some(Overlay::Settings), Ok(wanted)) = (&self.overlay, self.form_settings()) else {
+    pub(crate) fn apply_setting(
+        &mut self,
+        session: &Session,
+        name: String,
+        text: String,
+    ) -> Vec<Intent> {
+        self.form.edit(name, text);
+        let (Some(Overlay::Settings), Ok(wanted)) = (&session.overlay, self.form_settings(session))
+        else {
             return Vec::new();
         };
-        let mut effects = Vec::new();
-        for (name, value) in setup::ordered_setting_changes(self.cluster().settings(), wanted) {
-            let action = Action::Set { name: name.to_owned(), value };
-            effects.extend(self.send_action(action, Purpose::Setting(name)));
-        }
-        effects
+        setup::ordered_setting_changes(session.cluster().settings(), wanted)
+            .into_iter()
+            .map(|(name, value)| {
+                Intent::Send(Action::Set { name: name.to_owned(), value }, Purpose::Setting(name))
+            })
+            .collect()
     }
 
     /// The name of the cluster to start, or `None` if the entered name is invalid.
     #[must_use]
     pub fn new_cluster_name(&self) -> Option<ClusterName> {
-        match self.dialogs.forms.new_name.as_str() {
+        match self.new_name.as_str() {
             "" => Some(setup::placeholder_cluster_name()),
             typed => ClusterName::try_from(typed.to_owned()).ok(),
         }
     }
 
     /// Starts a cluster with the form's settings, alongside or in place of the current one.
-    pub(crate) fn start_cluster(&mut self) -> Vec<Effect> {
-        if !self.session.setup.options.allows(Permission::Settings) {
-            self.session.notify(PageNotice::NotAllowed);
+    pub(crate) fn start_cluster(&self, session: &mut Session) -> Vec<Intent> {
+        if !session.setup.options.allows(Permission::Settings) {
+            session.notify(PageNotice::NotAllowed);
             return Vec::new();
         }
-        let Ok(settings) = self.form_settings() else {
+        let Ok(settings) = self.form_settings(session) else {
             return Vec::new();
         };
         match self.new_cluster_name() {
-            _ if !self.dialogs.forms.keeps_cluster => {
-                let is_possible = matches!(self.session.phase, Phase::Open | Phase::CannotOpen(_));
-                match is_possible {
-                    true => self.reset_cluster(settings),
-                    false => Vec::new(),
-                }
+            _ if !self.keeps_cluster => {
+                let is_possible = matches!(session.phase, Phase::Open | Phase::CannotOpen(_));
+                if is_possible { vec![Intent::ResetCluster(settings)] } else { Vec::new() }
             }
             Some(name) => {
-                let mut url = self.session.setup.url(&name, settings);
-                if !self.dialogs.forms.new_name.is_empty() {
+                let mut url = session.setup.url(&name, settings);
+                if !self.new_name.is_empty() {
                     url.push_str("&new=1");
                 }
-                vec![Effect::Navigate(url)]
+                vec![Intent::Effect(Effect::Navigate(url))]
             }
             None => Vec::new(),
         }
     }
+}
 
-    /// Wipes every disk and restarts the cluster with `settings`.
-    pub(crate) fn reset_cluster(&mut self, settings: Settings) -> Vec<Effect> {
-        self.overlay = None;
-        self.inspector.clear();
-        self.reset_run_state();
-        self.stage.selected = None;
-        self.stage.ring = Ring::default();
-        self.session.storage.resumed = false;
-        self.session.setup.settings = settings;
-        let url_has_settings = !self.session.setup.url_settings.is_empty()
-            || std::mem::take(&mut self.session.setup.is_new);
-        self.session.startup.is_ready = false;
-        self.session.requests.discard(&Purpose::Exercise);
-        if std::mem::take(&mut self.reload).replays_exercise {
-            // Restart the worker, because the current one would replay the saved run again.
-            return self.restart_worker();
-        }
-        let is_paused = self.starts_paused();
-        let reset = Effect::send(ToConductor::Reset { settings, is_paused });
-        let url_update = url_has_settings.then(|| self.session.update_url()).flatten();
-        std::iter::once(reset).chain(url_update).collect()
-    }
+fn request_download(session: &mut Session, purpose: Purpose, query: Query) -> Vec<Intent> {
+    session.overlay = None;
+    let id = session.new_request(purpose);
+    // Request the recording from the live cluster even while viewing its past, because the full
+    // recording includes the displayed time.
+    let is_live = query == Query::Recording && !session.shows_recording();
+    let effect = if is_live {
+        Effect::send(ToConductor::Query { id, query })
+    } else {
+        session.build_query_effect(id, query)
+    };
+    vec![Intent::Effect(effect)]
+}
 
-    /// Keeps the cluster's settings and updates the URL to match.
-    pub(crate) fn keep_settings(&mut self) -> Vec<Effect> {
-        self.session.setup.settings = self.cluster().settings();
-        self.session.setup.is_new = false;
-        self.session.update_url().into_iter().collect()
-    }
+/// A warning if the settings prevent the shown region from electing a leader. Lessons and
+/// scripted scenarios use such settings deliberately, so the warning is suppressed for them.
+#[must_use]
+pub fn election_warning(model: &Model) -> Option<ElectionWarning> {
+    let is_scenario = model.session.past.is_some() || model.session.startup.script.is_some();
+    let is_intended = model.session.phase != Phase::Open || shows_lesson(model) || is_scenario;
+    let frame = model.session.frame.as_ref().filter(|_| !is_intended)?;
+    frame.settings.election_warning().filter(|_| model.cluster().leader().is_none())
+}
 
-    /// Opens another cluster with the URL's settings and keeps this one.
-    pub(crate) fn open_alternate_cluster(&self) -> Vec<Effect> {
-        let cluster = self.session.setup.alternate_cluster_name();
-        vec![Effect::Navigate(self.session.setup.url(&cluster, self.session.setup.settings))]
-    }
+/// Keeps the cluster's settings and updates the URL to match.
+pub(crate) fn keep_settings(session: &mut Session) -> Option<Effect> {
+    session.setup.settings = session.cluster().settings();
+    session.setup.is_new = false;
+    session.update_url()
 }

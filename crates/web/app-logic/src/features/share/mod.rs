@@ -2,6 +2,7 @@
 
 pub(crate) mod update;
 
+pub use self::update::{Picture, ShareMsg};
 use crate::Model;
 
 /// The state of the *Share* dialog.
@@ -39,7 +40,7 @@ impl SharedMoment {
                 at: at.map(|at| at.to_string()),
                 needs_logs: model.session.is_log_scenario(),
             }),
-            None => model.dialogs.share.link.clone().map(Self::Recording),
+            None => model.share.link.clone().map(Self::Recording),
         }
     }
 

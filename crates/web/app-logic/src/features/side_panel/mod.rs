@@ -5,8 +5,9 @@ mod view;
 
 use serde::{Deserialize, Serialize};
 
+use crate::session::Session;
+
 pub use self::{statistics::run_statistics, view::SidePanelView};
-use crate::{Effect, Model};
 
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SidePanel {
@@ -39,6 +40,14 @@ pub enum SidePanelMsg {
 impl SidePanel {
     pub const fn open(&mut self, tab: Tab) {
         self.tab = Some(tab);
+    }
+
+    pub(crate) fn update(&mut self, msg: SidePanelMsg, session: &mut Session) {
+        self.tab = match msg {
+            SidePanelMsg::Open(tab) => Some(tab),
+            SidePanelMsg::Close => None,
+        };
+        session.overlay = None;
     }
 }
 
@@ -77,13 +86,4 @@ impl Tab {
             Self::Checks => "tab-checks",
         }
     }
-}
-
-pub(crate) fn update(model: &mut Model, msg: SidePanelMsg) -> Vec<Effect> {
-    model.side_panel.tab = match msg {
-        SidePanelMsg::Open(tab) => Some(tab),
-        SidePanelMsg::Close => None,
-    };
-    model.overlay = None;
-    Vec::new()
 }

@@ -1,7 +1,10 @@
 //! Which tabs the side panel offers, and which one it shows.
 
 use super::Tab;
-use crate::{Model, features::checks::has_report};
+use crate::{
+    Model,
+    features::{checks::has_report, lessons::course::has_side_panel},
+};
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct SidePanelView {
@@ -17,7 +20,7 @@ pub struct SidePanelView {
 impl SidePanelView {
     #[must_use]
     pub fn new(model: &Model, is_phone: bool) -> Self {
-        let is_sheet = is_phone || model.has_side_panel();
+        let is_sheet = is_phone || has_side_panel(model);
         let tabs: Vec<Tab> =
             Tab::ALL.into_iter().filter(|tab| is_offered(model, *tab, is_phone)).collect();
         let default = tabs.first().copied().filter(|_| !is_sheet);
@@ -31,7 +34,7 @@ impl SidePanelView {
                 .frame
                 .as_ref()
                 .is_some_and(|frame| frame.regions.len() > 1),
-            shows_statistics: model.details || selected == Some(Tab::Events),
+            shows_statistics: model.appearance.details || selected == Some(Tab::Events),
         }
     }
 }

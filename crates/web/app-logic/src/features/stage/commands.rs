@@ -7,10 +7,11 @@ use types::{
 };
 
 use crate::{
-    Model, Msg,
+    Msg,
     cluster::messages::MessageKey,
     commands::{Definition, DisabledReason, Toggled},
     features::stage::MessageMsg,
+    session::Session,
 };
 
 /// A command that targets an in-flight message.
@@ -50,7 +51,9 @@ pub static DELIVER: MessageCommand = MessageCommand {
         icon: "play",
         label: "action-release",
     }),
-    ..Definition::new(|state, message| state.msg_for_message_operation(message, Handling::Deliver))
+    ..Definition::new(|state, message| {
+        msg_for_message_operation(&state.session, message, Handling::Deliver)
+    })
 };
 
 /// Holds a message until it is released.
@@ -59,7 +62,9 @@ pub static HOLD: MessageCommand = MessageCommand {
     allowed_by: Some(Permission::Messages),
     icon: "pause",
     label: "action-hold",
-    ..Definition::new(|state, message| state.msg_for_message_operation(message, Handling::Hold))
+    ..Definition::new(|state, message| {
+        msg_for_message_operation(&state.session, message, Handling::Hold)
+    })
 };
 
 /// Delays a message by the shortest delay in [`DELAYS_MS`]. The message menu also offers the longer
@@ -70,7 +75,7 @@ pub static DELAY: MessageCommand = MessageCommand {
     icon: "hourglass",
     label: "action-delay",
     ..Definition::new(|state, message| {
-        state.msg_for_message_operation(message, Handling::Delay(DELAYS_MS[0]))
+        msg_for_message_operation(&state.session, message, Handling::Delay(DELAYS_MS[0]))
     })
 };
 
@@ -82,7 +87,7 @@ pub static DUPLICATE: MessageCommand = MessageCommand {
     label: "action-double",
     shortcut: "D",
     ..Definition::new(|state, message| {
-        state.msg_for_message_operation(message, Handling::Duplicate)
+        msg_for_message_operation(&state.session, message, Handling::Duplicate)
     })
 };
 
@@ -93,56 +98,56 @@ pub static DROP: MessageCommand = MessageCommand {
     icon: "x",
     label: "action-drop",
     shortcut: "Del",
-    ..Definition::new(|state, message| state.msg_for_message_operation(message, Handling::Drop))
+    ..Definition::new(|state, message| {
+        msg_for_message_operation(&state.session, message, Handling::Drop)
+    })
 };
 
-impl Model {
-    /// Builds the [`Msg`] that applies `handling` to `message`, or returns why that is disabled.
-    fn msg_for_message_operation(
-        &self,
-        message: MessageKey,
-        handling: Handling,
-    ) -> Result<Msg, DisabledReason> {
-        self.message_actions(message, handling)?;
-        Ok(Msg::Message(MessageMsg::Handle(message, handling)))
-    }
+/// Builds the [`Msg`] that applies `handling` to `message`, or returns why that is disabled.
+fn msg_for_message_operation(
+    session: &Session,
+    message: MessageKey,
+    handling: Handling,
+) -> Result<Msg, DisabledReason> {
+    message_actions(session, message, handling)?;
+    Ok(Msg::Message(MessageMsg::Handle(message, handling)))
+}
 
-    /// Returns the actions that apply the operation `handling` to a message, in execution order.
-    ///
-    /// # Errors
-    ///
-    /// Returns the reason if the operation is currently disabled.
-    pub(crate) fn message_actions(
-        &self,
-        key: MessageKey,
-        handling: Handling,
-    ) -> Result<Vec<Action>, DisabledReason> {
-        let (id, duplicate) = key;
-        let message = self.cluster().message(key).ok_or(DisabledReason::Arrived)?;
-        let holder = message.held.map(|held| held.by);
-        let actions = match (handling, holder) {
-            (Handling::Deliver, Some(HoldReason::Link)) => return Err(DisabledReason::Clogged),
-            (Handling::Deliver, Some(HoldReason::User)) => vec![MessageAction::Release],
-            // Early delivery is not supported when the cluster runs the user's own Raft
-            // implementation.
-            (Handling::Deliver, None) if self.session.external.is_some() => {
-                return Err(DisabledReason::OwnServers);
-            }
-            (Handling::Deliver, None) => vec![MessageAction::Hold, MessageAction::Release],
-            (Handling::Hold | Handling::Delay(_), Some(HoldReason::User)) => {
-                return Err(DisabledReason::AlreadyHeld);
-            }
-            (Handling::Hold, _) => vec![MessageAction::Hold],
-            (Handling::Delay(ms), _) => vec![MessageAction::Delay { ms }],
-            (Handling::Duplicate, _) if self.cluster().message((id, !duplicate)).is_some() => {
-                return Err(DisabledReason::AlreadyDuplicated);
-            }
-            (Handling::Duplicate, _) => vec![MessageAction::Double],
-            (Handling::Drop, _) => vec![MessageAction::Drop],
-        };
-        let action = |action| Action::Message { id, duplicate, action };
-        Ok(actions.into_iter().map(action).collect())
-    }
+/// Returns the actions that apply the operation `handling` to a message, in execution order.
+///
+/// # Errors
+///
+/// Returns the reason if the operation is currently disabled.
+pub(crate) fn message_actions(
+    session: &Session,
+    key: MessageKey,
+    handling: Handling,
+) -> Result<Vec<Action>, DisabledReason> {
+    let (id, duplicate) = key;
+    let message = session.cluster().message(key).ok_or(DisabledReason::Arrived)?;
+    let holder = message.held.map(|held| held.by);
+    let actions = match (handling, holder) {
+        (Handling::Deliver, Some(HoldReason::Link)) => return Err(DisabledReason::Clogged),
+        (Handling::Deliver, Some(HoldReason::User)) => vec![MessageAction::Release],
+        // Early delivery is not supported when the cluster runs the user's own Raft
+        // implementation.
+        (Handling::Deliver, None) if session.external.is_some() => {
+            return Err(DisabledReason::OwnServers);
+        }
+        (Handling::Deliver, None) => vec![MessageAction::Hold, MessageAction::Release],
+        (Handling::Hold | Handling::Delay(_), Some(HoldReason::User)) => {
+            return Err(DisabledReason::AlreadyHeld);
+        }
+        (Handling::Hold, _) => vec![MessageAction::Hold],
+        (Handling::Delay(ms), _) => vec![MessageAction::Delay { ms }],
+        (Handling::Duplicate, _) if session.cluster().message((id, !duplicate)).is_some() => {
+            return Err(DisabledReason::AlreadyDuplicated);
+        }
+        (Handling::Duplicate, _) => vec![MessageAction::Double],
+        (Handling::Drop, _) => vec![MessageAction::Drop],
+    };
+    let action = |action| Action::Message { id, duplicate, action };
+    Ok(actions.into_iter().map(action).collect())
 }
 
 #[cfg(test)]
@@ -157,14 +162,14 @@ mod tests {
 
     use super::*;
     use crate::{
-        Effect, Event, Msg,
+        Effect, Event, Model, Msg,
         cluster::messages::key,
         commands::{
             DisabledReason, Handling,
             shortcuts::{Focus, KeyPress, msg_for_key},
             tests::{dispatch_actions, open_page},
         },
-        features::stage::MessageMsg,
+        features::stage::{MessageMsg, message::selected_message},
         fixtures::{frame, message},
     };
 
@@ -189,7 +194,7 @@ mod tests {
             Action::Message { action, .. } => action,
             other => panic!("unexpected action: {other:?}"),
         };
-        let actions = state.message_actions(message_key, handling)?;
+        let actions = message_actions(&state.session, message_key, handling)?;
         Ok(actions.into_iter().map(action).collect())
     }
 
@@ -241,7 +246,7 @@ mod tests {
         other.region = RegionId::new(2);
         let all = vec![message(1, 0, 3_000), message(2, 0, 2_000), other];
         let mut state = open_page(paused_frame(all));
-        let nth = |state: &Model| state.selected_message().map(|(id, _)| id.nth);
+        let nth = |state: &Model| selected_message(&state.session).map(|(id, _)| id.nth);
         for (name, expected) in [("n", 2), ("n", 1), ("n", 2), ("N", 1)] {
             assert_eq!(press_key(&mut state, name), []);
             assert_eq!(nth(&state), Some(expected), "{name}");
@@ -250,7 +255,7 @@ mod tests {
         let action = MessageAction::Drop;
         let action = Action::Message { id, duplicate, action };
         assert_eq!(press_key(&mut state, "Delete"), [action]);
-        assert_eq!(state.overlay, None);
+        assert_eq!(state.session.overlay, None);
         assert_eq!(press_key(&mut state, "Delete"), []);
     }
 
@@ -262,9 +267,9 @@ mod tests {
         let selected = key(&message(1, 0, 0));
         let effects = state.update(Event::Msg(Msg::Message(MessageMsg::Select(selected))), 0.0);
         assert!(effects.contains(&Effect::send(ToConductor::Run(Run::Pause))));
-        assert!(state.availability(HOLD.on(selected)).is_ok());
+        assert!(HOLD.on(selected).availability(&state).is_ok());
         let next = protocol::FromConductor::Frame(Box::new(paused_frame(Vec::new())));
         state.update(Event::Conductor(Box::new(next)), 1.0);
-        assert_eq!(state.overlay, None);
+        assert_eq!(state.session.overlay, None);
     }
 }

@@ -121,7 +121,8 @@ impl Rect {
 
     #[must_use]
     pub fn union(self, other: Self) -> Self {
-        let (left, top) = (self.left.min(other.left), self.top.min(other.top));
+        let left = self.left.min(other.left);
+        let top = self.top.min(other.top);
         let width = self.right().max(other.right()) - left;
         Self::new(left, top, width, self.bottom().max(other.bottom()) - top)
     }

@@ -170,7 +170,8 @@ impl Layout {
     /// The line between the edges of two stores.
     #[must_use]
     pub fn link(&self, from: StoreId, to: StoreId) -> Option<Segment> {
-        let (from, to) = (self.center_of(from)?, self.center_of(to)?);
+        let from = self.center_of(from)?;
+        let to = self.center_of(to)?;
         let inset = (self.store_radius + self.message_radius()).min(from.distance(to) * 0.42);
         Some(Segment { from: from.toward(to, inset), to: to.toward(from, inset) })
     }

@@ -3,9 +3,12 @@
 use protocol::Run;
 
 use crate::{
-    Effect, Model, Overlay,
+    Overlay,
     cluster::messages::{MessageKey, key},
     commands::Handling,
+    features::stage::commands::message_actions,
+    model::intent::Intent,
+    session::Session,
 };
 
 /// A user action on in-flight messages.
@@ -22,48 +25,54 @@ pub enum MessageMsg {
     Handle(MessageKey, Handling),
 }
 
-impl Model {
-    pub(crate) fn update_message(&mut self, msg: MessageMsg) -> Vec<Effect> {
-        match msg {
-            MessageMsg::Select(message) => self.select_message(Some(message)),
-            MessageMsg::SelectAdjacent { next } => {
-                let adjacent = self.adjacent_message(next);
-                self.select_message(adjacent)
-            }
-            MessageMsg::Handle(message, handling) => {
-                let actions = self.message_actions(message, handling).unwrap_or_default();
-                let effects = actions.into_iter().map(|action| self.act(action));
-                effects.flatten().collect()
-            }
+pub(crate) fn update_message(msg: MessageMsg, session: &mut Session) -> Vec<Intent> {
+    match msg {
+        MessageMsg::Select(message) => select_message(session, Some(message)),
+        MessageMsg::SelectAdjacent { next } => {
+            let adjacent = adjacent_message(session, next);
+            select_message(session, adjacent)
+        }
+        MessageMsg::Handle(message, handling) => {
+            let actions = message_actions(session, message, handling).unwrap_or_default();
+            actions.into_iter().map(Intent::Act).collect()
         }
     }
+}
 
-    /// Opens the menu of a message, and pauses virtual time so that the message is not delivered
-    /// while the menu is open.
-    fn select_message(&mut self, message: Option<MessageKey>) -> Vec<Effect> {
-        self.overlay = message.map(Overlay::MessageMenu);
-        match self.session.is_running() {
-            true => self.session.run(Run::Pause),
-            false => Vec::new(),
-        }
-    }
+/// Opens the menu of a message, and pauses virtual time so that the message is not delivered
+/// while the menu is open.
+fn select_message(session: &mut Session, message: Option<MessageKey>) -> Vec<Intent> {
+    session.overlay = message.map(Overlay::MessageMenu);
+    if session.is_running() { vec![Intent::Run(Run::Pause)] } else { Vec::new() }
+}
 
-    /// The message of the shown region that is due directly after or before the selected one. Wraps
-    /// around at either end.
-    fn adjacent_message(&self, next: bool) -> Option<MessageKey> {
-        let frame = self.session.frame.as_ref()?;
-        let all = || {
-            let messages = frame.messages.iter();
-            let shown = messages.filter(|message| message.region == frame.region.id);
-            shown.map(|message| (message.due, key(message)))
-        };
-        let selected = all().find(|(_, key)| Some(*key) == self.selected_message());
-        let later = all().filter(|other| Some(*other) > selected);
-        let earlier = all().filter(|other| Some(*other) < selected);
-        let adjacent = match next {
-            true => later.min().or_else(|| all().min()),
-            false => earlier.max().or_else(|| all().max()),
-        };
-        adjacent.map(|(_, key)| key)
+/// The message of the shown region that is due directly after or before the selected one. Wraps
+/// around at either end.
+fn adjacent_message(session: &Session, next: bool) -> Option<MessageKey> {
+    let frame = session.frame.as_ref()?;
+    let all = || {
+        frame
+            .messages
+            .iter()
+            .filter(|message| message.region == frame.region.id)
+            .map(|message| (message.due, key(message)))
+    };
+    let selected = all().find(|(_, key)| Some(*key) == selected_message(session));
+    let later = all().filter(|other| Some(*other) > selected);
+    let earlier = all().filter(|other| Some(*other) < selected);
+    let adjacent = if next {
+        later.min().or_else(|| all().min())
+    } else {
+        earlier.max().or_else(|| all().max())
+    };
+    adjacent.map(|(_, key)| key)
+}
+
+/// The message whose menu is open.
+#[must_use]
+pub fn selected_message(session: &Session) -> Option<MessageKey> {
+    match session.overlay {
+        Some(Overlay::MessageMenu(message_key)) => Some(message_key),
+        _ => None,
     }
 }

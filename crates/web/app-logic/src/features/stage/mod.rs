@@ -8,13 +8,15 @@ mod layout;
 pub(crate) mod message;
 mod motion;
 pub(crate) mod network;
-mod partition;
+#[cfg(test)]
+mod partition_tests;
 mod playhead;
 pub mod ring;
 mod scene;
 mod selection;
 mod store;
-mod tool;
+mod targets;
+pub(crate) mod tool;
 mod traffic;
 
 use std::collections::BTreeSet;
@@ -22,12 +24,14 @@ use std::collections::BTreeSet;
 use types::id::StoreId;
 
 use self::ring::Ring;
+use crate::cluster::Cluster;
+
 pub use self::{
     actors::{Actor, ClientScene, SchedulerScene, Severity},
     annotations::{Annotations, Slot, Subjects, runs},
     geometry::{Point, Rect, Segment, path_data},
     layout::Layout,
-    message::MessageMsg,
+    message::{MessageMsg, selected_message},
     motion::{Dot, FlowLine, Motion, Picture, TimerRing},
     network::NetworkMsg,
     scene::{Group, JointScene, LinkScene, Scene},
@@ -58,4 +62,16 @@ pub struct Stage {
     pub partition: PartitionTool,
     /// The order of the stores in their ring.
     pub ring: Ring,
+    /// The ring of the live run, while a recording is shown.
+    pub(crate) stashed_ring: Ring,
+}
+
+impl Stage {
+    /// The order of the stores on the ring, updated to match the displayed frame.
+    #[must_use]
+    pub fn ring_order(&self, cluster: Cluster<'_>) -> Ring {
+        let mut ring = self.ring.clone();
+        ring.sync(&cluster.stores());
+        ring
+    }
 }

@@ -4,10 +4,16 @@
 use types::{action::Action, id::StoreId};
 
 use crate::{
-    Effect, Model,
-    cluster::links::{LinkChange, Links},
-    features::stage::{PartitionTool, Tool},
-    session::requests::Purpose,
+    cluster::{
+        Cluster,
+        links::{LinkChange, Links},
+    },
+    features::{
+        operations::commands::network::block_links_action,
+        stage::{PartitionTool, Stage, Tool},
+    },
+    model::intent::Intent,
+    session::{Session, requests::Purpose},
 };
 
 /// A user action on the network.
@@ -29,68 +35,72 @@ pub enum NetworkMsg {
     ChooseSide(Vec<StoreId>),
     /// Makes a store the target of [`Tool::Pick`], without running the command.
     Aim(StoreId),
-    /// Applies the active tool to the chosen stores.
-    ApplyTool,
     /// Toggles an override, such as latency or loss, on the given links. `None` removes all their
     /// overrides, so that the cluster settings apply.
     ChangeLinks(Links, Option<LinkChange>),
 }
 
-impl Model {
-    pub(crate) fn update_network(&mut self, msg: NetworkMsg, real_ms: f64) -> Vec<Effect> {
+impl Stage {
+    pub(crate) fn update(&mut self, msg: NetworkMsg, session: &mut Session) -> Vec<Intent> {
         match msg {
             NetworkMsg::Isolate(store) => {
-                if let Some(groups) = self.cluster().split_partition_groups(|other| *other == store)
+                if let Some(groups) =
+                    session.cluster().split_partition_groups(|other| *other == store)
                 {
-                    return self.act(Action::Partition { groups });
+                    return vec![Intent::Act(Action::Partition { groups })];
                 }
             }
-            NetworkMsg::Heal if self.cluster().is_partitioned() => return self.act(Action::Heal),
+            NetworkMsg::Heal if session.cluster().is_partitioned() => {
+                return vec![Intent::Act(Action::Heal)];
+            }
             NetworkMsg::Heal => {}
             NetworkMsg::SelectTool(tool) => {
-                self.overlay = None;
-                self.select_tool(tool);
+                session.overlay = None;
+                self.select_tool(session.cluster(), tool);
             }
             NetworkMsg::Partition { one_way } => {
-                if self.stage.partition.far_side.is_empty()
-                    && let Some(store) = self.default_isolated_store()
+                if self.partition.far_side.is_empty()
+                    && let Some(store) = self.default_isolated_store(session.cluster())
                 {
-                    self.stage.partition.far_side.insert(store);
+                    self.partition.far_side.insert(store);
                 }
-                return self.apply_partition(one_way);
+                return self.apply_partition(session.cluster(), one_way);
             }
             NetworkMsg::ChooseSide(stores) => {
-                self.stage.partition.far_side = stores.into_iter().collect()
+                self.partition.far_side = stores.into_iter().collect();
             }
-            NetworkMsg::Aim(store) => self.stage.partition.aimed = Some(store),
-            NetworkMsg::ApplyTool => return self.apply_tool(real_ms),
+            NetworkMsg::Aim(store) => self.partition.aimed = Some(store),
+
             NetworkMsg::ChangeLinks(links, change) => {
-                let actions = self.cluster().link_change_actions(links, change).into_iter();
-                return actions.flat_map(|action| self.send_action(action, Purpose::Act)).collect();
+                let actions = session.cluster().link_change_actions(links, change);
+                return actions
+                    .into_iter()
+                    .map(|action| Intent::Send(action, Purpose::Act))
+                    .collect();
             }
         }
         Vec::new()
     }
 
     /// Selects `tool` and discards the previous tool's state.
-    pub(crate) fn select_tool(&mut self, tool: Tool) {
-        self.stage.partition = PartitionTool { tool, ..PartitionTool::default() };
+    pub(crate) fn select_tool(&mut self, cluster: Cluster<'_>, tool: Tool) {
+        self.partition = PartitionTool { tool, ..PartitionTool::default() };
         if tool == Tool::Voters {
-            self.stage.partition.voters = self.cluster().voting_stores().into_iter().collect();
+            self.partition.voters = cluster.voting_stores().into_iter().collect();
         }
     }
 
-    fn apply_partition(&mut self, one_way: bool) -> Vec<Effect> {
-        let Some(groups) = self.partition_groups() else {
+    fn apply_partition(&mut self, cluster: Cluster<'_>, one_way: bool) -> Vec<Intent> {
+        let Some(groups) = self.partition_groups(cluster) else {
             return Vec::new();
         };
-        let far = std::mem::take(&mut self.stage.partition.far_side);
-        self.select_tool(Tool::Select);
+        let far = std::mem::take(&mut self.partition.far_side);
+        self.select_tool(cluster, Tool::Select);
         let action = if one_way {
-            self.block_links_action(|from, to| far.contains(&from) && !far.contains(&to))
+            block_links_action(cluster, |from, to| far.contains(&from) && !far.contains(&to))
         } else {
             Action::Partition { groups }
         };
-        self.act(action)
+        vec![Intent::Act(action)]
     }
 }

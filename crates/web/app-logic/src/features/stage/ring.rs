@@ -20,8 +20,8 @@ impl Ring {
             self.order = (1..=stores.len() as u64).map(StoreId::new).collect();
         }
         let order = &self.order;
-        let new = stores.iter().filter(|store| !order.contains(store));
-        let mut new: Vec<StoreId> = new.copied().rev().collect();
+        let mut new: Vec<StoreId> =
+            stores.iter().filter(|store| !order.contains(store)).copied().rev().collect();
         for slot in &mut self.order {
             if !stores.contains(slot)
                 && let Some(next) = new.pop()

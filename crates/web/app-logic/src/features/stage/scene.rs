@@ -19,7 +19,7 @@ use crate::{
     Model, Overlay,
     cluster::voters::JointProgress,
     features::{
-        checks::violation::Mark,
+        checks::violation::{Mark, store_mark, violated_index},
         logs::log::{Slot, slot},
     },
     text::Message,
@@ -104,7 +104,7 @@ pub struct JointScene {
 impl Scene {
     #[must_use]
     pub fn new(model: &Model) -> Self {
-        let ring = model.ring_order();
+        let ring = model.stage.ring_order(model.cluster());
         let Some(frame) = model.session.frame.as_deref() else {
             let starting = |&id| StoreScene { id, ..StoreScene::default() };
             return Self { stores: ring.order().iter().map(starting).collect(), ..Self::default() };
@@ -114,7 +114,8 @@ impl Scene {
         let is_always_slow = frame.pace.is_auto && frame.load.running.is_none();
         let speed = if is_always_slow { 1 } else { model.session.speed() };
         let has_client = model.session.external.is_none() || !frame.operations.is_empty();
-        let is_pinned = model.details || model.overlay == Some(Overlay::SchedulerMenu);
+        let is_pinned =
+            model.appearance.details || model.session.overlay == Some(Overlay::SchedulerMenu);
         Self {
             stores: stores.map(|store| store_scene(model, frame, store)).collect(),
             groups: Group::all(frame, model.cluster().active_partition()),
@@ -145,17 +146,18 @@ impl Scene {
 
 fn store_scene(model: &Model, frame: &Frame, store: &StoreFrame) -> StoreScene {
     let mut scene = StoreScene::new(store, frame, &model.cluster().voters_seen_by(store));
-    if model.is_guessing_bug() {
+    if model.bugs.is_guessing(&model.session) {
         scene.notes.retain(|note| note.id != Note::BUG_ID);
     }
-    scene.mark = model.store_mark(store.id);
+    scene.mark = store_mark(model, store.id);
     if scene.mark == Some(Mark::Difference) {
         let text = Message::new("store-indexes")
             .with("last", store.last.index.to_string())
             .with("commit", store.commit.to_string());
         scene.notes.insert(0, Note::plain("store-indexes", text));
     }
-    if let Some(Slot::Entry(entry)) = model.violated_index().map(|index| slot(store, index)) {
+    if let Some(Slot::Entry(entry)) = violated_index(&model.session).map(|index| slot(store, index))
+    {
         let text = Message::new("store-entry")
             .with("index", entry.index.to_string())
             .with("term", entry.term.get().to_string());
@@ -164,7 +166,7 @@ fn store_scene(model: &Model, frame: &Frame, store: &StoreFrame) -> StoreScene {
     // A voter whose disk was wiped still counts toward the quorum. Its successor has its place.
     for voter in model.cluster().voting_stores() {
         if model.cluster().store(voter).is_none()
-            && model.ring_order().successor_of(voter) == Some(store.id)
+            && model.stage.ring_order(model.cluster()).successor_of(voter) == Some(store.id)
         {
             let text = Message::new("store-gone-voter").with("store", voter.to_string());
             scene.notes.push(Note::warning("gone-voter", "wipe", text));
@@ -185,8 +187,8 @@ fn link_scenes(model: &Model) -> Vec<LinkScene> {
             let (is_blocked, plan) = state((from, to));
             let is_symmetric = state((to, from)) == (is_blocked, plan);
             if (is_blocked || plan.is_some()) && (from < to || !is_symmetric) {
-                let overrides = plan.map(|plan| describe_overrides(plan, default));
-                let overrides = overrides.unwrap_or_default();
+                let overrides =
+                    plan.map(|plan| describe_overrides(plan, default)).unwrap_or_default();
                 links.push(LinkScene { from, to, is_blocked, overrides, is_symmetric });
             }
         }

@@ -3,7 +3,7 @@
 use types::{id::StoreId, permission::Permission};
 
 use super::{Prompt, Scene, Subjects};
-use crate::{Model, cluster::messages::MessageKey};
+use crate::{Model, cluster::messages::MessageKey, features::stage::message::selected_message};
 
 #[derive(Debug, Clone, PartialEq, Default)]
 pub struct Selection {
@@ -20,7 +20,7 @@ impl Selection {
         let prompt = Prompt::new(model);
         Self {
             store: model.stage.selected,
-            message: model.selected_message(),
+            message: selected_message(&model.session),
             can_edit_links: prompt.is_none()
                 && model.session.external.is_none()
                 && model.session.setup.options.allows(Permission::Messages),

@@ -6,7 +6,8 @@ use super::{NetworkMsg, scene::Group};
 use crate::{
     Effect, Model, Msg,
     commands::{self, DisabledReason, StoreCommand},
-    features::regions::RegionMsg,
+    features::{operations::commands::voters::change_voters_action, regions::RegionMsg},
+    model::update::dispatch,
     text::{Message, format::join_stores},
 };
 
@@ -78,8 +79,9 @@ impl Prompt {
 
     fn partition(model: &Model) -> Option<Self> {
         let far_side = &model.stage.partition.far_side;
-        let isolated = model.default_isolated_store().filter(|_| far_side.is_empty());
-        let groups = model.partition_groups().unwrap_or_default();
+        let isolated =
+            model.stage.default_isolated_store(model.cluster()).filter(|_| far_side.is_empty());
+        let groups = model.stage.partition_groups(model.cluster()).unwrap_or_default();
         Some(Self {
             tool: Tool::Partition,
             hint: Message::new("partition-hint"),
@@ -112,7 +114,7 @@ impl Prompt {
                 .with("joins", join_stores(&joining, " "))
                 .with("leaves", join_stores(&leaving, " ")),
             action: Message::new("voters-apply"),
-            problem: model.change_voters_action().err(),
+            problem: change_voters_action(&model.session, &model.stage).err(),
             chosen: new,
             preview: Vec::new(),
             refusals: Vec::new(),
@@ -161,54 +163,54 @@ fn refusal(model: &Model, pick: Pick, store: StoreId) -> Option<DisabledReason> 
     if pick == Pick::Snapshot && model.cluster().leader().is_some_and(|leader| leader.id == store) {
         return Some(DisabledReason::IsLeader);
     }
-    model.availability(pick.command().on(store)).err()
+    pick.command().on(store).availability(model).err()
 }
 
 /// The store at which the user aims or, by default, the leader or another eligible store.
 fn pick_target(model: &Model, pick: Pick) -> StoreId {
     let leader = model.cluster().leader().map(|leader| leader.id);
     model.stage.partition.aimed.unwrap_or_else(|| match (pick, leader) {
-        (Pick::Snapshot, _) => model.default_snapshot_receiver(),
+        (Pick::Snapshot, _) => model.stage.default_snapshot_receiver(model.cluster()),
         (Pick::Crash, Some(leader)) => leader,
-        _ => model.default_target(&|store| refusal(model, pick, store).is_none()),
+        _ => model
+            .stage
+            .default_target(model.cluster(), &|store| refusal(model, pick, store).is_none()),
     })
 }
 
-impl Model {
-    /// Does what the prompt's button says.
-    pub(super) fn apply_tool(&mut self, real_ms: f64) -> Vec<Effect> {
-        let msg = match self.stage.partition.tool {
-            Tool::Select => return Vec::new(),
-            Tool::Partition => NetworkMsg::Partition { one_way: false }.into(),
-            Tool::Voters => RegionMsg::ChangeVoters.into(),
-            Tool::Pick(pick) => {
-                let store = pick_target(self, pick);
-                if refusal(self, pick, store).is_some() {
-                    return Vec::new();
-                }
-                self.select_tool(Tool::Select);
-                Msg::Run(pick.command().on(store))
+/// Does what the prompt's button says.
+pub(crate) fn apply_tool(model: &mut Model, real_ms: f64) -> Vec<Effect> {
+    let msg = match model.stage.partition.tool {
+        Tool::Select => return Vec::new(),
+        Tool::Partition => NetworkMsg::Partition { one_way: false }.into(),
+        Tool::Voters => RegionMsg::ChangeVoters.into(),
+        Tool::Pick(pick) => {
+            let store = pick_target(model, pick);
+            if refusal(model, pick, store).is_some() {
+                return Vec::new();
             }
-        };
-        self.dispatch(msg, real_ms)
-    }
-
-    /// Handles a click on `store` while a tool is active.
-    pub(crate) fn use_tool_on(&mut self, store: StoreId, real_ms: f64) -> Vec<Effect> {
-        let state = &mut self.stage.partition;
-        let chosen = match state.tool {
-            Tool::Partition => &mut state.far_side,
-            Tool::Voters => &mut state.voters,
-            Tool::Select | Tool::Pick(_) => {
-                state.aimed = Some(store);
-                return self.apply_tool(real_ms);
-            }
-        };
-        if !chosen.remove(&store) {
-            chosen.insert(store);
+            model.stage.select_tool(model.session.cluster(), Tool::Select);
+            Msg::Run(pick.command().on(store))
         }
-        Vec::new()
+    };
+    dispatch(model, msg, real_ms)
+}
+
+/// Handles a click on `store` while a tool is active.
+pub(crate) fn use_tool_on(model: &mut Model, store: StoreId, real_ms: f64) -> Vec<Effect> {
+    let state = &mut model.stage.partition;
+    let chosen = match state.tool {
+        Tool::Partition => &mut state.far_side,
+        Tool::Voters => &mut state.voters,
+        Tool::Select | Tool::Pick(_) => {
+            state.aimed = Some(store);
+            return apply_tool(model, real_ms);
+        }
+    };
+    if !chosen.remove(&store) {
+        chosen.insert(store);
     }
+    Vec::new()
 }
 
 #[cfg(test)]
@@ -231,7 +233,7 @@ mod tests {
 
     fn with_tool(tool: Tool) -> Model {
         let mut model = open_page(frame(1_000));
-        model.select_tool(tool);
+        model.stage.select_tool(model.session.cluster(), tool);
         model
     }
 

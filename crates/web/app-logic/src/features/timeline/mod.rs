@@ -78,8 +78,7 @@ impl<T: PartialEq> Track<T> {
     /// Each value with its start and end time. The current value has no end.
     pub fn spans(&self) -> impl Iterator<Item = (VirtualTime, Option<VirtualTime>, &T)> {
         let end = |at: usize| self.0.get(at + 1).map(|(next, _)| *next);
-        let spans = self.0.iter().enumerate();
-        spans.map(move |(at, (begin, value))| (*begin, end(at), value))
+        self.0.iter().enumerate().map(move |(at, (begin, value))| (*begin, end(at), value))
     }
 }
 
@@ -167,8 +166,7 @@ impl Timeline {
             if role_after_fact(None, &fact.fact.body).is_none() {
                 continue;
             }
-            let track = self.roles.entry((fact.fact.region, fact.store));
-            let track = track.or_default();
+            let track = self.roles.entry((fact.fact.region, fact.store)).or_default();
             if let Some(role) = role_after_fact(track.newest(), &fact.fact.body) {
                 track.set(fact.at, role);
             }
@@ -190,8 +188,8 @@ impl Timeline {
     /// Adds a timeline mark for each new feed line that is a milestone (see `is_milestone`).
     pub fn add_marks(&mut self, feed: &Feed) {
         let is_new = |line: &&Line| line.number >= self.next_line;
-        let new = feed.lines.iter().take_while(is_new);
-        let new: Vec<&Line> = new.filter(|line| is_milestone(&line.what)).collect();
+        let new: Vec<&Line> =
+            feed.lines.iter().take_while(is_new).filter(|line| is_milestone(&line.what)).collect();
         self.marks.extend(new.into_iter().rev().cloned());
         let surplus = self.marks.len().saturating_sub(MAX_MARKS);
         self.marks.drain(..surplus);
@@ -245,8 +243,7 @@ impl Timeline {
         let is_leader =
             |role: &RegionRole| matches!(role, RegionRole::Peer { role: Role::Leader, .. });
         let spans = self.role(region, store)?.spans();
-        let led = spans.filter(|(_, _, role)| is_leader(role));
-        led.last().map(|(begin, ..)| begin)
+        spans.filter(|(_, _, role)| is_leader(role)).last().map(|(begin, ..)| begin)
     }
 
     /// The process states of a store over time.
@@ -288,9 +285,12 @@ impl Timeline {
     /// are unchanged needs no gap, because it cannot return to a role within the same term.
     fn mark_role_gaps(&mut self, before: VirtualTime, frame: &Frame) {
         for ((region, store), track) in &mut self.roles {
-            let now = frame.stores.iter().find(|now| now.id == *store);
-            let now = now.filter(|_| *region == frame.region.id);
-            let current = now.map(role_of);
+            let current = frame
+                .stores
+                .iter()
+                .find(|now| now.id == *store)
+                .filter(|_| *region == frame.region.id)
+                .map(role_of);
             if current.as_ref() != track.newest() {
                 track.set(before, RegionRole::Unknown);
             }
@@ -307,9 +307,10 @@ impl Timeline {
         let (event, before) = self.seen.unwrap_or((frame.event, frame.now));
         // A lost message appears in several consecutive frames, so record it only once.
         let is_new = |lost: &LostMessage| lost.at > before || lost.message.id.event > event;
-        let flights = Flight::all_in(frame).filter(|flight| flight.message.region == region);
-        let mut flights: BTreeMap<MessageKey, Flight> =
-            flights.map(|flight| (key(&flight.message), flight)).collect();
+        let mut flights: BTreeMap<MessageKey, Flight> = Flight::all_in(frame)
+            .filter(|flight| flight.message.region == region)
+            .map(|flight| (key(&flight.message), flight))
+            .collect();
         for lost in frame.lost.iter().filter(|lost| !is_new(lost)) {
             flights.remove(&key(&lost.message));
         }

@@ -1,11 +1,13 @@
 //! The user's view of the space-time diagram: its zoom, scroll position and filter.
 
+use protocol::Goal;
+
 use super::{
     Diagram, DiagramSource,
     message_filter::MessageFilter,
     viewport::{Viewport, ViewportChange},
 };
-use crate::{Effect, Model};
+use crate::{Model, model::intent::Intent, session::Session};
 
 /// The fixed speed whose scale the diagram uses while the speed is automatic, in thousandths of
 /// real time. The actual speed changes several times per second.
@@ -24,36 +26,34 @@ pub enum TimelineMsg {
     Filter(Option<MessageFilter>),
 }
 
-impl Model {
-    pub(crate) fn update_timeline(&mut self, msg: TimelineMsg) -> Vec<Effect> {
+impl TimelineView {
+    pub(crate) fn update(&mut self, msg: TimelineMsg, session: &Session) -> Vec<Intent> {
         match msg {
-            TimelineMsg::Viewport(ViewportChange::Live) if self.session.shows_recording() => {
-                return self.go_to_end();
-            }
-            TimelineMsg::Viewport(ViewportChange::Live) if self.session.past.is_some() => {
-                return self.go_live();
-            }
-            TimelineMsg::Viewport(change) => {
-                if let Some(now) = self.session.live_frame().map(|frame| frame.now) {
-                    let speed = scale_speed(self);
-                    self.timeline.viewport.apply(change, now, speed);
+            TimelineMsg::Viewport(ViewportChange::Live) if session.shows_recording() => {
+                if let Some(end) = session.live_frame().map(|frame| frame.now) {
+                    self.viewport.set_right_edge(end);
+                    return vec![Intent::Seek(Goal::Time(end))];
                 }
             }
-            TimelineMsg::Filter(filter) => self.timeline.filter = filter,
+            TimelineMsg::Viewport(ViewportChange::Live) if session.past.is_some() => {
+                return vec![Intent::GoLive];
+            }
+            TimelineMsg::Viewport(change) => {
+                if let Some(now) = session.live_frame().map(|frame| frame.now) {
+                    let speed = scale_speed(session);
+                    self.viewport.apply(change, now, speed);
+                }
+            }
+            TimelineMsg::Filter(filter) => self.filter = filter,
         }
         Vec::new()
     }
 }
 
 /// The speed that determines the diagram's default scale.
-pub(crate) fn scale_speed(model: &Model) -> u32 {
-    let has_workload =
-        model.session.frame.as_ref().is_some_and(|frame| frame.load.running.is_some());
-    if model.session.is_auto_speed() && !has_workload {
-        AUTO_SCALE_SPEED
-    } else {
-        model.session.speed()
-    }
+pub(crate) fn scale_speed(session: &Session) -> u32 {
+    let has_workload = session.frame.as_ref().is_some_and(|frame| frame.load.running.is_some());
+    if session.is_auto_speed() && !has_workload { AUTO_SCALE_SPEED } else { session.speed() }
 }
 
 impl Diagram {
@@ -64,11 +64,11 @@ impl Diagram {
             frame: model.session.frame.as_deref()?,
             history: &model.session.history,
             viewport: model.timeline.viewport,
-            speed: scale_speed(model),
+            speed: scale_speed(&model.session),
             end: model.session.past.as_ref().map(|past| past.live.now),
             filter: model.timeline.filter,
             key_moments: model.session.external.as_ref().map_or(&[], |run| &run.moments),
-            hides_bug: model.is_guessing_bug(),
+            hides_bug: model.bugs.is_guessing(&model.session),
             has_servers: model.session.external.is_some(),
             is_overloaded: model.session.slowdown().is_some(),
         }))

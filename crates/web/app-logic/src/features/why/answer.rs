@@ -14,7 +14,10 @@ use super::Why;
 use crate::{
     Model,
     cluster::is_alive,
-    features::glossary::describe_entry,
+    features::{
+        glossary::{describe_entry, explain_entry, is_replacement_committed},
+        lessons::shows_lesson,
+    },
     text::{Locale, Message, facts, format::truncate, variants},
 };
 
@@ -49,7 +52,7 @@ impl WhyView {
     /// Returns `None` if no question is open.
     #[must_use]
     pub fn new(model: &Model, locale: &Locale) -> Option<Self> {
-        let why = model.findings.why.as_ref()?;
+        let why = model.why.query.as_ref()?;
         let frame = model.session.frame.as_deref()?;
         let answer = why.reasons.as_ref().map(|items| Answer {
             reasons: items.iter().map(|item| Reason::new(model, frame, locale, item)).collect(),
@@ -77,7 +80,7 @@ impl Reason {
                 }
             }
             TimelineItem::Act { at, action, .. } => {
-                let is_scripted = model.session.shows_recording() || model.shows_lesson();
+                let is_scripted = model.session.shows_recording() || shows_lesson(model);
                 Self {
                     actor: locale.t(if is_scripted { "feed-someone" } else { "feed-you" }),
                     text: locale.translate(&variants::describe_action(action)),
@@ -157,7 +160,7 @@ fn conclusion(model: &Model, locale: &Locale, why: &Why, items: &[TimelineItem])
             let Some((store, at)) = items.iter().rev().find_map(proposal) else {
                 return Some(locale.t(missing_entry_note(frame, id)));
             };
-            match model.is_replacement_committed(store, at) {
+            match is_replacement_committed(model.cluster(), store, at) {
                 Some(true) => return Some(locale.t("why-replaced")),
                 Some(false) => return Some(locale.t("why-overwritten")),
                 None => (store, at.index),
@@ -165,7 +168,7 @@ fn conclusion(model: &Model, locale: &Locale, why: &Why, items: &[TimelineItem])
         }
         _ => return None,
     };
-    Some(describe_entry(model, locale, &model.explain_entry(store, index)?))
+    Some(describe_entry(model, locale, &explain_entry(model.cluster(), store, index)?))
 }
 
 fn role_note(frame: &Frame, store: &StoreFrame) -> Option<&'static str> {

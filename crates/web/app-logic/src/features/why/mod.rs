@@ -2,25 +2,33 @@
 
 mod answer;
 
-use protocol::RequestId;
+use protocol::{ReplayError, ReplayJob, RequestId, ToConductor};
 use types::{
     event::EventId,
     frame::{MessageFrame, StoreFrame, TimelineItem, WhyTopic},
 };
 
-pub use self::answer::{Answer, Reason, WhyView};
-use crate::{Effect, Model, features::events::feed::What};
+use crate::{
+    Effect,
+    features::{events::feed::What, stage::Stage},
+    session::{Session, notices::PageNotice, requests::Purpose},
+};
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub use self::answer::{Answer, Reason, WhyView};
+
+#[derive(Debug, Clone, Copy, PartialEq)]
 pub enum WhyMsg {
+    /// Explains why the selected store has its role.
+    AskAboutSelected,
+    /// Sends a *Why?* query about this topic.
+    Ask(WhyTopic),
     Close,
 }
 
-pub(crate) fn update(model: &mut Model, msg: WhyMsg) -> Vec<Effect> {
-    match msg {
-        WhyMsg::Close => model.findings.why = None,
-    }
-    Vec::new()
+#[derive(Debug, Clone, PartialEq, Default)]
+pub struct WhyDialog {
+    /// The open query, if any.
+    pub query: Option<Why>,
 }
 
 /// A *Why?* query and, once available, its answer.
@@ -34,18 +42,79 @@ pub struct Why {
     pub(crate) request_id: RequestId,
 }
 
-impl Model {
-    /// The event that caused a store to send this response, if it is still in the feed. The
-    /// response may have been sent later, after a disk write.
-    #[must_use]
-    pub fn response_cause(&self, response: &MessageFrame) -> Option<EventId> {
-        let causes = self.session.history.feed.lines.iter().filter_map(|line| match &line.what {
+impl WhyDialog {
+    pub(crate) fn update(
+        &mut self,
+        msg: WhyMsg,
+        session: &mut Session,
+        stage: &Stage,
+    ) -> Vec<Effect> {
+        match (msg, stage.selected) {
+            (WhyMsg::Ask(topic), _) => return self.ask(session, topic),
+            (WhyMsg::AskAboutSelected, Some(store)) => {
+                return self.ask(session, WhyTopic::Role(store));
+            }
+            (WhyMsg::AskAboutSelected, None) => {}
+            (WhyMsg::Close, _) => self.query = None,
+        }
+        Vec::new()
+    }
+
+    /// Sends a *Why?* query.
+    fn ask(&mut self, session: &mut Session, topic: WhyTopic) -> Vec<Effect> {
+        let Some(region) = session.frame.as_ref().map(|frame| frame.region.id) else {
+            return Vec::new();
+        };
+        let store = match topic {
+            WhyTopic::Role(store)
+            | WhyTopic::Vote(store)
+            | WhyTopic::Entry(store, _)
+            | WhyTopic::Report(store, _)
+            | WhyTopic::Cut(store) => session.cluster().store(store).cloned(),
+            WhyTopic::Operation(_) | WhyTopic::NoLeader => None,
+        };
+        session.overlay = None;
+        let id = session.new_request(Purpose::Why);
+        self.query = Some(Why { topic, store: store.map(Box::new), reasons: None, request_id: id });
+        let job = ReplayJob::Why { topic, region, is_live: session.past.is_none() };
+        vec![Effect::send(ToConductor::Replay { id, job })]
+    }
+
+    pub(crate) fn on_result(
+        &mut self,
+        session: &mut Session,
+        id: RequestId,
+        result: Result<Vec<TimelineItem>, ReplayError>,
+    ) {
+        let Some(why) = self.query.as_mut().filter(|why| why.request_id == id) else {
+            return;
+        };
+        match result {
+            Ok(reasons) => why.reasons = Some(reasons),
+            Err(error) => {
+                self.query = None;
+                session.notify(PageNotice::NoMoment(error));
+            }
+        }
+    }
+}
+
+/// The event that caused a store to send this response, if it is still in the feed. The
+/// response may have been sent later, after a disk write.
+#[must_use]
+pub fn response_cause(session: &Session, response: &MessageFrame) -> Option<EventId> {
+    session
+        .history
+        .feed
+        .lines
+        .iter()
+        .filter_map(|line| match &line.what {
             What::Fact(fact) => {
                 let is_sender = fact.store == response.from && fact.fact.region == response.region;
                 (is_sender && fact.fact.body.is_explainable()).then_some(fact.fact.cause)
             }
             _ => None,
-        });
-        causes.filter(|cause| *cause <= response.id.event).max()
-    }
+        })
+        .filter(|cause| *cause <= response.id.event)
+        .max()
 }

@@ -5,15 +5,15 @@ pub(crate) mod update;
 use std::collections::BTreeSet;
 
 use base64::{Engine, prelude::BASE64_URL_SAFE_NO_PAD};
-use protocol::DiskKind;
 use serde::{Deserialize, Serialize};
 use types::{
     codec,
     event::EventId,
     id::{RegionId, StoreId},
-    time::{US_PER_MS, VirtualTime},
+    time::VirtualTime,
 };
 
+pub use self::update::restore_view_state;
 use crate::{
     Model,
     features::{inspector::Section, side_panel::SidePanel},
@@ -22,7 +22,7 @@ use crate::{
 
 /// The view state to restore after a reload. It is read from browser storage, so it is untrusted.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Place {
+pub struct ViewState {
     pub(crate) layout: Layout,
     pub(crate) selected: Option<StoreId>,
     pub(crate) is_presenting: bool,
@@ -78,9 +78,9 @@ pub(crate) struct ExerciseRun {
 
 /// Tracks restoring the view state after a reload, and saving an exercise for the next reload.
 #[derive(Debug, Clone, PartialEq, Default)]
-pub(crate) struct Reload {
+pub struct Reload {
     /// The view state to restore as soon as the cluster is ready.
-    pub(crate) pending: Option<Place>,
+    pub(crate) pending: Option<ViewState>,
     /// The moment to show as soon as its recording is open.
     pub(crate) moment: Option<ShownMoment>,
     /// The newest saved run of the exercise.
@@ -107,9 +107,15 @@ impl Reload {
     pub(crate) fn was_paused(&self) -> bool {
         self.pending.as_ref().is_some_and(|place| place.is_paused)
     }
+
+    /// The role with which the conductor's worker is started. See `Setup::worker_role`.
+    #[must_use]
+    pub fn worker_role(&self, session: &Session) -> &'static str {
+        if self.replays_exercise { "continued" } else { session.setup.worker_role() }
+    }
 }
 
-impl Place {
+impl ViewState {
     /// Encodes the view state as a string for browser storage.
     #[must_use]
     pub fn encode(&self) -> String {
@@ -123,94 +129,47 @@ impl Place {
     }
 }
 
-/// Whether `now` is equal to `then` or less than a millisecond later. The tolerance is needed
-/// because stores restart at the next whole millisecond after a reload.
-pub(crate) fn is_same_instant(then: VirtualTime, now: VirtualTime) -> bool {
-    then <= now && now.since(then) < US_PER_MS
-}
-
-impl Model {
-    /// The view state to restore after a reload. Returns `None` for embeds, which always start as
-    /// configured.
-    #[must_use]
-    pub fn view_state(&self) -> Option<Place> {
-        if self.session.setup.embed || self.reload.pending.is_some() {
-            return self.reload.pending.clone();
-        }
-        let frame = self.session.frame.as_ref()?;
-        let recording = self.session.past.as_ref().filter(|past| past.is_recording());
-        let own = match recording.and_then(|past| past.own.as_ref()) {
-            Some(own) => own.frame.as_ref()?,
-            None => self.session.live_frame()?,
-        };
-        let is_running = match recording {
-            Some(past) => past.resumes,
-            None => self.session.past.is_none() && own.pace.running,
-        };
-        let is_paused = !is_running && !self.lab.resumes_cluster;
-        let moment = ShownMoment {
-            event: frame.event,
-            now: frame.now,
-            region: frame.region.id,
-            recording: recording.map(|past| ShownRecording {
-                scenario: self.session.scenario.built_in.map(str::to_owned),
-                run_hash: past.live.run_hash,
-                speed: past.speed,
-            }),
-        };
-        Some(Place {
-            layout: Layout {
-                side_panel: self.side_panel,
-                sections: self.inspector.sections.clone(),
-                details: self.details,
-            },
-            selected: self.stage.selected,
-            is_presenting: self.presenter.on,
-            is_paused,
-            speed: Speed::of(&own.pace),
-            region: own.region.id,
-            now: own.now,
-            moment: (is_paused || recording.is_some()).then_some(moment),
-            exercise: self.reload.exercise.clone(),
-        })
+/// The view state to restore after a reload. Returns `None` for embeds, which always start as
+/// configured.
+#[must_use]
+pub fn view_state(model: &Model) -> Option<ViewState> {
+    if model.session.setup.embed || model.reload.pending.is_some() {
+        return model.reload.pending.clone();
     }
-
-    /// The role with which the conductor's worker is started. See `Setup::worker_role`.
-    #[must_use]
-    pub fn worker_role(&self) -> &'static str {
-        match self.reload.replays_exercise {
-            true => "continued",
-            false => self.session.setup.worker_role(),
-        }
-    }
-}
-
-impl Session {
-    /// Whether the cluster is persisted in browser storage and therefore survives a reload.
-    #[must_use]
-    pub fn is_cluster_persisted(&self) -> bool {
-        match self.storage.disks {
-            Some(DiskKind::Memory { .. }) => false,
-            _ => !self.setup.is_simulated() || self.setup.cluster.is_branch(),
-        }
-    }
-
-    /// Whether the page shows the state just before a reload, and the cluster has not run since.
-    /// The present is not shown because the reload restarted every store, which leaves no leader
-    /// and no messages in flight.
-    #[must_use]
-    pub fn shows_state_before_reload(&self) -> bool {
-        let (Some(past), Some(frame)) = (&self.past, &self.frame) else {
-            return false;
-        };
-        !past.is_recording()
-            && frame.event.segment < past.live.event.segment
-            && is_same_instant(frame.now, past.live.now)
-    }
-
-    /// Whether a past state is displayed, in which case commands cannot change the cluster.
-    #[must_use]
-    pub fn is_read_only(&self) -> bool {
-        self.past.is_some() && !self.shows_state_before_reload()
-    }
+    let frame = model.session.frame.as_ref()?;
+    let recording = model.session.past.as_ref().filter(|past| past.is_recording());
+    let own = match recording.and_then(|past| past.own.as_ref()) {
+        Some(own) => own.frame.as_ref()?,
+        None => model.session.live_frame()?,
+    };
+    let is_running = match recording {
+        Some(past) => past.resumes,
+        None => model.session.past.is_none() && own.pace.running,
+    };
+    let is_paused = !is_running && !model.lab.resumes_cluster;
+    let moment = ShownMoment {
+        event: frame.event,
+        now: frame.now,
+        region: frame.region.id,
+        recording: recording.map(|past| ShownRecording {
+            scenario: model.session.scenario.built_in.map(str::to_owned),
+            run_hash: past.live.run_hash,
+            speed: past.speed,
+        }),
+    };
+    Some(ViewState {
+        layout: Layout {
+            side_panel: model.side_panel,
+            sections: model.inspector.sections.clone(),
+            details: model.appearance.details,
+        },
+        selected: model.stage.selected,
+        is_presenting: model.presenter.on,
+        is_paused,
+        speed: Speed::of(&own.pace),
+        region: own.region.id,
+        now: own.now,
+        moment: (is_paused || recording.is_some()).then_some(moment),
+        exercise: model.reload.exercise.clone(),
+    })
 }

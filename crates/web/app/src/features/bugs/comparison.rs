@@ -1,8 +1,8 @@
 //! A run with an injected bug beside the same run without it.
 
-use app_logic::features::{
-    bugs::comparison::{ComparisonView, RunView},
-    playback::PastMsg,
+use app_logic::features::bugs::{
+    BugMsg,
+    comparison::{ComparisonView, RunView},
 };
 use i18n::format::format_seconds;
 use types::time::{US_PER_MS, VirtualTime};
@@ -19,7 +19,7 @@ use crate::{
 pub fn Comparison() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
-    let view = use_selector(|model| model.demo.comparison.as_deref().map(ComparisonView::new));
+    let view = use_selector(|model| model.bugs.comparison.as_deref().map(ComparisonView::new));
     let Some(view) = &*view else {
         return Html::default();
     };
@@ -27,7 +27,7 @@ pub fn Comparison() -> Html {
     let now = format!("{} s", format_seconds(view.now.get()));
     let seek = dispatch.callback(|event: InputEvent| {
         let milliseconds: u64 = field_value(&event).parse().unwrap_or_default();
-        PastMsg::CompareAt(VirtualTime::new(milliseconds * US_PER_MS))
+        BugMsg::CompareAt(VirtualTime::new(milliseconds * US_PER_MS))
     });
     html! {
         <section class="comparison" data-testid="compare" aria-label={t.t("compare-title")}>
@@ -39,7 +39,7 @@ pub fn Comparison() -> Html {
                         { t.t("compare-same") }
                     }
                 </h2>
-                <Button icon="x" test_id="compare-close" onclick={dispatch.on(PastMsg::EndCompare)}>
+                <Button icon="x" test_id="compare-close" onclick={dispatch.on(BugMsg::EndCompare)}>
                     { t.t("close") }
                 </Button>
             </header>

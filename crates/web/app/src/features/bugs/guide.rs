@@ -1,6 +1,9 @@
 //! The steps that reproduce an injected bug on the live cluster.
 
-use app_logic::{Msg, Overlay, features::finder::FinderMsg};
+use app_logic::{
+    Msg, Overlay,
+    features::finder::{DemoMsg, demo_step_msgs},
+};
 use symptoms::Step;
 use types::id::StoreId;
 use yew::prelude::*;
@@ -16,7 +19,7 @@ use crate::{
 pub fn BugGuide() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
-    let guide = use_selector(|model| model.dialogs.finder.guide.clone());
+    let guide = use_selector(|model| model.finder.guide.clone());
     let Some(guide) = &*guide else {
         return Html::default();
     };
@@ -41,7 +44,7 @@ pub fn BugGuide() -> Html {
                     { t.t("guess-back") }
                 </Button>
                 <Button small=true variant={Variant::Quiet} test_id="guide-remove"
-                    onclick={dispatch.on(FinderMsg::Remove)}>
+                    onclick={dispatch.on(DemoMsg::Remove)}>
                     { t.t("guide-remove") }
                 </Button>
             </div>
@@ -63,13 +66,13 @@ fn StepButton(props: &StepButtonProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
     let position = props.position;
-    let reason = use_selector(move |model| model.demo_step_msgs(position)?.err());
+    let reason = use_selector(move |model| demo_step_msgs(model, position)?.err());
     html! {
         <Button small=true test_id={format!("guide-step-{}", props.step.name())}
             variant={if position == props.done { Variant::Primary } else { Variant::Default }}
             icon={(position < props.done).then_some("check")}
             disabled_reason={reason.map(|reason| AttrValue::from(t.t(reason.key())))}
-            onclick={dispatch.on(FinderMsg::RunStep(position))}>
+            onclick={dispatch.on(DemoMsg::RunStep(position))}>
             { format!("{}. ", position + 1) }
             { t.tr(label_key(props.step), [("store", props.store.to_string().into())]) }
         </Button>

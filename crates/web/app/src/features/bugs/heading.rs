@@ -2,7 +2,10 @@
 
 use std::rc::Rc;
 
-use app_logic::{Msg, features::bugs::ShownBug, features::playback::PastMsg};
+use app_logic::{
+    Msg,
+    features::bugs::{BugMsg, ShownBug, affected_store, is_searching_schedule},
+};
 use yew::prelude::*;
 
 use crate::{
@@ -15,7 +18,7 @@ use crate::{
 #[function_component]
 pub fn BugHeading() -> Html {
     let bug = use_selector(|model| {
-        model.demo.shown_bug.clone().filter(|_| model.session.past.is_some()).map(Rc::new)
+        model.bugs.shown_bug.clone().filter(|_| model.session.past.is_some()).map(Rc::new)
     });
     match &*bug {
         None => Html::default(),
@@ -33,9 +36,10 @@ struct BugProps {
 fn Description(BugProps { bug }: &BugProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
-    let store = use_selector(|model| model.affected_store(model.demo.shown_bug.as_ref()?));
+    let store =
+        use_selector(|model| affected_store(&model.session, model.bugs.shown_bug.as_ref()?));
     let has_violation = *use_selector(|model| model.session.violation.is_some());
-    let is_searching = *use_selector(|model| model.is_searching_schedule());
+    let is_searching = *use_selector(|model| is_searching_schedule(&model.session));
     html! {
         <section class="bug-demo" data-testid="shown-bug" data-has-bug={bug.has_bug.to_string()}
             data-seed={bug.demo.seed.to_string()} aria-label={t.t("run-label")}>
@@ -56,15 +60,15 @@ fn Description(BugProps { bug }: &BugProps) -> Html {
                 }
             </p>
             <div class="bug-demo__actions">
-                <Button small=true test_id="bug-switch" onclick={dispatch.on(PastMsg::SwitchBug)}>
+                <Button small=true test_id="bug-switch" onclick={dispatch.on(BugMsg::Switch)}>
                     { t.t(if bug.has_bug { "shown-bug-off" } else { "shown-bug-on" }) }
                 </Button>
-                <Button small=true test_id="bug-compare" onclick={dispatch.on(PastMsg::Compare)}>
+                <Button small=true test_id="bug-compare" onclick={dispatch.on(BugMsg::Compare)}>
                     { t.t("compare-open") }
                 </Button>
                 if bug.has_bug && has_violation {
                     <Button small=true test_id="bug-schedule" disabled={is_searching}
-                        onclick={dispatch.on(PastMsg::OtherSchedule)}>
+                        onclick={dispatch.on(BugMsg::OtherSchedule)}>
                         { t.t("shown-bug-schedule") }
                     </Button>
                 }
@@ -85,7 +89,7 @@ fn Quiz(BugProps { bug }: &BugProps) -> Html {
                 <button type="button" class="button button--small bug-demo__guess"
                     data-testid="bug-guess" data-right={(guess.title == bug.title).to_string()}
                     aria-disabled={guess.is_wrong.to_string()}
-                    onclick={dispatch.on(PastMsg::Guess(position))}>
+                    onclick={dispatch.on(BugMsg::Guess(position))}>
                     <span><RichText text={guess.title.clone()} /></span>
                 </button>
                 <span class="bug-demo__verdict" role="status">
@@ -112,7 +116,7 @@ fn Quiz(BugProps { bug }: &BugProps) -> Html {
 pub fn BackToCauses() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
-    let origin = use_selector(|model| model.demo.opened_from.clone());
+    let origin = use_selector(|model| model.bugs.opened_from.clone());
     html! {
         if let Some(dialog) = &*origin {
             <Button small=true variant={Variant::Quiet} test_id="bug-back"

@@ -31,7 +31,8 @@ pub fn BugSelect(props: &BugSelectProps) -> Html {
     let dispatch = use_dispatch();
     let id = props.store;
     let injection = use_selector(move |model| {
-        let store = model.cluster().store(id).filter(|_| !model.is_guessing_bug())?;
+        let store =
+            model.cluster().store(id).filter(|_| !model.bugs.is_guessing(&model.session))?;
         let bug = model.cluster().injected_bug(store).map(str::to_owned);
         Some(Injection { is_pending: is_alive(&store.status) && bug != store.rules_in_force, bug })
     });
@@ -95,7 +96,8 @@ pub fn BugBadge(props: &BugBadgeProps) -> Html {
     let t = use_translation();
     let id = props.store;
     let bug = use_selector(move |model| {
-        let store = model.cluster().store(id).filter(|_| !model.is_guessing_bug())?;
+        let store =
+            model.cluster().store(id).filter(|_| !model.bugs.is_guessing(&model.session))?;
         store.rules_in_force.clone().filter(|_| is_alive(&store.status))
     });
     let Some(bug) = &*bug else {

@@ -52,9 +52,10 @@ pub(super) fn OfferButtons(&OfferButtonsProps { offer }: &OfferButtonsProps) -> 
 pub(super) fn ReportButtons() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
-    let has_changes = use_selector(|model| model.can_show_changes());
-    let can_replay =
-        use_selector(|model| model.shown_report().is_some_and(|report| report.failure.is_none()));
+    let has_changes = use_selector(|model| model.caption.can_show_changes(&model.session));
+    let can_replay = use_selector(|model| {
+        model.caption.shown_report(&model.session).is_some_and(|report| report.failure.is_none())
+    });
 
     html! {
         <>

@@ -25,7 +25,7 @@ const PARAMETER_LABELS: [&str; 5] = [
 
 #[function_component]
 pub fn ClientDialogs() -> Html {
-    let is_open = use_selector(|model| model.overlay == Some(Overlay::Workload));
+    let is_open = use_selector(|model| model.session.overlay == Some(Overlay::Workload));
     html! {
         if *is_open {
             <WorkloadDialog />

@@ -31,7 +31,7 @@ pub fn CommandButton(props: &CommandButtonProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
     let command = props.command;
-    let view = use_selector(move |model| model.command(command));
+    let view = use_selector(move |model| command.view(model));
 
     let reason = view.availability.as_ref().err();
     if reason == Some(&DisabledReason::NotAllowed) {

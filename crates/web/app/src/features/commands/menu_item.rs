@@ -30,7 +30,7 @@ pub fn CommandMenuItem(props: &CommandMenuItemProps) -> Html {
     let dispatch = use_dispatch();
     let CommandMenuItemProps { command, hide_inapplicable, store } = *props;
     let view = use_selector(move |model| {
-        (!hide_inapplicable || model.is_applicable(command)).then(|| model.command(command))
+        (!hide_inapplicable || command.is_applicable(model)).then(|| command.view(model))
     });
 
     let Some(view) = &*view else { return Html::default() };

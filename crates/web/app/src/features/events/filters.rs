@@ -13,7 +13,7 @@ use crate::{
 pub(super) fn Filters() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
-    let filter = *use_selector(|model| model.event_filter);
+    let filter = *use_selector(|model| model.events);
     let stores = use_selector(|model| model.cluster().stores());
 
     let mut store_options = vec![Choice { value: "".into(), label: t.t("feed-all-stores").into() }];

@@ -3,9 +3,12 @@
 use std::rc::Rc;
 
 use app_logic::{
-    features::bugs::injected_bugs,
-    features::playback::PastMsg,
-    features::{finder::FinderMsg, lessons::course::PlayTest},
+    features::{
+        bugs::injected_bugs,
+        finder::{DemoMsg, FinderMsg, resolve_target_store},
+        lessons::course::PlayTest,
+        playback::PastMsg,
+    },
     session::Phase,
 };
 use protocol::OtherRun;
@@ -32,9 +35,8 @@ pub(super) fn CauseItem(
 ) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
-    let is_expanded = *use_selector(|model| model.dialogs.finder.cause) == Some(*position);
-    let is_ruled_out =
-        use_selector(|model| model.dialogs.finder.ruled_out.clone()).contains(&cause.id);
+    let is_expanded = *use_selector(|model| model.finder.cause) == Some(*position);
+    let is_ruled_out = use_selector(|model| model.finder.ruled_out.clone()).contains(&cause.id);
     let id = cause.id.clone();
     let rule_out =
         dispatch.callback(move |event: Event| FinderMsg::RuleOut(id.clone(), is_checked(&event)));
@@ -106,10 +108,10 @@ fn DemoButtons(CauseProps { cause }: &CauseProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
     let disabled = *use_selector(|model| model.session.phase != Phase::Open);
-    let is_waiting = *use_selector(|model| model.dialogs.finder.waiting.is_some());
+    let is_waiting = *use_selector(|model| model.finder.waiting.is_some());
     let bug = cause.bug.clone();
     let test = *use_selector(move |model| {
-        model.find_test_for_bug(&bug, model.dialogs.finder.shown_course()?)
+        model.course.find_test_for_bug(&bug, model.finder.shown_course()?)
     });
     let lesson = cause.lesson.clone();
     let lesson_url = use_selector(move |model| model.session.setup.lesson_url(Some(&lesson)));
@@ -123,7 +125,7 @@ fn DemoButtons(CauseProps { cause }: &CauseProps) -> Html {
                     </Button>
                 }
                 <Button icon={if is_waiting { "hourglass" } else { "bolt" }} test_id="finder-show"
-                    onclick={dispatch.on(FinderMsg::Show)}>
+                    onclick={dispatch.on(DemoMsg::Start)}>
                     { t.t("finder-show") }
                 </Button>
             } else if let Some(nth) = test {
@@ -152,8 +154,8 @@ fn DemoButtons(CauseProps { cause }: &CauseProps) -> Html {
 fn DemoNote(CauseProps { cause }: &CauseProps) -> Html {
     let t = use_translation();
     let obstacle = use_selector(|model| {
-        let (_, demo) = model.dialogs.finder.waiting.as_ref()?;
-        model.resolve_target_store(demo.target).err()
+        let (_, demo) = model.finder.waiting.as_ref()?;
+        resolve_target_store(model, demo.target).err()
     });
     html! {
         if let Some(demo) = &cause.demo {

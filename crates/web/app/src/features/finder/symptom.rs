@@ -23,7 +23,7 @@ pub(super) struct SymptomsProps {
 #[function_component]
 pub(super) fn Symptoms(props: &SymptomsProps) -> Html {
     let t = use_translation();
-    let expanded = *use_selector(|model| model.dialogs.finder.symptom);
+    let expanded = *use_selector(|model| model.finder.symptom);
     let items: Vec<_> = props
         .answer
         .found
@@ -95,7 +95,7 @@ fn Checklist(ChecklistProps { symptom }: &ChecklistProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
     let has_quiz = *use_selector(|model| {
-        model.dialogs.finder.demonstrable_causes().len() > 1 && !model.session.setup.embed
+        model.finder.demonstrable_causes().len() > 1 && !model.session.setup.embed
     });
     let is_cluster_open = *use_selector(|model| model.session.phase == Phase::Open);
     let has_alternatives = symptom.causes.len() > 1;

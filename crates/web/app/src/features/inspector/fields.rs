@@ -1,6 +1,6 @@
 //! Lists of names and values.
 
-use app_logic::features::{inspector::Field, playback::PastMsg};
+use app_logic::features::{inspector::Field, why::WhyMsg};
 use yew::prelude::*;
 
 use crate::{
@@ -49,7 +49,7 @@ fn FieldItem(FieldItemProps { field }: &FieldItemProps) -> Html {
                 if let Some(topic) = field.why {
                     <button type="button" class="fields__why" title={t.t("why-ask")}
                         data-testid={format!("why-{}", field.id)}
-                        onclick={dispatch.on(PastMsg::WhyTopic(topic))}>
+                        onclick={dispatch.on(WhyMsg::Ask(topic))}>
                         { text }
                     </button>
                 } else {

@@ -2,8 +2,8 @@
 
 use app_logic::features::{
     inspector::{StoreHeader, StoreMsg},
-    playback::PastMsg,
     side_panel::{SidePanelMsg, Tab},
+    why::WhyMsg,
 };
 use yew::prelude::*;
 
@@ -48,7 +48,7 @@ pub(super) fn Inspector(props: &InspectorProps) -> Html {
                     </span>
                 }
                 <button type="button" class="inspector__link inspector__why" data-testid="why-ask"
-                    onclick={dispatch.on(PastMsg::Why)}>
+                    onclick={dispatch.on(WhyMsg::AskAboutSelected)}>
                     { t.t(header.question) }
                 </button>
             </header>

@@ -2,8 +2,8 @@
 
 use app_logic::features::{
     inspector::{DataTable, LogTable, RegionTable, Replication},
-    playback::PastMsg,
     regions::RegionMsg,
+    why::WhyMsg,
 };
 use types::frame::WhyTopic;
 use yew::prelude::*;
@@ -49,7 +49,7 @@ pub(super) fn LogList() -> Html {
                                         data-store={log.store.get().to_string()}
                                         data-index={entry.index.to_string()}
                                         title={t.t("why-ask")}
-                                        onclick={dispatch.on(PastMsg::WhyTopic(
+                                        onclick={dispatch.on(WhyMsg::Ask(
                                             WhyTopic::Entry(log.store, entry.index)))}>
                                         <Copies replication={entry.replication} />
                                     </button>

@@ -39,7 +39,7 @@ impl Controls {
         let server_commands = definitions
             .into_iter()
             .filter_map(|definition| Some(definition.on(server?)))
-            .filter(|command| model.is_applicable(*command))
+            .filter(|command| command.is_applicable(model))
             .collect();
         Some(Self {
             server,

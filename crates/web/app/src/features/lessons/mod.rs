@@ -20,7 +20,7 @@ use crate::hooks::use_selector;
 /// The list of lessons or of scenarios, while one of them is open.
 #[function_component]
 pub fn LessonDialogs() -> Html {
-    match *use_selector(|model| model.overlay.clone()) {
+    match *use_selector(|model| model.session.overlay.clone()) {
         Some(Overlay::Lessons) => html! { <LessonList /> },
         Some(Overlay::Scenarios) => html! { <ScenarioList /> },
         _ => Html::default(),

@@ -21,7 +21,7 @@ use crate::{
 #[function_component]
 pub fn LessonPanel() -> Html {
     let t = use_translation();
-    let is_course_test = *use_selector(|model| model.shown_test().is_some());
+    let is_course_test = *use_selector(|model| model.course.shown_test(&model.session).is_some());
     let failure = use_selector(|model| model.lessons.failure.clone());
     let lesson = use_selector(|model| model.lessons.open.clone());
     if is_course_test {
@@ -150,7 +150,7 @@ fn Navigation(StepProps { view }: &StepProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
     let next_lesson = use_selector(|model| {
-        let lesson = model.next_lesson()?;
+        let lesson = model.lessons.next_lesson(&model.session)?;
         Some(NextLesson {
             url: model.session.setup.lesson_url(Some(&lesson.id)),
             title: lesson.title.clone(),

@@ -3,15 +3,16 @@
 mod row;
 mod table;
 
-use app_logic::features::{logs::LogsView, playback::PastMsg};
+use app_logic::features::{logs::LogsView, why::WhyMsg};
 use types::frame::WhyTopic;
 use yew::prelude::*;
 
-pub use self::table::LogsTable;
 use crate::{
     hooks::{use_dispatch, use_selector, use_translation},
     ui::{IconButton, Menu, MenuItem},
 };
+
+pub use self::table::LogsTable;
 
 const OPTIONS_BUTTON_ID: &str = "logs-options";
 
@@ -34,7 +35,7 @@ pub fn Logs(&LogsProps { compact, heading }: &LogsProps) -> Html {
     let terms_only = use_state(|| false);
     let shows_progress = use_state(|| false);
     let onwhy = use_callback((), move |topic: WhyTopic, ()| {
-        dispatch.send(PastMsg::WhyTopic(topic));
+        dispatch.send(WhyMsg::Ask(topic));
     });
 
     let toggle = |option: &UseStateHandle<bool>| {

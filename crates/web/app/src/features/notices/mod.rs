@@ -5,10 +5,11 @@ mod notice;
 mod warnings;
 
 use app_logic::{
-    Model,
-    model::page::PageMsg,
-    session::Phase,
-    session::notices::{PageNotice, ShownNotice},
+    Model, Msg,
+    session::{
+        Phase,
+        notices::{PageNotice, ShownNotice},
+    },
     text::{
         format::{MAX_MESSAGE_CHARS, elide_middle},
         variants,
@@ -17,7 +18,6 @@ use app_logic::{
 use i18n::Locale;
 use yew::prelude::*;
 
-pub use self::blocking_screen::BlockingScreen;
 use self::{
     notice::Notice,
     warnings::{ElectionWarning, SettingsWarning, StorageWarning},
@@ -26,6 +26,8 @@ use crate::{
     hooks::{use_dispatch, use_selector, use_translation},
     platform::browser,
 };
+
+pub use self::blocking_screen::BlockingScreen;
 
 /// The stack of open notices and warnings.
 #[function_component]
@@ -42,7 +44,7 @@ pub fn Notices() -> Html {
         let test_id = if matches!(what, PageNotice::Misuse(_)) { "misuse" } else { "notice" };
         html! {
             <Notice key={*number} icon="warn" {test_id} {kind} role="alert"
-                onclose={dispatch.on(PageMsg::Dismiss(*number))}>
+                onclose={dispatch.on(Msg::DismissNotice(*number))}>
                 { elide_middle(&notice_text(&t, what), MAX_MESSAGE_CHARS) }
             </Notice>
         }
@@ -61,7 +63,8 @@ pub fn Notices() -> Html {
 
 /// The notices to show. The caption already says why the latest action failed.
 fn open_notices(model: &Model) -> Vec<ShownNotice> {
-    let in_caption = model.shown_report().and_then(|report| report.failure.as_ref());
+    let in_caption =
+        model.caption.shown_report(&model.session).and_then(|report| report.failure.as_ref());
     model
         .session
         .notices

@@ -2,7 +2,10 @@
 
 use app_logic::{
     Msg, Overlay, commands,
-    features::settings::{ClusterMsg, labels::setting_label, labels::value_label},
+    features::settings::{
+        ClusterMsg, election_warning,
+        labels::{setting_label, value_label},
+    },
     text::variants,
 };
 use protocol::{ClusterName, DiskKind, StorageUse};
@@ -105,7 +108,7 @@ fn DeleteButtons(props: &DeleteButtonsProps) -> Html {
 pub(super) fn ElectionWarning() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
-    let warning = *use_selector(|model| model.election_warning());
+    let warning = *use_selector(|model| election_warning(model));
     let (is_dismissed, onclose) = use_dismissal(warning);
     html! {
         if let Some(warning) = warning.filter(|_| !is_dismissed) {

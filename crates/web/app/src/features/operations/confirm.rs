@@ -20,7 +20,7 @@ pub(super) struct ConfirmDialogProps {
 pub(super) fn ConfirmDialog(&ConfirmDialogProps { command }: &ConfirmDialogProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
-    let label = use_selector(move |model| model.command(command).label);
+    let label = use_selector(move |model| command.view(model).label);
     let prompt = use_selector(move |model| commands::confirmation_prompt(model, command));
 
     // An ellipsis marks a command that opens a dialog, which this one already has.

@@ -26,7 +26,7 @@ pub(super) fn MoreMenu(MoreMenuProps { overflow }: &MoreMenuProps) -> Html {
     let dispatch = use_dispatch();
     let followers = use_selector(|model| {
         let mut stores = model.cluster().voting_stores();
-        stores.retain(|store| model.is_applicable(commands::TRANSFER_LEADER.on(*store)));
+        stores.retain(|store| commands::TRANSFER_LEADER.on(*store).is_applicable(model));
         stores
     });
     let is_partitioned = use_selector(|model| model.cluster().is_partitioned());

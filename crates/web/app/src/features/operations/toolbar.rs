@@ -29,7 +29,7 @@ pub fn Toolbar(props: &ToolbarProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
     let operations = use_selector(Operation::all);
-    let is_more_open = use_selector(|model| model.overlay == Some(Overlay::MoreMenu));
+    let is_more_open = use_selector(|model| model.session.overlay == Some(Overlay::MoreMenu));
     let is_restricted = use_selector(|model| model.session.setup.options.allowed.is_some());
     let is_horizontal = use_is_phone() || props.horizontal;
     let node = use_node_ref();

@@ -28,7 +28,7 @@ use crate::hooks::use_selector;
 /// The *Run until…* menu, and the progress of a long replay.
 #[function_component]
 pub fn PlaybackDialogs() -> Html {
-    let is_until_open = use_selector(|model| model.overlay == Some(Overlay::UntilMenu));
+    let is_until_open = use_selector(|model| model.session.overlay == Some(Overlay::UntilMenu));
     html! {
         <>
             if *is_until_open {

@@ -4,7 +4,8 @@ use app_logic::{
     Msg, commands,
     features::{
         playback::{Heading, PastMsg, RunTitle},
-        presenter::Present,
+        presenter::PresenterMsg,
+        share::ShareMsg,
     },
 };
 use yew::prelude::*;
@@ -78,7 +79,7 @@ pub fn Goal() -> Html {
             </b>
             if can_submit {
                 <Button small=true variant={Variant::Primary} test_id="hand-in"
-                    onclick={dispatch.on(PastMsg::Share)}>
+                    onclick={dispatch.on(ShareMsg::CreateLink)}>
                     { t.t("goal-submit") }
                 </Button>
             }
@@ -101,7 +102,7 @@ pub fn Chapters() -> Html {
             for (index, title) in titles.iter().enumerate() {
                 <button type="button" class="chapters__item" data-testid="chapter"
                     title={title.text(&t)} aria-current={(index == current).to_string()}
-                    onclick={dispatch.on(Msg::Presenter(Present::Chapter(index)))}>
+                    onclick={dispatch.on(Msg::Presenter(PresenterMsg::Chapter(index)))}>
                     <span class="chapters__number">{ index + 1 }</span>{ title.text(&t) }
                 </button>
             }

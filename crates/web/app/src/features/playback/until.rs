@@ -2,7 +2,14 @@
 
 use std::mem::discriminant;
 
-use app_logic::{Msg, commands, features::playback::TimeMsg, text::variants::message_key};
+use app_logic::{
+    Msg, commands,
+    features::playback::{
+        TimeMsg,
+        until::{can_still_occur, selectable_stop_events},
+    },
+    text::variants::message_key,
+};
 use types::{
     id::StoreId,
     raft::{LogIndex, MessageKind, Term},
@@ -43,11 +50,12 @@ pub(super) fn UntilMenu() -> Html {
 fn CustomEvent() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
-    let until = *use_selector(|model| model.chosen_stop_condition());
-    let events = *use_selector(|model| model.selectable_stop_events());
+    let until = *use_selector(|model| model.playback.chosen_stop_condition(model.cluster()));
+    let events = *use_selector(|model| selectable_stop_events(&model.session));
     let stores = use_selector(|model| model.cluster().stores());
-    let can_occur =
-        *use_selector(move |model| model.session.past.is_some() || model.can_still_occur(until));
+    let can_occur = *use_selector(move |model| {
+        model.session.past.is_some() || can_still_occur(&model.session, until)
+    });
 
     let any_store = Choice { value: "".into(), label: t.t("until-any").into() };
     let store_choices: Vec<Choice> = std::iter::once(any_store)

@@ -1,6 +1,6 @@
 //! The presentation view: a large caption, the stage and the logs, for a projector.
 
-use app_logic::{Msg, features::presenter::Present};
+use app_logic::{Msg, features::presenter::PresenterMsg};
 use yew::prelude::*;
 
 use crate::{
@@ -39,14 +39,14 @@ pub fn PresenterPage() -> Html {
             <footer class="presenter__controls">
                 <PlayButton />
                 <IconButton icon="earlier" test_id="present-previous"
-                    label={t.t("present-previous")} onclick={present(Present::Previous)} />
+                    label={t.t("present-previous")} onclick={present(PresenterMsg::Previous)} />
                 <IconButton icon="step" test_id="present-next"
-                    label={t.t("present-next")} onclick={present(Present::Next)} />
+                    label={t.t("present-next")} onclick={present(PresenterMsg::Next)} />
                 <div class="presenter__chapters"><Chapters /></div>
                 <Clock />
                 <RunStatus />
                 <IconButton icon="x" test_id="present-leave"
-                    label={t.t("present-leave")} onclick={present(Present::Leave)} />
+                    label={t.t("present-leave")} onclick={present(PresenterMsg::Leave)} />
             </footer>
         </main>
     }

@@ -2,7 +2,10 @@
 
 use app_logic::{
     Msg,
-    features::regions::{RegionMsg, describe_range},
+    features::{
+        operations::commands::region::split_action,
+        regions::{RegionMsg, describe_range},
+    },
 };
 use types::store::Region;
 use yew::prelude::*;
@@ -18,10 +21,12 @@ pub fn SplitDialog() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
     let region = use_selector(|model| model.cluster().region().cloned());
-    let typed = use_selector(|model| model.dialogs.forms.split_key.clone());
-    let key = use_selector(|model| model.split_form_key());
-    let error = use_selector(|model| model.split_action(&model.split_form_key()).err());
-    let can_halve = use_selector(|model| model.split_action("").is_ok());
+    let typed = use_selector(|model| model.regions.split_key.clone());
+    let key = use_selector(|model| model.regions.split_form_key(model.cluster()));
+    let error = use_selector(|model| {
+        split_action(model.cluster(), &model.regions.split_form_key(model.cluster())).err()
+    });
+    let can_halve = use_selector(|model| split_action(model.cluster(), "").is_ok());
     let Some(region) = &*region else {
         return Html::default();
     };

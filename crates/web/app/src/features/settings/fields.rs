@@ -86,8 +86,9 @@ fn Field(FieldProps { field }: &FieldProps) -> Html {
 #[function_component]
 pub(super) fn Validation() -> Html {
     let t = use_translation();
-    match &*use_selector(|model| model.form_settings().map(|settings| settings.election_warning()))
-    {
+    match &*use_selector(|model| {
+        model.settings.form_settings(&model.session).map(|settings| settings.election_warning())
+    }) {
         Ok(None) => Html::default(),
         Ok(Some(warning)) => html! {
             <p class="settings__warning" role="status" data-testid="dialog-warning">

@@ -2,8 +2,10 @@
 
 use app_logic::{
     Msg, commands,
-    features::settings::appearance::{Lang, Theme},
-    model::page::PageMsg,
+    features::settings::{
+        AppearanceMsg,
+        appearance::{Lang, Theme},
+    },
     text::variants,
 };
 use yew::prelude::*;
@@ -65,10 +67,12 @@ fn Appearance() -> Html {
         .map(|theme| Choice { value: theme.name().into(), label: t.t(theme.label_key()).into() })
         .collect();
     let set_language = dispatch.callback(|code: String| {
-        PageMsg::Lang(Lang::ALL.into_iter().find(|lang| lang.code() == code).unwrap_or_default())
+        AppearanceMsg::Lang(
+            Lang::ALL.into_iter().find(|lang| lang.code() == code).unwrap_or_default(),
+        )
     });
     let set_theme = dispatch
-        .callback(|name: String| PageMsg::Theme(Theme::from_name(&name).unwrap_or_default()));
+        .callback(|name: String| AppearanceMsg::Theme(Theme::from_name(&name).unwrap_or_default()));
     html! {
         <div class="settings-menu__appearance">
             <span>{ t.t("language-label") }</span>
@@ -78,7 +82,7 @@ fn Appearance() -> Html {
             <Segmented test_id="theme" label={t.t("theme-label")} options={themes}
                 value={appearance.theme.name()} onchange={set_theme} />
             <Checkbox test_id="projector" label={t.t("settings-projector")}
-                checked={appearance.projector} onchange={dispatch.callback(PageMsg::Projector)} />
+                checked={appearance.projector} onchange={dispatch.callback(AppearanceMsg::Projector)} />
         </div>
     }
 }

@@ -17,10 +17,10 @@ use crate::{
 pub(super) fn NewCluster() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
-    let name = use_selector(|model| model.dialogs.forms.new_name.clone());
-    let keeps_current = *use_selector(|model| model.dialogs.forms.keeps_cluster);
+    let name = use_selector(|model| model.settings.new_name.clone());
+    let keeps_current = *use_selector(|model| model.settings.keeps_cluster);
     let is_persisted = *use_selector(|model| model.session.is_cluster_persisted());
-    let obstacle = *use_selector(|model| model.new_cluster_obstacle());
+    let obstacle = *use_selector(|model| model.settings.new_cluster_obstacle(&model.session));
     let rename = dispatch.callback(|event: InputEvent| ClusterMsg::Name(field_value(&event)));
     html! {
         <Dialog class="settings" test_id="new-cluster" title={t.t("menu-new-cluster")}
@@ -64,7 +64,7 @@ fn edit(setting: &str, text: &str) -> ClusterMsg {
 fn Presets() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
-    let chosen = use_selector(|model| model.setting_field_text("preset"));
+    let chosen = use_selector(|model| model.settings.setting_field_text(&model.session, "preset"));
     let mut presets = Preset::ALL;
     presets.sort_by_key(|preset| *preset != Preset::Raft);
     html! {
@@ -87,9 +87,9 @@ fn Presets() -> Html {
 fn StoreCount() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
-    let chosen = use_selector(|model| model.setting_field_text("stores"));
+    let chosen = use_selector(|model| model.settings.setting_field_text(&model.session, "stores"));
     let tolerated_failures = *use_selector(|model| {
-        let settings = model.form_settings().ok()?;
+        let settings = model.settings.form_settings(&model.session).ok()?;
         Some(settings.replicas.min(settings.stores).saturating_sub(1) as usize / 2)
     });
     let options: Vec<_> = (3..=9)

@@ -1,6 +1,9 @@
 //! The list of keyboard shortcuts.
 
-use app_logic::{Msg, features::settings::Shortcut, model::page::PageMsg};
+use app_logic::{
+    Msg,
+    features::settings::{AppearanceMsg, Shortcut},
+};
 use yew::prelude::*;
 
 use super::checkbox::Checkbox;
@@ -19,7 +22,7 @@ pub(super) fn Shortcuts() -> Html {
         <Dialog wide=true class="settings" test_id="shortcuts" title={t.t("shortcuts-title")}
             onclose={dispatch.on(Msg::Close)}>
             <Checkbox test_id="letters" label={t.t("key-letters")} checked={has_letters}
-                onchange={dispatch.callback(PageMsg::Letters)} />
+                onchange={dispatch.callback(AppearanceMsg::Letters)} />
             <dl class="shortcuts">
                 { for shortcuts.iter().map(|shortcut| html! {
                     <div class="shortcuts__row">

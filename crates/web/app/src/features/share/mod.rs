@@ -1,6 +1,9 @@
 //! Shares the displayed moment as a link, an embed, a scenario file or a picture.
 
-use app_logic::{Msg, Overlay, features::playback::PastMsg, features::share::SharedMoment};
+use app_logic::{
+    Msg, Overlay,
+    features::share::{ShareMsg, SharedMoment},
+};
 use yew::prelude::*;
 
 use crate::{
@@ -13,7 +16,7 @@ use crate::{
 /// The dialog, while it is open.
 #[function_component]
 pub fn ShareDialog() -> Html {
-    let is_open = *use_selector(|model| model.overlay == Some(Overlay::Share));
+    let is_open = *use_selector(|model| model.session.overlay == Some(Overlay::Share));
     html! { if is_open { <Share /> } }
 }
 
@@ -41,7 +44,7 @@ fn Share() -> Html {
             if !is_submission {
                 <div class="share__row">
                     <Button icon="download" test_id="share-scenario"
-                        onclick={dispatch.on(PastMsg::SaveScenario)}>
+                        onclick={dispatch.on(ShareMsg::SaveScenario)}>
                         { t.t("share-scenario") }
                     </Button>
                     <span class="muted">{ t.t("share-scenario-more") }</span>
@@ -66,14 +69,14 @@ fn CopyField(props: &CopyFieldProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
     let is_copied =
-        use_selector(|model| model.dialogs.share.copied.clone()).as_deref() == Some(&props.text);
+        use_selector(|model| model.share.copied.clone()).as_deref() == Some(&props.text);
     html! {
         <div class="share__row">
             <input type="text" class="field mono share__text" readonly=true data-testid={props.name}
                 aria-label={t.t(props.name)} value={props.text.clone()} />
             <Button variant={props.variant} icon={if is_copied { "check" } else { "double" }}
                 test_id={format!("{}-copy", props.name)}
-                onclick={dispatch.on(PastMsg::Copy(props.text.clone()))}>
+                onclick={dispatch.on(ShareMsg::Copy(props.text.clone()))}>
                 <span role="status">{ t.t(if is_copied { "share-copied" } else { "share-copy" }) }</span>
             </Button>
         </div>

@@ -1,6 +1,9 @@
 //! The menus of the things on the stage.
 
-use app_logic::{Msg, Overlay, commands, features::stage::Scene};
+use app_logic::{
+    Msg, Overlay, commands,
+    features::{operations::commands::region::move_peer_action, stage::Scene},
+};
 use types::{id::StoreId, permission::Permission};
 use yew::prelude::*;
 
@@ -14,7 +17,7 @@ use crate::{
 /// The open menu of a store, a message, a link or the scheduler.
 #[function_component]
 pub fn StageDialogs() -> Html {
-    match *use_selector(|model| model.overlay.clone()) {
+    match *use_selector(|model| model.session.overlay.clone()) {
         Some(Overlay::StoreMenu(store)) => html! { <StoreMenu {store} /> },
         Some(Overlay::MessageMenu(message)) => html! { <MessageMenu {message} /> },
         Some(Overlay::LinkMenu(links)) => html! { <LinkMenu {links} /> },
@@ -38,7 +41,8 @@ fn StoreMenu(&StoreProps { store }: &StoreProps) -> Html {
     let region = use_selector(|model| model.cluster().region().map(|region| region.id));
     let is_member = *use_selector(move |model| model.cluster().is_member(store));
     let can_inject_bugs = *use_selector(|model| {
-        model.session.setup.options.allows(Permission::Bugs) && !model.is_guessing_bug()
+        model.session.setup.options.allows(Permission::Bugs)
+            && !model.bugs.is_guessing(&model.session)
     });
     let peer_commands =
         if is_member { commands::PEER_COMMANDS } else { commands::NO_PEER_COMMANDS };
@@ -88,10 +92,10 @@ fn MoveReplica(&StoreProps { store }: &StoreProps) -> Html {
     let command = commands::MOVE_PEER.on(store);
     let moves = use_selector(move |model| {
         let stores =
-            model.availability(command).map(|_| model.cluster().stores()).unwrap_or_default();
+            command.availability(model).map(|_| model.cluster().stores()).unwrap_or_default();
         stores
             .into_iter()
-            .filter_map(|to| Some((to, model.move_peer_action(store, to).ok()?)))
+            .filter_map(|to| Some((to, move_peer_action(model.cluster(), store, to).ok()?)))
             .collect::<Vec<_>>()
     });
     if moves.is_empty() {

@@ -2,7 +2,7 @@ use app_logic::{
     Msg,
     cluster::messages::MessageKey,
     commands::{self, DELAY, DELAYS_MS, Handling},
-    features::stage::MessageMsg,
+    features::{stage::MessageMsg, why::response_cause},
     text::{Message, format::format_seconds, variants},
 };
 use types::frame::{MessageDetail, WhyTopic};
@@ -25,12 +25,12 @@ pub(super) fn MessageMenu(&MessageMenuProps { message: key }: &MessageMenuProps)
     let t = use_translation();
     let dispatch = use_dispatch();
     let message = use_selector(move |model| model.cluster().message(key).cloned());
-    let can_delay = *use_selector(move |model| model.availability(DELAY.on(key)).is_ok());
+    let can_delay = *use_selector(move |model| DELAY.on(key).availability(model).is_ok());
     let why = use_selector(move |model| {
         let message = model.cluster().message(key)?;
         let is_decision =
             matches!(message.detail, MessageDetail::Vote(_) | MessageDetail::Rejected);
-        let cause = model.response_cause(message).filter(|_| is_decision)?;
+        let cause = response_cause(&model.session, message).filter(|_| is_decision)?;
         Some(WhyTopic::Report(message.from, cause))
     });
     let onclose = dispatch.on(Msg::Close);

@@ -52,7 +52,7 @@ pub(super) fn ToolPrompt(props: &ToolPromptProps) -> Html {
                 </p>
                 <Button id={CONFIRM_ID} variant={Variant::Primary} small=true
                     test_id={format!("{name}-apply")} disabled_reason={problem.clone()}
-                    onclick={onaction.reform(|_| NetworkMsg::ApplyTool.into())}>
+                    onclick={onaction.reform(|_| Msg::ApplyTool)}>
                     { t.translate(&prompt.action) }<kbd class="prompt__key">{ "Enter" }</kbd>
                 </Button>
                 if prompt.tool == Tool::Partition {

@@ -1,6 +1,6 @@
 //! Exports part of the page as an image for slides: an SVG file, or a PNG file at twice the size.
 
-use app_logic::{features::playback::Picture, text::decimals::px};
+use app_logic::{features::share::Picture, text::decimals::px};
 use js_sys::{Array, Function, Promise, encode_uri_component};
 use wasm_bindgen::prelude::*;
 use wasm_bindgen_futures::{JsFuture, spawn_local};

@@ -1,4 +1,4 @@
-use app_logic::features::playback::{PastMsg, Picture};
+use app_logic::features::share::{Picture, ShareMsg};
 use yew::prelude::*;
 
 use crate::{
@@ -38,7 +38,7 @@ fn PictureButton(&PictureButtonProps { picture }: &PictureButtonProps) -> Html {
     let Picture { part, format } = picture;
     html! {
         <Button small=true icon="download" test_id={format!("picture-{part}-{format}")}
-            onclick={dispatch.on(PastMsg::Picture(picture))}>
+            onclick={dispatch.on(ShareMsg::Picture(picture))}>
             { format!("{}, {}", t.t(&format!("picture-{part}")), format.to_ascii_uppercase()) }
         </Button>
     }

@@ -5,7 +5,7 @@ mod navigation;
 use app_logic::{
     Msg,
     commands::{self, Command},
-    features::lab::LabMsg,
+    features::{lab::LabMsg, lessons::shows_lesson},
     session::setup::DEFAULT_CLUSTER,
 };
 use yew::prelude::*;
@@ -24,7 +24,7 @@ pub fn TopBar() -> Html {
     let dispatch = use_dispatch();
     let is_phone = use_is_phone();
     let route = *use_selector(Route::of);
-    let can_share = *use_selector(|model| model.availability(commands::SHARE.command()).is_ok());
+    let can_share = *use_selector(|model| commands::SHARE.command().availability(model).is_ok());
     let run = |command: Command| dispatch.on(Msg::Run(command));
     html! {
         <header class="top-bar">
@@ -62,7 +62,7 @@ pub fn TopBar() -> Html {
 fn ClusterName() -> Html {
     let name = use_selector(|model| {
         let name = model.session.setup.cluster.as_str();
-        let is_generated = model.shows_lesson() || model.session.setup.is_scenario_live();
+        let is_generated = shows_lesson(model) || model.session.setup.is_scenario_live();
         (name != DEFAULT_CLUSTER && !is_generated).then(|| AttrValue::from(name.to_owned()))
     });
     html! {

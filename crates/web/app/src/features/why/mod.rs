@@ -3,12 +3,13 @@
 mod cause;
 mod dialog;
 
-use app_logic::features::playback::PastMsg;
+use app_logic::features::why::WhyMsg;
 use types::frame::WhyTopic;
 use yew::prelude::*;
 
-pub use self::{cause::Cause, dialog::WhyDialog};
 use crate::hooks::{use_dispatch, use_translation};
+
+pub use self::{cause::Cause, dialog::WhyDialog};
 
 #[derive(Properties, PartialEq)]
 pub struct WhyButtonProps {
@@ -21,7 +22,7 @@ pub fn WhyButton(props: &WhyButtonProps) -> Html {
     let dispatch = use_dispatch();
     html! {
         <button type="button" class="why-button" data-testid="why-this"
-            aria-haspopup="dialog" onclick={dispatch.on(PastMsg::WhyTopic(props.topic))}>
+            aria-haspopup="dialog" onclick={dispatch.on(WhyMsg::Ask(props.topic))}>
             { t.t("why-ask") }
         </button>
     }

@@ -86,7 +86,7 @@ impl Comparison {
             first.displayed_store_state(*store) != second.displayed_store_state(*store)
         });
         for run in &mut self.runs {
-            run.state.demo.different_stores.clone_from(&stores);
+            run.state.bugs.different_stores.clone_from(&stores);
         }
     }
 }
@@ -133,7 +133,7 @@ mod tests {
         let mut comparison = Comparison::new(compared, &open_page(frame(1_000)));
         let different = |comparison: &Comparison| {
             let runs = comparison.runs.iter();
-            runs.map(|run| run.state.demo.different_stores.clone()).collect::<Vec<_>>()
+            runs.map(|run| run.state.bugs.different_stores.clone()).collect::<Vec<_>>()
         };
         assert_eq!(different(&comparison), vec![vec![StoreId::new(2)]; 2]);
         comparison.seek_to(VirtualTime::new(1_000));

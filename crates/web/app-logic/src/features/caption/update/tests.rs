@@ -1,7 +1,7 @@
 //! Tests of the report on the user's latest action.
 
 use bytes::Bytes;
-use protocol::{Answer, FromConductor, ReplayJob, ReplayResult, Run};
+use protocol::{Answer, FromConductor, Goal, ReplayJob, ReplayResult, Run};
 use types::{
     admin::{AdminError, AdminId, AdminOperation, AdminState},
     disk::{Row, RowKey, RowValue},
@@ -17,7 +17,7 @@ use types::{
 
 use super::*;
 use crate::{
-    Event, Msg,
+    Event, Model, Msg,
     commands::tests::open_page,
     features::{
         caption::Caption,
@@ -167,7 +167,7 @@ fn failure_is_withdrawn_if_request_completes_late() {
     let timed_out = AdminState::Failed(AdminError::TimedOut);
     show(&mut page, compaction_frame(21_000, timed_out, 3));
     assert!(headline(&page)[1].contains("timed out"));
-    assert!(!page.can_show_changes());
+    assert!(!page.caption.can_show_changes(&page.session));
     show(&mut page, compaction_frame(22_000, AdminState::Done, 6));
     assert_eq!(headline(&page)[0], "S1 compacted its log up to index 6.");
 }
@@ -178,7 +178,7 @@ fn closing_report_removes_notice_of_its_failure() {
     let busy = AdminState::Failed(AdminError::Busy);
     show(&mut page, compaction_frame(1_300, busy, 3));
     dispatch(&mut page, ReportMsg::Close);
-    assert_eq!((page.report, page.session.notices), (None, Vec::new()));
+    assert_eq!((page.caption.report, page.session.notices), (None, Vec::new()));
 }
 
 #[test]
@@ -202,7 +202,7 @@ fn newer_action_ignores_results_of_older_one() {
     respond(&mut page, older, &[6]);
     show(&mut page, compaction_frame(1_300, AdminState::Done, 6));
     assert_eq!(headline(&page)[0], "S1 is the leader.");
-    assert_eq!(page.report.map(|report| report.disks), Some(Vec::new()));
+    assert_eq!(page.caption.report.map(|report| report.disks), Some(Vec::new()));
 }
 
 #[test]
@@ -276,9 +276,9 @@ fn recovery_reports_outcome_of_request_to_survivor() {
     let timed_out = AdminState::Failed(AdminError::TimedOut);
     show(&mut page, frame_with(21_000, timed_out));
     assert!(headline(&page)[1].contains("timed out"));
-    let failure = page.report.clone().and_then(|report| report.failure);
+    let failure = page.caption.report.clone().and_then(|report| report.failure);
     let mut notices = page.session.notices.iter();
-    assert!(notices.all(|it| Some(&it.what) == failure.as_ref()));
+    assert!(notices.all(|notice| Some(&notice.what) == failure.as_ref()));
 
     let mut done = frame_with(22_000, AdminState::Done);
     done.regions[0].region.peers.retain(|peer| peer.store == S2);
@@ -294,7 +294,7 @@ fn reload_discards_report() {
     let mut frame = frame_at(1_100);
     frame.event.segment += 1;
     show(&mut page, frame);
-    assert_eq!(page.report, None);
+    assert_eq!(page.caption.report, None);
 }
 
 /// Answers the seek in `messages`, and returns its target time in milliseconds.
@@ -349,7 +349,7 @@ fn report_is_hidden_before_its_action() {
     let earlier = PastMsg::GoTo(Goal::Time(VirtualTime::new(500_000)));
     let messages = dispatch(&mut page, earlier);
     finish_seek(&mut page, &messages);
-    assert_eq!(page.shown_report(), None);
+    assert_eq!(page.caption.shown_report(&page.session), None);
     dispatch(&mut page, PastMsg::GoLive);
     assert_eq!(headline(&page)[0], "The network is healed.");
 }

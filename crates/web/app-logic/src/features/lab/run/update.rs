@@ -12,7 +12,13 @@ use types::{
 
 use crate::{
     Effect, Model,
-    session::{Phase, external::ExternalRun, notices::PageNotice, requests::Purpose, speed::Speed},
+    model::{
+        actions::act,
+        conductor::on_conductor_message,
+        navigation::{go_to, show_moment},
+        runs::close_shown_run,
+    },
+    session::{Phase, Session, external::ExternalRun, requests::Purpose, speed::Speed},
 };
 
 /// Minimum playback time for a run's key moments, in real seconds.
@@ -29,159 +35,146 @@ const LIVE_SPAN_US: u64 = 5_000_000;
 /// commands.
 const INITIAL_COMMAND_TEXT: &str = "101";
 
-impl Model {
-    /// Opens a run that the lab worker has sent.
-    pub(crate) fn open_lab_run(
-        &mut self,
-        watch: Watch,
-        result: Result<ReplayResult, ReplayError>,
-        real_ms: f64,
-    ) -> Vec<Effect> {
-        if !self.session.setup.lab {
-            return Vec::new();
+/// Opens a run that the lab worker has sent.
+pub(crate) fn open_lab_run(
+    model: &mut Model,
+    watch: Watch,
+    result: Result<ReplayResult, ReplayError>,
+    real_ms: f64,
+) -> Vec<Effect> {
+    if !model.session.setup.lab {
+        return Vec::new();
+    }
+    let mut effects = close_shown_run(model);
+    let id = model.session.new_request(Purpose::OpenRun);
+    model.session.external = Some(ExternalRun {
+        request_id: id,
+        can_act: watch.is_live || watch.schedule.is_some(),
+        is_live: watch.is_live,
+        command: INITIAL_COMMAND_TEXT.to_owned(),
+        moments: watch.moments,
+        entry: watch.entry,
+        first: watch.at,
+        phase: std::mem::replace(&mut model.session.phase, Phase::Open),
+        until: None,
+    });
+    effects.extend(on_conductor_message(model, FromConductor::Replay { id, result }, real_ms));
+    effects
+}
+
+/// Seeks to `at`. If `server` is given, selects it and shows the state right after its step.
+pub(crate) fn seek_lab_run(
+    model: &mut Model,
+    at: VirtualTime,
+    server: Option<StoreId>,
+) -> Vec<Effect> {
+    let Some(past) = model.session.past.as_mut().filter(|_| model.session.external.is_some())
+    else {
+        return Vec::new();
+    };
+    past.played_ms = None;
+    model.stage.selected = server.or(model.stage.selected);
+    go_to(model, server.map_or(Goal::Time(at), |server| Goal::AfterStep(at, server)))
+}
+
+pub(crate) fn play_key_moments(model: &mut Model, real_ms: f64) -> Vec<Effect> {
+    let (Some(run), Some(past)) = (&mut model.session.external, &mut model.session.past) else {
+        return Vec::new();
+    };
+    let (begin, _) = run.span();
+    run.until = run.moments.iter().map(|moment| moment.at).max();
+    past.played_ms = Some(real_ms);
+    let begin = begin.max(past.begin);
+    go_to(model, Goal::Time(begin))
+}
+
+/// Handles a response from the worker that serves the run.
+pub(crate) fn on_lab_run_response(
+    model: &mut Model,
+    answer: FromConductor,
+    real_ms: f64,
+) -> Vec<Effect> {
+    // One worker serves all runs, so a response may belong to a run that is already closed.
+    let is_stale = |run: &ExternalRun| request_id_of(&answer).is_some_and(|id| id < run.request_id);
+    if model.session.external.as_ref().is_none_or(is_stale) {
+        return Vec::new();
+    }
+    let has_acted = matches!(&answer, FromConductor::Acted { result: Ok(_), .. });
+    let mut effects = on_conductor_message(model, answer, real_ms);
+    if has_acted {
+        effects.extend(reload_frames(&mut model.session));
+    }
+    effects
+}
+
+/// Requests the run's frames again, because a user action discards all frames after it.
+fn reload_frames(session: &mut Session) -> Option<Effect> {
+    let now = session.frame.as_ref()?.now;
+    let run = session.external.as_mut()?;
+    run.is_live = true;
+    run.until = None;
+    run.entry = 0;
+    run.moments.retain(|moment| moment.at <= now);
+    Some(session.request_job(Purpose::ReloadFrames, ReplayJob::Frames))
+}
+
+/// Rebuilds the history from the frames that were reloaded after a user action, and shows the
+/// state right after that action.
+pub(crate) fn on_frames_reloaded(model: &mut Model, result: ReplayResult) {
+    model.session.drop_applied_actions();
+    model.session.history.feed.reset();
+    model.session.history.timeline.reset();
+    model.session.load_history(&result.frames, &result.happenings);
+    if let Some(frame) = result.frame {
+        model.session.extend_run(&frame);
+        show_moment(model, *frame);
+    }
+}
+
+/// Submits the typed command to the latest leader. A numeric command is then incremented.
+pub(crate) fn send_command(model: &mut Model) -> Vec<Effect> {
+    let Some(run) = model.session.external.as_mut().filter(|run| !run.command.is_empty()) else {
+        return Vec::new();
+    };
+    let command = Command::Put {
+        cf: ColumnFamily::Default,
+        key: run.command.clone().into(),
+        value: Bytes::new(),
+    };
+    if let Ok(number) = run.command.parse::<u32>() {
+        run.command = number.saturating_add(1).to_string();
+    }
+    act(model, Action::Submit { command, via: None })
+}
+
+/// Calls `update` with the built-in cluster's connection phase temporarily restored. While a
+/// run of the user's servers is shown, the phase is otherwise overridden with `Phase::Open`.
+pub(crate) fn with_cluster_phase<T>(model: &mut Model, update: impl FnOnce(&mut Model) -> T) -> T {
+    model.session.swap_cluster_phase();
+    let result = update(model);
+    model.session.swap_cluster_phase();
+    result
+}
+
+/// Fits the timeline to the run's key moments and picks a speed slow enough to follow them.
+pub(crate) fn fit_timeline_to_key_moments(model: &mut Model) {
+    let Some((begin, end)) = model.session.external.as_ref().map(ExternalRun::span) else {
+        return;
+    };
+    let is_live = model.session.is_external_run_live();
+    let length = if is_live { LIVE_SPAN_US } else { end.since(begin) };
+    let moment = model.session.shown_key_moment().and_then(|moment| moment.server);
+    model.stage.selected = moment.or(model.stage.selected);
+    if let Some(past) = &mut model.session.past {
+        model.timeline.viewport.set_right_edge(end.min(past.live.now));
+        // `fit` sets the scale for long runs, and `zoom_in_to_fit` for short ones.
+        model.timeline.viewport.fit(length, MIN_TIMELINE_WIDTH);
+        if length < ZOOM_THRESHOLD_US {
+            model.timeline.viewport.zoom_in_to_fit(length, MIN_TIMELINE_WIDTH);
         }
-        let mut effects = self.close_shown_run();
-        let id = self.session.new_request(Purpose::OpenRun);
-        self.session.external = Some(ExternalRun {
-            request_id: id,
-            can_act: watch.is_live || watch.schedule.is_some(),
-            is_live: watch.is_live,
-            command: INITIAL_COMMAND_TEXT.to_owned(),
-            moments: watch.moments,
-            entry: watch.entry,
-            first: watch.at,
-            phase: std::mem::replace(&mut self.session.phase, Phase::Open),
-            until: None,
-        });
-        effects.extend(self.on_conductor_message(FromConductor::Replay { id, result }, real_ms));
-        effects
-    }
-
-    /// Seeks to `at`. If `server` is given, selects it and shows the state right after its step.
-    pub(crate) fn seek_lab_run(&mut self, at: VirtualTime, server: Option<StoreId>) -> Vec<Effect> {
-        let Some(past) = self.session.past.as_mut().filter(|_| self.session.external.is_some())
-        else {
-            return Vec::new();
-        };
-        past.played_ms = None;
-        self.stage.selected = server.or(self.stage.selected);
-        self.go_to(server.map_or(Goal::Time(at), |server| Goal::AfterStep(at, server)))
-    }
-
-    pub(crate) fn play_key_moments(&mut self, real_ms: f64) -> Vec<Effect> {
-        let (Some(run), Some(past)) = (&mut self.session.external, &mut self.session.past) else {
-            return Vec::new();
-        };
-        let (begin, _) = run.span();
-        run.until = run.moments.iter().map(|moment| moment.at).max();
-        past.played_ms = Some(real_ms);
-        let begin = begin.max(past.begin);
-        self.go_to(Goal::Time(begin))
-    }
-
-    /// Closes the run of the user's servers.
-    pub(crate) fn close_lab_run(&mut self) -> Vec<Effect> {
-        let Some(run) = self.session.external.take() else {
-            return Vec::new();
-        };
-        self.session.requests.queries.retain(|id, _| *id < run.request_id);
-        self.session.requests.pending_actions.retain(|action| action.request_id < run.request_id);
-        self.session.notices.retain(|notice| !matches!(notice.what, PageNotice::Misuse(_)));
-        let effects = match self.session.past.is_some() {
-            true => self.go_live(),
-            false => Vec::new(),
-        };
-        self.session.phase = run.phase;
-        effects
-    }
-
-    /// Handles a response from the worker that serves the run.
-    pub(crate) fn on_lab_run_response(
-        &mut self,
-        answer: FromConductor,
-        real_ms: f64,
-    ) -> Vec<Effect> {
-        // One worker serves all runs, so a response may belong to a run that is already closed.
-        let is_stale =
-            |run: &ExternalRun| request_id_of(&answer).is_some_and(|id| id < run.request_id);
-        if self.session.external.as_ref().is_none_or(is_stale) {
-            return Vec::new();
-        }
-        let has_acted = matches!(&answer, FromConductor::Acted { result: Ok(_), .. });
-        let mut effects = self.on_conductor_message(answer, real_ms);
-        if has_acted {
-            effects.extend(self.reload_frames());
-        }
-        effects
-    }
-
-    /// Requests the run's frames again, because a user action discards all frames after it.
-    fn reload_frames(&mut self) -> Option<Effect> {
-        let now = self.session.frame.as_ref()?.now;
-        let run = self.session.external.as_mut()?;
-        (run.is_live, run.until, run.entry) = (true, None, 0);
-        run.moments.retain(|moment| moment.at <= now);
-        Some(self.session.request_job(Purpose::ReloadFrames, ReplayJob::Frames))
-    }
-
-    /// Rebuilds the history from the frames that were reloaded after a user action, and shows the
-    /// state right after that action.
-    pub(crate) fn on_frames_reloaded(&mut self, result: ReplayResult) {
-        self.session.drop_applied_actions();
-        self.session.history.feed.reset();
-        self.session.history.timeline.reset();
-        self.session.load_history(&result.frames, &result.happenings);
-        if let Some(frame) = result.frame {
-            self.session.extend_run(&frame);
-            self.show_moment(*frame);
-        }
-    }
-
-    /// Submits the typed command to the latest leader. A numeric command is then incremented.
-    pub(crate) fn send_command(&mut self) -> Vec<Effect> {
-        let Some(run) = self.session.external.as_mut().filter(|run| !run.command.is_empty()) else {
-            return Vec::new();
-        };
-        let command = Command::Put {
-            cf: ColumnFamily::Default,
-            key: run.command.clone().into(),
-            value: Bytes::new(),
-        };
-        if let Ok(number) = run.command.parse::<u32>() {
-            run.command = number.saturating_add(1).to_string();
-        }
-        self.act(Action::Submit { command, via: None })
-    }
-
-    /// Calls `update` with the built-in cluster's connection phase temporarily restored. While a
-    /// run of the user's servers is shown, the phase is otherwise overridden with `Phase::Open`.
-    pub(crate) fn with_cluster_phase<T>(&mut self, update: impl FnOnce(&mut Self) -> T) -> T {
-        self.session.swap_cluster_phase();
-        let result = update(self);
-        self.session.swap_cluster_phase();
-        result
-    }
-
-    /// Fits the timeline to the run's key moments and picks a speed slow enough to follow them.
-    pub(crate) fn fit_timeline_to_key_moments(&mut self) {
-        let Some((begin, end)) = self.session.external.as_ref().map(ExternalRun::span) else {
-            return;
-        };
-        let is_live = self.session.is_external_run_live();
-        let length = if is_live { LIVE_SPAN_US } else { end.since(begin) };
-        let moment = self.session.shown_key_moment().and_then(|moment| moment.server);
-        self.stage.selected = moment.or(self.stage.selected);
-        if let Some(past) = &mut self.session.past {
-            self.timeline.viewport.set_right_edge(end.min(past.live.now));
-            // `fit` sets the scale for long runs, and `zoom_in_to_fit` for short ones.
-            self.timeline.viewport.fit(length, MIN_TIMELINE_WIDTH);
-            if length < ZOOM_THRESHOLD_US {
-                self.timeline.viewport.zoom_in_to_fit(length, MIN_TIMELINE_WIDTH);
-            }
-            let permille = length / (MIN_PLAYBACK_SECS * 1_000);
-            let speed = SPEEDS.into_iter().rev().find(|speed| u64::from(*speed) <= permille);
-            past.speed = Some(Speed::Fixed(speed.unwrap_or(SPEEDS[0])));
-        }
+        let permille = length / (MIN_PLAYBACK_SECS * 1_000);
+        let speed = SPEEDS.into_iter().rev().find(|speed| u64::from(*speed) <= permille);
+        past.speed = Some(Speed::Fixed(speed.unwrap_or(SPEEDS[0])));
     }
 }
 
@@ -211,6 +204,7 @@ mod tests {
             stage::Tool,
         },
         fixtures::frame,
+        model::runs::open_run,
         session::setup::Setup,
     };
 
@@ -306,7 +300,7 @@ mod tests {
 
     #[test]
     fn unsupported_commands_are_disabled() {
-        let reason = |state: &Model, command: commands::Command| state.availability(command).err();
+        let reason = |state: &Model, command: commands::Command| command.availability(state).err();
         let crash = commands::CRASH.on(StoreId::new(1));
         let fill_disk = commands::FILL_DISK.on(StoreId::new(1));
         let state = page_with_lab_run(None);
@@ -330,7 +324,7 @@ mod tests {
                 types::frame::MessageFrame { held, ..crate::fixtures::message(1, 100, 2_000) };
             let command = commands::DELIVER.on(crate::cluster::messages::key(&message));
             Rc::make_mut(state.session.frame.as_mut().expect("a frame")).messages = vec![message];
-            state.availability(command).err()
+            command.availability(&state).err()
         };
         assert_eq!(deliver(None), Some(DisabledReason::OwnServers));
         let (since, by) = (VirtualTime::ZERO, types::frame::HoldReason::User);
@@ -367,14 +361,14 @@ mod tests {
         open_run_from_lab(&mut state, Watch::default(), &[5_000], 5_000);
         receive(&mut state, replay_result_message(id, &[], 1_000));
         assert!(state.session.shows_external_run());
-        assert_eq!(state.session.frame.map(|it| it.now), Some(frame(5_000).now));
+        assert_eq!(state.session.frame.map(|frame| frame.now), Some(frame(5_000).now));
     }
 
     #[test]
     fn selection_is_sent_to_worker_before_seek() {
         let mut state = page_with_lab_run(None);
         state.stage.selected = None;
-        state.sync_lab_worker();
+        state.lab.sync_lab_worker(&state.session, &state.stage);
         let effects = state.update(Event::Msg(LabMsg::Seek(1_000, Some(2)).into()), 0.0);
         let select = StageRequest::Select(Some(StoreId::new(2)));
         assert_eq!(effects[0], Effect::Lab(ToLab::Stage(0, select)));
@@ -394,7 +388,7 @@ mod tests {
         let mut state = page_with_lab_run(Some((3, 7)));
         let store = state.cluster().stores()[0];
         dispatch(&mut state, Msg::Run(commands::CRASH.on(store)));
-        state.select_tool(Tool::Partition);
+        state.stage.select_tool(state.session.cluster(), Tool::Partition);
         close_run_from_lab(&mut state);
         assert_eq!(state.session.requests.pending_actions, []);
         assert_eq!(state.stage.partition.tool, Tool::Select);
@@ -403,7 +397,7 @@ mod tests {
     #[test]
     fn lab_run_replaces_an_open_scenario() {
         let mut state = commands::tests::open_page(frame(9_000));
-        let opened = sent_messages(state.open_run(OtherRun::BuiltIn("figure-8".to_owned())));
+        let opened = sent_messages(open_run(&mut state, OtherRun::BuiltIn("figure-8".to_owned())));
         let [ToConductor::Watch { id, .. }] = opened[..] else {
             panic!("expected a scenario request, got {opened:?}");
         };
@@ -413,6 +407,6 @@ mod tests {
         open_run_from_lab(&mut state, Watch::default(), &[5_000], 5_000);
         assert!(state.session.shows_external_run() && !state.session.has_scenario());
         close_run_from_lab(&mut state);
-        assert_eq!(state.session.frame.map(|it| it.now), Some(frame(9_000).now));
+        assert_eq!(state.session.frame.map(|frame| frame.now), Some(frame(9_000).now));
     }
 }

@@ -7,11 +7,12 @@ use protocol::course::{CourseRun, CourseTest};
 use symptoms::Course;
 use types::time::VirtualTime;
 
+use crate::{Model, features::lessons::shows_lesson, session::Session};
+
 pub use self::{
     update::{FILES as COURSE_FILES, PlayTest},
     view::{TestStep, TestView},
 };
-use crate::Model;
 
 /// The state of the course tests.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
@@ -41,49 +42,50 @@ impl OpenTest {
     /// The failure message, if the test failed at this zero-based step.
     #[must_use]
     pub fn failure_at(&self, step: usize) -> Option<&str> {
-        let run = self.run.as_ref();
-        let run = run.filter(|run| run.step_starts.len() == step + 1)?;
+        let run = self.run.as_ref().filter(|run| run.step_starts.len() == step + 1)?;
         run.failure.as_deref()
     }
 }
 
-impl Model {
+impl CourseTests {
     /// The course test that is shown instead of the live run.
     #[must_use]
-    pub fn shown_test(&self) -> Option<(&OpenTest, &CourseTest)> {
-        let open = self.course.open.as_ref()?;
-        let is_shown = self.session.past.is_some() || open.run.is_none();
-        self.course.all.get(open.nth).filter(|_| is_shown).map(|test| (open, test))
+    pub fn shown_test<'a>(
+        &'a self,
+        session: &'a Session,
+    ) -> Option<(&'a OpenTest, &'a CourseTest)> {
+        let open = self.open.as_ref()?;
+        let is_shown = session.past.is_some() || open.run.is_none();
+        self.all.get(open.nth).filter(|_| is_shown).map(|test| (open, test))
     }
 
     /// The position of the first test of `course` that fails with this injected bug.
     #[must_use]
     pub fn find_test_for_bug(&self, bug: &str, course: Course) -> Option<usize> {
         let has_bug = |test: &CourseTest| test.bug.as_ref().is_some_and(|known| known.name == bug);
-        let mut tests = self.course.all.iter();
-        tests.position(|test| test.course == course.name() && has_bug(test))
+        self.all.iter().position(|test| test.course == course.name() && has_bug(test))
     }
 
     /// The zero-based index of the course test step that is running at the displayed time.
     #[must_use]
-    pub fn current_test_step(&self) -> Option<usize> {
-        let run = self.shown_test()?.0.run.as_ref()?;
-        let now = self.session.frame.as_ref()?.now;
+    pub fn current_test_step(&self, session: &Session) -> Option<usize> {
+        let run = self.shown_test(session)?.0.run.as_ref()?;
+        let now = session.frame.as_ref()?.now;
         let step = run.step_starts.iter().rposition(|begin| *begin <= now);
         // Attribute the startup time before the first step to step 0.
         Some(step.unwrap_or(0))
     }
 
     /// The start time of the failing step, or `None` if the shown test passed.
-    pub(crate) fn failed_step_start(&self) -> Option<VirtualTime> {
-        let run = self.shown_test()?.0.run.as_ref()?;
+    pub(crate) fn failed_step_start(&self, session: &Session) -> Option<VirtualTime> {
+        let run = self.shown_test(session)?.0.run.as_ref()?;
         run.step_starts.last().copied().filter(|_| run.failure.is_some())
     }
+}
 
-    /// Whether the panel of a lesson or of a course test is beside the stage.
-    #[must_use]
-    pub fn has_side_panel(&self) -> bool {
-        let is_possible = !self.presenter.on && !self.session.setup.embed;
-        self.shows_lesson() || is_possible && self.shown_test().is_some()
-    }
+/// Whether the panel of a lesson or of a course test is beside the stage.
+#[must_use]
+pub fn has_side_panel(model: &Model) -> bool {
+    let is_possible = !model.presenter.on && !model.session.setup.embed;
+    shows_lesson(model) || is_possible && model.course.shown_test(&model.session).is_some()
 }

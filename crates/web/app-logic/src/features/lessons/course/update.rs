@@ -4,7 +4,11 @@ use protocol::{OtherRun, course::CourseTest};
 
 use crate::{
     Effect, Model, Overlay,
-    features::{lessons::course::OpenTest, search::Search},
+    features::{
+        lessons::course::{CourseTests, OpenTest},
+        search::Search,
+    },
+    model::runs::open_run,
 };
 
 /// The files with course tests, in `scenarios/course/`.
@@ -19,54 +23,54 @@ pub struct PlayTest {
     pub has_bug: bool,
 }
 
-impl Model {
+impl CourseTests {
     /// Requests the list of course tests, unless it has already been requested.
     pub(crate) fn fetch_tests(&mut self) -> Option<Effect> {
-        let is_requested = std::mem::replace(&mut self.course.is_requested, true);
+        let is_requested = std::mem::replace(&mut self.is_requested, true);
         (!is_requested).then_some(Effect::FetchTests)
     }
+}
 
-    pub(crate) fn on_tests_loaded(&mut self, tests: Vec<CourseTest>) -> Vec<Effect> {
-        self.course.all.extend(tests);
-        self.course.files += 1;
-        self.play_test_from_url()
-    }
+pub(crate) fn on_tests_loaded(model: &mut Model, tests: Vec<CourseTest>) -> Vec<Effect> {
+    model.course.all.extend(tests);
+    model.course.files += 1;
+    play_test_from_url(model)
+}
 
-    /// Plays the test named in the URL once the cluster and the test list are available. If no test
-    /// has that name, opens the search dialog to suggest similar ones.
-    pub(crate) fn play_test_from_url(&mut self) -> Vec<Effect> {
-        let Some(name) = self.session.setup.test.clone().filter(|_| self.session.frame.is_some())
-        else {
-            return Vec::new();
-        };
-        let tests = &self.course.all;
-        let has_name = |test: &CourseTest| test.name == name;
-        let had_name = |test: &CourseTest| test.other_names.contains(&name);
-        let nth = tests.iter().position(has_name);
-        if let Some(nth) = nth.or_else(|| tests.iter().position(had_name)) {
-            self.session.setup.test = None;
-            let has_bug = false;
-            return self.play_test(PlayTest { nth, has_bug });
-        }
-        if self.course.files == FILES.len() {
-            self.session.setup.test = None;
-            self.overlay = Some(Overlay::Search);
-            self.dialogs.forms.search = Search { text: name };
-        }
-        Vec::new()
+/// Plays the test named in the URL once the cluster and the test list are available. If no test
+/// has that name, opens the search dialog to suggest similar ones.
+pub(crate) fn play_test_from_url(model: &mut Model) -> Vec<Effect> {
+    let Some(name) = model.session.setup.test.clone().filter(|_| model.session.frame.is_some())
+    else {
+        return Vec::new();
+    };
+    let tests = &model.course.all;
+    let has_name = |test: &CourseTest| test.name == name;
+    let had_name = |test: &CourseTest| test.other_names.contains(&name);
+    let nth = tests.iter().position(has_name);
+    if let Some(nth) = nth.or_else(|| tests.iter().position(had_name)) {
+        model.session.setup.test = None;
+        let has_bug = false;
+        return play_test(model, PlayTest { nth, has_bug });
     }
+    if model.course.files == FILES.len() {
+        model.session.setup.test = None;
+        model.session.overlay = Some(Overlay::Search);
+        model.search = Search { text: name };
+    }
+    Vec::new()
+}
 
-    pub(crate) fn play_test(&mut self, PlayTest { nth, has_bug }: PlayTest) -> Vec<Effect> {
-        let Some(test) = self.course.all.get(nth).cloned().map(Box::new) else {
-            return Vec::new();
-        };
-        let effects = self.open_run(OtherRun::Test { test, has_bug });
-        if !effects.is_empty() {
-            self.side_panel.tab = None;
-            self.course.open = Some(OpenTest { nth, has_bug, run: None });
-        }
-        effects
+pub(crate) fn play_test(model: &mut Model, PlayTest { nth, has_bug }: PlayTest) -> Vec<Effect> {
+    let Some(test) = model.course.all.get(nth).cloned().map(Box::new) else {
+        return Vec::new();
+    };
+    let effects = open_run(model, OtherRun::Test { test, has_bug });
+    if !effects.is_empty() {
+        model.side_panel.tab = None;
+        model.course.open = Some(OpenTest { nth, has_bug, run: None });
     }
+    effects
 }
 
 #[cfg(test)]
@@ -152,7 +156,7 @@ mod tests {
         assert_eq!(played_test(&receive_frame(&mut state)), None);
         let effects = receive_tests(&mut state, &["TestUnreliable2B", "TestBasic2B"]);
         assert_eq!(played_test(&effects), Some("TestBasic2B"));
-        let shown = state.shown_test().map(|(_, test)| test.name.as_str());
+        let shown = state.course.shown_test(&state.session).map(|(_, test)| test.name.as_str());
         assert_eq!(shown, Some("TestBasic2B"));
 
         // The lab number in a test's name varies between editions of the course.
@@ -198,7 +202,7 @@ mod tests {
         let next = state.session.past.as_ref().and_then(|past| past.next);
         assert_eq!(next, Some(Goal::Time(VirtualTime::new(500_000))));
         assert!(state.session.is_playing_recording());
-        let (open, _) = state.shown_test().expect("test should stay open");
+        let (open, _) = state.course.shown_test(&state.session).expect("test should stay open");
         let failures = [open.failure_at(0), open.failure_at(1)];
         assert_eq!(failures, [None, Some("request timeout")]);
     }
@@ -210,7 +214,7 @@ mod tests {
         let id = watch_request_id(&receive_tests(&mut state, &["TestBasic2B"]))
             .expect("test should start");
         state.update(Event::Msg(Msg::Past(PastMsg::GoLive)), 0.0);
-        assert!(state.shown_test().is_none());
+        assert!(state.course.shown_test(&state.session).is_none());
         state.update(failed_test_event(id), 0.0);
         assert!(state.session.past.is_none());
     }
@@ -220,10 +224,10 @@ mod tests {
         let mut state = page_with_url_test(Some("TestBasic"));
         receive_frame(&mut state);
         receive_tests(&mut state, &["TestBasic2B"]);
-        assert_eq!(state.overlay, None);
+        assert_eq!(state.session.overlay, None);
         receive_tests(&mut state, &["TestBasic3A"]);
-        assert_eq!(state.overlay, Some(Overlay::Search));
-        assert_eq!(state.dialogs.forms.search.text, "TestBasic");
+        assert_eq!(state.session.overlay, Some(Overlay::Search));
+        assert_eq!(state.search.text, "TestBasic");
     }
 
     #[test]

@@ -37,7 +37,7 @@ impl TestView {
     /// Returns `None` if no course test is shown.
     #[must_use]
     pub fn new(model: &Model) -> Option<Self> {
-        let (open, test) = model.shown_test()?;
+        let (open, test) = model.course.shown_test(&model.session)?;
         let steps = test.steps.iter().enumerate().map(|(position, step)| TestStep {
             text: step.text.clone(),
             start: open.run.as_ref().and_then(|run| run.step_starts.get(position).copied()),
@@ -52,7 +52,7 @@ impl TestView {
             has_bug: open.has_bug,
             is_running: open.run.is_none(),
             steps: steps.collect(),
-            current: model.current_test_step(),
+            current: model.course.current_test_step(&model.session),
         })
     }
 }

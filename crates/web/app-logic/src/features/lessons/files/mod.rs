@@ -51,9 +51,10 @@ pub(crate) fn url_param(name: &str, value: Option<&str>) -> String {
     };
     let mut text = format!("&{name}=");
     for byte in value.bytes() {
-        match byte.is_ascii_alphanumeric() || b"-./:_".contains(&byte) {
-            true => text.push(char::from(byte)),
-            false => text.push_str(&format!("%{byte:02x}")),
+        if byte.is_ascii_alphanumeric() || b"-./:_".contains(&byte) {
+            text.push(char::from(byte))
+        } else {
+            text.push_str(&format!("%{byte:02x}"))
         }
     }
     text
@@ -79,9 +80,10 @@ impl Setup {
     /// Returns a copy of this setup without the options that belong to an exercise.
     #[must_use]
     pub fn without_exercise(&self) -> Self {
-        match self.named.as_str() == EXERCISE_CLUSTER {
-            true => Self { simulated: None, options: Options::default(), ..self.clone() },
-            false => self.clone(),
+        if self.named.as_str() == EXERCISE_CLUSTER {
+            Self { simulated: None, options: Options::default(), ..self.clone() }
+        } else {
+            self.clone()
         }
     }
 }

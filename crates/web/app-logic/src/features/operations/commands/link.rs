@@ -4,8 +4,11 @@
 use types::{action::Action, permission::Permission};
 
 use crate::{
-    Model, Msg, Overlay,
-    cluster::links::{LinkChange, Links, Way},
+    Msg, Overlay,
+    cluster::{
+        Cluster,
+        links::{LinkChange, Links, Way},
+    },
     commands::{Definition, DisabledReason, StoreCommand},
     features::stage::NetworkMsg,
 };
@@ -27,7 +30,7 @@ pub static SLOW_LINK: LinkCommand = LinkCommand {
     allowed_by: Some(Permission::Messages),
     icon: "hourglass",
     label: "link-slow",
-    ..Definition::new(|state, links| state.msg_for_link_change(links, SLOW_LINK_LATENCY))
+    ..Definition::new(|state, links| msg_for_link_change(state.cluster(), links, SLOW_LINK_LATENCY))
 };
 
 /// Makes the links drop a fraction of their messages.
@@ -36,7 +39,9 @@ pub static LOSSY_LINK: LinkCommand = LinkCommand {
     allowed_by: Some(Permission::Messages),
     icon: "x",
     label: "link-lossy",
-    ..Definition::new(|state, links| state.msg_for_link_change(links, LOSSY_LINK_LOSS_RATE))
+    ..Definition::new(|state, links| {
+        msg_for_link_change(state.cluster(), links, LOSSY_LINK_LOSS_RATE)
+    })
 };
 
 /// Makes the links one-way by dropping all messages in the reverse direction.
@@ -48,10 +53,12 @@ pub static ONE_WAY_LINK: LinkCommand = LinkCommand {
     ..Definition::new(|state, links| {
         let lost: Vec<Way> = match links {
             Links::One(from, to) | Links::Both(from, to) => vec![(to, from)],
-            Links::Of(store) => {
-                let ways = state.cluster().directed_links(links).into_iter();
-                ways.filter(|(_, to)| *to == store).collect()
-            }
+            Links::Of(store) => state
+                .cluster()
+                .directed_links(links)
+                .into_iter()
+                .filter(|(_, to)| *to == store)
+                .collect(),
         };
         let mut ways = state.cluster().blocked_links().to_vec();
         let new = lost.into_iter().filter(|way| !state.cluster().blocked_links().contains(way));
@@ -71,9 +78,10 @@ pub static RESET_LINK: LinkCommand = LinkCommand {
     icon: "heal",
     label: "link-usual",
     ..Definition::new(|state, links| {
-        match state.cluster().link_change_actions(links, None).is_empty() {
-            true => Err(DisabledReason::LinkUnchanged),
-            false => Ok(Msg::Network(NetworkMsg::ChangeLinks(links, None))),
+        if state.cluster().link_change_actions(links, None).is_empty() {
+            Err(DisabledReason::LinkUnchanged)
+        } else {
+            Ok(Msg::Network(NetworkMsg::ChangeLinks(links, None)))
         }
     })
 };
@@ -87,12 +95,15 @@ pub static LINK_MENU: StoreCommand = StoreCommand {
     ..Definition::new(|_, store| Ok(Msg::Open(Overlay::LinkMenu(Links::Of(store)))))
 };
 
-impl Model {
-    fn msg_for_link_change(&self, links: Links, change: LinkChange) -> Result<Msg, DisabledReason> {
-        match self.cluster().is_link_change_applied(links, change) {
-            true => Err(DisabledReason::LinkUnchanged),
-            false => Ok(Msg::Network(NetworkMsg::ChangeLinks(links, Some(change)))),
-        }
+fn msg_for_link_change(
+    cluster: Cluster<'_>,
+    links: Links,
+    change: LinkChange,
+) -> Result<Msg, DisabledReason> {
+    if cluster.is_link_change_applied(links, change) {
+        Err(DisabledReason::LinkUnchanged)
+    } else {
+        Ok(Msg::Network(NetworkMsg::ChangeLinks(links, Some(change))))
     }
 }
 
@@ -128,7 +139,7 @@ mod tests {
         };
         let actions = dispatch_actions(&mut state, Msg::Run(SLOW_LINK.on(links)));
         assert_eq!(actions, [slow(S1, S2, lossy), slow(S2, S1, default)]);
-        let again = state.availability(SLOW_LINK.on(links));
+        let again = SLOW_LINK.on(links).availability(&state);
         assert_eq!(again, Err(DisabledReason::LinkUnchanged));
         let back = dispatch_actions(&mut state, Msg::Run(RESET_LINK.on(Links::One(S1, S2))));
         let (from, to, plan) = (S1, S2, None);

@@ -6,7 +6,8 @@ use crate::{
         ADD_STORE, CHANGE_VOTERS, Command, DETAILS, Definition, MERGE, RECOVER, REGION_MENU, RESET,
         SAVE_DISKS, SAVE_RECORDING, WORKLOAD,
     },
-    text::Message,
+    features::operations::commands::recovery::quorum_warning,
+    text::{Message, reset_prompt_key},
 };
 
 /// The operations that have no button in the toolbar.
@@ -19,13 +20,13 @@ pub static RUN_COMMANDS: &[&Definition] = &[&DETAILS, &SAVE_RECORDING, &SAVE_DIS
 /// Describes what confirming `command` destroys.
 #[must_use]
 pub fn confirmation_prompt(model: &Model, command: Command) -> Message {
-    if let Some(warning) = model.quorum_warning(command) {
+    if let Some(warning) = quorum_warning(&model.session, command) {
         return warning;
     }
     let key = if command == RESET.command() {
-        model.reset_prompt_key()
+        reset_prompt_key(&model.session)
     } else {
-        model.command(command).question.unwrap_or_default()
+        command.view(model).question.unwrap_or_default()
     };
     let store = command.store().map(|store| store.to_string());
     Message::new(key).with("store", store.unwrap_or_default())

@@ -3,7 +3,8 @@
 use types::{action::Action, id::StoreId, permission::Permission};
 
 use crate::{
-    Model, Msg,
+    Msg,
+    cluster::Cluster,
     commands::{Definition, DisabledReason, Group, LINK_MENU, StoreCommand, Toggled},
     features::stage::{NetworkMsg, Tool},
 };
@@ -38,9 +39,12 @@ pub static HEAL: Definition = Definition {
     icon: "heal",
     label: "tool-heal",
     shortcut: "H",
-    ..Definition::new(|state, ()| match state.cluster().is_partitioned() {
-        true => Ok(Msg::Network(NetworkMsg::Heal)),
-        false => Err(DisabledReason::NoPartition),
+    ..Definition::new(|state, ()| {
+        if state.cluster().is_partitioned() {
+            Ok(Msg::Network(NetworkMsg::Heal))
+        } else {
+            Err(DisabledReason::NoPartition)
+        }
     })
 };
 
@@ -58,7 +62,7 @@ pub static ISOLATE_SCHEDULER: Definition = Definition {
     }),
     ..Definition::new(|state, ()| match state.cluster().scheduler_status() {
         None => Err(DisabledReason::NoScheduler),
-        Some(_) => Ok(Msg::Act(state.toggle_scheduler_links_action())),
+        Some(_) => Ok(Msg::Act(toggle_scheduler_links_action(state.cluster()))),
     })
 };
 
@@ -85,7 +89,7 @@ pub static DROP_OUTGOING: StoreCommand = StoreCommand {
     icon: "mute",
     label: "action-mute",
     ..Definition::new(|state, store| {
-        Ok(Msg::Act(state.block_links_action(|from, _| from == store)))
+        Ok(Msg::Act(block_links_action(state.cluster(), |from, _| from == store)))
     })
 };
 
@@ -95,37 +99,37 @@ pub static DROP_INCOMING: StoreCommand = StoreCommand {
     allowed_by: Some(Permission::Partition),
     icon: "deaf",
     label: "action-deafen",
-    ..Definition::new(|state, store| Ok(Msg::Act(state.block_links_action(|_, to| to == store))))
+    ..Definition::new(|state, store| {
+        Ok(Msg::Act(block_links_action(state.cluster(), |_, to| to == store)))
+    })
 };
 
-impl Model {
-    /// Returns the action that blocks every link between stores for which `predicate(from, to)` is
-    /// true. Links that are already blocked stay blocked.
-    pub(crate) fn block_links_action(
-        &self,
-        predicate: impl Fn(StoreId, StoreId) -> bool,
-    ) -> Action {
-        let stores = self.cluster().stores();
-        let mut ways = self.cluster().blocked_links().to_vec();
-        for &from in &stores {
-            let others = stores.iter().filter(|to| **to != from && predicate(from, **to));
-            ways.extend(others.map(|to| (from, *to)));
-        }
-        ways.sort();
-        ways.dedup();
-        Action::Block { ways }
+/// Returns the action that blocks every link between stores for which `predicate(from, to)` is
+/// true. Links that are already blocked stay blocked.
+pub(crate) fn block_links_action(
+    cluster: Cluster<'_>,
+    predicate: impl Fn(StoreId, StoreId) -> bool,
+) -> Action {
+    let stores = cluster.stores();
+    let mut ways = cluster.blocked_links().to_vec();
+    for &from in &stores {
+        let others = stores.iter().filter(|to| **to != from && predicate(from, **to));
+        ways.extend(others.map(|to| (from, *to)));
     }
+    ways.sort();
+    ways.dedup();
+    Action::Block { ways }
+}
 
-    /// Returns the action that blocks or unblocks every link of the scheduler. Links between stores
-    /// are unaffected.
-    fn toggle_scheduler_links_action(&self) -> Action {
-        let is_scheduler_link = |way: &(StoreId, StoreId)| way.0.min(way.1) == StoreId::SCHEDULER;
-        let mut ways = self.cluster().blocked_links().to_vec();
-        ways.retain(|way| !is_scheduler_link(way));
-        if !self.cluster().is_scheduler_isolated() {
-            ways.extend(self.cluster().scheduler_links());
-        }
-        ways.sort();
-        Action::Block { ways }
+/// Returns the action that blocks or unblocks every link of the scheduler. Links between stores
+/// are unaffected.
+fn toggle_scheduler_links_action(cluster: Cluster<'_>) -> Action {
+    let is_scheduler_link = |way: &(StoreId, StoreId)| way.0.min(way.1) == StoreId::SCHEDULER;
+    let mut ways = cluster.blocked_links().to_vec();
+    ways.retain(|way| !is_scheduler_link(way));
+    if !cluster.is_scheduler_isolated() {
+        ways.extend(cluster.scheduler_links());
     }
+    ways.sort();
+    Action::Block { ways }
 }

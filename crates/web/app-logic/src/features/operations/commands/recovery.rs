@@ -3,8 +3,9 @@
 use types::{action::Action, permission::Permission};
 
 use crate::{
-    Model, Msg,
+    Msg,
     commands::{CORRUPT_ROW, Command, Definition, DisabledReason, REMOVE_STORE, WIPE},
+    session::Session,
     text::Message,
 };
 
@@ -26,18 +27,22 @@ pub static RECOVER: Definition = Definition {
     })
 };
 
-impl Model {
-    /// The confirmation prompt for `command`, if it would destroy a quorum permanently.
-    #[must_use]
-    pub fn quorum_warning(&self, command: Command) -> Option<Message> {
-        let destructive = [WIPE.id, CORRUPT_ROW.id, REMOVE_STORE.id];
-        let store = command.store().filter(|_| destructive.contains(&command.id()))?;
-        let critical = self.session.frame.as_ref()?.recovery.critical.iter();
-        let regions = critical.filter(|(it, _)| *it == store);
-        let regions: Vec<String> = regions.map(|(_, region)| region.to_string()).collect();
-        let warning = Message::new(QUORUM_WARNING).with("store", store.to_string());
-        (!regions.is_empty()).then(|| warning.with("regions", regions.join(", ")))
-    }
+/// The confirmation prompt for `command`, if it would destroy a quorum permanently.
+#[must_use]
+pub fn quorum_warning(session: &Session, command: Command) -> Option<Message> {
+    let destructive = [WIPE.id, CORRUPT_ROW.id, REMOVE_STORE.id];
+    let store = command.store().filter(|_| destructive.contains(&command.id()))?;
+    let regions: Vec<String> = session
+        .frame
+        .as_ref()?
+        .recovery
+        .critical
+        .iter()
+        .filter(|(holder, _)| *holder == store)
+        .map(|(_, region)| region.to_string())
+        .collect();
+    let warning = Message::new(QUORUM_WARNING).with("store", store.to_string());
+    (!regions.is_empty()).then(|| warning.with("regions", regions.join(", ")))
 }
 
 #[cfg(test)]
@@ -49,7 +54,13 @@ mod tests {
     };
 
     use super::*;
-    use crate::{Overlay, commands::tests::open_page, fixtures::frame, text::english};
+    use crate::{
+        Model, Overlay,
+        commands::tests::open_page,
+        features::operations::{commands::voters::change_voters_action, recovery::outage_text},
+        fixtures::frame,
+        text::english,
+    };
 
     const R1: RegionId = RegionId::new(1);
     const S1: StoreId = StoreId::new(1);
@@ -70,24 +81,24 @@ mod tests {
 
     fn text(messages: &[Message]) -> String {
         let locale = english();
-        messages.iter().map(|it| locale.translate(it)).collect::<Vec<_>>().join(" ")
+        messages.iter().map(|message| locale.translate(message)).collect::<Vec<_>>().join(" ")
     }
 
     #[test]
     fn destroying_a_needed_disk_asks_for_confirmation() {
         let state = page(RecoveryFrame { critical: vec![(S1, R1)], ..RecoveryFrame::default() });
         for command in [CORRUPT_ROW.on(S1), WIPE.on(S1)] {
-            assert_eq!(state.availability(command), Ok(Msg::Open(Overlay::Confirm(command))));
-            let warning = text(&[state.quorum_warning(command).expect("no warning")]);
+            assert_eq!(command.availability(&state), Ok(Msg::Open(Overlay::Confirm(command))));
+            let warning = text(&[quorum_warning(&state.session, command).expect("no warning")]);
             assert!(warning.contains("S1") && warning.contains("R1"), "{warning}");
         }
-        assert!(matches!(state.availability(CORRUPT_ROW.on(S2)), Ok(Msg::Act(_))));
-        assert_eq!(state.quorum_warning(crate::commands::START.on(S1)), None);
+        assert!(matches!(CORRUPT_ROW.on(S2).availability(&state), Ok(Msg::Act(_))));
+        assert_eq!(quorum_warning(&state.session, crate::commands::START.on(S1)), None);
     }
 
     #[test]
     fn recovery_needs_an_outage_and_a_survivor() {
-        let recover = |state: Model| state.msg_after_confirmation(RECOVER.command());
+        let recover = |state: Model| RECOVER.command().msg_after_confirmation(&state);
         assert_eq!(recover(page(RecoveryFrame::default())), Err(DisabledReason::HasQuorum));
         assert_eq!(recover(page_with_outage(true, None)), Err(DisabledReason::NoSurvivor));
         let expected = Msg::Act(Action::Recover { region: R1 });
@@ -101,12 +112,16 @@ mod tests {
         frame.recovery.corrupt = vec![S1];
         let mut state = open_page(frame);
         state.stage.partition.voters.extend([S1, S2]);
-        assert_eq!(state.change_voters_action(), Err(DisabledReason::VotersGone));
+        assert_eq!(
+            change_voters_action(&state.session, &state.stage),
+            Err(DisabledReason::VotersGone)
+        );
     }
 
     #[test]
     fn outage_says_whether_a_restart_helps() {
-        let describe = |is_permanent| text(&page_with_outage(is_permanent, None).outage_text());
+        let describe =
+            |is_permanent| text(&outage_text(&page_with_outage(is_permanent, None).session));
         assert!(describe(true).contains("cannot recover by itself"));
         assert!(describe(true).contains("S1, S2"));
         assert!(describe(false).contains("Restart"));

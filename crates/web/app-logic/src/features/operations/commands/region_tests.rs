@@ -18,7 +18,11 @@ use crate::{
         shortcuts::{Focus, KeyPress, msg_for_key},
         tests::open_page,
     },
-    features::{inspector::StoreMsg, regions::RegionMsg},
+    features::{
+        inspector::StoreMsg,
+        operations::commands::region::{move_peer_action, split_action},
+        regions::RegionMsg,
+    },
     fixtures::{frame, store},
     session::notices::PageNotice,
 };
@@ -82,7 +86,7 @@ fn merge_needs_scheduler_only_for_misaligned_regions() {
 
 /// The action that a click on `command` sends to the cluster.
 fn dispatched_action(state: &Model, command: Command) -> Result<Action, DisabledReason> {
-    match state.availability(command)? {
+    match command.availability(state)? {
         Msg::Act(action) => Ok(action),
         other => panic!("{command:?}: unexpected {other:?}"),
     }
@@ -116,10 +120,10 @@ fn region_navigation_stops_at_ends() {
 #[test]
 fn selecting_region_closes_menu() {
     let mut state = open_page(frame_with_two_regions());
-    state.overlay = Some(Overlay::RegionMenu);
+    state.session.overlay = Some(Overlay::RegionMenu);
     let shown = dispatch(&mut state, Msg::Region(RegionMsg::Show(RegionId::new(1))));
     assert_eq!(shown, [ToConductor::Show(RegionId::new(1))]);
-    assert_eq!(state.overlay, None);
+    assert_eq!(state.session.overlay, None);
 }
 
 #[test]
@@ -140,7 +144,7 @@ fn requests_go_to_scheduler_when_it_is_running() {
     );
     let (from, to) = (S2, S4);
     assert_eq!(
-        expect_operator_request(state.move_peer_action(from, to)),
+        expect_operator_request(move_peer_action(state.cluster(), from, to)),
         OperatorRequest::MovePeer { region, from, to }
     );
 }
@@ -149,7 +153,7 @@ fn requests_go_to_scheduler_when_it_is_running() {
 fn move_peer_requires_target_store() {
     let mut frame = frame_with_two_regions();
     let moves =
-        |frame: &Frame, from| open_page(frame.clone()).availability(commands::MOVE_PEER.on(from));
+        |frame: &Frame, from| commands::MOVE_PEER.on(from).availability(&open_page(frame.clone()));
     assert!(matches!(moves(&frame, S2), Ok(Msg::Open(Overlay::StoreMenu(S2, ..)))));
     assert!(moves(&frame, S4).is_err());
     for store in &mut frame.stores[3..] {
@@ -163,11 +167,11 @@ fn split_key_must_be_empty_or_inside_region() {
     let state = open_page(frame_with_two_regions());
     let region = RegionId::new(2);
     let split = |key| OperatorRequest::Split { region, key };
-    assert_eq!(expect_operator_request(state.split_action("")), split(None));
+    assert_eq!(expect_operator_request(split_action(state.cluster(), "")), split(None));
     let key = Some(Bytes::from_static(b"q"));
-    assert_eq!(expect_operator_request(state.split_action("q")), split(key));
+    assert_eq!(expect_operator_request(split_action(state.cluster(), "q")), split(key));
     for text in ["a", "m"] {
-        let refused = state.split_action(text);
+        let refused = split_action(state.cluster(), text);
         assert_eq!(refused, Err(DisabledReason::KeyOutside), "{text}");
     }
 }
@@ -241,7 +245,7 @@ fn disabled_region_commands_have_reasons() {
     ] {
         assert_eq!(dispatched_action(&state, command), Err(reason), "{command:?}");
     }
-    assert_eq!(state.move_peer_action(S2, S4), Err(DisabledReason::FixedMembers));
+    assert_eq!(move_peer_action(state.cluster(), S2, S4), Err(DisabledReason::FixedMembers));
     assert!(dispatched_action(&state, commands::SEND_SNAPSHOT.on(s3)).is_ok());
     let mut frame = frame_with_two_regions();
     frame.stores[1].status = ProcessStatus::Paused;
@@ -315,11 +319,11 @@ fn empty_region_is_split_at_default_key() {
         region.size = Some(if region.region.id == shown { 0 } else { 1 });
     }
     let mut state = open_page(frame);
-    assert_eq!(state.split_action(""), Err(DisabledReason::NoKeys));
-    let offer = state.availability(commands::SPLIT.command());
+    assert_eq!(split_action(state.cluster(), ""), Err(DisabledReason::NoKeys));
+    let offer = commands::SPLIT.command().availability(&state);
     assert_eq!(offer, Ok(Msg::Open(Overlay::Split)));
     state.update(Event::Msg(Msg::Open(Overlay::Split)), 0.0);
-    assert_eq!(state.overlay, Some(Overlay::Split));
+    assert_eq!(state.session.overlay, Some(Overlay::Split));
     let (region, key) = (shown, Some(Bytes::from_static(b"t")));
     let request = OperatorRequest::Split { region, key };
     assert_eq!(
@@ -344,7 +348,7 @@ fn add_peer_is_disabled_at_replica_target() {
     let mut frame = frame_with_two_regions();
     kept(&mut frame);
     let state = open_page(frame);
-    assert!(state.move_peer_action(S2, S4).is_ok());
+    assert!(move_peer_action(state.cluster(), S2, S4).is_ok());
 }
 
 #[test]
@@ -383,7 +387,7 @@ fn split_key_typed_before_render_is_kept() {
         let msg = msg_for_key(&press(key), &state).expect("key should be handled");
         assert_eq!(dispatch(&mut state, msg), [], "{key}");
     }
-    let typed = format!("{}r", state.dialogs.forms.split_key);
+    let typed = format!("{}r", state.regions.split_key);
     dispatch(&mut state, Msg::Region(RegionMsg::TypeKey(typed)));
     let msg = msg_for_key(&press("Enter"), &state).expect("key should be handled");
     let sent = dispatch(&mut state, msg);
@@ -394,7 +398,7 @@ fn split_key_typed_before_render_is_kept() {
         matches!(&sent[..], [ToConductor::Act { action, .. }] if *action == expected),
         "{sent:?}"
     );
-    assert_eq!(state.overlay, None);
+    assert_eq!(state.session.overlay, None);
 }
 
 #[test]
@@ -404,7 +408,7 @@ fn wiped_store_keeps_diagram_position_and_stays_voter() {
     frame.stores.remove(1);
     frame.stores.push(store(6));
     state.update(Event::Conductor(Box::new(FromConductor::Frame(Box::new(frame)))), 0.0);
-    assert_eq!(state.ring_order().order(), [1, 6, 3, 4, 5].map(StoreId::new));
+    assert_eq!(state.stage.ring_order(state.cluster()).order(), [1, 6, 3, 4, 5].map(StoreId::new));
     assert!(state.cluster().voting_stores().contains(&S2));
     assert_eq!(state.stage.ring.successor_of(S2), Some(StoreId::new(6)));
 }
@@ -416,7 +420,7 @@ fn remove_peer_does_not_advise_restarting_wiped_stores() {
         *wiped = store(wiped.id.get() + 3);
         wiped.peer = None;
     }
-    let reason = open_page(frame).availability(commands::REMOVE_PEER.on(S2));
+    let reason = commands::REMOVE_PEER.on(S2).availability(&open_page(frame));
     assert_eq!(reason, Err(DisabledReason::VotersGone));
 }
 
@@ -437,6 +441,6 @@ fn disabled_reason_refers_to_command_target() {
         (commands::CAMPAIGN.on(StoreId::new(3)), DisabledReason::IsLeader),
         (commands::REMOVE_STORE.on(S2), DisabledReason::HoldsPeers),
     ] {
-        assert_eq!(state.availability(command), Err(reason), "{command:?}");
+        assert_eq!(command.availability(&state), Err(reason), "{command:?}");
     }
 }

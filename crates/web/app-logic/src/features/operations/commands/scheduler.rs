@@ -1,13 +1,13 @@
 //! Commands for the scheduler, which moves replicas and leaders.
 
 use types::{
-    action::Action, frame::StoreFrame, id::StoreId, permission::Permission,
-    scheduler::OperatorRequest, settings::Settings, store::Region,
+    action::Action, id::StoreId, permission::Permission, scheduler::OperatorRequest,
+    settings::Settings,
 };
 
 use crate::{
     Model, Msg,
-    cluster::{Cluster, is_alive},
+    cluster::is_alive,
     commands::{Definition, DisabledReason, ISOLATE_SCHEDULER, StoreCommand, Toggled},
     features::{inspector::StoreMsg, settings::ClusterMsg},
 };
@@ -78,9 +78,10 @@ pub static REPAIR: Definition = Definition {
         if settings.repair {
             return Ok(change_settings_msg([("repair", 0)]));
         }
-        Ok(match settings.store_down_ms == Settings::default().store_down_ms {
-            true => change_settings_msg([("store_down_ms", STORE_DOWN_TIMEOUT_MS), ("repair", 1)]),
-            false => change_settings_msg([("repair", 1)]),
+        Ok(if settings.store_down_ms == Settings::default().store_down_ms {
+            change_settings_msg([("store_down_ms", STORE_DOWN_TIMEOUT_MS), ("repair", 1)])
+        } else {
+            change_settings_msg([("repair", 1)])
         })
     })
 };
@@ -133,33 +134,4 @@ fn change_settings_msg<const N: usize>(settings: [(&'static str, u64); N]) -> Ms
 
 fn operator_msg(request: OperatorRequest) -> Msg {
     Msg::Act(Action::Operator { request })
-}
-
-impl Cluster<'_> {
-    /// Checks that `store` can be drained: each of its replicas must either be movable to another
-    /// store or exceed its region's replica target.
-    fn ensure_drainable(self, store: StoreId) -> Result<(), DisabledReason> {
-        self.ensure_scheduler_up()?;
-        self.ensure_membership_can_change()?;
-        if !self.settings().repair {
-            return Err(DisabledReason::NoRepair);
-        }
-        let frame = self.frame.ok_or(DisabledReason::NotOpen)?;
-        let max_replicas = frame.settings.scheduler_options().max_replicas;
-        let is_target = |other: &StoreFrame| {
-            other.id != store
-                && is_alive(&other.status)
-                && !self.requests.draining.contains(&other.id)
-        };
-        let is_stuck = |region: &Region| {
-            let mut others = frame.stores.iter().filter(|other| is_target(other));
-            region.peer_on(store).is_some()
-                && region.peers.len() as u64 <= max_replicas
-                && others.all(|other| region.peer_on(other.id).is_some())
-        };
-        match frame.regions.iter().any(|other| is_stuck(&other.region)) {
-            true => Err(DisabledReason::NoTargetStore),
-            false => Ok(()),
-        }
-    }
 }

@@ -10,7 +10,6 @@ use types::{
 
 use crate::{
     Model, Msg,
-    cluster::Cluster,
     commands::{
         DRAIN_STORE, Definition, DisabledReason, Group, ISOLATE, Needs, Toggled, UNDRAIN_STORE,
     },
@@ -63,9 +62,12 @@ pub static CRASH: StoreCommand = StoreCommand {
     label: "action-crash",
     done: "done-crash",
     shortcut: "K",
-    ..Definition::new(|state, store| match state.cluster().is_down(store) {
-        true => Err(DisabledReason::Down),
-        false => Ok(Msg::Act(Action::Crash { store })),
+    ..Definition::new(|state, store| {
+        if state.cluster().is_down(store) {
+            Err(DisabledReason::Down)
+        } else {
+            Ok(Msg::Act(Action::Crash { store }))
+        }
     })
 };
 
@@ -136,9 +138,10 @@ pub static PAUSE: StoreCommand = StoreCommand {
     toggled: Some(Toggled { when: is_paused, id: "pause", icon: "play", label: "action-resume" }),
     ..Definition::new(|state, store| {
         state.cluster().ensure_up(store)?;
-        Ok(Msg::Act(match is_paused(state, store) {
-            true => Action::Resume { store },
-            false => Action::Pause { store },
+        Ok(Msg::Act(if is_paused(state, store) {
+            Action::Resume { store }
+        } else {
+            Action::Pause { store }
         }))
     })
 };
@@ -304,19 +307,6 @@ fn has_clock_rate(state: &Model, store: StoreId, rate: ClockRate) -> bool {
 
 /// Sets a store's clock to `rate`, or back to normal if it already has that rate.
 fn toggle_clock_rate_msg(state: &Model, store: StoreId, rate: ClockRate) -> Msg {
-    let rate = match has_clock_rate(state, store, rate) {
-        true => ClockRate::NORMAL,
-        false => rate,
-    };
+    let rate = if has_clock_rate(state, store, rate) { ClockRate::NORMAL } else { rate };
     Msg::Act(Action::Drift { store, rate })
-}
-
-impl Cluster<'_> {
-    fn ensure_down(self, store: StoreId) -> Result<(), DisabledReason> {
-        match self.process_state(store) {
-            Some(ProcessStatus::Crashed | ProcessStatus::Stopped(_)) => Ok(()),
-            Some(ProcessStatus::Starting) => Err(DisabledReason::Starting),
-            _ => Err(DisabledReason::Up),
-        }
-    }
 }

@@ -4,13 +4,13 @@
 use types::{action::Action, id::StoreId, permission::Permission, store::AdminCommand};
 
 use crate::{
-    Model, Msg,
-    cluster::Cluster,
+    Msg,
     commands::{Definition, DisabledReason},
     features::{
         operations::commands::region::admin_action,
-        stage::{NetworkMsg, Tool},
+        stage::{NetworkMsg, Stage, Tool},
     },
+    session::Session,
 };
 
 /// Toggles the tool with which the user selects new voters for the displayed region.
@@ -32,53 +32,41 @@ pub static CHANGE_VOTERS: Definition = Definition {
     })
 };
 
-impl Model {
-    /// The action that makes the selected stores the voters.
-    ///
-    /// # Errors
-    ///
-    /// Returns the reason if the leader would reject the change or could not complete it.
-    pub fn change_voters_action(&self) -> Result<Action, DisabledReason> {
-        let leader = self.cluster().ensure_voters_can_change()?;
-        let chosen: Vec<StoreId> = self.stage.partition.voters.iter().copied().collect();
-        let old = self.cluster().voting_stores();
-        if chosen.is_empty() {
-            return Err(DisabledReason::NoVoters);
-        }
-        if chosen == old {
-            return Err(DisabledReason::SameVoters);
-        }
-        if !self.cluster().has_quorum(&self.cluster().stores()) {
-            return Err(DisabledReason::NoQuorum);
-        }
-        // The region could neither complete nor revert a change to voters that cannot start.
-        let corrupt = self.session.frame.iter().flat_map(|frame| &frame.recovery.corrupt);
-        if 2 * corrupt.filter(|store| chosen.contains(store)).count() >= chosen.len() {
-            return Err(DisabledReason::VotersGone);
-        }
-        let remaining: Vec<StoreId> =
-            old.into_iter().filter(|store| chosen.contains(store)).collect();
-        if !remaining.is_empty() {
-            self.cluster().ensure_majority_running(&remaining)?;
-        }
-        let region = self.cluster().shown_region()?;
-        let needs_ids = chosen.iter().any(|store| region.peer_on(*store).is_none());
-        if needs_ids && self.cluster().ensure_scheduler_up() == Err(DisabledReason::SchedulerDown) {
-            return Err(DisabledReason::SchedulerDown);
-        }
-        let (region, command) = (region.id, AdminCommand::ChangeVoters { voters: chosen });
-        Ok(admin_action(leader, region, command))
+/// The action that makes the selected stores the voters.
+///
+/// # Errors
+///
+/// Returns the reason if the leader would reject the change or could not complete it.
+pub fn change_voters_action(session: &Session, stage: &Stage) -> Result<Action, DisabledReason> {
+    let leader = session.cluster().ensure_voters_can_change()?;
+    let chosen: Vec<StoreId> = stage.partition.voters.iter().copied().collect();
+    let old = session.cluster().voting_stores();
+    if chosen.is_empty() {
+        return Err(DisabledReason::NoVoters);
     }
-}
-
-impl Cluster<'_> {
-    fn ensure_voters_can_change(self) -> Result<StoreId, DisabledReason> {
-        self.ensure_membership_can_change()?;
-        match self.joint() {
-            Some(_) => Err(DisabledReason::Changing),
-            None => self.region_leader(),
-        }
+    if chosen == old {
+        return Err(DisabledReason::SameVoters);
     }
+    if !session.cluster().has_quorum(&session.cluster().stores()) {
+        return Err(DisabledReason::NoQuorum);
+    }
+    // The region could neither complete nor revert a change to voters that cannot start.
+    let corrupt = session.frame.iter().flat_map(|frame| &frame.recovery.corrupt);
+    if 2 * corrupt.filter(|store| chosen.contains(store)).count() >= chosen.len() {
+        return Err(DisabledReason::VotersGone);
+    }
+    let remaining: Vec<StoreId> = old.into_iter().filter(|store| chosen.contains(store)).collect();
+    if !remaining.is_empty() {
+        session.cluster().ensure_majority_running(&remaining)?;
+    }
+    let region = session.cluster().shown_region()?;
+    let needs_ids = chosen.iter().any(|store| region.peer_on(*store).is_none());
+    if needs_ids && session.cluster().ensure_scheduler_up() == Err(DisabledReason::SchedulerDown) {
+        return Err(DisabledReason::SchedulerDown);
+    }
+    let region = region.id;
+    let command = AdminCommand::ChangeVoters { voters: chosen };
+    Ok(admin_action(leader, region, command))
 }
 
 #[cfg(test)]
@@ -93,13 +81,13 @@ mod tests {
 
     use super::*;
     use crate::{
-        Effect, Event,
+        Effect, Event, Model,
         cluster::voters::JointSubject,
         commands::{
             shortcuts::{Focus, KeyPress, msg_for_key},
             tests::open_page,
         },
-        features::glossary::CommitStatus,
+        features::glossary::{CommitStatus, explain_entry},
         fixtures::frame,
     };
 
@@ -149,11 +137,16 @@ mod tests {
     fn voter_change_by_keyboard_pauses_in_joint_config() {
         let mut state = open_page(frame_with_three_voters(None));
         press_key(&mut state, "j");
-        assert_eq!(state.change_voters_action(), Err(DisabledReason::SameVoters));
+        assert_eq!(
+            change_voters_action(&state.session, &state.stage),
+            Err(DisabledReason::SameVoters)
+        );
         for key in ["1", "2", "4", "5"] {
             press_key(&mut state, key);
         }
-        let Ok(Action::Admin { store, request }) = state.change_voters_action() else {
+        let Ok(Action::Admin { store, request }) =
+            change_voters_action(&state.session, &state.stage)
+        else {
             panic!("voter change should be available")
         };
         let voters = store_ids([3, 4, 5]).into();
@@ -175,7 +168,7 @@ mod tests {
             let mut state = open_page(frame);
             let voters = voters.iter().copied().map(StoreId::new);
             state.stage.partition.voters = voters.collect();
-            state.change_voters_action().err()
+            change_voters_action(&state.session, &state.stage).err()
         };
         let whole = frame_with_three_voters(None);
         assert_eq!(chosen(whole.clone(), &[4, 5]), None);
@@ -218,7 +211,7 @@ mod tests {
         assert_eq!(progress.of, JointSubject::Entry(last));
         let missing = progress.sets.each_ref().map(|set| (set.count(), set.missing_for_majority()));
         assert_eq!(missing, [(3, 0), (1, 1)]);
-        let explanation = state.explain_entry(StoreId::new(1), last).expect("an entry");
+        let explanation = explain_entry(state.cluster(), StoreId::new(1), last).expect("an entry");
         assert_eq!(explanation.joint, Some([(3, 3), (1, 3)]));
         assert_eq!(explanation.status, CommitStatus::AwaitingDisks);
     }

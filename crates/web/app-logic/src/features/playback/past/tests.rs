@@ -1,19 +1,24 @@
 //! Tests of time travel and recordings.
 
-use protocol::{Compared, FromConductor};
+use std::rc::Rc;
+
+use protocol::{Compared, FromConductor, ReplayError, RequestId, Run, ToConductor};
 use types::{action::Action, id::StoreId, time::VirtualTime};
 
 use super::*;
 use crate::{
     Event, Msg,
+    commands::all_commands,
     features::{
+        bugs::{BugMsg, ShownBug},
         playback::TimeMsg,
-        presenter::Present,
+        presenter::PresenterMsg,
         settings::appearance::{Lang, Theme},
         timeline::{TimelineMsg, viewport::ViewportChange},
+        why::WhyMsg,
     },
     fixtures::frame,
-    session::{past::ScenarioPart, setup::Setup},
+    session::{Phase, notices::PageNotice, past::ScenarioPart, setup::Setup},
 };
 
 fn page_at_time(now: u64) -> Model {
@@ -118,13 +123,13 @@ fn read_only_shortcuts_work_while_viewing_past() {
     let seeks = seek_goals(&dispatch(&mut state, Msg::Past(PastMsg::GoTo(time_goal(4_000)))));
     receive(&mut state, seek_result(seeks[0].0, 4_000));
     let shortcut = |key: &str| {
-        let mut all = state.commands(state.stage.selected.as_slice()).into_iter();
-        let command = all.find(|command| state.command(*command).shortcut == key)?;
-        state.availability(command).ok()
+        let mut all = all_commands(state.stage.selected.as_slice()).into_iter();
+        let command = all.find(|command| command.view(&state).shortcut == key)?;
+        command.availability(&state).ok()
     };
     assert_eq!(shortcut(","), Some(Msg::Past(PastMsg::GoTo(Goal::Back))));
     assert_eq!(shortcut("."), Some(Msg::Time(TimeMsg::Step)));
-    assert_eq!(shortcut("Y"), Some(Msg::Past(PastMsg::Why)));
+    assert_eq!(shortcut("Y"), Some(Msg::Why(WhyMsg::AskAboutSelected)));
     assert_eq!(shortcut("K"), None);
 }
 
@@ -261,17 +266,17 @@ fn scenario_part_changes_with_playback_position() {
 #[test]
 fn presenter_next_button_keeps_finished_scenario_open() {
     let mut state = page_with_scenario_at(400_000);
-    state.update_presenter(Present::Enter);
+    state.update(Event::Msg(PresenterMsg::Enter.into()), 0.0);
     for to in [901_000, 400_000, 901_000] {
         let step = match to {
-            400_000 => Present::Previous,
-            _ => Present::Next,
+            400_000 => PresenterMsg::Previous,
+            _ => PresenterMsg::Next,
         };
-        let seeks = seek_goals(&sent_messages(state.update_presenter(step)));
+        let seeks = seek_goals(&sent_messages(state.update(Event::Msg(step.into()), 0.0)));
         assert_eq!(seeks[0].1, time_goal(to));
         receive(&mut state, seek_result(seeks[0].0, to));
     }
-    assert_eq!(state.update_presenter(Present::Next), []);
+    assert_eq!(state.update(Event::Msg(PresenterMsg::Next.into()), 0.0), []);
     assert!(state.session.shows_recording());
 }
 
@@ -291,7 +296,7 @@ fn run_loaded_after_navigating_away_is_ignored() {
         ("the present", Msg::Past(PastMsg::GoLive)),
         ("a crash", Msg::Act(crash)),
         ("an earlier moment", Msg::Past(PastMsg::GoTo(time_goal(4_000)))),
-        ("a question", Msg::Past(PastMsg::Why)),
+        ("a question", Msg::Why(WhyMsg::AskAboutSelected)),
         ("another run", scenario()),
     ];
     let mut replaced = Vec::new();
@@ -313,7 +318,7 @@ fn run_loaded_after_navigating_away_is_ignored() {
 #[test]
 fn playback_does_not_close_comparison() {
     let mut state = page_with_scenario_at(400_000);
-    state.demo.shown_bug = Some(ShownBug {
+    state.bugs.shown_bug = Some(ShownBug {
         title: String::new(),
         effect: String::new(),
         demo: symptoms::Library::read()
@@ -328,7 +333,7 @@ fn playback_does_not_close_comparison() {
         is_linked: false,
     });
     state.update(Event::Msg(Msg::Time(TimeMsg::PlayOrPause)), 0.0);
-    let sent = dispatch(&mut state, Msg::Past(PastMsg::Compare));
+    let sent = dispatch(&mut state, Msg::Bug(BugMsg::Compare));
     let [ToConductor::Replay { id, .. }] = sent[..] else {
         panic!("{sent:?}");
     };
@@ -336,5 +341,5 @@ fn playback_does_not_close_comparison() {
     let result = Ok(ReplayResult { compared: Some(compared.into()), ..ReplayResult::default() });
     receive(&mut state, FromConductor::Replay { id, result });
     state.update(Event::AdvancePlayback, 100.0);
-    assert!(state.demo.comparison.is_some());
+    assert!(state.bugs.comparison.is_some());
 }

@@ -27,6 +27,7 @@ use crate::{
         side_panel::Tab,
     },
     fixtures::frame,
+    model::reload::{update::restore_view_state, view_state},
     session::{setup::Setup, speed::Speed},
 };
 
@@ -34,11 +35,11 @@ const S3: StoreId = StoreId::new(3);
 const EXERCISE_URL_PARAMS: [(&str, &str); 3] =
     [("cluster", "exercise"), ("disks", "simulated"), ("scenario", "a.toml")];
 
-fn load_page(pairs: &[(&str, &str)], place: Option<Place>) -> Model {
+fn load_page(pairs: &[(&str, &str)], place: Option<ViewState>) -> Model {
     let pairs = pairs.iter().map(|&(name, text)| (name.to_owned(), text.to_owned()));
     let mut state = Model::new(Setup::from_pairs(pairs), Theme::Auto, Lang::En);
     if let Some(place) = place {
-        state.restore(Place::decode(&place.encode()).expect("a valid text"));
+        restore_view_state(&mut state, ViewState::decode(&place.encode()).expect("a valid text"));
     }
     state
 }
@@ -58,7 +59,7 @@ fn receive(state: &mut Model, message: FromConductor) -> Vec<ToConductor> {
 /// Opens the cluster, and returns what the page sends up to its first frame.
 fn open_cluster(state: &mut Model, resumed: bool, first: Frame) -> Vec<ToConductor> {
     let (cluster, disks) = (state.session.setup.cluster.clone(), DiskKind::IndexedDb);
-    let mut messages = sent_messages(state.open_cluster(false));
+    let mut messages = sent_messages(crate::model::lifecycle::open_cluster(state, false));
     messages.extend(receive(state, FromConductor::Opened { cluster, resumed, disks }));
     messages.extend(receive(state, FromConductor::Frame(Box::new(first))));
     messages
@@ -94,7 +95,7 @@ fn reload_restores_paused_moment_and_accepts_commands() {
     old.side_panel.open(Tab::Client);
     old.inspector.sections.insert(Section::Log);
 
-    let mut state = load_page(&[], old.view_state());
+    let mut state = load_page(&[], view_state(&old));
     let messages = open_cluster(&mut state, true, first_frame_after_reload(5_000));
     assert!(matches!(messages[0], ToConductor::Open { is_paused: true, .. }));
     assert!(messages.contains(&ToConductor::Run(Run::Speed(100))));
@@ -116,21 +117,21 @@ fn reload_restores_paused_moment_and_accepts_commands() {
 
 #[test]
 fn saved_state_of_another_run_is_not_restored() {
-    let place = open_page(paused_frame(5_000)).view_state();
+    let place = view_state(&open_page(paused_frame(5_000)));
     let messages =
         open_cluster(&mut load_page(&[], place.clone()), true, first_frame_after_reload(9_000_000));
     assert_eq!(find_replay_job(&messages), None, "another tab has run the cluster");
     let messages = open_cluster(&mut load_page(&[], place.clone()), false, frame(0));
     assert!(messages.contains(&ToConductor::Run(Run::Play)), "a new cluster should start running");
-    assert_eq!(load_page(&[("embed", "1")], place).view_state(), None);
+    assert_eq!(view_state(&load_page(&[("embed", "1")], place)), None);
 }
 
 #[test]
 fn invalid_saved_state_is_rejected_or_clamped() {
-    let mut place = open_page(paused_frame(5_000)).view_state().expect("a place");
+    let mut place = view_state(&open_page(paused_frame(5_000))).expect("a place");
     let text = place.encode();
     for end in 0..text.len() {
-        assert_eq!(Place::decode(&text[..end]), None);
+        assert_eq!(ViewState::decode(&text[..end]), None);
     }
     (place.speed, place.selected) = (Speed::Fixed(u32::MAX), Some(StoreId::new(1 << 50)));
     place.moment.as_mut().expect("a moment").now = VirtualTime::new(1 << 50);
@@ -150,20 +151,20 @@ fn lesson_step_is_kept_in_the_url() {
     assert!(effects.contains(&Effect::ReplaceUrl(url)), "{effects:?}");
 }
 
-fn open_exercise(place: Option<Place>) -> (Model, Vec<ToConductor>) {
+fn open_exercise(place: Option<ViewState>) -> (Model, Vec<ToConductor>) {
     let mut state = load_page(&EXERCISE_URL_PARAMS, place);
     state.session.startup.script = ScenarioScript::parse("before = ['campaign S1']");
     let messages = open_cluster(&mut state, false, paused_frame(5_000));
     (state, messages)
 }
 
-fn saved_state_of_solved_exercise() -> Option<Place> {
+fn saved_state_of_solved_exercise() -> Option<ViewState> {
     let (mut state, _) = open_exercise(None);
     let messages = receive(&mut state, FromConductor::Scripted(Ok(false)));
     let (id, _) = find_replay_job(&messages).expect("the page requests the recording");
     let result = Ok(ReplayResult { link: vec![7], ..ReplayResult::default() });
     receive(&mut state, FromConductor::Replay { id, result });
-    let mut place = state.view_state()?;
+    let mut place = view_state(&state)?;
     place.exercise.as_mut()?.is_reached = Some(true);
     Some(place)
 }
@@ -171,7 +172,7 @@ fn saved_state_of_solved_exercise() -> Option<Place> {
 #[test]
 fn exercise_continues_after_a_reload_until_it_is_reset() {
     let (mut state, messages) = open_exercise(saved_state_of_solved_exercise());
-    assert_eq!(state.worker_role(), "continued");
+    assert_eq!(state.reload.worker_role(&state.session), "continued");
     assert!(matches!(&messages[0], ToConductor::Open { recording: Some(run), .. } if *run == [7]));
     assert!(!messages.iter().any(|message| matches!(message, ToConductor::Script { .. })));
     receive(&mut state, FromConductor::Scripted(Ok(true)));
@@ -179,7 +180,10 @@ fn exercise_continues_after_a_reload_until_it_is_reset() {
 
     let effects = state.update(Event::Msg(Msg::Confirm(commands::RESET.command())), 0.0);
     assert_eq!(effects, [Effect::StartWorker]);
-    assert_eq!((state.worker_role(), state.reload.exercise), ("simulated", None));
+    assert_eq!(
+        (state.reload.worker_role(&state.session), state.reload.exercise),
+        ("simulated", None)
+    );
 }
 
 #[test]
@@ -188,6 +192,9 @@ fn exercise_restarts_if_its_saved_run_is_damaged() {
     for event in [Event::Conductor(Box::new(refused)), Event::Died("panic".to_owned())] {
         let (mut state, _) = open_exercise(saved_state_of_solved_exercise());
         assert_eq!(state.update(event, 0.0), [Effect::StartWorker]);
-        assert_eq!((state.worker_role(), state.session.notices.len()), ("simulated", 1));
+        assert_eq!(
+            (state.reload.worker_role(&state.session), state.session.notices.len()),
+            ("simulated", 1)
+        );
     }
 }

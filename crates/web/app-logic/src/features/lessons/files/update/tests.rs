@@ -7,7 +7,11 @@ use types::{action::Action, id::StoreId, permission::Permission, settings::Setti
 
 use super::*;
 use crate::{
-    Event, Msg, commands::tests::open_page, features::settings::ClusterMsg, fixtures::frame,
+    Event, Msg,
+    commands::tests::open_page,
+    features::{embed::update::on_script_finished, settings::ClusterMsg},
+    fixtures::frame,
+    model::{actions::act, lifecycle::open_cluster},
     session::setup::Setup,
 };
 
@@ -47,7 +51,7 @@ fn receive(state: &mut Model, message: FromLesson) -> Vec<Effect> {
 
 fn embed_page(more: &str) -> Model {
     let mut state = page_with_query(&format!("embed=1&scenario={URL}&{more}"));
-    assert_eq!(state.open_cluster(false), [Effect::FetchFile(URL.to_owned())]);
+    assert_eq!(open_cluster(&mut state, false), [Effect::FetchFile(URL.to_owned())]);
     state
 }
 
@@ -80,15 +84,15 @@ fn input_is_ignored_while_exercise_is_resetting() {
     let mut state = embed_page("");
     receive(&mut state, FromLesson::File(Box::new(exercise_file())));
     state.session.phase = Phase::Open;
-    state.on_script_finished(Ok(false));
+    on_script_finished(&mut state, Ok(false));
     let accepts_input = |state: &mut Model| {
         let crash = Action::Crash { store: StoreId::new(1) };
-        [state.session.run(Run::Step), state.act(crash)].map(|effects| !effects.is_empty())
+        [state.session.run(Run::Step), act(state, crash)].map(|effects| !effects.is_empty())
     };
     assert_eq!(accepts_input(&mut state), [true; 2]);
     state.update(Event::Msg(Msg::Cluster(ClusterMsg::Reset { use_url_settings: false })), 0.0);
     assert_eq!(accepts_input(&mut state), [false; 2]);
-    state.on_script_finished(Ok(false));
+    on_script_finished(&mut state, Ok(false));
     assert_eq!(accepts_input(&mut state), [true; 2]);
 }
 
@@ -99,7 +103,7 @@ fn goal_is_dropped_if_file_is_rejected_or_script_fails() {
     assert!(matches!(opened[..], [Effect::Send(_)]), "{opened:?}");
     let mut failed = embed_page("");
     receive(&mut failed, FromLesson::File(Box::new(exercise_file())));
-    failed.on_script_finished(Err("line 7: no".to_owned()));
+    on_script_finished(&mut failed, Err("line 7: no".to_owned()));
     for (state, reason) in [(rejected, "line 3"), (failed, "a b.toml, line 7: no")] {
         assert_eq!(state.session.setup.options.goal, None);
         let notice = state.session.notices.last().map(|notice| &notice.what);
@@ -110,12 +114,15 @@ fn goal_is_dropped_if_file_is_rejected_or_script_fails() {
 #[test]
 fn exercise_opens_in_its_own_cluster() {
     let mut state = page_with_query(&format!("scenario={URL}"));
-    assert!(state.fetch_file_from_url().is_some() && state.fetch_file_from_url().is_none());
+    assert!(
+        state.files.fetch_file_from_url(&state.session).is_some()
+            && state.files.fetch_file_from_url(&state.session).is_none()
+    );
     let query = "cluster=exercise&disks=simulated&scenario=https://uni.example/a%20b.toml";
     let effects = receive(&mut state, FromLesson::File(Box::new(exercise_file())));
     assert_eq!(effects, [Effect::Redirect(format!("?{query}"))]);
     let mut state = page_with_query(query);
-    assert!(matches!(state.open_cluster(false)[..], [Effect::FetchFile(_)]));
+    assert!(matches!(open_cluster(&mut state, false)[..], [Effect::FetchFile(_)]));
     receive(&mut state, FromLesson::File(Box::new(exercise_file())));
     assert_eq!(state.session.setup.lesson_url(None), "?cluster=default");
 }
@@ -124,7 +131,7 @@ fn exercise_opens_in_its_own_cluster() {
 fn playlist_starts_only_if_all_files_are_valid() {
     for is_invalid in [false, true] {
         let mut state = page_with_query("playlist=week5.toml&step=2");
-        state.fetch_file_from_url();
+        state.files.fetch_file_from_url(&state.session);
         let names = vec!["election".to_owned(), URL.to_owned()];
         let fetches = receive(&mut state, FromLesson::Playlist(names));
         assert_eq!(fetches, [Effect::FetchFile(URL.to_owned())]);

@@ -1,0 +1,84 @@
+//! Tests of choosing and applying a partition.
+
+use types::id::StoreId;
+
+use crate::{
+    Model, Msg,
+    commands::{
+        self, DisabledReason,
+        shortcuts::{self, Focus, KeyPress},
+    },
+    features::{
+        settings::appearance::{Lang, Theme},
+        stage::{NetworkMsg, Tool},
+    },
+    fixtures::frame,
+    session::{Phase, setup::Setup},
+};
+
+fn partitioned_page(groups: &[&[u64]]) -> Model {
+    let mut state = Model::new(Setup::default(), Theme::Auto, Lang::En);
+    let mut frame = frame(1_000);
+    frame.cut = store_groups(groups);
+    state.session.phase = Phase::Open;
+    state.session.frame = Some(frame.into());
+    state
+}
+
+fn store_groups(groups: &[&[u64]]) -> Vec<Vec<StoreId>> {
+    let group = |group: &&[u64]| group.iter().copied().map(StoreId::new).collect();
+    groups.iter().map(group).collect()
+}
+
+#[test]
+fn isolated_stores_stay_in_separate_groups() {
+    let mut groups = Vec::new();
+    for store in [5, 4, 3] {
+        let mut state = partitioned_page(&[]);
+        state.session.frame = state.session.frame.map(|frame| {
+            let mut frame = (*frame).clone();
+            frame.cut.clone_from(&groups);
+            frame.into()
+        });
+        let store = StoreId::new(store);
+        groups = state
+            .cluster()
+            .split_partition_groups(|other| *other == store)
+            .expect("group should split");
+    }
+    assert_eq!(groups, store_groups(&[&[1, 2], &[3], &[4], &[5]]));
+}
+
+#[test]
+fn isolated_store_cannot_be_isolated_again() {
+    let state = partitioned_page(&[&[2], &[1, 3, 4, 5]]);
+    let isolate = |store| commands::ISOLATE.on(StoreId::new(store)).view(&state).availability;
+    assert_eq!(isolate(2), Err(DisabledReason::AlreadyIsolated));
+    assert_eq!(isolate(1), Ok(Msg::Network(NetworkMsg::Isolate(StoreId::new(1)))));
+}
+
+#[test]
+fn new_partition_keeps_existing_partition() {
+    let mut state = partitioned_page(&[&[1, 2], &[3, 4, 5]]);
+    state.stage.partition.far_side = [1, 3].map(StoreId::new).into();
+    let groups = store_groups(&[&[2], &[1], &[4, 5], &[3]]);
+    assert_eq!(state.stage.partition_groups(state.cluster()), Some(groups));
+    state.stage.partition.far_side = [1, 2].map(StoreId::new).into();
+    assert_eq!(state.stage.partition_groups(state.cluster()), None);
+}
+
+#[test]
+fn partition_tool_requires_open_cluster() {
+    let mut state = partitioned_page(&[]);
+    let press = KeyPress {
+        key: "p".to_owned(),
+        modified: false,
+        alt: false,
+        held: false,
+        focus: Focus::Page,
+    };
+    let partition = Some(Msg::Network(NetworkMsg::SelectTool(Tool::Partition)));
+    assert_eq!(shortcuts::msg_for_key(&press, &state), partition);
+    state.session.phase = Phase::Opening;
+    assert_eq!(shortcuts::msg_for_key(&press, &state), None);
+}

@@ -1,0 +1,236 @@
+//! Handles messages from the conductor, the worker that runs the cluster. Each one goes to the
+//! session first, and then to the features that follow the cluster.
+
+use std::rc::Rc;
+
+use protocol::{Answer, BUILD, FromConductor, Notice, QueryError, RequestId};
+use types::{export, frame::Frame};
+
+use crate::{
+    Effect, Model,
+    features::{
+        checks,
+        embed::update::{on_script_finished, respond_to_host},
+        finder::demo::{isolate_removed_leader, retry_deferred_demo},
+        lessons::course::update::play_test_from_url,
+        side_panel::Tab,
+        stage::selected_message,
+    },
+    model::{
+        actions::on_action_result,
+        jobs::on_replay_result,
+        lifecycle::{on_opened, on_worker_exit, open_cluster, reset_run_state, restart_worker},
+        runs::open_run,
+    },
+    session::{Phase, notices::PageNotice, past::ScenarioPart, requests::Purpose},
+};
+
+pub(crate) fn on_conductor_message(
+    model: &mut Model,
+    message: FromConductor,
+    real_ms: f64,
+) -> Vec<Effect> {
+    let answer = respond_to_host(&model.session, &message);
+    let mut effects = handle_message(model, message, real_ms);
+    effects.extend(answer);
+    effects
+}
+
+fn handle_message(model: &mut Model, message: FromConductor, real_ms: f64) -> Vec<Effect> {
+    match message {
+        FromConductor::Hello { build } if build == BUILD => {
+            // Clear the takeover flag after its first use, so that another tab can reclaim the
+            // cluster.
+            let take_over = std::mem::take(&mut model.session.setup.take_over);
+            open_cluster(model, take_over)
+        }
+        FromConductor::Hello { .. } | FromConductor::WrongBuild { .. } => {
+            model.session.phase = Phase::WrongBuild;
+            vec![Effect::StopWorker]
+        }
+        FromConductor::Opened { cluster, disks, resumed } => {
+            on_opened(model, cluster, disks, resumed)
+        }
+        FromConductor::StorageFull(usage) => {
+            model.session.storage.full = usage.map(|usage| (usage, None));
+            Vec::new()
+        }
+        FromConductor::OpenElsewhere => {
+            if model.session.setup.advance_embed_slot()
+                || model.session.setup.give_up_saved_cluster()
+            {
+                return restart_worker(model);
+            }
+            model.session.phase = Phase::Elsewhere;
+            Vec::new()
+        }
+        FromConductor::TakenOver => {
+            model.session.phase = Phase::TakenOver;
+            vec![Effect::StopWorker]
+        }
+        FromConductor::Frame(frame) => on_frame(model, *frame, real_ms),
+        FromConductor::Acted { id, result } => {
+            on_action_result(model, id, result);
+            Vec::new()
+        }
+        FromConductor::Answer { id, result } => on_query_result(model, id, result),
+        FromConductor::Replay { id, result } => on_replay_result(model, id, result, real_ms),
+        FromConductor::ReplayAt(now) => {
+            model.session.requests.job_at = model.session.pending_job().map(|_| now);
+            Vec::new()
+        }
+        FromConductor::Violated(violation) => {
+            model.session.violation = Some(Rc::from(violation));
+            model.side_panel.open(Tab::Checks);
+            Vec::new()
+        }
+        FromConductor::Fatal { message } => on_worker_exit(model, message),
+        FromConductor::Scripted(result) if model.session.setup.lesson.is_none() => {
+            on_script_finished(model, result)
+        }
+        // During a lesson, the lesson worker handles the script's result.
+        FromConductor::Scripted(_) => Vec::new(),
+        FromConductor::Notice(Notice::CannotOpen(error)) => {
+            model.session.phase = Phase::CannotOpen(error);
+            Vec::new()
+        }
+        FromConductor::Notice(notice) => {
+            model.session.notify(PageNotice::Notice(notice));
+            Vec::new()
+        }
+    }
+}
+
+/// Drops references to removed stores, and selects the leader if no store is selected.
+fn update_selections_for_current_stores(model: &mut Model) {
+    let stores = model.cluster().stores();
+    model.stage.ring.sync(&stores);
+    let tool = &mut model.stage.partition;
+    for chosen in [&mut tool.far_side, &mut tool.voters] {
+        chosen.retain(|store| stores.contains(store));
+    }
+    if model.stage.selected.take_if(|store| !stores.contains(store)).is_some() {
+        model.inspector.clear();
+    }
+    model.client.via.take_if(|store| !stores.contains(store));
+    model.client.replica.take_if(|(store, _)| !stores.contains(store));
+    if model.stage.selected.is_none() {
+        model.stage.selected = model.cluster().leader().map(|store| store.id);
+    }
+}
+
+fn on_frame(model: &mut Model, frame: Frame, real_ms: f64) -> Vec<Effect> {
+    let Some(frame) = model.session.stash_live_frame(frame) else {
+        return Vec::new();
+    };
+    model.session.drop_applied_actions();
+    model.session.track_late_stores(&frame, real_ms);
+    model.session.monitor_speed(&frame, real_ms);
+    let is_other_run = model
+        .session
+        .live_frame()
+        .is_some_and(|last| last.event.segment != frame.event.segment || last.now > frame.now);
+    if is_other_run {
+        model.session.past = None;
+        reset_run_state(model);
+    }
+    if !is_other_run
+        && model.session.live_frame().is_some_and(|last| checks::has_new_finding(last, &frame))
+    {
+        model.side_panel.open(Tab::Checks);
+    }
+    if frame.pace.running && model.session.startup.part == Some(ScenarioPart::Subject) {
+        model.session.startup.part = Some(ScenarioPart::After);
+    }
+    model.session.validate_url_region(&frame);
+    model.session.notify_planned_crashes(&frame);
+    model.session.report_admin_results(&frame);
+    model.session.history.record(&frame);
+    if let Some(previous) = model.session.live_frame().cloned() {
+        model.guide.record(&previous, &frame);
+    }
+    model.settings.form.drop_unchanged(frame.settings);
+    let frame = Rc::new(frame);
+    let mut effects = Vec::from_iter(model.caption.follow(&mut model.session, &frame));
+    if let Some(past) = &mut model.session.past {
+        past.live = frame;
+        return effects;
+    }
+    model.session.frame = Some(frame);
+    if model.session.phase == Phase::Opening {
+        model.session.phase = Phase::Open;
+    }
+    if selected_message(&model.session).is_some_and(|key| model.cluster().message(key).is_none()) {
+        model.session.overlay = None;
+    }
+    model.session.clear_blocked_operator_notices();
+    update_selections_for_current_stores(model);
+    effects.extend(model.host.report_ready(&model.session));
+    let is_playback = !model.session.setup.continues_recording();
+    if let Some(run) = model.session.setup.run.take_if(|_| is_playback) {
+        effects.extend(open_run(model, run));
+        return effects;
+    }
+    let recording = model.session.setup.options.recording.take_if(|_| is_playback);
+    effects.extend(model.lab.pause_for_lab(&mut model.session));
+    effects.extend(play_test_from_url(model));
+    effects.extend(model.files.fetch_file_from_url(&model.session));
+    if let Some(url) = recording {
+        model.session.new_request(Purpose::OpenRun);
+        effects.push(Effect::FetchRecording(url));
+    }
+    effects.extend(isolate_removed_leader(model, real_ms));
+    effects.extend(retry_deferred_demo(model, real_ms));
+    effects.extend(model.inspector.poll(&mut model.session, &model.stage, real_ms));
+    effects.extend(model.presenter.pause_at_new_headline(&mut model.session));
+    effects.extend(model.host.report_state_to_host(&model.session));
+    effects
+}
+
+pub(crate) fn on_query_result(
+    model: &mut Model,
+    id: RequestId,
+    result: Result<Answer, QueryError>,
+) -> Vec<Effect> {
+    let cluster = model.session.setup.cluster.as_str();
+    let file =
+        |extension: &str, bytes| Effect::Save { name: format!("{cluster}.{extension}"), bytes };
+    match (model.session.requests.queries.remove(&id), result) {
+        (Some(Purpose::Recording), Ok(Answer::Recording(bytes))) => {
+            vec![file("raftrec", bytes)]
+        }
+        (Some(Purpose::Disks), Ok(Answer::Disks(disks))) => {
+            vec![file("raftdisks", export::encode(&disks))]
+        }
+        (Some(Purpose::Recording | Purpose::Disks), Err(error)) => {
+            model.session.notify(PageNotice::NoFile(error));
+            Vec::new()
+        }
+        (Some(purpose @ (Purpose::RowsBefore | Purpose::RowsAfter)), result) => {
+            match (&mut model.caption.report, result) {
+                (Some(report), Ok(Answer::Rows(rows))) if purpose == Purpose::RowsBefore => {
+                    report.disks.push(rows);
+                }
+                (Some(report), Ok(Answer::Rows(rows))) => report.count_rows(&rows),
+                // The report omits the rows of a disk that cannot be read.
+                _ => {}
+            }
+            Vec::new()
+        }
+        (_, result) => {
+            let is_transient = match &result {
+                Err(QueryError::Unresponsive { store }) => model.cluster().is_up(*store),
+                _ => false,
+            };
+            let is_down = result.is_err() && !is_transient;
+            if model.inspector.on_response(id, result, is_transient)
+                && is_down
+                && model.session.past.is_some()
+            {
+                // Clear the inspector, because its data may be from after the shown moment.
+                model.inspector.view = None;
+            }
+            Vec::new()
+        }
+    }
+}
