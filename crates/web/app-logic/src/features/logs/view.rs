@@ -109,9 +109,9 @@ impl LogsView {
         logs.missing_majorities = leader_entries
             .filter_map(|entry| {
                 let voters = match model.cluster().missing_majorities(entry.index)? {
-                    (true, true) => "joint-both",
-                    (true, false) => "joint-old",
-                    (false, true) => "joint-new",
+                    (true, true) => "log-needs-both",
+                    (true, false) => "log-needs-old",
+                    (false, true) => "log-needs-new",
                     (false, false) => return None,
                 };
                 Some(MissingMajority { index: entry.index.get(), voters })

@@ -13,7 +13,6 @@ pub struct SidePanelView {
     pub selected: Option<Tab>,
     /// Whether the panel is a row of tabs that open a sheet, as on a phone or in a lesson.
     pub is_sheet: bool,
-    pub has_several_regions: bool,
     pub shows_statistics: bool,
 }
 
@@ -29,11 +28,6 @@ impl SidePanelView {
             tabs,
             selected,
             is_sheet,
-            has_several_regions: model
-                .session
-                .frame
-                .as_ref()
-                .is_some_and(|frame| frame.regions.len() > 1),
             shows_statistics: model.appearance.details || selected == Some(Tab::Events),
         }
     }

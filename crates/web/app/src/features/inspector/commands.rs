@@ -6,6 +6,7 @@ use yew::prelude::*;
 use crate::{
     features::{bugs::BugSelect, commands::CommandButton},
     hooks::{use_selector, use_translation},
+    ui::ArrowKeyGroup,
 };
 
 #[function_component]
@@ -20,11 +21,13 @@ pub(super) fn StoreCommands() -> Html {
             <BugSelect store={commands.store} test_id="inspector-rules" />
             for group in &commands.groups {
                 <h4 class="inspector__heading">{ t.translate(&group.heading) }</h4>
-                <div class="inspector__commands">
-                    for command in &group.commands {
-                        <CommandButton command={*command} small=true />
-                    }
-                </div>
+                <ArrowKeyGroup>
+                    <div class="inspector__commands">
+                        for command in &group.commands {
+                            <CommandButton command={*command} small=true />
+                        }
+                    </div>
+                </ArrowKeyGroup>
             }
         </>
     }

@@ -47,3 +47,7 @@ entry-add-learner = add { $store } as a learner
 entry-remove = remove { $store }
 entry-enter-joint = enter joint consensus
 entry-leave-joint = leave joint consensus
+log-needs = needs
+log-needs-old = old voters
+log-needs-new = new voters
+log-needs-both = old and new

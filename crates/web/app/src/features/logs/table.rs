@@ -159,7 +159,7 @@ fn Head(HeadProps { logs, columns, shows_progress }: &HeadProps) -> Html {
             if is_waiting {
                 <tr class="logs__majorities" data-testid="log-lacks">
                     <th scope="row" colspan={if columns.has_snapshots { "2" } else { "1" }}>
-                        { t.t("joint-lacks") }
+                        { t.t("log-needs") }
                     </th>
                     for index in columns.indexes() {
                         <td>{ logs.missing_majority(index).map(|key| t.t(key)) }</td>

@@ -47,3 +47,7 @@ entry-add-learner = 添加 Learner { $store }
 entry-remove = 移除 { $store }
 entry-enter-joint = 进入联合共识
 entry-leave-joint = 退出联合共识
+log-needs = 还需
+log-needs-old = 旧多数派
+log-needs-new = 新多数派
+log-needs-both = 新旧多数派

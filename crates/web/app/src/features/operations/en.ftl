@@ -150,8 +150,6 @@ admin-merge-rolled-back = The target region changed, so the merge was rolled bac
 
 joint-old = old
 joint-new = new
-joint-both = both
-joint-lacks = lacks
 joint-majorities = old and new majorities
 joint-entry-on = entry { $index } is on
 joint-votes-for = votes for { $store }

@@ -150,8 +150,6 @@ admin-merge-rolled-back = 目标 Region 已变化，合并已回滚。请重试�
 
 joint-old = 旧
 joint-new = 新
-joint-both = 两边
-joint-lacks = 还缺
 joint-majorities = 新旧成员各需多数派
 joint-entry-on = 条目 { $index } 位于
 joint-votes-for = 投给 { $store } 的票

@@ -50,7 +50,6 @@ pub fn SidePanel() -> Html {
     let class = classes!(
         "side-panel",
         if view.is_sheet { "side-panel--sheet" } else { "side-panel--column" },
-        view.has_several_regions.then_some("side-panel--with-regions"),
     );
     html! {
         <aside ref={panel.clone()} {class} data-testid="side-panel" aria-label={t.t("panels-label")}
