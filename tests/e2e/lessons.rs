@@ -71,11 +71,12 @@ async fn timeline_shows_crash_from_earlier_lesson_step() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.page("&lesson=commit-rule&step=3").await?;
         wait_for_lesson_step(&page, 2).await?;
+        page.click(&by("timeline-toggle")).await?;
         // The timeline's right edge is the current time, so the crash must start well left of it.
-        let script = "const lanes = document.getElementById('lanes');
-            const bar = document.querySelector('[data-testid=\"lane\"][data-store=\"5\"] .ln-down');
+        let script = "const plot = document.querySelector('.diagram__plot');
+            const bar = plot?.querySelector('[data-store=\"5\"] .state-bar--down');
             const left = (element) => element?.getBoundingClientRect().left ?? Infinity;
-            return (lanes?.getBoundingClientRect().right ?? 0) - left(bar) > 20";
+            return (plot?.getBoundingClientRect().right ?? 0) - left(bar) > 20";
         until("the timeline shows the earlier crash", TIMEOUT, || async {
             let is_past: bool = page.eval(script, &[]).await?;
             Ok(is_past.then_some(()))

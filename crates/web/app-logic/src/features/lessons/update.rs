@@ -108,6 +108,8 @@ pub(crate) fn on_lesson_message(model: &mut Model, message: FromLesson) -> Vec<E
             model.lessons.open = Some(view.into());
             effects.extend(model.session.update_url().filter(|_| has_moved));
             if was_preparing && !is_preparing_step(model) {
+                // A selection would draw attention to a store that the text may not mention.
+                model.stage.selected = None;
                 zoom_to_last_election(model);
             }
             return effects;

@@ -65,7 +65,8 @@ pub(super) struct PredictionProps {
 pub(super) fn Prediction(PredictionProps { answer }: &PredictionProps) -> Html {
     let t = use_translation();
     html! {
-        <p class={classes!("answer", mark_class(answer))} data-testid="lesson-prediction">
+        <p class={classes!("answer", "answer--earlier", mark_class(answer))}
+            data-testid="lesson-prediction">
             <Mark is_correct={answer.correct} />
             <span>
                 <b>{ t.t("lesson-prediction") }</b>{ " " }

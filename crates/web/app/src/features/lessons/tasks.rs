@@ -25,8 +25,9 @@ pub(super) fn Tasks(StepProps { view }: &StepProps) -> Html {
             TaskState::Ready => (Variant::Primary, None),
             TaskState::Waiting => (Variant::Default, Some("lesson-task-waiting")),
         };
+        let class = classes!("lesson__task", reason.map(|_| "lesson__task--disabled"));
         html! {
-            <Button class="lesson__task" {variant} icon={task.icon}
+            <Button {class} {variant} icon={task.icon}
                 test_id={if reason.is_none() { "lesson-task-ready" } else { "lesson-task" }}
                 disabled_reason={reason.map(|key| AttrValue::from(t.t(key)))}
                 onclick={press(Press::Task)}>

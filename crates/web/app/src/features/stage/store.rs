@@ -162,6 +162,7 @@ fn StoreButton(props: &StoreButtonProps) -> Html {
             aria-pressed={props.is_pressed.to_string()}
             data-testid="store" data-store={id.get().to_string()} data-role={store.role}
             data-life={variants::process_state_name(&store.status)}
+            data-mark={(store.mark == Some(Mark::Violation)).then_some("is-broken")}
             data-term={store.term.get().to_string()} data-last={store.last.to_string()}
             data-vote={store.vote.map(|vote| vote.get().to_string()).unwrap_or_default()}
             data-commit={store.commit.to_string()} data-applied={store.applied.to_string()}
