@@ -12,6 +12,8 @@
 //! The invariants and the client history are checked throughout.
 
 mod checks;
+#[cfg(test)]
+mod display;
 mod session;
 #[cfg(test)]
 mod tests;

@@ -146,6 +146,8 @@ fn play_toggle_uses_running_state_of_latest_frame() {
 #[test]
 fn speed_changes_between_frames_accumulate() {
     let mut state = opened_page();
+    assert!(state.session.is_auto_speed());
+    receive_frame(&mut state, frame(2_000));
     for (msg, run) in [
         (Msg::Time(TimeMsg::PlayOrPause), Run::Pause),
         (Msg::Time(TimeMsg::PlayOrPause), Run::Play),
@@ -256,11 +258,11 @@ fn new_cluster_keeps_or_replaces_current() {
     dispatch(&mut state, stores("12"));
     assert_eq!(dispatch(&mut state, Msg::Cluster(ClusterMsg::Start)), []);
     dispatch(&mut state, stores("7"));
-    let url = "?cluster=new&stores=7&scheduler=off".to_owned();
+    let url = "?cluster=new&stores=7&preset=tinykv&scheduler=off".to_owned();
     assert_eq!(dispatch(&mut state, Msg::Cluster(ClusterMsg::Start)), [Effect::Navigate(url)]);
     let name = Msg::Cluster(ClusterMsg::Name("exam".to_owned()));
     dispatch(&mut state, name);
-    let url = "?cluster=exam&stores=7&scheduler=off&new=1".to_owned();
+    let url = "?cluster=exam&stores=7&preset=tinykv&scheduler=off&new=1".to_owned();
     assert_eq!(dispatch(&mut state, Msg::Cluster(ClusterMsg::Start)), [Effect::Navigate(url)]);
     dispatch(&mut state, Msg::Cluster(ClusterMsg::KeepCurrent(false)));
     let effects = dispatch(&mut state, Msg::Cluster(ClusterMsg::Start));
@@ -282,7 +284,8 @@ fn generated_cluster_name_is_written_to_url() {
             resumed,
             disks: DiskKind::IndexedDb,
         };
-        let effects = receive(&mut state, message);
+        let mut effects = receive(&mut state, message);
+        assert_eq!(effects.remove(0), Effect::send(ToConductor::Run(Run::AutoSpeed)));
         (effects, state.session.setup.is_new)
     };
     let url = |text: &str| vec![Effect::ReplaceUrl(text.to_owned())];

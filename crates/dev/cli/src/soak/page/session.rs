@@ -38,6 +38,8 @@ pub(super) struct Session {
     pub(super) leader_ms: u64,
     /// Number of writes that the recovery checks sent and the cluster acknowledged.
     pub(super) checked_writes: u64,
+    /// An additional check that runs after each frame.
+    pub(super) frame_check: fn(&Self) -> Result<()>,
     /// Checks the history since the last reload, as the page's replay worker does.
     history: HistoryChecker,
     initial_settings: Settings,
@@ -56,6 +58,7 @@ impl Session {
             actions: Vec::new(),
             leader_ms: 0,
             checked_writes: 0,
+            frame_check: |_| Ok(()),
             history: HistoryChecker::new(true),
             initial_settings: settings,
             events_before_reload: 0,
@@ -104,6 +107,7 @@ impl Session {
             bail!("{violation}");
         }
         self.check_history()?;
+        (self.frame_check)(self)?;
         for store in &self.frame().stores {
             if let ProcessStatus::Stopped(stop) = &store.status
                 && !(matches!(stop, Stop::CorruptRow { .. }) && self.has_corrupted(store.id))

@@ -16,7 +16,7 @@ use types::{
 
 use super::{
     checks::{self, Goal},
-    run, run_phases,
+    display, run, run_phases,
     session::Session,
     user::{User, change_voters, merge_regions, split_region},
 };
@@ -193,6 +193,20 @@ fn wrong_scan_fails_the_history_check() -> Result<()> {
 #[test]
 fn same_seed_gives_same_run() {
     assert_eq!(run(7), run(7));
+}
+
+#[test]
+fn page_displays_the_true_state_of_the_stores() {
+    let check = |seed| {
+        let mut user = User::new(seed);
+        let mut session = Session::open(user.random_settings(seed));
+        session.frame_check = display::check_display;
+        run_phases(&mut user, &mut session)?;
+        display::check_results(&session)
+    };
+    let failures: Vec<String> =
+        (0..300).filter_map(|seed| Some(format!("seed {seed}: {}", check(seed).err()?))).collect();
+    assert!(failures.is_empty(), "{}", failures.join("\n"));
 }
 
 /// If this test fails after you add an action, add that action to the command registry or to

@@ -3,6 +3,7 @@
 use anyhow::Result;
 use app_logic::{
     Msg,
+    cluster::messages,
     commands::{self, Command, all_commands},
     features::{
         client::{ClientMsg, CommandKind, Field, replica_option},
@@ -10,7 +11,7 @@ use app_logic::{
         operations::commands::region::move_peer_action,
         regions::RegionMsg,
         settings::ClusterMsg,
-        stage::{NetworkMsg, Tool, motion},
+        stage::{NetworkMsg, Tool},
     },
 };
 use cluster::rng::Rng;
@@ -153,7 +154,7 @@ impl User {
         all.push(commands::ADD_STORE.command());
         if let Some(message) = session.frame().messages.first() {
             let on_message = commands::MESSAGE_COMMANDS.iter();
-            all.extend(on_message.map(|command| command.on(motion::key(message))));
+            all.extend(on_message.map(|command| command.on(messages::key(message))));
         }
         for _ in 0..MAX_ATTEMPTS {
             let command = self.pick(&all);
