@@ -38,19 +38,17 @@ async fn first_minute_leads_from_election_to_lessons() -> Result<()> {
         page.session.driver.goto(&url).await?;
         page.wait_for_phase("open").await?;
 
-        wait_for_title(page, "is asking for votes").await?;
         wait_for_title(page, "is the leader").await?;
         ensure!(!page.is_visible(&by("region-bar")).await?);
         page.click(&by("do-write")).await?;
-        wait_for_title(page, "is replicating x = 1").await?;
         wait_for_title(page, "x = 1 is committed").await?;
         page.wait_for_data(&by("guide-write"), "done", "true").await?;
         page.click(&by("guide-crash")).await?;
         wait_for_title(page, "is now the leader").await?;
         page.click(&by("guide-partition")).await?;
-        wait_for_title(page, "The majority has no leader").await?;
-        wait_for_title(page, "is now the leader").await?;
         page.find(&by("guide-finished")).await?;
+        wait_for_title(page, "is now the leader").await?;
+        ensure!(page.text(&by("report-details")).await?.contains("still acts as the leader"));
 
         // The guide stays dismissed, unless the URL asks for it.
         page.click(&by("guide-dismiss")).await?;

@@ -218,10 +218,11 @@ fn describe_candidate(frame: &Frame, candidate: &StoreFrame) -> Caption {
         Caption::new(store_message("caption-pre-candidate", candidate.id))
             .detail(quorum.message("caption-pre-votes-needed"))
     } else {
+        let votes = granted_votes(candidate);
         let needed = quorum.message("caption-votes-needed").with("term", candidate.term.get());
         Caption::new(store_message("caption-candidate", candidate.id))
             .detail(needed)
-            .detail(Message::new("caption-votes").with("count", granted_votes(candidate)))
+            .details((votes > 0).then(|| Message::new("caption-votes").with("count", votes)))
     };
     caption.why(WhyTopic::Role(candidate.id))
 }

@@ -193,6 +193,7 @@ impl Narrator<'_> {
         let quorum = Quorum::new(self.frame, leader);
         let running = quorum
             .describe_running(self.frame)
+            .filter(|_| self.frame.cut.is_empty())
             .map(|running| [running, Message::new("caption-still-quorum")])
             .into_iter()
             .flatten();

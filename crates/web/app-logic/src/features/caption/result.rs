@@ -68,7 +68,7 @@ impl Report {
         match &self.action {
             Action::Crash { store } if *store != StoreId::SCHEDULER => Some(
                 Caption::new(store_message("caption-crashed", *store))
-                    .detail(Message::new("caption-lost-memory")),
+                    .detail(store_message("caption-lost-memory", *store)),
             ),
             Action::Start { store } if is_running(*store) => {
                 Some(Caption::new(store_message("caption-restarted", *store)))

@@ -88,8 +88,9 @@ impl<'a> Write<'a> {
         let progress = if quorum.is_reached(has_saved) {
             store_message("caption-write-acknowledging", proposer.id)
         } else {
-            Message::new("caption-write-saved").with("count", quorum.count(has_saved))
-        };
+            Message::new("caption-write-saved")
+        }
+        .with("count", quorum.count(has_saved));
         let caption = if reaches_quorum(self.frame, proposer) {
             Caption::new(by_proposer("caption-write-replicating"))
         } else {

@@ -107,17 +107,18 @@ pub fn steps(model: &Model) -> [StepView; 3] {
     })
 }
 
-/// Puts the leader into a minority. Crashed stores join it first, so that the other side keeps a
-/// quorum after the previous step. Then its neighbors do, so that one line separates the sides.
+/// Puts the leader into a minority, together with as many of the next stores on the ring as the
+/// other side can spare. One line then separates the sides.
 fn cut_off_leader(model: &Model) -> Result<Action, DisabledReason> {
-    let leader = model.cluster().region_leader()?;
-    let mut stores = model.cluster().stores();
+    let cluster = model.cluster();
+    let leader = cluster.region_leader()?;
+    let mut stores = cluster.stores();
     if stores.len() < 2 {
         return Err(DisabledReason::LastStore);
     }
-    stores
-        .sort_by_key(|store| (*store != leader, !model.cluster().is_down(*store), *store < leader));
-    let (minority, majority) = stores.split_at(((stores.len() - 1) / 2).max(1));
+    stores.sort_by_key(|store| *store < leader);
+    let size = (1..stores.len().div_ceil(2)).rfind(|size| cluster.has_quorum(&stores[*size..]));
+    let (minority, majority) = stores.split_at(size.unwrap_or(1));
     let sorted = |side: &[StoreId]| {
         let mut side = side.to_vec();
         side.sort();

@@ -18,8 +18,10 @@ fn only_crash_of_leader_completes_its_step() {
 
 #[test]
 fn partition_leaves_quorum_without_leader() {
-    let groups = [&[2, 3, 5][..], &[1, 4]]
-        .map(|ids| ids.iter().copied().map(StoreId::new).collect())
-        .to_vec();
-    assert_eq!(cut_off_leader(&open_page(with_crashed(3))), Ok(Action::Partition { groups }));
+    let partition = |sides: [&[u64]; 2]| {
+        let groups = sides.map(|ids| ids.iter().copied().map(StoreId::new).collect());
+        Ok(Action::Partition { groups: groups.to_vec() })
+    };
+    assert_eq!(cut_off_leader(&open_page(frame(1_000))), partition([&[3, 4, 5], &[1, 2]]));
+    assert_eq!(cut_off_leader(&open_page(with_crashed(3))), partition([&[2, 3, 4, 5], &[1]]));
 }

@@ -53,7 +53,7 @@ caption-write-saved = { $count ->
         [one] So far, 1 has.
        *[other] So far, { $count } have.
     }
-caption-write-acknowledging = They have, and { $store } is waiting for their replies.
+caption-write-acknowledging = So far, { $count } have, and { $store } is waiting for their replies.
 caption-write-committed-by = { $store } has committed { $write }.
 caption-write-replying = A majority has saved it. The client is waiting for the reply.
 caption-write-committed = { $write } is committed.
@@ -74,7 +74,7 @@ caption-pending = Waiting for the result…
 caption-paused = Press play to complete the request.
 caption-failed = The request did not succeed.
 caption-crashed = { $store } crashed.
-caption-lost-memory = It kept only what was on its disk.
+caption-lost-memory = { $store } kept only what was on its disk.
 caption-restarted = { $store } restarted from its disk.
 caption-partitioned = The network was cut: { $groups }.
 caption-healed = The network is healed.

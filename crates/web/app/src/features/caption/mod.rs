@@ -29,6 +29,8 @@ pub fn Caption(&CaptionProps { compact }: &CaptionProps) -> Html {
     let is_expanded = use_state(|| false);
     let window_ref = use_node_ref();
     let text_ref = use_node_ref();
+    let actions_ref = use_node_ref();
+    let actions = use_element_size(&actions_ref);
     let window = use_element_size(&window_ref);
     let text = use_element_size(&text_ref);
 
@@ -50,7 +52,7 @@ pub fn Caption(&CaptionProps { compact }: &CaptionProps) -> Html {
 
     html! {
         <section {class} data-testid="caption" data-tone={tone} aria-label={t.t("caption-label")}>
-            <div class="caption__card">
+            <div class="caption__card" style={format!("--actions-width: {}px", actions.width)}>
                 <div class="caption__window" ref={window_ref}>
                     <div ref={text_ref} role="status" data-testid="report-announcement">
                         <h2 class="caption__title" data-testid="report-title">
@@ -63,7 +65,7 @@ pub fn Caption(&CaptionProps { compact }: &CaptionProps) -> Html {
                         </p>
                     </div>
                 </div>
-                <div class="caption__actions">
+                <div class="caption__actions" ref={actions_ref}>
                     if let Some(offer) = caption.offer {
                         <OfferButtons {offer} />
                     } else if let Some(topic) = caption.why {
@@ -75,6 +77,7 @@ pub fn Caption(&CaptionProps { compact }: &CaptionProps) -> Html {
                 </div>
                 <IconButton
                     class="caption__toggle"
+                    small=true
                     icon="chevron"
                     label={t.t(if *is_expanded { "caption-collapse" } else { "caption-expand" })}
                     expanded={Some(*is_expanded)}

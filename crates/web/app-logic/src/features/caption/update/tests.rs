@@ -218,7 +218,7 @@ fn final_report_still_warns_about_lost_quorum() {
     };
     let expected = [
         "S2 crashed.",
-        "It kept only what was on its disk.",
+        "S2 kept only what was on its disk.",
         "S1 is still the leader.",
         "4 of the 5 stores are running.",
         "That is still a majority.",
