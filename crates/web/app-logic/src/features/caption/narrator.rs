@@ -75,7 +75,7 @@ struct Narrator<'a> {
 
 impl Narrator<'_> {
     fn narrate(&self) -> Caption {
-        let since = self.report.map_or(VirtualTime::ZERO, Report::last_followed);
+        let since = self.model.shown_report().map_or(VirtualTime::ZERO, Report::last_followed);
         let feed = &self.model.session.history.feed;
         let event = region_event::describe_latest(feed, self.frame, since)
             .or_else(|| region_event::describe_scheduler(self.frame, since));

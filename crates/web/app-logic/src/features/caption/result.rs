@@ -11,9 +11,10 @@ use types::{
 use super::{Caption, leadership::find_store, report::Report, store_message};
 use crate::{
     cluster::is_alive,
+    features::regions::describe_range,
     text::{
         Message,
-        format::{format_range, join_stores},
+        format::join_stores,
         variants::describe_action,
     },
 };
@@ -131,8 +132,8 @@ impl Report {
             &after.regions.iter().find(|entry| left.is_left_neighbor_of(&entry.region))?.region;
         let about = |key| self.message(key).with("new", right.id.to_string());
         let ranges = about("caption-split-ranges")
-            .with("left", format_range(left))
-            .with("right", format_range(right));
+            .with("left", describe_range(left))
+            .with("right", describe_range(right));
         let caption = Caption::new(about("caption-split"))
             .detail(ranges)
             .detail(Message::new("caption-independent-regions"));
@@ -142,7 +143,7 @@ impl Report {
     fn describe_merge(&self, target: RegionId, after: &Frame) -> Option<Caption> {
         let merged = &after.regions.iter().find(|entry| entry.region.id == target)?.region;
         let about = |key| self.message(key).with("target", target.to_string());
-        let range = about("caption-merged-range").with("range", format_range(merged));
+        let range = about("caption-merged-range").with("range", describe_range(merged));
         Some(Caption::new(about("caption-merged")).detail(range))
     }
 

@@ -98,13 +98,13 @@ caption-recovery-report = The checks panel lists the consequences.
 ## Regions
 
 caption-split = { $region } split into { $region } and { $new }.
-caption-split-ranges = { $region } has the keys { $left }, and { $new } has { $right }.
+caption-split-ranges = { $region } has the keys from { $left }, and { $new } those from { $right }.
 caption-was-split = The key range of { $region } comes from a split.
 caption-independent-regions = Each region has its own leader and log.
 caption-frozen = { $region } is frozen while it merges into { $target }.
 caption-prepare-entry = It has applied PrepareMerge, so it rejects writes until the merge ends.
 caption-merged = { $region } merged into { $target }.
-caption-merged-range = { $target } now has the keys { $range }.
+caption-merged-range = The range of { $target } is now: { $range }.
 caption-took-over = { $region } took over the keys of its left neighbor.
 caption-rolled-back = The merge of { $region } was rolled back.
 caption-rollback-entry = It has applied RollbackMerge, so it accepts writes again.

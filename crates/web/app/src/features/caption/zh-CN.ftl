@@ -90,13 +90,13 @@ caption-recovery-report = 检查面板列出了后果。
 ## Regions
 
 caption-split = { $region } 分裂为 { $region } 和 { $new }。
-caption-split-ranges = { $region } 包含键 { $left }，{ $new } 包含 { $right }。
+caption-split-ranges = { $region } 的键范围：{ $left }；{ $new } 的键范围：{ $right }。
 caption-was-split = { $region } 的键范围刚由分裂产生。
 caption-independent-regions = 每个 Region 都有自己的 Leader 和日志。
 caption-frozen = { $region } 正在合并到 { $target }，期间被冻结。
 caption-prepare-entry = 它已应用 PrepareMerge，因此在合并结束前拒绝写入。
 caption-merged = { $region } 已合并到 { $target }。
-caption-merged-range = { $target } 现在包含键 { $range }。
+caption-merged-range = { $target } 现在的键范围：{ $range }。
 caption-took-over = { $region } 接管了左侧相邻 Region 的键。
 caption-rolled-back = { $region } 的合并已回滚。
 caption-rollback-entry = 它已应用 RollbackMerge，重新接受写入。

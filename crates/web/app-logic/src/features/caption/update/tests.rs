@@ -252,7 +252,7 @@ fn merge_reports_range_of_target() {
     frame.admin[0].action = merge;
     (frame.region.id, frame.regions[0].region.id) = (target, target);
     show(&mut page, frame);
-    assert_eq!(headline(&page), ["R1 merged into R2.", r#"R2 now has the keys ["", ∞)."#]);
+    assert_eq!(headline(&page), ["R1 merged into R2.", "The range of R2 is now: all keys."]);
     let messages = dispatch(&mut page, ReportMsg::ShowChanges);
     assert!(!messages.contains(&ToConductor::Show(R1)), "R1 is gone");
 }
