@@ -55,11 +55,11 @@ impl Caption {
         let mut caption = narrator.narrate();
         let authored = scenario::authored_text(model);
         if !authored.is_empty() {
-            if caption.has_report {
-                caption.details.extend(authored);
-            } else {
-                caption.details = authored;
+            if !caption.has_report {
+                // The author knows which of the script's events matter.
+                caption = Caption { details: Vec::new(), ..narrator.describe_status(None) };
             }
+            caption.details.extend(authored);
         }
         narrator.add_outage(caption)
     }
@@ -75,7 +75,11 @@ struct Narrator<'a> {
 
 impl Narrator<'_> {
     fn narrate(&self) -> Caption {
-        let since = self.model.shown_report().map_or(VirtualTime::ZERO, Report::last_followed);
+        let since = self
+            .model
+            .caption
+            .shown_report(&self.model.session)
+            .map_or(VirtualTime::ZERO, Report::last_followed);
         let feed = &self.model.session.history.feed;
         let event = region_event::describe_latest(feed, self.frame, since)
             .or_else(|| region_event::describe_scheduler(self.frame, since));

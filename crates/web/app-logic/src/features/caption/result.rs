@@ -12,11 +12,7 @@ use super::{Caption, leadership::find_store, report::Report, store_message};
 use crate::{
     cluster::is_alive,
     features::regions::describe_range,
-    text::{
-        Message,
-        format::join_stores,
-        variants::describe_action,
-    },
+    text::{Message, format::join_stores, variants::describe_action},
 };
 
 impl Report {

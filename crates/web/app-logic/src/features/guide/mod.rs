@@ -16,8 +16,7 @@ use crate::{
 };
 
 /// A step of the guide.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, strum::IntoStaticStr)]
-#[strum(serialize_all = "kebab-case")]
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Step {
     Write,
     Crash,
@@ -43,6 +42,26 @@ pub struct StepView {
 
 impl Step {
     const ALL: [Self; 3] = [Self::Write, Self::Crash, Self::Partition];
+
+    /// The locale key of the instruction.
+    #[must_use]
+    pub const fn label(self) -> &'static str {
+        match self {
+            Self::Write => "guide-write",
+            Self::Crash => "guide-crash",
+            Self::Partition => "guide-partition",
+        }
+    }
+
+    /// The locale key of what to watch for.
+    #[must_use]
+    pub const fn hint(self) -> &'static str {
+        match self {
+            Self::Write => "guide-write-hint",
+            Self::Crash => "guide-crash-hint",
+            Self::Partition => "guide-partition-hint",
+        }
+    }
 
     /// Whether the step has happened by the time of `frame`, which follows `previous`.
     fn has_happened(self, previous: &Frame, frame: &Frame) -> bool {

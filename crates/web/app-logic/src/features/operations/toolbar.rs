@@ -50,6 +50,23 @@ impl Operation {
             .collect()
     }
 
+    /// The locale key of a sentence that explains the label.
+    #[must_use]
+    pub fn hint(&self) -> &'static str {
+        match self.id {
+            "write" => "operation-write-hint",
+            "partition" => "operation-partition-hint",
+            "heal" => "operation-heal-hint",
+            "crash" => "operation-crash-hint",
+            "start" => "operation-start-hint",
+            "snapshot" => "operation-snapshot-hint",
+            "compact" => "operation-compact-hint",
+            "membership" => "operation-membership-hint",
+            "split" => "operation-split-hint",
+            _ => self.label,
+        }
+    }
+
     fn new(model: &Model, command: Command) -> Self {
         let view = command.view(model);
         Self {

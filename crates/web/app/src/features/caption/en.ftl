@@ -27,6 +27,7 @@ caption-same-leader = { $store } is still the leader.
 caption-stale-leader = { $store } still acts as the leader of term { $term }, but it cannot reach a majority.
 caption-other-leader = { $store } also still acts as a leader, in term { $term }.
 caption-running = { $count ->
+        [0] No voter is running.
         [one] { $running } is running.
        *[other] { $running } are running.
     }

@@ -26,7 +26,10 @@ caption-new-leader = { $store } 现在是 Leader，任期 { $term }。
 caption-same-leader = { $store } 仍是 Leader。
 caption-stale-leader = { $store } 仍以任期 { $term } 的 Leader 身份运行，但联系不到多数派。
 caption-other-leader = { $store } 也仍以 Leader 身份运行，任期 { $term }。
-caption-running = 有{ $running }在运行。
+caption-running = { $count ->
+        [0] 没有投票者在运行。
+       *[other] 有{ $running }在运行。
+    }
 caption-still-quorum = 这仍是多数派。
 caption-no-quorum = 没有多数派，写入无法提交。
 caption-disconnected = 能互相通信的运行中节点太少。

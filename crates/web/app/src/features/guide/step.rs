@@ -20,9 +20,8 @@ pub(super) fn GuideStep(GuideStepProps { view, number, is_current }: &GuideStepP
     let t = use_translation();
     let dispatch = use_dispatch();
 
-    let name: &str = view.step.into();
     let hint = match &view.action {
-        Ok(_) => t.t(&format!("guide-{name}-hint")),
+        Ok(_) => t.t(view.step.hint()),
         Err(reason) => t.tr("guide-unavailable", [("reason", Message::new(reason.key()).into())]),
     };
     let class = classes!(
@@ -36,7 +35,7 @@ pub(super) fn GuideStep(GuideStepProps { view, number, is_current }: &GuideStepP
             <button
                 type="button"
                 {class}
-                data-testid={format!("guide-{name}")}
+                data-testid={view.step.label()}
                 data-done={view.is_done.to_string()}
                 aria-disabled={view.action.is_err().to_string()}
                 onclick={view.action.clone().ok().map(|msg| dispatch.on(msg))}
@@ -49,8 +48,8 @@ pub(super) fn GuideStep(GuideStepProps { view, number, is_current }: &GuideStepP
                         { number }
                     }
                 </span>
-                <span class="guide-step__title">{ t.t(&format!("guide-{name}")) }</span>
-                if *is_current || view.action.is_err() && !view.is_done {
+                <span class="guide-step__title">{ t.t(view.step.label()) }</span>
+                if *is_current || view.action.is_err() {
                     <span class="guide-step__hint">{ hint }</span>
                 }
             </button>

@@ -74,8 +74,6 @@ action-delay = Delay
 action-double = Duplicate
 action-drop = Drop
 
-commands-store = Actions for { $store }
-commands-more = More
 
 operations-label = Operations, newest first
 operations-empty = No operations yet. Put a key, then get it.

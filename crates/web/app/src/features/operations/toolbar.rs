@@ -98,7 +98,7 @@ fn Tool(ToolProps { operation }: &ToolProps) -> Html {
             icon={operation.icon}
             variant={Variant::Quiet}
             pressed={operation.is_active.then_some(true)}
-            title={t.t(&format!("operation-{}-hint", operation.id))}
+            title={t.t(operation.hint())}
             disabled_reason={reason}
             test_id={format!("do-{}", operation.id)}
             onclick={operation.action.clone().map(|msg| dispatch.on(msg)).unwrap_or_default()}

@@ -74,8 +74,6 @@ action-delay = 推迟
 action-double = 复制
 action-drop = 丢弃
 
-commands-store = 对 { $store } 的操作
-commands-more = 更多
 
 operations-label = 操作，最新的在前
 operations-empty = 还没有操作。先写入一个键，再读取它。

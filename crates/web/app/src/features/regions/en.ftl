@@ -18,9 +18,6 @@ split-key-label = First key of the new region
 split-new-region = New region
 
 region-all-keys = all keys
-region-voters = { $voters ->
-    [one] 1 voter
-   *[other] { $voters } voters
 }, quorum { $quorum }
 region-here = { $region } on this store
 region-lead = Transfer leadership here
@@ -41,4 +38,3 @@ region-cancel = Cancel the scheduler’s operator
 
 }
 
-regions-led = { $regions } here, leads { $leads }

@@ -18,7 +18,6 @@ split-key-label = 新 Region 的第一个键
 split-new-region = 新 Region
 
 region-all-keys = 所有键
-region-voters = { $voters } 个投票者，多数派 { $quorum }
 region-here = 此节点上的 { $region }
 region-lead = 把 Leader 转移到这里
 region-campaign = 发起选举
@@ -37,4 +36,3 @@ region-merge = 与相邻 Region 合并
 region-cancel = 取消调度器的 Operator
 
 
-regions-led = 共 { $regions } 个，{ $leads } 个是 Leader
