@@ -82,6 +82,18 @@ fn write_counts_disks_until_it_commits() {
 }
 
 #[test]
+fn queued_write_does_not_replace_write_in_progress() {
+    let mut frame = frame_with_write(2);
+    frame.operations.push(OperationFrame {
+        id: OperationId::new(2),
+        command: Command::put("y", "2"),
+        sendings: 0,
+        ..frame.operations[0].clone()
+    });
+    assert_starts_with(frame, "S1 is replicating x = 1.");
+}
+
+#[test]
 fn write_to_minority_cannot_commit() {
     let mut frame = frame_with_write(2);
     frame.cut = vec![stores(&[1, 2]), stores(&[3, 4, 5])];

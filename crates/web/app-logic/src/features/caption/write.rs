@@ -28,9 +28,13 @@ pub(super) struct Write<'a> {
 }
 
 impl<'a> Write<'a> {
+    /// The newest write. If it is still queued behind another one, that one is the news instead.
     pub(super) fn latest(frame: &'a Frame) -> Option<Self> {
-        let operation = frame.operations.iter().rfind(|operation| operation.command.is_write())?;
-        Some(Self { operation, frame })
+        let writes = || frame.operations.iter().filter(|operation| operation.command.is_write());
+        let newest = Self { operation: writes().next_back()?, frame };
+        let is_queued = newest.is_open() && newest.operation.sendings == 0;
+        let ahead = writes().find(|operation| is_queued && operation.state == OperationState::Open);
+        Some(ahead.map_or(newest, |operation| Self { operation, frame }))
     }
 
     pub(super) fn is_open(self) -> bool {

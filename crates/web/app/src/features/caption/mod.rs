@@ -61,7 +61,7 @@ pub fn Caption(&CaptionProps { compact }: &CaptionProps) -> Html {
                         </h2>
                         { " " }
                         <p class="caption__detail" data-testid="report-details">
-                            { details.join(" ") }
+                            { details.join(" ").replace("。 ", "。") }
                         </p>
                     </div>
                 </div>

@@ -31,10 +31,14 @@ pub fn Toolbar(props: &ToolbarProps) -> Html {
     let operations = use_selector(Operation::all);
     let is_more_open = use_selector(|model| model.session.overlay == Some(Overlay::MoreMenu));
     let is_restricted = use_selector(|model| model.session.setup.options.allowed.is_some());
-    let is_horizontal = use_is_phone() || props.horizontal;
+    let is_recording = use_selector(|model| model.session.shows_recording());
+    let is_phone = use_is_phone();
+    let is_horizontal = is_phone || props.horizontal;
     let node = use_node_ref();
     let size = use_element_size(&node);
 
+    // A recording is read-only, and a phone has no height to spare for disabled buttons.
+    let is_hidden = is_phone && *is_recording;
     let slots = if is_horizontal { size.width / BUTTON_WIDTH } else { size.height / BUTTON_HEIGHT };
     let capacity = if size.width > 0.0 { (slots as usize).saturating_sub(1) } else { usize::MAX };
     let (shown, overflow) = operations.split_at(capacity.min(operations.len()));
@@ -45,6 +49,7 @@ pub fn Toolbar(props: &ToolbarProps) -> Html {
             <div
                 ref={node}
                 class={classes!("toolbar", is_horizontal.then_some("toolbar--horizontal"))}
+                hidden={is_hidden}
                 role="toolbar"
                 aria-label={t.t("tools-label")}
                 aria-orientation={if is_horizontal { "horizontal" } else { "vertical" }}
