@@ -3,7 +3,7 @@
 use anyhow::{Result, ensure};
 use tests::harness::{Page, TIMEOUT, by, run_parallel, until};
 use types::frame::{Frame, ProcessStatus};
-use types::id::StoreId;
+use types::{id::StoreId, raft::Preset};
 
 use app_logic::commands::NEW_CLUSTER;
 
@@ -88,9 +88,15 @@ async fn creating_cluster_preserves_previous_cluster() -> Result<()> {
         page.click(&by("preset-etcd")).await?;
         page.click(&by("stores-3")).await?;
         page.click(&by("dialog-apply")).await?;
-        page.wait_for_data(&by("preset"), "value", "etcd").await?;
+        until("the new cluster opens", TIMEOUT, || async {
+            let url = page.session.driver.current_url().await?;
+            Ok(url.as_str().contains("preset=etcd").then_some(()))
+        })
+        .await?;
         page.wait_until_open().await?;
-        let has_three_stores = |frame: &Frame| (frame.stores.len() == 3).then_some(());
+        let has_three_stores = |frame: &Frame| {
+            (frame.stores.len() == 3 && frame.settings.preset == Preset::Etcd).then_some(())
+        };
         page.wait_for_frame("there are three stores", has_three_stores).await?;
         page.wait_for_leader().await?;
         ensure!(page.get("old").await?.is_none(), "found the old cluster's key");

@@ -19,7 +19,7 @@ use crate::rows::{
 async fn move_peer(page: &Page, from: StoreId, to: StoreId) -> Result<()> {
     registry::run_command(page, MOVE_PEER.on(from)).await?;
     page.click(&by("menu-move-peer")).await?;
-    page.click(&by(&format!("menu-move-peer-{to}"))).await
+    page.click(&by(&format!("menu-move-peer-{}", to.get()))).await
 }
 
 /// Isolates a store until the entries that it missed are compacted. It must then catch up with a
