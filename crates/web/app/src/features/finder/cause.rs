@@ -42,7 +42,8 @@ pub(super) fn CauseItem(
         dispatch.callback(move |event: Event| FinderMsg::RuleOut(id.clone(), is_checked(&event)));
     html! {
         <li class="cause">
-            <label class={classes!("cause__title", is_ruled_out.then_some("cause__title--ruled-out"))}>
+            <label class={classes!("cause__title",
+                is_ruled_out.then_some("cause__title--ruled-out"))}>
                 <input type="checkbox" data-testid="finder-rule-out" data-cause={cause.id.clone()}
                     checked={is_ruled_out} onchange={rule_out} />
                 <b><RichText text={cause.title.clone()} /></b>
@@ -55,7 +56,8 @@ pub(super) fn CauseItem(
                 <dt class="muted">{ t.t("finder-check") }</dt>
                 <dd><RichText text={cause.check.clone()} /></dd>
             </dl>
-            <button type="button" class="finder__disclosure cause__toggle" data-testid="finder-cause"
+            <button type="button" class="finder__disclosure cause__toggle"
+                data-testid="finder-cause"
                 data-cause={cause.id.clone()} aria-expanded={is_expanded.to_string()}
                 onclick={dispatch.on(FinderMsg::Cause((!is_expanded).then_some(*position)))}>
                 <Icon class="finder__chevron" name="chevron" />

@@ -48,7 +48,8 @@ pub(super) fn Filters(AnswerProps { answer }: &AnswerProps) -> Html {
                     { t.t("finder-test") }
                     <select class="field finder__tests" data-testid="finder-tests"
                         data-value={answer.test.clone()}
-                        onchange={dispatch.callback(|event: Event| FinderMsg::Test(field_value(&event)))}>
+                        onchange={dispatch.callback(|event: Event|
+                            FinderMsg::Test(field_value(&event)))}>
                         <option value="" selected={answer.test.is_empty()}>
                             { t.t("finder-all-tests") }
                         </option>

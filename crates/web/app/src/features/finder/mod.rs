@@ -37,7 +37,8 @@ fn Finder() -> Html {
                 rows={rows.to_string()} spellcheck="false" autocapitalize="off"
                 aria-label={t.t("finder-label")} placeholder={t.t("finder-hint")}
                 value={finder.text.clone()}
-                oninput={dispatch.callback(|event: InputEvent| FinderMsg::Query(field_value(&event)))} />
+                oninput={dispatch.callback(|event: InputEvent|
+                    FinderMsg::Query(field_value(&event)))} />
             if let Some(reason) = &finder.failure {
                 <p class="finder__error" role="alert">
                     { t.tr("finder-failed", [("reason", reason.clone().into())]) }

@@ -95,7 +95,8 @@ fn StepItem(StepItemProps { step, number, is_current }: &StepItemProps) -> Html 
     html! {
         <li ref={item}>
             <button type="button" data-testid="course-step" data-step={number.to_string()}
-                class={classes!("test-steps__step", has_failed.then_some("test-steps__step--failed"))}
+                class={classes!("test-steps__step",
+                    has_failed.then_some("test-steps__step--failed"))}
                 data-failed={has_failed.to_string()} aria-current={is_current.then_some("step")}
                 disabled={step.start.is_none()}
                 onclick={dispatch.on(PastMsg::GoTo(Goal::Time(step.start.unwrap_or_default())))}>

@@ -19,7 +19,8 @@ pub(super) fn LessonList() -> Html {
     let minutes = |minutes: u64| t.tr("lesson-minutes", [("minutes", minutes.to_string().into())]);
     let lesson = |lesson: &Entry| {
         html! {
-            <Link href={setup.lesson_url(Some(&lesson.id))} test_id={format!("lesson-{}", lesson.id)}
+            <Link href={setup.lesson_url(Some(&lesson.id))}
+                test_id={format!("lesson-{}", lesson.id)}
                 title={localize(&t, &lesson.title)}
                 detail={localize(&t, &lesson.reading)} note={minutes(lesson.minutes)}
                 is_current={setup.lesson.as_ref() == Some(&lesson.id)} />

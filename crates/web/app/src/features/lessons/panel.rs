@@ -178,7 +178,8 @@ fn Navigation(StepProps { view }: &StepProps) -> Html {
                 onchange={dispatch.callback(move |step: String| go(step.parse().unwrap_or(0)))} />
             if view.step + 1 < view.steps {
                 <Button test_id="lesson-next" disabled={view.state == StepState::Preparing}
-                    variant={if is_open || is_unanswered { Variant::Quiet } else { Variant::Primary }}
+                    variant={if is_open || is_unanswered { Variant::Quiet }
+                        else { Variant::Primary }}
                     onclick={dispatch.on(LessonMsg::Press(Press::Next))}>
                     { t.t(if is_open { "lesson-skip" } else { "lesson-next" }) }
                 </Button>

@@ -37,7 +37,8 @@ pub(super) fn SearchResult(props: &SearchResultProps) -> Html {
         <div ref={node} id={result_id(props.position)} class="search__result" role="option"
             aria-selected={props.is_highlighted.to_string()}
             aria-disabled={hit.msg.is_none().to_string()} data-testid="search-hit"
-            data-hit={hit.id.clone()} data-runnable={matches!(hit.msg, Some(Msg::Run(_))).to_string()}
+            data-hit={hit.id.clone()}
+            data-runnable={matches!(hit.msg, Some(Msg::Run(_))).to_string()}
             onclick={hit.msg.clone().map(|msg| props.onactivate.reform(move |_| msg.clone()))}>
             <Icon name={hit.icon} />
             <span class="search__title">
@@ -66,6 +67,10 @@ fn Highlight(HighlightProps { text, query }: &HighlightProps) -> Html {
     };
     let end = start + query.len();
     html! {
-        <>{ &text[..start] }<mark class="search__match">{ &text[start..end] }</mark>{ &text[end..] }</>
+        <>
+            { &text[..start] }
+            <mark class="search__match">{ &text[start..end] }</mark>
+            { &text[end..] }
+        </>
     }
 }

@@ -27,7 +27,8 @@ pub(super) fn SettingGroups() -> Html {
                         <b>{ t.t(group.title) }</b>
                         <span class="setting-group__values">{ t.translate(&group.summary) }</span>
                     </summary>
-                    { for group.fields.iter().map(|field| html! { <Field field={field.clone()} /> }) }
+                    { for group.fields.iter().map(|field|
+                        html! { <Field field={field.clone()} /> }) }
                 </details>
             }) }
         </div>
@@ -64,7 +65,8 @@ fn Field(FieldProps { field }: &FieldProps) -> Html {
                 <label for={id.clone()}><Term name={key.clone()} /></label>
                 if let Some(value) = &field.in_force {
                     <p class="setting__in-force" data-testid="in-force" data-setting={name}>
-                        { t.tr("settings-in-force", [("value", field.option_label(&t, value).into())]) }
+                        { t.tr("settings-in-force",
+                            [("value", field.option_label(&t, value).into())]) }
                     </p>
                 }
                 <p class="setting__help">{ t.attribute(&key, "help") }</p>

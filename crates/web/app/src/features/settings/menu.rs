@@ -82,7 +82,8 @@ fn Appearance() -> Html {
             <Segmented test_id="theme" label={t.t("theme-label")} options={themes}
                 value={appearance.theme.name()} onchange={set_theme} />
             <Checkbox test_id="projector" label={t.t("settings-projector")}
-                checked={appearance.projector} onchange={dispatch.callback(AppearanceMsg::Projector)} />
+                checked={appearance.projector}
+                onchange={dispatch.callback(AppearanceMsg::Projector)} />
         </div>
     }
 }

@@ -106,7 +106,9 @@ fn StoreCount() -> Html {
                     value={(*chosen).clone()}
                     onchange={dispatch.callback(|count: String| edit("stores", &count))} />
                 if let Some(count) = tolerated_failures {
-                    <span class="muted">{ t.tr("dialog-stores-down", [("down", count.into())]) }</span>
+                    <span class="muted">
+                        { t.tr("dialog-stores-down", [("down", count.into())]) }
+                    </span>
                 }
             </div>
         </>

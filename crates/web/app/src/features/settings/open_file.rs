@@ -1,5 +1,6 @@
 //! Opens a recording, a scenario or a program from the user's computer.
 
+use app_logic::Msg;
 use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
 
@@ -20,6 +21,8 @@ pub fn OpenFile(props: &OpenFileProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
     let onchoose = Callback::from(move |file| {
+        // The menu would cover the result.
+        dispatch.send(Msg::Close);
         let dispatch = dispatch.clone();
         spawn_local(async move { dispatch.send(files::open(file).await) });
     });

@@ -32,7 +32,8 @@ fn Share() -> Html {
             title={t.t(if is_submission { "hand-in" } else { "share-title" })}>
             <p>{ t.t(if is_submission { "hand-in-text" } else { "share-text" }) }</p>
             if let Some(moment) = &*moment {
-                <CopyField name="share-link" variant={Variant::Primary} text={moment.url(&page_url)} />
+                <CopyField name="share-link" variant={Variant::Primary}
+                    text={moment.url(&page_url)} />
                 if !is_submission {
                     <p>{ t.t("share-html") }</p>
                     <CopyField name="share-html" variant={Variant::Default}
@@ -77,7 +78,9 @@ fn CopyField(props: &CopyFieldProps) -> Html {
             <Button variant={props.variant} icon={if is_copied { "check" } else { "double" }}
                 test_id={format!("{}-copy", props.name)}
                 onclick={dispatch.on(ShareMsg::Copy(props.text.clone()))}>
-                <span role="status">{ t.t(if is_copied { "share-copied" } else { "share-copy" }) }</span>
+                <span role="status">
+                    { t.t(if is_copied { "share-copied" } else { "share-copy" }) }
+                </span>
             </Button>
         </div>
     }
