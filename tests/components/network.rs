@@ -72,6 +72,7 @@ async fn link_menu_changes_latency_in_both_directions() {
 async fn latency_range_applies_once_both_ends_are_valid() {
     let mut page = Page::mount("").await;
     page.click(&by("settings-open")).await;
+    page.click(&by("menu-cluster-settings")).await;
     // The new minimum exceeds the default maximum.
     page.fill(&by("field-latency_ms_min"), "50").await;
     assert_eq!(page.take_actions(), []);

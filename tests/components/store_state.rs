@@ -39,7 +39,7 @@ async fn isolated_leader_is_rendered_from_its_stale_state() {
     assert!(page.text(&store_selector(isolated)).contains("leads 1 of 1 regions"));
     assert!(page.text(&store_selector(others[0])).contains("of 2 regions"));
     let inspector = page.text(&by("inspector"));
-    assert_eq!(inspector.matches("no reply for").count(), 4, "{inspector}");
+    assert_eq!(inspector.matches("no reply,").count(), 4, "{inspector}");
 }
 
 #[wasm_bindgen_test]

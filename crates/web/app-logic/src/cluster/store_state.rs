@@ -1,15 +1,9 @@
 //! A store's local view of regions and membership. A partitioned or crashed store may be out of
 //! date, so the page must not describe it using the latest cluster-wide state.
 
-use types::{
-    frame::StoreFrame,
-    id::{RegionId, StoreId},
-    joint::JointVoters,
-    raft::Role,
-    time::{US_PER_MS, VirtualTime},
-};
+use types::{frame::StoreFrame, id::StoreId, joint::JointVoters, raft::Role, time::US_PER_MS};
 
-use crate::cluster::{Cluster, is_alive};
+use crate::cluster::Cluster;
 
 /// The number of heartbeat intervals without a message to the leader after which a follower is
 /// shown as unresponsive.
@@ -28,31 +22,7 @@ pub fn joint(store: &StoreFrame) -> Option<&JointVoters> {
     store.members.as_ref()?.joint.as_ref()
 }
 
-/// A copy of `store` for the props of a memoized component. The timestamps that every heartbeat
-/// changes are cleared, so `timer` only indicates whether the election timer is running.
-#[must_use]
-pub fn without_timestamps(store: &StoreFrame) -> StoreFrame {
-    StoreFrame {
-        timer: store.timer.map(|_| (VirtualTime::ZERO, VirtualTime::ZERO)),
-        received_at: Vec::new(),
-        ..store.clone()
-    }
-}
-
 impl Cluster<'_> {
-    /// The regions with a peer on the store, in key order, and whether that peer acts as a leader.
-    #[must_use]
-    pub fn regions_on(self, store: &StoreFrame) -> Vec<(RegionId, bool)> {
-        self.frame
-            .iter()
-            .flat_map(|frame| &frame.regions)
-            .filter_map(|entry| {
-                let (id, role) = store.roles.iter().find(|(id, _)| *id == entry.region.id)?;
-                Some((*id, *role == Role::Leader && is_alive(&store.status)))
-            })
-            .collect()
-    }
-
     /// The voters in the configuration of the store's peer. Falls back to the region's voters for a
     /// student's servers, whose traces do not report a configuration.
     #[must_use]
@@ -80,7 +50,8 @@ impl Cluster<'_> {
 #[cfg(test)]
 mod tests {
     use types::{
-        frame::{Frame, Members, ProcessStatus, RegionFrame},
+        frame::{Frame, Members, RegionFrame},
+        id::RegionId,
         raft::Term,
         store::Region,
         time::VirtualTime,
@@ -110,18 +81,6 @@ mod tests {
         };
         frame.regions = vec![region(R1), region(R2)];
         frame
-    }
-
-    #[test]
-    fn store_lists_only_its_own_peers_and_roles() {
-        let mut frame = two_region_frame();
-        frame.stores[0].roles = vec![(R1, Role::Leader), (R2, Role::Leader)];
-        frame.stores[0].status = ProcessStatus::Crashed;
-        frame.stores[4].roles = vec![(R1, Role::Leader)];
-        let state = open_page(frame.clone());
-        let crashed = state.cluster().regions_on(&frame.stores[0]);
-        assert_eq!(crashed, [(R1, false), (R2, false)]);
-        assert_eq!(state.cluster().regions_on(&frame.stores[4]), [(R1, true)]);
     }
 
     #[test]

@@ -189,13 +189,17 @@ impl FreeSpace {
         is_acceptable: impl Fn(Rect) -> bool,
     ) -> Option<Rect> {
         let steps = (reach / Self::STEP) as i32;
-        let offsets = || (-steps..=steps).map(|step| f64::from(step) * Self::STEP);
-        let distance = |rect: &Rect| rect.center().distance(wanted.center());
-        let closest = offsets()
-            .flat_map(|y| offsets().map(move |x| wanted.center().offset(x, y)))
-            .map(|center| Rect::around(center, wanted.width, wanted.height))
-            .filter(|rect| self.is_free(*rect) && is_acceptable(*rect))
-            .min_by(|a, b| distance(a).total_cmp(&distance(b)))?;
+        let mut offsets: Vec<(i32, i32)> =
+            (-steps..=steps).flat_map(|y| (-steps..=steps).map(move |x| (x, y))).collect();
+        offsets.sort_by_key(|(x, y)| x * x + y * y);
+        let closest = offsets
+            .into_iter()
+            .map(|(x, y)| Rect {
+                left: wanted.left + f64::from(x) * Self::STEP,
+                top: wanted.top + f64::from(y) * Self::STEP,
+                ..wanted
+            })
+            .find(|rect| self.is_free(*rect) && is_acceptable(*rect))?;
         self.obstacles.push(closest.grown(1.0));
         Some(closest)
     }

@@ -147,7 +147,7 @@ impl StoreScene {
             Shape::PreCandidate => "role-pre-candidate",
             Shape::Candidate => "role-candidate",
             Shape::Learner => "role-learner",
-            Shape::Empty => "store-no-replica",
+            Shape::Empty => "role-none",
             Shape::Down => variants::process_state_key(&self.status),
         }
     }

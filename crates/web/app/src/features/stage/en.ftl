@@ -92,7 +92,7 @@ stage-client = Client
 
 store-menu = Actions for { $store }
 store-term = term { $term }
-store-no-replica = No replica
+role-none = No replica
 store-votes = { $granted } of { $voters } votes
 store-disk-full = disk full
 store-slow-clock = slow clock

@@ -92,7 +92,7 @@ stage-client = 客户端
 
 store-menu = { $store } 的操作
 store-term = 任期 { $term }
-store-no-replica = 无副本
+role-none = 无副本
 store-votes = { $granted }/{ $voters } 票
 store-disk-full = 磁盘已满
 store-slow-clock = 时钟偏慢
