@@ -20,7 +20,7 @@ async fn timeline_with_leader(query: &str) -> Page {
 }
 
 async fn toggle_timeline(page: &mut Page) {
-    // The bar measures itself in the next animation frame. If it is narrow, the toggle is in a menu.
+    // The bar measures itself in the next animation frame. A narrow one has the toggle in a menu.
     gloo_timers::future::TimeoutFuture::new(100).await;
     if !page.has_element(&by("timeline-toggle")) {
         page.click(&by("speed-menu")).await;

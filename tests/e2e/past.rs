@@ -35,7 +35,8 @@ async fn read_view_state(page: &Page) -> Result<ViewState> {
             shown['log ' + row.dataset.store] = row.textContent;
         for (const field of document.querySelectorAll('[data-testid=inspector] [data-field]'))
             // Replayed frames do not include the timers.
-            if (!field.textContent.includes('ticks')) shown[field.dataset.field] = field.dataset.value;
+            if (!field.textContent.includes('ticks'))
+                shown[field.dataset.field] = field.dataset.value;
         for (const id of ['event', 'run-hash', 'in-flight'])
             shown[id] = document.querySelector(`[data-testid=${id}]`).dataset.value;
         return shown;";

@@ -40,10 +40,11 @@ pub fn PlaybackBar() -> Html {
         Callback::from(move |is_dragging| drags_from_present.set(is_dragging && !is_past))
     };
     let shows_past = is_past && !*drags_from_present;
+    let class = classes!("playback__bar", is_past.then_some("playback__bar--past"));
 
     html! {
         <section class="playback" aria-label={t.t("transport-label")} data-testid="playback">
-            <div ref={bar} class={classes!("playback__bar", is_past.then_some("playback__bar--past"))}>
+            <div ref={bar} {class}>
                 <PlayButton />
                 if shows_past {
                     <IconButton icon="earlier" test_id="past-back"
