@@ -1,5 +1,6 @@
 //! Tests of the presentation view.
 
+use app_logic::Msg;
 use types::action::Action;
 use wasm_bindgen_test::wasm_bindgen_test;
 
@@ -20,7 +21,7 @@ async fn next_runs_until_next_important_event() {
     let leader = page.wait_for_leader().await;
     page.press("f").await;
     page.click(&by("transport-play")).await;
-    page.act(Action::Crash { store: leader }).await;
+    page.dispatch(Msg::Act(Action::Crash { store: leader })).await;
     let (crashed_at, caption) = (page.frame().now, page.text(&by("headline")));
 
     page.press("PageDown").await;

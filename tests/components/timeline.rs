@@ -1,6 +1,7 @@
 //! Tests of the space-time diagram.
 
 use app::features::timeline::Timeline;
+use app_logic::Msg;
 use types::{action::Action, workload::Workload};
 use wasm_bindgen_test::wasm_bindgen_test;
 use yew::html;
@@ -45,7 +46,7 @@ async fn open_timeline_is_remembered() {
 async fn crash_is_marked_and_starts_new_term() {
     let mut page = timeline_with_leader("stores=3").await;
     let first = page.wait_for_leader().await;
-    page.act(Action::Crash { store: first }).await;
+    page.dispatch(Msg::Act(Action::Crash { store: first })).await;
     let second = page.wait_for_leader().await;
     let leaders: Vec<_> = page
         .find_all(&by("timeline-term"))
