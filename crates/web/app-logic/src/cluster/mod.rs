@@ -1,6 +1,7 @@
 //! Queries on the displayed frame: its leader, voters, regions, links and messages.
 
 pub mod links;
+pub mod log;
 pub mod messages;
 pub mod preconditions;
 pub mod region;

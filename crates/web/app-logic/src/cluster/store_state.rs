@@ -89,9 +89,9 @@ mod tests {
         let [recent, silent] = [2, 3].map(StoreId::new);
         frame.stores[0].received_at =
             vec![(recent, VirtualTime::new(9_950_000)), (silent, VirtualTime::new(7_000_000))];
-        let state = open_page(frame.clone());
-        assert_eq!(state.cluster().silence_us(&frame.stores[0], recent), None);
-        assert_eq!(state.cluster().silence_us(&frame.stores[0], silent), Some(3_000_000));
+        let model = open_page(frame.clone());
+        assert_eq!(model.cluster().silence_us(&frame.stores[0], recent), None);
+        assert_eq!(model.cluster().silence_us(&frame.stores[0], silent), Some(3_000_000));
     }
 
     #[test]
@@ -103,9 +103,9 @@ mod tests {
         let stale = &mut frame.stores[1];
         (stale.role, stale.term) = (Role::Candidate, Term::new(9));
         stale.members = Some(Members { voters: store_ids(&[1, 2, 3]), ..Members::default() });
-        let state = open_page(frame.clone());
-        assert_eq!(state.cluster().voters_seen_by(&frame.stores[1]), store_ids(&[1, 2, 3]));
-        let subject = state.cluster().joint_progress().map(|progress| progress.of);
+        let model = open_page(frame.clone());
+        assert_eq!(model.cluster().voters_seen_by(&frame.stores[1]), store_ids(&[1, 2, 3]));
+        let subject = model.cluster().joint_progress().map(|progress| progress.of);
         assert!(matches!(subject, Some(JointSubject::Entry(_))));
     }
 }

@@ -8,9 +8,10 @@ use types::{
     raft::{LogIndex, Role},
 };
 
-use crate::{
-    cluster::{Cluster, is_alive, is_majority, store_state},
-    features::logs::log::{Slot, slot},
+use crate::cluster::{
+    Cluster, is_alive, is_majority,
+    log::{Slot, slot},
+    store_state,
 };
 
 /// Progress toward the two majorities of a joint configuration.

@@ -44,28 +44,28 @@ pub enum Focus {
 
 /// Returns the message to dispatch for a key press, or `None` if the browser should handle it.
 #[must_use]
-pub fn msg_for_key(press: &KeyPress, state: &Model) -> Option<Msg> {
+pub fn msg_for_key(press: &KeyPress, model: &Model) -> Option<Msg> {
     // Ignore auto-repeat, except for Alt shortcuts and the keys that step forward and back.
     if press.held && !press.alt && !matches!(press.key.as_str(), "." | ",") {
         return None;
     }
     let is_search = press.modified && !press.alt && press.key.eq_ignore_ascii_case("k");
     // While the *Run your own Raft* view hides the cluster, shortcuts must not change the cluster.
-    let is_hidden = state.session.setup.lab && !state.session.shows_external_run();
-    if is_hidden && state.session.overlay.is_none() && !is_search {
+    let is_hidden = model.session.setup.lab && !model.session.shows_external_run();
+    if is_hidden && model.session.overlay.is_none() && !is_search {
         return None;
     }
-    let is_plain = !press.modified && press.focus != Focus::Text && state.session.overlay.is_none();
-    if let Some(msg) = msg_for_presenter_shortcut(press, state).filter(|_| is_plain) {
+    let is_plain = !press.modified && press.focus != Focus::Text && model.session.overlay.is_none();
+    if let Some(msg) = msg_for_presenter_shortcut(press, model).filter(|_| is_plain) {
         return Some(msg);
     }
     if press.key == "Escape" {
-        return top_layer(state).map(|_| Msg::Close);
+        return top_layer(model).map(|_| Msg::Close);
     }
     if is_search {
         return Some(Msg::Open(Overlay::Search));
     }
-    if press.alt && press.focus != Focus::Text && state.session.overlay.is_none() {
+    if press.alt && press.focus != Focus::Text && model.session.overlay.is_none() {
         return match press.key.as_str() {
             "ArrowLeft" => Some(Msg::Region(RegionMsg::ShowAdjacent { next: false })),
             "ArrowRight" => Some(Msg::Region(RegionMsg::ShowAdjacent { next: true })),
@@ -75,11 +75,11 @@ pub fn msg_for_key(press: &KeyPress, state: &Model) -> Option<Msg> {
     if press.modified || press.focus == Focus::Text {
         return None;
     }
-    if state.session.overlay == Some(Overlay::Split) && press.focus == Focus::Page {
-        return msg_for_split_form(&press.key, state);
+    if model.session.overlay == Some(Overlay::Split) && press.focus == Focus::Page {
+        return msg_for_split_form(&press.key, model);
     }
     if matches!(
-        state.session.overlay,
+        model.session.overlay,
         Some(
             Overlay::NewCluster
                 | Overlay::Settings
@@ -94,85 +94,85 @@ pub fn msg_for_key(press: &KeyPress, state: &Model) -> Option<Msg> {
     }
     // The shortcut list and the run comparison are read-only overlays, so keys must not affect the
     // page behind them.
-    let is_covered = state.bugs.comparison.is_some() && !state.presenter.on;
-    if (state.session.overlay == Some(Overlay::Shortcuts) || is_covered) && press.key != "?" {
+    let is_covered = model.bugs.comparison.is_some() && !model.presenter.on;
+    if (model.session.overlay == Some(Overlay::Shortcuts) || is_covered) && press.key != "?" {
         return None;
     }
-    if let Some(msg) = msg_for_message_shortcut(press, state) {
+    if let Some(msg) = msg_for_message_shortcut(press, model) {
         return Some(msg);
     }
-    let tool = state.stage.partition.tool;
+    let tool = model.stage.partition.tool;
     match press.key.as_str() {
         " " if press.focus == Focus::Page => Some(Msg::Time(TimeMsg::PlayOrPause)),
-        "End" if state.session.past.is_some() => Some(Msg::Past(PastMsg::GoLive)),
-        "Home" if state.session.past.is_some() => {
+        "End" if model.session.past.is_some() => Some(Msg::Past(PastMsg::GoLive)),
+        "Home" if model.session.past.is_some() => {
             Some(Msg::Past(PastMsg::GoTo(Goal::Time(VirtualTime::ZERO))))
         }
-        "Enter" if tool != Tool::Select && state.session.overlay.is_none() => Some(Msg::ApplyTool),
-        key if state.appearance.letters => msg_for_character_shortcut(key, state),
+        "Enter" if tool != Tool::Select && model.session.overlay.is_none() => Some(Msg::ApplyTool),
+        key if model.appearance.letters => msg_for_character_shortcut(key, model),
         _ => None,
     }
 }
 
 /// Returns the message that applies a key press to the split form, so that characters typed before
 /// its text field receives focus are not lost.
-fn msg_for_split_form(key: &str, state: &Model) -> Option<Msg> {
+fn msg_for_split_form(key: &str, model: &Model) -> Option<Msg> {
     match key {
         "Enter" => Some(Msg::Region(RegionMsg::Split)),
         key if key.chars().count() == 1 => {
-            Some(Msg::Region(RegionMsg::TypeKey(format!("{}{key}", state.regions.split_key))))
+            Some(Msg::Region(RegionMsg::TypeKey(format!("{}{key}", model.regions.split_key))))
         }
         _ => None,
     }
 }
 
 /// Returns the message for a single-character shortcut, if `key` is one.
-fn msg_for_character_shortcut(key: &str, state: &Model) -> Option<Msg> {
+fn msg_for_character_shortcut(key: &str, model: &Model) -> Option<Msg> {
     match key {
         "n" => return Some(Msg::Message(MessageMsg::SelectAdjacent { next: true })),
         "N" => return Some(Msg::Message(MessageMsg::SelectAdjacent { next: false })),
         _ => {}
     }
     let key = key.to_ascii_uppercase();
-    let mut views = all_commands(state.stage.selected.as_slice())
+    let mut views = all_commands(model.stage.selected.as_slice())
         .into_iter()
-        .map(|command| command.view(state));
+        .map(|command| command.view(model));
     match views.find(|view| view.shortcut == key) {
         Some(view) => view.availability.ok(),
-        None => msg_for_digit_shortcut(&key, state),
+        None => msg_for_digit_shortcut(&key, model),
     }
 }
 
 /// Returns the [`Msg`] for a shortcut that acts on the selected in-flight message, if one applies.
-fn msg_for_message_shortcut(press: &KeyPress, state: &Model) -> Option<Msg> {
+fn msg_for_message_shortcut(press: &KeyPress, model: &Model) -> Option<Msg> {
     let command = match press.key.as_str() {
         "Enter" if press.focus == Focus::Page => &commands::DELIVER,
-        "d" | "D" if state.appearance.letters => &commands::DUPLICATE,
+        "d" | "D" if model.appearance.letters => &commands::DUPLICATE,
         "Delete" => &commands::DROP,
         _ => return None,
     };
-    let message = selected_message(&state.session)?;
-    command.on(message).availability(state).ok()
+    let message = selected_message(&model.session)?;
+    command.on(message).availability(model).ok()
 }
 
-fn msg_for_digit_shortcut(key: &str, state: &Model) -> Option<Msg> {
+fn msg_for_digit_shortcut(key: &str, model: &Model) -> Option<Msg> {
     let number: u64 = key.parse().ok().filter(|_| key.len() == 1)?;
     let store = StoreId::try_from(number).ok()?;
-    state.cluster().stores().contains(&store).then_some(Msg::Store(StoreMsg::Select(Some(store))))
+    model.cluster().stores().contains(&store).then_some(Msg::Store(StoreMsg::Select(Some(store))))
 }
 
 /// Returns the message for a presenter view shortcut, or `None` if the key is not such a shortcut.
-fn msg_for_presenter_shortcut(press: &KeyPress, state: &Model) -> Option<Msg> {
-    let is_open = state.session.phase == Phase::Open && state.session.frame.is_some();
+fn msg_for_presenter_shortcut(press: &KeyPress, model: &Model) -> Option<Msg> {
+    let is_open = model.session.phase == Phase::Open && model.session.frame.is_some();
     match press.key.as_str() {
-        "f" | "F" if state.appearance.letters && is_open => {
-            Some(Msg::Presenter(if state.presenter.on {
+        "f" | "F" if model.appearance.letters && is_open => {
+            Some(Msg::Presenter(if model.presenter.on {
                 PresenterMsg::Leave
             } else {
                 PresenterMsg::Enter
             }))
         }
-        _ if !state.presenter.on => None,
+        _ if !model.presenter.on => None,
         "PageDown" | "ArrowRight" | "ArrowDown" => Some(Msg::Presenter(PresenterMsg::Next)),
         "PageUp" | "ArrowLeft" | "ArrowUp" => Some(Msg::Presenter(PresenterMsg::Previous)),
         // Presentation remotes send one of these keys for their "blank screen" button.
@@ -198,94 +198,94 @@ mod tests {
 
     #[test]
     fn shortcuts_are_ignored_in_text_fields() {
-        let state = Model::new(Setup::default(), Theme::Auto, Lang::En);
+        let model = Model::new(Setup::default(), Theme::Auto, Lang::En);
         for key in [" ", ".", "k", "1", "?"] {
-            assert_eq!(msg_for_key(&make_key_press(key, Focus::Text), &state), None, "{key}");
+            assert_eq!(msg_for_key(&make_key_press(key, Focus::Text), &model), None, "{key}");
         }
         assert_eq!(
-            msg_for_key(&make_key_press(" ", Focus::Page), &state),
+            msg_for_key(&make_key_press(" ", Focus::Page), &model),
             Some(Msg::Time(TimeMsg::PlayOrPause))
         );
-        assert_eq!(msg_for_key(&make_key_press(" ", Focus::Button), &state), None);
+        assert_eq!(msg_for_key(&make_key_press(" ", Focus::Button), &model), None);
     }
 
     fn page_with_selected_store() -> Model {
-        let mut state = Model::new(Setup::default(), Theme::Auto, Lang::En);
-        state.session.phase = Phase::Open;
+        let mut model = Model::new(Setup::default(), Theme::Auto, Lang::En);
+        model.session.phase = Phase::Open;
         let mut frame = frame(1_000);
         frame.scheduler = Some(ProcessStatus::Up);
-        state.session.frame = Some(frame.into());
-        state.stage.selected = Some(StoreId::new(1));
-        state
+        model.session.frame = Some(frame.into());
+        model.stage.selected = Some(StoreId::new(1));
+        model
     }
 
     #[test]
     fn shortcuts_are_ignored_while_shortcut_list_is_open() {
-        let mut state = page_with_selected_store();
-        state.session.overlay = Some(Overlay::Shortcuts);
+        let mut model = page_with_selected_store();
+        model.session.overlay = Some(Overlay::Shortcuts);
         for key in ["k", "a", " ", "1", "h"] {
-            assert_eq!(msg_for_key(&make_key_press(key, Focus::Page), &state), None, "{key}");
+            assert_eq!(msg_for_key(&make_key_press(key, Focus::Page), &model), None, "{key}");
         }
-        let again = msg_for_key(&make_key_press("?", Focus::Page), &state);
+        let again = msg_for_key(&make_key_press("?", Focus::Page), &model);
         assert_eq!(again, Some(Msg::Open(Overlay::Shortcuts)));
     }
 
     #[test]
     fn only_step_shortcuts_auto_repeat() {
-        let state = page_with_selected_store();
+        let model = page_with_selected_store();
         for (key, repeats) in [("a", false), ("k", false), (" ", false), (".", true)] {
             let mut press = make_key_press(key, Focus::Page);
-            assert!(msg_for_key(&press, &state).is_some(), "{key}");
+            assert!(msg_for_key(&press, &model).is_some(), "{key}");
             press.held = true;
-            assert_eq!(msg_for_key(&press, &state).is_some(), repeats, "{key}");
+            assert_eq!(msg_for_key(&press, &model).is_some(), repeats, "{key}");
         }
     }
 
     #[test]
     fn letter_shortcuts_can_be_disabled() {
-        let mut state = page_with_selected_store();
-        state.appearance.letters = false;
+        let mut model = page_with_selected_store();
+        model.appearance.letters = false;
         for key in ["a", "k", "1", "?", ".", "["] {
-            assert_eq!(msg_for_key(&make_key_press(key, Focus::Page), &state), None, "{key}");
+            assert_eq!(msg_for_key(&make_key_press(key, Focus::Page), &model), None, "{key}");
         }
-        assert!(msg_for_key(&make_key_press(" ", Focus::Page), &state).is_some());
+        assert!(msg_for_key(&make_key_press(" ", Focus::Page), &model).is_some());
     }
 
     #[test]
     fn region_shortcuts_require_open_cluster() {
-        let mut state = page_with_selected_store();
+        let mut model = page_with_selected_store();
         for (key, overlay) in [("s", Overlay::Split), ("g", Overlay::RegionMenu)] {
-            state.session.phase = Phase::Open;
+            model.session.phase = Phase::Open;
             let press = make_key_press(key, Focus::Page);
-            assert_eq!(msg_for_key(&press, &state), Some(Msg::Open(overlay)));
-            state.session.phase = Phase::Opening;
-            assert_eq!(msg_for_key(&press, &state), None);
+            assert_eq!(msg_for_key(&press, &model), Some(Msg::Open(overlay)));
+            model.session.phase = Phase::Opening;
+            assert_eq!(msg_for_key(&press, &model), None);
         }
     }
 
     #[test]
     fn alt_arrows_switch_regions() {
-        let state = Model::new(Setup::default(), Theme::Auto, Lang::En);
+        let model = Model::new(Setup::default(), Theme::Auto, Lang::En);
         for (key, next) in [("ArrowLeft", false), ("ArrowRight", true)] {
             let mut press = make_key_press(key, Focus::Page);
-            assert_eq!(msg_for_key(&press, &state), None);
+            assert_eq!(msg_for_key(&press, &model), None);
             (press.alt, press.modified) = (true, true);
             assert_eq!(
-                msg_for_key(&press, &state),
+                msg_for_key(&press, &model),
                 Some(Msg::Region(RegionMsg::ShowAdjacent { next }))
             );
             press.focus = Focus::Text;
-            assert_eq!(msg_for_key(&press, &state), None);
+            assert_eq!(msg_for_key(&press, &model), None);
         }
     }
 
     #[test]
     fn digits_select_only_existing_stores() {
-        let state = Model::new(Setup::default(), Theme::Auto, Lang::En);
+        let model = Model::new(Setup::default(), Theme::Auto, Lang::En);
         let five = Some(Msg::Store(StoreMsg::Select(Some(StoreId::new(5)))));
-        assert_eq!(msg_for_key(&make_key_press("5", Focus::Page), &state), five);
-        assert_eq!(msg_for_key(&make_key_press("6", Focus::Page), &state), None);
-        assert_eq!(msg_for_key(&make_key_press("0", Focus::Page), &state), None);
+        assert_eq!(msg_for_key(&make_key_press("5", Focus::Page), &model), five);
+        assert_eq!(msg_for_key(&make_key_press("6", Focus::Page), &model), None);
+        assert_eq!(msg_for_key(&make_key_press("0", Focus::Page), &model), None);
     }
 
     #[test]

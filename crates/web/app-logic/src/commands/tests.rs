@@ -27,15 +27,15 @@ const S1: StoreId = StoreId::new(1);
 const S2: StoreId = StoreId::new(2);
 
 pub(crate) fn open_page(frame: Frame) -> Model {
-    let mut state = Model::new(Setup::default(), Theme::Auto, Lang::En);
-    let cluster = state.session.setup.cluster.clone();
+    let mut model = Model::new(Setup::default(), Theme::Auto, Lang::En);
+    let cluster = model.session.setup.cluster.clone();
     for message in [
         FromConductor::Opened { cluster, resumed: false, disks: DiskKind::IndexedDb },
         FromConductor::Frame(Box::new(frame)),
     ] {
-        state.update(Event::Conductor(Box::new(message)), 0.0);
+        model.update(Event::Conductor(Box::new(message)), 0.0);
     }
-    state
+    model
 }
 
 fn frame_with_scheduler() -> Frame {
@@ -45,8 +45,8 @@ fn frame_with_scheduler() -> Frame {
 }
 
 /// Dispatches `msg` and returns the actions that the page sends to the cluster as a result.
-pub(crate) fn dispatch_actions(state: &mut Model, msg: Msg) -> Vec<Action> {
-    actions(&state.update(Event::Msg(msg), 0.0))
+pub(crate) fn dispatch_actions(model: &mut Model, msg: Msg) -> Vec<Action> {
+    actions(&model.update(Event::Msg(msg), 0.0))
 }
 
 /// Extracts the cluster actions from `effects`.
@@ -65,7 +65,7 @@ pub(crate) fn actions(effects: &[Effect]) -> Vec<Action> {
 fn disabled_store_commands_have_reasons() {
     let mut frame = frame_with_scheduler();
     frame.stores[1].status = ProcessStatus::Crashed;
-    let state = open_page(frame);
+    let model = open_page(frame);
     for (command, reason) in [
         (commands::CRASH.on(S2), DisabledReason::Down),
         (commands::START.on(S1), DisabledReason::Up),
@@ -75,22 +75,22 @@ fn disabled_store_commands_have_reasons() {
         (commands::DRAIN_STORE.on(S1), DisabledReason::NoRepair),
         (commands::REMOVE_STORE.on(S1), DisabledReason::HoldsPeers),
     ] {
-        assert_eq!(command.availability(&state), Err(reason), "{command:?}");
+        assert_eq!(command.availability(&model), Err(reason), "{command:?}");
     }
     let topic = |reason: DisabledReason| reason.why_topic(Some(S2));
     assert_eq!(topic(DisabledReason::Down), Some(WhyTopic::Role(S2)));
     assert_eq!(topic(DisabledReason::NoRepair), None, "no event causes this reason");
     let mut nine = frame_with_scheduler();
     nine.stores.extend((6..=9).map(store));
-    let state = open_page(nine);
+    let model = open_page(nine);
     assert_eq!(
-        commands::ADD_STORE.command().availability(&state),
+        commands::ADD_STORE.command().availability(&model),
         Err(DisabledReason::TooManyStores)
     );
     let mut one = frame_with_scheduler();
     one.stores.truncate(1);
-    let state = open_page(one);
-    assert_eq!(commands::REMOVE_STORE.on(S1).availability(&state), Err(DisabledReason::LastStore));
+    let model = open_page(one);
+    assert_eq!(commands::REMOVE_STORE.on(S1).availability(&model), Err(DisabledReason::LastStore));
 }
 
 #[test]
@@ -98,22 +98,22 @@ fn destructive_commands_require_confirmation() {
     let mut frame = frame_with_scheduler();
     frame.stores[0].status = ProcessStatus::Crashed;
     frame.region.peers.retain(|peer| peer.store != S2);
-    let mut state = open_page(frame);
+    let mut model = open_page(frame);
     let (store, identity) = (S1, Identity::New);
     for (command, action) in [
         (commands::WIPE.on(S1), Action::Wipe { store, identity }),
         (commands::REMOVE_STORE.on(S2), Action::RemoveStore { store: S2 }),
     ] {
-        let first = command.availability(&state).expect("command is available");
-        assert_eq!(dispatch_actions(&mut state, first), []);
-        assert_eq!(state.session.overlay, Some(Overlay::Confirm(command)));
-        assert_eq!(dispatch_actions(&mut state, Msg::Confirm(command)), [action]);
-        assert_eq!(state.session.overlay, None);
+        let first = command.availability(&model).expect("command is available");
+        assert_eq!(dispatch_actions(&mut model, first), []);
+        assert_eq!(model.session.overlay, Some(Overlay::Confirm(command)));
+        assert_eq!(dispatch_actions(&mut model, Msg::Confirm(command)), [action]);
+        assert_eq!(model.session.overlay, None);
     }
-    let first = commands::RESET.command().availability(&state).expect("command is available");
-    assert_eq!(dispatch_actions(&mut state, first), []);
-    let effects = state.update(Event::Msg(Msg::Confirm(commands::RESET.command())), 0.0);
-    let settings = state.cluster().settings();
+    let first = commands::RESET.command().availability(&model).expect("command is available");
+    assert_eq!(dispatch_actions(&mut model, first), []);
+    let effects = model.update(Event::Msg(Msg::Confirm(commands::RESET.command())), 0.0);
+    let settings = model.cluster().settings();
     assert_eq!(effects, [Effect::send(ToConductor::Reset { settings, is_paused: false })]);
 }
 
@@ -142,61 +142,61 @@ fn drop_outgoing_and_incoming_add_blocked_links() {
     let mut frame = frame_with_scheduler();
     frame.stores.truncate(3);
     frame.blocked = vec![(S2, S1)];
-    let mut state = open_page(frame);
+    let mut model = open_page(frame);
     let s3 = StoreId::new(3);
-    let mute = commands::DROP_OUTGOING.on(S1).availability(&state).expect("command is available");
+    let mute = commands::DROP_OUTGOING.on(S1).availability(&model).expect("command is available");
     let ways = vec![(S1, S2), (S1, s3), (S2, S1)];
-    assert_eq!(dispatch_actions(&mut state, mute), [Action::Block { ways }]);
-    let deafen = commands::DROP_INCOMING.on(s3).availability(&state).expect("command is available");
+    assert_eq!(dispatch_actions(&mut model, mute), [Action::Block { ways }]);
+    let deafen = commands::DROP_INCOMING.on(s3).availability(&model).expect("command is available");
     // The second command must preserve the links blocked by the first, although no frame reflects
     // them yet.
     let ways = vec![(S1, S2), (S1, s3), (S2, S1), (S2, s3)];
-    assert_eq!(dispatch_actions(&mut state, deafen), [Action::Block { ways }]);
-    assert_eq!(commands::HEAL.command().availability(&state), Ok(Msg::Network(NetworkMsg::Heal)));
-    assert_eq!(dispatch_actions(&mut state, Msg::Network(NetworkMsg::Heal)), [Action::Heal]);
+    assert_eq!(dispatch_actions(&mut model, deafen), [Action::Block { ways }]);
+    assert_eq!(commands::HEAL.command().availability(&model), Ok(Msg::Network(NetworkMsg::Heal)));
+    assert_eq!(dispatch_actions(&mut model, Msg::Network(NetworkMsg::Heal)), [Action::Heal]);
 }
 
 #[test]
 fn one_way_partition_blocks_sends_from_selected_stores() {
-    let mut state = open_page(frame_with_scheduler());
-    state.update(Event::Msg(Msg::Network(NetworkMsg::SelectTool(Tool::Partition))), 0.0);
+    let mut model = open_page(frame_with_scheduler());
+    model.update(Event::Msg(Msg::Network(NetworkMsg::SelectTool(Tool::Partition))), 0.0);
     let (s4, s5) = (StoreId::new(4), StoreId::new(5));
     for store in [s4, s5] {
-        state.update(Event::Msg(Msg::Store(StoreMsg::Select(Some(store)))), 0.0);
+        model.update(Event::Msg(Msg::Store(StoreMsg::Select(Some(store)))), 0.0);
     }
     let ways: Vec<_> = [s4, s5]
         .into_iter()
         .flat_map(|from| (1..=3).map(move |to| (from, StoreId::new(to))))
         .collect();
     assert_eq!(
-        dispatch_actions(&mut state, Msg::Network(NetworkMsg::Partition { one_way: true })),
+        dispatch_actions(&mut model, Msg::Network(NetworkMsg::Partition { one_way: true })),
         [Action::Block { ways }]
     );
-    assert_eq!(state.stage.partition.tool, Tool::Select);
+    assert_eq!(model.stage.partition.tool, Tool::Select);
 }
 
 #[test]
 fn isolating_scheduler_keeps_other_blocked_links() {
     let mut frame = frame_with_scheduler();
     frame.blocked = vec![(S1, S2)];
-    let mut state = open_page(frame.clone());
+    let mut model = open_page(frame.clone());
     let cut =
-        commands::ISOLATE_SCHEDULER.command().availability(&state).expect("command is available");
-    let done = dispatch_actions(&mut state, cut);
+        commands::ISOLATE_SCHEDULER.command().availability(&model).expect("command is available");
+    let done = dispatch_actions(&mut model, cut);
     let [Action::Block { ways }] = done.as_slice() else {
         panic!("expected one block action, got {done:?}")
     };
     let between = |a: StoreId, b: StoreId| ways.contains(&(a, b)) && ways.contains(&(b, a));
-    let all = state.cluster().stores();
+    let all = model.cluster().stores();
     assert!(all.iter().all(|store| between(*store, StoreId::SCHEDULER)));
     assert!(ways.contains(&(S1, S2)) && ways.len() == 2 * all.len() + 1);
     frame.blocked.clone_from(ways);
-    let mut state = open_page(frame.clone());
-    assert!(state.cluster().is_scheduler_isolated());
+    let mut model = open_page(frame.clone());
+    assert!(model.cluster().is_scheduler_isolated());
     let join =
-        commands::ISOLATE_SCHEDULER.command().availability(&state).expect("command is available");
+        commands::ISOLATE_SCHEDULER.command().availability(&model).expect("command is available");
     let ways = vec![(S1, S2)];
-    assert_eq!(dispatch_actions(&mut state, join), [Action::Block { ways }]);
+    assert_eq!(dispatch_actions(&mut model, join), [Action::Block { ways }]);
     frame.scheduler = None;
     let gone = commands::ISOLATE_SCHEDULER.command().availability(&open_page(frame));
     assert_eq!(gone, Err(DisabledReason::NoScheduler));
@@ -205,28 +205,28 @@ fn isolating_scheduler_keeps_other_blocked_links() {
 #[test]
 fn balance_and_drain_require_scheduler() {
     let mut frame = frame_with_scheduler();
-    let mut state = open_page(frame.clone());
-    let on = commands::BALANCE.command().availability(&state).expect("command is available");
+    let mut model = open_page(frame.clone());
+    let on = commands::BALANCE.command().availability(&model).expect("command is available");
     let set = |name: &str, value: u64| Action::Set { name: name.to_owned(), value };
     let both = |value| vec![set("balance_region", value), set("balance_leader", value)];
-    assert_eq!(dispatch_actions(&mut state, on), both(1));
+    assert_eq!(dispatch_actions(&mut model, on), both(1));
     frame.settings.balance_leader = true;
     frame.settings.repair = true;
-    let mut state = open_page(frame.clone());
-    let off = commands::BALANCE.command().availability(&state).expect("command is available");
-    assert_eq!(dispatch_actions(&mut state, off), both(0));
+    let mut model = open_page(frame.clone());
+    let off = commands::BALANCE.command().availability(&model).expect("command is available");
+    assert_eq!(dispatch_actions(&mut model, off), both(0));
     let request = OperatorRequest::TakeOffline { store: S1 };
-    let drain = commands::DRAIN_STORE.on(S1).availability(&state);
+    let drain = commands::DRAIN_STORE.on(S1).availability(&model);
     assert_eq!(drain, Ok(Msg::Act(Action::Operator { request })));
     frame.scheduler = None;
-    let state = open_page(frame);
+    let model = open_page(frame);
     for command in [
         commands::BALANCE.command(),
         commands::REPAIR.command(),
         commands::DRAIN_STORE.on(S1),
         commands::UNDRAIN_STORE.on(S1),
     ] {
-        assert_eq!(command.availability(&state), Err(DisabledReason::NoScheduler));
+        assert_eq!(command.availability(&model), Err(DisabledReason::NoScheduler));
     }
 }
 
@@ -246,24 +246,24 @@ fn drain_requires_target_store_for_each_replica() {
         joint: None,
     };
     frame.regions = vec![one.clone()];
-    let mut state = open_page(frame.clone());
+    let mut model = open_page(frame.clone());
     let drain = |store: u64| commands::DRAIN_STORE.on(StoreId::new(store));
     for store in [4, 5] {
-        assert!(drain(1).availability(&state).is_ok());
-        let msg = drain(store).availability(&state).expect("empty store is drainable");
-        assert_eq!(dispatch_actions(&mut state, msg).len(), 1);
+        assert!(drain(1).availability(&model).is_ok());
+        let msg = drain(store).availability(&model).expect("empty store is drainable");
+        assert_eq!(dispatch_actions(&mut model, msg).len(), 1);
     }
-    assert_eq!(drain(1).availability(&state), Err(DisabledReason::NoTargetStore));
+    assert_eq!(drain(1).availability(&model), Err(DisabledReason::NoTargetStore));
     let back = commands::UNDRAIN_STORE
         .on(StoreId::new(4))
-        .availability(&state)
+        .availability(&model)
         .expect("command is available");
-    assert_eq!(dispatch_actions(&mut state, back).len(), 1);
-    assert!(drain(1).availability(&state).is_ok());
+    assert_eq!(dispatch_actions(&mut model, back).len(), 1);
+    assert!(drain(1).availability(&model).is_ok());
     // No other store is available for the replica.
     frame.stores.truncate(3);
-    let state = open_page(frame.clone());
-    assert_eq!(drain(1).availability(&state), Err(DisabledReason::NoTargetStore));
+    let model = open_page(frame.clone());
+    assert_eq!(drain(1).availability(&model), Err(DisabledReason::NoTargetStore));
     // A surplus replica is simply removed.
     frame.settings.replicas = 2;
     one.region.peers.truncate(3);
@@ -283,33 +283,33 @@ fn learner_is_not_counted_as_voter() {
         is_frozen: false,
         joint: None,
     }];
-    let state = open_page(frame);
+    let model = open_page(frame);
     let s5 = StoreId::new(5);
-    assert!(state.cluster().is_learner(s5) && !state.cluster().is_learner(S1));
-    assert_eq!((state.cluster().voter_count(), state.cluster().quorum()), (4, 3));
-    assert_eq!(state.cluster().count_voters(&[S1, s5]), 1);
+    assert!(model.cluster().is_learner(s5) && !model.cluster().is_learner(S1));
+    assert_eq!((model.cluster().voter_count(), model.cluster().quorum()), (4, 3));
+    assert_eq!(model.cluster().count_voters(&[S1, s5]), 1);
 }
 
 #[test]
 fn split_is_enabled_and_transfer_to_leader_is_disabled() {
-    let state = open_page(frame_with_scheduler());
-    let split = commands::SPLIT.command().availability(&state);
+    let model = open_page(frame_with_scheduler());
+    let split = commands::SPLIT.command().availability(&model);
     assert_eq!(split, Ok(Msg::Open(Overlay::Split)));
-    let lead = commands::TRANSFER_LEADER.on(S1).availability(&state);
+    let lead = commands::TRANSFER_LEADER.on(S1).availability(&model);
     assert_eq!(lead, Err(DisabledReason::IsLeader));
 }
 
 #[test]
 fn queued_action_sees_result_of_previous_action() {
-    let mut state = open_page(frame_with_scheduler());
+    let mut model = open_page(frame_with_scheduler());
     let groups = |all: &[&[u64]]| {
         let group = |group: &&[u64]| group.iter().copied().map(StoreId::new).collect();
         all.iter().map(group).collect()
     };
     let cut = |all| [Action::Partition { groups: groups(all) }];
-    let first = dispatch_actions(&mut state, Msg::Run(commands::ISOLATE.on(S1)));
+    let first = dispatch_actions(&mut model, Msg::Run(commands::ISOLATE.on(S1)));
     assert_eq!(first, cut(&[&[2, 3, 4, 5], &[1]]));
-    let second = dispatch_actions(&mut state, Msg::Run(commands::ISOLATE.on(S2)));
+    let second = dispatch_actions(&mut model, Msg::Run(commands::ISOLATE.on(S2)));
     assert_eq!(second, cut(&[&[3, 4, 5], &[2], &[1]]));
     let (store, set) = (S1, |name: &str| enable_setting_action(name));
     for (command, expected) in [
@@ -318,19 +318,19 @@ fn queued_action_sees_result_of_previous_action() {
         (commands::PAUSE.on(S1), Vec::new()),
         (commands::BALANCE.command(), vec![set("balance_region"), set("balance_leader")]),
     ] {
-        assert_eq!(dispatch_actions(&mut state, Msg::Run(command)), expected, "{command:?}");
+        assert_eq!(dispatch_actions(&mut model, Msg::Run(command)), expected, "{command:?}");
     }
-    assert_eq!(dispatch_actions(&mut state, Msg::Run(commands::CRASH.on(S2))).len(), 1);
+    assert_eq!(dispatch_actions(&mut model, Msg::Run(commands::CRASH.on(S2))).len(), 1);
     // A rejected action has no effect. The next frame replaces all acknowledged pending actions.
     let refused = types::action::Misuse::NotRunning { store: S2 };
     let id =
-        state.session.requests.pending_actions.last().expect("action should be pending").request_id;
+        model.session.requests.pending_actions.last().expect("action should be pending").request_id;
     let answers = [Err(refused), Ok(types::action::ActionOutcome::Done)];
-    let mut receive = |message| state.update(Event::Conductor(Box::new(message)), 0.0);
+    let mut receive = |message| model.update(Event::Conductor(Box::new(message)), 0.0);
     let [no, yes] = answers.map(|result| FromConductor::Acted { id, result });
     receive(no);
-    assert_eq!(state.cluster().process_state(S2), Some(ProcessStatus::Up));
-    let mut receive = |message| state.update(Event::Conductor(Box::new(message)), 0.0);
+    assert_eq!(model.cluster().process_state(S2), Some(ProcessStatus::Up));
+    let mut receive = |message| model.update(Event::Conductor(Box::new(message)), 0.0);
     receive(yes);
     for id in 0..100 {
         let result = Ok(types::action::ActionOutcome::Done);
@@ -338,7 +338,7 @@ fn queued_action_sees_result_of_previous_action() {
     }
     receive(FromConductor::Frame(Box::new(frame_with_scheduler())));
     assert_eq!(
-        (state.cluster().process_state(S1), state.cluster().is_partitioned()),
+        (model.cluster().process_state(S1), model.cluster().is_partitioned()),
         (Some(ProcessStatus::Up), false)
     );
 }
@@ -350,30 +350,30 @@ fn enable_setting_action(name: &str) -> Action {
 
 #[test]
 fn inspector_commands_target_latest_selection() {
-    let mut state = open_page(frame_with_scheduler());
+    let mut model = open_page(frame_with_scheduler());
     // The command below targets store 1, as if its button was rendered before the selection
     // changed.
-    state.update(Event::Msg(Msg::Store(StoreMsg::Select(Some(S2)))), 0.0);
+    model.update(Event::Msg(Msg::Store(StoreMsg::Select(Some(S2)))), 0.0);
     let store = S2;
     let action = commands::CRASH.on(S1);
-    assert_eq!(dispatch_actions(&mut state, Msg::RunOnSelected(action)), [Action::Crash { store }]);
+    assert_eq!(dispatch_actions(&mut model, Msg::RunOnSelected(action)), [Action::Crash { store }]);
     let name = Some("commit_quorum_too_small".to_owned());
     let rule = Action::Rule { store, name: name.clone() };
     assert_eq!(
-        dispatch_actions(&mut state, Msg::Store(StoreMsg::InjectBugHere(name.clone()))),
+        dispatch_actions(&mut model, Msg::Store(StoreMsg::InjectBugHere(name.clone()))),
         [rule]
     );
     // A menu acts on its own store, not on the selected one.
-    state.session.overlay = Some(Overlay::StoreMenu(S1));
+    model.session.overlay = Some(Overlay::StoreMenu(S1));
     let rule = Action::Rule { store: S1, name: name.clone() };
-    assert_eq!(dispatch_actions(&mut state, Msg::Store(StoreMsg::InjectBugHere(name))), [rule]);
+    assert_eq!(dispatch_actions(&mut model, Msg::Store(StoreMsg::InjectBugHere(name))), [rule]);
 }
 
 #[test]
 fn command_ids_and_shortcuts_are_unique() {
-    let state = open_page(frame_with_scheduler());
+    let model = open_page(frame_with_scheduler());
     let all = all_commands(&[S1]).into_iter();
-    let all: Vec<_> = all.map(|command| command.view(&state)).collect();
+    let all: Vec<_> = all.map(|command| command.view(&model)).collect();
     let ids: BTreeSet<_> = all.iter().map(|command| command.id).collect();
     assert_eq!(ids.len(), all.len());
     let shortcuts = all.iter().map(|command| command.shortcut);
@@ -385,11 +385,11 @@ fn command_ids_and_shortcuts_are_unique() {
 fn store_commands_are_searchable_and_have_text_and_permission() {
     let mut frame = frame_with_scheduler();
     frame.stores[1].status = ProcessStatus::Crashed;
-    let state = open_page(frame);
+    let model = open_page(frame);
     let (mut found, locale) = (BTreeSet::new(), english());
     for command in all_commands(&[S1, S2]) {
         found.insert(command.id());
-        if let Ok(Msg::Act(action)) = command.msg_after_confirmation(&state) {
+        if let Ok(Msg::Act(action)) = command.msg_after_confirmation(&model) {
             let key = variants::describe_action(&action).key;
             assert!(locale.has_message(&key), "{command:?} has no text: {key}");
             assert_eq!(command.allowed_by(), Some(action.permission()));

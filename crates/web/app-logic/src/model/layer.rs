@@ -105,19 +105,19 @@ mod tests {
         fixtures::frame,
     };
 
-    fn dispatch(state: &mut Model, msg: Msg) {
-        state.update(Event::Msg(msg), 0.0);
+    fn dispatch(model: &mut Model, msg: Msg) {
+        model.update(Event::Msg(msg), 0.0);
     }
 
     /// The names of the open layers, topmost first.
-    fn open_layers(state: &Model) -> Vec<&'static str> {
+    fn open_layers(model: &Model) -> Vec<&'static str> {
         let all = [
-            ("dialog", state.session.overlay.is_some()),
-            ("partition", state.stage.partition.tool == Tool::Partition),
-            ("why", state.why.query.is_some()),
-            ("presentation", state.presenter.on),
-            ("run", state.session.is_opening_run()),
-            ("past", state.session.past.is_some()),
+            ("dialog", model.session.overlay.is_some()),
+            ("partition", model.stage.partition.tool == Tool::Partition),
+            ("why", model.why.query.is_some()),
+            ("presentation", model.presenter.on),
+            ("run", model.session.is_opening_run()),
+            ("past", model.session.past.is_some()),
         ];
         let open = all.into_iter().filter(|(_, is_open)| *is_open);
         open.map(|(name, _)| name).collect()
@@ -125,7 +125,7 @@ mod tests {
 
     /// Creates a page state in which the named layers are open.
     fn page_with_layers(names: &[&str]) -> Model {
-        let mut state = open_page(frame(9_000));
+        let mut model = open_page(frame(9_000));
         let names = names.iter().rev();
         for name in names {
             let msg = match *name {
@@ -137,9 +137,9 @@ mod tests {
                 "dialog" => Msg::Open(Overlay::Shortcuts),
                 _ => unreachable!("unknown layer {name}"),
             };
-            dispatch(&mut state, msg);
+            dispatch(&mut model, msg);
         }
-        state
+        model
     }
 
     #[test]
@@ -152,9 +152,9 @@ mod tests {
         ];
         let mut failures = Vec::new();
         for names in cases {
-            let mut state = page_with_layers(names);
+            let mut model = page_with_layers(names);
             for left in 0..=names.len() {
-                let now = open_layers(&state);
+                let now = open_layers(&model);
                 if now != names[left..] {
                     failures.push(format!("{names:?}, Escape {left} times: {now:?} is left"));
                     break;
@@ -166,8 +166,8 @@ mod tests {
                     held: false,
                     focus: Focus::Page,
                 };
-                match msg_for_key(&press, &state) {
-                    Some(msg) => dispatch(&mut state, msg),
+                match msg_for_key(&press, &model) {
+                    Some(msg) => dispatch(&mut model, msg),
                     None => {
                         assert_eq!(now, [""; 0], "Escape should be handled while a layer is open");
                     }

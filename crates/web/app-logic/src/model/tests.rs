@@ -18,7 +18,6 @@ use crate::{
     Effect, Event, Model, Msg, Overlay, commands,
     features::{
         client::{ClientMsg, CommandKind, Field},
-        events::feed::What,
         inspector::{Section, StoreMsg},
         playback::TimeMsg,
         settings::{
@@ -31,34 +30,34 @@ use crate::{
     },
     fixtures::frame,
     model::lifecycle::initial_effects,
-    session::{Phase, setup::Setup},
+    session::{Phase, history::feed::What, setup::Setup},
 };
 
 fn new_page() -> Model {
     Model::new(Setup::default(), Theme::Auto, Lang::En)
 }
 
-fn receive(state: &mut Model, message: FromConductor) -> Vec<Effect> {
-    state.update(Event::Conductor(Box::new(message)), 0.0)
+fn receive(model: &mut Model, message: FromConductor) -> Vec<Effect> {
+    model.update(Event::Conductor(Box::new(message)), 0.0)
 }
 
-fn dispatch(state: &mut Model, msg: Msg) -> Vec<Effect> {
-    state.update(Event::Msg(msg), 0.0)
+fn dispatch(model: &mut Model, msg: Msg) -> Vec<Effect> {
+    model.update(Event::Msg(msg), 0.0)
 }
 
 fn opened_page() -> Model {
-    let mut state = new_page();
-    let cluster = state.session.setup.cluster.clone();
+    let mut model = new_page();
+    let cluster = model.session.setup.cluster.clone();
     receive(
-        &mut state,
+        &mut model,
         FromConductor::Opened { cluster, resumed: false, disks: DiskKind::IndexedDb },
     );
-    receive_frame(&mut state, frame(1_000));
-    state
+    receive_frame(&mut model, frame(1_000));
+    model
 }
 
-fn receive_frame(state: &mut Model, frame: Frame) -> Vec<Effect> {
-    receive(state, FromConductor::Frame(Box::new(frame)))
+fn receive_frame(model: &mut Model, frame: Frame) -> Vec<Effect> {
+    receive(model, FromConductor::Frame(Box::new(frame)))
 }
 
 fn sent_messages(effects: &[Effect]) -> Vec<&ToConductor> {
@@ -83,38 +82,38 @@ fn sent_action(effects: &[Effect]) -> Option<&Action> {
 
 #[test]
 fn cluster_opens_after_hello() {
-    let mut state = new_page();
-    assert_eq!(initial_effects(&mut state), [Effect::StartWorker]);
+    let mut model = new_page();
+    assert_eq!(initial_effects(&mut model), [Effect::StartWorker]);
     let build = BUILD.to_owned();
-    let effects = receive(&mut state, FromConductor::Hello { build });
+    let effects = receive(&mut model, FromConductor::Hello { build });
     assert!(matches!(sent_messages(&effects)[..], [ToConductor::Open { take_over: false, .. }]));
-    assert_eq!(state.session.phase, Phase::Opening);
+    assert_eq!(model.session.phase, Phase::Opening);
 }
 
 #[test]
 fn worker_with_mismatched_build_is_stopped() {
-    let mut state = new_page();
+    let mut model = new_page();
     let build = "another".to_owned();
-    let effects = receive(&mut state, FromConductor::Hello { build });
+    let effects = receive(&mut model, FromConductor::Hello { build });
     assert_eq!(effects, [Effect::StopWorker]);
-    assert_eq!(state.session.phase, Phase::WrongBuild);
+    assert_eq!(model.session.phase, Phase::WrongBuild);
 }
 
 #[test]
 fn invalid_url_does_not_start_cluster() {
     let setup = Setup::from_pairs([("stores".to_owned(), "99".to_owned())]);
-    let mut state = Model::new(setup, Theme::Auto, Lang::En);
-    assert_eq!(state.session.phase, Phase::BadUrl);
-    assert_eq!(initial_effects(&mut state), [Effect::StopWorker]);
-    assert_eq!(state.update(Event::Restored, 0.0), []);
+    let mut model = Model::new(setup, Theme::Auto, Lang::En);
+    assert_eq!(model.session.phase, Phase::BadUrl);
+    assert_eq!(initial_effects(&mut model), [Effect::StopWorker]);
+    assert_eq!(model.update(Event::Restored, 0.0), []);
 }
 
 #[test]
 fn cluster_open_elsewhere_can_be_taken_over() {
-    let mut state = new_page();
-    receive(&mut state, FromConductor::OpenElsewhere);
-    assert_eq!(state.session.phase, Phase::Elsewhere);
-    let effects = dispatch(&mut state, Msg::Cluster(ClusterMsg::TakeOver));
+    let mut model = new_page();
+    receive(&mut model, FromConductor::OpenElsewhere);
+    assert_eq!(model.session.phase, Phase::Elsewhere);
+    let effects = dispatch(&mut model, Msg::Cluster(ClusterMsg::TakeOver));
     assert!(matches!(sent_messages(&effects)[..], [ToConductor::Open { take_over: true, .. }]));
     let mut other = opened_page();
     assert_eq!(receive(&mut other, FromConductor::TakenOver), [Effect::StopWorker]);
@@ -122,32 +121,32 @@ fn cluster_open_elsewhere_can_be_taken_over() {
 
 #[test]
 fn conductor_panic_is_shown_and_restartable() {
-    let mut state = opened_page();
+    let mut model = opened_page();
     let message = "injected".to_owned();
-    receive(&mut state, FromConductor::Fatal { message });
-    state.update(Event::Died("unreachable".to_owned()), 0.0);
-    assert_eq!(state.session.phase, Phase::Died("injected".to_owned()));
-    assert_eq!(dispatch(&mut state, Msg::Cluster(ClusterMsg::Restart)), [Effect::StartWorker]);
-    assert_eq!(state.session.phase, Phase::Booting);
+    receive(&mut model, FromConductor::Fatal { message });
+    model.update(Event::Died("unreachable".to_owned()), 0.0);
+    assert_eq!(model.session.phase, Phase::Died("injected".to_owned()));
+    assert_eq!(dispatch(&mut model, Msg::Cluster(ClusterMsg::Restart)), [Effect::StartWorker]);
+    assert_eq!(model.session.phase, Phase::Booting);
 }
 
 #[test]
 fn play_toggle_uses_running_state_of_latest_frame() {
-    let mut state = opened_page();
-    let effects = dispatch(&mut state, Msg::Time(TimeMsg::PlayOrPause));
+    let mut model = opened_page();
+    let effects = dispatch(&mut model, Msg::Time(TimeMsg::PlayOrPause));
     assert_eq!(sent_messages(&effects), [&ToConductor::Run(Run::Pause)]);
     let mut paused = frame(2_000);
     paused.pace.running = false;
-    receive_frame(&mut state, paused);
-    let effects = dispatch(&mut state, Msg::Time(TimeMsg::PlayOrPause));
+    receive_frame(&mut model, paused);
+    let effects = dispatch(&mut model, Msg::Time(TimeMsg::PlayOrPause));
     assert_eq!(sent_messages(&effects), [&ToConductor::Run(Run::Play)]);
 }
 
 #[test]
 fn speed_changes_between_frames_accumulate() {
-    let mut state = opened_page();
-    assert!(state.session.is_auto_speed());
-    receive_frame(&mut state, frame(2_000));
+    let mut model = opened_page();
+    assert!(model.session.is_auto_speed());
+    receive_frame(&mut model, frame(2_000));
     for (msg, run) in [
         (Msg::Time(TimeMsg::PlayOrPause), Run::Pause),
         (Msg::Time(TimeMsg::PlayOrPause), Run::Play),
@@ -155,42 +154,42 @@ fn speed_changes_between_frames_accumulate() {
         (Msg::Time(TimeMsg::Faster), Run::Speed(10_000)),
         (Msg::Time(TimeMsg::Slower), Run::Speed(4_000)),
     ] {
-        let effects = dispatch(&mut state, msg);
+        let effects = dispatch(&mut model, msg);
         assert_eq!(sent_messages(&effects), [&ToConductor::Run(run)]);
     }
     // The conductor's frames override what the page expected.
     for _ in 0..2 {
-        receive_frame(&mut state, frame(2_000));
+        receive_frame(&mut model, frame(2_000));
     }
-    assert_eq!((state.session.is_running(), state.session.speed()), (true, 1_000));
+    assert_eq!((model.session.is_running(), model.session.speed()), (true, 1_000));
 }
 
 #[test]
 fn speed_is_clamped() {
-    let mut state = opened_page();
+    let mut model = opened_page();
     let mut fast = frame(2_000);
     fast.pace.requested_permille = 10_000;
-    receive_frame(&mut state, fast);
-    assert_eq!(dispatch(&mut state, Msg::Time(TimeMsg::Faster)), []);
-    let effects = dispatch(&mut state, Msg::Time(TimeMsg::Slower));
+    receive_frame(&mut model, fast);
+    assert_eq!(dispatch(&mut model, Msg::Time(TimeMsg::Faster)), []);
+    let effects = dispatch(&mut model, Msg::Time(TimeMsg::Slower));
     assert_eq!(sent_messages(&effects), [&ToConductor::Run(Run::Speed(4_000))]);
 }
 
 #[test]
 fn partition_separates_selected_stores() {
-    let mut state = opened_page();
-    dispatch(&mut state, Msg::Network(NetworkMsg::SelectTool(Tool::Partition)));
+    let mut model = opened_page();
+    dispatch(&mut model, Msg::Network(NetworkMsg::SelectTool(Tool::Partition)));
     // A side that has every store separates nothing.
-    state.stage.partition.far_side = state.cluster().stores().into_iter().collect();
-    assert_eq!(dispatch(&mut state, Msg::Network(NetworkMsg::Partition { one_way: false })), []);
+    model.stage.partition.far_side = model.cluster().stores().into_iter().collect();
+    assert_eq!(dispatch(&mut model, Msg::Network(NetworkMsg::Partition { one_way: false })), []);
     for store in [1, 2, 3, 4, 4] {
-        dispatch(&mut state, Msg::Store(StoreMsg::Select(Some(StoreId::new(store)))));
+        dispatch(&mut model, Msg::Store(StoreMsg::Select(Some(StoreId::new(store)))));
     }
-    let effects = dispatch(&mut state, Msg::Network(NetworkMsg::Partition { one_way: false }));
+    let effects = dispatch(&mut model, Msg::Network(NetworkMsg::Partition { one_way: false }));
     let groups = vec![[1, 2, 3].map(StoreId::new).to_vec(), [4, 5].map(StoreId::new).to_vec()];
     assert_eq!(sent_action(&effects), Some(&Action::Partition { groups }));
     assert_eq!(
-        (state.stage.partition.tool, state.stage.partition.far_side.len()),
+        (model.stage.partition.tool, model.stage.partition.far_side.len()),
         (Tool::Select, 0)
     );
 }
@@ -198,38 +197,38 @@ fn partition_separates_selected_stores() {
 #[test]
 fn crash_or_start_toggles_store() {
     let store = StoreId::new(2);
-    let mut state = opened_page();
-    let effects = dispatch(&mut state, Msg::Store(StoreMsg::CrashOrStart(store)));
+    let mut model = opened_page();
+    let effects = dispatch(&mut model, Msg::Store(StoreMsg::CrashOrStart(store)));
     assert_eq!(sent_action(&effects), Some(&Action::Crash { store }));
     let mut down = frame(2_000);
     down.stores[1].status = ProcessStatus::Crashed;
-    receive_frame(&mut state, down);
-    let effects = dispatch(&mut state, Msg::Store(StoreMsg::CrashOrStart(store)));
+    receive_frame(&mut model, down);
+    let effects = dispatch(&mut model, Msg::Store(StoreMsg::CrashOrStart(store)));
     assert_eq!(sent_action(&effects), Some(&Action::Start { store }));
 }
 
 #[test]
 fn rejected_command_shows_error_in_form() {
-    let mut state = opened_page();
-    dispatch(&mut state, Msg::Client(ClientMsg::Edit(Field::Value, "1".to_owned())));
-    let effects = dispatch(&mut state, Msg::Client(ClientMsg::Submit(CommandKind::Put)));
+    let mut model = opened_page();
+    dispatch(&mut model, Msg::Client(ClientMsg::Edit(Field::Value, "1".to_owned())));
+    let effects = dispatch(&mut model, Msg::Client(ClientMsg::Submit(CommandKind::Put)));
     let [ToConductor::Act { id, .. }] = sent_messages(&effects)[..] else {
         panic!("expected one action, got {effects:?}");
     };
     let (id, result) = (*id, Err(Misuse::EmptyKey));
-    receive(&mut state, FromConductor::Acted { id, result });
-    assert_eq!(state.client.error, Some(Misuse::EmptyKey));
-    assert_eq!(state.session.notices.len(), 0);
-    dispatch(&mut state, Msg::Client(ClientMsg::Edit(Field::Key, "k".to_owned())));
-    assert_eq!(state.client.error, None);
+    receive(&mut model, FromConductor::Acted { id, result });
+    assert_eq!(model.client.error, Some(Misuse::EmptyKey));
+    assert_eq!(model.session.notices.len(), 0);
+    dispatch(&mut model, Msg::Client(ClientMsg::Edit(Field::Key, "k".to_owned())));
+    assert_eq!(model.client.error, None);
 }
 
 #[test]
 fn inspector_defaults_to_leader_and_polls_periodically() {
-    let mut state = opened_page();
-    assert_eq!(state.stage.selected, Some(StoreId::new(1)));
-    state.inspector.sections.insert(Section::Process);
-    let effects = state.update(Event::Msg(StoreMsg::Watch(Some(Tab::Store)).into()), 5_000.0);
+    let mut model = opened_page();
+    assert_eq!(model.stage.selected, Some(StoreId::new(1)));
+    model.inspector.sections.insert(Section::Process);
+    let effects = model.update(Event::Msg(StoreMsg::Watch(Some(Tab::Store)).into()), 5_000.0);
     let queries: Vec<_> = sent_messages(&effects)
         .into_iter()
         .map(|message| match message {
@@ -242,30 +241,30 @@ fn inspector_defaults_to_leader_and_polls_periodically() {
     assert_eq!(queries[1].1, Query::Hashes);
     for (id, _) in queries {
         let result: Result<Answer, _> = Err(QueryError::Unresponsive { store });
-        receive(&mut state, FromConductor::Answer { id, result });
+        receive(&mut model, FromConductor::Answer { id, result });
     }
-    assert_eq!(state.inspector.error, None, "a busy store is not an error");
-    assert_eq!(state.update(Event::Tick, 5_300.0), []);
-    assert_eq!(sent_messages(&state.update(Event::Tick, 6_100.0)).len(), 2);
+    assert_eq!(model.inspector.error, None, "a busy store is not an error");
+    assert_eq!(model.update(Event::Tick, 5_300.0), []);
+    assert_eq!(sent_messages(&model.update(Event::Tick, 6_100.0)).len(), 2);
 }
 
 #[test]
 fn new_cluster_keeps_or_replaces_current() {
-    let mut state = opened_page();
-    dispatch(&mut state, Msg::Open(Overlay::NewCluster));
+    let mut model = opened_page();
+    dispatch(&mut model, Msg::Open(Overlay::NewCluster));
     let stores =
         |count: &str| Msg::Cluster(ClusterMsg::EditSetting("stores".to_owned(), count.to_owned()));
-    dispatch(&mut state, stores("12"));
-    assert_eq!(dispatch(&mut state, Msg::Cluster(ClusterMsg::Start)), []);
-    dispatch(&mut state, stores("7"));
+    dispatch(&mut model, stores("12"));
+    assert_eq!(dispatch(&mut model, Msg::Cluster(ClusterMsg::Start)), []);
+    dispatch(&mut model, stores("7"));
     let url = "?cluster=new&stores=7&preset=tinykv&scheduler=off".to_owned();
-    assert_eq!(dispatch(&mut state, Msg::Cluster(ClusterMsg::Start)), [Effect::Navigate(url)]);
+    assert_eq!(dispatch(&mut model, Msg::Cluster(ClusterMsg::Start)), [Effect::Navigate(url)]);
     let name = Msg::Cluster(ClusterMsg::Name("exam".to_owned()));
-    dispatch(&mut state, name);
+    dispatch(&mut model, name);
     let url = "?cluster=exam&stores=7&preset=tinykv&scheduler=off&new=1".to_owned();
-    assert_eq!(dispatch(&mut state, Msg::Cluster(ClusterMsg::Start)), [Effect::Navigate(url)]);
-    dispatch(&mut state, Msg::Cluster(ClusterMsg::KeepCurrent(false)));
-    let effects = dispatch(&mut state, Msg::Cluster(ClusterMsg::Start));
+    assert_eq!(dispatch(&mut model, Msg::Cluster(ClusterMsg::Start)), [Effect::Navigate(url)]);
+    dispatch(&mut model, Msg::Cluster(ClusterMsg::KeepCurrent(false)));
+    let effects = dispatch(&mut model, Msg::Cluster(ClusterMsg::Start));
     assert!(matches!(
         sent_messages(&effects)[..],
         [ToConductor::Reset { settings, .. }] if settings.stores == 7
@@ -277,16 +276,16 @@ fn generated_cluster_name_is_written_to_url() {
     let open = |query: &str, named: &str, resumed: bool| {
         let pairs = query.split('&').filter_map(|pair| pair.split_once('='));
         let pairs = pairs.map(|(name, value)| (name.to_owned(), value.to_owned()));
-        let mut state = new_page();
-        state.session.setup = Setup::from_pairs(pairs);
+        let mut model = new_page();
+        model.session.setup = Setup::from_pairs(pairs);
         let message = FromConductor::Opened {
             cluster: ClusterName::try_from(named.to_owned()).expect("a name"),
             resumed,
             disks: DiskKind::IndexedDb,
         };
-        let mut effects = receive(&mut state, message);
+        let mut effects = receive(&mut model, message);
         assert_eq!(effects.remove(0), Effect::send(ToConductor::Run(Run::AutoSpeed)));
-        (effects, state.session.setup.is_new)
+        (effects, model.session.setup.is_new)
     };
     let url = |text: &str| vec![Effect::ReplaceUrl(text.to_owned())];
     let chosen = open("cluster=new&stores=3", "cluster-4", false);
@@ -300,40 +299,40 @@ fn generated_cluster_name_is_written_to_url() {
 
 #[test]
 fn hidden_inspector_sends_no_queries() {
-    let mut state = opened_page();
-    dispatch(&mut state, StoreMsg::Watch(Some(Tab::Store)).into());
-    assert_eq!(state.update(Event::Tick, 5_000.0), [], "the summary comes from the frame");
-    state.inspector.sections.insert(Section::Log);
-    dispatch(&mut state, StoreMsg::Watch(None).into());
-    assert_eq!(state.update(Event::Tick, 10_000.0), []);
-    let effects = dispatch(&mut state, StoreMsg::Watch(Some(Tab::Store)).into());
+    let mut model = opened_page();
+    dispatch(&mut model, StoreMsg::Watch(Some(Tab::Store)).into());
+    assert_eq!(model.update(Event::Tick, 5_000.0), [], "the summary comes from the frame");
+    model.inspector.sections.insert(Section::Log);
+    dispatch(&mut model, StoreMsg::Watch(None).into());
+    assert_eq!(model.update(Event::Tick, 10_000.0), []);
+    let effects = dispatch(&mut model, StoreMsg::Watch(Some(Tab::Store)).into());
     assert_eq!(sent_messages(&effects).len(), 1);
 }
 
 #[test]
 fn files_are_named_after_the_cluster() {
-    let mut state = opened_page();
-    let effects = dispatch(&mut state, Msg::Cluster(ClusterMsg::SaveRecording));
+    let mut model = opened_page();
+    let effects = dispatch(&mut model, Msg::Cluster(ClusterMsg::SaveRecording));
     let [ToConductor::Query { id, query }] = sent_messages(&effects)[..] else {
         panic!("expected one query, got {effects:?}");
     };
     assert_eq!(*query, Query::Recording);
     let (id, result) = (*id, Ok(Answer::Recording(vec![1, 2])));
-    let effects = receive(&mut state, FromConductor::Answer { id, result });
+    let effects = receive(&mut model, FromConductor::Answer { id, result });
     let (name, bytes) = ("default.raftrec".to_owned(), vec![1, 2]);
     assert_eq!(effects, [Effect::Save { name, bytes }]);
 }
 
 #[test]
 fn downloaded_disk_file_can_be_decoded() {
-    let mut state = opened_page();
-    let effects = dispatch(&mut state, Msg::Cluster(ClusterMsg::SaveDisks));
+    let mut model = opened_page();
+    let effects = dispatch(&mut model, Msg::Cluster(ClusterMsg::SaveDisks));
     let [ToConductor::Query { id, .. }] = sent_messages(&effects)[..] else {
         panic!("expected one query, got {effects:?}");
     };
     let disks = vec![(StoreId::new(1), DiskImage::default())];
     let (id, result) = (*id, Ok(Answer::Disks(disks.clone())));
-    let effects = receive(&mut state, FromConductor::Answer { id, result });
+    let effects = receive(&mut model, FromConductor::Answer { id, result });
     let [Effect::Save { bytes, .. }] = &effects[..] else {
         panic!("expected one file, got {effects:?}");
     };
@@ -342,15 +341,15 @@ fn downloaded_disk_file_can_be_decoded() {
 
 #[test]
 fn page_restored_from_cache_restarts_conductor() {
-    let mut state = opened_page();
-    assert_eq!(state.update(Event::Hidden, 0.0), [Effect::StopWorker]);
-    assert_eq!(state.update(Event::Restored, 0.0), [Effect::StartWorker]);
+    let mut model = opened_page();
+    assert_eq!(model.update(Event::Hidden, 0.0), [Effect::StopWorker]);
+    assert_eq!(model.update(Event::Restored, 0.0), [Effect::StartWorker]);
 }
 
 #[test]
 fn enabling_repair_shortens_default_store_down_timeout() {
-    let settings = |state: &mut Model| -> Vec<(String, u64)> {
-        let effects = dispatch(state, Msg::Run(commands::REPAIR.command()));
+    let settings = |model: &mut Model| -> Vec<(String, u64)> {
+        let effects = dispatch(model, Msg::Run(commands::REPAIR.command()));
         let set = |message| match message {
             &ToConductor::Act { action: Action::Set { ref name, value }, .. } => {
                 (name.clone(), value)
@@ -364,25 +363,25 @@ fn enabling_repair_shortens_default_store_down_timeout() {
     defaults.scheduler = Some(ProcessStatus::Up);
     let mut chosen = defaults.clone();
     chosen.settings.store_down_ms = 60_000;
-    let mut state = opened_page();
-    receive_frame(&mut state, defaults);
+    let mut model = opened_page();
+    receive_frame(&mut model, defaults);
     let sooner = ("store_down_ms".to_owned(), 10_000);
-    assert_eq!(settings(&mut state), [sooner, repair(1)]);
-    assert_eq!(settings(&mut state), [repair(0)]);
-    let mut state = opened_page();
-    receive_frame(&mut state, chosen);
-    assert_eq!(settings(&mut state), [repair(1)]);
+    assert_eq!(settings(&mut model), [sooner, repair(1)]);
+    assert_eq!(settings(&mut model), [repair(0)]);
+    let mut model = opened_page();
+    receive_frame(&mut model, chosen);
+    assert_eq!(settings(&mut model), [repair(1)]);
 }
 
 #[test]
 fn store_is_shown_as_late_only_after_threshold() {
-    let mut state = opened_page();
+    let mut model = opened_page();
     let mut late = frame(2_000);
     late.stores[1].status = ProcessStatus::Late;
     let mut state_after = |frame: &Frame, real_ms: f64| {
         let message = FromConductor::Frame(Box::new(frame.clone()));
-        state.update(Event::Conductor(Box::new(message)), real_ms);
-        state.cluster().process_state(StoreId::new(2))
+        model.update(Event::Conductor(Box::new(message)), real_ms);
+        model.cluster().process_state(StoreId::new(2))
     };
     for (at, status) in
         [(0.0, ProcessStatus::Up), (900.0, ProcessStatus::Up), (1_100.0, ProcessStatus::Late)]
@@ -395,9 +394,9 @@ fn store_is_shown_as_late_only_after_threshold() {
 
 #[test]
 fn feed_reports_store_lag_exceeding_election_timeout() {
-    let mut state = opened_page();
-    let lateness = |state: &Model| {
-        let lines = state.session.history.feed.lines.iter();
+    let mut model = opened_page();
+    let lateness = |model: &Model| {
+        let lines = model.session.history.feed.lines.iter();
         let late = lines.filter(|line| matches!(line.what, What::Late(_)));
         late.map(|line| line.at.get()).collect::<Vec<_>>()
     };
@@ -416,12 +415,12 @@ fn feed_reports_store_lag_exceeding_election_timeout() {
         if is_late {
             frame.stores[0].status = ProcessStatus::Late;
         }
-        receive_frame(&mut state, frame);
-        assert_eq!(lateness(&state), expected, "at {now_ms} ms");
+        receive_frame(&mut model, frame);
+        assert_eq!(lateness(&model), expected, "at {now_ms} ms");
     }
 }
 
-fn receive_violation(state: &mut Model) {
+fn receive_violation(model: &mut Model) {
     let violation = Violation {
         invariant: Invariant::ElectionSafety,
         store: StoreId::new(1),
@@ -432,15 +431,15 @@ fn receive_violation(state: &mut Model) {
         message: String::new(),
         trace: Vec::new(),
     };
-    receive(state, FromConductor::Violated(violation.into()));
+    receive(model, FromConductor::Violated(violation.into()));
 }
 
 #[test]
 fn covered_inspector_is_not_polled_until_it_reappears() {
-    let mut state = opened_page();
-    receive_violation(&mut state);
-    assert_eq!(state.update(Event::Tick, 5_000.0), []);
-    let effects = state.update(Event::Msg(Msg::Close), 5_000.0);
+    let mut model = opened_page();
+    receive_violation(&mut model);
+    assert_eq!(model.update(Event::Tick, 5_000.0), []);
+    let effects = model.update(Event::Msg(Msg::Close), 5_000.0);
     assert!(matches!(
         sent_messages(&effects)[..],
         [ToConductor::Query { query: Query::Store(_), .. }]
@@ -449,28 +448,28 @@ fn covered_inspector_is_not_polled_until_it_reappears() {
 
 #[test]
 fn violation_banner_stays_after_closing_details() {
-    let mut state = opened_page();
-    receive_violation(&mut state);
+    let mut model = opened_page();
+    receive_violation(&mut model);
     let mut stopped = frame(2_000);
     stopped.pace.running = false;
-    receive_frame(&mut state, stopped.clone());
-    dispatch(&mut state, Msg::Store(StoreMsg::Select(Some(StoreId::new(2)))));
-    assert_eq!(state.side_panel.tab, Some(Tab::Store));
-    assert!(state.session.pausing_violation().is_some());
+    receive_frame(&mut model, stopped.clone());
+    dispatch(&mut model, Msg::Store(StoreMsg::Select(Some(StoreId::new(2)))));
+    assert_eq!(model.side_panel.tab, Some(Tab::Store));
+    assert!(model.session.pausing_violation().is_some());
     // The cluster is now paused at a later time, so the violation is no longer the cause.
     stopped.now = VirtualTime::new(3_000);
-    receive_frame(&mut state, stopped);
-    assert_eq!(state.session.pausing_violation(), None);
+    receive_frame(&mut model, stopped);
+    assert_eq!(model.session.pausing_violation(), None);
 }
 
 #[test]
 fn leaderless_warning_is_hidden_in_lessons() {
-    let mut state = opened_page();
+    let mut model = opened_page();
     let mut slow = frame(2_000);
     slow.settings.election_ticks = 1_000;
     slow.stores.iter_mut().for_each(|store| store.role = Role::Follower);
-    receive_frame(&mut state, slow);
-    assert!(election_warning(&state).is_some());
-    state.session.setup.lesson = Some("partition".to_owned());
-    assert_eq!(election_warning(&state), None);
+    receive_frame(&mut model, slow);
+    assert!(election_warning(&model).is_some());
+    model.session.setup.lesson = Some("partition".to_owned());
+    assert_eq!(election_warning(&model), None);
 }

@@ -8,10 +8,13 @@ use types::{
     until::{Until, UntilEvent},
 };
 
-use crate::session::speed::Speed;
 use crate::{
-    features::{lessons::files::is_custom_file, settings::appearance::Theme},
-    session::setup::{Setup, SetupError, closest_parameter},
+    features::settings::appearance::Theme,
+    session::{
+        setup::{Setup, SetupError, closest_parameter},
+        speed::Speed,
+        url::is_custom_file,
+    },
     text::format::truncate,
 };
 

@@ -13,8 +13,12 @@ use types::{
 
 use crate::{
     Effect,
-    features::{events::feed::Feed, timeline::Timeline},
-    session::{Session, requests::Purpose, speed::Speed},
+    session::{
+        Session,
+        history::{feed::Feed, timeline::Timeline},
+        requests::Purpose,
+        speed::Speed,
+    },
 };
 
 /// Election timeouts above this limit are assumed to be set by a script to suppress elections.

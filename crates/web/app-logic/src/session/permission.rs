@@ -55,24 +55,24 @@ mod tests {
     const STORE: StoreId = StoreId::new(1);
 
     fn page_allowing(allowed: &[Permission]) -> Model {
-        let mut state = open_page(frame(1_000));
-        state.session.setup.options.allowed = Some(allowed.to_vec());
-        state
+        let mut model = open_page(frame(1_000));
+        model.session.setup.options.allowed = Some(allowed.to_vec());
+        model
     }
 
     #[test]
     fn disallowed_actions_are_rejected() {
-        let mut state = page_allowing(&[Permission::Crash]);
+        let mut model = page_allowing(&[Permission::Crash]);
         let (crash, pause) = (Action::Crash { store: STORE }, Action::Pause { store: STORE });
-        assert_eq!(dispatch_actions(&mut state, Msg::Act(pause)), []);
+        assert_eq!(dispatch_actions(&mut model, Msg::Act(pause)), []);
         assert_eq!(
-            state.session.notices.last().map(|notice| &notice.what),
+            model.session.notices.last().map(|notice| &notice.what),
             Some(&PageNotice::NotAllowed)
         );
-        assert_eq!(dispatch_actions(&mut state, Msg::Act(crash.clone())), [crash]);
+        assert_eq!(dispatch_actions(&mut model, Msg::Act(crash.clone())), [crash]);
         let start = Msg::Cluster(ClusterMsg::Start);
-        state.settings.keeps_cluster = false;
-        assert_eq!(state.update(Event::Msg(start), 0.0), []);
+        model.settings.keeps_cluster = false;
+        assert_eq!(model.update(Event::Msg(start), 0.0), []);
     }
 
     #[test]
@@ -80,14 +80,14 @@ mod tests {
         let mut frame = frame(1_000);
         frame.scheduler = Some(types::frame::ProcessStatus::Up);
         frame.stores[1].status = types::frame::ProcessStatus::Crashed;
-        let state = open_page(frame);
+        let model = open_page(frame);
         let mut count = 0;
         for command in all_commands(&[STORE, StoreId::new(2)]) {
             // Skip confirmation dialogs.
-            let Ok(msg) = command.msg_after_confirmation(&state) else {
+            let Ok(msg) = command.msg_after_confirmation(&model) else {
                 continue;
             };
-            for action in dispatch_actions(&mut state.clone(), msg) {
+            for action in dispatch_actions(&mut model.clone(), msg) {
                 assert_eq!(command.allowed_by(), Some(action.permission()), "{command:?}");
                 count += 1;
             }
@@ -97,21 +97,21 @@ mod tests {
 
     #[test]
     fn disallowed_commands_are_disabled() {
-        let state = page_allowing(&[Permission::Crash]);
+        let model = page_allowing(&[Permission::Crash]);
         let refusal = Err(DisabledReason::NotAllowed);
-        assert!(commands::CRASH.on(STORE).availability(&state).is_ok());
-        assert_eq!(commands::PAUSE.on(STORE).availability(&state), refusal);
+        assert!(commands::CRASH.on(STORE).availability(&model).is_ok());
+        assert_eq!(commands::PAUSE.on(STORE).availability(&model), refusal);
         for command in [&commands::PARTITION, &commands::SETTINGS] {
-            assert_eq!(command.command().availability(&state), refusal, "{}", command.id);
+            assert_eq!(command.command().availability(&model), refusal, "{}", command.id);
         }
     }
 
     #[test]
     fn host_page_has_same_permissions_as_reader() {
-        let mut state = page_allowing(&[Permission::Crash]);
+        let mut model = page_allowing(&[Permission::Crash]);
         let mut request = |action: Action| {
             let result = Ok(vec![action]);
-            state.update(Event::Lesson(FromLesson::Line { id: 7, result }), 0.0)
+            model.update(Event::Lesson(FromLesson::Line { id: 7, result }), 0.0)
         };
         let refused = request(Action::Pause { store: STORE });
         assert_eq!(refused, [Effect::RejectHostRequest(7, PageNotice::NotAllowed)]);

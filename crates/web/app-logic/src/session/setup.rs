@@ -5,11 +5,11 @@ use protocol::{ClusterName, InvalidClusterName, NEW_CLUSTER, OtherRun};
 use types::settings::{SettingError, SettingSpec, Settings, TABLE};
 
 use crate::{
-    features::{
-        lessons::files::{is_custom_file, url_param},
-        settings::appearance::{Lang, Theme},
+    features::settings::appearance::{Lang, Theme},
+    session::{
+        options::{self, Options},
+        url::{is_custom_file, url_param},
     },
-    session::options::{self, Options},
     text::format::truncate,
 };
 

@@ -1,4 +1,5 @@
-//! Keeps the page's URL in step with the cluster, and reports parameters that do not fit it.
+//! Builds the URLs of files and exercises, keeps the page's URL in step with the cluster, and
+//! reports parameters that do not fit it.
 
 use std::fmt::Display;
 
@@ -7,8 +8,12 @@ use types::{frame::Frame, id::RegionId, settings::SettingSpec};
 
 use crate::{
     Effect,
-    features::lessons::files::url_param,
-    session::{Phase, Session, notices::PageNotice, setup::SetupError},
+    session::{
+        Phase, Session,
+        notices::PageNotice,
+        options::Options,
+        setup::{Setup, SetupError, default_settings, parse_cluster_name},
+    },
 };
 
 impl Session {
@@ -101,5 +106,61 @@ impl Session {
             text: number.to_string(),
             choices,
         }));
+    }
+}
+
+/// Placeholder URL for the file that the user last dropped or selected.
+pub const LOCAL_FILE_URL: &str = "own";
+
+/// The name of the cluster that a full page uses for exercises.
+const EXERCISE_CLUSTER: &str = "exercise";
+
+/// Whether a parameter value refers to a custom file rather than a built-in scenario or lesson.
+#[must_use]
+pub fn is_custom_file(text: &str) -> bool {
+    text == LOCAL_FILE_URL || text.contains(".toml")
+}
+
+/// Formats `&name=value` with percent-encoding. Returns an empty string for `None`.
+pub(crate) fn url_param(name: &str, value: Option<&str>) -> String {
+    let Some(value) = value else {
+        return String::new();
+    };
+    let mut text = format!("&{name}=");
+    for byte in value.bytes() {
+        if byte.is_ascii_alphanumeric() || b"-./:_".contains(&byte) {
+            text.push(char::from(byte))
+        } else {
+            text.push_str(&format!("%{byte:02x}"))
+        }
+    }
+    text
+}
+
+impl Setup {
+    /// Whether the URL's scenario initializes the page's own cluster. Otherwise it is played as a
+    /// recording and the cluster is unchanged.
+    #[must_use]
+    pub fn is_scenario_live(&self) -> bool {
+        self.embed || self.named.as_str() == EXERCISE_CLUSTER
+    }
+
+    /// The URL that opens the exercise in `file`.
+    #[must_use]
+    pub fn exercise_url(&self, file: &str) -> String {
+        let setup = Self { simulated: Some(true), ..self.clone() };
+        let cluster = parse_cluster_name(EXERCISE_CLUSTER).unwrap_or_else(|_| self.named.clone());
+        let goal = url_param("goal", self.options.goal.as_deref());
+        setup.url(&cluster, default_settings()) + &url_param("scenario", Some(file)) + &goal
+    }
+
+    /// Returns a copy of this setup without the options that belong to an exercise.
+    #[must_use]
+    pub fn without_exercise(&self) -> Self {
+        if self.named.as_str() == EXERCISE_CLUSTER {
+            Self { simulated: None, options: Options::default(), ..self.clone() }
+        } else {
+            self.clone()
+        }
     }
 }

@@ -94,9 +94,9 @@ mod tests {
 
     #[test]
     fn operation_that_ended_unsent_has_no_detail_text() {
-        let (state, at) = (open_page(frame(1_000)), VirtualTime::ZERO);
+        let (model, at) = (open_page(frame(1_000)), VirtualTime::ZERO);
         for end in [OperationState::NeverSent { at }, OperationState::Unknown { since: at }] {
-            assert!(operation_detail(&state.session, &make_operation(1, end, 0)).is_none());
+            assert!(operation_detail(&model.session, &make_operation(1, end, 0)).is_none());
         }
     }
 
@@ -120,9 +120,9 @@ mod tests {
             served_by: ServedBy::FollowerRead,
             messages: 6,
         }));
-        let state = open_page(frame);
+        let model = open_page(frame);
         let text = |read: &OperationFrame| {
-            Some(crate::text::english().translate(&operation_cost(&state.session, read)?))
+            Some(crate::text::english().translate(&operation_cost(&model.session, read)?))
         };
         assert_eq!(text(&read).as_deref(), Some("follower read, 12 Raft messages"));
         read.id = OperationId::new(3);
@@ -133,10 +133,10 @@ mod tests {
 
     #[test]
     fn reset_prompt_mentions_scenario_in_exercise() {
-        let mut state = open_page(frame(1_000));
-        assert_eq!(reset_prompt_key(&state.session), "confirm-reset");
-        state.session.startup.script =
+        let mut model = open_page(frame(1_000));
+        assert_eq!(reset_prompt_key(&model.session), "confirm-reset");
+        model.session.startup.script =
             protocol::scenario::ScenarioScript::parse("before = ['campaign S1']");
-        assert_eq!(reset_prompt_key(&state.session), "confirm-reset-scenario");
+        assert_eq!(reset_prompt_key(&model.session), "confirm-reset-scenario");
     }
 }

@@ -4,10 +4,8 @@
 
 use app_logic::{
     Event,
-    features::lessons::{
-        course::COURSE_FILES,
-        files::{LOCAL_FILE_URL, is_custom_file},
-    },
+    features::lessons::course::COURSE_FILES,
+    session::url::{LOCAL_FILE_URL, is_custom_file},
 };
 use js_sys::{ArrayBuffer, Uint8Array};
 use protocol::{

@@ -9,8 +9,8 @@ use types::{action::Action, id::StoreId, view::FactBody};
 
 use crate::{
     Overlay,
-    features::{bugs::comparison::Comparison, events::feed::What},
-    session::Session,
+    features::bugs::comparison::Comparison,
+    session::{Session, history::feed::What},
 };
 
 pub use self::update::{BugMsg, affected_store, is_searching_schedule};

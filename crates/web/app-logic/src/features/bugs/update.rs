@@ -223,8 +223,8 @@ mod tests {
 
     const BUG_NAME: &str = "snapshot_keeps_stale_log";
 
-    fn receive(state: &mut Model, message: FromConductor) -> Vec<ToConductor> {
-        sent_messages(state.update(Event::Conductor(Box::new(message)), 0.0))
+    fn receive(model: &mut Model, message: FromConductor) -> Vec<ToConductor> {
+        sent_messages(model.update(Event::Conductor(Box::new(message)), 0.0))
     }
 
     fn sent_messages(effects: Vec<Effect>) -> Vec<ToConductor> {
@@ -265,8 +265,8 @@ mod tests {
     /// run, and the demo.
     fn page_with_bug_link() -> (Model, protocol::RequestId, Demo) {
         let setup = Setup::from_pairs([("bug".to_owned(), BUG_NAME.to_owned())]);
-        let mut state = Model::new(setup, Theme::Auto, Lang::En);
-        let effects = initial_effects(&mut state);
+        let mut model = Model::new(setup, Theme::Auto, Lang::En);
+        let effects = initial_effects(&mut model);
         let question = effects.iter().find_map(|effect| match effect {
             Effect::Finder(question) => Some(question),
             _ => None,
@@ -274,13 +274,13 @@ mod tests {
         let library = Library::read().expect("valid library");
         let answer = library.answer(question.expect("finder should be queried"));
         // The cluster is not open yet.
-        assert_eq!(state.update(Event::Finder(Ok(answer)), 0.0), []);
-        state.session.phase = Phase::Open;
+        assert_eq!(model.update(Event::Finder(Ok(answer)), 0.0), []);
+        model.session.phase = Phase::Open;
         let frame = FromConductor::Frame(Box::new(frame(9_000)));
-        match &receive(&mut state, frame)[..] {
+        match &receive(&mut model, frame)[..] {
             [ToConductor::Watch { id, run: OtherRun::Bug { demo, has_bug: true } }] => {
                 assert_eq!(demo.bug, BUG_NAME);
-                (state, *id, (**demo).clone())
+                (model, *id, (**demo).clone())
             }
             other => panic!("{other:?}"),
         }
@@ -288,9 +288,9 @@ mod tests {
 
     #[test]
     fn bug_link_opens_just_before_last_action() {
-        let (mut state, id, demo) = page_with_bug_link();
+        let (mut model, id, demo) = page_with_bug_link();
         let result = Ok(bug_run_result(demo));
-        let sent = receive(&mut state, FromConductor::Replay { id, result });
+        let sent = receive(&mut model, FromConductor::Replay { id, result });
         let seeks = sent.iter().any(|message| match message {
             ToConductor::Replay { job: ReplayJob::Go { to, .. }, .. } => {
                 *to == Goal::Time(VirtualTime::new(499_999))
@@ -298,57 +298,57 @@ mod tests {
             _ => false,
         });
         assert!(seeks, "{sent:?}");
-        assert!(!state.session.is_playing_recording());
+        assert!(!model.session.is_playing_recording());
     }
 
     #[test]
     fn bug_run_selects_affected_store_and_panel() {
-        let (mut state, id, demo) = page_with_bug_link();
-        let bug = state.bugs.shown_bug.as_mut().expect("a run was opened");
+        let (mut model, id, demo) = page_with_bug_link();
+        let bug = model.bugs.shown_bug.as_mut().expect("a run was opened");
         (bug.demo.store, bug.demo.panel) = (2, "client".to_owned());
         let violation = None;
         let result = Ok(ReplayResult { violation, ..bug_run_result(demo) });
-        receive(&mut state, FromConductor::Replay { id, result });
-        assert_eq!(state.stage.selected, Some(StoreId::new(2)));
-        assert_eq!(state.side_panel.tab, Some(Tab::Client));
+        receive(&mut model, FromConductor::Replay { id, result });
+        assert_eq!(model.stage.selected, Some(StoreId::new(2)));
+        assert_eq!(model.side_panel.tab, Some(Tab::Client));
     }
 
     #[test]
     fn found_schedule_replaces_shown_bug_run() {
-        let (mut state, id, demo) = page_with_bug_link();
+        let (mut model, id, demo) = page_with_bug_link();
         let result = Ok(bug_run_result(demo.clone()));
-        receive(&mut state, FromConductor::Replay { id, result });
+        receive(&mut model, FromConductor::Replay { id, result });
         let search = Event::Msg(Msg::Bug(BugMsg::OtherSchedule));
-        let requests = sent_messages(state.update(search.clone(), 0.0));
+        let requests = sent_messages(model.update(search.clone(), 0.0));
         let [ToConductor::Replay { id, .. }] = requests[..] else {
             panic!("{requests:?}");
         };
-        assert_eq!(state.update(search.clone(), 0.0), [], "one search at a time");
+        assert_eq!(model.update(search.clone(), 0.0), [], "one search at a time");
         let result = Ok(bug_run_result(Demo { seed: 7, ..demo }));
-        let sent = receive(&mut state, FromConductor::Replay { id, result });
+        let sent = receive(&mut model, FromConductor::Replay { id, result });
         assert!(!sent.contains(&ToConductor::EndWatch), "{sent:?}");
-        assert_eq!(state.bugs.shown_bug.as_ref().map(|bug| bug.demo.seed), Some(7));
-        assert!(!state.session.is_running());
-        let closed = self::sent_messages(state.update(Event::Msg(Msg::Past(PastMsg::GoLive)), 0.0));
+        assert_eq!(model.bugs.shown_bug.as_ref().map(|bug| bug.demo.seed), Some(7));
+        assert!(!model.session.is_running());
+        let closed = self::sent_messages(model.update(Event::Msg(Msg::Past(PastMsg::GoLive)), 0.0));
         let expected = [ToConductor::EndWatch, ToConductor::Run(Run::Play)];
         assert_eq!(closed, expected);
-        let now = state.session.frame.as_ref().map(|frame| frame.now.get());
+        let now = model.session.frame.as_ref().map(|frame| frame.now.get());
         assert_eq!(now, Some(9_000));
-        assert_eq!(state.update(search, 0.0), [], "no run is open");
+        assert_eq!(model.update(search, 0.0), [], "no run is open");
     }
 
     #[test]
     fn failed_schedule_search_keeps_run_and_notifies() {
-        let (mut state, id, demo) = page_with_bug_link();
-        receive(&mut state, FromConductor::Replay { id, result: Ok(bug_run_result(demo)) });
+        let (mut model, id, demo) = page_with_bug_link();
+        receive(&mut model, FromConductor::Replay { id, result: Ok(bug_run_result(demo)) });
         let search = Event::Msg(Msg::Bug(BugMsg::OtherSchedule));
-        let requests = sent_messages(state.update(search, 0.0));
+        let requests = sent_messages(model.update(search, 0.0));
         let [ToConductor::Replay { id, .. }] = requests[..] else {
             panic!("{requests:?}");
         };
         let result = Err(ReplayError::NoSchedule);
-        receive(&mut state, FromConductor::Replay { id, result });
-        assert!(state.session.past.is_some());
-        assert_eq!(state.session.notices.len(), 1);
+        receive(&mut model, FromConductor::Replay { id, result });
+        assert!(model.session.past.is_some());
+        assert_eq!(model.session.notices.len(), 1);
     }
 }

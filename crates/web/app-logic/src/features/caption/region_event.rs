@@ -10,7 +10,7 @@ use types::{
 
 use super::{Caption, store_message};
 use crate::{
-    features::events::feed::{Feed, What},
+    session::history::feed::{Feed, What},
     text::{Message, format::join_stores},
 };
 

@@ -21,11 +21,9 @@ use crate::{
         checks::violation::{
             other_leader_in_violation_term, replica_count_at_violation, violation_causes,
         },
-        events::{
-            Author, EventView,
-            feed::{Line, What},
-        },
+        events::{Author, EventView},
     },
+    session::history::feed::{Line, What},
     text::{
         Arg, Message,
         format::{display_key, group_digits},

@@ -12,11 +12,11 @@ use types::{
 
 use crate::{
     Model,
-    features::{
-        events::feed::{Line, What},
-        logs::log::{Slot, slot},
+    cluster::log::{Slot, slot},
+    session::{
+        Session,
+        history::feed::{Line, What},
     },
-    session::Session,
 };
 
 /// Maximum number of events shown as causes of a violation.
@@ -175,8 +175,8 @@ mod tests {
             store.durable = LogIndex::new(7);
             store.entries = vec![entry(if store.id.get() == 2 { 6 } else { 7 })];
         }
-        let mut state = open_page(frame);
-        state.session.violation = Some(Rc::new(Violation {
+        let mut model = open_page(frame);
+        model.session.violation = Some(Rc::new(Violation {
             invariant: Invariant::CommittedOnQuorum,
             store: StoreId::new(2),
             region: RegionId::new(1),
@@ -189,7 +189,7 @@ mod tests {
             message: String::new(),
             trace: Vec::new(),
         }));
-        state
+        model
     }
 
     #[test]
@@ -208,7 +208,7 @@ mod tests {
 
     #[test]
     fn violation_causes_exclude_follower_role_changes() {
-        let mut state = page_with_violation(4_000);
+        let mut model = page_with_violation(4_000);
         let role = |store, at, role| FactFrame {
             store: StoreId::new(store),
             at: VirtualTime::new(at),
@@ -226,10 +226,10 @@ mod tests {
         };
         let mut earlier = frame(3_000);
         earlier.facts = vec![role(3, 2_900, Role::Leader), role(1, 2_950, Role::Follower)];
-        state.session.history.feed.record_action(VirtualTime::new(2_000), &Action::Heal, &[]);
-        state.session.history.feed.record(&earlier);
-        state.session.history.feed.record_action(VirtualTime::new(4_500), &Action::Heal, &[]);
-        let reasons = violation_causes(&state);
+        model.session.history.feed.record_action(VirtualTime::new(2_000), &Action::Heal, &[]);
+        model.session.history.feed.record(&earlier);
+        model.session.history.feed.record_action(VirtualTime::new(4_500), &Action::Heal, &[]);
+        let reasons = violation_causes(&model);
         let times: Vec<u64> = reasons.iter().map(|line| line.latest_event_time().get()).collect();
         assert_eq!(times, [2_000, 2_900]);
     }

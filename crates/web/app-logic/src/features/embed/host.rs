@@ -292,8 +292,8 @@ mod tests {
 
     #[test]
     fn state_event_is_json_with_all_stores() {
-        let state = open_page(frame(1_500_000));
-        let event = format_event(&state.session, "state", &state_json(&state.session));
+        let model = open_page(frame(1_500_000));
+        let event = format_event(&model.session, "state", &state_json(&model.session));
         let json = event.strip_prefix("raft-playground/1 ").expect("missing prefix");
         let event: serde_json::Value = serde_json::from_str(json).expect("valid JSON");
         assert_eq!(event["time"], 1.5);

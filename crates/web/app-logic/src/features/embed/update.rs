@@ -454,47 +454,47 @@ mod tests {
 
     #[test]
     fn embed_pauses_when_hidden_and_resumes_when_visible() {
-        let mut state = open_page(frame(1_000));
+        let mut model = open_page(frame(1_000));
         let until = Run::Until(UntilEvent::Leader.anywhere());
-        state.session.run(until);
+        model.session.run(until);
         assert_eq!(
-            sent_run_commands(state.host.set_visible(&mut state.session, false)),
+            sent_run_commands(model.host.set_visible(&mut model.session, false)),
             [Run::Pause]
         );
-        assert_eq!(sent_run_commands(state.host.set_visible(&mut state.session, false)), []);
-        assert_eq!(sent_run_commands(state.host.set_visible(&mut state.session, true)), [until]);
-        assert_eq!(sent_run_commands(state.host.set_visible(&mut state.session, true)), []);
+        assert_eq!(sent_run_commands(model.host.set_visible(&mut model.session, false)), []);
+        assert_eq!(sent_run_commands(model.host.set_visible(&mut model.session, true)), [until]);
+        assert_eq!(sent_run_commands(model.host.set_visible(&mut model.session, true)), []);
     }
 
     #[test]
     fn paused_embed_stays_paused_when_visible() {
-        let mut state = open_page(frame(1_000));
+        let mut model = open_page(frame(1_000));
         // The host page can pause while the embed is out of view.
-        state.host.set_visible(&mut state.session, false);
-        state.update(Event::Host("raft-playground/1 7 pause".to_owned()), 0.0);
-        assert_eq!(sent_run_commands(state.host.set_visible(&mut state.session, true)), []);
-        state.session.run(Run::Play);
-        state.session.run(Run::Pause);
-        assert_eq!(sent_run_commands(state.host.set_visible(&mut state.session, false)), []);
-        assert_eq!(sent_run_commands(state.host.set_visible(&mut state.session, true)), []);
+        model.host.set_visible(&mut model.session, false);
+        model.update(Event::Host("raft-playground/1 7 pause".to_owned()), 0.0);
+        assert_eq!(sent_run_commands(model.host.set_visible(&mut model.session, true)), []);
+        model.session.run(Run::Play);
+        model.session.run(Run::Pause);
+        assert_eq!(sent_run_commands(model.host.set_visible(&mut model.session, false)), []);
+        assert_eq!(sent_run_commands(model.host.set_visible(&mut model.session, true)), []);
     }
 
     #[test]
     fn embed_cannot_open_another_run() {
-        let mut state = open_page(frame(1_000));
-        state.session.setup.embed = true;
+        let mut model = open_page(frame(1_000));
+        model.session.setup.embed = true;
         let scenario = OtherRun::BuiltIn("figure-8".to_owned());
-        assert_eq!(open_run(&mut state, scenario), []);
-        assert_eq!(state.session.notices.len(), 1);
+        assert_eq!(open_run(&mut model, scenario), []);
+        assert_eq!(model.session.notices.len(), 1);
     }
 
     #[test]
     fn invalid_host_requests_get_replies_but_only_one_notice() {
-        let mut state = open_page(frame(1_000));
+        let mut model = open_page(frame(1_000));
         let mut request = |line: &str, real_ms: f64| {
             let message = format!("raft-playground/1 7 {line}");
-            let effects = state.update(Event::Host(message), real_ms);
-            (effects.len(), state.session.notices.len())
+            let effects = model.update(Event::Host(message), real_ms);
+            (effects.len(), model.session.notices.len())
         };
         assert_eq!(request("state", 0.0), (1, 0));
         assert_eq!(request("pause", 0.0), (2, 0));
@@ -508,55 +508,55 @@ mod tests {
     #[test]
     fn embed_sets_goal_only_if_replay_succeeds() {
         for result in [Ok(true), Err("corrupt recording".to_owned())] {
-            let mut state = open_page(frame(1_000));
+            let mut model = open_page(frame(1_000));
             let pairs = [("embed", "1"), ("recording", "a"), ("goal", "leads(S1)")];
             let pairs = pairs.map(|(name, text)| (name.to_owned(), text.to_owned()));
-            state.session.setup = crate::session::setup::Setup::from_pairs(pairs);
-            assert_eq!(open_cluster(&mut state, false), [Effect::FetchRecording("a".to_owned())]);
-            let opened = state.update(Event::Recording(Ok(vec![7])), 0.0);
+            model.session.setup = crate::session::setup::Setup::from_pairs(pairs);
+            assert_eq!(open_cluster(&mut model, false), [Effect::FetchRecording("a".to_owned())]);
+            let opened = model.update(Event::Recording(Ok(vec![7])), 0.0);
             let Some(Effect::Send(message)) = opened.first() else {
                 panic!("{opened:?}");
             };
             let recording = Some(vec![7]);
             assert!(matches!(&**message, ToConductor::Open { recording: sent, .. }
                 if *sent == recording));
-            state.session.phase = Phase::Open;
-            assert_eq!(state.host.start_embed(&mut state.session, &state.reload), []);
+            model.session.phase = Phase::Open;
+            assert_eq!(model.host.start_embed(&mut model.session, &model.reload), []);
             let is_replayed = result.is_ok();
-            let effects = on_script_finished(&mut state, result);
+            let effects = on_script_finished(&mut model, result);
             let sets_goal = |effect: &Effect| matches!(effect, Effect::Lesson(_));
             assert_eq!(effects.iter().any(sets_goal), is_replayed);
-            assert_eq!(state.session.notices.len(), usize::from(!is_replayed));
+            assert_eq!(model.session.notices.len(), usize::from(!is_replayed));
             assert_eq!(sent_run_commands(effects).last(), Some(&Run::Play));
         }
     }
 
     #[test]
     fn embed_is_ready_after_first_frame() {
-        let mut state = open_page(frame(1_000));
-        state.session.setup.embed = true;
-        let first = state.session.frame.take();
+        let mut model = open_page(frame(1_000));
+        model.session.setup.embed = true;
+        let first = model.session.frame.take();
         let is_host_event = |effect: &Effect| matches!(effect, Effect::PostToHost(_));
         assert!(
-            !state.host.start_embed(&mut state.session, &state.reload).iter().any(is_host_event)
+            !model.host.start_embed(&mut model.session, &model.reload).iter().any(is_host_event)
         );
-        state.session.frame = first;
-        assert!(state.host.report_ready(&state.session).as_ref().is_some_and(is_host_event));
-        assert_eq!(state.host.report_ready(&state.session), None);
+        model.session.frame = first;
+        assert!(model.host.report_ready(&model.session).as_ref().is_some_and(is_host_event));
+        assert_eq!(model.host.report_ready(&model.session), None);
     }
 
     #[test]
     fn scenario_applies_settings_and_script_before_playing() {
-        let mut state = open_page(frame(1_000));
-        state.session.setup.embed = true;
-        state.session.setup.options.scenario = Some("figure-8");
-        assert_eq!(open_cluster(&mut state, false), [Effect::FetchScenario("figure-8")]);
+        let mut model = open_page(frame(1_000));
+        model.session.setup.embed = true;
+        model.session.setup.options.scenario = Some("figure-8");
+        assert_eq!(open_cluster(&mut model, false), [Effect::FetchScenario("figure-8")]);
         let text = "settings = { stores = 3 }\nbefore = [\n  \"campaign S1\",\n]\n\n\
             after = [\n  \"crash S1\",\n]\n";
-        let opened = on_scenario_loaded(&mut state, text);
+        let opened = on_scenario_loaded(&mut model, text);
         assert!(matches!(&opened[..], [Effect::Send(open)]
             if matches!(**open, ToConductor::Open { is_paused: true, .. })));
-        assert_eq!(state.session.setup.settings.stores, 3);
+        assert_eq!(model.session.setup.settings.stores, 3);
         let script = ToConductor::Script {
             lines: vec!["campaign S1".to_owned()],
             sequel: vec!["crash S1".to_owned()],
@@ -564,15 +564,15 @@ mod tests {
             at: None,
         };
         assert_eq!(
-            state.host.start_embed(&mut state.session, &state.reload),
+            model.host.start_embed(&mut model.session, &model.reload),
             [Effect::send(script)]
         );
-        assert!(!state.session.startup.is_ready);
-        state.session.phase = Phase::Open;
+        assert!(!model.session.startup.is_ready);
+        model.session.phase = Phase::Open;
         assert_eq!(
-            sent_run_commands(on_script_finished(&mut state, Ok(false))).last(),
+            sent_run_commands(on_script_finished(&mut model, Ok(false))).last(),
             Some(&Run::Play)
         );
-        assert!(state.session.startup.is_ready);
+        assert!(model.session.startup.is_ready);
     }
 }

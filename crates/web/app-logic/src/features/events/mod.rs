@@ -1,14 +1,11 @@
 //! The list of recent events.
 
-pub mod feed;
 mod view;
 
 use types::id::StoreId;
 
-pub use self::{
-    feed::{Filter, Kind},
-    view::{Author, EventView},
-};
+pub use self::view::{Author, EventView};
+pub use crate::session::history::feed::{Filter, Kind};
 
 /// Changes which events are listed. `None` lists all of them.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -8,10 +8,10 @@ use types::{
     view::FactBody,
 };
 
-use super::feed::{Line, Repeats, What};
 use crate::{
     Model,
     features::lessons::shows_lesson,
+    session::history::feed::{Line, Repeats, What},
     text::{
         Arg, Message, facts,
         format::{format_seconds, group_digits},

@@ -297,121 +297,121 @@ mod tests {
     };
 
     fn page_with_open_cluster() -> Model {
-        let mut state = Model::new(Setup::default(), Theme::Auto, Lang::En);
-        state.session.phase = Phase::Open;
-        state.session.frame = Some(frame(1_000).into());
-        state
+        let mut model = Model::new(Setup::default(), Theme::Auto, Lang::En);
+        model.session.phase = Phase::Open;
+        model.session.frame = Some(frame(1_000).into());
+        model
     }
 
-    fn dispatch(state: &mut Model, msg: Msg) -> Vec<Effect> {
-        state.update(Event::Msg(msg), 0.0)
+    fn dispatch(model: &mut Model, msg: Msg) -> Vec<Effect> {
+        model.update(Event::Msg(msg), 0.0)
     }
 
     /// Dispatches `msg` and responds to the resulting query as the worker would.
-    fn dispatch_and_answer_query(state: &mut Model, msg: Msg) {
-        let effects = dispatch(state, msg);
+    fn dispatch_and_answer_query(model: &mut Model, msg: Msg) {
+        let effects = dispatch(model, msg);
         let [Effect::Finder(question)] = &effects[..] else {
             panic!("{effects:?}");
         };
         let answer = Library::read().expect("valid data").answer(question);
-        state.update(Event::Finder(Ok(answer)), 0.0);
+        model.update(Event::Finder(Ok(answer)), 0.0);
     }
 
-    fn search(state: &mut Model, text: &str) {
-        dispatch_and_answer_query(state, Msg::Finder(FinderMsg::Query(text.to_owned())));
+    fn search(model: &mut Model, text: &str) {
+        dispatch_and_answer_query(model, Msg::Finder(FinderMsg::Query(text.to_owned())));
     }
 
-    fn expand_cause(state: &mut Model, text: &str, id: &str) {
-        search(state, text);
-        let causes = &state.finder.expanded_symptom().expect("a match").causes;
+    fn expand_cause(model: &mut Model, text: &str, id: &str) {
+        search(model, text);
+        let causes = &model.finder.expanded_symptom().expect("a match").causes;
         let nth = causes.iter().position(|cause| cause.id == id);
-        dispatch(state, Msg::Finder(FinderMsg::Cause(nth)));
+        dispatch(model, Msg::Finder(FinderMsg::Cause(nth)));
     }
 
     #[test]
     fn only_exact_matches_expand_and_no_cause_is_preselected() {
-        let mut state = page_with_open_cluster();
-        search(&mut state, "request timeout");
-        assert_eq!(state.finder.expanded_symptom(), None);
-        search(&mut state, "panic: request timeout");
-        assert!(state.finder.expanded_symptom().is_some());
-        assert_eq!(state.finder.expanded_cause(), None);
+        let mut model = page_with_open_cluster();
+        search(&mut model, "request timeout");
+        assert_eq!(model.finder.expanded_symptom(), None);
+        search(&mut model, "panic: request timeout");
+        assert!(model.finder.expanded_symptom().is_some());
+        assert_eq!(model.finder.expanded_cause(), None);
     }
 
     #[test]
     fn ruled_out_causes_persist_until_symptom_changes() {
-        let mut state = page_with_open_cluster();
-        expand_cause(&mut state, "panic: request timeout", "last-two");
+        let mut model = page_with_open_cluster();
+        expand_cause(&mut model, "panic: request timeout", "last-two");
         let id = "slow-machine".to_owned();
-        dispatch(&mut state, Msg::Finder(FinderMsg::RuleOut(id.clone(), true)));
-        dispatch_and_answer_query(&mut state, Msg::Open(Overlay::Finder));
-        assert_eq!(state.finder.ruled_out, [id]);
-        assert!(state.finder.expanded_cause().is_some_and(|cause| cause.id == "last-two"));
-        search(&mut state, "find no region");
-        assert!(state.finder.ruled_out.is_empty() && state.finder.cause.is_none());
+        dispatch(&mut model, Msg::Finder(FinderMsg::RuleOut(id.clone(), true)));
+        dispatch_and_answer_query(&mut model, Msg::Open(Overlay::Finder));
+        assert_eq!(model.finder.ruled_out, [id]);
+        assert!(model.finder.expanded_cause().is_some_and(|cause| cause.id == "last-two"));
+        search(&mut model, "find no region");
+        assert!(model.finder.ruled_out.is_empty() && model.finder.cause.is_none());
     }
 
     #[test]
     fn browsing_keeps_course_detected_from_query() {
-        let mut state = page_with_open_cluster();
-        search(&mut state, "one(101) failed to reach agreement");
-        dispatch_and_answer_query(&mut state, Msg::Finder(FinderMsg::Browse));
-        assert_eq!(state.finder.shown_course(), Some(Course::Mit));
-        assert_eq!(state.finder.expanded_symptom(), None);
+        let mut model = page_with_open_cluster();
+        search(&mut model, "one(101) failed to reach agreement");
+        dispatch_and_answer_query(&mut model, Msg::Finder(FinderMsg::Browse));
+        assert_eq!(model.finder.shown_course(), Some(Course::Mit));
+        assert_eq!(model.finder.expanded_symptom(), None);
     }
 
     #[test]
     fn stale_answer_is_ignored() {
-        let mut state = page_with_open_cluster();
-        search(&mut state, "request timeout");
-        let old = state.finder.answer.as_deref().cloned().expect("answer should be set");
-        dispatch(&mut state, Msg::Finder(FinderMsg::Query("something else".to_owned())));
-        state.update(Event::Finder(Ok(old)), 0.0);
-        assert!(state.finder.is_query_pending());
+        let mut model = page_with_open_cluster();
+        search(&mut model, "request timeout");
+        let old = model.finder.answer.as_deref().cloned().expect("answer should be set");
+        dispatch(&mut model, Msg::Finder(FinderMsg::Query("something else".to_owned())));
+        model.update(Event::Finder(Ok(old)), 0.0);
+        assert!(model.finder.is_query_pending());
     }
 
     #[test]
     fn demo_injects_and_removes_bug() {
-        let mut state = page_with_open_cluster();
-        dispatch(&mut state, Msg::Open(Overlay::Finder));
-        expand_cause(&mut state, "lastIndex 9 < appliedIndex 26", "snapshot-keeps-log");
+        let mut model = page_with_open_cluster();
+        dispatch(&mut model, Msg::Open(Overlay::Finder));
+        expand_cause(&mut model, "lastIndex 9 < appliedIndex 26", "snapshot-keeps-log");
         let bug = Some("snapshot_keeps_stale_log".to_owned());
-        let shown = actions(&dispatch(&mut state, Msg::Demo(DemoMsg::Start)));
+        let shown = actions(&dispatch(&mut model, Msg::Demo(DemoMsg::Start)));
         let store = StoreId::new(1);
         assert!(shown.contains(&Action::Rule { store, name: bug }));
-        assert_eq!(state.session.overlay, None);
-        assert_eq!(state.stage.selected, Some(store));
+        assert_eq!(model.session.overlay, None);
+        assert_eq!(model.stage.selected, Some(store));
 
-        let cut = actions(&dispatch(&mut state, Msg::Demo(DemoMsg::RunStep(0))));
+        let cut = actions(&dispatch(&mut model, Msg::Demo(DemoMsg::RunStep(0))));
         assert!(matches!(cut[..], [Action::Partition { .. }]), "{cut:?}");
-        assert_eq!(state.finder.guide.as_ref().map(|guide| guide.done), Some(1));
+        assert_eq!(model.finder.guide.as_ref().map(|guide| guide.done), Some(1));
 
-        let ended = actions(&dispatch(&mut state, Msg::Demo(DemoMsg::Remove)));
+        let ended = actions(&dispatch(&mut model, Msg::Demo(DemoMsg::Remove)));
         assert_eq!(ended, [Action::Rule { store, name: None }]);
-        assert_eq!(state.finder.guide, None);
+        assert_eq!(model.finder.guide, None);
     }
 
     #[test]
     fn demo_waits_for_first_leader() {
-        let mut state = page_with_open_cluster();
+        let mut model = page_with_open_cluster();
         let mut early = frame(1_000);
         early.stores[0].role = Role::Follower;
-        state.session.frame = Some(early.into());
-        dispatch(&mut state, Msg::Open(Overlay::Finder));
-        expand_cause(&mut state, "lastIndex 9 < appliedIndex 26", "snapshot-keeps-log");
-        let shown = dispatch(&mut state, Msg::Demo(DemoMsg::Start));
+        model.session.frame = Some(early.into());
+        dispatch(&mut model, Msg::Open(Overlay::Finder));
+        expand_cause(&mut model, "lastIndex 9 < appliedIndex 26", "snapshot-keeps-log");
+        let shown = dispatch(&mut model, Msg::Demo(DemoMsg::Start));
         assert_eq!(actions(&shown), []);
         let frame = FromConductor::Frame(Box::new(frame(2_000)));
-        let shown = state.update(Event::Conductor(Box::new(frame)), 0.0);
+        let shown = model.update(Event::Conductor(Box::new(frame)), 0.0);
         assert!(matches!(actions(&shown)[..], [Action::Rule { .. }]));
-        assert!(state.finder.guide.is_some() && state.session.overlay.is_none());
+        assert!(model.finder.guide.is_some() && model.session.overlay.is_none());
     }
 
     #[test]
     fn bug_can_be_injected_after_watching_run() {
-        let mut state = page_with_open_cluster();
-        expand_cause(&mut state, "lastIndex 9 < appliedIndex 26", "snapshot-keeps-log");
-        let effects = dispatch(&mut state, Msg::Finder(FinderMsg::Watch));
+        let mut model = page_with_open_cluster();
+        expand_cause(&mut model, "lastIndex 9 < appliedIndex 26", "snapshot-keeps-log");
+        let effects = dispatch(&mut model, Msg::Finder(FinderMsg::Watch));
         let watched = effects.iter().find_map(|effect| match effect {
             Effect::Send(message) => match **message {
                 ToConductor::Watch { id, .. } => Some(id),
@@ -425,39 +425,39 @@ mod tests {
         });
         let id = watched.expect("a run is opened");
         let reply = FromConductor::Replay { id, result };
-        state.update(Event::Conductor(Box::new(reply)), 0.0);
-        assert!(state.session.shows_recording());
-        let done = actions(&dispatch(&mut state, Msg::Demo(DemoMsg::Start)));
+        model.update(Event::Conductor(Box::new(reply)), 0.0);
+        assert!(model.session.shows_recording());
+        let done = actions(&dispatch(&mut model, Msg::Demo(DemoMsg::Start)));
         assert!(matches!(done[..], [Action::Rule { .. }]), "{done:?}");
-        assert!(!state.session.shows_recording());
+        assert!(!model.session.shows_recording());
     }
 
     #[test]
     fn quiz_hides_bug_until_guessed() {
-        let mut state = page_with_open_cluster();
-        search(&mut state, "find no region");
-        dispatch(&mut state, Msg::Finder(FinderMsg::Guess));
-        assert_eq!(state.finder.cause, None, "the finder does not show the answer");
-        let bug = state.bugs.shown_bug.clone().expect("a run was opened");
+        let mut model = page_with_open_cluster();
+        search(&mut model, "find no region");
+        dispatch(&mut model, Msg::Finder(FinderMsg::Guess));
+        assert_eq!(model.finder.cause, None, "the finder does not show the answer");
+        let bug = model.bugs.shown_bug.clone().expect("a run was opened");
         let is_right = |guess: &Guess| guess.title == bug.title;
         let right = bug.guesses.iter().position(is_right).expect("correct guess is offered");
         for nth in (0..bug.guesses.len()).filter(|nth| *nth != right).chain([right]) {
-            let shown = state.bugs.shown_bug.as_ref();
+            let shown = model.bugs.shown_bug.as_ref();
             assert!(shown.is_some_and(|bug| !bug.is_guessed && !bug.guesses.is_empty()));
             assert!(!bug.guesses[nth].effect.is_empty());
-            dispatch(&mut state, Msg::Bug(BugMsg::Guess(nth)));
+            dispatch(&mut model, Msg::Bug(BugMsg::Guess(nth)));
         }
-        assert!(state.bugs.shown_bug.is_some_and(|bug| bug.is_guessed));
+        assert!(model.bugs.shown_bug.is_some_and(|bug| bug.is_guessed));
     }
 
     #[test]
     fn hold_vote_step_delays_leader_reply() {
-        let mut state = page_with_open_cluster();
-        expand_cause(&mut state, "term 3 has 2 (>1) leaders", "late-vote-counted");
-        dispatch(&mut state, Msg::Demo(DemoMsg::Start));
-        let store = state.finder.guide.as_ref().map(|guide| guide.store);
-        let leader = state.cluster().leader().map(|leader| leader.id);
-        let done = actions(&dispatch(&mut state, Msg::Demo(DemoMsg::RunStep(0))));
+        let mut model = page_with_open_cluster();
+        expand_cause(&mut model, "term 3 has 2 (>1) leaders", "late-vote-counted");
+        dispatch(&mut model, Msg::Demo(DemoMsg::Start));
+        let store = model.finder.guide.as_ref().map(|guide| guide.store);
+        let leader = model.cluster().leader().map(|leader| leader.id);
+        let done = actions(&dispatch(&mut model, Msg::Demo(DemoMsg::RunStep(0))));
         let [Action::Link { from, to, plan }, Action::Block { ways }, Action::Admin { .. }] =
             &done[..]
         else {
@@ -471,13 +471,13 @@ mod tests {
 
     #[test]
     fn disabled_step_has_reason() {
-        let mut state = page_with_open_cluster();
-        search(&mut state, "heartbeat_commit_not_clamped");
-        dispatch(&mut state, Msg::Demo(DemoMsg::Start));
-        let guide = state.finder.guide.clone().expect("a bug is shown");
+        let mut model = page_with_open_cluster();
+        search(&mut model, "heartbeat_commit_not_clamped");
+        dispatch(&mut model, Msg::Demo(DemoMsg::Start));
+        let guide = model.finder.guide.clone().expect("a bug is shown");
         let heal = guide.demo.steps.iter().position(|step| *step == Step::Heal);
         let heal = heal.expect("demo has a heal step");
-        assert_eq!(demo_step_msgs(&state, heal), Some(Err(DisabledReason::NoPartition)));
-        assert_eq!(dispatch(&mut state, Msg::Demo(DemoMsg::RunStep(heal))), []);
+        assert_eq!(demo_step_msgs(&model, heal), Some(Err(DisabledReason::NoPartition)));
+        assert_eq!(dispatch(&mut model, Msg::Demo(DemoMsg::RunStep(heal))), []);
     }
 }

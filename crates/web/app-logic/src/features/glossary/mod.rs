@@ -8,9 +8,9 @@ use types::{
     raft::{EntryBrief, LogIndex, LogPosition, Term},
 };
 
-use crate::{
-    cluster::{Cluster, is_majority},
-    features::logs::log::{Slot, slot},
+use crate::cluster::{
+    Cluster, is_majority,
+    log::{Slot, slot},
 };
 
 pub(crate) use self::explanation::terms;

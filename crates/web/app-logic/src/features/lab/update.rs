@@ -337,8 +337,8 @@ mod tests {
         fixtures::frame,
     };
 
-    fn dispatch(state: &mut Model, msg: Msg) -> Vec<Run> {
-        let effects = state.update(Event::Msg(msg), 0.0).into_iter();
+    fn dispatch(model: &mut Model, msg: Msg) -> Vec<Run> {
+        let effects = model.update(Event::Msg(msg), 0.0).into_iter();
         let run = |effect| match effect {
             Effect::Send(message) => match *message {
                 ToConductor::Run(run) => Some(run),
@@ -356,33 +356,33 @@ mod tests {
     #[test]
     fn cluster_pauses_in_lab_and_resumes_after() {
         let open = || Msg::Run(commands::LAB.command());
-        let mut state = open_page(frame(1_000));
-        assert_eq!(dispatch(&mut state, open()), [Run::Pause]);
-        assert!(state.session.setup.lab && !state.session.is_running());
-        assert_eq!(dispatch(&mut state, open()), []);
-        assert_eq!(dispatch(&mut state, Msg::Lab(LabMsg::Leave)), [Run::Play]);
+        let mut model = open_page(frame(1_000));
+        assert_eq!(dispatch(&mut model, open()), [Run::Pause]);
+        assert!(model.session.setup.lab && !model.session.is_running());
+        assert_eq!(dispatch(&mut model, open()), []);
+        assert_eq!(dispatch(&mut model, Msg::Lab(LabMsg::Leave)), [Run::Play]);
         // The cluster stays paused if the user had paused it.
-        dispatch(&mut state, Msg::Time(TimeMsg::PlayOrPause));
-        assert_eq!(dispatch(&mut state, open()), []);
-        assert_eq!(dispatch(&mut state, Msg::Lab(LabMsg::Leave)), []);
+        dispatch(&mut model, Msg::Time(TimeMsg::PlayOrPause));
+        assert_eq!(dispatch(&mut model, open()), []);
+        assert_eq!(dispatch(&mut model, Msg::Lab(LabMsg::Leave)), []);
     }
 
     #[test]
     fn lab_ignores_shortcuts_and_exits_on_cluster_command() {
-        let mut state = open_page(frame(1_000));
-        dispatch(&mut state, Msg::Lab(LabMsg::Open(None)));
+        let mut model = open_page(frame(1_000));
+        dispatch(&mut model, Msg::Lab(LabMsg::Open(None)));
         for key in [" ", "f", "c", "Enter", "Escape"] {
-            assert_eq!(msg_for_key(&key_press(key, false), &state), None, "{key}");
+            assert_eq!(msg_for_key(&key_press(key, false), &model), None, "{key}");
         }
-        let search = msg_for_key(&key_press("k", true), &state);
+        let search = msg_for_key(&key_press("k", true), &model);
         assert_eq!(search, Some(Msg::Open(Overlay::Search)));
         for msg in
             [Msg::Open(Overlay::Search), Msg::Close, Msg::Appearance(AppearanceMsg::NextTheme)]
         {
-            dispatch(&mut state, msg);
-            assert!(state.session.setup.lab);
+            dispatch(&mut model, msg);
+            assert!(model.session.setup.lab);
         }
-        dispatch(&mut state, Msg::Run(commands::REGION_MENU.command()));
-        assert!(!state.session.setup.lab);
+        dispatch(&mut model, Msg::Run(commands::REGION_MENU.command()));
+        assert!(!model.session.setup.lab);
     }
 }

@@ -171,12 +171,12 @@ mod tests {
     fn lesson_named_in_url_starts_only_once() {
         let pairs = [("lesson", "partition"), ("step", "3")];
         let pairs = pairs.map(|(name, text)| (name.to_owned(), text.to_owned()));
-        let mut state = Model::new(Setup::from_pairs(pairs), Theme::Auto, Lang::En);
+        let mut model = Model::new(Setup::from_pairs(pairs), Theme::Auto, Lang::En);
         let mut opened = || {
-            let cluster = state.session.setup.cluster.clone();
+            let cluster = model.session.setup.cluster.clone();
             let message =
                 FromConductor::Opened { cluster, resumed: false, disks: DiskKind::IndexedDb };
-            state.update(Event::Conductor(Box::new(message)), 0.0)
+            model.update(Event::Conductor(Box::new(message)), 0.0)
         };
         let fetch = Effect::FetchLesson("partition".to_owned(), 2);
         assert_eq!(opened(), [Effect::FetchLessons, fetch]);
@@ -185,12 +185,12 @@ mod tests {
 
     #[test]
     fn unknown_step_and_region_are_reported() {
-        let mut state = with_lesson_step(StepState::Reading);
-        let view = open_view(&state);
-        state.session.setup.step = 98;
-        on_lesson_message(&mut state, FromLesson::Show(view.clone()));
-        on_lesson_message(&mut state, FromLesson::Show(view));
-        state.session.startup.is_ready = true;
+        let mut model = with_lesson_step(StepState::Reading);
+        let view = open_view(&model);
+        model.session.setup.step = 98;
+        on_lesson_message(&mut model, FromLesson::Show(view.clone()));
+        on_lesson_message(&mut model, FromLesson::Show(view));
+        model.session.startup.is_ready = true;
         let mut frame = frame(1_000);
         frame.regions.push(RegionFrame {
             region: frame.region.clone(),
@@ -202,10 +202,10 @@ mod tests {
             joint: None,
         });
         for region in [frame.region.id, RegionId::new(4)] {
-            state.session.setup.options.region = Some(region);
-            state.session.validate_url_region(&frame);
+            model.session.setup.options.region = Some(region);
+            model.session.validate_url_region(&frame);
         }
-        let named = state.session.notices.iter().map(|notice| match &notice.what {
+        let named = model.session.notices.iter().map(|notice| match &notice.what {
             PageNotice::Value(SetupError::Choice { name, text, .. }) => format!("{name}={text}"),
             other => panic!("{other:?}"),
         });
@@ -222,29 +222,29 @@ mod tests {
             reading: text("figure 8"),
         };
         let chapter = |id| Chapter { title: text("a subject"), lessons: vec![entry(id)] };
-        let mut state = Model::new(Setup::default(), Theme::Auto, Lang::En);
-        state.lessons.index = Some(Index {
+        let mut model = Model::new(Setup::default(), Theme::Auto, Lang::En);
+        model.lessons.index = Some(Index {
             chapters: vec![chapter("partition"), chapter("commit-rule")],
             paths: Vec::new(),
         });
-        let url = state.session.setup.lesson_url(Some("commit-rule"));
-        let open = state.lessons.update(LessonMsg::Open(1), &state.session);
+        let url = model.session.setup.lesson_url(Some("commit-rule"));
+        let open = model.lessons.update(LessonMsg::Open(1), &model.session);
         assert_eq!(open, [Effect::Navigate(url)]);
-        assert_eq!(state.lessons.update(LessonMsg::Open(2), &state.session), []);
+        assert_eq!(model.lessons.update(LessonMsg::Open(2), &model.session), []);
     }
 
     #[test]
     fn timeline_fits_time_since_election() {
-        let mut state = with_lesson_step(StepState::Preparing);
+        let mut model = with_lesson_step(StepState::Preparing);
         let now = Rc::new(frame(3_001_000));
-        state.session.frame = Some(now);
-        let mut view = open_view(&state);
-        on_lesson_message(&mut state, FromLesson::Show(view.clone()));
-        assert!(state.timeline.viewport.is_default(), "script is still running");
+        model.session.frame = Some(now);
+        let mut view = open_view(&model);
+        on_lesson_message(&mut model, FromLesson::Show(view.clone()));
+        assert!(model.timeline.viewport.is_default(), "script is still running");
         view.state = StepState::Reading;
-        on_lesson_message(&mut state, FromLesson::Show(view));
+        on_lesson_message(&mut model, FromLesson::Show(view));
         // The leader was elected three seconds ago.
-        let scale = state.timeline.viewport.scale(50);
+        let scale = model.timeline.viewport.scale(50);
         assert!(scale * 3.0 < TYPICAL_WIDTH, "{scale} pixels per second");
     }
 

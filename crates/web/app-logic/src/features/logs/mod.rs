@@ -2,7 +2,6 @@
 
 mod columns;
 pub(crate) mod labels;
-pub mod log;
 #[cfg(test)]
 mod tests;
 mod view;

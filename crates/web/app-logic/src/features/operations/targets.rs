@@ -93,31 +93,31 @@ mod tests {
 
     #[test]
     fn partition_tool_isolates_selected_store_by_default() {
-        let mut state = open_page(fresh_frame());
-        state.stage.selected = Some(StoreId::new(5));
-        dispatch_actions(&mut state, Msg::Run(PARTITION.command()));
+        let mut model = open_page(fresh_frame());
+        model.stage.selected = Some(StoreId::new(5));
+        dispatch_actions(&mut model, Msg::Run(PARTITION.command()));
         let apply = Msg::Network(NetworkMsg::Partition { one_way: false });
         let groups = vec![(1..5).map(StoreId::new).collect(), vec![StoreId::new(5)]];
-        assert_eq!(dispatch_actions(&mut state, apply), [Action::Partition { groups }]);
+        assert_eq!(dispatch_actions(&mut model, apply), [Action::Partition { groups }]);
     }
 
     #[test]
     fn partition_tool_does_not_default_to_crashed_store() {
         let mut frame = fresh_frame();
         frame.stores[4].status = ProcessStatus::Crashed;
-        let mut state = open_page(frame);
-        state.stage.selected = Some(StoreId::new(5));
-        assert_eq!(state.stage.default_isolated_store(state.cluster()), Some(StoreId::new(1)));
+        let mut model = open_page(frame);
+        model.stage.selected = Some(StoreId::new(5));
+        assert_eq!(model.stage.default_isolated_store(model.cluster()), Some(StoreId::new(1)));
     }
 
     #[test]
     fn menus_hide_pointless_but_not_blocked_commands() {
-        let (state, leader) = (open_page(fresh_frame()), StoreId::new(1));
+        let (model, leader) = (open_page(fresh_frame()), StoreId::new(1));
         for command in [START.on(leader), TRANSFER_LEADER.on(leader), HEAL.command()] {
-            assert!(!command.is_applicable(&state), "{command:?}");
+            assert!(!command.is_applicable(&model), "{command:?}");
         }
         for command in [CRASH.on(leader), SEND_SNAPSHOT.on(leader), WIPE.on(leader)] {
-            assert!(command.is_applicable(&state), "{command:?}");
+            assert!(command.is_applicable(&model), "{command:?}");
         }
     }
 
@@ -126,9 +126,9 @@ mod tests {
         for (permission, expected) in
             [(Permission::Regions, true), (Permission::Stores, true), (Permission::Crash, false)]
         {
-            let mut state = open_page(fresh_frame());
-            state.session.setup.options.allowed = Some(vec![permission]);
-            assert_eq!(MEMBERSHIP.command().is_applicable(&state), expected);
+            let mut model = open_page(fresh_frame());
+            model.session.setup.options.allowed = Some(vec![permission]);
+            assert_eq!(MEMBERSHIP.command().is_applicable(&model), expected);
         }
     }
 }

@@ -2,7 +2,7 @@
 
 use types::{raft::Term, time::VirtualTime};
 
-use crate::features::timeline::Leadership;
+use crate::session::history::timeline::Leadership;
 
 /// The shortest time that the scrubber of a live run covers, in microseconds.
 const MIN_LIVE_LENGTH_US: u64 = 2_000_000;

@@ -7,9 +7,9 @@ use types::{
 };
 
 use crate::{
-    features::{events::feed::What, playback::Playback},
+    features::playback::Playback,
     model::intent::Intent,
-    session::{Session, past::Past, speed::Speed},
+    session::{Session, history::feed::What, past::Past, speed::Speed},
 };
 
 /// The speeds that *faster* and *slower* step through, in thousandths of real time.
@@ -191,15 +191,15 @@ mod tests {
     fn seek_back_uses_feed_and_run_until_uses_live_cluster() {
         let mut now = frame(900);
         now.facts = vec![election_fact(100), election_fact(500)];
-        let mut state = open_page(now);
+        let mut model = open_page(now);
         let goal = |seq| Goal::Event(EventId { segment: 1, seq });
         let leader = UntilEvent::Leader.anywhere();
-        assert_eq!(seek_target(&state.session, leader, false), goal(500));
+        assert_eq!(seek_target(&model.session, leader, false), goal(500));
         let back = Msg::Run(commands::SEEK_BACK_TO[0].command());
-        state.update(Event::Msg(back), 0.0);
-        assert!(state.session.past.is_some());
-        state.session.past = None;
-        let effects = state.update(Event::Msg(Msg::Run(commands::RUN_UNTIL[0].command())), 0.0);
+        model.update(Event::Msg(back), 0.0);
+        assert!(model.session.past.is_some());
+        model.session.past = None;
+        let effects = model.update(Event::Msg(Msg::Run(commands::RUN_UNTIL[0].command())), 0.0);
         let run = Effect::send(ToConductor::Run(Run::Until(leader)));
         assert_eq!(effects, [run]);
     }
@@ -208,40 +208,40 @@ mod tests {
     fn event_missing_from_feed_triggers_replay_search() {
         let mut now = frame(900);
         now.facts = vec![election_fact(500)];
-        let state = open_page(now.clone());
-        let is_searched = |state: &Model, until| {
+        let model = open_page(now.clone());
+        let is_searched = |model: &Model, until| {
             let search = Goal::Search { until, is_later: false };
-            seek_target(&state.session, until, false) == search
+            seek_target(&model.session, until, false) == search
         };
         let leader = UntilEvent::Leader.anywhere();
         let store = Some(StoreId::new(2));
-        assert!(!is_searched(&state, leader));
-        assert!(is_searched(&state, Until { store, ..leader }));
-        assert!(is_searched(&state, UntilEvent::Vote.anywhere()));
+        assert!(!is_searched(&model, leader));
+        assert!(is_searched(&model, Until { store, ..leader }));
+        assert!(is_searched(&model, UntilEvent::Vote.anywhere()));
         // The skipped facts may include a later election.
         now.facts_skipped = 1;
         now.facts.clear();
-        let mut state = state;
-        state.session.history.feed.record(&now);
-        assert!(is_searched(&state, leader));
+        let mut model = model;
+        model.session.history.feed.record(&now);
+        assert!(is_searched(&model, leader));
     }
 
     #[test]
     fn failed_forward_search_resumes_cluster_until_event() {
-        let mut state = open_page(frame(900));
-        go_to(&mut state, Goal::Time(VirtualTime::new(100)));
+        let mut model = open_page(frame(900));
+        go_to(&mut model, Goal::Time(VirtualTime::new(100)));
         let until = UntilEvent::Operation.anywhere();
         let not_found = |is_later| ReplayError::NotFound { until, is_later };
         let mut past = frame(100);
         past.pace = Default::default();
-        state.session.frame = Some(Rc::new(past));
-        assert_eq!(on_seek_failed(&mut state, not_found(false), None), []);
-        assert!(state.session.past.is_some(), "shown moment should not change");
-        assert_eq!(state.session.notices.len(), 1);
-        let effects = on_seek_failed(&mut state, not_found(true), None);
-        assert!(state.session.past.is_none());
+        model.session.frame = Some(Rc::new(past));
+        assert_eq!(on_seek_failed(&mut model, not_found(false), None), []);
+        assert!(model.session.past.is_some(), "shown moment should not change");
+        assert_eq!(model.session.notices.len(), 1);
+        let effects = on_seek_failed(&mut model, not_found(true), None);
+        assert!(model.session.past.is_none());
         let run = Effect::send(ToConductor::Run(Run::Until(until)));
         assert!(effects.contains(&run), "{effects:?}");
-        assert_eq!(state.session.notices.len(), 1);
+        assert_eq!(model.session.notices.len(), 1);
     }
 }

@@ -76,13 +76,13 @@ mod tests {
             store.term = Term::new(term);
         }
         let behind = now.stores[2].id;
-        let state = open_page(now);
-        let next = selectable_stop_events(&state.session);
+        let model = open_page(now);
+        let next = selectable_stop_events(&model.session);
         assert!(next.contains(&("until-event-term", UntilEvent::Term(Term::new(8)))));
         let reached = UntilEvent::Term(Term::new(7)).anywhere();
         let at = |store: StoreId| Until { store: Some(store), ..reached };
-        assert!(!can_still_occur(&state.session, reached));
-        assert!(can_still_occur(&state.session, at(behind)));
-        assert!(next.iter().all(|(_, event)| can_still_occur(&state.session, event.anywhere())));
+        assert!(!can_still_occur(&model.session, reached));
+        assert!(can_still_occur(&model.session, at(behind)));
+        assert!(next.iter().all(|(_, event)| can_still_occur(&model.session, event.anywhere())));
     }
 }

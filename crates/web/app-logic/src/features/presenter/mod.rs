@@ -10,9 +10,9 @@ use types::{
     view::FactBody,
 };
 
-use crate::{
-    features::events::feed::{Line, What},
-    session::Session,
+use crate::session::{
+    Session,
+    history::feed::{Line, What},
 };
 
 /// A user action in the presenter view.

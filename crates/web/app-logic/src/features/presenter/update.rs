@@ -100,7 +100,7 @@ mod tests {
         fixtures::frame,
     };
 
-    fn press_key(key: &str, state: &Model) -> Option<Msg> {
+    fn press_key(key: &str, model: &Model) -> Option<Msg> {
         let press = KeyPress {
             key: key.to_owned(),
             modified: false,
@@ -108,48 +108,48 @@ mod tests {
             held: false,
             focus: Focus::Page,
         };
-        msg_for_key(&press, state)
+        msg_for_key(&press, model)
     }
 
     /// A page in the presenter view, after a store was crashed and restarted.
     fn page_in_presenter_view() -> Model {
-        let mut state = open_page(frame(9_000));
+        let mut model = open_page(frame(9_000));
         let store = StoreId::new(1);
         for (at, action) in [(2_000, Action::Crash { store }), (5_000, Action::Start { store })] {
-            state.session.history.feed.record_action(VirtualTime::new(at), &action, &[]);
+            model.session.history.feed.record_action(VirtualTime::new(at), &action, &[]);
         }
-        state.update(Event::Msg(PresenterMsg::Enter.into()), 0.0);
-        state
+        model.update(Event::Msg(PresenterMsg::Enter.into()), 0.0);
+        model
     }
 
     #[test]
     fn page_up_seeks_to_previous_headline() {
-        let mut state = page_in_presenter_view();
-        assert_eq!(press_key("PageUp", &state), Some(Msg::Presenter(PresenterMsg::Previous)));
-        assert_eq!(headlines(&state.session).next().map(|line| line.at.get()), Some(5_000));
-        state.update(Event::Msg(PresenterMsg::Previous.into()), 0.0);
-        assert!(state.session.past.is_some());
+        let mut model = page_in_presenter_view();
+        assert_eq!(press_key("PageUp", &model), Some(Msg::Presenter(PresenterMsg::Previous)));
+        assert_eq!(headlines(&model.session).next().map(|line| line.at.get()), Some(5_000));
+        model.update(Event::Msg(PresenterMsg::Previous.into()), 0.0);
+        assert!(model.session.past.is_some());
     }
 
     #[test]
     fn next_button_plays_until_new_headline() {
-        let mut state = page_in_presenter_view();
-        let sent = state.update(Event::Msg(PresenterMsg::Next.into()), 0.0);
+        let mut model = page_in_presenter_view();
+        let sent = model.update(Event::Msg(PresenterMsg::Next.into()), 0.0);
         assert_eq!(sent, [Effect::send(ToConductor::Run(Run::Play))]);
-        assert_eq!(state.presenter.pause_at_new_headline(&mut state.session), []);
+        assert_eq!(model.presenter.pause_at_new_headline(&mut model.session), []);
         let crash = Action::Crash { store: StoreId::new(2) };
-        state.session.history.feed.record_action(VirtualTime::new(9_500), &crash, &[]);
-        let sent = state.presenter.pause_at_new_headline(&mut state.session);
+        model.session.history.feed.record_action(VirtualTime::new(9_500), &crash, &[]);
+        let sent = model.presenter.pause_at_new_headline(&mut model.session);
         assert_eq!(sent, [Effect::send(ToConductor::Run(Run::Pause))]);
-        assert_eq!(state.presenter.pause_at_new_headline(&mut state.session), []);
+        assert_eq!(model.presenter.pause_at_new_headline(&mut model.session), []);
     }
 
     #[test]
     fn presenter_keys_apply_only_in_presenter_view() {
-        let mut state = page_in_presenter_view();
-        assert_eq!(press_key("b", &state), Some(Msg::Time(TimeMsg::PlayOrPause)));
-        state.update(Event::Msg(PresenterMsg::Leave.into()), 0.0);
-        assert_eq!(press_key("b", &state), None);
-        assert_eq!(press_key("f", &state), Some(Msg::Presenter(PresenterMsg::Enter)));
+        let mut model = page_in_presenter_view();
+        assert_eq!(press_key("b", &model), Some(Msg::Time(TimeMsg::PlayOrPause)));
+        model.update(Event::Msg(PresenterMsg::Leave.into()), 0.0);
+        assert_eq!(press_key("b", &model), None);
+        assert_eq!(press_key("f", &model), Some(Msg::Presenter(PresenterMsg::Enter)));
     }
 }

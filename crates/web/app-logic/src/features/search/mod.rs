@@ -54,10 +54,10 @@ mod tests {
     };
 
     fn best_command(lang: Lang, query: &str) -> Option<&'static str> {
-        let (state, locale) = (open_page(frame(1_000)), locale(lang));
+        let (model, locale) = (open_page(frame(1_000)), locale(lang));
         let commands = all_commands(&[StoreId::new(2)]).into_iter();
         let scores = commands.filter_map(|command| {
-            let view = command.view(&state);
+            let view = command.view(&model);
             Some((command_score(&locale, query, &view, "")?, view.id))
         });
         scores.min_by_key(|(score, _)| *score).map(|(_, id)| id)

@@ -30,12 +30,12 @@ fn page_with_query(url: &str) -> Model {
     Model::new(Setup::from_pairs(pairs), Theme::Auto, Lang::En)
 }
 
-fn receive(state: &mut Model, message: FromConductor) -> Vec<Effect> {
-    state.update(Event::Conductor(Box::new(message)), 0.0)
+fn receive(model: &mut Model, message: FromConductor) -> Vec<Effect> {
+    model.update(Event::Conductor(Box::new(message)), 0.0)
 }
 
-fn dispatch(state: &mut Model, msg: Msg) -> Vec<Effect> {
-    state.update(Event::Msg(msg), 0.0)
+fn dispatch(model: &mut Model, msg: Msg) -> Vec<Effect> {
+    model.update(Event::Msg(msg), 0.0)
 }
 
 fn frame_with_settings(settings: Settings) -> Frame {
@@ -45,12 +45,12 @@ fn frame_with_settings(settings: Settings) -> Frame {
 /// Opens a page at `url` whose cluster has `settings`. `resumed` indicates whether the cluster
 /// already existed.
 fn opened_page(url: &str, resumed: bool, settings: Settings) -> Model {
-    let mut state = page_with_query(url);
-    let cluster = state.session.setup.cluster.clone();
+    let mut model = page_with_query(url);
+    let cluster = model.session.setup.cluster.clone();
     let disks = DiskKind::IndexedDb;
-    receive(&mut state, FromConductor::Opened { cluster, resumed, disks });
-    receive(&mut state, FromConductor::Frame(Box::new(frame_with_settings(settings))));
-    state
+    receive(&mut model, FromConductor::Opened { cluster, resumed, disks });
+    receive(&mut model, FromConductor::Frame(Box::new(frame_with_settings(settings))));
+    model
 }
 
 fn sent_setting_changes(effects: &[Effect]) -> Vec<(&str, u64)> {
@@ -68,48 +68,48 @@ fn sent_setting_changes(effects: &[Effect]) -> Vec<(&str, u64)> {
     effects.iter().filter_map(setting_change).collect()
 }
 
-fn type_setting(state: &mut Model, name: &str, text: &str) -> Vec<Effect> {
+fn type_setting(model: &mut Model, name: &str, text: &str) -> Vec<Effect> {
     for end in 1..=text.len() {
         let part = text[..end].to_owned();
         assert_eq!(
-            dispatch(state, Msg::Cluster(ClusterMsg::EditSetting(name.to_owned(), part))),
+            dispatch(model, Msg::Cluster(ClusterMsg::EditSetting(name.to_owned(), part))),
             []
         );
     }
-    dispatch(state, Msg::Cluster(ClusterMsg::ApplySetting(name.to_owned(), text.to_owned())))
+    dispatch(model, Msg::Cluster(ClusterMsg::ApplySetting(name.to_owned(), text.to_owned())))
 }
 
 #[test]
 fn live_setting_applies_on_blur() {
-    let mut state = opened_page("", false, default_settings());
-    dispatch(&mut state, Msg::Open(Overlay::Settings));
-    assert_eq!(type_setting(&mut state, "loss_permille", "2000"), []);
-    let effects = type_setting(&mut state, "loss_permille", "200");
+    let mut model = opened_page("", false, default_settings());
+    dispatch(&mut model, Msg::Open(Overlay::Settings));
+    assert_eq!(type_setting(&mut model, "loss_permille", "2000"), []);
+    let effects = type_setting(&mut model, "loss_permille", "200");
     assert_eq!(sent_setting_changes(&effects), [("loss_permille", 200)]);
     // Edits in the new-cluster dialog do not affect the running cluster.
-    dispatch(&mut state, Msg::Open(Overlay::NewCluster));
-    assert_eq!(type_setting(&mut state, "loss_permille", "300"), []);
+    dispatch(&mut model, Msg::Open(Overlay::NewCluster));
+    assert_eq!(type_setting(&mut model, "loss_permille", "300"), []);
 }
 
 #[test]
 fn latency_range_applies_when_both_bounds_are_valid() {
-    let mut state = opened_page("", false, default_settings());
-    dispatch(&mut state, Msg::Open(Overlay::Settings));
-    assert_eq!(type_setting(&mut state, "latency_ms_min", "50"), []);
-    assert!(state.settings.form_settings(&state.session).is_err());
-    let effects = type_setting(&mut state, "latency_ms_max", "80");
+    let mut model = opened_page("", false, default_settings());
+    dispatch(&mut model, Msg::Open(Overlay::Settings));
+    assert_eq!(type_setting(&mut model, "latency_ms_min", "50"), []);
+    assert!(model.settings.form_settings(&model.session).is_err());
+    let effects = type_setting(&mut model, "latency_ms_max", "80");
     let both = [("latency_ms_max", 80), ("latency_ms_min", 50)];
     assert_eq!(sent_setting_changes(&effects), both);
 }
 
 #[test]
 fn form_shows_effective_value() {
-    let mut state = opened_page("", false, default_settings());
-    dispatch(&mut state, Msg::Open(Overlay::Settings));
+    let mut model = opened_page("", false, default_settings());
+    dispatch(&mut model, Msg::Open(Overlay::Settings));
     let shown =
-        |state: &Model| state.settings.form.text("loss_permille", state.cluster().settings());
-    let effects = type_setting(&mut state, "loss_permille", "200");
-    assert_eq!(shown(&state), "200");
+        |model: &Model| model.settings.form.text("loss_permille", model.cluster().settings());
+    let effects = type_setting(&mut model, "loss_permille", "200");
+    assert_eq!(shown(&model), "200");
     // The setting was refused, so the old value is shown again.
     let [Effect::Send(message)] = &effects[..] else {
         panic!("expected one action, got {effects:?}")
@@ -119,26 +119,26 @@ fn form_shows_effective_value() {
     };
     let name = "loss_permille".to_owned();
     let result = Err(Misuse::NotLive { name });
-    receive(&mut state, FromConductor::Acted { id, result });
-    assert_eq!((shown(&state), state.session.notices.len()), ("0".to_owned(), 1));
+    receive(&mut model, FromConductor::Acted { id, result });
+    assert_eq!((shown(&model), model.session.notices.len()), ("0".to_owned(), 1));
     // The setting was accepted, so the field shows the cluster's value again.
-    type_setting(&mut state, "loss_permille", "200");
+    type_setting(&mut model, "loss_permille", "200");
     let id =
-        state.session.requests.pending_actions.last().expect("action should be pending").request_id;
+        model.session.requests.pending_actions.last().expect("action should be pending").request_id;
     let result = Ok(ActionOutcome::Done);
-    receive(&mut state, FromConductor::Acted { id, result });
+    receive(&mut model, FromConductor::Acted { id, result });
     for loss_permille in [200, 7] {
         let settings = Settings { loss_permille, ..default_settings() };
-        receive(&mut state, FromConductor::Frame(Box::new(frame_with_settings(settings))));
+        receive(&mut model, FromConductor::Frame(Box::new(frame_with_settings(settings))));
     }
-    assert_eq!(shown(&state), "7");
+    assert_eq!(shown(&model), "7");
 }
 
 #[test]
 fn existing_cluster_reports_ignored_url_settings() {
     let url = "stores=3&preset=etcd";
-    let names = |state: &Model| {
-        let ignored_settings = state.session.ignored_settings();
+    let names = |model: &Model| {
+        let ignored_settings = model.session.ignored_settings();
         ignored_settings.iter().map(|(spec, _)| spec.name).collect::<Vec<_>>()
     };
     assert_eq!(names(&opened_page(url, true, default_settings())), ["stores", "preset"]);
@@ -151,84 +151,84 @@ fn existing_cluster_reports_ignored_url_settings() {
 
 #[test]
 fn reset_to_url_settings_requires_confirmation() {
-    let mut state = opened_page("stores=3&lang=zh", true, default_settings());
+    let mut model = opened_page("stores=3&lang=zh", true, default_settings());
     let first =
-        commands::RESET_TO_URL.command().view(&state).availability.expect("command is available");
-    assert_eq!(dispatch(&mut state, first), []);
-    assert_eq!(state.session.overlay, Some(Overlay::Confirm(commands::RESET_TO_URL.command())));
-    let effects = dispatch(&mut state, Msg::Confirm(commands::RESET_TO_URL.command()));
+        commands::RESET_TO_URL.command().view(&model).availability.expect("command is available");
+    assert_eq!(dispatch(&mut model, first), []);
+    assert_eq!(model.session.overlay, Some(Overlay::Confirm(commands::RESET_TO_URL.command())));
+    let effects = dispatch(&mut model, Msg::Confirm(commands::RESET_TO_URL.command()));
     let settings = Settings { stores: 3, ..default_settings() };
     let url = "?cluster=default&stores=3&lang=zh-CN".to_owned();
     let reset = Effect::send(ToConductor::Reset { settings, is_paused: false });
     assert_eq!(effects, [reset, Effect::ReplaceUrl(url)]);
-    assert_eq!(state.session.ignored_settings().len(), 0);
+    assert_eq!(model.session.ignored_settings().len(), 0);
 }
 
 #[test]
 fn settings_conflict_lets_user_keep_or_switch_cluster() {
-    let mut state = opened_page("stores=3", true, default_settings());
-    let go = dispatch(&mut state, Msg::Cluster(ClusterMsg::OpenAlternate));
+    let mut model = opened_page("stores=3", true, default_settings());
+    let go = dispatch(&mut model, Msg::Cluster(ClusterMsg::OpenAlternate));
     let alternate = "?cluster=default-stores-3&stores=3".to_owned();
     assert_eq!(go, [Effect::Navigate(alternate)]);
-    let keep = dispatch(&mut state, Msg::Cluster(ClusterMsg::KeepSettings));
+    let keep = dispatch(&mut model, Msg::Cluster(ClusterMsg::KeepSettings));
     assert_eq!(keep, [Effect::ReplaceUrl("?cluster=default".to_owned())]);
-    assert_eq!(state.session.ignored_settings().len(), 0);
+    assert_eq!(model.session.ignored_settings().len(), 0);
 }
 
 #[test]
 fn changed_setting_updates_url() {
-    let mut state = opened_page(
+    let mut model = opened_page(
         "loss_permille=10&stores=3",
         false,
         page_with_query("loss_permille=10&stores=3").session.setup.settings,
     );
-    dispatch(&mut state, Msg::Open(Overlay::Settings));
-    let effects = type_setting(&mut state, "loss_permille", "20");
+    dispatch(&mut model, Msg::Open(Overlay::Settings));
+    let effects = type_setting(&mut model, "loss_permille", "20");
     let url = "?cluster=default&stores=3&loss_permille=20".to_owned();
     assert_eq!(effects.last(), Some(&Effect::ReplaceUrl(url)));
 }
 
 #[test]
 fn theme_and_language_survive_reload() {
-    let mut state = page_with_query("lang=zh&stores=3");
-    let chosen = dispatch(&mut state, Msg::Appearance(AppearanceMsg::Lang(Lang::En)));
+    let mut model = page_with_query("lang=zh&stores=3");
+    let chosen = dispatch(&mut model, Msg::Appearance(AppearanceMsg::Lang(Lang::En)));
     let url = "?cluster=default&stores=3&lang=en".to_owned();
     assert_eq!(chosen, [Effect::Lang(Lang::En), Effect::ReplaceUrl(url)]);
-    let chosen = dispatch(&mut state, Msg::Appearance(AppearanceMsg::Theme(Theme::Dark)));
+    let chosen = dispatch(&mut model, Msg::Appearance(AppearanceMsg::Theme(Theme::Dark)));
     assert_eq!(chosen, [Effect::Theme(Theme::Dark)]);
 }
 
 #[test]
 fn invalid_url_fallback_keeps_cluster_and_page_options() {
-    let mut state = page_with_query("cluster=lesson&stores=99&embed=1&lang=tlh&theme=dark");
-    assert_eq!(state.session.phase, Phase::BadUrl);
+    let mut model = page_with_query("cluster=lesson&stores=99&embed=1&lang=tlh&theme=dark");
+    assert_eq!(model.session.phase, Phase::BadUrl);
     let plain = "?cluster=lesson&embed=1&theme=dark".to_owned();
     assert_eq!(
-        dispatch(&mut state, Msg::Cluster(ClusterMsg::OpenPlainUrl)),
+        dispatch(&mut model, Msg::Cluster(ClusterMsg::OpenPlainUrl)),
         [Effect::Navigate(plain)]
     );
 }
 
 #[test]
 fn tracking_parameter_is_ignored_with_notice() {
-    let mut state = page_with_query("utm_source=mail&stores=3");
-    assert_eq!(initial_effects(&mut state), [Effect::StartWorker]);
+    let mut model = page_with_query("utm_source=mail&stores=3");
+    assert_eq!(initial_effects(&mut model), [Effect::StartWorker]);
     let ignored = PageNotice::Ignored(vec!["utm_source".to_owned()]);
-    assert_eq!(state.session.notices.first().map(|notice| &notice.what), Some(&ignored));
+    assert_eq!(model.session.notices.first().map(|notice| &notice.what), Some(&ignored));
 }
 
 #[test]
 fn changing_preset_resets_derived_settings() {
     let fixed =
         Settings { preset: types::raft::Preset::Mit6824, replicas: 5, ..default_settings() };
-    let mut state = opened_page("cluster=x", true, fixed);
-    dispatch(&mut state, Msg::Open(Overlay::NewCluster));
+    let mut model = opened_page("cluster=x", true, fixed);
+    dispatch(&mut model, Msg::Open(Overlay::NewCluster));
     let mut choose = |name: &str, text: &str| {
         dispatch(
-            &mut state,
+            &mut model,
             Msg::Cluster(ClusterMsg::EditSetting(name.to_owned(), text.to_owned())),
         );
-        state.settings.form_settings(&state.session).map(|settings| settings.replicas)
+        model.settings.form_settings(&model.session).map(|settings| settings.replicas)
     };
     for (preset, replicas) in [("tinykv", 9), ("mit6824", 9), ("etcd", 9)] {
         assert_eq!(choose("preset", preset), Ok(replicas), "{preset}");

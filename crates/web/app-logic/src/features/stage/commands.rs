@@ -186,7 +186,7 @@ mod tests {
     }
 
     fn resolve_actions(
-        state: &Model,
+        model: &Model,
         handling: Handling,
     ) -> Result<Vec<MessageAction>, DisabledReason> {
         let message_key = key(&message(1, 0, 0));
@@ -194,7 +194,7 @@ mod tests {
             Action::Message { action, .. } => action,
             other => panic!("unexpected action: {other:?}"),
         };
-        let actions = message_actions(&state.session, message_key, handling)?;
+        let actions = message_actions(&model.session, message_key, handling)?;
         Ok(actions.into_iter().map(action).collect())
     }
 
@@ -228,7 +228,7 @@ mod tests {
         assert_eq!(resolve_actions(&empty, Handling::Drop), Err(DisabledReason::Arrived));
     }
 
-    fn press_key(state: &mut Model, name: &str) -> Vec<Action> {
+    fn press_key(model: &mut Model, name: &str) -> Vec<Action> {
         let press = KeyPress {
             key: name.to_owned(),
             modified: false,
@@ -236,8 +236,8 @@ mod tests {
             held: false,
             focus: Focus::Page,
         };
-        let msg = msg_for_key(&press, state);
-        msg.map_or_else(Vec::new, |msg| dispatch_actions(state, msg))
+        let msg = msg_for_key(&press, model);
+        msg.map_or_else(Vec::new, |msg| dispatch_actions(model, msg))
     }
 
     #[test]
@@ -245,31 +245,31 @@ mod tests {
         let mut other = message(7, 0, 1_500);
         other.region = RegionId::new(2);
         let all = vec![message(1, 0, 3_000), message(2, 0, 2_000), other];
-        let mut state = open_page(paused_frame(all));
-        let nth = |state: &Model| selected_message(&state.session).map(|(id, _)| id.nth);
+        let mut model = open_page(paused_frame(all));
+        let nth = |model: &Model| selected_message(&model.session).map(|(id, _)| id.nth);
         for (name, expected) in [("n", 2), ("n", 1), ("n", 2), ("N", 1)] {
-            assert_eq!(press_key(&mut state, name), []);
-            assert_eq!(nth(&state), Some(expected), "{name}");
+            assert_eq!(press_key(&mut model, name), []);
+            assert_eq!(nth(&model), Some(expected), "{name}");
         }
         let (id, duplicate) = key(&message(1, 0, 0));
         let action = MessageAction::Drop;
         let action = Action::Message { id, duplicate, action };
-        assert_eq!(press_key(&mut state, "Delete"), [action]);
-        assert_eq!(state.session.overlay, None);
-        assert_eq!(press_key(&mut state, "Delete"), []);
+        assert_eq!(press_key(&mut model, "Delete"), [action]);
+        assert_eq!(model.session.overlay, None);
+        assert_eq!(press_key(&mut model, "Delete"), []);
     }
 
     #[test]
     fn selected_message_pauses_cluster_and_is_deselected_on_arrival() {
         let mut running = paused_frame(vec![message(1, 100, 2_000)]);
         running.pace.running = true;
-        let mut state = open_page(running);
+        let mut model = open_page(running);
         let selected = key(&message(1, 0, 0));
-        let effects = state.update(Event::Msg(Msg::Message(MessageMsg::Select(selected))), 0.0);
+        let effects = model.update(Event::Msg(Msg::Message(MessageMsg::Select(selected))), 0.0);
         assert!(effects.contains(&Effect::send(ToConductor::Run(Run::Pause))));
-        assert!(HOLD.on(selected).availability(&state).is_ok());
+        assert!(HOLD.on(selected).availability(&model).is_ok());
         let next = protocol::FromConductor::Frame(Box::new(paused_frame(Vec::new())));
-        state.update(Event::Conductor(Box::new(next)), 1.0);
-        assert_eq!(state.session.overlay, None);
+        model.update(Event::Conductor(Box::new(next)), 1.0);
+        assert_eq!(model.session.overlay, None);
     }
 }

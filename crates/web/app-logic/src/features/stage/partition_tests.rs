@@ -17,12 +17,12 @@ use crate::{
 };
 
 fn partitioned_page(groups: &[&[u64]]) -> Model {
-    let mut state = Model::new(Setup::default(), Theme::Auto, Lang::En);
+    let mut model = Model::new(Setup::default(), Theme::Auto, Lang::En);
     let mut frame = frame(1_000);
     frame.cut = store_groups(groups);
-    state.session.phase = Phase::Open;
-    state.session.frame = Some(frame.into());
-    state
+    model.session.phase = Phase::Open;
+    model.session.frame = Some(frame.into());
+    model
 }
 
 fn store_groups(groups: &[&[u64]]) -> Vec<Vec<StoreId>> {
@@ -34,14 +34,14 @@ fn store_groups(groups: &[&[u64]]) -> Vec<Vec<StoreId>> {
 fn isolated_stores_stay_in_separate_groups() {
     let mut groups = Vec::new();
     for store in [5, 4, 3] {
-        let mut state = partitioned_page(&[]);
-        state.session.frame = state.session.frame.map(|frame| {
+        let mut model = partitioned_page(&[]);
+        model.session.frame = model.session.frame.map(|frame| {
             let mut frame = (*frame).clone();
             frame.cut.clone_from(&groups);
             frame.into()
         });
         let store = StoreId::new(store);
-        groups = state
+        groups = model
             .cluster()
             .split_partition_groups(|other| *other == store)
             .expect("group should split");
@@ -51,25 +51,25 @@ fn isolated_stores_stay_in_separate_groups() {
 
 #[test]
 fn isolated_store_cannot_be_isolated_again() {
-    let state = partitioned_page(&[&[2], &[1, 3, 4, 5]]);
-    let isolate = |store| commands::ISOLATE.on(StoreId::new(store)).view(&state).availability;
+    let model = partitioned_page(&[&[2], &[1, 3, 4, 5]]);
+    let isolate = |store| commands::ISOLATE.on(StoreId::new(store)).view(&model).availability;
     assert_eq!(isolate(2), Err(DisabledReason::AlreadyIsolated));
     assert_eq!(isolate(1), Ok(Msg::Network(NetworkMsg::Isolate(StoreId::new(1)))));
 }
 
 #[test]
 fn new_partition_keeps_existing_partition() {
-    let mut state = partitioned_page(&[&[1, 2], &[3, 4, 5]]);
-    state.stage.partition.far_side = [1, 3].map(StoreId::new).into();
+    let mut model = partitioned_page(&[&[1, 2], &[3, 4, 5]]);
+    model.stage.partition.far_side = [1, 3].map(StoreId::new).into();
     let groups = store_groups(&[&[2], &[1], &[4, 5], &[3]]);
-    assert_eq!(state.stage.partition_groups(state.cluster()), Some(groups));
-    state.stage.partition.far_side = [1, 2].map(StoreId::new).into();
-    assert_eq!(state.stage.partition_groups(state.cluster()), None);
+    assert_eq!(model.stage.partition_groups(model.cluster()), Some(groups));
+    model.stage.partition.far_side = [1, 2].map(StoreId::new).into();
+    assert_eq!(model.stage.partition_groups(model.cluster()), None);
 }
 
 #[test]
 fn partition_tool_requires_open_cluster() {
-    let mut state = partitioned_page(&[]);
+    let mut model = partitioned_page(&[]);
     let press = KeyPress {
         key: "p".to_owned(),
         modified: false,
@@ -78,7 +78,7 @@ fn partition_tool_requires_open_cluster() {
         focus: Focus::Page,
     };
     let partition = Some(Msg::Network(NetworkMsg::SelectTool(Tool::Partition)));
-    assert_eq!(shortcuts::msg_for_key(&press, &state), partition);
-    state.session.phase = Phase::Opening;
-    assert_eq!(shortcuts::msg_for_key(&press, &state), None);
+    assert_eq!(shortcuts::msg_for_key(&press, &model), partition);
+    model.session.phase = Phase::Opening;
+    assert_eq!(shortcuts::msg_for_key(&press, &model), None);
 }

@@ -17,11 +17,11 @@ use super::{
 };
 use crate::{
     Model, Overlay,
-    cluster::voters::JointProgress,
-    features::{
-        checks::violation::{Mark, store_mark, violated_index},
-        logs::log::{Slot, slot},
+    cluster::{
+        log::{Slot, slot},
+        voters::JointProgress,
     },
+    features::checks::violation::{Mark, store_mark, violated_index},
     text::Message,
 };
 

@@ -10,8 +10,8 @@ use types::{
 
 use crate::{
     Effect,
-    features::{events::feed::What, stage::Stage},
-    session::{Session, notices::PageNotice, requests::Purpose},
+    features::stage::Stage,
+    session::{Session, history::feed::What, notices::PageNotice, requests::Purpose},
 };
 
 pub use self::answer::{Answer, Reason, WhyView};

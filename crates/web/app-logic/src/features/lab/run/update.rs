@@ -216,20 +216,20 @@ mod tests {
         sent.collect()
     }
 
-    fn dispatch(state: &mut Model, msg: Msg) -> Vec<ToConductor> {
-        sent_messages(state.update(Event::Msg(msg), 0.0))
+    fn dispatch(model: &mut Model, msg: Msg) -> Vec<ToConductor> {
+        sent_messages(model.update(Event::Msg(msg), 0.0))
     }
 
-    fn receive(state: &mut Model, message: FromConductor) -> Vec<ToConductor> {
-        sent_messages(receive_lab_reply(state, FromLab::Conductor(Box::new(message))))
+    fn receive(model: &mut Model, message: FromConductor) -> Vec<ToConductor> {
+        sent_messages(receive_lab_reply(model, FromLab::Conductor(Box::new(message))))
     }
 
-    fn receive_lab_reply(state: &mut Model, reply: FromLab) -> Vec<Effect> {
-        state.update(Event::Lab(Ok(vec![reply])), 0.0)
+    fn receive_lab_reply(model: &mut Model, reply: FromLab) -> Vec<Effect> {
+        model.update(Event::Lab(Ok(vec![reply])), 0.0)
     }
 
     fn open_run_from_lab(
-        state: &mut Model,
+        model: &mut Model,
         watch: Watch,
         frames: &[u64],
         shown: u64,
@@ -237,7 +237,7 @@ mod tests {
         let FromConductor::Replay { result, .. } = replay_result_message(0, frames, shown) else {
             unreachable!("expected a replay result");
         };
-        receive_lab_reply(state, FromLab::Watch(watch, Box::new(result)))
+        receive_lab_reply(model, FromLab::Watch(watch, Box::new(result)))
     }
 
     /// A replay result with frames at the times in `frames`, showing the frame at `shown`.
@@ -252,79 +252,79 @@ mod tests {
 
     /// A page that shows a run of the user's servers at its second key moment.
     fn page_with_lab_run(schedule: Option<(u16, u32)>) -> Model {
-        let mut state = Model::new(Setup::default(), Theme::Auto, Lang::En);
-        state.session.phase = Phase::Open;
-        state.session.setup.lab = true;
+        let mut model = Model::new(Setup::default(), Theme::Auto, Lang::En);
+        model.session.phase = Phase::Open;
+        model.session.setup.lab = true;
         let watch = Watch { at: VirtualTime::new(2_000), entry: 7, schedule, ..Watch::default() };
-        open_run_from_lab(&mut state, watch, &[1_000, 2_000, 3_000], 2_000);
-        state
+        open_run_from_lab(&mut model, watch, &[1_000, 2_000, 3_000], 2_000);
+        model
     }
 
     #[test]
     fn user_action_discards_later_frames_and_resumes_run() {
-        let mut state = page_with_lab_run(Some((3, 7)));
-        let store = state.cluster().stores()[0];
+        let mut model = page_with_lab_run(Some((3, 7)));
+        let store = model.cluster().stores()[0];
         let crash = Msg::Run(commands::CRASH.on(store));
-        let requests = dispatch(&mut state, crash);
+        let requests = dispatch(&mut model, crash);
         let [ToConductor::Act { id, action }] = &requests[..] else {
             panic!("expected an action, got {requests:?}");
         };
         assert_eq!(*action, Action::Crash { store });
         let result = Ok(ActionOutcome::Done);
-        let requests = receive(&mut state, FromConductor::Acted { id: *id, result });
+        let requests = receive(&mut model, FromConductor::Acted { id: *id, result });
         let [ToConductor::Replay { id, job: ReplayJob::Frames }] = requests[..] else {
             panic!("expected a frames request, got {requests:?}");
         };
-        receive(&mut state, replay_result_message(id, &[1_000, 2_000], 2_001));
-        let end = |state: &Model| state.session.past.as_ref().map(|past| past.live.now);
-        assert_eq!(end(&state), state.session.frame.as_ref().map(|frame| frame.now));
+        receive(&mut model, replay_result_message(id, &[1_000, 2_000], 2_001));
+        let end = |model: &Model| model.session.past.as_ref().map(|past| past.live.now);
+        assert_eq!(end(&model), model.session.frame.as_ref().map(|frame| frame.now));
         // Playback continues past the end of the run.
-        state.update(Event::Msg(Msg::Time(TimeMsg::PlayOrPause)), 0.0);
-        let requests = sent_messages(state.update(Event::AdvancePlayback, 100.0));
+        model.update(Event::Msg(Msg::Time(TimeMsg::PlayOrPause)), 0.0);
+        let requests = sent_messages(model.update(Event::AdvancePlayback, 100.0));
         let [ToConductor::Replay { id, .. }] = requests[..] else {
             panic!("expected a seek, got {requests:?}");
         };
-        receive(&mut state, replay_result_message(id, &[], 2_100));
-        assert!(state.session.is_playing_recording());
-        assert_eq!(end(&state), state.session.frame.as_ref().map(|frame| frame.now));
+        receive(&mut model, replay_result_message(id, &[], 2_100));
+        assert!(model.session.is_playing_recording());
+        assert_eq!(end(&model), model.session.frame.as_ref().map(|frame| frame.now));
     }
 
     #[test]
     fn entry_is_marked_only_near_key_moments() {
-        let mut state = page_with_lab_run(None);
-        Rc::make_mut(state.session.frame.as_mut().expect("a frame")).now = VirtualTime::new(2_000);
-        assert_eq!(state.session.key_moment_log_index().map(types::raft::LogIndex::get), Some(7));
-        state.session.frame = Some(Rc::new(frame(3_000_000)));
-        assert_eq!(state.session.key_moment_log_index(), None);
+        let mut model = page_with_lab_run(None);
+        Rc::make_mut(model.session.frame.as_mut().expect("a frame")).now = VirtualTime::new(2_000);
+        assert_eq!(model.session.key_moment_log_index().map(types::raft::LogIndex::get), Some(7));
+        model.session.frame = Some(Rc::new(frame(3_000_000)));
+        assert_eq!(model.session.key_moment_log_index(), None);
     }
 
     #[test]
     fn unsupported_commands_are_disabled() {
-        let reason = |state: &Model, command: commands::Command| command.availability(state).err();
+        let reason = |model: &Model, command: commands::Command| command.availability(model).err();
         let crash = commands::CRASH.on(StoreId::new(1));
         let fill_disk = commands::FILL_DISK.on(StoreId::new(1));
-        let state = page_with_lab_run(None);
-        assert_eq!(reason(&state, crash), Some(DisabledReason::InThePast));
-        let state = page_with_lab_run(Some((3, 7)));
-        assert_eq!(reason(&state, crash), None);
-        assert_eq!(reason(&state, fill_disk), Some(DisabledReason::OwnServers));
+        let model = page_with_lab_run(None);
+        assert_eq!(reason(&model, crash), Some(DisabledReason::InThePast));
+        let model = page_with_lab_run(Some((3, 7)));
+        assert_eq!(reason(&model, crash), None);
+        assert_eq!(reason(&model, fill_disk), Some(DisabledReason::OwnServers));
         // Only TinyKV has regions.
-        let (mut state, split) = (state, commands::SPLIT.command());
-        assert_eq!(reason(&state, split), Some(DisabledReason::OwnServers));
-        let shown = Rc::make_mut(state.session.frame.as_mut().expect("a frame"));
+        let (mut model, split) = (model, commands::SPLIT.command());
+        assert_eq!(reason(&model, split), Some(DisabledReason::OwnServers));
+        let shown = Rc::make_mut(model.session.frame.as_mut().expect("a frame"));
         shown.scheduler = Some(types::frame::ProcessStatus::Up);
-        assert_eq!(reason(&state, split), None);
+        assert_eq!(reason(&model, split), None);
     }
 
     #[test]
     fn only_held_messages_can_be_delivered() {
-        let mut state = page_with_lab_run(Some((3, 7)));
+        let mut model = page_with_lab_run(Some((3, 7)));
         let mut deliver = |held| {
             let message =
                 types::frame::MessageFrame { held, ..crate::fixtures::message(1, 100, 2_000) };
             let command = commands::DELIVER.on(crate::cluster::messages::key(&message));
-            Rc::make_mut(state.session.frame.as_mut().expect("a frame")).messages = vec![message];
-            command.availability(&state).err()
+            Rc::make_mut(model.session.frame.as_mut().expect("a frame")).messages = vec![message];
+            command.availability(&model).err()
         };
         assert_eq!(deliver(None), Some(DisabledReason::OwnServers));
         let (since, by) = (VirtualTime::ZERO, types::frame::HoldReason::User);
@@ -333,80 +333,80 @@ mod tests {
 
     #[test]
     fn numeric_command_increments_after_submit() {
-        let mut state = page_with_lab_run(Some((3, 7)));
-        let requests = dispatch(&mut state, Msg::Lab(LabMsg::SendCommand));
+        let mut model = page_with_lab_run(Some((3, 7)));
+        let requests = dispatch(&mut model, Msg::Lab(LabMsg::SendCommand));
         let is_command = |message: &ToConductor| {
             matches!(message, ToConductor::Act { action: Action::Submit {
                 command: Command::Put { key, .. }, ..
             }, .. } if key == INITIAL_COMMAND_TEXT)
         };
         assert!(matches!(&requests[..], [message] if is_command(message)), "{requests:?}");
-        let next = state.session.external.map(|run| run.command);
+        let next = model.session.external.map(|run| run.command);
         assert_eq!(next.as_deref(), Some("102"));
     }
 
-    fn close_run_from_lab(state: &mut Model) {
-        receive_lab_reply(state, FromLab::Close);
+    fn close_run_from_lab(model: &mut Model) {
+        receive_lab_reply(model, FromLab::Close);
     }
 
     #[test]
     fn late_response_for_closed_run_is_ignored() {
-        let mut state = page_with_lab_run(None);
-        let requests = dispatch(&mut state, LabMsg::Seek(1_000, None).into());
+        let mut model = page_with_lab_run(None);
+        let requests = dispatch(&mut model, LabMsg::Seek(1_000, None).into());
         let [ToConductor::Replay { id, .. }] = requests[..] else {
             panic!("expected a seek, got {requests:?}");
         };
-        close_run_from_lab(&mut state);
-        assert!(!state.session.is_opening_run() && !state.session.shows_external_run());
-        open_run_from_lab(&mut state, Watch::default(), &[5_000], 5_000);
-        receive(&mut state, replay_result_message(id, &[], 1_000));
-        assert!(state.session.shows_external_run());
-        assert_eq!(state.session.frame.map(|frame| frame.now), Some(frame(5_000).now));
+        close_run_from_lab(&mut model);
+        assert!(!model.session.is_opening_run() && !model.session.shows_external_run());
+        open_run_from_lab(&mut model, Watch::default(), &[5_000], 5_000);
+        receive(&mut model, replay_result_message(id, &[], 1_000));
+        assert!(model.session.shows_external_run());
+        assert_eq!(model.session.frame.map(|frame| frame.now), Some(frame(5_000).now));
     }
 
     #[test]
     fn selection_is_sent_to_worker_before_seek() {
-        let mut state = page_with_lab_run(None);
-        state.stage.selected = None;
-        state.lab.sync_lab_worker(&state.session, &state.stage);
-        let effects = state.update(Event::Msg(LabMsg::Seek(1_000, Some(2)).into()), 0.0);
+        let mut model = page_with_lab_run(None);
+        model.stage.selected = None;
+        model.lab.sync_lab_worker(&model.session, &model.stage);
+        let effects = model.update(Event::Msg(LabMsg::Seek(1_000, Some(2)).into()), 0.0);
         let select = StageRequest::Select(Some(StoreId::new(2)));
         assert_eq!(effects[0], Effect::Lab(ToLab::Stage(0, select)));
     }
 
     #[test]
     fn run_received_after_leaving_lab_is_closed() {
-        let mut state = page_with_lab_run(None);
-        dispatch(&mut state, LabMsg::Leave.into());
+        let mut model = page_with_lab_run(None);
+        dispatch(&mut model, LabMsg::Leave.into());
         let watch = Watch { run: 4, ..Watch::default() };
-        let effects = open_run_from_lab(&mut state, watch, &[5_000], 5_000);
+        let effects = open_run_from_lab(&mut model, watch, &[5_000], 5_000);
         assert_eq!(effects, [Effect::Lab(ToLab::Stage(4, StageRequest::Close))]);
     }
 
     #[test]
     fn closing_run_clears_pending_actions_and_tool() {
-        let mut state = page_with_lab_run(Some((3, 7)));
-        let store = state.cluster().stores()[0];
-        dispatch(&mut state, Msg::Run(commands::CRASH.on(store)));
-        state.stage.select_tool(state.session.cluster(), Tool::Partition);
-        close_run_from_lab(&mut state);
-        assert_eq!(state.session.requests.pending_actions, []);
-        assert_eq!(state.stage.partition.tool, Tool::Select);
+        let mut model = page_with_lab_run(Some((3, 7)));
+        let store = model.cluster().stores()[0];
+        dispatch(&mut model, Msg::Run(commands::CRASH.on(store)));
+        model.stage.select_tool(model.session.cluster(), Tool::Partition);
+        close_run_from_lab(&mut model);
+        assert_eq!(model.session.requests.pending_actions, []);
+        assert_eq!(model.stage.partition.tool, Tool::Select);
     }
 
     #[test]
     fn lab_run_replaces_an_open_scenario() {
-        let mut state = commands::tests::open_page(frame(9_000));
-        let opened = sent_messages(open_run(&mut state, OtherRun::BuiltIn("figure-8".to_owned())));
+        let mut model = commands::tests::open_page(frame(9_000));
+        let opened = sent_messages(open_run(&mut model, OtherRun::BuiltIn("figure-8".to_owned())));
         let [ToConductor::Watch { id, .. }] = opened[..] else {
             panic!("expected a scenario request, got {opened:?}");
         };
         let scenario = Box::new(replay_result_message(id, &[1_000], 1_000));
-        state.update(Event::Conductor(scenario), 0.0);
-        dispatch(&mut state, Msg::Lab(LabMsg::Open(None)));
-        open_run_from_lab(&mut state, Watch::default(), &[5_000], 5_000);
-        assert!(state.session.shows_external_run() && !state.session.has_scenario());
-        close_run_from_lab(&mut state);
-        assert_eq!(state.session.frame.map(|frame| frame.now), Some(frame(9_000).now));
+        model.update(Event::Conductor(scenario), 0.0);
+        dispatch(&mut model, Msg::Lab(LabMsg::Open(None)));
+        open_run_from_lab(&mut model, Watch::default(), &[5_000], 5_000);
+        assert!(model.session.shows_external_run() && !model.session.has_scenario());
+        close_run_from_lab(&mut model);
+        assert_eq!(model.session.frame.map(|frame| frame.now), Some(frame(9_000).now));
     }
 }

@@ -109,19 +109,19 @@ mod tests {
 
     fn page_with_url_test(url_test: Option<&str>) -> Model {
         let pairs = url_test.map(|name| ("test".to_owned(), name.to_owned()));
-        let mut state = Model::new(Setup::from_pairs(pairs), Theme::Auto, Lang::En);
-        state.session.phase = Phase::Open;
-        state
+        let mut model = Model::new(Setup::from_pairs(pairs), Theme::Auto, Lang::En);
+        model.session.phase = Phase::Open;
+        model
     }
 
-    fn receive_frame(state: &mut Model) -> Vec<Effect> {
+    fn receive_frame(model: &mut Model) -> Vec<Effect> {
         let frame = FromConductor::Frame(Box::new(frame(9_000)));
-        state.update(Event::Conductor(Box::new(frame)), 0.0)
+        model.update(Event::Conductor(Box::new(frame)), 0.0)
     }
 
-    fn receive_tests(state: &mut Model, names: &[&str]) -> Vec<Effect> {
+    fn receive_tests(model: &mut Model, names: &[&str]) -> Vec<Effect> {
         let tests = names.iter().map(|name| course_test(name)).collect();
-        state.update(Event::Lesson(FromLesson::Tests(tests)), 0.0)
+        model.update(Event::Lesson(FromLesson::Tests(tests)), 0.0)
     }
 
     fn played_test(effects: &[Effect]) -> Option<&str> {
@@ -139,31 +139,31 @@ mod tests {
     #[test]
     fn tests_are_fetched_if_url_names_one() {
         for url_test in [Some("TestBasic2B"), None] {
-            let mut state = page_with_url_test(url_test);
+            let mut model = page_with_url_test(url_test);
             let opened = FromConductor::Opened {
-                cluster: state.session.setup.cluster.clone(),
+                cluster: model.session.setup.cluster.clone(),
                 resumed: false,
                 disks: DiskKind::IndexedDb,
             };
-            let effects = state.update(Event::Conductor(Box::new(opened)), 0.0);
+            let effects = model.update(Event::Conductor(Box::new(opened)), 0.0);
             assert_eq!(effects.contains(&Effect::FetchTests), url_test.is_some());
         }
     }
 
     #[test]
     fn test_named_in_url_plays_regardless_of_load_order() {
-        let mut state = page_with_url_test(Some("TestBasic2B"));
-        assert_eq!(played_test(&receive_frame(&mut state)), None);
-        let effects = receive_tests(&mut state, &["TestUnreliable2B", "TestBasic2B"]);
+        let mut model = page_with_url_test(Some("TestBasic2B"));
+        assert_eq!(played_test(&receive_frame(&mut model)), None);
+        let effects = receive_tests(&mut model, &["TestUnreliable2B", "TestBasic2B"]);
         assert_eq!(played_test(&effects), Some("TestBasic2B"));
-        let shown = state.course.shown_test(&state.session).map(|(_, test)| test.name.as_str());
+        let shown = model.course.shown_test(&model.session).map(|(_, test)| test.name.as_str());
         assert_eq!(shown, Some("TestBasic2B"));
 
         // The lab number in a test's name varies between editions of the course.
-        let mut state = page_with_url_test(Some("TestBasic3B"));
-        assert_eq!(played_test(&receive_tests(&mut state, &["TestBasic2B"])), None);
-        assert_eq!(played_test(&receive_frame(&mut state)), Some("TestBasic2B"));
-        assert_eq!(played_test(&receive_frame(&mut state)), None, "only once");
+        let mut model = page_with_url_test(Some("TestBasic3B"));
+        assert_eq!(played_test(&receive_tests(&mut model, &["TestBasic2B"])), None);
+        assert_eq!(played_test(&receive_frame(&mut model)), Some("TestBasic2B"));
+        assert_eq!(played_test(&receive_frame(&mut model)), None, "only once");
     }
 
     /// A replay result for a test that failed in its second step.
@@ -194,48 +194,48 @@ mod tests {
 
     #[test]
     fn failed_test_playback_starts_at_failing_step() {
-        let mut state = page_with_url_test(Some("TestBasic2B"));
-        receive_frame(&mut state);
-        let id = watch_request_id(&receive_tests(&mut state, &["TestBasic2B"]))
+        let mut model = page_with_url_test(Some("TestBasic2B"));
+        receive_frame(&mut model);
+        let id = watch_request_id(&receive_tests(&mut model, &["TestBasic2B"]))
             .expect("test should start");
-        state.update(failed_test_event(id), 0.0);
-        let next = state.session.past.as_ref().and_then(|past| past.next);
+        model.update(failed_test_event(id), 0.0);
+        let next = model.session.past.as_ref().and_then(|past| past.next);
         assert_eq!(next, Some(Goal::Time(VirtualTime::new(500_000))));
-        assert!(state.session.is_playing_recording());
-        let (open, _) = state.course.shown_test(&state.session).expect("test should stay open");
+        assert!(model.session.is_playing_recording());
+        let (open, _) = model.course.shown_test(&model.session).expect("test should stay open");
         let failures = [open.failure_at(0), open.failure_at(1)];
         assert_eq!(failures, [None, Some("request timeout")]);
     }
 
     #[test]
     fn course_test_closed_while_loading_is_not_shown() {
-        let mut state = page_with_url_test(Some("TestBasic2B"));
-        receive_frame(&mut state);
-        let id = watch_request_id(&receive_tests(&mut state, &["TestBasic2B"]))
+        let mut model = page_with_url_test(Some("TestBasic2B"));
+        receive_frame(&mut model);
+        let id = watch_request_id(&receive_tests(&mut model, &["TestBasic2B"]))
             .expect("test should start");
-        state.update(Event::Msg(Msg::Past(PastMsg::GoLive)), 0.0);
-        assert!(state.course.shown_test(&state.session).is_none());
-        state.update(failed_test_event(id), 0.0);
-        assert!(state.session.past.is_none());
+        model.update(Event::Msg(Msg::Past(PastMsg::GoLive)), 0.0);
+        assert!(model.course.shown_test(&model.session).is_none());
+        model.update(failed_test_event(id), 0.0);
+        assert!(model.session.past.is_none());
     }
 
     #[test]
     fn unknown_url_test_opens_search_after_loading() {
-        let mut state = page_with_url_test(Some("TestBasic"));
-        receive_frame(&mut state);
-        receive_tests(&mut state, &["TestBasic2B"]);
-        assert_eq!(state.session.overlay, None);
-        receive_tests(&mut state, &["TestBasic3A"]);
-        assert_eq!(state.session.overlay, Some(Overlay::Search));
-        assert_eq!(state.search.text, "TestBasic");
+        let mut model = page_with_url_test(Some("TestBasic"));
+        receive_frame(&mut model);
+        receive_tests(&mut model, &["TestBasic2B"]);
+        assert_eq!(model.session.overlay, None);
+        receive_tests(&mut model, &["TestBasic3A"]);
+        assert_eq!(model.session.overlay, Some(Overlay::Search));
+        assert_eq!(model.search.text, "TestBasic");
     }
 
     #[test]
     fn search_dialog_fetches_course_tests_once() {
-        let mut state = page_with_url_test(None);
+        let mut model = page_with_url_test(None);
         let mut type_text = |text: &str| {
             let msg = Msg::Search(SearchMsg::Type(text.to_owned()));
-            let effects = state.update(Event::Msg(msg), 0.0);
+            let effects = model.update(Event::Msg(msg), 0.0);
             effects.contains(&Effect::FetchTests)
         };
         assert_eq!([type_text("T"), type_text("Te"), type_text("Tes")], [false, true, false]);

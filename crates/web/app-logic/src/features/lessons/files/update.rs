@@ -6,9 +6,9 @@ use protocol::{BUILT_IN_SCENARIOS, OtherRun, lesson::ToLesson, scenario::Scenari
 
 use crate::{
     Effect, Model,
-    features::lessons::files::{Chapter, Files, LOCAL_FILE_URL},
+    features::lessons::files::{Chapter, Files},
     model::{lifecycle::open_cluster, runs::open_run},
-    session::{Phase, Session, notices::PageNotice},
+    session::{Phase, Session, notices::PageNotice, url::LOCAL_FILE_URL},
 };
 
 impl Files {

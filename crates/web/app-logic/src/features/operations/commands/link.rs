@@ -130,32 +130,32 @@ mod tests {
         let lossy = LOSSY_LINK_LOSS_RATE.apply_to(default);
         let (from, to, plan) = (S1, S2, lossy);
         frame.links = vec![LinkOverride { from, to, plan }];
-        let mut state = open_page(frame);
+        let mut model = open_page(frame);
         let links = Links::Both(S1, S2);
         let slow = |from, to, plan| Action::Link {
             from,
             to,
             plan: Some(SLOW_LINK_LATENCY.apply_to(plan)),
         };
-        let actions = dispatch_actions(&mut state, Msg::Run(SLOW_LINK.on(links)));
+        let actions = dispatch_actions(&mut model, Msg::Run(SLOW_LINK.on(links)));
         assert_eq!(actions, [slow(S1, S2, lossy), slow(S2, S1, default)]);
-        let again = SLOW_LINK.on(links).availability(&state);
+        let again = SLOW_LINK.on(links).availability(&model);
         assert_eq!(again, Err(DisabledReason::LinkUnchanged));
-        let back = dispatch_actions(&mut state, Msg::Run(RESET_LINK.on(Links::One(S1, S2))));
+        let back = dispatch_actions(&mut model, Msg::Run(RESET_LINK.on(Links::One(S1, S2))));
         let (from, to, plan) = (S1, S2, None);
         assert_eq!(back, [Action::Link { from, to, plan }]);
-        let of_all = dispatch_actions(&mut state, Msg::Run(LOSSY_LINK.on(Links::Of(S1))));
+        let of_all = dispatch_actions(&mut model, Msg::Run(LOSSY_LINK.on(Links::Of(S1))));
         assert_eq!(of_all.len(), 8);
     }
 
     #[test]
     fn one_way_link_blocks_reverse_direction() {
-        let mut state = open_page(frame(1_000));
+        let mut model = open_page(frame(1_000));
         let one_way = Msg::Run(ONE_WAY_LINK.on(Links::One(S1, S2)));
         let ways = vec![(S2, S1)];
-        assert_eq!(dispatch_actions(&mut state, one_way.clone()), [Action::Block { ways }]);
-        assert_eq!(dispatch_actions(&mut state, one_way), []);
+        assert_eq!(dispatch_actions(&mut model, one_way.clone()), [Action::Block { ways }]);
+        assert_eq!(dispatch_actions(&mut model, one_way), []);
         let default = Msg::Run(RESET_LINK.on(Links::One(S1, S2)));
-        assert_eq!(dispatch_actions(&mut state, default), [Action::Block { ways: vec![] }]);
+        assert_eq!(dispatch_actions(&mut model, default), [Action::Block { ways: vec![] }]);
     }
 }

@@ -86,19 +86,19 @@ mod tests {
 
     #[test]
     fn destroying_a_needed_disk_asks_for_confirmation() {
-        let state = page(RecoveryFrame { critical: vec![(S1, R1)], ..RecoveryFrame::default() });
+        let model = page(RecoveryFrame { critical: vec![(S1, R1)], ..RecoveryFrame::default() });
         for command in [CORRUPT_ROW.on(S1), WIPE.on(S1)] {
-            assert_eq!(command.availability(&state), Ok(Msg::Open(Overlay::Confirm(command))));
-            let warning = text(&[quorum_warning(&state.session, command).expect("no warning")]);
+            assert_eq!(command.availability(&model), Ok(Msg::Open(Overlay::Confirm(command))));
+            let warning = text(&[quorum_warning(&model.session, command).expect("no warning")]);
             assert!(warning.contains("S1") && warning.contains("R1"), "{warning}");
         }
-        assert!(matches!(CORRUPT_ROW.on(S2).availability(&state), Ok(Msg::Act(_))));
-        assert_eq!(quorum_warning(&state.session, crate::commands::START.on(S1)), None);
+        assert!(matches!(CORRUPT_ROW.on(S2).availability(&model), Ok(Msg::Act(_))));
+        assert_eq!(quorum_warning(&model.session, crate::commands::START.on(S1)), None);
     }
 
     #[test]
     fn recovery_needs_an_outage_and_a_survivor() {
-        let recover = |state: Model| RECOVER.command().msg_after_confirmation(&state);
+        let recover = |model: Model| RECOVER.command().msg_after_confirmation(&model);
         assert_eq!(recover(page(RecoveryFrame::default())), Err(DisabledReason::HasQuorum));
         assert_eq!(recover(page_with_outage(true, None)), Err(DisabledReason::NoSurvivor));
         let expected = Msg::Act(Action::Recover { region: R1 });
@@ -110,10 +110,10 @@ mod tests {
         let mut frame = frame(1);
         frame.stores[2].role = types::raft::Role::Leader;
         frame.recovery.corrupt = vec![S1];
-        let mut state = open_page(frame);
-        state.stage.partition.voters.extend([S1, S2]);
+        let mut model = open_page(frame);
+        model.stage.partition.voters.extend([S1, S2]);
         assert_eq!(
-            change_voters_action(&state.session, &state.stage),
+            change_voters_action(&model.session, &model.stage),
             Err(DisabledReason::VotersGone)
         );
     }

@@ -58,8 +58,8 @@ fn frame_with_two_regions() -> Frame {
     frame
 }
 
-fn dispatch(state: &mut Model, msg: Msg) -> Vec<ToConductor> {
-    let effects = state.update(Event::Msg(msg), 0.0);
+fn dispatch(model: &mut Model, msg: Msg) -> Vec<ToConductor> {
+    let effects = model.update(Event::Msg(msg), 0.0);
     let sent = |effect| match effect {
         // Skip the queries that read the disks before an action.
         Effect::Send(message) if !matches!(*message, ToConductor::Query { .. }) => Some(*message),
@@ -85,8 +85,8 @@ fn merge_needs_scheduler_only_for_misaligned_regions() {
 }
 
 /// The action that a click on `command` sends to the cluster.
-fn dispatched_action(state: &Model, command: Command) -> Result<Action, DisabledReason> {
-    match command.availability(state)? {
+fn dispatched_action(model: &Model, command: Command) -> Result<Action, DisabledReason> {
+    match command.availability(model)? {
         Msg::Act(action) => Ok(action),
         other => panic!("{command:?}: unexpected {other:?}"),
     }
@@ -99,8 +99,8 @@ fn expect_operator_request(action: Result<Action, DisabledReason>) -> OperatorRe
     }
 }
 
-fn expect_admin_request(state: &Model, command: Command) -> (StoreId, AdminCommand) {
-    match dispatched_action(state, command) {
+fn expect_admin_request(model: &Model, command: Command) -> (StoreId, AdminCommand) {
+    match dispatched_action(model, command) {
         Ok(Action::Admin { store, request }) => {
             assert_eq!(request.region, RegionId::new(2));
             (store, request.command)
@@ -111,40 +111,40 @@ fn expect_admin_request(state: &Model, command: Command) -> (StoreId, AdminComma
 
 #[test]
 fn region_navigation_stops_at_ends() {
-    let mut state = open_page(frame_with_two_regions());
-    let shown = dispatch(&mut state, Msg::Region(RegionMsg::ShowAdjacent { next: false }));
+    let mut model = open_page(frame_with_two_regions());
+    let shown = dispatch(&mut model, Msg::Region(RegionMsg::ShowAdjacent { next: false }));
     assert_eq!(shown, [ToConductor::Show(RegionId::new(1))]);
-    assert_eq!(dispatch(&mut state, Msg::Region(RegionMsg::ShowAdjacent { next: true })), []);
+    assert_eq!(dispatch(&mut model, Msg::Region(RegionMsg::ShowAdjacent { next: true })), []);
 }
 
 #[test]
 fn selecting_region_closes_menu() {
-    let mut state = open_page(frame_with_two_regions());
-    state.session.overlay = Some(Overlay::RegionMenu);
-    let shown = dispatch(&mut state, Msg::Region(RegionMsg::Show(RegionId::new(1))));
+    let mut model = open_page(frame_with_two_regions());
+    model.session.overlay = Some(Overlay::RegionMenu);
+    let shown = dispatch(&mut model, Msg::Region(RegionMsg::Show(RegionId::new(1))));
     assert_eq!(shown, [ToConductor::Show(RegionId::new(1))]);
-    assert_eq!(state.session.overlay, None);
+    assert_eq!(model.session.overlay, None);
 }
 
 #[test]
 fn requests_go_to_scheduler_when_it_is_running() {
-    let state = open_page(frame_with_two_regions());
+    let model = open_page(frame_with_two_regions());
     let region = RegionId::new(2);
     assert_eq!(
-        expect_operator_request(dispatched_action(&state, commands::ADD_PEER.on(S4))),
+        expect_operator_request(dispatched_action(&model, commands::ADD_PEER.on(S4))),
         OperatorRequest::AddPeer { region, store: S4 }
     );
     assert_eq!(
-        expect_operator_request(dispatched_action(&state, commands::TRANSFER_LEADER.on(S2))),
+        expect_operator_request(dispatched_action(&model, commands::TRANSFER_LEADER.on(S2))),
         OperatorRequest::TransferLeader { region, to: S2 }
     );
     assert_eq!(
-        expect_operator_request(dispatched_action(&state, commands::REMOVE_PEER.on(S1))),
+        expect_operator_request(dispatched_action(&model, commands::REMOVE_PEER.on(S1))),
         OperatorRequest::RemovePeer { region, store: S1 }
     );
     let (from, to) = (S2, S4);
     assert_eq!(
-        expect_operator_request(move_peer_action(state.cluster(), from, to)),
+        expect_operator_request(move_peer_action(model.cluster(), from, to)),
         OperatorRequest::MovePeer { region, from, to }
     );
 }
@@ -164,14 +164,14 @@ fn move_peer_requires_target_store() {
 
 #[test]
 fn split_key_must_be_empty_or_inside_region() {
-    let state = open_page(frame_with_two_regions());
+    let model = open_page(frame_with_two_regions());
     let region = RegionId::new(2);
     let split = |key| OperatorRequest::Split { region, key };
-    assert_eq!(expect_operator_request(split_action(state.cluster(), "")), split(None));
+    assert_eq!(expect_operator_request(split_action(model.cluster(), "")), split(None));
     let key = Some(Bytes::from_static(b"q"));
-    assert_eq!(expect_operator_request(split_action(state.cluster(), "q")), split(key));
+    assert_eq!(expect_operator_request(split_action(model.cluster(), "q")), split(key));
     for text in ["a", "m"] {
-        let refused = split_action(state.cluster(), text);
+        let refused = split_action(model.cluster(), text);
         assert_eq!(refused, Err(DisabledReason::KeyOutside), "{text}");
     }
 }
@@ -184,32 +184,32 @@ fn missing_scheduler_disables_only_commands_that_need_it() {
     ] {
         let mut frame = frame_with_two_regions();
         frame.scheduler = scheduler;
-        let state = open_page(frame);
+        let model = open_page(frame);
         let to = PeerId::new(12);
-        let transfer = expect_admin_request(&state, commands::TRANSFER_LEADER.on(S2));
+        let transfer = expect_admin_request(&model, commands::TRANSFER_LEADER.on(S2));
         assert_eq!(transfer, (S1, AdminCommand::TransferLeader { to }));
-        assert!(dispatched_action(&state, commands::REMOVE_PEER.on(S2)).is_ok());
+        assert!(dispatched_action(&model, commands::REMOVE_PEER.on(S2)).is_ok());
         for command in [
             commands::ADD_PEER.on(S4),
             commands::SPLIT.command(),
             commands::CANCEL_OPERATOR.command(),
         ] {
-            assert_eq!(dispatched_action(&state, command), Err(reason), "{command:?}");
+            assert_eq!(dispatched_action(&model, command), Err(reason), "{command:?}");
         }
     }
 }
 
 #[test]
 fn single_peer_commands_bypass_scheduler() {
-    let state = open_page(frame_with_two_regions());
-    let compact = expect_admin_request(&state, commands::COMPACT.command());
+    let model = open_page(frame_with_two_regions());
+    let compact = expect_admin_request(&model, commands::COMPACT.command());
     assert_eq!(compact, (S1, AdminCommand::CompactLog { keep: 0 }));
     let to = PeerId::new(12);
-    let snapshot = expect_admin_request(&state, commands::SEND_SNAPSHOT.on(S2));
+    let snapshot = expect_admin_request(&model, commands::SEND_SNAPSHOT.on(S2));
     assert_eq!(snapshot, (S1, AdminCommand::SendSnapshot { to }));
-    let from_leader = expect_admin_request(&state, commands::SEND_SNAPSHOT.on(S1));
+    let from_leader = expect_admin_request(&model, commands::SEND_SNAPSHOT.on(S1));
     assert_eq!(from_leader, snapshot, "the leader picks a follower");
-    let campaign = expect_admin_request(&state, commands::CAMPAIGN.on(S2));
+    let campaign = expect_admin_request(&model, commands::CAMPAIGN.on(S2));
     assert_eq!(campaign, (S2, AdminCommand::Campaign));
 }
 
@@ -217,7 +217,7 @@ fn single_peer_commands_bypass_scheduler() {
 fn disabled_region_commands_have_reasons() {
     let mut frame = frame_with_two_regions();
     frame.stores[1].status = ProcessStatus::Crashed;
-    let state = open_page(frame);
+    let model = open_page(frame);
     for (command, reason) in [
         (commands::ADD_PEER.on(S1), DisabledReason::HasPeer),
         (commands::REMOVE_PEER.on(S4), DisabledReason::NoPeer),
@@ -228,13 +228,13 @@ fn disabled_region_commands_have_reasons() {
         (commands::CAMPAIGN.on(S2), DisabledReason::Down),
         (commands::CAMPAIGN.on(S4), DisabledReason::NoPeer),
     ] {
-        assert_eq!(dispatched_action(&state, command), Err(reason), "{command:?}");
+        assert_eq!(dispatched_action(&model, command), Err(reason), "{command:?}");
     }
     let mut frame = frame_with_two_regions();
     frame.stores[2].status = ProcessStatus::Crashed;
     frame.regions[1].learners = vec![PeerId::new(13)];
     frame.settings.fixed_membership = types::settings::Override::On;
-    let state = open_page(frame);
+    let model = open_page(frame);
     let s3 = StoreId::new(3);
     for (command, reason) in [
         (commands::TRANSFER_LEADER.on(s3), DisabledReason::Learner),
@@ -243,24 +243,24 @@ fn disabled_region_commands_have_reasons() {
         (commands::ADD_PEER.on(S4), DisabledReason::FixedMembers),
         (commands::REMOVE_PEER.on(S2), DisabledReason::FixedMembers),
     ] {
-        assert_eq!(dispatched_action(&state, command), Err(reason), "{command:?}");
+        assert_eq!(dispatched_action(&model, command), Err(reason), "{command:?}");
     }
-    assert_eq!(move_peer_action(state.cluster(), S2, S4), Err(DisabledReason::FixedMembers));
-    assert!(dispatched_action(&state, commands::SEND_SNAPSHOT.on(s3)).is_ok());
+    assert_eq!(move_peer_action(model.cluster(), S2, S4), Err(DisabledReason::FixedMembers));
+    assert!(dispatched_action(&model, commands::SEND_SNAPSHOT.on(s3)).is_ok());
     let mut frame = frame_with_two_regions();
     frame.stores[1].status = ProcessStatus::Paused;
-    let state = open_page(frame);
+    let model = open_page(frame);
     for (command, reason) in [
         (commands::TRANSFER_LEADER.on(S2), DisabledReason::Paused),
         (commands::CAMPAIGN.on(S2), DisabledReason::Paused),
         (commands::SEND_SNAPSHOT.on(s3), DisabledReason::NeededForQuorum),
     ] {
-        assert_eq!(dispatched_action(&state, command), Err(reason), "{command:?}");
+        assert_eq!(dispatched_action(&model, command), Err(reason), "{command:?}");
     }
     let mut frame = frame_with_two_regions();
     frame.stores[0].status = ProcessStatus::Crashed;
-    let state = open_page(frame);
-    let refused = dispatched_action(&state, commands::COMPACT.command());
+    let model = open_page(frame);
+    let refused = dispatched_action(&model, commands::COMPACT.command());
     assert_eq!(refused, Err(DisabledReason::NoLeader));
 }
 
@@ -273,17 +273,17 @@ fn crash_or_start_applies_to_scheduler() {
     ] {
         let mut frame = frame_with_two_regions();
         frame.scheduler = Some(status);
-        let mut state = open_page(frame);
-        let sent = dispatch(&mut state, Msg::Store(StoreMsg::CrashOrStart(store)));
+        let mut model = open_page(frame);
+        let sent = dispatch(&mut model, Msg::Store(StoreMsg::CrashOrStart(store)));
         assert!(matches!(&sent[..], [ToConductor::Act { action, .. }] if *action == expected));
     }
 }
 
 #[test]
 fn only_stores_with_a_peer_count_as_voters() {
-    let state = open_page(frame_with_two_regions());
-    assert_eq!(state.cluster().count_voters(&[S1, S2, S4]), 2);
-    assert_eq!((state.cluster().voter_count(), state.cluster().quorum()), (3, 2));
+    let model = open_page(frame_with_two_regions());
+    assert_eq!(model.cluster().count_voters(&[S1, S2, S4]), 2);
+    assert_eq!((model.cluster().voter_count(), model.cluster().quorum()), (3, 2));
 }
 
 #[test]
@@ -293,10 +293,10 @@ fn down_or_paused_stores_do_not_count_for_quorum() {
         assert!(open_page(frame.clone()).cluster().has_quorum(&[S1, S2]));
         let store = frame.stores.iter_mut().find(|store| store.id == S2);
         store.expect("S2 should exist").status = status;
-        let state = open_page(frame);
-        assert!(!state.cluster().has_quorum(&[S1, S2]));
+        let model = open_page(frame);
+        assert!(!model.cluster().has_quorum(&[S1, S2]));
         assert_eq!(
-            (state.cluster().count_running_voters(&[S1, S2]), state.cluster().voter_count()),
+            (model.cluster().count_running_voters(&[S1, S2]), model.cluster().voter_count()),
             (1, 3)
         );
     }
@@ -318,16 +318,16 @@ fn empty_region_is_split_at_default_key() {
     for region in &mut frame.regions {
         region.size = Some(if region.region.id == shown { 0 } else { 1 });
     }
-    let mut state = open_page(frame);
-    assert_eq!(split_action(state.cluster(), ""), Err(DisabledReason::NoKeys));
-    let offer = commands::SPLIT.command().availability(&state);
+    let mut model = open_page(frame);
+    assert_eq!(split_action(model.cluster(), ""), Err(DisabledReason::NoKeys));
+    let offer = commands::SPLIT.command().availability(&model);
     assert_eq!(offer, Ok(Msg::Open(Overlay::Split)));
-    state.update(Event::Msg(Msg::Open(Overlay::Split)), 0.0);
-    assert_eq!(state.session.overlay, Some(Overlay::Split));
+    model.update(Event::Msg(Msg::Open(Overlay::Split)), 0.0);
+    assert_eq!(model.session.overlay, Some(Overlay::Split));
     let (region, key) = (shown, Some(Bytes::from_static(b"t")));
     let request = OperatorRequest::Split { region, key };
     assert_eq!(
-        commands::tests::dispatch_actions(&mut state, Msg::Region(RegionMsg::Split)),
+        commands::tests::dispatch_actions(&mut model, Msg::Region(RegionMsg::Split)),
         [Action::Operator { request }]
     );
 }
@@ -347,8 +347,8 @@ fn add_peer_is_disabled_at_replica_target() {
     assert!(refused(&missing).is_ok());
     let mut frame = frame_with_two_regions();
     kept(&mut frame);
-    let state = open_page(frame);
-    assert!(move_peer_action(state.cluster(), S2, S4).is_ok());
+    let model = open_page(frame);
+    assert!(move_peer_action(model.cluster(), S2, S4).is_ok());
 }
 
 #[test]
@@ -356,9 +356,9 @@ fn blocked_operator_reports_reason() {
     let notice_for = |change: &dyn Fn(&mut Frame)| {
         let mut frame = frame_with_two_regions();
         change(&mut frame);
-        let mut state = open_page(frame);
-        assert_eq!(dispatch(&mut state, Msg::Run(commands::ADD_PEER.on(S4))).len(), 1);
-        state.session.notices.pop().map(|notice| notice.what)
+        let mut model = open_page(frame);
+        assert_eq!(dispatch(&mut model, Msg::Run(commands::ADD_PEER.on(S4))).len(), 1);
+        model.session.notices.pop().map(|notice| notice.what)
     };
     assert_eq!(notice_for(&|_| {}), None);
     let waits = |reason| Some(PageNotice::Waits(reason));
@@ -374,7 +374,7 @@ fn blocked_operator_reports_reason() {
 
 #[test]
 fn split_key_typed_before_render_is_kept() {
-    let mut state = open_page(frame_with_two_regions());
+    let mut model = open_page(frame_with_two_regions());
     let press = |key: &str| KeyPress {
         key: key.to_owned(),
         modified: false,
@@ -384,13 +384,13 @@ fn split_key_typed_before_render_is_kept() {
     };
     // The form is not rendered yet, so its field has no focus.
     for key in ["s", "p", "q"] {
-        let msg = msg_for_key(&press(key), &state).expect("key should be handled");
-        assert_eq!(dispatch(&mut state, msg), [], "{key}");
+        let msg = msg_for_key(&press(key), &model).expect("key should be handled");
+        assert_eq!(dispatch(&mut model, msg), [], "{key}");
     }
-    let typed = format!("{}r", state.regions.split_key);
-    dispatch(&mut state, Msg::Region(RegionMsg::TypeKey(typed)));
-    let msg = msg_for_key(&press("Enter"), &state).expect("key should be handled");
-    let sent = dispatch(&mut state, msg);
+    let typed = format!("{}r", model.regions.split_key);
+    dispatch(&mut model, Msg::Region(RegionMsg::TypeKey(typed)));
+    let msg = msg_for_key(&press("Enter"), &model).expect("key should be handled");
+    let sent = dispatch(&mut model, msg);
     let request =
         OperatorRequest::Split { region: RegionId::new(2), key: Some(Bytes::from_static(b"pqr")) };
     let expected = Action::Operator { request };
@@ -398,19 +398,19 @@ fn split_key_typed_before_render_is_kept() {
         matches!(&sent[..], [ToConductor::Act { action, .. }] if *action == expected),
         "{sent:?}"
     );
-    assert_eq!(state.session.overlay, None);
+    assert_eq!(model.session.overlay, None);
 }
 
 #[test]
 fn wiped_store_keeps_diagram_position_and_stays_voter() {
     let mut frame = frame_with_two_regions();
-    let mut state = open_page(frame.clone());
+    let mut model = open_page(frame.clone());
     frame.stores.remove(1);
     frame.stores.push(store(6));
-    state.update(Event::Conductor(Box::new(FromConductor::Frame(Box::new(frame)))), 0.0);
-    assert_eq!(state.stage.ring_order(state.cluster()).order(), [1, 6, 3, 4, 5].map(StoreId::new));
-    assert!(state.cluster().voting_stores().contains(&S2));
-    assert_eq!(state.stage.ring.successor_of(S2), Some(StoreId::new(6)));
+    model.update(Event::Conductor(Box::new(FromConductor::Frame(Box::new(frame)))), 0.0);
+    assert_eq!(model.stage.ring_order(model.cluster()).order(), [1, 6, 3, 4, 5].map(StoreId::new));
+    assert!(model.cluster().voting_stores().contains(&S2));
+    assert_eq!(model.stage.ring.successor_of(S2), Some(StoreId::new(6)));
 }
 
 #[test]
@@ -432,7 +432,7 @@ fn disabled_reason_refers_to_command_target() {
     frame.stores[3].status = ProcessStatus::Starting;
     frame.stores[4].status = ProcessStatus::Crashed;
     (frame.stores[2].role, frame.stores[2].term) = (Role::Leader, Term::new(5));
-    let state = open_page(frame);
+    let model = open_page(frame);
     for (command, reason) in [
         (commands::MOVE_PEER.on(S1), DisabledReason::NoTargetStore),
         (commands::START.on(S4), DisabledReason::Starting),
@@ -441,6 +441,6 @@ fn disabled_reason_refers_to_command_target() {
         (commands::CAMPAIGN.on(StoreId::new(3)), DisabledReason::IsLeader),
         (commands::REMOVE_STORE.on(S2), DisabledReason::HoldsPeers),
     ] {
-        assert_eq!(command.availability(&state), Err(reason), "{command:?}");
+        assert_eq!(command.availability(&model), Err(reason), "{command:?}");
     }
 }

@@ -123,8 +123,8 @@ pub static UNDRAIN_STORE: StoreCommand = StoreCommand {
     })
 };
 
-fn is_balancing(state: &Model) -> bool {
-    let settings = state.cluster().settings();
+fn is_balancing(model: &Model) -> bool {
+    let settings = model.cluster().settings();
     settings.balance_region || settings.balance_leader
 }
 

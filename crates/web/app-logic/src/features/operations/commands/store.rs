@@ -136,9 +136,9 @@ pub static PAUSE: StoreCommand = StoreCommand {
     done: "done-pause",
     shortcut: "Z",
     toggled: Some(Toggled { when: is_paused, id: "pause", icon: "play", label: "action-resume" }),
-    ..Definition::new(|state, store| {
-        state.cluster().ensure_up(store)?;
-        Ok(Msg::Act(if is_paused(state, store) {
+    ..Definition::new(|model, store| {
+        model.cluster().ensure_up(store)?;
+        Ok(Msg::Act(if is_paused(model, store) {
             Action::Resume { store }
         } else {
             Action::Pause { store }
@@ -176,8 +176,8 @@ pub static FILL_DISK: StoreCommand = StoreCommand {
         icon: "disk",
         label: "action-make-room",
     }),
-    ..Definition::new(|state, store| {
-        let full = !is_disk_full(state, store);
+    ..Definition::new(|model, store| {
+        let full = !is_disk_full(model, store);
         Ok(Msg::Act(Action::FillDisk { store, full }))
     })
 };
@@ -281,11 +281,11 @@ pub static REMOVE_STORE: StoreCommand = StoreCommand {
 };
 
 fn schedule_crash_msg(
-    state: &Model,
+    model: &Model,
     store: StoreId,
     moment: Option<CrashMoment>,
 ) -> Result<Msg, DisabledReason> {
-    let planned = state.cluster().store(store).and_then(|store| store.crashes_at);
+    let planned = model.cluster().store(store).and_then(|store| store.crashes_at);
     match (planned == moment, moment) {
         (true, Some(_)) => Err(DisabledReason::CrashPlanned),
         (true, None) => Err(DisabledReason::NoCrashPlanned),
@@ -293,20 +293,20 @@ fn schedule_crash_msg(
     }
 }
 
-fn is_paused(state: &Model, store: StoreId) -> bool {
-    state.cluster().process_state(store) == Some(ProcessStatus::Paused)
+fn is_paused(model: &Model, store: StoreId) -> bool {
+    model.cluster().process_state(store) == Some(ProcessStatus::Paused)
 }
 
-fn is_disk_full(state: &Model, store: StoreId) -> bool {
-    state.cluster().store(store).is_some_and(|store| store.disk_full)
+fn is_disk_full(model: &Model, store: StoreId) -> bool {
+    model.cluster().store(store).is_some_and(|store| store.disk_full)
 }
 
-fn has_clock_rate(state: &Model, store: StoreId, rate: ClockRate) -> bool {
-    state.cluster().store(store).is_some_and(|store| store.clock_rate == rate)
+fn has_clock_rate(model: &Model, store: StoreId, rate: ClockRate) -> bool {
+    model.cluster().store(store).is_some_and(|store| store.clock_rate == rate)
 }
 
 /// Sets a store's clock to `rate`, or back to normal if it already has that rate.
-fn toggle_clock_rate_msg(state: &Model, store: StoreId, rate: ClockRate) -> Msg {
-    let rate = if has_clock_rate(state, store, rate) { ClockRate::NORMAL } else { rate };
+fn toggle_clock_rate_msg(model: &Model, store: StoreId, rate: ClockRate) -> Msg {
+    let rate = if has_clock_rate(model, store, rate) { ClockRate::NORMAL } else { rate };
     Msg::Act(Action::Drift { store, rate })
 }

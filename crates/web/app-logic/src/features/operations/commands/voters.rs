@@ -121,7 +121,7 @@ mod tests {
         frame
     }
 
-    fn press_key(state: &mut Model, key: &str) -> Vec<Effect> {
+    fn press_key(model: &mut Model, key: &str) -> Vec<Effect> {
         let press = KeyPress {
             key: key.to_owned(),
             modified: false,
@@ -129,46 +129,46 @@ mod tests {
             held: false,
             focus: Focus::Page,
         };
-        let msg = msg_for_key(&press, state);
-        msg.map_or_else(Vec::new, |msg| state.update(Event::Msg(msg), 0.0))
+        let msg = msg_for_key(&press, model);
+        msg.map_or_else(Vec::new, |msg| model.update(Event::Msg(msg), 0.0))
     }
 
     #[test]
     fn voter_change_by_keyboard_pauses_in_joint_config() {
-        let mut state = open_page(frame_with_three_voters(None));
-        press_key(&mut state, "j");
+        let mut model = open_page(frame_with_three_voters(None));
+        press_key(&mut model, "j");
         assert_eq!(
-            change_voters_action(&state.session, &state.stage),
+            change_voters_action(&model.session, &model.stage),
             Err(DisabledReason::SameVoters)
         );
         for key in ["1", "2", "4", "5"] {
-            press_key(&mut state, key);
+            press_key(&mut model, key);
         }
         let Ok(Action::Admin { store, request }) =
-            change_voters_action(&state.session, &state.stage)
+            change_voters_action(&model.session, &model.stage)
         else {
             panic!("voter change should be available")
         };
         let voters = store_ids([3, 4, 5]).into();
         assert_eq!(store.get(), 1);
         assert_eq!(request.command, AdminCommand::ChangeVoters { voters });
-        let effects = press_key(&mut state, "Enter");
+        let effects = press_key(&mut model, "Enter");
         let pauses = |effect: &Effect| match effect {
             Effect::Send(message) => matches!(&**message,
                 ToConductor::Run(Run::Until(until)) if until.event == UntilEvent::Members),
             _ => false,
         };
         assert!(effects.iter().any(pauses), "{effects:?}");
-        assert_eq!(state.stage.partition.tool, Tool::Select);
+        assert_eq!(model.stage.partition.tool, Tool::Select);
     }
 
     #[test]
     fn invalid_voter_change_reports_reason() {
         let chosen = |frame: Frame, voters: &[u64]| {
-            let mut state = open_page(frame);
+            let mut model = open_page(frame);
             let voters = voters.iter().copied().map(StoreId::new);
-            state.stage.partition.voters = voters.collect();
-            change_voters_action(&state.session, &state.stage).err()
+            model.stage.partition.voters = voters.collect();
+            change_voters_action(&model.session, &model.stage).err()
         };
         let whole = frame_with_three_voters(None);
         assert_eq!(chosen(whole.clone(), &[4, 5]), None);
@@ -197,21 +197,21 @@ mod tests {
             store.last = LogPosition { index: LogIndex::new(last), term: Term::new(6) };
             (store.durable, store.commit) = (LogIndex::new(last), LogIndex::new(7));
         }
-        let state = open_page(frame);
+        let model = open_page(frame);
         for (group, has) in [
             (&store_ids([1, 2, 3])[..], false),
             (&store_ids([3, 4, 5]), false),
             (&store_ids([2, 3, 4]), true),
         ] {
-            assert_eq!(state.cluster().has_quorum(group), has, "{group:?}");
+            assert_eq!(model.cluster().has_quorum(group), has, "{group:?}");
         }
         let last = LogIndex::new(8);
-        assert_eq!(state.cluster().missing_majorities(last), Some((false, true)));
-        let progress = state.cluster().joint_progress().expect("joint configuration");
+        assert_eq!(model.cluster().missing_majorities(last), Some((false, true)));
+        let progress = model.cluster().joint_progress().expect("joint configuration");
         assert_eq!(progress.of, JointSubject::Entry(last));
         let missing = progress.sets.each_ref().map(|set| (set.count(), set.missing_for_majority()));
         assert_eq!(missing, [(3, 0), (1, 1)]);
-        let explanation = explain_entry(state.cluster(), StoreId::new(1), last).expect("an entry");
+        let explanation = explain_entry(model.cluster(), StoreId::new(1), last).expect("an entry");
         assert_eq!(explanation.joint, Some([(3, 3), (1, 3)]));
         assert_eq!(explanation.status, CommitStatus::AwaitingDisks);
     }

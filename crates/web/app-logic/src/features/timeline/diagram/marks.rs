@@ -13,7 +13,7 @@ use types::{
 use super::{DiagramSource, Projection};
 use crate::{
     commands,
-    features::events::feed::{Line, What},
+    session::history::feed::{Line, What},
     text::{Message, facts, variants},
 };
 

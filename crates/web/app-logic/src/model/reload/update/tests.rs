@@ -37,11 +37,11 @@ const EXERCISE_URL_PARAMS: [(&str, &str); 3] =
 
 fn load_page(pairs: &[(&str, &str)], place: Option<ViewState>) -> Model {
     let pairs = pairs.iter().map(|&(name, text)| (name.to_owned(), text.to_owned()));
-    let mut state = Model::new(Setup::from_pairs(pairs), Theme::Auto, Lang::En);
+    let mut model = Model::new(Setup::from_pairs(pairs), Theme::Auto, Lang::En);
     if let Some(place) = place {
-        restore_view_state(&mut state, ViewState::decode(&place.encode()).expect("a valid text"));
+        restore_view_state(&mut model, ViewState::decode(&place.encode()).expect("a valid text"));
     }
-    state
+    model
 }
 
 fn sent_messages(effects: Vec<Effect>) -> Vec<ToConductor> {
@@ -52,16 +52,16 @@ fn sent_messages(effects: Vec<Effect>) -> Vec<ToConductor> {
     effects.into_iter().filter_map(message).collect()
 }
 
-fn receive(state: &mut Model, message: FromConductor) -> Vec<ToConductor> {
-    sent_messages(state.update(Event::Conductor(Box::new(message)), 0.0))
+fn receive(model: &mut Model, message: FromConductor) -> Vec<ToConductor> {
+    sent_messages(model.update(Event::Conductor(Box::new(message)), 0.0))
 }
 
 /// Opens the cluster, and returns what the page sends up to its first frame.
-fn open_cluster(state: &mut Model, resumed: bool, first: Frame) -> Vec<ToConductor> {
-    let (cluster, disks) = (state.session.setup.cluster.clone(), DiskKind::IndexedDb);
-    let mut messages = sent_messages(crate::model::lifecycle::open_cluster(state, false));
-    messages.extend(receive(state, FromConductor::Opened { cluster, resumed, disks }));
-    messages.extend(receive(state, FromConductor::Frame(Box::new(first))));
+fn open_cluster(model: &mut Model, resumed: bool, first: Frame) -> Vec<ToConductor> {
+    let (cluster, disks) = (model.session.setup.cluster.clone(), DiskKind::IndexedDb);
+    let mut messages = sent_messages(crate::model::lifecycle::open_cluster(model, false));
+    messages.extend(receive(model, FromConductor::Opened { cluster, resumed, disks }));
+    messages.extend(receive(model, FromConductor::Frame(Box::new(first))));
     messages
 }
 
@@ -95,8 +95,8 @@ fn reload_restores_paused_moment_and_accepts_commands() {
     old.side_panel.open(Tab::Client);
     old.inspector.sections.insert(Section::Log);
 
-    let mut state = load_page(&[], view_state(&old));
-    let messages = open_cluster(&mut state, true, first_frame_after_reload(5_000));
+    let mut model = load_page(&[], view_state(&old));
+    let messages = open_cluster(&mut model, true, first_frame_after_reload(5_000));
     assert!(matches!(messages[0], ToConductor::Open { is_paused: true, .. }));
     assert!(messages.contains(&ToConductor::Run(Run::Speed(100))));
     assert!(messages.contains(&ToConductor::Show(before.region.id)));
@@ -104,15 +104,15 @@ fn reload_restores_paused_moment_and_accepts_commands() {
     let (id, go) = find_replay_job(&messages).expect("the page requests the moment");
     let to = Goal::Moment(ReplayMoment { event: before.event, now: Some(before.now) });
     assert_eq!(*go, ReplayJob::Go { to, region: before.region.id });
-    assert_eq!((state.stage.selected, state.side_panel.tab), (Some(S3), Some(Tab::Client)));
-    assert!(state.inspector.is_open(Section::Log));
+    assert_eq!((model.stage.selected, model.side_panel.tab), (Some(S3), Some(Tab::Client)));
+    assert!(model.inspector.is_open(Section::Log));
 
     let result = Ok(ReplayResult { frame: Some(Box::new(before)), ..ReplayResult::default() });
-    receive(&mut state, FromConductor::Replay { id, result });
-    assert!(state.session.shows_state_before_reload());
-    let crash = dispatch_actions(&mut state, Msg::Run(commands::CRASH.on(S3)));
+    receive(&mut model, FromConductor::Replay { id, result });
+    assert!(model.session.shows_state_before_reload());
+    let crash = dispatch_actions(&mut model, Msg::Run(commands::CRASH.on(S3)));
     assert_eq!(crash, [Action::Crash { store: S3 }]);
-    assert!(state.session.past.is_none());
+    assert!(model.session.past.is_none());
 }
 
 #[test]
@@ -135,53 +135,53 @@ fn invalid_saved_state_is_rejected_or_clamped() {
     }
     (place.speed, place.selected) = (Speed::Fixed(u32::MAX), Some(StoreId::new(1 << 50)));
     place.moment.as_mut().expect("a moment").now = VirtualTime::new(1 << 50);
-    let mut state = load_page(&[], Some(place));
-    let messages = open_cluster(&mut state, true, first_frame_after_reload(5_000));
+    let mut model = load_page(&[], Some(place));
+    let messages = open_cluster(&mut model, true, first_frame_after_reload(5_000));
     assert!(messages.contains(&ToConductor::Run(Run::Speed(10_000))));
-    assert_eq!((find_replay_job(&messages), state.stage.selected), (None, Some(StoreId::new(1))));
+    assert_eq!((find_replay_job(&messages), model.stage.selected), (None, Some(StoreId::new(1))));
 }
 
 #[test]
 fn lesson_step_is_kept_in_the_url() {
-    let mut state = with_lesson_step(StepState::Reading);
-    let mut view = Box::new(state.lessons.open.as_deref().expect("a lesson").clone());
+    let mut model = with_lesson_step(StepState::Reading);
+    let mut view = Box::new(model.lessons.open.as_deref().expect("a lesson").clone());
     view.step = 2;
-    let effects = state.update(Event::Lesson(FromLesson::Show(view)), 0.0);
+    let effects = model.update(Event::Lesson(FromLesson::Show(view)), 0.0);
     let url = "?cluster=default&lesson=partition&step=3".to_owned();
     assert!(effects.contains(&Effect::ReplaceUrl(url)), "{effects:?}");
 }
 
 fn open_exercise(place: Option<ViewState>) -> (Model, Vec<ToConductor>) {
-    let mut state = load_page(&EXERCISE_URL_PARAMS, place);
-    state.session.startup.script = ScenarioScript::parse("before = ['campaign S1']");
-    let messages = open_cluster(&mut state, false, paused_frame(5_000));
-    (state, messages)
+    let mut model = load_page(&EXERCISE_URL_PARAMS, place);
+    model.session.startup.script = ScenarioScript::parse("before = ['campaign S1']");
+    let messages = open_cluster(&mut model, false, paused_frame(5_000));
+    (model, messages)
 }
 
 fn saved_state_of_solved_exercise() -> Option<ViewState> {
-    let (mut state, _) = open_exercise(None);
-    let messages = receive(&mut state, FromConductor::Scripted(Ok(false)));
+    let (mut model, _) = open_exercise(None);
+    let messages = receive(&mut model, FromConductor::Scripted(Ok(false)));
     let (id, _) = find_replay_job(&messages).expect("the page requests the recording");
     let result = Ok(ReplayResult { link: vec![7], ..ReplayResult::default() });
-    receive(&mut state, FromConductor::Replay { id, result });
-    let mut place = view_state(&state)?;
+    receive(&mut model, FromConductor::Replay { id, result });
+    let mut place = view_state(&model)?;
     place.exercise.as_mut()?.is_reached = Some(true);
     Some(place)
 }
 
 #[test]
 fn exercise_continues_after_a_reload_until_it_is_reset() {
-    let (mut state, messages) = open_exercise(saved_state_of_solved_exercise());
-    assert_eq!(state.reload.worker_role(&state.session), "continued");
+    let (mut model, messages) = open_exercise(saved_state_of_solved_exercise());
+    assert_eq!(model.reload.worker_role(&model.session), "continued");
     assert!(matches!(&messages[0], ToConductor::Open { recording: Some(run), .. } if *run == [7]));
     assert!(!messages.iter().any(|message| matches!(message, ToConductor::Script { .. })));
-    receive(&mut state, FromConductor::Scripted(Ok(true)));
-    assert!(state.session.can_submit());
+    receive(&mut model, FromConductor::Scripted(Ok(true)));
+    assert!(model.session.can_submit());
 
-    let effects = state.update(Event::Msg(Msg::Confirm(commands::RESET.command())), 0.0);
+    let effects = model.update(Event::Msg(Msg::Confirm(commands::RESET.command())), 0.0);
     assert_eq!(effects, [Effect::StartWorker]);
     assert_eq!(
-        (state.reload.worker_role(&state.session), state.reload.exercise),
+        (model.reload.worker_role(&model.session), model.reload.exercise),
         ("simulated", None)
     );
 }
@@ -190,10 +190,10 @@ fn exercise_continues_after_a_reload_until_it_is_reset() {
 fn exercise_restarts_if_its_saved_run_is_damaged() {
     let refused = FromConductor::Scripted(Err("damaged".to_owned()));
     for event in [Event::Conductor(Box::new(refused)), Event::Died("panic".to_owned())] {
-        let (mut state, _) = open_exercise(saved_state_of_solved_exercise());
-        assert_eq!(state.update(event, 0.0), [Effect::StartWorker]);
+        let (mut model, _) = open_exercise(saved_state_of_solved_exercise());
+        assert_eq!(model.update(event, 0.0), [Effect::StartWorker]);
         assert_eq!(
-            (state.reload.worker_role(&state.session), state.session.notices.len()),
+            (model.reload.worker_role(&model.session), model.session.notices.len()),
             ("simulated", 1)
         );
     }

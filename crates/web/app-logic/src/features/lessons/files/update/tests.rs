@@ -19,11 +19,11 @@ const URL: &str = "https://uni.example/a b.toml";
 
 fn page_with_query(query: &str) -> Model {
     let pairs = query.split('&').filter_map(|pair| pair.split_once('='));
-    let mut state = open_page(frame(1_000));
-    state.session.setup = Setup::from_pairs(pairs.map(|(name, text)| (name.into(), text.into())));
-    assert_eq!(state.session.setup.errors, []);
-    state.files.is_requested = false;
-    state
+    let mut model = open_page(frame(1_000));
+    model.session.setup = Setup::from_pairs(pairs.map(|(name, text)| (name.into(), text.into())));
+    assert_eq!(model.session.setup.errors, []);
+    model.files.is_requested = false;
+    model
 }
 
 fn exercise_file() -> ScenarioFile {
@@ -45,14 +45,14 @@ fn exercise_file() -> ScenarioFile {
     }
 }
 
-fn receive(state: &mut Model, message: FromLesson) -> Vec<Effect> {
-    state.update(Event::Lesson(message), 0.0)
+fn receive(model: &mut Model, message: FromLesson) -> Vec<Effect> {
+    model.update(Event::Lesson(message), 0.0)
 }
 
 fn embed_page(more: &str) -> Model {
-    let mut state = page_with_query(&format!("embed=1&scenario={URL}&{more}"));
-    assert_eq!(open_cluster(&mut state, false), [Effect::FetchFile(URL.to_owned())]);
-    state
+    let mut model = page_with_query(&format!("embed=1&scenario={URL}&{more}"));
+    assert_eq!(open_cluster(&mut model, false), [Effect::FetchFile(URL.to_owned())]);
+    model
 }
 
 #[test]
@@ -60,9 +60,9 @@ fn embed_options_override_scenario_file() {
     for (more, goal, allow) in
         [("", "leads(S2)", "crash"), ("goal=connected&allow=none", "connected", "none")]
     {
-        let mut state = embed_page(more);
-        receive(&mut state, FromLesson::File(Box::new(exercise_file())));
-        let options = &state.session.setup.options;
+        let mut model = embed_page(more);
+        receive(&mut model, FromLesson::File(Box::new(exercise_file())));
+        let options = &model.session.setup.options;
         assert_eq!(options.goal.as_deref(), Some(goal));
         assert_eq!(options.allow_parameter().as_deref(), Some(allow));
     }
@@ -70,30 +70,30 @@ fn embed_options_override_scenario_file() {
 
 #[test]
 fn reset_restores_settings_from_scenario_file() {
-    let mut state = embed_page("");
-    receive(&mut state, FromLesson::File(Box::new(exercise_file())));
-    state.session.phase = Phase::Open;
+    let mut model = embed_page("");
+    receive(&mut model, FromLesson::File(Box::new(exercise_file())));
+    model.session.phase = Phase::Open;
     let reset = Msg::Cluster(ClusterMsg::Reset { use_url_settings: false });
     let settings = exercise_file().script.expect("a scenario").settings;
     let expected = Effect::send(ToConductor::Reset { settings, is_paused: true });
-    assert_eq!(state.update(Event::Msg(reset), 0.0).first(), Some(&expected));
+    assert_eq!(model.update(Event::Msg(reset), 0.0).first(), Some(&expected));
 }
 
 #[test]
 fn input_is_ignored_while_exercise_is_resetting() {
-    let mut state = embed_page("");
-    receive(&mut state, FromLesson::File(Box::new(exercise_file())));
-    state.session.phase = Phase::Open;
-    on_script_finished(&mut state, Ok(false));
-    let accepts_input = |state: &mut Model| {
+    let mut model = embed_page("");
+    receive(&mut model, FromLesson::File(Box::new(exercise_file())));
+    model.session.phase = Phase::Open;
+    on_script_finished(&mut model, Ok(false));
+    let accepts_input = |model: &mut Model| {
         let crash = Action::Crash { store: StoreId::new(1) };
-        [state.session.run(Run::Step), act(state, crash)].map(|effects| !effects.is_empty())
+        [model.session.run(Run::Step), act(model, crash)].map(|effects| !effects.is_empty())
     };
-    assert_eq!(accepts_input(&mut state), [true; 2]);
-    state.update(Event::Msg(Msg::Cluster(ClusterMsg::Reset { use_url_settings: false })), 0.0);
-    assert_eq!(accepts_input(&mut state), [false; 2]);
-    on_script_finished(&mut state, Ok(false));
-    assert_eq!(accepts_input(&mut state), [true; 2]);
+    assert_eq!(accepts_input(&mut model), [true; 2]);
+    model.update(Event::Msg(Msg::Cluster(ClusterMsg::Reset { use_url_settings: false })), 0.0);
+    assert_eq!(accepts_input(&mut model), [false; 2]);
+    on_script_finished(&mut model, Ok(false));
+    assert_eq!(accepts_input(&mut model), [true; 2]);
 }
 
 #[test]
@@ -104,42 +104,42 @@ fn goal_is_dropped_if_file_is_rejected_or_script_fails() {
     let mut failed = embed_page("");
     receive(&mut failed, FromLesson::File(Box::new(exercise_file())));
     on_script_finished(&mut failed, Err("line 7: no".to_owned()));
-    for (state, reason) in [(rejected, "line 3"), (failed, "a b.toml, line 7: no")] {
-        assert_eq!(state.session.setup.options.goal, None);
-        let notice = state.session.notices.last().map(|notice| &notice.what);
+    for (model, reason) in [(rejected, "line 3"), (failed, "a b.toml, line 7: no")] {
+        assert_eq!(model.session.setup.options.goal, None);
+        let notice = model.session.notices.last().map(|notice| &notice.what);
         assert_eq!(notice, Some(&PageNotice::File(reason.to_owned())));
     }
 }
 
 #[test]
 fn exercise_opens_in_its_own_cluster() {
-    let mut state = page_with_query(&format!("scenario={URL}"));
+    let mut model = page_with_query(&format!("scenario={URL}"));
     assert!(
-        state.files.fetch_file_from_url(&state.session).is_some()
-            && state.files.fetch_file_from_url(&state.session).is_none()
+        model.files.fetch_file_from_url(&model.session).is_some()
+            && model.files.fetch_file_from_url(&model.session).is_none()
     );
     let query = "cluster=exercise&disks=simulated&scenario=https://uni.example/a%20b.toml";
-    let effects = receive(&mut state, FromLesson::File(Box::new(exercise_file())));
+    let effects = receive(&mut model, FromLesson::File(Box::new(exercise_file())));
     assert_eq!(effects, [Effect::Redirect(format!("?{query}"))]);
-    let mut state = page_with_query(query);
-    assert!(matches!(open_cluster(&mut state, false)[..], [Effect::FetchFile(_)]));
-    receive(&mut state, FromLesson::File(Box::new(exercise_file())));
-    assert_eq!(state.session.setup.lesson_url(None), "?cluster=default");
+    let mut model = page_with_query(query);
+    assert!(matches!(open_cluster(&mut model, false)[..], [Effect::FetchFile(_)]));
+    receive(&mut model, FromLesson::File(Box::new(exercise_file())));
+    assert_eq!(model.session.setup.lesson_url(None), "?cluster=default");
 }
 
 #[test]
 fn playlist_starts_only_if_all_files_are_valid() {
     for is_invalid in [false, true] {
-        let mut state = page_with_query("playlist=week5.toml&step=2");
-        state.files.fetch_file_from_url(&state.session);
+        let mut model = page_with_query("playlist=week5.toml&step=2");
+        model.files.fetch_file_from_url(&model.session);
         let names = vec!["election".to_owned(), URL.to_owned()];
-        let fetches = receive(&mut state, FromLesson::Playlist(names));
+        let fetches = receive(&mut model, FromLesson::Playlist(names));
         assert_eq!(fetches, [Effect::FetchFile(URL.to_owned())]);
         let mut file = exercise_file();
         file.script.take_if(|_| is_invalid);
-        let effects = receive(&mut state, FromLesson::File(Box::new(file)));
-        assert_eq!(state.presenter.on, !is_invalid);
-        assert_eq!(state.session.notices.len(), usize::from(is_invalid));
+        let effects = receive(&mut model, FromLesson::File(Box::new(file)));
+        assert_eq!(model.presenter.on, !is_invalid);
+        assert_eq!(model.session.notices.len(), usize::from(is_invalid));
         let url = "?cluster=default&playlist=week5.toml&step=2".to_owned();
         assert_eq!(effects.contains(&Effect::ReplaceUrl(url)), !is_invalid);
     }

@@ -17,10 +17,12 @@ use types::{
     workload::{LoadSample, SAMPLE_INTERVAL_US},
 };
 
-use super::Flight;
 use crate::{
     cluster::messages::{MessageKey, key},
-    features::events::feed::{Feed, Line, What},
+    session::history::{
+        feed::{Feed, Line, What},
+        flight::Flight,
+    },
 };
 
 /// Maximum number of workload samples kept (20 minutes).

@@ -134,17 +134,17 @@ mod tests {
 
     #[test]
     fn deposed_leader_lacks_later_commits() {
-        let state = page_with_stores(vec![
+        let model = page_with_stores(vec![
             store_with_log(1, (5, 5), &[6, 6, 6, 6, 6], 6),
             store_with_log(2, (5, 5), &[6, 7, 7], 8),
             store_with_log(3, (5, 5), &[6, 7, 7], 7),
             store_with_log(4, (8, 7), &[], 8),
             store_with_log(5, (5, 5), &[6, 7], 6),
         ]);
-        let stores = state.session.frame.as_ref().expect("a frame").stores.iter();
+        let stores = model.session.frame.as_ref().expect("a frame").stores.iter();
         let holds = |store: &StoreFrame| {
-            let up_to = state.cluster().committed_prefix_end(store);
-            (up_to.get(), state.cluster().has_all_committed_entries(store))
+            let up_to = model.cluster().committed_prefix_end(store);
+            (up_to.get(), model.cluster().has_all_committed_entries(store))
         };
         assert_eq!(
             stores.map(holds).collect::<Vec<_>>(),
@@ -172,8 +172,8 @@ mod tests {
         page_with_stores(stores)
     }
 
-    fn commit_status(state: &Model, store: u64, index: u64) -> (usize, CommitStatus) {
-        let explanation = explain_entry(state.cluster(), StoreId::new(store), LogIndex::new(index));
+    fn commit_status(model: &Model, store: u64, index: u64) -> (usize, CommitStatus) {
+        let explanation = explain_entry(model.cluster(), StoreId::new(store), LogIndex::new(index));
         let explanation = explanation.expect("entry should exist");
         (explanation.holders, explanation.status)
     }
@@ -181,25 +181,25 @@ mod tests {
     #[test]
     fn earlier_term_entry_is_not_committed_by_replica_count() {
         let (leader, term) = (StoreId::new(1), Term::new(9));
-        let state = figure_8_state(Some(1));
-        assert_eq!(commit_status(&state, 2, 7), (4, CommitStatus::EarlierTerm(leader, term)));
-        assert_eq!(commit_status(&state, 5, 7), (1, CommitStatus::Contradicted(leader, term)));
+        let model = figure_8_state(Some(1));
+        assert_eq!(commit_status(&model, 2, 7), (4, CommitStatus::EarlierTerm(leader, term)));
+        assert_eq!(commit_status(&model, 5, 7), (1, CommitStatus::Contradicted(leader, term)));
         let mut few = figure_8_state(Some(1));
         for store in &mut Rc::make_mut(few.session.frame.as_mut().expect("a frame")).stores[2..4] {
             store.durable = LogIndex::new(6);
         }
         assert_eq!(commit_status(&few, 2, 7), (2, CommitStatus::EarlierTermNoQuorum(leader, term)));
-        assert_eq!(commit_status(&state, 2, 6), (5, CommitStatus::Committed));
+        assert_eq!(commit_status(&model, 2, 6), (5, CommitStatus::Committed));
         assert_eq!(commit_status(&figure_8_state(None), 2, 7), (4, CommitStatus::NoLeader));
     }
 
     #[test]
     fn replaced_entry_reports_replacement_commit_status() {
-        let state = figure_8_state(Some(1));
-        let store = state.cluster().store(StoreId::new(2)).expect("a store");
+        let model = figure_8_state(Some(1));
+        let store = model.cluster().store(StoreId::new(2)).expect("a store");
         let replaced = |entry: &EntryBrief, term| {
             let index = entry.index;
-            is_replacement_committed(state.cluster(), store.id, LogPosition { index, term })
+            is_replacement_committed(model.cluster(), store.id, LogPosition { index, term })
         };
         let last = store.entries.len() - 1;
         let (committed, open) = (&store.entries[last - 1], &store.entries[last]);
@@ -211,21 +211,21 @@ mod tests {
     #[test]
     fn current_term_entry_waits_for_disks_then_replies() {
         let leader = StoreId::new(5);
-        let mut state = figure_8_state(Some(5));
-        assert_eq!(commit_status(&state, 5, 7), (1, CommitStatus::AwaitingDisks));
-        let frame = Rc::make_mut(state.session.frame.as_mut().expect("a frame"));
+        let mut model = figure_8_state(Some(5));
+        assert_eq!(commit_status(&model, 5, 7), (1, CommitStatus::AwaitingDisks));
+        let frame = Rc::make_mut(model.session.frame.as_mut().expect("a frame"));
         for store in &mut frame.stores[..2] {
             store.entries[1].term = Term::new(9);
         }
-        assert_eq!(commit_status(&state, 5, 7), (3, CommitStatus::AwaitingReplies(leader)));
+        assert_eq!(commit_status(&model, 5, 7), (3, CommitStatus::AwaitingReplies(leader)));
     }
 
     #[test]
     fn has_all_committed_entries_requires_persistence() {
         let mut unsynced = store_with_log(2, (5, 5), &[6, 6], 6);
         unsynced.durable = LogIndex::new(6);
-        let state = page_with_stores(vec![store_with_log(1, (5, 5), &[6, 6], 7), unsynced.clone()]);
-        assert_eq!(state.cluster().committed_prefix_end(&unsynced), LogIndex::new(7));
-        assert!(!state.cluster().has_all_committed_entries(&unsynced));
+        let model = page_with_stores(vec![store_with_log(1, (5, 5), &[6, 6], 7), unsynced.clone()]);
+        assert_eq!(model.cluster().committed_prefix_end(&unsynced), LogIndex::new(7));
+        assert!(!model.cluster().has_all_committed_entries(&unsynced));
     }
 }

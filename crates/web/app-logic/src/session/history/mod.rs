@@ -1,5 +1,9 @@
 //! What the page accumulates from the frames of a run.
 
+pub mod feed;
+pub mod flight;
+pub mod timeline;
+
 use std::collections::BTreeMap;
 
 use types::{
@@ -9,11 +13,8 @@ use types::{
     time::{US_PER_MS, VirtualTime},
 };
 
-use crate::{
-    cluster::stalls::Stalls,
-    features::{events::feed::Feed, timeline::Timeline},
-    session::Session,
-};
+use self::{feed::Feed, timeline::Timeline};
+use crate::{cluster::stalls::Stalls, session::Session};
 
 /// The recent past of the shown run.
 #[derive(Debug, Clone, PartialEq, Default)]
