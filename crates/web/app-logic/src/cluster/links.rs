@@ -96,8 +96,7 @@ impl<'a> Cluster<'a> {
     }
 
     fn effective_link_plan(self, way: Way) -> LinkPlan {
-        let own = self.link_override(way);
-        own.unwrap_or_else(|| LinkPlan::from_settings(&self.settings()))
+        self.link_override(way).unwrap_or_else(|| LinkPlan::from_settings(&self.settings()))
     }
 
     /// Whether `change` is already in effect on all of `links`.

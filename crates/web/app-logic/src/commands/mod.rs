@@ -38,7 +38,7 @@ pub use crate::features::{
 
 /// The IDs of the commands that remain available when the cluster runs the user's own Raft
 /// implementation.
-const LAB_COMMAND_IDS: [&str; 11] = [
+const EXTERNAL_COMMAND_IDS: [&str; 11] = [
     "crash",
     "start",
     "isolate",
@@ -53,7 +53,7 @@ const LAB_COMMAND_IDS: [&str; 11] = [
 ];
 /// The IDs of the additional commands that are available when the user's own implementation is a
 /// TinyKV cluster with a scheduler.
-const LAB_TINYKV_COMMAND_IDS: [&str; 6] =
+const EXTERNAL_REGION_COMMAND_IDS: [&str; 6] =
     ["split", "compact", "lead", "add-peer", "move-peer", "remove-peer"];
 
 /// A command whose target is a `T`: `()`, a store, links or an in-flight message.
@@ -107,7 +107,7 @@ pub struct Group {
 pub static STORE_GROUPS: [&Group; 5] = [&SCHEDULED_CRASHES, &LINKS, &DISK, &CLOCK, &REMOVAL];
 
 /// All store commands.
-pub(crate) fn store_commands() -> impl Iterator<Item = &'static StoreCommand> {
+fn store_commands() -> impl Iterator<Item = &'static StoreCommand> {
     let groups = STORE_GROUPS.iter().map(|group| group.commands);
     let all = [COMMON_COMMANDS, PEER_COMMANDS, NO_PEER_COMMANDS, COMMANDS_WITH_ARGUMENT];
     all.into_iter().chain(groups).flatten().copied()
@@ -376,8 +376,8 @@ fn msg_if_enabled<T>(
         Needs::OpenCluster | Needs::Present if !is_open => Err(DisabledReason::NotOpen),
         Needs::Present if model.session.can_act_on_external_run() => {
             let is_for_stores = model.cluster().scheduler_status().is_some()
-                && LAB_TINYKV_COMMAND_IDS.contains(&definition.id);
-            if is_for_stores || LAB_COMMAND_IDS.contains(&definition.id) {
+                && EXTERNAL_REGION_COMMAND_IDS.contains(&definition.id);
+            if is_for_stores || EXTERNAL_COMMAND_IDS.contains(&definition.id) {
                 (definition.run)(model, target)
             } else {
                 Err(DisabledReason::OwnServers)

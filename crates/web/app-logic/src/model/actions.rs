@@ -28,37 +28,21 @@ pub(crate) fn send_action(model: &mut Model, action: Action, purpose: Purpose) -
             _ => Vec::new(),
         };
     }
-    let is_for_own_servers = model.session.can_act_on_external_run();
-    if model.session.is_read_only() && !is_for_own_servers {
+    let mut effects = if model.session.can_act_on_external_run() {
+        Vec::new()
+    } else if model.session.is_read_only() {
         model.session.notify(PageNotice::InThePast);
         return Vec::new();
-    }
-    let mut effects = match is_for_own_servers {
-        true => Vec::new(),
-        false if model.session.shows_state_before_reload() => go_live(model),
-        false => cancel_view_jobs(model),
+    } else if model.session.shows_state_before_reload() {
+        go_live(model)
+    } else {
+        cancel_view_jobs(model)
     };
-    // After a user action, the run no longer follows the scenario's script.
-    model.session.startup.part = None;
-    if let Some(now) = model.session.frame.as_ref().map(|frame| frame.now) {
-        let blocked = model.cluster().blocked_links().to_vec();
-        model.session.history.feed.record_action(now, &action, &blocked);
-        model.session.history.timeline.add_marks(&model.session.history.feed);
-    }
-    let url_update = match &action {
-        Action::Set { name, value } => model.session.update_url_setting(name, *value),
-        Action::Operator { request } => {
-            model.session.track_draining(request);
-            if let Err(reason) = model.cluster().ensure_scheduler_can_act() {
-                model.session.notify(PageNotice::Waits(reason));
-            }
-            None
-        }
-        _ => None,
-    };
+
     if matches!(purpose, Purpose::HostAct(_)) {
         model.caption.close(&mut model.session);
     }
+    let url_update = model.session.record_action(&action);
     // Reads and settings show their results in their forms.
     let is_write = matches!(&action, Action::Submit { command, .. } if command.is_write());
     let is_reported = purpose == Purpose::Act || purpose == Purpose::Submit && is_write;
@@ -67,9 +51,9 @@ pub(crate) fn send_action(model: &mut Model, action: Action, purpose: Purpose) -
         effects.extend(model.caption.start(&mut model.session, id, &action));
     }
     model.session.add_pending_action(id, &action);
-    let send = Effect::send(ToConductor::Act { id, action });
-    let send = std::iter::once(send).chain(url_update);
-    effects.into_iter().chain(send).collect()
+    effects.push(Effect::send(ToConductor::Act { id, action }));
+    effects.extend(url_update);
+    effects
 }
 
 pub(crate) fn on_action_result(

@@ -22,7 +22,7 @@ use crate::{
         lifecycle::{on_opened, on_worker_exit, open_cluster, reset_run_state, restart_worker},
         runs::open_run,
     },
-    session::{Phase, notices::PageNotice, past::ScenarioPart, requests::Purpose},
+    session::{Phase, notices::PageNotice, requests::Purpose},
 };
 
 pub(crate) fn on_conductor_message(
@@ -123,39 +123,57 @@ fn on_frame(model: &mut Model, frame: Frame, real_ms: f64) -> Vec<Effect> {
     let Some(frame) = model.session.stash_live_frame(frame) else {
         return Vec::new();
     };
-    model.session.drop_applied_actions();
-    model.session.track_late_stores(&frame, real_ms);
-    model.session.monitor_speed(&frame, real_ms);
-    let is_other_run = model
-        .session
-        .live_frame()
-        .is_some_and(|last| last.event.segment != frame.event.segment || last.now > frame.now);
-    if is_other_run {
-        model.session.past = None;
-        reset_run_state(model);
-    }
-    if !is_other_run
-        && model.session.live_frame().is_some_and(|last| checks::has_new_finding(last, &frame))
-    {
-        model.side_panel.open(Tab::Checks);
-    }
-    if frame.pace.running && model.session.startup.part == Some(ScenarioPart::Subject) {
-        model.session.startup.part = Some(ScenarioPart::After);
-    }
-    model.session.validate_url_region(&frame);
-    model.session.notify_planned_crashes(&frame);
-    model.session.report_admin_results(&frame);
-    model.session.history.record(&frame);
-    if let Some(previous) = model.session.live_frame().cloned() {
-        model.guide.record(&previous, &frame);
-    }
-    model.settings.form.drop_unchanged(frame.settings);
     let frame = Rc::new(frame);
-    let mut effects = Vec::from_iter(model.caption.follow(&mut model.session, &frame));
+    let mut effects = Vec::from_iter(record_live_frame(model, &frame, real_ms));
     if let Some(past) = &mut model.session.past {
         past.live = frame;
         return effects;
     }
+
+    show_live_frame(model, frame);
+    effects.extend(model.host.report_ready(&model.session));
+    if !model.session.setup.continues_recording()
+        && let Some(run) = model.session.setup.run.take()
+    {
+        effects.extend(open_run(model, run));
+        return effects;
+    }
+    effects.extend(model.lab.pause_for_lab(&mut model.session));
+    effects.extend(open_content_from_url(model));
+    effects.extend(isolate_removed_leader(model, real_ms));
+    effects.extend(retry_deferred_demo(model, real_ms));
+    effects.extend(model.inspector.poll(&mut model.session, &model.stage, real_ms));
+    effects.extend(model.presenter.pause_at_new_headline(&mut model.session));
+    effects.extend(model.host.report_state_to_host(&model.session));
+    effects
+}
+
+/// Passes a frame of the live run to everything that follows the run even while its past is shown.
+fn record_live_frame(model: &mut Model, frame: &Rc<Frame>, real_ms: f64) -> Option<Effect> {
+    model.session.drop_applied_actions();
+    model.session.track_late_stores(frame, real_ms);
+    model.session.monitor_speed(frame, real_ms);
+    if let Some(previous) = model.session.live_frame() {
+        let is_other_run =
+            previous.event.segment != frame.event.segment || previous.now > frame.now;
+        if is_other_run {
+            model.session.past = None;
+            reset_run_state(model);
+        } else if checks::has_new_finding(previous, frame) {
+            model.side_panel.open(Tab::Checks);
+        }
+    }
+
+    model.session.record_frame(frame);
+    if let Some(previous) = model.session.live_frame() {
+        model.guide.record(previous, frame);
+    }
+    model.settings.form.drop_unchanged(frame.settings);
+    model.caption.follow(&mut model.session, frame)
+}
+
+/// Displays `frame`, and drops the selections and notices that it makes obsolete.
+fn show_live_frame(model: &mut Model, frame: Rc<Frame>) {
     model.session.frame = Some(frame);
     if model.session.phase == Phase::Opening {
         model.session.phase = Phase::Open;
@@ -165,25 +183,18 @@ fn on_frame(model: &mut Model, frame: Frame, real_ms: f64) -> Vec<Effect> {
     }
     model.session.clear_blocked_operator_notices();
     update_selections_for_current_stores(model);
-    effects.extend(model.host.report_ready(&model.session));
-    let is_playback = !model.session.setup.continues_recording();
-    if let Some(run) = model.session.setup.run.take_if(|_| is_playback) {
-        effects.extend(open_run(model, run));
-        return effects;
-    }
-    let recording = model.session.setup.options.recording.take_if(|_| is_playback);
-    effects.extend(model.lab.pause_for_lab(&mut model.session));
-    effects.extend(play_test_from_url(model));
+}
+
+/// Opens the course test, file or recording that the URL names, unless that has already happened.
+fn open_content_from_url(model: &mut Model) -> Vec<Effect> {
+    let mut effects = play_test_from_url(model);
     effects.extend(model.files.fetch_file_from_url(&model.session));
-    if let Some(url) = recording {
+    if !model.session.setup.continues_recording()
+        && let Some(url) = model.session.setup.options.recording.take()
+    {
         model.session.new_request(Purpose::OpenRun);
         effects.push(Effect::FetchRecording(url));
     }
-    effects.extend(isolate_removed_leader(model, real_ms));
-    effects.extend(retry_deferred_demo(model, real_ms));
-    effects.extend(model.inspector.poll(&mut model.session, &model.stage, real_ms));
-    effects.extend(model.presenter.pause_at_new_headline(&mut model.session));
-    effects.extend(model.host.report_state_to_host(&model.session));
     effects
 }
 

@@ -35,7 +35,7 @@ pub(crate) fn on_replay_result(
         }
         (Some(Purpose::Share), result) => model.share.on_link_created(&mut model.session, result),
         (Some(Purpose::Exercise), Ok(result)) => {
-            model.reload.on_exercise_saved(&model.session, result.link)
+            model.reload.on_exercise_saved(&model.session, result.link);
         }
         (Some(Purpose::Compare), Ok(result)) if model.bugs.shown_bug.is_some() => {
             let comparison = result.compared.map(|runs| Comparison::new(*runs, model));

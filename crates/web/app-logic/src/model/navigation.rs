@@ -68,7 +68,7 @@ pub(crate) fn seek_and_show_region(
         resumes,
         pending_seek: None,
         next,
-        own: None,
+        stashed: None,
     });
     let seek = model.session.request_seek(first, region);
     pause.into_iter().chain(seek).collect()
@@ -101,11 +101,11 @@ pub(crate) fn go_live(model: &mut Model) -> Vec<Effect> {
     model.session.notices.retain(|notice| notice.what != PageNotice::InThePast);
     model.timeline.viewport = Viewport::default();
     model.inspector.clear();
-    if let Some(own) = past.own {
-        model.session.violation = own.violation;
-        model.session.frame = own.frame;
-        model.session.history.feed = own.feed;
-        model.session.history.timeline = own.timeline;
+    if let Some(stashed) = past.stashed {
+        model.session.violation = stashed.violation;
+        model.session.frame = stashed.frame;
+        model.session.history.feed = stashed.feed;
+        model.session.history.timeline = stashed.timeline;
         model.stage.ring = std::mem::take(&mut model.stage.stashed_ring);
         model.why.query = None;
         model.stage.select_tool(model.session.cluster(), Tool::Select);
@@ -168,14 +168,9 @@ pub(crate) fn advance_playback(model: &mut Model, real_ms: f64) -> Vec<Effect> {
     // The automatic speed holds only until the next event, which may send a message.
     let next_event = frame.pace.next_event.filter(|at| is_auto && *at > frame.now);
     let next = next.min(end).min(next_event.unwrap_or(end));
-    go_to(
-        model,
-        match model.session.external {
-            // Step through individual messages only below real-time speed.
-            Some(_) if speed < 1_000.0 => Goal::Toward(next),
-            _ => Goal::Time(next),
-        },
-    )
+    // Step through the individual messages of an external run only below real-time speed.
+    let is_stepwise = model.session.external.is_some() && speed < 1_000.0;
+    go_to(model, if is_stepwise { Goal::Toward(next) } else { Goal::Time(next) })
 }
 
 /// Plays the period from `start` to `end` slowly, and shows `region` during it.
@@ -216,14 +211,15 @@ pub(crate) fn on_seek_result(
                 show_moment(model, *frame);
                 model.session.pause_after_key_moments();
             }
-            let region = model.session.frame.as_ref().map(|frame| frame.region.id);
-            let next = next.zip(region);
-            let next = next.and_then(|(next, region)| model.session.request_seek(next, region));
-            let advance = model.session.is_playing_recording().then_some(Effect::AdvancePlayback);
-            next.or(advance)
-                .into_iter()
-                .chain(model.inspector.poll(&mut model.session, &model.stage, real_ms))
-                .collect()
+            let mut effects = Vec::new();
+            if let (Some(goal), Some(region)) = (next, model.cluster().region()) {
+                let region = region.id;
+                effects.extend(model.session.request_seek(goal, region));
+            } else if model.session.is_playing_recording() {
+                effects.push(Effect::AdvancePlayback);
+            }
+            effects.extend(model.inspector.poll(&mut model.session, &model.stage, real_ms));
+            effects
         }
         Err(error) => on_seek_failed(model, error, next),
     }

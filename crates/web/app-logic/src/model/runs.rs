@@ -168,7 +168,7 @@ fn show_recording(
     pace.requested_permille =
         if model.session.has_scenario() { SCENARIO_SPEED } else { DEFAULT_SPEED };
     let resumes = model.session.is_running();
-    let own = StashedRun {
+    let stashed = StashedRun {
         frame,
         feed: std::mem::take(&mut model.session.history.feed),
         timeline: std::mem::take(&mut model.session.history.timeline),
@@ -185,9 +185,9 @@ fn show_recording(
     model.timeline.viewport.set_right_edge(last.now);
     let length = last.now.since(begin);
     if model.session.has_scenario() {
-        model.timeline.viewport.fit(length, TYPICAL_WIDTH)
+        model.timeline.viewport.fit(length, TYPICAL_WIDTH);
     } else {
-        model.timeline.viewport.zoom_in_to_fit(length, TYPICAL_WIDTH)
+        model.timeline.viewport.zoom_in_to_fit(length, TYPICAL_WIDTH);
     }
     let last = Rc::new(last);
     model.session.frame = Some(last.clone());
@@ -202,7 +202,7 @@ fn show_recording(
         resumes,
         pending_seek: None,
         next: None,
-        own: Some(Box::new(own)),
+        stashed: Some(Box::new(stashed)),
     });
     let pause = resumes.then(|| Effect::send(ToConductor::Run(Run::Pause)));
     pause

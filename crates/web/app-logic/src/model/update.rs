@@ -69,8 +69,8 @@ pub(crate) fn handle_event(model: &mut Model, event: Event, real_ms: f64) -> Vec
         Event::Hidden => vec![Effect::StopWorker],
         Event::Restored if model.session.phase == Phase::BadUrl => Vec::new(),
         Event::Restored => {
-            if let Some(place) = view_state(model) {
-                restore_view_state(model, place);
+            if let Some(saved) = view_state(model) {
+                restore_view_state(model, saved);
             }
             restart_worker(model)
         }

@@ -22,8 +22,6 @@ pub struct ExternalRun {
     /// Whether the servers are still running under the user's control. If so, playback continues
     /// past the last recorded frame.
     pub(crate) is_live: bool,
-    /// The server command that the user is typing.
-    pub command: String,
     /// The virtual time that is shown first when the run opens.
     pub(crate) first: VirtualTime,
     /// The saved connection phase of the built-in cluster. While this run is shown, the page's

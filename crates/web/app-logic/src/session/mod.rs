@@ -63,7 +63,7 @@ pub enum Phase {
 
 impl Phase {
     /// The phase in which the page starts.
-    pub(crate) fn initial(setup: &Setup) -> Self {
+    fn initial(setup: &Setup) -> Self {
         if setup.errors.is_empty() { Self::Booting } else { Self::BadUrl }
     }
 

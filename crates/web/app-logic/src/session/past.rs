@@ -58,7 +58,7 @@ pub struct Past {
     /// The next seek target. Only the latest one is kept.
     pub(crate) next: Option<Goal>,
     /// The page's own run, saved while a recording is shown.
-    pub(crate) own: Option<Box<StashedRun>>,
+    pub(crate) stashed: Option<Box<StashedRun>>,
 }
 
 /// The state of the page's own run, restored when the recording is closed.
@@ -74,7 +74,7 @@ impl Past {
     /// Whether a recorded run is shown, rather than the past of the page's own cluster.
     #[must_use]
     pub const fn is_recording(&self) -> bool {
-        self.own.is_some()
+        self.stashed.is_some()
     }
 
     /// Whether the play and speed controls apply to the playback instead of the live cluster.
@@ -139,14 +139,14 @@ impl Session {
     /// Saves `frame` for later and returns `None` if a recording is shown in place of the live run.
     /// Otherwise returns `frame` for the caller to display.
     pub(crate) fn stash_live_frame(&mut self, frame: Frame) -> Option<Frame> {
-        let own = self.past.as_mut().and_then(|past| past.own.as_mut());
-        let Some(own) = own else {
+        let stashed = self.past.as_mut().and_then(|past| past.stashed.as_mut());
+        let Some(stashed) = stashed else {
             return Some(frame);
         };
-        own.feed.record(&frame);
-        own.timeline.record(&frame);
-        own.timeline.add_marks(&own.feed);
-        own.frame = Some(Rc::new(frame));
+        stashed.feed.record(&frame);
+        stashed.timeline.record(&frame);
+        stashed.timeline.add_marks(&stashed.feed);
+        stashed.frame = Some(Rc::new(frame));
         None
     }
 

@@ -12,7 +12,7 @@ use types::{
 use crate::{
     Effect,
     cluster::Cluster,
-    session::{Phase, Session, speed::Speed},
+    session::{Phase, Session, notices::PageNotice, speed::Speed},
 };
 
 /// An action that the conductor has not acknowledged, or that was applied after the latest frame.
@@ -33,7 +33,7 @@ pub(crate) struct PendingSpeed {
 }
 
 impl Session {
-    pub(crate) fn set_pending_speed(&mut self, run: Run) {
+    fn set_pending_speed(&mut self, run: Run) {
         match run {
             Run::Play | Run::Until(_) => self.requests.pending_speed.running = Some(true),
             Run::Pause => self.requests.pending_speed.running = Some(false),
@@ -118,15 +118,37 @@ impl Session {
         }
         self.set_pending_speed(run);
         match run {
-            Run::Until(until) => {
-                (self.requests.awaited, self.requests.deferred_run) = (Some(until), None)
-            }
-            Run::Play | Run::Pause => {
-                (self.requests.awaited, self.requests.deferred_run) = (None, None)
-            }
+            Run::Until(until) => self.requests.awaited = Some(until),
+            Run::Play | Run::Pause => self.requests.awaited = None,
             Run::Step | Run::Speed(_) | Run::AutoSpeed => {}
         }
+        if matches!(run, Run::Until(_) | Run::Play | Run::Pause) {
+            self.requests.deferred_run = None;
+        }
         vec![Effect::send(ToConductor::Run(run))]
+    }
+
+    /// Adds an action that is about to be sent to the history. Returns the update of the URL, if the
+    /// action changes a setting that the URL names.
+    pub(crate) fn record_action(&mut self, action: &Action) -> Option<Effect> {
+        // After a user action, the run no longer follows the scenario's script.
+        self.startup.part = None;
+        if let Some(frame) = &self.frame {
+            let blocked = self.cluster().blocked_links().to_vec();
+            self.history.feed.record_action(frame.now, action, &blocked);
+            self.history.timeline.add_marks(&self.history.feed);
+        }
+        match action {
+            Action::Set { name, value } => self.update_url_setting(name, *value),
+            Action::Operator { request } => {
+                self.track_draining(request);
+                if let Err(reason) = self.cluster().ensure_scheduler_can_act() {
+                    self.notify(PageNotice::Waits(reason));
+                }
+                None
+            }
+            _ => None,
+        }
     }
 }
 

@@ -404,11 +404,11 @@ impl Setup {
             return false;
         }
         let name = self.cluster.as_str();
-        let (stem, place) = match name.rsplit_once("-at-") {
-            Some((stem, place)) => (stem, place.parse().unwrap_or(1)),
+        let (stem, slot) = match name.rsplit_once("-at-") {
+            Some((stem, slot)) => (stem, slot.parse().unwrap_or(1)),
             None => (name, 1),
         };
-        let next: u32 = place + 1;
+        let next: u32 = slot + 1;
         let found = ClusterName::try_from(format!("{stem}-at-{next}")).ok();
         match found.filter(|_| next <= MAX_EMBED_SLOTS) {
             Some(cluster) => {

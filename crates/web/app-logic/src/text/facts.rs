@@ -75,7 +75,7 @@ pub(crate) fn peer_name(peers: &[PeerMeta], peer: PeerId) -> String {
 fn describe_body(body: &FactBody, peers: &[PeerMeta], tick_us: u64) -> Message {
     match body {
         FactBody::Started { incarnation, hard_state, entries, .. } => Message::new("fact-started")
-            .with("life", incarnation.get().to_string())
+            .with("incarnation", incarnation.get().to_string())
             .with("term", hard_state.term.get().to_string())
             .with("entries", entries.len()),
         FactBody::Raft(fact) => describe_raft_fact(fact, peers, tick_us),

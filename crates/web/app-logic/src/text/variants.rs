@@ -5,7 +5,7 @@ use protocol::{DiskKind, Notice, OpenError, QueryError, ReplayError};
 use types::{
     action::{Action, CrashMoment, MessageAction, Misuse},
     event::OutputId,
-    frame::{Held, HoldReason, LossReason, OperationState, PendingIo, ProcessStatus},
+    frame::{Held, HoldReason, OperationState, PendingIo, ProcessStatus},
     id::StoreId,
     io::Stop,
     raft::{EntryKind, MessageKind, Preset, Role},
@@ -133,18 +133,6 @@ pub const fn preset_key(preset: Preset) -> &'static str {
         Preset::Mit6824 => "preset-mit6824",
         Preset::Etcd => "preset-etcd",
         Preset::Raft => "preset-raft",
-    }
-}
-
-/// The untranslated identifier of the reason why a message was lost.
-#[must_use]
-pub const fn loss_reason_name(reason: LossReason) -> &'static str {
-    match reason {
-        LossReason::Cut => "cut",
-        LossReason::Random => "chance",
-        LossReason::Down => "down",
-        LossReason::Full => "full",
-        LossReason::User => "hand",
     }
 }
 

@@ -66,7 +66,7 @@ impl Bugs {
         Vec::new()
     }
 
-    pub(crate) fn request_other_schedule(&self, session: &mut Session) -> Vec<Intent> {
+    fn request_other_schedule(&self, session: &mut Session) -> Vec<Intent> {
         let (Some(violation), Some(bug)) = (&session.violation, &self.shown_bug) else {
             return Vec::new();
         };

@@ -106,7 +106,7 @@ impl Host {
     }
 
     /// Pauses virtual time while the embed is not visible.
-    pub(crate) fn set_visible(&mut self, session: &mut Session, is_visible: bool) -> Vec<Effect> {
+    fn set_visible(&mut self, session: &mut Session, is_visible: bool) -> Vec<Effect> {
         self.is_hidden = !is_visible;
         match (is_visible, session.requests.deferred_run.take()) {
             (true, Some(run)) => session.run(run),
@@ -195,7 +195,7 @@ pub(crate) fn on_recording_loaded(
     let is_continued = model.session.setup.continues_recording();
     match result {
         Ok(recording) if is_continued => {
-            model.session.setup.run = Some(OtherRun::Recording(recording))
+            model.session.setup.run = Some(OtherRun::Recording(recording));
         }
         Ok(recording) => return open_run(model, OtherRun::Recording(recording)),
         Err(reason) => abandon_recording(&mut model.session, reason),
@@ -254,7 +254,7 @@ pub(crate) fn on_script_finished(model: &mut Model, result: Result<bool, String>
             return abandon_exercise(model, reason);
         }
         Err(reason) if model.session.setup.continues_recording() => {
-            abandon_recording(&mut model.session, reason)
+            abandon_recording(&mut model.session, reason);
         }
         Err(reason) => abandon_scenario(&mut model.session, &reason),
     }

@@ -36,7 +36,7 @@ pub enum StoreMsg {
 
 impl Inspector {
     /// Selects `store` and loads it into the inspector.
-    pub(crate) fn inspect_store(
+    fn inspect_store(
         &mut self,
         session: &mut Session,
         stage: &mut Stage,

@@ -6,11 +6,12 @@ pub(crate) mod update;
 use std::rc::Rc;
 
 use js_sys::Array;
-use lab_protocol::view::{FileStatus, Page, Run, RunKind, View};
+use lab_protocol::view::{Page, Run, RunKind, View};
 use types::id::StoreId;
 
-pub use self::update::LabMsg;
 use crate::features::client::ClientForm;
+
+pub use self::update::LabMsg;
 
 /// The shell command that builds the student's program.
 pub const BUILD_COMMAND: &str = "go run raftkit.go ./raft";
@@ -25,6 +26,8 @@ pub struct Lab {
     pub(crate) is_staged: bool,
     /// The selected server, as last sent to the worker.
     pub(crate) selected: Option<StoreId>,
+    /// The server command that the user is typing.
+    pub command: String,
     /// The form of the TinyKV client.
     pub form: ClientForm,
     /// Whether to include the program's output when the user saves a run.
@@ -61,11 +64,5 @@ impl Lab {
             Page::Run(run) if run.kind == RunKind::Servers => "servers",
             Page::Run(_) => "run",
         }
-    }
-
-    /// Whether the most recently chosen file could not be opened.
-    #[must_use]
-    pub fn has_file_error(&self) -> bool {
-        matches!(self.view.file, Some(FileStatus::Failed(..)))
     }
 }

@@ -137,7 +137,7 @@ impl Lab {
     }
 
     /// Opens the page with the first of `files`, which is a program or a saved run.
-    pub(crate) fn open_lab_file(&mut self, session: &mut Session, files: Array) -> Vec<Effect> {
+    fn open_lab_file(&mut self, session: &mut Session, files: Array) -> Vec<Effect> {
         self.chosen_file = Some(files.clone());
         self.has_restarted = false;
         let mut effects = self.open_lab_page(session, Some(Effect::LabFile(files)));
@@ -198,11 +198,7 @@ pub(crate) fn update_lab(model: &mut Model, msg: LabMsg, real_ms: f64) -> Vec<Ef
             return vec![Effect::Copy(BUILD_COMMAND.to_owned())];
         }
         LabMsg::SaveOutput(on) => model.lab.saves_output = on,
-        LabMsg::TypeCommand(text) => {
-            if let Some(run) = &mut model.session.external {
-                run.command = text;
-            }
-        }
+        LabMsg::TypeCommand(text) => model.lab.command = text,
         LabMsg::SendCommand => return send_command(model),
         LabMsg::Edit(field, text) => model.lab.form.edit(field, text),
         LabMsg::Submit(kind) if model.session.can_act_on_external_run() => {

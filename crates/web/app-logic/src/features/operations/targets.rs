@@ -3,13 +3,10 @@
 use crate::{
     Model,
     commands::{
-        COMPACT, CRASH, Command, Definition, DisabledReason, HEAL, MEMBERSHIP, PARTITION,
-        SEND_SNAPSHOT, SPLIT, START, StoreCommand, WRITE,
+        COMPACT, CRASH, Command, DisabledReason, HEAL, MEMBERSHIP, PARTITION, SEND_SNAPSHOT, SPLIT,
+        START, StoreCommand, WRITE,
     },
 };
-
-/// The toolbar's commands that target no store. A store's menu and the inspector list them, too.
-pub static GLOBAL_OPERATIONS: &[&Definition] = &[&PARTITION, &HEAL, &COMPACT, &MEMBERSHIP, &SPLIT];
 
 /// The toolbar's commands on their default targets, for a list that cannot ask for a store.
 #[must_use]

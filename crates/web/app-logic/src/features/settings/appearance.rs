@@ -125,7 +125,7 @@ impl Appearance {
 }
 
 /// A user action on the page's appearance.
-#[derive(Debug, Clone, PartialEq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum AppearanceMsg {
     /// Shows or hides the scheduler and the run statistics.
     Details(bool),

@@ -179,12 +179,7 @@ impl SettingsDialog {
 
     /// Commits the text of a settings field. In the settings dialog, all edits are applied to the
     /// running cluster as soon as the whole form is valid.
-    pub(crate) fn apply_setting(
-        &mut self,
-        session: &Session,
-        name: String,
-        text: String,
-    ) -> Vec<Intent> {
+    fn apply_setting(&mut self, session: &Session, name: String, text: String) -> Vec<Intent> {
         self.form.edit(name, text);
         let (Some(Overlay::Settings), Ok(wanted)) = (&session.overlay, self.form_settings(session))
         else {
@@ -208,7 +203,7 @@ impl SettingsDialog {
     }
 
     /// Starts a cluster with the form's settings, alongside or in place of the current one.
-    pub(crate) fn start_cluster(&self, session: &mut Session) -> Vec<Intent> {
+    fn start_cluster(&self, session: &mut Session) -> Vec<Intent> {
         if !session.setup.options.allows(Permission::Settings) {
             session.notify(PageNotice::NotAllowed);
             return Vec::new();
@@ -258,7 +253,7 @@ pub fn election_warning(model: &Model) -> Option<ElectionWarning> {
 }
 
 /// Keeps the cluster's settings and updates the URL to match.
-pub(crate) fn keep_settings(session: &mut Session) -> Option<Effect> {
+fn keep_settings(session: &mut Session) -> Option<Effect> {
     session.setup.settings = session.cluster().settings();
     session.setup.is_new = false;
     session.update_url()

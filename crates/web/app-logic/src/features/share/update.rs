@@ -44,7 +44,7 @@ impl Share {
     }
 
     /// Creates a share link that opens the run at the displayed time.
-    pub(crate) fn create_link(&mut self, session: &mut Session) -> Vec<Effect> {
+    fn create_link(&mut self, session: &mut Session) -> Vec<Effect> {
         self.link = None;
         self.copied = None;
         session.overlay = Some(Overlay::Share);
@@ -83,7 +83,7 @@ impl Share {
 }
 
 /// Exports the run, up to the shown moment, as a scenario file.
-pub(crate) fn save_scenario(session: &mut Session) -> Vec<Effect> {
+fn save_scenario(session: &mut Session) -> Vec<Effect> {
     let is_live = session.past.is_none();
     vec![session.request_job(Purpose::Scenario, ReplayJob::Write { is_live })]
 }

@@ -198,7 +198,7 @@ mod tests {
         let voters = Tally { running: 1, total: 5 };
         let quorum = Quorum { voters, outgoing: None, is_superseded: false };
         [&stores[..minority], &stores[minority..]]
-            .map(|stores| Group { stores: stores.to_vec(), quorum: quorum })
+            .map(|stores| Group { stores: stores.to_vec(), quorum })
             .to_vec()
     }
 

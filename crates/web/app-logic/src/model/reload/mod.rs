@@ -105,7 +105,7 @@ pub(crate) struct SaveRequest {
 impl Reload {
     /// Whether the view state that is being restored was saved while the cluster was paused.
     pub(crate) fn was_paused(&self) -> bool {
-        self.pending.as_ref().is_some_and(|place| place.is_paused)
+        self.pending.as_ref().is_some_and(|saved| saved.is_paused)
     }
 
     /// The role with which the conductor's worker is started. See `Setup::worker_role`.
@@ -138,13 +138,13 @@ pub fn view_state(model: &Model) -> Option<ViewState> {
     }
     let frame = model.session.frame.as_ref()?;
     let recording = model.session.past.as_ref().filter(|past| past.is_recording());
-    let own = match recording.and_then(|past| past.own.as_ref()) {
-        Some(own) => own.frame.as_ref()?,
+    let live = match recording.and_then(|past| past.stashed.as_ref()) {
+        Some(stashed) => stashed.frame.as_ref()?,
         None => model.session.live_frame()?,
     };
     let is_running = match recording {
         Some(past) => past.resumes,
-        None => model.session.past.is_none() && own.pace.running,
+        None => model.session.past.is_none() && live.pace.running,
     };
     let is_paused = !is_running && !model.lab.resumes_cluster;
     let moment = ShownMoment {
@@ -166,9 +166,9 @@ pub fn view_state(model: &Model) -> Option<ViewState> {
         selected: model.stage.selected,
         is_presenting: model.presenter.on,
         is_paused,
-        speed: Speed::of(&own.pace),
-        region: own.region.id,
-        now: own.now,
+        speed: Speed::of(&live.pace),
+        region: live.region.id,
+        now: live.now,
         moment: (is_paused || recording.is_some()).then_some(moment),
         exercise: model.reload.exercise.clone(),
     })

@@ -24,14 +24,14 @@ impl Reload {
     /// restored.
     pub(crate) fn start_options(&self, session: &Session) -> Options {
         let mut options = session.setup.options.clone();
-        let Some(place) = &self.pending else {
+        let Some(saved) = &self.pending else {
             return options;
         };
-        options.speed = Some(place.speed.clamped());
+        options.speed = Some(saved.speed.clamped());
         if session.storage.resumed || self.replays_exercise || session.setup.cluster.is_branch() {
-            options.is_paused = place.is_paused;
+            options.is_paused = saved.is_paused;
             options.until = None;
-            options.region = Some(place.region);
+            options.region = Some(saved.region);
         }
         options
     }
@@ -85,19 +85,19 @@ impl Reload {
 
 /// Starts restoring the view state that was saved before a reload. Call this before the
 /// conductor's worker starts.
-pub fn restore_view_state(model: &mut Model, mut place: ViewState) {
+pub fn restore_view_state(model: &mut Model, mut saved: ViewState) {
     if model.session.setup.embed {
         return;
     }
-    model.side_panel = place.layout.side_panel;
-    model.inspector.sections.clone_from(&place.layout.sections);
-    model.appearance.details = place.layout.details;
+    model.side_panel = saved.layout.side_panel;
+    model.inspector.sections.clone_from(&saved.layout.sections);
+    model.appearance.details = saved.layout.details;
     // A lesson needs no further restoring: the URL has its step, which determines the cluster's
     // state.
     if model.session.setup.lesson.is_some() {
         return;
     }
-    let moment = place.moment.take_if(|moment| moment.recording.is_some());
+    let moment = saved.moment.take_if(|moment| moment.recording.is_some());
     let scenario = moment
         .as_ref()
         .and_then(|moment| moment.recording.as_ref())
@@ -109,9 +109,9 @@ pub fn restore_view_state(model: &mut Model, mut place: ViewState) {
     {
         model.session.setup.run = Some(OtherRun::BuiltIn(scenario));
     }
-    let exercise = place.exercise.clone().filter(|_| is_exercise(&model.session));
+    let exercise = saved.exercise.clone().filter(|_| is_exercise(&model.session));
     model.reload = Reload {
-        pending: Some(place),
+        pending: Some(saved),
         moment,
         replays_exercise: exercise.is_some(),
         exercise,
@@ -140,22 +140,22 @@ pub(crate) fn finish_restore(model: &mut Model) -> Vec<Effect> {
     let Some(frame) = model.session.frame.clone().filter(|_| is_ready) else {
         return Vec::new();
     };
-    let Some(place) = model.reload.pending.take() else {
+    let Some(saved) = model.reload.pending.take() else {
         return Vec::new();
     };
-    model.presenter.on |= place.is_presenting && !model.session.setup.lab;
-    let selected = place.selected.filter(|store| model.cluster().store(*store).is_some());
+    model.presenter.on |= saved.is_presenting && !model.session.setup.lab;
+    let selected = saved.selected.filter(|store| model.cluster().store(*store).is_some());
     if selected.is_some() && selected != model.stage.selected {
         model.stage.selected = selected;
         model.inspector.clear();
     }
     // Another tab may have advanced or reset the cluster since the view state was saved.
-    let is_same_run = is_same_instant(place.now, frame.now) && !model.session.is_opening_run();
+    let is_same_run = is_same_instant(saved.now, frame.now) && !model.session.is_opening_run();
     let is_earlier = |moment: &ShownMoment| {
         let is_present = (moment.event, moment.now) == (frame.event, frame.now);
         moment.event <= frame.event && moment.now <= frame.now && !is_present
     };
-    match place.moment.filter(is_earlier) {
+    match saved.moment.filter(is_earlier) {
         Some(moment) if is_same_run => seek_to_saved_moment(model, &moment),
         _ => Vec::new(),
     }

@@ -14,7 +14,10 @@ use types::{
 };
 
 use self::{feed::Feed, timeline::Timeline};
-use crate::{cluster::stalls::Stalls, session::Session};
+use crate::{
+    cluster::stalls::Stalls,
+    session::{Session, past::ScenarioPart},
+};
 
 /// The recent past of the shown run.
 #[derive(Debug, Clone, PartialEq, Default)]
@@ -96,6 +99,17 @@ impl Session {
             self.history.timeline.record(frame);
             self.history.timeline.add_marks(&self.history.feed);
         }
+    }
+
+    /// Adds a frame of the live run to the history, and raises the notices that it calls for.
+    pub(crate) fn record_frame(&mut self, frame: &Frame) {
+        if frame.pace.running && self.startup.part == Some(ScenarioPart::Subject) {
+            self.startup.part = Some(ScenarioPart::After);
+        }
+        self.validate_url_region(frame);
+        self.notify_planned_crashes(frame);
+        self.report_admin_results(frame);
+        self.history.record(frame);
     }
 }
 

@@ -91,7 +91,7 @@ fact-started = started with term { $term } and { $entries ->
     [0] no entries
     [one] one entry
    *[other] { $entries } entries
-} on disk (start { $life })
+} on disk (start { $incarnation })
 fact-applied = applied entries up to { $index }
 fact-flushed = wrote applied data up to { $index } to disk
 fact-proposed = received a command and appended it as entry { $index }

@@ -84,7 +84,7 @@ done-forget-routes = 启动了 Region 缓存为空的新客户端
 done-rule = 向 { $store } 注入了缺陷：{ $rule }
 done-rule-correct = 移除了 { $store } 的缺陷
 
-fact-started = 第 { $life } 次启动：任期 { $term }，磁盘上有 { $entries } 个条目
+fact-started = 第 { $incarnation } 次启动：任期 { $term }，磁盘上有 { $entries } 个条目
 fact-applied = 应用条目到 { $index }
 fact-flushed = 已应用的数据落盘到 { $index }
 fact-proposed = 收到命令，追加为条目 { $index }

@@ -44,7 +44,7 @@ impl Controls {
         Some(Self {
             server,
             server_commands,
-            start_argument: (!has_regions).then(|| run.command.clone()),
+            start_argument: (!has_regions).then(|| model.lab.command.clone()),
         })
     }
 }

@@ -47,11 +47,11 @@ pub(crate) fn open_lab_run(
     }
     let mut effects = close_shown_run(model);
     let id = model.session.new_request(Purpose::OpenRun);
+    INITIAL_COMMAND_TEXT.clone_into(&mut model.lab.command);
     model.session.external = Some(ExternalRun {
         request_id: id,
         can_act: watch.is_live || watch.schedule.is_some(),
         is_live: watch.is_live,
-        command: INITIAL_COMMAND_TEXT.to_owned(),
         moments: watch.moments,
         entry: watch.entry,
         first: watch.at,
@@ -133,16 +133,16 @@ pub(crate) fn on_frames_reloaded(model: &mut Model, result: ReplayResult) {
 
 /// Submits the typed command to the latest leader. A numeric command is then incremented.
 pub(crate) fn send_command(model: &mut Model) -> Vec<Effect> {
-    let Some(run) = model.session.external.as_mut().filter(|run| !run.command.is_empty()) else {
+    if model.session.external.is_none() || model.lab.command.is_empty() {
         return Vec::new();
-    };
+    }
     let command = Command::Put {
         cf: ColumnFamily::Default,
-        key: run.command.clone().into(),
+        key: model.lab.command.clone().into(),
         value: Bytes::new(),
     };
-    if let Ok(number) = run.command.parse::<u32>() {
-        run.command = number.saturating_add(1).to_string();
+    if let Ok(number) = model.lab.command.parse::<u32>() {
+        model.lab.command = number.saturating_add(1).to_string();
     }
     act(model, Action::Submit { command, via: None })
 }
@@ -341,7 +341,7 @@ mod tests {
             }, .. } if key == INITIAL_COMMAND_TEXT)
         };
         assert!(matches!(&requests[..], [message] if is_command(message)), "{requests:?}");
-        let next = model.session.external.map(|run| run.command);
+        let next = Some(model.lab.command);
         assert_eq!(next.as_deref(), Some("102"));
     }
 

@@ -117,7 +117,7 @@ pub static CAMPAIGN: StoreCommand = StoreCommand {
         state.cluster().voter_on(region, store)?;
         state.cluster().ensure_not_paused(store)?;
         // Check the store's own role, because a deposed leader may still act as the leader.
-        match state.cluster().store(store).map(|own| (own.peer, own.role)) {
+        match state.cluster().store(store).map(|frame| (frame.peer, frame.role)) {
             Some((None, _)) => Err(DisabledReason::PeerPending),
             Some((_, Role::Leader)) => Err(DisabledReason::IsLeader),
             _ => Ok(Msg::Act(admin_action(store, region.id, AdminCommand::Campaign))),

@@ -35,11 +35,11 @@ const S3: StoreId = StoreId::new(3);
 const EXERCISE_URL_PARAMS: [(&str, &str); 3] =
     [("cluster", "exercise"), ("disks", "simulated"), ("scenario", "a.toml")];
 
-fn load_page(pairs: &[(&str, &str)], place: Option<ViewState>) -> Model {
+fn load_page(pairs: &[(&str, &str)], view: Option<ViewState>) -> Model {
     let pairs = pairs.iter().map(|&(name, text)| (name.to_owned(), text.to_owned()));
     let mut model = Model::new(Setup::from_pairs(pairs), Theme::Auto, Lang::En);
-    if let Some(place) = place {
-        restore_view_state(&mut model, ViewState::decode(&place.encode()).expect("a valid text"));
+    if let Some(view) = view {
+        restore_view_state(&mut model, ViewState::decode(&view.encode()).expect("a valid text"));
     }
     model
 }
@@ -117,25 +117,25 @@ fn reload_restores_paused_moment_and_accepts_commands() {
 
 #[test]
 fn saved_state_of_another_run_is_not_restored() {
-    let place = view_state(&open_page(paused_frame(5_000)));
+    let view = view_state(&open_page(paused_frame(5_000)));
     let messages =
-        open_cluster(&mut load_page(&[], place.clone()), true, first_frame_after_reload(9_000_000));
+        open_cluster(&mut load_page(&[], view.clone()), true, first_frame_after_reload(9_000_000));
     assert_eq!(find_replay_job(&messages), None, "another tab has run the cluster");
-    let messages = open_cluster(&mut load_page(&[], place.clone()), false, frame(0));
+    let messages = open_cluster(&mut load_page(&[], view.clone()), false, frame(0));
     assert!(messages.contains(&ToConductor::Run(Run::Play)), "a new cluster should start running");
-    assert_eq!(view_state(&load_page(&[("embed", "1")], place)), None);
+    assert_eq!(view_state(&load_page(&[("embed", "1")], view)), None);
 }
 
 #[test]
 fn invalid_saved_state_is_rejected_or_clamped() {
-    let mut place = view_state(&open_page(paused_frame(5_000))).expect("a place");
-    let text = place.encode();
+    let mut view = view_state(&open_page(paused_frame(5_000))).expect("a place");
+    let text = view.encode();
     for end in 0..text.len() {
         assert_eq!(ViewState::decode(&text[..end]), None);
     }
-    (place.speed, place.selected) = (Speed::Fixed(u32::MAX), Some(StoreId::new(1 << 50)));
-    place.moment.as_mut().expect("a moment").now = VirtualTime::new(1 << 50);
-    let mut model = load_page(&[], Some(place));
+    (view.speed, view.selected) = (Speed::Fixed(u32::MAX), Some(StoreId::new(1 << 50)));
+    view.moment.as_mut().expect("a moment").now = VirtualTime::new(1 << 50);
+    let mut model = load_page(&[], Some(view));
     let messages = open_cluster(&mut model, true, first_frame_after_reload(5_000));
     assert!(messages.contains(&ToConductor::Run(Run::Speed(10_000))));
     assert_eq!((find_replay_job(&messages), model.stage.selected), (None, Some(StoreId::new(1))));
@@ -151,8 +151,8 @@ fn lesson_step_is_kept_in_the_url() {
     assert!(effects.contains(&Effect::ReplaceUrl(url)), "{effects:?}");
 }
 
-fn open_exercise(place: Option<ViewState>) -> (Model, Vec<ToConductor>) {
-    let mut model = load_page(&EXERCISE_URL_PARAMS, place);
+fn open_exercise(view: Option<ViewState>) -> (Model, Vec<ToConductor>) {
+    let mut model = load_page(&EXERCISE_URL_PARAMS, view);
     model.session.startup.script = ScenarioScript::parse("before = ['campaign S1']");
     let messages = open_cluster(&mut model, false, paused_frame(5_000));
     (model, messages)
@@ -164,9 +164,9 @@ fn saved_state_of_solved_exercise() -> Option<ViewState> {
     let (id, _) = find_replay_job(&messages).expect("the page requests the recording");
     let result = Ok(ReplayResult { link: vec![7], ..ReplayResult::default() });
     receive(&mut model, FromConductor::Replay { id, result });
-    let mut place = view_state(&model)?;
-    place.exercise.as_mut()?.is_reached = Some(true);
-    Some(place)
+    let mut view = view_state(&model)?;
+    view.exercise.as_mut()?.is_reached = Some(true);
+    Some(view)
 }
 
 #[test]
