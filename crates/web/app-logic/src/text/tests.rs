@@ -41,34 +41,46 @@ fn message_keys(text: &str) -> BTreeSet<String> {
         .collect()
 }
 
-fn message_variables(text: &str) -> BTreeSet<(String, String)> {
+/// The variables of each message, as pairs of key and name. Those that only select a variant, such
+/// as a plural, are included if `with_selectors` is set.
+fn message_variables(text: &str, with_selectors: bool) -> BTreeSet<(&str, &str)> {
     let mut found = BTreeSet::new();
-    let mut key = String::new();
+    let mut key = "";
     for line in text.lines() {
         if let Some((name, _)) = line.split_once(" =")
             && line.starts_with(|ch: char| ch.is_ascii_lowercase())
         {
-            key = name.to_owned();
+            key = name;
         }
-        for part in line.split("{ $").skip(1) {
-            let name: String =
-                part.chars().take_while(|ch| ch.is_ascii_alphanumeric() || *ch == '-').collect();
-            found.insert((key.clone(), name));
+        for placeable in line.split("{ $").skip(1) {
+            let (name, rest) = placeable.split_once(' ').unwrap_or((placeable, ""));
+            if with_selectors || !rest.starts_with("->") {
+                found.insert((key, name));
+            }
         }
     }
     found
 }
 
 #[test]
-fn both_languages_have_same_keys_and_variables() {
-    assert_eq!(message_keys(&EN), message_keys(&ZH));
-    assert_eq!(message_variables(&EN), message_variables(&ZH));
+fn both_languages_have_same_keys() {
+    let (english, chinese) = (message_keys(&EN), message_keys(&ZH));
+    assert_eq!(english.symmetric_difference(&chinese).collect::<Vec<_>>(), Vec::<&String>::new());
     for lang in [Lang::En, Lang::Zh] {
         let texts = locale(lang);
-        for key in message_keys(&EN) {
-            assert!(texts.has_message(&key), "{lang:?} lacks {key}");
+        for key in &english {
+            assert!(texts.has_message(key), "{lang:?} cannot parse {key}");
         }
     }
+}
+
+#[test]
+fn both_languages_use_same_variables() {
+    // Chinese has no plurals, so it can do without a variable that only selects one.
+    let omitted = &message_variables(&EN, false) - &message_variables(&ZH, true);
+    assert_eq!(omitted, BTreeSet::new());
+    let unknown = &message_variables(&ZH, true) - &message_variables(&EN, true);
+    assert_eq!(unknown, BTreeSet::new());
 }
 
 /// The source directories that reference locale keys.
@@ -82,9 +94,9 @@ const SOURCE_DIRS: [&str; 4] = [
 /// The locale keys of all terms that need an explanation: fields, columns, roles, messages and
 /// settings.
 fn explained_terms() -> BTreeSet<String> {
-    let fields = message_keys(&EN)
-        .into_iter()
-        .filter(|key| key.starts_with("field-") && key != "field-of-ticks");
+    let fields = message_keys(&EN).into_iter().filter(|key| {
+        key.starts_with("field-") && !["field-ticks", "field-of-ticks"].contains(&key.as_str())
+    });
     let roles = [Role::Follower, Role::PreCandidate, Role::Candidate, Role::Leader]
         .map(|role| variants::role_key(role).to_owned());
     let settings = types::settings::TABLE
@@ -163,10 +175,25 @@ fn every_used_key_is_defined() {
     found.retain(|key| key.contains('-') && !key.ends_with('-') && !key.contains('{'));
     let mut known = message_keys(&EN);
     known.extend(message_keys(include_str!("../../../../../www/locales/submissions.en.ftl")));
+    known.extend(message_keys(include_str!("../../../../../www/locales/checker.en.ftl")));
     let missing: Vec<_> = found.difference(&known).collect();
     assert_eq!(missing, Vec::<&String>::new());
     assert!(found.len() > 100, "only {} keys were found", found.len());
 }
+
+/// The beginnings of the keys that the code builds from a name.
+const COMPUTED_KEY_PREFIXES: [&str; 10] = [
+    "blocked-",
+    "bug-",
+    "glossary-",
+    "guide-",
+    "operation-",
+    "picture-",
+    "run-status-",
+    "scenario-",
+    "settings-",
+    "timeline-bar-",
+];
 
 #[test]
 fn every_key_is_used_somewhere_in_the_sources() {
@@ -177,14 +204,9 @@ fn every_key_is_used_somewhere_in_the_sources() {
     let literals: BTreeSet<&str> = text.split('"').collect();
     let unused: Vec<_> = message_keys(&EN)
         .into_iter()
-        .filter(|key| {
-            !["settings-", "bug-", "scenario-", "blocked-", "glossary-"]
-                .iter()
-                .any(|prefix| key.starts_with(prefix))
-        })
-        .filter(|key| {
-            !literals.contains(key.as_str()) && !literals.contains(key.trim_end_matches("-more"))
-        })
+        .filter(|key| !literals.contains(key.as_str()))
+        .filter(|key| !literals.contains(key.trim_end_matches("-more")))
+        .filter(|key| !COMPUTED_KEY_PREFIXES.iter().any(|prefix| key.starts_with(prefix)))
         .collect();
     assert_eq!(unused, Vec::<String>::new());
 }
@@ -192,8 +214,9 @@ fn every_key_is_used_somewhere_in_the_sources() {
 #[test]
 fn every_scenario_has_name_and_texts() {
     let scenarios = protocol::BUILT_IN_SCENARIOS.into_iter();
-    let expected = scenarios
-        .flat_map(|id| ["", "-text", "-next", "-after"].map(|end| format!("scenario-{id}{end}")));
+    let expected = scenarios.flat_map(|id| {
+        ["", "-summary", "-text", "-next", "-after"].map(|end| format!("scenario-{id}{end}"))
+    });
     let known = message_keys(&EN).into_iter().filter(|key| key.starts_with("scenario-"));
     assert_eq!(known.collect::<BTreeSet<_>>(), expected.collect());
 }
@@ -247,9 +270,12 @@ fn read_sources(dir: &Path, text: &mut String) {
 fn count_of_one_uses_singular_form() {
     let texts = english();
     let format = |key, count| texts.tr(key, [("count", Arg::Count(count))]);
-    assert_eq!(format("history-behind", 1), "checking 1 event");
-    assert_eq!(format("checks-hold", 1), "invariants hold · 1 check");
-    assert_eq!(format("checks-hold", 3_296), "invariants hold · 3\u{2009}296 checks");
+    assert_eq!(format("history-behind", 1), "Checking 1 event");
+    assert_eq!(format("checks-hold", 1), "Held in 1 check since the page was loaded");
+    assert_eq!(
+        format("checks-hold", 3_296),
+        "Held in 3\u{2009}296 checks since the page was loaded"
+    );
 }
 
 #[test]
@@ -273,7 +299,9 @@ fn blocked_scheduler_links_get_summary_text() {
 
 #[test]
 fn chinese_uses_standard_terms() {
-    for wrong in ["领导者", "跟随者", "候选人", "区域", "副本节点", "Store"] {
+    for wrong in ["领导者", "跟随者", "候选人", "区域", "副本节点"] {
         assert!(!ZH.contains(wrong), "{wrong}");
     }
+    // As a word of its own, not as a part of a name in TinyKV's code.
+    assert!(!ZH.split(|ch: char| !ch.is_ascii_alphabetic()).any(|word| word == "Store"));
 }

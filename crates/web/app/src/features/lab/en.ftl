@@ -1,4 +1,3 @@
-lab-offline = Could not load this page. Check your network connection.
 lab-title = Run your own Raft
 lab-more = Stress-test your 6.824 or TinyKV lab
 
@@ -209,7 +208,6 @@ run-no-time = The lab's network delivers messages instantly. At low speeds, the 
 
 moment-label = Go to { $time } s
 
-facts-label = Trace details for the numbered events
 
 fact-gets = gets
 fact-changes = sets

@@ -1,4 +1,3 @@
-lab-offline = 无法加载这一页，它需要网络连接。
 lab-title = 运行自己的 Raft
 lab-more = 反复运行 6.824 或 TinyKV 的测试
 
@@ -163,7 +162,6 @@ run-no-time = 实验的网络会立即送达消息。慢速播放时，消息逐
 
 moment-label = 跳到第 { $time } 秒
 
-facts-label = 带编号的时刻：跟踪记录中的事实
 
 fact-gets = 收到
 fact-changes = 修改
