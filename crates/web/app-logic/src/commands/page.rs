@@ -46,8 +46,8 @@ pub static LAB: Definition = Definition {
     icon: "play",
     label: "lab-title",
     needs: Needs::Nothing,
-    ..Definition::new(|state, ()| {
-        if state.session.setup.embed {
+    ..Definition::new(|model, ()| {
+        if model.session.setup.embed {
             Err(DisabledReason::NotAllowed)
         } else {
             Ok(Msg::Lab(LabMsg::Open(None)))
@@ -113,13 +113,13 @@ pub static DETAILS: Definition = Definition {
     label: "command-details",
     needs: Needs::Nothing,
     toggled: Some(Toggled {
-        when: |state, ()| state.appearance.details,
+        when: |model, ()| model.appearance.details,
         id: "details",
         icon: "x",
         label: "command-fewer-details",
     }),
-    ..Definition::new(|state, ()| {
-        Ok(Msg::Appearance(AppearanceMsg::Details(!state.appearance.details)))
+    ..Definition::new(|model, ()| {
+        Ok(Msg::Appearance(AppearanceMsg::Details(!model.appearance.details)))
     })
 };
 
@@ -130,7 +130,7 @@ pub static REGION_MENU: Definition = Definition {
     label: "command-region-menu",
     shortcut: "G",
     needs: Needs::OpenCluster,
-    ..Definition::new(|state, ()| match state.session.frame {
+    ..Definition::new(|model, ()| match model.session.frame {
         Some(_) => Ok(Msg::Open(Overlay::RegionMenu)),
         None => Err(DisabledReason::NotOpen),
     })

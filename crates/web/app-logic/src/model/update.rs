@@ -34,13 +34,13 @@ pub(crate) fn handle_event(model: &mut Model, event: Event, real_ms: f64) -> Vec
     match event {
         Event::Msg(msg) => dispatch(model, msg, real_ms),
         Event::Conductor(message) => {
-            with_cluster_phase(model, |state| on_conductor_message(state, *message, real_ms))
+            with_cluster_phase(model, |model| on_conductor_message(model, *message, real_ms))
         }
         Event::Lab(replies) => on_lab_replies(model, replies, real_ms),
         Event::LabTimeout(reply_count) => on_lab_timeout(model, reply_count),
-        Event::Died(error) => with_cluster_phase(model, |state| on_worker_exit(state, error)),
+        Event::Died(error) => with_cluster_phase(model, |model| on_worker_exit(model, error)),
         Event::NoWorker(error) => {
-            with_cluster_phase(model, |state| state.session.phase = Phase::NoWorker(error));
+            with_cluster_phase(model, |model| model.session.phase = Phase::NoWorker(error));
             Vec::new()
         }
         Event::Unreadable(reason) => {

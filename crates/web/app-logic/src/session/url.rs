@@ -129,9 +129,9 @@ pub(crate) fn url_param(name: &str, value: Option<&str>) -> String {
     let mut text = format!("&{name}=");
     for byte in value.bytes() {
         if byte.is_ascii_alphanumeric() || b"-./:_".contains(&byte) {
-            text.push(char::from(byte))
+            text.push(char::from(byte));
         } else {
-            text.push_str(&format!("%{byte:02x}"))
+            text.push_str(&format!("%{byte:02x}"));
         }
     }
     text

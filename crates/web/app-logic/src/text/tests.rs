@@ -94,9 +94,9 @@ const SOURCE_DIRS: [&str; 4] = [
 /// The locale keys of all terms that need an explanation: fields, columns, roles, messages and
 /// settings.
 fn explained_terms() -> BTreeSet<String> {
-    let fields = message_keys(&EN).into_iter().filter(|key| {
-        key.starts_with("field-") && !["field-ticks", "field-of-ticks"].contains(&key.as_str())
-    });
+    let fields = message_keys(&EN)
+        .into_iter()
+        .filter(|key| key.starts_with("field-") && key != "field-ticks");
     let roles = [Role::Follower, Role::PreCandidate, Role::Candidate, Role::Leader]
         .map(|role| variants::role_key(role).to_owned());
     let settings = types::settings::TABLE
@@ -182,12 +182,10 @@ fn every_used_key_is_defined() {
 }
 
 /// The beginnings of the keys that the code builds from a name.
-const COMPUTED_KEY_PREFIXES: [&str; 10] = [
+const COMPUTED_KEY_PREFIXES: [&str; 8] = [
     "blocked-",
     "bug-",
     "glossary-",
-    "guide-",
-    "operation-",
     "picture-",
     "run-status-",
     "scenario-",

@@ -71,9 +71,9 @@ pub(crate) mod tests {
 
     pub(crate) fn with_lesson_step(step: StepState) -> Model {
         let text = || Text { en: String::new(), zh: String::new() };
-        let mut state = open_page(frame(1_000));
-        state.session.setup.lesson = Some("partition".to_owned());
-        state.lessons.open = Some(Rc::new(LessonView {
+        let mut model = open_page(frame(1_000));
+        model.session.setup.lesson = Some("partition".to_owned());
+        model.lessons.open = Some(Rc::new(LessonView {
             lesson: Lesson {
                 title: text(),
                 summary: text(),
@@ -92,7 +92,7 @@ pub(crate) mod tests {
             tasks_done: 0,
             is_task_ready: false,
         }));
-        state
+        model
     }
 
     #[test]

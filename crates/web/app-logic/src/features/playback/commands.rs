@@ -57,7 +57,7 @@ pub static PLAY: Definition = Definition {
     shortcut: "Space",
     needs: Needs::OpenCluster,
     toggled: Some(Toggled {
-        when: |state, ()| state.session.is_running(),
+        when: |model, ()| model.session.is_running(),
         id: "play",
         icon: "pause",
         label: "transport-pause",

@@ -29,8 +29,8 @@ pub static ADD_STORE: Definition = Definition {
     icon: "plus",
     label: "action-add-store",
     shortcut: "A",
-    ..Definition::new(|state, ()| {
-        if state.cluster().stores().len() as u64 >= MAX_STORES {
+    ..Definition::new(|model, ()| {
+        if model.cluster().stores().len() as u64 >= MAX_STORES {
             Err(DisabledReason::TooManyStores)
         } else {
             Ok(Msg::Act(Action::AddStore))
@@ -73,7 +73,7 @@ pub static CONTINUE_FROM_PAST: Definition = Definition {
     icon: "move",
     label: "past-branch",
     needs: Needs::OpenCluster,
-    ..Definition::new(|state, ()| match (&state.session.external, &state.session.past) {
+    ..Definition::new(|model, ()| match (&model.session.external, &model.session.past) {
         (Some(_), _) => Err(DisabledReason::OwnServers),
         (None, None) => Err(DisabledReason::InThePresent),
         (None, Some(_)) => Ok(Msg::Past(PastMsg::Branch)),
@@ -88,7 +88,7 @@ pub static USE_REAL_DISKS: Definition = Definition {
     label: "action-real-disks",
     question: Some("confirm-real-disks"),
     needs: Needs::OpenCluster,
-    ..Definition::new(|state, ()| match state.session.storage.disks {
+    ..Definition::new(|model, ()| match model.session.storage.disks {
         Some(DiskKind::Simulated) => Ok(Msg::Past(PastMsg::OnRealDisks)),
         _ => Err(DisabledReason::HasRealDisks),
     })

@@ -46,13 +46,13 @@ pub static DELIVER: MessageCommand = MessageCommand {
     label: "action-deliver",
     shortcut: "Enter",
     toggled: Some(Toggled {
-        when: |state, message| state.cluster().is_held_by_user(message),
+        when: |model, message| model.cluster().is_held_by_user(message),
         id: "release",
         icon: "play",
         label: "action-release",
     }),
-    ..Definition::new(|state, message| {
-        msg_for_message_operation(&state.session, message, Handling::Deliver)
+    ..Definition::new(|model, message| {
+        msg_for_message_operation(&model.session, message, Handling::Deliver)
     })
 };
 
@@ -62,8 +62,8 @@ pub static HOLD: MessageCommand = MessageCommand {
     allowed_by: Some(Permission::Messages),
     icon: "pause",
     label: "action-hold",
-    ..Definition::new(|state, message| {
-        msg_for_message_operation(&state.session, message, Handling::Hold)
+    ..Definition::new(|model, message| {
+        msg_for_message_operation(&model.session, message, Handling::Hold)
     })
 };
 
@@ -74,8 +74,8 @@ pub static DELAY: MessageCommand = MessageCommand {
     allowed_by: Some(Permission::Messages),
     icon: "hourglass",
     label: "action-delay",
-    ..Definition::new(|state, message| {
-        msg_for_message_operation(&state.session, message, Handling::Delay(DELAYS_MS[0]))
+    ..Definition::new(|model, message| {
+        msg_for_message_operation(&model.session, message, Handling::Delay(DELAYS_MS[0]))
     })
 };
 
@@ -86,8 +86,8 @@ pub static DUPLICATE: MessageCommand = MessageCommand {
     icon: "double",
     label: "action-double",
     shortcut: "D",
-    ..Definition::new(|state, message| {
-        msg_for_message_operation(&state.session, message, Handling::Duplicate)
+    ..Definition::new(|model, message| {
+        msg_for_message_operation(&model.session, message, Handling::Duplicate)
     })
 };
 
@@ -98,8 +98,8 @@ pub static DROP: MessageCommand = MessageCommand {
     icon: "x",
     label: "action-drop",
     shortcut: "Del",
-    ..Definition::new(|state, message| {
-        msg_for_message_operation(&state.session, message, Handling::Drop)
+    ..Definition::new(|model, message| {
+        msg_for_message_operation(&model.session, message, Handling::Drop)
     })
 };
 

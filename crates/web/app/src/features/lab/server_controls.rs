@@ -24,8 +24,9 @@ struct Controls {
 
 impl Controls {
     fn select(model: &Model) -> Option<Self> {
-        let run =
-            model.session.external.as_ref().filter(|_| model.session.can_act_on_external_run())?;
+        if !model.session.can_act_on_external_run() {
+            return None;
+        }
         let has_regions = model.cluster().scheduler_status().is_some();
         let mut definitions = vec![&commands::ISOLATE, &commands::CRASH, &commands::START];
         if has_regions {

@@ -108,7 +108,7 @@ fn DeleteButtons(props: &DeleteButtonsProps) -> Html {
 pub(super) fn ElectionWarning() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
-    let warning = *use_selector(|model| election_warning(model));
+    let warning = *use_selector(election_warning);
     let (is_dismissed, onclose) = use_dismissal(warning);
     html! {
         if let Some(warning) = warning.filter(|_| !is_dismissed) {

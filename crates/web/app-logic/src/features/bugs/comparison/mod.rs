@@ -36,7 +36,7 @@ pub struct Comparison {
 pub struct ComparedRun {
     frames: Vec<Rc<Frame>>,
     /// The page state used to render this run.
-    pub state: Box<Model>,
+    pub model: Box<Model>,
 }
 
 impl Comparison {
@@ -52,8 +52,8 @@ impl Comparison {
             None => (end, end.since(begin)),
         };
         for run in &mut comparison.runs {
-            run.state.timeline.viewport.pin_right_edge(shown);
-            run.state.timeline.viewport.zoom_in_to_fit(length, TIMELINE_WIDTH);
+            run.model.timeline.viewport.pin_right_edge(shown);
+            run.model.timeline.viewport.zoom_in_to_fit(length, TIMELINE_WIDTH);
         }
         comparison.seek_to(shown);
         comparison
@@ -70,7 +70,7 @@ impl Comparison {
     /// The time at which both runs are shown.
     #[must_use]
     pub fn now(&self) -> VirtualTime {
-        let frame = self.runs[0].state.session.frame.as_ref();
+        let frame = self.runs[0].model.session.frame.as_ref();
         frame.map(|frame| frame.now).unwrap_or_default()
     }
 
@@ -78,15 +78,15 @@ impl Comparison {
     pub(crate) fn seek_to(&mut self, at: VirtualTime) {
         for run in &mut self.runs {
             let next = run.frames.partition_point(|frame| frame.now <= at);
-            run.state.session.frame = run.frames.get(next.saturating_sub(1)).cloned();
+            run.model.session.frame = run.frames.get(next.saturating_sub(1)).cloned();
         }
         let [first, second] = &self.runs;
-        let mut stores = first.state.cluster().stores();
+        let mut stores = first.model.cluster().stores();
         stores.retain(|store| {
             first.displayed_store_state(*store) != second.displayed_store_state(*store)
         });
         for run in &mut self.runs {
-            run.state.bugs.different_stores.clone_from(&stores);
+            run.model.bugs.different_stores.clone_from(&stores);
         }
     }
 }
@@ -97,23 +97,23 @@ impl ComparedRun {
         &self,
         store: StoreId,
     ) -> Option<(&ProcessStatus, Role, Term, LogPosition, LogIndex)> {
-        let store = self.state.cluster().store(store)?;
+        let store = self.model.cluster().store(store)?;
         Some((&store.status, store.role, store.term, store.last, store.commit))
     }
 
     fn new(frames: Vec<Frame>, page: &Model) -> Self {
-        let mut state = Model::new(Setup::default(), page.appearance.theme, page.appearance.lang);
-        state.session.phase = Phase::Open;
+        let mut model = Model::new(Setup::default(), page.appearance.theme, page.appearance.lang);
+        model.session.phase = Phase::Open;
         let record = |mut frame: Frame| {
             frame.pace.running = false;
-            state.session.history.feed.record(&frame);
-            state.session.history.timeline.record(&frame);
-            state.session.history.timeline.add_marks(&state.session.history.feed);
+            model.session.history.feed.record(&frame);
+            model.session.history.timeline.record(&frame);
+            model.session.history.timeline.add_marks(&model.session.history.feed);
             Rc::new(frame)
         };
         let frames = frames.into_iter().map(record).collect();
-        let state = Box::new(state);
-        Self { frames, state }
+        let model = Box::new(model);
+        Self { frames, model }
     }
 }
 
@@ -133,7 +133,7 @@ mod tests {
         let mut comparison = Comparison::new(compared, &open_page(frame(1_000)));
         let different = |comparison: &Comparison| {
             let runs = comparison.runs.iter();
-            runs.map(|run| run.state.bugs.different_stores.clone()).collect::<Vec<_>>()
+            runs.map(|run| run.model.bugs.different_stores.clone()).collect::<Vec<_>>()
         };
         assert_eq!(different(&comparison), vec![vec![StoreId::new(2)]; 2]);
         comparison.seek_to(VirtualTime::new(1_000));

@@ -63,14 +63,14 @@ impl ComparisonView {
 
 impl RunView {
     fn new(run: &ComparedRun, fact: Option<&FactFrame>) -> Self {
-        let session = &run.state.session;
+        let session = &run.model.session;
         Self {
-            scene: Rc::new(Scene::new(&run.state)),
-            logs: Rc::new(LogsView::new(&run.state)),
+            scene: Rc::new(Scene::new(&run.model)),
+            logs: Rc::new(LogsView::new(&run.model)),
             diagram: session.frame.as_deref().map(|frame| {
                 Rc::new(Diagram::new(&DiagramSource {
                     end: run.frames.last().map(|last| last.now),
-                    ..DiagramSource::new(frame, &session.history, run.state.timeline.viewport)
+                    ..DiagramSource::new(frame, &session.history, run.model.timeline.viewport)
                 }))
             }),
             differing_event: fact.zip(session.frame.as_deref()).map(|(fact, frame)| {

@@ -30,7 +30,7 @@ pub static SLOW_LINK: LinkCommand = LinkCommand {
     allowed_by: Some(Permission::Messages),
     icon: "hourglass",
     label: "link-slow",
-    ..Definition::new(|state, links| msg_for_link_change(state.cluster(), links, SLOW_LINK_LATENCY))
+    ..Definition::new(|model, links| msg_for_link_change(model.cluster(), links, SLOW_LINK_LATENCY))
 };
 
 /// Makes the links drop a fraction of their messages.
@@ -39,8 +39,8 @@ pub static LOSSY_LINK: LinkCommand = LinkCommand {
     allowed_by: Some(Permission::Messages),
     icon: "x",
     label: "link-lossy",
-    ..Definition::new(|state, links| {
-        msg_for_link_change(state.cluster(), links, LOSSY_LINK_LOSS_RATE)
+    ..Definition::new(|model, links| {
+        msg_for_link_change(model.cluster(), links, LOSSY_LINK_LOSS_RATE)
     })
 };
 
@@ -50,20 +50,18 @@ pub static ONE_WAY_LINK: LinkCommand = LinkCommand {
     allowed_by: Some(Permission::Partition),
     icon: "transfer",
     label: "link-one-way",
-    ..Definition::new(|state, links| {
+    ..Definition::new(|model, links| {
+        let cluster = model.cluster();
         let lost: Vec<Way> = match links {
             Links::One(from, to) | Links::Both(from, to) => vec![(to, from)],
-            Links::Of(store) => state
-                .cluster()
-                .directed_links(links)
-                .into_iter()
-                .filter(|(_, to)| *to == store)
-                .collect(),
+            Links::Of(store) => {
+                cluster.directed_links(links).into_iter().filter(|(_, to)| *to == store).collect()
+            }
         };
-        let mut ways = state.cluster().blocked_links().to_vec();
-        let new = lost.into_iter().filter(|way| !state.cluster().blocked_links().contains(way));
+        let mut ways = cluster.blocked_links().to_vec();
+        let new = lost.into_iter().filter(|way| !cluster.blocked_links().contains(way));
         ways.extend(new);
-        if ways.len() == state.cluster().blocked_links().len() {
+        if ways.len() == cluster.blocked_links().len() {
             return Err(DisabledReason::LinkUnchanged);
         }
         ways.sort();
@@ -77,8 +75,8 @@ pub static RESET_LINK: LinkCommand = LinkCommand {
     allowed_by: Some(Permission::Messages),
     icon: "heal",
     label: "link-usual",
-    ..Definition::new(|state, links| {
-        if state.cluster().link_change_actions(links, None).is_empty() {
+    ..Definition::new(|model, links| {
+        if model.cluster().link_change_actions(links, None).is_empty() {
             Err(DisabledReason::LinkUnchanged)
         } else {
             Ok(Msg::Network(NetworkMsg::ChangeLinks(links, None)))

@@ -19,10 +19,10 @@ pub static MERGE: Definition = Definition {
     allowed_by: Some(Permission::Regions),
     icon: "merge",
     label: "region-merge",
-    ..Definition::new(|state, ()| {
-        let region = state.cluster().shown_region()?;
+    ..Definition::new(|model, ()| {
+        let region = model.cluster().shown_region()?;
         let boundary = if region.end.is_empty() { &region.start } else { &region.end };
-        merge_action(&state.session, boundary).map(Msg::Act)
+        merge_action(&model.session, boundary).map(Msg::Act)
     })
 };
 

@@ -23,8 +23,8 @@ pub static PARTITION: Definition = Definition {
     icon: "partition",
     label: "tool-partition",
     shortcut: "P",
-    ..Definition::new(|state, ()| {
-        let tool = match state.stage.partition.tool {
+    ..Definition::new(|model, ()| {
+        let tool = match model.stage.partition.tool {
             Tool::Partition => Tool::Select,
             Tool::Select | Tool::Voters | Tool::Pick(_) => Tool::Partition,
         };
@@ -39,8 +39,8 @@ pub static HEAL: Definition = Definition {
     icon: "heal",
     label: "tool-heal",
     shortcut: "H",
-    ..Definition::new(|state, ()| {
-        if state.cluster().is_partitioned() {
+    ..Definition::new(|model, ()| {
+        if model.cluster().is_partitioned() {
             Ok(Msg::Network(NetworkMsg::Heal))
         } else {
             Err(DisabledReason::NoPartition)
@@ -55,14 +55,14 @@ pub static ISOLATE_SCHEDULER: Definition = Definition {
     icon: "partition",
     label: "action-cut-scheduler",
     toggled: Some(Toggled {
-        when: |state, ()| state.cluster().is_scheduler_isolated(),
+        when: |model, ()| model.cluster().is_scheduler_isolated(),
         id: "cut-scheduler",
         icon: "heal",
         label: "action-join-scheduler",
     }),
-    ..Definition::new(|state, ()| match state.cluster().scheduler_status() {
+    ..Definition::new(|model, ()| match model.cluster().scheduler_status() {
         None => Err(DisabledReason::NoScheduler),
-        Some(_) => Ok(Msg::Act(toggle_scheduler_links_action(state.cluster()))),
+        Some(_) => Ok(Msg::Act(toggle_scheduler_links_action(model.cluster()))),
     })
 };
 
@@ -73,10 +73,10 @@ pub static ISOLATE: StoreCommand = StoreCommand {
     icon: "partition",
     label: "action-isolate",
     shortcut: "X",
-    ..Definition::new(|state, store| {
-        match state.cluster().split_partition_groups(|other| *other == store) {
+    ..Definition::new(|model, store| {
+        match model.cluster().split_partition_groups(|other| *other == store) {
             Some(_) => Ok(Msg::Network(NetworkMsg::Isolate(store))),
-            None if state.cluster().stores().len() < 2 => Err(DisabledReason::LastStore),
+            None if model.cluster().stores().len() < 2 => Err(DisabledReason::LastStore),
             None => Err(DisabledReason::AlreadyIsolated),
         }
     })
@@ -88,8 +88,8 @@ pub static DROP_OUTGOING: StoreCommand = StoreCommand {
     allowed_by: Some(Permission::Partition),
     icon: "mute",
     label: "action-mute",
-    ..Definition::new(|state, store| {
-        Ok(Msg::Act(block_links_action(state.cluster(), |from, _| from == store)))
+    ..Definition::new(|model, store| {
+        Ok(Msg::Act(block_links_action(model.cluster(), |from, _| from == store)))
     })
 };
 
@@ -99,8 +99,8 @@ pub static DROP_INCOMING: StoreCommand = StoreCommand {
     allowed_by: Some(Permission::Partition),
     icon: "deaf",
     label: "action-deafen",
-    ..Definition::new(|state, store| {
-        Ok(Msg::Act(block_links_action(state.cluster(), |_, to| to == store)))
+    ..Definition::new(|model, store| {
+        Ok(Msg::Act(block_links_action(model.cluster(), |_, to| to == store)))
     })
 };
 

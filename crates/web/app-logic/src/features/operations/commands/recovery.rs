@@ -19,9 +19,9 @@ pub static RECOVER: Definition = Definition {
     icon: "warn",
     label: "region-recover",
     question: Some("confirm-recover"),
-    ..Definition::new(|state, ()| {
-        let outage = state.cluster().outage().ok_or(DisabledReason::HasQuorum)?;
-        state.cluster().ensure_membership_can_change()?;
+    ..Definition::new(|model, ()| {
+        let outage = model.cluster().outage().ok_or(DisabledReason::HasQuorum)?;
+        model.cluster().ensure_membership_can_change()?;
         outage.survivor.ok_or(DisabledReason::NoSurvivor)?;
         Ok(Msg::Act(Action::Recover { region: outage.region }))
     })

@@ -41,9 +41,9 @@ pub static MEMBERSHIP: Definition = Definition {
     id: "membership",
     icon: "client",
     label: "region-membership",
-    ..Definition::new(|state, ()| {
+    ..Definition::new(|model, ()| {
         // The menu can also add a store, so either permission is enough.
-        let options = &state.session.setup.options;
+        let options = &model.session.setup.options;
         if options.allows(Permission::Regions) || options.allows(Permission::Stores) {
             Ok(Msg::Open(Overlay::MembershipMenu))
         } else {
@@ -59,7 +59,7 @@ pub static SPLIT: Definition = Definition {
     icon: "split",
     label: "region-split",
     shortcut: "S",
-    ..Definition::new(|state, ()| match split_action(state.cluster(), "") {
+    ..Definition::new(|model, ()| match split_action(model.cluster(), "") {
         Ok(_) | Err(DisabledReason::NoKeys) => Ok(Msg::Open(Overlay::Split)),
         Err(reason) => Err(reason),
     })
@@ -72,9 +72,9 @@ pub static COMPACT: Definition = Definition {
     icon: "compact",
     label: "region-compact",
     shortcut: "C",
-    ..Definition::new(|state, ()| {
-        let region = state.cluster().shown_region()?.id;
-        let leader = state.cluster().region_leader()?;
+    ..Definition::new(|model, ()| {
+        let region = model.cluster().shown_region()?.id;
+        let leader = model.cluster().region_leader()?;
         let command = AdminCommand::CompactLog { keep: 0 };
         Ok(Msg::Act(admin_action(leader, region, command)))
     })
@@ -87,13 +87,14 @@ pub static TRANSFER_LEADER: StoreCommand = StoreCommand {
     icon: "transfer",
     label: "region-lead",
     shortcut: "T",
-    ..Definition::new(|state, to| {
-        let region = state.cluster().shown_region()?;
-        let peer = state.cluster().voter_on(region, to)?.id;
-        state.cluster().ensure_not_paused(to)?;
-        state.cluster().leader_other_than(to)?;
+    ..Definition::new(|model, to| {
+        let cluster = model.cluster();
+        let region = cluster.shown_region()?;
+        let peer = cluster.voter_on(region, to)?.id;
+        cluster.ensure_not_paused(to)?;
+        cluster.leader_other_than(to)?;
         let region = region.id;
-        Ok(Msg::Act(match admin_request_route(state.cluster())? {
+        Ok(Msg::Act(match admin_request_route(cluster)? {
             Route::Scheduler => {
                 let request = OperatorRequest::TransferLeader { region, to };
                 Action::Operator { request }
@@ -112,12 +113,13 @@ pub static CAMPAIGN: StoreCommand = StoreCommand {
     icon: "bolt",
     label: "region-campaign",
     shortcut: "E",
-    ..Definition::new(|state, store| {
-        let region = state.cluster().shown_region()?;
-        state.cluster().voter_on(region, store)?;
-        state.cluster().ensure_not_paused(store)?;
+    ..Definition::new(|model, store| {
+        let cluster = model.cluster();
+        let region = cluster.shown_region()?;
+        cluster.voter_on(region, store)?;
+        cluster.ensure_not_paused(store)?;
         // Check the store's own role, because a deposed leader may still act as the leader.
-        match state.cluster().store(store).map(|frame| (frame.peer, frame.role)) {
+        match cluster.store(store).map(|frame| (frame.peer, frame.role)) {
             Some((None, _)) => Err(DisabledReason::PeerPending),
             Some((_, Role::Leader)) => Err(DisabledReason::IsLeader),
             _ => Ok(Msg::Act(admin_action(store, region.id, AdminCommand::Campaign))),
@@ -131,13 +133,14 @@ pub static SEND_SNAPSHOT: StoreCommand = StoreCommand {
     allowed_by: Some(Permission::Regions),
     icon: "snapshot",
     label: "region-snapshot",
-    ..Definition::new(|state, store| {
-        let to = if state.cluster().region_leader() == Ok(store) {
-            state.stage.default_snapshot_receiver(state.cluster())
+    ..Definition::new(|model, store| {
+        let cluster = model.cluster();
+        let to = if cluster.region_leader() == Ok(store) {
+            model.stage.default_snapshot_receiver(cluster)
         } else {
             store
         };
-        snapshot_action(state.cluster(), to).map(Msg::Act)
+        snapshot_action(cluster, to).map(Msg::Act)
     })
 };
 
@@ -147,10 +150,11 @@ pub static ADD_PEER: StoreCommand = StoreCommand {
     allowed_by: Some(Permission::Regions),
     icon: "plus",
     label: "region-add",
-    ..Definition::new(|state, store| {
-        let region = state.cluster().shown_region()?;
-        state.cluster().ensure_can_add_peer(region, store)?;
-        let settings = state.cluster().settings();
+    ..Definition::new(|model, store| {
+        let cluster = model.cluster();
+        let region = cluster.shown_region()?;
+        cluster.ensure_can_add_peer(region, store)?;
+        let settings = cluster.settings();
         let max_replicas = settings.scheduler_options().max_replicas;
         if settings.repair && region.peers.len() as u64 >= max_replicas {
             return Err(DisabledReason::EnoughReplicas);
@@ -167,16 +171,16 @@ pub static MOVE_PEER: StoreCommand = StoreCommand {
     allowed_by: Some(Permission::Regions),
     icon: "move",
     label: "region-move-from",
-    ..Definition::new(|state, from| {
-        let mut moves = state
-            .cluster()
+    ..Definition::new(|model, from| {
+        let cluster = model.cluster();
+        let mut moves = cluster
             .stores()
             .into_iter()
             .filter(|to| *to != from)
-            .map(|to| move_peer_action(state.cluster(), from, to));
-        peer_on(state.cluster().shown_region()?, from)?;
-        state.cluster().ensure_membership_can_change()?;
-        state.cluster().ensure_scheduler_up()?;
+            .map(|to| move_peer_action(cluster, from, to));
+        peer_on(cluster.shown_region()?, from)?;
+        cluster.ensure_membership_can_change()?;
+        cluster.ensure_scheduler_up()?;
         // Report any remaining failure as `NoTargetStore`. The original reason refers to a target
         // store, and the menu would wrongly show it as a problem with `from`.
         moves.find(Result::is_ok).ok_or(DisabledReason::NoTargetStore)??;
@@ -190,16 +194,17 @@ pub static REMOVE_PEER: StoreCommand = StoreCommand {
     allowed_by: Some(Permission::Regions),
     icon: "x",
     label: "region-remove",
-    ..Definition::new(|state, store| {
-        let region = state.cluster().shown_region()?;
+    ..Definition::new(|model, store| {
+        let cluster = model.cluster();
+        let region = cluster.shown_region()?;
         let peer = peer_on(region, store)?;
         if region.peers.len() < 2 {
             return Err(DisabledReason::OnlyPeer);
         }
-        state.cluster().ensure_membership_can_change()?;
-        state.cluster().ensure_safe_to_remove(store)?;
+        cluster.ensure_membership_can_change()?;
+        cluster.ensure_safe_to_remove(store)?;
         let region = region.id;
-        match admin_request_route(state.cluster())? {
+        match admin_request_route(cluster)? {
             Route::Scheduler => {
                 let request = OperatorRequest::RemovePeer { region, store };
                 Ok(Msg::Act(Action::Operator { request }))

@@ -26,12 +26,12 @@ pub static TOGGLE_SCHEDULER: Definition = Definition {
     icon: "power",
     label: "action-crash-scheduler",
     toggled: Some(Toggled {
-        when: |state, ()| !state.cluster().scheduler_status().is_some_and(is_alive),
+        when: |model, ()| !model.cluster().scheduler_status().is_some_and(is_alive),
         id: "scheduler-power",
         icon: "restart",
         label: "action-start-scheduler",
     }),
-    ..Definition::new(|state, ()| match state.cluster().scheduler_status() {
+    ..Definition::new(|model, ()| match model.cluster().scheduler_status() {
         None => Err(DisabledReason::NoScheduler),
         Some(_) => Ok(Msg::Store(StoreMsg::CrashOrStart(StoreId::SCHEDULER))),
     })
@@ -45,14 +45,14 @@ pub static BALANCE: Definition = Definition {
     label: "action-balance-on",
     shortcut: "B",
     toggled: Some(Toggled {
-        when: |state, ()| is_balancing(state),
+        when: |model, ()| is_balancing(model),
         id: "balance",
         icon: "balance",
         label: "action-balance-off",
     }),
-    ..Definition::new(|state, ()| {
-        state.cluster().ensure_scheduler_up()?;
-        let on = u64::from(!is_balancing(state));
+    ..Definition::new(|model, ()| {
+        model.cluster().ensure_scheduler_up()?;
+        let on = u64::from(!is_balancing(model));
         Ok(change_settings_msg([("balance_region", on), ("balance_leader", on)]))
     })
 };
@@ -67,14 +67,14 @@ pub static REPAIR: Definition = Definition {
     icon: "heal",
     label: "action-repair-on",
     toggled: Some(Toggled {
-        when: |state, ()| state.cluster().settings().repair,
+        when: |model, ()| model.cluster().settings().repair,
         id: "repair",
         icon: "heal",
         label: "action-repair-off",
     }),
-    ..Definition::new(|state, ()| {
-        state.cluster().ensure_scheduler_up()?;
-        let settings = state.cluster().settings();
+    ..Definition::new(|model, ()| {
+        model.cluster().ensure_scheduler_up()?;
+        let settings = model.cluster().settings();
         if settings.repair {
             return Ok(change_settings_msg([("repair", 0)]));
         }
@@ -92,9 +92,9 @@ pub static CANCEL_OPERATOR: Definition = Definition {
     allowed_by: Some(Permission::Regions),
     icon: "x",
     label: "region-cancel",
-    ..Definition::new(|state, ()| {
-        let region = state.cluster().region().ok_or(DisabledReason::NotOpen)?.id;
-        state.cluster().ensure_scheduler_up()?;
+    ..Definition::new(|model, ()| {
+        let region = model.cluster().region().ok_or(DisabledReason::NotOpen)?.id;
+        model.cluster().ensure_scheduler_up()?;
         Ok(operator_msg(OperatorRequest::Cancel { region }))
     })
 };
@@ -105,8 +105,8 @@ pub static DRAIN_STORE: StoreCommand = StoreCommand {
     allowed_by: Some(Permission::Regions),
     icon: "download",
     label: "action-empty",
-    ..Definition::new(|state, store| {
-        state.cluster().ensure_drainable(store)?;
+    ..Definition::new(|model, store| {
+        model.cluster().ensure_drainable(store)?;
         Ok(operator_msg(OperatorRequest::TakeOffline { store }))
     })
 };
@@ -117,8 +117,8 @@ pub static UNDRAIN_STORE: StoreCommand = StoreCommand {
     allowed_by: Some(Permission::Regions),
     icon: "check",
     label: "action-reuse",
-    ..Definition::new(|state, store| {
-        state.cluster().ensure_scheduler_up()?;
+    ..Definition::new(|model, store| {
+        model.cluster().ensure_scheduler_up()?;
         Ok(operator_msg(OperatorRequest::BringOnline { store }))
     })
 };

@@ -62,8 +62,8 @@ pub static CRASH: StoreCommand = StoreCommand {
     label: "action-crash",
     done: "done-crash",
     shortcut: "K",
-    ..Definition::new(|state, store| {
-        if state.cluster().is_down(store) {
+    ..Definition::new(|model, store| {
+        if model.cluster().is_down(store) {
             Err(DisabledReason::Down)
         } else {
             Ok(Msg::Act(Action::Crash { store }))
@@ -77,8 +77,8 @@ pub static CRASH_BEFORE_VOTE: StoreCommand = StoreCommand {
     allowed_by: Some(Permission::Crash),
     icon: "power",
     label: "action-crash-before-vote",
-    ..Definition::new(|state, store| {
-        schedule_crash_msg(state, store, Some(CrashMoment::BeforeVote))
+    ..Definition::new(|model, store| {
+        schedule_crash_msg(model, store, Some(CrashMoment::BeforeVote))
     })
 };
 
@@ -88,8 +88,8 @@ pub static CRASH_AFTER_APPEND: StoreCommand = StoreCommand {
     allowed_by: Some(Permission::Crash),
     icon: "power",
     label: "action-crash-after-append",
-    ..Definition::new(|state, store| {
-        schedule_crash_msg(state, store, Some(CrashMoment::AfterAppend))
+    ..Definition::new(|model, store| {
+        schedule_crash_msg(model, store, Some(CrashMoment::AfterAppend))
     })
 };
 
@@ -99,8 +99,8 @@ pub static CRASH_IN_SNAPSHOT: StoreCommand = StoreCommand {
     allowed_by: Some(Permission::Crash),
     icon: "power",
     label: "action-crash-in-snapshot",
-    ..Definition::new(|state, store| {
-        schedule_crash_msg(state, store, Some(CrashMoment::InSnapshot))
+    ..Definition::new(|model, store| {
+        schedule_crash_msg(model, store, Some(CrashMoment::InSnapshot))
     })
 };
 
@@ -110,7 +110,7 @@ pub static CANCEL_CRASH: StoreCommand = StoreCommand {
     allowed_by: Some(Permission::Crash),
     icon: "x",
     label: "action-cancel-crash",
-    ..Definition::new(|state, store| schedule_crash_msg(state, store, None))
+    ..Definition::new(|model, store| schedule_crash_msg(model, store, None))
 };
 
 /// Starts a store from its disk.
@@ -121,8 +121,8 @@ pub static START: StoreCommand = StoreCommand {
     label: "action-start",
     done: "done-start",
     shortcut: "R",
-    ..Definition::new(|state, store| {
-        state.cluster().ensure_down(store)?;
+    ..Definition::new(|model, store| {
+        model.cluster().ensure_down(store)?;
         Ok(Msg::Act(Action::Start { store }))
     })
 };
@@ -189,8 +189,8 @@ pub static STALL_DISK: StoreCommand = StoreCommand {
     icon: "hourglass",
     label: "action-stall-disk",
     done: "done-stall-disk",
-    ..Definition::new(|state, store| {
-        state.cluster().ensure_up(store)?;
+    ..Definition::new(|model, store| {
+        model.cluster().ensure_up(store)?;
         Ok(Msg::Act(Action::StallDisk { store }))
     })
 };
@@ -202,12 +202,12 @@ pub static SLOW_CLOCK: StoreCommand = StoreCommand {
     icon: "hourglass",
     label: "action-slow-clock",
     toggled: Some(Toggled {
-        when: |state, store| has_clock_rate(state, store, ClockRate::HALF),
+        when: |model, store| has_clock_rate(model, store, ClockRate::HALF),
         id: "slow-clock",
         icon: "hourglass",
         label: "action-true-clock",
     }),
-    ..Definition::new(|state, store| Ok(toggle_clock_rate_msg(state, store, ClockRate::HALF)))
+    ..Definition::new(|model, store| Ok(toggle_clock_rate_msg(model, store, ClockRate::HALF)))
 };
 
 /// Toggles a store's clock between double and normal speed.
@@ -217,12 +217,12 @@ pub static FAST_CLOCK: StoreCommand = StoreCommand {
     icon: "hourglass",
     label: "action-fast-clock",
     toggled: Some(Toggled {
-        when: |state, store| has_clock_rate(state, store, ClockRate::DOUBLE),
+        when: |model, store| has_clock_rate(model, store, ClockRate::DOUBLE),
         id: "fast-clock",
         icon: "hourglass",
         label: "action-true-clock",
     }),
-    ..Definition::new(|state, store| Ok(toggle_clock_rate_msg(state, store, ClockRate::DOUBLE)))
+    ..Definition::new(|model, store| Ok(toggle_clock_rate_msg(model, store, ClockRate::DOUBLE)))
 };
 
 /// Flips a bit in the disk row that holds a store's last log entry.
@@ -232,9 +232,9 @@ pub static CORRUPT_ROW: StoreCommand = StoreCommand {
     icon: "bolt",
     label: "action-corrupt-row",
     done: "done-corrupt-row",
-    ..Definition::new(|state, store| {
-        state.cluster().ensure_down(store)?;
-        let frame = state.cluster().store(store).ok_or(DisabledReason::NotOpen)?;
+    ..Definition::new(|model, store| {
+        model.cluster().ensure_down(store)?;
+        let frame = model.cluster().store(store).ok_or(DisabledReason::NotOpen)?;
         let nth = frame.last.index.get();
         Ok(Msg::Act(Action::CorruptRow { store, nth }))
     })
@@ -248,8 +248,8 @@ pub static WIPE: StoreCommand = StoreCommand {
     label: "action-wipe",
     done: "done-wipe",
     question: Some("confirm-wipe"),
-    ..Definition::new(|state, store| {
-        state.cluster().ensure_down(store)?;
+    ..Definition::new(|model, store| {
+        model.cluster().ensure_down(store)?;
         let identity = Identity::New;
         Ok(Msg::Act(Action::Wipe { store, identity }))
     })
@@ -263,17 +263,16 @@ pub static REMOVE_STORE: StoreCommand = StoreCommand {
     label: "action-remove-store",
     done: "done-remove-store",
     question: Some("confirm-remove-store"),
-    ..Definition::new(|state, store| {
-        if state.cluster().stores().len() < 2 {
+    ..Definition::new(|model, store| {
+        let cluster = model.cluster();
+        if cluster.stores().len() < 2 {
             return Err(DisabledReason::LastStore);
         }
         // Check region membership rather than the peers that the store reports. A store that is
         // down may still have removed peers, and after a reload it has not reported any peers yet.
-        let mut regions = state.session.frame.iter().flat_map(|frame| &frame.regions);
-        if state.cluster().is_member(store)
-            || regions.any(|entry| entry.region.peer_on(store).is_some())
-        {
-            state.cluster().ensure_membership_can_change()?;
+        let mut regions = model.session.frame.iter().flat_map(|frame| &frame.regions);
+        if cluster.is_member(store) || regions.any(|entry| entry.region.peer_on(store).is_some()) {
+            cluster.ensure_membership_can_change()?;
             return Err(DisabledReason::HoldsPeers);
         }
         Ok(Msg::Act(Action::RemoveStore { store }))

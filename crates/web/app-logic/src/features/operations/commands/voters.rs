@@ -20,11 +20,11 @@ pub static CHANGE_VOTERS: Definition = Definition {
     icon: "vote",
     label: "region-voters-change",
     shortcut: "J",
-    ..Definition::new(|state, ()| {
-        let tool = match state.stage.partition.tool {
+    ..Definition::new(|model, ()| {
+        let tool = match model.stage.partition.tool {
             Tool::Voters => Tool::Select,
             Tool::Select | Tool::Partition | Tool::Pick(_) => {
-                state.cluster().ensure_voters_can_change()?;
+                model.cluster().ensure_voters_can_change()?;
                 Tool::Voters
             }
         };
