@@ -127,14 +127,14 @@ pub struct Motion {
 
 impl Motion {
     /// Accepts the next frame. With `is_reduced`, the frame is displayed without any animation.
-    pub fn push(&mut self, traffic: Rc<Traffic>, real_ms: f64, is_reduced: bool) {
+    pub fn push(&mut self, traffic: &Rc<Traffic>, real_ms: f64, is_reduced: bool) {
         let is_continuation = self.newest.region == traffic.region
             && self.newest.now <= traffic.now
             && self.newest.event <= traffic.event;
         if !is_continuation {
             *self = Self::default();
         }
-        let previous = std::mem::replace(&mut self.newest, Rc::clone(&traffic));
+        let previous = std::mem::replace(&mut self.newest, Rc::clone(traffic));
         self.is_reduced = is_reduced;
         self.flows.retain(|_, flow| traffic.is_running && flow.until_ms > real_ms);
         if !traffic.is_running {
@@ -350,7 +350,7 @@ mod tests {
     use crate::fixtures::{frame, message};
 
     fn push(motion: &mut Motion, frame: &Frame, speed: u32, real_ms: f64) {
-        motion.push(Rc::new(Traffic::new(frame, frame.pace.running, speed)), real_ms, false);
+        motion.push(&Rc::new(Traffic::new(frame, frame.pace.running, speed)), real_ms, false);
     }
 
     fn picture(motion: &mut Motion, real_ms: f64) -> Picture {

@@ -111,7 +111,7 @@ struct Animation {
 impl Animation {
     fn push(&mut self, traffic: &Rc<Traffic>, annotations: &Rc<Annotations>, is_reduced: bool) {
         let is_on_screen = self.painter.as_ref().is_some_and(Painter::is_on_screen);
-        self.motion.push(Rc::clone(traffic), now_ms(), is_reduced || !is_on_screen);
+        self.motion.push(traffic, now_ms(), is_reduced || !is_on_screen);
         self.annotations = Rc::clone(annotations);
         self.is_running = traffic.is_running;
     }
