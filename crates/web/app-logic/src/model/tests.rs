@@ -438,10 +438,10 @@ fn receive_violation(model: &mut Model) {
 fn inspector_is_polled_only_while_it_is_visible() {
     let mut model = opened_page();
     assert_eq!(model.update(Event::Tick, 5_000.0), []);
-    let effects = model.update(Event::Msg(StoreMsg::Watch(Some(Tab::Store)).into()), 5_000.0);
+    let effects = model.update(Event::Msg(StoreMsg::Watch(Some(Tab::Disk)).into()), 5_000.0);
     assert!(matches!(
         sent_messages(&effects)[..],
-        [ToConductor::Query { query: Query::Store(_), .. }, ..]
+        [ToConductor::Query { query: Query::Rows(_), .. }]
     ));
     model.update(Event::Msg(StoreMsg::Watch(None).into()), 5_000.0);
     assert_eq!(model.update(Event::Tick, 10_000.0), []);

@@ -30,7 +30,6 @@ field-snapshot = snapshot
 field-heartbeat = heartbeat timer
 field-election = election timer
 field-peer = peer
-field-of-ticks = of { $ticks } ticks
 field-merge = merge
 field-life = state
 field-incarnation = starts

@@ -30,7 +30,6 @@ field-snapshot = 快照
 field-heartbeat = 心跳计时器
 field-election = 选举计时器
 field-peer = peer
-field-of-ticks = / { $ticks } tick
 field-merge = 合并
 field-life = 状态
 field-incarnation = 启动次数

@@ -208,7 +208,6 @@ run-no-time = The lab's network delivers messages instantly. At low speeds, the 
 
 moment-label = Go to { $time } s
 
-
 fact-gets = gets
 fact-changes = sets
 fact-log = log

@@ -162,7 +162,6 @@ run-no-time = 实验的网络会立即送达消息。慢速播放时，消息逐
 
 moment-label = 跳到第 { $time } 秒
 
-
 fact-gets = 收到
 fact-changes = 修改
 fact-log = 日志
