@@ -36,6 +36,18 @@ const TIMEOUT_MS: u64 = 60_000;
 /// The page's stylesheets, as concatenated by `build.rs`.
 const STYLES: &str = include_str!(concat!(env!("OUT_DIR"), "/app.css"));
 
+thread_local! {
+    /// The mounted page. It is not part of [`Page`], because a test that panics drops nothing, and
+    /// the listeners of its page would take the key presses of the following tests.
+    static MOUNTED: RefCell<Option<AppHandle<Root>>> = const { RefCell::new(None) };
+}
+
+fn unmount() {
+    if let Some(app) = MOUNTED.take() {
+        app.destroy();
+    }
+}
+
 /// Returns the CSS selector of the element with this test ID.
 pub(crate) fn by(id: &str) -> String {
     format!("[data-testid='{id}']")
@@ -49,7 +61,6 @@ pub(crate) fn store_selector(id: StoreId) -> String {
 /// The mounted page, connected to a simulated cluster instead of workers.
 pub(crate) struct Page {
     root: Element,
-    handle: Option<AppHandle<Root>>,
     store: Store,
     onmessage: Callback<Msg>,
     /// Messages that the views have emitted and that are waiting to be applied to the state.
@@ -74,7 +85,7 @@ impl Page {
 
         let document = web_sys::window().and_then(|window| window.document());
         let document = document.expect("the test runs in a window");
-        // Remove the previous test's page, which is still mounted if that test panicked.
+        unmount();
         if let Some(previous) = document.get_element_by_id("app") {
             previous.remove();
         }
@@ -88,10 +99,9 @@ impl Page {
         }
         let props =
             RootProps { store: store.clone(), onmessage: onmessage.clone(), children: None };
-        let handle = yew::Renderer::with_root_and_props(root.clone(), props).render();
+        MOUNTED.set(Some(yew::Renderer::with_root_and_props(root.clone(), props).render()));
         let mut page = Self {
             root,
-            handle: Some(handle),
             store,
             onmessage,
             emitted,
@@ -203,7 +213,7 @@ impl Page {
             onmessage: self.onmessage.clone(),
             children: Some(view),
         };
-        self.handle.as_mut().expect("the page is mounted").update(props);
+        MOUNTED.with_borrow_mut(|app| app.as_mut().expect("the page is mounted").update(props));
         self.settle().await;
     }
 
@@ -393,15 +403,6 @@ impl Page {
             .dispatch_event(&event.expect("the event is valid"))
             .expect("the event is dispatched");
         self.settle().await;
-    }
-}
-
-impl Drop for Page {
-    fn drop(&mut self) {
-        if let Some(handle) = self.handle.take() {
-            handle.destroy();
-        }
-        self.root.remove();
     }
 }
 
