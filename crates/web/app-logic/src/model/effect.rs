@@ -64,7 +64,7 @@ pub enum Effect {
     /// Navigate to a URL, replacing the current history entry.
     Redirect(String),
     /// Save the text of a file in local storage, to be loaded as
-    /// [`LOCAL_FILE_URL`](crate::features::lessons::files::LOCAL_FILE_URL).
+    /// [`LOCAL_FILE_URL`](crate::session::url::LOCAL_FILE_URL).
     StoreFile(String),
     /// Store the choice of tests in *Run your own Raft*.
     StoreLabChoices(String),

@@ -7,7 +7,7 @@ use crate::{
     Effect, Model, Overlay,
     features::{
         bugs::{comparison::Comparison, update::on_schedule_found},
-        lab::run::update::on_frames_reloaded,
+        lab::run::on_frames_reloaded,
         playback::past::on_branch_created,
     },
     model::{

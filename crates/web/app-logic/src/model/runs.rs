@@ -9,7 +9,7 @@ use crate::{
     Effect, Model, Overlay,
     features::{
         bugs::{ShownBug, update::start_bug_run},
-        lab::{run::update::fit_timeline_to_key_moments, update::leave_lab_page},
+        lab::{run::fit_timeline_to_key_moments, update::leave_lab_page},
         side_panel::Tab,
         stage::Tool,
         timeline::viewport::TYPICAL_WIDTH,

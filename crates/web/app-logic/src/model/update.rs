@@ -8,7 +8,7 @@ use crate::{
         finder::demo::update_demo,
         inspector::update::update_store,
         lab::{
-            run::update::with_cluster_phase,
+            run::with_cluster_phase,
             update::{
                 leave_lab_page, on_lab_replies, on_lab_timeout, requires_cluster_view, update_lab,
             },

@@ -128,8 +128,8 @@ impl Session {
         vec![Effect::send(ToConductor::Run(run))]
     }
 
-    /// Adds an action that is about to be sent to the history. Returns the update of the URL, if the
-    /// action changes a setting that the URL names.
+    /// Adds an action that is about to be sent to the history. Returns the update of the URL, if
+    /// the action changes a setting that the URL names.
     pub(crate) fn record_action(&mut self, action: &Action) -> Option<Effect> {
         // After a user action, the run no longer follows the scenario's script.
         self.startup.part = None;

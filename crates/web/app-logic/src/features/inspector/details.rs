@@ -148,7 +148,7 @@ pub fn process_details(model: &Model) -> Vec<FieldGroup> {
     let status = model.cluster().process_state(store.id).unwrap_or_else(|| store.status.clone());
     let tick_ms = model.cluster().settings().tick_ms;
     let mut fields = vec![
-        Field::new("field-life", variants::process_state_name(&status))
+        Field::new("field-process", variants::process_state_name(&status))
             .shown_as(Message::new(variants::process_state_key(&status))),
         Field::new("field-incarnation", store.incarnation),
         Field::new("field-tick", tick_ms).shown_as(format!("{tick_ms} ms")),

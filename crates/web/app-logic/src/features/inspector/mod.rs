@@ -1,4 +1,5 @@
-//! The inspector: what the *Store* and *Disk* tabs show of the selected store, and how they poll it.
+//! The inspector: what the *Store* and *Disk* tabs show of the selected store, and how they poll
+//! it.
 
 pub mod changes;
 mod commands;
@@ -14,12 +15,15 @@ use std::collections::BTreeSet;
 
 use protocol::{Answer, Hashes, Query, QueryError, RequestId};
 use serde::{Deserialize, Serialize};
+use strum::IntoStaticStr;
 use types::{
     event::EventId,
     frame::{ProcessStatus, StoreFrame},
     id::StoreId,
     view::{PeerView, RowsView, StoreView},
 };
+
+use crate::{Model, cluster::is_alive, features::side_panel::Tab, text::Message};
 
 pub use self::{
     commands::{CommandGroup, StoreCommandGroups},
@@ -30,7 +34,6 @@ pub use self::{
     tables::{DataTable, LogTable, LogTableEntry, Pair, RegionTable, Replica, Replication},
     update::StoreMsg,
 };
-use crate::{Model, cluster::is_alive, features::side_panel::Tab, text::Message};
 
 /// The polling interval while virtual time is running, in real milliseconds.
 const POLL_INTERVAL_MS: f64 = 250.0;
@@ -45,7 +48,7 @@ const MAX_MISSED_QUERIES: u32 = 8;
 
 /// A collapsible part of the *Store* tab.
 #[derive(
-    Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, strum::IntoStaticStr, Serialize, Deserialize,
+    Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, IntoStaticStr, Serialize, Deserialize,
 )]
 #[strum(serialize_all = "kebab-case")]
 pub enum Section {

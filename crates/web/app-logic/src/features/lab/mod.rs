@@ -1,6 +1,6 @@
 //! The UI state of *Run your own Raft*. All other state is kept in the lab worker.
 
-pub mod run;
+pub(crate) mod run;
 pub(crate) mod update;
 
 use std::rc::Rc;

@@ -19,7 +19,7 @@ use crate::{
         finder::DemoMsg,
         lab::{
             BUILD_COMMAND, Lab,
-            run::update::{
+            run::{
                 on_lab_run_response, open_lab_run, play_key_moments, seek_lab_run, send_command,
             },
         },

@@ -122,7 +122,7 @@ impl ViewState {
         BASE64_URL_SAFE_NO_PAD.encode(codec::encode(self))
     }
 
-    /// Reads the result of [`Place::encode`]. Returns `None` for any other text.
+    /// Reads the result of [`ViewState::encode`]. Returns `None` for any other text.
     #[must_use]
     pub fn decode(text: &str) -> Option<Self> {
         codec::decode(&BASE64_URL_SAFE_NO_PAD.decode(text).ok()?).ok()

@@ -14,6 +14,3 @@ guide-real-simulated = The stores run real Raft code. In this cluster, they shar
 guide-lessons = Take a lesson
 guide-lab = Debug your own Raft
 guide-dismiss = Hide this guide
-
-} stores keep the same data, even when some of them crash.
-} elect a new leader.

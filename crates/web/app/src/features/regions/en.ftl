@@ -18,7 +18,6 @@ split-key-label = First key of the new region
 split-new-region = New region
 
 region-all-keys = all keys
-}, quorum { $quorum }
 region-here = { $region } on this store
 region-lead = Transfer leadership here
 region-campaign = Start an election
@@ -35,6 +34,3 @@ region-move = Move the peer to
 region-voters-change = Change the voters (joint consensus)
 region-merge = Merge with its neighbor
 region-cancel = Cancel the scheduler’s operator
-
-}
-
