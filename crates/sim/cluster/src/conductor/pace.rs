@@ -4,6 +4,7 @@
 //! again after every round therefore never skips the start of a message.
 
 use types::{
+    action::OperationId,
     admin::AdminState,
     frame::{MessageDetail, MessageFrame, OperationState, RegionFrame},
     id::StoreId,
@@ -130,7 +131,10 @@ impl Conductor {
             _ => None,
         });
         let client = self.actors.client_messages(self.now).map(|message| {
-            let is_routine = self.is_retry(message.request) && !self.is_served(message.request);
+            // A message without an operation is a probe for the leader, or the answer to one.
+            let is_routine = message
+                .operation
+                .is_none_or(|id| self.is_retried(id) && !self.is_served(message.request));
             let interest = if is_routine { Interest::Routine } else { Interest::Notable };
             (interest, message.due.since(message.sent))
         });
@@ -178,13 +182,10 @@ impl Conductor {
         }
     }
 
-    /// Whether the UI client has already sent the operation of `request` several times.
-    fn is_retry(&self, request: RequestId) -> bool {
-        let id = self.ui_operation_for_request(request);
-        let mut operations = self.clients[&UI_CLIENT].operations().rev();
-        operations
-            .find(|operation| Some(operation.id) == id)
-            .is_none_or(|operation| operation.sendings >= MAX_REPETITIONS)
+    /// Whether the UI client has already sent the operation several times.
+    fn is_retried(&self, id: OperationId) -> bool {
+        let mut operations = self.clients[&UI_CLIENT].operations();
+        operations.any(|operation| operation.id == id && operation.sendings >= MAX_REPETITIONS)
     }
 
     /// Whether `id` is on its way to a leader, or its result is on the way back.
