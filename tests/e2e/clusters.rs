@@ -123,6 +123,24 @@ async fn branches_created_in_two_tabs_get_separate_clusters() -> Result<()> {
 }
 
 #[tokio::test]
+async fn share_link_in_second_tab_leaves_cluster_in_first() -> Result<()> {
+    run_parallel(|fixture| async move {
+        let first = fixture.live_page("").await?;
+        let first_window = first.session.driver.window().await?;
+        first.wait_for_leader().await?;
+        first.click(&by("share-open")).await?;
+        let link = first.find(&by("share-link")).await?.value().await?.unwrap_or_default();
+        let run = link.find("#run=").map_or("", |start| &link[start..]);
+        ensure!(!run.is_empty(), "{link} has no run");
+        let second = open_tab(&first, &format!("{}{run}", first.url)).await?;
+        second.find(&by("past-branch")).await?;
+        first.session.driver.switch_to_window(first_window).await?;
+        first.put("still", "here").await.map(drop)
+    })
+    .await
+}
+
+#[tokio::test]
 async fn branch_keeps_leader_term_and_log_across_reload() -> Result<()> {
     run_parallel(|fixture| async move {
         let params = format!("&stores=3{LONG_TIMEOUTS}");

@@ -96,7 +96,17 @@ async fn buggy_run_is_compared_with_correct_run() -> Result<()> {
         // The user can then inject the bug into their own cluster.
         page.click(&by("bug-back")).await?;
         page.click(&by("finder-show")).await?;
-        page.find(&by("guide")).await.map(drop)
+        page.find(&by("bug-guide")).await.map(drop)
+    })
+    .await
+}
+
+/// Waits until the *Events* tab names this kind of disks. The page may be navigating meanwhile.
+async fn wait_for_disks(page: &Page, kind: &str) -> Result<()> {
+    until(format!("the disks are {kind}"), TIMEOUT, || async {
+        let is_open = page.click(&by("tab-events")).await.is_ok();
+        let disks = by("disks").with("value", kind);
+        Ok((is_open && page.is_visible(&disks).await.unwrap_or(false)).then_some(()))
     })
     .await
 }
@@ -107,7 +117,7 @@ async fn simulated_cluster_continues_on_real_disks() -> Result<()> {
         let page = fixture.page("&stores=3&replicas=3").await?;
         let leader = page.wait_for_leader().await?.id;
         page.put("color", "red").await?;
-        page.wait_for_data(&by("disks"), "value", "simulated").await?;
+        wait_for_disks(&page, "simulated").await?;
         page.crash(leader).await?;
         page.wait_for_state(leader, &ProcessStatus::Crashed).await?;
         page.wait_for_leader().await?;
@@ -117,7 +127,7 @@ async fn simulated_cluster_continues_on_real_disks() -> Result<()> {
         page.fill(&by("search-text"), "real disks").await?;
         page.click(&by("search-hit").with("hit", "real-disks")).await?;
         page.click(&by("confirm-yes")).await?;
-        page.wait_for_data(&by("disks"), "value", "indexeddb").await?;
+        wait_for_disks(&page, "indexeddb").await?;
         page.wait_for_leader().await?;
         ensure!(page.get("color").await? == Some("red".to_owned()));
         Ok(())
