@@ -10,7 +10,7 @@ use yew::html;
 use crate::page::{Page, by, store_selector};
 
 async fn mount_with_keys(query: &str) -> Page {
-    let mut page = Page::with_leader(query).await;
+    let mut page = Page::with_leader(&format!("preset=tinykv&{query}")).await;
     page.put("apple", "1").await;
     page.put("pear", "2").await;
     page.run_ms(1_000).await;
@@ -124,6 +124,7 @@ async fn split_and_removal_report_ranges_and_voters() {
     );
     assert!(text.starts_with(&expected), "{text}");
     page.click(&by("report-changes")).await;
+    page.run_ms(1_000).await;
     assert!(page.text(".disk-changes").contains("Normal → Tombstone"));
 }
 

@@ -35,6 +35,8 @@ enum Input {
 /// the leader and a follower.
 async fn mount_cluster() -> (Page, StoreId, StoreId) {
     let mut page = Page::with_leader("stores=5&replicas=3").await;
+    // Keep the scheduler on the stage while it is idle.
+    page.set_state(|model| model.appearance.details = true).await;
     page.put("apple", "1").await;
     page.run_ms(CATCH_UP_MS).await;
     let (leader, follower) = (page.wait_for_leader().await, page.followers()[0]);
@@ -73,6 +75,10 @@ async fn run_global_command(page: &mut Page, command: &str, input: Input) -> Vec
             page.click(&by("do-membership")).await;
             page.click(&by("menu-add-store")).await;
         }
+        Button if command == "reset" => {
+            page.click(&by("settings-open")).await;
+            page.click(&by("menu-reset")).await;
+        }
         Button if ["balance", "cut-scheduler"].contains(&command) => {
             page.click(&by("scheduler")).await;
             page.click(&by(&format!("menu-{command}"))).await;
@@ -82,9 +88,9 @@ async fn run_global_command(page: &mut Page, command: &str, input: Input) -> Vec
             page.click_more("region-menu").await;
             page.click(&by(&format!("menu-{command}"))).await;
         }
+        // Only the toolbar has these.
         Menu if ["partition", "heal"].contains(&command) => {
-            page.fire_event(&store_selector(SPARE_STORE), "contextmenu").await;
-            page.click(&by(&format!("menu-{command}"))).await;
+            page.click(&by(&format!("do-{command}"))).await;
         }
         Menu => page.click_more(command).await,
         Key(key) => page.press(key).await,
@@ -415,9 +421,6 @@ async fn drained_store_can_be_reused_or_removed() {
 async fn cluster_is_reset_after_confirmation() {
     for input in [Button, Menu] {
         let (mut page, ..) = mount_cluster().await;
-        if matches!(input, Button) {
-            page.click(&by("settings-open")).await;
-        }
         run_global_command(&mut page, "reset", input).await;
         assert!(!page.frame().operations.is_empty(), "{input:?}");
         page.click(&by("confirm-yes")).await;

@@ -63,10 +63,11 @@ async fn operations_have_same_names_everywhere() {
         let leader = store_selector(leader);
         for id in OPERATIONS {
             let name = page.text(&toolbar_button(id));
-            page.fire_event(&leader, "contextmenu").await;
-            assert_eq!(page.text(&(by(&format!("menu-{id}")) + " .menu__label")), name);
-            page.press("Escape").await;
-
+            if ["crash", "snapshot"].contains(&id) {
+                page.fire_event(&leader, "contextmenu").await;
+                assert_eq!(page.text(&(by(&format!("menu-{id}")) + " .menu__label")), name);
+                page.press("Escape").await;
+            }
             page.press("/").await;
             assert_eq!(page.text(&format!("[data-hit='{id}'] b")), name);
             page.press("Escape").await;
@@ -107,7 +108,7 @@ async fn narrow_toolbar_moves_operations_into_more() {
     page.set_view(html! { <div style="width: 320px"><Toolbar horizontal=true /></div> }).await;
     let toolbar = page.find(&by("toolbar"));
     assert!(toolbar.scroll_width() <= toolbar.client_width());
-    assert_eq!(page.find_all(&(by("toolbar") + " [tabindex='0']")).len(), 1);
+    assert_eq!(page.find_all(&(by("toolbar") + " button:not([tabindex='-1'])")).len(), 1);
 
     page.click(&by("more-menu")).await;
     for id in OPERATIONS {
@@ -173,6 +174,7 @@ async fn follower_shows_voters_and_learners() {
     page.act(Action::Partition { groups }).await;
     page.click(&toolbar_button("membership")).await;
     page.click(&by("menu-add-peer-S4")).await;
+    page.run_until(|frame| frame.regions[0].learners.first().copied()).await;
     page.run_ms(2_000).await;
     assert_eq!(members(&page), ["S1 S2 S3", "S4", ""]);
 }

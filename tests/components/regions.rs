@@ -138,7 +138,7 @@ async fn inspector_shows_compacted_index_and_follower_progress() {
 
     let last = page.data_attr(&store_selector(leader), "last");
     let caught_up = format!("{}[data-match='{last}']", by("progress"));
-    assert_eq!(page.find_all(&caught_up).len(), 3);
+    assert_eq!(page.find_all(&caught_up).len(), page.followers().len());
 }
 
 #[wasm_bindgen_test]

@@ -89,7 +89,10 @@ impl Appearance {
 
     pub(crate) fn update(&mut self, msg: AppearanceMsg, session: &mut Session) -> Vec<Effect> {
         match msg {
-            AppearanceMsg::Details(on) => self.details = on,
+            AppearanceMsg::Details(on) => {
+                self.details = on;
+                session.overlay = None;
+            }
             AppearanceMsg::Theme(theme) => return self.set_theme(session, theme),
             AppearanceMsg::NextTheme => return self.set_theme(session, self.theme.next()),
             AppearanceMsg::Lang(lang) => {
