@@ -134,6 +134,8 @@ impl Motion {
         if !is_continuation {
             *self = Self::default();
         }
+        // A hidden page draws no pictures, so finished dots would otherwise pile up.
+        self.advance(self.playhead.time(real_ms), real_ms);
         let previous = std::mem::replace(&mut self.newest, Rc::clone(traffic));
         self.is_reduced = is_reduced;
         self.flows.retain(|_, flow| traffic.is_running && flow.until_ms > real_ms);
