@@ -47,19 +47,21 @@ pub fn LogsTable(props: &LogsTableProps) -> Html {
     let width = use_element_size(&root).width;
     // The first visible index, or `None` to follow the newest entry.
     let scrolled_to = use_state_eq(|| None::<u64>);
-    let cursor = use_state_eq(|| None::<EntryId>);
-    use_focus_on_cursor(&root, *cursor);
+    use_effect_with(logs.region, {
+        let scrolled_to = scrolled_to.setter();
+        move |_| scrolled_to.set(None)
+    });
+    let (cursor, focus_entry) = use_cursor(&root);
 
     let space = Space { width, terms_only: props.compact, has_progress: *shows_progress };
     let columns = logs.columns(space, *scrolled_to);
-    let tab_stop = logs.tab_stop(&columns, *cursor);
+    let tab_stop = logs.tab_stop(&columns, cursor);
     let onmove = use_callback((logs.clone(), columns), {
         let scrolled_to = scrolled_to.setter();
-        let cursor = cursor.setter();
         move |(from, direction): (EntryId, Direction), (logs, columns)| {
             let target = logs.neighbor(from, direction);
             scrolled_to.set(columns.reveal(target.index));
-            cursor.set(Some(target));
+            focus_entry.emit(target);
         }
     });
     let onscroll = Callback::from(move |first| scrolled_to.set(first));
@@ -106,19 +108,32 @@ pub fn LogsTable(props: &LogsTableProps) -> Html {
     }
 }
 
-/// Moves the focus to the entry that the arrow keys have reached, once it is rendered.
+/// Returns the entry that the arrow keys reached last, and a callback that focuses an entry once it
+/// is rendered.
 #[hook]
-fn use_focus_on_cursor(root: &NodeRef, cursor: Option<EntryId>) {
-    use_effect_with((root.clone(), cursor), |(root, cursor)| {
-        let button = cursor.zip(root.cast::<Element>()).and_then(|(entry, root)| {
-            let selector =
-                format!("button[data-store='{}'][data-index='{}']", entry.store.get(), entry.index);
-            root.query_selector(&selector).ok()??.dyn_into::<HtmlElement>().ok()
-        });
-        if let Some(button) = button {
-            button.focus().ok();
+fn use_cursor(root: &NodeRef) -> (Option<EntryId>, Callback<EntryId>) {
+    let cursor = use_state(|| None);
+    let pending = use_mut_ref(|| None);
+    use_effect({
+        let root = root.clone();
+        let pending = pending.clone();
+        move || {
+            if let Some(button) = pending.take().and_then(|entry| find_button(&root, entry)) {
+                button.focus().ok();
+            }
         }
     });
+    let setter = cursor.setter();
+    let focus_entry = Callback::from(move |entry: EntryId| {
+        pending.replace(Some(entry));
+        setter.set(Some(entry));
+    });
+    (*cursor, focus_entry)
+}
+
+fn find_button(root: &NodeRef, entry: EntryId) -> Option<HtmlElement> {
+    let selector = format!("[data-store='{}'][data-index='{}']", entry.store.get(), entry.index);
+    root.cast::<Element>()?.query_selector(&selector).ok()??.dyn_into().ok()
 }
 
 #[derive(Debug, Properties, PartialEq)]
