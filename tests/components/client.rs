@@ -40,6 +40,8 @@ async fn form_explains_what_it_rejects() {
 
     page.click(&by("client-more")).await;
     page.fill(&by("client-limit"), "20x").await;
+    // `fill` sets the text once more for its `change` event.
+    page.fire_event(&by("client-limit"), "input").await;
     assert_eq!(page.input_value(&by("client-limit")), "20");
     page.fill(&by("client-family"), "lock").await;
     page.fire_event(&by("client-append"), "click").await;

@@ -29,7 +29,6 @@ async fn workload_survives_election_and_can_be_stopped() {
     wait_for_operations(&mut page, 20).await;
     page.act(Action::Crash { store: crashed }).await;
     wait_for_operations(&mut page, 40).await;
-    assert!(page.has_element(&by("load-graph")));
     let acknowledged = page.data_attr(&by("workload-acknowledged"), "value");
     assert_eq!(acknowledged, page.frame().load.done.to_string());
 

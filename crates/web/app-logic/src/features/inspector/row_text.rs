@@ -44,11 +44,14 @@ fn last_index(fields: &[RowField]) -> Option<u64> {
 }
 
 pub(super) fn format_fields(fields: &[RowField]) -> String {
-    let value = |field: &RowField| format!("{} {}", field.name, format_value(field));
     // For a range of entries, omit the indexes, which the row's description already shows.
-    let is_extra = |field: &&RowField| !matches!(field.name.as_ref(), "first_index" | "last_index");
-    let run = fields.iter().any(|field| field.name == "first_index");
-    fields.iter().filter(|field| !run || is_extra(field)).map(value).collect::<Vec<_>>().join(" · ")
+    let is_range = fields.iter().any(|field| field.name == "first_index");
+    fields
+        .iter()
+        .filter(|field| !is_range || !matches!(field.name.as_ref(), "first_index" | "last_index"))
+        .map(|field| format!("{} {}", field.name, format_value(field)))
+        .collect::<Vec<_>>()
+        .join(" · ")
 }
 
 pub(super) fn format_value(field: &RowField) -> String {

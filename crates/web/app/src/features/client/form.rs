@@ -92,12 +92,13 @@ fn TextInput(&FieldProps { field, test_id }: &FieldProps) -> Html {
     let dispatch = use_dispatch();
     let value = use_selector(move |model| model.client.text(field));
     let label = t.t(field.label());
-    // Renders again after every edit, which removes the characters that the form has rejected.
+    // The model ignores some characters of the limit. Rendering again removes them from the field.
     let rerender = use_force_update();
     let oninput = dispatch.callback(move |event: InputEvent| {
-        let text = ui::field_value(&event);
-        rerender.force_update();
-        ClientMsg::Edit(field, text)
+        if field == Field::Limit {
+            rerender.force_update();
+        }
+        ClientMsg::Edit(field, ui::field_value(&event))
     });
     let onkeydown = move |event: KeyboardEvent| {
         // During IME composition, Enter confirms the composed text.

@@ -15,6 +15,10 @@ use crate::{
     ui::{ArrowKeyGroup, Icon, ShowMore, use_list_limit},
 };
 
+/// The locale keys of the headings in the table of regions.
+const REGION_COLUMNS: [&str; 5] =
+    ["column-region", "field-range", "field-role", "field-term", "column-applied"];
+
 /// The entries of the log with their commands, newest first.
 #[function_component]
 pub(super) fn LogList() -> Html {
@@ -139,9 +143,7 @@ pub(super) fn RegionList() -> Html {
             <table class="inspector__table">
                 <caption>{ t.translate(&regions.counts) }</caption>
                 <thead><tr>
-                    for column in
-                        ["column-region", "field-range", "field-role", "field-term", "column-applied"]
-                    {
+                    for column in REGION_COLUMNS {
                         <th scope="col">{ t.t(column) }</th>
                     }
                 </tr></thead>
