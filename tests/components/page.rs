@@ -1,6 +1,10 @@
 //! Mounts the page's views with a given state, and interacts with them through DOM events.
 
-use std::{cell::RefCell, collections::VecDeque, rc::Rc};
+use std::{
+    cell::{Cell, RefCell},
+    collections::VecDeque,
+    rc::Rc,
+};
 
 use app::{
     app::{Root, RootProps},
@@ -12,7 +16,7 @@ use app_logic::{
     model::lifecycle::initial_effects, session::setup::Setup, text::Lang,
 };
 use gloo_timers::future::TimeoutFuture;
-use js_sys::Reflect;
+use js_sys::{Promise, Reflect};
 use protocol::{BUILD, FromConductor, ToConductor};
 use types::{
     action::Action,
@@ -22,9 +26,14 @@ use types::{
     settings::Settings,
     store::Command,
 };
-use wasm_bindgen::JsCast;
+use wasm_bindgen::{JsCast, JsValue};
+use wasm_bindgen_futures::JsFuture;
 use web_sys::{Element, HtmlElement, KeyboardEventInit, MouseEventInit};
-use yew::{AppHandle, prelude::*};
+use yew::{
+    AppHandle,
+    prelude::*,
+    scheduler::{self, Runnable},
+};
 
 use crate::fake_conductor::FakeConductor;
 
@@ -45,6 +54,32 @@ thread_local! {
 fn unmount() {
     if let Some(app) = MOUNTED.take() {
         app.destroy();
+    }
+}
+
+/// The most times that Yew may yield to the browser during one update.
+const MAX_YIELDS: u32 = 20;
+
+/// A task for Yew's scheduler that records that it has run.
+struct Probe(Rc<Cell<bool>>);
+
+impl Runnable for Probe {
+    fn run(self: Box<Self>) {
+        self.0.set(true);
+    }
+}
+
+/// Waits until Yew is idle. After 16 ms of work, its scheduler continues from a timer, and only an
+/// idle scheduler runs a new task in the next microtask.
+async fn wait_until_rendered() {
+    for _ in 0..MAX_YIELDS {
+        TimeoutFuture::new(0).await;
+        let has_run = Rc::new(Cell::new(false));
+        scheduler::push(Box::new(Probe(Rc::clone(&has_run))));
+        let _ = JsFuture::from(Promise::resolve(&JsValue::NULL)).await;
+        if has_run.get() {
+            return;
+        }
     }
 }
 
@@ -179,8 +214,7 @@ impl Page {
         }
         self.deliver_frame();
         self.store.notify();
-        // Yew renders in microtasks, which all run before a timer.
-        TimeoutFuture::new(0).await;
+        wait_until_rendered().await;
     }
 
     /// Applies an external event, such as a worker's response, to the application state.
