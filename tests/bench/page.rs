@@ -101,29 +101,27 @@ const GET_LONG_TASKS: &str = "
     return tasks.filter(early).map((task) => task.duration);";
 
 /// Script that sets `window.opened` to a promise of the milliseconds from choosing a saved run
-/// until its timeline is rendered.
+/// until it is rendered.
 const MEASURE_RUN_LOAD: &str = "
     window.opened = new Promise((resolve) => document.addEventListener('change', async () => {
         const started = performance.now();
-        const isDrawn = () => document.querySelector('[data-testid=lane]');
+        const isDrawn = () => document.querySelector('[data-testid=scrubber]');
         while (!isDrawn()) await new Promise(requestAnimationFrame);
         setTimeout(() => resolve(performance.now() - started));
     }, { capture: true }));";
 
-/// Script that zooms the timeline out to 2 pixels per second and clicks it at each offset in
-/// `a[0]`, given in seconds before the end. Returns the milliseconds that each seek took.
+/// Script that clicks the scrubber at each offset in `a[0]`, given in seconds before the end of a
+/// run of `a[1]` seconds. Returns the milliseconds that each seek took.
 const MEASURE_TIMELINE_SEEKS: &str = "
-    for (let nth = 0; nth < 15; nth++) {
-        document.querySelector('[data-testid=timeline-smaller]').click();
-        await new Promise(requestAnimationFrame);
-    }
+    const scrubber = document.querySelector('[data-testid=scrubber]');
+    const now = () => document.querySelector('[data-testid=past]').dataset.now;
     const times = [];
-    const now = () => document.getElementById('clock').dataset.now;
     for (const seconds of a[0]) {
-        const [lanes, before] = [document.getElementById('lanes'), now()];
-        const clientX = lanes.getBoundingClientRect().right - 2 * seconds;
+        const [{ right, width }, before] = [scrubber.getBoundingClientRect(), now()];
+        const pointer = { bubbles: true, pointerId: 1, clientX: right - width * seconds / a[1] };
         const started = performance.now();
-        lanes.dispatchEvent(new MouseEvent('click', { bubbles: true, detail: 1, clientX }));
+        scrubber.dispatchEvent(new PointerEvent('pointerdown', pointer));
+        scrubber.dispatchEvent(new PointerEvent('pointerup', pointer));
         while (now() === before) {
             if (performance.now() > started + 30000) throw new Error(`not at -${seconds} s`);
             await new Promise(requestAnimationFrame);
@@ -424,7 +422,9 @@ async fn open_saved_run(fixture: &Fixture, file: &Path) -> Result<(Page, f64)> {
 async fn measure_timeline_seeks(page: &Page, seconds: u64) -> Result<f64> {
     let offset = |i: u64| seconds - i * 79_190 % (seconds * 1_000) / 1_000;
     let moments: Vec<_> = (1..=SEEK_COUNT).map(offset).collect();
-    Ok(percentile_95(page.eval_async(MEASURE_TIMELINE_SEEKS, &[json!(moments)]).await?))
+    Ok(percentile_95(
+        page.eval_async(MEASURE_TIMELINE_SEEKS, &[json!(moments), json!(seconds)]).await?,
+    ))
 }
 
 #[tokio::test]
@@ -436,6 +436,7 @@ async fn measure_long_student_run_playback() -> Result<()> {
         let (page, opened) = open_saved_run(&fixture, &minute).await?;
         // The last seek lands far enough from the end of the run to measure playback from there.
         let any_moment = measure_timeline_seeks(&page, 60).await?;
+        page.click(&by("speed-menu")).await?;
         page.click(&by("speed-1000")).await?;
         page.click(&by("transport-play")).await?;
         page.eval_async::<Value>(START_FRAME_COUNTER, &[]).await?;

@@ -23,7 +23,7 @@ const STATE_NOT_RESTORED: (&str, &str) = ("rf.readPersist(persister.ReadRaftStat
 const ANSWERS_BY_INDEX: (&str, &str) = (" && request.Command == string(entry.Data)", "");
 
 const SELECT_TEST: &str = "
-    const list = document.querySelector('[data-testid=own-select]');
+    const list = document.querySelector('[data-testid=lab-select]');
     list.value = [...list.options].find((option) => option.text === 'TestGeneratedFaults3C').value;
     list.dispatchEvent(new Event('change', { bubbles: true }));
     return null;";

@@ -239,7 +239,7 @@ async fn interactive_session_is_deterministic() -> Result<()> {
 /// Script that checks whether a message stays in flight for at least three more milliseconds. The
 /// servers run in steps of one millisecond, so a message that is about to arrive cannot be held.
 const HAS_HOLDABLE_MESSAGE: &str = "
-    const now = Number(document.querySelector('[data-testid=own-transport]').dataset.now);
+    const now = Number(document.querySelector('[data-testid=past]').dataset.now);
     const messages = [...document.querySelectorAll('[data-testid=message]')];
     return messages.some(({ dataset }) => dataset.sent <= now && dataset.due >= now + 3000);";
 
@@ -256,8 +256,8 @@ const CLICK_IF_ON_TOP: &str = "
 
 /// Advances paused servers by one step, and waits for the result.
 async fn step_forward(page: &Page) -> Result<()> {
-    page.click(&by("past-forward")).await?;
-    page.wait_for_data(&by("lab-transport"), "moving", "false").await
+    page.click(&by("transport-step")).await?;
+    page.wait_for_data(&by("past"), "moving", "false").await
 }
 
 /// Checks that a held message stays in flight while time passes, until the user releases it.

@@ -12,7 +12,7 @@ use types::{codec, time::VirtualTime};
 use crate::{lab::wait_for_text, screens::audit_page};
 
 /// Script that clicks the lesson's source line that contains `a[0]`.
-const CLICK_LINE: &str = "const lines = [...document.querySelectorAll('[data-testid=own-line]')];
+const CLICK_LINE: &str = "const lines = [...document.querySelectorAll('[data-testid=lab-line]')];
     lines.find((line) => line.textContent.includes(a[0])).click();
     return null;";
 
@@ -54,8 +54,8 @@ async fn lesson_traces_wrong_vote_to_source_line() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.page("&lab=lesson").await?;
         page.find(&by("store").with("mark", "is-broken")).await?;
-        // The stage shows the request and the voter's state changes.
-        let evidence = "return document.querySelector('#lab-evidence').textContent";
+        // The card shows the request and the voter's state changes.
+        let evidence = "return document.querySelector('[data-testid=lab-lesson]').textContent";
         let evidence: String = page.eval(evidence, &[]).await?;
         ensure!(evidence.contains("LastLogTerm") && evidence.contains("votedFor"), "{evidence}");
         wait_for_text(&page, "lab-faults", "test_test.go").await?;

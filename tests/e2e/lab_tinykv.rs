@@ -131,5 +131,5 @@ async fn change_peers_and_split(page: &Page) -> Result<()> {
     page.find(&store().with("role", "follower")).await?;
     page.click(&by("do-split")).await?;
     page.click(&by("split-half")).await?;
-    wait_for_text(page, "ruler", "shape").await
+    wait_for_text(page, "region-bar", "shape").await
 }

@@ -30,7 +30,7 @@ const DOUBLE_LOCK: &str = "rf.GetState(); rf.log = append(rf.log, Entry{rf.curre
 
 /// Script that selects the test `TestBasicAgree3B`.
 const SELECT_TEST: &str = "
-    const list = document.querySelector('[data-testid=own-select]');
+    const list = document.querySelector('[data-testid=lab-select]');
     list.value = [...list.options].find((option) => option.text === 'TestBasicAgree3B').value;
     list.dispatchEvent(new Event('change', { bubbles: true }));
     return null;";

@@ -128,7 +128,7 @@ async fn page_opens_offline_after_one_visit() -> Result<()> {
         page.wait_for_phase("open").await?;
         page.eval_async::<Value>(WAIT_FOR_CACHE, &[]).await?;
         ensure!(reload_offline(&page, &server).await? == ["fast", "fast"]);
-        let leader = "return document.querySelector('[data-leader]')?.dataset.leader || null";
+        let leader = "return document.querySelector('[data-role=leader]')?.dataset.store ?? null";
         let leader = until("a leader is elected", TIMEOUT, || async {
             page.eval::<Option<String>>(leader, &[]).await
         });

@@ -3,14 +3,20 @@
 use yew::prelude::*;
 
 use super::cluster_area::ClusterArea;
-use crate::features::{operations::Toolbar, side_panel::SidePanel, top_bar::TopBar};
+use crate::{
+    features::{operations::Toolbar, side_panel::SidePanel, top_bar::TopBar},
+    hooks::use_translation,
+};
 
 #[function_component]
 pub fn PlaygroundPage() -> Html {
+    let t = use_translation();
     html! {
         <div class="playground">
             <TopBar />
-            <div class="playground__toolbar"><Toolbar /></div>
+            <section class="playground__toolbar" aria-label={t.t("tools-label")}>
+                <Toolbar />
+            </section>
             <ClusterArea />
             <div class="playground__side-panel"><SidePanel /></div>
         </div>
