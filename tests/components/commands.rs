@@ -216,7 +216,8 @@ async fn partition_tool_separates_selected_store() {
         let (mut page, leader, _) = mount_cluster().await;
         run_global_command(&mut page, "partition", input).await;
         page.press(&leader.get().to_string()).await;
-        assert_eq!(page.data_attr(&store_selector(leader), "far"), "true", "{input:?}");
+        let chosen = format!("{}[aria-pressed='true']", store_selector(leader));
+        assert!(page.has_element(&chosen), "{input:?}");
         match button {
             Some(button) => page.click(&by(button)).await,
             None => page.press("Enter").await,

@@ -69,7 +69,7 @@ async fn operations_have_same_names_everywhere() {
                 page.press("Escape").await;
             }
             page.press("/").await;
-            assert_eq!(page.text(&format!("[data-hit='{id}'] b")), name);
+            assert_eq!(page.text(&format!("[data-hit='{id}'] .search__title")), name);
             page.press("Escape").await;
 
             let button = format!("{} {}", by("side-panel"), by(&format!("do-{id}")));

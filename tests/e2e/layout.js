@@ -102,7 +102,12 @@ for (let node = walker.nextNode(); node; node = walker.nextNode()) {
     const hasEllipsis = part.clippedBy && styleOf(part.clippedBy).textOverflow === 'ellipsis';
     // The page itself shortens very long values with "…", so compare only the text before it.
     const hasTitle = element.closest('[title]')?.title.includes(text.split('…')[0]);
-    if (part.clippedBy && !(hasEllipsis && hasTitle) && !element.closest(MOVING_ELEMENTS)) {
+    // The caption has a fixed height, and a button that unfolds the rest of its details.
+    const canUnfold =
+      element.closest('.caption--clipped .caption__detail') &&
+      part.clippedBy?.matches('.caption__window');
+    const isReachable = canUnfold || (hasEllipsis && hasTitle);
+    if (part.clippedBy && !isReachable && !element.closest(MOVING_ELEMENTS)) {
       problems.add(`cut by ${describe(part.clippedBy)}: ${what}`);
     }
     const edge = element.closest('.button, .store')?.getBoundingClientRect();
