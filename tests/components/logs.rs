@@ -22,7 +22,7 @@ fn cell(store: StoreId, index: u64) -> String {
 async fn entry_is_dashed_until_it_commits() {
     let mut page = mount_logs("preset=raft&stores=3").await;
     let leader = page.wait_for_leader().await;
-    assert_eq!(page.text(&cell(leader, 1)), "1no-op");
+    assert_eq!(page.text(&(cell(leader, 1) + " .logs__command")), "no-op");
     assert!(!page.has_element(&by("log-before")), "a new log has no snapshot");
 
     page.put("x", "1").await;
@@ -35,8 +35,8 @@ async fn entry_is_dashed_until_it_commits() {
     page.wait_for_store(leader, |store| store.durable.get() == 3).await;
     assert_eq!(page.data_attr(&cell(leader, 3), "committed"), "false");
     assert_eq!(
-        page.find(&cell(leader, 3)).get_attribute("aria-label"),
-        Some(format!("{leader}, index 3, term 1: put y = 2, not committed"))
+        page.text(&(cell(leader, 3) + " .visually-hidden")),
+        format!("{leader}, index 3, term 1: put y = 2, not committed")
     );
 }
 

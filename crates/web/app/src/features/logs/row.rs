@@ -135,17 +135,20 @@ fn Entry(props: &EntryProps) -> Html {
         entry.is_conflicting.then_some("logs__cell--conflicting"),
         entry.is_highlighted.then_some("logs__cell--highlighted"),
     );
-    let label = entry.label().filter(|_| !props.terms_only);
+    let label = entry.label().filter(|_| !props.terms_only).map(|label| t.format_arg(&label));
     html! {
         <button type="button" {class} tabindex={if props.is_tab_stop { "0" } else { "-1" }}
-            aria-label={t.translate(&entry.description())} {onclick} {onkeydown}
+            {onclick} {onkeydown}
             data-testid="cell" data-about={props.onwhy.is_some().then_some("entry")}
             data-store={id.store.get().to_string()} data-index={id.index.to_string()}
             data-term={entry.term.get().to_string()}
             data-committed={entry.is_committed.to_string()}>
-            <b class="logs__term">{ entry.term.get() }</b>
+            <span class="visually-hidden">{ t.translate(&entry.description()) }</span>
+            <b aria-hidden="true">{ entry.term.get() }</b>
             if let Some(label) = label {
-                <span class="logs__command">{ t.format_arg(&label) }</span>
+                <span class="logs__command" aria-hidden="true" title={label.clone()}>
+                    { &label }
+                </span>
             }
             if !entry.is_durable && !props.terms_only {
                 <Icon name="hourglass" />
