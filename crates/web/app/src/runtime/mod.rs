@@ -163,7 +163,7 @@ fn listen_to_page_lifecycle(inputs: &Callback<Input>) -> [EventListener; 3] {
     let window = browser::window();
     let (onvisibility, onhide, onshow) = (inputs.clone(), inputs.clone(), inputs.clone());
     [
-        EventListener::new(&window, "visibilitychange", move |_| {
+        EventListener::new(&browser::document(), "visibilitychange", move |_| {
             onvisibility.emit(Input::VisibilityChanged);
         }),
         EventListener::new(&window, "pagehide", move |_| onhide.emit(Input::Event(Event::Hidden))),
