@@ -60,7 +60,8 @@ async fn merged_region_is_recovered_and_survives_reload() -> Result<()> {
         split_region(page, SPLIT_KEY).await?;
         page.put("zebra", "old").await?;
         page.wait_for_convergence().await?;
-        page.click(&by("merge-boundary")).await?;
+        page.click(&by("more-menu")).await?;
+        page.click(&by("menu-merge")).await?;
         wait_for_text(page, "report-title", "merged into").await?;
 
         page.put("pear", "old").await?;
@@ -68,6 +69,7 @@ async fn merged_region_is_recovered_and_survives_reload() -> Result<()> {
         let followers = running_members(page, &[leader]).await?;
         let replica = format!("follower-{}", followers[0].get());
         read_from_replica(page, "apple", &replica).await?;
+        wait_for_text(page, "operation", "apple").await?;
         page.click(&by("operation-details")).await?;
         wait_for_text(page, "operation", "follower read").await?;
         ensure!(page.text(&by("operation-result")).await? == "old");
