@@ -135,7 +135,7 @@ async fn malicious_url_values_show_errors_and_start_nothing() -> Result<()> {
         let images: u32 = page.eval("return document.querySelectorAll('img').length", &[]).await?;
         ensure!(images == 0, "the value was injected as HTML");
         let disks: Option<String> =
-            page.eval("return document.documentElement.dataset.disks ?? null", &[]).await?;
+            page.eval("return document.documentElement.dataset.disks || null", &[]).await?;
         ensure!(disks.is_none(), "a cluster was opened");
         Ok(())
     })

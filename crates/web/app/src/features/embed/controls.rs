@@ -55,12 +55,14 @@ pub(super) fn FigureControls(
                 }
                 if has_steps {
                     <Button variant={Variant::Quiet} icon="restart" test_id="do-reset"
+                        label={t.t("figure-reset")}
                         onclick={dispatch.on(Msg::Run(commands::RESET.command()))}>
                         <span class="figure-controls__label">{ t.t("figure-reset") }</span>
                     </Button>
                 }
                 <a class="button button--quiet" {href} target="_blank" rel="noopener"
-                    title={t.t("figure-explore-more")} data-testid="open-full">
+                    aria-label={t.t("figure-explore")} title={t.t("figure-explore-more")}
+                    data-testid="open-full">
                     <Icon name="full" />
                     <span class="figure-controls__label">{ t.t("figure-explore") }</span>
                 </a>

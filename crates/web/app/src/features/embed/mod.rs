@@ -17,7 +17,7 @@ use crate::{
         stage::Stage,
         timeline::Timeline,
     },
-    hooks::use_selector,
+    hooks::{use_selector, use_translation},
 };
 
 /// The stage, the logs, a caption and a few controls. The URL opts in to anything else.
@@ -25,12 +25,15 @@ use crate::{
 /// `www/embed.frame.js` measures the elements of this page to compute its preferred height.
 #[function_component]
 pub fn FigurePage() -> Html {
+    let t = use_translation();
     let figure = use_selector(Figure::new);
     let has_aside = figure.has_lesson || figure.has_logs || figure.has_side_panel;
     html! {
         <main class="figure">
             if let Some(title) = figure.title.clone() {
                 <h1 class="figure__title" data-testid="figure-title">{ title }</h1>
+            } else {
+                <h1 class="visually-hidden">{ t.t("brand-name") }</h1>
             }
             <RegionBar />
             <div class="figure__body">

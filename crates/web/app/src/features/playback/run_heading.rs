@@ -40,18 +40,22 @@ pub fn RunHeading() -> Html {
             } else if heading.has_chapters {
                 <Chapters />
             } else {
-                <p class="run-heading__title">{ heading.title.text(&t) }</p>
+                <p class="run-heading__title" title={heading.title.text(&t)}>
+                    { heading.title.text(&t) }
+                </p>
             }
             if let Some(url) = heading.exit_url.clone() {
                 <Goal />
                 <CommandButton command={commands::RESET.command()} variant={Variant::Quiet}
                     icon_only=true />
-                <a class="button button--quiet" href={url} data-testid="exercise-leave">
+                <a class="button button--quiet" href={url} data-testid="exercise-leave"
+                    aria-label={t.t("run-exit-exercise")}>
                     <Icon name="x" />
                     <span class="run-heading__exit">{ t.t("run-exit-exercise") }</span>
                 </a>
             } else {
                 <Button variant={Variant::Quiet} icon="x" test_id="past-live"
+                    label={t.t("past-close")}
                     onclick={dispatch.on(PastMsg::GoLive)}>
                     <span class="run-heading__exit">{ t.t("past-close") }</span>
                 </Button>

@@ -24,7 +24,8 @@ pub fn PlayButton(&PlayButtonProps { labeled }: &PlayButtonProps) -> Html {
     let label = t.t(if is_running { "transport-pause" } else { "transport-play" });
     html! {
         <button type="button" class="button button--primary play-button" disabled={!is_open}
-            title={format!("{label} (Space)")} data-testid="transport-play"
+            title={format!("{label} (Space)")} aria-label={label.clone()}
+            data-testid="transport-play"
             data-running={is_running.to_string()} onclick={dispatch.on(TimeMsg::PlayOrPause)}>
             <Icon name={if is_running { "pause" } else { "play" }} />
             <span class={if labeled { "play-button__label" } else { "visually-hidden" }}>

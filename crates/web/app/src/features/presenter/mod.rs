@@ -26,6 +26,7 @@ pub fn PresenterPage() -> Html {
     let present = |action| dispatch.on(Msg::Presenter(action));
     html! {
         <main class="presenter" data-testid="presenter" aria-busy={is_loading.to_string()}>
+            <h1 class="visually-hidden">{ t.t("brand-name") }</h1>
             <div class="presenter__caption" data-testid="headline"><Caption /></div>
             <div class="presenter__regions"><RegionBar /></div>
             <div class="presenter__stage"><Stage /></div>
