@@ -58,6 +58,8 @@ pub(super) fn RestingMessages(props: &RestingMessagesProps) -> Html {
                 data-to={message.to.get().to_string()} data-sent={message.sent.get().to_string()}
                 data-due={message.due.get().to_string()} data-picked={is_selected.to_string()}
                 data-held={variants::hold_reason_name(message.held)}
+                data-message-id={message.id.to_string()} data-term={message.term.get().to_string()}
+                data-duplicate={message.duplicate.to_string()}
                 onclick={props.onaction.reform(move |_| MessageMsg::Select(key).into())} />
         })
     });
