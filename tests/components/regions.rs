@@ -87,6 +87,8 @@ async fn first_split_adds_no_scheduler_controls() {
     page.click(&by("split-apply")).await;
     wait_for_split(&mut page).await;
     assert_key_space_shows_split(&page);
+    // The scheduler is on the stage only while it acts.
+    page.run_ms(5_000).await;
     assert!(!page.has_element(&by("scheduler")));
 
     page.click(&by("more-menu")).await;

@@ -66,7 +66,7 @@ fn first_election_is_narrated() {
     assert_eq!(narrate(frame.clone()), expected);
 
     frame.stores[2].role = Role::Leader;
-    assert_starts_with(frame, "S3 is the leader. It won the election for term 6.");
+    assert_starts_with(frame, "S3 is the leader. It was elected in term 6.");
 }
 
 #[test]
