@@ -4,7 +4,7 @@
 const minFontSize = arguments[0];
 const problems = new Set();
 // Elements that may cover other content.
-const OVERLAYS = 'dialog, [popover], .notices, .blocking-screen, [data-testid=job]';
+const OVERLAYS = 'dialog, [popover], .notices, .blocking-screen, .settings__footer, [data-testid=job]';
 // Moving elements, which may overlap or be clipped: messages cross each other, and the timeline
 // scrolls under its labels and out of view.
 const MOVING_ELEMENTS = '[data-testid=message], [data-testid=timeline] svg';

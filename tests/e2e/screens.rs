@@ -73,7 +73,7 @@ const DISABLE_ANIMATIONS: &str = "const style = document.createElement('style');
 
 /// Query parameters for a round-trip time that exceeds the heartbeat interval, so that there is
 /// always an in-flight message to select.
-const SLOW_NETWORK: &str = "&theme=light&latency_ms_min=60&latency_ms_max=90";
+const SLOW_NETWORK: &str = "&theme=light&scheduler=on&latency_ms_min=60&latency_ms_max=90";
 
 pub(crate) async fn resize_window(page: &Page, size: (u32, u32)) -> Result<()> {
     emulate_viewport(page, size, true).await
@@ -272,7 +272,7 @@ const REPLAY_AND_EMBED_PAGES: [(&str, &str); 6] = [
     ("scenario", "&theme=light&scenario=figure-8"),
     ("guesses", "&theme=light&symptom=find%20no%20region"),
     ("compare", "&theme=light&bug=commit_quorum_too_small"),
-    ("guide", "&theme=light&symptom=snapshot_keeps_stale_log"),
+    ("bug-guide", "&theme=light&symptom=snapshot_keeps_stale_log"),
     ("log", "&theme=light&embed=1&scenario=figure-8&show=stage+log"),
     ("client", "&theme=light&embed=1&show=stage+client"),
 ];
@@ -288,7 +288,7 @@ async fn axe_finds_no_issues_in_replays_and_embeds() -> Result<()> {
             let opener = match state {
                 "guesses" => Some("finder-guess"),
                 "compare" => Some("bug-compare"),
-                "guide" => Some("finder-show"),
+                "bug-guide" => Some("finder-show"),
                 _ => None,
             };
             if let Some(button) = opener {

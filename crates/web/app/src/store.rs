@@ -11,16 +11,18 @@ use std::{
 
 use app_logic::Model;
 
+type Subscriber = dyn Fn();
+
 /// A handle to the model. Clones refer to the same model.
 #[derive(Clone)]
 pub struct Store {
     model: Rc<RefCell<Model>>,
-    subscribers: Rc<RefCell<Vec<Weak<dyn Fn()>>>>,
+    subscribers: Rc<RefCell<Vec<Weak<Subscriber>>>>,
 }
 
 /// Keeps a subscriber registered until it is dropped.
 pub struct Subscription {
-    _subscriber: Rc<dyn Fn()>,
+    _subscriber: Rc<Subscriber>,
 }
 
 impl Store {
@@ -42,7 +44,7 @@ impl Store {
     /// Calls `subscriber` on every [`Store::notify`].
     #[must_use]
     pub fn subscribe(&self, subscriber: impl Fn() + 'static) -> Subscription {
-        let subscriber: Rc<dyn Fn()> = Rc::new(subscriber);
+        let subscriber: Rc<Subscriber> = Rc::new(subscriber);
         self.subscribers.borrow_mut().push(Rc::downgrade(&subscriber));
         Subscription { _subscriber: subscriber }
     }

@@ -3,7 +3,7 @@
 mod edit_loop;
 mod groups;
 
-use std::{cell::RefCell, collections::BTreeSet, fs, path::Path, rc::Rc};
+use std::{cell::RefCell, rc::Rc};
 
 use i18n::{Lang, Locale};
 use lab::{

@@ -98,9 +98,9 @@ fn lost_leader_is_replaced_within_seconds() {
             .map(|seed| {
                 let (mut sim, old) = quiet_cluster(seed, Preset::Raft);
                 if is_partition {
-                    isolate(&mut sim, &[old])
+                    isolate(&mut sim, &[old]);
                 } else {
-                    crash(&mut sim, old)
+                    crash(&mut sim, old);
                 }
                 watch(&mut sim, |sim, _| leader(sim, &[old]).is_some()).duration_us
             })

@@ -265,7 +265,7 @@ fn lost_right_half_is_rebuilt_beside_the_left_half() {
 fn left_half_does_not_destroy_the_last_copy_of_the_right_half() {
     let (mut sim, stores, right) = lose_right_half();
     start_all(&mut sim, &stores[1..3]);
-    assert_eq!([region_count(&mut sim, stores[1]), region_count(&mut sim, stores[2])], [1, 1]);
+    assert_eq!([region_count(&sim, stores[1]), region_count(&sim, stores[2])], [1, 1]);
     let outage = frame(&mut sim).recovery.outages.pop().expect("no outage");
     assert!(outage.region == right && outage.survivor.is_some(), "{outage:?}");
     recover(&mut sim, right);

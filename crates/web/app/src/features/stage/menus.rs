@@ -2,7 +2,10 @@
 
 use app_logic::{
     Msg, Overlay, commands,
-    features::{operations::commands::region::move_peer_action, stage::Scene},
+    features::{
+        operations::commands::region::move_peer_action,
+        stage::{Scene, StoreScene},
+    },
 };
 use types::{id::StoreId, permission::Permission};
 use yew::prelude::*;
@@ -36,7 +39,7 @@ fn StoreMenu(&StoreProps { store }: &StoreProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
     let title = use_selector(move |model| {
-        Scene::new(model).stores.iter().find(|one| one.id == store).map(|one| one.title_key())
+        Scene::new(model).stores.iter().find(|shown| shown.id == store).map(StoreScene::title_key)
     });
     let region = use_selector(|model| model.cluster().region().map(|region| region.id));
     let is_member = *use_selector(move |model| model.cluster().is_member(store));

@@ -86,7 +86,7 @@ fn focus_confirm_button() -> impl FnOnce() {
 }
 
 fn focus(element: Option<web_sys::Element>) {
-    if let Some(element) = element.as_ref().and_then(JsCast::dyn_ref::<HtmlElement>) {
+    if let Some(element) = element.and_then(|element| element.dyn_into::<HtmlElement>().ok()) {
         let _ = element.focus();
     }
 }
