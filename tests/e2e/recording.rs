@@ -213,7 +213,7 @@ async fn compare_workers_with_native(seeds: Range<u64>) -> Result<()> {
         let session = fixture.browser(&Options::default()).await?;
         for seed in seeds {
             let mut settings = Settings { seed, ..Settings::default() };
-            let mut query = format!("&seed={seed}");
+            let mut query = format!("&preset=tinykv&speed=1&seed={seed}");
             for (name, value) in network_faults {
                 settings.set(name, &value.to_string())?;
                 query.push_str(&format!("&{name}={value}"));
