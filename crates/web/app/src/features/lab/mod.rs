@@ -43,7 +43,7 @@ pub fn LabPage() -> Html {
                     <div class="cluster-area__view">
                         <Stage />
                         if !is_phone {
-                            <div class="cluster-area__logs"><Logs /></div>
+                            <div class="lab__logs"><Logs /></div>
                         }
                     </div>
                     <ServerControls />
