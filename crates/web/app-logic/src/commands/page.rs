@@ -146,14 +146,20 @@ pub static SELECT: Definition = Definition {
     ..Definition::new(|_, ()| Ok(Msg::Network(NetworkMsg::SelectTool(Tool::Select))))
 };
 
-/// Opens the settings menu.
+/// Opens the settings menu. An exercise cannot forbid it, because it has the theme and the
+/// language.
 pub static SETTINGS: Definition = Definition {
     id: "settings",
-    allowed_by: Some(Permission::Settings),
     icon: "settings",
     label: "settings-title",
     needs: Needs::Nothing,
-    ..Definition::new(|_, ()| Ok(Msg::Open(Overlay::SettingsMenu)))
+    ..Definition::new(|model, ()| {
+        let setup = &model.session.setup;
+        if setup.embed && !setup.options.allows(Permission::Settings) {
+            return Err(DisabledReason::NotAllowed);
+        }
+        Ok(Msg::Open(Overlay::SettingsMenu))
+    })
 };
 
 /// Opens the settings of the running cluster.

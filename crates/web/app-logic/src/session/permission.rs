@@ -101,7 +101,7 @@ mod tests {
         let refusal = Err(DisabledReason::NotAllowed);
         assert!(commands::CRASH.on(STORE).availability(&model).is_ok());
         assert_eq!(commands::PAUSE.on(STORE).availability(&model), refusal);
-        for command in [&commands::PARTITION, &commands::SETTINGS] {
+        for command in [&commands::PARTITION, &commands::CLUSTER_SETTINGS] {
             assert_eq!(command.command().availability(&model), refusal, "{}", command.id);
         }
     }
