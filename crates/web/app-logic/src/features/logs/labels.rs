@@ -21,12 +21,14 @@ pub(super) fn short(summary: &EntrySummary) -> Arg {
     let word = |key| Message::new(key).into();
     match summary {
         EntrySummary::NoOp => "no-op".into(),
-        // The value tells two writes to one key apart, so the key is the part to leave out.
+        // The value tells two writes to one key apart, so the key is the part to shorten.
         EntrySummary::Put { key, value }
             if key.len() + 1 + value.len() > CELL_CHARS
                 && (1..CELL_CHARS).contains(&value.len()) =>
         {
-            format!("={value}").into()
+            let initial: String = key.chars().take(1).collect();
+            let ellipsis = if initial == *key { "" } else { "…" };
+            format!("{initial}{ellipsis}={value}").into()
         }
         EntrySummary::Put { key, value } => format!("{key}={value}").into(),
         EntrySummary::Delete { key } => format!("del {key}").into(),
