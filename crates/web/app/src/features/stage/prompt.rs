@@ -46,9 +46,10 @@ pub(super) fn ToolPrompt(props: &ToolPromptProps) -> Html {
         <div class="prompt" style={props.rect.style()} role="group" data-testid="prompt"
             aria-labelledby="tool-hint" {onkeydown}>
             <div class="prompt__card">
-                <p id="tool-hint" role="status" data-testid={format!("{name}-change")}
+                <p id="tool-hint" role="status" title={hint.clone()}
+                    data-testid={format!("{name}-change")}
                     class={classes!("prompt__hint", prompt.warning().map(|_| "stage__warning"))}>
-                    { hint }
+                    { hint.clone() }
                 </p>
                 <Button id={CONFIRM_ID} variant={Variant::Primary} small=true
                     test_id={format!("{name}-apply")} disabled_reason={problem.clone()}
