@@ -311,7 +311,7 @@ async fn peer_can_be_added_and_removed() {
 
 #[wasm_bindgen_test]
 async fn voter_change_pauses_in_joint_consensus() {
-    let (mut page, _, removed) = mount_cluster().await;
+    let (mut page, leader, removed) = mount_cluster().await;
     page.press("j").await;
     for id in [removed, SPARE_STORE] {
         page.press(&id.get().to_string()).await;
@@ -323,7 +323,8 @@ async fn voter_change_pauses_in_joint_consensus() {
     };
     assert!(has_voter("joint-old", removed) && !has_voter("joint-new", removed));
     assert!(has_voter("joint-new", SPARE_STORE) && !has_voter("joint-old", SPARE_STORE));
-    page.inspect(removed, "raft").await;
+    // Only the leader has applied the joint configuration so far.
+    page.inspect(leader, "raft").await;
     let field = |id| page.data_attr(&format!("[data-field='{id}']"), "value");
     assert_eq!(field("outgoing"), "S1 S2 S3");
     assert!(field("voters").contains("S4") && !field("voters").contains(&removed.to_string()));

@@ -209,12 +209,18 @@ impl Page {
 
     /// Handles the emitted messages, delivers a frame, and renders.
     pub(crate) async fn settle(&mut self) {
-        for msg in self.emitted.take() {
-            self.update_state(PageEvent::Msg(msg));
+        loop {
+            for msg in self.emitted.take() {
+                self.update_state(PageEvent::Msg(msg));
+            }
+            self.deliver_frame();
+            self.store.notify();
+            wait_until_rendered().await;
+            // A component may send a message when it is mounted.
+            if self.emitted.borrow().is_empty() {
+                break;
+            }
         }
-        self.deliver_frame();
-        self.store.notify();
-        wait_until_rendered().await;
     }
 
     /// Applies an external event, such as a worker's response, to the application state.
