@@ -1,6 +1,6 @@
 //! Copies the simulation seeds derived from this commit, with their native hashes, to `OUT_DIR` for
-//! the tests that rerun them in WebAssembly. A native test writes the file beforehand. Also collects
-//! the stylesheets for the component tests.
+//! the tests that rerun them in WebAssembly. A native test writes the file beforehand. Also
+//! collects the stylesheets for the component tests.
 
 use std::path::Path;
 

@@ -94,7 +94,8 @@ async fn every_lesson_in_the_list_opens() -> Result<()> {
         wait_for_lesson_step(&page, 1).await?;
         page.click(&by("lessons-open")).await?;
         page.find(&by("lesson-leader-election")).await?;
-        let links = "return Array.from(document.querySelectorAll('a[data-testid^=lesson-].catalog__item'), \
+        let links = "return Array.from(\
+            document.querySelectorAll('a[data-testid^=lesson-].catalog__item'), \
             (link) => link.dataset.testid.slice('lesson-'.length))";
         let lessons: Vec<String> = page.eval(links, &[]).await?;
         ensure!(lessons.len() >= 16, "too few lessons: {lessons:?}");

@@ -248,8 +248,8 @@ async fn inject_axe(page: &Page) -> Result<()> {
     Ok(())
 }
 
-/// Checks the current state with axe-core and at three window sizes. Firefox is skipped, because its
-/// DOM is the same and it does not support every size.
+/// Checks the current state with axe-core and at three window sizes. Firefox is skipped, because
+/// its DOM is the same and it does not support every size.
 pub(crate) async fn audit_page(page: &Page, kind: Kind, state: &str) -> Result<()> {
     if kind != Kind::Chromium {
         return Ok(());

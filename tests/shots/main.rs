@@ -44,7 +44,12 @@ impl Camera {
         let query = format!("hooks=1&speed=1&theme={theme}&lang={lang}&{query}");
         let url = fixture.server.url(&format!("/?cluster=shots-{suffix}&{query}"));
         let page = Page::new(fixture.browser(&Options::default()).await?, &url);
-        let metrics = json!({ "width": width, "height": height, "deviceScaleFactor": 1, "mobile": width < 720 });
+        let metrics = json!({
+            "width": width,
+            "height": height,
+            "deviceScaleFactor": 1,
+            "mobile": width < 720,
+        });
         page.session.driver.cdp().send_raw("Emulation.setDeviceMetricsOverride", metrics).await?;
         page.open().await?;
         Ok(Self { page, suffix })

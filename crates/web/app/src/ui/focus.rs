@@ -34,8 +34,8 @@ pub fn move_with_arrows(
     Some(items[next].clone())
 }
 
-/// Returns a listener that focuses and presses a neighboring button of `group`, as the ARIA patterns
-/// for tabs and radio groups require.
+/// Returns a listener that focuses and presses a neighboring button of `group`, as the ARIA
+/// patterns for tabs and radio groups require.
 pub(super) fn select_with_arrows(group: &NodeRef) -> Callback<KeyboardEvent> {
     let group = group.clone();
     Callback::from(move |event| {

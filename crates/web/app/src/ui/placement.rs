@@ -26,8 +26,8 @@ impl Anchor {
     }
 }
 
-/// Sets the CSS variables `--left` and `--top` of `floating`, so that it is below `anchor`, or above
-/// it if it fits only there.
+/// Sets the CSS variables `--left` and `--top` of `floating`, so that it is below `anchor`, or
+/// above it if it fits only there.
 pub(super) fn place(floating: &HtmlElement, anchor: Anchor) {
     let window = browser::window();
     let pixels =

@@ -39,7 +39,8 @@ pub(super) fn OfferButtons(&OfferButtonsProps { offer }: &OfferButtonsProps) -> 
                 >
                     { t.t("banner-why") }
                 </Button>
-                <Button small=true test_id="banner-go-on" onclick={dispatch.on(TimeMsg::PlayOrPause)}>
+                <Button small=true test_id="banner-go-on"
+                    onclick={dispatch.on(TimeMsg::PlayOrPause)}>
                     { t.t("verdict-go-on") }
                 </Button>
             </>

@@ -32,7 +32,9 @@ pub fn ChecksPanel() -> Html {
             if let Some(writes) = report.lost_operations.clone() {
                 <Writes {writes} />
             }
-            { for report.recoveries.iter().cloned().map(|recovery| html! { <Recovery {recovery} /> }) }
+            { for report.recoveries.iter().cloned().map(|recovery| html! {
+                <Recovery {recovery} />
+            }) }
             if !report.incidents.is_empty() {
                 <Incidents incidents={report.incidents.clone()} />
             }

@@ -20,14 +20,19 @@ pub(super) fn StepEvidence(props: &StepEvidenceProps) -> Html {
         <>
             <p class="evidence__values">
                 if let Some((term, role)) = role {
-                    <span class={term_chip(*term)}>{ t.tr("fact-term", [("term", Arg::Number(*term))]) }</span>
+                    <span class={term_chip(*term)}>
+                        { t.tr("fact-term", [("term", Arg::Number(*term))]) }
+                    </span>
                     <span>{ role.as_ref().map(|role| t.format_arg(role)) }</span>
                 }
                 <span>{ label.as_ref().map(|label| t.format_arg(label)) }</span>
             </p>
             <dl class="evidence" data-testid="lab-facts">
                 for fact in facts {
-                    <div class={classes!("evidence__fact", fact.is_subject.then_some("evidence__fact--subject"))}>
+                    <div class={classes!(
+                        "evidence__fact",
+                        fact.is_subject.then_some("evidence__fact--subject"),
+                    )}>
                         <dt>{ t.format_arg(&fact.name) }</dt>
                         <dd class="evidence__values"><Values spans={fact.spans.clone()} /></dd>
                     </div>
@@ -85,7 +90,9 @@ fn Values(props: &ValuesProps) -> Html {
             <span class="evidence__entries">
                 { before.as_ref().map(|text| t.format_arg(text)) }
                 for (indexes, term) in ranges {
-                    <span class={term_chip(*term)}>{ indexes }{ " " }<b>{ format!("T{term}") }</b></span>
+                    <span class={term_chip(*term)}>
+                        { indexes }{ " " }<b>{ format!("T{term}") }</b>
+                    </span>
                 }
             </span>
         },

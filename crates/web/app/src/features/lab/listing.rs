@@ -28,8 +28,12 @@ pub(super) fn ListingPanel(props: &ListingPanelProps) -> Html {
             for lines in functions {
                 <div class="source">
                     for line in lines {
-                        <button type="button" data-testid="lab-line" data-line={line.number.to_string()}
-                            class={classes!("source__line", line.is_marked.then_some("source__line--marked"))}
+                        <button type="button" data-testid="lab-line"
+                            data-line={line.number.to_string()}
+                            class={classes!(
+                                "source__line",
+                                line.is_marked.then_some("source__line--marked"),
+                            )}
                             onclick={dispatch.on(Command::Guess(line.number))}>
                             <span class="source__number">{ line.number }</span>{ &line.text }
                         </button>
@@ -53,7 +57,8 @@ fn GuessResult(props: &GuessResultProps) -> Html {
     let t = use_translation();
     let Guess { status, correction, button } = &props.guess;
     html! {
-        <div class="source__guess" role="status" data-testid="lab-guess" data-guess={status.state.to_string()}>
+        <div class="source__guess" role="status" data-testid="lab-guess"
+            data-guess={status.state.to_string()}>
             <p class="verdict">
                 <Icon name={status.icon.to_string()} class="verdict__icon" />
                 <b>{ t.format_arg(&status.name) }</b>

@@ -50,7 +50,8 @@ pub fn LabPage() -> Html {
                     <PlaybackBar />
                 </main>
             }
-            <div id="lab" class="lab__content" role={if shows_cluster { "complementary" } else { "main" }}>
+            <div id="lab" class="lab__content"
+                role={if shows_cluster { "complementary" } else { "main" }}>
                 <LabContent />
             </div>
         </div>

@@ -125,14 +125,21 @@ fn FieldsPanel(props: &FieldsPanelProps) -> Html {
             <table class="lab-panel__table">
                 <thead class="visually-hidden">
                     <tr>
-                        for column in ["fields-name", "fields-value", "fields-line", "fields-since"] {
+                        for column in [
+                            "fields-name",
+                            "fields-value",
+                            "fields-line",
+                            "fields-since",
+                        ] {
                             <th scope="col">{ t.t(column) }</th>
                         }
                     </tr>
                 </thead>
                 <tbody>
                     for field in fields {
-                        <tr class={(Some(field.since_us) == props.now_us).then_some("lab-panel__now")}>
+                        <tr class={
+                            (Some(field.since_us) == props.now_us).then_some("lab-panel__now")
+                        }>
                             <th scope="row">{ &field.name }</th>
                             <td><b>{ &field.value }</b></td>
                             <td>{ field.location.clone() }</td>
@@ -142,7 +149,8 @@ fn FieldsPanel(props: &FieldsPanelProps) -> Html {
                 </tbody>
             </table>
             if !entries.is_empty() {
-                <ol class="lab-panel__entries" data-testid="lab-entries" aria-label={t.t("fields-entries")}>
+                <ol class="lab-panel__entries" data-testid="lab-entries"
+                    aria-label={t.t("fields-entries")}>
                     for (position, command) in entries {
                         <li title={command.clone()}>
                             <span>{ position }</span><b>{ truncate(command, MAX_COMMAND_CHARS) }</b>
@@ -182,7 +190,9 @@ fn OutputPanel(props: &OutputPanelProps) -> Html {
                 Some(lines) => html! {
                     <ol class="lab-panel__output">
                         for (us, text) in lines {
-                            <li class={line_class(us)}><time>{ format_seconds(*us) }</time>{ text }</li>
+                            <li class={line_class(us)}>
+                                <time>{ format_seconds(*us) }</time>{ text }
+                            </li>
                         }
                     </ol>
                 },
@@ -199,12 +209,15 @@ fn SavePanel() -> Html {
     html! {
         <section class="lab-panel">
             <div class="lab__actions">
-                <Button icon="download" test_id="lab-save" onclick={dispatch.on(Command::Save { with_output })}>
+                <Button icon="download" test_id="lab-save"
+                    onclick={dispatch.on(Command::Save { with_output })}>
                     { t.t("save") }
                 </Button>
                 <label>
                     <input type="checkbox" data-testid="lab-save-output" checked={with_output}
-                        onchange={dispatch.callback(|event| LabMsg::SaveOutput(is_checked(&event)))} />
+                        onchange={dispatch.callback(|event| {
+                            LabMsg::SaveOutput(is_checked(&event))
+                        })} />
                     { " " }{ t.t("save-output") }
                 </label>
             </div>

@@ -45,7 +45,8 @@ pub(super) fn RunPage(props: &RunPageProps) -> Html {
                 <RunCard card={run.card.clone()} kind={run.kind} />
                 <div class="lab__panels">
                     for panel in &run.panels {
-                        <DetailPanel key={panel_key(panel)} panel={panel.clone()} now_us={run.now_us} />
+                        <DetailPanel key={panel_key(panel)} panel={panel.clone()}
+                            now_us={run.now_us} />
                     }
                 </div>
             </div>

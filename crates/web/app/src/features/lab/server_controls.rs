@@ -74,7 +74,8 @@ pub(super) fn ServerControls() -> Html {
             }
             <form class="lab__actions" autocomplete="off" {onsubmit}>
                 if let Some(argument) = &controls.start_argument {
-                    <input type="text" class="field server-controls__argument" data-testid="lab-command"
+                    <input type="text" class="field server-controls__argument"
+                        data-testid="lab-command"
                         aria-label={t.t("lab-hand-command")} spellcheck="false" maxlength="100"
                         value={argument.clone()} {oninput} />
                     <Button small=true submit=true icon="play" test_id="lab-command-send">

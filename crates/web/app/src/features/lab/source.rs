@@ -25,7 +25,10 @@ pub(super) fn SourceExcerpt(props: &SourceExcerptProps) -> Html {
             if !lines.is_empty() {
                 <pre class="source">
                     for line in lines {
-                        <span class={classes!("source__line", line.is_marked.then_some("source__line--marked"))}>
+                        <span class={classes!(
+                            "source__line",
+                            line.is_marked.then_some("source__line--marked"),
+                        )}>
                             <span class="source__number">{ line.number }</span>{ &line.text }
                         </span>
                     }

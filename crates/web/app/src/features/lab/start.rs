@@ -139,8 +139,13 @@ fn Example() -> Html {
             <h2 class="lab__heading">{ t.t("example-title") }</h2>
             <ol class="steps">
                 for step in &EXAMPLE_STEPS {
-                    <li class={classes!("steps__step", (!is_faulty(step)).then_some("steps__step--proof"))}>
-                        <p class="steps__header"><b>{ t.t(step.title) }</b><time>{ step.at }</time></p>
+                    <li class={classes!(
+                        "steps__step",
+                        (!is_faulty(step)).then_some("steps__step--proof"),
+                    )}>
+                        <p class="steps__header">
+                            <b>{ t.t(step.title) }</b><time>{ step.at }</time>
+                        </p>
                         <SourceExcerpt quote={quote(step)} />
                     </li>
                 }
@@ -150,7 +155,8 @@ fn Example() -> Html {
                 <Button icon="play" test_id="lab-example" onclick={dispatch.on(Command::Example)}>
                     { t.t("bug-watch") }
                 </Button>
-                <Button icon="lesson" test_id="lab-lesson-open" onclick={dispatch.on(Command::Lesson)}>
+                <Button icon="lesson" test_id="lab-lesson-open"
+                    onclick={dispatch.on(Command::Lesson)}>
                     { t.t("find-label") }
                 </Button>
             </div>

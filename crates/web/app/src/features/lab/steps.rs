@@ -49,6 +49,8 @@ pub(super) fn Steps(props: &StepsProps) -> Html {
         }
     });
     html! {
-        <ol class={classes!("steps", (!props.is_numbered).then_some("steps--plain"))}>{ for steps }</ol>
+        <ol class={classes!("steps", (!props.is_numbered).then_some("steps--plain"))}>
+            { for steps }
+        </ol>
     }
 }

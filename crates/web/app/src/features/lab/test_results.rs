@@ -54,7 +54,9 @@ pub(super) fn TestResults(props: &TestResultsProps) -> Html {
                 <Note icon="warn">{ t.t("worker-restarted") }</Note>
             }
             if tests.is_memory_full {
-                <Note icon="memory"><b>{ t.t("memory-full") }</b>{ " " }{ t.t("memory-full-more") }</Note>
+                <Note icon="memory">
+                    <b>{ t.t("memory-full") }</b>{ " " }{ t.t("memory-full-more") }
+                </Note>
             }
             if !tests.earlier.is_empty() {
                 <EarlierBugs bugs={tests.earlier.clone()} />
@@ -80,7 +82,8 @@ pub(super) fn TestResults(props: &TestResultsProps) -> Html {
             </section>
             <footer class="lab__actions">
                 if tests.can_start_servers {
-                    <Button icon="play" test_id="lab-servers" onclick={dispatch.on(Command::StartServers)}>
+                    <Button icon="play" test_id="lab-servers"
+                        onclick={dispatch.on(Command::StartServers)}>
                         { t.t("hand-open") }
                     </Button>
                 }
@@ -175,7 +178,9 @@ fn TestPart(props: &TestPartProps) -> Html {
             <summary class="verdict test-part__header" data-verdict={status.state.to_string()}>
                 <Icon name="chevron" class="test-part__chevron" />
                 <b>{ t.format_arg(&status.name) }</b>
-                <span class="verdict__name">{ title.as_ref().map(|title| t.format_arg(title)) }</span>
+                <span class="verdict__name">
+                    { title.as_ref().map(|title| t.format_arg(title)) }
+                </span>
                 <span class="verdict__summary">{ t.format_arg(&status.summary) }</span>
             </summary>
             <ul>{ for tests }</ul>

@@ -93,7 +93,9 @@ fn ClientForm(props: &ClientFormProps) -> Html {
                 placeholder={t.t("stores-value")} aria-label={t.t("stores-value")}
                 spellcheck="false" autocapitalize="off" maxlength={props.max_length.to_string()}
                 value={form.value.clone()} oninput={edit(Field::Value)} />
-            <Button variant={Variant::Primary} submit=true test_id="lab-put">{ t.t("stores-put") }</Button>
+            <Button variant={Variant::Primary} submit=true test_id="lab-put">
+                { t.t("stores-put") }
+            </Button>
             <Button test_id="lab-get" onclick={dispatch.on(LabMsg::Submit(CommandKind::Get))}>
                 { t.t("stores-get") }
             </Button>
@@ -180,7 +182,8 @@ pub(super) fn DiskPanel(props: &DiskPanelProps) -> Html {
                 <h3 class="lab__remark mono">{ record }</h3>
                 <dl class="lab-panel__record">
                     for (name, value) in fields {
-                        <div data-testid="lab-state-field" data-field={name.clone()} data-value={value.clone()}>
+                        <div data-testid="lab-state-field" data-field={name.clone()}
+                            data-value={value.clone()}>
                             <dt>{ name }</dt><dd class="mono">{ value }</dd>
                         </div>
                     }

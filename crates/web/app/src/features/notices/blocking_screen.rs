@@ -71,7 +71,8 @@ pub fn BlockingScreen() -> Html {
                 }
                 <div class="notice__actions">
                     for (index, remedy) in remedies(&phase).into_iter().enumerate() {
-                        <Button variant={if index == 0 { Variant::Primary } else { Variant::Default }}
+                        <Button
+                            variant={if index == 0 { Variant::Primary } else { Variant::Default }}
                             test_id={remedy.id} onclick={dispatch.on(remedy.msg)}>
                             { t.t(remedy.label) }
                         </Button>

@@ -24,7 +24,8 @@ pub(super) struct NoticeProps {
 pub(super) fn Notice(props: &NoticeProps) -> Html {
     let t = use_translation();
     html! {
-        <div class="notice" role={&props.role} data-testid={&props.test_id} data-notice={&props.kind}>
+        <div class="notice" role={&props.role} data-testid={&props.test_id}
+            data-notice={&props.kind}>
             <Icon name={&props.icon} class="notice__icon" />
             <div class="notice__body">{ props.children.clone() }</div>
             <IconButton icon="x" label={t.t("close")} small=true test_id="notice-close"

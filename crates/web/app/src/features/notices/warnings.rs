@@ -60,7 +60,8 @@ pub(super) fn StorageWarning() -> Html {
                 <Button small=true test_id="banner-retry" onclick={dispatch.on(ClusterMsg::Reload)}>
                     { t.t("banner-retry") }
                 </Button>
-                <Button small=true test_id="banner-save" onclick={dispatch.on(ClusterMsg::SaveDisks)}>
+                <Button small=true test_id="banner-save"
+                    onclick={dispatch.on(ClusterMsg::SaveDisks)}>
                     { t.t("banner-save") }
                 </Button>
             </div>
@@ -89,7 +90,8 @@ fn DeleteButtons(props: &DeleteButtonsProps) -> Html {
                 onclick={dispatch.on(ClusterMsg::Delete)}>
                 { t.tr("banner-delete-yes", [("cluster", cluster.as_str().into())]) }
             </Button>
-            <Button small=true test_id="banner-delete-no" onclick={dispatch.on(ClusterMsg::Choose(None))}>
+            <Button small=true test_id="banner-delete-no"
+                onclick={dispatch.on(ClusterMsg::Choose(None))}>
                 { t.t("cancel") }
             </Button>
         } else {
@@ -151,20 +153,25 @@ pub(super) fn SettingsWarning() -> Html {
         return Html::default();
     }
     html! {
-        <Notice icon="info" test_id="banner-settings" onclose={dispatch.on(ClusterMsg::KeepSettings)}>
+        <Notice icon="info" test_id="banner-settings"
+            onclose={dispatch.on(ClusterMsg::KeepSettings)}>
             <p>
                 <b>{ t.t("banner-settings") }</b>
                 if !differences.is_empty() {
                     { " " }{ t.t("banner-settings-more") }
                 }
             </p>
-            <p class="notice__detail" data-testid="banner-differences">{ differences.join(" · ") }</p>
+            <p class="notice__detail" data-testid="banner-differences">
+                { differences.join(" · ") }
+            </p>
             <div class="notice__actions">
                 <CommandButton command={commands::RESET_TO_URL.command()} small=true />
-                <Button small=true test_id="banner-beside" onclick={dispatch.on(ClusterMsg::OpenAlternate)}>
+                <Button small=true test_id="banner-beside"
+                    onclick={dispatch.on(ClusterMsg::OpenAlternate)}>
                     { t.t("banner-beside") }
                 </Button>
-                <Button small=true test_id="banner-keep" onclick={dispatch.on(ClusterMsg::KeepSettings)}>
+                <Button small=true test_id="banner-keep"
+                    onclick={dispatch.on(ClusterMsg::KeepSettings)}>
                     { t.t("banner-keep") }
                 </Button>
             </div>

@@ -45,7 +45,10 @@ pub fn RegionBar() -> Html {
     html! {
         <div class="region-bar" data-testid="region-bar">
             <div
-                class={classes!("region-bar__list", is_crowded.then_some("region-bar__list--crowded"))}
+                class={classes!(
+                    "region-bar__list",
+                    is_crowded.then_some("region-bar__list--crowded"),
+                )}
                 role="listbox"
                 tabindex="0"
                 aria-label={t.t("regions-label")}

@@ -134,7 +134,9 @@ pub(super) fn SubmissionsForm(props: &SubmissionsFormProps) -> Html {
     });
     html! {
         <section class="submissions__intro" hidden={props.is_hidden}>
-            <h1 ref={heading} class="submissions__title" tabindex="-1">{ t.t("submissions-title") }</h1>
+            <h1 ref={heading} class="submissions__title" tabindex="-1">
+                { t.t("submissions-title") }
+            </h1>
             <p class="submissions__help">{ t.t("submissions-intro") }</p>
             <form class="submissions__form" autocomplete="off" {onsubmit}>
                 <label class="submissions__field">
@@ -146,7 +148,8 @@ pub(super) fn SubmissionsForm(props: &SubmissionsFormProps) -> Html {
                 <p id="list-help" class="submissions__help">{ t.t("submissions-list-help") }</p>
                 <div class="submissions__row">
                     <TextField id="embed" help="embed-help" value={form.embed.clone()}
-                        placeholder={t.t("submissions-embed-example")} oninput={edit(Edit::Embed)} />
+                        placeholder={t.t("submissions-embed-example")}
+                        oninput={edit(Edit::Embed)} />
                     <FileButton accept=".toml,.raftrec" test_id="file" onchoose={onfile}>
                         { t.t("submissions-choose") }
                     </FileButton>

@@ -45,7 +45,8 @@ pub(super) fn Results(props: &ResultsProps) -> Html {
             data-state={if is_done { "done" } else { "running" }}>
             <div class="submissions__row submissions__row--centered">
                 <div class="submissions__summary">
-                    <h1 ref={heading} class="submissions__title" data-testid="summary" tabindex="-1">
+                    <h1 ref={heading} class="submissions__title" data-testid="summary"
+                        tabindex="-1">
                         { &report.summary }
                     </h1>
                     <p class="submissions__help">{ t.t("submissions-privacy") }</p>
@@ -65,7 +66,8 @@ pub(super) fn Results(props: &ResultsProps) -> Html {
                     <dt>{ t.t("submissions-goal") }</dt><dd class="mono">{ &report.goal }</dd>
                     <dt>{ t.t("submissions-allow") }</dt><dd class="mono">{ &report.allow }</dd>
                 </dl>
-                <Button small=true icon="settings" test_id="change" onclick={props.onedit.reform(|_| ())}>
+                <Button small=true icon="settings" test_id="change"
+                    onclick={props.onedit.reform(|_| ())}>
                     { t.t("submissions-change") }
                 </Button>
                 <Button small=true icon="plus" test_id="add" onclick={props.onedit.reform(|_| ())}>
@@ -75,7 +77,12 @@ pub(super) fn Results(props: &ResultsProps) -> Html {
             <table class="submissions__table">
                 <thead>
                     <tr>
-                        for column in ["submissions-name", "submissions-goal", "submissions-at", "submissions-details"] {
+                        for column in [
+                            "submissions-name",
+                            "submissions-goal",
+                            "submissions-at",
+                            "submissions-details",
+                        ] {
                             <th scope="col">{ t.t(column) }</th>
                         }
                         <td />
@@ -115,7 +122,9 @@ fn ResultRow(props: &ResultRowProps) -> Html {
         <tr data-testid="row" data-status={status}>
             <th scope="row">{ name }</th>
             <td class="submissions__verdict"><Icon name={icon} />{ &row.verdict }</td>
-            <td class="submissions__time">{ (!row.at.is_empty()).then(|| format!("{} s", row.at)) }</td>
+            <td class="submissions__time">
+                { (!row.at.is_empty()).then(|| format!("{} s", row.at)) }
+            </td>
             <td class="submissions__details">{ &row.details }<b>{ &row.duplicate }</b></td>
             <td>
                 if let Some(run) = &row.run {

@@ -30,7 +30,8 @@ pub fn TopBar() -> Html {
         <header class="top-bar">
             if route == Route::Lab {
                 <Button variant={Variant::Quiet} icon="earlier" class="top-bar__brand"
-                    title={t.t("past-close")} test_id="lab-leave" onclick={dispatch.on(LabMsg::Leave)}>
+                    title={t.t("past-close")} test_id="lab-leave"
+                    onclick={dispatch.on(LabMsg::Leave)}>
                     { t.t("brand-name") }
                 </Button>
             } else {
@@ -67,7 +68,9 @@ fn ClusterName() -> Html {
     });
     html! {
         if let Some(name) = &*name {
-            <span class="badge top-bar__cluster" data-testid="cluster-name" title={name}>{ name }</span>
+            <span class="badge top-bar__cluster" data-testid="cluster-name" title={name}>
+                { name }
+            </span>
         }
     }
 }

@@ -40,7 +40,8 @@ pub(super) fn Navigation() -> Html {
         <nav class="top-bar__navigation" aria-label={t.t("top-bar-menu")}>
             for Destination { id, label, command } in &DESTINATIONS {
                 <Button variant={Variant::Quiet} id={format!("{id}-button")}
-                    test_id={format!("{id}-open")} onclick={dispatch.on(Msg::Run(command.command()))}>
+                    test_id={format!("{id}-open")}
+                    onclick={dispatch.on(Msg::Run(command.command()))}>
                     { t.t(label) }
                 </Button>
             }

@@ -55,7 +55,9 @@ fn Reasons(ReasonsProps { answer }: &ReasonsProps) -> Html {
         return html! { <p class="muted">{ t.t("why-nothing") }</p> };
     }
     let causes = answer.reasons.iter().cloned().map(|reason| {
-        html! { <Cause actor={reason.actor} text={reason.text} at={reason.at} goal={reason.goal} /> }
+        html! {
+            <Cause actor={reason.actor} text={reason.text} at={reason.at} goal={reason.goal} />
+        }
     });
     html! {
         <div data-testid="why-reasons">
