@@ -1,6 +1,5 @@
 bugs-label = Injected bug
 bugs-correct = none
-bugs-broken = Injected bug: { $rule }
 bugs-waiting = Not active yet.
 bugs-explained = Breaks one Raft rule on this store. The checks show the consequences.
 bugs-election = Elections

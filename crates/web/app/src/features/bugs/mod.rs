@@ -10,5 +10,5 @@ pub use self::{
     comparison::Comparison,
     guide::BugGuide,
     heading::{BackToCauses, BugHeading},
-    select::{BugBadge, BugSelect},
+    select::BugSelect,
 };

@@ -7,7 +7,7 @@ use yew::prelude::*;
 
 use crate::{
     hooks::{use_dispatch, use_selector, use_translation},
-    ui::{Icon, field_value},
+    ui::field_value,
 };
 
 #[derive(Properties, PartialEq)]
@@ -82,32 +82,5 @@ pub fn BugSelect(props: &BugSelectProps) -> Html {
                 }
             </p>
         </div>
-    }
-}
-
-#[derive(Properties, PartialEq)]
-pub struct BugBadgeProps {
-    pub store: StoreId,
-}
-
-/// Names the bug that a running store has, if any.
-#[function_component]
-pub fn BugBadge(props: &BugBadgeProps) -> Html {
-    let t = use_translation();
-    let id = props.store;
-    let bug = use_selector(move |model| {
-        let store =
-            model.cluster().store(id).filter(|_| !model.bugs.is_guessing(&model.session))?;
-        store.rules_in_force.clone().filter(|_| is_alive(&store.status))
-    });
-    let Some(bug) = &*bug else {
-        return Html::default();
-    };
-    html! {
-        <span class="badge bug-badge" data-testid="bug-mark" data-rule={bug.clone()}
-            title={injected_bugs::symptom(&t, bug)}>
-            <Icon name="bolt" />
-            { t.tr("bugs-broken", [("rule", injected_bugs::title(bug).into())]) }
-        </span>
     }
 }

@@ -1,6 +1,5 @@
 bugs-label = 注入的缺陷
 bugs-correct = 无
-bugs-broken = 注入的缺陷：{ $rule }
 bugs-waiting = 尚未生效。
 bugs-explained = 替换此节点上的一条 Raft 规则。检查会显示它破坏了什么。
 bugs-election = 选举
