@@ -364,7 +364,7 @@ async fn added_store_stays_empty_until_balancing_is_enabled() {
         let sent = run_global_command(&mut page, "add-store", add).await;
         assert_eq!(sent, [Action::AddStore], "{add:?}");
         page.run_ms(1_500).await;
-        assert_eq!(page.data_attr(&store_selector(NEW_STORE), "life"), "up");
+        assert_eq!(page.data_attr(&store_selector(NEW_STORE), "status"), "up");
         assert!(!page.has_element(&format!(
             "{} {}",
             store_selector(NEW_STORE),

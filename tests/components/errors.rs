@@ -24,7 +24,7 @@ async fn store_with_corrupt_disk_is_shown_as_stopped() {
     page.act(Action::CorruptRow { store, nth: 2 }).await;
     page.act(Action::Start { store }).await;
     page.wait_for_store(store, |shown| matches!(shown.status, ProcessStatus::Stopped(_))).await;
-    assert_eq!(page.data_attr(&store_selector(store), "life"), "stopped");
+    assert_eq!(page.data_attr(&store_selector(store), "status"), "stopped");
 }
 
 #[wasm_bindgen_test]

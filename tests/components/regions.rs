@@ -158,7 +158,7 @@ async fn split_is_disabled_while_scheduler_is_down() {
     let mut page = mount_with_keys("replicas=3").await;
     let disabled_split = by("menu-split") + "[aria-disabled='true']";
     page.click_more("scheduler-power").await;
-    assert_eq!(page.data_attr(&by("scheduler"), "life"), "crashed");
+    assert_eq!(page.data_attr(&by("scheduler"), "status"), "crashed");
     page.click_more("region-menu").await;
     assert!(page.text(&disabled_split).contains("the scheduler is down"));
     page.press("Escape").await;

@@ -19,7 +19,7 @@ async fn store_menu_crashes_selected_store() {
     page.click(&by("store-menu")).await;
     page.click(&by("menu-crash")).await;
     assert_eq!(page.take_actions(), [Action::Crash { store: leader }]);
-    assert_eq!(page.data_attr(&store_selector(leader), "life"), "crashed");
+    assert_eq!(page.data_attr(&store_selector(leader), "status"), "crashed");
 }
 
 #[wasm_bindgen_test]
@@ -60,7 +60,7 @@ async fn scheduler_appears_when_it_is_down() {
     let mut page = Page::with_leader("stores=3").await;
     assert!(!page.has_element(&by("scheduler")));
     page.act(Action::Crash { store: StoreId::SCHEDULER }).await;
-    assert_eq!(page.data_attr(&by("scheduler"), "life"), "crashed");
+    assert_eq!(page.data_attr(&by("scheduler"), "status"), "crashed");
     page.click(&by("scheduler")).await;
     page.click(&by("menu-scheduler-power")).await;
     assert_eq!(page.take_actions(), [Action::Start { store: StoreId::SCHEDULER }]);

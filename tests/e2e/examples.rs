@@ -142,7 +142,7 @@ async fn notebook_example_matches_guide_and_runs() -> Result<()> {
         let (_site, page) = open_example(&fixture, "/notebook.html").await?;
         page.session.driver.enter_frame(0).await?;
         let crashed = by("store").with("store", "5");
-        page.wait_for_data(&crashed, "life", "crashed").await
+        page.wait_for_data(&crashed, "status", "crashed").await
     })
     .await
 }

@@ -206,7 +206,7 @@ async fn bug_is_located_and_reported_fixed_after_rebuild() -> Result<()> {
         page.click(&by("lab-watch")).await?;
         wait_for_text(&page, "lab-run", BUGGY_LINE).await?;
         // The stage shows the run at the second vote and marks the voter.
-        page.find(&by("store").with("mark", "is-broken")).await?;
+        page.find(&by("store").with("mark", "violation")).await?;
         wait_for_text(&page, "lab-output", "=== RUN").await?;
         audit_page(&page, fixture.kind, "a run").await?;
         page.click(&by("lab-moment")).await?;
@@ -227,7 +227,7 @@ async fn bug_is_located_and_reported_fixed_after_rebuild() -> Result<()> {
         audit_page(&page, fixture.kind, "the tests").await?;
         // Load the fixed build while a run of the buggy build is on the stage.
         page.click(&by("lab-watch")).await?;
-        page.find(&by("store").with("mark", "is-broken")).await?;
+        page.find(&by("store").with("mark", "violation")).await?;
         choose_file(&page, &good).await?;
         page.find_within(&by("lab-earlier").with("fate", "gone"), SEARCH_TIMEOUT).await?;
         ensure!(!page.is_visible(&by("store")).await?, "the old run is still shown");

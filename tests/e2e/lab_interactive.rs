@@ -317,7 +317,7 @@ async fn interactive_servers_accept_commands_and_faults() -> Result<()> {
         page.click(&by("store").with("store", "1")).await?;
         page.find(&by("lab-fields").with("server", "1")).await?;
         page.click(&by("do-crash")).await?;
-        page.find(&by("store").with("store", "1").with("life", "crashed")).await?;
+        page.find(&by("store").with("store", "1").with("status", "crashed")).await?;
         audit_page(&page, fixture.kind, "live servers").await?;
         page.click(&by("lab-back")).await?;
         page.find(&by("lab-title")).await?;

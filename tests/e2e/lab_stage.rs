@@ -53,7 +53,7 @@ async fn trace_worker_response_matches_native_replay() -> Result<()> {
 async fn lesson_traces_wrong_vote_to_source_line() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.page("&lab=lesson").await?;
-        page.find(&by("store").with("mark", "is-broken")).await?;
+        page.find(&by("store").with("mark", "violation")).await?;
         // The card shows the request and the voter's state changes.
         let evidence = "return document.querySelector('[data-testid=lab-lesson]').textContent";
         let evidence: String = page.eval(evidence, &[]).await?;

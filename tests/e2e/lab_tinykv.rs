@@ -109,7 +109,7 @@ async fn check_manual_commands(fixture: &Fixture, program: &Path) -> Result<()> 
     wait_for_text(&page, "lab-rows", "data colour").await?;
     page.find(&by("lab-state-field").with("field", "applied_index")).await?;
     page.click(&by("do-crash")).await?;
-    page.find(&store.with("life", "crashed")).await?;
+    page.find(&store.with("status", "crashed")).await?;
     page.click(&by("lab-get")).await?;
     wait_for_text(&page, "lab-answer", "green").await?;
     change_peers_and_split(&page).await?;
@@ -126,7 +126,7 @@ async fn change_peers_and_split(page: &Page) -> Result<()> {
     page.click(&by("do-remove-peer")).await?;
     page.find(&store().with("role", "none")).await?;
     // Store 4 may have been the leader, and the fixture's scheduler never retries an operator.
-    page.find(&by("store").with("role", "leader").with("life", "up")).await?;
+    page.find(&by("store").with("role", "leader").with("status", "up")).await?;
     page.click(&by("do-add-peer")).await?;
     page.find(&store().with("role", "follower")).await?;
     page.click(&by("do-split")).await?;

@@ -270,13 +270,13 @@ async fn timeline_click_shows_former_leader() -> Result<()> {
         page.wait_for_data(&by("past"), "moving", "false").await?;
         let leader = by("store").with("store", &first.id.get().to_string());
         page.wait_for_data(&leader, "role", "leader").await?;
-        page.wait_for_data(&leader, "life", "up").await?;
+        page.wait_for_data(&leader, "status", "up").await?;
         // The crash shortcut has no effect while the page shows the past.
         press(&page, "k").await?;
         ensure!(page.wait_for_state(first.id, &ProcessStatus::Crashed).await.is_ok());
-        page.wait_for_data(&leader, "life", "up").await?;
+        page.wait_for_data(&leader, "status", "up").await?;
         press(&page, " ").await?;
-        page.wait_for_data(&leader, "life", "crashed").await?;
+        page.wait_for_data(&leader, "status", "crashed").await?;
         let now = page.frame().await?.now;
         page.wait_for_frame("time advances again", |frame| (frame.now > now).then_some(())).await
     })
@@ -303,7 +303,7 @@ async fn leader_explanation_links_to_crash_that_caused_election() -> Result<()> 
             .await?;
         page.wait_for_data(&by("past"), "moving", "false").await?;
         let crashed = by("store").with("store", &first.get().to_string());
-        page.wait_for_data(&crashed, "life", "crashed").await?;
+        page.wait_for_data(&crashed, "status", "crashed").await?;
         let follower = by("store").with("store", &second.get().to_string());
         page.wait_for_data(&follower, "role", "follower").await
     })
@@ -350,9 +350,9 @@ async fn opening_recording_preserves_own_cluster() -> Result<()> {
         let hash = format!("{:016x}", end.run);
         student.wait_for_data(&by("run-hash"), "value", &hash).await?;
         let crashed = by("store").with("store", &first.get().to_string());
-        student.wait_for_data(&crashed, "life", "crashed").await?;
+        student.wait_for_data(&crashed, "status", "crashed").await?;
         student.click(&by("past-live")).await?;
-        student.wait_for_data(&by("store").with("store", "1"), "life", "up").await?;
+        student.wait_for_data(&by("store").with("store", "1"), "status", "up").await?;
         ensure!(!student.is_visible(&by("store").with("store", "5")).await?);
         student.put("key", "1").await
     })

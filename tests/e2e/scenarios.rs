@@ -43,7 +43,7 @@ async fn run_round_trips_through_scenario_file() -> Result<()> {
         open_scenario(&page, &text).await?;
         page.wait_for_data(&by("past"), "moving", "false").await?;
         let crashed = by("store").with("store", &first.get().to_string());
-        page.wait_for_data(&crashed, "life", "crashed").await?;
+        page.wait_for_data(&crashed, "status", "crashed").await?;
         page.click(&by("past-live")).await?;
         // An invalid file is rejected with a line number, and the cluster keeps running.
         open_scenario(&page, "before = [\"crush S1\"]").await?;
@@ -53,7 +53,7 @@ async fn run_round_trips_through_scenario_file() -> Result<()> {
         open_scenario(&page, "before = [\"run 3600 s\", \"run 3600 s\", \"run 3600 s\"]").await?;
         page.click(&by("job-cancel")).await?;
         open_scenario(&page, &text).await?;
-        page.wait_for_data(&crashed, "life", "crashed").await?;
+        page.wait_for_data(&crashed, "status", "crashed").await?;
         page.click(&by("past-live")).await?;
         page.wait_for_leader().await.map(drop)
     })
@@ -116,7 +116,7 @@ async fn bug_panel_seeks_to_violation_and_marks_store() -> Result<()> {
         let page = fixture.page("&bug=commit_quorum_too_small").await?;
         page.find(&by("shown-bug")).await?;
         page.wait_for_data(&by("past"), "moving", "false").await?;
-        let marked = by("store").with("mark", "is-broken");
+        let marked = by("store").with("mark", "violation");
         ensure!(!page.is_visible(&marked).await?, "a store is marked before the violation");
         page.click(&by("verdict-show")).await?;
         page.find(&marked).await?;

@@ -61,7 +61,7 @@ pub(super) fn Actors(props: &ActorsProps) -> Html {
                 <button type="button" id={SCHEDULER_ID} class={classes!(class, "actor--scheduler")}
                     style={layout.scheduler.style()} aria-haspopup="dialog"
                     title={t.translate(&scheduler.status)} data-testid="scheduler"
-                    data-life={variants::process_state_name(&scheduler.process)}
+                    data-status={variants::process_state_name(&scheduler.process)}
                     data-balance={scheduler.is_balancing.to_string()}
                     data-cut={scheduler.is_isolated.to_string()}
                     onclick={onaction.reform(|_| Msg::Open(Overlay::SchedulerMenu))}>

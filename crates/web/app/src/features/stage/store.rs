@@ -21,6 +21,16 @@ pub(super) fn element_id(store: StoreId) -> String {
     format!("store-{}", store.get())
 }
 
+const fn shape_class(shape: Shape) -> Option<&'static str> {
+    match shape {
+        Shape::Leader => Some("store--leader"),
+        Shape::PreCandidate => Some("store--pre-candidate"),
+        Shape::Empty => Some("store--empty"),
+        Shape::Down => Some("store--down"),
+        Shape::Follower | Shape::Candidate | Shape::Learner => None,
+    }
+}
+
 pub(super) const fn severity_class(severity: Severity) -> Option<&'static str> {
     match severity {
         Severity::Normal => None,
@@ -124,10 +134,9 @@ fn StoreButton(props: &StoreButtonProps) -> Html {
     let StoreButtonProps { store, tool, onaction, .. } = props;
     let t = use_translation();
     let id = store.id;
-    let shape: &str = store.shape.into();
     let class = classes!(
         "store",
-        format!("store--{shape}"),
+        shape_class(store.shape),
         term_class(store.term),
         props.refusal.map(|_| "store--ineligible"),
         store.mark.map(|mark| match mark {
@@ -161,8 +170,8 @@ fn StoreButton(props: &StoreButtonProps) -> Html {
             tabindex={if props.is_tab_stop { "0" } else { "-1" }} title={description.clone()}
             aria-pressed={props.is_pressed.to_string()}
             data-testid="store" data-store={id.get().to_string()} data-role={store.role}
-            data-life={variants::process_state_name(&store.status)}
-            data-mark={(store.mark == Some(Mark::Violation)).then_some("is-broken")}
+            data-status={variants::process_state_name(&store.status)}
+            data-mark={(store.mark == Some(Mark::Violation)).then_some("violation")}
             data-term={store.term.get().to_string()} data-last={store.last.to_string()}
             data-vote={store.vote.map(|vote| vote.get().to_string()).unwrap_or_default()}
             data-commit={store.commit.to_string()} data-applied={store.applied.to_string()}
