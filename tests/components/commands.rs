@@ -220,7 +220,13 @@ async fn partition_tool_separates_selected_store() {
         assert!(page.has_element(&chosen), "{input:?}");
         match button {
             Some(button) => page.click(&by(button)).await,
-            None => page.press("Enter").await,
+            // A synthetic key press does not activate a button, so click the one that Enter would.
+            None => {
+                let focused =
+                    app::platform::browser::focused_element().expect("the prompt has the focus");
+                let id = focused.get_attribute("data-testid").unwrap_or_default();
+                page.click(&by(&id)).await;
+            }
         }
         let expected = match button {
             Some("partition-one-way") => block_outgoing_action(leader),
