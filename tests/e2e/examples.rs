@@ -106,13 +106,13 @@ async fn reveal_js_example_fits_and_forwards_keys() -> Result<()> {
         let slides = driver.current_url().await?;
         for (key, expected) in [(PAGE_UP, 0), (PAGE_DOWN, 2), (ARROW_LEFT, 0)] {
             driver.enter_frame(0).await?;
-            // Focus the store with a script, because Firefox's driver sometimes misses a click in
-            // an iframe that reveal.js has scaled.
-            let store = by("store").with("store", "3");
-            page.find(&store).await?;
+            // Focus a button with a script, because Firefox's driver sometimes misses a click in
+            // an iframe that reveal.js has scaled. A store would use the arrow keys itself.
+            let button = by("transport-play");
+            page.find(&button).await?;
             page.eval_async::<Value>(WAIT_FOR_KEY_FORWARDING, &[]).await?;
             let focus = "window.focus(); document.querySelector(arguments[0]).focus(); return null";
-            let args = [json!(store.to_string())];
+            let args = [json!(button.to_string())];
             page.eval::<Value>(focus, &args).await?;
             press(&page, key).await?;
             driver.enter_default_frame().await?;

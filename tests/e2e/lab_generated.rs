@@ -144,8 +144,14 @@ async fn page_shows_shrunk_failure_as_steps() -> Result<()> {
         let is_minimal = steps.starts_with("5 steps on 3 servers");
         ensure!(is_minimal && steps.contains("crashes"), "{steps}");
         page.click(&by("lab-story-step")).await?;
+        // A headless browser denies access to the clipboard.
+        let capture = "navigator.clipboard.writeText = async (text) => { window.copied = text; }";
+        page.eval_async::<serde_json::Value>(capture, &[]).await?;
         page.click(&by("lab-story-copy")).await?;
-        wait_for_text(&page, "lab-story-copy", "Copied").await
+        wait_for_text(&page, "lab-story-copy", "Copied").await?;
+        let copied: String = page.eval("return window.copied", &[]).await?;
+        ensure!(copied.contains("crashes"), "{copied}");
+        Ok(())
     })
     .await
 }
