@@ -41,8 +41,8 @@ fn Description(BugProps { bug }: &BugProps) -> Html {
     let has_violation = *use_selector(|model| model.session.violation.is_some());
     let is_searching = *use_selector(|model| is_searching_schedule(&model.session));
     html! {
-        <section class="bug-demo" data-testid="shown-bug" data-has-bug={bug.has_bug.to_string()}
-            data-seed={bug.demo.seed.to_string()} aria-label={t.t("run-label")}>
+        <div class="bug-demo" data-testid="shown-bug" data-has-bug={bug.has_bug.to_string()}
+            data-seed={bug.demo.seed.to_string()}>
             <p class="bug-demo__text">
                 <b class="bug-demo__title">
                     if bug.is_guessed {
@@ -74,7 +74,7 @@ fn Description(BugProps { bug }: &BugProps) -> Html {
                 }
                 <BackToCauses />
             </div>
-        </section>
+        </div>
     }
 }
 
@@ -101,13 +101,13 @@ fn Quiz(BugProps { bug }: &BugProps) -> Html {
         }
     });
     html! {
-        <section class="bug-demo" data-testid="guesses" aria-label={t.t("run-label")}>
+        <div class="bug-demo" data-testid="guesses">
             <p class="bug-demo__text">
                 <b class="bug-demo__title">{ t.t("guess-title") }</b>{ t.t("guess-more") }
             </p>
             <BackToCauses />
             <ul class="bug-demo__actions">{ for guesses }</ul>
-        </section>
+        </div>
     }
 }
 

@@ -62,6 +62,7 @@ pub fn StageView(props: &StageViewProps) -> Html {
 
     html! {
         <section ref={&root} id={&props.id} aria-label={t.t("stage-label")}
+            role={props.id.is_none().then_some("group")}
             class={classes!("stage", is_small.then_some("stage--small"))}
             style={format!("--store-radius:{}px", layout.store_radius)}>
             <p class="visually-hidden">{ describe(scene, &t) }</p>
