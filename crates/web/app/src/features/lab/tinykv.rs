@@ -196,7 +196,7 @@ pub(super) fn DiskPanel(props: &DiskPanelProps) -> Html {
             <div class="lab-panel__list" data-testid="lab-rows" role="table" tabindex="0" {onscroll}
                 aria-label={t.t("stores-rows")} aria-rowcount={count.to_string()}>
                 <div class="lab-panel__row muted" role="row">
-                    for column in ["stores-key", "stores-meaning", "stores-bytes"] {
+                    for column in ["stores-key", "stores-bytes", "stores-meaning"] {
                         <span role="columnheader">{ t.t(column) }</span>
                     }
                 </div>
@@ -223,8 +223,8 @@ fn Row(props: &RowProps) -> Html {
         <div class="lab-panel__row" role="row" data-testid="lab-row"
             title={format!("{database}\n{}\n{}", hex(&row.key), row.values)}>
             <code role="cell">{ abbreviated_hex(&row.key) }</code>
-            <span role="cell"><b>{ &row.meaning }</b>{ " " }{ truncate(&row.values, 60) }</span>
             <span role="cell">{ row.size }</span>
+            <span role="cell"><b>{ &row.meaning }</b>{ " " }{ truncate(&row.values, 60) }</span>
         </div>
     }
 }

@@ -57,7 +57,6 @@ pub(super) fn RegionSegment(RegionSegmentProps { summary }: &RegionSegmentProps)
             class={classes!("region", region_class(summary.color))}
             role="option"
             aria-selected={summary.is_shown.to_string()}
-            aria-label={description.clone()}
             title={description}
             data-testid="region"
             data-region={region.id.get().to_string()}
