@@ -443,7 +443,7 @@ async fn stale_read_and_recovery_pass_axe_and_fit_all_windows() -> Result<()> {
         click_store_menu(page, others[0], "menu-wipe").await?;
         page.click(&by("confirm-yes")).await?;
         click_store_menu(page, others[1], "menu-wipe").await?;
-        wait_for_text(page, "dialog", "lose quorum permanently").await?;
+        wait_for_text(page, "sure", "lose quorum permanently").await?;
         page.click(&by("confirm-yes")).await?;
         audit("outage").await?;
 

@@ -490,8 +490,8 @@ mod tests {
             })
         );
         assert!(matches!(
-            settings.set("preset", "3"),
-            Err(SettingError::OutOfRange { max: 2, .. })
+            settings.set("preset", "4"),
+            Err(SettingError::OutOfRange { max: 3, .. })
         ));
         assert_eq!(settings, Settings::default());
     }

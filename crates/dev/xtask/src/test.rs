@@ -23,7 +23,7 @@ use crate::{examples, wasm_runner};
 /// The main user journeys: the end-to-end tests that run without `--all` or a filter.
 const JOURNEYS: &[&str] = &[
     "basics::cluster_elects_leader_and_serves_put_and_get",
-    "commands::drawing_partition_line_isolates_leader",
+    "keyboard::enter_isolates_offered_store_and_returns_focus",
     "element::host_page_observes_cluster_and_crashes_leader",
     "finder::finder_loads_on_demand_and_plays_bug_demo",
     "full_scenario::keys_survive_split_faults_peer_move_and_reload",
