@@ -120,7 +120,7 @@ async fn exercise_survives_a_reload_in_its_own_tab_only() -> Result<()> {
 
         page.click(&by("settings-open")).await?;
         page.click(&by("menu-reset")).await?;
-        ensure!(!page.text(&by("dialog")).await?.contains("exercise"));
+        ensure!(!page.text(&by("sure")).await?.contains("exercise"));
         page.click(&by("confirm-yes")).await?;
         wait_for_start().await
     })
