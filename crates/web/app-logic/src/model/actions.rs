@@ -48,6 +48,7 @@ pub(crate) fn send_action(model: &mut Model, action: Action, purpose: Purpose) -
     let is_reported = purpose == Purpose::Act || purpose == Purpose::Submit && is_write;
     let id = model.session.new_request(purpose);
     if is_reported {
+        model.why.query = None;
         effects.extend(model.caption.start(&mut model.session, id, &action));
     }
     model.session.add_pending_action(id, &action);

@@ -17,14 +17,12 @@ use crate::text::{
 /// Describes an admin command sent to a peer.
 pub(crate) fn describe_admin_command(command: &AdminCommand, store: StoreId) -> Message {
     match command {
-        AdminCommand::TransferLeader { to } => {
-            store_message("done-transfer", store).with("peer", to.to_string())
-        }
+        AdminCommand::TransferLeader { .. } => store_message("done-transfer", store),
         AdminCommand::ChangePeers { .. } | AdminCommand::ChangeJointly(_) => {
             store_message("done-change-peers", store)
         }
         AdminCommand::CompactLog { keep } => {
-            store_message("done-compact", store).with("keep", keep.to_string())
+            store_message("done-compact", store).with("keep", *keep as usize)
         }
         AdminCommand::Recover(_) => store_message("done-force-config", store),
         AdminCommand::Campaign => store_message("done-campaign", store),
@@ -39,9 +37,7 @@ pub(crate) fn describe_admin_command(command: &AdminCommand, store: StoreId) -> 
         AdminCommand::Split { key, .. } => {
             store_message("done-split", store).with("key", display_bytes(key))
         }
-        AdminCommand::SendSnapshot { to } => {
-            store_message("done-send-snapshot", store).with("peer", to.to_string())
-        }
+        AdminCommand::SendSnapshot { .. } => store_message("done-send-snapshot", store),
     }
 }
 
@@ -84,9 +80,7 @@ fn describe_operator_step(step: &OperatorStep, store: StoreId) -> Message {
         }
         OperatorStep::PromoteLearner { peer } => about("done-promote-peer", peer),
         OperatorStep::RemovePeer { peer } => about("done-remove-peer", peer),
-        OperatorStep::TransferLeader { to } => {
-            store_message("done-transfer", store).with("peer", to.id.to_string())
-        }
+        OperatorStep::TransferLeader { .. } => store_message("done-transfer", store),
         OperatorStep::Split { key: Some(key) } => {
             store_message("done-split", store).with("key", display_bytes(key))
         }

@@ -11,23 +11,29 @@ const GAP: f64 = 6.0;
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Anchor {
     left: f64,
+    right: f64,
     top: f64,
     bottom: f64,
 }
 
 impl Anchor {
     pub(super) const fn point(x: f64, y: f64) -> Self {
-        Self { left: x, top: y, bottom: y }
+        Self { left: x, right: x, top: y, bottom: y }
     }
 
     pub(super) fn element(element: &Element) -> Self {
         let bounds = element.get_bounding_client_rect();
-        Self { left: bounds.left(), top: bounds.top(), bottom: bounds.bottom() }
+        Self {
+            left: bounds.left(),
+            right: bounds.right(),
+            top: bounds.top(),
+            bottom: bounds.bottom(),
+        }
     }
 }
 
 /// Sets the CSS variables `--left` and `--top` of `floating`, so that it is below `anchor`, or
-/// above it if it fits only there.
+/// else above it, or else beside it.
 pub(super) fn place(floating: &HtmlElement, anchor: Anchor) {
     let window = browser::window();
     let pixels =
@@ -39,8 +45,14 @@ pub(super) fn place(floating: &HtmlElement, anchor: Anchor) {
     let max_top = window_height - bounds.height() - GAP;
     let below = anchor.bottom + GAP;
     let above = anchor.top - GAP - bounds.height();
-    let top = if below > max_top && above >= GAP { above } else { below.min(max_top) };
-    let left = anchor.left.min(window_width - bounds.width() - GAP);
+    let (left, top) = if below <= max_top {
+        (anchor.left, below)
+    } else if above >= GAP {
+        (anchor.left, above)
+    } else {
+        (anchor.right + GAP, max_top)
+    };
+    let left = left.min(window_width - bounds.width() - GAP);
 
     // Projector mode zooms the page, and the zoom also applies to these lengths.
     let zoom = bounds.width() / f64::from(floating.offset_width().max(1));

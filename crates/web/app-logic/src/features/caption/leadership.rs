@@ -171,6 +171,15 @@ pub(super) fn reaches_quorum(frame: &Frame, store: &StoreFrame) -> bool {
     })
 }
 
+/// Announces that `leader` is about to be deposed by a store with a higher term.
+pub(super) fn describe_later_term(frame: &Frame, leader: &StoreFrame) -> Option<Message> {
+    let store = peers(frame).find(|store| {
+        let is_member = frame.region.peer_on(store.id).is_some();
+        is_member && store.term > leader.term && are_connected(frame, leader.id, store.id)
+    })?;
+    Some(store_message("caption-later-term", store.id))
+}
+
 pub(super) fn find_store(frame: &Frame, id: StoreId) -> Option<&StoreFrame> {
     frame.stores.iter().find(|store| store.id == id)
 }
@@ -184,7 +193,7 @@ const fn is_running(store: &StoreFrame) -> bool {
     matches!(store.status, ProcessStatus::Up | ProcessStatus::Late)
 }
 
-fn are_connected(frame: &Frame, a: StoreId, b: StoreId) -> bool {
+pub(super) fn are_connected(frame: &Frame, a: StoreId, b: StoreId) -> bool {
     let is_blocked = frame.blocked.contains(&(a, b)) || frame.blocked.contains(&(b, a));
     !is_blocked && frame.cut.iter().all(|group| group.contains(&a) == group.contains(&b))
 }

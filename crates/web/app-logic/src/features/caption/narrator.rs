@@ -8,7 +8,7 @@ use types::{
 
 use super::{
     Caption, Offer, Tone,
-    leadership::{Leadership, Quorum},
+    leadership::{Leadership, Quorum, describe_later_term},
     region_event::{self, EVENT_DURATION_US},
     report::{Progress, Report},
     scenario, store_message,
@@ -231,6 +231,7 @@ impl Narrator<'_> {
         }
         caption
             .detail(about_leader("caption-same-leader"))
+            .details(describe_later_term(self.frame, leader))
             .details(other_leaders)
             .details(running)
             .details(waiting)

@@ -19,7 +19,11 @@ use types::{
 
 use crate::{
     cluster::is_alive,
-    features::{caption::Reporter, inspector::changes::RowChanges, side_panel::Tab},
+    features::{
+        caption::{Reporter, leadership::are_connected},
+        inspector::changes::RowChanges,
+        side_panel::Tab,
+    },
     session::{Session, notices::PageNotice, options::Part},
 };
 
@@ -271,9 +275,7 @@ impl Report {
     /// After a fault was repaired: the store that lagged most among those that have caught up, its
     /// old commit index, and the commit index that it had to reach.
     pub(crate) fn caught_up(&self) -> Option<(StoreId, LogIndex, LogIndex)> {
-        use Action::{Heal, Resume, Start};
-        let is_repair = matches!(self.action, Start { .. } | Resume { .. } | Heal);
-        let after = self.after.as_ref().filter(|_| is_repair)?;
+        let after = self.after.as_ref()?;
         let target = self.before.stores.iter().map(|peer| peer.commit).max()?;
         let old = self
             .before
@@ -281,12 +283,27 @@ impl Report {
             .iter()
             .filter(|old| {
                 let new = self.peer_in(after, old.id);
-                old.peer.is_some()
+                self.reconnects(old.id)
+                    && old.peer.is_some()
                     && old.commit < target
                     && new.is_some_and(|peer| peer.commit >= target)
             })
             .min_by_key(|old| old.commit)?;
         Some((old.id, old.commit, target))
+    }
+
+    /// Whether the action brings `store` back. Other followers are often one message behind, too.
+    fn reconnects(&self, store: StoreId) -> bool {
+        match self.action {
+            Action::Start { store: target } | Action::Resume { store: target } => target == store,
+            Action::Heal => self
+                .before
+                .stores
+                .iter()
+                .max_by_key(|other| other.commit)
+                .is_some_and(|ahead| !are_connected(&self.before, ahead.id, store)),
+            _ => false,
+        }
     }
 
     /// The store and the inspector tab that show the action's changes best, if it made any.

@@ -77,6 +77,10 @@ impl Report {
                 Some(Caption::new(title))
             }
             Action::Heal => Some(Caption::new(Message::new("caption-healed"))),
+            Action::AddStore => Some(
+                Caption::new(Message::new("caption-store-added"))
+                    .detail(Message::new("caption-store-not-member")),
+            ),
             Action::Admin { store, request } => match &request.command {
                 AdminCommand::CompactLog { .. } => self.describe_compaction(*store, after),
                 AdminCommand::SendSnapshot { .. } => self.describe_snapshot(),
@@ -113,13 +117,19 @@ impl Report {
         let is_exact = index <= self.peer_in(&self.before, store)?.durable;
         let rows = self.rows.filter(|_| is_exact).map_or(0, |rows| rows.deleted_from_log);
         let title = store_message("caption-compacted", store).with("index", index.get());
-        Some(Caption::new(title).detail(Message::new("caption-discarded").with("rows", rows)))
+        let caption = Caption::new(title)
+            .detail(Message::new("caption-discarded").with("rows", rows))
+            .detail(Message::new("caption-compact-entry"));
+        Some(caption)
     }
 
     fn describe_snapshot(&self) -> Option<Caption> {
         let (store, index) = self.snapshot?;
         let title = store_message("caption-installed", store).with("index", index.get());
-        Some(Caption::new(title).detail(Message::new("caption-snapshot-replaced")))
+        let caption = Caption::new(title)
+            .detail(Message::new("caption-snapshot-replaced"))
+            .detail(Message::new("caption-snapshot-usual"));
+        Some(caption)
     }
 
     fn describe_split(&self, after: &Frame) -> Option<Caption> {

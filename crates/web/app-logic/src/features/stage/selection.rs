@@ -3,7 +3,11 @@
 use types::{id::StoreId, permission::Permission};
 
 use super::{Prompt, Scene, Subjects};
-use crate::{Model, cluster::messages::MessageKey, features::stage::message::selected_message};
+use crate::{
+    Model,
+    cluster::messages::MessageKey,
+    features::{guide, side_panel::Tab, stage::message::selected_message},
+};
 
 #[derive(Debug, Clone, PartialEq, Default)]
 pub struct Selection {
@@ -19,7 +23,7 @@ impl Selection {
     pub fn new(model: &Model) -> Self {
         let prompt = Prompt::new(model);
         Self {
-            store: model.stage.selected,
+            store: model.stage.selected.filter(|_| !is_following_guide(model)),
             message: selected_message(&model.session),
             can_edit_links: prompt.is_none()
                 && model.session.external.is_none()
@@ -27,6 +31,13 @@ impl Selection {
             prompt,
         }
     }
+}
+
+/// The page selects the leader by itself. A newcomer would take that mark for part of Raft.
+fn is_following_guide(model: &Model) -> bool {
+    guide::is_shown(model)
+        && model.side_panel.tab.is_none_or(|tab| tab == Tab::Start)
+        && model.session.overlay.is_none()
 }
 
 impl Subjects {

@@ -41,12 +41,15 @@ done-message-release = released message { $message }
 done-message-drop = dropped message { $message }
 done-message-delay = delayed message { $message } by { $ms } ms
 done-message-double = duplicated message { $message }
-done-transfer = asked { $store } to transfer leadership to { $peer }
+done-transfer = asked { $store } to transfer its leadership
 done-change-peers = asked { $store } to change its region’s membership
-done-compact = asked { $store } to compact its log and keep { $keep } applied entries
+done-compact = { $keep ->
+        [0] asked { $store } to compact its log
+       *[other] asked { $store } to compact its log and keep { $keep } applied entries
+    }
 done-campaign = asked { $store } to start an election
-done-operator-add = asked the scheduler to add a peer of { $region } on { $store }
-done-operator-remove = asked the scheduler to remove the peer of { $region } on { $store }
+done-operator-add = asked the scheduler to make { $store } a member of { $region }
+done-operator-remove = asked the scheduler to remove { $store } from { $region }
 done-operator-move = asked the scheduler to move { $region } from { $from } to { $store }
 done-operator-transfer = asked the scheduler to transfer leadership of { $region } to { $store }
 done-operator-split = asked the scheduler to split { $region } at { $key }
@@ -66,7 +69,7 @@ done-remove-peer = asked { $store } to remove { $peer } on { $on }
 done-split = asked { $store } to split its region at { $key }
 done-split-halves = asked { $store } to split its region in the middle
 done-merge = asked { $store } to merge its region into { $target }
-done-send-snapshot = asked { $store } to send { $peer } a snapshot
+done-send-snapshot = asked { $store } to send a snapshot to a follower
 done-pause = paused { $store }
 done-resume = resumed { $store }
 done-drift = set the clock speed of { $store } to { $ahead }/{ $of }

@@ -38,12 +38,15 @@ done-message-release = 放行了消息 { $message }
 done-message-drop = 丢弃了消息 { $message }
 done-message-delay = 把消息 { $message } 推迟了 { $ms } ms
 done-message-double = 复制了消息 { $message }
-done-transfer = 请 { $store } 把 Leader 转移给 { $peer }
+done-transfer = 请 { $store } 转移 Leader 身份
 done-change-peers = 请 { $store } 变更 Region 成员
-done-compact = 请 { $store } 压缩日志，保留 { $keep } 个已应用的条目
+done-compact = { $keep ->
+        [0] 请 { $store } 压缩日志
+       *[other] 请 { $store } 压缩日志，保留 { $keep } 个已应用的条目
+    }
 done-campaign = 请 { $store } 发起选举
-done-operator-add = 请调度器在 { $store } 上添加 { $region } 的 Peer
-done-operator-remove = 请调度器移除 { $store } 上 { $region } 的 Peer
+done-operator-add = 请调度器把 { $store } 加入 { $region }
+done-operator-remove = 请调度器把 { $store } 移出 { $region }
 done-operator-move = 请调度器把 { $region } 从 { $from } 迁到 { $store }
 done-operator-transfer = 请调度器把 { $region } 的 Leader 转移到 { $store }
 done-operator-split = 请调度器在 { $key } 处分裂 { $region }
@@ -63,7 +66,7 @@ done-remove-peer = 请 { $store } 移除 { $on } 上的 { $peer }
 done-split = 请 { $store } 在 { $key } 处分裂它的 Region
 done-split-halves = 请 { $store } 从中间分裂它的 Region
 done-merge = 请 { $store } 把它的 Region 合并到 { $target }
-done-send-snapshot = 请 { $store } 给 { $peer } 发送快照
+done-send-snapshot = 请 { $store } 给一个 Follower 发送快照
 done-pause = 暂停了 { $store }
 done-resume = 让 { $store } 继续运行
 done-drift = 把 { $store } 的时钟速度设为 { $ahead }/{ $of }

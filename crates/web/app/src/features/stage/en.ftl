@@ -117,9 +117,9 @@ client-write-lost = lost in a recovery
 client-outcome-unknown = outcome unknown
 
 scheduler-step-destroy = destroy { $region } on { $store }
-scheduler-step-add = add { $region } on { $store }
+scheduler-step-add = add { $store } to { $region }
 scheduler-step-promote = promote { $region } on { $store }
-scheduler-step-remove = remove { $region } from { $store }
+scheduler-step-remove = remove { $store } from { $region }
 scheduler-step-transfer = let { $store } lead { $region }
 scheduler-step-split = split { $region }
 scheduler-step-merge = merge { $region }

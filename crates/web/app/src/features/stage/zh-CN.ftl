@@ -117,9 +117,9 @@ client-write-lost = 已在恢复中丢失
 client-outcome-unknown = 结果未知
 
 scheduler-step-destroy = 销毁 { $store } 上的 { $region }
-scheduler-step-add = 在 { $store } 上添加 { $region }
+scheduler-step-add = 把 { $store } 加入 { $region }
 scheduler-step-promote = 提升 { $store } 上的 { $region }
-scheduler-step-remove = 从 { $store } 移除 { $region }
+scheduler-step-remove = 把 { $store } 移出 { $region }
 scheduler-step-transfer = 让 { $store } 领导 { $region }
 scheduler-step-split = 分裂 { $region }
 scheduler-step-merge = 合并 { $region }

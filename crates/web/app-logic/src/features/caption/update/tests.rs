@@ -145,6 +145,7 @@ fn compaction_reports_index_then_deleted_rows() {
     let expected = [
         "S1 compacted its log up to index 6.",
         "It deleted 3 log rows, because the data already includes their effect.",
+        "The request is a log entry, so the other replicas do the same.",
         "Rows on the disk of S1: 3 deleted, 1 added, 0 changed.",
     ];
     assert_eq!(headline(&page), expected);
@@ -352,4 +353,30 @@ fn report_is_hidden_before_its_action() {
     assert_eq!(page.caption.shown_report(&page.session), None);
     dispatch(&mut page, PastMsg::GoLive);
     assert_eq!(headline(&page)[0], "The network is healed.");
+}
+
+#[test]
+fn restart_does_not_credit_another_store_with_catching_up() {
+    let mut before = frame_at(1_000);
+    before.stores[0].commit = LogIndex::new(9);
+    before.stores[4].status = ProcessStatus::Crashed;
+    let mut page = open_page(before);
+    act(&mut page, Action::Start { store: StoreId::new(5) });
+    let mut after = frame_at(1_100);
+    for store in &mut after.stores[..4] {
+        store.commit = LogIndex::new(9);
+    }
+    show(&mut page, after);
+    assert_eq!(headline(&page), ["S5 restarted from its disk.", "S1 is still the leader."]);
+}
+
+#[test]
+fn heal_announces_that_a_later_term_will_depose_the_leader() {
+    let mut page = page_after(Action::Heal);
+    let mut after = frame_at(1_100);
+    after.stores[1].term = Term::new(9);
+    show(&mut page, after);
+    assert!(
+        headline(&page).iter().any(|sentence| sentence.starts_with("But S2 is in a later term"))
+    );
 }
