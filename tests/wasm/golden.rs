@@ -7,7 +7,7 @@ use wasm_bindgen_test::wasm_bindgen_test;
 /// Checks one batch of 25 seeds against the golden file.
 fn check_seed_batch(batch: usize) {
     let golden = Golden::parse(FILE).expect("failed to parse the golden file");
-    assert_eq!(golden.version, cluster::ENGINE_VERSION);
+    assert_eq!(golden.version, types::ENGINE_VERSION);
     assert!(golden.runs.iter().map(|(seed, _)| *seed).eq(SEEDS));
     let expected = &golden.runs[batch * 25..(batch + 1) * 25];
     let actual = Golden::compute(expected.iter().map(|(seed, _)| *seed));

@@ -6,7 +6,7 @@ use gloo_timers::future::TimeoutFuture;
 use port::Client;
 use protocol::{
     Answer, BUILD, ClusterName, DiskKind, FromConductor, Hook, Notice, Query, QueryError,
-    RequestId, Run, ToConductor,
+    RequestId, Run, ToConductor, storage,
 };
 use raftstore::rows::{self, ApplyState, Content, RaftState, RegionState};
 use scheduler::region::RegionInfo;
@@ -23,7 +23,7 @@ use types::{
     store::{AdminCommand, AdminRequest, ColumnFamily, Command, CommandResult, Region},
 };
 use wasm_bindgen::prelude::wasm_bindgen;
-use worker::{disk::Disk, locks};
+use worker::disk::Disk;
 
 /// The region that every cluster starts with.
 pub(crate) const FIRST_REGION: RegionId = RegionId::new(1);
@@ -161,7 +161,7 @@ impl LiveCluster {
 
     /// Reads a store's database directly, without asking a worker.
     pub(crate) async fn rows(&self, store: StoreId) -> Rows {
-        let name = locks::store_storage_name(&self.name, store);
+        let name = storage::store_storage_name(&self.name, store);
         let disk = Disk::open(&name).await;
         let image = disk.expect("the database opens").load().await;
         let rows = image.expect("the database loads").rows.into_iter();

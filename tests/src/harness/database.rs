@@ -110,5 +110,5 @@ impl Database {
 /// stores start with this name.
 #[must_use]
 pub fn storage_name(cluster: &str) -> String {
-    format!("rp-e{}/{cluster}", cluster::ENGINE_VERSION)
+    format!("rp-e{}/{cluster}", types::ENGINE_VERSION)
 }

@@ -303,6 +303,7 @@ impl Group {
             | FactBody::TimerStopped
             | FactBody::RulesChanged { .. }
             | FactBody::Recovering(_)
+            | FactBody::Ready(_)
             | FactBody::Crashed(_) => Ok(()),
         }
     }

@@ -124,4 +124,5 @@ pub use crate::apply::append_value;
 pub use crate::refused::Refused;
 pub use crate::rule_registry::RuleRegistry;
 pub use crate::rules::{CORRECT, Rules};
+pub use crate::snapshot::SnapshotSize;
 pub use crate::store::{FORCED_FLUSH_BYTES, FORCED_FLUSH_KEYS, Store};

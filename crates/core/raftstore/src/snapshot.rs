@@ -41,6 +41,22 @@ pub(crate) struct Header {
     inline: Option<Bytes>,
 }
 
+/// The size of a snapshot's data.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct SnapshotSize {
+    pub chunks: u32,
+    pub bytes: u64,
+}
+
+impl SnapshotSize {
+    /// The size of the snapshot that `message` offers, or `None` for any other message.
+    #[must_use]
+    pub fn of(message: &Message) -> Option<Self> {
+        let header = Header::from_message(message)?;
+        Some(Self { chunks: header.chunk_count(), bytes: header.bytes() })
+    }
+}
+
 impl Header {
     pub(crate) fn new(region: Region, payload: &Chunks) -> Self {
         Self {

@@ -2,7 +2,9 @@
 
 use raft::{Instrumented, RawNode};
 use types::{
+    id::RegionId,
     raft::LogIndex,
+    steps::PeerMemory,
     store::Region,
     view::{LogEntryView, PeerView, ProgressView, StoreView},
 };
@@ -20,6 +22,25 @@ impl Store {
     /// until its local peer receives its first snapshot.
     pub fn groups(&self) -> impl Iterator<Item = (&Region, &RawNode<Instrumented>)> {
         self.peers.values().map(|peer| (&peer.region, &peer.raft))
+    }
+
+    /// The state of the region's peer that a crash would lose.
+    #[must_use]
+    pub fn peer_memory(&self, region: RegionId) -> Option<PeerMemory> {
+        let peer = self.peers.get(&region)?;
+        Some(PeerMemory {
+            role: peer.raft.role(),
+            last: peer.raft.log().last_index(),
+            commit: peer.raft.commit(),
+            applied: peer.applied,
+            callbacks: peer.pending_request_count(),
+        })
+    }
+
+    /// The Raft node of the region's peer.
+    #[must_use]
+    pub fn raft(&self, region: RegionId) -> Option<&RawNode<Instrumented>> {
+        self.peers.get(&region).map(|peer| &peer.raft)
     }
 
     /// Returns a view of the store's state for the UI and for tests.

@@ -52,8 +52,13 @@ pub fn fields(row: &Row) -> Vec<Field> {
 /// Decodes all rows of a disk for display.
 #[must_use]
 pub fn rows_view(store: StoreId, image: DiskImage) -> RowsView {
-    let view = |row: Row| RowView { key: rows::tinykv_key(&row.key), fields: fields(&row), row };
-    RowsView { store, rows: image.rows.into_iter().map(view).collect() }
+    RowsView { store, rows: image.rows.into_iter().map(row_view).collect() }
+}
+
+/// Decodes one row for display.
+#[must_use]
+pub fn row_view(row: Row) -> RowView {
+    RowView { key: rows::tinykv_key(&row.key), fields: fields(&row), row }
 }
 
 fn decode_fields(key: SchedulerKey, bytes: &[u8]) -> Result<Vec<Field>, Stop> {

@@ -184,6 +184,21 @@ impl Action {
         }
     }
 
+    /// Whether the action has [steps](crate::steps) inside a store.
+    #[must_use]
+    pub const fn has_steps(&self) -> bool {
+        matches!(
+            self,
+            Self::Submit { .. }
+                | Self::Admin { .. }
+                | Self::Operator { .. }
+                | Self::Recover { .. }
+                | Self::Crash { .. }
+                | Self::CrashAt { moment: Some(_), .. }
+                | Self::Start { .. }
+        )
+    }
+
     /// The permission that this action needs.
     #[must_use]
     pub const fn permission(&self) -> Permission {

@@ -29,6 +29,7 @@ use crate::{
     recovery::RecoveryFrame,
     replica_read::RequestCost,
     settings::Settings,
+    steps::Subject,
     store::{Command, CommandResult, Region, ReplyError},
     time::{ClockRate, VirtualTime},
     verdict::Checks,
@@ -360,6 +361,26 @@ pub enum WhyTopic {
     Operation(OperationId),
 }
 
+impl WhyTopic {
+    /// What to step through for a question about an entry or an operation in `frame`.
+    #[must_use]
+    pub fn subject(self, frame: &Frame) -> Option<Subject> {
+        match self {
+            Self::Entry(store, index) => {
+                let store = frame.stores.iter().find(|found| found.id == store)?;
+                let entry = store.entries.iter().find(|entry| entry.index == index)?;
+                let at = LogPosition { index, term: entry.term };
+                Some(Subject::Entry { at, seen: frame.now })
+            }
+            Self::Operation(id) => {
+                let operation = frame.operations.iter().find(|operation| operation.id == id)?;
+                Some(Subject::Action { action: operation.action(), near: operation.submitted })
+            }
+            _ => None,
+        }
+    }
+}
+
 /// An operation of the UI's key-value client.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct OperationFrame {
@@ -373,6 +394,14 @@ pub struct OperationFrame {
     pub sendings: u32,
     pub submitted: VirtualTime,
     pub state: OperationState,
+}
+
+impl OperationFrame {
+    /// The action that submitted the operation.
+    #[must_use]
+    pub fn action(&self) -> Action {
+        Action::Submit { command: self.command.clone(), via: self.via }
+    }
 }
 
 /// A client operation that a leader has appended to its Raft log.

@@ -10,7 +10,7 @@
 //! * Protocols: [`raft`], [`store`], [`scheduler`], and the rows of a [`disk`].
 //! * User input: [`action`], [`admin`], [`settings`], [`link`], [`workload`], [`permission`].
 //! * Output for the page and the checkers: [`frame`], [`view`], [`verdict`], [`export`],
-//!   [`recovery`].
+//!   [`recovery`], [`steps`].
 //! * Deterministic encoding and hashing: [`codec`] and [`fingerprint`].
 //! * Maps and sets that are fast with few entries: [`sorted`].
 
@@ -36,9 +36,14 @@ pub mod replica_read;
 pub mod scheduler;
 pub mod settings;
 pub mod sorted;
+pub mod steps;
 pub mod store;
 pub mod time;
 pub mod until;
 pub mod verdict;
 pub mod view;
 pub mod workload;
+
+/// Incremented whenever engine behavior changes. A recording replays only on the version that made
+/// it.
+pub const ENGINE_VERSION: u32 = 17;

@@ -8,7 +8,7 @@ use crate::{
     disk::{Field, Row},
     event::EventId,
     id::{Cycle, Incarnation, PeerId, RegionId, StoreId},
-    raft::{ConfState, Entry, HardState, LogIndex, LogPosition, RaftFact, Role, Term},
+    raft::{ConfState, Entry, HardState, LogIndex, LogPosition, MessageKind, RaftFact, Role, Term},
     store::{ColumnFamily, Region, RequestId},
     time::StoreTime,
 };
@@ -102,6 +102,25 @@ pub enum FactBody {
     },
     /// The store began an unsafe recovery. [`RegionChange::Recovery`] follows once it is durable.
     Recovering(Box<crate::recovery::RecoveredState>),
+    /// Raft returned a `Ready`. A store reports this only in a replay that asks for it.
+    Ready(Box<ReadyReport>),
+}
+
+/// The contents of a `Ready`, which is a batch of work that Raft hands to the store.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ReadyReport {
+    /// The term, vote and commit index, if any of them changed.
+    pub hard_state: Option<HardState>,
+    /// The entries to persist.
+    pub entries: Vec<LogPosition>,
+    /// The last entry of the snapshot to install.
+    pub snapshot: Option<LogPosition>,
+    /// The entries to apply.
+    pub committed: Vec<LogPosition>,
+    /// The messages to send at once.
+    pub messages: Vec<MessageKind>,
+    /// The messages that wait until the write is durable.
+    pub messages_after_persist: Vec<MessageKind>,
 }
 
 impl FactBody {

@@ -5,8 +5,9 @@ use std::path::PathBuf;
 use anyhow::{Context, Result, ensure};
 use clap::Args;
 use cluster::replay::{Replayed, SegmentEnd, replay_nodes};
-use cluster::{ENGINE_VERSION, Recording, Server};
+use cluster::{Recording, Server};
 use mutants::RULE_REGISTRIES;
+use types::ENGINE_VERSION;
 
 /// Options of `replay`.
 #[derive(Debug, Args)]

@@ -42,6 +42,16 @@ struct TrackedRequest {
     accepted_in: Option<Region>,
 }
 
+/// How far a request has come.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct AdminStatus {
+    pub(crate) state: AdminState,
+    /// `false` for a request that has timed out but can still complete.
+    pub(crate) is_final: bool,
+    /// The event that delivered the request, or `None` while it is in flight.
+    pub(crate) delivery: Option<EventId>,
+}
+
 impl AdminTracker {
     /// Restores the tracker after a reload, marking the `pending` requests as interrupted.
     pub(crate) fn resume(pending: Vec<Action>, now: VirtualTime) -> Self {
@@ -88,6 +98,21 @@ impl AdminTracker {
                 operation.updated_at = request.deadline();
             }
             operation
+        })
+    }
+
+    /// The ID of the request that was submitted last.
+    pub(crate) const fn last_id(&self) -> AdminId {
+        self.last_id
+    }
+
+    /// How far a request has come, or `None` if it is no longer tracked.
+    pub(crate) fn status(&self, id: AdminId, now: VirtualTime) -> Option<AdminStatus> {
+        let request = self.requests.iter().find(|request| request.operation.id == id)?;
+        Some(AdminStatus {
+            state: request.state(now),
+            is_final: request.operation.state != AdminState::Pending,
+            delivery: request.delivery,
         })
     }
 

@@ -47,8 +47,8 @@ pub use crate::memory_host::{MemoryHost, Report, report_late};
 pub use crate::network::NetworkCounts;
 pub use crate::node::{Node, RuleRegistries, Server, call_node, check_injected_bug_supported};
 pub use crate::recording::{
-    Checkpoint, ENGINE_VERSION, ExternalInput, MAX_CHUNK_BYTES, MAX_CYCLE, MAX_INSTANT, OutputHash,
-    Position, RECORDING_VERSION, RecordedInput, Recording, RecordingError, Segment,
+    Checkpoint, ExternalInput, MAX_CHUNK_BYTES, MAX_CYCLE, MAX_INSTANT, OutputHash, Position,
+    RECORDING_VERSION, RecordedInput, Recording, RecordingError, Segment,
 };
 pub use crate::round::{Delivery, HostEffect, Next, Round, StoreRequest};
 pub use crate::saved::{

@@ -417,7 +417,7 @@ fn build_message_frame(
     }
 }
 
-fn message_detail(body: &PeerMessage) -> MessageDetail {
+pub(crate) fn message_detail(body: &PeerMessage) -> MessageDetail {
     if let PeerMessage::Transfer { message, .. } = body {
         return match message {
             TransferMessage::Want { nth, .. }

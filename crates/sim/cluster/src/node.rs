@@ -49,6 +49,9 @@ pub trait Node: Clone + Serialize {
     /// is unchanged.
     fn optimize_for_cloning(&mut self) {}
 
+    /// Makes the node report each `Ready` as a fact. Its behavior is unchanged.
+    fn report_readys(&mut self) {}
+
     /// Calls `check` for each leader on this node with the replication progress of its followers,
     /// so that the caller can check invariant R15.
     fn probe_progress(&self, _check: &mut dyn FnMut(ProgressReport<'_>)) {}
@@ -137,6 +140,12 @@ impl Node for Server {
     fn optimize_for_cloning(&mut self) {
         if let Self::Store(store) = self {
             store.optimize_for_cloning();
+        }
+    }
+
+    fn report_readys(&mut self) {
+        if let Self::Store(store) = self {
+            store.report_readys();
         }
     }
 
@@ -234,6 +243,10 @@ impl<N: Node> Machine<N> {
     /// Lets clones of the node share more memory. See [`Node::optimize_for_cloning`].
     pub(crate) fn optimize_for_cloning(&mut self) {
         self.node.iter_mut().for_each(Node::optimize_for_cloning);
+    }
+
+    pub(crate) fn report_readys(&mut self) {
+        self.node.iter_mut().for_each(Node::report_readys);
     }
 
     pub(crate) fn queue_write(&mut self, write: Arc<DiskWrite>) {

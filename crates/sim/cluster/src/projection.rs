@@ -33,7 +33,7 @@ use types::{
 };
 
 use self::commands::LogTail;
-pub(crate) use self::{actors::Actors, merge::MergeAttempt, quorum::Replica};
+pub(crate) use self::{actors::Actors, commands::summarize, merge::MergeAttempt, quorum::Replica};
 use crate::saved::{SavedRegion, SavedRegions};
 
 /// A second of virtual time, in microseconds.
@@ -413,6 +413,10 @@ impl Projection {
         self.store_of.get(&peer).copied()
     }
 
+    pub(crate) const fn stores_of_peers(&self) -> &SortedMap<PeerId, StoreId> {
+        &self.store_of
+    }
+
     /// Records that a leader appended one of the UI client's operations to its log.
     pub(crate) fn on_operation_logged(&mut self, logged: LoggedOperation) {
         if self.logged.len() == MAX_FRAME_OPERATIONS {
@@ -682,6 +686,7 @@ impl PeerProjection {
             | FactBody::RulesChanged { .. }
             | FactBody::Merged { .. }
             | FactBody::Recovering(_)
+            | FactBody::Ready(_)
             | FactBody::Crashed(_) => {}
             FactBody::TimerReset { started, deadline } => {
                 frame.timer =

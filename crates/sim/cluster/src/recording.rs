@@ -12,6 +12,7 @@
 use bytes::Buf;
 use serde::{Deserialize, Serialize};
 use types::{
+    ENGINE_VERSION,
     action::Action,
     codec,
     disk::DiskImage,
@@ -28,9 +29,6 @@ use crate::{
 
 mod link;
 
-/// Incremented whenever engine behavior changes. A recording replays only on the version that made
-/// it.
-pub const ENGINE_VERSION: u32 = 17;
 /// The version of the recording format.
 pub const RECORDING_VERSION: u16 = 7;
 /// The maximum size of a chunk's payload, in bytes.

@@ -1,17 +1,20 @@
 //! Replays a recording, with the stores in memory.
 //!
 //! Each store output is hashed and compared with the recording, so a replay pinpoints the first
-//! divergence. [`Playback`] can seek to any point and continue from there.
+//! divergence. [`Playback`] can seek to any point, explain it, and list the steps of an operation.
 
+mod branch;
 mod continuation;
+mod observation;
 mod playback;
+mod steps;
 mod why;
-mod why_entry;
 
 use std::fmt::Display;
 
 use raftstore::{image::MemoryDisk, rows};
 use types::{
+    ENGINE_VERSION,
     disk::DiskImage,
     event::EventId,
     frame::PendingIo,
@@ -21,10 +24,11 @@ use types::{
     time::VirtualTime,
 };
 
+use self::observation::{Call, Observation};
 use crate::{
     conductor::Conductor,
     node::{Machine, Node, RuleRegistries, Server, check_injected_bug_supported},
-    recording::{ENGINE_VERSION, ExternalInput, OutputHash, RecordedInput, Recording, Segment},
+    recording::{ExternalInput, OutputHash, RecordedInput, Recording, Segment},
     round::{HostEffect, Next, Round},
     saved::version_mismatch_message,
 };
@@ -186,6 +190,9 @@ struct Replayer<'a, N: Node> {
     recorded: std::slice::Iter<'a, OutputHash>,
     /// Whether the recording has output hashes. A recording from a share link has none.
     has_hashes: bool,
+    /// What the stores have done since the last [`Replayer::take_observations`], or `None` if
+    /// nothing observes them.
+    observations: Option<Vec<Observation>>,
 }
 
 impl<'a, N: Node> Replayer<'a, N> {
@@ -199,6 +206,7 @@ impl<'a, N: Node> Replayer<'a, N> {
             to_skip: segment.discarded_outputs,
             recorded: segment.outputs.iter(),
             has_hashes: segment.output_hash_count() > 0,
+            observations: None,
         }
     }
 
@@ -255,8 +263,14 @@ impl<'a, N: Node> Replayer<'a, N> {
         for delivery in &round.deliveries {
             let setup = self.setup;
             let buffer = self.conductor.take_output_buffer();
-            let machine = self.machine_mut(delivery.store);
+            let machine = self.machines.entry(delivery.store).or_insert_with(Machine::new);
+            if self.observations.is_some() {
+                machine.report_readys();
+            }
             let output = machine.handle_and_queue_write(&delivery.request, setup, buffer);
+            if let Some(observations) = &mut self.observations {
+                observations.push(Observation::Call(Box::new(Call::new(delivery, &output))));
+            }
             self.outputs.insert(delivery.store, output);
         }
         Ok(())
@@ -292,8 +306,8 @@ impl<'a, N: Node> Replayer<'a, N> {
         for effect in self.conductor.take_effects() {
             match effect {
                 HostEffect::Crash { store } => {
-                    self.outputs.remove(&store);
-                    self.late.remove(&store);
+                    let undelivered = self.outputs.remove(&store).or(self.late.remove(&store));
+                    self.observe_crash(store, undelivered.is_some());
                 }
                 HostEffect::Corrupt { store, nth } => {
                     self.machine_mut(store).corrupt_row(nth);

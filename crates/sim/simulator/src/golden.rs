@@ -15,7 +15,7 @@ const VERSION_PREFIX: &str = "engine version";
 /// The parsed golden file.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Golden {
-    /// The [`cluster::ENGINE_VERSION`] that produced the hashes.
+    /// The [`types::ENGINE_VERSION`] that produced the hashes.
     pub version: u32,
     /// Pairs of a seed and its run hash.
     pub runs: Vec<(u64, u64)>,
@@ -52,6 +52,6 @@ impl Golden {
             BATCHED_SEED => (seed, crate::runs::batched_run_hash(seed)),
             _ => (seed, crate::run_hash(seed, VIRTUAL_SECONDS)),
         };
-        Self { version: cluster::ENGINE_VERSION, runs: seeds.map(run).collect() }
+        Self { version: types::ENGINE_VERSION, runs: seeds.map(run).collect() }
     }
 }

@@ -3,13 +3,14 @@
 //! The link is untrusted. Its settings, end position and hash are only compared with those of the
 //! replay. Its recorded disk images, late responses and process failures are ignored.
 
-use cluster::{ENGINE_VERSION, ExternalInput, Position, RecordedInput, Recording, Segment};
+use cluster::{ExternalInput, Position, RecordedInput, Recording, Segment};
 use scenario::{Goal, Script, ScriptStep};
 use teach_types::{
     lesson::GoalResult,
     link::{MAX_LENGTH, PREFIX, decode_fragment},
 };
 use types::{
+    ENGINE_VERSION,
     action::Action,
     codec,
     frame::{Frame, ProcessStatus},

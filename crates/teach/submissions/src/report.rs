@@ -3,9 +3,9 @@
 
 use std::collections::BTreeMap;
 
-use cluster::ENGINE_VERSION;
 use i18n::{Arg, Lang, Locale, Message};
 use teach_types::submissions::{Report, Row, Status};
+use types::ENGINE_VERSION;
 use types::{permission::PERMISSIONS, time::VirtualTime};
 
 use crate::{

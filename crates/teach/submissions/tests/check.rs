@@ -2,8 +2,7 @@
 //! so they do not depend on the checker's own host.
 
 use cluster::{
-    ClusterConfig, Conductor, ENGINE_VERSION, ExternalInput, MemoryHost, RecordedInput, Recording,
-    Server, replay,
+    ClusterConfig, Conductor, ExternalInput, MemoryHost, RecordedInput, Recording, Server, replay,
 };
 use i18n::Lang;
 use mutants::RULE_REGISTRIES;
@@ -16,7 +15,10 @@ use teach_types::{
     link::encode_fragment,
     submissions::{File, Report, Status, Task},
 };
-use types::{action::Action, id::StoreId, io::Stop, permission::Permission, time::VirtualTime};
+use types::{
+    ENGINE_VERSION, action::Action, id::StoreId, io::Stop, permission::Permission,
+    time::VirtualTime,
+};
 
 const EXERCISE: &str = r#"
 settings = { stores = 3, seed = 7 }

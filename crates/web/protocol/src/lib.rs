@@ -6,6 +6,7 @@
 
 pub mod lab;
 pub mod lesson;
+pub mod storage;
 pub mod submissions;
 
 use course::{CourseRun, CourseTest};
@@ -25,6 +26,7 @@ use types::{
     id::{Incarnation, RegionId, StoreId},
     io::Stop,
     settings::{SettingError, Settings},
+    steps::{Branch, CrashPoint, Steps, Subject},
     time::VirtualTime,
     until::Until,
     verdict::{Invariant, Violation},
@@ -282,6 +284,24 @@ pub enum ReplayJob {
         /// Whether to use the live state instead of the current replay position.
         is_live: bool,
     },
+    /// Lists the steps of an operation inside the stores.
+    Steps {
+        /// The operation, request or entry.
+        subject: Subject,
+        /// The region to inspect, if the subject does not name one.
+        region: RegionId,
+        /// Whether the page shows the live state. Otherwise, the replay position is kept.
+        is_live: bool,
+    },
+    /// Crashes a store at one of the steps, in a copy of the run.
+    CrashAt {
+        /// Where to crash.
+        point: CrashPoint,
+        /// From [`Steps::subject`].
+        subject: Subject,
+        /// From [`Steps::region`].
+        region: RegionId,
+    },
 }
 
 /// A position in a recording.
@@ -348,6 +368,10 @@ pub struct ReplayResult {
     pub answer: Option<Result<Answer, QueryError>>,
     /// For [`ReplayJob::Compare`]: the two runs.
     pub compared: Option<Box<Compared>>,
+    /// For [`ReplayJob::Steps`]: the steps.
+    pub steps: Option<Box<Steps>>,
+    /// For [`ReplayJob::CrashAt`]: what survives the crash.
+    pub branch: Option<Box<Branch>>,
 }
 
 /// A comparison of the same run with and without an injected bug.
@@ -405,6 +429,9 @@ pub enum ReplayError {
         /// Whether the search went forward.
         is_later: bool,
     },
+    /// The operation to step through began before the recording.
+    #[error("the recording does not contain the start of this operation")]
+    NoSuchSubject,
     /// The selected state could not be saved as a new cluster.
     #[error("failed to save: {reason}")]
     Unsaved {

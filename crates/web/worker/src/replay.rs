@@ -276,6 +276,14 @@ fn run_job(
             seek_to_end_if_live(playback, is_live)?;
             result.happenings = playback.explain(topic, region).map_err(to_replay_error)?;
         }
+        ReplayJob::Steps { ref subject, region, is_live } => {
+            seek_to_end_if_live(playback, is_live)?;
+            result.steps = Some(playback.steps(subject, region).map_err(to_replay_error)?.into());
+        }
+        ReplayJob::CrashAt { point, ref subject, region } => {
+            let branch = playback.crash_at(point, subject, region).map_err(to_replay_error)?;
+            result.branch = Some(branch.into());
+        }
         ReplayJob::Share { is_live } | ReplayJob::Write { is_live } => {
             seek_to_end_if_live(playback, is_live)?;
             let excerpt = playback.recording_up_to_position().ok_or_else(no_position_error)?;
@@ -364,6 +372,7 @@ fn to_replay_error(error: SeekError) -> ReplayError {
     match error {
         SeekError::NoSuchEvent { event } => ReplayError::NoSuchEvent { event },
         SeekError::NotFound { until, is_later } => ReplayError::NotFound { until, is_later },
+        SeekError::NoSuchSubject => ReplayError::NoSuchSubject,
         SeekError::Diverged(Divergence::EngineMismatch { found, known, .. }) => {
             ReplayError::OtherEngine { found, known }
         }
@@ -457,7 +466,7 @@ fn to_hashes(end: &SegmentEnd) -> Hashes {
 
 #[cfg(test)]
 mod tests {
-    use cluster::ENGINE_VERSION;
+    use types::ENGINE_VERSION;
 
     use super::*;
 

@@ -14,6 +14,7 @@ use std::{
 use cluster::{Node as _, Report, Server, StoreRequest, call_node, has_voted};
 use gloo_timers::future::TimeoutFuture;
 use mutants::RULE_REGISTRIES;
+use protocol::storage;
 use raftstore::rows;
 use types::{
     disk::{DiskImage, DiskWrite, Table},
@@ -91,7 +92,7 @@ impl StoreWorker {
         let image = match open.disk {
             StoreDisk::Memory(image) => Ok(image),
             StoreDisk::IndexedDb { may_create } => {
-                let name = locks::store_storage_name(&open.cluster, open.store);
+                let name = storage::store_storage_name(&open.cluster, open.store);
                 self.open_database(&name, may_create).await
             }
         };

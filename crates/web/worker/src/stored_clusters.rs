@@ -6,10 +6,11 @@
 
 use std::collections::BTreeSet;
 
-use cluster::{ENGINE_VERSION, SavedCluster};
+use cluster::SavedCluster;
 use js_sys::{Promise, Reflect};
-use protocol::{ClusterName, StorageUse};
+use protocol::{ClusterName, StorageUse, storage};
 use types::{
+    ENGINE_VERSION,
     disk::{DiskImage, DiskWrite, RowOp},
     id::{Cycle, StoreId},
     settings,
@@ -57,14 +58,14 @@ pub(crate) async fn find_other_engine(cluster: &ClusterName) -> Option<u32> {
 fn latest_other_engine(cluster: &ClusterName, databases: &[String]) -> Option<u32> {
     databases
         .iter()
-        .filter_map(|name| locks::engine_of_database(cluster, name))
+        .filter_map(|name| storage::engine_of_database(cluster, name))
         .filter(|engine| *engine != ENGINE_VERSION)
         .max()
 }
 
 /// Returns the store of `cluster` that owns the database `name`, if any.
 fn database_owner(cluster: &ClusterName, name: &str) -> Option<StoreId> {
-    let id = name.strip_prefix(&locks::cluster_storage_name(cluster))?;
+    let id = name.strip_prefix(&storage::cluster_storage_name(cluster))?;
     id.strip_prefix('/')?.parse().ok().map(StoreId::new)
 }
 
@@ -74,7 +75,7 @@ fn has_disks(cluster: &ClusterName, names: &[String]) -> bool {
 
 /// Returns whether any data is saved under this name. The caller must hold the cluster's lock.
 async fn is_name_taken(cluster: &ClusterName) -> Result<bool, DiskError> {
-    let name = locks::cluster_storage_name(cluster);
+    let name = storage::cluster_storage_name(cluster);
     if let Some(names) = Database::list_names().await
         && !names.contains(&name)
     {
@@ -99,7 +100,7 @@ pub(crate) async fn claim_unused_name<F: FnOnce() + 'static>(
         let cluster = ClusterName::try_from(format!("{stem}-{number}")).map_err(|error| {
             DiskError::Refused { what: "name the cluster", reason: error.to_string() }
         })?;
-        let name = locks::cluster_storage_name(&cluster);
+        let name = storage::cluster_storage_name(&cluster);
         if let Some(lock) = locks::acquire(&name, LockMode::IfFree, on_stolen()).await?
             && !is_name_taken(&cluster).await?
         {
@@ -134,11 +135,11 @@ pub(crate) async fn save_new_cluster(new: NewCluster) -> Result<ClusterName, Dis
 }
 
 async fn write_new_cluster(cluster: &ClusterName, new: NewCluster) -> Result<(), DiskError> {
-    let db = ClusterDb::open(&locks::cluster_storage_name(cluster)).await?;
+    let db = ClusterDb::open(&storage::cluster_storage_name(cluster)).await?;
     db.mark_deleted().await?;
     wipe_all_disks(cluster).await?;
     for (store, image) in new.disks {
-        let name = locks::store_storage_name(cluster, store);
+        let name = storage::store_storage_name(cluster, store);
         let _lock = lock_disk(&name).await?;
         let ops = image.rows.into_iter().map(RowOp::Put).collect();
         let disk = Disk::open_or_create(&name).await?;
@@ -157,7 +158,7 @@ pub(crate) async fn lock_disk(name: &str) -> Result<Lock, DiskError> {
 /// Wipes the disks of all stores that the cluster ever had.
 pub(crate) async fn wipe_all_disks(cluster: &ClusterName) -> Result<(), DiskError> {
     for store in list_stores(cluster).await {
-        let name = locks::store_storage_name(cluster, store);
+        let name = storage::store_storage_name(cluster, store);
         let _lock = lock_disk(&name).await?;
         match Disk::open_or_create(&name).await {
             Ok(disk) => disk.wipe().await?,
@@ -191,7 +192,7 @@ pub(crate) async fn list_stores(cluster: &ClusterName) -> Vec<StoreId> {
 
 /// Deletes a cluster, unless it is open.
 pub(crate) async fn delete_cluster(cluster: &ClusterName) -> Result<(), DiskError> {
-    let name = locks::cluster_storage_name(cluster);
+    let name = storage::cluster_storage_name(cluster);
     match locks::acquire(&name, LockMode::IfFree, || {}).await? {
         Some(_lock) => delete_databases(cluster).await,
         None => Ok(()),
@@ -201,13 +202,13 @@ pub(crate) async fn delete_cluster(cluster: &ClusterName) -> Result<(), DiskErro
 /// Deletes a cluster's databases. The cluster's own database is deleted last, because it holds the
 /// tombstone that allows the disks to be wiped.
 async fn delete_databases(cluster: &ClusterName) -> Result<(), DiskError> {
-    let name = locks::cluster_storage_name(cluster);
+    let name = storage::cluster_storage_name(cluster);
     // Best effort: without a tombstone, an interruption only leaves orphaned disks for the user.
     if let Ok(db) = ClusterDb::open(&name).await {
         let _ = db.mark_deleted().await;
     }
     for store in list_stores(cluster).await {
-        let name = locks::store_storage_name(cluster, store);
+        let name = storage::store_storage_name(cluster, store);
         let _lock = lock_disk(&name).await?;
         Database::delete(&name).await?;
     }
@@ -221,7 +222,7 @@ pub(crate) async fn query_storage_usage() -> StorageUse {
         names.iter().filter_map(|name| database_cluster(name)).collect();
     let mut others = Vec::new();
     for other in clusters {
-        let name = locks::cluster_storage_name(&other);
+        let name = storage::cluster_storage_name(&other);
         let lock = locks::acquire(&name, LockMode::IfFree, || {}).await;
         if matches!(lock, Ok(Some(_))) {
             others.push(other);
@@ -233,7 +234,7 @@ pub(crate) async fn query_storage_usage() -> StorageUse {
 
 /// Returns the cluster that owns the database `name`, if it belongs to this engine version.
 fn database_cluster(name: &str) -> Option<ClusterName> {
-    let cluster = name.strip_prefix(&locks::name_prefix())?.split('/').next()?;
+    let cluster = name.strip_prefix(&storage::name_prefix())?.split('/').next()?;
     ClusterName::try_from(cluster.to_owned()).ok()
 }
 
@@ -256,7 +257,7 @@ mod tests {
 
     #[test]
     fn finds_latest_other_engine_with_same_cluster() {
-        let own = [locks::cluster_storage_name(&week())];
+        let own = [storage::cluster_storage_name(&week())];
         assert_eq!(latest_other_engine(&week(), &own), None);
         let others = ["rp-e2/week", "rp-e3/week", "rp-e4/weekend", "week"].map(str::to_owned);
         assert_eq!(latest_other_engine(&week(), &others), Some(3));
@@ -264,7 +265,7 @@ mod tests {
 
     #[test]
     fn databases_of_other_engines_are_never_selected_for_deletion() {
-        let own = locks::store_storage_name(&week(), StoreId::new(1));
+        let own = storage::store_storage_name(&week(), StoreId::new(1));
         assert_eq!(database_cluster(&own), Some(week()));
         assert_eq!(database_owner(&week(), &own), Some(StoreId::new(1)));
         assert_eq!(database_cluster("rp-e3/week"), None);

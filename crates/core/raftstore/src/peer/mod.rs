@@ -78,6 +78,8 @@ pub(crate) struct PeerContext<'a> {
     pub(crate) options: StoreOptions,
     /// Whether the store's peer count exceeds the hibernation threshold.
     pub(crate) is_hibernation_enabled: bool,
+    /// See [`Store::report_readys`](crate::Store::report_readys).
+    pub(crate) reports_readys: bool,
     /// State changes that the store must process after the peer has handled the input.
     pub(crate) effects: Vec<Effect>,
 }
@@ -290,6 +292,11 @@ impl Peer {
     /// snapshot.
     pub(crate) fn is_initialized(&self) -> bool {
         !self.region.peers.is_empty()
+    }
+
+    /// The number of proposed requests that await a reply.
+    pub(crate) const fn pending_request_count(&self) -> usize {
+        self.pending.len()
     }
 
     /// The peer's snapshot status, for display in the UI.

@@ -5,10 +5,10 @@ use types::{
     disk::RowOp,
     event::EventId,
     io::Stop,
-    raft::{LogIndex, Message, MessageBody, Role},
+    raft::{Entry, LogIndex, Message, MessageBody, Role},
     store::{PeerMessage, StoreMessage},
     time::StoreTime,
-    view::{FactBody, RegionChange},
+    view::{FactBody, ReadyReport, RegionChange},
 };
 
 use super::{ElectionTimer, Peer, PeerContext};
@@ -61,6 +61,9 @@ impl Peer {
     fn handle_ready(&mut self, ready: &mut Ready, ctx: &mut PeerContext<'_>) -> Result<(), Stop> {
         for fact in ready.facts.drain(..) {
             ctx.push_fact(self.region.id, FactBody::Raft(fact));
+        }
+        if ctx.reports_readys {
+            ctx.push_fact(self.region.id, FactBody::Ready(Box::new(report_ready(ready))));
         }
         match &mut self.in_flight {
             Some(in_flight) if in_flight.creates => {
@@ -264,6 +267,18 @@ impl Peer {
     /// blocked.
     pub(crate) fn generation_step_deadline(&self) -> Option<StoreTime> {
         self.sending.generation_step_deadline().filter(|_| !self.is_blocked)
+    }
+}
+
+fn report_ready(ready: &Ready) -> ReadyReport {
+    let kinds = |messages: &[Message]| messages.iter().map(|message| message.body.kind()).collect();
+    ReadyReport {
+        hard_state: ready.hard_state,
+        entries: ready.entries.iter().map(Entry::position).collect(),
+        snapshot: ready.snapshot.as_ref().map(|snapshot| snapshot.last),
+        committed: ready.committed.iter().map(Entry::position).collect(),
+        messages: kinds(&ready.messages),
+        messages_after_persist: kinds(&ready.messages_after_persist),
     }
 }
 

@@ -102,6 +102,8 @@ pub struct Store {
     pub(crate) last_event: EventId,
     pub(crate) refused: SortedMap<Refused, u64>,
     pub(crate) stopped: bool,
+    #[serde(skip)]
+    reports_readys: bool,
 }
 
 impl Store {
@@ -143,6 +145,7 @@ impl Store {
             last_event: event,
             refused: SortedMap::new(),
             stopped: false,
+            reports_readys: false,
         }
     }
 
@@ -189,6 +192,11 @@ impl Store {
         for peer in self.peers.values_mut() {
             peer.raft.merge_log_batches();
         }
+    }
+
+    /// Makes the store report each `Ready` as a fact from now on. Its behavior is unchanged.
+    pub const fn report_readys(&mut self) {
+        self.reports_readys = true;
     }
 
     /// The number of rejected inputs, by reason.
@@ -466,6 +474,7 @@ impl Store {
             clock: self.ticks,
             options: self.options,
             is_hibernation_enabled: self.is_hibernation_enabled(),
+            reports_readys: self.reports_readys,
             effects: Vec::new(),
         }
     }

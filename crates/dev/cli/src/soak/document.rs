@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 use std::fmt::Display;
 
-use cluster::ENGINE_VERSION;
 use simulator::soak::Totals;
+use types::ENGINE_VERSION;
 
 pub(super) fn format_table(totals: &Totals) -> String {
     let mut text = format!("profile {}, engine version {ENGINE_VERSION}\n", totals.profile);

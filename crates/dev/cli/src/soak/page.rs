@@ -16,6 +16,8 @@ mod checks;
 mod display;
 mod session;
 #[cfg(test)]
+mod steps;
+#[cfg(test)]
 mod tests;
 mod user;
 

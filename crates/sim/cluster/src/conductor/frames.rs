@@ -3,8 +3,8 @@
 use types::{
     action::OperationId,
     frame::{
-        ClientMessage, FactFrame, Frame, MAX_FRAME_OPERATIONS, MessageFrame, OperationFrame, Pace,
-        ProcessStatus, StoreFrame,
+        ClientMessage, FactFrame, Frame, MAX_FRAME_OPERATIONS, MessageFrame, OperationFrame,
+        OperationState, Pace, ProcessStatus, StoreFrame,
     },
     id::{RegionId, StoreId},
     store::RequestId,
@@ -13,6 +13,8 @@ use types::{
 
 use super::{Conductor, UI_CLIENT};
 use crate::{
+    admin_tracker::AdminTracker,
+    projection::Projection,
     queue::Event,
     slot::{ProcessState, Slot},
 };
@@ -84,6 +86,23 @@ impl Conductor {
             return None;
         }
         self.clients.get(&UI_CLIENT)?.unanswered.get(&request).copied()
+    }
+
+    /// The operation that the UI client accepted last.
+    pub(crate) fn newest_ui_operation(&self) -> Option<OperationId> {
+        self.clients[&UI_CLIENT].operations().next_back().map(|operation| operation.id)
+    }
+
+    pub(crate) fn ui_operation_state(&self, operation: OperationId) -> Option<&OperationState> {
+        self.clients[&UI_CLIENT].operation_state(operation)
+    }
+
+    pub(crate) const fn admin_requests(&self) -> &AdminTracker {
+        &self.admin
+    }
+
+    pub(crate) const fn projection(&self) -> &Projection {
+        &self.projection
     }
 
     /// Takes the facts since the last call, oldest first. Used by replay.

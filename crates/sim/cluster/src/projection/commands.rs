@@ -66,7 +66,7 @@ impl LogTail {
     }
 }
 
-fn summarize(entry: &Entry, store_of: &StoreOfPeer) -> Option<EntrySummary> {
+pub(crate) fn summarize(entry: &Entry, store_of: &StoreOfPeer) -> Option<EntrySummary> {
     Some(match entry.kind {
         EntryKind::NoOp => EntrySummary::NoOp,
         EntryKind::ConfChange => summarize_change(&raft::decode_conf_change(entry)?, store_of),

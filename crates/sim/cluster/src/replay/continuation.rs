@@ -4,7 +4,7 @@
 //! The conductor re-records the run during the replay, so the continued run's recording starts at
 //! the same point as the original and can be replayed in full.
 
-use types::{action::Action, frame::Frame, time::VirtualTime};
+use types::{action::Action, frame::Frame, steps::CrashPoint, time::VirtualTime};
 
 use super::{
     Divergence, check_engine_version,
@@ -14,7 +14,7 @@ use crate::{
     conductor::Conductor,
     memory_host::MemoryHost,
     node::Node,
-    recording::{ExternalInput, MAX_INSTANT, Recording, Segment},
+    recording::{ExternalInput, MAX_INSTANT, Position, RecordedInput, Recording, Segment},
 };
 
 /// A run that is being replayed to the end of its recording.
@@ -81,6 +81,26 @@ impl<N: Node> Continuation<N> {
             });
         }
         Ok(self)
+    }
+
+    /// Replays up to `point` and crashes its store there, instead of following the recording. A
+    /// transaction in progress is lost.
+    pub(super) fn crash_at(mut self, point: CrashPoint) -> Result<Continued<N>, Divergence> {
+        let CrashPoint { store, moment, has_sent } = point;
+        let mut replayer = self.current.into_replayer(&self.segment, &self.setup);
+        while replayer.event() < moment.event
+            && replayer.replay_next(&self.segment, &mut self.cursor, MAX_INSTANT)?
+        {}
+        if has_sent {
+            replayer.close_round()?;
+        }
+        let at = Position { seq: moment.event.seq, closed: has_sent, now: moment.at };
+        let input = ExternalInput::Act(Action::Crash { store });
+        replayer.apply_input(&RecordedInput { at, input })?;
+        replayer.close_round()?;
+        replayer.machine_mut(store).crash(0, |_| {});
+        self.current = replayer.into_keyframe(&self.segment);
+        Ok(self.finish())
     }
 
     /// The time that the replay has reached, and the time at which the recording ends.

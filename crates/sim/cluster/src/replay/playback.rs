@@ -11,7 +11,7 @@ use std::collections::BTreeMap;
 use types::{
     disk::DiskImage,
     event::EventId,
-    frame::{Frame, TimelineItem, WhyTopic},
+    frame::{Frame, TimelineItem},
     id::{RegionId, StoreId},
     io::Output,
     sorted::SortedMap,
@@ -19,10 +19,7 @@ use types::{
     until::Until,
 };
 
-use super::{
-    Divergence, Replayer, SegmentEnd, check_engine_version, initial_conductor, why::Causes,
-    why_entry::EntryHistory,
-};
+use super::{Divergence, Replayer, SegmentEnd, check_engine_version, initial_conductor};
 use crate::{
     conductor::Conductor,
     node::{Machine, Node},
@@ -80,6 +77,9 @@ pub enum SeekError {
     /// [`Goal::Search`] found no matching event in that direction.
     #[error("that time is not in the recording")]
     NotFound { until: Until, is_later: bool },
+    /// The recording does not contain the action or the entry to step through.
+    #[error("the recording does not contain the start of this operation")]
+    NoSuchSubject,
     /// The recording cannot be replayed.
     #[error(transparent)]
     Diverged(#[from] Divergence),
@@ -89,8 +89,8 @@ pub enum SeekError {
 /// inputs already applied.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Cursor {
-    segment: usize,
-    seq: u64,
+    pub(super) segment: usize,
+    pub(super) seq: u64,
     pub(super) inputs: usize,
 }
 
@@ -113,11 +113,11 @@ pub(super) struct Keyframe<N> {
 
 /// A recording with a seekable current position.
 pub struct Playback<N: Node> {
-    recording: Recording,
-    setup: N::Setup,
+    pub(super) recording: Recording,
+    pub(super) setup: N::Setup,
     keyframes: BTreeMap<Cursor, Keyframe<N>>,
     current: Option<(Cursor, Keyframe<N>)>,
-    on_progress: fn(VirtualTime),
+    pub(super) on_progress: fn(VirtualTime),
 }
 
 impl<N: Node> Playback<N> {
@@ -212,12 +212,12 @@ impl<N: Node> Playback<N> {
     }
 
     /// The index of the last segment that starts at or before `now`, or 0 if there is none.
-    fn segment_at(&self, now: VirtualTime) -> usize {
+    pub(super) fn segment_at(&self, now: VirtualTime) -> usize {
         let begun = self.recording.segments.iter().take_while(|segment| segment.saved.now <= now);
         begun.count().saturating_sub(1)
     }
 
-    fn cursor(&self) -> Cursor {
+    pub(super) fn cursor(&self) -> Cursor {
         self.current.as_ref().map_or(Cursor::beginning(0), |(cursor, _)| *cursor)
     }
 
@@ -261,19 +261,27 @@ impl<N: Node> Playback<N> {
 
     /// Returns the latest keyframe in `segment` before `until`, or the start of the segment.
     fn nearest_keyframe(&self, segment: usize, until: Target) -> (Cursor, Keyframe<N>) {
+        self.latest_keyframe(segment, |cursor, keyframe| match until {
+            Target::Time(now) => keyframe.conductor.now() <= now,
+            Target::End => true,
+            // A keyframe at event `seq` itself may already include later user actions, so require
+            // an earlier one.
+            Target::Event(seq, _) => cursor.seq < seq,
+        })
+    }
+
+    /// Returns the latest keyframe in `segment` that `is_usable`, or the start of the segment.
+    pub(super) fn latest_keyframe(
+        &self,
+        segment: usize,
+        is_usable: impl Fn(Cursor, &Keyframe<N>) -> bool,
+    ) -> (Cursor, Keyframe<N>) {
         let current = self.current.as_ref().map(|(cursor, keyframe)| (cursor, keyframe));
         let nearest = self
             .keyframes
             .iter()
             .chain(current)
-            .filter(|(cursor, _)| cursor.segment == segment)
-            .filter(|(cursor, keyframe)| match until {
-                Target::Time(now) => keyframe.conductor.now() <= now,
-                Target::End => true,
-                // A keyframe at event `seq` itself may already include later user actions, so
-                // require an earlier one.
-                Target::Event(seq, _) => cursor.seq < seq,
-            })
+            .filter(|(cursor, keyframe)| cursor.segment == segment && is_usable(**cursor, keyframe))
             .max_by_key(|(cursor, _)| **cursor);
         match nearest {
             Some((cursor, keyframe)) => (*cursor, keyframe.clone()),
@@ -328,7 +336,7 @@ impl<N: Node> Playback<N> {
         Ok(())
     }
 
-    fn current_keyframe(&self) -> Option<&Keyframe<N>> {
+    pub(super) fn current_keyframe(&self) -> Option<&Keyframe<N>> {
         self.current.as_ref().map(|(_, keyframe)| keyframe)
     }
 
@@ -347,56 +355,6 @@ impl<N: Node> Playback<N> {
             current.conductor.select_region(region);
         }
         Some(current.conductor.frame())
-    }
-
-    /// Returns the chain of causes for `topic` in `region` at the current position, oldest first.
-    pub fn explain(
-        &self,
-        topic: WhyTopic,
-        region: RegionId,
-    ) -> Result<Vec<TimelineItem>, SeekError> {
-        let Some(keyframe) = self.current_keyframe() else {
-            return Ok(Vec::new());
-        };
-        let mut conductor = keyframe.conductor.clone();
-        conductor.select_region(region);
-        let frame = conductor.frame();
-        let mut history = Causes::new(region);
-        let mut entries = EntryHistory::new(region, topic, &frame);
-        let current = self.cursor();
-        // A reload restarts every store, so earlier segments contain no causes.
-        let segment = &self.recording.segments[current.segment];
-        let mut replayer =
-            Keyframe::<N>::at_segment_start(segment).into_replayer(segment, &self.setup);
-        let mut cursor = Cursor::beginning(current.segment);
-        // Include the last round and its outputs.
-        while cursor < current || replayer.conductor.is_round_open() {
-            let before = cursor.inputs;
-            if !replayer.replay_next(segment, &mut cursor, MAX_INSTANT)? {
-                break;
-            }
-            for fact in replayer.conductor.take_facts() {
-                match topic {
-                    WhyTopic::Entry(..) | WhyTopic::Operation(_) => {
-                        let operation_of =
-                            |request| replayer.conductor.ui_operation_for_request(request);
-                        entries.on_fact(fact, operation_of);
-                    }
-                    _ => history.on_fact(fact),
-                }
-            }
-            for input in &segment.inputs[before..cursor.inputs] {
-                if let ExternalInput::Act(action) = &input.input {
-                    entries.on_action(input.at.now, replayer.event(), action);
-                    history.on_action(input.at.now, replayer.event(), action.clone());
-                }
-            }
-            drop(replayer.conductor.take_history());
-        }
-        Ok(match topic {
-            WhyTopic::Entry(..) | WhyTopic::Operation(_) => entries.into_chain(&frame),
-            _ => history.into_chain(topic, &frame),
-        })
     }
 
     /// Encodes the whole recording, omitting the output hashes.
@@ -540,7 +498,7 @@ impl Target {
 
 impl<N: Node> Keyframe<N> {
     /// The beginning of a segment.
-    fn at_segment_start(segment: &Segment) -> Self {
+    pub(super) fn at_segment_start(segment: &Segment) -> Self {
         Self::new(initial_conductor(segment))
     }
 
@@ -581,6 +539,7 @@ impl<N: Node> Keyframe<N> {
             to_skip: to_skip.saturating_sub(self.outputs),
             recorded: segment.outputs[self.outputs.saturating_sub(to_skip)..].iter(),
             has_hashes: segment.output_hash_count() > 0,
+            observations: None,
         }
     }
 }

@@ -4,6 +4,8 @@
 //! An answer is a causal chain of store facts and user actions. For example, S2 is the leader
 //! because the user crashed S1, S2 started an election, and S3 voted for S2.
 //!
+//! The answer about an entry or an operation is a summary of its steps.
+//!
 //! In this module, `links` holds indexes into [`Causes::happenings`].
 
 use types::{
@@ -14,13 +16,112 @@ use types::{
     link::LinkPlan,
     raft::{AppendRefusal, RaftFact, Role, Term, VoteVerdict},
     scheduler::{OperatorRequest, OperatorStep},
+    steps::{Step, StepKind, StepMoment},
     store::{AdminCommand, Region},
     time::VirtualTime,
     view::{FactBody, RegionChange},
 };
 
+use super::{
+    Playback, SeekError,
+    playback::{Cursor, Keyframe},
+};
+use crate::{
+    node::Server,
+    recording::{ExternalInput, MAX_INSTANT},
+};
+
 /// The maximum number of items in a causal chain.
 pub const MAX_CHAIN_LENGTH: usize = 6;
+
+impl Playback<Server> {
+    /// Returns the chain of causes for `topic` in `region` at the current position, oldest first.
+    pub fn explain(
+        &self,
+        topic: WhyTopic,
+        region: RegionId,
+    ) -> Result<Vec<TimelineItem>, SeekError> {
+        let Some(keyframe) = self.current_keyframe() else {
+            return Ok(Vec::new());
+        };
+        let mut conductor = keyframe.conductor.clone();
+        conductor.select_region(region);
+        let frame = conductor.frame();
+        let Some(subject) = topic.subject(&frame) else {
+            return Ok(self.causes(region)?.into_chain(topic, &frame));
+        };
+        match self.steps(&subject, region) {
+            Ok(steps) => Ok(summarize_steps(steps.steps, topic, frame.event)),
+            Err(SeekError::NoSuchSubject) => Ok(Vec::new()),
+            Err(error) => Err(error),
+        }
+    }
+
+    /// Collects the possible causes up to the current position.
+    fn causes(&self, region: RegionId) -> Result<Causes, SeekError> {
+        let mut causes = Causes::new(region);
+        let current = self.cursor();
+        // A reload restarts every store, so earlier segments contain no causes.
+        let segment = &self.recording.segments[current.segment];
+        let mut replayer =
+            Keyframe::<Server>::at_segment_start(segment).into_replayer(segment, &self.setup);
+        let mut cursor = Cursor::beginning(current.segment);
+        // Include the last round and its outputs.
+        while cursor < current || replayer.conductor.is_round_open() {
+            let before = cursor.inputs;
+            if !replayer.replay_next(segment, &mut cursor, MAX_INSTANT)? {
+                break;
+            }
+            for fact in replayer.conductor.take_facts() {
+                causes.on_fact(fact);
+            }
+            for input in &segment.inputs[before..cursor.inputs] {
+                if let ExternalInput::Act(action) = &input.input {
+                    causes.on_action(input.at.now, replayer.event(), action.clone());
+                }
+            }
+            drop(replayer.conductor.take_history());
+        }
+        Ok(causes)
+    }
+}
+
+/// Picks the steps up to event `until` that decided the fate of an entry or an operation.
+fn summarize_steps(steps: Vec<Step>, topic: WhyTopic, until: EventId) -> Vec<TimelineItem> {
+    let asked_about = match topic {
+        WhyTopic::Entry(store, _) => Some(store),
+        _ => None,
+    };
+    let mut proposer = None;
+    let mut chain = Vec::new();
+    for step in steps.into_iter().filter(|step| step.moment.event <= until) {
+        let StepMoment { at, event, .. } = step.moment;
+        let is_cause = match step.kind {
+            StepKind::Requested(action) => {
+                chain.push(TimelineItem::Act { at, event, action });
+                continue;
+            }
+            StepKind::Proposed { .. } => {
+                proposer = step.store;
+                true
+            }
+            StepKind::Elected { .. } => true,
+            StepKind::Appended { .. } => step.store == asked_about,
+            StepKind::Committed { quorum, .. } => !quorum.is_empty() || step.store == asked_about,
+            StepKind::Overwritten { .. } => step.store == proposer,
+            _ => false,
+        };
+        if is_cause && let Some((store, fact)) = step.store.zip(step.fact) {
+            chain.push(TimelineItem::Fact(Box::new(FactFrame { store, at, fact: *fact })));
+        }
+    }
+    // Keep the request, and the latest attempts.
+    let surplus = chain.len().saturating_sub(MAX_CHAIN_LENGTH);
+    if surplus > 0 {
+        chain.drain(1..=surplus);
+    }
+    chain
+}
 
 const fn timestamp(happening: &TimelineItem) -> VirtualTime {
     match happening {
@@ -45,17 +146,17 @@ impl RoleChange {
 }
 
 /// The facts and actions that can appear as causes, oldest first.
-pub(super) struct Causes {
+struct Causes {
     region: RegionId,
     happenings: Vec<TimelineItem>,
 }
 
 impl Causes {
-    pub(super) const fn new(region: RegionId) -> Self {
+    const fn new(region: RegionId) -> Self {
         Self { region, happenings: Vec::new() }
     }
 
-    pub(super) fn on_fact(&mut self, fact: FactFrame) {
+    fn on_fact(&mut self, fact: FactFrame) {
         let is_reason = matches!(
             fact.fact.body,
             FactBody::PeerRemoved { .. }
@@ -73,13 +174,13 @@ impl Causes {
         }
     }
 
-    pub(super) fn on_action(&mut self, at: VirtualTime, event: EventId, action: Action) {
+    fn on_action(&mut self, at: VirtualTime, event: EventId, action: Action) {
         self.happenings.push(TimelineItem::Act { at, event, action });
     }
 
     /// Builds the causal chain as of `frame`, oldest first. If the question is about an event, the
     /// chain ends with that event.
-    pub(super) fn into_chain(mut self, topic: WhyTopic, frame: &Frame) -> Vec<TimelineItem> {
+    fn into_chain(mut self, topic: WhyTopic, frame: &Frame) -> Vec<TimelineItem> {
         let find_store = |store| frame.stores.iter().find(|item| item.id == store);
         let mut links = Vec::new();
         match topic {

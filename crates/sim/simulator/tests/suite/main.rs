@@ -18,6 +18,7 @@ mod many_regions;
 mod many_seeds;
 mod merge;
 mod merge_recovery;
+mod operation_steps;
 mod operations;
 mod paper_preset;
 mod planned_crashes;

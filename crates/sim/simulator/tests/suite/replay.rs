@@ -1,9 +1,10 @@
 use cluster::{
-    ENGINE_VERSION, Recording, RecordingError,
+    Recording, RecordingError,
     replay::{Divergence, replay},
     sim::{HostConfig, SimulationConfig},
 };
 use types::{
+    ENGINE_VERSION,
     action::Action,
     id::{ClientId, StoreId},
     store::Command,

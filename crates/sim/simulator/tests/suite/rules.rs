@@ -1,7 +1,7 @@
 //! Tests of enabling and disabling injected bugs during a run.
 
 use cluster::{
-    ENGINE_VERSION, Recording,
+    Recording,
     replay::{replay, replay_nodes},
     sim::{HostConfig, Simulation, SimulationConfig},
 };
@@ -9,6 +9,7 @@ use cluster::{RuleRegistries, Server};
 use raft::quorum::VoteResult;
 use raftstore::{CORRECT, RuleRegistry, Rules};
 use types::{
+    ENGINE_VERSION,
     action::{Action, Misuse},
     id::StoreId,
     raft::Role,

@@ -87,6 +87,7 @@ fn describe_body(body: &FactBody, peers: &[PeerMeta], tick_us: u64) -> Message {
         FactBody::TimerReset { .. } => Message::new("fact-timer-reset"),
         FactBody::TimerStopped => Message::new("fact-timer-stopped"),
         FactBody::RegionChanged { region, by, .. } => describe_region_change(region, *by),
+        FactBody::Ready(_) => Message::new("fact-ready"),
         FactBody::Recovering(_) => Message::new("fact-recovering"),
         FactBody::PeerRemoved { .. } => Message::new("fact-peer-removed"),
         FactBody::Merged { target } => {

@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 
 use gloo_timers::future::TimeoutFuture;
-use protocol::{ClusterName, DiskKind, Notice};
+use protocol::{ClusterName, DiskKind, Notice, storage};
 use raftstore::image::{MemoryDisk, row_with_flipped_bit};
 use types::{
     disk::{DiskWrite, RowOp},
@@ -16,7 +16,6 @@ use wasm_bindgen_futures::spawn_local;
 use super::{live::Live, send_notice};
 use crate::{
     disk::{Disk, DiskError},
-    locks,
     stored_clusters::lock_disk,
 };
 
@@ -150,7 +149,7 @@ async fn apply_fault(
     replacement: StoreId,
     fault: DiskFault,
 ) -> Result<(), DiskError> {
-    let name = locks::store_storage_name(cluster, store);
+    let name = storage::store_storage_name(cluster, store);
     let _lock = lock_disk(&name).await?;
     match fault {
         DiskFault::FlipBit(nth) => {
@@ -164,7 +163,7 @@ async fn apply_fault(
         DiskFault::Wipe => {
             Disk::open_or_create(&name).await?.wipe().await?;
             if replacement != store {
-                Disk::open_or_create(&locks::store_storage_name(cluster, replacement)).await?;
+                Disk::open_or_create(&storage::store_storage_name(cluster, replacement)).await?;
             }
             Ok(())
         }

@@ -7,7 +7,7 @@ use std::{
 };
 
 use cluster::{ClusterConfig, Conductor};
-use protocol::{ClusterName, DiskKind, FromConductor, NEW_CLUSTER, Notice, OpenError};
+use protocol::{ClusterName, DiskKind, FromConductor, NEW_CLUSTER, Notice, OpenError, storage};
 use raftstore::image::MemoryDisk;
 use types::{disk::Table, id::StoreId, io::Stop, settings::Settings};
 use wasm_bindgen::{JsCast, JsValue, closure::Closure};
@@ -301,7 +301,7 @@ impl ConductorWorker {
             Ok(None) => return Err(ClaimError::OpenElsewhere),
             Err(error) => return Ok(unsaved_handle(error)),
         };
-        match ClusterDb::open(&locks::cluster_storage_name(&name)).await {
+        match ClusterDb::open(&storage::cluster_storage_name(&name)).await {
             Ok(db) => Ok(ClusterHandle {
                 cluster: name,
                 disks,
@@ -325,7 +325,7 @@ impl ConductorWorker {
         if cluster.as_str() == NEW_CLUSTER {
             return claim_unused_name("cluster", || self.on_lock_stolen()).await.map(Some);
         }
-        let name = locks::cluster_storage_name(cluster);
+        let name = storage::cluster_storage_name(cluster);
         let lock = if take_over {
             self.take_over_lock(&name).await?
         } else {
@@ -381,7 +381,7 @@ impl ConductorWorker {
         if handle.db.is_none() {
             return;
         }
-        let name = locks::cluster_storage_name(&handle.cluster);
+        let name = storage::cluster_storage_name(&handle.cluster);
         let host = Rc::downgrade(self);
         let channel = Channel::open(&name, move |sender, text| match (text, host.upgrade()) {
             (PROBE_REQUEST, Some(_)) => {
@@ -430,7 +430,7 @@ fn memory_fallback(error: &DiskError) -> DiskKind {
 
 /// Loads a store's disk into memory.
 async fn load_into_memory(cluster: &ClusterName, store: StoreId) -> Result<MemoryDisk, Stop> {
-    let name = locks::store_storage_name(cluster, store);
+    let name = storage::store_storage_name(cluster, store);
     let image = async {
         let _lock = lock_disk(&name).await?;
         let disk = Disk::open(&name).await?;

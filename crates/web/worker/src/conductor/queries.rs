@@ -8,6 +8,7 @@ use std::{
 use cluster::{Node as _, Server};
 use protocol::{
     Answer, ClusterName, DiskKind, FromConductor, Hashes, Query, QueryError, RequestId, StoreHash,
+    storage,
 };
 use types::{disk::DiskImage, id::StoreId, view::StoreView};
 use wasm_bindgen_futures::spawn_local;
@@ -15,7 +16,6 @@ use wasm_bindgen_futures::spawn_local;
 use super::{PAGE, live::Live, open::ClusterHandle};
 use crate::{
     disk::{Disk, DiskError},
-    locks,
     stored_clusters::{self, list_stores},
     wire::{Question, ToStore},
 };
@@ -341,7 +341,7 @@ async fn load_disk_image(
     handle: &Rc<ClusterHandle>,
     store: StoreId,
 ) -> Result<DiskImage, DiskError> {
-    let name = locks::store_storage_name(&handle.cluster, store);
+    let name = storage::store_storage_name(&handle.cluster, store);
     let disk = Disk::open(&name).await?;
     disk.load().await
 }

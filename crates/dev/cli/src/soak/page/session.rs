@@ -44,10 +44,15 @@ pub(super) struct Session {
     history: HistoryChecker,
     initial_settings: Settings,
     events_before_reload: u64,
+    is_recorded: bool,
 }
 
 impl Session {
     pub(super) fn open(settings: Settings) -> Self {
+        Self::open_with(settings, false)
+    }
+
+    pub(super) fn open_with(settings: Settings, is_recorded: bool) -> Self {
         let mut config = SimulationConfig::without_faults(settings.seed);
         config.cluster.settings = settings;
         config.host.catch_panics = true;
@@ -62,6 +67,7 @@ impl Session {
             history: HistoryChecker::new(true),
             initial_settings: settings,
             events_before_reload: 0,
+            is_recorded,
         };
         session.connect_page_to_cluster(false);
         session
@@ -76,7 +82,9 @@ impl Session {
     }
 
     fn connect_page_to_cluster(&mut self, resumed: bool) {
-        self.sim.conductor_mut().stop_recording();
+        if !self.is_recorded {
+            self.sim.conductor_mut().stop_recording();
+        }
         self.sim.conductor_mut().enable_invariant_checks();
         self.sim.conductor_mut().enable_ui_client_history();
         self.history = HistoryChecker::new(!resumed);

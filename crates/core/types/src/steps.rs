@@ -1,0 +1,329 @@
+//! The steps that an operation takes through the stores: proposal, `Ready`, write batch, messages,
+//! commit, apply and response. A replay of the recording produces them.
+
+use serde::{Deserialize, Serialize};
+use strum::IntoStaticStr;
+
+use crate::{
+    action::Action,
+    admin::AdminState,
+    event::EventId,
+    frame::{EntrySummary, MessageDetail, OperationState},
+    id::{Cycle, RegionId, StoreId},
+    raft::{LogIndex, LogPosition, MessageKind, Role, Term},
+    store::{CommandResult, Region, ReplyError},
+    time::VirtualTime,
+    view::{Fact, ReadyReport, RegionChange, RowView},
+};
+
+/// What to step through.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Subject {
+    /// The recorded action that equals `action` and is closest in time to `near`.
+    Action { action: Action, near: VirtualTime },
+    /// The last recorded action that [has steps](Action::has_steps).
+    LatestAction,
+    /// A log entry, whoever proposed it.
+    Entry {
+        at: LogPosition,
+        /// A time at which the entry was in a log.
+        seen: VirtualTime,
+    },
+}
+
+/// The steps of one subject, on all stores.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Steps {
+    /// The subject, with the exact time of its action. Never [`Subject::LatestAction`].
+    pub subject: Subject,
+    /// The region in which the subject takes place.
+    pub region: RegionId,
+    /// In the order in which they happened. Never empty.
+    pub steps: Vec<Step>,
+    /// The number of steps that were left out because there are too many.
+    pub omitted: usize,
+    /// What became of the subject's log entries, or `None` if it has none.
+    pub fate: Option<EntryFate>,
+    /// `false` if the recording ends while the stores are still working on the subject.
+    pub is_complete: bool,
+}
+
+/// What became of a proposed entry.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub enum EntryFate {
+    /// A store has applied the entry.
+    Applied { proposed_at: VirtualTime },
+    /// The entry is in a log, and may still be committed.
+    Undecided,
+    /// The entry can never be committed.
+    Lost,
+}
+
+/// One thing that happened to the subject.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Step {
+    pub moment: StepMoment,
+    /// The store that took the step, or `None` for the user, the client and the scheduler.
+    pub store: Option<StoreId>,
+    pub kind: StepKind,
+    /// The store's own report of the step, if it makes one.
+    pub fact: Option<Box<Fact>>,
+}
+
+/// The position of a step in the recording. The steps that a store takes for one batch of inputs
+/// have the same moment.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct StepMoment {
+    /// The last event of the step's round.
+    pub event: EventId,
+    pub at: VirtualTime,
+    /// The time up to which the clock runs to show the step, so that its messages are under way.
+    /// Nothing else happens until then. `None` shows the end of the round.
+    pub shown_at: Option<VirtualTime>,
+}
+
+/// What happened in a [`Step`].
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, IntoStaticStr)]
+#[strum(serialize_all = "kebab-case")]
+pub enum StepKind {
+    /// The user sent the request.
+    Requested(Action),
+    /// The store or the scheduler accepted the request without appending an entry yet.
+    Accepted,
+    /// The leader asked the scheduler for the IDs of new peers.
+    AskedForIds,
+    /// The leader appended an entry to its log in memory.
+    Proposed {
+        at: LogPosition,
+        command: Option<EntrySummary>,
+        /// Whether the leader keeps a callback, with which it responds to a client.
+        has_callback: bool,
+    },
+    /// A follower appended the entry to its log in memory.
+    Appended {
+        at: LogPosition,
+    },
+    Ready(Box<ReadyReport>),
+    Sent {
+        messages: Vec<SentMessage>,
+        /// The transaction that the messages had to wait for.
+        waited_for: Option<Cycle>,
+    },
+    /// The store began a transaction.
+    Write(Box<WriteBatch>),
+    /// A transaction completed.
+    Durable {
+        cycle: Cycle,
+        purpose: WritePurpose,
+    },
+    /// A follower's acknowledgment reached the leader.
+    Acknowledged {
+        by: StoreId,
+        index: LogIndex,
+    },
+    Committed {
+        at: LogPosition,
+        /// The voters that the leader counted. Empty on a follower.
+        quorum: Vec<StoreId>,
+    },
+    /// The store applied the entry in memory.
+    Applied {
+        at: LogPosition,
+    },
+    /// The store deleted the entry, because it conflicts with a later leader's log.
+    Overwritten {
+        at: LogPosition,
+    },
+    /// The leader confirmed its leadership for a read that bypasses the log.
+    ReadConfirmed {
+        index: LogIndex,
+    },
+    Responded(Result<CommandResult, ReplyError>),
+    /// The leader generated a snapshot and offered it to a follower.
+    SnapshotGenerated {
+        to: StoreId,
+        last: LogPosition,
+        chunks: u32,
+        bytes: u64,
+    },
+    /// The store dropped the log up to `to` from memory.
+    Compacted {
+        to: LogPosition,
+    },
+    RegionChanged {
+        region: Box<Region>,
+        by: RegionChange,
+    },
+    PeerCreated {
+        region: RegionId,
+    },
+    PeerDestroyed {
+        region: RegionId,
+    },
+    Elected {
+        region: RegionId,
+        term: Term,
+    },
+    Crashed(Box<CrashLoss>),
+    /// The store started, and read the region's state records and log from its disk.
+    Started(SavedRows),
+    /// The state of a client operation in the end. Always the last step.
+    OperationEnded(OperationState),
+    /// The state of an administrative request in the end. Always the last step.
+    RequestEnded(AdminState),
+}
+
+impl StepKind {
+    /// The name by which a lesson refers to the step, such as `ready` or `write-log`.
+    #[must_use]
+    pub fn name(&self) -> String {
+        let name: &str = self.into();
+        match self.write_purpose() {
+            Some(purpose) => format!("{name}-{}", <&str>::from(purpose)),
+            None => name.to_owned(),
+        }
+    }
+
+    /// The purpose of the transaction that the step begins or completes.
+    #[must_use]
+    pub fn write_purpose(&self) -> Option<WritePurpose> {
+        match self {
+            Self::Write(batch) => Some(batch.purpose),
+            Self::Durable { purpose, .. } => Some(*purpose),
+            _ => None,
+        }
+    }
+
+    /// Whether something leaves the store's process in this step.
+    #[must_use]
+    pub const fn is_output(&self) -> bool {
+        matches!(
+            self,
+            Self::Sent { .. }
+                | Self::Write(_)
+                | Self::Responded(_)
+                | Self::AskedForIds
+                | Self::SnapshotGenerated { .. }
+        )
+    }
+}
+
+/// A message to another store.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SentMessage {
+    pub to: StoreId,
+    pub kind: MessageKind,
+    pub detail: MessageDetail,
+}
+
+/// The rows that one transaction changes.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct WriteBatch {
+    pub cycle: Cycle,
+    pub purpose: WritePurpose,
+    /// In key order.
+    pub rows: Vec<RowChange>,
+    /// The number of changed rows that were left out because their table has too many.
+    pub omitted: usize,
+}
+
+/// What a transaction does for the subject.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, IntoStaticStr)]
+#[strum(serialize_all = "kebab-case")]
+pub enum WritePurpose {
+    /// Persists new entries.
+    Log,
+    /// Persists a term or a vote.
+    Vote,
+    /// Persists applied data with the applied index.
+    Apply,
+    /// Deletes compacted entries.
+    Compaction,
+    /// Persists the range or the peers of a region, or creates a peer.
+    Region,
+    /// Deletes a peer's rows and leaves a tombstone.
+    Destroy,
+    /// Saves received chunks of a snapshot.
+    Chunks,
+    /// Deletes the state that a snapshot replaces.
+    Clear,
+    /// Writes the data of a snapshot.
+    Install,
+}
+
+/// A row that a transaction changes.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub enum RowChange {
+    Added(RowView),
+    Changed { before: Box<RowView>, after: RowView },
+    Deleted(RowView),
+}
+
+impl RowChange {
+    /// The row after the change, or the deleted row.
+    #[must_use]
+    pub const fn row(&self) -> &RowView {
+        match self {
+            Self::Added(row) | Self::Changed { after: row, .. } | Self::Deleted(row) => row,
+        }
+    }
+}
+
+/// The state records of a region on one disk, and its newest log rows.
+pub type SavedRows = Vec<RowView>;
+
+/// What a store had in memory when it crashed, and what it had on disk.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct CrashLoss {
+    /// `None` if the store had no peer of the region.
+    pub memory: Option<PeerMemory>,
+    pub saved: SavedRows,
+    /// The transaction in progress, which either completes as a whole or has no effect.
+    pub in_flight: Option<Cycle>,
+}
+
+/// The volatile state of a peer.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct PeerMemory {
+    pub role: Role,
+    pub last: LogIndex,
+    pub commit: LogIndex,
+    pub applied: LogIndex,
+    /// The number of proposals whose clients wait for a response.
+    pub callbacks: usize,
+}
+
+/// Where a [`Branch`] crashes a store.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct CrashPoint {
+    pub store: StoreId,
+    pub moment: StepMoment,
+    /// Whether the messages and responses of that round have left the store.
+    pub has_sent: bool,
+}
+
+impl Steps {
+    /// The point just after step `nth`, or `None` if that is not a step of a running store.
+    #[must_use]
+    pub fn crash_point(&self, nth: usize) -> Option<CrashPoint> {
+        let step = self.steps.get(nth).filter(|step| !matches!(step.kind, StepKind::Crashed(_)))?;
+        let has_sent = self.steps[..=nth].iter().any(|earlier| {
+            earlier.store == step.store && earlier.moment == step.moment && earlier.kind.is_output()
+        });
+        Some(CrashPoint { store: step.store?, moment: step.moment, has_sent })
+    }
+}
+
+/// A copy of the run in which a store crashes at a step, and restarts after the others have had
+/// time to elect a leader.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Branch {
+    /// The crash and the restart.
+    pub steps: Vec<Step>,
+    /// What became of the subject's entries in the branch.
+    pub fate: EntryFate,
+    /// The subject's last step in the branch, if it is a request.
+    pub ending: Option<Step>,
+    /// The encoded recording of the branch.
+    pub recording: Vec<u8>,
+}

@@ -1,0 +1,88 @@
+//! Answers "what if the store crashed at this step?" by running a copy of the cluster.
+
+use types::{
+    action::Action,
+    id::RegionId,
+    steps::{Branch, CrashPoint, EntryFate, Step, StepKind, Subject},
+    time::{US_PER_MS, VirtualTime},
+};
+
+use super::{Continuation, Continued, Playback, SeekError};
+use crate::{node::Server, recording::Recording};
+
+/// How long the store stays down, and how long the branch runs after its restart, in minimum
+/// election timeouts. This leaves time for an election with a split vote.
+const ELECTION_TIMEOUTS: u64 = 6;
+
+impl Playback<Server> {
+    /// Crashes a store at one of the steps of `subject`, restarts it later, and reports what
+    /// survives. The recorded actions after the crash are not part of the branch.
+    ///
+    /// # Errors
+    ///
+    /// Fails if `point` is not in the recording, or if its store is not running there.
+    pub fn crash_at(
+        &self,
+        point: CrashPoint,
+        subject: &Subject,
+        region: RegionId,
+    ) -> Result<Branch, SeekError> {
+        let event = point.moment.event;
+        let segment = self
+            .recording
+            .segments
+            .iter()
+            .find(|segment| segment.segment == event.segment)
+            .ok_or(SeekError::NoSuchEvent { event })?;
+        let recording = Recording { segments: vec![segment.clone()] };
+        let mut run = Continuation::<Server>::new(recording, self.setup)?.crash_at(point)?;
+
+        let store = point.store;
+        let settings = run.conductor.settings();
+        let duration_us =
+            ELECTION_TIMEOUTS * settings.election_ticks * settings.tick_ms * US_PER_MS;
+        let restart_at = point.moment.at.plus(duration_us);
+        run.act(Action::Workload(None));
+        run.run_until(restart_at);
+        run.act(Action::Start { store });
+        run.run_until(restart_at.plus(duration_us));
+
+        let encoded = run.conductor.take_chunk();
+        let recording = Recording::decode(&encoded).expect("the conductor's recording is valid");
+        let branch = Self::new(recording, self.setup);
+        let crash = Subject::Action { action: Action::Crash { store }, near: point.moment.at };
+        let mut steps = branch.steps(&crash, region)?.steps;
+        let restart = branch.steps(&Subject::LatestAction, region)?.steps;
+        steps.extend(restart.into_iter().find(|step| matches!(step.kind, StepKind::Started(_))));
+
+        let traced = match branch.steps(subject, region) {
+            // The crash has erased the proposal of the entry.
+            Err(SeekError::NoSuchSubject) => None,
+            traced => Some(traced?),
+        };
+        Ok(Branch {
+            steps,
+            fate: traced.as_ref().and_then(|traced| traced.fate).unwrap_or(EntryFate::Lost),
+            ending: traced.and_then(|mut traced| traced.steps.pop()).filter(is_ending),
+            recording: branch.encode_recording(),
+        })
+    }
+}
+
+const fn is_ending(step: &Step) -> bool {
+    matches!(step.kind, StepKind::OperationEnded(_) | StepKind::RequestEnded(_))
+}
+
+impl Continued<Server> {
+    fn act(&mut self, action: Action) {
+        self.conductor.act(action).expect("the action is valid after a crash");
+        self.host.settle(&mut self.conductor);
+    }
+
+    fn run_until(&mut self, until: VirtualTime) {
+        while self.host.open_round(&mut self.conductor, |conductor| conductor.next(until)) {
+            self.host.close_round(&mut self.conductor);
+            drop(self.conductor.take_history());
+        }
+    }
+}

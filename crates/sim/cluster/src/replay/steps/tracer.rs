@@ -1,0 +1,393 @@
+//! Picks the steps of one request from everything that the stores do.
+
+mod facts;
+mod writes;
+
+use raftstore::SnapshotSize;
+use types::{
+    action::Action,
+    admin::AdminState,
+    frame::OperationState,
+    id::{Cycle, RegionId, StoreId},
+    io::Input,
+    raft::MessageBody,
+    scheduler::ToScheduler,
+    sorted::{SortedMap, SortedSet},
+    steps::{
+        CrashLoss, EntryFate, SentMessage, Step, StepKind, StepMoment, Steps, Subject, WritePurpose,
+    },
+    store::{Command, PeerMessage, RequestId, StoreMessage},
+    time::VirtualTime,
+    view::Fact,
+};
+
+use super::{
+    entry::{TracedEntry, is_in_any_log},
+    request::{AdminKind, Request},
+    rows::saved_rows,
+};
+use crate::{
+    conductor::Conductor,
+    network::message_detail,
+    node::{Machine, Server},
+    replay::{
+        Replayer,
+        observation::{Call, Observation},
+    },
+};
+
+/// The maximum number of steps before the last one.
+const MAX_STEPS: usize = 500;
+/// How long the stores are observed after the result and after each later step, in virtual
+/// microseconds. Followers apply an entry only after the next message from the leader.
+const SETTLE_US: u64 = 1_500_000;
+
+#[derive(Debug)]
+pub(super) struct Tracer {
+    request: Request,
+    /// The client's command, if the request is a client operation.
+    command: Option<Command>,
+    region: RegionId,
+    /// The region that a split creates, or the target of a merge.
+    other_region: Option<RegionId>,
+    /// The client's attempts, each with the store that has yet to respond to it.
+    attempts: SortedMap<RequestId, StoreId>,
+    entries: Vec<TracedEntry>,
+    /// The stores whose snapshots belong to the request.
+    snapshot_receivers: SortedSet<StoreId>,
+    /// The transactions that are steps and have not completed.
+    writes: SortedMap<StoreId, (Cycle, WritePurpose)>,
+    /// The stores whose crash is a step, until they restart.
+    crashed: SortedSet<StoreId>,
+    steps: Vec<Step>,
+    omitted: usize,
+    /// When the request got its result.
+    decided: Option<StepMoment>,
+    last_step_at: VirtualTime,
+}
+
+/// A call, and the state of the store and the conductor after it.
+struct Context<'a> {
+    call: &'a Call,
+    moment: StepMoment,
+    machine: &'a Machine<Server>,
+    conductor: &'a Conductor,
+}
+
+impl Tracer {
+    pub(super) fn new(request: Request, region: RegionId) -> Self {
+        let receiver = match request {
+            Request::Admin { kind: AdminKind::Snapshot { to }, .. } => to,
+            Request::Restart(store) => Some(store),
+            _ => None,
+        };
+        Self {
+            request,
+            command: None,
+            region,
+            other_region: None,
+            attempts: SortedMap::new(),
+            entries: Vec::new(),
+            snapshot_receivers: receiver.into_iter().collect(),
+            writes: SortedMap::new(),
+            crashed: SortedSet::new(),
+            steps: Vec::new(),
+            omitted: 0,
+            decided: None,
+            last_step_at: VirtualTime::ZERO,
+        }
+    }
+
+    /// Adds the first step.
+    pub(super) fn on_action(&mut self, action: &Action, moment: StepMoment) {
+        match action {
+            // The crash itself is the step.
+            Action::Crash { .. } => return,
+            Action::Start { store } => drop(self.crashed.insert(*store)),
+            Action::Submit { command, .. } => self.command = Some(command.clone()),
+            _ => {}
+        }
+        self.push(moment, None, StepKind::Requested(action.clone()), None);
+    }
+
+    pub(super) fn on_round(
+        &mut self,
+        observations: &[Observation],
+        moment: StepMoment,
+        replayer: &Replayer<'_, Server>,
+    ) {
+        let conductor = &replayer.conductor;
+        if let Request::Admin { id, status, .. } = &mut self.request
+            && let Some(current) = conductor.admin_requests().status(*id, moment.at)
+        {
+            // A request may get its result in this round, which must not hide the round's steps.
+            status.delivery = current.delivery;
+        }
+        for observation in observations {
+            match observation {
+                Observation::Call(call) => {
+                    if let Some(machine) = replayer.machines.get(&call.store) {
+                        self.on_call(&Context { call, moment, machine, conductor });
+                    }
+                }
+                Observation::Crash(store) => {
+                    self.on_crash(*store, moment, replayer.machines.get(store));
+                }
+            }
+        }
+        self.request.refresh(conductor);
+        if self.decided.is_none() && self.is_decided() {
+            self.decided = Some(moment);
+        }
+    }
+
+    fn on_call(&mut self, context: &Context<'_>) {
+        let call = context.call;
+        if call.is_boot && self.crashed.remove(&call.store) {
+            let rows = saved_rows(context.machine.disk(), self.region);
+            self.add(context, StepKind::Started(rows));
+        }
+        let waited_for = self.on_durable(context);
+        for delivered in &call.inputs {
+            self.on_input(context, &delivered.input);
+        }
+        self.on_admin_replies(context);
+        self.on_facts(context);
+        self.on_messages(context, waited_for);
+        for reply in &call.output.replies {
+            if self.attempts.remove(&reply.id).is_some() {
+                self.add(context, StepKind::Responded(reply.result.clone()));
+            }
+        }
+        self.on_write(context);
+    }
+
+    fn on_input(&mut self, context: &Context<'_>, input: &Input) {
+        match (input, &self.request) {
+            (Input::Request(request), Request::Operation { id, .. }) => {
+                let operation = context.conductor.ui_operation_for_request(request.id);
+                if operation != Some(*id) || request.is_probe() {
+                    return;
+                }
+                self.attempts.insert(request.id, context.call.store);
+                if self.entries.is_empty() {
+                    self.region = request.region;
+                }
+                if !facts::proposes(context.call, request.id)
+                    && context.call.output.replies.iter().all(|reply| reply.id != request.id)
+                {
+                    self.add(context, StepKind::Accepted);
+                }
+            }
+            (Input::Message(message), _) => {
+                let step = self.entries.iter_mut().find_map(|entry| entry.on_received(message));
+                if let Some(step) = step {
+                    self.add(context, step);
+                }
+            }
+            _ => {}
+        }
+    }
+
+    fn on_admin_replies(&mut self, context: &Context<'_>) {
+        let Request::Admin { status, .. } = self.request else {
+            return;
+        };
+        let output = &context.call.output;
+        let is_accepted = output.admin_replies.iter().any(|reply| {
+            Some(reply.request) == status.delivery && !matches!(reply.state, AdminState::Failed(_))
+        });
+        let is_first = self.steps.iter().all(|step| step.kind != StepKind::Accepted);
+        if is_accepted && is_first {
+            self.add(context, StepKind::Accepted);
+        }
+        let is_split = matches!(self.request.admin_kind(), Some(AdminKind::Split { .. }));
+        let asks_for_ids = output.to_scheduler.iter().any(|message| match message {
+            ToScheduler::AskSplit { region, .. } => is_split && region.id == self.region,
+            ToScheduler::AskPeerIds(change) => Some(change.request) == status.delivery,
+            _ => false,
+        });
+        if asks_for_ids && status.delivery.is_some() && !status.is_final {
+            self.add(context, StepKind::AskedForIds);
+        }
+    }
+
+    fn on_messages(&mut self, context: &Context<'_>, waited_for: Option<Cycle>) {
+        let mut messages = Vec::new();
+        for message in &context.call.output.messages {
+            if let Some(step) = self.snapshot_offer(message) {
+                self.add(context, step);
+                continue;
+            }
+            let mut is_step = self.is_snapshot_transfer(context, message, waited_for);
+            for entry in &mut self.entries {
+                is_step |= entry.on_sent(message);
+            }
+            if is_step {
+                let StoreMessage { to, body, .. } = message;
+                let detail = message_detail(body);
+                messages.push(SentMessage { to: to.store, kind: body.kind(), detail });
+            }
+        }
+        // A leader's appends never wait, even if one of its transactions has just completed.
+        let waited_for = waited_for.filter(|_| !facts::leads(context, self.region));
+        if !messages.is_empty() {
+            self.add(context, StepKind::Sent { messages, waited_for });
+        }
+    }
+
+    fn snapshot_offer(&self, message: &StoreMessage) -> Option<StepKind> {
+        let raft = message.body.raft()?;
+        let MessageBody::Snapshot { snapshot } = &raft.body else {
+            return None;
+        };
+        let to = message.to.store;
+        let SnapshotSize { chunks, bytes } = SnapshotSize::of(raft)?;
+        (message.region == self.region && self.snapshot_receivers.contains(&to))
+            .then_some(StepKind::SnapshotGenerated { to, last: snapshot.last, chunks, bytes })
+    }
+
+    /// Whether `message` requests or carries a chunk, or acknowledges an installed snapshot.
+    fn is_snapshot_transfer(
+        &self,
+        context: &Context<'_>,
+        message: &StoreMessage,
+        waited_for: Option<Cycle>,
+    ) -> bool {
+        let is_receiver = |store| self.snapshot_receivers.contains(&store);
+        match &message.body {
+            _ if message.region != self.region => false,
+            PeerMessage::Transfer { .. } => {
+                is_receiver(message.from.store) || is_receiver(message.to.store)
+            }
+            PeerMessage::Raft(raft) => {
+                let is_response = matches!(raft.body, MessageBody::AppendResponse { .. });
+                is_response && waited_for.is_some() && is_receiver(context.call.store)
+            }
+            _ => false,
+        }
+    }
+
+    fn on_crash(&mut self, store: StoreId, moment: StepMoment, machine: Option<&Machine<Server>>) {
+        let is_subject = matches!(self.request, Request::Crash(target) if target == store);
+        let is_involved = is_subject || self.is_busy(store);
+        self.writes.remove(&store);
+        self.attempts.retain(|_, asked| *asked != store);
+        let Some(machine) = machine.filter(|_| is_involved) else {
+            return;
+        };
+        let loss = CrashLoss {
+            memory: machine.node().and_then(|node| node.store()?.peer_memory(self.region)),
+            saved: saved_rows(machine.disk(), self.region),
+            in_flight: machine.next_write().map(|write| write.cycle),
+        };
+        // Show the user's action, which comes after the round.
+        let moment = StepMoment { shown_at: Some(moment.at), ..moment };
+        self.crashed.insert(store);
+        self.push(moment, Some(store), StepKind::Crashed(Box::new(loss)), None);
+    }
+
+    /// The regions in which the request takes steps.
+    fn regions(&self) -> impl Iterator<Item = RegionId> + use<> {
+        std::iter::once(self.region).chain(self.other_region)
+    }
+
+    /// Whether `store` has work left for the request.
+    fn is_busy(&self, store: StoreId) -> bool {
+        self.writes.contains_key(&store)
+            || self.attempts.values().any(|asked| *asked == store)
+            || self.entries.iter().any(|entry| entry.is_in_progress(store))
+    }
+
+    fn add(&mut self, context: &Context<'_>, kind: StepKind) {
+        self.push(context.moment, Some(context.call.store), kind, None);
+    }
+
+    fn push(
+        &mut self,
+        moment: StepMoment,
+        store: Option<StoreId>,
+        kind: StepKind,
+        fact: Option<&Fact>,
+    ) {
+        self.last_step_at = moment.at;
+        if self.steps.len() == MAX_STEPS {
+            self.omitted += 1;
+            return;
+        }
+        let store = store.filter(|store| *store != StoreId::SCHEDULER);
+        self.steps.push(Step { moment, store, kind, fact: fact.cloned().map(Box::new) });
+    }
+
+    /// Whether the result can no longer change.
+    fn is_decided(&self) -> bool {
+        let are_entries_decided =
+            self.entries.iter().all(|entry| entry.fate() != EntryFate::Undecided);
+        match &self.request {
+            Request::Operation { state: OperationState::Open, .. } => false,
+            // A late response can still replace a timeout.
+            Request::Operation { state: OperationState::Unknown { .. }, .. } => false,
+            Request::Operation { .. } => are_entries_decided,
+            Request::Admin { status, .. } => status.is_final,
+            Request::Entry(_) => {
+                !self.entries.is_empty() && are_entries_decided && self.attempts.is_empty()
+            }
+            Request::Crash(store) => self.crashed.contains(store),
+            Request::Restart(store) => !self.crashed.contains(store),
+        }
+    }
+
+    pub(super) fn is_done(&self, replayer: &Replayer<'_, Server>) -> bool {
+        match (&self.request, self.decided) {
+            // The entry is older than the replay.
+            (Request::Entry(at), _) if self.entries.is_empty() => {
+                is_in_any_log(&replayer.machines, self.region, *at)
+            }
+            (Request::Crash(_), decided) => decided.is_some(),
+            (_, Some(decided)) => {
+                let quiet_since = decided.at.max(self.last_step_at);
+                replayer.conductor.now().since(quiet_since) > SETTLE_US || self.omitted > 0
+            }
+            (_, None) => false,
+        }
+    }
+
+    /// Adds the result as the last step. Returns `None` if the subject was never seen.
+    pub(super) fn finish(
+        mut self,
+        subject: Subject,
+        replayer: &Replayer<'_, Server>,
+    ) -> Option<Steps> {
+        let conductor = &replayer.conductor;
+        self.request.refresh(conductor);
+        let is_idle = conductor.running_stores().iter().all(|(store, _)| !self.is_busy(*store));
+        let is_complete = self.is_done(replayer) || (self.decided.is_some() && is_idle);
+        let last = self.steps.last()?.moment;
+        if let Some(kind) = self.request.ending() {
+            let now = conductor.now();
+            let end = StepMoment { event: conductor.event(), at: now, shown_at: Some(now) };
+            let decided = self.decided.unwrap_or(end);
+            let moment =
+                if decided.event > last.event || decided.at > last.at { decided } else { last };
+            self.steps.push(Step { moment, store: None, kind, fact: None });
+        }
+        let fate = self.fate();
+        Some(Steps {
+            subject,
+            region: self.region,
+            steps: self.steps,
+            omitted: self.omitted,
+            fate,
+            is_complete,
+        })
+    }
+
+    /// The best fate of any attempt.
+    fn fate(&self) -> Option<EntryFate> {
+        self.entries.iter().map(TracedEntry::fate).min_by_key(|fate| match fate {
+            EntryFate::Applied { .. } => 0,
+            EntryFate::Undecided => 1,
+            EntryFate::Lost => 2,
+        })
+    }
+}

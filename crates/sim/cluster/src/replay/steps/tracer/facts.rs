@@ -1,0 +1,211 @@
+//! The steps that stores report as facts.
+
+use types::{
+    frame::EntrySummary,
+    id::RegionId,
+    raft::{Entry, EntryKind, LogPosition, RaftFact, Role},
+    steps::StepKind,
+    store::{Proposal, RequestId},
+    view::{Fact, FactBody, RegionChange},
+};
+
+use super::{Context, Tracer};
+use crate::{
+    projection::summarize,
+    replay::{
+        observation::Call,
+        steps::{
+            entry::TracedEntry,
+            request::{AdminKind, Request, added_stores, decode_proposal},
+        },
+    },
+};
+
+impl Tracer {
+    pub(super) fn on_facts(&mut self, context: &Context<'_>) {
+        for fact in &context.call.output.facts {
+            self.on_proposal(context, fact);
+            if !self.regions().any(|region| region == fact.region) {
+                continue;
+            }
+            let store = context.call.store;
+            let store_of = |peer| context.conductor.projection().store_of(peer);
+            let mut steps: Vec<StepKind> = self
+                .entries
+                .iter_mut()
+                .filter(|entry| entry.region == fact.region)
+                .filter_map(|entry| entry.on_fact(store, &fact.body, store_of))
+                .collect();
+            steps.extend(self.step_of_fact(context, fact));
+            for kind in steps {
+                self.push(context.moment, Some(store), kind, Some(fact));
+            }
+        }
+    }
+
+    /// Starts to trace the entries that a leader appends for the request.
+    fn on_proposal(&mut self, context: &Context<'_>, fact: &Fact) {
+        let is_in_region = self.regions().any(|region| region == fact.region);
+        match &fact.body {
+            FactBody::Proposed { request, at } => {
+                let is_subject = matches!(self.request, Request::Entry(own) if own == *at);
+                if is_subject && is_in_region {
+                    self.attempts.insert(*request, context.call.store);
+                }
+                if self.attempts.contains_key(request) {
+                    self.region = fact.region;
+                    self.trace_entry(context, fact, *at);
+                }
+            }
+            FactBody::Raft(RaftFact::Appended { entries, .. })
+                if is_in_region && leads(context, fact.region) =>
+            {
+                for brief in entries {
+                    let at = LogPosition { index: brief.index, term: brief.term };
+                    let is_new = self
+                        .entries
+                        .iter()
+                        .all(|traced| traced.region != fact.region || traced.at != at);
+                    let entry = find_entry(context, fact.region, at);
+                    if is_new && entry.is_some_and(|entry| self.request.owns(entry)) {
+                        self.trace_entry(context, fact, at);
+                    }
+                }
+            }
+            _ => {}
+        }
+    }
+
+    fn trace_entry(&mut self, context: &Context<'_>, fact: &Fact, at: LogPosition) {
+        let store = context.call.store;
+        let entry = find_entry(context, fact.region, at);
+        if let Some(entry) = entry {
+            self.snapshot_receivers.extend(added_stores(entry));
+            match decode_proposal(entry) {
+                Some(Proposal::Split(split)) => self.other_region = Some(split.new_region),
+                Some(Proposal::PrepareMerge(merge)) => self.other_region = Some(merge.target.id),
+                _ => {}
+            }
+            if entry.kind == EntryKind::NoOp {
+                self.add_election(context, fact.region);
+            }
+        }
+        let peers = context.conductor.projection().stores_of_peers();
+        let step = StepKind::Proposed {
+            at,
+            command: entry.and_then(|entry| summarize(entry, peers)),
+            has_callback: matches!(fact.body, FactBody::Proposed { .. }),
+        };
+        self.entries.push(TracedEntry::new(store, fact.region, at, context.moment.at));
+        self.push(context.moment, Some(store), step, Some(fact));
+    }
+
+    /// Adds the election that the store has just won, which is the reason for its no-op entry.
+    fn add_election(&mut self, context: &Context<'_>, region: RegionId) {
+        for fact in context.call.output.facts.iter().filter(|fact| fact.region == region) {
+            if let FactBody::Raft(RaftFact::RoleChanged { role: Role::Leader, term, .. }) =
+                fact.body
+            {
+                let step = StepKind::Elected { region, term };
+                self.push(context.moment, Some(context.call.store), step, Some(fact));
+            }
+        }
+    }
+
+    /// The step for a fact about one of the request's regions, apart from its entries' progress.
+    fn step_of_fact(&self, context: &Context<'_>, fact: &Fact) -> Option<StepKind> {
+        let store = context.call.store;
+        let region = fact.region;
+        let is_receiver = self.snapshot_receivers.contains(&store);
+        // Whether the fact results from applying one of the request's entries.
+        let is_applying = self.entries.iter().any(|entry| entry.awaits_flush(store));
+        let is_effect = is_applying && self.command.is_none();
+        match &fact.body {
+            FactBody::Ready(ready) => {
+                let has_entry = self
+                    .entries
+                    .iter()
+                    .any(|entry| entry.region == region && entry.is_in_ready(ready));
+                let has_snapshot = is_receiver && ready.snapshot.is_some();
+                (has_entry || has_snapshot).then(|| StepKind::Ready(ready.clone()))
+            }
+            FactBody::Raft(RaftFact::ReadConfirmed { id, index, .. }) => {
+                let is_own = self.attempts.keys().any(|request| request.read_id() == *id);
+                is_own.then_some(StepKind::ReadConfirmed { index: *index })
+            }
+            FactBody::Raft(RaftFact::Compacted { to }) => {
+                (is_effect && self.compacts()).then_some(StepKind::Compacted { to: *to })
+            }
+            FactBody::RegionChanged { region, by, .. } => {
+                let is_step = match by {
+                    RegionChange::Snapshot => is_receiver,
+                    RegionChange::Recovery => self.holds_election(fact.region),
+                    _ => is_effect,
+                };
+                is_step.then(|| StepKind::RegionChanged { region: region.clone(), by: *by })
+            }
+            FactBody::Started { .. } if !context.call.is_boot => {
+                (is_effect || is_receiver).then_some(StepKind::PeerCreated { region })
+            }
+            FactBody::PeerRemoved { .. } => {
+                self.removes_peers().then_some(StepKind::PeerDestroyed { region })
+            }
+            FactBody::Raft(RaftFact::RoleChanged { role: Role::Leader, term, .. }) => {
+                self.holds_election(region).then_some(StepKind::Elected { region, term: *term })
+            }
+            _ => None,
+        }
+    }
+
+    /// The commands of the entries that have been proposed for the request.
+    fn proposed_commands(&self) -> impl Iterator<Item = &EntrySummary> {
+        self.steps.iter().filter_map(|step| match &step.kind {
+            StepKind::Proposed { command, .. } => command.as_ref(),
+            _ => None,
+        })
+    }
+
+    pub(super) fn compacts(&self) -> bool {
+        self.proposed_commands().any(|command| matches!(command, EntrySummary::Compact { .. }))
+    }
+
+    pub(super) fn removes_peers(&self) -> bool {
+        self.proposed_commands().any(|command| {
+            matches!(
+                command,
+                EntrySummary::Remove(_)
+                    | EntrySummary::LeaveJoint
+                    | EntrySummary::CommitMerge { .. }
+            )
+        })
+    }
+
+    /// Whether the request causes an election in `region`.
+    pub(super) fn holds_election(&self, region: RegionId) -> bool {
+        match &self.request {
+            Request::Admin { kind: AdminKind::Election, .. } => {
+                self.steps.iter().any(|step| step.kind == StepKind::Accepted)
+            }
+            _ => self.proposed_commands().any(|command| {
+                matches!(command, EntrySummary::Split { new_region, .. } if *new_region == region)
+            }),
+        }
+    }
+}
+
+/// Whether the store appends the client's `request` to its log in this call.
+pub(super) fn proposes(call: &Call, request: RequestId) -> bool {
+    call.output.facts.iter().any(
+        |fact| matches!(fact.body, FactBody::Proposed { request: proposed, .. } if proposed == request),
+    )
+}
+
+pub(super) fn leads(context: &Context<'_>, region: RegionId) -> bool {
+    let store = context.machine.node().and_then(|node| node.store());
+    store.is_some_and(|store| store.is_leader_of(region))
+}
+
+fn find_entry<'a>(context: &Context<'a>, region: RegionId, at: LogPosition) -> Option<&'a Entry> {
+    let raft = context.machine.node()?.store()?.raft(region)?;
+    raft.log().entry(at.index).filter(|entry| entry.term == at.term)
+}

@@ -1,0 +1,317 @@
+//! Tests of the steps that an operation takes inside the stores, and of crashes between them.
+
+use std::collections::BTreeMap;
+
+use cluster::{Recording, RuleRegistries, Server, replay::Playback, sim::SimulationConfig};
+use types::{
+    action::Action,
+    admin::AdminState,
+    disk::{RowKey, RowValue},
+    frame::OperationState,
+    id::{RegionId, StoreId},
+    raft::Preset,
+    scheduler::{OperatorRequest, OperatorStep},
+    settings::Settings,
+    steps::{Branch, EntryFate, RowChange, StepKind, Steps, Subject},
+    store::{AdminCommand, ReadMode, ReplyError},
+};
+
+use crate::{
+    seek::new_playback,
+    support::{
+        Sim, act, check_replay, crash, frame, get, isolate, peer, put, send_admin_command,
+        start_store, store_ids, submit, wait_for_leader, write,
+    },
+};
+
+const REGION: RegionId = RegionId::new(1);
+
+/// A quiet cluster with three replicas and two keys.
+struct Cluster {
+    sim: Sim,
+    leader: StoreId,
+    follower: StoreId,
+}
+
+impl Cluster {
+    fn new() -> Self {
+        Self::with_settings(|_| {})
+    }
+
+    fn with_settings(change: impl FnOnce(&mut Settings)) -> Self {
+        let mut config = SimulationConfig::without_faults(1);
+        config.cluster.settings = Settings { stores: 4, replicas: 3, ..config.cluster.settings };
+        change(&mut config.cluster.settings);
+        let mut sim = Sim::new(config);
+        sim.run_ms(3_000);
+        write(&mut sim, "a", "1");
+        write(&mut sim, "z", "1");
+        sim.run_ms(1_000);
+        let leader = wait_for_leader(&mut sim, &[]);
+        let follower = store_ids(&sim).into_iter().find(|store| *store != leader);
+        Self { sim, leader, follower: follower.expect("there are several stores") }
+    }
+
+    fn latest_steps(&mut self) -> Steps {
+        new_playback(&mut self.sim).steps(&Subject::LatestAction, REGION).expect("no steps")
+    }
+
+    /// Performs `action`, waits until the cluster is quiet, and returns the steps. Asserts that
+    /// their rows are exactly those that have changed on the disks.
+    fn trace(&mut self, action: impl FnOnce(&mut Sim)) -> Steps {
+        let mut expected = self.disks();
+        action(&mut self.sim);
+        self.sim.run_ms(5_000);
+        let steps = self.latest_steps();
+        for step in &steps.steps {
+            let (Some(store), StepKind::Write(batch)) = (step.store, &step.kind) else { continue };
+            for change in &batch.rows {
+                let row = change.row().row.clone();
+                let old = match change {
+                    RowChange::Deleted(_) => expected.remove(&(store, row.key)),
+                    _ => expected.insert((store, row.key), row.value),
+                };
+                let shown_old = match change {
+                    RowChange::Added(_) => None,
+                    RowChange::Changed { before, .. } => Some(&before.row.value),
+                    RowChange::Deleted(view) => Some(&view.row.value),
+                };
+                assert_eq!(old.as_ref(), shown_old, "{store}: {:?}", names(&steps, store));
+            }
+        }
+        assert_eq!(expected, self.disks());
+        assert!(steps.is_complete);
+        steps
+    }
+
+    fn disks(&self) -> BTreeMap<(StoreId, RowKey), RowValue> {
+        let mut rows = BTreeMap::new();
+        for store in store_ids(&self.sim) {
+            let image = self.sim.disk(store).expect("the store has a disk").image();
+            rows.extend(image.rows.into_iter().map(|row| ((store, row.key), row.value)));
+        }
+        rows
+    }
+
+    /// Crashes `store` after its first step with this name.
+    fn crash_after(&mut self, steps: &Steps, store: StoreId, name: &str) -> Branch {
+        let nth = steps
+            .steps
+            .iter()
+            .position(|step| step.store == Some(store) && step.kind.name() == name)
+            .expect("no such step");
+        let point = steps.crash_point(nth).expect("the store is running");
+        new_playback(&mut self.sim).crash_at(point, &steps.subject, REGION).expect("no branch")
+    }
+}
+
+/// The names of the steps that `store` takes, separated by spaces.
+fn names(steps: &Steps, store: StoreId) -> String {
+    let own = steps.steps.iter().filter(|step| step.store == Some(store));
+    own.map(|step| step.kind.name()).collect::<Vec<_>>().join(" ")
+}
+
+fn last_step(steps: &Steps) -> &StepKind {
+    &steps.steps.last().expect("steps are never empty").kind
+}
+
+fn submit_put(sim: &mut Sim) {
+    submit(sim, put("x", "1"), None);
+}
+
+#[test]
+fn put_goes_from_proposal_to_response() {
+    let mut cluster = Cluster::new();
+    let steps = cluster.trace(submit_put);
+    assert_eq!(
+        names(&steps, cluster.leader),
+        "proposed ready sent write-log durable-log acknowledged committed ready applied responded \
+         write-apply durable-apply"
+    );
+    assert_eq!(
+        names(&steps, cluster.follower),
+        "appended ready write-log durable-log sent committed ready applied write-apply durable-apply"
+    );
+    assert!(matches!(last_step(&steps), StepKind::OperationEnded(OperationState::Done { .. })));
+}
+
+#[test]
+fn only_the_followers_message_waits_for_the_disk() {
+    let mut cluster = Cluster::new();
+    for step in cluster.trace(submit_put).steps {
+        if let StepKind::Sent { waited_for, .. } = step.kind {
+            assert_eq!(waited_for.is_some(), step.store != Some(cluster.leader));
+        }
+    }
+}
+
+#[test]
+fn read_index_read_has_no_entry() {
+    let mut cluster = Cluster::with_settings(|settings| settings.read_mode = ReadMode::ReadIndex);
+    let steps = cluster.trace(|sim| {
+        submit(sim, get("a"), None);
+    });
+    assert_eq!(names(&steps, cluster.leader), "accepted read-confirmed responded");
+    assert_eq!(steps.fate, None);
+}
+
+#[test]
+fn overwritten_entry_ends_with_stale_command() {
+    let mut cluster = Cluster::with_settings(|settings| settings.client_timeout_ms = 60_000);
+    let old = cluster.leader;
+    isolate(&mut cluster.sim, &[old]);
+    submit(&mut cluster.sim, put("x", "1"), Some(old));
+    wait_for_leader(&mut cluster.sim, &[old]);
+    cluster.sim.run_ms(500);
+    act(&mut cluster.sim, Action::Heal);
+    cluster.sim.run_ms(3_000);
+    let steps = cluster.latest_steps();
+    let on_old = names(&steps, old);
+    assert!(on_old.contains("durable-log overwritten responded"), "{on_old}");
+    let is_stale = |kind| matches!(kind, StepKind::Responded(Err(ReplyError::StaleCommand { .. })));
+    assert!(steps.steps.into_iter().any(|step| is_stale(step.kind)));
+}
+
+#[test]
+fn compaction_deletes_log_rows() {
+    let mut cluster = Cluster::new();
+    let leader = cluster.leader;
+    let steps =
+        cluster.trace(|sim| send_admin_command(sim, leader, AdminCommand::CompactLog { keep: 0 }));
+    let on_leader = names(&steps, leader);
+    assert!(on_leader.starts_with("accepted proposed ready"), "{on_leader}");
+    assert!(on_leader.ends_with("compacted write-compaction durable-compaction"), "{on_leader}");
+    assert_eq!(last_step(&steps), &StepKind::RequestEnded(AdminState::Done));
+}
+
+#[test]
+fn snapshot_is_generated_sent_in_chunks_and_installed() {
+    let mut cluster = Cluster::with_settings(|settings| settings.snapshot_chunk_bytes = 1_024);
+    write(&mut cluster.sim, "big", &"v".repeat(1_500));
+    cluster.sim.run_ms(1_000);
+    let Cluster { leader, follower, .. } = cluster;
+    let to = peer(&cluster.sim, follower).peer;
+    let steps =
+        cluster.trace(|sim| send_admin_command(sim, leader, AdminCommand::SendSnapshot { to }));
+    assert!(names(&steps, leader).contains("snapshot-generated sent sent"));
+    let on_follower = names(&steps, follower);
+    let mut rest = on_follower.as_str();
+    for name in ["write-chunks", "ready", "write-clear", "write-install", "region-changed sent"] {
+        (_, rest) = rest.split_once(name).unwrap_or_else(|| panic!("{name}: {on_follower}"));
+    }
+}
+
+#[test]
+fn membership_change_creates_and_destroys_peers() {
+    let mut cluster = Cluster::new();
+    let store = StoreId::new(4);
+    let operator = |request| move |sim: &mut Sim| act(sim, Action::Operator { request });
+    let added = cluster.trace(operator(OperatorRequest::AddPeer { region: REGION, store }));
+    assert!(names(&added, cluster.leader).contains("applied region-changed write-region"));
+    assert!(names(&added, store).starts_with("peer-created write-region"));
+    assert!(names(&added, store).contains("write-install"));
+
+    let removed = cluster.trace(operator(OperatorRequest::RemovePeer { region: REGION, store }));
+    assert!(names(&removed, store).ends_with("peer-destroyed write-destroy durable-destroy"));
+}
+
+#[test]
+fn split_writes_both_regions_in_one_transaction() {
+    let mut cluster = Cluster::new();
+    let leader = cluster.leader;
+    let split = AdminCommand::Step(OperatorStep::Split { key: Some("m".into()) });
+    let steps = cluster.trace(|sim| send_admin_command(sim, leader, split));
+    let on_leader = names(&steps, leader);
+    assert!(on_leader.starts_with("accepted asked-for-ids proposed"), "{on_leader}");
+    assert!(on_leader.contains("peer-created") && on_leader.contains("elected"), "{on_leader}");
+    let has_both_regions = steps.steps.iter().any(|step| {
+        let StepKind::Write(batch) = &step.kind else { return false };
+        let keys = batch.rows.iter().map(|change| &change.row().row.key);
+        keys.filter(|key| matches!(key, RowKey::RegionState { .. })).count() == 2
+    });
+    assert!(has_both_regions);
+}
+
+#[test]
+fn crash_loses_unflushed_progress_and_restart_reads_the_disk() {
+    let mut cluster = Cluster::new();
+    write(&mut cluster.sim, "x", "1");
+    let leader = cluster.leader;
+    let before = peer(&cluster.sim, leader);
+    assert!(before.applied > before.flushed);
+    crash(&mut cluster.sim, leader);
+    let crashed = cluster.latest_steps();
+    let StepKind::Crashed(loss) = last_step(&crashed) else { panic!("{crashed:?}") };
+    assert_eq!(loss.memory.map(|memory| memory.applied), Some(before.applied));
+
+    start_store(&mut cluster.sim, leader);
+    cluster.sim.run_ms(100);
+    assert_eq!(last_step(&cluster.latest_steps()), &StepKind::Started(loss.saved.clone()));
+}
+
+#[test]
+fn entry_from_before_a_reload_has_steps() {
+    let mut cluster = Cluster::new();
+    let at = peer(&cluster.sim, cluster.leader).last;
+    cluster.sim.reload();
+    cluster.sim.run_ms(2_000);
+    let subject = Subject::Entry { at, seen: frame(&mut cluster.sim).now };
+    let steps = new_playback(&mut cluster.sim).steps(&subject, REGION).expect("no steps");
+    assert!(names(&steps, cluster.leader).starts_with("proposed ready sent write-log"));
+    assert!(names(&steps, cluster.leader).contains("responded"));
+}
+
+#[test]
+fn write_survives_a_crash_once_the_leader_has_sent_it() {
+    let mut cluster = Cluster::new();
+    let steps = cluster.trace(submit_put);
+    let leader = cluster.leader;
+    assert_eq!(cluster.crash_after(&steps, leader, "ready").fate, EntryFate::Lost);
+    for name in ["sent", "durable-log", "applied", "responded"] {
+        let branch = cluster.crash_after(&steps, leader, name);
+        assert!(matches!(branch.fate, EntryFate::Applied { .. }), "{name}");
+        let ending = branch.ending.expect("an operation has an ending").kind;
+        let is_done = matches!(ending, StepKind::OperationEnded(OperationState::Done { .. }));
+        assert_eq!(is_done, name == "responded", "{name}");
+
+        let recording = Recording::decode(&branch.recording).expect("the recording is valid");
+        let mut playback = Playback::<Server>::new(recording, RuleRegistries::default());
+        playback.seek(cluster::replay::Goal::End).expect("the branch replays");
+        assert!(playback.matches_recording(), "{name}");
+    }
+}
+
+#[test]
+fn crash_loses_the_transaction_in_progress() {
+    let mut cluster = Cluster::new();
+    let steps = cluster.trace(submit_put);
+    let follower = cluster.follower;
+    let mut rows_after = |name| match cluster.crash_after(&steps, follower, name).steps.pop() {
+        Some(step) => step.kind,
+        None => panic!("the branch has no restart"),
+    };
+    assert_eq!(rows_after("write-log"), rows_after("appended"));
+    assert_ne!(rows_after("write-log"), rows_after("durable-log"));
+}
+
+#[test]
+fn session_client_retries_a_write_that_the_crash_erased() {
+    let mut cluster = Cluster::with_settings(|settings| {
+        settings.set("preset", Preset::Mit6824.name()).expect("the preset exists");
+    });
+    let steps = cluster.trace(submit_put);
+    let crashed_at = steps.steps[1].moment.at;
+    let branch = cluster.crash_after(&steps, cluster.leader, "proposed");
+    assert!(matches!(branch.fate, EntryFate::Applied { proposed_at } if proposed_at > crashed_at));
+}
+
+#[test]
+fn only_a_traced_replay_reports_readys() {
+    let mut cluster = Cluster::new();
+    cluster.trace(submit_put);
+    submit_put(&mut cluster.sim);
+    cluster.sim.run_ms(200);
+    let facts = frame(&mut cluster.sim).facts;
+    assert!(facts.iter().all(|fact| !matches!(fact.fact.body, types::view::FactBody::Ready(_))));
+    check_replay(&mut cluster.sim);
+}
