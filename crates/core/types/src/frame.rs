@@ -374,7 +374,7 @@ impl WhyTopic {
             }
             Self::Operation(id) => {
                 let operation = frame.operations.iter().find(|operation| operation.id == id)?;
-                Some(Subject::Action { action: operation.action(), near: operation.submitted })
+                Some(operation.subject())
             }
             _ => None,
         }
@@ -401,6 +401,12 @@ impl OperationFrame {
     #[must_use]
     pub fn action(&self) -> Action {
         Action::Submit { command: self.command.clone(), via: self.via }
+    }
+
+    /// What to step through in order to follow the operation.
+    #[must_use]
+    pub fn subject(&self) -> Subject {
+        Subject::Action { action: self.action(), near: self.submitted }
     }
 }
 

@@ -318,7 +318,7 @@ impl Steps {
 /// time to elect a leader.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Branch {
-    /// The crash and the restart.
+    /// The crash, the restart, and the effects of the subject that the store then makes up for.
     pub steps: Vec<Step>,
     /// What became of the subject's entries in the branch.
     pub fate: EntryFate,

@@ -26,7 +26,7 @@ use crate::{
 };
 
 impl Conductor {
-    fn is_alive(&self, store: StoreId) -> bool {
+    pub(crate) fn is_alive(&self, store: StoreId) -> bool {
         self.slots.get(&store).is_some_and(Slot::is_alive)
     }
 

@@ -20,7 +20,8 @@ impl Playback<Server> {
     ///
     /// # Errors
     ///
-    /// Fails if `point` is not in the recording, or if its store is not running there.
+    /// Fails if `point` is not in the recording, if its store is not running there, or if the branch
+    /// is too long to record.
     pub fn crash_at(
         &self,
         point: CrashPoint,
@@ -48,18 +49,24 @@ impl Playback<Server> {
         run.run_until(restart_at.plus(duration_us));
 
         let encoded = run.conductor.take_chunk();
-        let recording = Recording::decode(&encoded).expect("the conductor's recording is valid");
+        // The branch can exceed a recording's limits on time and size, if the original is near them.
+        let recording = Recording::decode(&encoded).or(Err(SeekError::NoSuchEvent { event }))?;
         let branch = Self::new(recording, self.setup);
         let crash = Subject::Action { action: Action::Crash { store }, near: point.moment.at };
         let mut steps = branch.steps(&crash, region)?.steps;
-        let restart = branch.steps(&Subject::LatestAction, region)?.steps;
-        steps.extend(restart.into_iter().find(|step| matches!(step.kind, StepKind::Started(_))));
 
         let traced = match branch.steps(subject, region) {
             // The crash has erased the proposal of the entry.
             Err(SeekError::NoSuchSubject) => None,
             traced => Some(traced?),
         };
+        let restarted = steps.last().map_or(event, |step| step.moment.event);
+        let redone = traced.iter().flat_map(|traced| &traced.steps).filter(|step| {
+            let is_effect =
+                matches!(step.kind, StepKind::Applied { .. } | StepKind::RegionChanged { .. });
+            is_effect && step.store == Some(store) && step.moment.event >= restarted
+        });
+        steps.extend(redone.cloned());
         Ok(Branch {
             steps,
             fate: traced.as_ref().and_then(|traced| traced.fate).unwrap_or(EntryFate::Lost),

@@ -11,14 +11,17 @@ mod tracer;
 
 use types::{
     action::Action,
-    id::RegionId,
+    id::{RegionId, StoreId},
     raft::LogPosition,
     steps::{StepMoment, Steps, Subject},
     time::VirtualTime,
 };
 
 use self::{entry::is_in_any_log, request::Request, tracer::Tracer};
-use super::{Divergence, Playback, Replayer, SeekError, check_engine_version, playback::Cursor};
+use super::{
+    Divergence, Playback, Replayer, SeekError, check_engine_version, initial_conductor,
+    playback::Cursor,
+};
 use crate::{
     node::Server,
     recording::{ExternalInput, MAX_INSTANT, Position, Segment},
@@ -48,13 +51,23 @@ impl Playback<Server> {
         let recorded = match subject {
             Subject::Entry { at, seen } => return self.trace_entry(region, *at, *seen),
             Subject::LatestAction => self.actions_with_steps().next_back(),
-            Subject::Action { action, near } => self
-                .actions_with_steps()
-                .rev()
-                .filter(|recorded| is_same_request(recorded.action, action))
-                .min_by_key(|recorded| recorded.at.now.get().abs_diff(near.get())),
+            Subject::Action { action, near } => self.find_action(action, *near),
         };
         self.trace_action(&recorded.ok_or(SeekError::NoSuchSubject)?, region)
+    }
+
+    fn find_action(&self, action: &Action, near: VirtualTime) -> Option<RecordedAction<'_>> {
+        // An operation from before the recording must not be mistaken for a later repetition.
+        if near < initial_conductor(self.recording.segments.first()?).now() {
+            return None;
+        }
+        self.actions_with_steps()
+            .rev()
+            .filter(|recorded| is_same_request(recorded.action, action))
+            .min_by_key(|recorded| {
+                let distance = recorded.at.now.get().abs_diff(near.get());
+                (distance, recorded.action != action)
+            })
     }
 
     fn actions_with_steps(&self) -> impl DoubleEndedIterator<Item = RecordedAction<'_>> {
@@ -94,6 +107,9 @@ impl Playback<Server> {
         let moment = StepMoment { event: replayer.event(), at: at.now, shown_at: Some(at.now) };
         tracer.on_action(action, moment);
         self.follow(&mut tracer, &mut replayer, segment, &mut cursor)?;
+        if let Some(next) = self.recording.segments.get(recorded.segment + 1) {
+            tracer.on_reload(&initial_conductor(next));
+        }
         let subject = Subject::Action { action: action.clone(), near: at.now };
         tracer.finish(subject, &replayer).ok_or(SeekError::NoSuchSubject)
     }
@@ -139,7 +155,8 @@ impl Playback<Server> {
                 let moment = current_moment(replayer, segment, *cursor);
                 let observations = replayer.take_observations();
                 tracer.on_round(&observations, moment, replayer);
-                if tracer.is_done(replayer) {
+                let awaits_restart = |store| will_restart(store, replayer, segment, *cursor);
+                if tracer.is_done(replayer) && !tracer.crashed_stores().any(awaits_restart) {
                     return Ok(());
                 }
                 if moment.at.since(reported_at) >= PROGRESS_INTERVAL_US {
@@ -151,10 +168,22 @@ impl Playback<Server> {
             if !replayer.replay_next(segment, cursor, MAX_INSTANT)? {
                 // A request can time out while no event is due.
                 replayer.conductor.advance_to(segment.end.now);
+                tracer.on_end(&replayer.conductor);
                 return Ok(());
             }
         }
     }
+}
+
+fn will_restart(
+    store: StoreId,
+    replayer: &Replayer<'_, Server>,
+    segment: &Segment,
+    cursor: Cursor,
+) -> bool {
+    let start = ExternalInput::Act(Action::Start { store });
+    replayer.conductor.is_alive(store)
+        || segment.inputs[cursor.inputs..].iter().any(|recorded| recorded.input == start)
 }
 
 /// A client can give up on the store that an operation was sent to, so only the commands count.

@@ -40,7 +40,7 @@ impl Cluster {
 
     fn with_settings(change: impl FnOnce(&mut Settings)) -> Self {
         let mut config = SimulationConfig::without_faults(1);
-        config.cluster.settings = Settings { stores: 4, replicas: 3, ..config.cluster.settings };
+        config.cluster.settings = Settings { stores: 3, replicas: 3, ..config.cluster.settings };
         change(&mut config.cluster.settings);
         let mut sim = Sim::new(config);
         sim.run_ms(3_000);
@@ -79,7 +79,10 @@ impl Cluster {
                 assert_eq!(old.as_ref(), shown_old, "{store}: {:?}", names(&steps, store));
             }
         }
-        assert_eq!(expected, self.disks());
+        let actual = self.disks();
+        let mut differing: Vec<_> = actual.keys().chain(expected.keys()).collect();
+        differing.retain(|key| actual.get(key) != expected.get(key));
+        assert!(differing.is_empty(), "the steps miss changes to {differing:?}");
         assert!(steps.is_complete);
         steps
     }
@@ -196,14 +199,16 @@ fn snapshot_is_generated_sent_in_chunks_and_installed() {
     assert!(names(&steps, leader).contains("snapshot-generated sent sent"));
     let on_follower = names(&steps, follower);
     let mut rest = on_follower.as_str();
-    for name in ["write-chunks", "ready", "write-clear", "write-install", "region-changed sent"] {
+    for name in ["write-chunks", "ready", "durable-clear sent", "write-install", "region-changed"] {
         (_, rest) = rest.split_once(name).unwrap_or_else(|| panic!("{name}: {on_follower}"));
     }
 }
 
 #[test]
 fn membership_change_creates_and_destroys_peers() {
-    let mut cluster = Cluster::new();
+    let mut cluster = Cluster::with_settings(|settings| settings.scheduler = true);
+    cluster.sim.act(Action::AddStore).expect("there is room for a store");
+    cluster.sim.run_ms(2_000);
     let store = StoreId::new(4);
     let operator = |request| move |sim: &mut Sim| act(sim, Action::Operator { request });
     let added = cluster.trace(operator(OperatorRequest::AddPeer { region: REGION, store }));
@@ -286,9 +291,10 @@ fn crash_loses_the_transaction_in_progress() {
     let mut cluster = Cluster::new();
     let steps = cluster.trace(submit_put);
     let follower = cluster.follower;
-    let mut rows_after = |name| match cluster.crash_after(&steps, follower, name).steps.pop() {
-        Some(step) => step.kind,
-        None => panic!("the branch has no restart"),
+    let mut rows_after = |name| {
+        let restart = cluster.crash_after(&steps, follower, name).steps.swap_remove(1).kind;
+        assert!(matches!(restart, StepKind::Started(_)));
+        restart
     };
     assert_eq!(rows_after("write-log"), rows_after("appended"));
     assert_ne!(rows_after("write-log"), rows_after("durable-log"));
@@ -314,4 +320,69 @@ fn only_a_traced_replay_reports_readys() {
     let facts = frame(&mut cluster.sim).facts;
     assert!(facts.iter().all(|fact| !matches!(fact.fact.body, types::view::FactBody::Ready(_))));
     check_replay(&mut cluster.sim);
+}
+
+#[test]
+fn request_with_stale_epoch_shows_the_rejection() {
+    let mut cluster = Cluster::new();
+    let split = AdminCommand::Step(OperatorStep::Split { key: Some("m".into()) });
+    send_admin_command(&mut cluster.sim, cluster.leader, split);
+    let leader = cluster.leader;
+    let last = peer(&cluster.sim, leader).last;
+    assert!(cluster.sim.run_until_condition(1_000, |sim| peer(sim, leader).last > last));
+    submit_put(&mut cluster.sim);
+    cluster.sim.run_ms(5_000);
+    let steps = cluster.latest_steps();
+    let is_response = |kind: &&StepKind| matches!(kind, StepKind::Responded(_));
+    let first = steps.steps.iter().map(|step| &step.kind).find(is_response).expect("no response");
+    assert!(
+        matches!(first, StepKind::Responded(Err(ReplyError::EpochNotMatch { .. }))),
+        "{first:?}"
+    );
+    assert_ne!(steps.region, REGION, "the retry goes to the new region");
+}
+
+#[test]
+fn operation_with_unknown_result_is_complete_once_its_entry_is_applied() {
+    let mut cluster = Cluster::new();
+    let leader = cluster.leader;
+    let follower = cluster.follower;
+    let last = peer(&cluster.sim, follower).last;
+    submit(&mut cluster.sim, put("x", "1"), Some(leader));
+    assert!(cluster.sim.run_until_condition(1_000, |sim| peer(sim, follower).last > last));
+    crash(&mut cluster.sim, leader);
+    cluster.sim.run_ms(15_000);
+    let subject = frame(&mut cluster.sim).operations.last().expect("no operation").subject();
+    let steps = new_playback(&mut cluster.sim).steps(&subject, REGION).expect("no steps");
+    assert!(matches!(last_step(&steps), StepKind::OperationEnded(OperationState::Unknown { .. })));
+    assert!(steps.is_complete);
+}
+
+#[test]
+fn simultaneous_operations_are_told_apart_by_their_store() {
+    let mut cluster = Cluster::new();
+    let near = frame(&mut cluster.sim).now;
+    submit(&mut cluster.sim, get("a"), Some(cluster.leader));
+    submit(&mut cluster.sim, get("a"), Some(cluster.follower));
+    cluster.sim.run_ms(1_000);
+    let action = Action::Submit { command: get("a"), via: Some(cluster.leader) };
+    let subject = Subject::Action { action, near };
+    let steps = new_playback(&mut cluster.sim).steps(&subject, REGION).expect("no steps");
+    assert_eq!(steps.subject, subject);
+}
+
+#[test]
+fn request_does_not_claim_another_leaders_entries() {
+    let mut cluster = Cluster::new();
+    let old = cluster.leader;
+    let compact = AdminCommand::CompactLog { keep: 0 };
+    isolate(&mut cluster.sim, &[old]);
+    send_admin_command(&mut cluster.sim, old, compact.clone());
+    let subject = cluster.latest_steps().subject;
+    let new = wait_for_leader(&mut cluster.sim, &[old]);
+    cluster.sim.run_ms(500);
+    send_admin_command(&mut cluster.sim, new, compact);
+    cluster.sim.run_ms(2_000);
+    let steps = new_playback(&mut cluster.sim).steps(&subject, REGION).expect("no steps");
+    assert_eq!(names(&steps, new), "");
 }

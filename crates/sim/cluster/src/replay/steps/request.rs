@@ -4,7 +4,7 @@ use bytes::Bytes;
 use raft::decode_conf_change;
 use types::{
     action::{Action, OperationId},
-    admin::{AdminId, AdminState},
+    admin::{AdminError, AdminId, AdminState},
     codec,
     frame::OperationState,
     id::StoreId,
@@ -85,6 +85,26 @@ impl Request {
         }
     }
 
+    /// Ends an unfinished request as a reload does. `resumed` is the conductor after the reload.
+    pub(super) fn interrupt(&mut self, resumed: &Conductor) {
+        match self {
+            Self::Operation { state: OperationState::Open, .. } => self.refresh(resumed),
+            Self::Admin { status, .. } if status.state == AdminState::Pending => {
+                status.state = AdminState::Failed(AdminError::Interrupted);
+            }
+            _ => {}
+        }
+    }
+
+    /// Whether the request has timed out, so that only a late response can still decide it.
+    pub(super) fn has_timed_out(&self) -> bool {
+        match self {
+            Self::Operation { state, .. } => matches!(state, OperationState::Unknown { .. }),
+            Self::Admin { status, .. } => status.state != AdminState::Pending && !status.is_final,
+            Self::Entry(_) | Self::Crash(_) | Self::Restart(_) => false,
+        }
+    }
+
     pub(super) const fn admin_kind(&self) -> Option<&AdminKind> {
         match self {
             Self::Admin { kind, .. } => Some(kind),
@@ -98,7 +118,9 @@ impl Request {
         match self {
             Self::Entry(at) => entry.position() == *at,
             Self::Admin { kind, status, .. } => {
-                status.delivery.is_some() && !status.is_final && kind.is_carried_out_by(entry)
+                // After a timeout, a matching entry is more likely to be another request's.
+                let is_pending = status.state == AdminState::Pending;
+                status.delivery.is_some() && is_pending && kind.is_carried_out_by(entry)
             }
             Self::Operation { .. } | Self::Crash(_) | Self::Restart(_) => false,
         }
@@ -147,6 +169,8 @@ impl AdminKind {
     fn is_carried_out_by(&self, entry: &Entry) -> bool {
         match (self, entry.kind) {
             (Self::Membership, EntryKind::ConfChange) => true,
+            // A follower accepts only a snapshot that is ahead of it, so the leader adds an entry.
+            (Self::Snapshot { .. }, EntryKind::NoOp) => true,
             (_, EntryKind::ConfChange | EntryKind::NoOp) => false,
             (_, EntryKind::Normal) => match (self, decode_proposal(entry)) {
                 (Self::Split { key }, Some(Proposal::Split(split))) => {

@@ -10,7 +10,7 @@ use types::{
     frame::OperationState,
     id::{Cycle, RegionId, StoreId},
     io::Input,
-    raft::MessageBody,
+    raft::{AppendResult, MessageBody, MessageKind},
     scheduler::ToScheduler,
     sorted::{SortedMap, SortedSet},
     steps::{
@@ -63,7 +63,11 @@ pub(super) struct Tracer {
     omitted: usize,
     /// When the request got its result.
     decided: Option<StepMoment>,
+    /// When the request timed out, which leaves its result open.
+    timed_out: Option<StepMoment>,
     last_step_at: VirtualTime,
+    /// Whether a reload has ended the segment, so that no more steps can follow.
+    is_interrupted: bool,
 }
 
 /// A call, and the state of the store and the conductor after it.
@@ -94,7 +98,9 @@ impl Tracer {
             steps: Vec::new(),
             omitted: 0,
             decided: None,
+            timed_out: None,
             last_step_at: VirtualTime::ZERO,
+            is_interrupted: false,
         }
     }
 
@@ -138,6 +144,9 @@ impl Tracer {
         self.request.refresh(conductor);
         if self.decided.is_none() && self.is_decided() {
             self.decided = Some(moment);
+        }
+        if self.timed_out.is_none() && self.request.has_timed_out() {
+            self.timed_out = Some(moment);
         }
     }
 
@@ -229,8 +238,9 @@ impl Tracer {
                 messages.push(SentMessage { to: to.store, kind: body.kind(), detail });
             }
         }
-        // A leader's appends never wait, even if one of its transactions has just completed.
-        let waited_for = waited_for.filter(|_| !facts::leads(context, self.region));
+        // Only acknowledgments wait. Other messages may merely leave at the same time.
+        let acknowledges = messages.iter().any(|sent| sent.kind == MessageKind::AppendResponse);
+        let waited_for = waited_for.filter(|_| acknowledges);
         if !messages.is_empty() {
             self.add(context, StepKind::Sent { messages, waited_for });
         }
@@ -261,8 +271,11 @@ impl Tracer {
                 is_receiver(message.from.store) || is_receiver(message.to.store)
             }
             PeerMessage::Raft(raft) => {
-                let is_response = matches!(raft.body, MessageBody::AppendResponse { .. });
-                is_response && waited_for.is_some() && is_receiver(context.call.store)
+                let acknowledges = matches!(
+                    raft.body,
+                    MessageBody::AppendResponse { result: AppendResult::Matched { .. } }
+                );
+                acknowledges && waited_for.is_some() && is_receiver(context.call.store)
             }
             _ => false,
         }
@@ -292,9 +305,23 @@ impl Tracer {
         std::iter::once(self.region).chain(self.other_region)
     }
 
+    /// The stores whose crash is a step, and which have not restarted.
+    pub(super) fn crashed_stores(&self) -> impl Iterator<Item = StoreId> {
+        self.crashed.iter().copied()
+    }
+
     /// Whether `store` has work left for the request.
     fn is_busy(&self, store: StoreId) -> bool {
-        self.writes.contains_key(&store)
+        let last_write = self
+            .steps
+            .iter()
+            .filter(|step| step.store == Some(store))
+            .rev()
+            .find_map(|step| step.kind.write_purpose());
+        let has_partial_snapshot =
+            matches!(last_write, Some(WritePurpose::Chunks | WritePurpose::Clear));
+        has_partial_snapshot
+            || self.writes.contains_key(&store)
             || self.attempts.values().any(|asked| *asked == store)
             || self.entries.iter().any(|entry| entry.is_in_progress(store))
     }
@@ -319,10 +346,13 @@ impl Tracer {
         self.steps.push(Step { moment, store, kind, fact: fact.cloned().map(Box::new) });
     }
 
+    fn are_entries_decided(&self) -> bool {
+        self.entries.iter().all(|entry| entry.fate() != EntryFate::Undecided)
+    }
+
     /// Whether the result can no longer change.
     fn is_decided(&self) -> bool {
-        let are_entries_decided =
-            self.entries.iter().all(|entry| entry.fate() != EntryFate::Undecided);
+        let are_entries_decided = self.are_entries_decided();
         match &self.request {
             Request::Operation { state: OperationState::Open, .. } => false,
             // A late response can still replace a timeout.
@@ -352,6 +382,17 @@ impl Tracer {
         }
     }
 
+    /// Handles the end of the segment.
+    pub(super) fn on_end(&mut self, conductor: &Conductor) {
+        self.request.refresh(conductor);
+    }
+
+    /// Handles the reload that ends the segment. `resumed` is the conductor after it.
+    pub(super) fn on_reload(&mut self, resumed: &Conductor) {
+        self.request.interrupt(resumed);
+        self.is_interrupted = true;
+    }
+
     /// Adds the result as the last step. Returns `None` if the subject was never seen.
     pub(super) fn finish(
         mut self,
@@ -359,14 +400,16 @@ impl Tracer {
         replayer: &Replayer<'_, Server>,
     ) -> Option<Steps> {
         let conductor = &replayer.conductor;
-        self.request.refresh(conductor);
         let is_idle = conductor.running_stores().iter().all(|(store, _)| !self.is_busy(*store));
-        let is_complete = self.is_done(replayer) || (self.decided.is_some() && is_idle);
+        let is_abandoned = self.request.has_timed_out() && self.are_entries_decided();
+        let has_ended = self.decided.is_some() || is_abandoned;
+        let is_complete = self.is_interrupted || self.is_done(replayer) || (has_ended && is_idle);
         let last = self.steps.last()?.moment;
         if let Some(kind) = self.request.ending() {
             let now = conductor.now();
             let end = StepMoment { event: conductor.event(), at: now, shown_at: Some(now) };
-            let decided = self.decided.unwrap_or(end);
+            let timed_out = self.timed_out.filter(|_| is_abandoned);
+            let decided = self.decided.or(timed_out).unwrap_or(end);
             let moment =
                 if decided.event > last.event || decided.at > last.at { decided } else { last };
             self.steps.push(Step { moment, store: None, kind, fact: None });

@@ -58,7 +58,7 @@ impl Tracer {
                 }
             }
             FactBody::Raft(RaftFact::Appended { entries, .. })
-                if is_in_region && leads(context, fact.region) =>
+                if is_in_region && leads(context, fact.region) && self.may_propose(context) =>
             {
                 for brief in entries {
                     let at = LogPosition { index: brief.index, term: brief.term };
@@ -74,6 +74,15 @@ impl Tracer {
             }
             _ => {}
         }
+    }
+
+    /// Whether the store can be carrying out the request. Only the scheduler's requests move on to
+    /// another leader.
+    fn may_propose(&self, context: &Context<'_>) -> bool {
+        let accepted = self.steps.iter().find(|step| step.kind == StepKind::Accepted);
+        let recipient = accepted.and_then(|step| step.store);
+        let spans_regions = self.other_region.is_some();
+        spans_regions || recipient.is_none_or(|store| store == context.call.store)
     }
 
     fn trace_entry(&mut self, context: &Context<'_>, fact: &Fact, at: LogPosition) {
@@ -139,7 +148,7 @@ impl Tracer {
             FactBody::RegionChanged { region, by, .. } => {
                 let is_step = match by {
                     RegionChange::Snapshot => is_receiver,
-                    RegionChange::Recovery => self.holds_election(fact.region),
+                    RegionChange::Recovery => self.holds_election(context, region.id),
                     _ => is_effect,
                 };
                 is_step.then(|| StepKind::RegionChanged { region: region.clone(), by: *by })
@@ -151,7 +160,8 @@ impl Tracer {
                 self.removes_peers().then_some(StepKind::PeerDestroyed { region })
             }
             FactBody::Raft(RaftFact::RoleChanged { role: Role::Leader, term, .. }) => {
-                self.holds_election(region).then_some(StepKind::Elected { region, term: *term })
+                let is_own = self.holds_election(context, region);
+                is_own.then_some(StepKind::Elected { region, term: *term })
             }
             _ => None,
         }
@@ -180,8 +190,18 @@ impl Tracer {
         })
     }
 
-    /// Whether the request causes an election in `region`.
-    pub(super) fn holds_election(&self, region: RegionId) -> bool {
+    /// Whether the request causes an election in `region`, and the store is not in a later term.
+    pub(super) fn holds_election(&self, context: &Context<'_>, region: RegionId) -> bool {
+        let raft = context.machine.node().and_then(|node| node.store()?.raft(region));
+        let is_over = self.steps.iter().any(|step| match step.kind {
+            StepKind::Elected { region: elected_in, term } if elected_in == region => {
+                raft.is_some_and(|raft| raft.term() > term)
+            }
+            _ => false,
+        });
+        if is_over {
+            return false;
+        }
         match &self.request {
             Request::Admin { kind: AdminKind::Election, .. } => {
                 self.steps.iter().any(|step| step.kind == StepKind::Accepted)
@@ -200,7 +220,7 @@ pub(super) fn proposes(call: &Call, request: RequestId) -> bool {
     )
 }
 
-pub(super) fn leads(context: &Context<'_>, region: RegionId) -> bool {
+fn leads(context: &Context<'_>, region: RegionId) -> bool {
     let store = context.machine.node().and_then(|node| node.store());
     store.is_some_and(|store| store.is_leader_of(region))
 }

@@ -1,7 +1,7 @@
 //! The transactions that are steps.
 
 use types::{
-    id::{Cycle, RegionId, StoreId},
+    id::{Cycle, RegionId},
     io::Input,
     raft::EntryKind,
     steps::{StepKind, WritePurpose},
@@ -30,7 +30,7 @@ impl Tracer {
         let disk = context.machine.disk();
         let mut found = None;
         for region in self.regions() {
-            let purpose = self.purpose_of(store, region, &RegionWrite::new(write, disk, region));
+            let purpose = self.purpose_of(context, region, &RegionWrite::new(write, disk, region));
             found = found.or(purpose);
         }
         if let Some(purpose) = found {
@@ -43,10 +43,11 @@ impl Tracer {
     /// What a transaction does for the request in `region`, if anything.
     fn purpose_of(
         &mut self,
-        store: StoreId,
+        context: &Context<'_>,
         region: RegionId,
         write: &RegionWrite,
     ) -> Option<WritePurpose> {
+        let store = context.call.store;
         let mut logs_entry = false;
         let mut flushes_entry = false;
         for entry in self.entries.iter_mut().filter(|entry| entry.region == region) {
@@ -59,7 +60,7 @@ impl Tracer {
 
         let purpose = write.purpose()?;
         let is_receiver = self.snapshot_receivers.contains(&store);
-        let is_election = self.holds_election(region)
+        let is_election = self.holds_election(context, region)
             && write.entries.iter().all(|entry| entry.kind == EntryKind::NoOp);
         let is_own = match purpose {
             WritePurpose::Chunks | WritePurpose::Clear | WritePurpose::Install => is_receiver,
@@ -67,7 +68,7 @@ impl Tracer {
                 is_receiver || is_election || (flushes_entry && self.command.is_none())
             }
             WritePurpose::Destroy => self.removes_peers(),
-            WritePurpose::Compaction => self.compacts(),
+            WritePurpose::Compaction => flushes_entry && self.compacts(),
             WritePurpose::Vote => is_receiver || is_election,
             WritePurpose::Log => is_election,
             WritePurpose::Apply => is_election && !write.has_data,
