@@ -108,9 +108,8 @@ impl Locale {
 
     fn format_message(&self, key: &str, args: &Args) -> String {
         let Some(pattern) = self.bundle.get_message(key).and_then(|message| message.value()) else {
-            // In the browser, the locale file may still be loading, so show nothing. In native
-            // builds a missing key is a bug, so show the key itself.
-            return if cfg!(target_arch = "wasm32") { String::new() } else { key.to_owned() };
+            // A missing key is a bug, so make it visible.
+            return key.to_owned();
         };
         let mut values = FluentArgs::new();
         // In reverse, so that the first value of a repeated variable wins.
