@@ -57,6 +57,7 @@ const GOALS: &[(&str, f64)] = &[
     ("seek within the last ten seconds", 100.0),
     ("random seek", 400.0),
     ("one step back", 50.0),
+    ("first step", 500.0),
     ("student run of 60 s, open", 1_000.0),
     ("student run of 60 s, memory", 150.0),
     ("student run of 60 s, frames", 30.0),

@@ -7,7 +7,7 @@ use serde::{
     de::{DeserializeSeed, Error, MapAccess, Visitor},
 };
 use teach_types::{
-    lesson::{Answer, Lesson, Text},
+    lesson::{Answer, Inside, Lesson, Text},
     scenario::BUILT_IN_SCENARIOS,
 };
 use toml::Spanned;
@@ -100,6 +100,8 @@ pub struct LessonStep {
     /// The possible answers if this step is a multiple-choice question. Exactly one is correct.
     #[serde(default)]
     pub answers: Vec<Answer>,
+    /// The step of the latest operation to show beside the text.
+    pub inside: Option<Inside>,
 }
 
 /// Deserializes setting overrides so that an error points to the invalid setting.

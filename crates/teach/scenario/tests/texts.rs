@@ -10,7 +10,7 @@ use scenario::{Condition, LessonStep, Line, Scenario};
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 use symptoms::Library;
-use teach_types::lesson::{Answer, Entry, Index, Lesson, Text};
+use teach_types::lesson::{Answer, Entry, Index, Inside, Lesson, Text};
 
 /// Words that lesson texts must not use, because they praise the reader or judge how difficult
 /// something is.
@@ -169,6 +169,7 @@ fn schema_matches_struct_fields_and_line_syntax() {
     assert_eq!(known("Lesson"), field_names::<Lesson>());
     assert_eq!(known("Step"), field_names::<LessonStep>());
     assert_eq!(known("Answer"), field_names::<Answer>());
+    assert_eq!(known("Inside"), field_names::<Inside>());
     assert_eq!(known("Text"), field_names::<Text>());
     let examples = |name: &str| -> Vec<String> {
         let examples = definitions[name]["examples"].clone();

@@ -6,7 +6,7 @@ use serde::{
     Deserialize, Deserializer, Serialize,
     de::{Error, MapAccess, Visitor, value::MapAccessDeserializer},
 };
-use types::{id::StoreId, store::Command};
+use types::{id::StoreId, steps::Step, store::Command};
 
 /// Text in English and Chinese. If a file provides only one language, as `text = "…"` or
 /// `text.zh = "…"`, it is used for both.
@@ -75,9 +75,6 @@ pub struct Lesson {
     pub summary: Text,
     /// Estimated duration in minutes.
     pub minutes: u64,
-    /// Whether the Raft logs are shown when the lesson starts.
-    #[serde(default)]
-    pub logs: bool,
     /// Further reading.
     pub reading: Text,
     /// A follow-up exercise.
@@ -140,6 +137,30 @@ pub struct Answer {
     /// Whether this answer is correct.
     #[serde(default)]
     pub correct: bool,
+}
+
+/// The step of the latest operation that the page shows beside a lesson's text.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Inside {
+    /// The store whose steps are listed. The default is the leader.
+    #[serde(default)]
+    pub store: Option<StoreId>,
+    /// The [name](types::steps::StepKind::name) of the step.
+    pub step: String,
+    /// Whether to show what survives if the store crashes after that step.
+    #[serde(default)]
+    pub crash: bool,
+}
+
+impl Inside {
+    /// The index of the first step that matches.
+    #[must_use]
+    pub fn find(&self, steps: &[Step]) -> Option<usize> {
+        steps.iter().position(|step| {
+            step.kind.name() == self.step && (self.store.is_none() || step.store == self.store)
+        })
+    }
 }
 
 /// One thing that a step asks the reader to do. The page shows a button for each task.

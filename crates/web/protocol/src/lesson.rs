@@ -5,7 +5,7 @@
 
 use serde::{Deserialize, Serialize};
 pub use teach_types::lesson::{
-    Answer, Chapter, Entry, GoalResult, Index, Lesson, Path, Task, Text,
+    Answer, Chapter, Entry, GoalResult, Index, Inside, Lesson, Path, Task, Text,
 };
 use types::action::Action;
 
@@ -121,6 +121,8 @@ pub struct LessonView {
     /// Whether [`Press::Task`] performs the next task. It does not while the script waits for the
     /// cluster, or after the reader has acted through other controls.
     pub is_task_ready: bool,
+    /// The step of the latest operation to show beside the text.
+    pub inside: Option<Inside>,
 }
 
 impl LessonView {

@@ -519,6 +519,7 @@ impl LessonPlayer {
             tasks: current.tasks(),
             tasks_done: self.tasks_done,
             is_task_ready: self.is_task_ready(),
+            inside: current.inside.clone().filter(|_| state == StepState::Reading),
         })));
     }
 

@@ -25,7 +25,7 @@ use wasm_bindgen_futures::spawn_local;
 
 use crate::{
     disk::{Disk, DiskError},
-    locks::{self, Lock},
+    locks::Lock,
     stored_clusters::lock_disk,
     wire::{FromStore, Open, StoreDisk, ToStore},
 };

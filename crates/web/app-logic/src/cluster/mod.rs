@@ -35,8 +35,8 @@ pub fn is_alive(status: &ProcessStatus) -> bool {
     }
 }
 
-/// A view of the displayed cluster. Its answers include the actions that the page has sent and that
-/// no frame shows yet.
+/// A view of the displayed cluster. Its queries read the frame, except for those in
+/// `session/pending_actions.rs`, which include actions that no frame shows yet.
 #[derive(Debug, Clone, Copy)]
 pub struct Cluster<'a> {
     /// The displayed frame, or `None` until the first one has arrived.

@@ -80,6 +80,8 @@ pub enum DisabledReason {
     TooManyStores,
     /// The store is the only one in the cluster.
     LastStore,
+    /// The user has not sent any request yet.
+    NoOperation,
     /// The store still holds replicas.
     HoldsPeers,
     /// The cluster already uses real disks instead of simulated ones.
@@ -169,6 +171,7 @@ impl DisabledReason {
             Self::AlreadyIsolated => "why-alone",
             Self::TooManyStores => "why-too-many-stores",
             Self::LastStore => "why-last-store",
+            Self::NoOperation => "why-no-operation",
             Self::HoldsPeers => "why-holds-peers",
             Self::HasRealDisks => "why-has-real-disks",
             Self::CrashPlanned => "why-crash-planned",

@@ -1,6 +1,6 @@
 //! Commands for the page itself: panels, dialogs, tools and themes.
 
-use types::permission::Permission;
+use types::{permission::Permission, steps::Subject};
 
 use crate::{
     Msg, Overlay,
@@ -11,7 +11,9 @@ use crate::{
         settings::AppearanceMsg,
         side_panel::{SidePanelMsg, Tab},
         stage::{NetworkMsg, Tool},
+        steps::StepsMsg,
     },
+    session::history::feed::What,
 };
 
 /// The commands that do not appear in a menu.
@@ -20,6 +22,7 @@ pub(crate) static NON_MENU_COMMANDS: &[&Definition] = &[
     &USE_REAL_DISKS,
     &CLIENT,
     &EVENTS,
+    &STEPS,
     &DETAILS,
     &REGION_MENU,
     &SELECT,
@@ -29,6 +32,31 @@ pub(crate) static NON_MENU_COMMANDS: &[&Definition] = &[
     &SEARCH,
     &THEME,
 ];
+
+/// Steps through the latest operation or request.
+pub static STEPS: Definition = Definition {
+    id: "steps",
+    icon: "step",
+    label: "steps-command",
+    needs: Needs::OpenCluster,
+    ..Definition::new(|model, ()| {
+        if model.session.external.is_some() {
+            return Err(DisabledReason::OwnServers);
+        }
+        let has_subject = model
+            .session
+            .history
+            .feed
+            .lines
+            .iter()
+            .any(|line| matches!(&line.what, What::Action(action) if action.has_steps()));
+        if has_subject {
+            Ok(StepsMsg::Open(Subject::LatestAction).into())
+        } else {
+            Err(DisabledReason::NoOperation)
+        }
+    })
+};
 
 /// Opens the symptom finder.
 pub static FIND_SYMPTOM: Definition = Definition {

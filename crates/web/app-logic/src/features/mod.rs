@@ -22,5 +22,6 @@ pub mod settings;
 pub mod share;
 pub mod side_panel;
 pub mod stage;
+pub mod steps;
 pub mod timeline;
 pub mod why;

@@ -143,6 +143,7 @@ fn on_frame(model: &mut Model, frame: Frame, real_ms: f64) -> Vec<Effect> {
     effects.extend(isolate_removed_leader(model, real_ms));
     effects.extend(retry_deferred_demo(model, real_ms));
     effects.extend(model.inspector.poll(&mut model.session, &model.stage, real_ms));
+    effects.extend(model.steps.refresh(&mut model.session, real_ms));
     effects.extend(model.presenter.pause_at_new_headline(&mut model.session));
     effects.extend(model.host.report_state_to_host(&model.session));
     effects

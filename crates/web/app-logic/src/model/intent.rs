@@ -1,7 +1,12 @@
 //! What a feature can ask of the rest of the page.
 
 use protocol::{Goal, OtherRun, Run};
-use types::{action::Action, id::RegionId, settings::Settings, time::VirtualTime};
+use types::{
+    action::Action,
+    id::{RegionId, StoreId},
+    settings::Settings,
+    time::VirtualTime,
+};
 
 use crate::{
     Effect, Model, Msg,
@@ -9,7 +14,7 @@ use crate::{
     model::{
         actions::{act, send_action},
         lifecycle::{open_cluster, reset_cluster, restart_worker},
-        navigation::{go_live, go_to, replay_slowly, toggle_playback},
+        navigation::{go_live, go_to, replay_slowly, seek_and_show_region, toggle_playback},
         runs::{open_bug_run, open_run},
         update::dispatch,
     },
@@ -30,6 +35,10 @@ pub(crate) enum Intent {
     /// Starts, pauses or steps virtual time, or changes its speed.
     Run(Run),
     Seek(Goal),
+    /// Seeks, and shows this region there.
+    SeekInRegion(Goal, RegionId),
+    /// Marks a store on the stage, without opening the inspector.
+    Select(StoreId),
     /// Returns to the present.
     GoLive,
     /// Starts or pauses the playback of a recording.
@@ -64,6 +73,13 @@ pub(crate) fn carry_out(model: &mut Model, intents: Vec<Intent>, real_ms: f64) -
             Intent::Send(action, purpose) => send_action(model, action, purpose),
             Intent::Run(run) => model.session.run(run),
             Intent::Seek(goal) => go_to(model, goal),
+            Intent::SeekInRegion(goal, region) => seek_and_show_region(model, goal, Some(region)),
+            Intent::Select(store) => {
+                if model.stage.selected.replace(store) != Some(store) {
+                    model.inspector.clear();
+                }
+                Vec::new()
+            }
             Intent::GoLive => go_live(model),
             Intent::TogglePlayback => toggle_playback(model, real_ms),
             Intent::ReplaySlowly { region, start, end } => {

@@ -12,6 +12,7 @@ use crate::{
     },
     model::{
         conductor::on_query_result,
+        intent::carry_out,
         navigation::{go_live, on_seek_result},
         runs::on_run_opened,
     },
@@ -51,6 +52,10 @@ pub(crate) fn on_replay_result(
         }
         (Some(Purpose::Why), result) => {
             model.why.on_result(&mut model.session, id, result.map(|result| result.happenings));
+        }
+        (Some(Purpose::Steps), result) => {
+            let intents = model.steps.on_result(&mut model.session, id, result);
+            return carry_out(model, intents, real_ms);
         }
         (Some(Purpose::Moment), result) => return on_seek_result(model, id, result, real_ms),
         _ => {}
@@ -92,6 +97,7 @@ pub(crate) fn terminate_replay_worker(model: &mut Model) -> Vec<Effect> {
     model.session.requests.job_at = None;
     model.course.open.take_if(|open| open.run.is_none());
     model.why.query.take_if(|why| why.reasons.is_none());
+    model.steps.drop_pending_requests();
     let ends = [Some(ToConductor::EndReplay), opens_run.then_some(ToConductor::EndWatch)];
     ends.into_iter().flatten().map(Effect::send).collect()
 }

@@ -149,5 +149,6 @@ pub(crate) fn reset_run_state(model: &mut Model) {
     model.session.requests.pending_actions.clear();
     model.session.violation = None;
     model.why.query = None;
+    model.steps.open = None;
     model.finder.guide = None;
 }

@@ -45,6 +45,7 @@ use crate::{
         share::Share,
         side_panel::SidePanel,
         stage::Stage,
+        steps::Stepper,
         timeline::TimelineView,
         why::WhyDialog,
     },
@@ -81,6 +82,7 @@ pub struct Model {
     pub share: Share,
     pub side_panel: SidePanel,
     pub stage: Stage,
+    pub steps: Stepper,
     pub timeline: TimelineView,
     pub why: WhyDialog,
 }

@@ -22,6 +22,7 @@ use crate::{
         share::ShareMsg,
         side_panel::SidePanelMsg,
         stage::{MessageMsg, NetworkMsg},
+        steps::StepsMsg,
         timeline::TimelineMsg,
         why::WhyMsg,
     },
@@ -72,6 +73,8 @@ pub enum Msg {
     SidePanel(SidePanelMsg),
     /// Asks a *Why?* question, or closes its answer.
     Why(WhyMsg),
+    /// Steps through an operation inside the stores.
+    Steps(StepsMsg),
     /// Filters the list of events.
     Events(EventsMsg),
     /// Changes the theme, the language or the level of detail.
@@ -105,6 +108,7 @@ impl Msg {
                 PastMsg::GoTo(_) | PastMsg::Scrub(_) | PastMsg::Branch | PastMsg::OnRealDisks
             ) | Self::Bug(BugMsg::Compare)
                 | Self::Why(WhyMsg::Ask(_) | WhyMsg::AskAboutSelected)
+                | Self::Steps(StepsMsg::Open(_))
                 | Self::Share(ShareMsg::CreateLink | ShareMsg::SaveScenario)
         )
     }
@@ -133,6 +137,7 @@ msg_from! {
     Cluster: ClusterMsg;
     SidePanel: SidePanelMsg;
     Why: WhyMsg;
+    Steps: StepsMsg;
     Events: EventsMsg;
     Appearance: AppearanceMsg;
     Bug: BugMsg;

@@ -108,6 +108,7 @@ pub(crate) fn go_live(model: &mut Model) -> Vec<Effect> {
         model.session.history.timeline = stashed.timeline;
         model.stage.ring = std::mem::take(&mut model.stage.stashed_ring);
         model.why.query = None;
+        model.steps.open = None;
         model.stage.select_tool(model.session.cluster(), Tool::Select);
         model.stage.selected = model.cluster().leader().map(|store| store.id);
         effects.push(Effect::send(ToConductor::EndWatch));

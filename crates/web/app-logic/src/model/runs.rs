@@ -181,6 +181,7 @@ fn show_recording(
     last.pace = pace;
     model.stage.selected = None;
     model.why.query = None;
+    model.steps.open = None;
     model.inspector.clear();
     model.timeline.viewport.set_right_edge(last.now);
     let length = last.now.since(begin);

@@ -56,7 +56,7 @@ pub(crate) fn handle_event(model: &mut Model, event: Event, real_ms: f64) -> Vec
             effects
         }
         Event::AdvancePlayback => advance_playback(model, real_ms),
-        Event::Lesson(message) => on_lesson_message(model, message),
+        Event::Lesson(message) => on_lesson_message(model, message, real_ms),
         Event::Scenario(text) => on_scenario_loaded(model, &text),
         // Ignore the downloaded recording, because the user has canceled loading it.
         Event::Recording(_) if !model.session.is_opening_run() => Vec::new(),
@@ -136,6 +136,10 @@ fn handle_msg(model: &mut Model, msg: Msg, real_ms: f64) -> Vec<Effect> {
         Msg::SidePanel(msg) => {
             model.side_panel.update(msg, &mut model.session);
             Vec::new()
+        }
+        Msg::Steps(msg) => {
+            model.why.query = None;
+            model.steps.update(msg, &mut model.session)
         }
         Msg::Time(msg) => model.playback.update(msg, &mut model.session),
         Msg::Timeline(msg) => model.timeline.update(msg, &model.session),

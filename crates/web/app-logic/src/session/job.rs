@@ -15,8 +15,10 @@ impl Purpose {
 
     /// Whether the request is a replay job that the user is waiting for.
     pub(crate) const fn is_job(&self) -> bool {
-        let is_about_moment =
-            matches!(self, Self::Moment | Self::Why | Self::Share | Self::Scenario | Self::Branch);
+        let is_about_moment = matches!(
+            self,
+            Self::Moment | Self::Why | Self::Steps | Self::Share | Self::Scenario | Self::Branch
+        );
         self.changes_view() || is_about_moment
     }
 }

@@ -70,6 +70,8 @@ pub enum Purpose {
     Compare,
     /// To answer a *Why?* query.
     Why,
+    /// To list the steps of an operation, or to crash a store at one of them.
+    Steps,
     /// To open a recording from a file.
     OpenRun,
     /// To reload the frames of a run after the user has changed it.

@@ -102,7 +102,7 @@ pub(crate) fn describe_failure(action: &Action, error: AdminError) -> Vec<Messag
     vec![outcome.with("request", request), describe_error(error)]
 }
 
-fn describe_error(error: AdminError) -> Message {
+pub(crate) fn describe_error(error: AdminError) -> Message {
     match error {
         AdminError::StoreDown(store) => store_message("admin-store-down", store),
         AdminError::SchedulerUnavailable => Message::new("admin-scheduler-unavailable"),

@@ -2,7 +2,7 @@
 
 pub mod decimals;
 
-mod admin;
+pub(crate) mod admin;
 pub mod facts;
 pub mod format;
 mod situations;

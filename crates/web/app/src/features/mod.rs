@@ -25,6 +25,7 @@ pub mod settings;
 pub mod share;
 pub mod side_panel;
 pub mod stage;
+pub mod steps;
 pub mod submissions;
 pub mod timeline;
 pub mod top_bar;

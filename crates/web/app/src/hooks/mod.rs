@@ -5,6 +5,7 @@ mod element_size;
 mod media_query;
 mod model;
 mod preference;
+mod reveal;
 mod root_attributes;
 mod shortcuts;
 mod translation;
@@ -16,6 +17,7 @@ pub use self::{
     media_query::{use_is_phone, use_media_query, use_reduced_motion},
     model::{Dispatch, use_dispatch, use_selector, use_store},
     preference::use_preference,
+    reveal::use_reveal,
     root_attributes::use_root_attributes,
     shortcuts::use_shortcuts,
     translation::{Translator, use_translation},

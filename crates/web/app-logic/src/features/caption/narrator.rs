@@ -16,7 +16,7 @@ use super::{
 };
 use crate::{
     Model,
-    features::{checks::verdicts::invariant_key, operations::recovery::outage_text},
+    features::{checks::verdicts::invariant_key, operations::recovery::outage_text, steps},
     text::{
         Message,
         format::join_stores,
@@ -41,6 +41,10 @@ impl Caption {
                 ..Self::new(Message::new("banner-stopped").with("name", name))
                     .detail(Message::new("banner-stopped-more"))
             };
+        }
+
+        if let Some(step) = model.steps.shown_step(&model.session) {
+            return Self::new(steps::title(step)).details(steps::describe_step(step).note);
         }
 
         let narrator = Narrator {

@@ -9,6 +9,7 @@ use types::{
     id::StoreId,
     permission::Permission,
     raft::LogIndex,
+    steps::Subject,
 };
 
 use crate::{
@@ -69,6 +70,15 @@ impl Reporter {
                 Vec::new()
             }
         }
+    }
+
+    /// What to step through for the reported action, if it has steps.
+    #[must_use]
+    pub fn subject(&self, session: &Session) -> Option<Subject> {
+        let report = self.shown_report(session).filter(|report| report.action.has_steps())?;
+        let is_rejected = matches!(report.failure, Some(PageNotice::Misuse(_)));
+        let near = report.at.filter(|_| !is_rejected)?;
+        Some(Subject::Action { action: report.action.clone(), near })
     }
 
     /// Replaces the report with one for `action`. Returns the queries that read the disks, which

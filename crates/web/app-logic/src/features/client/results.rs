@@ -4,6 +4,7 @@ use bytes::Bytes;
 use types::{
     action::OperationId,
     frame::{Frame, OperationFrame, OperationState},
+    steps::Subject,
     store::CommandResult,
 };
 
@@ -32,6 +33,7 @@ pub struct OperationView {
     pub status: Arg,
     /// When and where the operation was sent, and what it cost.
     pub details: Vec<Arg>,
+    pub subject: Subject,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -81,6 +83,7 @@ impl OperationView {
             outcome,
             status,
             details: details(model, operation),
+            subject: operation.subject(),
         }
     }
 }

@@ -53,7 +53,8 @@ impl Figure {
             has_lesson: shows_lesson(model),
             has_side_panel: options.shows(Part::Client)
                 || options.shows(Part::Inspector)
-                || shows_report,
+                || shows_report
+                || model.steps.is_open(),
             has_steps: options.parts.is_empty() || options.shows(Part::Controls),
             has_speed: options.shows(Part::Controls),
         }

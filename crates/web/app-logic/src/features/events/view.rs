@@ -4,6 +4,7 @@ use types::{
     frame::{FactFrame, Frame, WhyTopic},
     id::{RegionId, StoreId},
     raft::{RaftFact, Role, Term},
+    steps::Subject,
     time::VirtualTime,
     view::FactBody,
 };
@@ -33,6 +34,8 @@ pub struct EventView {
     /// The affected region, if the cluster has several.
     pub region: Option<RegionId>,
     pub why: Option<WhyTopic>,
+    /// What to step through, for an action that has steps.
+    pub subject: Option<Subject>,
 }
 
 /// Who a line is about.
@@ -107,6 +110,12 @@ impl EventView {
                 .and_then(|fact| fact.fact.affected_region())
                 .filter(|_| frame.regions.len() > 1),
             why: fact.and_then(|fact| why_topic(fact, frame)),
+            subject: match &line.what {
+                What::Action(action) if action.has_steps() && model.session.external.is_none() => {
+                    Some(Subject::Action { action: action.clone(), near: line.at })
+                }
+                _ => None,
+            },
         }
     }
 }

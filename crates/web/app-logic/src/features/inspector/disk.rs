@@ -1,9 +1,12 @@
 //! The content of the *Disk* tab.
 
+use protocol::{DiskKind, storage};
 use types::{
-    disk::RowKey,
+    disk::{Field as RowField, RowKey},
     frame::StoreFrame,
     id::RegionId,
+    raft::LogIndex,
+    steps,
     view::{RowView, RowsView},
 };
 
@@ -26,8 +29,11 @@ use crate::{
 /// How many deleted, added and changed rows are listed, for each of the three.
 const MAX_LISTED_CHANGES: usize = 6;
 
+/// How many log rows are listed below the state records.
+const MAX_LOG_ROWS: usize = 5;
+
 /// Longer values are truncated to this many characters.
-const MAX_VALUE_CHARS: usize = 80;
+const MAX_VALUE_CHARS: usize = 160;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct DiskView {
@@ -36,6 +42,10 @@ pub struct DiskView {
     pub changes: Option<DiskChanges>,
     /// The Raft state, apply state and region state of the displayed region.
     pub states: Vec<SavedState>,
+    /// The newest log rows of the displayed region.
+    pub log: Vec<DiskRow>,
+    /// The name of the IndexedDB database, unless the disk is in memory.
+    pub database: Option<String>,
     pub rows: Vec<DiskRow>,
     pub total: usize,
 }
@@ -57,6 +67,8 @@ pub struct DiskRow {
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct SavedState {
+    /// TinyKV's name of the record.
+    pub name: &'static str,
     pub table: &'static str,
     pub fields: Vec<SavedValue>,
 }
@@ -77,7 +89,8 @@ pub struct DiskChanges {
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ChangedRow {
-    pub kind: ChangeKind,
+    /// `None` for a row that is only listed.
+    pub kind: Option<ChangeKind>,
     pub meaning: Arg,
     pub values: Vec<SavedValue>,
 }
@@ -113,11 +126,35 @@ impl DiskView {
             region,
             fields: disk_fields(store, disk),
             changes: before.and_then(|before| DiskChanges::new(&RowChanges::new(before, disk))),
-            states: disk.rows.iter().filter_map(|row| SavedState::new(row, region)).collect(),
+            states: disk
+                .rows
+                .iter()
+                .filter_map(|row| SavedState::new(row, before, region))
+                .collect(),
+            log: newest_log_rows(disk, region)
+                .iter()
+                .map(|row| DiskRow::new(row, before))
+                .collect(),
+            database: database_name(model, store),
             rows: disk.rows.iter().take(limit).map(|row| DiskRow::new(row, before)).collect(),
             total: disk.rows.len(),
         })
     }
+}
+
+fn newest_log_rows(disk: &RowsView, shown: RegionId) -> &[RowView] {
+    let start_of = |region| {
+        let first = RowKey::RaftLog { region, first: LogIndex::ZERO };
+        disk.rows.partition_point(|view| view.row.key < first)
+    };
+    let log = &disk.rows[start_of(shown)..start_of(shown.next())];
+    &log[log.len().saturating_sub(MAX_LOG_ROWS)..]
+}
+
+fn database_name(model: &Model, store: &StoreFrame) -> Option<String> {
+    let session = &model.session;
+    let is_real = session.storage.disks == Some(DiskKind::IndexedDb) && !session.shows_recording();
+    is_real.then(|| storage::store_storage_name(&session.setup.cluster, store.id))
 }
 
 fn disk_fields(store: &StoreFrame, disk: &RowsView) -> Vec<Field> {
@@ -154,21 +191,24 @@ impl DiskRow {
 }
 
 impl SavedState {
-    fn new(view: &RowView, shown: RegionId) -> Option<Self> {
-        let (RowKey::RegionState { region }
-        | RowKey::ApplyState { region }
-        | RowKey::RaftState { region }
-        | RowKey::Snapshot { region, part: 0 }) = view.row.key
-        else {
-            return None;
+    fn new(view: &RowView, before: Option<&RowsView>, shown: RegionId) -> Option<Self> {
+        let name = match view.row.key {
+            RowKey::RaftState { region } if region == shown => "RaftLocalState",
+            RowKey::ApplyState { region } if region == shown => "RaftApplyState",
+            RowKey::RegionState { region } if region == shown => "RegionLocalState",
+            RowKey::Snapshot { region, part: 0 } if region == shown => "SnapshotMetadata",
+            _ => return None,
         };
-        let fields = view.fields.iter().map(|field| SavedValue {
+        let old = before.and_then(|before| find_row(before, &view.row.key));
+        let fields = view.fields.iter().enumerate().map(|(nth, field)| SavedValue {
             name: field.name.to_string(),
             value: format_value(field),
-            previous: None,
+            previous: old
+                .and_then(|old| old.fields.get(nth))
+                .filter(|old| *old != field)
+                .map(format_value),
         });
-        (region == shown)
-            .then(|| Self { table: view.row.key.table().name(), fields: fields.collect() })
+        Some(Self { name, table: view.row.key.table().name(), fields: fields.collect() })
     }
 }
 
@@ -182,7 +222,11 @@ impl DiskChanges {
             if changes.len() > MAX_LISTED_CHANGES {
                 let more =
                     Message::new("rows-more").with("count", changes.len() - MAX_LISTED_CHANGES);
-                rows.push(ChangedRow { kind, meaning: more.into(), values: Vec::new() });
+                rows.push(ChangedRow {
+                    kind: Some(kind),
+                    meaning: more.into(),
+                    values: Vec::new(),
+                });
             }
         }
         let [deleted, added, changed] = changes.counts();
@@ -195,6 +239,20 @@ impl DiskChanges {
 }
 
 impl ChangedRow {
+    pub(crate) fn from_change(change: &steps::RowChange) -> Option<Self> {
+        match change {
+            steps::RowChange::Added(row) => Self::new(ChangeKind::Added, (None, Some(row))),
+            steps::RowChange::Deleted(row) => Self::new(ChangeKind::Deleted, (Some(row), None)),
+            steps::RowChange::Changed { before, after } => {
+                Self::new(ChangeKind::Changed, (Some(before), Some(after)))
+            }
+        }
+    }
+
+    pub(crate) fn unchanged(RowView { row, fields, .. }: &RowView) -> Self {
+        Self { kind: None, meaning: describe_row(row, fields).into(), values: all_values(fields) }
+    }
+
     /// Lists all values of a deleted or added row, or the values that differ in a changed row.
     fn new(kind: ChangeKind, change: RowChange<'_>) -> Option<Self> {
         let (old, new) = change;
@@ -211,12 +269,13 @@ impl ChangedRow {
                     previous: Some(truncate(&format_value(old), MAX_VALUE_CHARS)),
                 })
                 .collect(),
-            None => vec![SavedValue {
-                name: String::new(),
-                value: truncate(&format_fields(fields), MAX_VALUE_CHARS),
-                previous: None,
-            }],
+            None => all_values(fields),
         };
-        Some(Self { kind, meaning: describe_row(row, fields).into(), values })
+        Some(Self { kind: Some(kind), meaning: describe_row(row, fields).into(), values })
     }
+}
+
+fn all_values(fields: &[RowField]) -> Vec<SavedValue> {
+    let value = truncate(&format_fields(fields), MAX_VALUE_CHARS);
+    vec![SavedValue { name: String::new(), value, previous: None }]
 }

@@ -4,7 +4,7 @@ use types::disk::{Field as RowField, FieldValue, Row, RowKey};
 
 use crate::text::format::display_key;
 
-/// The meaning of a row, in TiKV's terms.
+/// The meaning of a row, with TinyKV's names.
 pub(super) fn describe_row(row: &Row, fields: &[RowField]) -> String {
     match &row.key {
         RowKey::StoreIdent => "store ident".to_owned(),
@@ -13,12 +13,12 @@ pub(super) fn describe_row(row: &Row, fields: &[RowField]) -> String {
             Some(last) if last > first.get() => format!("{region} raft log {first}–{last}"),
             _ => format!("{region} raft log {first}"),
         },
-        RowKey::RaftState { region } => format!("{region} raft state"),
-        RowKey::ApplyState { region } => format!("{region} apply state"),
+        RowKey::RaftState { region } => format!("{region} RaftLocalState"),
+        RowKey::ApplyState { region } => format!("{region} RaftApplyState"),
         RowKey::RegionState { region } if is_tombstone(fields) => {
             format!("{region} tombstone")
         }
-        RowKey::RegionState { region } => format!("{region} region state"),
+        RowKey::RegionState { region } => format!("{region} RegionLocalState"),
         RowKey::Session { region, client } => format!("{region} session {client}"),
         RowKey::Data { cf, key } => format!("data {}", display_key(*cf, key)),
         RowKey::Scheduler(key) => format!("scheduler {key:?}"),

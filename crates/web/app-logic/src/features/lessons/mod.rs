@@ -78,7 +78,6 @@ pub(crate) mod tests {
                 title: text(),
                 summary: text(),
                 minutes: 3,
-                logs: false,
                 reading: text(),
                 follow_up: text(),
             },
@@ -91,6 +90,7 @@ pub(crate) mod tests {
             tasks: Vec::new(),
             tasks_done: 0,
             is_task_ready: false,
+            inside: None,
         }));
         model
     }

@@ -1,7 +1,7 @@
 //! Handles lesson messages. The lesson worker observes the cluster and decides what the panel
 //! shows.
 
-use protocol::lesson::{FromLesson, Press, ToLesson};
+use protocol::lesson::{FromLesson, Press, StepState, ToLesson};
 
 use crate::{
     Effect, Model, Overlay,
@@ -15,6 +15,7 @@ use crate::{
         },
         timeline::viewport::TYPICAL_WIDTH,
     },
+    model::intent::carry_out,
     session::Session,
 };
 
@@ -90,7 +91,11 @@ fn zoom_to_last_election(model: &mut Model) {
 }
 
 /// Handles a message from the lesson worker.
-pub(crate) fn on_lesson_message(model: &mut Model, message: FromLesson) -> Vec<Effect> {
+pub(crate) fn on_lesson_message(
+    model: &mut Model,
+    message: FromLesson,
+    real_ms: f64,
+) -> Vec<Effect> {
     match message {
         FromLesson::Show(view) => {
             model.lessons.failure = None;
@@ -105,6 +110,12 @@ pub(crate) fn on_lesson_message(model: &mut Model, message: FromLesson) -> Vec<E
             let mut effects = model.host.report_lesson_step(&mut model.session, &view);
             let was_preparing = is_preparing_step(model);
             let has_moved = model.lessons.open.as_ref().is_some_and(|last| last.step != view.step);
+            let shown = model.lessons.open.as_ref().and_then(|last| last.inside.as_ref());
+            let is_acting = matches!(view.state, StepState::Open { is_scripted: true, .. });
+            if has_moved || is_acting || shown != view.inside.as_ref() {
+                let intents = model.steps.follow_lesson(&mut model.session, view.inside.clone());
+                effects.extend(carry_out(model, intents, real_ms));
+            }
             model.lessons.open = Some(view.into());
             effects.extend(model.session.update_url().filter(|_| has_moved));
             if was_preparing && !is_preparing_step(model) {
@@ -145,7 +156,7 @@ mod tests {
 
     use protocol::{
         DiskKind, FromConductor,
-        lesson::{Chapter, Entry, Index, LessonView, StepState, Text},
+        lesson::{Chapter, Entry, Index, LessonView, Text},
     };
     use types::{frame::RegionFrame, id::RegionId};
 
@@ -188,8 +199,8 @@ mod tests {
         let mut model = with_lesson_step(StepState::Reading);
         let view = open_view(&model);
         model.session.setup.step = 98;
-        on_lesson_message(&mut model, FromLesson::Show(view.clone()));
-        on_lesson_message(&mut model, FromLesson::Show(view));
+        on_lesson_message(&mut model, FromLesson::Show(view.clone()), 0.0);
+        on_lesson_message(&mut model, FromLesson::Show(view), 0.0);
         model.session.startup.is_ready = true;
         let mut frame = frame(1_000);
         frame.regions.push(RegionFrame {
@@ -239,10 +250,10 @@ mod tests {
         let now = Rc::new(frame(3_001_000));
         model.session.frame = Some(now);
         let mut view = open_view(&model);
-        on_lesson_message(&mut model, FromLesson::Show(view.clone()));
+        on_lesson_message(&mut model, FromLesson::Show(view.clone()), 0.0);
         assert!(model.timeline.viewport.is_default(), "script is still running");
         view.state = StepState::Reading;
-        on_lesson_message(&mut model, FromLesson::Show(view));
+        on_lesson_message(&mut model, FromLesson::Show(view), 0.0);
         // The leader was elected three seconds ago.
         let scale = model.timeline.viewport.scale(50);
         assert!(scale * 3.0 < TYPICAL_WIDTH, "{scale} pixels per second");

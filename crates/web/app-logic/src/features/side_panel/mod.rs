@@ -27,6 +27,8 @@ pub enum Tab {
     Disk,
     Client,
     Events,
+    /// The steps of an operation inside the stores.
+    Steps,
     Checks,
 }
 
@@ -53,13 +55,14 @@ impl SidePanel {
 
 impl Tab {
     /// Every tab, from left to right.
-    pub const ALL: [Self; 7] = [
+    pub const ALL: [Self; 8] = [
         Self::Start,
         Self::Logs,
         Self::Store,
         Self::Disk,
         Self::Client,
         Self::Events,
+        Self::Steps,
         Self::Checks,
     ];
 
@@ -83,6 +86,7 @@ impl Tab {
             Self::Disk => "tab-disk",
             Self::Client => "tab-client",
             Self::Events => "tab-events",
+            Self::Steps => "tab-steps",
             Self::Checks => "tab-checks",
         }
     }

@@ -3,7 +3,7 @@
 use super::Tab;
 use crate::{
     Model,
-    features::{checks::has_report, lessons::course::has_side_panel},
+    features::{checks::has_report, guide, lessons::course::has_side_panel},
 };
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -35,7 +35,9 @@ impl SidePanelView {
 
 fn is_offered(model: &Model, tab: Tab, is_phone: bool) -> bool {
     match tab {
-        Tab::Start => crate::features::guide::is_shown(model),
+        // A phone has no room for both tabs.
+        Tab::Start => guide::is_shown(model) && !(is_phone && model.steps.is_open()),
+        Tab::Steps => model.steps.is_open(),
         // Wider layouts always show the logs.
         Tab::Logs => is_phone,
         Tab::Checks => model.side_panel.tab == Some(Tab::Checks) || has_report(model),

@@ -6,6 +6,7 @@ use types::{
     frame::{Frame, ProcessStatus, StoreFrame, TimelineItem, WhyTopic},
     id::StoreId,
     raft::{LogIndex, LogPosition, RaftFact, Role, VoteVerdict},
+    steps::Subject,
     time::VirtualTime,
     view::{FIRST_TERM, FactBody},
 };
@@ -29,6 +30,8 @@ pub struct WhyView {
     pub store: Option<StoreId>,
     /// `None` while the run is being replayed.
     pub answer: Option<Answer>,
+    /// What to step through, for a question about an entry or an operation.
+    pub subject: Option<Subject>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -62,6 +65,7 @@ impl WhyView {
             question: locale.translate(&question(frame, why)),
             store: why.store.as_ref().map(|store| store.id),
             answer,
+            subject: why.subject.clone(),
         })
     }
 }

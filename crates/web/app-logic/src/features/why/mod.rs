@@ -6,6 +6,7 @@ use protocol::{ReplayError, ReplayJob, RequestId, ToConductor};
 use types::{
     event::EventId,
     frame::{MessageFrame, StoreFrame, TimelineItem, WhyTopic},
+    steps::Subject,
 };
 
 use crate::{
@@ -37,6 +38,7 @@ pub struct Why {
     pub topic: WhyTopic,
     /// The store's state at the time of the query, or `None` for a query about an operation.
     pub store: Option<Box<StoreFrame>>,
+    pub(crate) subject: Option<Subject>,
     /// The causes, oldest first, or `None` until the replay worker responds.
     pub reasons: Option<Vec<TimelineItem>>,
     pub(crate) request_id: RequestId,
@@ -75,7 +77,9 @@ impl WhyDialog {
         };
         session.overlay = None;
         let id = session.new_request(Purpose::Why);
-        self.query = Some(Why { topic, store: store.map(Box::new), reasons: None, request_id: id });
+        let subject = session.frame.as_ref().and_then(|frame| topic.subject(frame));
+        self.query =
+            Some(Why { topic, store: store.map(Box::new), subject, reasons: None, request_id: id });
         let job = ReplayJob::Why { topic, region, is_live: session.past.is_none() };
         vec![Effect::send(ToConductor::Replay { id, job })]
     }

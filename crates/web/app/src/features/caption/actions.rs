@@ -11,7 +11,7 @@ use app_logic::{
 use yew::prelude::*;
 
 use crate::{
-    features::commands::CommandButton,
+    features::{commands::CommandButton, steps::StepsButton},
     hooks::{use_dispatch, use_selector, use_translation},
     ui::{Button, IconButton},
 };
@@ -54,12 +54,16 @@ pub(super) fn ReportButtons() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
     let has_changes = use_selector(|model| model.caption.can_show_changes(&model.session));
+    let subject = use_selector(|model| model.caption.subject(&model.session));
     let can_replay = use_selector(|model| {
         model.caption.shown_report(&model.session).is_some_and(|report| report.failure.is_none())
     });
 
     html! {
         <>
+            if let Some(subject) = (*subject).clone() {
+                <StepsButton {subject} />
+            }
             if *has_changes {
                 <Button
                     small=true

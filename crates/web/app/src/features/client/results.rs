@@ -8,7 +8,7 @@ use types::frame::WhyTopic;
 use yew::prelude::*;
 
 use crate::{
-    features::why::WhyButton,
+    features::{steps::StepsButton, why::WhyButton},
     hooks::{use_selector, use_translation},
     ui::ArrowKeyGroup,
 };
@@ -76,7 +76,8 @@ fn Operation(OperationProps { operation }: &OperationProps) -> Html {
             if *is_expanded {
                 <p class="results__details">
                     { details.join(" · ") }{ " " }
-                    <WhyButton topic={WhyTopic::Operation(operation.id)} />
+                    <WhyButton topic={WhyTopic::Operation(operation.id)} />{ " " }
+                    <StepsButton subject={operation.subject.clone()} />
                 </p>
             }
         </li>

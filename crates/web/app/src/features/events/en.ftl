@@ -174,6 +174,7 @@ fact-region-rollback-merge = rolled back the merge of { $region }: [{ $start }, 
 fact-merged = merged its peer into { $target }
 fact-region-recovery = forced a new configuration: { $region } is now on { $stores }, epoch { $epoch }
 fact-recovering = began an unsafe recovery
+fact-ready = got a Ready from Raft
 fact-peer-removed = destroyed its peer of the region
 fact-crashed-vote = crashed as scheduled, before persisting its vote
 fact-crashed-append = crashed as scheduled, after persisting entries but before acknowledging them

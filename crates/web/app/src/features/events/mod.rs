@@ -14,7 +14,7 @@ use yew::prelude::*;
 
 use self::filters::Filters;
 use crate::{
-    features::{term_class, why::WhyButton},
+    features::{steps::StepsButton, term_class, why::WhyButton},
     hooks::{use_dispatch, use_selector, use_translation},
     ui::{ArrowKeyGroup, ShowMore, use_list_limit},
 };
@@ -80,6 +80,9 @@ fn Line(LineProps { event }: &LineProps) -> Html {
                 { t.translate(&event.text) }
                 if let Some(topic) = event.why {
                     { " " }<WhyButton {topic} />
+                }
+                if let Some(subject) = event.subject.clone() {
+                    { " " }<StepsButton {subject} />
                 }
             </span>
         </li>

@@ -1,14 +1,18 @@
 //! The *Disk* tab: the rows that the selected store has saved.
 
 use app_logic::features::{
-    inspector::{ChangeKind, DiskChanges, DiskRow, DiskView, SavedState},
+    inspector::{DiskChanges, DiskRow, DiskView, SavedState},
     side_panel::Tab,
 };
 use yew::prelude::*;
 
-use super::{fields::Fields, header::Inspector};
+use super::{
+    changed_rows::{ChangedRows, change_class},
+    fields::Fields,
+    header::Inspector,
+};
 use crate::{
-    features::glossary::Term,
+    features::{glossary::Term, lessons::RichText},
     hooks::{use_selector, use_translation},
     ui::{ShowMore, use_list_limit},
 };
@@ -29,9 +33,33 @@ fn Disk() -> Html {
     };
     html! {
         <>
+            for state in &disk.states {
+                <State state={state.clone()} />
+            }
+            if !disk.log.is_empty() {
+                <h3 class="inspector__heading">
+                    { t.t("heading-log-rows") }<small class="mono">{ "raft_log" }</small>
+                </h3>
+                <ul class="disk-changes" data-testid="log-rows">
+                    for row in &disk.log {
+                        <li class={row.change.map(change_class)}>
+                            <b>{ &row.meaning }</b>
+                            <span class="disk-row__values mono">{ &row.values }</span>
+                        </li>
+                    }
+                </ul>
+            }
             if let Some(changes) = &disk.changes {
                 <Changes changes={changes.clone()} />
             }
+            <h3 class="inspector__heading">{ t.t("heading-database") }</h3>
+            <p class="muted" data-testid="database">
+                if let Some(name) = &disk.database {
+                    <RichText text={t.tr("disk-database", [("name", name.as_str().into())])} />
+                } else {
+                    { t.t("disk-no-database") }
+                }
+            </p>
             <Fields fields={disk.fields.clone()} />
             <h3 class="inspector__heading">
                 { t.t("heading-rows") }<small>{ t.t("rows-note") }</small>
@@ -50,23 +78,7 @@ fn Disk() -> Html {
                 </tbody>
             </table>
             <ShowMore {limit} total={disk.total} />
-            if !disk.states.is_empty() {
-                <h3 class="inspector__heading">
-                    { t.t("heading-states") }<small>{ disk.region.to_string() }</small>
-                </h3>
-            }
-            for state in &disk.states {
-                <State state={state.clone()} />
-            }
         </>
-    }
-}
-
-const fn change_class(kind: ChangeKind) -> &'static str {
-    match kind {
-        ChangeKind::Deleted => "disk-row--deleted",
-        ChangeKind::Added => "disk-row--added",
-        ChangeKind::Changed => "disk-row--changed",
     }
 }
 
@@ -84,23 +96,7 @@ fn Changes(ChangesProps { changes }: &ChangesProps) -> Html {
             <h3 class="inspector__heading">
                 { t.t("heading-changes") }<small>{ t.translate(&changes.counts) }</small>
             </h3>
-            <ul class="disk-changes">
-                for row in &changes.rows {
-                    <li class={change_class(row.kind)} data-testid={row.kind.label()}>
-                        <span class="disk-changes__kind">{ t.t(row.kind.label()) }</span>
-                        <b>{ t.format_arg(&row.meaning) }</b>
-                        for value in &row.values {
-                            <span class="disk-row__values mono">
-                                { &value.name }{ " " }
-                                if let Some(previous) = &value.previous {
-                                    <del>{ previous }</del>{ " → " }
-                                }
-                                { &value.value }
-                            </span>
-                        }
-                    </li>
-                }
-            </ul>
+            <ChangedRows rows={changes.rows.clone()} />
         </>
     }
 }
@@ -135,14 +131,23 @@ struct StateProps {
 fn State(StateProps { state }: &StateProps) -> Html {
     html! {
         <>
-            <h4 class="inspector__heading mono">{ state.table }</h4>
+            <h3 class="inspector__heading">
+                { state.name }<small class="mono">{ state.table }</small>
+            </h3>
             <dl class="fields">
                 for field in &state.fields {
-                    <div class="fields__item fields__item--wide" data-testid="state-field"
+                    <div class={classes!("fields__item", "fields__item--wide",
+                            field.previous.is_some().then_some("disk-row--changed"))}
+                        data-testid="state-field"
                         data-table={state.table} data-field={field.name.clone()}
                         data-value={field.value.clone()}>
                         <dt>{ &field.name }</dt>
-                        <dd class="mono">{ &field.value }</dd>
+                        <dd class="mono">
+                            if let Some(previous) = &field.previous {
+                                <del>{ previous }</del>{ " → " }
+                            }
+                            { &field.value }
+                        </dd>
                     </div>
                 }
             </dl>

@@ -5,8 +5,9 @@ inspector-last-said = Showing the last known state.
 
 heading-votes = Votes in term { $term }
 heading-pre-votes = Pre-votes for term { $term }
-heading-states = States on disk
+heading-log-rows = Newest log rows
 heading-rows = Rows on disk
+heading-database = Database
 heading-changes = Since your action
 
 field-range = keys
@@ -69,6 +70,8 @@ column-value = value
 rows-counts = { $deleted } deleted, { $added } added, { $changed } changed
 rows-more = { $count } more
 rows-note = keys as in TinyKV
+disk-database = To see the same rows in your browser, open its developer tools, choose Application (Storage in Firefox and Safari), and then the IndexedDB database `{ $name }`.
+disk-no-database = This disk is in memory. In the full playground, each store has its own IndexedDB database.
 
 row-deleted = deleted
 row-added = added

@@ -1,5 +1,6 @@
 //! The inspector: the state of the selected store, and the rows on its disk.
 
+mod changed_rows;
 mod commands;
 mod disk_tab;
 mod fields;
@@ -9,4 +10,4 @@ mod peers;
 mod section;
 mod store_tab;
 
-pub use self::{disk_tab::DiskTab, store_tab::StoreTab};
+pub use self::{changed_rows::ChangedRows, disk_tab::DiskTab, store_tab::StoreTab};

@@ -5,8 +5,9 @@ inspector-last-said = 这是它最后已知的状态。
 
 heading-votes = 任期 { $term } 的选票
 heading-pre-votes = 任期 { $term } 的预投票
-heading-states = 磁盘上的状态
+heading-log-rows = 最新的日志行
 heading-rows = 磁盘上的行
+heading-database = 数据库
 heading-changes = 操作之后的变化
 
 field-range = 键
@@ -69,6 +70,8 @@ column-value = 值
 rows-counts = 删除 { $deleted }，新增 { $added }，修改 { $changed }
 rows-more = 另有 { $count } 行
 rows-note = 键与 TinyKV 相同
+disk-database = 要在浏览器中查看同样的行，请打开开发者工具，选择“应用”（Firefox 和 Safari 中为“存储”），再选择 IndexedDB 数据库 `{ $name }`。
+disk-no-database = 这个磁盘在内存中。在完整的页面里，每个节点都有自己的 IndexedDB 数据库。
 
 row-deleted = 已删除
 row-added = 已新增

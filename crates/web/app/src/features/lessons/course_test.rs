@@ -9,10 +9,10 @@ use app_logic::{
 use protocol::Goal;
 use yew::prelude::*;
 
-use super::{reveal::use_reveal, rich_text::RichText};
+use super::rich_text::RichText;
 use crate::{
     features::bugs::BackToCauses,
-    hooks::{use_dispatch, use_selector, use_translation},
+    hooks::{use_dispatch, use_reveal, use_selector, use_translation},
     ui::{Button, IconButton, Variant},
 };
 
@@ -36,7 +36,7 @@ pub(super) fn CourseTestPanel() -> Html {
                 <IconButton class="lesson__tools" test_id="course-leave" icon="x"
                     label={t.t("past-close")} onclick={dispatch.on(PastMsg::GoLive)} />
             </header>
-            <div class="lesson__body" aria-busy={test.is_running.to_string()}>
+            <div class="lesson__body" data-scrolls="" aria-busy={test.is_running.to_string()}>
                 <p>{ localize(&t, &test.checks) }</p>
                 if test.is_running {
                     <p class="muted">{ t.t("course-running") }</p>
@@ -90,7 +90,7 @@ struct StepItemProps {
 fn StepItem(StepItemProps { step, number, is_current }: &StepItemProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
-    let item = use_reveal(*is_current);
+    let item = use_reveal(is_current.then_some(()));
     let has_failed = step.failure.is_some();
     html! {
         <li ref={item}>

@@ -5,7 +5,6 @@ mod course_test;
 mod lesson_list;
 mod panel;
 mod question;
-mod reveal;
 mod rich_text;
 mod scenario_list;
 mod tasks;

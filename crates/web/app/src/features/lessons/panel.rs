@@ -105,7 +105,7 @@ fn Step(StepProps { view }: &StepProps) -> Html {
         <>
             <div class="lesson__body" ref={body} tabindex="0" role="group" data-testid="lesson-step"
                 aria-label={t.tr("lesson-step", [("step", (view.step + 1).into())])}
-                aria-live="polite" aria-busy={is_preparing.to_string()}
+                data-scrolls="" aria-live="polite" aria-busy={is_preparing.to_string()}
                 data-step={view.step.to_string()} data-state={state}>
                 // The text describes the cluster at the start of the step, so it waits for that.
                 if is_preparing {

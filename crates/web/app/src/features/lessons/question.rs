@@ -4,9 +4,9 @@ use app_logic::{features::lessons::LessonMsg, text::localize};
 use protocol::lesson::{Answer, Press};
 use yew::prelude::*;
 
-use super::{panel::StepProps, reveal::use_reveal, rich_text::RichText};
+use super::{panel::StepProps, rich_text::RichText};
 use crate::{
-    hooks::{use_dispatch, use_translation},
+    hooks::{use_dispatch, use_reveal, use_translation},
     ui::Icon,
 };
 
@@ -16,7 +16,7 @@ pub(super) fn Question(StepProps { view }: &StepProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
     let chosen = view.chosen_answer();
-    let feedback = use_reveal(chosen.is_some());
+    let feedback = use_reveal(chosen.cloned());
     let answers = view.answers.iter().enumerate().map(|(position, answer)| {
         let is_chosen = chosen == Some(answer);
         let is_marked = is_chosen || chosen.is_some() && answer.correct;

@@ -20,4 +20,6 @@ search-synonyms = Synonyms
     .remove-peer = membership replica leave
     .split = shard sharding divide region key range
     .add-store = node server
+    .steps = ready write batch callback proposal propose apply inside trace HandleRaftReady SaveReadyState ApplySnapshot proposeRaftCommand PeerStorage
+    .inspect = IndexedDB database worker RaftLocalState RaftApplyState RegionLocalState storage raftdb kvdb
 search-glossary = Glossary

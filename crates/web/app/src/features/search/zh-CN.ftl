@@ -20,4 +20,6 @@ search-synonyms = 同义词
     .remove-peer = 成员 副本 删除 membership replica leave
     .split = 分片 拆分 切分 shard sharding divide region key range
     .add-store = 服务器 node server
+    .steps = 回调 提议 批次 应用 内部
+    .inspect = 数据库 存储
 search-glossary = 术语

@@ -19,6 +19,7 @@ use crate::{
         guide::Guide,
         inspector::{DiskTab, StoreTab},
         logs::Logs,
+        steps::StepsTab,
     },
     hooks::{use_dispatch, use_is_phone, use_preference, use_selector, use_translation},
     ui::{self, IconButton, Tabs},
@@ -92,12 +93,13 @@ fn TabContent(&TabContentProps { tab, shows_statistics }: &TabContentProps) -> H
         Tab::Disk => html! { <DiskTab /> },
         Tab::Client => html! { <ClientTab /> },
         Tab::Events => html! { <EventsTab /> },
+        Tab::Steps => html! { <StepsTab /> },
         Tab::Checks => html! { <ChecksPanel /> },
     };
     // The key makes each tab start scrolled to its top.
     html! {
         <div key={tab.name()} id={CONTENT_ID} class="side-panel__content" role="tabpanel"
-            aria-label={t.t(tab.label())}>
+            aria-label={t.t(tab.label())} data-scrolls="">
             if shows_statistics {
                 <RunStatistics />
             }

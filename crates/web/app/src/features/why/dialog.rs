@@ -6,6 +6,7 @@ use yew::prelude::*;
 
 use super::Cause;
 use crate::{
+    features::steps::StepsButton,
     hooks::{use_dispatch, use_selector, use_translation},
     platform::browser,
     ui::IconButton,
@@ -37,6 +38,9 @@ pub fn WhyDialog() -> Html {
                     <Reasons {answer} />
                 } else {
                     <p class="muted">{ t.t("why-wait") }</p>
+                }
+                if let Some(subject) = why.subject.clone() {
+                    <StepsButton {subject} />
                 }
             </div>
         </div>

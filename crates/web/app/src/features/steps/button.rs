@@ -1,0 +1,28 @@
+//! The button that opens the steps of an operation.
+
+use app_logic::features::steps::StepsMsg;
+use types::steps::Subject;
+use yew::prelude::*;
+
+use crate::hooks::{use_dispatch, use_selector, use_translation};
+
+#[derive(Properties, PartialEq)]
+pub struct StepsButtonProps {
+    pub subject: Subject,
+}
+
+#[function_component]
+pub fn StepsButton(props: &StepsButtonProps) -> Html {
+    let t = use_translation();
+    let dispatch = use_dispatch();
+    // Only our own stores report their steps.
+    if *use_selector(|model| model.session.external.is_some()) {
+        return Html::default();
+    }
+    html! {
+        <button type="button" class="why-button" data-testid="steps-open"
+            onclick={dispatch.on(StepsMsg::Open(props.subject.clone()))}>
+            { t.t("steps-title") }
+        </button>
+    }
+}

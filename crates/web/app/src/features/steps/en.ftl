@@ -1,0 +1,149 @@
+tab-steps = Steps
+steps-title = Step by step
+steps-command = Step through the latest operation
+steps-entry = Entry { $index }, term { $term }
+steps-side = Store whose steps are listed
+steps-all = All
+steps-next = Next
+steps-close = Close the steps
+steps-at-first = This is the first step.
+steps-at-last = This is the last step.
+steps-run = Run further
+steps-incomplete = The run ends before the stores are done with this operation.
+steps-injected-bug = This cluster has an injected bug. The values are real, but the notes describe a correct store.
+steps-omitted = { $count } later steps are not listed.
+steps-more-rows = The batch changes { $count } more rows.
+steps-not-recorded = The recording does not contain the start of this operation, so it has no steps.
+steps-in-course = In { $course }: `{ $function }`
+steps-not-in-course = { $course } has no such step.
+steps-in-source = Here: `{ $file }`
+steps-scheduler = The scheduler
+why-no-operation = write a value first
+
+## Crash here
+
+steps-crash = Crash { $store } here
+steps-crash-wait = Running the branch…
+steps-branch = In a copy of the run, { $store } crashes after this step, and restarts once the others have had time for an election. A store handles each batch of inputs at once, so its memory may be a few steps ahead.
+steps-watch = Watch this branch
+steps-the-write = The write
+steps-the-entry = The entry
+steps-fate-applied = { $what } survives: it is committed and applied.
+steps-fate-later = { $what } is proposed again after the crash, and is then applied.
+steps-fate-undecided = { $what } is still in a log, but has not been applied.
+steps-fate-lost = { $what } is lost.
+steps-sentence = { $text }.
+
+## Requests
+
+steps-requested = You { $what }
+steps-accepted = { $store } accepts the request
+steps-asked-for-ids = { $store } asks the scheduler for new IDs
+steps-asked-for-ids-note = New peers and regions need IDs that are unique in the whole cluster.
+steps-proposed = { $store } proposes entry { $index }
+steps-proposed-note = The entry is only in memory. It takes effect when it is applied, like any write.
+steps-proposed-callback = { $store } proposes entry { $index } and keeps its callback
+steps-proposed-callback-note = The callback waits in memory under this index and term. It answers the client when that index is applied.
+steps-responded = { $store } responds to the client
+steps-rejected = { $store } responds with an error: { $reason }
+steps-stale-note = The entry was replaced by one of a later term, so its callback fails with a stale command error.
+steps-epoch-note = The request carries an outdated region epoch. The response includes the current regions.
+steps-read-confirmed = { $store } confirms that it is still the leader
+steps-read-confirmed-note = The read needs no entry. It is served once the read index has been applied.
+steps-client-waiting = The client is still waiting
+steps-client-done = The client has its result
+steps-client-failed = The client knows that the operation failed
+steps-client-unknown = The client does not know the result
+steps-client-unknown-note = It has received no definite response, so the operation may or may not take effect.
+steps-client-gave-up = The client gives up, and nothing has changed
+steps-request-pending = The request is still pending
+steps-request-done = The request is complete
+steps-request-unconfirmed = The request is not confirmed, but may have taken effect
+steps-request-failed = The request has failed
+
+## Replication
+
+steps-appended = { $store } receives entry { $index }
+steps-appended-note = The previous entry matches, so Raft appends this one in memory.
+steps-ready-save = Raft on { $store } returns a Ready to save
+steps-ready-both = Raft on { $store } returns a Ready to save and apply
+steps-ready-note = Raft does no I/O. A Ready tells the store what to save, send and apply. Some messages must wait for the disk.
+steps-ready-apply = Raft on { $store } returns a Ready to apply
+steps-ready-apply-note = Committed entries reach the state machine through a Ready, in log order.
+steps-sent-entries = { $store } sends the entry to { $to }
+steps-sent-entries-note = A leader does not wait for its own disk. It counts itself toward the quorum only after its transaction completes.
+steps-sent-response = { $store } acknowledges to { $to }
+steps-sent-waited-note = This message waited for the transaction. A follower acknowledges only what is on its disk.
+steps-acknowledged = { $store } receives an acknowledgment from { $by }
+steps-acknowledged-note = The leader raises the match index of that follower.
+steps-committed = A quorum has it, so { $store } commits entry { $index }
+steps-committed-note = The new commit index needs no transaction of its own, because a leader can tell it again after a crash.
+steps-learned = { $store } learns that entry { $index } is committed
+steps-learned-note = The leader’s messages carry its commit index.
+steps-applied = { $store } applies entry { $index }
+steps-applied-note = The change is in memory first. After a crash, the store applies the entry again from its log.
+steps-overwritten = { $store } deletes entry { $index }
+steps-overwritten-note = A later leader’s log conflicts with this one, at this position or before it. A callback keeps waiting until a replacement is committed.
+steps-elected = { $store } becomes the leader of { $region } in term { $term }
+
+## Transactions
+
+steps-write-log = { $store } writes the log in one batch
+steps-write-log-note = The entries and RaftLocalState are one transaction, so a crash keeps both or neither.
+steps-write-vote = { $store } writes its term and vote
+steps-write-vote-note = They must be on disk before the store sends a message that depends on them.
+steps-write-apply = { $store } writes the applied state
+steps-write-apply-note = Changed data and RaftApplyState are one transaction, so no entry takes effect twice or not at all.
+steps-durable = The transaction of { $store } completes
+steps-durable-note = These rows now survive a crash.
+steps-durable-log-note = The entries now survive a crash, so a voter may count toward the quorum.
+
+## Compaction and snapshots
+
+steps-compacted = { $store } truncates its log up to index { $index }
+steps-compacted-note = The data already has the effect of these entries.
+steps-write-compaction = { $store } deletes the compacted entries
+steps-write-compaction-note = The truncated state in RaftApplyState keeps the index and term of the last deleted entry.
+steps-generated = { $store } generates a snapshot and offers it to { $to }
+steps-generated-note = It contains the region’s data and metadata at one applied index. A small snapshot travels inside the message.
+steps-sent-request = { $store } requests a chunk from { $to }
+steps-sent-request-note = The receiver asks for one chunk at a time, so it can resume after a crash.
+steps-sent-chunk = { $store } answers the chunk request of { $to }
+steps-write-chunks = { $store } saves what it has received
+steps-write-chunks-note = The old data and log stay untouched until the whole snapshot has arrived.
+steps-ready-snapshot = Raft on { $store } returns a Ready with the snapshot
+steps-ready-snapshot-note = Raft has replaced its log in memory. The store must now replace everything on disk.
+steps-write-clear = { $store } deletes its old log and data
+steps-write-clear-note = The same transaction moves RaftLocalState and RaftApplyState to the snapshot’s index, and marks the region as Applying.
+steps-write-install = { $store } writes the snapshot’s data
+steps-write-install-note = The last batch marks the region as Normal and deletes the chunks. Until then, a restart repeats the installation.
+steps-region-snapshot = { $store } has installed the snapshot of { $region }
+steps-region-snapshot-note = The range, the epoch and the members also come from the snapshot.
+
+## Regions
+
+steps-region-split = { $store } sets the range of { $region }
+steps-region-split-note = Both halves get a higher epoch version, so requests for the old range are rejected. No data is copied.
+steps-region-members = { $store } changes the members of { $region }
+steps-region-members-note = The change takes effect when it is applied, and raises conf_ver in the epoch.
+steps-region-frozen = { $store } freezes { $region }
+steps-region-merged = { $store } extends { $region } by its neighbor
+steps-region-unfrozen = { $store } unfreezes { $region }
+steps-region-recovered = { $store } forces new members on { $region }
+steps-region-epoch-note = The epoch changes, so requests with the old one are rejected.
+steps-write-region = { $store } writes the region state
+steps-write-region-note = RegionLocalState and the other records are one transaction. The peer does not continue until it completes.
+steps-created = { $store } creates a peer of { $region }
+steps-created-note = A peer from a split already has its data. A peer that a message creates is empty until its first snapshot.
+steps-destroyed = { $store } destroys its peer of { $region }
+steps-destroyed-note = The peer is no longer part of the region.
+steps-write-destroy = { $store } deletes the peer’s rows
+steps-write-destroy-note = RegionLocalState stays as a tombstone, so that an old message cannot create the peer again.
+
+## Crashes
+
+steps-crashed = { $store } crashes and loses its memory
+steps-crashed-note = The role, the callbacks and any progress beyond these rows are gone.
+steps-crashed-writing-note = The role and the callbacks are gone. The transaction in progress has either completed as a whole or had no effect.
+steps-started = { $store } restarts and reads its disk
+steps-started-note = It starts as a follower, and applies committed entries after applied_index again.

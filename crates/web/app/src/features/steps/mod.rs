@@ -1,0 +1,140 @@
+//! The *Steps* tab: one operation, step by step through `Ready`, the write batch and the disk.
+
+mod button;
+mod crash;
+mod details;
+
+use app_logic::features::steps::{StepItem, StepsMsg, StepsView};
+use types::id::StoreId;
+use yew::prelude::*;
+
+pub use self::button::StepsButton;
+use self::{
+    crash::CrashHere,
+    details::{Details, InTheCourse},
+};
+use crate::{
+    hooks::{use_dispatch, use_reveal, use_selector, use_translation},
+    ui::{ArrowKeyGroup, Button, Choice, IconButton, Select, Variant},
+};
+
+#[function_component]
+pub fn StepsTab() -> Html {
+    let t = use_translation();
+    let dispatch = use_dispatch();
+    let view = {
+        let t = t.clone();
+        use_selector(move |model| StepsView::new(model, &t))
+    };
+    let Some(view) = &*view else {
+        return html! { <p class="muted">{ t.t("why-wait") }</p> };
+    };
+    let items = view.items.iter().enumerate().map(|(index, item)| {
+        html! {
+            <Item key={item.position} item={item.clone()} number={index + 1} current={view.position}>
+                if item.position == view.position {
+                    <Details details={view.details.clone()} />
+                    if let Some(counterpart) = view.counterpart {
+                        <InTheCourse {counterpart} />
+                    }
+                    if let Some(crash) = view.crash.clone() {
+                        <CrashHere {crash} />
+                    }
+                }
+            </Item>
+        }
+    });
+    html! {
+        <section class="steps" data-testid="steps" aria-label={t.t("steps-title")}>
+            <header class="steps__header" data-sticks="">
+                <h2 class="steps__heading">{ t.format_arg(&view.heading) }</h2>
+                if view.sides.len() > 1 {
+                    <SideSelect sides={view.sides.clone()} side={view.side} />
+                }
+                <Button small=true test_id="steps-back" onclick={dispatch.on(StepsMsg::Back)}
+                    disabled_reason={(!view.can_go_back).then(|| t.t("steps-at-first"))}>
+                    { t.t("lesson-back") }
+                </Button>
+                <Button small=true variant={Variant::Primary} test_id="steps-next"
+                    onclick={dispatch.on(StepsMsg::Next)}
+                    disabled_reason={(!view.can_go_on).then(|| t.t("steps-at-last"))}>
+                    { t.t("steps-next") }
+                </Button>
+                <IconButton small=true icon="x" label={t.t("steps-close")} test_id="steps-close"
+                    onclick={dispatch.on(StepsMsg::Close)} />
+            </header>
+            <ArrowKeyGroup><ol class="steps__list">{ for items }</ol></ArrowKeyGroup>
+            for remark in &view.remarks {
+                <p class="muted" data-testid="steps-remark">{ remark }</p>
+            }
+            if view.can_run_further {
+                <Button small=true icon="play" test_id="steps-run"
+                    onclick={dispatch.on(StepsMsg::RunFurther)}>
+                    { t.t("steps-run") }
+                </Button>
+            }
+        </section>
+    }
+}
+
+#[derive(Properties, PartialEq)]
+struct SideSelectProps {
+    sides: Vec<StoreId>,
+    side: Option<StoreId>,
+}
+
+/// Chooses the store whose steps are listed.
+#[function_component]
+fn SideSelect(SideSelectProps { sides, side }: &SideSelectProps) -> Html {
+    let t = use_translation();
+    let dispatch = use_dispatch();
+    let all = Choice { value: AttrValue::default(), label: t.t("steps-all").into() };
+    let stores = sides
+        .iter()
+        .map(|store| Choice { value: store.to_string().into(), label: store.to_string().into() });
+    let onchange = dispatch.callback({
+        let sides = sides.clone();
+        move |name: String| {
+            StepsMsg::Side(sides.iter().copied().find(|store| store.to_string() == name))
+        }
+    });
+    html! {
+        <Select class="steps__side" test_id="steps-side" label={t.t("steps-side")} {onchange}
+            options={stores.chain([all]).collect::<Vec<_>>()}
+            value={side.map(|store| store.to_string()).unwrap_or_default()} />
+    }
+}
+
+#[derive(Properties, PartialEq)]
+struct ItemProps {
+    item: StepItem,
+    number: usize,
+    /// The position of the current step.
+    current: usize,
+    children: Html,
+}
+
+#[function_component]
+fn Item(ItemProps { item, number, current, children }: &ItemProps) -> Html {
+    let t = use_translation();
+    let dispatch = use_dispatch();
+    let is_current = item.position == *current;
+    let node = use_reveal(is_current.then_some(()));
+    let class = classes!(
+        "step",
+        is_current.then_some("step--current"),
+        (item.position < *current).then_some("step--done"),
+    );
+    html! {
+        <li ref={node} {class} data-testid="operation-step" data-step={item.name.clone()}
+            aria-current={is_current.then_some("step")}>
+            <button type="button" class="step__title" onclick={dispatch.on(StepsMsg::Go(item.position))}>
+                <span class="step__marker">{ number }</span>
+                { t.translate(&item.title) }
+            </button>
+            if is_current {
+                <div class="step__body">{ children.clone() }</div>
+            }
+        </li>
+    }
+}
