@@ -7,6 +7,7 @@ mod memory;
 mod page;
 mod slow_link;
 mod startup;
+mod steps;
 mod transfer;
 
 use anyhow::{Context, Result};

@@ -1,20 +1,25 @@
 //! A fake conductor worker. It runs the real engine, but synchronously and only in virtual time.
 
 use cluster::{
-    HistoryChecker, Server,
+    HistoryChecker, Recording, Server,
+    replay::{Goal, Playback},
     sim::{Simulation, SimulationConfig},
 };
 use mutants::RULE_REGISTRIES;
-use protocol::{Answer, DiskKind, FromConductor, Query, QueryError, Run, ToConductor};
+use protocol::{
+    Answer, DiskKind, FromConductor, Query, QueryError, ReplayJob, ReplayMoment, ReplayResult, Run,
+    ToConductor,
+};
 use types::{frame::Pace, settings::Settings};
 
-/// Answers the page's messages. Replay jobs and scripts are ignored, because they need the replay
-/// worker.
+/// Answers the page's messages. Scripts are ignored, and so are replay jobs unless `replays` is
+/// set.
 pub(crate) struct FakeConductor {
     pub(crate) sim: Simulation<Server>,
     pub(crate) pace: Pace,
     /// The highest speed that frames report as reached, in thousandths of real time.
     pub(crate) max_permille: u32,
+    pub(crate) replays: bool,
     history: HistoryChecker,
     is_violated: bool,
 }
@@ -32,6 +37,7 @@ impl FakeConductor {
             sim,
             pace,
             max_permille: u32::MAX,
+            replays: false,
             history: HistoryChecker::new(true),
             is_violated: false,
         }
@@ -57,6 +63,9 @@ impl FakeConductor {
                 let result = self.answer_query(query);
                 return Some(FromConductor::Answer { id, result });
             }
+            ToConductor::Replay { id, job } if self.replays => {
+                return Some(FromConductor::Replay { id, result: Ok(self.replay(job)?) });
+            }
             ToConductor::Run(run) => self.apply_run_command(run),
             ToConductor::Show(region) => self.sim.conductor_mut().select_region(region),
             _ => {}
@@ -73,6 +82,28 @@ impl FakeConductor {
                 return self.apply_run_command(Run::Pause);
             }
         }
+    }
+
+    /// Runs the jobs of the *Steps* tab, as the replay worker would.
+    fn replay(&mut self, job: ReplayJob) -> Option<ReplayResult> {
+        let recording = Recording::decode(self.sim.recording()).expect("the recording is valid");
+        let mut playback = Playback::<Server>::new(recording, RULE_REGISTRIES);
+        let mut result = ReplayResult::default();
+        match job {
+            ReplayJob::Steps { subject, region, .. } => {
+                result.steps = Some(playback.steps(&subject, region).expect("no steps").into());
+            }
+            ReplayJob::CrashAt { point, subject, region } => {
+                let branch = playback.crash_at(point, &subject, region).expect("no branch");
+                result.branch = Some(branch.into());
+            }
+            ReplayJob::Go { to: protocol::Goal::Moment(ReplayMoment { event, now }), region } => {
+                playback.seek(Goal::Event { event, now }).expect("no such moment");
+                result.frame = playback.frame(Some(region)).map(Box::new);
+            }
+            _ => return None,
+        }
+        Some(result)
     }
 
     fn apply_run_command(&mut self, run: Run) {

@@ -16,7 +16,6 @@ fn first_step() -> LessonView {
             title: text.clone(),
             summary: text.clone(),
             minutes: 5,
-            logs: false,
             reading: text.clone(),
             follow_up: text.clone(),
         },
@@ -29,6 +28,7 @@ fn first_step() -> LessonView {
         tasks: Vec::new(),
         tasks_done: 0,
         is_task_ready: false,
+        inside: None,
     }
 }
 

@@ -35,6 +35,7 @@ mod settings;
 mod share;
 mod side_panel;
 mod stage;
+mod steps;
 mod store_state;
 mod timeline;
 mod why;

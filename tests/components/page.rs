@@ -283,6 +283,11 @@ impl Page {
         self.conductor.max_permille = permille;
     }
 
+    /// Makes the conductor answer the replay jobs of the *Steps* tab.
+    pub(crate) const fn enable_replays(&mut self) {
+        self.conductor.replays = true;
+    }
+
     /// Executes an action without involving the views.
     pub(crate) async fn act(&mut self, action: Action) {
         let result = self.conductor.sim.act(action);

@@ -11,7 +11,9 @@ use types::{
 
 use crate::{
     lab::wait_for_text,
+    lessons::wait_for_lesson_step,
     rows::{press, select_store},
+    screens::audit_page,
 };
 
 /// Waits until the explanation panel contains every string in `expected`.
@@ -131,6 +133,45 @@ async fn simulated_cluster_continues_on_real_disks() -> Result<()> {
         page.wait_for_leader().await?;
         ensure!(page.get("color").await? == Some("red".to_owned()));
         Ok(())
+    })
+    .await
+}
+
+#[tokio::test]
+async fn write_is_stepped_through_and_crashed_in_a_branch() -> Result<()> {
+    run_parallel(|fixture| async move {
+        let page = fixture.live_page("&stores=3&replicas=3").await?;
+        let leader = page.wait_for_leader().await?.id;
+        page.click(&by("toolbar").inside("do-write")).await?;
+        wait_for_text(&page, "report-title", "is committed").await?;
+        page.wait_for_convergence().await?;
+        page.click(&by("caption").inside("steps-open")).await?;
+        wait_for_text(&page, "report-title", "You sent put x = 1").await?;
+        for _ in 0..4 {
+            page.click(&by("steps-next")).await?;
+        }
+        wait_for_text(&page, "report-title", &format!("{leader} writes the log")).await?;
+        page.click(&by("steps-crash")).await?;
+        wait_for_text(&page, "steps-verdict", "The write survives").await?;
+        audit_page(&page, fixture.kind, "steps").await?;
+
+        page.click(&by("steps-watch")).await?;
+        page.click(&by("tab-events")).await?;
+        wait_for_text(&page, "feed", &format!("crashed {leader}")).await
+    })
+    .await
+}
+
+#[tokio::test]
+async fn lesson_shows_steps_and_a_crash_between_them() -> Result<()> {
+    run_parallel(|fixture| async move {
+        let page = fixture.page("&lesson=inside-write&step=4").await?;
+        wait_for_lesson_step(&page, 3).await?;
+        wait_for_text(&page, "report-title", "S1 sends the entry").await?;
+        page.click(&by("lesson-next")).await?;
+        wait_for_text(&page, "steps-verdict", "The write survives").await?;
+        page.click(&by("lesson-next")).await?;
+        wait_for_text(&page, "report-title", "S2 writes the log").await
     })
     .await
 }

@@ -6,7 +6,7 @@ use gloo_timers::future::TimeoutFuture;
 use port::Client;
 use protocol::{
     Answer, BUILD, ClusterName, DiskKind, FromConductor, Hook, Notice, Query, QueryError,
-    RequestId, Run, ToConductor, storage,
+    ReplayError, ReplayJob, ReplayResult, RequestId, Run, ToConductor, storage,
 };
 use raftstore::rows::{self, ApplyState, Content, RaftState, RegionState};
 use scheduler::region::RegionInfo;
@@ -52,6 +52,7 @@ struct Inbox {
     frame: Option<Box<Frame>>,
     results: BTreeMap<RequestId, Result<ActionOutcome, Misuse>>,
     answers: BTreeMap<RequestId, Result<Answer, QueryError>>,
+    replay: Option<Result<ReplayResult, ReplayError>>,
     /// The store whose worker the test has made panic.
     panicked: Option<StoreId>,
     /// Why that store stopped, according to the conductor's notice.
@@ -69,8 +70,10 @@ impl Inbox {
                 self.frame = None;
             }
             Ok(FromConductor::Answer { id, result }) => drop(self.answers.insert(id, result)),
+            Ok(FromConductor::Replay { result, .. }) => self.replay = Some(result),
             Ok(
                 FromConductor::Hello { .. }
+                | FromConductor::ReplayAt(_)
                 | FromConductor::Opened { disks: DiskKind::IndexedDb, .. },
             ) => {}
             Ok(FromConductor::Notice(Notice::StoreStopped { store, stop }))
@@ -186,6 +189,13 @@ impl LiveCluster {
         let answer = async || self.inbox.borrow().answers.get(&id).cloned().ok_or(());
         let answer = self.poll("answer to the query", answer).await;
         answer.expect("the query succeeds")
+    }
+
+    /// Runs a job on the replay worker and returns its result.
+    pub(crate) async fn replay(&self, job: ReplayJob) -> ReplayResult {
+        self.conductor.send(&ToConductor::Replay { id: 1, job });
+        let result = async || self.inbox.borrow_mut().replay.take().ok_or(());
+        self.poll("result of the job", result).await.expect("the job succeeds")
     }
 
     /// Sends a playback command, and returns the first frame that satisfies `is_done`.
@@ -311,7 +321,7 @@ fn is_converged(frame: &Frame) -> bool {
 
 /// The decoded rows of one database.
 #[derive(Debug)]
-pub(crate) struct Rows(BTreeMap<RowKey, Content>);
+pub(crate) struct Rows(pub(crate) BTreeMap<RowKey, Content>);
 
 impl Rows {
     pub(crate) fn has_value(&self, key: &'static str, value: &'static str) -> bool {

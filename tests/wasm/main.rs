@@ -12,5 +12,6 @@ mod lab_recovery;
 mod live_cluster;
 mod operations;
 mod playback;
+mod steps;
 
 wasm_bindgen_test::wasm_bindgen_test_configure!(run_in_dedicated_worker);

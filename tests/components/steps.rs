@@ -1,0 +1,73 @@
+//! Tests of the *Steps* tab, on a replay of the simulated cluster.
+
+use app_logic::{Msg, commands, features::steps::StepsMsg};
+use wasm_bindgen_test::wasm_bindgen_test;
+
+use crate::page::{Page, by};
+
+/// Writes a value with the toolbar, and opens its steps from the caption.
+async fn open_steps_of_write(query: &str) -> Page {
+    let mut page = Page::with_leader(query).await;
+    page.enable_replays();
+    page.dispatch(Msg::Run(commands::WRITE.command())).await;
+    page.run_ms(1_000).await;
+    page.click(&format!("{} {}", by("caption"), by("steps-open"))).await;
+    page
+}
+
+async fn go_to(page: &mut Page, name: &str) {
+    page.click(&format!("{}[data-step='{name}'] button", by("operation-step"))).await;
+}
+
+fn current_step(page: &Page) -> String {
+    page.text(&format!("{}[aria-current]", by("operation-step")))
+}
+
+#[wasm_bindgen_test]
+async fn write_shows_ready_rows_and_tinykv_function() {
+    let mut page = open_steps_of_write("stores=3&scheduler=off").await;
+    page.click(&by("steps-next")).await;
+    assert!(page.text(&by("report-title")).contains("keeps its callback"));
+    assert!(page.text(&by("step-course")).contains("proposeRaftCommand"));
+    page.click(&by("steps-next")).await;
+    assert!(page.text(&by("step-fields")).contains("messages [2 × Append]"));
+
+    go_to(&mut page, "write-log").await;
+    let step = current_step(&page);
+    for part in ["put x=1", "RaftLocalState", "last_index", "SaveReadyState", "storage.rs"] {
+        assert!(step.contains(part), "{part}: {step}");
+    }
+    page.click(&by("steps-close")).await;
+    assert!(!page.has_element(&by("past")) && !page.has_element(&by("tab-steps")));
+}
+
+#[wasm_bindgen_test]
+async fn follower_acknowledges_after_its_transaction() {
+    let mut page = open_steps_of_write("stores=3&scheduler=off").await;
+    let side = page.read(|model| {
+        model.session.live_frame().and_then(|frame| {
+            frame.stores.iter().find(|store| store.leader != Some(store.id)).map(|store| store.id)
+        })
+    });
+    page.dispatch(StepsMsg::Side(side)).await;
+    go_to(&mut page, "sent").await;
+    assert!(current_step(&page).contains("waited for the transaction"));
+}
+
+#[wasm_bindgen_test]
+async fn crash_here_says_whether_the_write_survives() {
+    let mut page = open_steps_of_write("stores=3&scheduler=off").await;
+    for (step, verdict) in [("ready", "The write is lost."), ("sent", "The write survives")] {
+        go_to(&mut page, step).await;
+        page.click(&by("steps-crash")).await;
+        let text = page.text(&by("steps-verdict"));
+        assert!(text.starts_with(verdict) && text.contains("does not know"), "{text}");
+    }
+}
+
+#[wasm_bindgen_test]
+async fn mit_preset_names_the_functions_of_its_course() {
+    let mut page = open_steps_of_write("stores=3&preset=mit6824").await;
+    go_to(&mut page, "write-log").await;
+    assert!(page.text(&by("step-course")).starts_with("In 6.5840: Raft.persist"));
+}
