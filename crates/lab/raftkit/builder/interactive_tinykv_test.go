@@ -171,10 +171,10 @@ func checkRestoredStateIsTraced(t *testing.T, file string) {
 			operationCommand(ms+300, "put", 0, "a", "1"), fmt.Sprintf("@%d=restart 3", ms+600))
 	}
 	tr := runWasm(t, file, interactiveTestPattern, 1, append(settings, "@13000=end")...)
-	life := 0
+	incarnation := 0
 	for _, line := range tr.linesWith("id") {
-		if intField(t, line, "id") == 3 && intField(t, line, "life") != life {
-			if life = intField(t, line, "life"); line["by"] != nil {
+		if intField(t, line, "id") == 3 && intField(t, line, "incarnation") != incarnation {
+			if incarnation = intField(t, line, "incarnation"); line["by"] != nil {
 				t.Errorf("a message changed the first state: %v", line)
 			}
 		}

@@ -139,7 +139,7 @@ func checkPeerStates(t *testing.T, tr trace) {
 			attributed[part] = true
 		}
 		id := intField(t, line, "id")
-		incarnations[id] = intField(t, line, "life")
+		incarnations[id] = intField(t, line, "incarnation")
 		if line["leads"] == true {
 			if other, known := terms[term]; known && other != id {
 				t.Errorf("%d and %d are both leaders in term %d", other, id, term)

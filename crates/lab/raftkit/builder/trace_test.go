@@ -39,7 +39,7 @@ func checkStateLines(t *testing.T, trace trace) {
 	if len(states) < 10 {
 		t.Fatalf("only %d state lines", len(states))
 	}
-	fields := strings.Fields("life term vote leads commit applied last log at in")
+	fields := strings.Fields("incarnation term vote leads commit applied last log at in")
 	for _, line := range states {
 		for _, name := range fields {
 			if _, ok := line[name]; !ok {
@@ -64,7 +64,7 @@ func checkTracedLog(t *testing.T, trace trace) {
 	for _, line := range trace.lines {
 		switch {
 		case line["id"] != nil:
-			incarnation := intField(t, line, "life")
+			incarnation := intField(t, line, "incarnation")
 			logs[incarnation], incarnations[intField(t, line, "id")] = line, incarnation
 		case line["command"] != nil:
 			commands++
@@ -77,7 +77,7 @@ func checkTracedLog(t *testing.T, trace trace) {
 			}
 		case line["apply"] != nil:
 			message := line["is"].(map[string]interface{})
-			state := logs[intField(t, line, "life")]
+			state := logs[intField(t, line, "incarnation")]
 			if index := intField(t, message, "CommandIndex"); index > intField(t, state,
 				"applied") {
 				t.Fatalf("%v is not applied in %v", line, state)

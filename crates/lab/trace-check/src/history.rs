@@ -240,9 +240,10 @@ mod tests {
 
     const SAMPLE_TRACE: &str = r#"{"us":1,"kit":{"term":"currentTerm",
 "vote":"votedFor","role":"state","log":"l"}}
-{"us":2,"id":3,"life":1,"term":0,"vote":-1,"leads":false,"last":0,"log":[]}
-{"us":50,"id":3,"life":1,"term":1,"vote":-1,"leads":false,"last":0,"by":{"term":"raft.go:12"}}
-{"us":70,"id":3,"life":1,"term":1,"vote":2,"last":5,"log":[[1,1],[5,3]],
+{"us":2,"id":3,"incarnation":1,"term":0,"vote":-1,"leads":false,"last":0,"log":[]}
+{"us":50,"id":3,"incarnation":1,"term":1,"vote":-1,"leads":false,"last":0,
+"by":{"term":"raft.go:12"}}
+{"us":70,"id":3,"incarnation":1,"term":1,"vote":2,"last":5,"log":[[1,1],[5,3]],
 "by":{"vote":"raft.go:15","log":"raft.go:30"}}"#;
 
     #[test]

@@ -124,16 +124,16 @@ mod tests {
     use super::*;
 
     const SAMPLE_TRACE: &str = r#"{"us":1,"net":"Reliable","on":true,"at":"test_test.go:14"}
-{"us":2,"start":0,"life":1,"of":3,"at":"test_test.go:14"}
+{"us":2,"start":0,"incarnation":1,"of":3,"at":"test_test.go:14"}
 {"us":2,"link":[0,1],"up":false,"at":"test_test.go:14"}
 {"us":3,"link":[0,1],"up":true,"at":"test_test.go:14"}
 {"us":3,"link":[1,0],"up":true,"at":"test_test.go:14"}
 {"us":3,"link":[2,1],"up":true,"at":"test_test.go:14"}
 {"us":5000,"link":[0,1],"up":false,"at":"test_test.go:62"}
 {"us":5001,"link":[1,0],"up":false,"at":"test_test.go:62"}
-{"us":5001,"kill":1,"life":2,"at":"test_test.go:62"}
+{"us":5001,"kill":1,"incarnation":2,"at":"test_test.go:62"}
 {"us":5002,"link":[2,1],"up":false,"at":"test_test.go:62"}
-{"us":9000,"start":1,"life":4,"of":3,"at":"test_test.go:70"}
+{"us":9000,"start":1,"incarnation":4,"of":3,"at":"test_test.go:70"}
 {"us":9000,"link":[0,1],"up":true,"at":"test_test.go:71"}
 {"us":9500,"net":"Reliable","on":false}"#;
 

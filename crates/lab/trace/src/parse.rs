@@ -37,7 +37,7 @@ fn parse_event<'a>(key: &str, tag: Raw<'a>, fields: &Object<'a>) -> Option<Line<
         "id" => Line::State(parse_state(tag.scalar()?, fields)?),
         "saved" => Line::Saved {
             server: tag.scalar()?,
-            incarnation: fields.get("life")?,
+            incarnation: fields.get("incarnation")?,
             disk: Disk {
                 term: fields.get("term")?,
                 vote: fields.get("vote"),
@@ -52,7 +52,7 @@ fn parse_event<'a>(key: &str, tag: Raw<'a>, fields: &Object<'a>) -> Option<Line<
         },
         "apply" => Line::Applied {
             server: tag.scalar()?,
-            incarnation: fields.get("life")?,
+            incarnation: fields.get("incarnation")?,
             message: parse_apply_msg(&fields.raw("is")?.object()?),
         },
         "snapshot" => Line::Snapshot { server: fields.get("by")?, index: tag.scalar()? },
@@ -64,7 +64,7 @@ fn parse_event<'a>(key: &str, tag: Raw<'a>, fields: &Object<'a>) -> Option<Line<
         },
         "counted" => Line::StaleMatch {
             server: fields.get("by")?,
-            incarnation: fields.get("life")?,
+            incarnation: fields.get("incarnation")?,
             term: fields.get("term")?,
             follower: tag.scalar()?,
             request_term: fields.get("of")?,
@@ -73,7 +73,7 @@ fn parse_event<'a>(key: &str, tag: Raw<'a>, fields: &Object<'a>) -> Option<Line<
         },
         "timer" => Line::Timer {
             server: tag.scalar()?,
-            incarnation: fields.get("life")?,
+            incarnation: fields.get("incarnation")?,
             causes: parse_causes(fields),
         },
         "holds" => {
@@ -97,13 +97,13 @@ fn parse_tester_event<'a>(key: &str, tag: Raw<'a>, fields: &Object<'a>) -> Optio
     Some(match key {
         "start" => Line::Start {
             server: tag.scalar()?,
-            incarnation: fields.get("life")?,
+            incarnation: fields.get("incarnation")?,
             size: fields.get("of")?,
             causes: parse_causes(fields),
         },
         "kill" => Line::Crash {
             server: tag.scalar()?,
-            incarnation: fields.get("life")?,
+            incarnation: fields.get("incarnation")?,
             causes: parse_causes(fields),
         },
         "link" => {
@@ -207,7 +207,7 @@ fn parse_state<'a>(server: u32, fields: &Object<'a>) -> Option<StateLine<'a>> {
     let log = terms.zip(fields.get("last")).map(|(terms, last)| Log { terms, last });
     Some(StateLine {
         server,
-        incarnation: fields.get("life")?,
+        incarnation: fields.get("incarnation")?,
         state: ServerState {
             term: fields.get("term")?,
             vote: fields.get("vote"),

@@ -218,7 +218,7 @@ mod tests {
     use crate::{Line, ServerState, Timed};
 
     fn parse_state(fields: &str) -> ServerState {
-        let text = format!(r#"{{"us":1,"id":0,"life":1,{fields}}}"#);
+        let text = format!(r#"{{"us":1,"id":0,"incarnation":1,{fields}}}"#);
         match Timed::parse(text.as_bytes()).map(|timed| timed.line) {
             Some(Line::State(line)) => line.state,
             other => panic!("expected a state event, got {other:?}"),

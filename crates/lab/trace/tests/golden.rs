@@ -112,7 +112,8 @@ fn parses_shard_events() {
 
 #[test]
 fn invalid_optional_fields_are_ignored() {
-    let text = r#"{"us":1,"id":0,"life":1,"term":2,"commit":-1,"last":4,"log":[[-1,1]],"new":{}}"#;
+    let text =
+        r#"{"us":1,"id":0,"incarnation":1,"term":2,"commit":-1,"last":4,"log":[[-1,1]],"new":{}}"#;
     let Line::State(state) = parse_line(text) else {
         panic!("expected a state event");
     };
@@ -121,7 +122,7 @@ fn invalid_optional_fields_are_ignored() {
 
 #[test]
 fn invalid_lines_are_not_parsed_as_known_events() {
-    for text in [r#"{"us":1,"id":0,"life":1,"term":-1}"#, r#"{"us":1,"new":2}"#] {
+    for text in [r#"{"us":1,"id":0,"incarnation":1,"term":-1}"#, r#"{"us":1,"new":2}"#] {
         assert!(matches!(parse_line(text), Line::Unknown), "{text}");
     }
     let deep = [&br#"{"us":1,"rpc":"#[..], &[b'['; 100_000]].concat();
@@ -132,7 +133,8 @@ fn invalid_lines_are_not_parsed_as_known_events() {
 #[test]
 fn apply_message_with_custom_type_is_not_an_entry() {
     let is_entry = |fields: &str| {
-        let text = format!(r#"{{"us":1,"apply":0,"life":1,"is":{{"CommandIndex":7,{fields}}}}}"#);
+        let text =
+            format!(r#"{{"us":1,"apply":0,"incarnation":1,"is":{{"CommandIndex":7,{fields}}}}}"#);
         let Line::Applied { message, .. } = parse_line(&text) else {
             panic!("expected an apply message");
         };

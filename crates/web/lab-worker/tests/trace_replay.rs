@@ -67,13 +67,13 @@ fn frame_shows_roles_votes_logs_and_links() {
 
 #[test]
 fn crash_removes_pending_rpcs() {
-    let lines = br#"{"us":1,"start":0,"life":1,"of":3}
+    let lines = br#"{"us":1,"start":0,"incarnation":1,"of":3}
 {"us":10,"rpc":1,"from":0,"to":1,"call":"AppendEntries","args":{"Term":1}}
 {"us":10,"rpc":2,"from":0,"to":2,"call":"AppendEntries","args":{"Term":1}}
 {"us":10,"rpc":3,"from":1,"to":2,"call":"RequestVote","args":{"Term":2}}
 {"us":20,"rpc":2,"is":"there"}
 {"us":20,"rpc":2,"is":"answered"}
-{"us":30,"kill":0,"life":1}
+{"us":30,"kill":0,"incarnation":1}
 "#;
     let mut player = Player::default();
     open(&mut player, &watch_at(25, None), lines);
@@ -159,12 +159,12 @@ fn timeline_includes_role_changes_and_test_actions() {
 fn rejects_non_trace_and_tolerates_extreme_numbers() {
     let mut player = Player::default();
     let watch = watch_at(5, Some(7));
-    let no_servers = "nothing\n{\"us\":1,\"kill\":0,\"life\":1}\n";
+    let no_servers = "nothing\n{\"us\":1,\"kill\":0,\"incarnation\":1}\n";
     assert!(player.open_trace(&watch, no_servers.into()).is_err());
     let max = u64::MAX;
     let extreme = format!(
-        "{{\"us\":{max},\"start\":4000000000,\"life\":1,\"of\":4000000000}}\n\
-         {{\"us\":3,\"id\":0,\"life\":1,\"term\":{max},\"vote\":{max},\"leads\":true,\
+        "{{\"us\":{max},\"start\":4000000000,\"incarnation\":1,\"of\":4000000000}}\n\
+         {{\"us\":3,\"id\":0,\"incarnation\":1,\"term\":{max},\"vote\":{max},\"leads\":true,\
          \"commit\":{max},\"applied\":{max},\"last\":{max},\"log\":[[{max},{max}]]}}\n\
          {{\"us\":4,\"rpc\":1,\"from\":9,\"to\":99,\"call\":\"AppendEntries\",\
          \"args\":{{\"Term\":{max},\"PrevLogIndex\":{},\"Entries\":[[{max},1]]}}}}\n",
@@ -243,8 +243,8 @@ fn store_status_is_independent_of_peers() {
 
 #[test]
 fn frame_includes_focused_entry_and_dedups_lost_messages() {
-    let lines = r#"{"us":1,"start":0,"life":1,"of":2}
-{"us":2,"id":0,"life":1,"term":2,"leads":true,"last":200,"log":[[1,1],[50,2]]}
+    let lines = r#"{"us":1,"start":0,"incarnation":1,"of":2}
+{"us":2,"id":0,"incarnation":1,"term":2,"leads":true,"last":200,"log":[[1,1],[50,2]]}
 {"us":3,"rpc":1,"from":0,"to":1,"call":"AppendEntries","args":{"Term":2}}
 {"us":4,"rpc":2,"from":0,"to":1,"call":"AppendEntries","args":{"Term":2}}
 {"us":5,"rpc":1,"is":"lost"}
@@ -264,7 +264,7 @@ fn frame_includes_focused_entry_and_dedups_lost_messages() {
 
 #[test]
 fn frame_reflects_held_and_delayed_messages() {
-    let lines = r#"{"us":1,"start":0,"life":1,"of":2}
+    let lines = r#"{"us":1,"start":0,"incarnation":1,"of":2}
 {"us":1000,"rpc":1,"from":0,"to":1,"call":"AppendEntries","args":{"Term":2}}
 {"us":1000,"rpc":1,"takes":8000}
 {"us":2000,"rpc":1,"later":50000}

@@ -152,9 +152,9 @@ const STALE_READ: &str = r#"{"us":101,"ask":1,"client":1,"call":"Put","key":"x",
 {"us":103,"ask":2,"client":2,"call":"Get","key":"x"}
 {"us":104,"answer":2,"value":""}
 "#;
-const TERM_DECREASES: &str = r#"{"us":1,"start":0,"life":1,"of":3}
-{"us":2,"id":0,"life":1,"term":2}
-{"us":3,"id":0,"life":1,"term":1,"by":{"term":"raft.go:2"}}
+const TERM_DECREASES: &str = r#"{"us":1,"start":0,"incarnation":1,"of":3}
+{"us":2,"id":0,"incarnation":1,"term":2}
+{"us":3,"id":0,"incarnation":1,"term":1,"by":{"term":"raft.go:2"}}
 "#;
 const EARLY_APPLY: &str = r#"{"us":9,"wrote":0,"index":9,"commit":8,"rows":0,"at":"raft.go:3"}
 "#;
@@ -318,7 +318,7 @@ fn leader_campaigns() -> String {
     let state = |nth: u64| {
         let (us, term, leads) = (nth * 1_000, 1 + nth / 2, nth % 2 == 1);
         let request = format!(r#""from":0,"to":1,"call":"RequestVote","args":{{"Term":{term}}}"#);
-        let state = format!(r#""id":0,"life":1,"term":{term},"vote":0,"leads":{leads}"#);
+        let state = format!(r#""id":0,"incarnation":1,"term":{term},"vote":0,"leads":{leads}"#);
         format!("{{\"us\":{us},{state}}}\n{{\"us\":{us},\"rpc\":{nth},{request}}}\n")
     };
     (0..7).map(state).collect()
@@ -351,8 +351,8 @@ fn exceeded_limit_is_reported_only_without_delays() {
 fn blocked_goroutine_explains_only_a_stall() {
     let kind = |number, us: u64, state: &str| {
         let output = format!(
-            "{{\"us\":1,\"start\":0,\"life\":1,\"of\":3}}\n\
-             {{\"us\":{us},\"id\":0,\"life\":1,\"term\":0}}\n\
+            "{{\"us\":1,\"start\":0,\"incarnation\":1,\"of\":3}}\n\
+             {{\"us\":{us},\"id\":0,\"incarnation\":1,\"term\":0}}\n\
              {{\"us\":{us},\"blocked\":0,\"state\":\"{state}\",\"at\":\"raft.go:3\"}}\n\
              --- FAIL: TestA\n"
         );
@@ -370,7 +370,7 @@ fn blocked_goroutine_explains_only_a_stall() {
 fn index_returned_twice_explains_failed_test() {
     let kind = |(second, peers): (u64, &str)| {
         let start = |index| format!("{{\"us\":1,\"command\":{index},\"to\":0,\"in\":1}}\n");
-        let state = format!("{{\"us\":1,\"id\":0,\"life\":1,\"term\":1{peers}}}\n");
+        let state = format!("{{\"us\":1,\"id\":0,\"incarnation\":1,\"term\":1{peers}}}\n");
         let output = state + &start(1) + &start(second) + "--- FAIL: TestA\n";
         en(&run(1, &output).cause.expect("run should fail").kind())
     };

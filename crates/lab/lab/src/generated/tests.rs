@@ -76,8 +76,8 @@ impl Machine for FakeCluster {
         (self.now_us, self.orders, self.end) = (0, Vec::new(), None);
         let has_five = ("RAFTKIT_SERVERS".to_owned(), "5".to_owned());
         let size = if settings.environment.contains(&has_five) { 5 } else { 3 };
-        let start = |id| format!(r#"{{"us":0,"start":{id},"life":{},"of":{size}}}"#, id + 1);
-        let leader = r#"{"us":0,"id":2,"life":3,"term":0,"leads":true}"#.to_owned();
+        let start = |id| format!(r#"{{"us":0,"start":{id},"incarnation":{},"of":{size}}}"#, id + 1);
+        let leader = r#"{"us":0,"id":2,"incarnation":3,"term":0,"leads":true}"#.to_owned();
         self.output = Vec::from_iter((0..size).map(start).chain([leader])).join("\n") + "\n";
     }
 
@@ -197,7 +197,7 @@ fn orders_for_region(steps: Vec<(u64, Action)>) -> String {
         let epoch = format!(r#""version":1,"conf":{conf},"removed":false"#);
         format!(r#"{{"us":0,"group":7,"region":1,{epoch},"stores":{stores}}}"#)
     };
-    let start = r#"{"us":0,"group":7,"start":1,"life":1,"of":3}"#.to_owned();
+    let start = r#"{"us":0,"group":7,"start":1,"incarnation":1,"of":3}"#.to_owned();
     let is_up = |store| format!(r#"{{"us":0,"store":{store},"up":true}}"#);
     // A lagging store saves an older configuration last.
     let lines = [start, saved(2, "[1,2]"), saved(1, "[1,2,3]")];

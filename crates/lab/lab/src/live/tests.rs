@@ -25,7 +25,7 @@ impl Machine for FakeMachine {
         (self.now_us, self.output) = (0, Vec::new());
         self.output.extend(format!("{}\n", settings.arguments[1]).bytes());
         for server in 0..3 {
-            self.write(&format!("\"start\":{server},\"life\":{},\"of\":3", server + 1));
+            self.write(&format!("\"start\":{server},\"incarnation\":{},\"of\":3", server + 1));
         }
     }
 
@@ -46,7 +46,7 @@ impl Machine for FakeMachine {
         self.write(&format!("\"order\":\"{}\"", lines.replace('\n', " ")));
         match lines.strip_prefix("crash ") {
             Some("2") => return Some(End::MemoryLimit),
-            Some(server) => self.write(&format!("\"kill\":{server},\"life\":1")),
+            Some(server) => self.write(&format!("\"kill\":{server},\"incarnation\":1")),
             None => {}
         }
         None
@@ -127,8 +127,8 @@ fn live_run_matches_search_run_until_takeover() {
 
 #[test]
 fn first_violation_stops_run() {
-    let new = "\"id\":0,\"life\":1,\"term\":3,\"vote\":0,\"leads\":false,\"log\":[]";
-    let old = "\"id\":0,\"life\":1,\"term\":2,\"vote\":0,\"leads\":false,\"log\":[]";
+    let new = "\"id\":0,\"incarnation\":1,\"term\":3,\"vote\":0,\"leads\":false,\"log\":[]";
+    let old = "\"id\":0,\"incarnation\":1,\"term\":2,\"vote\":0,\"leads\":false,\"log\":[]";
     let machine = FakeMachine {
         script: vec![(3_000, new), (5_000, old), (7_000, new)],
         ..FakeMachine::default()

@@ -47,7 +47,7 @@ func MatchSet() {
 		r.match = s.matchIndex(r.to)
 		if r == own && r.match != old && r.isOutdated() {
 			line := s.newLine().AddInt("counted", r.to).AddInt("of", r.term).AddInt("by", s.id)
-			line = line.AddInt("life", s.incarnation).AddInt("term", s.reported.numbers[changes.TermPart])
+			line = line.AddInt("incarnation", s.incarnation).AddInt("term", s.reported.numbers[changes.TermPart])
 			s.appendLocation(line.AddInt("match", r.match)).Write()
 		}
 	}

@@ -37,7 +37,7 @@ func (s *Server) tracePersistedState() {
 	}
 	term, _, _ := s.readRole()
 	s.dropVoteTermFieldIfInvalid(term)
-	line := s.newLine().AddInt("saved", s.id).AddInt("life", s.incarnation).AddInt("term", term)
+	line := s.newLine().AddInt("saved", s.id).AddInt("incarnation", s.incarnation).AddInt("term", term)
 	if l.Vote != nil || l.Votes != nil {
 		line = line.AddInt("vote", l.VoteInTerm(term, s.raft))
 	}

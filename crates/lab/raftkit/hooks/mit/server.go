@@ -118,7 +118,7 @@ func MakeCalled(peers any, me int, persister, applyCh any) *Server {
 			s.links = append(s.links, link)
 		}
 	}
-	line := s.newLine().AddInt("start", me).AddInt("life", s.incarnation).AddInt("of", ends.Len())
+	line := s.newLine().AddInt("start", me).AddInt("incarnation", s.incarnation).AddInt("of", ends.Len())
 	line.AddTestLine().Write()
 	return s
 }
@@ -212,7 +212,7 @@ func (s *Server) kill() {
 	}
 	s.isKilled = true
 	s.NotifyRoleChange()
-	s.newLine().AddInt("kill", s.id).AddInt("life", s.incarnation).AddTestLine().Write()
+	s.newLine().AddInt("kill", s.id).AddInt("incarnation", s.incarnation).AddTestLine().Write()
 	// Drop all references so that the server can be garbage collected.
 	delete(servers, s.raft)
 	delete(serversByApplyCh, s.applyCh)
@@ -299,7 +299,7 @@ func traceApplyMsg(applyCh, message any) bool {
 		s.applier = sched.GoroutineID()
 	}
 	s.traceStateIfUnlocked()
-	line := s.newLine().AddInt("apply", s.id).AddInt("life", s.incarnation)
+	line := s.newLine().AddInt("apply", s.id).AddInt("incarnation", s.incarnation)
 	addValue(line, "is", message).Write()
 	return true
 }

@@ -64,7 +64,7 @@ func (s *Server) traceState() {
 		return
 	}
 	isLogNew := len(old.line) > 0 && string(line[log:]) != string(old.line[old.log:])
-	full := append(s.newLine().AddInt("id", s.id).AddInt("life", s.incarnation), line...)
+	full := append(s.newLine().AddInt("id", s.id).AddInt("incarnation", s.incarnation), line...)
 	s.appendAssignments(s.appendLocation(full), now, isLogNew).Write()
 	isNewTerm := now[changes.TermPart] != old.numbers[changes.TermPart]
 	if isNewTerm || now[changes.LeaderPart] != old.numbers[changes.LeaderPart] {

@@ -56,7 +56,7 @@ func TimerRestarted(to any, timer string) {
 		case !isVoteRequest:
 			electionTimers[timer] = true
 		case electionTimers[timer]:
-			line := s.newLine().AddInt("timer", s.id).AddInt("life", s.incarnation)
+			line := s.newLine().AddInt("timer", s.id).AddInt("incarnation", s.incarnation)
 			line.AddText("at", code.Line).AddText("in", code.Function).Write()
 		}
 		return

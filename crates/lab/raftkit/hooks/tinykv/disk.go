@@ -129,7 +129,7 @@ func traceAppliedWrites(database any, applied map[*replica]uint64, data map[*rep
 		if isLast || !isChanged {
 			continue
 		}
-		l := r.newTraceLine("wrote").AddInt("life", r.incarnation)
+		l := r.newTraceLine("wrote").AddInt("incarnation", r.incarnation)
 		if hasIndex {
 			l = l.AddInt("index", int(index))
 			if strays > 0 && !r.disk.hasNewRegion {
@@ -162,7 +162,7 @@ func (r *replica) traceIfLogIsBehindApplied() {
 	sched.KitLock.Lock()
 	defer sched.KitLock.Unlock()
 	if disk := &r.disk; disk.hasRaft && !r.isRemoved && disk.last < disk.applied {
-		l := r.newTraceLine("wrote").AddInt("life", r.incarnation)
+		l := r.newTraceLine("wrote").AddInt("incarnation", r.incarnation)
 		l = l.AddInt("index", int(disk.applied))
 		l.AddInt("last", int(disk.last)).AddInt("rows", 0).Write()
 	}
@@ -234,7 +234,7 @@ func (r *replica) recordSavedRegion(region []byte, state uint64) {
 	r.disk.start = slices.Clone(fields.Get(2).Bytes)
 	r.disk.end = slices.Clone(fields.Get(3).Bytes)
 	epoch := protowire.Decode(fields.Get(4).Bytes)
-	l := r.newTraceLine("region").AddInt("life", r.incarnation)
+	l := r.newTraceLine("region").AddInt("incarnation", r.incarnation)
 	l = l.AddInt("version", int(epoch.Get(2).Value)).AddInt("conf", int(epoch.Get(1).Value))
 	l = l.AddHex("from", r.disk.start).AddHex("to", r.disk.end)
 	l = appendRegionPeers(l, fields).AddBool("removed", isRemoved)

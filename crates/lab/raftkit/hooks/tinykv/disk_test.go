@@ -58,7 +58,7 @@ func TestSplitTracesShrunkenRegionFirst(t *testing.T) {
 	var traced []string
 	for _, line := range host.Lines {
 		if !strings.Contains(line, `"start"`) {
-			traced = append(traced, line[:strings.Index(line, `"life"`)]+line[strings.Index(line, ",")+1:])
+			traced = append(traced, line[:strings.Index(line, `"incarnation"`)]+line[strings.Index(line, ",")+1:])
 		}
 	}
 	want := []string{

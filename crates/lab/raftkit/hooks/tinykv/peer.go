@@ -176,7 +176,7 @@ func (p *Peer) traceState(now PeerState) {
 	sched.KitLock.Lock()
 	defer sched.KitLock.Unlock()
 	p.traceHeartbeat()
-	full := p.replica.newTraceLine("id").AddInt("life", p.incarnation)
+	full := p.replica.newTraceLine("id").AddInt("incarnation", p.incarnation)
 	full = append(full, l...)
 	// Skip the stack frames of Leave and the hook, so that the location is in the student's code.
 	if pcs := callstack.Capture(3).PCs; len(pcs) > 0 {

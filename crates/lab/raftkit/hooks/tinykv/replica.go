@@ -89,7 +89,7 @@ func PeerCreated(region, store, peer uint64, members int, saved []byte) {
 	r.peer = nil
 	key := storeRegion{r.store, r.region}
 	latestReplicas[key] = r
-	r.newTraceLine("start").AddInt("life", r.incarnation).AddInt("of", members).
+	r.newTraceLine("start").AddInt("incarnation", r.incarnation).AddInt("of", members).
 		AddTestLine().Write()
 	if members > 0 && !hasStarted[r.store] {
 		// This region existed before the store first started, so trace it now. Later regions are
@@ -111,7 +111,7 @@ func StoreStopped(store uint64) {
 		if r.store == int(store) && r.isRunning {
 			r.isRunning = false
 			r.tracePersistedState()
-			r.newTraceLine("kill").AddInt("life", r.incarnation).AddTestLine().Write()
+			r.newTraceLine("kill").AddInt("incarnation", r.incarnation).AddTestLine().Write()
 		}
 	}
 	traceStoreStatus(int(store), false)
@@ -120,7 +120,7 @@ func StoreStopped(store uint64) {
 // tracePersistedState traces the persisted state that a peer will find after a restart.
 func (r *replica) tracePersistedState() {
 	if disk := &r.disk; disk.hasRaft {
-		l := r.newTraceLine("saved").AddInt("life", r.incarnation).AddInt("term", int(disk.term))
+		l := r.newTraceLine("saved").AddInt("incarnation", r.incarnation).AddInt("term", int(disk.term))
 		l.AddInt("vote", replicaNumber(disk.vote)).AddInt("last", int(disk.last)).Write()
 	}
 }

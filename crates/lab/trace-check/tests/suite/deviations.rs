@@ -190,7 +190,7 @@ fn reports_rejection_of_up_to_date_candidate_only() {
 fn reports_rejected_vote_before_the_log_is_implemented() {
     let mut checker = TraceChecker::new();
     for term in 1..5 {
-        let state = |id| format!(r#""id":{id},"life":1,"term":{term},"vote":{id}"#);
+        let state = |id| format!(r#""id":{id},"incarnation":1,"term":{term},"vote":{id}"#);
         let rpc = |rest: &str| format!(r#""rpc":{term},{rest}"#);
         let request = format!(r#""from":0,"to":1,"call":"RequestVote","args":{{"Term":{term}}}"#);
         let reply = format!(r#""is":"back","reply":{{"Term":{term},"VoteGranted":false}}"#);

@@ -51,7 +51,7 @@ fn evidence_shows_vote_changed_twice_in_one_step() {
     trace.request_vote(0, 1, true);
     let rpc = trace.send_vote_request(2, 1);
     trace.emit_event(concat!(
-        r#""id":1,"life":2,"term":1,"vote":2,"leads":false,"commit":0,"last":0,"log":[],"#,
+        r#""id":1,"incarnation":2,"term":1,"vote":2,"leads":false,"commit":0,"last":0,"log":[],"#,
         r#""in":"RequestVote","by":{"vote":"raft.go:187","clear":"raft.go:170"}"#
     ));
     trace.respond(rpc, r#""Term":1,"VoteGranted":true"#);
@@ -85,7 +85,8 @@ fn shows_persisted_vote_only_while_it_differs_from_memory() {
     let mut trace = new_cluster(3);
     trace.campaign(0);
     let incarnation = trace.servers[1].incarnation;
-    let saved = |vote| format!(r#""saved":1,"life":{incarnation},"term":1,"vote":{vote},"last":0"#);
+    let saved =
+        |vote| format!(r#""saved":1,"incarnation":{incarnation},"term":1,"vote":{vote},"last":0"#);
     trace.emit_event(&saved(-1));
     trace.update_server(1, ("raft.go:111", "AppendEntries"), |server| {
         server.term = 1;

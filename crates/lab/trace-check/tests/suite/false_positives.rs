@@ -201,7 +201,7 @@ fn allows_lost_vote_if_every_vote_enters_new_term() {
     trace.request_vote(0, 1, true);
     let incarnation = trace.servers[1].incarnation;
     trace.emit_event(&format!(
-        "\"saved\":1,\"life\":{incarnation},\"term\":1,\"vote\":0,\"last\":0,\"of\":0"
+        "\"saved\":1,\"incarnation\":{incarnation},\"term\":1,\"vote\":0,\"last\":0,\"of\":0"
     ));
     trace.restart(1, |server| server.vote = -1);
     trace.assert_no_violation();
@@ -217,7 +217,7 @@ fn allows_match_index_update_from_stale_snapshot_response() {
     trace.respond(late, "\"Term\":1");
     let incarnation = trace.servers[0].incarnation;
     trace.emit_event(&format!(
-        "\"counted\":1,\"of\":1,\"by\":0,\"life\":{incarnation},\"term\":2,\"match\":1,\
+        "\"counted\":1,\"of\":1,\"by\":0,\"incarnation\":{incarnation},\"term\":2,\"match\":1,\
         \"at\":\"raft.go:320\",\"in\":\"sendSnapshot\""
     ));
     trace.wait(10);
@@ -233,7 +233,7 @@ fn allows_stale_match_index_within_snapshot() {
     trace.respond(ignored, "\"Term\":1,\"Success\":true");
     let incarnation = trace.servers[0].incarnation;
     trace.emit_event(&format!(
-        "\"counted\":1,\"of\":1,\"by\":0,\"life\":{incarnation},\"term\":2,\"match\":1"
+        "\"counted\":1,\"of\":1,\"by\":0,\"incarnation\":{incarnation},\"term\":2,\"match\":1"
     ));
     trace.assert_no_violation();
 }
@@ -367,7 +367,7 @@ fn allows_custom_snapshot_apply_message() {
     trace.apply_command(2, 1, 100);
     trace.update_server(2, ("raft.go:520", "Install"), |server| server.snapshot = 3);
     let mut without = trace.clone();
-    trace.emit_event("\"apply\":2,\"life\":3,\"is\":{\"CommandValid\":false}");
+    trace.emit_event("\"apply\":2,\"incarnation\":3,\"is\":{\"CommandValid\":false}");
     trace.apply_command(2, 4, 103);
     trace.assert_no_violation();
     without.apply_command(2, 4, 103);
@@ -407,7 +407,7 @@ fn allows_delayed_message_from_former_leader() {
     let server = &trace.servers[1];
     let (incarnation, term) = (server.incarnation, server.term);
     trace.emit_event(&format!(
-        "\"id\":1,\"life\":{incarnation},\"term\":{term},\"vote\":1,\"commit\":2,\"last\":2,\
+        "\"id\":1,\"incarnation\":{incarnation},\"term\":{term},\"vote\":1,\"commit\":2,\"last\":2,\
          \"log\":[[1,1]]"
     ));
     trace.exchange_append(1, 0);
@@ -446,7 +446,7 @@ fn previous_log_is_discarded_when_log_becomes_unreadable() {
     // S1 has received an entry from term 2, and raftkit miscounts its log.
     let incarnation = trace.servers[1].incarnation;
     trace.emit_event(&format!(
-        "\"id\":1,\"life\":{incarnation},\"term\":3,\"vote\":1,\"leads\":false,\"last\":2,\
+        "\"id\":1,\"incarnation\":{incarnation},\"term\":3,\"vote\":1,\"leads\":false,\"last\":2,\
          \"log\":[[-1,1],[2,2]]"
     ));
     (trace.servers[1].term, trace.servers[1].log) = (3, vec![1, 1, 2]);
@@ -460,8 +460,10 @@ fn allows_resuming_from_persisted_applied_index() {
     trace.apply_command(1, 1, 101);
     trace.kill_server(1);
     trace.servers[1].incarnation = 9;
-    trace.emit_event(r#""start":1,"life":9,"of":3"#);
-    trace.emit_event(r#""id":1,"life":9,"term":1,"commit":2,"applied":1,"last":2,"log":[[1,1]]"#);
+    trace.emit_event(r#""start":1,"incarnation":9,"of":3"#);
+    trace.emit_event(
+        r#""id":1,"incarnation":9,"term":1,"commit":2,"applied":1,"last":2,"log":[[1,1]]"#,
+    );
     trace.wait(10).apply_command(1, 2, 102);
     trace.assert_no_violation();
     // In newer testers, the service loses its state on restart.
@@ -477,7 +479,7 @@ fn allows_timer_reset_for_candidate_already_voted_for() {
     let again = trace.send_vote_request(1, 2);
     let incarnation = trace.servers[2].incarnation;
     trace.emit_event(&format!(
-        "\"timer\":2,\"life\":{incarnation},\"at\":\"raft.go:142\",\"in\":\"RequestVote\""
+        "\"timer\":2,\"incarnation\":{incarnation},\"at\":\"raft.go:142\",\"in\":\"RequestVote\""
     ));
     trace.respond(again, "\"Term\":1,\"VoteGranted\":false");
     trace.assert_no_violation();
@@ -613,7 +615,7 @@ fn truncation_is_not_reported_as_unpersisted_entry() {
     trace.exchange_append(0, 1);
     let incarnation = trace.servers[1].incarnation;
     trace.emit_event(&format!(
-        r#""saved":1,"life":{incarnation},"term":1,"vote":0,"last":3,"of":1"#
+        r#""saved":1,"incarnation":{incarnation},"term":1,"vote":0,"last":3,"of":1"#
     ));
     let rpc = trace.send_append(0, 1, 2);
     trace.update_server(1, ("raft.go:94", "AppendEntries"), |server| server.log.truncate(2));

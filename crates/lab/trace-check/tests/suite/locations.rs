@@ -34,7 +34,7 @@ fn lossy_restart(is_saved: bool, members: Option<Vec<usize>>, lose: fn(&mut Serv
     trace.become_leader(2);
     trace.commit_new_entry(2, &[0, 1]);
     if is_saved {
-        trace.emit_event(r#""saved":1,"life":2,"term":2,"vote":2,"last":1,"of":2"#);
+        trace.emit_event(r#""saved":1,"incarnation":2,"term":2,"vote":2,"last":1,"of":2"#);
     }
     trace.restart(1, lose);
     trace
@@ -176,7 +176,7 @@ fn deferred_write_blames_the_defer_statement() {
     for line in [4, 6] {
         let mut trace = new_cluster(3);
         trace.emit_event(&format!(
-            r#""wrote":1,"life":1,"index":9,"commit":8,"rows":0,"at":"raft.go:{line}""#
+            r#""wrote":1,"incarnation":1,"index":9,"commit":8,"rows":0,"at":"raft.go:{line}""#
         ));
         assert_eq!(trace.blamed_line(source), "defer wb.Write(db)");
     }

@@ -49,7 +49,7 @@ fn old_entry_applied_after_snapshot_blames_snapshot_handler() {
         let incarnation = trace.servers[0].incarnation;
         let by = format!(r#"{{"applied":"{line}"}}"#);
         trace.emit_event(&format!(
-            r#""id":0,"life":{incarnation},"term":1,"vote":0,"applied":3,"by":{by}"#
+            r#""id":0,"incarnation":{incarnation},"term":1,"vote":0,"applied":3,"by":{by}"#
         ));
     };
     sets_applied(&mut trace, "raft.go:520 InstallSnapshot");
@@ -126,7 +126,7 @@ fn double_vote_is_reported_in_order_despite_delayed_response() {
 fn term_lost_in_restart_is_not_reported_as_lost_vote() {
     let mut trace = trace_with_applied_entries(0);
     let incarnation = trace.servers[1].incarnation;
-    trace.emit_event(&format!(r#""saved":1,"life":{incarnation},"term":1,"vote":0"#));
+    trace.emit_event(&format!(r#""saved":1,"incarnation":{incarnation},"term":1,"vote":0"#));
     trace.restart(1, |server| server.term = 0);
     let (title, line, _) = trace.explanation();
     let expected = "S1 persisted its state in term 1 but restarted in term 0";
@@ -282,7 +282,8 @@ fn blames_commit_decrease_if_commit_and_applied_share_field() {
     let incarnation = trace.servers[0].incarnation;
     for index in [1, 0, 1] {
         trace.wait(5).emit_event(&format!(
-            "\"id\":0,\"life\":{incarnation},\"term\":1,\"commit\":{index},\"applied\":{index},\
+            "\"id\":0,\"incarnation\":{incarnation},\"term\":1,\"commit\":{index},\
+             \"applied\":{index},\
              \"by\":{{\"commit\":\"raft.go:59{index} AppendEntries\"}}"
         ));
         if index == 1 {

@@ -79,13 +79,14 @@ fn find_store_violation(lines: &[&str]) -> Option<(String, usize)> {
 fn saved_region_line(region: u32, store: u32, epoch: (u32, u32), from: &str, to: &str) -> String {
     let (version, conf) = epoch;
     format!(
-        "\"group\":{region},\"region\":{store},\"life\":1,\"version\":{version},\"conf\":{conf},\
+        "\"group\":{region},\"region\":{store},\"incarnation\":1,\
+         \"version\":{version},\"conf\":{conf},\
         \"from\":\"{from}\",\"to\":\"{to}\",\"members\":[1,2,3],\"removed\":false"
     )
 }
 
 fn store_write_line(fields: &str) -> String {
-    format!("\"group\":0,\"wrote\":1,\"life\":1,{fields}")
+    format!("\"group\":0,\"wrote\":1,\"incarnation\":1,{fields}")
 }
 
 #[test]
@@ -93,7 +94,7 @@ fn detects_overlapping_regions_on_one_store() {
     let first = saved_region_line(0, 1, (1, 1), "", "");
     let split = saved_region_line(0, 1, (2, 1), "", "6b35");
     let new = |store, from| saved_region_line(4, store, (1, 1), from, "");
-    let start = "\"group\":4,\"start\":1,\"life\":9,\"of\":3";
+    let start = "\"group\":4,\"start\":1,\"incarnation\":9,\"of\":3";
     assert_eq!(find_store_violation(&[&first, start, &split, &new(1, "6b35")]), None);
     assert_eq!(
         find_store_violation(&[&first, start, &new(2, "6b35")]),
@@ -145,7 +146,7 @@ fn checks_applied_index_against_data_and_commit() {
 #[test]
 fn detects_reapply_after_restart() {
     let applied = store_write_line("\"index\":7,\"commit\":7,\"rows\":1");
-    let start = "\"group\":0,\"start\":1,\"life\":9,\"of\":3";
+    let start = "\"group\":0,\"start\":1,\"incarnation\":9,\"of\":3";
     let mut trace = new_region(3);
     for line in [&applied, start, &store_write_line("\"commit\":7,\"rows\":1")] {
         trace.wait(1).emit_event(line);
@@ -173,7 +174,7 @@ fn detects_uninitialized_peer_becoming_leader() {
     let wins = |members: usize| {
         let mut trace = new_region(3);
         trace.servers[2].incarnation = 9;
-        trace.emit_event(&format!("\"start\":2,\"life\":9,\"of\":{members}"));
+        trace.emit_event(&format!("\"start\":2,\"incarnation\":9,\"of\":{members}"));
         trace.members = Some(vec![2]);
         trace.campaign(2);
         trace.become_leader(2);
@@ -203,7 +204,7 @@ fn reports_candidate_blocked_by_removed_peer() {
 fn detects_epoch_and_data_divergence() {
     let holds = |store: u32, index: u32, sum: u32| {
         let digest = format!("\"index\":{index},\"commit\":{index},\"keys\":4,\"sum\":{sum}");
-        format!("\"group\":0,\"wrote\":{store},\"life\":1,{digest},\"rows\":1")
+        format!("\"group\":0,\"wrote\":{store},\"incarnation\":1,{digest},\"rows\":1")
     };
     let (one, other) =
         (saved_region_line(0, 1, (1, 1), "", ""), saved_region_line(0, 2, (1, 1), "", ""));
@@ -217,7 +218,7 @@ fn detects_epoch_and_data_divergence() {
     let title = "S1 and S2 have both applied entry 7 but have different data".to_owned();
     let found = find_store_violation(&[&one, &other, &first, &holds(2, 7, 51)]);
     assert_eq!(found, Some((title, 2)));
-    let rest = "\"group\":0,\"wrote\":2,\"life\":1,\"commit\":7,\"rows\":1";
+    let rest = "\"group\":0,\"wrote\":2,\"incarnation\":1,\"commit\":7,\"rows\":1";
     let found = find_store_violation(&[&one, &other, &first, &holds(2, 7, 51), rest]);
     let title = "S2 persists applied index 7 before the data of that entry".to_owned();
     assert_eq!(found, Some((title, 2)));
@@ -230,7 +231,7 @@ fn allows_snapshot_data_ahead_of_applied_index() {
         trace.elect(1, &[2, 3]);
         (0..3).for_each(|_| trace.commit_new_entry(1, &[2, 3]));
         for store in [1, 2] {
-            let wrote = format!("\"group\":0,\"wrote\":{store},\"life\":1,\"rows\":0");
+            let wrote = format!("\"group\":0,\"wrote\":{store},\"incarnation\":1,\"rows\":0");
             trace.emit_event(&saved_region_line(0, store, (1, 1), "", ""));
             if store == 2 {
                 trace.emit_event(&format!("{wrote},\"index\":1"));
@@ -267,13 +268,13 @@ fn recreated_peer_starts_with_fresh_state() {
     let all = saved_region_line(0, 1, (1, 1), "", "");
     let applied = store_write_line("\"index\":7,\"commit\":7,\"rows\":0");
     let removed = all.replace("false", "true");
-    let start = "\"group\":0,\"start\":1,\"life\":9,\"of\":3";
+    let start = "\"group\":0,\"start\":1,\"incarnation\":9,\"of\":3";
     let first = store_write_line("\"index\":0,\"rows\":0");
     assert_eq!(find_store_violation(&[&applied, &removed, start, &first]), None);
     // The region's second peer on S1 replaces the first and has a smaller key range.
     let next = saved_region_line(0, 17, (2, 3), "", "6b35");
     let split = saved_region_line(4, 1, (2, 3), "6b35", "");
-    let start = "\"group\":4,\"start\":1,\"life\":9,\"of\":3";
+    let start = "\"group\":4,\"start\":1,\"incarnation\":9,\"of\":3";
     let early = store_write_line("\"index\":5,\"commit\":5,\"rows\":0").replace(":1,", ":17,");
     assert_eq!(find_store_violation(&[&all, &applied, &next, &early, start, &split]), None);
 }
@@ -382,7 +383,7 @@ fn no_stall_if_leader_is_sole_member_or_untracked() {
         trace.campaign(2);
         trace.become_leader(2);
     });
-    let fifth = after(|trace| trace.emit_event(r#""id":67,"life":9,"term":2,"leads":true"#));
+    let fifth = after(|trace| trace.emit_event(r#""id":67,"incarnation":9,"term":2,"leads":true"#));
     assert_eq!((alone, fifth), (None, None));
 }
 
@@ -439,8 +440,9 @@ fn duplicate_response_does_not_mask_worse_violation() {
 
 #[test]
 fn detects_membership_mismatch_with_region() {
-    let state =
-        |log: &str, peers: &str| format!("\"id\":1,\"life\":1,\"term\":1,{log}\"peers\":{peers}");
+    let state = |log: &str, peers: &str| {
+        format!("\"id\":1,\"incarnation\":1,\"term\":1,{log}\"peers\":{peers}")
+    };
     let blamed = |before: &[String], lag_ms| {
         let mut trace = new_region(3);
         trace.emit_event(
@@ -542,7 +544,7 @@ fn newly_split_region_is_not_a_stall() {
     let mut trace = new_region(3);
     trace.elect(1, &[2, 3]);
     trace.commit_new_entry(1, &[2, 3]);
-    trace.wait(9_000).emit_event("\"group\":4,\"start\":1,\"life\":9,\"of\":3");
+    trace.wait(9_000).emit_event("\"group\":4,\"start\":1,\"incarnation\":9,\"of\":3");
     assert_eq!(describe_stall(&trace), None);
 }
 

@@ -217,13 +217,13 @@ fn minor_violation_does_not_hide_stale_read() {
 }
 
 fn save_applied(trace: &mut Trace, index: usize, commit: &str) {
-    let line = format!(r#""wrote":1,"life":1,"index":{index},{commit}"rows":1"#);
+    let line = format!(r#""wrote":1,"incarnation":1,"index":{index},{commit}"rows":1"#);
     trace.wait(1).emit_event(&line);
 }
 
 fn save_epoch(trace: &mut Trace, conf: u32) {
     trace.emit_event(&format!(
-        r#""region":1,"life":1,"version":1,"conf":{conf},"members":[1,2],"removed":false"#
+        r#""region":1,"incarnation":1,"version":1,"conf":{conf},"members":[1,2],"removed":false"#
     ));
 }
 
@@ -248,7 +248,7 @@ fn restarted_store(applied: usize) -> Trace {
 fn every_symptom_of_ignored_config_applied_blames_new_raft() {
     let symptoms: [fn(&mut Trace); 4] = [
         |trace| save_applied(trace, 1, r#""commit":5,"#),
-        |trace| trace.emit_event(r#""wrote":1,"life":1,"commit":5,"rows":1"#),
+        |trace| trace.emit_event(r#""wrote":1,"incarnation":1,"commit":5,"rows":1"#),
         |trace| save_epoch(trace, 2),
         |trace| save_epoch(trace, 4),
     ];
@@ -274,7 +274,7 @@ fn replayed_membership_change_blames_the_restart() {
     let root_cause = |applied| {
         let mut trace = store_with_five_entries();
         let region = r#""version":1,"conf":5,"members":[1,2],"stores":[1,2],"removed":false"#;
-        trace.emit_event(&format!(r#""region":1,"life":1,{region}"#));
+        trace.emit_event(&format!(r#""region":1,"incarnation":1,{region}"#));
         trace.restart(1, |server| (server.commit, server.applied) = (5, Some(applied)));
         trace.members = Some(vec![1]);
         trace.campaign(1);
@@ -302,7 +302,7 @@ fn snapshot_that_lowers_saved_index_blames_handle_snapshot() {
         let mut trace = store_with_five_entries();
         trace.send_request((2, 1), "MsgSnapshot", r#""Term":1"#);
         save_epoch(trace.wait(1), conf);
-        trace.emit_event(&format!(r#""wrote":1,"life":1,"index":{index},"rows":0"#));
+        trace.emit_event(&format!(r#""wrote":1,"incarnation":1,"index":{index},"rows":0"#));
         trace
     };
     let stale = install(3, 2);

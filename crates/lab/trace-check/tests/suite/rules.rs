@@ -52,7 +52,8 @@ fn blames_vote_cleared_in_handler_that_granted_it() {
         trace.servers[3].term = 1;
         let incarnation = trace.servers[3].incarnation;
         trace.emit_event(&format!(
-            "\"id\":3,\"life\":{incarnation},\"term\":1,\"vote\":-1,\"leads\":false,\"commit\":0,\
+            "\"id\":3,\"incarnation\":{incarnation},\"term\":1,\"vote\":-1,\
+             \"leads\":false,\"commit\":0,\
             \"last\":0,\"log\":[],\"at\":\"raft.go:190\",\"in\":\"RequestVote\",\
             \"by\":{{\"term\":\"raft.go:180\",\"vote\":\"raft.go:148\"}},\"via\":{{{via}}}"
         ));
@@ -249,7 +250,8 @@ fn detects_response_sent_before_state_is_persisted() {
         let (incarnation, term) = (trace.servers[id].incarnation, trace.servers[id].term);
         let of = u64::from(last > 0);
         trace.emit_event(&format!(
-            "\"saved\":{id},\"life\":{incarnation},\"term\":{term},\"vote\":{vote},\"last\":{last},\
+            "\"saved\":{id},\"incarnation\":{incarnation},\"term\":{term},\
+             \"vote\":{vote},\"last\":{last},\
              \"of\":{of}"
         ));
     };
@@ -359,7 +361,7 @@ fn blames_snapshot_install_if_snapshot_is_applied_late() {
 fn emit_applied_index(trace: &mut Trace, applied: u64, line: &str) {
     let incarnation = trace.servers[0].incarnation;
     trace.emit_event(&format!(
-        "\"id\":0,\"life\":{incarnation},\"term\":1,\"vote\":0,\"leads\":true,\"commit\":2,\
+        "\"id\":0,\"incarnation\":{incarnation},\"term\":1,\"vote\":0,\"leads\":true,\"commit\":2,\
         \"applied\":{applied},\"last\":2,\"log\":[[1,1]],\"by\":{{\"applied\":\"{line}\"}}"
     ));
 }
@@ -590,7 +592,7 @@ fn stale_response_blames_match_index_update() {
     trace.assert_no_violation();
     let incarnation = trace.servers[0].incarnation;
     trace.emit_event(&format!(
-        "\"counted\":1,\"of\":1,\"by\":0,\"life\":{incarnation},\"term\":2,\"match\":1,\
+        "\"counted\":1,\"of\":1,\"by\":0,\"incarnation\":{incarnation},\"term\":2,\"match\":1,\
         \"at\":\"raft.go:320\",\"in\":\"sendEntries\""
     ));
     assert_explanation(
@@ -616,7 +618,8 @@ fn detects_timer_reset_when_rejecting_vote_in_same_term() {
         let rpc = trace.send_vote_request(1, 2);
         let incarnation = trace.servers[2].incarnation;
         trace.emit_event(&format!(
-            "\"timer\":2,\"life\":{incarnation},\"at\":\"raft.go:142\",\"in\":\"RequestVote\""
+            "\"timer\":2,\"incarnation\":{incarnation},\"at\":\"raft.go:142\",\
+             \"in\":\"RequestVote\""
         ));
         trace.respond(rpc, "\"Term\":2,\"VoteGranted\":false");
         trace
@@ -639,7 +642,7 @@ fn blames_vote_reset_if_second_vote_is_in_same_critical_section() {
     let rpc = trace.send_vote_request(1, 2);
     let incarnation = trace.servers[2].incarnation;
     trace.emit_event(&format!(
-        "\"id\":2,\"life\":{incarnation},\"term\":1,\"vote\":1,\"leads\":false,\
+        "\"id\":2,\"incarnation\":{incarnation},\"term\":1,\"vote\":1,\"leads\":false,\
          \"in\":\"RequestVote\",\"by\":{{\"vote\":\"raft.go:187\",\"clear\":\"raft.go:180\"}}"
     ));
     trace.respond(rpc, "\"Term\":1,\"VoteGranted\":true");

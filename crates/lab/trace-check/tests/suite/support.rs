@@ -70,13 +70,13 @@ impl Trace {
         self.incarnations += 1;
         self.servers[id].incarnation = self.incarnations;
         let (incarnation, size) = (self.incarnations, self.servers.len());
-        self.emit_event(&format!("\"start\":{id},\"life\":{incarnation},\"of\":{size}"));
+        self.emit_event(&format!("\"start\":{id},\"incarnation\":{incarnation},\"of\":{size}"));
         self.emit_state(id, "raft.go:900", "Make", "");
     }
 
     pub(crate) fn kill_server(&mut self, id: usize) {
         let incarnation = self.servers[id].incarnation;
-        self.emit_event(&format!("\"kill\":{id},\"life\":{incarnation}"));
+        self.emit_event(&format!("\"kill\":{id},\"incarnation\":{incarnation}"));
     }
 
     /// Restarts a server. `restore` can modify the state that the server restarts with.
@@ -131,7 +131,8 @@ impl Trace {
             server.applied.map_or(String::new(), |applied| format!("\"applied\":{applied},"));
         let (last, log) = (server.log.len(), log.join(","));
         let state = format!(
-            "\"id\":{id},\"life\":{incarnation},\"term\":{term},\"vote\":{vote},\"leads\":{leads},\
+            "\"id\":{id},\"incarnation\":{incarnation},\"term\":{term},\
+             \"vote\":{vote},\"leads\":{leads},\
             \"commit\":{commit},{applied}\"last\":{last},\"log\":[{log}],{members}\"at\":\"{at}\",\
             \"in\":\"{function}\",\"by\":{{{by}}}"
         );
@@ -295,7 +296,7 @@ impl Trace {
     pub(crate) fn apply_command(&mut self, id: usize, index: usize, command: u64) {
         let incarnation = self.servers[id].incarnation;
         self.emit_event(&format!(
-            "\"apply\":{id},\"life\":{incarnation},\"is\":{{\"CommandValid\":true,\
+            "\"apply\":{id},\"incarnation\":{incarnation},\"is\":{{\"CommandValid\":true,\
             \"Command\":{command},\"CommandIndex\":{index}}}"
         ));
     }
@@ -303,7 +304,7 @@ impl Trace {
     pub(crate) fn apply_snapshot(&mut self, id: usize, index: usize) {
         let incarnation = self.servers[id].incarnation;
         self.emit_event(&format!(
-            "\"apply\":{id},\"life\":{incarnation},\"is\":{{\"CommandValid\":false,\
+            "\"apply\":{id},\"incarnation\":{incarnation},\"is\":{{\"CommandValid\":false,\
             \"SnapshotValid\":true,\"SnapshotIndex\":{index}}}"
         ));
     }

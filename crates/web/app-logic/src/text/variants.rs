@@ -59,12 +59,12 @@ pub fn process_state_name(status: &ProcessStatus) -> &'static str {
 #[must_use]
 pub const fn process_state_key(status: &ProcessStatus) -> &'static str {
     match status {
-        ProcessStatus::Starting => "life-starting",
-        ProcessStatus::Up => "life-up",
-        ProcessStatus::Late => "life-late",
-        ProcessStatus::Paused => "life-paused",
-        ProcessStatus::Crashed => "life-crashed",
-        ProcessStatus::Stopped(_) => "life-stopped",
+        ProcessStatus::Starting => "process-starting",
+        ProcessStatus::Up => "process-up",
+        ProcessStatus::Late => "process-late",
+        ProcessStatus::Paused => "process-paused",
+        ProcessStatus::Crashed => "process-crashed",
+        ProcessStatus::Stopped(_) => "process-stopped",
     }
 }
 

@@ -6,8 +6,8 @@ use super::*;
 fn sharded_trace() -> Vec<u8> {
     let group = |group: u32| {
         let start = format!(r#"{{"us":{group},"group":{group},"#);
-        let state = format!(r#""id":0,"life":{group},"term":{group}}}"#);
-        let server = format!(r#""start":0,"life":{group},"of":3}}"#);
+        let state = format!(r#""id":0,"incarnation":{group},"term":{group}}}"#);
+        let server = format!(r#""start":0,"incarnation":{group},"of":3}}"#);
         [r#""sharded":true}"#, &server, &state].map(|rest| format!("{start}{rest}\n"))
     };
     [1, 100, 101].map(group).concat().concat().into_bytes()

@@ -19,12 +19,12 @@ role-learner = Learner
 
 
 
-life-starting = starting
-life-up = running
-life-late = slow
-life-paused = paused
-life-crashed = crashed
-life-stopped = stopped
+process-starting = starting
+process-up = running
+process-late = slow
+process-paused = paused
+process-crashed = crashed
+process-stopped = stopped
 
 message-append = Append
 message-append-response = Append reply

@@ -19,12 +19,12 @@ role-learner = Learner
 
 
 
-life-starting = 启动中
-life-up = 运行中
-life-late = 响应慢
-life-paused = 已暂停
-life-crashed = 已宕机
-life-stopped = 已停止
+process-starting = 启动中
+process-up = 运行中
+process-late = 响应慢
+process-paused = 已暂停
+process-crashed = 已宕机
+process-stopped = 已停止
 
 message-append = Append
 message-append-response = Append 响应
