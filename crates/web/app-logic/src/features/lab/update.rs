@@ -17,6 +17,7 @@ use crate::{
     features::{
         client::{ClientForm, CommandKind, Field},
         finder::DemoMsg,
+        inspector::StoreMsg,
         lab::{
             BUILD_COMMAND, Lab,
             run::{
@@ -83,6 +84,8 @@ pub(crate) fn requires_cluster_view(msg: &Msg) -> bool {
         ),
         Msg::Appearance(msg) => *msg == AppearanceMsg::Details(true),
         Msg::Demo(msg) => *msg == DemoMsg::Start,
+        // The inspector sends this when it is unmounted, which opening the lab does.
+        Msg::Store(msg) => !matches!(msg, StoreMsg::Watch(_)),
         // These messages only dispatch other messages, or open and close dialogs.
         Msg::Run(_)
         | Msg::RunOnSelected(_)
