@@ -44,7 +44,7 @@ async fn compaction_shows_deleted_rows_and_old_values() {
     assert_eq!(shown, leader.get().to_string());
     assert_eq!(page.find_all(&by("row-deleted")).len(), 3);
     assert!(page.text(&by("row-added")).contains("R1 raft log 9"));
-    let changes = page.text(".disk-changes");
+    let changes = page.text(".disk-changes:not([data-testid='log-rows'])");
     assert!(changes.contains("truncated_state.index 5 → 8"), "{changes}");
     page.click(&by("tab-store")).await;
     assert_eq!(changed_field(&page, "commit"), "8 → 9");
@@ -125,7 +125,9 @@ async fn split_and_removal_report_ranges_and_voters() {
     assert!(text.starts_with(&expected), "{text}");
     page.click(&by("report-changes")).await;
     page.run_ms(1_000).await;
-    assert!(page.text(".disk-changes").contains("Normal → Tombstone"));
+    assert!(
+        page.text(".disk-changes:not([data-testid='log-rows'])").contains("Normal → Tombstone")
+    );
 }
 
 #[wasm_bindgen_test]

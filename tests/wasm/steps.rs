@@ -68,7 +68,7 @@ async fn check_rows(cluster: &LiveCluster, databases: &mut Databases, action: Ac
 
 #[wasm_bindgen_test]
 async fn steps_show_exactly_the_rows_that_change_in_indexeddb() {
-    let settings = Settings { election_ticks: 100, ..three_replica_settings(4) };
+    let settings = Settings { scheduler: true, election_ticks: 100, ..three_replica_settings(4) };
     let cluster = LiveCluster::start("steps", settings).await;
     cluster.send(&protocol::ToConductor::Run(Run::Speed(10_000)));
     cluster.put("z", "1").await;

@@ -20,8 +20,8 @@ impl Playback<Server> {
     ///
     /// # Errors
     ///
-    /// Fails if `point` is not in the recording, if its store is not running there, or if the branch
-    /// is too long to record.
+    /// Fails if `point` is not in the recording, if its store is not running there, or if the
+    /// branch is too long to record.
     pub fn crash_at(
         &self,
         point: CrashPoint,
@@ -49,7 +49,7 @@ impl Playback<Server> {
         run.run_until(restart_at.plus(duration_us));
 
         let encoded = run.conductor.take_chunk();
-        // The branch can exceed a recording's limits on time and size, if the original is near them.
+        // The branch can exceed a recording's limits on time and size.
         let recording = Recording::decode(&encoded).or(Err(SeekError::NoSuchEvent { event }))?;
         let branch = Self::new(recording, self.setup);
         let crash = Subject::Action { action: Action::Crash { store }, near: point.moment.at };

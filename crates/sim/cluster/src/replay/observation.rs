@@ -66,9 +66,10 @@ impl<N: Node> Replayer<'_, N> {
             return;
         };
         if discards_output {
-            observations.retain(
-                |observation| !matches!(observation, Observation::Call(call) if call.store == store),
-            );
+            observations.retain(|observation| match observation {
+                Observation::Call(call) => call.store != store,
+                Observation::Crash(_) => true,
+            });
         }
         observations.push(Observation::Crash(store));
     }

@@ -133,7 +133,8 @@ fn put_goes_from_proposal_to_response() {
     );
     assert_eq!(
         names(&steps, cluster.follower),
-        "appended ready write-log durable-log sent committed ready applied write-apply durable-apply"
+        "appended ready write-log durable-log sent committed ready applied write-apply \
+         durable-apply"
     );
     assert!(matches!(last_step(&steps), StepKind::OperationEnded(OperationState::Done { .. })));
 }

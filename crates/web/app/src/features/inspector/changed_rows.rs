@@ -16,7 +16,8 @@ pub fn ChangedRows(ChangedRowsProps { rows }: &ChangedRowsProps) -> Html {
     html! {
         <ul class="disk-changes">
             for row in rows {
-                <li class={row.kind.map(change_class)} data-testid={row.kind.map(ChangeKind::label)}>
+                <li class={row.kind.map(change_class)}
+                    data-testid={row.kind.map(ChangeKind::label)}>
                     if let Some(kind) = row.kind {
                         <span class="disk-changes__kind">{ t.t(kind.label()) }</span>
                     }

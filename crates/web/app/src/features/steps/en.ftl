@@ -95,7 +95,7 @@ steps-write-vote-note = They must be on disk before the store sends a message th
 steps-write-apply = { $store } writes the applied state
 steps-write-apply-note = Changed data and RaftApplyState are one transaction, so no entry takes effect twice or not at all.
 steps-durable = The transaction of { $store } completes
-steps-durable-note = These rows now survive a crash.
+steps-durable-note = The rows of the batch now survive a crash.
 steps-durable-log-note = The entries now survive a crash, so a voter may count toward the quorum.
 
 ## Compaction and snapshots
@@ -105,7 +105,7 @@ steps-compacted-note = The data already has the effect of these entries.
 steps-write-compaction = { $store } deletes the compacted entries
 steps-write-compaction-note = The truncated state in RaftApplyState keeps the index and term of the last deleted entry.
 steps-generated = { $store } generates a snapshot and offers it to { $to }
-steps-generated-note = It contains the region’s data and metadata at one applied index. A small snapshot travels inside the message.
+steps-generated-note = It contains the region’s data and metadata at one applied index. A snapshot of one chunk travels inside the message.
 steps-sent-request = { $store } requests a chunk from { $to }
 steps-sent-request-note = The receiver asks for one chunk at a time, so it can resume after a crash.
 steps-sent-chunk = { $store } answers the chunk request of { $to }
@@ -143,7 +143,7 @@ steps-write-destroy-note = RegionLocalState stays as a tombstone, so that an old
 ## Crashes
 
 steps-crashed = { $store } crashes and loses its memory
-steps-crashed-note = The role, the callbacks and any progress beyond these rows are gone.
-steps-crashed-writing-note = The role and the callbacks are gone. The transaction in progress has either completed as a whole or had no effect.
+steps-crashed-note = The values below were in memory, and are gone. The rows stay on disk.
+steps-crashed-writing-note = The values below were in memory, and are gone. The transaction in progress has either completed as a whole or had no effect.
 steps-started = { $store } restarts and reads its disk
 steps-started-note = It starts as a follower, and applies committed entries after applied_index again.

@@ -31,7 +31,8 @@ pub fn StepsTab() -> Html {
     };
     let items = view.items.iter().enumerate().map(|(index, item)| {
         html! {
-            <Item key={item.position} item={item.clone()} number={index + 1} current={view.position}>
+            <Item key={item.position} item={item.clone()} number={index + 1}
+                current={view.position}>
                 if item.position == view.position {
                     <Details details={view.details.clone()} />
                     if let Some(counterpart) = view.counterpart {
@@ -128,7 +129,8 @@ fn Item(ItemProps { item, number, current, children }: &ItemProps) -> Html {
     html! {
         <li ref={node} {class} data-testid="operation-step" data-step={item.name.clone()}
             aria-current={is_current.then_some("step")}>
-            <button type="button" class="step__title" onclick={dispatch.on(StepsMsg::Go(item.position))}>
+            <button type="button" class="step__title"
+                onclick={dispatch.on(StepsMsg::Go(item.position))}>
                 <span class="step__marker">{ number }</span>
                 { t.translate(&item.title) }
             </button>

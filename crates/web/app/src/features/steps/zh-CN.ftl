@@ -95,7 +95,7 @@ steps-write-vote-note = 节点发送依赖它们的消息之前，必须先把�
 steps-write-apply = { $store } 写入应用后的状态
 steps-write-apply-note = 修改的数据和 RaftApplyState 在同一个事务中，因此日志不会重复生效，也不会遗漏。
 steps-durable = { $store } 的事务完成
-steps-durable-note = 这些行现在不会因宕机而丢失。
+steps-durable-note = 这批写入的行现在不会因宕机而丢失。
 steps-durable-log-note = 日志现在不会因宕机而丢失，因此投票成员可以计入多数派。
 
 ## Compaction and snapshots
@@ -105,7 +105,7 @@ steps-compacted-note = 数据中已经包含这些日志的效果。
 steps-write-compaction = { $store } 删除被压缩的日志
 steps-write-compaction-note = RaftApplyState 中的 truncated state 记录了最后一条被删除日志的索引和任期。
 steps-generated = { $store } 生成快照并发给 { $to }
-steps-generated-note = 快照包含 Region 在某个应用索引处的数据和元信息。较小的快照直接随消息发送。
+steps-generated-note = 快照包含 Region 在某个应用索引处的数据和元信息。只有一个分块的快照直接随消息发送。
 steps-sent-request = { $store } 向 { $to } 请求一个分块
 steps-sent-request-note = 接收方每次请求一个分块，因此宕机后可以继续。
 steps-sent-chunk = { $store } 应答 { $to } 的分块请求
@@ -143,7 +143,7 @@ steps-write-destroy-note = RegionLocalState 作为墓碑保留，使旧消息无
 ## Crashes
 
 steps-crashed = { $store } 宕机，内存丢失
-steps-crashed-note = 角色、回调，以及超出这些行的进度都丢失了。
-steps-crashed-writing-note = 角色和回调都丢失了。进行中的事务要么整体完成，要么毫无效果。
+steps-crashed-note = 下面的值原本在内存中，现已丢失。这些行仍在磁盘上。
+steps-crashed-writing-note = 下面的值原本在内存中，现已丢失。进行中的事务要么整体完成，要么毫无效果。
 steps-started = { $store } 重启并读取磁盘
 steps-started-note = 它以 Follower 身份启动，并重新应用 applied_index 之后已提交的日志。

@@ -215,9 +215,10 @@ impl Tracer {
 
 /// Whether the store appends the client's `request` to its log in this call.
 pub(super) fn proposes(call: &Call, request: RequestId) -> bool {
-    call.output.facts.iter().any(
-        |fact| matches!(fact.body, FactBody::Proposed { request: proposed, .. } if proposed == request),
-    )
+    call.output.facts.iter().any(|fact| match fact.body {
+        FactBody::Proposed { request: proposed, .. } => proposed == request,
+        _ => false,
+    })
 }
 
 fn leads(context: &Context<'_>, region: RegionId) -> bool {
