@@ -262,7 +262,8 @@ fn exercise_can_start_from_timestamp_or_settings_or_link() {
         r#"<script src="embed.js"></script>
         <raft-playground id=a stores="3" election-ticks='12' paused goal="leaders &gt;= 1" />"#,
     );
-    let file = r#"settings = { stores = 3, election_ticks = 12, scheduler = "on" }"#;
+    let file =
+        r#"settings = { preset = "raft", stores = 3, election_ticks = 12, scheduler = "on" }"#;
     let result =
         expect_played(check_recording(&plain, &record_student_run(file, &["leaders = 1"])));
     assert_eq!(result.ending, Ending::Reached);

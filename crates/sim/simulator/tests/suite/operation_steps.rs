@@ -89,8 +89,9 @@ impl Cluster {
 
     fn disks(&self) -> BTreeMap<(StoreId, RowKey), RowValue> {
         let mut rows = BTreeMap::new();
-        for store in store_ids(&self.sim) {
-            let image = self.sim.disk(store).expect("the store has a disk").image();
+        for store in (1..).map(StoreId::new) {
+            let Some(disk) = self.sim.disk(store) else { break };
+            let image = disk.image();
             rows.extend(image.rows.into_iter().map(|row| ((store, row.key), row.value)));
         }
         rows
