@@ -28,14 +28,14 @@ pub enum Effect {
     Lab(ToLab),
     /// Pass the first of these files to the lab worker.
     LabFile(Array),
-    /// Schedule an [`Event::LabTimeout`] with this reply count, for when the lab worker's reply is
+    /// Schedule an `Event::LabTimeout` with this reply count, for when the lab worker's reply is
     /// overdue.
     StartLabTimer(u32),
     /// Terminate the lab worker. The next request starts a new one.
     StopLabWorker,
     /// Export a part of the page as an image.
     Picture(Picture),
-    /// Schedule an [`Event::AdvancePlayback`] for the next playback step.
+    /// Schedule an `Event::AdvancePlayback` for the next playback step.
     AdvancePlayback,
     /// Send a message to the lesson worker.
     Lesson(Box<ToLesson>),

@@ -27,7 +27,7 @@ pub enum Event {
     Finder(Result<Answer, String>),
     /// Replies of the lab worker, or why it failed.
     Lab(Result<Vec<FromLab>, String>),
-    /// The timer of [`Effect::StartLabTimer`] has expired.
+    /// The timer of `Effect::StartLabTimer` has expired.
     LabTimeout(u32),
     /// A message from the lesson worker.
     Lesson(FromLesson),
