@@ -1,4 +1,4 @@
-//! Buttons and menu items for the commands of [`app_logic::commands`].
+//! Buttons and menu items for the commands of `app_logic::commands`.
 //!
 //! They render nothing for a command that an embed does not allow.
 
