@@ -23,7 +23,7 @@ pub enum Subject {
     Action { action: Action, near: VirtualTime },
     /// The last recorded action that [has steps](Action::has_steps).
     LatestAction,
-    /// A log entry, whoever proposed it.
+    /// A log entry from any source, such as a client or an election.
     Entry {
         at: LogPosition,
         /// A time at which the entry was in a log.

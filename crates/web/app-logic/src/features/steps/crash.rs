@@ -22,7 +22,7 @@ pub struct CrashView {
 
 #[derive(Debug, Clone, PartialEq)]
 pub struct BranchView {
-    /// What became of the entry, and what the client or the user is told.
+    /// The fate of the entry, and the result of the request.
     pub verdict: Vec<Message>,
     /// The titles and details of the crash and the restart.
     pub steps: Vec<(Message, StepDetails)>,
