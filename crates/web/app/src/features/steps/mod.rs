@@ -46,9 +46,9 @@ pub fn StepsTab() -> Html {
         }
     });
     html! {
-        <section class="steps" data-testid="steps" aria-label={t.t("steps-title")}>
-            <header class="steps__header" data-sticks="">
-                <h2 class="steps__heading">{ t.format_arg(&view.heading) }</h2>
+        <section class="stepper" data-testid="steps" aria-label={t.t("steps-title")}>
+            <header class="stepper__header" data-sticks="">
+                <h2 class="stepper__heading">{ t.format_arg(&view.heading) }</h2>
                 if view.sides.len() > 1 {
                     <SideSelect sides={view.sides.clone()} side={view.side} />
                 }
@@ -64,7 +64,7 @@ pub fn StepsTab() -> Html {
                 <IconButton small=true icon="x" label={t.t("steps-close")} test_id="steps-close"
                     onclick={dispatch.on(StepsMsg::Close)} />
             </header>
-            <ArrowKeyGroup><ol class="steps__list">{ for items }</ol></ArrowKeyGroup>
+            <ArrowKeyGroup><ol class="stepper__list">{ for items }</ol></ArrowKeyGroup>
             for remark in &view.remarks {
                 <p class="muted" data-testid="steps-remark">{ remark }</p>
             }
@@ -100,7 +100,7 @@ fn SideSelect(SideSelectProps { sides, side }: &SideSelectProps) -> Html {
         }
     });
     html! {
-        <Select class="steps__side" test_id="steps-side" label={t.t("steps-side")} {onchange}
+        <Select class="stepper__side" test_id="steps-side" label={t.t("steps-side")} {onchange}
             options={stores.chain([all]).collect::<Vec<_>>()}
             value={side.map(|store| store.to_string()).unwrap_or_default()} />
     }
