@@ -21,6 +21,15 @@ const describe = (element) => {
 const VISIBILITY_OPTIONS = { opacityProperty: true, visibilityProperty: true };
 const hasArea = (item) => item.right - item.left > 1 && item.bottom - item.top > 1;
 
+// The sticky header under which `element` has been scrolled in `panel`, if any. A transparent
+// header hides nothing, so text below it counts as overlapping.
+function coveringHeader(panel, element) {
+  const header = panel.scrollTop > 0 && panel.querySelector('[data-sticks]');
+  if (!header || header.contains(element)) return null;
+  const { position, backgroundColor } = styleOf(header);
+  return position === 'sticky' && backgroundColor.startsWith('rgb(') ? header : null;
+}
+
 // Returns the part of `box` that the element's ancestors do not clip. `clippedBy` is the ancestor
 // that hides content which scrolling cannot reveal. Only the window clips `fixed` boxes.
 function visiblePart(element, box) {
@@ -40,6 +49,8 @@ function visiblePart(element, box) {
       scrolls.x ||= /auto|scroll/.test(overflowX);
       scrolls.y ||= /auto|scroll/.test(overflowY);
       clipTo(el.getBoundingClientRect(), scrolls, el);
+      const header = coveringHeader(el, element);
+      if (header) top = Math.max(top, header.getBoundingClientRect().bottom);
     }
     if (position === 'fixed') break;
   }
