@@ -77,7 +77,7 @@ async fn next_task_is_the_primary_action() {
     assert_eq!(page.find_all(&by("lesson-task")).len(), 2);
     assert_eq!(page.text(&enabled), "Crash S1");
     page.click(&enabled).await;
-    assert!(has_pressed(&mut page, Press::Task));
+    assert!(has_pressed(&mut page, Press::Task(1)));
 }
 
 #[wasm_bindgen_test]

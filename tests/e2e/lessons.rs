@@ -5,6 +5,8 @@ use protocol::Run;
 use serde::Deserialize;
 use tests::harness::{Page, TIMEOUT, by, run_parallel, until};
 
+use crate::lab::wait_for_text;
+
 /// The data attributes of the current lesson step.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
 struct Step {
@@ -51,6 +53,8 @@ async fn completing_lesson_offers_next_one() -> Result<()> {
         ensure!(fast_forward_to_step(&page, 1).await? == "open", "no task");
         let task = by("lesson-task-ready");
         page.click(&task).await?;
+        // The first button stays ready until the lesson worker has responded.
+        wait_for_text(&page, "lesson-task-ready", "milk").await?;
         page.click(&task).await?;
         ensure!(fast_forward_to_step(&page, 2).await? == "reading", "no question");
         page.click(&by("lesson-answer").with("answer", "3")).await?;

@@ -61,8 +61,9 @@ pub enum Press {
     Next,
     /// "Do it for me": run the current step's script while the reader watches.
     DoIt,
-    /// Perform the step's next task, and pause before the one after it.
-    Task,
+    /// Perform the task with this 0-based index if it is the next one, and pause before the one
+    /// after it.
+    Task(usize),
     /// Choose the answer with this 0-based index.
     Answer(usize),
     /// Go to the start of the step with this 0-based index, which may be the current step.

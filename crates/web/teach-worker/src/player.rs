@@ -197,7 +197,7 @@ impl LessonPlayer {
                 Press::Next if matches!(self.mode, Mode::Doing(_) | Mode::BetweenTasks) => {
                     self.jump_to(self.step + 1, Then::Read)
                 }
-                Press::Task if self.mode == Mode::BetweenTasks => {
+                Press::Task(nth) if self.mode == Mode::BetweenTasks && nth == self.tasks_done => {
                     self.run_solution(Extent::Tasks(self.tasks_done + 1), &mut out);
                     out
                 }
@@ -225,8 +225,8 @@ impl LessonPlayer {
             Press::DoIt if !is_open => {}
             Press::DoIt if has_acted => return self.jump_to(self.step, Then::Do),
             Press::DoIt => self.perform_step(Extent::All, &mut out),
-            Press::Task if self.is_task_ready() => self.perform_step(Extent::Tasks(1), &mut out),
-            Press::Task => {}
+            Press::Task(0) if self.is_task_ready() => self.perform_step(Extent::Tasks(1), &mut out),
+            Press::Task(_) => {}
         }
         out
     }

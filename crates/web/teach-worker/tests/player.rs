@@ -229,7 +229,7 @@ fn every_lesson_completes_one_task_at_a_time() {
             page.wait_for_step(step);
             let is_over = |view: &LessonView| view.step != step || view.state == StepState::Reading;
             while !is_over(page.view()) {
-                page.press(Press::Task);
+                page.press(Press::Task(page.view().tasks_done));
                 page.wait_until(|view| is_over(view) || view.is_task_ready);
             }
             if page.view().step == step {
@@ -245,17 +245,28 @@ fn cluster_pauses_between_tasks() {
     page.wait_for_step(3);
     let tasks = &page.view().tasks;
     assert!(matches!(tasks[..], [Task::Crash(_), Task::Submit { .. }]), "{tasks:?}");
-    page.press(Press::Task);
+    page.press(Press::Task(0));
     page.wait_until(|view| view.is_task_ready);
     assert_eq!((page.view().tasks_done, page.action_count), (1, 1));
     assert!(!page.is_running);
 }
 
 #[test]
+fn repeated_press_does_not_perform_the_next_task() {
+    let mut page = Page::open("majority-quorum", 3);
+    page.wait_for_step(3);
+    for _ in 0..2 {
+        page.press(Press::Task(0));
+        page.wait_until(|view| view.is_task_ready);
+    }
+    assert_eq!((page.view().tasks_done, page.action_count), (1, 1));
+}
+
+#[test]
 fn reader_can_finish_remaining_tasks_by_hand() {
     let mut page = Page::open("majority-quorum", 3);
     page.wait_for_step(3);
-    page.press(Press::Task);
+    page.press(Press::Task(0));
     page.wait_until(|view| view.is_task_ready);
     page.act(1, Action::Submit { command: Command::put("drink", "juice"), via: None });
     assert!(!page.view().is_task_ready);

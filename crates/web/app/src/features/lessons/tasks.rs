@@ -19,7 +19,7 @@ pub(super) fn Tasks(StepProps { view }: &StepProps) -> Html {
         return Html::default();
     };
     let press = |press| dispatch.on(LessonMsg::Press(press));
-    let tasks = TaskButton::all(view).into_iter().map(|task| {
+    let tasks = TaskButton::all(view).into_iter().enumerate().map(|(nth, task)| {
         let (variant, reason) = match task.state {
             TaskState::Done => (Variant::Quiet, Some("lesson-task-done")),
             TaskState::Ready => (Variant::Primary, None),
@@ -30,7 +30,7 @@ pub(super) fn Tasks(StepProps { view }: &StepProps) -> Html {
             <Button {class} {variant} icon={task.icon}
                 test_id={if reason.is_none() { "lesson-task-ready" } else { "lesson-task" }}
                 disabled_reason={reason.map(|key| AttrValue::from(t.t(key)))}
-                onclick={press(Press::Task)}>
+                onclick={press(Press::Task(nth))}>
                 { t.translate(&task.label) }
             </Button>
         }
