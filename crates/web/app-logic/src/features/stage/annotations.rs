@@ -131,7 +131,7 @@ fn place_group_label(
             .any(|cut| segments(&diagonals).any(|line| line.crossing(cut).is_some()));
         !is_crossed && nearest.is_some_and(|place| group.stores.contains(&place.store))
     };
-    let width = if group.quorum.outgoing.is_some() { 196.0 } else { 124.0 };
+    let width = if group.counts_every_store() { 124.0 } else { 196.0 };
     let sizes = [(width, LINE_HEIGHT), (72.0, LINE_HEIGHT)];
     // Messages travel on the tint. A small group has room outside the ring, a large one inside.
     let inward = if longest.len() > 2 { 2.6 } else { -2.2 };

@@ -1,6 +1,9 @@
 //! Tests of choosing and applying a partition.
 
-use types::id::StoreId;
+use types::{
+    frame::{Quorum, Tally},
+    id::StoreId,
+};
 
 use crate::{
     Model, Msg,
@@ -10,10 +13,11 @@ use crate::{
     },
     features::{
         settings::appearance::{Lang, Theme},
-        stage::{NetworkMsg, Tool},
+        stage::{Group, NetworkMsg, Tool},
     },
     fixtures::frame,
     session::{Phase, setup::Setup},
+    text::english,
 };
 
 fn partitioned_page(groups: &[&[u64]]) -> Model {
@@ -81,4 +85,16 @@ fn partition_tool_requires_open_cluster() {
     assert_eq!(shortcuts::msg_for_key(&press, &model), partition);
     model.session.phase = Phase::Opening;
     assert_eq!(shortcuts::msg_for_key(&press, &model), None);
+}
+
+#[test]
+fn label_says_what_it_counts_if_a_store_is_down() {
+    let label = |running| {
+        let voters = Tally { running, total: 5 };
+        let quorum = Quorum { voters, outgoing: None, is_superseded: false };
+        let group = Group { stores: (1..=4).map(StoreId::new).collect(), quorum };
+        english().translate(&group.label())
+    };
+    assert_eq!(label(4), "4 of 5: quorum");
+    assert_eq!(label(3), "3 of 5 voters up: quorum");
 }

@@ -61,11 +61,18 @@ impl Group {
             Some(old) => {
                 Message::new("side-joint").with("old", ratio(old)).with("new", ratio(voters))
             }
-            None => Message::new("side-count")
-                .with("votes", voters.running)
-                .with("voters", voters.total),
+            None => {
+                let key = if self.counts_every_store() { "side-count" } else { "side-count-up" };
+                Message::new(key).with("votes", voters.running).with("voters", voters.total)
+            }
         };
         label.with("verdict", self.verdict())
+    }
+
+    /// Whether the count is simply the size of the group: all its stores are up and vote, in a
+    /// single configuration.
+    pub(super) fn counts_every_store(&self) -> bool {
+        self.quorum.outgoing.is_none() && self.quorum.voters.running == self.stores.len()
     }
 }
 

@@ -128,6 +128,7 @@ side-quorum = quorum
 side-old-quorum = old quorum
 side-no-quorum = no quorum
 side-count = { $votes } of { $voters }: { $verdict }
+side-count-up = { $votes } of { $voters } voters up: { $verdict }
 side-joint = old { $old }, new { $new }: { $verdict }
 
 link-ms = { $ms } ms

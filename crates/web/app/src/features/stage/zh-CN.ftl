@@ -128,6 +128,7 @@ side-quorum = 多数派
 side-old-quorum = 旧多数派
 side-no-quorum = 无多数派
 side-count = { $votes }/{ $voters }：{ $verdict }
+side-count-up = 在线投票者 { $votes }/{ $voters }：{ $verdict }
 side-joint = 旧 { $old }，新 { $new }：{ $verdict }
 
 link-ms = { $ms } ms
