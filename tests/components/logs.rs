@@ -36,7 +36,7 @@ async fn entry_is_dashed_until_it_commits() {
     assert_eq!(page.data_attr(&cell(leader, 3), "committed"), "false");
     assert_eq!(
         page.text(&(cell(leader, 3) + " .visually-hidden")),
-        format!("{leader}, index 3, term 1: put y = 2, not committed")
+        format!("{leader}, index 3, term 1: put y = 2, not known to be committed")
     );
 }
 

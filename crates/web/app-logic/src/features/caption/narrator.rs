@@ -178,7 +178,7 @@ impl Narrator<'_> {
         if matches!(report.action, Action::Workload(Some(_))) {
             return None;
         }
-        Some(self.describe_status(Some(report)))
+        Some(self.describe_status(Some(report)).details(report.describe_lost_commit(self.frame)))
     }
 
     /// Describes the leadership, together with the result of `report`. Whichever matters more

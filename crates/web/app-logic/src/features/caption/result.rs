@@ -49,6 +49,17 @@ impl Report {
         sentences
     }
 
+    /// Explains why a restarted store shows fewer committed entries in `frame` than before.
+    pub(super) fn describe_lost_commit(&self, frame: &Frame) -> Option<Message> {
+        let Action::Start { store } = self.action else {
+            return None;
+        };
+        let before = self.peer_in(&self.before, store)?;
+        let now = self.peer_in(frame, store)?;
+        let has_dashed_entries = now.commit < before.commit.min(now.last.index);
+        has_dashed_entries.then(|| store_message("caption-commit-lost", store))
+    }
+
     /// Whether the result matters more than an election that happens at the same time.
     pub(super) fn changes_regions(&self) -> bool {
         self.is_admin() && self.describe_result().is_some()

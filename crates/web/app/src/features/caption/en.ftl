@@ -78,6 +78,7 @@ caption-failed = The request did not succeed.
 caption-crashed = { $store } crashed.
 caption-lost-memory = { $store } kept only what was on its disk.
 caption-restarted = { $store } restarted from its disk.
+caption-commit-lost = The latest commit index of { $store } was only in memory, so entries are dashed until a leader confirms them.
 caption-partitioned = The network was cut: { $groups }.
 caption-healed = The network is healed.
 caption-store-added = A new, empty store has started.

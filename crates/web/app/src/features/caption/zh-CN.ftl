@@ -73,6 +73,7 @@ caption-failed = 请求未成功。
 caption-crashed = { $store } 宕机了。
 caption-lost-memory = { $store } 只保留了磁盘上的内容。
 caption-restarted = { $store } 已从磁盘重启。
+caption-commit-lost = { $store } 最新的提交索引只在内存中，所以日志显示为虚线，直到 Leader 再次确认。
 caption-partitioned = 网络已分区：{ $groups }。
 caption-healed = 网络已恢复。
 caption-store-added = 一个新的空节点已启动。

@@ -1,5 +1,5 @@
 log-committed = committed
-log-not-committed = not committed
+log-not-committed = not known to be committed
 log-match = match
 log-next = next
 log-before = before
@@ -18,7 +18,7 @@ entry-rollback-merge = RollbackMerge
 log-heading = Logs
 log-title-of = Logs of { $region }
 log-legend-cells = term and command
-log-legend-dashed = dashed: not committed
+log-legend-dashed = dashed: not known to be committed
 log-options = Log options
 log-option-terms = Show only terms
 log-option-progress = Show the leader's match and next index

@@ -155,6 +155,19 @@ fn compaction_reports_index_then_deleted_rows() {
 }
 
 #[test]
+fn restart_explains_dashed_entries_until_they_are_confirmed() {
+    let mut page = page_after(Action::Start { store: S2 });
+    for (ms, commit, is_explained) in [(1_100, 4, true), (1_200, 6, false)] {
+        let mut frame = frame_at(ms);
+        frame.stores[1].last.index = LogIndex::new(6);
+        frame.stores[1].commit = LogIndex::new(commit);
+        show(&mut page, frame);
+        let text = headline(&page).join(" ");
+        assert_eq!(text.contains("entries are dashed"), is_explained, "{text}");
+    }
+}
+
+#[test]
 fn row_count_is_omitted_if_log_grew_before_compaction() {
     let mut page = page_after(compaction());
     let queries = show(&mut page, compaction_frame(1_700, AdminState::Done, 8));
