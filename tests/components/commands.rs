@@ -73,6 +73,7 @@ async fn run_global_command(page: &mut Page, command: &str, input: Input) -> Vec
     match input {
         Button if command == "add-store" => {
             page.click(&by("do-membership")).await;
+            assert!(page.text(&by("menu-add-store")).contains("no vote yet"));
             page.click(&by("menu-add-store")).await;
         }
         Button if command == "reset" => {
