@@ -60,6 +60,8 @@ pub struct LessonPlayer {
     /// Whether the running script started on a fresh cluster. If so, the reader's actions cannot
     /// have caused it to fail.
     is_script_from_start: bool,
+    /// Who has acted on the cluster since it was created.
+    history: History,
 
     /// The 0-based index of the current step.
     step: usize,
@@ -108,6 +110,12 @@ enum Mode {
     Reading { has_acted: bool },
 }
 
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum History {
+    Scripted,
+    WithReaderActions,
+}
+
 /// How much of a solution to run.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Extent {
@@ -138,6 +146,7 @@ impl LessonPlayer {
         let mut player = Self {
             file: LessonFile::read(file, text)?,
             is_script_from_start: false,
+            history: History::Scripted,
             step: 0,
             mode: Mode::Preparing(Then::Read),
             pending_lines: VecDeque::new(),
@@ -253,6 +262,7 @@ impl LessonPlayer {
         self.step = step.min(self.file.steps().len() - 1);
         self.tasks_done = 0;
         let script = self.file.script_up_to(self.step);
+        self.history = History::Scripted;
         self.pending_resets += 1;
         self.last_acked_id = self.last_request_id;
         let reset = ToConductor::Reset { settings: script.settings, is_paused: true };
@@ -296,7 +306,9 @@ impl LessonPlayer {
         let Some(next) = self.file.steps().get(self.step + 1) else {
             return;
         };
-        if next.restart.is_some() {
+        // The page shows the steps of the latest action, which must be the one in the text.
+        let needs_own_action = next.inside.is_some() && self.history != History::Scripted;
+        if next.restart.is_some() || needs_own_action {
             out.extend(self.jump_to(self.step + 1, Then::Read));
             return;
         }
@@ -344,6 +356,7 @@ impl LessonPlayer {
     /// Handles an action that the reader performed in the UI. If the step is waiting for the
     /// reader, resumes the cluster so that the step can complete.
     fn on_reader_action(&mut self, out: &mut Vec<Reaction>) {
+        self.history = History::WithReaderActions;
         let is_open = self.is_task_open();
         match &mut self.mode {
             Mode::Reading { has_acted } if is_open => {

@@ -274,6 +274,17 @@ fn reader_can_finish_remaining_tasks_by_hand() {
 }
 
 #[test]
+fn steps_inside_follow_the_lessons_action_and_not_the_readers() {
+    let mut page = Page::open("inside-write", 1);
+    page.wait_for_step(1);
+    page.act(1, Action::Submit { command: Command::put("y", "2"), via: None });
+    page.press(Press::Next);
+    page.wait_for_step(2);
+    let latest = page.run.frame().operations.pop().expect("the lesson has written a value");
+    assert_eq!(latest.command, Command::put("x", "1"));
+}
+
+#[test]
 fn every_step_can_be_skipped_or_opened_directly() {
     for id in lesson_ids() {
         println!("{id}");
