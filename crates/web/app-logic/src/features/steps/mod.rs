@@ -22,7 +22,7 @@ pub use self::{
     crash::{BranchView, CrashView},
     text::StepDetails,
     update::StepsMsg,
-    view::{StepItem, StepsView},
+    view::{Navigation, StepItem, StepsView},
 };
 use crate::session::Session;
 

@@ -163,6 +163,15 @@ fn lesson_shows_its_step_and_closes_it_afterward() {
 }
 
 #[test]
+fn lesson_has_no_second_next_button() {
+    let mut page = open_steps();
+    let navigation = |page: &Model| StepsView::new(page, &english())?.navigation;
+    assert!(navigation(&page).is_some());
+    page.session.setup.lesson = Some("inside-write".to_owned());
+    assert_eq!(navigation(&page), None);
+}
+
+#[test]
 fn guide_lists_every_function_and_its_source_exists() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../..");
     let guide = fs::read_to_string(root.join("docs/guide/tinykv.md")).expect("the guide exists");

@@ -34,12 +34,18 @@ pub struct StepsView {
     pub counterpart: Option<Counterpart>,
     /// `None` if the step's store cannot be crashed.
     pub crash: Option<CrashView>,
-    pub can_go_back: bool,
-    pub can_go_on: bool,
+    /// `None` in a lesson, which has its own *Back* and *Next*.
+    pub navigation: Option<Navigation>,
     /// Remarks on the operation as a whole.
     pub remarks: Vec<String>,
     /// Whether the live cluster is paused before the operation's last step.
     pub can_run_further: bool,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Navigation {
+    pub can_go_back: bool,
+    pub can_go_on: bool,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -80,8 +86,10 @@ impl StepsView {
             details: describe_step(step),
             counterpart: Counterpart::of(step, steps, model.cluster().settings().preset),
             crash: CrashView::new(model, open),
-            can_go_back: open.previous().is_some(),
-            can_go_on: open.next().is_some(),
+            navigation: (!shows_lesson(model)).then(|| Navigation {
+                can_go_back: open.previous().is_some(),
+                can_go_on: open.next().is_some(),
+            }),
             remarks: remarks(model, locale, open, steps),
             can_run_further: !steps.is_complete && is_live && !is_following,
         })

@@ -52,15 +52,17 @@ pub fn StepsTab() -> Html {
                 if view.sides.len() > 1 {
                     <SideSelect sides={view.sides.clone()} side={view.side} />
                 }
-                <Button small=true test_id="steps-back" onclick={dispatch.on(StepsMsg::Back)}
-                    disabled_reason={(!view.can_go_back).then(|| t.t("steps-at-first"))}>
-                    { t.t("lesson-back") }
-                </Button>
-                <Button small=true variant={Variant::Primary} test_id="steps-next"
-                    onclick={dispatch.on(StepsMsg::Next)}
-                    disabled_reason={(!view.can_go_on).then(|| t.t("steps-at-last"))}>
-                    { t.t("steps-next") }
-                </Button>
+                if let Some(navigation) = view.navigation {
+                    <Button small=true test_id="steps-back" onclick={dispatch.on(StepsMsg::Back)}
+                        disabled_reason={(!navigation.can_go_back).then(|| t.t("steps-at-first"))}>
+                        { t.t("lesson-back") }
+                    </Button>
+                    <Button small=true variant={Variant::Primary} test_id="steps-next"
+                        onclick={dispatch.on(StepsMsg::Next)}
+                        disabled_reason={(!navigation.can_go_on).then(|| t.t("steps-at-last"))}>
+                        { t.t("steps-next") }
+                    </Button>
+                }
                 <IconButton small=true icon="x" label={t.t("steps-close")} test_id="steps-close"
                     onclick={dispatch.on(StepsMsg::Close)} />
             </header>
