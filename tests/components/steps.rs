@@ -37,6 +37,7 @@ async fn write_shows_ready_rows_and_tinykv_function() {
     for part in ["put x=1", "RaftLocalState", "last_index", "SaveReadyState", "storage.rs"] {
         assert!(step.contains(part), "{part}: {step}");
     }
+    assert!(step.contains("cycle numbers the transactions"), "{step}");
     page.click(&by("steps-close")).await;
     assert!(!page.has_element(&by("past")) && !page.has_element(&by("tab-steps")));
 }

@@ -32,6 +32,8 @@ pub struct StepDetails {
     pub rows: Vec<ChangedRow>,
     /// The number of changed rows that are not listed.
     pub omitted_rows: usize,
+    /// Whether a field or a row has the number of a transaction.
+    pub shows_cycle: bool,
 }
 
 /// What happens in the step, without a period.
@@ -119,6 +121,10 @@ pub(crate) fn describe_step(step: &Step) -> StepDetails {
         _ => {}
     }
     details.fields = fields(&step.kind);
+    details.shows_cycle = matches!(
+        step.kind,
+        StepKind::Write(_) | StepKind::Durable { .. } | StepKind::Sent { waited_for: Some(_), .. }
+    );
     details
 }
 

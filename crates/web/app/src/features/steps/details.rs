@@ -34,6 +34,9 @@ pub(super) fn Details(DetailsProps { details }: &DetailsProps) -> Html {
             if details.omitted_rows > 0 {
                 <p>{ t.tr("steps-more-rows", [("count", details.omitted_rows.into())]) }</p>
             }
+            if details.shows_cycle {
+                <p class="muted"><RichText text={t.t("steps-cycle")} /></p>
+            }
         </>
     }
 }

@@ -13,6 +13,7 @@ steps-incomplete = The run ends before the stores are done with this operation.
 steps-injected-bug = This cluster has an injected bug. The values are real, but the notes describe a correct store.
 steps-omitted = { $count } later steps are not listed.
 steps-more-rows = The batch changes { $count } more rows.
+steps-cycle = `cycle` numbers the transactions of this store.
 steps-not-recorded = The recording does not contain the start of this operation, so it has no steps.
 steps-in-course = In { $course }: `{ $function }`
 steps-not-in-course = { $course } has no such step.

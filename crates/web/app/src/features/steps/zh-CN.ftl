@@ -13,6 +13,7 @@ steps-incomplete = 运行到此为止，节点还没有处理完这个操作。
 steps-injected-bug = 这个集群注入了 bug。数值是真实的，但说明描述的是正确的节点。
 steps-omitted = 之后还有 { $count } 步未列出。
 steps-more-rows = 这个批次还修改了另外 { $count } 行。
+steps-cycle = `cycle` 是这个节点上事务的序号。
 steps-not-recorded = 录制中没有这个操作的开头，因此无法分步查看。
 steps-in-course = { $course } 中：`{ $function }`
 steps-not-in-course = { $course } 中没有这一步。
