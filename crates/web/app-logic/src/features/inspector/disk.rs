@@ -19,7 +19,10 @@ use super::{
 use crate::{
     Model,
     cluster::is_alive,
-    features::inspector::changes::rows_before_action,
+    features::{
+        inspector::changes::rows_before_action,
+        steps::{StepDetails, describe_step},
+    },
     text::{
         Arg, Message,
         format::{abbreviated_hex, hex, truncate},
@@ -39,6 +42,8 @@ const MAX_VALUE_CHARS: usize = 160;
 pub struct DiskView {
     pub region: RegionId,
     pub fields: Vec<Field>,
+    /// While stepping: the rows of the transaction in progress, which are not on disk yet.
+    pub pending: Option<StepDetails>,
     pub changes: Option<DiskChanges>,
     /// The Raft state, apply state and region state of the displayed region.
     pub states: Vec<SavedState>,
@@ -125,6 +130,7 @@ impl DiskView {
         Some(Self {
             region,
             fields: disk_fields(store, disk),
+            pending: model.steps.pending_write(&model.session, store).map(describe_step),
             changes: before.and_then(|before| DiskChanges::new(&RowChanges::new(before, disk))),
             states: disk
                 .rows

@@ -12,6 +12,7 @@ use std::rc::Rc;
 
 use protocol::{RequestId, lesson::Inside};
 use types::{
+    frame::StoreFrame,
     id::{RegionId, StoreId},
     steps::{Branch, Step, StepKind, Steps, Subject},
 };
@@ -70,6 +71,19 @@ impl Stepper {
         let step = self.open.as_ref()?.current()?;
         let is_at_step = session.frame.as_ref()?.event == step.moment.event;
         (session.past.is_some() && (is_at_step || session.is_seeking())).then_some(step)
+    }
+
+    /// The step that began the transaction which `store` has in progress at the shown step.
+    pub(crate) fn pending_write(&self, session: &Session, store: &StoreFrame) -> Option<&Step> {
+        self.shown_step(session)?;
+        let open = self.open.as_ref()?;
+        let until_now = open.steps.as_ref()?.steps.get(..=open.position)?;
+        until_now.iter().rfind(|step| match &step.kind {
+            StepKind::Write(batch) => {
+                step.store == Some(store.id) && store.writing == Some(batch.cycle)
+            }
+            _ => false,
+        })
     }
 }
 

@@ -4,8 +4,14 @@ use std::{fs, path::Path};
 
 use protocol::{FromConductor, Goal, ReplayJob, ReplayMoment, ReplayResult, ToConductor};
 use types::{
-    action::Action, event::EventId, frame::OperationState, raft::LogPosition, steps::StepMoment,
-    store::Command, time::VirtualTime,
+    action::Action,
+    event::EventId,
+    frame::OperationState,
+    id::Cycle,
+    raft::LogPosition,
+    steps::{StepMoment, WriteBatch, WritePurpose},
+    store::Command,
+    time::VirtualTime,
 };
 
 use super::{course::JOBS, *};
@@ -120,6 +126,24 @@ fn only_a_stores_step_can_crash() {
     send(&mut page, StepsMsg::Next);
     let jobs = send(&mut page, StepsMsg::CrashHere);
     assert!(matches!(jobs[..], [ReplayJob::CrashAt { point, .. }] if point.store == S1));
+}
+
+#[test]
+fn write_is_pending_while_its_transaction_is_in_progress() {
+    let cycle = Cycle::new(3);
+    let batch = WriteBatch { cycle, purpose: WritePurpose::Log, rows: Vec::new(), omitted: 0 };
+    let mut steps = put_steps();
+    steps.steps[3].kind = StepKind::Write(Box::new(batch));
+    let mut page = open_page(frame(1_000));
+    handle(&mut page, Event::Msg(StepsMsg::Open(Subject::LatestAction).into()), &steps);
+    let is_pending = |page: &Model, writing| {
+        let store = StoreFrame { writing, ..crate::fixtures::store(1) };
+        page.steps.pending_write(&page.session, &store).is_some()
+    };
+    assert!(!is_pending(&page, Some(cycle)));
+    send(&mut page, StepsMsg::Go(3));
+    assert!(is_pending(&page, Some(cycle)));
+    assert!(!is_pending(&page, None));
 }
 
 #[test]

@@ -33,6 +33,15 @@ fn Disk() -> Html {
     };
     html! {
         <>
+            if let Some(pending) = &disk.pending {
+                <h3 class="inspector__heading" data-testid="pending-write">
+                    { t.t("heading-pending") }<small>{ t.t("pending-note") }</small>
+                </h3>
+                <ChangedRows rows={pending.rows.clone()} />
+                if pending.omitted_rows > 0 {
+                    <p>{ t.tr("steps-more-rows", [("count", pending.omitted_rows.into())]) }</p>
+                }
+            }
             for state in &disk.states {
                 <State state={state.clone()} />
             }

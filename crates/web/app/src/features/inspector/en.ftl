@@ -9,6 +9,8 @@ heading-log-rows = Newest log rows
 heading-rows = Rows on disk
 heading-database = Database
 heading-changes = Since your action
+heading-pending = Transaction in progress
+pending-note = not on disk yet
 
 field-range = keys
 field-generation = epoch generation

@@ -9,6 +9,8 @@ heading-log-rows = 最新的日志行
 heading-rows = 磁盘上的行
 heading-database = 数据库
 heading-changes = 操作之后的变化
+heading-pending = 进行中的事务
+pending-note = 尚未写入磁盘
 
 field-range = 键
 field-generation = epoch generation
