@@ -9,7 +9,7 @@ use crate::page::{Page, by};
 
 /// Moves the pointer to an element, and waits for longer than the tooltip's delay.
 async fn hover(page: &mut Page, selector: &str) {
-    page.fire_event(selector, "pointerover").await;
+    page.fire_event(selector, "pointermove").await;
     TimeoutFuture::new(500).await;
     page.settle().await;
 }
@@ -19,6 +19,11 @@ async fn tooltip_is_hoverable_and_dismissible() {
     let mut page = Page::mount("").await;
     page.set_view(html! { <><Term name="role-learner" /><hr /><GlossaryTooltip /></> }).await;
     let tooltip = by("about");
+
+    page.fire_event("[data-about]", "pointerover").await;
+    TimeoutFuture::new(500).await;
+    page.settle().await;
+    assert!(!page.has_element(&tooltip), "the pointer has not moved");
 
     hover(&mut page, "[data-about]").await;
     assert!(page.text(&tooltip).contains("no vote"));

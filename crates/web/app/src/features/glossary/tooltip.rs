@@ -22,12 +22,16 @@ const TOOLTIP_ID: &str = "glossary-tooltip";
 pub fn GlossaryTooltip() -> Html {
     let anchor = use_state_eq(|| None::<Element>);
     let timer = use_mut_ref(|| None::<Timeout>);
+    let last_target = use_mut_ref(|| None::<Element>);
     let follow = {
         let anchor = anchor.setter();
         move |event: &Event| {
             let Some(target) = event.target_dyn_into::<Element>() else {
                 return;
             };
+            if last_target.replace(Some(target.clone())).as_ref() == Some(&target) {
+                return;
+            }
             let is_on_tooltip = closest(&target, ".glossary-tooltip").is_some();
             *timer.borrow_mut() = (!is_on_tooltip).then(|| {
                 let anchor = anchor.clone();
@@ -35,8 +39,9 @@ pub fn GlossaryTooltip() -> Html {
             });
         }
     };
-    // A tap also fires pointer events.
-    use_window_event("pointerover", follow.clone());
+    // `pointerover` would also fire when an element appears under a resting pointer.
+    use_window_event("pointermove", follow.clone());
+    use_window_event("pointerdown", follow.clone());
     use_window_event("focusin", follow);
     let onclose = use_callback(anchor.setter(), |(), anchor| anchor.set(None));
     html! {
