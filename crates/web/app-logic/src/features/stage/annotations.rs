@@ -119,17 +119,7 @@ fn place_group_label(
         let nearest = layout.places.iter().min_by(|a, b| {
             a.center.distance(rect.center()).total_cmp(&b.center.distance(rect.center()))
         });
-        let diagonals = [
-            Point::new(rect.left, rect.top),
-            Point::new(rect.right(), rect.bottom()),
-            Point::new(rect.right(), rect.top),
-            Point::new(rect.left, rect.bottom()),
-        ];
-        let is_crossed = cuts
-            .iter()
-            .flat_map(|cut| segments(cut))
-            .any(|cut| segments(&diagonals).any(|line| line.crossing(cut).is_some()));
-        !is_crossed && nearest.is_some_and(|place| group.stores.contains(&place.store))
+        !is_cut(rect, cuts) && nearest.is_some_and(|place| group.stores.contains(&place.store))
     };
     let width = if group.counts_every_store() { 124.0 } else { 196.0 };
     let sizes = [(width, LINE_HEIGHT), (72.0, LINE_HEIGHT)];
@@ -137,6 +127,10 @@ fn place_group_label(
     let inward = if longest.len() > 2 { 2.6 } else { -2.2 };
     let near = middle.toward(layout.ring.center(), inward * layout.store_radius);
     place_label(space, near, sizes, 156.0, is_acceptable)
+}
+
+fn is_cut(rect: Rect, cuts: &[Vec<Point>]) -> bool {
+    cuts.iter().flat_map(|cut| segments(cut)).any(|line| rect.is_crossed_by(line))
 }
 
 /// The centers of `stores`, split into runs of neighbors on the ring.
@@ -179,9 +173,22 @@ fn cut_around(layout: &Layout, run: &[Point]) -> Option<Vec<Point>> {
         .filter(|store| Segment { from, to }.signed_distance(**store).abs() < 1.4 * radius)
         .map(|store| store.toward(layout.ring.center(), 2.2 * radius))
         .collect();
-    let start = from.toward(*bends.first().unwrap_or(&to), -2.0 * radius);
-    let end = to.toward(*bends.last().unwrap_or(&from), -2.0 * radius);
+    let start = cut_end(layout, *bends.first().unwrap_or(&to), from);
+    let end = cut_end(layout, *bends.last().unwrap_or(&from), to);
     Some([vec![start], bends, vec![end]].concat())
+}
+
+/// Where a cut line from `inner` through `gap` ends: outside the ring, but before a store's label.
+fn cut_end(layout: &Layout, inner: Point, gap: Point) -> Point {
+    let is_clear = |end: &Point| {
+        let mut labels = layout.places.iter().filter_map(|place| place.label);
+        !labels.any(|label| label.is_crossed_by(Segment { from: inner, to: *end }))
+    };
+    [2.0, 1.5, 1.0, 0.5, 0.0, -0.5]
+        .into_iter()
+        .map(|radii| gap.toward(inner, -radii * layout.store_radius))
+        .find(is_clear)
+        .unwrap_or(gap)
 }
 
 #[cfg(test)]
@@ -255,6 +262,22 @@ mod tests {
                     let subjects = Subjects { groups, ..Subjects::default() };
                     let labels = Annotations::new(&layout, &subjects).group_labels;
                     assert!(labels.iter().all(Option::is_some), "{minority}/{count} at {width}");
+                }
+            }
+        }
+    }
+
+    #[test]
+    fn cut_line_crosses_no_label() {
+        for count in 3..=9 {
+            let mut stores = ids(count);
+            let layout = Layout::new(770.0, 470.0, &stores);
+            for _ in 0..count {
+                stores.rotate_left(1);
+                for minority in 1..=stores.len() / 2 {
+                    let cuts = cut_lines(&layout, &partition(&stores, minority));
+                    let mut labels = layout.places.iter().filter_map(|place| place.label);
+                    assert!(!labels.any(|label| is_cut(label, &cuts)), "{minority} of {stores:?}");
                 }
             }
         }

@@ -143,6 +143,20 @@ impl Rect {
             && other.bottom() <= self.bottom()
     }
 
+    /// Whether any part of `line` is inside the rectangle.
+    #[must_use]
+    pub fn is_crossed_by(self, line: Segment) -> bool {
+        let corners = [
+            Point::new(self.left, self.top),
+            Point::new(self.right(), self.top),
+            Point::new(self.right(), self.bottom()),
+            Point::new(self.left, self.bottom()),
+            Point::new(self.left, self.top),
+        ];
+        self.contains(Self::around(line.from, 0.0, 0.0))
+            || segments(&corners).any(|edge| edge.crossing(line).is_some())
+    }
+
     /// The inline style of an absolutely positioned element that fills the rectangle.
     #[must_use]
     pub fn style(self) -> String {
