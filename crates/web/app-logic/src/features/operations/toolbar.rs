@@ -50,6 +50,15 @@ impl Operation {
             .collect()
     }
 
+    /// Gives *Restart* the last of `capacity` places, so that it moves no other button.
+    pub fn put_restart_last(operations: &mut [Self], capacity: usize) {
+        let restart = operations.iter().position(|operation| operation.id == commands::START.id);
+        let end = capacity.min(operations.len());
+        if let Some(restart) = restart.filter(|restart| *restart < end) {
+            operations[restart..end].rotate_left(1);
+        }
+    }
+
     /// The locale key of a sentence that explains the label.
     #[must_use]
     pub fn hint(&self) -> &'static str {
@@ -158,6 +167,16 @@ mod tests {
         dispatch_actions(&mut model, Msg::Run(commands::CRASH.on(StoreId::new(4))));
         dispatch_actions(&mut model, Msg::Run(commands::ISOLATE.on(StoreId::new(5))));
         assert_eq!(enabled(&model), "write heal crash start snapshot compact membership split");
+    }
+
+    #[test]
+    fn restart_takes_the_last_place_of_a_short_toolbar() {
+        let mut model = fresh_cluster();
+        dispatch_actions(&mut model, Msg::Run(commands::CRASH.on(StoreId::new(4))));
+        let mut operations = Operation::all(&model);
+        Operation::put_restart_last(&mut operations, 5);
+        let ids: Vec<_> = operations.iter().map(|operation| operation.id).collect();
+        assert_eq!(ids.join(" "), "write partition crash snapshot start compact membership split");
     }
 
     #[test]
