@@ -8,7 +8,7 @@ use yew::prelude::*;
 
 use self::step::GuideStep;
 use crate::{
-    hooks::{use_dispatch, use_selector, use_translation},
+    hooks::{use_dispatch, use_reveal, use_selector, use_translation},
     ui::{Button, Variant},
 };
 
@@ -24,6 +24,7 @@ pub fn Guide() -> Html {
     });
 
     let current = steps.iter().position(|step| !step.is_done);
+    let links = use_reveal(current.is_none().then_some(()));
     let items = steps.iter().enumerate().map(|(index, view)| {
         html! {
             <GuideStep view={view.clone()} number={index + 1} is_current={current == Some(index)} />
@@ -36,10 +37,7 @@ pub fn Guide() -> Html {
             if current.is_none() {
                 <p data-testid="guide-finished">{ t.t("guide-finished") }</p>
             }
-            if let Some(key) = *about_cluster {
-                <p class="muted" data-testid="guide-about">{ t.t(key) }</p>
-            }
-            <div class="guide__links">
+            <div class="guide__links" ref={links}>
                 <Button
                     icon="lesson"
                     variant={if current.is_none() { Variant::Primary } else { Variant::Default }}
@@ -63,6 +61,9 @@ pub fn Guide() -> Html {
                     { t.t("guide-dismiss") }
                 </Button>
             </div>
+            if let Some(key) = *about_cluster {
+                <p class="muted" data-testid="guide-about">{ t.t(key) }</p>
+            }
         </section>
     }
 }
