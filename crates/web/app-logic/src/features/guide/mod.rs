@@ -3,6 +3,7 @@
 #[cfg(test)]
 mod tests;
 
+use serde::{Deserialize, Serialize};
 use types::{
     action::Action,
     frame::{Frame, OperationState, ProcessStatus},
@@ -16,7 +17,7 @@ use crate::{
 };
 
 /// A step of the guide.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Step {
     Write,
     Crash,
@@ -28,7 +29,7 @@ pub enum Step {
 pub struct Guide {
     /// Whether the user has yet to dismiss the guide.
     pub is_open: bool,
-    done: Vec<Step>,
+    pub(crate) done: Vec<Step>,
 }
 
 /// A step as the guide shows it.

@@ -16,7 +16,7 @@ use types::{
 pub use self::update::restore_view_state;
 use crate::{
     Model,
-    features::{inspector::Section, side_panel::SidePanel},
+    features::{guide, inspector::Section, side_panel::SidePanel},
     session::{Session, speed::Speed},
 };
 
@@ -26,6 +26,8 @@ pub struct ViewState {
     pub(crate) layout: Layout,
     pub(crate) selected: Option<StoreId>,
     pub(crate) is_presenting: bool,
+    /// The steps of the guide that the user has completed.
+    pub(crate) guide: Vec<guide::Step>,
     /// Whether the cluster is paused. This field, `speed`, `region` and `now` describe the page's
     /// own cluster, even while a recording is shown.
     pub(crate) is_paused: bool,
@@ -165,6 +167,7 @@ pub fn view_state(model: &Model) -> Option<ViewState> {
         },
         selected: model.stage.selected,
         is_presenting: model.presenter.on,
+        guide: model.guide.done.clone(),
         is_paused,
         speed: Speed::of(&live.pace),
         region: live.region.id,

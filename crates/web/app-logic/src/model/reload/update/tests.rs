@@ -21,6 +21,7 @@ use crate::{
         tests::{dispatch_actions, open_page},
     },
     features::{
+        guide,
         inspector::Section,
         lessons::tests::with_lesson_step,
         settings::appearance::{Lang, Theme},
@@ -84,6 +85,13 @@ fn find_replay_job(messages: &[ToConductor]) -> Option<(u32, &ReplayJob)> {
         }
         _ => None,
     })
+}
+
+#[test]
+fn reload_keeps_progress_through_the_guide() {
+    let mut old = open_page(frame(1_000));
+    old.guide.done.push(guide::Step::Write);
+    assert_eq!(load_page(&[], view_state(&old)).guide.done, [guide::Step::Write]);
 }
 
 #[test]
