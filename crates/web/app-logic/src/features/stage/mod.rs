@@ -3,6 +3,7 @@
 mod actors;
 mod annotations;
 pub mod commands;
+mod description;
 mod geometry;
 mod layout;
 pub(crate) mod message;

@@ -19,6 +19,7 @@ search-synonyms = Synonyms
     .add-peer = membership replica join
     .remove-peer = membership replica leave
     .split = shard sharding divide region key range
+    .shortcuts = describe this moment screen reader accessibility
     .add-store = node server
     .steps = ready write batch callback proposal propose apply inside trace HandleRaftReady SaveReadyState ApplySnapshot proposeRaftCommand PeerStorage
     .inspect = IndexedDB database worker RaftLocalState RaftApplyState RegionLocalState storage raftdb kvdb

@@ -19,6 +19,7 @@ search-synonyms = 同义词
     .add-peer = 成员 副本 加入 membership replica join
     .remove-peer = 成员 副本 删除 membership replica leave
     .split = 分片 拆分 切分 shard sharding divide region key range
+    .shortcuts = 用文字描述此刻 屏幕阅读器 无障碍
     .add-store = 服务器 node server
     .steps = 回调 提议 批次 应用 内部
     .inspect = 数据库 存储

@@ -8,6 +8,7 @@ use yew::prelude::*;
 
 use super::checkbox::Checkbox;
 use crate::{
+    features::stage::StageDescription,
     hooks::{use_dispatch, use_selector, use_translation},
     ui::Dialog,
 };
@@ -32,6 +33,7 @@ pub(super) fn Shortcuts() -> Html {
                 }) }
             </dl>
             <p class="muted">{ t.t("key-mouse") }</p>
+            <StageDescription />
         </Dialog>
     }
 }

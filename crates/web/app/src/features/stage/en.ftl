@@ -131,6 +131,13 @@ side-count = { $votes } of { $voters }: { $verdict }
 side-count-up = { $votes } of { $voters } voters up: { $verdict }
 side-joint = old { $old }, new { $new }: { $verdict }
 
+describe-title = Describe this moment
+describe-leader = { $store } is the leader of term { $term }.
+describe-no-leader = There is no leader.
+describe-side = One side of the partition: { $stores } ({ $label }).
+describe-store = { $store }: { $role }.
+describe-replica = { $store }: { $role }, term { $term }, last index { $last }, commit index { $commit }.
+
 link-ms = { $ms } ms
 link-rate = { $rate } KB/s
 

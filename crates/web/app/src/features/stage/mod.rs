@@ -3,6 +3,7 @@
 mod actors;
 mod backdrop;
 mod canvas;
+mod description;
 mod joint;
 mod legend;
 mod link_menu;
@@ -21,7 +22,7 @@ use std::rc::Rc;
 use app_logic::features::stage::{Scene, Selection};
 use yew::prelude::*;
 
-pub use self::{menus::StageDialogs, view::StageView};
+pub use self::{description::StageDescription, menus::StageDialogs, view::StageView};
 use crate::hooks::{use_dispatch, use_selector};
 
 /// The interactive stage of the displayed run.

@@ -131,6 +131,13 @@ side-count = { $votes }/{ $voters }：{ $verdict }
 side-count-up = 在线投票者 { $votes }/{ $voters }：{ $verdict }
 side-joint = 旧 { $old }，新 { $new }：{ $verdict }
 
+describe-title = 用文字描述此刻
+describe-leader = { $store } 是任期 { $term } 的 Leader。
+describe-no-leader = 当前没有 Leader。
+describe-side = 分区的一侧：{ $stores }（{ $label }）。
+describe-store = { $store }：{ $role }。
+describe-replica = { $store }：{ $role }，任期 { $term }，最后索引 { $last }，提交索引 { $commit }。
+
 link-ms = { $ms } ms
 link-rate = { $rate } KB/s
 

@@ -1,0 +1,24 @@
+//! The stage in words.
+
+use app_logic::features::stage::Scene;
+use yew::prelude::*;
+
+use crate::hooks::{use_selector, use_translation};
+
+/// Describes the displayed moment. It is empty until there is one.
+#[function_component]
+pub fn StageDescription() -> Html {
+    let t = use_translation();
+    let sentences =
+        use_selector(|model| model.session.frame.is_some().then(|| Scene::new(model).describe()));
+    html! {
+        if let Some(sentences) = &*sentences {
+            <section class="stage-description" data-testid="describe">
+                <h3>{ t.t("describe-title") }</h3>
+                for sentence in sentences {
+                    <p>{ t.translate(sentence) }</p>
+                }
+            </section>
+        }
+    }
+}
