@@ -15,7 +15,7 @@ use types::{id::StoreId, time::VirtualTime};
 use crate::{
     Effect, Model, Msg, Overlay,
     features::{
-        client::{ClientForm, CommandKind, Field},
+        client::{ClientForm, ClientMsg, CommandKind, Field},
         finder::DemoMsg,
         inspector::StoreMsg,
         lab::{
@@ -24,8 +24,14 @@ use crate::{
                 on_lab_run_response, open_lab_run, play_key_moments, seek_lab_run, send_command,
             },
         },
-        settings::AppearanceMsg,
-        stage::Stage,
+        lessons::LessonMsg,
+        playback::PastMsg,
+        presenter::PresenterMsg,
+        settings::{AppearanceMsg, ClusterMsg},
+        share::ShareMsg,
+        side_panel::SidePanelMsg,
+        stage::{NetworkMsg, Stage},
+        steps::StepsMsg,
         why::WhyMsg,
     },
     model::{actions::act, runs::close_external_run},
@@ -70,6 +76,9 @@ impl From<Command> for Msg {
 }
 
 /// Whether `msg` requires the cluster view, so that the page must leave *Run your own Raft* first.
+///
+/// Only the user's requests are listed. Components also send messages when they are unmounted or
+/// resized, which opening the lab causes.
 pub(crate) fn requires_cluster_view(msg: &Msg) -> bool {
     match msg {
         Msg::Open(overlay) => matches!(
@@ -83,20 +92,51 @@ pub(crate) fn requires_cluster_view(msg: &Msg) -> bool {
                 | Overlay::UntilMenu
         ),
         Msg::Appearance(msg) => *msg == AppearanceMsg::Details(true),
-        Msg::Demo(msg) => *msg == DemoMsg::Start,
-        // The inspector sends this when it is unmounted, which opening the lab does.
-        Msg::Store(msg) => !matches!(msg, StoreMsg::Watch(_)),
-        // These messages only dispatch other messages, or open and close dialogs.
-        Msg::Run(_)
-        | Msg::RunOnSelected(_)
-        | Msg::Confirm(_)
-        | Msg::Close
-        | Msg::Search(_)
-        | Msg::DismissNotice(_)
-        | Msg::Finder(_)
-        | Msg::Why(WhyMsg::Close)
-        | Msg::Lab(_) => false,
-        _ => true,
+        Msg::Act(_)
+        | Msg::ApplyTool
+        | Msg::Client(ClientMsg::Submit(_))
+        | Msg::Cluster(
+            ClusterMsg::ApplySetting(..)
+            | ClusterMsg::Set(_)
+            | ClusterMsg::Start
+            | ClusterMsg::Reset { .. }
+            | ClusterMsg::SaveRecording
+            | ClusterMsg::SaveDisks,
+        )
+        | Msg::CourseTest(_)
+        | Msg::Demo(DemoMsg::Start)
+        | Msg::Lesson(LessonMsg::Open(_))
+        | Msg::Message(_)
+        | Msg::Network(
+            NetworkMsg::Isolate(_)
+            | NetworkMsg::Heal
+            | NetworkMsg::SelectTool(_)
+            | NetworkMsg::Partition { .. }
+            | NetworkMsg::ChangeLinks(..),
+        )
+        | Msg::Past(
+            PastMsg::GoTo(_)
+            | PastMsg::GoLive
+            | PastMsg::Branch
+            | PastMsg::OnRealDisks
+            | PastMsg::Open(_)
+            | PastMsg::OpenScenario(_),
+        )
+        | Msg::Presenter(PresenterMsg::Enter)
+        | Msg::Region(_)
+        | Msg::Share(ShareMsg::CreateLink | ShareMsg::SaveScenario)
+        | Msg::SidePanel(SidePanelMsg::Open(_))
+        | Msg::Steps(StepsMsg::Open(_))
+        | Msg::Store(
+            StoreMsg::Select(Some(_))
+            | StoreMsg::CrashOrStart(_)
+            | StoreMsg::InjectBugHere(_)
+            | StoreMsg::Inspect(..)
+            | StoreMsg::ShowSection(..),
+        )
+        | Msg::Time(_)
+        | Msg::Why(WhyMsg::Ask(_) | WhyMsg::AskAboutSelected) => true,
+        _ => false,
     }
 }
 
@@ -383,5 +423,20 @@ mod tests {
         }
         dispatch(&mut model, Msg::Run(commands::REGION_MENU.command()));
         assert!(!model.session.setup.lab);
+    }
+
+    #[test]
+    fn cleanup_of_the_cluster_view_stays_in_the_lab() {
+        let mut model = open_page(frame(1_000));
+        dispatch(&mut model, Msg::Lab(LabMsg::Open(None)));
+        for msg in [
+            Msg::Store(StoreMsg::Watch(None)),
+            Msg::Store(StoreMsg::Select(None)),
+            Msg::SidePanel(SidePanelMsg::Close),
+            Msg::Steps(StepsMsg::Close),
+        ] {
+            dispatch(&mut model, msg.clone());
+            assert!(model.session.setup.lab, "{msg:?}");
+        }
     }
 }
