@@ -109,8 +109,13 @@ impl OpenSubject {
     }
 }
 
-/// A rejection is listed on every side, because it shows where an attempt ended.
+/// A rejection is listed on every side, because it shows where an attempt ended. A snapshot's
+/// generation is also listed on the side of its receiver.
 fn is_on_side(step: &Step, side: Option<StoreId>) -> bool {
-    let is_shared = step.store.is_none() || matches!(step.kind, StepKind::Responded(Err(_)));
+    let is_shared = match step.kind {
+        StepKind::Responded(Err(_)) => true,
+        StepKind::SnapshotGenerated { to, .. } => side == Some(to),
+        _ => step.store.is_none(),
+    };
     side.is_none() || is_shared || step.store == side
 }

@@ -7,10 +7,10 @@ use types::{
     action::Action,
     event::EventId,
     frame::OperationState,
-    id::Cycle,
+    id::{Cycle, PeerId},
     raft::LogPosition,
     steps::{StepMoment, WriteBatch, WritePurpose},
-    store::Command,
+    store::{AdminCommand, AdminRequest, Command},
     time::VirtualTime,
 };
 
@@ -117,6 +117,22 @@ fn other_side_starts_at_that_stores_first_step() {
     assert_eq!(listed_names(&page), ["requested", "appended", "operation-ended"]);
     assert_eq!(page.stage.selected, Some(S2));
     assert_eq!(caption_title(&page), "S2 receives entry 0");
+}
+
+#[test]
+fn snapshot_starts_on_the_side_of_its_receiver() {
+    let mut steps = put_steps();
+    if let Subject::Action { action, .. } = &mut steps.subject {
+        let command = AdminCommand::SendSnapshot { to: PeerId::new(2) };
+        let request = AdminRequest { region: steps.region, command };
+        *action = Action::Admin { store: S1, request };
+    }
+    let last = LogPosition::default();
+    steps.steps[3].kind = StepKind::SnapshotGenerated { to: S2, last, chunks: 1, bytes: 1 };
+    let mut page = open_page(frame(1_000));
+    handle(&mut page, Event::Msg(StepsMsg::Open(Subject::LatestAction).into()), &steps);
+    let expected = ["requested", "appended", "snapshot-generated", "operation-ended"];
+    assert_eq!(listed_names(&page), expected);
 }
 
 #[test]

@@ -175,8 +175,8 @@ impl OpenSubject {
         self.subject = steps.subject.clone();
         let is_first_result = self.steps.is_none();
         let is_growing = !steps.is_complete && session.past.is_none() && session.is_running();
-        if self.side.is_none() && self.steps.as_deref().and_then(proposer).is_none() {
-            self.side = proposer(&steps);
+        if self.side.is_none() && self.steps.as_deref().and_then(main_store).is_none() {
+            self.side = main_store(&steps);
         }
         let focus = self.focus.as_ref().and_then(|focus| focus.find(&steps.steps));
         self.steps = Some(Rc::new(steps));
@@ -224,13 +224,16 @@ impl OpenSubject {
     }
 }
 
-/// The store that proposed the last entry. A snapshot request lists all stores instead, because
-/// most of its steps are the receiver's.
-fn proposer(steps: &Steps) -> Option<StoreId> {
+/// The store whose steps are listed at first: the receiver of a requested snapshot, or else the
+/// store that proposed the last entry.
+fn main_store(steps: &Steps) -> Option<StoreId> {
     if let Subject::Action { action: Action::Admin { request, .. }, .. } = &steps.subject
         && let AdminCommand::SendSnapshot { .. } = request.command
     {
-        return None;
+        return steps.steps.iter().find_map(|step| match step.kind {
+            StepKind::SnapshotGenerated { to, .. } => Some(to),
+            _ => None,
+        });
     }
     steps.steps.iter().rfind(|step| matches!(step.kind, StepKind::Proposed { .. }))?.store
 }
