@@ -304,6 +304,7 @@ impl Group {
             | FactBody::RulesChanged { .. }
             | FactBody::Recovering(_)
             | FactBody::Ready(_)
+            | FactBody::AppliedWithoutEffect { .. }
             | FactBody::Crashed(_) => Ok(()),
         }
     }

@@ -53,6 +53,9 @@ pub struct Steps {
 pub enum EntryFate {
     /// A store has applied the entry.
     Applied { proposed_at: VirtualTime },
+    /// A store has applied the entry, but rejected its request or found another value than it
+    /// expected. For example, a split came before it in the log.
+    AppliedWithoutEffect,
     /// The entry is in a log, and may still be committed.
     Undecided,
     /// The entry can never be committed.

@@ -104,6 +104,11 @@ pub enum FactBody {
     Recovering(Box<crate::recovery::RecoveredState>),
     /// Raft returned a `Ready`. A store reports this only in a replay that asks for it.
     Ready(Box<ReadyReport>),
+    /// A client's entry was applied, but was rejected or failed its comparison. Like
+    /// [`FactBody::Ready`], this is reported only in a replay that asks for it.
+    AppliedWithoutEffect {
+        at: LogPosition,
+    },
 }
 
 /// The contents of a `Ready`, which is a batch of work that Raft hands to the store.

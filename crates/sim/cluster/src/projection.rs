@@ -687,6 +687,7 @@ impl PeerProjection {
             | FactBody::Merged { .. }
             | FactBody::Recovering(_)
             | FactBody::Ready(_)
+            | FactBody::AppliedWithoutEffect { .. }
             | FactBody::Crashed(_) => {}
             FactBody::TimerReset { started, deadline } => {
                 frame.timer =

@@ -85,6 +85,13 @@ impl Peer {
             return Err(Stop::EntriesSkipped { region, expected, found: entry.index });
         }
         let result = self.apply_entry(entry, ctx)?;
+        let is_ineffective = matches!(
+            result,
+            Some(Err(_) | Ok(CommandResult::CompareAndSet { swapped: false, .. }))
+        );
+        if ctx.reports_readys && is_ineffective {
+            ctx.push_fact(region, FactBody::AppliedWithoutEffect { at: entry.position() });
+        }
         self.reply_to_pending_requests(entry.position(), result.as_ref(), ctx);
         Ok(())
     }

@@ -194,7 +194,8 @@ impl Store {
         }
     }
 
-    /// Makes the store report each `Ready` as a fact from now on. Its behavior is unchanged.
+    /// Makes the store report each `Ready`, and each entry that it applies without effect, as a
+    /// fact from now on. Its behavior is unchanged.
     pub const fn report_readys(&mut self) {
         self.reports_readys = true;
     }

@@ -13,14 +13,14 @@ use types::{
     scheduler::{OperatorRequest, OperatorStep},
     settings::Settings,
     steps::{Branch, EntryFate, RowChange, StepKind, Steps, Subject},
-    store::{AdminCommand, ReadMode, ReplyError},
+    store::{AdminCommand, Command, ReadMode, ReplyError},
 };
 
 use crate::{
     seek::new_playback,
     support::{
         Sim, act, check_replay, crash, frame, get, isolate, peer, put, send_admin_command,
-        start_store, store_ids, submit, wait_for_leader, write,
+        split_command, start_store, store_ids, submit, wait_for_leader, write,
     },
 };
 
@@ -286,6 +286,31 @@ fn write_survives_a_crash_once_the_leader_has_sent_it() {
         playback.seek(cluster::replay::Goal::End).expect("the branch replays");
         assert!(playback.matches_recording(), "{name}");
     }
+}
+
+#[test]
+fn failed_comparison_does_not_survive_as_a_write() {
+    let mut cluster = Cluster::new();
+    let command = Command::CompareAndSet { key: "a".into(), expected: None, new: "2".into() };
+    let steps = cluster.trace(|sim| {
+        submit(sim, command, None);
+    });
+    let branch = cluster.crash_after(&steps, cluster.leader, "sent");
+    assert_eq!(branch.fate, EntryFate::AppliedWithoutEffect);
+}
+
+#[test]
+fn write_behind_a_split_is_applied_without_effect() {
+    let mut cluster = Cluster::new();
+    let leader = cluster.leader;
+    let last = peer(&cluster.sim, leader).last;
+    send_admin_command(&mut cluster.sim, leader, split_command("m"));
+    assert!(cluster.sim.run_until_condition(1_000, |sim| peer(sim, leader).last > last));
+    submit_put(&mut cluster.sim);
+    cluster.sim.run_ms(5_000);
+    let steps = cluster.latest_steps();
+    assert!(matches!(steps.fate, Some(EntryFate::Applied { .. })), "the retry takes effect");
+    assert_eq!(cluster.crash_after(&steps, leader, "sent").fate, EntryFate::AppliedWithoutEffect);
 }
 
 #[test]

@@ -88,6 +88,9 @@ fn describe_body(body: &FactBody, peers: &[PeerMeta], tick_us: u64) -> Message {
         FactBody::TimerStopped => Message::new("fact-timer-stopped"),
         FactBody::RegionChanged { region, by, .. } => describe_region_change(region, *by),
         FactBody::Ready(_) => Message::new("fact-ready"),
+        FactBody::AppliedWithoutEffect { at } => {
+            Message::new("fact-no-effect").with("index", at.index.to_string())
+        }
         FactBody::Recovering(_) => Message::new("fact-recovering"),
         FactBody::PeerRemoved { .. } => Message::new("fact-peer-removed"),
         FactBody::Merged { target } => {

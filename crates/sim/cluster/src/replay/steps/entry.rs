@@ -39,7 +39,8 @@ pub(super) struct TracedEntry {
     /// The followers whose acknowledgment has reached a leader.
     acknowledged: SortedSet<StoreId>,
     is_committed: bool,
-    is_applied: bool,
+    /// The fate once a store has applied the entry.
+    applied: Option<EntryFate>,
     /// Whether a store has applied this index, with this entry or with another.
     is_index_applied: bool,
 }
@@ -59,7 +60,7 @@ impl TracedEntry {
             used_links: SortedSet::new(),
             acknowledged: SortedSet::new(),
             is_committed: false,
-            is_applied: false,
+            applied: None,
             is_index_applied: false,
         }
     }
@@ -106,10 +107,14 @@ impl TracedEntry {
                 quorum.sort();
                 Some(StepKind::Committed { at, quorum })
             }
+            (FactBody::AppliedWithoutEffect { at: applied }, _) if *applied == at => {
+                self.applied.get_or_insert(EntryFate::AppliedWithoutEffect);
+                None
+            }
             (FactBody::Applied { to, .. }, stage) if *to >= at.index => {
                 self.is_index_applied = true;
                 stage.filter(|stage| *stage == Stage::Committed)?;
-                self.is_applied = true;
+                self.applied.get_or_insert(EntryFate::Applied { proposed_at: self.proposed_at });
                 self.stages.insert(store, Stage::Applied);
                 Some(StepKind::Applied { at })
             }
@@ -199,8 +204,8 @@ impl TracedEntry {
     }
 
     pub(super) fn fate(&self) -> EntryFate {
-        if self.is_applied {
-            EntryFate::Applied { proposed_at: self.proposed_at }
+        if let Some(fate) = self.applied {
+            fate
         } else if !self.is_committed && (self.is_index_applied || self.stages.is_empty()) {
             EntryFate::Lost
         } else {

@@ -430,7 +430,8 @@ impl Tracer {
         self.entries.iter().map(TracedEntry::fate).min_by_key(|fate| match fate {
             EntryFate::Applied { .. } => 0,
             EntryFate::Undecided => 1,
-            EntryFate::Lost => 2,
+            EntryFate::AppliedWithoutEffect => 2,
+            EntryFate::Lost => 3,
         })
     }
 }

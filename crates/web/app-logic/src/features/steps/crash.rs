@@ -60,16 +60,11 @@ fn verdict(steps: &Steps, crashed_after: &Step, branch: &Branch) -> Vec<Message>
             "steps-fate-later"
         }
         EntryFate::Applied { .. } => "steps-fate-applied",
+        EntryFate::AppliedWithoutEffect => "steps-fate-no-effect",
         EntryFate::Undecided => "steps-fate-undecided",
         EntryFate::Lost => "steps-fate-lost",
     };
-    // An entry can be applied without effect, for example if a split precedes it in the log.
-    let is_rejected = steps
-        .steps
-        .iter()
-        .skip_while(|step| !matches!(step.kind, StepKind::Proposed { .. }))
-        .any(|step| matches!(step.kind, StepKind::Responded(Err(_))));
-    let what = if is_write && !is_rejected { "steps-the-write" } else { "steps-the-entry" };
+    let what = if is_write { "steps-the-write" } else { "steps-the-entry" };
     let fate = steps.fate.map(|_| Message::new(fate).with("what", Message::new(what)));
     let ending = branch.ending.as_ref().map(|ending| {
         let is_operation = matches!(ending.kind, StepKind::OperationEnded(_));

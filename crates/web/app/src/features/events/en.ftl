@@ -175,6 +175,7 @@ fact-merged = merged its peer into { $target }
 fact-region-recovery = forced a new configuration: { $region } is now on { $stores }, epoch { $epoch }
 fact-recovering = began an unsafe recovery
 fact-ready = got a Ready from Raft
+fact-no-effect = applied entry { $index } without effect
 fact-peer-removed = destroyed its peer of the region
 fact-crashed-vote = crashed as scheduled, before persisting its vote
 fact-crashed-append = crashed as scheduled, after persisting entries but before acknowledging them

@@ -168,6 +168,7 @@ fact-merged = 把它的 Peer 合并到了 { $target }
 fact-region-recovery = 强制生成新配置：{ $region } 现在位于 { $stores }，epoch { $epoch }
 fact-recovering = 开始有损恢复
 fact-ready = 从 Raft 取得一个 Ready
+fact-no-effect = 应用了日志 { $index }，但没有效果
 fact-peer-removed = 销毁了它在这个 Region 的 Peer
 fact-crashed-vote = 按计划宕机：已经投票，但选票还没有落盘
 fact-crashed-append = 按计划宕机：新条目已经落盘，但还没有确认

@@ -31,6 +31,7 @@ steps-the-write = The write
 steps-the-entry = The entry
 steps-fate-applied = { $what } survives: it is committed and applied.
 steps-fate-later = { $what } is proposed again after the crash, and is then applied.
+steps-fate-no-effect = { $what } has no effect: it is committed, but fails when it is applied.
 steps-fate-undecided = { $what } is still in a log, but has not been applied.
 steps-fate-lost = { $what } is lost.
 steps-sentence = { $text }.

@@ -31,6 +31,7 @@ steps-the-write = 这次写入
 steps-the-entry = 这条日志
 steps-fate-applied = { $what }保留了下来：它已提交并应用。
 steps-fate-later = { $what }在宕机后被重新提议，随后被应用。
+steps-fate-no-effect = { $what }没有生效：它已提交，但在应用时失败了。
 steps-fate-undecided = { $what }仍在某个节点的日志中，但尚未应用。
 steps-fate-lost = { $what }丢失了。
 steps-sentence = { $text }。
