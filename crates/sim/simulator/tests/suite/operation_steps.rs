@@ -207,6 +207,24 @@ fn snapshot_is_generated_sent_in_chunks_and_installed() {
 }
 
 #[test]
+fn second_snapshot_is_not_among_the_steps_of_the_first() {
+    let mut cluster = Cluster::new();
+    let Cluster { leader, follower, .. } = cluster;
+    let to = peer(&cluster.sim, follower).peer;
+    send_admin_command(&mut cluster.sim, leader, AdminCommand::SendSnapshot { to });
+    cluster.sim.run_ms(1_000);
+    let first = cluster.latest_steps();
+    assert!(names(&first, follower).contains("region-changed"));
+    send_admin_command(&mut cluster.sim, leader, AdminCommand::SendSnapshot { to });
+    cluster.sim.run_ms(3_000);
+    assert!(names(&cluster.latest_steps(), follower).contains("region-changed"));
+    let steps = new_playback(&mut cluster.sim).steps(&first.subject, REGION).expect("no steps");
+    for store in [leader, follower] {
+        assert_eq!(names(&steps, store), names(&first, store));
+    }
+}
+
+#[test]
 fn membership_change_creates_and_destroys_peers() {
     let mut cluster = Cluster::with_settings(|settings| settings.scheduler = true);
     cluster.sim.act(Action::AddStore).expect("there is room for a store");

@@ -18,7 +18,7 @@ use types::{
     },
     store::{Command, PeerMessage, RequestId, StoreMessage},
     time::VirtualTime,
-    view::Fact,
+    view::{Fact, RegionChange},
 };
 
 use super::{
@@ -224,6 +224,10 @@ impl Tracer {
     fn on_messages(&mut self, context: &Context<'_>, waited_for: Option<Cycle>) {
         let mut messages = Vec::new();
         for message in &context.call.output.messages {
+            if self.snapshot_offer(message).is_some() && self.has_installed(message.to.store) {
+                // Another request has caused this snapshot.
+                self.snapshot_receivers.remove(&message.to.store);
+            }
             if let Some(step) = self.snapshot_offer(message) {
                 self.add(context, step);
                 continue;
@@ -244,6 +248,12 @@ impl Tracer {
         if !messages.is_empty() {
             self.add(context, StepKind::Sent { messages, waited_for });
         }
+    }
+
+    fn has_installed(&self, store: StoreId) -> bool {
+        self.steps.iter().filter(|step| step.store == Some(store)).any(|step| {
+            matches!(step.kind, StepKind::RegionChanged { by: RegionChange::Snapshot, .. })
+        })
     }
 
     fn snapshot_offer(&self, message: &StoreMessage) -> Option<StepKind> {
