@@ -84,6 +84,10 @@ impl Conductor {
         self.slots.get(&store).is_some_and(|slot| slot.crashes_at_vote)
     }
 
+    pub(crate) fn has_planned_crash(&self, store: StoreId) -> bool {
+        self.slots.get(&store).is_some_and(|slot| slot.planned_crash.is_some())
+    }
+
     /// Checks `output` against the trigger of the store's planned crash, and updates the trigger's
     /// state. Returns whether the store must crash now.
     pub(super) fn update_planned_crash(&mut self, store: StoreId, output: &Output) -> bool {

@@ -104,8 +104,7 @@ impl Playback<Server> {
 
         let request = Request::after(action, &replayer.conductor);
         let mut tracer = Tracer::new(request, action.region().unwrap_or(region));
-        let moment = StepMoment { event: replayer.event(), at: at.now, shown_at: Some(at.now) };
-        tracer.on_action(action, moment);
+        tracer.on_action(action, action_moment(&replayer, at));
         self.follow(&mut tracer, &mut replayer, segment, &mut cursor)?;
         if let Some(next) = self.recording.segments.get(recorded.segment + 1) {
             tracer.on_reload(&initial_conductor(next));
@@ -165,10 +164,17 @@ impl Playback<Server> {
                 }
             }
             drop(replayer.conductor.take_history());
+            let first_new_input = cursor.inputs;
             if !replayer.replay_next(segment, cursor, MAX_INSTANT)? {
                 // A request can time out while no event is due.
                 replayer.conductor.advance_to(segment.end.now);
                 tracer.on_end(&replayer.conductor);
+                return Ok(());
+            }
+            if let [recorded] = &segment.inputs[first_new_input..cursor.inputs]
+                && let ExternalInput::Act(action) = &recorded.input
+                && tracer.on_later_action(action, action_moment(replayer, recorded.at))
+            {
                 return Ok(());
             }
         }
@@ -194,6 +200,11 @@ fn is_same_request(recorded: &Action, wanted: &Action) -> bool {
         }
         _ => recorded == wanted,
     }
+}
+
+/// The moment of the action that `replayer` has just executed.
+fn action_moment(replayer: &Replayer<'_, Server>, at: Position) -> StepMoment {
+    StepMoment { event: replayer.event(), at: at.now, shown_at: Some(at.now) }
 }
 
 fn current_moment(

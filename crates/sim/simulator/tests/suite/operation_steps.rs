@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use cluster::{Recording, RuleRegistries, Server, replay::Playback, sim::SimulationConfig};
 use types::{
-    action::Action,
+    action::{Action, CrashMoment},
     admin::AdminState,
     disk::{RowKey, RowValue},
     frame::OperationState,
@@ -343,6 +343,29 @@ fn crash_loses_the_transaction_in_progress() {
     };
     assert_eq!(rows_after("write-log"), rows_after("appended"));
     assert_ne!(rows_after("write-log"), rows_after("durable-log"));
+}
+
+#[test]
+fn planned_crash_claims_only_its_own_crash() {
+    for is_canceled in [false, true] {
+        let mut cluster = Cluster::new();
+        let store = cluster.follower;
+        act(&mut cluster.sim, Action::CrashAt { store, moment: Some(CrashMoment::AfterAppend) });
+        cluster.sim.run_ms(100);
+        let subject = cluster.latest_steps().subject;
+        if is_canceled {
+            act(&mut cluster.sim, Action::CrashAt { store, moment: None });
+        }
+        crash(&mut cluster.sim, store);
+        cluster.sim.run_ms(100);
+        start_store(&mut cluster.sim, store);
+        cluster.sim.run_ms(500);
+        submit_put(&mut cluster.sim);
+        cluster.sim.run_ms(500);
+        let steps = new_playback(&mut cluster.sim).steps(&subject, REGION).expect("no steps");
+        assert_eq!(names(&steps, store), if is_canceled { "" } else { "crashed" });
+        assert!(steps.is_complete);
+    }
 }
 
 #[test]

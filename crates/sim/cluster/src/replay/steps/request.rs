@@ -30,6 +30,8 @@ pub(super) enum Request {
     /// A log entry that no action of the user accounts for.
     Entry(LogPosition),
     Crash(StoreId),
+    /// A crash that waits for the store to reach a chosen point.
+    PlannedCrash(StoreId),
     Restart(StoreId),
 }
 
@@ -58,7 +60,8 @@ impl Request {
                 let id = conductor.newest_ui_operation().expect("an operation was submitted");
                 Self::Operation { id, state: OperationState::Open }
             }
-            Action::Crash { store } | Action::CrashAt { store, .. } => Self::Crash(store),
+            Action::Crash { store } => Self::Crash(store),
+            Action::CrashAt { store, .. } => Self::PlannedCrash(store),
             Action::Start { store } => Self::Restart(store),
             _ => Self::Admin {
                 id: conductor.admin_requests().last_id(),
@@ -81,7 +84,7 @@ impl Request {
                     *status = current;
                 }
             }
-            Self::Entry(_) | Self::Crash(_) | Self::Restart(_) => {}
+            Self::Entry(_) | Self::Crash(_) | Self::PlannedCrash(_) | Self::Restart(_) => {}
         }
     }
 
@@ -101,7 +104,7 @@ impl Request {
         match self {
             Self::Operation { state, .. } => matches!(state, OperationState::Unknown { .. }),
             Self::Admin { status, .. } => status.state != AdminState::Pending && !status.is_final,
-            Self::Entry(_) | Self::Crash(_) | Self::Restart(_) => false,
+            Self::Entry(_) | Self::Crash(_) | Self::PlannedCrash(_) | Self::Restart(_) => false,
         }
     }
 
@@ -122,7 +125,9 @@ impl Request {
                 let is_pending = status.state == AdminState::Pending;
                 status.delivery.is_some() && is_pending && kind.is_carried_out_by(entry)
             }
-            Self::Operation { .. } | Self::Crash(_) | Self::Restart(_) => false,
+            Self::Operation { .. } | Self::Crash(_) | Self::PlannedCrash(_) | Self::Restart(_) => {
+                false
+            }
         }
     }
 
@@ -131,7 +136,7 @@ impl Request {
         match self {
             Self::Operation { state, .. } => Some(StepKind::OperationEnded(state.clone())),
             Self::Admin { status, .. } => Some(StepKind::RequestEnded(status.state)),
-            Self::Entry(_) | Self::Crash(_) | Self::Restart(_) => None,
+            Self::Entry(_) | Self::Crash(_) | Self::PlannedCrash(_) | Self::Restart(_) => None,
         }
     }
 }

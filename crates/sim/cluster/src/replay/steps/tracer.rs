@@ -66,7 +66,7 @@ pub(super) struct Tracer {
     /// When the request timed out, which leaves its result open.
     timed_out: Option<StepMoment>,
     last_step_at: VirtualTime,
-    /// Whether a reload has ended the segment, so that no more steps can follow.
+    /// Whether a reload or a later action has ended the request, so that no steps can follow.
     is_interrupted: bool,
 }
 
@@ -116,6 +116,21 @@ impl Tracer {
         self.push(moment, None, StepKind::Requested(action.clone()), None);
     }
 
+    /// Handles a later action of the user. Returns whether it ends the steps, because it cancels or
+    /// replaces the planned crash that they wait for.
+    pub(super) fn on_later_action(&mut self, action: &Action, moment: StepMoment) -> bool {
+        let (Request::PlannedCrash(target), Action::CrashAt { store, .. }) =
+            (&self.request, action)
+        else {
+            return false;
+        };
+        if target == store && self.decided.is_none() {
+            self.push(moment, None, StepKind::Requested(action.clone()), None);
+            self.is_interrupted = true;
+        }
+        self.is_interrupted
+    }
+
     pub(super) fn on_round(
         &mut self,
         observations: &[Observation],
@@ -136,9 +151,7 @@ impl Tracer {
                         self.on_call(&Context { call, moment, machine, conductor });
                     }
                 }
-                Observation::Crash(store) => {
-                    self.on_crash(*store, moment, replayer.machines.get(store));
-                }
+                Observation::Crash(store) => self.on_crash(*store, moment, replayer),
             }
         }
         self.request.refresh(conductor);
@@ -291,12 +304,19 @@ impl Tracer {
         }
     }
 
-    fn on_crash(&mut self, store: StoreId, moment: StepMoment, machine: Option<&Machine<Server>>) {
-        let is_subject = matches!(self.request, Request::Crash(target) if target == store);
+    fn on_crash(&mut self, store: StoreId, moment: StepMoment, replayer: &Replayer<'_, Server>) {
+        let is_subject = match self.request {
+            Request::Crash(target) => target == store,
+            // Any other crash leaves the plan in place.
+            Request::PlannedCrash(target) => {
+                target == store && !replayer.conductor.has_planned_crash(store)
+            }
+            _ => false,
+        };
         let is_involved = is_subject || self.is_busy(store);
         self.writes.remove(&store);
         self.attempts.retain(|_, asked| *asked != store);
-        let Some(machine) = machine.filter(|_| is_involved) else {
+        let Some(machine) = replayer.machines.get(&store).filter(|_| is_involved) else {
             return;
         };
         let loss = CrashLoss {
@@ -372,7 +392,7 @@ impl Tracer {
             Request::Entry(_) => {
                 !self.entries.is_empty() && are_entries_decided && self.attempts.is_empty()
             }
-            Request::Crash(store) => self.crashed.contains(store),
+            Request::Crash(store) | Request::PlannedCrash(store) => self.crashed.contains(store),
             Request::Restart(store) => !self.crashed.contains(store),
         }
     }
@@ -383,7 +403,7 @@ impl Tracer {
             (Request::Entry(at), _) if self.entries.is_empty() => {
                 is_in_any_log(&replayer.machines, self.region, *at)
             }
-            (Request::Crash(_), decided) => decided.is_some(),
+            (Request::Crash(_) | Request::PlannedCrash(_), decided) => decided.is_some(),
             (_, Some(decided)) => {
                 let quiet_since = decided.at.max(self.last_step_at);
                 replayer.conductor.now().since(quiet_since) > SETTLE_US || self.omitted > 0
