@@ -374,7 +374,7 @@ impl WhyTopic {
             }
             Self::Operation(id) => {
                 let operation = frame.operations.iter().find(|operation| operation.id == id)?;
-                Some(operation.subject())
+                Some(frame.subject_of(operation))
             }
             _ => None,
         }
@@ -402,11 +402,20 @@ impl OperationFrame {
     pub fn action(&self) -> Action {
         Action::Submit { command: self.command.clone(), via: self.via }
     }
+}
 
-    /// What to step through in order to follow the operation.
+impl Frame {
+    /// What to step through in order to follow one of this frame's operations.
     #[must_use]
-    pub fn subject(&self) -> Subject {
-        Subject::Action { action: self.action(), near: self.submitted }
+    pub fn subject_of(&self, operation: &OperationFrame) -> Subject {
+        let action = operation.action();
+        let repeats = self
+            .operations
+            .iter()
+            .filter(|other| other.id > operation.id && other.submitted == operation.submitted)
+            .filter(|other| other.action() == action)
+            .count();
+        Subject::Action { action, near: operation.submitted, repeats }
     }
 }
 

@@ -20,7 +20,12 @@ use crate::{
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Subject {
     /// The recorded action that equals `action` and is closest in time to `near`.
-    Action { action: Action, near: VirtualTime },
+    Action {
+        action: Action,
+        near: VirtualTime,
+        /// The number of equal actions that follow it at the same instant.
+        repeats: usize,
+    },
     /// The last recorded action that [has steps](Action::has_steps).
     LatestAction,
     /// A log entry from any source, such as a client or an election.

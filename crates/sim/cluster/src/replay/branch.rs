@@ -52,7 +52,8 @@ impl Playback<Server> {
         // The branch can exceed a recording's limits on time and size.
         let recording = Recording::decode(&encoded).or(Err(SeekError::NoSuchEvent { event }))?;
         let branch = Self::new(recording, self.setup);
-        let crash = Subject::Action { action: Action::Crash { store }, near: point.moment.at };
+        let crash =
+            Subject::Action { action: Action::Crash { store }, near: point.moment.at, repeats: 0 };
         let mut steps = branch.steps(&crash, region)?.steps;
 
         let traced = match branch.steps(subject, region) {

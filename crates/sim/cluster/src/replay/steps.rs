@@ -39,6 +39,13 @@ struct RecordedAction<'a> {
     action: &'a Action,
 }
 
+impl RecordedAction<'_> {
+    /// Whether both are the same action at the same instant.
+    fn is_repetition_of(&self, other: &RecordedAction<'_>) -> bool {
+        self.segment == other.segment && self.at.now == other.at.now && self.action == other.action
+    }
+}
+
 impl Playback<Server> {
     /// Returns the steps of `subject`, up to the end of its segment. `region` is used for a subject
     /// that does not name one, such as a crash. The current position is unchanged.
@@ -51,23 +58,35 @@ impl Playback<Server> {
         let recorded = match subject {
             Subject::Entry { at, seen } => return self.trace_entry(region, *at, *seen),
             Subject::LatestAction => self.actions_with_steps().next_back(),
-            Subject::Action { action, near } => self.find_action(action, *near),
+            Subject::Action { action, near, repeats } => self.find_action(action, *near, *repeats),
         };
         self.trace_action(&recorded.ok_or(SeekError::NoSuchSubject)?, region)
     }
 
-    fn find_action(&self, action: &Action, near: VirtualTime) -> Option<RecordedAction<'_>> {
+    fn find_action(
+        &self,
+        action: &Action,
+        near: VirtualTime,
+        repeats: usize,
+    ) -> Option<RecordedAction<'_>> {
         // An operation from before the recording must not be mistaken for a later repetition.
         if near < initial_conductor(self.recording.segments.first()?).now() {
             return None;
         }
-        self.actions_with_steps()
+        let closest = self
+            .actions_with_steps()
             .rev()
             .filter(|recorded| is_same_request(recorded.action, action))
             .min_by_key(|recorded| {
                 let distance = recorded.at.now.get().abs_diff(near.get());
                 (distance, recorded.action != action)
-            })
+            })?;
+        let repetition = self
+            .actions_with_steps()
+            .rev()
+            .filter(|recorded| recorded.is_repetition_of(&closest))
+            .nth(repeats);
+        repetition.or(Some(closest))
     }
 
     fn actions_with_steps(&self) -> impl DoubleEndedIterator<Item = RecordedAction<'_>> {
@@ -109,7 +128,11 @@ impl Playback<Server> {
         if let Some(next) = self.recording.segments.get(recorded.segment + 1) {
             tracer.on_reload(&initial_conductor(next));
         }
-        let subject = Subject::Action { action: action.clone(), near: at.now };
+        let repeats = self
+            .actions_with_steps()
+            .filter(|other| other.input > input && other.is_repetition_of(recorded))
+            .count();
+        let subject = Subject::Action { action: action.clone(), near: at.now, repeats };
         tracer.finish(subject, &replayer).ok_or(SeekError::NoSuchSubject)
     }
 

@@ -420,7 +420,8 @@ fn operation_with_unknown_result_is_complete_once_its_entry_is_applied() {
     assert!(cluster.sim.run_until_condition(1_000, |sim| peer(sim, follower).last > last));
     crash(&mut cluster.sim, leader);
     cluster.sim.run_ms(15_000);
-    let subject = frame(&mut cluster.sim).operations.last().expect("no operation").subject();
+    let frame = frame(&mut cluster.sim);
+    let subject = frame.subject_of(frame.operations.last().expect("no operation"));
     let steps = new_playback(&mut cluster.sim).steps(&subject, REGION).expect("no steps");
     assert!(matches!(last_step(&steps), StepKind::OperationEnded(OperationState::Unknown { .. })));
     assert!(steps.is_complete);
@@ -434,9 +435,27 @@ fn simultaneous_operations_are_told_apart_by_their_store() {
     submit(&mut cluster.sim, get("a"), Some(cluster.follower));
     cluster.sim.run_ms(1_000);
     let action = Action::Submit { command: get("a"), via: Some(cluster.leader) };
-    let subject = Subject::Action { action, near };
+    let subject = Subject::Action { action, near, repeats: 0 };
     let steps = new_playback(&mut cluster.sim).steps(&subject, REGION).expect("no steps");
     assert_eq!(steps.subject, subject);
+}
+
+#[test]
+fn identical_operations_at_one_instant_have_their_own_steps() {
+    let mut cluster = Cluster::new();
+    submit_put(&mut cluster.sim);
+    submit_put(&mut cluster.sim);
+    cluster.sim.run_ms(1_000);
+    let frame = frame(&mut cluster.sim);
+    let playback = new_playback(&mut cluster.sim);
+    let proposal = |operation| {
+        let subject = frame.subject_of(operation);
+        let steps = playback.steps(&subject, REGION).expect("no steps");
+        assert_eq!(steps.subject, subject);
+        steps.steps.into_iter().find(|step| step.kind.name() == "proposed").map(|step| step.kind)
+    };
+    let [.., first, second] = &frame.operations[..] else { panic!("too few operations") };
+    assert_ne!(proposal(first), proposal(second));
 }
 
 #[test]

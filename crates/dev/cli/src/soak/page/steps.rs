@@ -74,7 +74,7 @@ fn check_seed(seed: u64) -> Result<usize> {
         for _ in 0..DRAWS.min(candidates.len()) {
             let nth = rng.index(candidates.len());
             let Expectation { action, at, ending } = candidates.swap_remove(nth);
-            let subject = Subject::Action { action, near: at };
+            let subject = Subject::Action { action, near: at, repeats: 0 };
             let steps = playback.steps(&subject, session.frame().region.id)?;
             let last = steps.steps.last().map(|step| &step.kind);
             ensure!(last == Some(&ending), "{subject:?} ends with {last:?}, not {ending:?}");

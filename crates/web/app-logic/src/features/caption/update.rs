@@ -78,7 +78,7 @@ impl Reporter {
         let report = self.shown_report(session).filter(|report| report.action.has_steps())?;
         let is_rejected = matches!(report.failure, Some(PageNotice::Misuse(_)));
         let near = report.at.filter(|_| !is_rejected)?;
-        Some(Subject::Action { action: report.action.clone(), near })
+        Some(Subject::Action { action: report.action.clone(), near, repeats: 0 })
     }
 
     /// Replaces the report with one for `action`. Returns the queries that read the disks, which

@@ -83,7 +83,7 @@ impl OperationView {
             outcome,
             status,
             details: details(model, operation),
-            subject: operation.subject(),
+            subject: frame.subject_of(operation),
         }
     }
 }

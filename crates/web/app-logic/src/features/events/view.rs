@@ -1,6 +1,7 @@
 //! The lines of the *Events* tab as plain data.
 
 use types::{
+    action::Action,
     frame::{FactFrame, Frame, WhyTopic},
     id::{RegionId, StoreId},
     raft::{RaftFact, Role, Term},
@@ -112,12 +113,23 @@ impl EventView {
             why: fact.and_then(|fact| why_topic(fact, frame)),
             subject: match &line.what {
                 What::Action(action) if action.has_steps() && model.session.external.is_none() => {
-                    Some(Subject::Action { action: action.clone(), near: line.at })
+                    let repeats = count_later_repeats(model, line, action);
+                    Some(Subject::Action { action: action.clone(), near: line.at, repeats })
                 }
                 _ => None,
             },
         }
     }
+}
+
+/// How often `action` was performed again after `line`, at the same instant.
+fn count_later_repeats(model: &Model, line: &Line, action: &Action) -> usize {
+    let lines = &model.session.history.feed.lines;
+    lines
+        .iter()
+        .filter(|other| other.at == line.at && other.number > line.number)
+        .filter(|other| matches!(&other.what, What::Action(repeated) if repeated == action))
+        .count()
 }
 
 fn why_topic(fact: &FactFrame, frame: &Frame) -> Option<WhyTopic> {

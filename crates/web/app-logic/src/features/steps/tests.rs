@@ -47,7 +47,7 @@ fn put_steps() -> Steps {
         Step { moment, store, kind, fact: None }
     });
     Steps {
-        subject: Subject::Action { action, near: VirtualTime::ZERO },
+        subject: Subject::Action { action, near: VirtualTime::ZERO, repeats: 0 },
         region: RegionId::new(1),
         steps: steps.collect(),
         omitted: 0,

@@ -143,8 +143,7 @@ fn is_lost_in_recovery(model: &Model, steps: &Steps) -> bool {
     let Some(frame) = model.session.live_frame() else {
         return false;
     };
-    frame
-        .operations
-        .iter()
-        .any(|operation| frame.is_lost(operation.id) && operation.subject() == steps.subject)
+    frame.operations.iter().any(|operation| {
+        frame.is_lost(operation.id) && frame.subject_of(operation) == steps.subject
+    })
 }
