@@ -432,6 +432,9 @@ pub enum ReplayError {
     /// The operation to step through began before the recording.
     #[error("the recording does not contain the start of this operation")]
     NoSuchSubject,
+    /// A branch would exceed a recording's limits on time or size.
+    #[error("the run is too long for a branch; crash the store in a shorter run")]
+    BranchTooLong,
     /// The selected state could not be saved as a new cluster.
     #[error("failed to save: {reason}")]
     Unsaved {

@@ -372,6 +372,7 @@ fn to_replay_error(error: SeekError) -> ReplayError {
     match error {
         SeekError::NoSuchEvent { event } => ReplayError::NoSuchEvent { event },
         SeekError::NotFound { until, is_later } => ReplayError::NotFound { until, is_later },
+        SeekError::BranchTooLong => ReplayError::BranchTooLong,
         SeekError::NoSuchSubject => ReplayError::NoSuchSubject,
         SeekError::Diverged(Divergence::EngineMismatch { found, known, .. }) => {
             ReplayError::OtherEngine { found, known }

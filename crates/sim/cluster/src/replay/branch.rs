@@ -49,8 +49,7 @@ impl Playback<Server> {
         run.run_until(restart_at.plus(duration_us));
 
         let encoded = run.conductor.take_chunk();
-        // The branch can exceed a recording's limits on time and size.
-        let recording = Recording::decode(&encoded).or(Err(SeekError::NoSuchEvent { event }))?;
+        let recording = Recording::decode(&encoded).or(Err(SeekError::BranchTooLong))?;
         let branch = Self::new(recording, self.setup);
         let crash =
             Subject::Action { action: Action::Crash { store }, near: point.moment.at, repeats: 0 };

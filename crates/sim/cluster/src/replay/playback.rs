@@ -80,6 +80,9 @@ pub enum SeekError {
     /// The recording does not contain the action or the entry to step through.
     #[error("the recording does not contain the start of this operation")]
     NoSuchSubject,
+    /// A branch would exceed a recording's limits on time or size.
+    #[error("the run is too long for a branch; crash the store in a shorter run")]
+    BranchTooLong,
     /// The recording cannot be replayed.
     #[error(transparent)]
     Diverged(#[from] Divergence),

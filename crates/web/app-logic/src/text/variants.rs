@@ -451,6 +451,7 @@ pub fn describe_page_notice(notice: &PageNotice) -> Vec<Message> {
         PageNotice::NoRecording(error) => with_reason("notice-no-recording", &error.to_string()),
         PageNotice::NoMoment(ReplayError::NoSchedule) => Message::new("notice-no-schedule"),
         PageNotice::NoMoment(ReplayError::NoSuchSubject) => Message::new("steps-not-recorded"),
+        PageNotice::NoMoment(ReplayError::BranchTooLong) => Message::new("steps-branch-too-long"),
         PageNotice::NoMoment(ReplayError::NotFound { .. }) => Message::new("notice-not-found"),
         PageNotice::NoMoment(ReplayError::Unsaved { reason }) => {
             with_reason("notice-unsaved", reason)

@@ -27,6 +27,7 @@ steps-crash = Crash { $store } here
 steps-crash-wait = Running the branch…
 steps-branch = In a copy of the run, { $store } crashes after this step, and restarts once the others have had time for an election. A store handles each batch of inputs at once, so its memory may be a few steps ahead.
 steps-watch = Watch this branch
+steps-branch-too-long = This run is too long for a branch. Reset the cluster, and repeat the operation.
 steps-the-write = The write
 steps-the-entry = The entry
 steps-fate-applied = { $what } survives: it is committed and applied.

@@ -27,6 +27,7 @@ steps-crash = 在此让 { $store } 宕机
 steps-crash-wait = 正在运行分支…
 steps-branch = 在运行的副本中，{ $store } 在这一步之后宕机，等其他节点有时间完成选举后再重启。节点一次处理一批输入，所以内存可能比这一步超前几步。
 steps-watch = 观看这个分支
+steps-branch-too-long = 这次运行太长，无法创建分支。请重置集群后重新执行该操作。
 steps-the-write = 这次写入
 steps-the-entry = 这条日志
 steps-fate-applied = { $what }保留了下来：它已提交并应用。
