@@ -22,6 +22,11 @@ impl Conductor {
         self.queue.batch_interval_us = is_enabled.then_some(interval_ms * US_PER_MS);
     }
 
+    /// Whether the user's workload or a test's is running.
+    pub(crate) const fn has_workload(&self) -> bool {
+        self.meter.is_running() || self.workload.is_some()
+    }
+
     /// Replaces the workload. The old clients start no new operations but still wait for their
     /// replies.
     pub(super) fn switch_workload(&mut self, workload: Option<Workload>) {

@@ -43,7 +43,9 @@ impl Playback<Server> {
         let duration_us =
             ELECTION_TIMEOUTS * settings.election_ticks * settings.tick_ms * US_PER_MS;
         let restart_at = point.moment.at.plus(duration_us);
-        run.act(Action::Workload(None));
+        if run.conductor.has_workload() {
+            run.act(Action::Workload(None));
+        }
         run.run_until(restart_at);
         run.act(Action::Start { store });
         run.run_until(restart_at.plus(duration_us));

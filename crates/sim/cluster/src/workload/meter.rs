@@ -26,6 +26,10 @@ impl LoadMeter {
         self.running = workload;
     }
 
+    pub(crate) const fn is_running(&self) -> bool {
+        self.running.is_some()
+    }
+
     /// Records an acknowledged operation.
     pub(crate) fn record_acknowledgment(&mut self, now: VirtualTime, latency_us: u64) {
         self.sample_at(now).done += 1;

@@ -2,7 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use cluster::{Recording, RuleRegistries, Server, replay::Playback, sim::SimulationConfig};
+use cluster::{
+    ExternalInput, Recording, RuleRegistries, Server, replay::Playback, sim::SimulationConfig,
+};
 use types::{
     action::{Action, CrashMoment},
     admin::AdminState,
@@ -300,6 +302,8 @@ fn write_survives_a_crash_once_the_leader_has_sent_it() {
         assert_eq!(is_done, name == "responded", "{name}");
 
         let recording = Recording::decode(&branch.recording).expect("the recording is valid");
+        let stop = ExternalInput::Act(Action::Workload(None));
+        assert!(recording.segments[0].inputs.iter().all(|recorded| recorded.input != stop));
         let mut playback = Playback::<Server>::new(recording, RuleRegistries::default());
         playback.seek(cluster::replay::Goal::End).expect("the branch replays");
         assert!(playback.matches_recording(), "{name}");
