@@ -243,6 +243,16 @@ fn membership_change_creates_and_destroys_peers() {
 }
 
 #[test]
+fn repeated_split_request_of_the_scheduler_is_not_a_step() {
+    let mut cluster = Cluster::with_settings(|settings| settings.scheduler = true);
+    let request = OperatorRequest::Split { region: REGION, key: Some("m".into()) };
+    let steps = cluster.trace(|sim| act(sim, Action::Operator { request }));
+    let on_leader = names(&steps, cluster.leader);
+    let (_, after_proposal) = on_leader.split_once("proposed").expect("the split is proposed");
+    assert!(!after_proposal.contains("asked-for-ids"), "{on_leader}");
+}
+
+#[test]
 fn split_writes_both_regions_in_one_transaction() {
     let mut cluster = Cluster::new();
     let leader = cluster.leader;

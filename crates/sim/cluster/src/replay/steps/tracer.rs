@@ -229,7 +229,9 @@ impl Tracer {
             ToScheduler::AskPeerIds(change) => Some(change.request) == status.delivery,
             _ => false,
         });
-        if asks_for_ids && status.delivery.is_some() && !status.is_final {
+        // The scheduler repeats its request until the entry is applied, which is not a new step.
+        let is_repeated = self.entries.iter().any(|entry| entry.fate() == EntryFate::Undecided);
+        if asks_for_ids && !is_repeated && status.delivery.is_some() && !status.is_final {
             self.add(context, StepKind::AskedForIds);
         }
     }
