@@ -14,6 +14,9 @@ use types::{
 use super::session::Session;
 
 const POLL_INTERVAL_MS: u64 = 100;
+/// How often goals are checked. This is less than a round trip, because the scheduler can change a
+/// region again as soon as it learns that a request has reached its goal.
+const GOAL_POLL_INTERVAL_MS: u64 = 15;
 /// Timeout for each check of a region, in virtual milliseconds.
 const RECOVERY_TIMEOUT_MS: u64 = 60_000;
 
@@ -67,7 +70,7 @@ pub(super) fn check_no_pending_requests(session: &mut Session) -> Result<()> {
 
 /// Checks that each request to a healthy cluster reaches its goal or is rejected with a notice.
 pub(super) fn check_requests_complete(session: &mut Session, mut goals: Vec<Goal>) -> Result<()> {
-    let is_resolved = run_until(session, RECOVERY_TIMEOUT_MS, |session| {
+    let is_resolved = poll(session, GOAL_POLL_INTERVAL_MS, RECOVERY_TIMEOUT_MS, |session| {
         goals.retain(|goal| !goal.is_met(session.frame()));
         goals.len() <= session.notices.len()
     })?;
@@ -259,10 +262,19 @@ fn running_stores(session: &Session) -> impl Iterator<Item = &raftstore::Store> 
 pub(super) fn run_until(
     session: &mut Session,
     timeout_ms: u64,
+    is_done: impl FnMut(&Session) -> bool,
+) -> Result<bool> {
+    poll(session, POLL_INTERVAL_MS, timeout_ms, is_done)
+}
+
+fn poll(
+    session: &mut Session,
+    interval_ms: u64,
+    timeout_ms: u64,
     mut is_done: impl FnMut(&Session) -> bool,
 ) -> Result<bool> {
-    for _ in 0..timeout_ms / POLL_INTERVAL_MS {
-        session.run_ms(POLL_INTERVAL_MS)?;
+    for _ in 0..timeout_ms / interval_ms {
+        session.run_ms(interval_ms)?;
         if is_done(session) {
             return Ok(true);
         }
