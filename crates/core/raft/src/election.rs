@@ -78,8 +78,10 @@ impl<O: Instrumentation> Peer<O> {
     }
 
     fn has_unapplied_conf_change(&self) -> bool {
-        let from = self.applied.next();
-        let to = self.hard_state.commit;
+        self.has_conf_change_in(self.applied.next(), self.hard_state.commit)
+    }
+
+    fn has_conf_change_in(&self, from: LogIndex, to: LogIndex) -> bool {
         from <= to && self.log.entries(from, to).any(|entry| entry.kind == EntryKind::ConfChange)
     }
 
@@ -368,15 +370,27 @@ impl<O: Instrumentation> Peer<O> {
     /// peer 2 is destroyed. Peer 1 restarts with the entry but without the new commit index, so it
     /// still needs peer 2's vote. Store 2 rejects the request but includes the last committed
     /// position. Peer 1 can then apply the removal and win with its own vote.
+    ///
+    /// A leader accepts the position only if it commits a membership change. The peers that the
+    /// change removes may be gone, and the leader could then never reach its old quorum.
     pub(crate) fn commit_by_vote(&mut self, from: PeerId, committed: LogPosition) {
-        let advanced = committed.index > self.hard_state.commit;
-        if advanced && !self.is_leader() && self.log.term(committed.index) == Some(committed.term) {
-            self.hard_state.commit = committed.index;
-            self.report_commit(|_| CommitEvidence::Vote { from, committed });
-            let is_campaigning = matches!(self.role, Role::Candidate | Role::PreCandidate);
-            if is_campaigning && self.has_unapplied_conf_change() {
+        let first_uncommitted = self.hard_state.commit.next();
+        if committed.index < first_uncommitted
+            || self.log.term(committed.index) != Some(committed.term)
+        {
+            return;
+        }
+        if self.is_leader() && !self.has_conf_change_in(first_uncommitted, committed.index) {
+            return;
+        }
+        self.hard_state.commit = committed.index;
+        self.report_commit(|_| CommitEvidence::Vote { from, committed });
+        match self.role {
+            Role::Leader => self.request_appends(),
+            Role::Candidate | Role::PreCandidate if self.has_unapplied_conf_change() => {
                 self.become_follower(self.term(), None, RoleReason::ChangeLearned);
             }
+            Role::Candidate | Role::PreCandidate | Role::Follower => {}
         }
     }
 

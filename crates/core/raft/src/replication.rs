@@ -86,7 +86,7 @@ impl<O: Instrumentation> Peer<O> {
         position
     }
 
-    fn request_appends(&mut self) {
+    pub(crate) fn request_appends(&mut self) {
         for follower in &mut self.followers {
             follower.request_append();
         }

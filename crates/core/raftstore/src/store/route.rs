@@ -277,6 +277,9 @@ fn is_for_later_peer(message: &StoreMessage, tombstone: &RegionState) -> bool {
 
 /// Rejects a vote request addressed to a removed peer. Like any vote rejection, the response
 /// carries the last entry that the peer knew to be committed.
+///
+/// A leader that was elected without knowing of that commit receives the same response, because it
+/// may need the removed peer for every quorum.
 fn reject_vote_for_removed_peer(
     message: &StoreMessage,
     epoch: RegionEpoch,
@@ -292,6 +295,12 @@ fn reject_vote_for_removed_peer(
             (inner.term.prev(), MessageBody::PreVoteResponse { granted: false, commit })
         }
         MessageBody::RequestVote { .. } => {
+            (inner.term, MessageBody::RequestVoteResponse { granted: false, commit })
+        }
+        MessageBody::Append { commit: known, .. }
+        | MessageBody::Heartbeat { commit: known, .. }
+            if inner.term > commit.term && known < commit.index =>
+        {
             (inner.term, MessageBody::RequestVoteResponse { granted: false, commit })
         }
         _ => return,

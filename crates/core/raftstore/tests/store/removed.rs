@@ -377,6 +377,43 @@ fn assert_last_peer_recovers(options: StoreOptions) {
 }
 
 #[test]
+fn new_leader_gets_commit_index_from_removed_peer() {
+    let mut env = TestEnv::with_options(3, 3, base_options());
+    env.write(R1, "a", "1");
+    let old_leader = env.wait_for_leader_of(R1);
+    let new_leader = old_leader % 3 + 1;
+    let voter = new_leader % 3 + 1;
+    // Only the old leader learns that the end of the joint change is committed.
+    let leave_joint = env.node(old_leader).view().last.index.next().next();
+    env.intercept = Some(Box::new(move |message| match unwrap_raft(message).body {
+        MessageBody::Append { commit, .. } | MessageBody::Heartbeat { commit, .. } => {
+            commit < leave_joint
+        }
+        _ => true,
+    }));
+    let command = AdminCommand::ChangeVoters { voters: vec![StoreId::new(new_leader)] };
+    env.deliver(old_leader, Input::Admin(AdminRequest { region: R1, command }));
+    env.settle();
+    assert!(env.node(old_leader).peer(R1).is_none());
+
+    // The other outgoing voter elects the new leader, but never acknowledges an entry.
+    env.isolated.insert(StoreId::new(old_leader));
+    env.intercept =
+        Some(Box::new(|message| !matches!(unwrap_raft(message).body, MessageBody::Append { .. })));
+    let command = AdminCommand::Campaign;
+    env.deliver(new_leader, Input::Admin(AdminRequest { region: R1, command }));
+    env.settle();
+    assert_eq!(env.leader_of(R1), Some(new_leader));
+    env.crash(voter, false);
+
+    env.intercept = None;
+    env.isolated.clear();
+    env.run_ms(2_000);
+    assert_eq!(env.region_on(new_leader, R1).peers, [peer(new_leader)]);
+    env.write(R1, "b", "2");
+}
+
+#[test]
 fn tombstone_needs_matching_peer_and_newer_epoch() {
     let mut env = TestEnv::new(3);
     env.write(R1, "a", "1");
