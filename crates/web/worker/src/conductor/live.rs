@@ -457,7 +457,7 @@ impl Live {
         self.forward_history_and_check_pause(real_us);
         self.follow_auto_speed();
         if self.clock.is_running() && self.frames.visible {
-            self.replay.catch_up_if_due(real_us);
+            self.replay.catch_up_if_due(real_us, self.conductor.now());
         }
         self.dispatch_replay_jobs();
         // Save and send frames here, between rounds. Under load, a round is almost always open by

@@ -10,7 +10,10 @@ use bytes::Bytes;
 use cluster::{History, HistoryEvent, UI_CLIENT};
 use port::Client;
 use protocol::{FromConductor, OtherRun, ReplayError, ReplayJob, RequestId};
-use types::verdict::{HistoryCheck, HistoryVerdict};
+use types::{
+    time::VirtualTime,
+    verdict::{HistoryCheck, HistoryVerdict},
+};
 use wasm_bindgen::JsValue;
 
 use super::{ConductorWorker, PAGE};
@@ -29,6 +32,9 @@ const MAX_FAILURES: u32 = 3;
 const FOLLOW_REQUEST_ID: RequestId = 0;
 /// How often the replay worker catches up with the run, in real microseconds.
 const FOLLOW_INTERVAL_US: u64 = 5_000_000;
+/// How long a run lasts before the worker is started just to follow it, in virtual microseconds.
+/// A shorter run is replayed quickly enough on demand.
+const MAX_UNFOLLOWED_US: u64 = 30_000_000;
 /// Maximum number of history events in one interval for which the worker follows the run. An
 /// operation has two events, so this is 125 operations per second.
 const MAX_FOLLOWED_EVENTS: usize = 1_250;
@@ -54,6 +60,8 @@ pub(super) struct ReplayWorker {
     recording: Loaded,
     /// The run displayed instead of this cluster, if any. A restarted worker reopens it.
     file: Option<OtherRun>,
+    /// The time of the first call to [`Self::catch_up_if_due`].
+    running_since: Option<VirtualTime>,
     /// When the worker should next replay newly recorded events, in real microseconds.
     follow_us: u64,
     /// Number of history events in the current follow interval.
@@ -145,14 +153,16 @@ impl ReplayWorker {
     }
 
     /// Periodically queues a job that replays newly recorded events, so that seeks can start from a
-    /// nearby keyframe. Until the user first seeks, this does not start the worker. It also skips
-    /// simulated clusters until then, because a page can embed many of them.
+    /// nearby keyframe. This starts the worker only for a long run. It skips simulated clusters
+    /// until the user first seeks, because a page can embed many of them.
     ///
     /// Following doubles the cost of a run, so it is suspended under heavy load.
-    pub(super) fn catch_up_if_due(&mut self, real_us: u64) {
+    pub(super) fn catch_up_if_due(&mut self, real_us: u64, now: VirtualTime) {
+        let is_long_run = now.since(*self.running_since.get_or_insert(now)) >= MAX_UNFOLLOWED_US;
+        let has_worker = self.running.is_some() || (is_long_run && self.failures == 0);
         let can_follow = match self.recording {
             Loaded::Own(_) => true,
-            Loaded::None => !self.is_simulated && self.running.is_some() && self.file.is_none(),
+            Loaded::None => !self.is_simulated && has_worker && self.file.is_none(),
             Loaded::Reading(_) | Loaded::File => false,
         };
         let is_idle = self.jobs.is_empty() && self.queued.is_empty();
@@ -383,7 +393,7 @@ fn send_replay_error(id: RequestId, error: ReplayError) {
 
 #[cfg(test)]
 mod tests {
-    use types::{action::OperationId, frame::OperationState, id::ClientId, time::VirtualTime};
+    use types::{action::OperationId, frame::OperationState, id::ClientId};
 
     use super::*;
 
@@ -410,6 +420,17 @@ mod tests {
     }
 
     #[test]
+    fn long_run_is_followed_without_any_operation() {
+        let mut replay = ReplayWorker::new(Weak::new(), true, false);
+        for (us, is_followed) in
+            [(0, false), (FOLLOW_INTERVAL_US, false), (MAX_UNFOLLOWED_US, true)]
+        {
+            replay.catch_up_if_due(us, VirtualTime::new(us));
+            assert_eq!(replay.queued.pop_front().is_some(), is_followed, "at {us}");
+        }
+    }
+
+    #[test]
     fn history_waits_only_for_a_running_workload() {
         for (client, real_us, is_advancing, behind) in [
             (WORKLOAD_CLIENT, 1, true, 0),
@@ -433,7 +454,7 @@ mod tests {
         for (operations_per_second, is_followed) in [short_load, long_load].concat() {
             let events = 2 * operations_per_second * FOLLOW_INTERVAL_US / 1_000_000;
             replay.append_history(history(WORKLOAD_CLIENT, events as usize), real_us, true);
-            replay.catch_up_if_due(real_us);
+            replay.catch_up_if_due(real_us, VirtualTime::new(real_us));
             assert_eq!(replay.queued.pop_front().is_some(), is_followed);
             real_us += FOLLOW_INTERVAL_US;
         }
