@@ -36,34 +36,44 @@ impl<O: Instrumentation> Peer<O> {
         if !self.is_bug_free() {
             return;
         }
-        let id = self.id;
-        let applied = self.applied;
-        let applying = self.applying;
+        let log = &self.log;
         let commit = self.hard_state.commit;
-        let truncated = self.log.truncated().index;
-        let persisted = self.log.persisted();
-        let last = self.log.last_index();
-        assert!(applied <= applying, "{id}: applied {applied} is above applying {applying}");
-        assert!(truncated <= applying, "{id}: truncated {truncated} is above applying {applying}");
-        assert!(applying <= commit, "{id}: applying {applying} is above commit {commit}");
-        assert!(commit <= last, "{id}: commit {commit} is above last index {last}");
-        assert!(persisted <= last, "{id}: persisted {persisted} is above last index {last}");
+        let is_ordered = self.applied <= self.applying
+            && log.truncated().index <= self.applying
+            && self.applying <= commit
+            && log.persisted().max(commit) <= log.last_index();
+        assert!(
+            is_ordered,
+            "{}: indexes are out of order: truncated {}, applied {}, applying {}, commit {}, \
+             persisted {}, last {}",
+            self.id,
+            log.truncated().index,
+            self.applied,
+            self.applying,
+            self.hard_state.commit,
+            log.persisted(),
+            log.last_index()
+        );
     }
 
     /// Asserts that the hard state may overwrite `previous` on disk.
-    pub(crate) fn assert_hard_state_follows(&self, previous: HardState) {
-        let id = self.id;
-        let HardState { term, vote, commit } = self.hard_state;
-        assert!(term >= previous.term, "{id}: the term decreased from {previous:?} to {term}");
-        assert!(commit >= previous.commit, "{id}: commit decreased from {previous:?} to {commit}");
+    pub(crate) fn assert_hard_state_follows(&self, previous: &HardState) {
+        let current = &self.hard_state;
         assert!(
-            self.log.last().term <= term,
-            "{id}: the log ends at {}, but the current term is {term}",
-            self.log.last()
+            current.term >= previous.term && current.commit >= previous.commit,
+            "{}: the term or commit index decreased from {previous:?} to {current:?}",
+            self.id
         );
-        let had_voted = previous.term == term && previous.vote.is_some();
+        assert!(
+            self.log.last().term <= current.term,
+            "{}: the log ends at {}, but the current term is {}",
+            self.id,
+            self.log.last(),
+            current.term
+        );
+        let had_voted = previous.term == current.term && previous.vote.is_some();
         if had_voted && self.is_bug_free() {
-            assert_eq!(vote, previous.vote, "{id} changed its vote in {term}");
+            assert_eq!(current.vote, previous.vote, "{} changed its vote", self.id);
         }
     }
 
@@ -72,12 +82,11 @@ impl<O: Instrumentation> Peer<O> {
         if !self.is_bug_free() {
             return;
         }
-        let id = follower.id();
-        let matched = follower.matched();
-        let next = follower.next();
-        let last = self.log.last_index();
-        assert!(matched < next, "follower {id}: next index {next} is not above match {matched}");
-        assert!(next.prev() <= last, "follower {id}: next index {next} skips past entry {last}");
+        assert!(
+            follower.matched() < follower.next() && follower.next().prev() <= self.log.last_index(),
+            "the next index of {follower:?} is not between its match index and entry {}",
+            self.log.last_index().next()
+        );
     }
 }
 
@@ -97,7 +106,7 @@ mod tests {
     }
 
     #[test]
-    #[should_panic(expected = "commit 7 is above last index 0")]
+    #[should_panic(expected = "commit 7, persisted 0, last 0")]
     fn commit_beyond_log_panics() {
         let mut peer = follower();
         peer.hard_state.commit = LogIndex::new(7);
@@ -111,7 +120,7 @@ mod tests {
         peer.hard_state.term = Term::new(1);
         peer.hard_state.vote = Some(PeerId::new(2));
         let previous = HardState { vote: Some(PeerId::new(3)), ..peer.hard_state };
-        peer.assert_hard_state_follows(previous);
+        peer.assert_hard_state_follows(&previous);
     }
 
     #[test]

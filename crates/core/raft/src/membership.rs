@@ -64,6 +64,7 @@ impl Membership {
         self.voter_sets(peer) != VoterSets { incoming: false, outgoing: false }
     }
 
+    #[inline]
     pub(crate) fn contains(&self, peer: PeerId) -> bool {
         // A linear search is fast enough, because groups are small and the peer is nearly always a
         // voter.

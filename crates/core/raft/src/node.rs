@@ -357,7 +357,7 @@ impl<O: Instrumentation> RawNode<O> {
         }
         peer.send_appends();
         peer.assert_indexes_ordered();
-        peer.assert_hard_state_follows(self.last_hard_state);
+        peer.assert_hard_state_follows(&self.last_hard_state);
         self.number += 1;
         ready.number = self.number;
         ready.snapshot = peer.snapshot.take();

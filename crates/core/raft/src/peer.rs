@@ -284,6 +284,7 @@ impl<O: Instrumentation> Peer<O> {
 
     /// Like `send`, but the message carries `term` instead of the current term. Pre-vote messages
     /// need this because they carry the term of the upcoming election.
+    #[inline]
     pub(crate) fn send_with_term(
         &mut self,
         term: Term,
@@ -293,7 +294,7 @@ impl<O: Instrumentation> Peer<O> {
     ) {
         let kind = body.kind();
         let from = self.id;
-        assert!(to != from && to != PeerId::ZERO, "{from} cannot send {kind:?} to {to}");
+        assert!(to != from && to != PeerId::ZERO, "{} cannot send to {to}", self.id);
         let message = Message { from, to, term, body };
         match rule!(
             self.instrumentation,
@@ -338,8 +339,10 @@ impl<O: Instrumentation> Peer<O> {
         let is_pre_vote = matches!(kind, MessageKind::PreVote | MessageKind::PreVoteResponse);
         assert!(
             term == self.term() || is_pre_vote,
-            "{} handles {kind:?} of {term} in {}",
+            "{} handles {:?} of {} in {}",
             self.id,
+            message.body.kind(),
+            message.term,
             self.term()
         );
         match message.body {
