@@ -239,6 +239,8 @@ impl Operator {
             }
             // `PrepareMerge` increments the version once, and a rollback increments it again.
             OperatorStep::Merge { .. } if info.epoch().version > self.epoch.version + 1 => true,
+            // One joint change can remove many voters, and still look like the operator's own.
+            OperatorStep::RemovePeer { peer } if info.voters().all(|voter| voter == *peer) => true,
             _ => (rules.is_operator_superseded)(&check),
         };
         if is_superseded {

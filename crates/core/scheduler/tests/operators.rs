@@ -491,6 +491,19 @@ fn last_voter_is_never_removed() {
 }
 
 #[test]
+fn removal_is_canceled_when_its_peer_becomes_last_voter() {
+    let mut rig = scheduler_with_five_stores(passive_options());
+    for removed in [3, 2] {
+        rig.request_operator(OperatorRequest::RemovePeer { region: R1, store: store(removed) });
+    }
+    let mut region = first_region();
+    region.epoch.conf_ver += 1;
+    region.peers = vec![peer(2, 2)];
+    assert_eq!(rig.send_heartbeat(&heartbeat(&region)), []);
+    assert_eq!(last_operator_outcome(&rig), Some(OperatorEnd::Superseded));
+}
+
+#[test]
 fn restart_drops_running_operators() {
     let mut rig = scheduler_with_five_stores(passive_options());
     rig.request_operator(add_peer_request(4));

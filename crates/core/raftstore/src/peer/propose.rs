@@ -133,6 +133,9 @@ impl Peer {
             return Err(AdminError::NoChange);
         }
         let change = self.build_conf_change(steps, jointly).ok_or(AdminError::RegionChanged)?;
+        if self.removes_last_voter(&change) {
+            return Err(AdminError::NoSuccessor);
+        }
         if !self.has_healthy_quorum_after(&change, ctx) {
             ctx.effects.push(Effect::Refused(Refused::UnsafeChange));
             return Err(AdminError::UnsafeChange);
@@ -147,6 +150,14 @@ impl Peer {
         }
         self.raft.propose_conf_change(&change).map_err(|error| self.to_admin_error(&error))?;
         Ok(())
+    }
+
+    /// Whether `change` would destroy the region and its data. TinyKV allows that.
+    fn removes_last_voter(&self, change: &ConfChange) -> bool {
+        let is_removed = |voter: &PeerId| change.changes.contains(&SingleChange::Remove(*voter));
+        let adds_voter =
+            change.changes.iter().any(|single| matches!(single, SingleChange::AddVoter(_)));
+        !adds_voter && self.raft.conf_state().voters.iter().all(is_removed)
     }
 
     /// Whether a quorum of the voters would still be healthy after `change` (TiKV:
@@ -168,7 +179,7 @@ impl Peer {
             }
         }
         let healthy = voters.iter().filter(|voter| self.is_peer_healthy(**voter, ctx));
-        // TinyKV deletes a region by removing its last peer.
+        // A joint change can replace every voter with a new peer.
         voters.is_empty() || healthy.count() >= raft::quorum::majority(voters.len())
     }
 

@@ -414,6 +414,14 @@ fn new_leader_gets_commit_index_from_removed_peer() {
 }
 
 #[test]
+fn last_voter_refuses_its_own_removal() {
+    let mut env = TestEnv::new(1);
+    env.write(R1, "a", "1");
+    env.run_step(R1, OperatorStep::RemovePeer { peer: peer(1) });
+    assert_eq!(env.keys_on(1, R1), ["a"]);
+}
+
+#[test]
 fn tombstone_needs_matching_peer_and_newer_epoch() {
     let mut env = TestEnv::new(3);
     env.write(R1, "a", "1");
