@@ -129,7 +129,7 @@ impl Lab {
     }
 
     fn crash_worker(&mut self) -> Vec<Effect> {
-        self.state.update(Event::Lab(Err("crash".to_owned())), 0.0)
+        self.state.update(Event::Lab(Err(protocol::WorkerError::Crashed("crash".to_owned()))), 0.0)
     }
 
     /// Expires the hang timer that `effects` started.

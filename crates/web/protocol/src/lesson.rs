@@ -9,7 +9,7 @@ pub use teach_types::lesson::{
 };
 use types::action::Action;
 
-use crate::{RequestId, course::CourseTest, scenario::ScenarioFile};
+use crate::{RequestId, ScriptFailure, course::CourseTest, scenario::ScenarioFile};
 
 /// A message from the page to the lesson worker.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -92,7 +92,7 @@ pub enum FromLesson {
         /// The id from [`ToLesson::Line`].
         id: RequestId,
         /// The actions to execute (empty if the line only waited), or why the line was rejected.
-        result: Result<Vec<Action>, String>,
+        result: Result<Vec<Action>, ScriptFailure>,
     },
     /// The result of a [`ToLesson::Goal`].
     Goal(GoalResult),

@@ -4,12 +4,14 @@
 //! messages. The page holds no cluster state: it sends actions and queries, and displays the
 //! responses.
 
+mod error;
 pub mod lab;
 pub mod lesson;
 pub mod storage;
 pub mod submissions;
 
 use course::{CourseRun, CourseTest};
+pub use error::{FetchError, ScriptFailure, WorkerError};
 use serde::{Deserialize, Serialize};
 use symptoms::Demo;
 pub use teach_types::{
@@ -660,7 +662,7 @@ pub enum FromConductor {
     /// The script has reached its pause point, or has failed with this error. `Ok(true)` means that
     /// all `lines` of [`ToConductor::Script`] have run. After `Ok(false)`, this message is sent
     /// again when they have.
-    Scripted(Result<bool, String>),
+    Scripted(Result<bool, ScriptFailure>),
     /// A notice to show to the user.
     Notice(Notice),
     /// The conductor panicked because of an internal bug and sends no further messages. The disks

@@ -14,6 +14,17 @@ pub struct Job {
     pub lang: Lang,
 }
 
-/// A message from the worker: an updated report, sent whenever rows change, or an error message to
-/// show to the user.
-pub type Response = Result<Report, String>;
+/// A message from the worker: an updated report, sent whenever rows change, or why nothing can be
+/// checked.
+pub type Response = Result<Report, JobError>;
+
+/// Why a [`Job`] cannot start. Each variant has a message in the job's language.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
+pub enum JobError {
+    /// The exercise is invalid.
+    #[error("{0}")]
+    Exercise(String),
+    /// The list has no link.
+    #[error("{0}")]
+    NoLinks(String),
+}

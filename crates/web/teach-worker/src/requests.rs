@@ -5,7 +5,7 @@
 //! number of pending lines is limited.
 
 use protocol::{
-    FromConductor, RequestId,
+    FromConductor, RequestId, ScriptFailure,
     lesson::{FromLesson, GoalResult},
 };
 use scenario::{Goal, Line, Script, ScriptError, ScriptStep, SyntaxError};
@@ -162,7 +162,7 @@ impl Requests {
 }
 
 fn line_response(id: RequestId, result: Result<Vec<Action>, LineError>) -> FromLesson {
-    FromLesson::Line { id, result: result.map_err(|error| error.to_string()) }
+    FromLesson::Line { id, result: result.map_err(|error| ScriptFailure::Line(error.to_string())) }
 }
 
 /// Returns the first of `stores` that is not in the cluster.
@@ -202,7 +202,7 @@ mod tests {
 
     fn expect_error_reason(answers: &[FromLesson]) -> &str {
         match answers {
-            [FromLesson::Line { result: Err(reason), .. }] => reason,
+            [FromLesson::Line { result: Err(ScriptFailure::Line(reason)), .. }] => reason,
             other => panic!("{other:?}"),
         }
     }

@@ -7,7 +7,7 @@ use std::{fs, path::Path};
 
 use mutants::RULE_REGISTRIES;
 use protocol::{
-    ClusterName, DiskKind, FromConductor, RequestId, Run as Pace, ToConductor,
+    ClusterName, DiskKind, FromConductor, RequestId, Run as Pace, ScriptFailure, ToConductor,
     lesson::{LessonView, Press, StepState, Task},
 };
 use scenario::{Run, Scenario, Script, ScriptStep};
@@ -147,7 +147,8 @@ impl Page {
 
     fn deliver_frame(&mut self) {
         if let Some(script) = self.script.take() {
-            let result = self.run_script(script).map_err(|error| error.to_string());
+            let result =
+                self.run_script(script).map_err(|error| ScriptFailure::Line(error.to_string()));
             self.on_message(&FromConductor::Scripted(result.map(|()| false)));
         }
         let mut frame = self.run.frame();

@@ -7,7 +7,7 @@ use std::{cell::RefCell, rc::Rc};
 use gloo_timers::callback::Timeout;
 use i18n::{Lang, Locale};
 use port::{Client, Server};
-use protocol::submissions::{Job, Response, Row, Task};
+use protocol::submissions::{Job, JobError, Response, Row, Task};
 use serde::{Deserialize, Serialize};
 use submissions::{Exercise, LinkVerdict, Submission, TIMEOUT_SECS, Unchecked, report};
 
@@ -85,12 +85,13 @@ struct Checker {
 }
 
 impl Coordinator {
-    fn new(Job { task, list, lang }: Job) -> Result<Self, String> {
+    fn new(Job { task, list, lang }: Job) -> Result<Self, JobError> {
         let locale = report::load_locale(lang);
-        let exercise = Exercise::open(&task).map_err(|error| locale.translate(&error.message()))?;
+        let exercise = Exercise::open(&task)
+            .map_err(|error| JobError::Exercise(locale.translate(&error.message())))?;
         let list = submissions::parse_submission_list(&list);
         if list.iter().all(|submission| submission.runs.is_empty()) {
-            return Err(locale.t("submissions-no-links"));
+            return Err(JobError::NoLinks(locale.t("submissions-no-links")));
         }
         let waiting = |submission| report::build_pending_row(submission, &locale);
         Ok(Self {

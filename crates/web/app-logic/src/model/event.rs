@@ -1,7 +1,7 @@
 //! The inputs of [`Model::update`](crate::Model::update).
 
 use lab_protocol::FromLab;
-use protocol::{FromConductor, lesson::FromLesson};
+use protocol::{FetchError, FromConductor, WorkerError, lesson::FromLesson};
 use symptoms::Answer;
 
 use crate::Msg;
@@ -24,9 +24,9 @@ pub enum Event {
     /// The next playback frame is due.
     AdvancePlayback,
     /// The symptom finder's answer, or why it could not be loaded.
-    Finder(Result<Answer, String>),
+    Finder(Result<Answer, WorkerError>),
     /// Replies of the lab worker, or why it failed.
-    Lab(Result<Vec<FromLab>, String>),
+    Lab(Result<Vec<FromLab>, WorkerError>),
     /// The timer of `Effect::StartLabTimer` has expired.
     LabTimeout(u32),
     /// A message from the lesson worker.
@@ -34,7 +34,7 @@ pub enum Event {
     /// The content of a scenario file. Empty if loading failed.
     Scenario(String),
     /// The recording named in the URL, or why it could not be fetched.
-    Recording(Result<Vec<u8>, String>),
+    Recording(Result<Vec<u8>, FetchError>),
     /// A message from the host page, or from the embed itself.
     Host(String),
     /// The browser is moving the page into its back/forward cache.

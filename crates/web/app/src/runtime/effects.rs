@@ -3,7 +3,7 @@
 use app_logic::{Effect, Event, features::embed::host};
 use gloo_timers::future::TimeoutFuture;
 use lab_protocol::{StageRequest, ToLab};
-use protocol::ToConductor;
+use protocol::{FetchError, ToConductor};
 use yew::platform::spawn_local;
 
 use super::{Input, Runtime, preferences};
@@ -111,8 +111,8 @@ impl Runtime {
 async fn fetch_recording(url: String) -> Input {
     let result = match files::fetch_recording(&url).await {
         Ok(Some(recording)) => Ok(recording),
-        Ok(None) => Err("not a recording file".to_owned()),
-        Err(error) => Err(error.to_string()),
+        Ok(None) => Err(FetchError::NotARecording),
+        Err(error) => Err(FetchError::Request(error.to_string())),
     };
     Input::Event(Event::Recording(result))
 }

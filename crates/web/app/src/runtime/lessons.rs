@@ -9,7 +9,7 @@ use app_logic::{
 };
 use js_sys::{ArrayBuffer, Uint8Array};
 use protocol::{
-    ToConductor,
+    ToConductor, WorkerError,
     lesson::{FromLesson, ToLesson},
 };
 
@@ -17,8 +17,8 @@ use super::{Input, Runtime, preferences};
 use crate::platform::files;
 
 /// Routes a message of the lesson worker.
-pub(super) fn to_input(message: Result<FromLesson, String>) -> Input {
-    match message.unwrap_or_else(FromLesson::Refused) {
+pub(super) fn to_input(message: Result<FromLesson, WorkerError>) -> Input {
+    match message.unwrap_or_else(|error| FromLesson::Refused(error.to_string())) {
         FromLesson::Conductor(bytes) => Input::ToConductor(bytes),
         message => Input::Event(Event::Lesson(message)),
     }

@@ -1,6 +1,7 @@
 //! Workers that start on first use, such as the symptom finder and the lesson worker.
 
 use port::Client;
+use protocol::WorkerError;
 use serde::{Serialize, de::DeserializeOwned};
 use wasm_bindgen::JsValue;
 use yew::Callback;
@@ -10,7 +11,7 @@ use super::conductor::spawn;
 /// A worker that starts lazily on the first message.
 pub struct LazyWorker<Req, Resp> {
     role: &'static str,
-    answers: Callback<Result<Resp, String>>,
+    answers: Callback<Result<Resp, WorkerError>>,
     client: Option<Client<Req, Resp>>,
     /// Whether a request is in flight.
     is_busy: bool,
@@ -20,7 +21,7 @@ pub struct LazyWorker<Req, Resp> {
 impl<Req: Serialize, Resp: DeserializeOwned + 'static> LazyWorker<Req, Resp> {
     /// Creates the handle without starting the worker. Responses and errors go to `answers`.
     #[must_use]
-    pub const fn new(role: &'static str, answers: Callback<Result<Resp, String>>) -> Self {
+    pub const fn new(role: &'static str, answers: Callback<Result<Resp, WorkerError>>) -> Self {
         Self { role, answers, client: None, is_busy: false, next: None }
     }
 
@@ -62,7 +63,7 @@ impl<Req: Serialize, Resp: DeserializeOwned + 'static> LazyWorker<Req, Resp> {
         if self.client.is_none() {
             let answers = self.answers.clone();
             let emit = move |answer: Result<Resp, port::Error>| {
-                answers.emit(answer.map_err(|error| error.to_string()));
+                answers.emit(answer.map_err(to_worker_error));
             };
             match spawn(self.role) {
                 Ok(worker) => self.client = Some(Client::new(worker, emit)),
@@ -70,5 +71,14 @@ impl<Req: Serialize, Resp: DeserializeOwned + 'static> LazyWorker<Req, Resp> {
             }
         }
         self.client.as_ref()
+    }
+}
+
+/// The model does not use browser crates, so it cannot receive a `port::Error`.
+fn to_worker_error(error: port::Error) -> WorkerError {
+    match error {
+        port::Error::Failed(message) => WorkerError::Failed(message),
+        port::Error::Crashed(message) => WorkerError::Crashed(message),
+        port::Error::Unreadable(message) => WorkerError::Unreadable(message),
     }
 }

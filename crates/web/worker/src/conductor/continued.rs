@@ -12,7 +12,7 @@ use cluster::{
 };
 use gloo_timers::future::TimeoutFuture;
 use mutants::RULE_REGISTRIES;
-use protocol::{FromConductor, OpenError, Run, ToConductor};
+use protocol::{FromConductor, OpenError, Run, ScriptFailure, ToConductor};
 use types::settings::Settings;
 use wasm_bindgen_futures::spawn_local;
 
@@ -67,7 +67,8 @@ pub(super) fn resume_from_recording(
             Err(error) => {
                 host.recording.take();
                 host.create_cluster(handle, settings).await;
-                host.with_live(|live| live.notify_script_result(Err(error.to_string())));
+                let error = ScriptFailure::Replay(error.to_string());
+                host.with_live(|live| live.notify_script_result(Err(error)));
             }
         }
     });

@@ -1,6 +1,6 @@
 //! Runs scenario scripts on a simulated cluster.
 
-use protocol::{FromConductor, Run};
+use protocol::{FromConductor, Run, ScriptFailure};
 use scenario::{Script, ScriptStep};
 use types::{action::Action, time::VirtualTime};
 
@@ -42,9 +42,8 @@ impl Live {
     ) {
         self.apply_run_command(Run::Pause);
         self.scripts = Scripts { before: None, after: None, is_preparing: true, at };
-        // With store workers, a script's actions would arrive too late.
         if !self.is_simulated {
-            return self.end_script(Err("scenarios need simulated disks".to_owned()));
+            return self.end_script(Err(ScriptFailure::NeedsSimulatedDisks));
         }
         let (before_numbers, after_numbers) =
             line_numbers.split_at(lines.len().min(line_numbers.len()));
@@ -53,7 +52,9 @@ impl Live {
                 self.scripts.before = Some(before.with_line_numbers(before_numbers));
                 self.scripts.after = Some(after.with_line_numbers(after_numbers));
             }
-            (Err(error), _) | (_, Err(error)) => self.end_script(Err(error.to_string())),
+            (Err(error), _) | (_, Err(error)) => {
+                self.end_script(Err(ScriptFailure::Line(error.to_string())));
+            }
         }
     }
 
@@ -100,7 +101,7 @@ impl Live {
                     Some(_) => PAGE.send(&FromConductor::Scripted(Ok(true))),
                 }
             }
-            Err(error) => self.end_script(Err(format!("{prefix}{error}"))),
+            Err(error) => self.end_script(Err(ScriptFailure::Line(format!("{prefix}{error}")))),
         }
         ScriptPoll::Acted
     }
@@ -109,7 +110,7 @@ impl Live {
     fn execute_script_actions(&mut self, actions: Vec<Action>, error_prefix: &str) {
         for action in actions {
             if let Err(misuse) = self.execute_action(action) {
-                self.end_script(Err(format!("{error_prefix}{misuse}")));
+                self.end_script(Err(ScriptFailure::Line(format!("{error_prefix}{misuse}"))));
                 break;
             }
         }
@@ -129,7 +130,7 @@ impl Live {
 
     /// Ends the current phase of the script: either the initial fast-forward, or the remainder that
     /// runs at the clock's speed.
-    fn end_script(&mut self, result: Result<bool, String>) {
+    fn end_script(&mut self, result: Result<bool, ScriptFailure>) {
         let was_preparing = std::mem::take(&mut self.scripts.is_preparing);
         if result.is_err() || !was_preparing {
             self.scripts = Scripts::default();
@@ -142,7 +143,7 @@ impl Live {
     }
 
     /// Pauses the cluster and reports the script's result to the page.
-    pub(super) fn notify_script_result(&mut self, result: Result<bool, String>) {
+    pub(super) fn notify_script_result(&mut self, result: Result<bool, ScriptFailure>) {
         self.apply_run_command(Run::Pause);
         // Send a frame first, so that the page has the final state when it gets the result.
         self.send_frame_now();

@@ -58,7 +58,24 @@ pub enum HostCommand {
 pub struct Rejection {
     /// The request id, if it could be parsed.
     pub id: Option<RequestId>,
-    pub reason: &'static str,
+    pub reason: RequestError,
+}
+
+/// Why a request is malformed.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
+pub enum RequestError {
+    #[error("the request is too long")]
+    TooLong,
+    #[error("expected a version, an id and a command")]
+    Incomplete,
+    #[error("only version 1 is supported")]
+    Version,
+    #[error("speed must be auto, or 0.01 to 10")]
+    Speed,
+    #[error("unknown event")]
+    Event,
+    #[error("expected a time in seconds")]
+    Time,
 }
 
 /// Parses a request. Returns `None` for messages without the protocol prefix.
@@ -70,24 +87,18 @@ pub fn parse_request(message: &str) -> Option<Result<Request, Rejection>> {
     let mut parts = message.strip_prefix(PREFIX)?.splitn(3, ' ');
     let version = parts.next();
     let id = parts.next().and_then(|number| number.parse().ok());
-    let command = match (version, id, parts.next()) {
-        (Some(VERSION), Some(_), Some(line)) if line.len() <= MAX_COMMAND_BYTES => {
-            parse_command(line.trim())
+    let request = match (version, id, parts.next()) {
+        (Some(VERSION), Some(id), Some(line)) if line.len() <= MAX_COMMAND_BYTES => {
+            parse_command(line.trim()).map(|command| Request { id, command })
         }
-        (Some(VERSION), Some(_), Some(_)) => Err("the request is too long"),
-        (Some(VERSION), ..) => Err("expected a version, an id and a command"),
-        _ => Err("only version 1 is supported"),
+        (Some(VERSION), Some(_), Some(_)) => Err(RequestError::TooLong),
+        (Some(VERSION), ..) => Err(RequestError::Incomplete),
+        _ => Err(RequestError::Version),
     };
-    Some(match (command, id) {
-        (Ok(command), Some(id)) => Ok(Request { id, command }),
-        (result, id) => {
-            let reason = result.err().unwrap_or_default();
-            Err(Rejection { id, reason })
-        }
-    })
+    Some(request.map_err(|reason| Rejection { id, reason }))
 }
 
-fn parse_command(line: &str) -> Result<HostCommand, &'static str> {
+fn parse_command(line: &str) -> Result<HostCommand, RequestError> {
     let (verb, rest) = line.split_once(' ').unwrap_or((line, ""));
     let command = match (verb, rest) {
         ("play", "") => HostCommand::Run(Run::Play),
@@ -101,11 +112,11 @@ fn parse_command(line: &str) -> Result<HostCommand, &'static str> {
         ("link", time) => HostCommand::Link(Some(parse_time(time)?)),
         ("go", time) => HostCommand::Go(parse_time(time)?),
         ("speed", factor) => {
-            let speed = options::parse_speed(factor).ok_or("speed must be auto, or 0.01 to 10")?;
+            let speed = options::parse_speed(factor).ok_or(RequestError::Speed)?;
             HostCommand::Run(speed.into())
         }
         ("until", event) => {
-            let until = options::parse_until(event).ok_or("unknown event")?;
+            let until = options::parse_until(event).ok_or(RequestError::Event)?;
             HostCommand::Run(Run::Until(until))
         }
         _ => HostCommand::Line(line.to_owned()),
@@ -114,8 +125,8 @@ fn parse_command(line: &str) -> Result<HostCommand, &'static str> {
 }
 
 /// Parses a virtual time in seconds.
-fn parse_time(text: &str) -> Result<VirtualTime, &'static str> {
-    options::parse_decimal(text, 6).map(VirtualTime::new).ok_or("expected a time in seconds")
+fn parse_time(text: &str) -> Result<VirtualTime, RequestError> {
+    options::parse_decimal(text, 6).map(VirtualTime::new).ok_or(RequestError::Time)
 }
 
 /// Rate limiter for requests.
@@ -266,8 +277,7 @@ mod tests {
             long.as_str(),
         ] {
             let result = parse_request(&format!("{PREFIX}{rest}")).expect("prefix should match");
-            let rejection = result.expect_err(rest);
-            assert!(!rejection.reason.is_empty(), "{rest:?}");
+            assert!(result.is_err(), "{rest:?}");
         }
     }
 

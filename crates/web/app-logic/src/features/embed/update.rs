@@ -1,7 +1,8 @@
 //! Handles an embed's startup, its visibility and requests from the host page.
 
 use protocol::{
-    FromConductor, Goal, OtherRun, ReplayError, ReplayJob, RequestId, Run, ToConductor,
+    FetchError, FromConductor, Goal, OtherRun, ReplayError, ReplayJob, RequestId, Run,
+    ScriptFailure, ToConductor,
     lesson::{GoalResult, LessonView, StepState, ToLesson},
     scenario::ScenarioScript,
 };
@@ -190,7 +191,7 @@ pub(crate) fn mark_run_loading(session: &mut Session, reload: &Reload) {
 /// recording, whereas an embed resumes the cluster from the recording's end.
 pub(crate) fn on_recording_loaded(
     model: &mut Model,
-    result: Result<Vec<u8>, String>,
+    result: Result<Vec<u8>, FetchError>,
 ) -> Vec<Effect> {
     let is_continued = model.session.setup.continues_recording();
     match result {
@@ -198,7 +199,7 @@ pub(crate) fn on_recording_loaded(
             model.session.setup.run = Some(OtherRun::Recording(recording));
         }
         Ok(recording) => return open_run(model, OtherRun::Recording(recording)),
-        Err(reason) => abandon_recording(&mut model.session, reason),
+        Err(error) => abandon_recording(&mut model.session, error.to_string()),
     }
     if is_continued { open_cluster(model, false) } else { Vec::new() }
 }
@@ -235,7 +236,10 @@ pub(crate) fn starts_paused(session: &Session, reload: &Reload) -> bool {
 
 /// Starts the cluster after the scenario's script has finished. `result` is `Ok(true)` if the
 /// cluster is past the scenario's key moment.
-pub(crate) fn on_script_finished(model: &mut Model, result: Result<bool, String>) -> Vec<Effect> {
+pub(crate) fn on_script_finished(
+    model: &mut Model,
+    result: Result<bool, ScriptFailure>,
+) -> Vec<Effect> {
     if model.session.setup.cluster.is_branch() {
         model.reload.is_replayed = true;
         return if model.reload.was_paused() { Vec::new() } else { model.session.run(Run::Play) };
@@ -250,13 +254,13 @@ pub(crate) fn on_script_finished(model: &mut Model, result: Result<bool, String>
                 None => ScenarioPart::Subject,
             });
         }
-        Err(reason) if model.reload.is_replaying_exercise(&model.session) => {
-            return abandon_exercise(model, reason);
+        Err(error) if model.reload.is_replaying_exercise(&model.session) => {
+            return abandon_exercise(model, error.to_string());
         }
-        Err(reason) if model.session.setup.continues_recording() => {
-            abandon_recording(&mut model.session, reason);
+        Err(error) if model.session.setup.continues_recording() => {
+            abandon_recording(&mut model.session, error.to_string());
         }
-        Err(reason) => abandon_scenario(&mut model.session, &reason),
+        Err(error) => abandon_scenario(&mut model.session, &error.to_string()),
     }
     if model.session.startup.is_ready {
         // The cluster was already started by an earlier result from the same script.
@@ -281,8 +285,8 @@ pub(crate) fn on_host_message(model: &mut Model, message: &str, real_ms: f64) ->
     match (model.host.limiter.acquire(real_ms), request) {
         (Ok(()), Ok(request)) => execute_host_request(model, request),
         (Ok(()), Err(Rejection { id, reason })) => match id {
-            Some(id) => reject_request(&mut model.session, id, reason),
-            None => report_host_error(&mut model.session, reason),
+            Some(id) => reject_request(&mut model.session, id, &reason.to_string()),
+            None => report_host_error(&mut model.session, &reason.to_string()),
         },
         (Err(is_first), request) => {
             const REASON: &str = "too many requests per second";
@@ -507,7 +511,7 @@ mod tests {
 
     #[test]
     fn embed_sets_goal_only_if_replay_succeeds() {
-        for result in [Ok(true), Err("corrupt recording".to_owned())] {
+        for result in [Ok(true), Err(ScriptFailure::Replay("corrupt recording".to_owned()))] {
             let mut model = open_page(frame(1_000));
             let pairs = [("embed", "1"), ("recording", "a"), ("goal", "leads(S1)")];
             let pairs = pairs.map(|(name, text)| (name.to_owned(), text.to_owned()));

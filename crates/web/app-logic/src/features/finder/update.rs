@@ -1,7 +1,7 @@
 //! Queries the symptom finder, and opens the runs that its answer offers.
 
 use i18n::Lang;
-use protocol::OtherRun;
+use protocol::{OtherRun, WorkerError};
 use symptoms::{Answer, Course, Question};
 
 use crate::{
@@ -86,12 +86,12 @@ impl Finder {
     }
 
     /// Handles the worker's response, or its failure to start.
-    pub(crate) fn on_response(&mut self, answer: Result<Answer, String>) {
+    pub(crate) fn on_response(&mut self, answer: Result<Answer, WorkerError>) {
         match answer {
             Ok(answer) if answer.number == self.query_number => self.set_answer(answer),
             // Ignore a stale response: the user has changed the query text since it was sent.
             Ok(_) => {}
-            Err(reason) => self.failure = Some(reason),
+            Err(error) => self.failure = Some(error.to_string()),
         }
     }
 

@@ -9,7 +9,7 @@ use lab_protocol::{
     Command, FromLab, StageRequest, ToLab,
     view::{FileStatus, Page, View},
 };
-use protocol::{ReplayError, Run};
+use protocol::{ReplayError, Run, WorkerError};
 use types::{id::StoreId, time::VirtualTime};
 
 use crate::{
@@ -263,12 +263,12 @@ pub(crate) const fn first_lab_request(session: &Session) -> Effect {
 
 pub(crate) fn on_lab_replies(
     model: &mut Model,
-    replies: Result<Vec<FromLab>, String>,
+    replies: Result<Vec<FromLab>, WorkerError>,
     real_ms: f64,
 ) -> Vec<Effect> {
     let replies = match replies {
         Ok(replies) => replies,
-        Err(reason) => return on_lab_failure(model, reason),
+        Err(error) => return on_lab_failure(model, error.to_string()),
     };
     model.lab.reply_count = model.lab.reply_count.wrapping_add(1);
     let mut effects = Vec::new();

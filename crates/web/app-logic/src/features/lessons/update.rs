@@ -128,7 +128,7 @@ pub(crate) fn on_lesson_message(
         FromLesson::Tests(tests) => return on_tests_loaded(model, tests),
         FromLesson::Line { id, result } => match result {
             Ok(actions) => return execute_host_actions(model, id, actions),
-            Err(reason) => return reject_request(&mut model.session, id, &reason),
+            Err(error) => return reject_request(&mut model.session, id, &error.to_string()),
         },
         FromLesson::Goal(result) => return on_goal_result(&mut model.session, &result),
         FromLesson::Index(index) => model.lessons.index = Some(index),

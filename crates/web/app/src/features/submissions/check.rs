@@ -2,7 +2,10 @@
 
 use std::rc::Rc;
 
-use protocol::submissions::{Job, Report, Response};
+use protocol::{
+    WorkerError,
+    submissions::{Job, Report, Response},
+};
 use yew::prelude::*;
 
 use crate::{hooks::use_translation, runtime::worker::LazyWorker};
@@ -35,10 +38,10 @@ pub(super) fn use_check() -> Check {
 
     let onresponse = {
         let progress = progress.setter();
-        Callback::from(move |response: Result<Response, String>| {
+        Callback::from(move |response: Result<Response, WorkerError>| {
             progress.set(match response {
                 Ok(Ok(report)) => Progress::Reported(Rc::new(report)),
-                Ok(Err(error)) => Progress::Failed(error.into()),
+                Ok(Err(error)) => Progress::Failed(error.to_string().into()),
                 Err(reason) => {
                     Progress::Failed(format!("{} ({reason})", t.t("submissions-failed")).into())
                 }

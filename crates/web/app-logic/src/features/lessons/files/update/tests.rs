@@ -103,7 +103,7 @@ fn goal_is_dropped_if_file_is_rejected_or_script_fails() {
     assert!(matches!(opened[..], [Effect::Send(_)]), "{opened:?}");
     let mut failed = embed_page("");
     receive(&mut failed, FromLesson::File(Box::new(exercise_file())));
-    on_script_finished(&mut failed, Err("line 7: no".to_owned()));
+    on_script_finished(&mut failed, Err(protocol::ScriptFailure::Line("line 7: no".to_owned())));
     for (model, reason) in [(rejected, "line 3"), (failed, "a b.toml, line 7: no")] {
         assert_eq!(model.session.setup.options.goal, None);
         let notice = model.session.notices.last().map(|notice| &notice.what);

@@ -1,0 +1,43 @@
+//! Errors that the page receives from its workers and from the browser.
+
+use serde::{Deserialize, Serialize};
+
+/// Why a worker did not respond. Each variant has the browser's or the decoder's message.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+pub enum WorkerError {
+    /// The worker did not start, or could not handle a request.
+    #[error("{0}")]
+    Failed(String),
+    /// The worker's script did not load, or threw an exception.
+    #[error("{0}")]
+    Crashed(String),
+    /// The worker's response could not be decoded.
+    #[error("{0}")]
+    Unreadable(String),
+}
+
+/// Why a script, or one line of it, did not run to its end.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
+pub enum ScriptFailure {
+    /// With store workers, a script's actions would arrive too late.
+    #[error("scenarios need simulated disks; add disks=simulated to the URL")]
+    NeedsSimulatedDisks,
+    /// A line is invalid, timed out, or was rejected by the cluster. The page does not link the
+    /// script's interpreter, so it receives only the message.
+    #[error("{0}")]
+    Line(String),
+    /// The recording that the cluster continues could not be replayed.
+    #[error("{0}")]
+    Replay(String),
+}
+
+/// Why the recording that a URL names could not be loaded.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+pub enum FetchError {
+    /// The server has no such file, or the file has another format.
+    #[error("not a recording file")]
+    NotARecording,
+    /// The request failed with this message from the browser.
+    #[error("{0}")]
+    Request(String),
+}
