@@ -1,7 +1,9 @@
-# Deploys the latest release to GitHub Pages.
+# Deploys `main` to GitHub Pages, with a permanent copy of each release under `vX.Y/`.
 name: Pages
 
 on:
+  push:
+    branches: [main]
   # A release created by a workflow does not trigger `release` events.
   workflow_run:
     workflows: [Release]
@@ -10,26 +12,41 @@ on:
 
 permissions:
   contents: read
-  pages: write
-  id-token: write
 
 concurrency: pages
 
 jobs:
-  deploy:
+  build:
     runs-on: ubuntu-24.04
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v5
+      - run: rustup default 1.95
+      - uses: Swatinem/rust-cache@v2
+        with:
+          cache-directories: ~/.cache/raft-playground/tools
+      - name: Download the published releases
+        # This enables `pipefail`. An error must not deploy a site without the releases.
+        shell: bash
+        env:
+          GH_TOKEN: ${{ github.token }}
+        run: |
+          mkdir releases
+          gh release list --exclude-drafts --limit 1000 --json tagName --jq '.[].tagName' | xargs -r -n 1 gh release download --dir releases --pattern '*.tar.gz'
+      - run: cargo xtask release --published releases
+      - uses: actions/upload-pages-artifact@v4
+        with:
+          path: target/release-files/raft-playground
+
+  deploy:
+    needs: build
+    runs-on: ubuntu-24.04
+    permissions:
+      pages: write
+      id-token: write
     environment:
       name: github-pages
       url: ${{ steps.deploy.outputs.page_url }}
     steps:
-      - env:
-          GH_TOKEN: ${{ github.token }}
-        run: gh release download --repo "$GITHUB_REPOSITORY"
-      - run: |
-          sha256sum --check SHA256SUMS
-          tar -xzf raft-playground-*.tar.gz
-      - uses: actions/upload-pages-artifact@v4
-        with:
-          path: raft-playground
       - id: deploy
         uses: actions/deploy-pages@v4

@@ -27,6 +27,9 @@ jobs:
         with:
           node-version: 20
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: Swatinem/rust-cache@v2
+        with:
+          cache-directories: ~/.cache/raft-playground/tools
       - run: .ci/run
       - if: failure()
         uses: actions/upload-artifact@v4

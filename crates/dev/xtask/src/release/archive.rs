@@ -3,7 +3,7 @@
 
 use std::path::{Path, PathBuf};
 
-use anyhow::Result;
+use anyhow::{Context, Result};
 
 use super::{PACKAGE_NAME, VERSION};
 use crate::{exec, tools};
@@ -24,4 +24,13 @@ pub(super) fn pack_for_npm(dir: &Path) -> Result<PathBuf> {
     npm.current_dir(dir.join(PACKAGE_NAME));
     exec::run(npm.args(["pack", "--pack-destination"]).arg(dir))?;
     Ok(dir.join(format!("{PACKAGE_NAME}-{VERSION}.tgz")))
+}
+
+/// Unpacks the site in `archive` into the new directory `dir`.
+pub(super) fn unpack(archive: &Path, dir: &Path) -> Result<()> {
+    std::fs::create_dir(dir).with_context(|| format!("cannot create {}", dir.display()))?;
+    let mut tar = exec::command("tar");
+    tar.arg("-xzf").arg(std::path::absolute(archive)?);
+    exec::run(tar.args(["--strip-components", "1", "-C"]).arg(dir))?;
+    Ok(())
 }

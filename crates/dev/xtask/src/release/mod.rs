@@ -2,6 +2,7 @@
 //! `docs/guide/hosting.md` for hosting instructions.
 
 mod archive;
+mod permanent;
 #[cfg(test)]
 mod tests;
 
@@ -31,6 +32,9 @@ pub(crate) struct Release {
     /// Fail unless this tag is `v` followed by the version in `Cargo.toml`.
     #[arg(long)]
     tag: Option<String>,
+    /// Add each release archive in this directory to the unpacked site, under `vX.Y/`.
+    #[arg(long, value_name = "DIR")]
+    published: Option<PathBuf>,
 }
 
 /// Builds a release in `target/release-files`.
@@ -48,6 +52,9 @@ pub(crate) fn run(options: &Release, steps: &mut Steps) -> Result<()> {
     let site = build_site(page)?;
     let dir = exec::report_dir("release-files")?;
     steps.run("archive and package", |_| write_release(&site, &dir))?;
+    if let Some(archives) = &options.published {
+        permanent::add_copies(archives, &dir.join(PACKAGE_NAME))?;
+    }
     println!("release {VERSION} is in {}", dir.display());
     Ok(())
 }

@@ -35,11 +35,29 @@ fn archive_and_npm_package_contain_the_site() -> Result<()> {
         assert!(checksums.contains(&format!("{digest}  {name}\n")), "{checksums}");
 
         let unpacked = dir.join(extension);
-        std::fs::create_dir(&unpacked)?;
-        let mut tar = exec::command("tar");
-        tar.arg("-xzf").arg(dir.join(&name));
-        exec::run(tar.args(["--strip-components", "1", "-C"]).arg(&unpacked))?;
+        archive::unpack(&dir.join(&name), &unpacked)?;
         assert_eq!(Files::from_dir(&unpacked)?, site, "{name}");
     }
+    Ok(())
+}
+
+#[test]
+fn site_keeps_latest_patch_of_each_release() -> Result<()> {
+    let dir = exec::report_dir("permanent-tests")?;
+    exec::remove_dir(&dir)?;
+    for version in ["7.1.2", "7.1.10", "7.2.0", "7.3.0-rc.1"] {
+        let mut release = Files::default();
+        release.add("index.html", version.into());
+        release.write(&dir.join(PACKAGE_NAME))?;
+        let name = format!("{PACKAGE_NAME}-{version}.tar.gz");
+        std::fs::rename(archive::pack(&dir)?, dir.join(name))?;
+    }
+    let site = dir.join(PACKAGE_NAME);
+    permanent::add_copies(&dir, &site)?;
+
+    let files = Files::from_dir(&site)?;
+    assert_eq!(files.text("v7.1/index.html")?, "7.1.10");
+    assert_eq!(files.text("v7.2/index.html")?, "7.2.0");
+    assert_eq!(files.names().count(), 3);
     Ok(())
 }

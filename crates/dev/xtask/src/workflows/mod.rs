@@ -16,11 +16,11 @@ use crate::{Options, exec};
 const EXTERNAL_COMMANDS: [&str; 7] = [
     "gh release create ",
     "gh release download ",
+    "gh release list ",
     "git config ",
+    "mkdir ",
     "npm publish ",
     "rustup default ",
-    "sha256sum --check ",
-    "tar -xzf ",
 ];
 
 #[derive(Deserialize)]
@@ -107,5 +107,7 @@ fn detects_misspelled_key_or_command() {
 fn workflows_use_workspace_rust_version() {
     let rust = env!("CARGO_PKG_RUST_VERSION");
     assert!(read_repo_file(".github/workflows/test.yml").contains(&format!("rust:{rust}-")));
-    assert!(read_repo_file(".github/workflows/release.yml").contains(&format!("default {rust}\n")));
+    for name in [".github/workflows/pages.yml", ".github/workflows/release.yml"] {
+        assert!(read_repo_file(name).contains(&format!("default {rust}\n")), "{name}");
+    }
 }
