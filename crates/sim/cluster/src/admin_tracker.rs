@@ -257,6 +257,14 @@ impl TrackedRequest {
                         | RegionChange::Recovery,
                 },
             ) => is_region_change_applied(action, before.epoch, region, members),
+            (Action::Admin { store: target, request }, FactBody::PeerRemoved { peer }) => {
+                let is_needed = match request.command {
+                    AdminCommand::CompactLog { .. } => store == *target,
+                    AdminCommand::SendSnapshot { to } => store == *target || to == *peer,
+                    _ => false,
+                };
+                return is_needed.then_some(AdminState::Failed(AdminError::RegionChanged));
+            }
             (Action::Admin { store: target, request }, FactBody::Raft(fact)) => {
                 return raft_command_outcome(
                     &request.command,

@@ -57,6 +57,16 @@ fn wait_for_results<const N: usize>(sim: &mut Sim) -> [AdminState; N] {
 }
 
 #[test]
+fn compaction_fails_when_its_peer_is_removed_first() {
+    let mut sim = five_store_cluster(false);
+    let peer = PeerMeta { id: PeerId::new(1), store: S1 };
+    send_admin_command(&mut sim, S1, AdminCommand::Step(OperatorStep::RemovePeer { peer }));
+    send_admin_command(&mut sim, S1, AdminCommand::CompactLog { keep: 0 });
+    let expected = [AdminState::Done, AdminState::Failed(AdminError::RegionChanged)];
+    assert_eq!(wait_for_results(&mut sim), expected);
+}
+
+#[test]
 fn every_admin_command_reports_completion() {
     let to = PeerId::new(2);
     let peer = PeerMeta { id: to, store: store(2) };
