@@ -68,6 +68,15 @@ pub(super) fn check_no_pending_requests(session: &mut Session) -> Result<()> {
     Ok(())
 }
 
+/// Runs for about `ms`, and removes the goals that are met on the way.
+pub(super) fn watch_goals(session: &mut Session, goals: &mut Vec<Goal>, ms: u64) -> Result<()> {
+    for _ in 0..ms / GOAL_POLL_INTERVAL_MS {
+        session.run_ms(GOAL_POLL_INTERVAL_MS)?;
+        goals.retain(|goal| !goal.is_met(session.frame()));
+    }
+    Ok(())
+}
+
 /// Checks that each request to a healthy cluster reaches its goal or is rejected with a notice.
 pub(super) fn check_requests_complete(session: &mut Session, mut goals: Vec<Goal>) -> Result<()> {
     let is_resolved = poll(session, GOAL_POLL_INTERVAL_MS, RECOVERY_TIMEOUT_MS, |session| {

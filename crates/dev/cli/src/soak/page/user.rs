@@ -20,7 +20,10 @@ use types::{
     store::ReadMode,
 };
 
-use super::{checks::Goal, session::Session};
+use super::{
+    checks::{self, Goal},
+    session::Session,
+};
 
 /// The settings that the user may change at run time, each with a maximum that keeps the cluster
 /// usable.
@@ -97,7 +100,7 @@ impl User {
         let mut goals = Vec::new();
         for request in requests {
             goals.extend(request(self, session));
-            session.run_ms(self.rng.below(250))?;
+            checks::watch_goals(session, &mut goals, self.rng.below(250))?;
         }
         Ok(goals)
     }
