@@ -239,9 +239,7 @@ impl Operator {
             }
             // `PrepareMerge` increments the version once, and a rollback increments it again.
             OperatorStep::Merge { .. } if info.epoch().version > self.epoch.version + 1 => true,
-            // One joint change can remove many voters, and still look like the operator's own.
-            OperatorStep::RemovePeer { peer } if info.voters().all(|voter| voter == *peer) => true,
-            _ => (rules.is_operator_superseded)(&check),
+            _ => is_impossible(&step, info) || (rules.is_operator_superseded)(&check),
         };
         if is_superseded {
             return NextAction::End(OperatorEnd::Superseded);
@@ -309,5 +307,20 @@ impl Operator {
             ends_at: self.deadline,
             end,
         }
+    }
+}
+
+/// Whether the region's members rule out `step`. Counting changes does not show this, because the
+/// step of a replaced operator counts as this operator's own change.
+fn is_impossible(step: &OperatorStep, info: &RegionInfo) -> bool {
+    match *step {
+        OperatorStep::AddPeer { peer } | OperatorStep::AddLearner { peer } => {
+            info.region.peer_on(peer.store).is_some_and(|other| other != peer)
+        }
+        OperatorStep::PromoteLearner { peer } | OperatorStep::TransferLeader { to: peer } => {
+            info.region.peer(peer.id).is_none()
+        }
+        OperatorStep::RemovePeer { peer } => info.voters().all(|voter| voter == peer),
+        OperatorStep::Split { .. } | OperatorStep::Merge { .. } => false,
     }
 }

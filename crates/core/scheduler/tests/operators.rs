@@ -504,6 +504,27 @@ fn removal_is_canceled_when_its_peer_becomes_last_voter() {
 }
 
 #[test]
+fn transfer_is_canceled_when_replaced_operator_removes_its_target() {
+    let mut rig = scheduler_with_five_stores(passive_options());
+    rig.request_operator(OperatorRequest::RemovePeer { region: R1, store: store(3) });
+    rig.request_operator(OperatorRequest::TransferLeader { region: R1, to: store(3) });
+    let mut region = first_region();
+    region.epoch.conf_ver += 1;
+    region.peers.truncate(2);
+    assert_eq!(rig.send_heartbeat(&heartbeat(&region)), []);
+    assert_eq!(last_operator_outcome(&rig), Some(OperatorEnd::Superseded));
+}
+
+#[test]
+fn addition_is_canceled_when_replaced_operator_adds_to_same_store() {
+    let mut rig = scheduler_with_five_stores(passive_options());
+    let first = request_new_peer(&mut rig);
+    assert_ne!(request_new_peer(&mut rig), first);
+    rig.send_heartbeat(&heartbeat_with_peer(first));
+    assert_eq!(last_operator_outcome(&rig), Some(OperatorEnd::Superseded));
+}
+
+#[test]
 fn restart_drops_running_operators() {
     let mut rig = scheduler_with_five_stores(passive_options());
     rig.request_operator(add_peer_request(4));
