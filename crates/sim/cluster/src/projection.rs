@@ -195,7 +195,7 @@ impl Projection {
 
     /// The regions that [`Projection::restore`] needs.
     pub(crate) fn saved_regions(&self) -> impl Iterator<Item = SavedRegion> {
-        self.current_views().filter(|view| !view.region.peers.is_empty()).map(|view| SavedRegion {
+        self.current_views().map(|view| SavedRegion {
             region: view.region.clone(),
             learners: view.learners.clone(),
             joint: view.joint.clone(),
@@ -209,11 +209,7 @@ impl Projection {
 
     /// The newest version of every region that currently exists, in the order of their keys.
     pub(crate) fn current_regions(&self) -> Vec<&Region> {
-        let mut regions: Vec<&Region> = self
-            .current_views()
-            .map(|view| &view.region)
-            .filter(|region| !region.peers.is_empty())
-            .collect();
+        let mut regions: Vec<&Region> = self.current_views().map(|view| &view.region).collect();
         regions.sort_by_key(|region| &region.start);
         regions
     }
@@ -235,8 +231,10 @@ impl Projection {
         chosen.or_else(|| self.current_views().min_by_key(|view| &view.region.start))
     }
 
+    /// A region without peers is a placeholder that an uninitialized peer has reported. After a
+    /// reload, that can be the only trace of a region that was merged.
     fn current_views(&self) -> impl Iterator<Item = &RegionView> {
-        self.regions.values().filter(|view| !view.is_replaced)
+        self.regions.values().filter(|view| !view.is_replaced && !view.region.peers.is_empty())
     }
 
     /// Updates [`RegionView::is_replaced`] after `region` was reported with a new `version`.
@@ -786,4 +784,25 @@ fn truncate_log(frame: &mut StoreFrame, from: LogIndex) {
         None => LogPosition { index: from.prev(), term: frame.truncated.term },
     };
     frame.durable = frame.durable.min(frame.last.index);
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn uninitialized_peer_adds_no_region() {
+        let placeholder = Region {
+            id: RegionId::new(7),
+            start: bytes::Bytes::new(),
+            end: bytes::Bytes::new(),
+            epoch: RegionEpoch::start_of_generation(0),
+            peers: Vec::new(),
+        };
+        let peers = vec![types::store::PeerMeta { id: PeerId::new(1), store: StoreId::new(1) }];
+        let mut projection =
+            Projection::new(&Region { id: RegionId::new(1), peers, ..placeholder.clone() });
+        projection.record_reported_region(&placeholder);
+        assert_eq!(projection.region_frames().len(), 1);
+    }
 }
