@@ -4,13 +4,13 @@ use serde::Serialize;
 use types::{
     admin::AdminError,
     id::PeerId,
-    raft::{LogIndex, LogPosition, Message, MessageBody, Role},
+    raft::{Entry, LogIndex, LogPosition, Message, MessageBody, Role},
     scheduler::{RegionHeartbeat, ToScheduler},
     store::{PeerMessage, PeerMeta, Proposal, ReadMode},
     time::ClockRate,
 };
 
-use super::{Effect, Peer, PeerContext};
+use super::{Effect, Peer, PeerContext, decode_proposal};
 
 /// The factor by which the log may exceed its size limit while a follower catches up after a
 /// snapshot. Applies only when peers compact their logs independently, as in MIT 6.824.
@@ -215,7 +215,13 @@ impl Peer {
     fn maybe_propose_compaction(&mut self, ctx: &PeerContext<'_>) {
         let limit = ctx.options.log_gc_entries;
         let first = self.raft.log().first_index();
-        if !ctx.options.dialect.own_compaction && limit > 0 && self.applied.since(first) >= limit {
+        if ctx.options.dialect.own_compaction || limit == 0 || self.applied.since(first) < limit {
+            return;
+        }
+        // A compaction is an entry too. With a low limit, each would cause the next one forever.
+        let is_compaction =
+            |entry: &Entry| matches!(decode_proposal(entry), Some(Proposal::CompactLog { .. }));
+        if !self.raft.log().entries(first.next(), self.applied).all(is_compaction) {
             // A failed proposal is retried on the next tick.
             self.propose_compaction(1).ok();
         }

@@ -226,3 +226,14 @@ fn fixed_membership_rejects_scheduler_steps() {
     env.run_ms(500);
     assert_eq!(env.region_on(leader, R1), before);
 }
+
+#[test]
+fn compaction_does_not_trigger_itself() {
+    let options = StoreOptions { log_gc_entries: 1, ..base_options() };
+    let mut env = TestEnv::with_options(3, 3, options);
+    env.write(R1, "a", "1");
+    env.run_ms(1_000);
+    let last = env.node(1).view().last;
+    env.run_ms(1_000);
+    assert_eq!(env.node(1).view().last, last);
+}
