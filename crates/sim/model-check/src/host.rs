@@ -163,8 +163,14 @@ impl Host {
         Ok(())
     }
 
-    /// Checks a step, other than a crash, that turned `before` into this host.
-    pub(crate) fn check_step(&self, before: &Self, output: &Output) -> Result<(), Violation> {
+    /// Checks a step, other than a crash, that turned `before` into this host. `received` is the
+    /// message that caused it, if any.
+    pub(crate) fn check_step(
+        &self,
+        before: &Self,
+        received: Option<&Message>,
+        output: &Output,
+    ) -> Result<(), Violation> {
         let node = &self.node;
         let old = before.node.hard_state();
         let new = node.hard_state();
@@ -177,7 +183,9 @@ impl Host {
         if self.is_leader() {
             require(self.disk.hard_state.term == new.term, Violation::PersistBeforeResponding)?;
         }
-        if self.is_leader() && new.commit > old.commit {
+        // A commit that another peer reports does not come from counting replicas.
+        let is_reported = received.and_then(reported_commit) == Some(new.commit);
+        if self.is_leader() && new.commit > old.commit && !is_reported {
             require(node.log().term(new.commit) == Some(new.term), Violation::CurrentTermCommit)?;
         }
         for follower in node.progress() {
@@ -212,4 +220,15 @@ impl Host {
 
 fn hash_disk(disk: &Restored) -> u64 {
     codec::hash_of(&(disk.hard_state, &disk.entries, disk.applied, &disk.conf_state))
+}
+
+/// The commit index that a vote request or rejection carries.
+const fn reported_commit(message: &Message) -> Option<LogIndex> {
+    match message.body {
+        MessageBody::PreVote { commit, .. }
+        | MessageBody::RequestVote { commit, .. }
+        | MessageBody::PreVoteResponse { granted: false, commit }
+        | MessageBody::RequestVoteResponse { granted: false, commit } => Some(commit.index),
+        _ => None,
+    }
 }

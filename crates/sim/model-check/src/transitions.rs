@@ -94,8 +94,12 @@ impl Transitions {
             Event::Crash => host.crash()?,
         }
         host.process_readys(&mut output)?;
-        if event != Event::Crash {
-            host.check_step(self.host(before), &output)?;
+        match event {
+            Event::Crash => {}
+            Event::Receive(message) => {
+                host.check_step(self.host(before), Some(self.message(message)), &output)?;
+            }
+            _ => host.check_step(self.host(before), None, &output)?,
         }
         Ok(Transition {
             host: self.add_host(host),
