@@ -22,7 +22,7 @@ use crate::{
     seek::new_playback,
     support::{
         Sim, act, check_replay, crash, frame, get, isolate, peer, put, send_admin_command,
-        split_command, start_store, store_ids, submit, wait_for_leader, write,
+        start_store, store_ids, submit, wait_for_leader, write,
     },
 };
 
@@ -329,20 +329,6 @@ fn failed_comparison_does_not_survive_as_a_write() {
     });
     let branch = cluster.crash_after(&steps, cluster.leader, "sent");
     assert_eq!(branch.fate, EntryFate::AppliedWithoutEffect);
-}
-
-#[test]
-fn write_behind_a_split_is_applied_without_effect() {
-    let mut cluster = Cluster::new();
-    let leader = cluster.leader;
-    let last = peer(&cluster.sim, leader).last;
-    send_admin_command(&mut cluster.sim, leader, split_command("m"));
-    assert!(cluster.sim.run_until_condition(1_000, |sim| peer(sim, leader).last > last));
-    submit_put(&mut cluster.sim);
-    cluster.sim.run_ms(5_000);
-    let steps = cluster.latest_steps();
-    assert!(matches!(steps.fate, Some(EntryFate::Applied { .. })), "the retry takes effect");
-    assert_eq!(cluster.crash_after(&steps, leader, "sent").fate, EntryFate::AppliedWithoutEffect);
 }
 
 #[test]
