@@ -7,6 +7,7 @@ use types::store::{EpochCounter, Region, RegionEpoch};
 use types::view::{Fact, FactBody, RegionChange};
 
 use super::region_failure;
+use crate::observation::{DiskChange, PeerOnDisk};
 use crate::violation::{CheckResult, Invariant};
 
 /// The regions that stores have reported.
@@ -20,6 +21,8 @@ pub(crate) struct RegionHistory {
     members: SortedMap<(RegionId, EpochCounter), (SortedSet<PeerId>, ConfState)>,
     /// For each peer that was removed from a store, the region's epoch at that time.
     removed_at: SortedMap<(StoreId, RegionId), RegionEpoch>,
+    /// The removals whose tombstone is not on disk yet.
+    volatile_removals: SortedSet<(StoreId, RegionId)>,
     /// Where each peer ID was first seen.
     peer_locations: SortedMap<PeerId, PeerLocation>,
 }
@@ -49,6 +52,7 @@ impl RegionHistory {
                 if let Some(region) = held {
                     let key = (store, fact.region);
                     self.removed_at.insert(key, region.epoch);
+                    self.volatile_removals.insert(key);
                 }
                 Ok(())
             }
@@ -56,9 +60,20 @@ impl RegionHistory {
         }
     }
 
-    /// Drops the regions of a stopped store, which reports them again on restart.
+    pub(crate) fn on_disk_write(&mut self, store: StoreId, change: &DiskChange) {
+        if let Some(PeerOnDisk::Tombstone { .. }) = change.peer {
+            self.volatile_removals.remove(&(store, change.region));
+        }
+    }
+
+    /// Drops the regions of a stopped store, which reports them again on restart. A removal that
+    /// was not on disk is undone, and a split that is applied again may recreate the peer.
     pub(crate) fn on_down(&mut self, store: StoreId) {
         self.held.remove(&store);
+        for key in self.volatile_removals.iter().filter(|(owner, _)| *owner == store) {
+            self.removed_at.remove(key);
+        }
+        self.volatile_removals.retain(|(owner, _)| *owner != store);
     }
 
     pub(super) fn held(&self, store: StoreId, region: RegionId) -> Option<&Region> {
@@ -305,6 +320,25 @@ mod tests {
         assert_eq!(found, Some(Invariant::RemovalPermanent));
         let later = region(1, "", "", (3, 1));
         assert_eq!(report_region_change(&mut history, &later, RegionChange::Snapshot), None);
+    }
+
+    #[test]
+    fn crash_undoes_removal_only_before_its_tombstone_is_written() {
+        for (is_written, expected) in [(false, None), (true, Some(Invariant::RemovalPermanent))] {
+            let mut history = single_store_history(false);
+            let same = region(1, "", "", (1, 1));
+            let peer = PeerId::new(11);
+            assert_eq!(history.on_fact(S1, &fact(same.id, FactBody::PeerRemoved { peer })), Ok(()));
+            if is_written {
+                let peer = Some(PeerOnDisk::Tombstone { peer, epoch: same.epoch });
+                history.on_disk_write(
+                    S1,
+                    &DiskChange { region: same.id, peer, ..DiskChange::default() },
+                );
+            }
+            history.on_down(S1);
+            assert_eq!(report_region_change(&mut history, &same, RegionChange::Snapshot), expected);
+        }
     }
 
     #[test]

@@ -118,6 +118,7 @@ impl Regions {
     }
 
     fn on_disk_write(&mut self, store: StoreId, change: &DiskChange) -> CheckResult {
+        self.history.on_disk_write(store, change);
         self.late_splits.on_disk_write(store, change);
         self.data.on_disk_write(store, change);
         self.installs.check_disk_write(store, change)
