@@ -336,8 +336,8 @@ impl Group {
         self.store_of_peer.insert(start.peer, store);
         self.replicas.insert(store, replica);
         let replica = &self.replicas[&store];
-        let newest = self.memberships.newest_membership();
-        quorum_commit::check_restart(replica, commit, newest, &self.ledger, self.disks())?;
+        let disks = self.disks();
+        quorum_commit::check_restart(replica, commit, &self.memberships, &self.ledger, disks)?;
         committed_immutable::check_start(replica, &mut self.ledger)?;
         if commit > known
             && let Some(at) = replica.log.position(commit)
@@ -579,8 +579,8 @@ impl Group {
             // After a saved cluster is reloaded, the peer that committed the entry may have been
             // removed, so the ledger may lack the commit. Check for a quorum on disk instead.
             CommitEvidence::Vote { .. } | CommitEvidence::Restart => {
-                let newest = self.memberships.newest_membership();
-                quorum_commit::check_restart(replica, to, newest, &self.ledger, self.disks())?;
+                let disks = self.disks();
+                quorum_commit::check_restart(replica, to, &self.memberships, &self.ledger, disks)?;
             }
         }
         committed_immutable::check_commit(replica, to, &mut self.ledger)?;

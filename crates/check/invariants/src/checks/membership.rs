@@ -94,6 +94,11 @@ impl AppliedConfig {
         self.membership.as_ref()
     }
 
+    /// Returns the index of the first membership change that this peer has not applied.
+    pub(crate) fn next_change(&self) -> Option<LogIndex> {
+        self.entries.front().copied()
+    }
+
     pub(crate) fn on_append(&mut self, entries: &[EntryBrief]) {
         let changes = entries.iter().filter(is_conf_change);
         self.entries.extend(changes.map(|entry| entry.index));

@@ -8,6 +8,7 @@ use types::id::{PeerId, StoreId};
 use types::raft::{ConfState, LogIndex, LogPosition};
 use types::sorted::SortedMap;
 
+use crate::checks::membership::Memberships;
 use crate::ledger::Ledger;
 use crate::mirror::LogMirror;
 use crate::quorum::is_quorum;
@@ -79,21 +80,28 @@ pub(crate) fn check_follower_commit(
 /// Checks the commit index `to` that a peer loaded at startup.
 ///
 /// If the leader crashed right after committing, the checker may not have observed the commit. The
-/// entry must then be persisted on a quorum of the peer's own membership or of the group's `newest`
+/// entry must then be persisted on a quorum of the peer's own membership or of the group's newest
 /// membership. Peers that never started are assumed to have the entry.
 pub(crate) fn check_restart(
     replica: &Replica,
     to: LogIndex,
-    newest: Option<&ConfState>,
+    memberships: &Memberships,
     ledger: &Ledger,
     disks: Disks<'_>,
 ) -> CheckResult {
+    // After a reload, the only peer that applied the next membership change may be gone. The
+    // quorum for the entries after that change is then unknown.
+    let to = match replica.applied_config.next_change() {
+        Some(change) if !memberships.is_complete() => to.min(change),
+        _ => to,
+    };
     let membership = replica.applied_config.membership();
     let Some((membership, at)) = membership.zip(replica.log.position(to)) else {
         return Ok(());
     };
     let is_held = |peer| disks.has_persisted(peer, at).unwrap_or(true);
     let is_on_quorum = |membership: &ConfState| is_quorum(membership, is_held);
+    let newest = memberships.newest_membership();
     if to <= ledger.commit_index() || is_on_quorum(membership) || newest.is_some_and(is_on_quorum) {
         Ok(())
     } else {
@@ -232,6 +240,29 @@ mod tests {
         );
         cluster.commit_all(1);
         cluster.advance_follower_commit(2, last);
+    }
+
+    #[test]
+    fn reload_excuses_only_entries_after_a_committed_membership_change() {
+        for is_change_on_quorum in [true, false] {
+            let mut cluster = TestCluster::settled();
+            cluster.append(1, EntryKind::ConfChange);
+            cluster.persist(1);
+            if is_change_on_quorum {
+                cluster.replicate(1, 2);
+            }
+            let last = cluster.append(1, EntryKind::Normal);
+            cluster.persist(1);
+
+            cluster.checker = crate::Checker::new();
+            let membership = cluster.conf.clone();
+            for id in 1..=3 {
+                cluster.start(id).expect("a saved peer should start");
+                cluster.report_conf_change(id, &membership).expect("its membership is on disk");
+            }
+            let outcome = cluster.report_commit(1, last, CommitEvidence::Restart);
+            assert_eq!(outcome.is_ok(), is_change_on_quorum, "{outcome:?}");
+        }
     }
 
     #[test]
