@@ -11,6 +11,7 @@ async fn default_figure_has_only_basic_parts() {
     for id in ["transport-play", "transport-step", "do-reset", "open-full"] {
         assert!(page.has_element(&by(id)), "{id} is missing");
     }
+    assert!(page.has_element(".stage__content[inert]"), "the stage has controls");
     for id in ["toolbar", "timeline", "speed-menu", "tab-store", "settings-open"] {
         assert!(!page.has_element(&by(id)), "{id} is shown");
     }

@@ -156,8 +156,7 @@ async fn malicious_host_messages_are_rejected() -> Result<()> {
 #[tokio::test]
 async fn scenario_embed_opens_paused_and_fits_content() -> Result<()> {
     run_parallel(|fixture| async move {
-        let body = "<raft-playground scenario=\"figure-8\" show=\"stage log\" paused>\
-            </raft-playground>";
+        let body = "<raft-playground scenario=\"figure-8\"></raft-playground>";
         let (_outer, page) = open_course_page(&fixture, body, &Options::default()).await?;
         #[derive(Deserialize)]
         struct State {
@@ -166,7 +165,7 @@ async fn scenario_embed_opens_paused_and_fits_content() -> Result<()> {
         }
         let get_state = "return document.querySelector('raft-playground').ask('state');";
         let state: State = page.eval_async(get_state, &[]).await?;
-        ensure!((state.leader, state.term) == (1, 8));
+        ensure!((state.leader, state.term) == (1, 2));
         // The frame starts 420 pixels high, which is less than a stage of this width needs.
         page.session.driver.enter_frame(0).await?;
         let fits = "const figure = document.querySelector('.figure');
@@ -176,7 +175,7 @@ async fn scenario_embed_opens_paused_and_fits_content() -> Result<()> {
         })
         .await?;
         page.session.driver.enter_default_frame().await?;
-        // Play the rest of Figure 8 of the Raft paper: S1 crashes, and S5 overwrites the entry.
+        // Play Figure 8 of the Raft paper to stage (b): S1 crashes, and S5 is elected.
         let play = "const cluster = document.querySelector('raft-playground');
             await cluster.ask('speed 2');
             await cluster.ask('play');";
@@ -240,7 +239,7 @@ async fn embed_with_share_link_resumes_run() -> Result<()> {
         ensure!(reopened == shared, "{reopened:?} is not {shared:?}");
         // With the `at` attribute, the embed runs a live cluster from that time in the scenario.
         // Its state must match the recorded scenario at the same time.
-        let scenario = "figure-8";
+        let scenario = "election";
         replace(json!({ "scenario": scenario, "at": 0.5, "paused": "", "hooks": 1 })).await?;
         send("state").await?;
         enter_embed_with_hooks(&page).await?;
@@ -250,7 +249,7 @@ async fn embed_with_share_link_resumes_run() -> Result<()> {
         let replayed = page.run_replay_job(ReplayJob::Go { to, region }).await??.frame;
         page.session.driver.enter_default_frame().await?;
         ensure!(replayed.is_some_and(|replayed| replayed.run_hash == live.run_hash));
-        for line in ["speed 1", "play", "leads(S5)"] {
+        for line in ["speed 1", "play", "leads(S3)"] {
             send(line).await?;
         }
         let times: Vec<f64> = page.eval("return window.times", &[]).await?;

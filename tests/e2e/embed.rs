@@ -15,6 +15,7 @@ use crate::rows::{field_value, numeric_field, press, store_selector};
 /// test hooks and IndexedDB disks enabled.
 async fn serve_course_page(fixture: &Fixture) -> Result<Server> {
     let settings = "stores=3&amp;scheduler=off&amp;replicas=3&amp;disks=real";
+    let settings = format!("{settings}&amp;allow=crash+restart+client");
     let inner = format!("/?hooks=1&amp;embed=1&amp;{settings}");
     let inner = fixture.server.url(&inner);
     let html = format!(
@@ -44,7 +45,7 @@ async fn cross_origin_embed_handles_crash_shortcut() -> Result<()> {
         let page = Page::new(session, &outer.url("/course.html"));
         open_embed(&page).await?;
         page.wait_for_data(&by("app"), "route", "figure").await?;
-        for part in ["region-bar", "toolbar", "side-panel", "timeline", "settings-open"] {
+        for part in ["region-bar", "side-panel", "timeline", "settings-open"] {
             ensure!(!page.is_visible(&by(part)).await?, "{part} is shown");
         }
         let leader = page.wait_for_leader().await?;

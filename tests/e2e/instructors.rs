@@ -121,9 +121,9 @@ async fn figure_8_opens_by_url_and_in_course_page() -> Result<()> {
         let page = open_snippet_url(&fixture, 0, &site).await?;
         page.find(&by("scenario")).await?;
         press(&page, "f").await?;
-        wait_for_text(&page, "[data-testid=headline]", "ntry 7").await?;
+        wait_for_text(&page, "[data-testid=headline]", "(a) S1 leads term 2").await?;
         page.session.driver.goto(site.url("/course.html")).await?;
-        ensure!(send_command(&page, "state").await?["term"] == 8);
+        ensure!(send_command(&page, "state").await?["term"] == 2);
         Ok(())
     })
     .await

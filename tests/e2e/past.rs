@@ -409,14 +409,14 @@ async fn scenario_opens_at_key_event_and_plays_to_end() -> Result<()> {
         for (store, role) in [("1", "leader"), ("2", "follower")] {
             let store = by("store").with("store", store);
             page.wait_for_data(&store, "role", role).await?;
-            page.wait_for_data(&store, "term", "8").await?;
-            page.wait_for_data(&store, "commit", "6").await?;
+            page.wait_for_data(&store, "term", "2").await?;
+            page.wait_for_data(&store, "commit", "1").await?;
         }
         // Speed up the playback, which starts at a tenth of real time.
         press(&page, "]").await?;
         page.click(&by("transport-play")).await?;
         let last = by("store").with("store", "5");
-        page.wait_for_data(&last, "term", "9").await?;
+        page.wait_for_data(&last, "term", "5").await?;
         page.click(&by("past-live")).await?;
         page.put("key", "1").await
     })

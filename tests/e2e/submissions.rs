@@ -202,15 +202,15 @@ async fn untampered_links_pass_verification() -> Result<()> {
     run_parallel(|fixture| async move {
         let (_outer, page) =
             open_course_page(&fixture, "<raft-playground>", &Options::default()).await?;
-        let after = ["speed 1", "leads(S5)", "run 500 ms", "link"];
-        let stepped = ["step", "wait", "step", "wait", "speed 1", "play", "leads(S5)", "link"];
+        let after = ["speed 1", "play", "leads(S5)", "link"];
+        let stepped = ["step", "wait", "step", "wait", "speed 1", "play", "leads(S3)", "link"];
         let back = ["speed 10", "crash S1", "run 2 s", "go 1", "wait", "link 1.5"];
         let write = ["leaders = 1", "pause", "put a = 1"];
         let write = [&write[..], &["step"; 25], &["wait", "play", "op(1) = done", "link"]].concat();
         let exercises: [(&str, &[&str]); 5] = [
             ("seed=3", &DISK_FAULT_COMMANDS),
             ("scenario=figure-8 allow=none", &after),
-            ("scenario=figure-8 allow=none at=0.5 paused", &stepped),
+            ("scenario=election allow=none at=0.5 paused", &stepped),
             ("stores=3 allow=crash", &back),
             ("stores=3 allow=client", &write),
         ];

@@ -6,9 +6,9 @@
 // Unlike the library, examples may access the environment.
 #![allow(clippy::disallowed_methods, clippy::print_stdout)]
 
-use std::process::ExitCode;
+use std::{fmt::Display, process::ExitCode};
 
-use scenario::{Scenario, Section, check};
+use scenario::{Scenario, check, run_stages};
 use types::frame::Frame;
 
 fn main() -> ExitCode {
@@ -26,6 +26,10 @@ fn main() -> ExitCode {
 
 fn check_file(file: &str) -> anyhow::Result<()> {
     let scenario = Scenario::read(file, &std::fs::read_to_string(file)?)?;
+    let stages = run_stages(&scenario, mutants::RULE_REGISTRIES).unwrap_or_default();
+    for (number, frame) in (1..).zip(&stages) {
+        print_frame(format!("stage {number}"), frame);
+    }
     let result =
         check(&scenario, mutants::RULE_REGISTRIES, |place, frame| print_frame(place, &frame));
     if let Err(errors) = result {
@@ -35,7 +39,7 @@ fn check_file(file: &str) -> anyhow::Result<()> {
     Ok(())
 }
 
-fn print_frame(place: Section, frame: &Frame) {
+fn print_frame(place: impl Display, frame: &Frame) {
     println!("  {place}, at {} ms", frame.now.get() / 1_000);
     for store in &frame.stores {
         let entries: Vec<String> = store

@@ -7,6 +7,7 @@ use serde::{
     de::{DeserializeSeed, Error, MapAccess, Visitor},
 };
 use teach_types::{
+    figure::{FigureStage, join_scripts},
     lesson::{Answer, Inside, Lesson, Text},
     scenario::BUILT_IN_SCENARIOS,
 };
@@ -39,9 +40,12 @@ pub struct Scenario {
     #[serde(default)]
     pub before: Vec<Line>,
     /// The script that runs once the `before` script has finished. The UI plays it back while the
-    /// reader watches.
+    /// reader watches. In a figure with stages, it consists of their scripts.
     #[serde(default)]
     pub after: Vec<Line>,
+    /// The stages of a figure, in order.
+    #[serde(default)]
+    pub stages: Vec<FigureStage<Line>>,
     /// Lesson metadata, or `None` if this is not a lesson.
     pub lesson: Option<Lesson>,
     /// The steps of the lesson, in order.
@@ -59,6 +63,8 @@ struct SpannedScripts {
     before: Vec<Spanned<String>>,
     #[serde(default)]
     after: Vec<Spanned<String>>,
+    #[serde(default)]
+    stages: Vec<FigureStage<Spanned<String>>>,
 }
 
 /// Returns the 1-based line number of byte offset `at`.
@@ -237,6 +243,10 @@ pub enum FileProblem {
     QuestionWithSolution,
     #[error("`solution` needs `until`")]
     SolutionWithoutUntil,
+    #[error("`stages` cannot be combined with `after` or `lesson`")]
+    StagesWithOtherScript,
+    #[error("every stage needs a `script`, except for the first, which shows the end of `before`")]
+    StageScript,
     #[error("a playlist must have 1 to {max} chapters")]
     ChapterCount { max: usize },
     #[error("{0:?} is neither a .toml file nor one of {ids}", ids = BUILT_IN_SCENARIOS.join(", "))]
@@ -343,16 +353,39 @@ impl Scenario {
     pub fn read(file: &str, text: &str) -> Result<Self, ReadError> {
         let to_read_error = |error| ReadError::from_toml_error(file, text, error);
         let mut scenario: Self = toml::from_str(text).map_err(to_read_error)?;
-        let SpannedScripts { before, after } = toml::from_str(text).map_err(to_read_error)?;
+        let SpannedScripts { before, after, stages } =
+            toml::from_str(text).map_err(to_read_error)?;
         scenario.line_numbers = before
             .iter()
             .chain(&after)
             .map(|line| line_number_at(text, line.span().start))
             .collect();
-        scenario.validate().map_err(|error| {
+        let stages: Vec<FigureStage<u32>> = stages
+            .iter()
+            .map(|stage| stage.map(|line| line_number_at(text, line.span().start)))
+            .collect();
+        // A separator is not in the file, and cannot fail.
+        scenario.line_numbers.extend(join_scripts(&stages, &0));
+        scenario.join_stages().and_then(|()| scenario.validate()).map_err(|error| {
             ReadError::at(file, text, error.location.byte_offset_in(text), *error.problem)
         })?;
         Ok(scenario)
+    }
+
+    /// Builds `after` from the scripts of the stages, if there are any.
+    fn join_stages(&mut self) -> Result<(), ValidationError> {
+        let Some((first, later)) = self.stages.split_first() else {
+            return Ok(());
+        };
+        let location = Location::Key("[[stages]]");
+        if self.lesson.is_some() || !self.after.is_empty() {
+            return Err(location.error(FileProblem::StagesWithOtherScript));
+        }
+        if !first.script.is_empty() || later.iter().any(|stage| stage.script.is_empty()) {
+            return Err(location.error(FileProblem::StageScript));
+        }
+        self.after = join_scripts(&self.stages, &Line::Run(1));
+        Ok(())
     }
 
     /// Checks the constraints that span multiple fields.

@@ -86,6 +86,7 @@ fn to_script(scenario: &Scenario) -> ScenarioScript {
         lines: scenario.before.iter().map(Line::text).collect(),
         sequel: scenario.after.iter().map(Line::text).collect(),
         line_numbers: scenario.line_numbers.clone(),
+        stages: scenario.stages.iter().map(|stage| stage.map(Line::text)).collect(),
     }
 }
 

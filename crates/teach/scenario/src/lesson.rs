@@ -65,6 +65,7 @@ impl LessonFile {
                 .expect("settings were validated during parsing"),
             lines: self.scenario.before.iter().map(Line::text).collect(),
             sequel: Vec::new(),
+            stages: Vec::new(),
             line_numbers: self.scenario.line_numbers.clone(),
         };
         for (index, step) in steps.iter().enumerate().skip(first) {

@@ -32,7 +32,7 @@ pub use hosted::{HostedFile, parse_scenario_or_playlist};
 pub use instruction::{Instruction, Line};
 pub use lesson::LessonFile;
 pub use parse::{ParseError, SyntaxError};
-pub use run::{Run, RunError, run};
+pub use run::{Run, RunError, run, run_stages};
 pub use script::{Script, ScriptError, ScriptStep};
 
 /// The built-in scenarios as pairs of ID and file contents, in menu order.

@@ -86,6 +86,29 @@ pub fn run(
     Ok((run.recording()?, Goal::Event { event, now: Some(now) }))
 }
 
+/// Runs a figure, and returns the frame at each of its stages.
+///
+/// # Errors
+///
+/// Returns [`RunError`] if the settings are invalid or a line fails.
+pub fn run_stages(
+    scenario: &Scenario,
+    rule_registries: RuleRegistries,
+) -> Result<Vec<Frame>, RunError> {
+    let Some((_, later)) = scenario.stages.split_first() else {
+        return Ok(Vec::new());
+    };
+    let mut run = Run::new(scenario.settings(&Changes::new())?, rule_registries);
+    scenario.before.iter().try_for_each(|line| run.execute(line))?;
+    let mut frames = vec![run.frame()];
+    for stage in later {
+        run.execute(&Line::Run(1))?;
+        stage.script.iter().try_for_each(|line| run.execute(line))?;
+        frames.push(run.frame());
+    }
+    Ok(frames)
+}
+
 /// A running scenario.
 #[derive(Debug, Clone)]
 pub struct Run {

@@ -48,7 +48,7 @@ fn read_scenario_files(dir: &Path) -> Vec<(String, String)> {
 }
 
 fn load_scenarios() -> Vec<(String, Scenario)> {
-    let dirs = [".", "lessons", "../../tests/scenarios"];
+    let dirs = [".", "lessons", "../examples/figures", "../../tests/scenarios"];
     let files = dirs.map(|name| read_scenario_files(&scenario_dir().join(name))).concat();
     let read = |(id, text): (String, String)| {
         let scenario = Scenario::read(&id, &text).unwrap_or_else(|error| panic!("{error}"));

@@ -168,6 +168,7 @@ fn schema_matches_struct_fields_and_line_syntax() {
     assert_eq!(known("Scenario"), field_names::<Scenario>());
     assert_eq!(known("Lesson"), field_names::<Lesson>());
     assert_eq!(known("Step"), field_names::<LessonStep>());
+    assert_eq!(known("Stage"), field_names::<teach_types::figure::FigureStage>());
     assert_eq!(known("Answer"), field_names::<Answer>());
     assert_eq!(known("Inside"), field_names::<Inside>());
     assert_eq!(known("Text"), field_names::<Text>());

@@ -4,6 +4,7 @@
 
 pub mod course;
 pub mod demo;
+pub mod figure;
 pub mod lesson;
 pub mod link;
 pub mod scenario;

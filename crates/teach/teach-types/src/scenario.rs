@@ -9,7 +9,10 @@ use types::{
     settings::{SettingSpec, Settings},
 };
 
-use crate::lesson::Text;
+use crate::{
+    figure::{FigureStage, STAGE_SEPARATOR, join_scripts},
+    lesson::Text,
+};
 
 /// IDs of the built-in scenarios, in display order.
 pub const BUILT_IN_SCENARIOS: [&str; 10] = [
@@ -64,6 +67,8 @@ pub struct ScenarioScript {
     /// The 1-based line number in the file of each item of `lines`, then of `sequel`. Empty for
     /// built-in scenarios, which are covered by tests.
     pub line_numbers: Vec<u32>,
+    /// The stages of a figure. If there are any, `sequel` consists of their scripts.
+    pub stages: Vec<FigureStage>,
 }
 
 impl ScenarioScript {
@@ -78,6 +83,8 @@ impl ScenarioScript {
             before: Vec<String>,
             #[serde(default)]
             after: Vec<String>,
+            #[serde(default)]
+            stages: Vec<FigureStage>,
         }
         let file: File = toml::from_str(text).ok()?;
         let mut settings = Settings::default();
@@ -91,6 +98,14 @@ impl ScenarioScript {
             spec.set(&mut settings, spec.parse(&value).ok()?).ok()?;
         }
         let settings = settings.validate().ok()?;
-        Some(Self { settings, lines: file.before, sequel: file.after, line_numbers: Vec::new() })
+        let mut sequel = file.after;
+        sequel.extend(join_scripts(&file.stages, &STAGE_SEPARATOR.to_owned()));
+        Some(Self {
+            settings,
+            lines: file.before,
+            sequel,
+            line_numbers: Vec::new(),
+            stages: file.stages,
+        })
     }
 }

@@ -17,7 +17,7 @@ use symptoms::Demo;
 pub use teach_types::{
     course,
     demo::Difference,
-    link,
+    figure, link,
     scenario::{self, BUILT_IN_SCENARIOS},
 };
 use types::{
@@ -187,7 +187,11 @@ pub enum ToConductor {
         /// When to pause, or `None` to pause at the end of `lines`. The rest of the script runs as
         /// virtual time advances, until a user action cancels it.
         at: Option<VirtualTime>,
+        /// The [`figure::remaining_lines`] of a figure's stages. The cluster pauses at each one.
+        stages: Vec<usize>,
     },
+    /// Runs the script as fast as possible to the figure's next stage, if there is one.
+    SkipToStage,
 }
 
 /// A run to show instead of the live cluster, such as a recording, a scenario or a bug demo.
@@ -350,6 +354,10 @@ pub struct ReplayResult {
     /// The resulting frame, or `None` if the job produces none. [`OtherRun::BuiltIn`] and
     /// [`OtherRun::Scenario`] return the scenario's key moment.
     pub frame: Option<Box<Frame>>,
+    /// For a scenario: its stages.
+    pub stages: Vec<figure::FigureStage>,
+    /// The time of each of `stages`.
+    pub stage_times: Vec<VirtualTime>,
     /// For [`OtherRun::Bug`] and [`OtherRun::Test`]: the first invariant violation.
     pub violation: Option<Box<Violation>>,
     /// For [`ReplayJob::OtherSchedule`]: the demonstration that was found.
@@ -663,6 +671,8 @@ pub enum FromConductor {
     /// all `lines` of [`ToConductor::Script`] have run. After `Ok(false)`, this message is sent
     /// again when they have.
     Scripted(Result<bool, ScriptFailure>),
+    /// The script has reached the figure's next stage at this time.
+    StageReached(VirtualTime),
     /// A notice to show to the user.
     Notice(Notice),
     /// The conductor panicked because of an internal bug and sends no further messages. The disks

@@ -284,7 +284,13 @@ impl LessonPlayer {
         self.pending_lines.clear();
         self.speed = None;
         self.set_mode(Mode::Preparing(then), out);
-        let script = ToConductor::Script { lines, sequel: Vec::new(), line_numbers, at: None };
+        let script = ToConductor::Script {
+            lines,
+            sequel: Vec::new(),
+            line_numbers,
+            at: None,
+            stages: Vec::new(),
+        };
         out.push(Reaction::send(script));
     }
 

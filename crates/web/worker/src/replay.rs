@@ -13,7 +13,7 @@ use protocol::{
     Answer, BRANCH_PREFIX, ClusterName, Compared, Hashes, OtherRun, Query, QueryError, ReplayError,
     ReplayJob, ReplayMoment, ReplayResult, StoreHash, course::CourseRun,
 };
-use scenario::{Scenario, bug, course};
+use scenario::{Line, Scenario, bug, course};
 use symptoms::Demo;
 use types::{codec, frame::Frame, time::VirtualTime, verdict::Violation};
 use wasm_bindgen::JsCast;
@@ -169,6 +169,8 @@ struct Findings {
     test: Option<Box<CourseRun>>,
     /// The position of the scenario's key moment, where playback pauses.
     moment: Option<Goal>,
+    stages: Vec<protocol::figure::FigureStage>,
+    stage_times: Vec<VirtualTime>,
 }
 
 /// Brings `playback` up to date with the recording that the conductor sent along with a job.
@@ -210,6 +212,9 @@ fn record_run(run: &OtherRun, found: &mut Findings) -> Result<Recording, ReplayE
     let (recording, moment) =
         scenario::run(&scenario, RULE_REGISTRIES, report_progress).map_err(prepare_error)?;
     found.moment = Some(moment);
+    let frames = scenario::run_stages(&scenario, RULE_REGISTRIES).map_err(prepare_error)?;
+    found.stage_times = frames.iter().map(|frame| frame.now).collect();
+    found.stages = scenario.stages.iter().map(|stage| stage.map(Line::text)).collect();
     Ok(recording)
 }
 
@@ -316,6 +321,8 @@ fn build_overview(
     }
     Ok(ReplayResult {
         frame,
+        stages: found.stages,
+        stage_times: found.stage_times,
         demo: found.demo,
         violation: found.violation,
         test: found.test,

@@ -7,6 +7,7 @@ use crate::{
     Model, Msg, Overlay,
     commands::{self, all_commands},
     features::{
+        embed::Figure,
         inspector::StoreMsg,
         playback::{PastMsg, TimeMsg},
         presenter::PresenterMsg,
@@ -47,6 +48,10 @@ pub enum Focus {
 pub fn msg_for_key(press: &KeyPress, model: &Model) -> Option<Msg> {
     // Ignore auto-repeat, except for Alt shortcuts and the keys that step forward and back.
     if press.held && !press.alt && !matches!(press.key.as_str(), "." | ",") {
+        return None;
+    }
+    let is_quiet_figure = model.session.setup.embed && Figure::new(model).is_quiet();
+    if is_quiet_figure && !matches!(press.key.as_str(), " " | "Escape") {
         return None;
     }
     let is_search = press.modified && !press.alt && press.key.eq_ignore_ascii_case("k");

@@ -90,6 +90,10 @@ fn handle_message(model: &mut Model, message: FromConductor, real_ms: f64) -> Ve
         }
         // During a lesson, the lesson worker handles the script's result.
         FromConductor::Scripted(_) => Vec::new(),
+        FromConductor::StageReached(at) => {
+            model.session.startup.stages.times.push(at);
+            Vec::new()
+        }
         FromConductor::Notice(Notice::CannotOpen(error)) => {
             model.session.phase = Phase::CannotOpen(error);
             Vec::new()

@@ -2,6 +2,7 @@
 
 pub(crate) mod admin;
 pub mod external;
+pub(crate) mod figure_stages;
 pub mod history;
 pub(crate) mod job;
 pub mod notices;

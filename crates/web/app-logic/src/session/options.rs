@@ -130,6 +130,11 @@ impl Options {
         }
     }
 
+    /// Whether the reader is meant to act, because they have a goal or specific permissions.
+    pub(crate) fn invites_action(&self) -> bool {
+        self.goal.is_some() || self.allowed.as_ref().is_some_and(|allowed| !allowed.is_empty())
+    }
+
     /// The value of the `show` parameter, or `None` for the default parts.
     #[must_use]
     pub fn show_parameter(&self) -> Option<String> {

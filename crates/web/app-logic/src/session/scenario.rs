@@ -4,7 +4,7 @@ use std::{cmp::Ordering, rc::Rc};
 
 use protocol::scenario::ScenarioFile;
 
-use crate::session::{Session, past::ScenarioPart};
+use crate::session::{Session, figure_stages::FigureStages, past::ScenarioPart};
 
 /// How the live cluster gets to the state that the URL asks for.
 #[derive(Debug, Clone, PartialEq, Default)]
@@ -15,6 +15,8 @@ pub struct Startup {
     pub(crate) script: Option<protocol::scenario::ScenarioScript>,
     /// Whether the live cluster is before, at or after the key moment of `script`.
     pub(crate) part: Option<ScenarioPart>,
+    /// The stages of `script`.
+    pub(crate) stages: FigureStages,
     /// Whether the cluster has reached the initial state given in the URL.
     pub(crate) is_ready: bool,
     /// `Some(true)` if the goal was reached, `Some(false)` if it was missed, or `None` while
@@ -22,13 +24,14 @@ pub struct Startup {
     pub is_reached: Option<bool>,
 }
 
-/// The scenario that a recording shows. Both fields are `None` for any other recording.
+/// The scenario that a recording shows. It is empty for any other recording.
 #[derive(Debug, Clone, PartialEq, Default)]
 pub struct Scenario {
     /// The id of a built-in scenario.
     pub built_in: Option<&'static str>,
     /// The file of a custom scenario.
     pub file: Option<Rc<ScenarioFile>>,
+    pub(crate) stages: FigureStages,
 }
 
 impl Session {

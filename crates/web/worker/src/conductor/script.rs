@@ -1,5 +1,7 @@
 //! Runs scenario scripts on a simulated cluster.
 
+use std::collections::VecDeque;
+
 use protocol::{FromConductor, Run, ScriptFailure};
 use scenario::{Script, ScriptStep};
 use types::{action::Action, time::VirtualTime};
@@ -18,6 +20,21 @@ pub(super) struct Scripts {
     pub(super) is_preparing: bool,
     /// The time to pause at, or `None` to pause at the end of `before`.
     at: Option<VirtualTime>,
+    /// For each stage that is still ahead, the number of lines of `after` that remain there.
+    stages: VecDeque<usize>,
+}
+
+impl Scripts {
+    /// Notifies the page if `after` is at the next stage, and returns whether it is.
+    fn report_stage(&mut self, now: VirtualTime) -> bool {
+        let remaining = self.after.as_ref().map(Script::remaining_lines);
+        let is_reached = self.stages.front().is_some_and(|lines| Some(*lines) == remaining);
+        if is_reached {
+            self.stages.pop_front();
+            PAGE.send(&FromConductor::StageReached(now));
+        }
+        is_reached
+    }
 }
 
 /// The result of advancing a script.
@@ -39,9 +56,11 @@ impl Live {
         sequel: Vec<String>,
         line_numbers: &[u32],
         at: Option<VirtualTime>,
+        stages: Vec<usize>,
     ) {
         self.apply_run_command(Run::Pause);
-        self.scripts = Scripts { before: None, after: None, is_preparing: true, at };
+        self.scripts =
+            Scripts { before: None, after: None, is_preparing: true, at, stages: stages.into() };
         if !self.is_simulated {
             return self.end_script(Err(ScriptFailure::NeedsSimulatedDisks));
         }
@@ -81,6 +100,11 @@ impl Live {
         let has_reached = |at| frame.now >= at && next_at.is_none_or(|next| next > at);
         let step = script.next(&frame);
         let prefix = script.error_prefix();
+        let is_between_lines = matches!(step, Ok(ScriptStep::Advance(_) | ScriptStep::End));
+        if is_after && is_between_lines && scripts.report_stage(frame.now) {
+            self.pause_at_stage();
+            return ScriptPoll::Acted;
+        }
         match step {
             Ok(ScriptStep::Advance(_)) if is_preparing && at.is_some_and(has_reached) => {
                 self.end_script(Ok(is_after));
@@ -96,7 +120,10 @@ impl Live {
             Ok(ScriptStep::End) => {
                 scripts.before = None;
                 match at {
-                    None => self.end_script(Ok(false)),
+                    None => {
+                        scripts.report_stage(frame.now);
+                        self.end_script(Ok(false));
+                    }
                     Some(_) if is_preparing => {}
                     Some(_) => PAGE.send(&FromConductor::Scripted(Ok(true))),
                 }
@@ -104,6 +131,24 @@ impl Live {
             Err(error) => self.end_script(Err(ScriptFailure::Line(format!("{prefix}{error}")))),
         }
         ScriptPoll::Acted
+    }
+
+    /// Fast-forwards to the next stage.
+    pub(super) fn skip_to_stage(&mut self) {
+        if !self.scripts.is_preparing && !self.scripts.stages.is_empty() {
+            self.apply_run_command(Run::Pause);
+            self.scripts.is_preparing = true;
+            self.scripts.at = None;
+        }
+    }
+
+    /// Pauses the cluster, unless it is fast-forwarding to a time.
+    fn pause_at_stage(&mut self) {
+        if !self.scripts.is_preparing || self.scripts.at.is_none() {
+            self.scripts.is_preparing = false;
+            self.apply_run_command(Run::Pause);
+            self.send_frame_now();
+        }
     }
 
     /// Executes the actions of one step, and ends the script if the cluster rejects one.
@@ -123,6 +168,11 @@ impl Live {
     /// the scenario's key moment continues.
     pub(super) fn cancel_script(&mut self) {
         self.scripts.after = None;
+        self.scripts.stages.clear();
+        if self.scripts.before.is_none() && self.scripts.at.is_none() {
+            // Stop skipping to a stage.
+            self.scripts.is_preparing = false;
+        }
         if !self.scripts.is_preparing {
             self.scripts.before = None;
         }

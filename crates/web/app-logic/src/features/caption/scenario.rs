@@ -1,15 +1,27 @@
 //! The text that the author of a scenario or an exercise wrote for the displayed moment.
 
+use protocol::figure::FigureStage;
+
 use crate::{Model, session::past::ScenarioPart, text::Message};
 
 /// Whether the shown run has authored text at any moment. Such text needs more space.
 #[must_use]
 pub fn has_authored_text(model: &Model) -> bool {
-    model.session.shown_file().is_some() || model.session.scenario_part().is_some()
+    model.session.shown_file().is_some()
+        || model.session.scenario_part().is_some()
+        || model.session.figure_stages().is_some()
 }
 
 /// The authored sentences, or none if the scenario has not reached its key moment.
 pub(super) fn authored_text(model: &Model) -> Vec<Message> {
+    if model.session.figure_stages().is_some() {
+        return model
+            .session
+            .shown_figure_stage()
+            .map(|stage| describe_stage(model, stage))
+            .into_iter()
+            .collect();
+    }
     if let Some(file) = model.session.shown_file() {
         let caption = file
             .caption
@@ -37,4 +49,13 @@ pub(super) fn authored_text(model: &Model) -> Vec<Message> {
         Some(ScenarioPart::After) => &["after"],
     };
     parts.iter().map(|part| Message::new(format!("scenario-{scenario}-{part}"))).collect()
+}
+
+fn describe_stage(model: &Model, stage: &FigureStage) -> Message {
+    let caption = model.appearance.text(&stage.caption);
+    let text = match &stage.label {
+        Some(label) => format!("({label}) {caption}"),
+        None => caption.to_owned(),
+    };
+    Message::new("caption-authored").with("text", text)
 }

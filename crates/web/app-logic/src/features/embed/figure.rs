@@ -3,7 +3,7 @@
 use protocol::Goal;
 
 use crate::{
-    Model, Msg,
+    Model, Msg, commands,
     features::{
         checks,
         lessons::shows_lesson,
@@ -38,9 +38,6 @@ impl Figure {
         let options = &model.session.setup.options;
         let file_title =
             model.session.shown_file().map(|file| model.appearance.text(&file.title).to_owned());
-        // A reader who has a goal or specific permissions is meant to act.
-        let invites_action = options.goal.is_some()
-            || options.allowed.as_ref().is_some_and(|allowed| !allowed.is_empty());
         // The report of a failed check is in the side panel.
         let shows_report = model.side_panel.tab == Some(Tab::Checks) && checks::has_report(model);
         Self {
@@ -49,37 +46,54 @@ impl Figure {
             has_stage: options.shows(Part::Stage),
             has_logs: options.shows(Part::Log),
             has_timeline: options.shows(Part::Timeline),
-            has_toolbar: options.shows(Part::Operations) || invites_action,
+            has_toolbar: options.shows(Part::Operations) || options.invites_action(),
             has_lesson: shows_lesson(model),
             has_side_panel: options.shows(Part::Client)
                 || options.shows(Part::Inspector)
                 || shows_report
                 || model.steps.is_open(),
-            has_steps: options.parts.is_empty() || options.shows(Part::Controls),
+            has_steps: options.parts.is_empty()
+                || options.shows(Part::Controls)
+                || model.session.figure_stages().is_some(),
             has_speed: options.shows(Part::Controls),
         }
     }
+
+    /// Whether the reader only watches. The stage is then a picture, and no key changes the
+    /// cluster.
+    #[must_use]
+    pub const fn is_quiet(&self) -> bool {
+        !self.has_toolbar && !self.has_lesson && !self.has_side_panel
+    }
 }
 
-/// What a figure's *Back* and *Next* buttons do.
+/// What a figure's *Back*, *Next* and *Reset* buttons do.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Steps {
     pub back: Msg,
     pub next: Msg,
+    pub reset: Msg,
 }
 
 impl Steps {
-    /// A scenario steps through its important events. Any other run may never have another one, so
-    /// it steps through all events.
+    /// A scenario steps through its stages, or else through its important events. Any other run may
+    /// never have another one, so it steps through all events.
     #[must_use]
     pub fn new(model: &Model) -> Self {
-        if model.session.setup.options.scenario.is_some() {
+        let has_nothing_to_lose =
+            Figure::new(model).is_quiet() && model.session.setup.is_simulated();
+        let command = commands::RESET.command();
+        let reset = if has_nothing_to_lose { Msg::Confirm(command) } else { Msg::Run(command) };
+        if model.session.figure_stages().is_some() {
+            Self { back: TimeMsg::PreviousStage.into(), next: TimeMsg::NextStage.into(), reset }
+        } else if model.session.setup.options.scenario.is_some() {
             Self {
                 back: Msg::Presenter(PresenterMsg::Previous),
                 next: Msg::Presenter(PresenterMsg::Next),
+                reset,
             }
         } else {
-            Self { back: PastMsg::GoTo(Goal::Back).into(), next: TimeMsg::Step.into() }
+            Self { back: PastMsg::GoTo(Goal::Back).into(), next: TimeMsg::Step.into(), reset }
         }
     }
 }
@@ -121,6 +135,13 @@ mod tests {
     use types::permission::Permission;
 
     use super::*;
+    use crate::{
+        commands::{
+            shortcuts::{Focus, KeyPress, msg_for_key},
+            tests::open_page,
+        },
+        fixtures::frame,
+    };
 
     #[test]
     fn default_figure_has_stage_logs_and_steps() {
@@ -139,6 +160,22 @@ mod tests {
         model.session.setup.options.allowed = None;
         model.session.setup.options.goal = Some("leads(S3)".to_owned());
         assert!(Figure::new(&model).has_toolbar);
+    }
+
+    #[test]
+    fn quiet_figure_ignores_keys_that_change_the_cluster() {
+        let mut model = open_page(frame(1_000));
+        model.session.setup.embed = true;
+        let msg = |key: &str, model: &Model| {
+            let key = key.to_owned();
+            let press =
+                KeyPress { key, modified: false, alt: false, held: false, focus: Focus::Page };
+            msg_for_key(&press, model)
+        };
+        assert_eq!(msg("p", &model), None);
+        assert_eq!(msg(" ", &model), Some(TimeMsg::PlayOrPause.into()));
+        model.session.setup.options.parts = vec![Part::Stage, Part::Operations];
+        assert!(msg("p", &model).is_some());
     }
 
     #[test]

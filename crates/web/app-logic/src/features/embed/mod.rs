@@ -2,9 +2,13 @@
 
 mod figure;
 pub mod host;
+pub(crate) mod stages;
 pub(crate) mod update;
 
-pub use self::figure::{Figure, FullPage, Steps};
+pub use self::{
+    figure::{Figure, FullPage, Steps},
+    stages::{StageCaption, StagesView},
+};
 use crate::features::embed::host::RateLimiter;
 
 /// The state of an embed's connection to its host page.

@@ -3,6 +3,7 @@
 use protocol::{
     FetchError, FromConductor, Goal, OtherRun, ReplayError, ReplayJob, RequestId, Run,
     ScriptFailure, ToConductor,
+    figure::remaining_lines,
     lesson::{GoalResult, LessonView, StepState, ToLesson},
     scenario::ScenarioScript,
 };
@@ -27,7 +28,8 @@ use crate::{
         runs::open_run,
     },
     session::{
-        Phase, Session, notices::PageNotice, past::ScenarioPart, requests::Purpose, speed::Speed,
+        Phase, Session, figure_stages::FigureStages, notices::PageNotice, past::ScenarioPart,
+        requests::Purpose, speed::Speed,
     },
 };
 
@@ -40,6 +42,9 @@ impl Host {
         session.startup.is_ready = false;
         session.startup.is_reached = None;
         mark_run_loading(session, reload);
+        let script = session.startup.script.as_ref().filter(|_| !reload.replays_exercise);
+        let all = script.map(|script| script.stages.clone()).unwrap_or_default();
+        session.startup.stages = FigureStages { all, times: Vec::new() };
         match &session.startup.script {
             _ if reload.replays_exercise => Vec::new(),
             Some(script) => vec![Effect::send(ToConductor::Script {
@@ -47,6 +52,7 @@ impl Host {
                 sequel: script.sequel.clone(),
                 line_numbers: script.line_numbers.clone(),
                 at: session.setup.options.at,
+                stages: remaining_lines(&script.stages),
             })],
             // Wait for the conductor to finish replaying the recording.
             None if session.setup.continues_recording() => Vec::new(),
@@ -69,9 +75,12 @@ impl Host {
             || (session.startup.file.is_some() && options.goal.is_none());
         let default = if is_watched { Speed::Fixed(SCENARIO_SPEED) } else { Speed::Auto };
         effects.extend(session.run(options.speed.unwrap_or(default).into()));
+        // Playing would replace the first caption before the reader has read it.
+        let waits_for_reader =
+            session.setup.embed && session.startup.script.is_some() && !options.invites_action();
         let run = match options.until {
             Some(until) => Run::Until(until),
-            None if options.is_paused => Run::Pause,
+            None if options.is_paused || waits_for_reader => Run::Pause,
             None => Run::Play,
         };
         if self.is_hidden {
@@ -550,7 +559,7 @@ mod tests {
     }
 
     #[test]
-    fn scenario_applies_settings_and_script_before_playing() {
+    fn scenario_applies_settings_and_script_then_waits() {
         let mut model = open_page(frame(1_000));
         model.session.setup.embed = true;
         model.session.setup.options.scenario = Some("figure-8");
@@ -566,6 +575,7 @@ mod tests {
             sequel: vec!["crash S1".to_owned()],
             line_numbers: Vec::new(),
             at: None,
+            stages: Vec::new(),
         };
         assert_eq!(
             model.host.start_embed(&mut model.session, &model.reload),
@@ -575,7 +585,7 @@ mod tests {
         model.session.phase = Phase::Open;
         assert_eq!(
             sent_run_commands(on_script_finished(&mut model, Ok(false))).last(),
-            Some(&Run::Play)
+            Some(&Run::Pause)
         );
         assert!(model.session.startup.is_ready);
     }

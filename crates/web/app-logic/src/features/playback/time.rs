@@ -7,7 +7,7 @@ use types::{
 };
 
 use crate::{
-    features::playback::Playback,
+    features::{embed::stages, playback::Playback},
     model::intent::Intent,
     session::{Session, history::feed::What, past::Past, speed::Speed},
 };
@@ -25,6 +25,10 @@ pub enum TimeMsg {
     PlayOrPause,
     /// Delivers one event. If a past moment is shown, seeks to the next event instead.
     Step,
+    /// Shows the previous stage of a figure.
+    PreviousStage,
+    /// Shows the next stage of a figure.
+    NextStage,
     /// Sets the speed, in thousandths of real time.
     Speed(u32),
     /// Lets the speed follow what the cluster is doing.
@@ -44,7 +48,14 @@ pub enum TimeMsg {
 
 impl Playback {
     pub(crate) fn update(&mut self, msg: TimeMsg, session: &mut Session) -> Vec<Intent> {
+        if msg == TimeMsg::PlayOrPause
+            && let Some(replay) = stages::replay(session)
+        {
+            return vec![replay];
+        }
         match msg {
+            TimeMsg::PreviousStage => stages::go_back(session).unwrap_or_default(),
+            TimeMsg::NextStage => stages::go_forward(session).unwrap_or_default(),
             TimeMsg::PlayOrPause if session.past.as_ref().is_some_and(Past::is_recording) => {
                 vec![Intent::TogglePlayback]
             }

@@ -56,7 +56,7 @@ pub(crate) fn headlines(session: &Session) -> impl Iterator<Item = &Line> {
 }
 
 /// The times that the presenter view steps through, in no particular order: every headline, and
-/// the key moment and end of a scenario.
+/// the key moment, the stages and the end of a scenario.
 pub(crate) fn presenter_step_times(session: &Session) -> impl Iterator<Item = VirtualTime> {
     let scenario = session
         .past
@@ -64,7 +64,9 @@ pub(crate) fn presenter_step_times(session: &Session) -> impl Iterator<Item = Vi
         .filter(|past| past.subject.is_some())
         .into_iter()
         .flat_map(|past| [past.subject, Some(past.live.now)]);
-    headlines(session).map(|line| line.at).chain(scenario.flatten())
+    let stages =
+        session.figure_stages().into_iter().flat_map(|stages| stages.times.iter().copied());
+    headlines(session).map(|line| line.at).chain(scenario.flatten()).chain(stages)
 }
 
 fn is_headline(session: &Session, body: &FactBody) -> bool {

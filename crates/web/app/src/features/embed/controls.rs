@@ -1,6 +1,5 @@
 use app_logic::{
-    Msg, commands,
-    features::embed::{FullPage, Steps},
+    features::embed::{FullPage, StagesView, Steps},
     session::Phase,
 };
 use yew::prelude::*;
@@ -28,6 +27,11 @@ pub(super) fn FigureControls(
     let dispatch = use_dispatch();
     let is_open = *use_selector(|model| model.session.phase == Phase::Open);
     let steps = use_selector(Steps::new);
+    let stages = use_selector(StagesView::new);
+    let position = (*stages).as_ref().map(|stages| {
+        let current = ("current", (stages.current + 1).into());
+        t.tr("figure-position", [current, ("count", stages.captions.len().into())])
+    });
     let href = match &*use_selector(FullPage::new) {
         FullPage::Query(query) => query.clone(),
         FullPage::Run { recording } => browser::current_run_url(recording.as_deref()),
@@ -45,7 +49,13 @@ pub(super) fn FigureControls(
                     { t.t("figure-next") }
                 </Button>
             }
-            <PastActions can_branch={has_speed} />
+            if let Some(position) = position {
+                <span class="figure-controls__position" data-testid="figure-position">
+                    { position }
+                </span>
+            } else {
+                <PastActions can_branch={has_speed} />
+            }
             <Goal />
             <Slowdown />
             <RunStatus />
@@ -56,7 +66,7 @@ pub(super) fn FigureControls(
                 if has_steps {
                     <Button variant={Variant::Quiet} icon="restart" test_id="do-reset"
                         label={t.t("figure-reset")}
-                        onclick={dispatch.on(Msg::Run(commands::RESET.command()))}>
+                        onclick={dispatch.on(steps.reset.clone())}>
                         <span class="figure-controls__label">{ t.t("figure-reset") }</span>
                     </Button>
                 }

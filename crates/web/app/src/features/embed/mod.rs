@@ -1,11 +1,14 @@
 //! The page in an iframe (`?embed=1`): a figure for a textbook or a slide.
 
 mod controls;
+mod stages;
 
-use app_logic::features::embed::Figure;
+use std::rc::Rc;
+
+use app_logic::features::embed::{Figure, StagesView};
 use yew::prelude::*;
 
-use self::controls::FigureControls;
+use self::{controls::FigureControls, stages::StageCaptions};
 use crate::{
     features::{
         caption::Caption,
@@ -14,7 +17,7 @@ use crate::{
         operations::Toolbar,
         regions::RegionBar,
         side_panel::SidePanel,
-        stage::Stage,
+        stage::{Stage, StagePicture},
         timeline::Timeline,
     },
     hooks::{use_selector, use_translation},
@@ -27,6 +30,7 @@ use crate::{
 pub fn FigurePage() -> Html {
     let t = use_translation();
     let figure = use_selector(Figure::new);
+    let stages = use_selector(|model| StagesView::new(model).map(Rc::new));
     let has_aside = figure.has_lesson || figure.has_logs || figure.has_side_panel;
     html! {
         <main class="figure">
@@ -38,7 +42,9 @@ pub fn FigurePage() -> Html {
             <RegionBar />
             <div class="figure__body">
                 if figure.has_stage {
-                    <div class="figure__stage"><Stage /></div>
+                    <div class="figure__stage">
+                        if figure.is_quiet() { <StagePicture /> } else { <Stage /> }
+                    </div>
                 }
                 if has_aside {
                     <div class="figure__aside">
@@ -58,6 +64,8 @@ pub fn FigurePage() -> Html {
                     if !caption.is_empty() {
                         <p class="figure__text">{ caption }</p>
                     }
+                } else if let Some(stages) = (*stages).clone() {
+                    <StageCaptions {stages} />
                 } else {
                     <Caption compact=true />
                 }

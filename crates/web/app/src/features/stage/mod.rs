@@ -34,3 +34,10 @@ pub fn Stage() -> Html {
     let selection = use_selector(Selection::new);
     html! { <StageView id="stage" {scene} {selection} {onaction} /> }
 }
+
+/// The stage of the displayed run, without a selection or any controls.
+#[function_component]
+pub fn StagePicture() -> Html {
+    let scene: Rc<Scene> = use_selector(Scene::new);
+    html! { <StageView id="stage" {scene} /> }
+}

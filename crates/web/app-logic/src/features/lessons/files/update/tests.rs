@@ -41,6 +41,7 @@ fn exercise_file() -> ScenarioFile {
             lines: vec!["set election_ticks = 10".to_owned()],
             sequel: Vec::new(),
             line_numbers: vec![7],
+            stages: Vec::new(),
         }),
     }
 }

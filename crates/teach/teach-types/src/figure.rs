@@ -1,0 +1,48 @@
+//! The stages of a figure, such as (a) to (d) in Figure 8 of the Raft paper.
+
+use serde::{Deserialize, Serialize};
+
+use crate::lesson::Text;
+
+/// The script line between two stages. Seeking to a time replays all actions at that time, so the
+/// actions of the next stage must come later.
+pub const STAGE_SEPARATOR: &str = "run 0.001 ms";
+
+/// A moment at which a scenario pauses and shows a caption. `Line` is a line of its script.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct FigureStage<Line = String> {
+    /// The letter that the stage has in a printed figure.
+    pub label: Option<String>,
+    pub caption: Text,
+    /// Leads from the previous stage to this one. Empty for the first stage, which shows the end of
+    /// the scenario's `before` script.
+    #[serde(default = "Vec::new")]
+    pub script: Vec<Line>,
+}
+
+impl<Line> FigureStage<Line> {
+    /// Converts each line of the script.
+    pub fn map<Other>(&self, convert: impl FnMut(&Line) -> Other) -> FigureStage<Other> {
+        FigureStage {
+            label: self.label.clone(),
+            caption: self.caption.clone(),
+            script: self.script.iter().map(convert).collect(),
+        }
+    }
+}
+
+/// Returns the script that leads from the first stage to the last one.
+pub fn join_scripts<Line: Clone>(stages: &[FigureStage<Line>], separator: &Line) -> Vec<Line> {
+    let scripts: Vec<&[Line]> = stages.iter().skip(1).map(|stage| &stage.script[..]).collect();
+    scripts.join(separator)
+}
+
+/// Returns, for each stage, how many lines of the joined script are still to run at that stage.
+/// The count includes the wait that precedes the script of each later stage.
+#[must_use]
+pub fn remaining_lines(stages: &[FigureStage]) -> Vec<usize> {
+    (1..=stages.len())
+        .map(|next| stages[next..].iter().map(|stage| stage.script.len() + 1).sum())
+        .collect()
+}
