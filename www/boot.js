@@ -16,6 +16,8 @@ addEventListener("hashchange", () => location.hash.startsWith("#kit=") && locati
 
 const root = document.documentElement;
 if (!root.dataset.failed) {
+  // In an embed, early.js provides this promise.
+  await self.whenInView;
   try {
     await init({ module_or_path: new URL("./app_bg.wasm", import.meta.url) });
   } catch (error) {

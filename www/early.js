@@ -34,12 +34,14 @@
   // The submission checker runs no cluster.
   if (query.get("view") === "submissions") return;
 
-  // Start the worker now, so that the engine compiles in parallel with the app, and buffer its
+  var embed = query.get("embed") === "1";
+
+  // Starts the worker before the app, so that the engine compiles in parallel, and buffers its
   // messages until the app listens. An iframe with an opaque origin cannot start a worker from a
   // URL, so in that case the app starts the worker later.
-  if (!root.dataset.failed && self.origin !== "null") {
+  function startWorker() {
+    if (root.dataset.failed || self.origin === "null") return;
     // Choose the worker's role. Keep in sync with `Setup::worker_role`.
-    var embed = query.get("embed") === "1";
     var simulated = query.has("disks") ? query.get("disks") === "simulated" : embed;
     var role = simulated ? "simulated" : "conductor";
     var recorded = query.has("recording") || location.hash.indexOf("#run=") === 0;
@@ -55,4 +57,19 @@
     worker.postMessage(null);
     window.conductor = worker;
   }
+
+  if (!embed || parent === self) return startWorker();
+
+  // A figure that is off screen starts nothing. `loading="lazy"` is not enough, because browsers
+  // load such frames thousands of pixels ahead, and some course sites remove the attribute.
+  root.dataset.phase = "off-screen";
+  window.whenInView = new Promise(function (resolve) {
+    new IntersectionObserver(function (entries, observer) {
+      if (!entries[entries.length - 1].isIntersecting) return;
+      observer.disconnect();
+      root.dataset.phase = "booting";
+      startWorker();
+      resolve();
+    }).observe(root);
+  });
 })();

@@ -3,7 +3,7 @@
 
 const MESSAGE_PREFIX = "raft-playground/1";
 // The stage height as a fraction of its width, and its limits in pixels.
-const [STAGE_RATIO, MIN_STAGE_HEIGHT, MAX_STAGE_HEIGHT] = [0.44, 260, 420];
+const [STAGE_RATIO, MIN_STAGE_HEIGHT, MAX_STAGE_HEIGHT] = [0.4, 240, 420];
 // Minimum interval between height measurements, in milliseconds.
 const MEASURE_INTERVAL_MS = 150;
 
@@ -54,6 +54,9 @@ function reportHeight() {
   if (!height || height === reportedHeight) return;
   reportedHeight = height;
   postToHost({ event: "size", height });
+  // Canvas resizes the iframe that sends this message.
+  if (parent === self) return;
+  parent.postMessage(JSON.stringify({ subject: "lti.frameResize", height }), "*");
 }
 function measureSoon() {
   isStale = true;

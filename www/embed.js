@@ -21,6 +21,8 @@
   const EVENTS = ["ready", "state", "goal", "answer", "step"];
   // `document.currentScript` is null in a module.
   const SCRIPT = document.currentScript ?? document.querySelector('script[src*="embed.js"]');
+  // Pandoc and Quarto can inline this file, as text or as a `data:` URL. Its location is then lost.
+  const SCRIPT_URL = /^https?:/.test(SCRIPT?.src) ? SCRIPT.src : null;
 
   /** Parses a URL, or returns null if it is invalid. */
   function parseUrl(text, base) {
@@ -52,6 +54,8 @@
     static observedAttributes = [...PARAMETERS, "link", "src"];
 
     #frame = null;
+    // The target of the link inside the element, which the frame replaces.
+    #fallbackUrl = null;
     // The height that the frame needs, in pixels.
     #height = INITIAL_HEIGHT;
     #isReady = false;
@@ -93,7 +97,8 @@
 
     /** The URL of the frame. It also works in a plain iframe. */
     get address() {
-      const base = SCRIPT?.src || location.href;
+      this.#fallbackUrl ??= this.querySelector("a[href]")?.href;
+      const base = SCRIPT_URL ?? this.#fallbackUrl ?? document.baseURI;
       const url = parseUrl(this.getAttribute("src") || "./", base) ?? new URL("./", base);
       // A share link either names a scenario or contains its run in the fragment.
       const link = this.getAttribute("link");
@@ -122,8 +127,12 @@
     #setVisible(isVisible) {
       this.#isVisible = isVisible;
       if (isVisible && !this.#frame) {
+        if (!SCRIPT_URL && !this.#fallbackUrl && !this.matches("[src], :has(a[href])")) {
+          console.error("<raft-playground> needs `src` or a link to the playground inside it.");
+          return;
+        }
         this.#frame = document.createElement("iframe");
-        this.#frame.title = this.title || "Raft Playground";
+        this.#frame.title = this.title || this.textContent.trim() || "Raft Playground";
         this.#frame.allow = "clipboard-write";
         this.#frame.style.cssText =
           `display: block; width: 100%; height: ${INITIAL_HEIGHT}px; border: 0`;
