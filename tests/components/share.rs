@@ -15,6 +15,7 @@ async fn link_and_embed_appear_once_the_run_is_encoded() {
     let link = page.input_value(&by("share-link"));
     assert!(link.starts_with("http") && link.ends_with("/#run=abc"), "{link}");
     assert!(page.input_value(&by("share-html")).contains(&format!(r#"link="{link}""#)));
+    assert!(page.input_value(&by("share-iframe")).contains("?embed=1#run=abc"));
 
     page.click(&by("share-link-copy")).await;
     assert!(page.take_effects().contains(&Effect::Copy(link)));

@@ -141,8 +141,7 @@ async fn notebook_example_matches_guide_and_runs() -> Result<()> {
     run_parallel(|fixture| async move {
         let (_site, page) = open_example(&fixture, "/notebook.html").await?;
         page.session.driver.enter_frame(0).await?;
-        let crashed = by("store").with("store", "5");
-        page.wait_for_data(&crashed, "status", "crashed").await
+        page.wait_for_data(&by("store").with("store", "1"), "role", "leader").await
     })
     .await
 }
@@ -169,7 +168,9 @@ async fn embed_form_generates_matching_snippet() -> Result<()> {
             const field = document.querySelector(`[name=${name}]`);
             field.value = value;
             field.dispatchEvent(new Event('change', { bubbles: true }));
-            return [document.getElementById('lines').textContent, field.checkVisibility()];";
+            const snippet = document.querySelector('.snippet--script pre').textContent;
+            return [snippet, field.checkVisibility()];";
+        wait_for_snippets(&page).await?;
         let choose = async |name: &str, value: &str| {
             let args = [json!(name), json!(value)];
             page.eval::<(String, bool)>(choose, &args).await
@@ -185,6 +186,15 @@ async fn embed_form_generates_matching_snippet() -> Result<()> {
         ensure!(is_visible && !snippet.contains("scenario"), "{snippet}");
         ensure!(snippet.contains(r#"link="https://your.host/#run=1""#), "{snippet}");
         Ok(())
+    })
+    .await
+}
+
+/// Waits until the form or the gallery has loaded its texts and generated its HTML.
+pub(crate) async fn wait_for_snippets(page: &Page) -> Result<()> {
+    let has_snippet = "return !!document.querySelector('.snippet')";
+    until("the page has a snippet", TIMEOUT, || async {
+        Ok(page.eval::<bool>(has_snippet, &[]).await?.then_some(()))
     })
     .await
 }

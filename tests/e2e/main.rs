@@ -15,6 +15,7 @@ mod element;
 mod embed;
 mod examples;
 mod explanations;
+mod figures;
 mod finder;
 mod first_visit;
 mod forms;

@@ -1,5 +1,7 @@
 //! Compares the figures with those of the Raft paper (extended version), stage by stage.
 
+use std::path::Path;
+
 use mutants::RULE_REGISTRIES;
 use scenario::{Condition, Scenario, run_stages};
 use teach_types::{figure::remaining_lines, scenario::ScenarioScript};
@@ -145,5 +147,25 @@ fn invalid_stages_are_rejected() {
     ] {
         let error = Scenario::read("a test", &text).expect_err(&text).to_string();
         assert!(error.contains(expected), "{error}");
+    }
+}
+
+#[test]
+fn gallery_figures_exist_and_have_headings() {
+    let www = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../www");
+    let texts = [
+        include_str!("../../../../www/locales/scripts.en.ftl"),
+        include_str!("../../../../www/locales/scripts.zh-CN.ftl"),
+    ];
+    let gallery = include_str!("../../../../www/examples/gallery.html");
+    let sections: Vec<&str> = gallery.lines().filter(|line| line.starts_with("<section")).collect();
+    assert_ne!(sections, [""; 0]);
+    for section in sections {
+        let [_, id, _, scenario, ..] = section.split('"').collect::<Vec<_>>()[..] else {
+            panic!("no scenario in {section}");
+        };
+        let is_file = www.join("examples").join(scenario).is_file();
+        assert!(is_file || Scenario::built_in(scenario).is_some(), "{scenario}");
+        assert!(texts.iter().all(|text| text.contains(&format!("gallery-{id} = "))), "{id}");
     }
 }

@@ -25,8 +25,6 @@ pub enum SharedMoment {
         id: String,
         /// The value of the `at` parameter, or `None` for the scenario's starting point.
         at: Option<String>,
-        /// Whether the scenario is about the logs, so that an embed should show them.
-        needs_logs: bool,
     },
 }
 
@@ -35,11 +33,9 @@ impl SharedMoment {
     #[must_use]
     pub fn new(model: &Model) -> Option<Self> {
         match model.session.scenario_and_time().filter(|_| !model.session.can_submit()) {
-            Some((id, at)) => Some(Self::Scenario {
-                id: id.to_string(),
-                at: at.map(|at| at.to_string()),
-                needs_logs: model.session.is_log_scenario(),
-            }),
+            Some((id, at)) => {
+                Some(Self::Scenario { id: id.to_string(), at: at.map(|at| at.to_string()) })
+            }
             None => model.share.link.clone().map(Self::Recording),
         }
     }
@@ -49,23 +45,76 @@ impl SharedMoment {
     pub fn url(&self, base: &str) -> String {
         match self {
             Self::Recording(fragment) => format!("{base}{fragment}"),
-            Self::Scenario { id, at: Some(at), .. } => format!("{base}?scenario={id}&at={at}"),
-            Self::Scenario { id, at: None, .. } => format!("{base}?scenario={id}"),
+            Self::Scenario { id, at: Some(at) } => format!("{base}?scenario={id}&at={at}"),
+            Self::Scenario { id, at: None } => format!("{base}?scenario={id}"),
         }
     }
 
-    /// The HTML that embeds the moment in another page.
+    /// The HTML that embeds the moment with `embed.js`. The element contains a link with the text
+    /// `title`, which remains if the script is removed.
     #[must_use]
-    pub fn embed_html(&self, base: &str) -> String {
+    pub fn element_html(&self, base: &str, title: &str) -> String {
         let attributes = match self {
-            Self::Recording(_) => format!(r#"link="{}""#, self.url(base)),
-            Self::Scenario { id, at, needs_logs } => {
-                let start = at.as_ref().map_or("paused".to_owned(), |at| format!(r#"at="{at}""#));
-                let show = if *needs_logs { r#" show="stage log""# } else { "" };
-                format!(r#"scenario="{id}" {start}{show}"#)
-            }
+            Self::Recording(_) => format!(r#"link="{}""#, escape_html(&self.url(base))),
+            Self::Scenario { id, at: Some(at) } => format!(r#"scenario="{id}" at="{at}""#),
+            Self::Scenario { id, at: None } => format!(r#"scenario="{id}""#),
         };
-        let script = format!(r#"<script src="{base}embed.js" defer></script>"#);
-        format!("{script} <raft-playground {attributes}></raft-playground>")
+        let script = format!(r#"<script src="{}embed.js" defer></script>"#, escape_html(base));
+        let link = self.link_html(base, title);
+        format!("{script} <raft-playground {attributes}>{link}</raft-playground>")
+    }
+
+    /// The HTML that embeds the moment in a page that allows no scripts. `www/examples/snippets.js`
+    /// generates the same markup.
+    #[must_use]
+    pub fn iframe_html(&self, base: &str, title: &str) -> String {
+        let url = match self {
+            Self::Recording(fragment) => format!("{base}?embed=1{fragment}"),
+            Self::Scenario { .. } => format!("{}&embed=1", self.url(base)),
+        };
+        format!(
+            r#"<iframe src="{}" title="{}" {IFRAME_ATTRIBUTES}></iframe> <p>{}</p>"#,
+            escape_html(&url),
+            escape_html(title),
+            self.link_html(base, title),
+        )
+    }
+
+    fn link_html(&self, base: &str, title: &str) -> String {
+        format!(r#"<a href="{}">{}</a>"#, escape_html(&self.url(base)), escape_html(title))
+    }
+}
+
+/// `data-external` keeps Pandoc from inlining the playground.
+const IFRAME_ATTRIBUTES: &str =
+    r#"width="100%" height="420" style="border: 0" loading="lazy" data-external="1""#;
+
+fn escape_html(text: &str) -> String {
+    text.replace('&', "&amp;").replace('<', "&lt;").replace('"', "&quot;")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const BASE: &str = "https://your.host/playground/";
+
+    #[test]
+    fn iframe_has_title_and_fallback_link() {
+        let moment = SharedMoment::Recording("#run=abc".to_owned());
+        let html = moment.iframe_html(BASE, r#"A "run""#);
+        let start = format!(r#"<iframe src="{BASE}?embed=1#run=abc" title="A &quot;run&quot;""#);
+        assert!(html.starts_with(&start), "{html}");
+        assert!(html.contains(&format!(r#"<p><a href="{BASE}#run=abc">"#)), "{html}");
+    }
+
+    #[test]
+    fn iframe_matches_guide_and_example_pages() {
+        let moment = SharedMoment::Scenario { id: "figure-8".to_owned(), at: None };
+        let guide = include_str!("../../../../../../docs/guide/embedding.md");
+        let guide = guide.split_whitespace().collect::<Vec<_>>().join(" ");
+        assert!(guide.contains(&moment.iframe_html(BASE, "Figure 8 of the Raft paper")));
+        let script = include_str!("../../../../../../www/examples/snippets.js");
+        assert!(script.contains(IFRAME_ATTRIBUTES));
     }
 }

@@ -27,6 +27,11 @@ fn Share() -> Html {
     let is_submission = *use_selector(|model| model.session.can_submit());
     let moment = use_selector(SharedMoment::new);
     let page_url = browser::page_url_with_suffix("").unwrap_or_default();
+    let name = match &*moment {
+        Some(SharedMoment::Scenario { id, .. }) => t.t(&format!("scenario-{id}")),
+        _ => t.t("share-recorded-run"),
+    };
+    let title = t.tr("share-embed-title", [("name", name.into())]);
     html! {
         <Dialog class="share" test_id="share" onclose={dispatch.on(Msg::Close)}
             title={t.t(if is_submission { "hand-in" } else { "share-title" })}>
@@ -37,7 +42,10 @@ fn Share() -> Html {
                 if !is_submission {
                     <p>{ t.t("share-html") }</p>
                     <CopyField name="share-html" variant={Variant::Default}
-                        text={moment.embed_html(&page_url)} />
+                        text={moment.element_html(&page_url, &title)} />
+                    <p>{ t.t("share-iframe") }</p>
+                    <CopyField name="share-iframe" variant={Variant::Default}
+                        text={moment.iframe_html(&page_url, &title)} />
                 }
             } else {
                 <p class="muted" role="status">{ t.t("share-wait") }</p>
