@@ -44,7 +44,7 @@ pub enum ParseError {
     FractionalMilliseconds(String),
     #[error("{0:?} is longer than an hour")]
     DurationTooLong(String),
-    #[error("{0:?} is not one of open, done, unknown, stale, refused")]
+    #[error("{0:?} is not one of open, done, mismatch, unknown, stale, refused")]
     OperationState(String),
     #[error("{0:?} is neither an instruction nor a condition")]
     UnknownKeyword(String),

@@ -129,6 +129,8 @@ pub(super) enum Field {
 pub(super) enum OperationOutcome {
     Open,
     Done,
+    /// A compare-and-set found another value than the expected one.
+    Mismatch,
     Unknown,
     /// The proposal was overwritten by another entry.
     Stale,
@@ -324,9 +326,9 @@ fn is_same_log(left: &StoreFrame, right: &StoreFrame) -> bool {
 /// Returns the latest write of `value`.
 fn latest_write<'a>(frame: &'a Frame, value: &str) -> Option<&'a OperationFrame> {
     frame.operations.iter().rfind(|operation| match &operation.command {
-        Command::Put { value: written, .. } | Command::Append { value: written, .. } => {
-            written == value
-        }
+        Command::Put { value: written, .. }
+        | Command::Append { value: written, .. }
+        | Command::CompareAndSet { new: written, .. } => written == value,
         _ => false,
     })
 }
@@ -342,6 +344,10 @@ fn latest_read<'a>(frame: &'a Frame, key: &str) -> Option<&'a OperationFrame> {
 const fn operation_outcome(state: &OperationState) -> OperationOutcome {
     match state {
         OperationState::Open => OperationOutcome::Open,
+        OperationState::Done {
+            result: CommandResult::CompareAndSet { swapped: false, .. },
+            ..
+        } => OperationOutcome::Mismatch,
         OperationState::Done { .. } => OperationOutcome::Done,
         OperationState::Unknown { .. } => OperationOutcome::Unknown,
         OperationState::Failed { error: ReplyError::StaleCommand { .. }, .. } => {

@@ -35,6 +35,7 @@ pub(super) fn parse_verb(text: &str) -> Result<Option<Verb>, ParseError> {
         "put" | "append" | "get" | "delete" | "follower-get" | "stale-get" => {
             parse_submit(name, rest)?
         }
+        "compare-and-set" => parse_compare_and_set(rest)?,
         "set" => parse_set(rest)?.into(),
         "inject" => {
             let (bug, stores) =
@@ -134,6 +135,20 @@ fn parse_submit(name: &str, text: &str) -> Result<Verb, ParseError> {
         _ => Command::get(key),
     };
     Ok(Verb::Submit { command, via })
+}
+
+/// Parses `color = red -> blue via S1`.
+fn parse_compare_and_set(text: &str) -> Result<Verb, ParseError> {
+    const EXPECTED: ParseError = ParseError::Expected("compare-and-set KEY = OLD -> NEW");
+    let (text, via) = split_via(text)?;
+    let (key, values) = text.split_once('=').ok_or(EXPECTED)?;
+    let (expected, new) = values.split_once("->").ok_or(EXPECTED)?;
+    let command = Command::CompareAndSet {
+        key: key.trim().to_owned().into(),
+        expected: Some(expected.trim().to_owned().into()),
+        new: new.trim().to_owned().into(),
+    };
+    Ok(Verb::Submit { command, via: via.into_iter().collect() })
 }
 
 /// Parses `R1 to S3 S4 S5 via S1`.
