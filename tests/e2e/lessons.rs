@@ -143,3 +143,23 @@ async fn scenario_plays_and_user_cluster_resumes_afterward() -> Result<()> {
     })
     .await
 }
+
+#[tokio::test]
+async fn challenge_is_won_and_replayed_on_correct_raft() -> Result<()> {
+    run_parallel(|fixture| async move {
+        let page = fixture.page("").await?;
+        page.click(&by("lessons-open")).await?;
+        page.click(&by("challenge-second-vote")).await?;
+        page.find(&by("milestone").with("met", "true")).await?;
+        page.click(&by("challenge-hint")).await?;
+        page.find(&by("hint")).await?;
+        page.click(&by("do-partition")).await?;
+        page.click(&by("store").with("store", "1")).await?;
+        page.click(&by("partition-apply")).await?;
+        page.click(&by("campaign-S3")).await?;
+        page.click(&by("challenge-replay")).await?;
+        page.find(&by("challenge-verdict").with("harmless", "true")).await?;
+        page.find(&by("challenge-next")).await.map(drop)
+    })
+    .await
+}

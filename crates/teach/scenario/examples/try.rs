@@ -58,6 +58,9 @@ fn print_frame(place: impl Display, frame: &Frame) {
             entries.join(" "),
         );
     }
+    if let Some(broken) = frame.checks.broken {
+        println!("    violated: {} at {}", broken.invariant, broken.store);
+    }
     for operation in &frame.operations {
         println!("    {:?}: {:?}", operation.command, operation.state);
     }

@@ -9,7 +9,10 @@ use std::{
 use cluster::RuleRegistries;
 use types::{frame::Frame, settings::Settings, verdict::HistoryVerdict};
 
-use crate::{Changes, Condition, LessonStep, Line, Run, RunError, Scenario};
+use crate::{
+    Changes, Condition, LessonStep, Line, Run, RunError, Scenario,
+    challenge::{ChallengeError, check_solution},
+};
 
 /// A section of a scenario file.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -20,6 +23,8 @@ pub enum Section {
     Step(usize),
     /// The `after` script.
     After,
+    /// A move of a challenge's solution, numbered from 1.
+    Move(usize),
 }
 
 impl fmt::Display for Section {
@@ -28,6 +33,7 @@ impl fmt::Display for Section {
             Self::Before => f.write_str("before"),
             Self::Step(index) => write!(f, "step {index}"),
             Self::After => f.write_str("after"),
+            Self::Move(index) => write!(f, "move {index}"),
         }
     }
 }
@@ -67,6 +73,9 @@ pub enum CheckError {
         /// The source text of the instruction.
         instruction: String,
     },
+    /// The stored solution of a challenge is not valid.
+    #[error(transparent)]
+    Challenge(#[from] ChallengeError),
 }
 
 /// A single action or assertion in a run.
@@ -114,6 +123,10 @@ pub fn check(
     rule_registries: RuleRegistries,
     mut on_section_end: impl FnMut(Section, Frame),
 ) -> Result<(), Vec<CheckError>> {
+    if scenario.challenge.is_some() {
+        return check_solution(scenario, rule_registries, on_section_end)
+            .map_err(|error| vec![error.into()]);
+    }
     let mut instructions = BTreeMap::new();
     // The instructions without which at least one segment fails.
     let mut needed = BTreeSet::new();

@@ -7,6 +7,7 @@ use serde::{
     de::{DeserializeSeed, Error, MapAccess, Visitor},
 };
 use teach_types::{
+    challenge::Challenge,
     figure::{FigureStage, join_scripts},
     lesson::{Answer, Inside, Lesson, Text},
     scenario::BUILT_IN_SCENARIOS,
@@ -46,6 +47,11 @@ pub struct Scenario {
     /// The stages of a figure, in order.
     #[serde(default)]
     pub stages: Vec<FigureStage<Line>>,
+    /// The texts of a challenge, or `None` if this is not one.
+    pub challenge: Option<Challenge>,
+    /// Moves that win the challenge. Only [`check`](crate::check()) runs them.
+    #[serde(default)]
+    pub solution: Vec<Line>,
     /// Lesson metadata, or `None` if this is not a lesson.
     pub lesson: Option<Lesson>,
     /// The steps of the lesson, in order.
@@ -237,6 +243,10 @@ pub enum FileProblem {
     LessonWithAfter,
     #[error("a lesson cannot have `goal`; use `until` instead")]
     LessonWithGoal,
+    #[error("a challenge needs a `goal`, and one `progress` text for each of its conditions")]
+    ChallengeProgress,
+    #[error("a challenge needs `allow` without `bugs`, and cannot have `after`")]
+    ChallengeMoves,
     #[error("exactly one answer must be correct")]
     CorrectAnswerCount,
     #[error("a question cannot have `solution`; move it to the next step")]
@@ -403,6 +413,7 @@ impl Scenario {
             self.may_add_stores().map_err(|problem| Location::Key("allow").error(problem))?;
         self.validate_goal(settings.stores, may_add_stores)
             .map_err(|problem| Location::Key("goal").error(problem))?;
+        self.validate_challenge().map_err(|problem| Location::Key("[challenge]").error(problem))?;
         check_stores_exist(None, self.before.iter().chain(&self.after), settings.stores)?;
         for (index, step) in self.steps.iter().enumerate() {
             step.validate().map_err(|problem| Location::Step(index).error(problem))?;
@@ -438,6 +449,23 @@ impl Scenario {
             Some(store) if !may_add_stores => Err(FileProblem::UnknownStoreInGoal(store)),
             _ => Ok(()),
         }
+    }
+
+    fn validate_challenge(&self) -> Result<(), FileProblem> {
+        let Some(challenge) = &self.challenge else {
+            return Ok(());
+        };
+        let goal = Goal::read(self.goal.as_ref().ok_or(FileProblem::ChallengeProgress)?)?;
+        if goal.condition_count() != challenge.progress.len() {
+            return Err(FileProblem::ChallengeProgress);
+        }
+        // The replay without the bug takes every action after the last injection as a move.
+        let allowed = self.allow.as_deref().and_then(Permission::parse_list);
+        let may_inject = allowed.is_none_or(|allowed| allowed.contains(&Permission::Bugs));
+        if may_inject || !self.after.is_empty() {
+            return Err(FileProblem::ChallengeMoves);
+        }
+        Ok(())
     }
 
     /// Returns the scenario's settings with `changes` applied on top.

@@ -105,6 +105,19 @@ impl Goal {
             .collect()
     }
 
+    /// Returns the number of conditions without the `always` prefix.
+    #[must_use]
+    pub const fn condition_count(&self) -> usize {
+        self.reached.len()
+    }
+
+    /// Returns the 0-based positions of the satisfied conditions, among those without the `always`
+    /// prefix. `frame` must be the latest frame.
+    pub fn met_conditions(&mut self, frame: &Frame) -> Vec<usize> {
+        let unmet = self.tracker.unsatisfied(&self.reached, frame);
+        (0..self.reached.len()).filter(|&index| !unmet.contains(&&self.reached[index])).collect()
+    }
+
     /// Returns the conditions that are not yet satisfied. `frame` must be the latest frame.
     pub fn unmet_conditions(&mut self, frame: &Frame) -> Vec<String> {
         let mut unmet = self.tracker.unsatisfied(&self.reached, frame);

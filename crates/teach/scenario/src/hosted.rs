@@ -70,6 +70,7 @@ pub fn parse_scenario_or_playlist(
         script: scenario.lesson.is_none().then(|| to_script(&scenario)),
         caption: scenario.caption,
         goal: scenario.goal,
+        challenge: scenario.challenge,
     })))
 }
 

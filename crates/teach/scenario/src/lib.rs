@@ -7,9 +7,11 @@
 //! * [`Run`] executes a script in the simulator, and [`Script`] on the page's cluster.
 //! * [`LessonFile`] provides the scripts that take a reader through the steps of a lesson.
 //! * [`check()`] verifies that a scenario reaches its goals.
+//! * [`challenge`] replays a user's moves without the injected bug.
 //! * [`course`] runs the tests of TinyKV and MIT 6.824, and [`bug`] demonstrates injected bugs.
 
 pub mod bug;
+pub mod challenge;
 mod check;
 mod condition;
 pub mod course;

@@ -48,7 +48,7 @@ fn read_scenario_files(dir: &Path) -> Vec<(String, String)> {
 }
 
 fn load_scenarios() -> Vec<(String, Scenario)> {
-    let dirs = [".", "lessons", "../examples/figures", "../../tests/scenarios"];
+    let dirs = [".", "challenges", "lessons", "../examples/figures", "../../tests/scenarios"];
     let files = dirs.map(|name| read_scenario_files(&scenario_dir().join(name))).concat();
     let read = |(id, text): (String, String)| {
         let scenario = Scenario::read(&id, &text).unwrap_or_else(|error| panic!("{error}"));
@@ -262,6 +262,29 @@ fn validation_errors_include_location() {
             expected.unwrap_or_default(),
             "{before} {step}"
         );
+    }
+}
+
+#[test]
+fn invalid_challenge_is_rejected() {
+    let text = fs::read_to_string(scenario_dir().join("challenges/second-vote.toml"))
+        .expect("failed to read the challenge");
+    let goal = "leads(S1, term = 1); term(S3) = 1; leads(S3, term = 1)";
+    for (old, new, expected) in [
+        (goal, "leads(S3)", "one `progress` text"),
+        ("restart campaign", "campaign bugs", "without `bugs`"),
+        ("restart campaign", "restart", "\"campaign S3\" is not permitted"),
+        ("multiple_votes_per_term", "snapshot_ignored", "does not reach"),
+        ("\"campaign S3\"]", "\"campaign S3\", \"heal\"]", "reached before \"heal\""),
+        (goal, "up(S1); up(S2); term(S3) = 1", "without the bug"),
+    ] {
+        let error = match Scenario::read("a test", &text.replace(old, new)) {
+            Ok(scenario) => {
+                check(&scenario, RULE_REGISTRIES, |_, _| ()).expect_err(new)[0].to_string()
+            }
+            Err(error) => error.to_string(),
+        };
+        assert!(error.contains(expected), "{new}: {error}");
     }
 }
 

@@ -10,7 +10,10 @@ use scenario::{Condition, LessonStep, Line, Scenario};
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 use symptoms::Library;
-use teach_types::lesson::{Answer, Entry, Index, Inside, Lesson, Text};
+use teach_types::{
+    challenge::Challenge,
+    lesson::{Answer, Entry, Index, Inside, Lesson, Text},
+};
 
 /// Words that lesson texts must not use, because they praise the reader or judge how difficult
 /// something is.
@@ -23,12 +26,16 @@ fn read_scenario_file(file: &str) -> String {
 }
 
 fn load_lessons() -> Vec<(String, Scenario)> {
-    let dir = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../www/scenarios/lessons");
+    load_directory("lessons")
+}
+
+fn load_directory(directory: &str) -> Vec<(String, Scenario)> {
+    let dir = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../www/scenarios").join(directory);
     let names = fs::read_dir(dir).expect("failed to list the lessons");
     let names = names.map(|entry| entry.expect("failed to read a directory entry").file_name());
     let read = |name: std::ffi::OsString| {
         let name = name.to_string_lossy().into_owned();
-        let text = read_scenario_file(&format!("lessons/{name}"));
+        let text = read_scenario_file(&format!("{directory}/{name}"));
         let scenario = Scenario::read(&name, &text).unwrap_or_else(|error| panic!("{error}"));
         let id = name.strip_suffix(".toml").expect("not a lesson").to_owned();
         (id, scenario)
@@ -84,6 +91,35 @@ fn lesson_texts_follow_style_rules() {
         }
     }
     assert!(problems.is_empty(), "{}", problems.join("\n"));
+}
+
+#[test]
+fn challenge_texts_follow_style_rules() {
+    let mut problems = Vec::new();
+    for (id, scenario) in load_directory("challenges") {
+        let challenge = scenario.challenge.expect("not a challenge");
+        assert!(challenge.hints.len() >= 3, "{id} has too few hints");
+        let task = scenario.caption.expect("missing caption");
+        let texts = [&task, &challenge.rule, &challenge.explanation];
+        for text in texts.into_iter().chain(&challenge.progress).chain(&challenge.hints) {
+            if let Some(problem) = find_style_problem(text, 45, 80) {
+                problems.push(format!("{id}: {problem}: {} {}", text.en, text.zh));
+            }
+        }
+    }
+    assert!(problems.is_empty(), "{}", problems.join("\n"));
+}
+
+#[test]
+fn index_lists_every_challenge() {
+    let index: Index = toml::from_str(&read_scenario_file("index.toml")).expect("invalid index");
+    let challenges = load_directory("challenges");
+    assert_eq!(index.challenges.len(), challenges.len());
+    for (id, scenario) in challenges {
+        let entry = index.challenges.iter().find(|entry| entry.id == id).expect(&id);
+        assert_eq!(Some(&entry.title), scenario.title.as_ref());
+        assert_eq!(entry.moves, scenario.solution.len(), "{id}");
+    }
 }
 
 #[test]
@@ -166,6 +202,7 @@ fn schema_matches_struct_fields_and_line_syntax() {
         properties.expect("missing properties").keys().cloned().collect()
     };
     assert_eq!(known("Scenario"), field_names::<Scenario>());
+    assert_eq!(known("Challenge"), field_names::<Challenge>());
     assert_eq!(known("Lesson"), field_names::<Lesson>());
     assert_eq!(known("Step"), field_names::<LessonStep>());
     assert_eq!(known("Stage"), field_names::<teach_types::figure::FigureStage>());

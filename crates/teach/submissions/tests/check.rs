@@ -465,3 +465,15 @@ fn table_keeps_order_marks_duplicates_and_escapes_formulas() {
     assert!(details[5].ends_with("No actions."), "{table}");
     assert!(details[6].contains("truncated at 50"), "{table}");
 }
+
+#[test]
+fn challenge_can_be_assigned_as_homework() {
+    let file = include_str!("../../../../www/scenarios/challenges/second-vote.toml");
+    let task = task_from_file(file, "");
+    let ending = |moves: &[&str]| match check_recording(&task, &record_student_run(file, moves)) {
+        LinkVerdict::Played(played) => played.ending,
+        other => panic!("{other:?}"),
+    };
+    assert_eq!(ending(&["partition S1 | S2 S3", "campaign S3", "run 1 s"]), Ending::Reached);
+    assert!(matches!(ending(&["campaign S3", "run 1 s"]), Ending::Unmet(_)));
+}

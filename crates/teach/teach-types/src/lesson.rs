@@ -8,6 +8,8 @@ use serde::{
 };
 use types::{id::StoreId, steps::Step, store::Command};
 
+use crate::challenge::ChallengeEntry;
+
 /// Text in English and Chinese. If a file provides only one language, as `text = "…"` or
 /// `text.zh = "…"`, it is used for both.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -90,6 +92,8 @@ pub struct Index {
     pub chapters: Vec<Chapter>,
     /// Learning paths: recommended sequences of lessons for different audiences.
     pub paths: Vec<Path>,
+    /// The challenges, from the easiest to the hardest.
+    pub challenges: Vec<ChallengeEntry>,
 }
 
 /// Lessons about one subject.

@@ -2,6 +2,7 @@
 //!
 //! The page displays these types, so this crate must not depend on the engine.
 
+pub mod challenge;
 pub mod course;
 pub mod demo;
 pub mod figure;

@@ -10,6 +10,7 @@ use types::{
 };
 
 use crate::{
+    challenge::Challenge,
     figure::{FigureStage, STAGE_SEPARATOR, join_scripts},
     lesson::Text,
 };
@@ -49,6 +50,8 @@ pub struct ScenarioFile {
     pub caption: Option<Text>,
     /// The goal that the reader should reach. Only exercises have one.
     pub goal: Option<String>,
+    /// The rule, the hints and the other texts of a challenge.
+    pub challenge: Option<Challenge>,
     /// The actions that the reader may perform. `None` allows all of them.
     pub allowed: Option<Vec<Permission>>,
     /// The script that sets up the cluster, or `None` for a lesson, which sets up its own cluster.

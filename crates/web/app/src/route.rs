@@ -7,7 +7,7 @@ use app_logic::{Model, features::lessons::course::has_side_panel};
 #[strum(serialize_all = "kebab-case")]
 pub enum Route {
     Playground,
-    /// A lesson or a course test, beside the cluster.
+    /// A lesson, a challenge or a course test, beside the cluster.
     Lesson,
     /// The cluster embedded in a course page.
     Figure,

@@ -4,6 +4,7 @@
 //! the worker and the conductor without decoding them.
 
 use serde::{Deserialize, Serialize};
+pub use teach_types::challenge::{Challenge, ChallengeEntry, CorrectRun};
 pub use teach_types::lesson::{
     Answer, Chapter, Entry, GoalResult, Index, Inside, Lesson, Path, Task, Text,
 };
@@ -96,6 +97,9 @@ pub enum FromLesson {
     },
     /// The result of a [`ToLesson::Goal`].
     Goal(GoalResult),
+    /// The 0-based positions of the goal's conditions that hold. Sent whenever they change, until
+    /// the goal is decided.
+    Progress(Vec<usize>),
 }
 
 /// A lesson as the page shows it.

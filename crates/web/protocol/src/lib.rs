@@ -217,6 +217,13 @@ pub enum OtherRun {
         /// Whether its bug is injected.
         has_bug: bool,
     },
+    /// The user's moves in a challenge, repeated with the correct rules.
+    WithoutBug {
+        /// The user's run, as a link payload.
+        recording: Vec<u8>,
+        /// The challenge's goal.
+        goal: String,
+    },
 }
 
 /// A job for the replay worker. It operates on the cluster's full recording.
@@ -364,6 +371,8 @@ pub struct ReplayResult {
     pub demo: Option<Box<Demo>>,
     /// For [`OtherRun::Test`]: the outcome.
     pub test: Option<Box<CourseRun>>,
+    /// For [`OtherRun::WithoutBug`]: the outcome.
+    pub correct_run: Option<Box<lesson::CorrectRun>>,
     /// For [`ReplayJob::OnRealDisks`] and [`ReplayJob::Branch`]: the name of the new cluster.
     pub cluster: Option<Box<ClusterName>>,
     /// For [`ReplayJob::Share`]: the link payload, which [`ToConductor::Watch`] accepts. For

@@ -56,6 +56,8 @@ pub(crate) struct Requests {
     goal: Option<Goal>,
     /// Whether the stores that the goal refers to have been checked for existence.
     is_goal_checked: bool,
+    /// The goal's conditions that held in the last [`FromLesson::Progress`].
+    met_conditions: Vec<usize>,
 }
 
 impl Requests {
@@ -95,6 +97,7 @@ impl Requests {
             Ok(goal) => {
                 self.goal = Some(goal);
                 self.is_goal_checked = false;
+                self.met_conditions.clear();
                 self.evaluate()
             }
             Err(error) => vec![FromLesson::Goal(GoalResult::Unreadable(error.to_string()))],
@@ -156,6 +159,12 @@ impl Requests {
         if let Some(result) = goal.evaluate(frame) {
             self.goal = None;
             responses.push(FromLesson::Goal(result));
+            return responses;
+        }
+        let met_conditions = goal.met_conditions(frame);
+        if met_conditions != self.met_conditions {
+            self.met_conditions.clone_from(&met_conditions);
+            responses.push(FromLesson::Progress(met_conditions));
         }
         responses
     }
@@ -304,6 +313,20 @@ mod tests {
             assert_eq!(deliver_frame(&mut run, &mut requests), [FromLesson::Goal(result)]);
             assert_eq!(deliver_frame(&mut run, &mut requests), []);
         }
+    }
+
+    #[test]
+    fn progress_is_reported_when_it_changes() {
+        let (mut run, mut requests) = start_cluster();
+        execute(&mut run, "up(S1 S2 S3)");
+        assert_eq!(deliver_frame(&mut run, &mut requests), []);
+        assert_eq!(requests.set_goal("leads(S3); down(S1)"), []);
+        execute(&mut run, "crash S1");
+        assert_eq!(deliver_frame(&mut run, &mut requests), [FromLesson::Progress(vec![1])]);
+        assert_eq!(deliver_frame(&mut run, &mut requests), []);
+        execute(&mut run, "restart S1");
+        execute(&mut run, "up(S1)");
+        assert_eq!(deliver_frame(&mut run, &mut requests), [FromLesson::Progress(Vec::new())]);
     }
 
     #[test]

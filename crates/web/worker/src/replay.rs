@@ -11,9 +11,9 @@ use js_sys::{ArrayBuffer, WebAssembly::Memory};
 use mutants::RULE_REGISTRIES;
 use protocol::{
     Answer, BRANCH_PREFIX, ClusterName, Compared, Hashes, OtherRun, Query, QueryError, ReplayError,
-    ReplayJob, ReplayMoment, ReplayResult, StoreHash, course::CourseRun,
+    ReplayJob, ReplayMoment, ReplayResult, StoreHash, course::CourseRun, lesson::CorrectRun,
 };
-use scenario::{Line, Scenario, bug, course};
+use scenario::{Line, Scenario, bug, challenge, course};
 use symptoms::Demo;
 use types::{codec, frame::Frame, time::VirtualTime, verdict::Violation};
 use wasm_bindgen::JsCast;
@@ -167,6 +167,8 @@ struct Findings {
     violation: Option<Box<Violation>>,
     /// The result of a course test.
     test: Option<Box<CourseRun>>,
+    /// The result of a challenge's moves without its bug.
+    correct_run: Option<Box<CorrectRun>>,
     /// The position of the scenario's key moment, where playback pauses.
     moment: Option<Goal>,
     stages: Vec<protocol::figure::FigureStage>,
@@ -207,6 +209,14 @@ fn record_run(run: &OtherRun, found: &mut Findings) -> Result<Recording, ReplayE
             found.violation = result.violation.map(Box::new);
             found.test = Some(Box::new(result.run));
             return Ok(result.recording);
+        }
+        OtherRun::WithoutBug { recording, goal } => {
+            let recording = Recording::decode_any(recording).map_err(unreadable)?;
+            let replay = challenge::replay_without_bug(&recording, goal, RULE_REGISTRIES)
+                .map_err(prepare_error)?;
+            found.moment = Some(replay.start);
+            found.correct_run = Some(Box::new(replay.outcome));
+            return Ok(replay.recording);
         }
     };
     let (recording, moment) =
@@ -326,6 +336,7 @@ fn build_overview(
         demo: found.demo,
         violation: found.violation,
         test: found.test,
+        correct_run: found.correct_run,
         frames,
         happenings: playback.actions(),
         ..ReplayResult::default()

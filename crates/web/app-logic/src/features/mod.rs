@@ -2,6 +2,7 @@
 
 pub mod bugs;
 pub mod caption;
+pub mod challenges;
 pub mod checks;
 pub mod client;
 pub mod embed;

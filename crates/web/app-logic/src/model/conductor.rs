@@ -9,6 +9,7 @@ use types::{export, frame::Frame};
 use crate::{
     Effect, Model,
     features::{
+        challenges::continue_after_violation,
         checks,
         embed::update::{on_script_finished, respond_to_host},
         finder::demo::{isolate_removed_leader, retry_deferred_demo},
@@ -82,7 +83,7 @@ fn handle_message(model: &mut Model, message: FromConductor, real_ms: f64) -> Ve
         FromConductor::Violated(violation) => {
             model.session.violation = Some(Rc::from(violation));
             model.side_panel.open(Tab::Checks);
-            Vec::new()
+            continue_after_violation(&mut model.session)
         }
         FromConductor::Fatal { message } => on_worker_exit(model, message),
         FromConductor::Scripted(result) if model.session.setup.lesson.is_none() => {

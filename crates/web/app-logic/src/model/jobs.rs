@@ -7,6 +7,7 @@ use crate::{
     Effect, Model, Overlay,
     features::{
         bugs::{comparison::Comparison, update::on_schedule_found},
+        challenges::on_moves_recorded,
         lab::run::on_frames_reloaded,
         playback::past::on_branch_created,
     },
@@ -31,7 +32,10 @@ pub(crate) fn on_replay_result(
         return on_query_result(model, id, answer);
     }
     match (model.session.requests.queries.remove(&id), result) {
-        (Some(Purpose::Compare | Purpose::Branch | Purpose::Scenario), Err(error)) => {
+        (
+            Some(Purpose::Compare | Purpose::Branch | Purpose::Scenario | Purpose::Moves),
+            Err(error),
+        ) => {
             model.session.notify(PageNotice::NoMoment(error));
         }
         (Some(Purpose::Share), result) => model.share.on_link_created(&mut model.session, result),
@@ -42,6 +46,7 @@ pub(crate) fn on_replay_result(
             let comparison = result.compared.map(|runs| Comparison::new(*runs, model));
             model.bugs.comparison = comparison.map(Box::new);
         }
+        (Some(Purpose::Moves), Ok(result)) => return on_moves_recorded(model, result.link),
         (Some(Purpose::Branch), Ok(result)) => return on_branch_created(model, result),
         (Some(Purpose::OpenRun), result) => return on_run_opened(model, result, real_ms),
         (Some(Purpose::ReloadFrames), Ok(result)) => on_frames_reloaded(model, result),

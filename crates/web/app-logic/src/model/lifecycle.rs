@@ -104,6 +104,7 @@ pub(crate) fn on_opened(
     model.session.storage.full = None;
     model.session.storage.resumed = resumed;
     reset_run_state(model);
+    model.attempt.met_conditions.clear();
     let mut effects = match model.session.setup.lesson {
         Some(_) if model.session.setup.test.is_none() => start_lesson(model),
         _ => model.host.start_embed(&mut model.session, &model.reload),

@@ -26,6 +26,7 @@ use crate::{
     features::{
         bugs::Bugs,
         caption::Reporter,
+        challenges::Attempt,
         client::ClientForm,
         embed::Host,
         events::Filter,
@@ -61,6 +62,7 @@ use crate::{
 pub struct Model {
     pub session: Session,
     pub appearance: Appearance,
+    pub attempt: Attempt,
     pub bugs: Bugs,
     pub caption: Reporter,
     pub client: ClientForm,

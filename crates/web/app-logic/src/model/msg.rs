@@ -8,6 +8,7 @@ use crate::{
     features::{
         bugs::BugMsg,
         caption::ReportMsg,
+        challenges::ChallengeMsg,
         client::ClientMsg,
         events::EventsMsg,
         finder::{DemoMsg, FinderMsg},
@@ -89,6 +90,8 @@ pub enum Msg {
     Finder(FinderMsg),
     /// An action in the lesson list or the open lesson.
     Lesson(LessonMsg),
+    /// An action in the panel of a challenge.
+    Challenge(ChallengeMsg),
     /// Plays a course test.
     CourseTest(PlayTest),
     /// An action in *Run your own Raft*.
@@ -146,6 +149,7 @@ msg_from! {
     Presenter: PresenterMsg;
     Finder: FinderMsg;
     Lesson: LessonMsg;
+    Challenge: ChallengeMsg;
     CourseTest: PlayTest;
     Lab: LabMsg;
     Search: SearchMsg;

@@ -9,6 +9,7 @@ use crate::{
     Effect, Model, Overlay,
     features::{
         bugs::{ShownBug, update::start_bug_run},
+        challenges::play_correct_run,
         lab::{run::fit_timeline_to_key_moments, update::leave_lab_page},
         side_panel::Tab,
         stage::Tool,
@@ -143,6 +144,8 @@ pub(crate) fn on_run_opened(
     if let Some(step) = model.course.failed_step_start(&model.session) {
         effects.extend(go_to(model, Goal::Time(step)));
     }
+    model.attempt.correct_run = result.correct_run;
+    effects.extend(play_correct_run(model, real_ms));
     effects.extend(restore_playback_position(model));
     effects
 }

@@ -119,6 +119,7 @@ fn handle_msg(model: &mut Model, msg: Msg, real_ms: f64) -> Vec<Effect> {
         }
         Msg::Finder(msg) => model.finder.update(msg, model.appearance.lang, real_ms),
         Msg::Lesson(msg) => return model.lessons.update(msg, &model.session),
+        Msg::Challenge(msg) => return model.attempt.update(msg, &mut model.session),
         Msg::Message(msg) => update_message(msg, &mut model.session),
         Msg::Network(msg) => model.stage.update(msg, &mut model.session),
         Msg::Presenter(msg) => {

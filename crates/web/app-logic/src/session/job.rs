@@ -10,7 +10,7 @@ use crate::{
 impl Purpose {
     /// Whether the request's result will replace the displayed run or time.
     const fn changes_view(&self) -> bool {
-        matches!(self, Self::OpenRun | Self::Compare | Self::Schedule)
+        matches!(self, Self::OpenRun | Self::Compare | Self::Schedule | Self::Moves)
     }
 
     /// Whether the request is a replay job that the user is waiting for.

@@ -80,6 +80,8 @@ pub enum Purpose {
     Share,
     /// To save an exercise's run so that it survives a page reload.
     Exercise,
+    /// To fetch the moves of a challenge, and replay them without its bug.
+    Moves,
     /// To save a run as a scenario.
     Scenario,
     /// To find another sequence of events that triggers an injected bug.

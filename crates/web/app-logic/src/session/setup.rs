@@ -52,6 +52,8 @@ pub struct Setup {
     pub lesson: Option<String>,
     /// The step of the lesson or the chapter of the playlist, counted from 0.
     pub step: usize,
+    /// The learning path that the lesson belongs to, counted from 0.
+    pub path: Option<usize>,
     /// The name of the course test to play. Cleared once it starts.
     pub test: Option<String>,
     /// If set, the symptom finder opens with this text.
@@ -135,6 +137,7 @@ impl Setup {
             run: None,
             lesson: None,
             step: 0,
+            path: None,
             test: None,
             symptom: None,
             bug: None,
@@ -162,9 +165,9 @@ impl Setup {
                     setup.lesson = setup.parse(&name, &text, parse_lesson_id, "majority-quorum, …");
                 }
                 "step" => {
-                    let number = |text: &str| text.parse::<usize>().ok()?.checked_sub(1);
-                    setup.step = setup.parse(&name, &text, number, "1, 2, …").unwrap_or(0);
+                    setup.step = setup.parse(&name, &text, parse_position, "1, 2, …").unwrap_or(0);
                 }
+                "path" => setup.path = setup.parse(&name, &text, parse_position, "1, 2, …"),
                 "test" => setup.test = Some(truncate(&text, 80)),
                 "bug" => setup.bug = setup.parse(&name, &text, parse_bug_name, BUG_EXAMPLE),
                 "lab" if text == "lesson" => (setup.lab, setup.lab_lesson) = (true, true),
@@ -418,6 +421,11 @@ impl Setup {
             None => false,
         }
     }
+}
+
+/// Converts a number that counts from 1 to an index.
+fn parse_position(text: &str) -> Option<usize> {
+    text.parse::<usize>().ok()?.checked_sub(1)
 }
 
 /// Parses the `disks` parameter: `true` for simulated, `None` for an unknown value.

@@ -51,7 +51,9 @@ impl Session {
     pub fn lesson_parameters(&self) -> String {
         let step = self.setup.step;
         let step = (step > 0).then(|| step.saturating_add(1).to_string());
-        url_param("lesson", self.setup.lesson.as_deref()) + &url_param("step", step.as_deref())
+        url_param("lesson", self.setup.lesson.as_deref())
+            + &url_param("step", step.as_deref())
+            + &path_parameter(self.setup.path)
     }
 
     /// Writes the name that the conductor chose for a new cluster to the URL, so that a reload
@@ -137,7 +139,17 @@ pub(crate) fn url_param(name: &str, value: Option<&str>) -> String {
     text
 }
 
+fn path_parameter(path: Option<usize>) -> String {
+    url_param("path", path.map(|path| path.saturating_add(1).to_string()).as_deref())
+}
+
 impl Setup {
+    /// The URL of a lesson as part of the learning path with the 0-based index `path`.
+    #[must_use]
+    pub fn lesson_url_on_path(&self, lesson: &str, path: Option<usize>) -> String {
+        self.lesson_url(Some(lesson)) + &path_parameter(path)
+    }
+
     /// Whether the URL's scenario initializes the page's own cluster. Otherwise it is played as a
     /// recording and the cluster is unchanged.
     #[must_use]

@@ -3,6 +3,7 @@
 
 pub mod bugs;
 pub mod caption;
+pub mod challenges;
 pub mod checks;
 pub mod client;
 pub mod commands;

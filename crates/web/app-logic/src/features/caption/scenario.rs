@@ -2,14 +2,17 @@
 
 use protocol::figure::FigureStage;
 
-use crate::{Model, session::past::ScenarioPart, text::Message};
+use crate::{
+    Model, features::challenges::shows_challenge, session::past::ScenarioPart, text::Message,
+};
 
 /// Whether the shown run has authored text at any moment. Such text needs more space.
 #[must_use]
 pub fn has_authored_text(model: &Model) -> bool {
-    model.session.shown_file().is_some()
+    let is_scenario = model.session.shown_file().is_some()
         || model.session.scenario_part().is_some()
-        || model.session.figure_stages().is_some()
+        || model.session.figure_stages().is_some();
+    is_scenario && !shows_challenge(model)
 }
 
 /// The authored sentences, or none if the scenario has not reached its key moment.
@@ -21,6 +24,10 @@ pub(super) fn authored_text(model: &Model) -> Vec<Message> {
             .map(|stage| describe_stage(model, stage))
             .into_iter()
             .collect();
+    }
+    // The panel of a challenge has the text, so the caption narrates the user's moves.
+    if shows_challenge(model) {
+        return Vec::new();
     }
     if let Some(file) = model.session.shown_file() {
         let caption = file

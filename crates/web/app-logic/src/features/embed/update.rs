@@ -13,6 +13,7 @@ use types::{action::Action, time::VirtualTime};
 use crate::{
     Effect, Model,
     features::{
+        challenges::open_challenge,
         embed::{
             Host,
             host::{self, HostCommand, Rejection, Request, format_event, state_json},
@@ -73,7 +74,9 @@ impl Host {
         // A scenario scripts its pauses, and the automatic speed would not skip them.
         let is_watched = options.scenario.is_some()
             || (session.startup.file.is_some() && options.goal.is_none());
-        let default = if is_watched { Speed::Fixed(SCENARIO_SPEED) } else { Speed::Auto };
+        // The automatic speed would rush to an election timeout while the user is thinking.
+        let is_slow = is_watched || open_challenge(session).is_some();
+        let default = if is_slow { Speed::Fixed(SCENARIO_SPEED) } else { Speed::Auto };
         effects.extend(session.run(options.speed.unwrap_or(default).into()));
         // Playing would replace the first caption before the reader has read it.
         let waits_for_reader =

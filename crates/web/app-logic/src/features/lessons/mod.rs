@@ -36,11 +36,16 @@ impl Lessons {
         self.index.iter().flat_map(|index| &index.chapters).flat_map(|chapter| &chapter.lessons)
     }
 
-    /// The lesson after the open one.
+    /// The lesson after the open one, on its learning path or else in the list.
     #[must_use]
     pub fn next_lesson<'a>(&'a self, session: &'a Session) -> Option<&'a Entry> {
         let open = session.setup.lesson.as_deref()?;
-        self.all().skip_while(|lesson| lesson.id != open).nth(1)
+        let paths = &self.index.as_ref()?.paths;
+        let Some(path) = session.setup.path.and_then(|path| paths.get(path)) else {
+            return self.all().skip_while(|lesson| lesson.id != open).nth(1);
+        };
+        let next = path.lessons.iter().skip_while(|id| *id != open).nth(1)?;
+        self.all().find(|lesson| lesson.id == *next)
     }
 }
 
@@ -64,7 +69,7 @@ pub fn is_preparing_step(model: &Model) -> bool {
 /// Lesson fixtures and tests.
 #[cfg(test)]
 pub(crate) mod tests {
-    use protocol::lesson::{Lesson, Text};
+    use protocol::lesson::{Chapter, Lesson, Path, Text};
 
     use super::*;
     use crate::{commands::tests::open_page, fixtures::frame};
@@ -93,6 +98,27 @@ pub(crate) mod tests {
             inside: None,
         }));
         model
+    }
+
+    #[test]
+    fn next_lesson_follows_the_path() {
+        let text = || Text::untranslated("");
+        let entry =
+            |id: &str| Entry { id: id.to_owned(), title: text(), minutes: 5, reading: text() };
+        let mut model = with_lesson_step(StepState::Reading);
+        let lessons = ["partition", "second", "third"].map(entry).into();
+        model.lessons.index = Some(Index {
+            chapters: vec![Chapter { title: text(), lessons }],
+            paths: vec![Path {
+                audience: text(),
+                lessons: vec!["partition".to_owned(), "third".to_owned()],
+            }],
+            challenges: Vec::new(),
+        });
+        for (path, next) in [(None, "second"), (Some(0), "third"), (Some(7), "second")] {
+            model.session.setup.path = path;
+            assert_eq!(model.lessons.next_lesson(&model.session), Some(&entry(next)));
+        }
     }
 
     #[test]

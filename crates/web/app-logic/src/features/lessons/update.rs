@@ -6,6 +6,7 @@ use protocol::lesson::{FromLesson, Press, StepState, ToLesson};
 use crate::{
     Effect, Model, Overlay,
     features::{
+        challenges::pause_at_goal,
         embed::update::{execute_host_actions, on_goal_result, reject_request, report_quiz_answer},
         lessons::{
             Lessons,
@@ -130,7 +131,12 @@ pub(crate) fn on_lesson_message(
             Ok(actions) => return execute_host_actions(model, id, actions),
             Err(error) => return reject_request(&mut model.session, id, &error.to_string()),
         },
-        FromLesson::Goal(result) => return on_goal_result(&mut model.session, &result),
+        FromLesson::Goal(result) => {
+            let mut effects = on_goal_result(&mut model.session, &result);
+            effects.extend(pause_at_goal(&mut model.session));
+            return effects;
+        }
+        FromLesson::Progress(met_conditions) => model.attempt.met_conditions = met_conditions,
         FromLesson::Index(index) => model.lessons.index = Some(index),
         FromLesson::File(file) => return on_file_loaded(model, *file),
         FromLesson::Playlist(names) => return on_playlist_loaded(model, names),
@@ -237,6 +243,7 @@ mod tests {
         model.lessons.index = Some(Index {
             chapters: vec![chapter("partition"), chapter("commit-rule")],
             paths: Vec::new(),
+            challenges: Vec::new(),
         });
         let url = model.session.setup.lesson_url(Some("commit-rule"));
         let open = model.lessons.update(LessonMsg::Open(1), &model.session);

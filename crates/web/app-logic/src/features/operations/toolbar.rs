@@ -5,7 +5,10 @@ use types::id::StoreId;
 use crate::{
     Model, Msg, Overlay,
     commands::{self, Command, DisabledReason},
-    features::stage::{NetworkMsg, Pick, Tool},
+    features::{
+        challenges::open_challenge,
+        stage::{NetworkMsg, Pick, Tool},
+    },
 };
 
 /// A button of the toolbar.
@@ -35,6 +38,7 @@ impl Operation {
         };
         let operations = [
             Some(Self::new(model, commands::WRITE.command())),
+            Self::repartition(model),
             Some(Self::network(model)),
             Some(Self::picking(model, Pick::Crash)),
             Self::restart(model),
@@ -95,6 +99,12 @@ impl Operation {
         } else {
             Self { is_active, ..Self::new(model, commands::PARTITION.command()) }
         }
+    }
+
+    /// *Partition* beside *Heal*. In a challenge, healing first would let messages through.
+    fn repartition(model: &Model) -> Option<Self> {
+        let is_needed = open_challenge(&model.session).is_some() && Self::network(model).is_repair;
+        is_needed.then(|| Self::new(model, commands::PARTITION.command()))
     }
 
     fn restart(model: &Model) -> Option<Self> {

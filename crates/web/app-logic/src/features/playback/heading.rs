@@ -1,6 +1,6 @@
 //! The heading of a run that is shown instead of the user's cluster.
 
-use crate::{Model, text::Locale};
+use crate::{Model, features::challenges::shows_challenge, text::Locale};
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum RunTitle {
@@ -50,9 +50,12 @@ pub struct Heading {
 }
 
 impl Heading {
-    /// Returns `None` for the user's own cluster.
+    /// Returns `None` for the user's own cluster, and for a challenge, whose panel names the run.
     #[must_use]
     pub fn new(model: &Model) -> Option<Self> {
+        if shows_challenge(model) {
+            return None;
+        }
         let is_recording = model.session.shows_recording();
         let title = if let Some(file) = model.session.shown_file() {
             RunTitle::File(model.appearance.text(&file.title).to_owned())

@@ -1,13 +1,14 @@
 //! The playground's operations, for readers who want to leave the lesson's path.
 
+use app_logic::features::challenges::shows_challenge;
 use yew::prelude::*;
 
 use crate::{features::operations::Toolbar, hooks::use_selector};
 
-/// The toolbar, once the reader has asked for it.
+/// The toolbar, once the reader has asked for it. A challenge always needs it.
 #[function_component]
 pub fn LessonControls() -> Html {
-    let is_shown = *use_selector(|model| model.lessons.shows_controls);
+    let is_shown = *use_selector(|model| model.lessons.shows_controls || shows_challenge(model));
     html! {
         if is_shown {
             <div class="lesson-controls"><Toolbar horizontal=true /></div>

@@ -1,7 +1,7 @@
 //! The list of all lessons.
 
-use app_logic::{Msg, text::localize};
-use protocol::lesson::Entry;
+use app_logic::{Msg, features::challenges::challenge_url, text::localize};
+use protocol::lesson::{ChallengeEntry, Entry, Path};
 use yew::prelude::*;
 
 use crate::{
@@ -26,17 +26,21 @@ pub(super) fn LessonList() -> Html {
                 is_current={setup.lesson.as_ref() == Some(&lesson.id)} />
         }
     };
+    let path = |(position, path): (usize, &Path)| {
+        Some(html! {
+            <Link href={setup.lesson_url_on_path(path.lessons.first()?, Some(position))}
+                title={localize(&t, &path.audience)}
+                note={t.tr("lessons-count", [("count", path.lessons.len().into())])} />
+        })
+    };
     html! {
         <Dialog wide=true class="catalog-dialog" test_id="lessons" title={t.t("lessons-title")}
             onclose={dispatch.on(Msg::Close)}>
             if let Some(index) = &*index {
                 <Section title={t.t("lessons-paths")}>
-                    { for index.paths.iter().map(|path| html! {
-                        <Link href={setup.lesson_url(path.lessons.first().map(String::as_str))}
-                            title={localize(&t, &path.audience)}
-                            note={t.tr("lessons-count", [("count", path.lessons.len().into())])} />
-                    }) }
+                    { for index.paths.iter().enumerate().filter_map(path) }
                 </Section>
+                <Challenges challenges={index.challenges.clone()} />
                 { for index.chapters.iter().map(|chapter| html! {
                     <Section title={localize(&t, &chapter.title)}>
                         { for chapter.lessons.iter().map(lesson) }
@@ -57,6 +61,27 @@ pub(super) fn LessonList() -> Html {
                 <p class="muted">{ t.t("lesson-loading") }</p>
             }
         </Dialog>
+    }
+}
+
+#[derive(Properties, PartialEq)]
+struct ChallengesProps {
+    challenges: Vec<ChallengeEntry>,
+}
+
+#[function_component]
+fn Challenges(ChallengesProps { challenges }: &ChallengesProps) -> Html {
+    let t = use_translation();
+    let setup = use_selector(|model| model.session.setup.clone());
+    html! {
+        <Section title={t.t("challenges-title")}>
+            { for challenges.iter().map(|challenge| html! {
+                <Link href={challenge_url(&setup, &challenge.id)}
+                    test_id={format!("challenge-{}", challenge.id)}
+                    title={localize(&t, &challenge.title)}
+                    note={t.tr("challenges-moves", [("count", challenge.moves.into())])} />
+            }) }
+        </Section>
     }
 }
 

@@ -152,7 +152,7 @@ fn Navigation(StepProps { view }: &StepProps) -> Html {
     let next_lesson = use_selector(|model| {
         let lesson = model.lessons.next_lesson(&model.session)?;
         Some(NextLesson {
-            url: model.session.setup.lesson_url(Some(&lesson.id)),
+            url: model.session.setup.lesson_url_on_path(&lesson.id, model.session.setup.path),
             title: lesson.title.clone(),
         })
     });

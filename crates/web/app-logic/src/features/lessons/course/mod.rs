@@ -7,7 +7,11 @@ use protocol::course::{CourseRun, CourseTest};
 use symptoms::Course;
 use types::time::VirtualTime;
 
-use crate::{Model, features::lessons::shows_lesson, session::Session};
+use crate::{
+    Model,
+    features::{challenges::shows_challenge, lessons::shows_lesson},
+    session::Session,
+};
 
 pub use self::{
     update::{FILES as COURSE_FILES, PlayTest},
@@ -83,9 +87,11 @@ impl CourseTests {
     }
 }
 
-/// Whether the panel of a lesson or of a course test is beside the stage.
+/// Whether the panel of a lesson, a challenge or a course test is beside the stage.
 #[must_use]
 pub fn has_side_panel(model: &Model) -> bool {
     let is_possible = !model.presenter.on && !model.session.setup.embed;
-    shows_lesson(model) || is_possible && model.course.shown_test(&model.session).is_some()
+    shows_lesson(model)
+        || shows_challenge(model)
+        || is_possible && model.course.shown_test(&model.session).is_some()
 }

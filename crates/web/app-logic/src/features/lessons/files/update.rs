@@ -84,6 +84,9 @@ fn open_cluster_with_file(model: &mut Model, file: Rc<ScenarioFile>) -> Vec<Effe
     let options = &mut model.session.setup.options;
     options.goal = options.goal.take().or_else(|| file.goal.clone());
     options.allowed = options.allowed.take().or_else(|| file.allowed.clone());
+    // The index names the next challenge.
+    let mut effects =
+        if file.challenge.is_some() { model.lessons.fetch_index() } else { Vec::new() };
     match &file.script {
         Some(script) => {
             model.session.setup.settings = script.settings;
@@ -92,7 +95,8 @@ fn open_cluster_with_file(model: &mut Model, file: Rc<ScenarioFile>) -> Vec<Effe
         }
         None => model.session.setup.lesson = options.file.take(),
     }
-    open_cluster(model, false)
+    effects.extend(open_cluster(model, false));
+    effects
 }
 
 fn show_scenario_file(model: &mut Model, file: Rc<ScenarioFile>) -> Vec<Effect> {

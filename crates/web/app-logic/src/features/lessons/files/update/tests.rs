@@ -35,6 +35,7 @@ fn exercise_file() -> ScenarioFile {
         title: Text { en, zh },
         caption: None,
         goal: Some("leads(S2)".to_owned()),
+        challenge: None,
         allowed: Some(vec![Permission::Crash]),
         script: Some(ScenarioScript {
             settings: Settings { stores: 3, election_ticks: 999, ..Settings::default() },

@@ -1,0 +1,41 @@
+//! Challenges: exercises in which Raft lacks one rule, and the user wins by causing a violation.
+
+use serde::{Deserialize, Serialize};
+
+use crate::lesson::Text;
+
+/// The texts that turn an exercise into a challenge.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Challenge {
+    /// The rule that the injected bug removes.
+    pub rule: Text,
+    /// A description of each condition of the goal, in the same order.
+    pub progress: Vec<Text>,
+    /// Revealed one at a time, so the last one gives away the most.
+    pub hints: Vec<Text>,
+    /// Why the rule prevents the violation. Shown once the goal is reached.
+    pub explanation: Text,
+}
+
+/// A challenge's entry in the [`Index`](crate::lesson::Index).
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct ChallengeEntry {
+    /// The file name in `scenarios/challenges`, without `.toml`.
+    pub id: String,
+    pub title: Text,
+    /// The number of moves in the stored solution.
+    pub moves: usize,
+}
+
+/// How the user's moves end when Raft has all its rules.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct CorrectRun {
+    /// The 0-based positions of the goal's conditions that hold at the end.
+    pub met_conditions: Vec<usize>,
+    /// Whether all invariants hold and the history is linearizable.
+    pub passes_checks: bool,
+    /// The number of moves that the cluster rejected, for example because a message was never sent.
+    pub skipped_moves: usize,
+}

@@ -1,0 +1,110 @@
+use std::rc::Rc;
+
+use protocol::{
+    FromConductor, ReplayResult, ToConductor,
+    lesson::{FromLesson, GoalResult, Text},
+    scenario::ScenarioFile,
+};
+
+use super::*;
+use crate::{Event, Msg, commands::tests::open_page, fixtures::frame};
+
+const GOAL: &str = "leads(S1); leads(S2)";
+
+fn page_with_challenge() -> Model {
+    let text = Text::untranslated;
+    let mut running = frame(1_000);
+    running.pace.running = true;
+    let mut model = open_page(running);
+    model.session.setup.options.goal = Some(GOAL.to_owned());
+    model.session.startup.file = Some(Rc::new(ScenarioFile {
+        address: None,
+        name: "two.toml".to_owned(),
+        text: String::new(),
+        title: text("Two leaders"),
+        caption: None,
+        goal: Some(GOAL.to_owned()),
+        challenge: Some(Challenge {
+            rule: text("One vote"),
+            progress: vec![text("S1 leads"), text("S2 leads")],
+            hints: vec![text("first"), text("second")],
+            explanation: text("Majorities overlap"),
+        }),
+        allowed: None,
+        script: None,
+    }));
+    model
+}
+
+fn view(model: &Model) -> ChallengeView {
+    ChallengeView::new(model).expect("a challenge is open")
+}
+
+fn marks(model: &Model) -> Vec<bool> {
+    view(model).milestones.iter().map(|milestone| milestone.is_met).collect()
+}
+
+fn sent(effects: Vec<Effect>) -> Vec<ToConductor> {
+    effects
+        .into_iter()
+        .filter_map(|effect| match effect {
+            Effect::Send(message) => Some(*message),
+            _ => None,
+        })
+        .collect()
+}
+
+#[test]
+fn hints_appear_one_at_a_time() {
+    let mut model = page_with_challenge();
+    assert_eq!(view(&model).hints, []);
+    model.update(Event::Msg(ChallengeMsg::Hint.into()), 0.0);
+    assert_eq!(view(&model).hints, [Text::untranslated("first")]);
+    assert_eq!(view(&model).hints_left, 1);
+}
+
+#[test]
+fn challenge_runs_past_violations_until_goal() {
+    let mut model = page_with_challenge();
+    model.update(Event::Lesson(FromLesson::Progress(vec![1])), 0.0);
+    assert_eq!(marks(&model), [false, true]);
+    assert_eq!(sent(continue_after_violation(&mut model.session)), [ToConductor::Run(Run::Play)]);
+
+    let effects = model.update(Event::Lesson(FromLesson::Goal(GoalResult::Reached)), 0.0);
+    assert!(sent(effects).contains(&ToConductor::Run(Run::Pause)));
+    assert_eq!(marks(&model), [true, true]);
+    assert_eq!(continue_after_violation(&mut model.session), []);
+}
+
+#[test]
+fn replay_shows_own_moves_without_bug() {
+    let mut model = page_with_challenge();
+    let effects = model.update(Event::Msg(Msg::Challenge(ChallengeMsg::Replay)), 0.0);
+    let [ToConductor::Replay { id, .. }] = sent(effects)[..] else {
+        panic!("the recording was not requested");
+    };
+    let mut respond = |id, result| {
+        let message = FromConductor::Replay { id, result: Ok(result) };
+        sent(model.update(Event::Conductor(Box::new(message)), 0.0))
+    };
+    let opened = respond(id, ReplayResult { link: vec![7], ..ReplayResult::default() });
+    let [ToConductor::Watch { id, run }] = &opened[..] else {
+        panic!("no run was opened: {opened:?}");
+    };
+    assert_eq!(*run, OtherRun::WithoutBug { recording: vec![7], goal: GOAL.to_owned() });
+
+    let outcome = CorrectRun { met_conditions: vec![0], passes_checks: true, skipped_moves: 0 };
+    let frames = vec![frame(0), frame(2_000)];
+    let correct_run = Some(Box::new(outcome));
+    respond(*id, ReplayResult { frames, correct_run, ..ReplayResult::default() });
+    let expected = ChallengeState::Replaying { is_harmless: true, skipped_moves: 0 };
+    assert_eq!(view(&model).state, expected);
+    assert_eq!(marks(&model), [true, false]);
+}
+
+#[test]
+fn goal_in_url_makes_challenge_a_plain_exercise() {
+    let mut model = page_with_challenge();
+    model.session.setup.options.goal = Some("down(S1)".to_owned());
+    assert!(!shows_challenge(&model));
+}

@@ -1,0 +1,23 @@
+challenges-title = Challenges: break a Raft that lacks one rule
+challenges-moves = { $count } moves
+
+challenge-label = Challenge
+challenge-leave = Exit challenge
+challenge-rule = Missing rule:
+challenge-goal = Goal
+challenge-met = Met
+challenge-unmet = Not met
+challenge-elections = Start an election on
+challenge-hint = Hint ({ $left } left)
+challenge-hint-number = Hint { $number }:
+challenge-reset = Start over
+challenge-replay = Replay your moves on correct Raft
+challenge-correct = Your moves, with the rule restored.
+challenge-harmless = All checks pass, and the run ends short of the goal:
+challenge-harmful = They still reach the goal or fail a check, so the missing rule was not the cause:
+challenge-skipped = { $count ->
+    [one] One move was not possible in this run and was skipped.
+   *[other] { $count } moves were not possible in this run and were skipped.
+}
+challenge-back = Back to your run
+challenge-next = Next challenge

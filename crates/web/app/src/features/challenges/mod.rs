@@ -1,0 +1,134 @@
+//! The panel of a challenge: the missing rule, the goal, hints, and the result.
+
+mod moves;
+mod outcome;
+
+use std::rc::Rc;
+
+use app_logic::{
+    Msg, commands,
+    features::{
+        challenges::{ChallengeMsg, ChallengeState, ChallengeView},
+        playback::PastMsg,
+    },
+    text::localize,
+};
+use yew::prelude::*;
+
+use self::{
+    moves::{Elections, Hints},
+    outcome::Outcome,
+};
+use crate::{
+    features::{lessons::RichText, playback::Goal},
+    hooks::{use_dispatch, use_selector, use_translation},
+    ui::{Button, Icon, Variant},
+};
+
+#[derive(Properties, PartialEq)]
+struct ViewProps {
+    view: Rc<ChallengeView>,
+}
+
+#[function_component]
+pub fn ChallengePanel() -> Html {
+    let t = use_translation();
+    let view = use_selector(|model| ChallengeView::new(model).map(Rc::new));
+    let exit_url = use_selector(|model| model.session.setup.lesson_url(None));
+    let Some(view) = &*view else {
+        return Html::default();
+    };
+    let is_playing = view.state == ChallengeState::Playing;
+    html! {
+        <section class="lesson" data-testid="challenge" aria-label={t.t("challenge-label")}>
+            <header class="lesson__header">
+                <h2 class="lesson__title">{ localize(&t, &view.title) }</h2>
+                <div class="lesson__tools">
+                    <a class="button button--quiet button--icon" data-testid="challenge-leave"
+                        href={(*exit_url).clone()} title={t.t("challenge-leave")}
+                        aria-label={t.t("challenge-leave")}>
+                        <Icon name="x" />
+                    </a>
+                </div>
+            </header>
+            <div class="lesson__body" tabindex="0" role="group" data-scrolls=""
+                aria-label={t.t("challenge-label")}>
+                <p class="challenge__rule">
+                    <b>{ t.t("challenge-rule") }</b>{ " " }
+                    <RichText text={localize(&t, &view.rule)} />
+                </p>
+                if let Some(task) = view.task.as_ref().filter(|_| is_playing) {
+                    <p><RichText text={localize(&t, task)} /></p>
+                }
+                if is_playing {
+                    <Milestones {view} />
+                    <Hints {view} />
+                } else {
+                    <Outcome {view} />
+                }
+            </div>
+            if is_playing {
+                <Elections {view} />
+            }
+            <Footer {view} />
+        </section>
+    }
+}
+
+/// The conditions of the goal, with a mark on those that hold.
+#[function_component]
+fn Milestones(ViewProps { view }: &ViewProps) -> Html {
+    let t = use_translation();
+    let milestones = view.milestones.iter().map(|milestone| {
+        let label = if milestone.is_met { "challenge-met" } else { "challenge-unmet" };
+        html! {
+            <li class={classes!("milestone", milestone.is_met.then_some("milestone--met"))}
+                data-testid="milestone" data-met={milestone.is_met.to_string()}>
+                <span class="milestone__mark" role="img" aria-label={t.t(label)}>
+                    if milestone.is_met {
+                        <Icon name="check" />
+                    }
+                </span>
+                <span><RichText text={localize(&t, &milestone.text)} /></span>
+            </li>
+        }
+    });
+    html! {
+        <ul class="challenge__milestones" aria-label={t.t("challenge-goal")} aria-live="polite">
+            { for milestones }
+        </ul>
+    }
+}
+
+#[function_component]
+fn Footer(ViewProps { view }: &ViewProps) -> Html {
+    let t = use_translation();
+    let dispatch = use_dispatch();
+    let is_replaying = matches!(view.state, ChallengeState::Replaying { .. });
+    html! {
+        <footer class="lesson__footer challenge__footer">
+            if is_replaying {
+                <Button variant={Variant::Quiet} test_id="challenge-back"
+                    onclick={dispatch.on(PastMsg::GoLive)}>
+                    { t.t("challenge-back") }
+                </Button>
+                if let Some(url) = view.next_url.clone() {
+                    <a class="button button--primary" data-testid="challenge-next" href={url}>
+                        { t.t("challenge-next") }
+                    </a>
+                }
+            } else {
+                <Button variant={Variant::Quiet} icon="reset" test_id="challenge-reset"
+                    onclick={dispatch.on(Msg::Confirm(commands::RESET.command()))}>
+                    { t.t("challenge-reset") }
+                </Button>
+                <Goal />
+            }
+            if view.state == ChallengeState::Playing && view.hints_left > 0 {
+                <Button test_id="challenge-hint" onclick={dispatch.on(ChallengeMsg::Hint)}>
+                    { t.tr("challenge-hint", [("left", view.hints_left.into())]) }
+                </Button>
+            }
+        </footer>
+    }
+}

@@ -1,0 +1,63 @@
+//! Help with the next move: hints, and the buttons that play the clock.
+
+use app_logic::{Msg, commands, text::localize};
+use types::id::StoreId;
+use yew::prelude::*;
+
+use super::ViewProps;
+use crate::{
+    features::lessons::RichText,
+    hooks::{use_dispatch, use_reveal, use_selector, use_translation},
+    ui::Button,
+};
+
+#[function_component]
+pub(super) fn Hints(ViewProps { view }: &ViewProps) -> Html {
+    let t = use_translation();
+    let count = view.hints.len();
+    let latest = use_reveal((count > 0).then_some(count));
+    let hints = (1_usize..).zip(&view.hints).map(|(number, hint)| {
+        let node = if number == count { latest.clone() } else { NodeRef::default() };
+        html! {
+            <p ref={node} data-testid="hint">
+                <b>{ t.tr("challenge-hint-number", [("number", number.into())]) }</b>{ " " }
+                <RichText text={localize(&t, hint)} />
+            </p>
+        }
+    });
+    html! { <div class="challenge__hints" aria-live="polite">{ for hints }</div> }
+}
+
+/// Election timers are too slow to expire in a challenge, so the user picks the store instead.
+#[function_component]
+pub(super) fn Elections(ViewProps { view }: &ViewProps) -> Html {
+    let t = use_translation();
+    html! {
+        if !view.candidates.is_empty() {
+            <div class="challenge__elections" role="group" aria-label={t.t("challenge-elections")}>
+                <span class="challenge__prompt">{ t.t("challenge-elections") }</span>
+                { for view.candidates.iter().map(|&store| html! { <Candidate {store} /> }) }
+            </div>
+        }
+    }
+}
+
+#[derive(Properties, PartialEq)]
+struct CandidateProps {
+    store: StoreId,
+}
+
+#[function_component]
+fn Candidate(&CandidateProps { store }: &CandidateProps) -> Html {
+    let t = use_translation();
+    let dispatch = use_dispatch();
+    let command = commands::CAMPAIGN.on(store);
+    let reason = *use_selector(move |model| command.availability(model).err());
+    html! {
+        <Button small=true test_id={format!("campaign-{store}")}
+            disabled_reason={reason.map(|reason| AttrValue::from(t.t(reason.key())))}
+            onclick={dispatch.on(Msg::Run(command))}>
+            { store.to_string() }
+        </Button>
+    }
+}

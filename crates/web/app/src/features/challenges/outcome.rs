@@ -1,0 +1,51 @@
+//! The end of a challenge: the win, and the same moves on correct Raft.
+
+use app_logic::{
+    features::challenges::{ChallengeMsg, ChallengeState},
+    text::localize,
+};
+use yew::prelude::*;
+
+use super::{Milestones, ViewProps};
+use crate::{
+    features::lessons::RichText,
+    hooks::{use_dispatch, use_reveal, use_translation},
+    ui::{Button, Variant},
+};
+
+#[function_component]
+pub(super) fn Outcome(ViewProps { view }: &ViewProps) -> Html {
+    let t = use_translation();
+    let dispatch = use_dispatch();
+    let result = use_reveal(Some(view.state));
+    let ChallengeState::Replaying { is_harmless, skipped_moves } = view.state else {
+        return html! {
+            <>
+                <Milestones {view} />
+                <p><RichText text={localize(&t, &view.explanation)} /></p>
+                <div ref={result}>
+                    <Button class="lesson__task" variant={Variant::Primary} icon="play"
+                        test_id="challenge-replay" onclick={dispatch.on(ChallengeMsg::Replay)}>
+                        { t.t("challenge-replay") }
+                    </Button>
+                </div>
+            </>
+        };
+    };
+    html! {
+        <>
+            <p ref={result} role="status" data-testid="challenge-verdict"
+                data-harmless={is_harmless.to_string()}>
+                <b>{ t.t("challenge-correct") }</b>{ " " }
+                { t.t(if is_harmless { "challenge-harmless" } else { "challenge-harmful" }) }
+            </p>
+            <Milestones {view} />
+            if skipped_moves > 0 {
+                <p class="muted">
+                    { t.tr("challenge-skipped", [("count", skipped_moves.into())]) }
+                </p>
+            }
+            <p><RichText text={localize(&t, &view.explanation)} /></p>
+        </>
+    }
+}
