@@ -22,6 +22,7 @@ type Network struct {
 	isEnabled    map[interface{}]bool        // keyed by endpoint name
 	serverOf     map[interface{}]interface{} // keyed by endpoint name
 	servers      map[interface{}]*Server
+	ends         map[interface{}]*ClientEnd
 	calls        int64
 }
 
@@ -31,6 +32,7 @@ func MakeNetwork() *Network {
 		isEnabled:  map[interface{}]bool{},
 		serverOf:   map[interface{}]interface{}{},
 		servers:    map[interface{}]*Server{},
+		ends:       map[interface{}]*ClientEnd{},
 	}
 }
 
@@ -66,9 +68,14 @@ func (rn *Network) GetTotalCount() int { return int(atomic.LoadInt64(&rn.calls))
 type ClientEnd struct {
 	name    interface{}
 	network *Network
+	relay   Relay // see SetCall
 }
 
-func (rn *Network) MakeEnd(name interface{}) *ClientEnd { return &ClientEnd{name, rn} }
+func (rn *Network) MakeEnd(name interface{}) *ClientEnd {
+	end := &ClientEnd{name: name, network: rn}
+	rn.set(func() { rn.ends[name] = end })
+	return end
+}
 
 type reqMsg struct {
 	method string // Raft.RequestVote
@@ -83,12 +90,20 @@ type replyMsg struct {
 // Call sends a request and waits for the reply. It returns false if no reply arrives.
 func (e *ClientEnd) Call(method string, args, reply interface{}) bool {
 	request := reqMsg{method: method, args: encode(reflect.ValueOf(args))}
-	atomic.AddInt64(&e.network.calls, 1)
-	response := e.network.deliver(e.name, request)
+	response := e.send(request)
 	if response.ok {
 		decode(response.reply, reply)
 	}
 	return response.ok
+}
+
+func (e *ClientEnd) send(request reqMsg) replyMsg {
+	if e.relay != nil {
+		reply, ok := e.relay(e.name.(string), request.method, request.args)
+		return replyMsg{ok, reply}
+	}
+	atomic.AddInt64(&e.network.calls, 1)
+	return e.network.deliver(e.name, request)
 }
 
 // route returns the server that an endpoint currently reaches, or nil, and the network settings.
@@ -130,13 +145,20 @@ func sleepUpTo(milliseconds int) {
 }
 
 // A Server dispatches requests to its services by name.
-type Server struct{ services map[string]*Service }
+type Server struct {
+	services map[string]*Service
+	handler  Handler // see SetDispatch
+}
 
-func MakeServer() *Server { return &Server{map[string]*Service{}} }
+func MakeServer() *Server { return &Server{services: map[string]*Service{}} }
 
 func (rs *Server) AddService(service *Service) { rs.services[service.name] = service }
 
 func (rs *Server) dispatch(request reqMsg) replyMsg {
+	if rs.handler != nil {
+		reply, ok := rs.handler(request.method, request.args)
+		return replyMsg{ok, reply}
+	}
 	dot := strings.LastIndex(request.method, ".")
 	service := rs.services[request.method[:dot]]
 	if service == nil {

@@ -149,9 +149,12 @@ func TestWrongDirectoryErrorSuggestsRaftDirectory(t *testing.T) {
 	for _, dir := range []string{one, two, filepath.Join(two, "b")} {
 		labtest.CopyLab(t, "mutex", filepath.Join(dir, "src"), labtest.Unchanged)
 	}
+	if err := os.Mkdir(filepath.Join(one, "src", "labrpc", "empty"), 0777); err != nil {
+		t.Fatal(err)
+	}
 	for _, test := range []struct{ arg, want string }{
-		{one, "run `go run raftkit.go " + filepath.Join(labtest.EvalSymlinks(t, one), "src", "mutex") + "`"},
-		{two, "pass the directory that contains your raft.go, for example `go run raftkit.go "},
+		{two, "found more than one Raft"},
+		{filepath.Join(one, "src", "labrpc", "empty"), "found no Raft"},
 		{filepath.Join(one, "src", "labrpc"), filepath.Join("src", "mutex") + " has one"},
 		{filepath.Join(one, "src", "raft"), filepath.Join("src", "mutex") + " contains a Raft: run"},
 		{filepath.Join(one, "no", "where"), "does not exist"},

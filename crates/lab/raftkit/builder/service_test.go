@@ -1,7 +1,6 @@
 package main
 
 import (
-	"errors"
 	"os"
 	"path/filepath"
 	"strings"
@@ -76,19 +75,14 @@ func TestDetectsServiceDirectories(t *testing.T) {
 		}
 		return filepath.Dir(path)
 	}
-	for _, name := range []string{"kvraft", "kvraft1/rsm", "shardkv", "shardkv1/shardgrp"} {
+	for _, name := range []string{"kvraft", "kvraft1/rsm", "shardkv", "shardkv1"} {
 		typ := "Clerk"
 		if strings.HasSuffix(name, "rsm") {
 			typ = "RSM"
 		}
 		write(name+"/a_test.go", "package a\n")
 		dir := write(name+"/a.go", "package a\n\ntype "+typ+" struct{}\n")
-		found, err := project.FindTestDir(dir)
-		if strings.HasPrefix(name, "shardkv1") {
-			if !errors.Is(err, project.ErrShardKV1Unsupported) {
-				t.Errorf("%s: %v", name, err)
-			}
-		} else if err != nil || found != dir {
+		if found, err := project.FindTestDir(dir); err != nil || found != dir {
 			t.Errorf("%s: %s, %v", name, found, err)
 		}
 	}

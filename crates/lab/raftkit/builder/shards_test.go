@@ -20,7 +20,7 @@ func TestShardedLabTracesGroupsAndOwners(t *testing.T) {
 		for _, line := range trace.linesWith(event) {
 			groups[intField(t, line, "group")] = true
 		}
-		if !reflect.DeepEqual(groups, map[int]bool{1: true, 100: true, 101: true}) {
+		if !reflect.DeepEqual(groups, map[int]bool{100: true, 101: true, 1_000_000: true}) {
 			t.Errorf("groups of %s lines: %v", event, groups)
 		}
 	}

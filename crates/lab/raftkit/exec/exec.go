@@ -5,6 +5,7 @@ import (
 	"io"
 	"raftkit/hooks/mit"
 	"raftkit/net"
+	"slices"
 	"strings"
 )
 
@@ -19,21 +20,19 @@ type Cmd struct {
 // after one of these endpoints.
 type Process struct{ ends []string }
 
-// firstEndpointArg is the position of the server's first endpoint in the arguments. It follows the
-// group, the server ID, the number of servers and the tester's endpoint.
-const firstEndpointArg = 4
-
 func Command(path string, args ...string) *Cmd {
 	return &Cmd{program: path[strings.LastIndexByte(path, '/')+1:], args: args}
 }
 
 func (c *Cmd) Start() error {
-	rest := c.args
-	for len(rest) > 0 && strings.HasPrefix(rest[0], "-") {
-		rest = rest[1:]
+	c.Process = &Process{slices.DeleteFunc(slices.Clone(c.args), func(arg string) bool {
+		return !mit.IsEndpoint(arg)
+	})}
+	program := mit.Programs[c.program]
+	if program == nil || len(c.Process.ends) == 0 {
+		mit.SkipTest("starts the program " + c.program + " in a way that the kit does not recognize")
 	}
-	c.Process = &Process{rest[firstEndpointArg:]}
-	go mit.Programs[c.program](c.args)
+	go program(c.args)
 	return nil
 }
 

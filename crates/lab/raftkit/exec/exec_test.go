@@ -11,6 +11,9 @@ import (
 
 func TestKillClosesProcessConnections(t *testing.T) {
 	mit.Programs["server"] = func([]string) {}
+	for _, name := range []string{"first", "own"} {
+		mit.EndpointCreated(nil, new(int), name)
+	}
 	command := Command("/src/main/server", "--flag", "0", "1", "2", "tester", "first", "own")
 	if err := command.Start(); err != nil {
 		t.Fatal(err)

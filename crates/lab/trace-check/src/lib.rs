@@ -126,6 +126,12 @@ impl TraceChecker {
                     group.handle_event(timed, line);
                 }
             }
+            // A test has reused the ID for a new group, which has not lost the old group's state.
+            Line::Shard(ShardEvent::GroupStarted) if self.groups.contains_key(&timed.group) => {
+                self.violation = self.first_violation();
+                self.groups.remove(&timed.group);
+                self.handle_group_event(timed, line);
+            }
             Line::WaitingWorker(worker) => {
                 let stall = Stall::from_blocked_worker(timed.us, worker);
                 self.waiting.insert(store_of(worker.store), stall);

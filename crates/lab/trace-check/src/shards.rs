@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 
 use i18n::Message;
 use serde::{Deserialize, Serialize};
-use trace::{CONTROLLER_GROUP, Code, FIRST_REPLICA_GROUP, Line, ShardEvent};
+use trace::{CONTROLLER_GROUP, Code, Line, ShardEvent};
 use types::verdict::Invariant;
 
 use crate::text::message;
@@ -20,9 +20,12 @@ use crate::outcome::{Event, Moment, TraceViolation, ViolationKind};
 #[must_use]
 pub fn group_name(group: u32) -> Message {
     match group {
+        ..CONTROLLER_GROUP => message!("group-replicas", gid = group.to_string()),
         CONTROLLER_GROUP => message!("group-controller"),
-        FIRST_REPLICA_GROUP.. => message!("group-replicas", gid = group.to_string()),
-        _ => message!("group-other-controller", number = group.to_string()),
+        _ => {
+            let number = group - CONTROLLER_GROUP + 1;
+            message!("group-other-controller", number = number.to_string())
+        }
     }
 }
 

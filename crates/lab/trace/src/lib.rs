@@ -23,9 +23,7 @@ pub use self::line::{
 };
 pub use self::log::{Log, TermSpan};
 pub use self::message::{Fields, Kind, Value};
-pub use self::shard::{
-    CONTROLLER_GROUP, FIRST_REPLICA_GROUP, ShardEvent, isolate_group, shard_groups,
-};
+pub use self::shard::{CONTROLLER_GROUP, ShardEvent, isolate_group, shard_groups};
 pub use self::state::{Disk, Field, FieldNames, Members, ServerState, StateLine, VoteEncoding};
 
 /// Maximum number of TinyKV stores that a trace can distinguish. This exceeds the number of servers

@@ -1,19 +1,21 @@
 //! The events of 6.824's sharding labs, and traces with several independent Raft groups.
 
+use std::collections::BTreeSet;
+
 use memchr::memmem;
 
 use crate::json::{Object, Raw};
 use crate::{Line, Timed, lines_inclusive};
 
-/// The group number of the first shard controller. Further controllers get the next numbers.
-pub const CONTROLLER_GROUP: u32 = 1;
-/// The lowest number of a replica group. The number of a replica group is its ID.
-pub const FIRST_REPLICA_GROUP: u32 = 100;
+/// The group number of the first shard controller. Further controllers get the next numbers. The
+/// number of a replica group is its ID, which is lower.
+pub const CONTROLLER_GROUP: u32 = 1_000_000;
 
 /// An event of `shardctrler` or `shardkv`.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum ShardEvent {
     /// The line's group starts. Unlike a TinyKV region, it has its own servers, numbered from 0.
+    /// If the group has started before, its servers are replaced by new ones with empty disks.
     GroupStarted,
     /// `Query` returned a configuration.
     Config {
@@ -49,15 +51,17 @@ impl ShardEvent {
     }
 }
 
-/// The groups of a `shardkv` trace in the order in which they start. Other traces have none.
+/// The groups of a `shardkv` trace, in the order of their first start. Other traces have none.
 pub fn shard_groups(text: &[u8]) -> impl Iterator<Item = u32> {
     let finder = memmem::Finder::new(b"\"sharded\"");
+    let mut seen = BTreeSet::new();
     lines_inclusive(text)
         .filter(move |line| finder.find(line).is_some())
         .filter_map(Timed::parse)
         .filter_map(|event| {
             matches!(event.line, Line::Shard(ShardEvent::GroupStarted)).then_some(event.group)
         })
+        .filter(move |group| seen.insert(*group))
 }
 
 /// Returns the trace that `group` would have written as the only Raft group. Program output and the

@@ -2,10 +2,11 @@
 
 use lab::Cause;
 use lab_protocol::Watch;
-use trace::{FIRST_REPLICA_GROUP, isolate_group, shard_groups};
+use trace::{CONTROLLER_GROUP, isolate_group, shard_groups};
 use types::time::VirtualTime;
 
-/// Maximum number of groups that the user can choose from. The course's tests start four.
+/// Maximum number of groups that the user can choose from, besides the one with the violation. Some
+/// tests of `shardkv1` start dozens.
 const MAX_GROUPS: usize = 16;
 
 /// A run with several Raft groups, each with its own servers.
@@ -25,12 +26,16 @@ impl ShardedRun {
     /// If `lines` has several groups, replaces it with the lines of the group that `cause` names,
     /// or else of the first replica group.
     pub(crate) fn extract(lines: &mut Vec<u8>, cause: Option<&Cause>) -> Option<Self> {
-        let groups: Vec<u32> = shard_groups(lines).take(MAX_GROUPS).collect();
         let blamed = match cause {
             Some(Cause::Rule(violation)) => violation.group(),
             _ => None,
         };
-        let replicas = groups.iter().filter(|group| **group >= FIRST_REPLICA_GROUP);
+        let groups: Vec<u32> = shard_groups(lines)
+            .enumerate()
+            .filter(|(position, group)| *position < MAX_GROUPS || blamed == Some(*group))
+            .map(|(_, group)| group)
+            .collect();
+        let replicas = groups.iter().filter(|group| **group < CONTROLLER_GROUP);
         let initial =
             *blamed.iter().chain(replicas).chain(&groups).find(|group| groups.contains(group))?;
         let isolated = isolate_group(lines, initial);

@@ -67,7 +67,7 @@ func RequestFinished(requestID int, values ...any) {
 	defer sched.KitLock.Unlock()
 	q := PendingRequests[requestID]
 	delete(PendingRequests, requestID)
-	q.traceServingGroup(requestID)
+	q.traceServingGroup(requestID, values)
 	l := trace.NewLine().AddInt("answer", requestID)
 	appendClientValues(l, requestID, q.Key, q.isGet, values).Write()
 }

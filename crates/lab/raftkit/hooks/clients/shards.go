@@ -1,6 +1,11 @@
 package clients
 
-import "raftkit/internal/trace"
+import (
+	"reflect"
+	"slices"
+
+	"raftkit/internal/trace"
+)
 
 // UnknownGroup stands for several groups, or for a server that is not in a replica group.
 const UnknownGroup = -1
@@ -20,10 +25,25 @@ func shardOf(key string) int {
 	return KeyToShard(key)
 }
 
+// executedOutcomes lists the errors that only the owner of a shard can return. A put that ends with
+// ErrMaybe may have been rejected by a group that had given up the shard.
+var executedOutcomes = []string{"OK", "ErrNoKey", "ErrVersion"}
+
+// wasExecuted reports whether the results of a request show that a server has executed it. Since
+// 2025, the last result is an Err.
+func wasExecuted(results []any) bool {
+	for _, result := range results {
+		if v := reflect.ValueOf(result); v.Kind() == reflect.String && v.Type().Name() == "Err" {
+			return slices.Contains(executedOutcomes, v.String())
+		}
+	}
+	return true
+}
+
 // traceServingGroup traces the group that served a finished request, if the request went to only
 // one group. Otherwise a group that does not own the shard may have answered it as a duplicate.
-func (q PendingRequest) traceServingGroup(id int) {
-	if q.Group > 0 && q.shard >= 0 {
+func (q PendingRequest) traceServingGroup(id int, results []any) {
+	if q.Group > 0 && q.shard >= 0 && wasExecuted(results) {
 		l := trace.NewLine().AddInt("shard", q.shard).AddInt("gid", q.Group).AddInt("request", id)
 		l.AddInt("newest", NewestConfig).Write()
 	}

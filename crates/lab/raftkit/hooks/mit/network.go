@@ -37,7 +37,10 @@ func (l *link) hasRunningOwner() bool { return l != nil && l.owner != nil && !l.
 func EndpointCreated(network, end, name any) {
 	sched.KitLock.Lock()
 	defer sched.KitLock.Unlock()
-	skipIfSecondCluster(network)
+	// Since 2026, each server's process repeats the tester's endpoints in a network of its own.
+	if len(Programs) == 0 {
+		skipIfSecondCluster(network)
+	}
 	if links[name] == nil {
 		links[name] = &link{network: network, name: name}
 	}

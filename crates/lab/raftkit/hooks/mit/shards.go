@@ -2,7 +2,7 @@ package mit
 
 import (
 	"fmt"
-	"os"
+	"maps"
 	"reflect"
 	"regexp"
 	"slices"
@@ -14,8 +14,10 @@ import (
 	"raftkit/internal/trace"
 )
 
-// The shardkv tests run several Raft groups: the controller and the replica groups. The kit relies
-// only on what the course defines: the tester's server names, the Config type, Query and key2shard.
+// The sharding tests run several Raft groups: the replica groups and, until 2024, the controller.
+// Since then, the controller is a client that keeps its state in the unreplicated server of group
+// 0. The kit relies only on what the course defines: the tester's server names, the configuration
+// type, Query, ChangeConfigTo and key2shard.
 
 const (
 	// shardRequestMicros is the cost of a request to the controller or between groups. These bypass
@@ -24,8 +26,8 @@ const (
 	// shardSaveSpeedup is the factor by which persisting is faster. Twelve servers share one virtual
 	// clock, and the controller's log grows with every poll.
 	shardSaveSpeedup = 4
-	// firstReplicaGroup is the lowest ID that the course gives a replica group.
-	firstReplicaGroup = 100
+	// firstController is the first controller's number in the trace. It exceeds all group IDs.
+	firstController = 1_000_000
 )
 
 var (
@@ -53,17 +55,35 @@ func InitShards(key2shard func(string) int) {
 // configurations and keys of two clusters would be mistaken for each other.
 func skipIfSecondCluster(network any) {
 	if isSharded && shardNetwork != nil && network != shardNetwork {
-		// The playground matches this line, in lab/src/go_output.rs.
-		fmt.Println("--- SKIP: Test creates a second cluster, which the kit cannot check")
-		os.Exit(0)
+		SkipTest("creates a second cluster, which the kit cannot check")
 	}
 	shardNetwork = network
+}
+
+// GroupCreated is called when the tester creates a group with empty disks. Its servers do not
+// continue those of an earlier group with the same ID, so the trace announces the group again.
+func GroupCreated(gid int) {
+	sched.KitLock.Lock()
+	defer sched.KitLock.Unlock()
+	if !isSharded {
+		return
+	}
+	maps.DeleteFunc(groups, func(_ any, group int) bool { return group == gid })
+	var others []*Server
+	for _, s := range Running {
+		if s.group == gid {
+			s.kill()
+		} else {
+			others = append(others, s)
+		}
+	}
+	Running = others
 }
 
 // gidOf returns the ID of the replica group that an endpoint leads to, or clients.UnknownGroup.
 func gidOf(l *link) int {
 	if match := replicaName.FindStringSubmatch(fmt.Sprint(l.server)); match != nil {
-		if gid, err := strconv.Atoi(match[1]); err == nil {
+		if gid, err := strconv.Atoi(match[1]); err == nil && gid > 0 {
 			return gid
 		}
 	}
@@ -71,7 +91,7 @@ func gidOf(l *link) int {
 }
 
 // groupOf returns the number of the Raft group with these endpoints, or 0 if the lab has only one
-// group. A replica group's number is its ID. Controllers are numbered from 1.
+// group. A replica group's number is its ID. Controllers are numbered from firstController.
 func groupOf(ends reflect.Value) int {
 	if !isSharded || ends.Len() == 0 || links[ends.Index(0).Interface()] == nil {
 		return 0
@@ -79,9 +99,9 @@ func groupOf(ends reflect.Value) int {
 	first := links[ends.Index(0).Interface()]
 	if groups[first.server] == 0 {
 		group := gidOf(first)
-		if group < firstReplicaGroup {
+		if group == clients.UnknownGroup {
+			group = firstController + controllers
 			controllers++
-			group = controllers
 		}
 		groups[first.server] = group
 		trace.NewLine().AddInt("group", group).AddBool("sharded", true).Write()
@@ -125,7 +145,16 @@ func recordConfigNumbers(reply any) {
 	})
 }
 
-// ConfigReturned is called after the controller's Clerk.Query. It traces each configuration once,
+// ConfigProposed is called before ChangeConfigTo. A group may serve its new shards before Query
+// returns that configuration.
+func ConfigProposed(config any) {
+	sched.KitLock.Lock()
+	defer sched.KitLock.Unlock()
+	number, _ := readConfig(reflect.Indirect(reflect.ValueOf(config)))
+	clients.NewestConfig = max(clients.NewestConfig, number)
+}
+
+// ConfigReturned is called after the controller's Query. It traces each configuration once,
 // and again if a later query returns different shards under the same number.
 func ConfigReturned(config any) {
 	sched.KitLock.Lock()
@@ -138,9 +167,12 @@ func ConfigReturned(config any) {
 	}
 }
 
-// readConfig returns the number of a Config and the owner of each shard, or 0 for any other value.
+// configTypes lists the course's names for the type of a configuration.
+var configTypes = []string{"Config", "ShardConfig"}
+
+// readConfig returns a configuration's number and the owner of each shard, or 0 for any other value.
 func readConfig(v reflect.Value) (number int, owners []int) {
-	if v.Kind() != reflect.Struct || v.Type().Name() != "Config" {
+	if v.Kind() != reflect.Struct || !slices.Contains(configTypes, v.Type().Name()) {
 		return 0, nil
 	}
 	num, shards := v.FieldByName("Num"), v.FieldByName("Shards")

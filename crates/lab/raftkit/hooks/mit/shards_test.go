@@ -46,7 +46,7 @@ func TestSecondControllerStopsTracingOfConfigs(t *testing.T) {
 	isSharded, shardNetwork = true, nil
 	defer func() { isSharded = false }()
 	for i, server := range []string{"ctlr-a", "ctlr-b"} {
-		if group := groupOf(reflect.ValueOf([]*int{connectEndpoint(server)})); group != i+1 {
+		if group := groupOf(reflect.ValueOf([]*int{connectEndpoint(server)})); group != firstController+i {
 			t.Errorf("controller %d has number %d", i+1, group)
 		}
 		ConfigReturned(Config{1, [1]int{100 + i}})

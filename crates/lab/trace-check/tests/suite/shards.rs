@@ -162,8 +162,12 @@ fn configuration_must_not_differ_between_queries() {
 
 /// Checks the traces as the groups 100, 101 and so on of one run.
 fn check_groups(traces: &[&Trace]) -> TraceOutcome {
+    check_numbered_groups(100.., traces)
+}
+
+fn check_numbered_groups(numbers: impl Iterator<Item = u32>, traces: &[&Trace]) -> TraceOutcome {
     let mut lines = Vec::new();
-    for (group, trace) in (100..).zip(traces) {
+    for (group, trace) in numbers.zip(traces) {
         let start = format!(r#"{{"group":{group},"#);
         lines.push(format!(r#"{start}"us":0,"sharded":true}}"#));
         lines.extend(trace.lines().iter().map(|line| line.replacen('{', &start, 1)));
@@ -193,6 +197,18 @@ fn raft_violation_names_its_group() {
     let violation = outcome.broken.expect("expected a violation");
     let title = format!("Group 101: {}", faulty.explanation().0);
     assert_eq!((en(&violation.title()), violation.group()), (title, Some(101)));
+}
+
+#[test]
+fn reused_group_id_starts_a_new_group() {
+    let check = |first| check_numbered_groups([1, 1].into_iter(), &[first, &cluster_led_by(2, 1)]);
+    let correct = cluster_led_by(0, 1);
+    assert_eq!(check(&correct).broken, None);
+
+    let mut faulty = cluster_led_by(0, 1);
+    faulty.wait(1).apply_command(0, 1, 40);
+    let violation = check(&faulty).broken.expect("the old group's violation should remain");
+    assert!(en(&violation.title()).starts_with("Group 1: "));
 }
 
 #[test]

@@ -21,6 +21,7 @@ func BuildLab(path, output string) error {
 	if err != nil {
 		return err
 	}
+	fmt.Fprint(os.Stderr, project.OtherLabsHint(dir))
 	return buildTestsInDir(dir, output)
 }
 
@@ -83,7 +84,8 @@ func compileWithHooks(l *project.Lab, output string) error {
 	var disabled instrument.DisabledHooks
 	for {
 		overlay, err := instrument.WriteOverlay(l, disabled)
-		if errors.Is(err, instrument.ErrShardsNeedNetwork) {
+		var unknownTester *instrument.UnknownTesterError
+		if errors.As(err, &unknownTester) && l.HasAllPackages() {
 			return err
 		}
 		if err != nil {

@@ -76,6 +76,7 @@ type hooks struct {
 	texts         map[string]string // the content of each copy and of each of the kit's files
 	assignments   assignments.List
 	lockFunctions lockFunctions
+	testerFacts
 }
 
 // WriteOverlay writes the instrumented copies of the lab's files, and the kit's packages, to the
@@ -83,6 +84,7 @@ type hooks struct {
 func WriteOverlay(l *project.Lab, disabled DisabledHooks) (*Overlay, error) {
 	h := &hooks{Lab: l, disabled: disabled, texts: map[string]string{}}
 	h.Copies = map[string]string{}
+	h.found = map[testerFeature]bool{}
 	h.patchStandardLibrary()
 	hookCourse := h.hookMITPackages
 	if h.TinyKVRoot != "" {

@@ -2,7 +2,6 @@ package instrument
 
 import (
 	"go/ast"
-	"path/filepath"
 	"strings"
 
 	"raftkit/builder/internal/assignments"
@@ -12,20 +11,18 @@ import (
 
 // hookMITPackages instruments the packages of an MIT lab.
 func (h *hooks) hookMITPackages() error {
-	hasNetwork := false
 	own := h.StudentPackages()
 	for _, pkg := range h.Packages {
 		var hook func([]*source.File)
-		switch name := filepath.Base(pkg.Dir); {
+		switch {
 		case pkg.Dir == h.RaftDir:
 			hook = h.hookRaftPackage
 		case pkg.Dir == h.Dir:
 			hook = h.hookService
 		case strings.HasSuffix(pkg.ImportPath, "labrpc") && !h.disabled.network:
-			hook = forEachFile(hookNetwork)
-			hasNetwork = true
-		case name == "tester1" || name == "sockrpc":
-			hook = forEachFile(hookTester)
+			hook = h.hookNetworkPackage
+		case h.IsTesterPackage(pkg):
+			hook = forEachFile(h.hookTester)
 		case own[pkg.ImportPath]:
 			hook = forEachFile(h.hookHelperFile)
 		default:
@@ -35,14 +32,11 @@ func (h *hooks) hookMITPackages() error {
 			return err
 		}
 	}
-	if !hasNetwork && h.IsSharded() {
-		return ErrShardsNeedNetwork
+	if missing := h.missingFeatures(networkFeatures); len(missing) > 0 {
+		h.Notes = append(h.Notes, "messages are not shown because the tests do not use the "+
+			"standard labrpc. The kit cannot find or instrument:\n"+listFeatures(missing))
 	}
-	if !hasNetwork {
-		h.Notes = append(h.Notes,
-			"messages are not shown because the tests do not use the standard labrpc.")
-	}
-	return nil
+	return h.checkTester()
 }
 
 func forEachFile(hook func(*source.File)) func([]*source.File) {
@@ -76,7 +70,7 @@ func (h *hooks) hookRaftPackage(files []*source.File) {
 		hookApplyChannels(file)
 		hookLoopsAndGoroutines(file)
 		h.hookLocks(file, h.lockFunctions)
-		hookPersister(file)
+		h.hookPersister(file)
 		h.hookFunctions(file, server, functions)
 		h.hookServerProgram(file)
 		hookTesterSleeps(file, "raftkitMIT.BlockIfTakenOver()")

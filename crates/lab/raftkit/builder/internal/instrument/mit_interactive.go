@@ -15,7 +15,7 @@ import (
 // labrpc, which all editions of the lab have.
 func (h *hooks) addInteractiveTest(files []*source.File) {
 	h.IsInteractive = false
-	if h.RaftDir != h.Dir || h.disabled.interactive || h.disabled.network {
+	if h.RaftDir != h.Dir || h.disabled.interactive || len(h.missingFeatures(networkFeatures)) > 0 {
 		return
 	}
 	for _, file := range files {

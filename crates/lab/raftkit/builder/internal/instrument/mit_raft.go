@@ -207,11 +207,12 @@ func hookApplyReceive(f *source.File, from, message ast.Expr, at token.Pos, befo
 }
 
 // hookPersister traces what a server persists, and its size.
-func hookPersister(f *source.File) {
+func (h *hooks) hookPersister(f *source.File) {
 	for _, function := range f.Functions() {
 		if source.ReceiverType(function) != "Persister" || !strings.HasPrefix(function.Name.Name, "Save") {
 			continue
 		}
+		h.found[featureSave] = true
 		saved := []string{"nil"}
 		if name := source.ReceiverName(function); name != "" && name != "_" {
 			saved[0] = name

@@ -17,7 +17,6 @@ func (h *hooks) hookService(files []*source.File) {
 	for _, file := range files {
 		h.hookHelperFile(file)
 		h.hookLocks(file, locks)
-		h.hookServerProgram(file)
 		if !h.disabled.clients {
 			hookClerk(file)
 		}
@@ -27,8 +26,9 @@ func (h *hooks) hookService(files []*source.File) {
 	}
 	if len(files) > 0 {
 		files[0].Footer += "\nfunc init() { raftkitClients.Init() }\n"
-		if h.IsSharded() {
-			h.hookShards(files)
+		if h.IsSharded() && !h.hasKeyToShard {
+			h.Notes = append(h.Notes, "shard ownership is not checked because key2shard was not found.")
+			files[0].Footer += "\nfunc init() { raftkitMIT.InitShards(nil) }\n"
 		}
 	}
 }
@@ -39,9 +39,8 @@ func (h *hooks) hookHelperFile(f *source.File) {
 	h.hookImports(f)
 	hookApplyChannels(f)
 	hookLoopsAndGoroutines(f)
-	if !h.disabled.clients {
-		hookQuery(f)
-	}
+	h.hookServerProgram(f)
+	h.hookSharding(f)
 }
 
 // hookClerk traces client requests and their results.

@@ -1,40 +1,65 @@
 package instrument
 
 import (
-	"errors"
+	"fmt"
+	"go/ast"
 	"strings"
 
 	"raftkit/builder/internal/project"
 	"raftkit/builder/internal/source"
 )
 
-// ErrShardsNeedNetwork is returned if shardkv does not use the course's labrpc.
-var ErrShardsNeedNetwork = errors.New("the kit cannot distinguish the Raft groups of shardkv " +
-	"without the course's labrpc: restore that package")
+// keyToShardInit enables the kit's support for several groups, given the name of key2shard.
+const keyToShardInit = `
+func init() { raftkitMIT.InitShards(func(key string) int { return int(%s(key)) }) }
+`
 
-// hookQuery traces the configurations that the controller's client returns.
-func hookQuery(f *source.File) {
+// hookSharding instruments the controller and key2shard, if they are in this file.
+func (h *hooks) hookSharding(f *source.File) {
 	for _, function := range f.Functions() {
-		if project.IsQuery(function) && function.Type.Results.NumFields() == 1 {
-			f.WrapMethod(function, "config := CALL\n\traftkitMIT.ConfigReturned(config)\n\treturn config")
+		name := function.Name.Name
+		switch {
+		case project.IsQuery(function) && !h.disabled.clients:
+			wrapQuery(f, function)
+		case name == "ChangeConfigTo" && source.ReceiverType(function) == "ShardCtrler":
+			h.found[featureChange] = true
+			f.Insert(function.Body.Lbrace+1,
+				" raftkitMIT.ConfigProposed("+source.ParamName(function, 0)+"); ")
+		case isKeyToShard(f, function) && !h.hasKeyToShard && h.IsSharded():
+			h.hasKeyToShard = true
+			f.Footer += fmt.Sprintf(keyToShardInit, name)
 		}
 	}
 }
 
-// hookShards enables the kit's support for several groups in the files of shardkv.
-func (h *hooks) hookShards(files []*source.File) {
-	name := "nil"
-	for _, file := range files {
-		for _, function := range file.Functions() {
-			s := file.Signature(function)
-			if function.Recv == nil && strings.EqualFold(function.Name.Name, "key2shard") &&
-				s.Parameters == "p0 string" && s.Results == "(int)" {
-				name = function.Name.Name
-			}
+// isKeyToShard reports whether a function is the course's key2shard. Its result is a Tshid since
+// 2025.
+func isKeyToShard(f *source.File, function *ast.FuncDecl) bool {
+	s := f.Signature(function)
+	return function.Recv == nil && strings.EqualFold(function.Name.Name, "key2shard") &&
+		s.Parameters == "p0 string" && (s.Results == "(int)" || s.Results == "(Tshid)")
+}
+
+// wrapQuery traces the configurations that Query returns. An early version of the 2025 lab also
+// returns their version.
+func wrapQuery(f *source.File, function *ast.FuncDecl) {
+	const body = "%s := CALL\n\traftkitMIT.ConfigReturned(config)\n\treturn %[1]s"
+	switch function.Type.Results.NumFields() {
+	case 1:
+		f.WrapMethod(function, fmt.Sprintf(body, "config"))
+	case 2:
+		f.WrapMethod(function, fmt.Sprintf(body, "config, version"))
+	}
+}
+
+// hookMakeGroup reports each group that the tester creates with empty disks.
+func (h *hooks) hookMakeGroup(f *source.File, function *ast.FuncDecl) {
+	for i, typ := range f.Signature(function).Types {
+		if typ == "Tgid" {
+			h.found[featureMakeGroup] = true
+			f.Insert(function.Body.Lbrace+1,
+				" raftkitMIT.GroupCreated(int("+source.ParamName(function, i)+")); ")
+			return
 		}
 	}
-	if name == "nil" {
-		h.Notes = append(h.Notes, "shard ownership is not checked because key2shard was not found.")
-	}
-	files[0].Footer += "\nfunc init() { raftkitMIT.InitShards(" + name + ") }\n"
 }

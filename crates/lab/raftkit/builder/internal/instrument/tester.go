@@ -4,6 +4,7 @@ import (
 	"go/ast"
 	"strings"
 
+	"raftkit/builder/internal/project"
 	"raftkit/builder/internal/source"
 )
 
@@ -14,11 +15,7 @@ const InteractiveTestFile = "raftkit_interactive_test.go"
 // the user has taken control of the cluster. Tester files are recognized by their import of package
 // testing, which students' files lack.
 func hookTesterSleeps(f *source.File, call string) {
-	isTesterFile := false
-	for _, spec := range f.Syntax.Imports {
-		isTesterFile = isTesterFile || spec.Path.Value == `"testing"`
-	}
-	if !isTesterFile {
+	if !project.FileImports(f.Syntax, "testing") {
 		return
 	}
 	ast.Inspect(f.Syntax, func(node ast.Node) bool {

@@ -6,14 +6,12 @@ import (
 	"go/token"
 	"strings"
 
+	"raftkit/builder/internal/project"
 	"raftkit/builder/internal/source"
 )
 
 // Skipping a part that the student has written would hide its bugs. Each rule therefore requires
 // the skeleton's own function to be present and unimplemented, and unknown code counts as started.
-
-// courseSupportFiles call Raft and the persister on behalf of the tests.
-var courseSupportFiles = map[string]bool{"config.go": true, "persister.go": true, "test.go": true}
 
 // An outline lists the functions that the student's code declares and calls.
 type outline struct {
@@ -25,11 +23,11 @@ type outline struct {
 func newOutline(sources map[string]string) outline {
 	o := outline{map[string][]*ast.FuncDecl{}, map[string]bool{}}
 	for name, text := range sources {
-		if strings.HasSuffix(name, "_test.go") || courseSupportFiles[name] {
+		if strings.HasSuffix(name, "_test.go") {
 			continue
 		}
 		file, err := parser.ParseFile(token.NewFileSet(), name, text, 0)
-		if err != nil {
+		if err != nil || project.IsTesterFile(file) {
 			continue
 		}
 		for _, function := range source.FunctionsOf(file) {
@@ -39,7 +37,9 @@ func newOutline(sources map[string]string) outline {
 			if call, ok := node.(*ast.CallExpr); ok {
 				o.calls[source.MethodName(call)] = true
 			}
-			return true
+			// The skeleton's PersistBytes already reads the size of Raft's state.
+			function, ok := node.(*ast.FuncDecl)
+			return !ok || function.Name.Name != "PersistBytes"
 		})
 	}
 	return o
@@ -62,11 +62,10 @@ func (d Program) skeletonParts(isService bool) []string {
 	if d.Course == "tinykv" {
 		return o.tinyKVSkeletonParts()
 	}
-	parts := o.serviceSkeletonParts(d.Tests)
 	if isService {
-		return parts
+		return o.serviceSkeletonParts(d.Tests)
 	}
-	return append(parts, o.raftSkeletonParts()...)
+	return o.raftSkeletonParts()
 }
 
 // A labPart is a part of a lab, and whether the student has yet to start it.
@@ -102,18 +101,25 @@ func (o outline) tinyKVSkeletonParts() []string {
 	})
 }
 
-// serviceSkeletonParts checks the last part of the key/value service, which adds snapshots.
-func (o outline) serviceSkeletonParts(tests []string) (names []string) {
-	takesSnapshots := o.calls["Snapshot"] || o.calls["RaftStateSize"] || o.calls["PersistBytes"]
-	if takesSnapshots || !o.declares("Snapshot") {
-		return nil
+// serviceSkeletonParts checks the labs that build on Raft. Their parts have had fixed numbers since
+// 2025, and the last part of the key/value service has always added snapshots.
+func (o outline) serviceSkeletonParts(tests []string) []string {
+	if o.declares("ChangeConfigTo") {
+		noController := o.all("InitConfig", ignoresParameters)
+		noRecovery := noController || o.all("InitController", hasEmptyBody)
+		return skeletonNames([]labPart{{"5A", noController}, {"5B", noRecovery}, {"5C", noRecovery}})
 	}
+	noRSM := o.all("Submit", ignoresParameters)
+	noService := noRSM || o.all("DoOp", ignoresParameters)
+	parts := []labPart{{"4A", noRSM}, {"4B", noService}}
+	takesSnapshots := o.calls["Snapshot"] || o.calls["RaftStateSize"] || o.calls["PersistBytes"]
+	noSnapshots := noService || o.declares("Snapshot") && !takesSnapshots
 	for _, test := range tests {
-		if strings.HasPrefix(test, "TestSnapshotRPC") {
-			names = append(names, test[len(test)-1:])
+		if strings.HasPrefix(test, "TestSnapshotRPC") || test == "TestSnapshot4C" {
+			parts = append(parts, labPart{test[len(test)-1:], noSnapshots})
 		}
 	}
-	return names
+	return skeletonNames(parts)
 }
 
 func (o outline) raftSkeletonParts() []string {

@@ -21,7 +21,7 @@ func checkSkeletonSteps(t *testing.T, d Program, isService bool, steps []skeleto
 			source += "func (r *Raft) " + step.function + "(arg int) {\n" + body + "\n}\n"
 		}
 		d.Files = map[string]string{"raft.go": source,
-			"config.go": "package raft\nfunc start() { p.Save(); rf.Snapshot() }"}
+			"config.go": "package raft\nimport \"testing\"\nfunc start() { p.Save(); rf.Snapshot() }"}
 		if got := strings.Join(d.skeletonParts(isService), " "); got != steps[done].remaining {
 			t.Errorf("after %s: got %q, want %q", steps[done].function, got, steps[done].remaining)
 		}

@@ -1,12 +1,11 @@
 package project
 
 import (
-	"errors"
 	"fmt"
 	"go/ast"
 	"go/parser"
 	"go/token"
-	"os"
+	"io/fs"
 	"path/filepath"
 	"strings"
 
@@ -20,8 +19,16 @@ const ExampleCommand = "go run raftkit.go"
 // directory.
 const maxSearchDepth = 5
 
+// raftDirNames lists the course's names for the Raft directory, newest first.
+var raftDirNames = []string{"raft1", "raft"}
+
+// serviceDirNames lists the directories of the labs that build on Raft, relative to its parent.
+var serviceDirNames = []string{"kvraft1/rsm", "kvraft1", "shardkv1", "kvraft", "shardmaster",
+	"shardctrler", "shardkv"}
+
 // FindTestDir returns the absolute path of the directory with the student's Raft or a service built
-// on it. If arg is the wrong directory, the error suggests the right one.
+// on it. If arg is neither, it looks for the Raft below arg. An empty arg stands for the working
+// directory, and also allows a Raft next to it.
 func FindTestDir(arg string) (string, error) {
 	dir, err := filepath.Abs(arg)
 	if err != nil {
@@ -36,34 +43,77 @@ func FindTestDir(arg string) (string, error) {
 			return "", fmt.Errorf("directory %s does not exist, but %s contains a Raft: run `%s %s`",
 				arg, DisplayPath(found[0]), ExampleCommand, DisplayPath(found[0]))
 		}
-		return "", fmt.Errorf("directory %s does not exist: pass the one that contains your raft.go, "+
-			"for example `%s %s`, or your TinyKV directory",
-			arg, ExampleCommand, filepath.FromSlash("./src/raft"))
+		return "", fmt.Errorf("directory %s does not exist: run `%s` in your lab's directory",
+			arg, ExampleCommand)
 	}
 	if strings.HasSuffix(dir, ".go") {
 		dir = filepath.Dir(dir)
 	}
-	files := parseDir(dir)
-	if RaftTypeName(files) != "" {
+	if RaftTypeName(parseDir(dir)) != "" || isServiceDir(dir) {
 		return dir, nil
 	}
-	if isInShardKV1(dir) {
-		return "", ErrShardKV1Unsupported
+	if isServiceDir(filepath.Dir(dir)) {
+		return filepath.Dir(dir), nil // shardkv1 has the tests of shardgrp and shardctrler
 	}
-	if isServiceDir(dir, files) {
-		return dir, nil
-	}
+	return searchRaftDir(dir, arg == "")
+}
+
+// searchRaftDir returns the only Raft below dir, or else next to it if allowsSibling is true.
+func searchRaftDir(dir string, allowsSibling bool) (string, error) {
 	found := findRaftDirs(dir, maxSearchDepth)
 	if len(found) == 0 {
-		found = findRaftDirs(filepath.Dir(dir), 1) // try siblings, as for kvraft
+		found = findRaftDirs(filepath.Dir(dir), 1)
+		if len(found) == 1 && !allowsSibling {
+			return "", fmt.Errorf("%s has no Raft implementation, but %s has one: run `%s %[2]s`",
+				DisplayPath(dir), DisplayPath(found[0]), ExampleCommand)
+		}
 	}
-	if len(found) == 1 {
-		return "", fmt.Errorf("%s has no Raft implementation, but %s has one: run `%s %s`",
-			arg, DisplayPath(found[0]), ExampleCommand, DisplayPath(found[0]))
+	switch len(found) {
+	case 0:
+		return "", fmt.Errorf("found no Raft (a Make function and a Start method) in %s: run the "+
+			"kit in your lab's directory, or pass the directory that contains your raft.go", dir)
+	case 1:
+		return found[0], nil
 	}
-	return "", fmt.Errorf("%s has no Raft implementation (a Make function and a Start method): "+
-		"pass the directory that contains your raft.go, for example `%s %s`",
-		arg, ExampleCommand, filepath.FromSlash("./src/raft"))
+	return "", fmt.Errorf("found more than one Raft (%s): choose one, for example with `%s %s`",
+		displayPaths(found), ExampleCommand, DisplayPath(found[0]))
+}
+
+// LikelyRaftDirs returns where the student's Raft would be by the course's names, given the same
+// argument as FindTestDir.
+func LikelyRaftDirs(arg string) []string {
+	dir, _ := filepath.Abs(arg)
+	dirs := []string{dir}
+	for _, name := range raftDirNames {
+		dirs = append(dirs, filepath.Join(dir, name), filepath.Join(dir, "src", name))
+	}
+	return dirs
+}
+
+// OtherLabsHint tells the student how to test the labs that build on the Raft in dir. It is empty
+// if there are none.
+func OtherLabsHint(dir string) string {
+	if RaftTypeName(parseDir(dir)) == "" {
+		return ""
+	}
+	var labs []string
+	for _, name := range serviceDirNames {
+		if lab := filepath.Join(filepath.Dir(dir), filepath.FromSlash(name)); isServiceDir(lab) {
+			labs = append(labs, lab)
+		}
+	}
+	if len(labs) == 0 {
+		return ""
+	}
+	return "To test a later lab, add its directory to the command: " + displayPaths(labs) + "\n"
+}
+
+func displayPaths(dirs []string) string {
+	var paths []string
+	for _, dir := range dirs {
+		paths = append(paths, DisplayPath(dir))
+	}
+	return strings.Join(paths, ", ")
 }
 
 // parseDir parses a directory's non-test files. It ignores errors, which the compiler will
@@ -94,6 +144,7 @@ func RaftTypeName(files []*ast.File) string {
 			switch {
 			case function.Recv == nil && function.Name.Name == "Make":
 				makesHere = true
+			case isTesterMethod(function):
 			case function.Name.Name == "Start" && function.Type.Params.NumFields() == 1 &&
 				function.Type.Results.NumFields() == 3:
 				inFile = source.ReceiverType(function)
@@ -110,28 +161,44 @@ func RaftTypeName(files []*ast.File) string {
 	return found
 }
 
-var errStopWalk = errors.New("stop walking")
-
-// findRaftDirs returns up to two directories with a Raft package, searching at most the given
-// number of levels deep.
+// findRaftDirs returns the directories with a Raft package, searching at most the given number of
+// levels deep. If some have the course's name, the others are copies or an older lab.
 func findRaftDirs(dir string, maxDepth int) []string {
 	var found []string
-	_ = filepath.Walk(dir, func(path string, info os.FileInfo, err error) error {
-		if err != nil || !info.IsDir() || path == dir {
+	_ = filepath.WalkDir(dir, func(path string, entry fs.DirEntry, err error) error {
+		if err != nil || !entry.IsDir() || path == dir {
 			return nil
 		}
 		relative, _ := filepath.Rel(dir, path)
 		levels := strings.Count(relative, string(filepath.Separator)) + 1
-		if name := info.Name(); levels > maxDepth || name[0] == '.' || name == "vendor" {
+		if name := entry.Name(); levels > maxDepth || name[0] == '.' || name == "vendor" {
 			return filepath.SkipDir
 		}
-		if RaftTypeName(parseDir(path)) != "" {
+		// The kit may have been started in a home directory, so parse as little as possible.
+		if hasTests(path) && RaftTypeName(parseDir(path)) != "" {
 			found = append(found, path)
-		}
-		if len(found) > 1 {
-			return errStopWalk
 		}
 		return nil
 	})
+	for _, name := range raftDirNames {
+		var named []string
+		for _, path := range found {
+			if filepath.Base(path) == name {
+				named = append(named, path)
+			}
+		}
+		if len(named) > 0 {
+			return named
+		}
+	}
 	return found
+}
+
+func hasTests(dir string) bool {
+	for _, path := range GoFilesIn(dir) {
+		if strings.HasSuffix(path, "_test.go") {
+			return true
+		}
+	}
+	return false
 }

@@ -65,9 +65,15 @@ func (l *Lab) SourceDirs() []string {
 	return dirs
 }
 
-// IsQuery reports whether a function is the Query method of the controller's client.
+// IsQuery reports whether a function is the Query method of the controller's client or, since 2025,
+// of the controller.
 func IsQuery(function *ast.FuncDecl) bool {
-	return source.ReceiverType(function) == "Clerk" && function.Name.Name == "Query"
+	receiver := source.ReceiverType(function)
+	if receiver == "ShardCtrler" {
+		// Until 2024, this type is the controller's server, whose Query is an RPC handler.
+		return function.Name.Name == "Query" && function.Type.Results.NumFields() > 0
+	}
+	return receiver == "Clerk" && function.Name.Name == "Query"
 }
 
 // IsSharded reports whether the service uses a shard controller, and so has several Raft groups.

@@ -62,11 +62,12 @@ func Ancestors(dir string) []string {
 	return []string{dir}
 }
 
-// GoFilesIn returns the paths of a directory's Go files. An unreadable directory has none.
+// GoFilesIn returns the paths of a directory's Go files, except for the kit itself. An unreadable
+// directory has none.
 func GoFilesIn(dir string) (paths []string) {
 	entries, _ := os.ReadDir(dir)
 	for _, entry := range entries {
-		if strings.HasSuffix(entry.Name(), ".go") {
+		if strings.HasSuffix(entry.Name(), ".go") && entry.Name() != "raftkit.go" {
 			paths = append(paths, filepath.Join(dir, entry.Name()))
 		}
 	}

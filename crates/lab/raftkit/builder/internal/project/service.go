@@ -1,31 +1,23 @@
 package project
 
 import (
-	"errors"
 	"go/ast"
 	"os"
 	"path/filepath"
 )
 
-// The labs that build on Raft test a key/value service: kvraft until 2024, then kvraft1 and
-// kvraft1/rsm, and until 2024 also shardctrler and shardkv. Their tests are in the service's
-// directory, and the student's Raft is in another.
-
-// ErrShardKV1Unsupported is returned for the directories of the sharding lab since 2025.
-var ErrShardKV1Unsupported = errors.New("shardkv1, the sharding lab since 2025, is not supported: " +
-	"pass raft1, kvraft1 or kvraft1/rsm")
+// The labs that build on Raft test a key/value service: kvraft, shardctrler and shardkv until 2024,
+// and then kvraft1/rsm, kvraft1 and shardkv1. Their tests are in the service's directory, and the
+// student's Raft is in another.
 
 // isServiceDir reports whether a directory contains a service and its tests. A service is
 // recognized by the type names that the lab prescribes: Clerk or, since 2025, RSM.
-func isServiceDir(dir string, files []*ast.File) bool {
-	tests, _ := filepath.Glob(filepath.Join(dir, "*_test.go"))
-	return len(tests) > 0 && (declaresType(files, "Clerk") || declaresType(files, "RSM"))
-}
-
-// isInShardKV1 reports whether a directory is shardkv1 or one of its packages. In that lab, the
-// controller is a client of a key/value server, and groups come and go.
-func isInShardKV1(dir string) bool {
-	return filepath.Base(dir) == "shardkv1" || filepath.Base(filepath.Dir(dir)) == "shardkv1"
+func isServiceDir(dir string) bool {
+	if !hasTests(dir) {
+		return false
+	}
+	files := parseDir(dir)
+	return declaresType(files, "Clerk") || declaresType(files, "RSM")
 }
 
 func declaresType(files []*ast.File, name string) bool {
@@ -75,7 +67,8 @@ func (l *Lab) primaryDirs() []string {
 // SourcePaths lists the source files to embed for display in the web app. The student's code can
 // span several packages.
 func (l *Lab) SourcePaths() ([]string, error) {
-	files, err := filepath.Glob(filepath.Join(l.Dir, "*.go"))
+	var err error
+	files := GoFilesIn(l.Dir)
 	isOwn := l.IsStudentPackage
 	switch {
 	case l.TinyKVRoot != "":
@@ -100,7 +93,7 @@ func (l *Lab) SourcePaths() ([]string, error) {
 
 // DisplayName returns the name under which a file appears in the trace, in panics and in the web
 // app. This is the base name of the file. If a file in one of the primaryDirs already has that
-// name, the directory name is added as a prefix.
+// name, or a file in another package of a service, the directory name is added as a prefix.
 func (l *Lab) DisplayName(path string) string {
 	dir, name := filepath.Split(path)
 	for _, first := range l.primaryDirs() {
@@ -111,5 +104,21 @@ func (l *Lab) DisplayName(path string) string {
 			return filepath.Base(dir) + "_" + name
 		}
 	}
+	if l.IsServiceLab() && l.countFilesNamed(name) > 1 {
+		return filepath.Base(dir) + "_" + name
+	}
 	return name
+}
+
+// countFilesNamed returns the number of the student's packages that have a file with this name.
+func (l *Lab) countFilesNamed(name string) (count int) {
+	own := l.StudentPackages()
+	for _, pkg := range l.Packages {
+		for _, file := range pkg.GoFiles {
+			if file == name && own[pkg.ImportPath] {
+				count++
+			}
+		}
+	}
+	return count
 }

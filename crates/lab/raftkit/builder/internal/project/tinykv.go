@@ -43,9 +43,9 @@ func hasSubdir(parent, path string) bool {
 
 // TinyKVPart returns the top-level directory of the module that contains path, or "" for its root.
 func TinyKVPart(module, path string) (string, error) {
-	resolved, err := filepath.EvalSymlinks(path)
+	resolved, err := filepath.Abs(path)
 	if err == nil {
-		resolved, err = filepath.Abs(resolved)
+		resolved, err = filepath.EvalSymlinks(resolved)
 	}
 	if err != nil {
 		return "", fmt.Errorf("cannot resolve %s: %w", path, err)
