@@ -61,7 +61,7 @@ impl Kit {
         // Keep the saved link out of the user's cache directory, but share Go's build cache.
         let go_cache = Command::new("go").args(["env", "GOCACHE"]).output().await?;
         let mut process = Command::new(lab.join("raftkit"))
-            .args(["-watch", "./mutex"])
+            .args(["-watch", "-no-open", "./mutex"])
             .current_dir(lab)
             .env("GOCACHE", String::from_utf8(go_cache.stdout)?.trim())
             .env("XDG_CACHE_HOME", lab.join("cache"))

@@ -28,7 +28,7 @@ use self::runner::Runner;
 /// Options of `check-raft`.
 #[derive(Debug, Args)]
 pub(crate) struct CheckRaft {
-    /// The file built by `go run raftkit.go ./raft`.
+    /// The file built by `go run raftkit.go`.
     program: PathBuf,
     /// The total number of runs. Each test runs once, and then the remaining runs are divided so
     /// that all tests get equal CPU time. Generated tests get at least a third of it.

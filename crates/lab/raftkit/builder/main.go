@@ -1,12 +1,13 @@
-// Raftkit builds the tests of your own Raft (MIT 6.824 or 6.5840) for Raft Playground. Save this
-// file next to the directory with your raft.go, and run it with Go 1.24 or later:
+// Raftkit tests your own Raft (MIT 6.824, 6.5840 or TinyKV) in Raft Playground. Save this file in
+// your lab's directory, and run it there with Go 1.24 or later:
 //
-//	go run raftkit.go ./raft
+//	go run raftkit.go -watch
 //
-// It writes raft.wasm, which contains your code and the lab's tests. Drop that file on the page.
-// For TinyKV, it also writes store.wasm, which contains the tests of 2B, 2C and 3B.
+// It finds your Raft, opens the results in your browser, and retests on every save. To test a later
+// lab, add its directory, such as ./kvraft1.
 //
-// With -watch before the directory, it rebuilds on every save and updates the open page.
+// Without -watch, it only writes raft.wasm, which contains your code and the lab's tests. Drop that
+// file on the page. For TinyKV, it also writes store.wasm, with the tests of 2B, 2C and 3B.
 //
 // Nothing in your directory is modified, and nothing is uploaded.
 package main
@@ -15,6 +16,8 @@ import (
 	"flag"
 	"fmt"
 	"os"
+	"path/filepath"
+	"runtime"
 
 	"raftkit/builder/internal/compile"
 	"raftkit/builder/internal/project"
@@ -29,33 +32,46 @@ import (
 
 func main() {
 	output := flag.String("o", project.RaftOutputFile, "the `file` to write")
-	isWatching := flag.Bool("watch", false, "rebuild on every save and update the open page")
-	page := flag.String("page", playgroundURL, "the `URL` of the playground, for -watch")
+	isWatching := flag.Bool("watch", false, "open the results in a browser, and retest on every save")
+	page := flag.String("page", defaultPage(),
+		"the `URL` of the playground, or the directory of an unpacked release, for -watch")
+	isHeadless := flag.Bool("no-open", false, "with -watch, only print the link to the results")
 	flag.Usage = func() {
 		fmt.Fprintln(flag.CommandLine.Output(),
-			"usage: "+project.ExampleCommand+" [-watch] [-o raft.wasm] DIRECTORY")
+			"usage: "+project.ExampleCommand+" [-watch] [-o raft.wasm] [DIRECTORY]")
 		flag.PrintDefaults()
 	}
 	flag.Parse()
-	dir := "."
-	if flag.NArg() > 0 {
-		dir = flag.Arg(0)
-	}
 	run := compile.BuildLab
 	if *isWatching {
-		run = func(dir, output string) error { return watch.Run(dir, output, *page) }
+		options := watch.WatchOptions{Page: *page, OpensBrowser: !*isHeadless}
+		run = func(dir, output string) error { return watch.Run(dir, output, options) }
 	}
 	if flag.NArg() > 1 {
 		// Options after the directory would be ignored.
 		flag.Usage()
 		os.Exit(2)
 	}
-	if err := run(dir, *output); err != nil {
+	if err := run(flag.Arg(0), *output); err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(1)
 	}
 }
 
-// playgroundURL is the default of -page. The page appends an init function that sets it when the
-// student downloads the kit, because the playground can be hosted anywhere.
-var playgroundURL string
+// The playground can be hosted anywhere, so the file that a student downloads ends with init
+// functions that say where it came from.
+var (
+	playgroundURL string // set by the page
+	releaseDir    string // set by a kit that serves the page, whose URL is only temporary
+)
+
+// defaultPage returns the release or the site that this file came from, or "".
+func defaultPage() string {
+	if _, file, _, ok := runtime.Caller(0); ok && watch.IsRelease(filepath.Dir(file)) {
+		return filepath.Dir(file)
+	}
+	if releaseDir != "" {
+		return releaseDir
+	}
+	return playgroundURL
+}

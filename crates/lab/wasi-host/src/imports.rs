@@ -68,7 +68,7 @@ pub enum ImportError {
     )]
     Forbidden(String),
     /// The module imports none of the kit's functions, so it was not built by the kit.
-    #[error("the program was not built by raftkit.go; build it with `go run raftkit.go ./raft`")]
+    #[error("the program was not built by raftkit.go; build it with `go run raftkit.go`")]
     NoKit,
 }
 

@@ -66,7 +66,7 @@ impl Runner {
                 bail!("{name} is not a WebAssembly module: pass the file that raftkit.go wrote")
             }
             Err(Refusal::NoKit) => {
-                bail!("{name} was not built by raftkit.go: run `go run raftkit.go ./raft` first")
+                bail!("{name} was not built by raftkit.go: run `go run raftkit.go` first")
             }
             Err(Refusal::OtherKit) => {
                 bail!("{name} was built by another version of raftkit.go: download it again")

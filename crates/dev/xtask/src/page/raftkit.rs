@@ -222,7 +222,7 @@ mod tests {
         let (comment, code) = text.split_once("\n\n").expect("missing header comment");
         assert!(comment.lines().all(|line| line.starts_with("//")), "{comment}");
         assert!(
-            comment.contains("go run raftkit.go ./raft") && comment.contains("Nothing in your")
+            comment.contains("go run raftkit.go -watch") && comment.contains("Nothing in your")
         );
         assert!(code.contains("Sources[\"sync/sync.go\"]"));
         assert!(code.contains("Sources[\"internal/trace/line.go\"]"));

@@ -22,10 +22,12 @@ const (
 	// longPollTimeout is the maximum time that a status request waits for a change.
 	longPollTimeout = 25 * time.Second
 	secretBytes     = 16
+	openLinkMessage = "Open the link that raftkit printed."
 )
 
-var errNoPageURL = errors.New("-watch needs the playground's URL: download raftkit.go with " +
-	"the button on the page, or add `-page URL` before the directory")
+var errNoPageURL = errors.New("-watch needs the playground: download raftkit.go with the button " +
+	"on the page, run the raftkit.go in an unpacked release, or add `-page` with the page's URL " +
+	"or the release's directory")
 
 // defaultPorts maps the supported URL schemes to the port that an origin omits.
 var defaultPorts = map[string]string{"http": ":80", "https": ":443"}
@@ -48,35 +50,66 @@ type builtProgram struct {
 // A watchServer serves builds, which contain the student's code, to one origin.
 type watchServer struct {
 	host, origin, secret string
+	// link connects the playground to this server. The port and the token are in its fragment,
+	// which browsers do not send.
+	link      string
+	isResumed bool         // an earlier run had the same link, so a page may be waiting
+	release   *releaseSite // nil if the playground is hosted elsewhere
 
 	mutex   sync.Mutex
 	status  watchStatus
 	changed chan struct{} // closed and replaced when the status changes
+	hasPage bool          // a page has sent the token
+	ticket  string        // see openPage; empty once it is used
 }
 
-// startWatchServer starts the server for the lab in dir, and returns the link that connects the
-// playground to it. The port and the token are in the fragment, which browsers do not send.
-func startWatchServer(page, dir string) (server *watchServer, link string, err error) {
-	address, err := url.Parse(page)
-	if err != nil || address.Host == "" || defaultPorts[address.Scheme] == "" {
-		return nil, "", errNoPageURL
-	}
-	defaultPort := defaultPorts[address.Scheme]
-	origin := address.Scheme + "://" + strings.TrimSuffix(strings.ToLower(address.Host), defaultPort)
-	listener, secret, err := listenOnLoopback(savedLinkPath(origin, dir))
-	if err != nil {
-		return nil, "", fmt.Errorf("cannot listen on 127.0.0.1: %w", err)
-	}
+// startWatchServer starts the server for the lab in dir. page is a URL, or a release to serve.
+func startWatchServer(page, dir string) (*watchServer, error) {
 	// Starting at the current time keeps versions unique across restarts.
 	status := watchStatus{Version: time.Now().UnixNano() / 1e6, IsBuilding: true}
-	server = &watchServer{host: listener.Addr().String(), origin: origin, secret: secret,
-		status: status, changed: make(chan struct{})}
-	go (&http.Server{Handler: server, ReadHeaderTimeout: longPollTimeout}).Serve(listener)
+	s := &watchServer{status: status, changed: make(chan struct{}), release: openRelease(page)}
+	address := &url.URL{Scheme: "http", Path: "/"}
+	if s.release == nil {
+		var err error
+		address, err = url.Parse(page)
+		if err != nil || address.Host == "" || defaultPorts[address.Scheme] == "" {
+			return nil, errNoPageURL
+		}
+		s.origin = originOf(address)
+	}
+	path := savedLinkPath(s.origin, dir)
+	saved, _ := os.ReadFile(path)
+	listener, secret, err := listenOnLoopback(path)
+	if err != nil {
+		return nil, fmt.Errorf("cannot listen on 127.0.0.1: %w", err)
+	}
+	s.host, s.secret = listener.Addr().String(), secret
+	s.isResumed = strings.Contains(string(saved), secret)
+	if s.release != nil {
+		address.Host = s.host
+		s.origin = originOf(address)
+	}
 	query := address.Query()
 	query.Set("lab", "1")
 	address.RawQuery = query.Encode()
 	address.Fragment = fmt.Sprintf("kit=%d-%s", listener.Addr().(*net.TCPAddr).Port, secret)
-	return server, address.String(), nil
+	s.link = address.String()
+	go (&http.Server{Handler: s, ReadHeaderTimeout: longPollTimeout}).Serve(listener)
+	return s, nil
+}
+
+// originOf returns the Origin header that a page at this address sends.
+func originOf(address *url.URL) string {
+	host := strings.TrimSuffix(strings.ToLower(address.Host), defaultPorts[address.Scheme])
+	return address.Scheme + "://" + host
+}
+
+func newSecret() (string, error) {
+	random := make([]byte, secretBytes)
+	if _, err := rand.Read(random); err != nil {
+		return "", fmt.Errorf("cannot generate a token: %w", err)
+	}
+	return fmt.Sprintf("%x", random), nil
 }
 
 // savedLinkPath returns the file that stores the port and the token for one playground and lab, or
@@ -100,14 +133,12 @@ func listenOnLoopback(path string) (listener net.Listener, secret string, err er
 			return listener, secret, nil
 		}
 	}
-	random := make([]byte, secretBytes)
-	if _, err := rand.Read(random); err != nil {
-		return nil, "", fmt.Errorf("cannot generate a token: %w", err)
+	if secret, err = newSecret(); err != nil {
+		return nil, "", err
 	}
 	if listener, err = net.Listen("tcp4", "127.0.0.1:0"); err != nil {
 		return nil, "", err
 	}
-	secret = fmt.Sprintf("%x", random)
 	text := fmt.Sprintln(listener.Addr().(*net.TCPAddr).Port, secret)
 	if os.MkdirAll(filepath.Dir(path), 0700) != nil || os.WriteFile(path, []byte(text), 0600) != nil {
 		fmt.Fprintln(os.Stderr, "Note: the link cannot be saved, so it changes after a restart.")
@@ -135,11 +166,32 @@ func (s *watchServer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	header := w.Header()
 	header.Set("Cache-Control", "no-store")
 	header.Set("X-Content-Type-Options", "nosniff")
-	// With DNS rebinding, another site is same-origin with this server, but sends its own Host.
-	if r.Host != s.host || r.Header.Get("Origin") != s.origin {
-		http.Error(w, "Open the link that raftkit printed.", http.StatusForbidden)
-		return
+	switch {
+	case r.Host != s.host:
+		// With DNS rebinding, another site is same-origin with this server, but sends its own Host.
+		http.Error(w, openLinkMessage, http.StatusForbidden)
+	case r.URL.Path == ticketPath:
+		s.redeemTicket(w, r)
+	case s.release != nil && !strings.HasPrefix(r.URL.Path, "/raftkit/"):
+		s.release.ServeHTTP(w, r)
+	case !s.isFromPlayground(r):
+		http.Error(w, openLinkMessage, http.StatusForbidden)
+	default:
+		s.serveBuilds(w, r)
 	}
+}
+
+// isFromPlayground reports whether the playground's origin has sent a request.
+func (s *watchServer) isFromPlayground(r *http.Request) bool {
+	if origin := r.Header.Get("Origin"); origin != "" || s.release == nil {
+		return origin == s.origin
+	}
+	// Browsers omit Origin from a GET request to the page's own server.
+	return r.Header.Get("Sec-Fetch-Site") == "same-origin"
+}
+
+func (s *watchServer) serveBuilds(w http.ResponseWriter, r *http.Request) {
+	header := w.Header()
 	header.Set("Access-Control-Allow-Origin", s.origin)
 	// Other sites can share the playground's origin, so the token is required as well.
 	given := []byte(r.Header.Get("Authorization"))
@@ -150,8 +202,9 @@ func (s *watchServer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		header.Set("Access-Control-Allow-Private-Network", "true")
 		w.WriteHeader(http.StatusNoContent)
 	case subtle.ConstantTimeCompare(given, []byte("Bearer "+s.secret)) != 1:
-		http.Error(w, "Open the link that raftkit printed.", http.StatusUnauthorized)
+		http.Error(w, openLinkMessage, http.StatusUnauthorized)
 	case r.URL.Path == "/raftkit/status":
+		s.recordPage()
 		if r.URL.Query().Get("after") == strconv.FormatInt(status.Version, 10) {
 			select {
 			case <-changed:

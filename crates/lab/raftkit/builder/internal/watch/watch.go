@@ -30,18 +30,28 @@ type watcher struct {
 	stamp       string   // the result of sourceStamp when the latest build started
 }
 
-// Run serves the builds of a lab to the playground at page. It returns only on failure.
-func Run(path, output, page string) error {
+// WatchOptions says where to show the results.
+type WatchOptions struct {
+	Page         string // the playground's URL, or the directory of a release
+	OpensBrowser bool
+}
+
+// Run serves the builds of a lab to the playground. It returns only on failure.
+func Run(path, output string, options WatchOptions) error {
 	dir, output, err := findTarget(path, output)
 	if err != nil {
 		return err
 	}
-	server, link, err := startWatchServer(page, dir)
+	server, err := startWatchServer(options.Page, dir)
 	if err != nil {
 		return err
 	}
-	fmt.Fprintf(os.Stderr, "Watching %s. Press Ctrl+C to stop. Open this link:\n\n\t%s\n\n"+
-		"The first build takes about a minute.\n", project.DisplayPath(dir), link)
+	fmt.Fprintf(os.Stderr, "Watching %s. Press Ctrl+C to stop. The results are at:\n\n\t%s\n\n"+
+		"%sThe first build takes about a minute.\n", project.DisplayPath(dir), server.link,
+		otherTargetsHint(dir))
+	if options.OpensBrowser {
+		go server.openPage(openBrowser)
+	}
 	w := &watcher{dir: dir, output: output, server: server, dirs: []string{dir}}
 	for {
 		w.build()
@@ -50,27 +60,32 @@ func Run(path, output, page string) error {
 }
 
 // findTarget returns the directory with the tests, and the file to write. The page shows one
-// program at a time, so for TinyKV, path must select one of the two.
+// program at a time, so for TinyKV, it is the Raft-only tests unless path is in kv.
 func findTarget(path, output string) (string, string, error) {
 	module := project.FindTinyKVRoot(path)
 	if module == "" {
 		dir, err := project.FindTestDir(path)
-		return dir, output, preferSyntaxError(err, []string{path})
+		return dir, output, preferSyntaxError(err, project.LikelyRaftDirs(path))
 	}
 	switch part, err := project.TinyKVPart(module, path); {
 	case err != nil:
 		return "", "", err
-	case part == project.RaftTestPackage:
-		return filepath.Join(module, project.RaftTestPackage), output, nil
 	case part == "kv":
 		if filepath.Base(output) == project.RaftOutputFile {
 			output = filepath.Join(filepath.Dir(output), project.StoreOutputFile)
 		}
 		return filepath.Join(module, filepath.FromSlash(project.StoreTestPackage)), output, nil
 	}
-	return "", "", fmt.Errorf("choose the tests to watch: run `%s -watch %s` for 2A and 3A, or "+
-		"`%[1]s -watch %[3]s` for 2B, 2C and 3B", project.ExampleCommand,
-		project.DisplayPath(filepath.Join(module, project.RaftTestPackage)),
+	return filepath.Join(module, project.RaftTestPackage), output, nil
+}
+
+// otherTargetsHint tells the student how to watch the tests that follow those in dir.
+func otherTargetsHint(dir string) string {
+	module := project.FindTinyKVRoot(dir)
+	if module == "" || filepath.Base(dir) != project.RaftTestPackage {
+		return project.OtherLabsHint(dir)
+	}
+	return fmt.Sprintf("To test the store (2B, 2C and 3B), add %s to the command.\n",
 		project.DisplayPath(filepath.Join(module, "kv")))
 }
 

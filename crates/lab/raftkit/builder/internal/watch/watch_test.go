@@ -22,6 +22,11 @@ const testOrigin = "https://course.example"
 
 // startTestServer starts a server that has published a program.
 func startTestServer(t *testing.T) (*watchServer, string) {
+	server := startServerFor(t, "https://Course.example:443/raft/?lang=zh")
+	return server, server.link
+}
+
+func startServerFor(t *testing.T, page string) *watchServer {
 	t.Helper()
 	// The go command derives its own cache directory from the same variables.
 	names := []string{"XDG_CACHE_HOME", "HOME", "LocalAppData"}
@@ -33,28 +38,31 @@ func startTestServer(t *testing.T) (*watchServer, string) {
 		}
 		os.Setenv(name, t.TempDir())
 	}
-	server, link, err := startWatchServer("https://Course.example:443/raft/?lang=zh", "/lab")
+	server, err := startWatchServer(page, "/lab")
 	if err != nil {
 		t.Fatal(err)
 	}
 	server.update(func(status *watchStatus) {
 		status.Program = &builtProgram{content: []byte("private code")}
 	})
-	return server, link
+	return server
 }
 
 // request sends a request as the playground does, except for the headers in changes.
 func (s *watchServer) request(t *testing.T, method, path string,
 	changes ...string) (*http.Response, string) {
 	t.Helper()
-	request, _ := http.NewRequest(method, "http://"+s.host+"/raftkit/"+path, nil)
+	if !strings.HasPrefix(path, "/") {
+		path = "/raftkit/" + path
+	}
+	request, _ := http.NewRequest(method, "http://"+s.host+path, nil)
 	request.Header.Set("Origin", testOrigin)
 	request.Header.Set("Authorization", "Bearer "+s.secret)
 	for i := 0; i < len(changes); i += 2 {
 		request.Header.Set(changes[i], changes[i+1])
 	}
 	request.Host = request.Header.Get("Host")
-	response, err := http.DefaultClient.Do(request)
+	response, err := http.DefaultTransport.RoundTrip(request) // does not follow redirects
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -74,7 +82,7 @@ func TestWatchLinkHasTokenOnlyInFragment(t *testing.T) {
 		t.Errorf("link %s for %s", link, server.host)
 	}
 	for _, page := range []string{"", "course.example", "file:///index.html", "ftp://a/"} {
-		if _, _, err := startWatchServer(page, "/lab"); !errors.Is(err, errNoPageURL) {
+		if _, err := startWatchServer(page, "/lab"); !errors.Is(err, errNoPageURL) {
 			t.Errorf("%q was accepted", page)
 		}
 	}
@@ -220,10 +228,11 @@ func TestWatcherPublishesErrorsAndPrograms(t *testing.T) {
 	}
 }
 
-func TestWatchingTinyKVRequiresOneProgram(t *testing.T) {
+func TestWatchingTinyKVSelectsOneProgram(t *testing.T) {
 	root := filepath.Join(labtest.Dir, "..", "tinykv")
-	if _, _, err := findTarget(root, project.RaftOutputFile); err == nil {
-		t.Error("the root was accepted")
+	if dir, _, err := findTarget(root, project.RaftOutputFile); filepath.Base(dir) != "raft" ||
+		!strings.Contains(otherTargetsHint(dir), "kv to the command") {
+		t.Error(dir, err)
 	}
 	dir, output, err := findTarget(filepath.Join(root, "kv"), "out/"+project.RaftOutputFile)
 	if err != nil || filepath.Base(dir) != "test_raftstore" ||

@@ -14,7 +14,7 @@ use crate::features::client::ClientForm;
 pub use self::update::LabMsg;
 
 /// The shell command that builds the student's program.
-pub const BUILD_COMMAND: &str = "go run raftkit.go ./raft";
+pub const BUILD_COMMAND: &str = "go run raftkit.go -watch";
 
 #[derive(Debug, Clone, PartialEq, Default)]
 pub struct Lab {

@@ -26,6 +26,7 @@ struct BuildError {
 }
 
 const OLD_GO_ERROR: &str = "raftkit needs Go 1.24 or newer, and this is go1.21.6";
+const NO_RAFT_ERROR: &str = "found no Raft";
 
 const BUILD_ERRORS: [BuildError; 4] = [
     BuildError {
@@ -39,11 +40,7 @@ const BUILD_ERRORS: [BuildError; 4] = [
         elsewhere: "raft/raft.go:214:5: undefined: rf.resetTimer",
         help: "help-compile",
     },
-    BuildError {
-        on_windows: r".\src has no Raft",
-        elsewhere: "./src has no Raft",
-        help: "help-folder",
-    },
+    BuildError { on_windows: NO_RAFT_ERROR, elsewhere: NO_RAFT_ERROR, help: "help-folder" },
 ];
 
 #[function_component]
@@ -86,12 +83,13 @@ fn SetupSteps() -> Html {
                         { t.t(if has_copied { "start-copied" } else { "start-copy" }) }
                     </Button>
                 </div>
-                for hint in ["start-run-more", "start-run-tinykv", "start-run-watch"] {
+                for hint in ["start-run-more", "start-run-tinykv"] {
                     <p class="lab__text"><RichText text={t.t(hint)} /></p>
                 }
             </li>
             <li class="setup__step">
                 <h2 class="setup__title"><RichText text={t.t("start-bring")} /></h2>
+                <p class="lab__text"><RichText text={t.t("start-bring-more")} /></p>
                 <ProgramStatus />
                 <div class="setup__drop-zone">
                     <ProgramButton label={t.t("start-choose")} />
