@@ -64,7 +64,7 @@ func Hook(files []*source.File, server string) List {
 			syntax = append(syntax, f.Syntax)
 		}
 	}
-	h := &assignmentHooks{types: checkTypes(files[0].Set, syntax),
+	h := &assignmentHooks{types: CheckTypes(files[0].Set, syntax),
 		owners: map[types.Object]string{}, seen: map[types.Type]bool{}}
 	if h.types == nil || h.types.pkg.Scope().Lookup(server) == nil {
 		return List{}
@@ -104,9 +104,9 @@ type typeInfo struct {
 	pkg *types.Package
 }
 
-// checkTypes type-checks a package without loading its imports. Imported declarations remain
+// CheckTypes type-checks a package without loading its imports. Imported declarations remain
 // untyped, but all fields of the student's own types are resolved.
-func checkTypes(set *token.FileSet, syntax []*ast.File) *typeInfo {
+func CheckTypes(set *token.FileSet, syntax []*ast.File) *typeInfo {
 	if len(syntax) == 0 {
 		return nil
 	}

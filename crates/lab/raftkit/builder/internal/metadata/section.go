@@ -11,6 +11,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
+	"raftkit/builder/internal/facts"
 	"raftkit/builder/internal/project"
 	"raftkit/builder/internal/source"
 )
@@ -32,6 +33,8 @@ type Program struct {
 	Faults      bool              `json:"faults,omitempty"`   // whether it can follow a fault plan
 	Skeleton    []string          `json:"skeleton,omitempty"` // see skeletonParts
 	Files       map[string]string `json:"files"`
+
+	Outlines map[string]facts.FileOutline `json:"outline"` // has the same keys as Files
 }
 
 // BuildSection returns the WebAssembly custom section that describes the program, and the
@@ -60,7 +63,10 @@ func BuildSection(l *project.Lab) (section []byte, tests int, err error) {
 	if err != nil {
 		return nil, 0, err
 	}
+	outlines := facts.OutlineFiles(sources)
+	d.Outlines = map[string]facts.FileOutline{}
 	for _, path := range sources {
+		d.Outlines[l.DisplayName(path)] = outlines[path]
 		text, err := os.ReadFile(path)
 		if err != nil {
 			return nil, 0, err
