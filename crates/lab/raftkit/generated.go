@@ -8,7 +8,7 @@ import (
 // A Test is the subset of testing.T that reports the verdict of a generated run.
 type Test interface {
 	Fatal(args ...any)
-	SkipNow()
+	Skip(args ...any)
 }
 
 // AwaitVerdict returns or fails the test once a generated run ends. It blocks forever if the user
@@ -16,14 +16,14 @@ type Test interface {
 func AwaitVerdict(t Test) {
 	check := <-control.FinalCheck
 	if mit.HasUnobservedServers() {
-		t.SkipNow()
+		t.Skip("the kit cannot read the state of every server")
 	}
 	failure := check()
 	if !control.IsGenerated {
 		select {}
 	}
 	if failure != "" && control.IsInconclusive {
-		t.SkipNow()
+		t.Skip("a removed peer was the leader, so no solution can guarantee progress")
 	}
 	if failure != "" {
 		mit.TraceBlockedGoroutines()

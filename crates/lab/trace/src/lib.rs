@@ -18,8 +18,8 @@ mod state;
 pub use self::client::{Call, Completion, Invocation, OperationOutcome, OperationStep, Row, Text};
 pub use self::code::{Causes, Code};
 pub use self::line::{
-    Applied, Line, Request, Response, ResponseFlaw, Saved, Step, StoreLine, Timed, Unserved,
-    WaitingWorker,
+    Applied, DelayKind, Line, Request, Response, ResponseFlaw, Saved, Step, StoreLine, Timed,
+    Unserved, WaitingWorker,
 };
 pub use self::log::{Log, TermSpan};
 pub use self::message::{Fields, Kind, Value};

@@ -177,6 +177,8 @@ pub enum Line<'a> {
         /// The source line that locked the mutex.
         causes: Causes<'a>,
     },
+    /// The kit has held back a message of a server.
+    Delay { server: u32, kind: DelayKind },
     /// A goroutine that a server depends on is blocked when the test fails.
     Blocked {
         /// The goroutine state reported by Go, for example `chan send`.
@@ -238,6 +240,7 @@ impl Line<'_> {
             self,
             Self::Undeliverable { .. }
                 | Self::LockHeld { .. }
+                | Self::Delay { .. }
                 | Self::Blocked { .. }
                 | Self::Fatal(_)
                 | Self::DataRace(_)
@@ -363,6 +366,17 @@ pub enum Saved<'a> {
         /// snapshot that was just persisted.
         last: Option<u64>,
     },
+}
+
+/// What the kit has held back.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum DelayKind {
+    /// A send on the apply channel, from now on, while the service lacks the server's snapshot.
+    Apply,
+    /// A reply, until now, when the server has its old role again in a later term.
+    Reply,
+    /// A request, until now, when the entries that it shares with the log have changed.
+    Request,
 }
 
 /// A request from one server to another.

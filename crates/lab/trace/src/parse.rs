@@ -2,9 +2,9 @@
 
 use crate::json::{Object, Raw};
 use crate::{
-    Applied, Causes, Completion, Disk, Field, FieldNames, Fields, Invocation, Line, Log, Members,
-    OperationStep, Request, Response, ResponseFlaw, Saved, ServerState, ShardEvent, StateLine,
-    Step, StoreLine, Text, Timed, Unserved, WaitingWorker,
+    Applied, Causes, Completion, DelayKind, Disk, Field, FieldNames, Fields, Invocation, Line, Log,
+    Members, OperationStep, Request, Response, ResponseFlaw, Saved, ServerState, ShardEvent,
+    StateLine, Step, StoreLine, Text, Timed, Unserved, WaitingWorker,
 };
 
 impl<'a> Timed<'a> {
@@ -79,6 +79,15 @@ fn parse_event<'a>(key: &str, tag: Raw<'a>, fields: &Object<'a>) -> Option<Line<
         "holds" => {
             Line::LockHeld { goroutine: fields.get("goroutine")?, causes: parse_causes(fields) }
         }
+        "delays" => Line::Delay {
+            server: tag.scalar()?,
+            kind: match fields.text("what") {
+                "apply" => DelayKind::Apply,
+                "reply" => DelayKind::Reply,
+                "request" => DelayKind::Request,
+                _ => return None,
+            },
+        },
         "blocked" => Line::Blocked { state: fields.text("state"), causes: parse_causes(fields) },
         "fatal" => Line::Fatal(parse_causes(fields)),
         "shift" => {

@@ -38,6 +38,15 @@ func (r *request) isOutdated() bool {
 	return now[changes.LeaderPart] == 1
 }
 
+// traceDelay reports a delay that the kit has injected, because nothing else in the trace shows it.
+func (s *Server) traceDelay(kind string) {
+	sched.KitLock.Lock()
+	defer sched.KitLock.Unlock()
+	if !s.isKilled {
+		s.newLine().AddInt("delays", s.id).AddText("what", kind).Write()
+	}
+}
+
 // maxReelectionWait is the maximum time that a message is held while waiting for its sender's
 // reelection.
 const maxReelectionWait = time.Minute
@@ -63,6 +72,11 @@ func (r *request) delayReply(reply any) {
 	if wait == 0 {
 		return
 	}
+	defer func() {
+		if r.isOutdated() {
+			s.traceDelay("reply")
+		}
+	}()
 	timeout := time.After(time.Duration(wait) * time.Microsecond)
 	for !s.isKilled && !r.isOutdated() && sched.MaxExtraDelay > 0 {
 		select {
@@ -135,7 +149,11 @@ func (s *Server) delayRequest(args any) {
 		}
 		now := &s.reported.numbers
 		isLeading := now[changes.TermPart] == term && now[changes.LeaderPart] == 1
-		if terms() != before || isLeading && waited >= normalDelay {
+		if terms() != before {
+			s.traceDelay("request")
+			return
+		}
+		if isLeading && waited >= normalDelay {
 			return
 		}
 		time.Sleep(changePollInterval)
@@ -186,6 +204,7 @@ func BeforeApplySend(applyCh any) {
 		return
 	}
 	defer func() { s.hasLateApply = false }()
+	s.traceDelay("apply")
 	before := s.delivered
 	maxWait := time.Duration(sched.MaxExtraDelay/4) * time.Microsecond
 	for waited := time.Duration(0); waited < maxWait; waited += changePollInterval {
