@@ -66,12 +66,13 @@ tests! {
         split_conf_change_snapshot_unreliable_recover_concurrent_partition_3b;
     mit6824:
         initial_election_2a re_election_2a many_elections_2a
-        basic_agree_2b rpc_bytes_2b fail_agree_2b fail_no_agree_2b concurrent_starts_2b
-        rejoin_2b backup_2b count_2b
+        basic_agree_2b rpc_bytes_2b follower_failure_2b leader_failure_2b fail_agree_2b
+        fail_no_agree_2b concurrent_starts_2b rejoin_2b backup_2b count_2b
         persist1_2c persist2_2c persist3_2c figure8_2c unreliable_agree_2c
         figure8_unreliable_2c reliable_churn_2c unreliable_churn_2c
         snapshot_basic_2d snapshot_install_2d snapshot_install_unreliable_2d
-        snapshot_install_crash_2d snapshot_install_un_crash_2d
+        snapshot_install_crash_2d snapshot_install_un_crash_2d snapshot_all_crash_2d
+        snapshot_init_2d
         basic_3a speed_3a concurrent_3a unreliable_3a unreliable_one_key_3a one_partition_3a
         many_partitions_one_client_3a many_partitions_many_clients_3a persist_one_client_3a
         persist_concurrent_3a persist_concurrent_unreliable_3a persist_partition_3a
