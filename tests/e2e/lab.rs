@@ -26,7 +26,7 @@ const EXPECTED_FAILURE_CARDS: [(&str, &str); 9] = [
     ("Deadlock", "rf.mu.Lock() // never unlocked"),
     ("The test times out", "waitForCommit sleeps in a loop"),
     ("Out of memory", "copies = append(copies, make([]Entry, 1<<18))"),
-    ("Infinite recursion", "func (rf *Raft) recurseForever"),
+    ("Infinite recursion", "recurseForever"),
     ("A leader repeats a rejected append", "TestStandstill3B"),
     ("The test times out", "spin never returns"),
     ("A server exits with a fatal error", "log.Fatalf(\"server %d has no entries"),
@@ -255,8 +255,8 @@ async fn check_cli_exit_codes() -> Result<()> {
     // Even-numbered schedules inject delays, so a test failure in one of them is inconclusive.
     for (arguments, code, text) in [
         (["InitialElection", "--schedules", "1"], 0, "Tests: 1 passed"),
-        (["BasicAgree", "--schedules", "1"], 1, "1 failed"),
-        (["BasicAgree", "--schedule", "2"], 2, "inconclusive: hash"),
+        (["BasicAgree", "--schedules", "1"], 1, "tests as written: failed"),
+        (["BasicAgree", "--schedule", "2"], 2, "failed under injected delays"),
         (["3A", "--schedules", "1"], 3, "0 inconclusive, 3 not run"),
     ] {
         let mut check = Command::new(&tools);

@@ -1,5 +1,5 @@
 //! Injects common student mistakes into the lab's reference solution, and checks that each one is
-//! reported with its source line. Incorrect responses to clients point to the apply loop.
+//! reported with the line that the trace shows, and with no other.
 
 use std::path::Path;
 
@@ -21,8 +21,17 @@ struct Mistake {
     changes: &'static [(&'static str, &'static str)],
     /// The expected kind of the bug.
     kind: &'static str,
-    /// A substring of the reported line.
-    line: &'static str,
+    location: Location,
+}
+
+/// The code that a bug is expected to name.
+#[derive(Debug)]
+enum Location {
+    /// A line that contains this text.
+    Line(&'static str),
+    /// This function, but no line.
+    Function(&'static str),
+    Unknown,
 }
 
 /// A bug as reported by `check-raft --json`.
@@ -30,6 +39,7 @@ struct Mistake {
 struct ReportedBug {
     kind: String,
     line: Option<String>,
+    function: Option<String>,
 }
 
 #[derive(Deserialize)]
@@ -49,7 +59,7 @@ const VOTE_NOT_PERSISTED: Mistake = Mistake {
         "\t\trf.votedFor = args.CandidateId\n",
     )],
     kind: "A server replies before persisting its vote",
-    line: "rf.votedFor = args.CandidateId",
+    location: Location::Line("rf.votedFor = args.CandidateId"),
 };
 
 const OLD_TERM_ENTRY_COMMITTED: Mistake = Mistake {
@@ -58,7 +68,7 @@ const OLD_TERM_ENTRY_COMMITTED: Mistake = Mistake {
     runs: 4,
     changes: &[("\t\tif rf.entry(index).Term != rf.currentTerm {\n\t\t\treturn\n\t\t}\n", "")],
     kind: "A leader commits an old-term entry by counting replicas",
-    line: "rf.commitIndex = index",
+    location: Location::Line("rf.commitIndex = index"),
 };
 
 const VOTE_FOR_OUTDATED_LOG: Mistake = Mistake {
@@ -67,7 +77,7 @@ const VOTE_FOR_OUTDATED_LOG: Mistake = Mistake {
     runs: 4,
     changes: &[("canVote && isUpToDate", "canVote && (isUpToDate || true)")],
     kind: "A server votes for a candidate with an outdated log",
-    line: "rf.votedFor = args.CandidateId",
+    location: Location::Line("rf.votedFor = args.CandidateId"),
 };
 
 const NO_STEP_DOWN_ON_HIGHER_TERM: Mistake = Mistake {
@@ -76,7 +86,7 @@ const NO_STEP_DOWN_ON_HIGHER_TERM: Mistake = Mistake {
     runs: 4,
     changes: &[("\trf.state = follower\n\tif term", "\tif term")],
     kind: "A leader does not step down in a newer term",
-    line: "rf.currentTerm = term",
+    location: Location::Line("rf.currentTerm = term"),
 };
 
 const STALE_APPEND_TRUNCATES_LOG: Mistake = Mistake {
@@ -88,7 +98,7 @@ const STALE_APPEND_TRUNCATES_LOG: Mistake = Mistake {
         "if i == 0 || entry.Term < 0 {",
     )],
     kind: "A server loses a committed entry",
-    line: "rf.log = append(rf.log[:kept:kept], args.Entries[i:]...)",
+    location: Location::Line("rf.log = append(rf.log[:kept:kept], args.Entries[i:]...)"),
 };
 
 const DOUBLE_VOTE: Mistake = Mistake {
@@ -101,7 +111,7 @@ const DOUBLE_VOTE: Mistake = Mistake {
         "canVote := true",
     )],
     kind: "A server votes twice in one term",
-    line: "rf.votedFor = args.CandidateId",
+    location: Location::Line("rf.votedFor = args.CandidateId"),
 };
 
 const ENTRY_APPLIED_TWICE: Mistake = Mistake {
@@ -113,7 +123,7 @@ const ENTRY_APPLIED_TWICE: Mistake = Mistake {
         "\trf.state = leader\n\trf.lastApplied = rf.lastIncludedIndex\n",
     )],
     kind: "A server applies an entry twice",
-    line: "rf.lastApplied = rf.lastIncludedIndex",
+    location: Location::Line("rf.lastApplied = rf.lastIncludedIndex"),
 };
 
 const SENT_ENTRIES_MUTATED: Mistake = Mistake {
@@ -129,7 +139,7 @@ const SENT_ENTRIES_MUTATED: Mistake = Mistake {
         ("rf.log[:kept:kept]", "rf.log[:kept]"),
     ],
     kind: "A message carries entries from a later term",
-    line: "entries := rf.log[previous+1-rf.lastIncludedIndex:]",
+    location: Location::Line("entries := rf.log[previous+1-rf.lastIncludedIndex:]"),
 };
 
 const ENTRIES_NOT_PERSISTED: Mistake = Mistake {
@@ -141,7 +151,7 @@ const ENTRIES_NOT_PERSISTED: Mistake = Mistake {
         "args.Entries[i:]...)\n",
     )],
     kind: "A server replies before persisting new entries",
-    line: "rf.log = append(rf.log[:kept:kept], args.Entries[i:]...)",
+    location: Location::Line("rf.log = append(rf.log[:kept:kept], args.Entries[i:]...)"),
 };
 
 const REJECTED_VOTE_RESETS_TIMER: Mistake = Mistake {
@@ -154,7 +164,7 @@ const REJECTED_VOTE_RESETS_TIMER: Mistake = Mistake {
         "\trf.resetElectionTime()\n\treply.Term = rf.currentTerm\n\tisUpToDate",
     )],
     kind: "A rejected vote request resets the election timer",
-    line: "rf.resetElectionTime()",
+    location: Location::Line("rf.resetElectionTime()"),
 };
 
 const STALE_REPLY_COUNTED: Mistake = Mistake {
@@ -163,7 +173,9 @@ const STALE_REPLY_COUNTED: Mistake = Mistake {
     runs: 6,
     changes: &[("rf.state != leader || rf.currentTerm != args.Term", "rf.state != leader")],
     kind: "A leader counts a reply from an earlier term",
-    line: "rf.matchIndex[i] = max(rf.matchIndex[i], args.PrevLogIndex+len(args.Entries))",
+    location: Location::Line(
+        "rf.matchIndex[i] = max(rf.matchIndex[i], args.PrevLogIndex+len(args.Entries))",
+    ),
 };
 
 const LOG_NOT_ENCODED: Mistake = Mistake {
@@ -175,7 +187,7 @@ const LOG_NOT_ENCODED: Mistake = Mistake {
         ("&rf.lastIncludedIndex, &rf.log}", "&rf.lastIncludedIndex}"),
     ],
     kind: "A server does not restore its persisted log",
-    line: "func (rf *Raft) persist(",
+    location: Location::Unknown,
 };
 
 const APPLIED_INDEX_NOT_RESTORED: Mistake = Mistake {
@@ -195,7 +207,7 @@ const APPLIED_INDEX_NOT_RESTORED: Mistake = Mistake {
         ("rf.persist(args.Data)", "rf.persist(args.Data); rf.hasReceived = true"),
     ],
     kind: "A server does not restore its applied index",
-    line: "func (rf *Raft) readPersist(",
+    location: Location::Unknown,
 };
 
 const SNAPSHOT_NOT_PERSISTED: Mistake = Mistake {
@@ -218,7 +230,7 @@ const SNAPSHOT_NOT_PERSISTED: Mistake = Mistake {
         ),
     ],
     kind: "A server does not persist its snapshot",
-    line: "rf.persister.Save(buffer.Bytes(), nil)",
+    location: Location::Line("rf.persister.Save(buffer.Bytes(), nil)"),
 };
 
 const APPLIER_BLOCKED: Mistake = Mistake {
@@ -227,7 +239,7 @@ const APPLIER_BLOCKED: Mistake = Mistake {
     runs: 1,
     changes: &[("rf.applyCh <- message", "make(chan ApplyMsg) <- message")],
     kind: "A blocked goroutine stalls the cluster",
-    line: "<- message",
+    location: Location::Line("<- message"),
 };
 
 const HEARTBEAT_DOES_NOT_COMMIT: Mistake = Mistake {
@@ -239,7 +251,7 @@ const HEARTBEAT_DOES_NOT_COMMIT: Mistake = Mistake {
         "if commit > rf.commitIndex && len(args.Entries) > 0 {",
     )],
     kind: "A follower does not advance its commit index",
-    line: "func (rf *Raft) AppendEntries(",
+    location: Location::Function("AppendEntries"),
 };
 
 const DUPLICATE_REQUEST_APPLIED: Mistake = Mistake {
@@ -248,7 +260,7 @@ const DUPLICATE_REQUEST_APPLIED: Mistake = Mistake {
     runs: 3,
     changes: &[("args.Request > kv.state.Done[args.Client]", "args.Request > 0")],
     kind: "A client request is executed twice",
-    line: "range kv.applyCh",
+    location: Location::Unknown,
 };
 
 const SNAPSHOT_DROPS_SESSIONS: Mistake = Mistake {
@@ -261,7 +273,7 @@ const SNAPSHOT_DROPS_SESSIONS: Mistake = Mistake {
         "Decode(&kv.state); err != nil {\n\t\tpanic(err)\n\t}\n\tkv.state.Done = map[int64]int{}\n",
     )],
     kind: "A client request is executed twice",
-    line: "range kv.applyCh",
+    location: Location::Unknown,
 };
 
 /// Builds the lab with `mistake`, runs `check-raft` on it, and checks that the expected bug and
@@ -290,13 +302,17 @@ async fn assert_mistake_reported(dir: &Path, mistake: &Mistake) -> Result<()> {
             let number: usize = number.parse().ok().filter(|_| mistake.file.ends_with(file))?;
             source.lines().nth(number.checked_sub(1)?)
         });
-        let line_matches = line.is_some_and(|line| line.contains(mistake.line));
-        bug.kind == mistake.kind && line_matches
+        let is_located = match mistake.location {
+            Location::Line(text) => line.is_some_and(|line| line.contains(text)),
+            Location::Function(name) => bug.line.is_none() && bug.function.as_deref() == Some(name),
+            Location::Unknown => bug.function.is_none(),
+        };
+        bug.kind == mistake.kind && is_located
     };
-    let Mistake { kind, line, .. } = mistake;
+    let Mistake { kind, location, .. } = mistake;
     ensure!(
         report.bugs.iter().any(is_expected),
-        "expected \"{kind}\" at `{line}`, got: {:#?}",
+        "expected \"{kind}\" at {location:?}, got: {:#?}",
         report.bugs
     );
     Ok(())

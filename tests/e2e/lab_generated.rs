@@ -36,7 +36,7 @@ struct Report {
 
 #[derive(Debug, Deserialize)]
 struct ReportedBug {
-    line: String,
+    line: Option<String>,
     /// `None` unless a generated run found the bug.
     steps: Option<Vec<String>>,
 }
@@ -164,7 +164,7 @@ async fn tinykv_wrong_response_is_found_and_shrunk() -> Result<()> {
         let program = build_tinykv(dir.path(), ANSWERS_BY_INDEX).await?;
         let report = run_generated(&program, "2B", 4).await?;
         let ReportedBug { line, steps } = report.bugs.first().context("no bug was found")?;
-        ensure!(line.starts_with("peer.go:"), "{line}");
+        ensure!(line.as_ref().is_none_or(|line| line.starts_with("peer.go:")), "{line:?}");
         ensure!(steps.as_ref().is_some_and(|steps| steps.len() <= 12), "{steps:#?}");
         Ok(())
     })

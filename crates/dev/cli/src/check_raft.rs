@@ -1,9 +1,11 @@
 //! `cargo xtask check-raft raft.wasm`: runs the tests of a student's Raft under many schedules
 //! (`docs/guide/lab.md`), as the page does.
 //!
-//! Exit codes: 0 all tests passed, 1 a test failed, 2 a test was inconclusive or the file cannot be
-//! run, 3 a test was not run.
+//! Exit codes: 0 no bug was found, 1 one of the course's tests failed as written, 2 a test was
+//! inconclusive or the file cannot be run, 3 a test was not run, 4 the course's tests passed but a
+//! bug was found.
 
+mod report;
 mod runner;
 
 use std::path::PathBuf;
@@ -14,15 +16,14 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result, bail, ensure};
 use clap::Args;
-use i18n::{Lang, Locale, format::format_seconds};
+use i18n::{Lang, Locale};
 use indicatif::ProgressBar;
 use lab::{
-    Bug, BugTest, Cause, GENERATED_TEST_PREFIX, Program, RunResult, SavedRun, Schedule, Search,
-    SearchProgress, ToRunner, Verdict,
+    Cause, GENERATED_TEST_PREFIX, Program, RunResult, SavedRun, Schedule, Search, ToRunner, Verdict,
 };
-use serde::Serialize;
 use trace_check::Code;
 
+use self::report::{RunSummary, print_results, print_run};
 use self::runner::Runner;
 
 /// Options of `check-raft`.
@@ -76,65 +77,25 @@ pub(crate) struct CheckRaft {
     runner: PathBuf,
 }
 
-const fn exit_code(verdict: Verdict) -> u8 {
-    match verdict {
-        Verdict::Passed => 0,
-        Verdict::Failed => 1,
-        Verdict::Inconclusive => 2,
-        Verdict::NotRun => 3,
+/// The verdicts that determine the exit code.
+#[derive(Debug, Clone, Copy)]
+struct Verdicts {
+    /// On the course's tests as written, or `None` if none of them was selected.
+    course: Option<Verdict>,
+    /// On all runs, including those with injected delays or generated faults.
+    overall: Verdict,
+}
+
+impl Verdicts {
+    const fn exit_code(self) -> u8 {
+        match (self.course, self.overall) {
+            (Some(Verdict::Failed), _) => 1,
+            (Some(Verdict::Inconclusive), _) | (_, Verdict::Inconclusive) => 2,
+            (Some(Verdict::NotRun), _) | (_, Verdict::NotRun) => 3,
+            (_, Verdict::Failed) => 4,
+            (_, Verdict::Passed) => 0,
+        }
     }
-}
-
-fn verdict_label(verdict: Verdict, locale: &Locale) -> String {
-    locale.t(match verdict {
-        Verdict::Passed => "cli-passed",
-        Verdict::Failed => "cli-failed",
-        Verdict::Inconclusive => "cli-inconclusive",
-        Verdict::NotRun => "cli-not-run",
-    })
-}
-
-/// The output of `--json`.
-#[derive(Serialize)]
-struct JsonReport<'a> {
-    verdict: Verdict,
-    tests: &'a [String],
-    /// The verdict of each test, in the same order as `tests`.
-    verdicts: Vec<Verdict>,
-    progress: &'a SearchProgress,
-    bugs: Vec<BugSummary>,
-    runs: &'a [RunSummary],
-}
-
-/// The JSON summary of one run.
-#[derive(Serialize)]
-struct RunSummary {
-    /// Index into the list of tests.
-    test: u16,
-    schedule: u32,
-    verdict: Verdict,
-    has_passed: bool,
-    /// The title of the failure cause, or `None` if no failure was detected.
-    cause: Option<String>,
-    /// Elapsed virtual time in milliseconds.
-    virtual_ms: u64,
-    /// Elapsed wall-clock time in milliseconds.
-    spent_ms: u64,
-    /// The run hash in hexadecimal.
-    hash: String,
-}
-
-/// A localized description of a bug.
-#[derive(Serialize)]
-struct BugSummary {
-    kind: String,
-    title: String,
-    detail: String,
-    line: Option<String>,
-    /// The other failures that precede or follow this one in the same run.
-    related: Vec<String>,
-    /// The steps of the shrunk run, or `None` if no generated schedule exposed the bug.
-    steps: Option<Vec<String>>,
 }
 
 /// Runs the tests and prints the verdict.
@@ -143,15 +104,15 @@ pub(crate) fn run(options: &CheckRaft) -> ExitCode {
         Some(number) => run_schedule(options, number),
         None => run_search(options),
     };
-    let verdict = result.unwrap_or_else(|error| {
+    let verdicts = result.unwrap_or_else(|error| {
         eprintln!("{error:#}");
-        Verdict::Inconclusive
+        Verdicts { course: None, overall: Verdict::Inconclusive }
     });
-    ExitCode::from(exit_code(verdict))
+    ExitCode::from(verdicts.exit_code())
 }
 
 /// Runs a single schedule and prints the program's output.
-fn run_schedule(options: &CheckRaft, number: u32) -> Result<Verdict> {
+fn run_schedule(options: &CheckRaft, number: u32) -> Result<Verdicts> {
     let (mut runner, program) = Runner::start(&options.runner, &options.program)?;
     let filter = options.test.as_deref().unwrap_or_default();
     let test = program
@@ -176,34 +137,15 @@ fn run_schedule(options: &CheckRaft, number: u32) -> Result<Verdict> {
         std::fs::write(file, run.write(options.with_code))
             .with_context(|| format!("cannot write {}", file.display()))?;
     }
-    for (us, line) in result.output() {
-        println!("{:>9}  {}", format_seconds(us), String::from_utf8_lossy(line));
-    }
-    let verdict = result.verdict();
-    println!(
-        "\n{}: hash {:016x}, {} virtual ms",
-        verdict_label(verdict, &options.locale()),
-        result.hash,
-        result.virtual_ms
-    );
-    let Some(cause) = &result.cause else {
-        return Ok(verdict);
-    };
-    let bug = Bug {
-        cause: cause.clone(),
-        reason: result.reason.clone(),
-        first: schedule,
-        shortest: (result.length, schedule),
-        tests: Vec::new(),
-        context: result.context.clone(),
-        shrunk: result.story.is_some().then(|| Box::new(result.clone())),
-    };
-    print_bug(&bug, &[], &program, &options.locale());
-    Ok(verdict)
+    let fails_as_written = result.fails_as_written() && program.is_course_test(schedule.test);
+    let verdicts =
+        Verdicts { course: fails_as_written.then_some(Verdict::Failed), overall: result.verdict() };
+    print_run(result, &program, &options.locale());
+    Ok(verdicts)
 }
 
 /// Searches for failures by running the selected tests under many schedules.
-fn run_search(options: &CheckRaft) -> Result<Verdict> {
+fn run_search(options: &CheckRaft) -> Result<Verdicts> {
     let (first, mut program) = Runner::start(&options.runner, &options.program)?;
     let deadline =
         options.time_limit.map(|seconds| Instant::now() + Duration::from_secs(seconds.into()));
@@ -246,69 +188,7 @@ fn run_search(options: &CheckRaft) -> Result<Verdict> {
             progress.planned
         );
     }
-    Ok(progress.verdict())
-}
-
-/// Prints the results as text or JSON.
-fn print_results(
-    options: &CheckRaft,
-    program: &Program,
-    progress: &SearchProgress,
-    runs: &[RunSummary],
-) -> Result<()> {
-    let locale = &options.locale();
-    if options.json {
-        let summarize = |bug: &Bug| BugSummary {
-            kind: locale.translate(&bug.cause.kind()),
-            title: locale.translate(&bug.cause.title()),
-            detail: locale.translate(&bug.cause.detail()),
-            line: locate_bug(bug, program, locale)
-                .map(|(code, _)| code.known_place().unwrap_or_default()),
-            related: related_failures(bug, &progress.bugs, locale),
-            steps: bug
-                .story()
-                .map(|story| story.lines().map(|line| locale.translate(&line)).collect()),
-        };
-        let report = JsonReport {
-            verdict: progress.verdict(),
-            tests: &program.tests,
-            verdicts: progress.tests.iter().map(|test| test.verdict()).collect(),
-            progress,
-            bugs: progress.bugs.iter().map(summarize).collect(),
-            runs,
-        };
-        println!("{}", serde_json::to_string(&report)?);
-    } else {
-        for bug in &progress.bugs {
-            print_bug(bug, &progress.bugs, program, locale);
-        }
-        print_table(program, progress, locale);
-        let runs = progress.runs;
-        println!("{runs} runs, {} bugs found", progress.bugs.len());
-        if program.is_tinykv() {
-            println!("TinyKV projects 1, 3C and 4 are not tested.");
-        }
-    }
-    Ok(())
-}
-
-/// Prints one line per test with its verdict and run counts by outcome, followed by the totals.
-fn print_table(program: &Program, progress: &SearchProgress, locale: &Locale) {
-    use Verdict::{Failed, Inconclusive, NotRun, Passed};
-    let counted = |count, verdict| format!("{count} {}", verdict_label(verdict, locale));
-    for (name, test) in program.tests.iter().zip(&progress.tests) {
-        let runs = [
-            (test.passed, Passed),
-            (test.failed + test.broken, Failed),
-            (test.inconclusive, Inconclusive),
-        ];
-        let runs = runs.map(|(count, verdict)| counted(count as usize, verdict));
-        let verdict = verdict_label(test.verdict(), locale);
-        println!("{verdict:<12}  {name} ({})", runs.join(", "));
-    }
-    let total = |verdict| counted(progress.count(verdict), verdict);
-    let totals = [Passed, Failed, Inconclusive, NotRun].map(total).join(", ");
-    println!("\n{}", locale.tr("cli-totals", [("totals", totals.into())]));
+    Ok(Verdicts { course: progress.course_verdict(), overall: progress.verdict() })
 }
 
 /// Runs the schedules of a search, one at a time.
@@ -388,6 +268,7 @@ impl Worker<'_> {
             schedule: number,
             verdict: result.verdict(),
             has_passed: result.has_passed,
+            inconclusive: result.inconclusive,
             cause: result.cause.as_ref().map(title),
             virtual_ms: result.virtual_ms,
             spent_ms: elapsed_ms,
@@ -429,64 +310,15 @@ impl CheckRaft {
     }
 }
 
-/// Returns the source line to show for a bug, and its label.
-fn locate_bug(bug: &Bug, program: &Program, locale: &Locale) -> Option<(Code, String)> {
-    match bug.context.fallback_location(&bug.cause, program, bug.first) {
-        Some((code, label)) => Some((code, locale.translate(&label))),
-        None => bug.cause.code().map(|code| (code.clone(), code.function.clone())),
-    }
-}
+#[cfg(test)]
+mod tests {
+    use super::*;
 
-fn related_failures(bug: &Bug, all: &[Bug], locale: &Locale) -> Vec<String> {
-    bug.related_failures(all).iter().map(|failure| locale.translate(failure)).collect()
-}
-
-/// Prints one of `all` bugs, followed by an empty line.
-fn print_bug(bug: &Bug, all: &[Bug], program: &Program, locale: &Locale) {
-    let shrunk = bug.shrunk.as_ref().and_then(|run| run.cause.as_ref());
-    let cause = shrunk.unwrap_or(&bug.cause);
-    println!("{}", locale.translate(&cause.title()));
-    if let Some((code, label)) = locate_bug(bug, program, locale) {
-        let line = program.line(&code.file, code.line).unwrap_or_default();
-        let quote = format!("{} {label}: {line}", code.known_place().unwrap_or_default());
-        println!("  {}", quote.trim());
-        if !code.callers.is_empty() {
-            let lines = [("lines", code.callers.join(", ").into())];
-            println!("  {}", locale.tr("cli-called-from", lines));
-        }
+    #[test]
+    fn extra_bug_has_its_own_exit_code_once_course_tests_pass() {
+        let code = |course| Verdicts { course, overall: Verdict::Failed }.exit_code();
+        let course = [Verdict::Failed, Verdict::Inconclusive, Verdict::NotRun, Verdict::Passed];
+        assert_eq!(course.map(Some).map(code), [1, 2, 3, 4]);
+        assert_eq!(code(None), 4);
     }
-    let detail = locale.translate(&cause.detail());
-    if !detail.is_empty() {
-        println!("  {detail}");
-    }
-    if let Some(story) = bug.story() {
-        let title = locale.translate(&story.title());
-        let (_, Schedule { test, number }) = bug.shortest;
-        let name = &program.tests[usize::from(test)];
-        println!("  {name} #{number}: {title}");
-        for line in story.lines() {
-            println!("    {}", locale.translate(&line));
-        }
-    }
-    for moment in cause.moments() {
-        let marker = if moment.is_proof { '!' } else { ' ' };
-        print!("  {marker} {} s  {}", format_seconds(moment.us), locale.translate(&moment.title()));
-        if let Some(code) = &moment.code {
-            print!("  ({} {})", code.place(), code.function);
-        }
-        println!();
-    }
-    for related in related_failures(bug, all, locale) {
-        println!("  {related}");
-    }
-    if let Some(reason) = &bug.reason {
-        println!("  {reason}");
-    }
-    for test in &bug.tests {
-        let name = &program.tests[usize::from(test.test)];
-        let first: Vec<String> = test.schedules.iter().take(5).map(u32::to_string).collect();
-        let BugTest { runs, passed, .. } = test;
-        println!("  {name}: {runs} runs, {passed} passed (schedules {})", first.join(", "));
-    }
-    println!();
 }

@@ -28,8 +28,8 @@ enum Command {
     /// Check which submissions reach the goal of an exercise. Exits with 0 if all do, 1 if any does
     /// not, and 2 if a link, the list or the exercise cannot be checked.
     CheckLinks(check_links::CheckLinks),
-    /// Run the tests of your own Raft over many schedules. Exit codes: 0 passed, 1 failed,
-    /// 2 inconclusive, 3 not every test has run.
+    /// Run the tests of your own Raft over many schedules. Exit codes: 0 passed, 1 a test failed
+    /// as written, 2 inconclusive, 3 not every test has run, 4 passed as written but has a bug.
     CheckRaft(check_raft::CheckRaft),
     /// Run and check simulator seeds on all cores, and report coverage.
     Soak(soak::Soak),

@@ -15,7 +15,7 @@ const EXPLAINED_PANICS: [(&str, &str); 2] = [
 ];
 const VERBATIM_KEY: &str = "text-verbatim";
 /// Precedes the type of the arguments that an RPC handler cannot accept.
-pub(crate) const WRONG_RPC_ARGS_PANIC: &str = "reflect: Call using ";
+const WRONG_RPC_ARGS_PANIC: &str = "reflect: Call using ";
 
 /// Why a run failed.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -123,8 +123,6 @@ impl Cause {
             Self::Rule(broken) => broken.advice(),
             Self::Standstill(standstill) => standstill.detail(),
             Self::Contract(broken) => broken.detail(),
-            Self::UnitTest(topic) => topic.advice(),
-            Self::TesterCheck(check) => check.advice(),
             Self::Crash(crash) if crash.is_network_error() => {
                 Message::new("failure-network-detail")
             }
@@ -154,16 +152,11 @@ impl Cause {
             Self::Hang => Message::new("failure-infinite-loop-detail"),
             Self::Crash(Crash::EpochRejected) => Message::new("failure-conf-ver-detail"),
             Self::Crash(Crash::Fatal(_)) => Message::new("failure-fatal-detail"),
-            // Message types that start with `Msg` come from TinyKV. Its stores do not call
-            // `time.Sleep`, so they need different advice.
-            Self::Flood(call) if call.starts_with("Msg") => {
-                Message::new("failure-flood-tinykv").with("call", call.as_str())
-            }
             Self::Flood(call) => Message::new("failure-flood-detail").with("call", call.as_str()),
             Self::OutputLimit => Message::new("failure-output-detail"),
             Self::DataRace(_) => Message::new("failure-race-detail"),
             Self::UnexportedField(_) => Message::new("failure-unexported-detail"),
-            Self::Failed => verbatim(""),
+            Self::Failed | Self::UnitTest(_) | Self::TesterCheck(_) => verbatim(""),
         }
     }
 
@@ -178,7 +171,7 @@ impl Cause {
     pub fn code(&self) -> Option<&Code> {
         match self {
             Self::Rule(broken) => broken.location(),
-            Self::Contract(broken) if !broken.is_hint => Some(&broken.code),
+            Self::Contract(broken) => Some(&broken.code),
             Self::Standstill(standstill) => standstill.location(),
             Self::Crash(Crash::Panic { code, .. } | Crash::OutOfMemory(code))
             | Self::StackOverflow(code) => code.as_ref(),
@@ -205,15 +198,15 @@ impl Cause {
     /// Whether both causes are the same bug: the same kind of failure on the same line.
     #[must_use]
     pub fn is_same_bug(&self, other: &Self) -> bool {
-        let line = |cause: &Self| cause.code().map(|code| (code.file.clone(), code.line));
-        self.rank() == other.rank() && line(self) == line(other) && self.is_same_kind(other)
+        let place = |code: &Code| code.known_place().unwrap_or_else(|| code.function.clone());
+        self.code().map(place) == other.code().map(place) && self.is_same_kind(other)
     }
 
     /// Whether both causes are the same kind of failure, or violations that have the same fix.
     /// Without a line, the same advice does not show that the fix is the same.
     pub(crate) fn is_same_kind(&self, other: &Self) -> bool {
         if let (Self::Rule(one), Self::Rule(other)) = (self, other)
-            && one.location().is_some()
+            && one.location().is_some_and(|code| code.line > 0)
             && one.advice() == other.advice()
         {
             return true;
@@ -221,20 +214,18 @@ impl Cause {
         self.kind() == other.kind()
     }
 
-    /// Sort key for bugs. More informative causes have lower ranks and are listed first.
-    #[must_use]
-    pub const fn rank(&self) -> u8 {
+    /// Whether the sandbox ended the run at one of its limits, which `go test` does not have.
+    pub(crate) fn is_sandbox_limit(&self) -> bool {
         match self {
-            Self::Rule(_) | Self::Contract(_) | Self::UnexportedField(_) => 0,
-            Self::Flood(_) => 1,
-            Self::Crash(_) => 2,
-            Self::StackOverflow(_) => 3,
-            Self::MemoryLimit => 4,
-            Self::Hang | Self::UnitTest(_) | Self::Blocked(_) => 5,
-            Self::Standstill(_) | Self::TesterCheck(_) => 6,
-            Self::Failed => 7,
-            Self::OutputLimit => 8,
-            Self::DataRace(_) => 9,
+            Self::Crash(crash) => {
+                matches!(crash, Crash::OutOfMemory(_)) || crash.is_network_error()
+            }
+            Self::Flood(_)
+            | Self::StackOverflow(_)
+            | Self::MemoryLimit
+            | Self::Hang
+            | Self::OutputLimit => true,
+            _ => false,
         }
     }
 
@@ -337,9 +328,10 @@ mod tests {
                 locale(Lang::En).translate(&cause.detail()),
                 locale(Lang::Zh).translate(&cause.detail()),
             );
-            assert_eq!(en.is_empty(), cause == Cause::Failed);
-            let is_untranslated =
-                matches!(cause, Cause::Crash(Crash::Panic { .. }) | Cause::Failed);
+            let has_only_test_message =
+                matches!(cause, Cause::Failed | Cause::UnitTest(_) | Cause::TesterCheck(_));
+            assert_eq!(en.is_empty(), has_only_test_message);
+            let is_untranslated = has_only_test_message || cause.is_unexplained_panic();
             assert!(is_untranslated || en != zh, "{en}");
         }
         let blocked_on = locale(Lang::En).translate(&sample_causes()[0].detail());
@@ -350,14 +342,6 @@ mod tests {
     fn timeout_without_goroutine_dump_reports_unknown_location() {
         let detail = locale(Lang::En).translate(&Cause::Crash(Crash::Timeout(Vec::new())).detail());
         assert!(detail.contains("Could not determine"), "{detail}");
-    }
-
-    #[test]
-    fn tinykv_flood_advice_does_not_mention_sleep() {
-        let mentions_sleep = |call: &str| {
-            locale(Lang::En).translate(&Cause::Flood(call.to_owned()).detail()).contains("Sleep")
-        };
-        assert!(mentions_sleep("AppendEntries") && !mentions_sleep("MsgAppend"));
     }
 
     #[test]

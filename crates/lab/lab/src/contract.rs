@@ -2,9 +2,9 @@
 
 use i18n::Message;
 use serde::{Deserialize, Serialize};
-use trace_check::{Code, find_line};
+use trace_check::Code;
 
-use crate::{Program, Topic};
+use crate::Topic;
 
 /// A call that has broken a rule of the course.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -14,32 +14,19 @@ pub struct BrokenRule {
     pub(crate) topic: Topic,
     /// The type of the message and the role of the peer, or else the name of the function.
     call: String,
-    /// The function that should have followed the rule.
+    /// The last function that received the message. The trace shows no line within it.
     pub(crate) code: Code,
-    /// Whether `code` is a helper that was found by its name, and so may not be responsible.
-    pub(crate) is_hint: bool,
 }
 
 impl BrokenRule {
     /// Returns `None` if `name` has no known topic. `handler` is the last function that received
     /// the message.
-    pub(crate) fn new(name: &str, call: &str, handler: Code, program: &Program) -> Option<Self> {
-        // Handlers usually leave this work to a helper.
-        let patterns: &[&str] = match name {
-            "log-last-index" => &["func *raftlog) lastindex("],
-            "log-term" => &["func *raftlog) term(i", "func *raftlog) term("],
-            "campaigns-request" => &["msgtype _msgrequestvote,"],
-            "replication-request" => &["func sendappend("],
-            "commits-majority" => &["func *raft) commit ("],
-            _ => &[],
-        };
-        let helper = find_line(&program.files, patterns);
+    pub(crate) fn new(name: &str, call: &str, handler: &str) -> Option<Self> {
         Some(Self {
             name: name.to_owned(),
             topic: name.split('-').next()?.parse().ok()?,
             call: call.to_owned(),
-            is_hint: helper.is_some(),
-            code: helper.unwrap_or(handler),
+            code: Code::from_function(handler)?,
         })
     }
 

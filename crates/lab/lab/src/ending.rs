@@ -1,7 +1,7 @@
 //! Locates the end of a run in the source code, from the stack of a panic or of a fatal call.
 
 use trace::{Line, Timed};
-use trace_check::{Code, call_stack, locate_line};
+use trace_check::Code;
 
 use crate::Program;
 
@@ -48,7 +48,9 @@ impl Ending {
 
     /// The student's line that made the fatal call, or `None` if the tester made it.
     pub(crate) fn student_fatal_call(&self, program: &Program) -> Option<Code> {
-        let mut code = call_stack(self.fatal.as_ref()?, &program.files)
+        let mut code = program
+            .outline
+            .call_stack(self.fatal.as_ref()?)
             .find(|frame| program.is_student_file(&frame.file) && !is_assertion(&frame.function))?;
         code.callers.retain(|caller| {
             caller.rsplit_once(':').is_some_and(|(file, _)| program.is_student_file(file))
@@ -66,13 +68,13 @@ impl Ending {
         if let Some(fatal) = &self.fatal {
             // Many tests fail in the same helper, so the test's own line says more.
             let test_frame =
-                call_stack(fatal, &program.files).find(|frame| frame.file.ends_with("_test.go"));
+                program.outline.call_stack(fatal).find(|frame| frame.file.ends_with("_test.go"));
             return Some(test_frame.unwrap_or_else(|| fatal.clone()));
         }
         let (place, _) = reason?.split_once(": ")?;
         let (path, line) = place.rsplit_once(':')?;
         let file = path.rsplit('/').next()?;
-        Some(locate_line(file, line.parse().ok()?, &program.files))
+        Some(program.outline.locate_line(file, line.parse().ok()?))
     }
 }
 

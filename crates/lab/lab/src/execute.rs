@@ -53,7 +53,8 @@ impl<M: Machine, F: FnMut(u64)> Executor<'_, M, F> {
     ) -> (RunResult, usize) {
         let mut driver = Driver::new(plan);
         let mut result = self.run(schedule, Some(&mut driver), include_lines);
-        let (story, needed_steps) = driver.finish();
+        let (mut story, needed_steps) = driver.finish();
+        story.add_events(&result.context.lead_up);
         result.story = Some(Box::new(story));
         (result, needed_steps)
     }

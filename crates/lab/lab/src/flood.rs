@@ -3,7 +3,7 @@
 //! implementation that sends several new appends for each response has the same problem.
 
 use trace::{Code, Line, Request, Timed};
-use trace_check::{SourceFiles, locate_sender};
+use trace_check::Outline;
 
 /// Request rate, per virtual second, above which a run counts as flooded. For comparison, servers
 /// that replicate each command immediately stay below 5,000, and five servers with a 10 ms
@@ -41,9 +41,11 @@ impl FloodDetector {
         }
     }
 
-    /// The line that decides to send the requests of the flood, if there is one.
-    pub(crate) fn locate(&self, files: &SourceFiles) -> Option<Code> {
-        locate_sender(self.sender.clone(), self.call.as_deref()?, files)
+    /// The line that sends the requests of the flood, if there is one.
+    pub(crate) fn locate(&self, outline: &Outline) -> Option<Code> {
+        let mut sender = self.sender.clone()?;
+        outline.skip_setters(&mut sender);
+        Some(sender)
     }
 
     /// The RPC that exceeded the threshold, if any.

@@ -1,11 +1,12 @@
 //! Parses Go's output: test results, panics and goroutine dumps.
 
 use serde::{Deserialize, Serialize};
-use trace_check::{Code, find_field};
+use trace_check::Code;
 
 use crate::Program;
 use crate::ending::{Ending, is_assertion};
 use crate::holders::Holders;
+use crate::test_message::TestMessage;
 
 /// Maximum message length, in characters.
 const MAX_MESSAGE_CHARS: usize = 300;
@@ -163,9 +164,6 @@ const OOM_MESSAGES: [&str; 2] = ["out of memory", "cannot allocate memory"];
 const UNMATCHED_VERSION_ERROR: &str = "unmatched version";
 /// The panic with which raftkit ends a run in which a server can never release its lock.
 const DEADLOCK_MESSAGE: &str = "test timed out early because a server is deadlocked";
-/// Part of the message with which the tester's service exits after a wrong apply. Since 2025, that
-/// service is in a file that looks like the student's.
-const APPLY_ERROR_MARKER: &str = "apply error";
 /// Precedes `term of LogEntry` in the warning that `labgob` prints once per lowercase field.
 const UNEXPORTED_FIELD_MARKER: &str = "labgob error: lower-case field ";
 /// Go appends this to a panic that the test runner recovered.
@@ -177,8 +175,7 @@ pub(crate) struct GoOutput {
     has_passed: bool,
     has_failed: bool,
     is_skipped: bool,
-    /// The most recent line that may explain a failure.
-    reason: Option<String>,
+    message: TestMessage,
     /// The most recent line.
     last: Option<String>,
     crash: Option<Crash>,
@@ -213,6 +210,9 @@ impl GoOutput {
             self.read_dump_line(program, line);
             return;
         }
+        if !self.has_failed {
+            self.message.read(line, program.has_unit_tests());
+        }
         let text = line.trim();
         let panic = text.strip_prefix("panic:").or_else(|| text.strip_prefix("fatal error:"));
         if let Some(message) = panic {
@@ -228,24 +228,9 @@ impl GoOutput {
             self.has_failed = true;
         } else if let Some((_, rest)) = text.split_once(UNEXPORTED_FIELD_MARKER)
             && let [field, "of", owner, ..] = rest.split(' ').collect::<Vec<_>>()[..]
+            && self.unexported_field.is_none()
         {
-            if self.unexported_field.is_none() {
-                self.unexported_field = find_field(&program.files, owner, field);
-            }
-        } else if !self.has_failed && is_test_log_line(text) {
-            // A unit test continues after `t.Errorf`, and its first failure causes the later ones.
-            // Other tests stop at `t.Fatalf`, so their earlier lines are only logs.
-            if self.reason.is_none() || !program.has_unit_tests() {
-                self.reason = Some(truncate_message(text));
-            }
-        } else if let Some(error) = text.strip_prefix("Error:")
-            && let Some(place) =
-                self.last.as_ref().and_then(|last| last.strip_prefix("Error Trace:"))
-        {
-            // TinyKV's testify assertions do not abort the test. Keep only the first failure,
-            // because it causes the later ones.
-            let reason = format!("{}: {}", place.trim(), error.trim());
-            self.reason.get_or_insert(truncate_message(&reason));
+            self.unexported_field = program.outline.locate_field(owner, field);
         }
         if !text.is_empty() && !matches!(text, "PASS" | "FAIL") && !text.starts_with("=== ") {
             self.last = Some(truncate_message(text));
@@ -385,9 +370,7 @@ impl GoOutput {
 
     /// Handles the program's exit. It is a crash if the student's code caused it.
     pub(crate) fn on_exit(&mut self, program: &Program) {
-        let is_apply_error =
-            self.last.as_ref().is_some_and(|last| last.contains(APPLY_ERROR_MARKER));
-        if self.crash.is_none() && !self.has_failed && !is_apply_error {
+        if self.crash.is_none() && !self.has_failed {
             self.crash = self.ending.student_fatal_call(program).map(Crash::Fatal);
         }
     }
@@ -412,14 +395,16 @@ impl GoOutput {
     /// program exited on its own, for example after `log.Fatalf`.
     pub(crate) fn reason(&self, has_exited: bool) -> Option<String> {
         let crash_reason = match &self.crash {
-            Some(Crash::Fatal(_)) => self.last.clone(),
+            Some(Crash::Fatal(_) | Crash::Timeout(_)) => self.last.clone(),
             Some(Crash::Panic { message, .. }) => Some(format!("panic: {message}")),
             Some(Crash::EpochRejected) => Some(format!("panic: {UNMATCHED_VERSION_ERROR}")),
             _ => None,
         };
-        crash_reason
-            .or_else(|| self.reason.clone())
-            .or_else(|| self.last.clone().filter(|_| has_exited))
+        match (self.message.text(), crash_reason) {
+            (Some(message), Some(crash)) => Some(format!("{message}\n{crash}")),
+            (Some(message), None) => Some(message.to_owned()),
+            (None, crash) => crash.or_else(|| self.last.clone().filter(|_| has_exited)),
+        }
     }
 
     /// Whether the harness aborted the test by panicking, as TinyKV's does after a `request
@@ -460,18 +445,6 @@ fn is_lock_helper(function: &str) -> bool {
     let verbs = ["do", "acquire", "release"];
     let name = verbs.iter().find_map(|verb| name.strip_prefix(verb)).unwrap_or(&name);
     matches!(name, "lock" | "unlock" | "rlock" | "runlock" | "wlock" | "wunlock")
-}
-
-/// Whether this line came from `t.Fatalf` or `t.Errorf`: `config.go:609: failed to …`.
-fn is_test_log_line(text: &str) -> bool {
-    let Some((file, rest)) = text.split_once(".go:") else {
-        return false;
-    };
-    let Some((number, _)) = rest.split_once(": ") else {
-        return false;
-    };
-    file.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'_')
-        && number.bytes().all(|byte| byte.is_ascii_digit())
 }
 
 /// Extracts the bare function name from a line such as `6.5840/raft1.(*Raft).Snapshot(0xc0, 0x9)`.
@@ -515,12 +488,12 @@ mod tests {
     use super::*;
 
     fn parse_output(text: &str) -> GoOutput {
-        let file = |name: &str| {
-            let text = "func (l *Log) last() int {".repeat(usize::from(name == "log.go"));
-            (name.to_owned(), text)
-        };
-        let names = ["raft.go", "log.go", "config.go", "test_test.go"];
-        let program = Program { files: names.map(file).into(), ..Program::default() };
+        let program = Program::with_files(&[
+            ("raft.go", ""),
+            ("log.go", "func (l *Log) last() int {"),
+            ("config.go", ""),
+            ("test_test.go", ""),
+        ]);
         let mut output = GoOutput::default();
         for line in text.lines() {
             output.read(&program, line);

@@ -264,7 +264,7 @@ impl<M: Machine + ?Sized> Live<M> {
         if self.run.is_taken_over && self.run.stops_on_violation && self.run.has_violation {
             self.run.stops_on_violation = false;
             self.run.stopped = self.run.checker.outcome().broken.map(|mut rule| {
-                rule.resolve_locations(&self.program.files);
+                rule.resolve_locations(&self.program.outline);
                 Stopped::Broken(Box::new(rule))
             });
         }

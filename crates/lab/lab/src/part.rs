@@ -49,6 +49,13 @@ impl Program {
         tests
     }
 
+    /// Whether the test with this index is the course's, rather than one that the playground adds.
+    #[must_use]
+    pub fn is_course_test(&self, test: u16) -> bool {
+        self.test_name(test).is_some_and(|name| !name.starts_with(GENERATED_TEST_PREFIX))
+            && self.kit_test_index() != Some(test)
+    }
+
     /// The position of each test in the lab.
     pub(crate) fn test_order(&self) -> Vec<TestOrder> {
         self.tests

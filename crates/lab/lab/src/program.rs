@@ -1,7 +1,9 @@
 //! Metadata that raftkit embeds in a compiled program.
 
+use std::collections::BTreeMap;
+
 use serde::{Deserialize, Serialize};
-use trace_check::{Code, SourceFiles, complete_location, function_declarations, locate_line};
+use trace_check::{Code, FunctionOutline, Outline};
 
 /// The name of the custom section with the [`Program`], as JSON.
 pub const SECTION_NAME: &str = "raftkit";
@@ -11,6 +13,9 @@ const KIT_VERSION: u32 = 1;
 const POWER_FAILURE_TEST: &str = "TestPowerFails";
 /// Course-provided files in the student's directory. Bugs are never attributed to them.
 const COURSE_FILES: [&str; 3] = ["config.go", "persister.go", "util.go"];
+
+/// The contents of Go files, keyed by the name that the trace uses.
+pub type SourceFiles = BTreeMap<String, String>;
 
 /// A student's directory, as packaged by raftkit.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
@@ -38,6 +43,9 @@ pub struct Program {
     pub skeleton: Vec<String>,
     /// The source files, used to quote lines.
     pub files: SourceFiles,
+    /// The functions and fields of `files`.
+    #[serde(default)]
+    pub outline: Outline,
 }
 
 impl Program {
@@ -85,17 +93,16 @@ impl Program {
         self.files.contains_key(file)
             && !file.ends_with("_test.go")
             && !COURSE_FILES.contains(&file)
+            && !self.outline.0.get(file).is_some_and(|outline| outline.is_tester)
     }
 
     /// Whether `file` is one of the student's files and may define `function`. The file name alone
     /// is ambiguous: for example, Go's standard library also has a `log.go`. A file without
     /// function declarations matches any name, because it can still contain anonymous functions.
     pub(crate) fn may_define_function(&self, file: &str, function: &str) -> bool {
-        let lines = self.files.get(file).map_or("", String::as_str).lines();
-        let mut headers = lines.filter(|line| line.trim_start().starts_with("func")).peekable();
-        let declares =
-            |header: &str| header.split([' ', '(', ')', '[']).any(|word| word == function);
-        self.is_student_file(file) && (headers.peek().is_none() || headers.any(declares))
+        let functions = self.functions(file);
+        self.is_student_file(file)
+            && (functions.is_empty() || functions.iter().any(|other| other.name == function))
     }
 
     /// Finds the innermost student function in a JavaScript stack trace, which contains mangled Go
@@ -105,23 +112,16 @@ impl Program {
         stack.lines().find_map(|line| {
             let line = line.trim().trim_start_matches("at ");
             let name = line.split([' ', '@']).next()?.rsplit('.').next()?;
-            self.find_declaration(name)
+            let is_declared = self.files.keys().any(|file| {
+                self.is_student_file(file)
+                    && self.functions(file).iter().any(|function| function.name == name)
+            });
+            Code::from_function(name).filter(|_| is_declared)
         })
     }
 
-    /// Finds the declaration of a function in the student's code.
-    fn find_declaration(&self, function: &str) -> Option<Code> {
-        self.files.iter().filter(|(file, _)| self.is_student_file(file)).find_map(|(file, text)| {
-            let (line, _) = function_declarations(text).find(|(_, name)| *name == function)?;
-            Some(locate_line(file, line, &self.files))
-        })
-    }
-
-    /// Returns the declaration of a test, or only its name if raftkit added the test.
-    pub(crate) fn locate_test(&self, test: u16) -> Option<Code> {
-        let mut code = Code::from_function(self.test_name(test)?);
-        complete_location(code.as_mut(), &self.files);
-        code
+    fn functions(&self, file: &str) -> &[FunctionOutline] {
+        self.outline.0.get(file).map_or(&[], |outline| &outline.functions)
     }
 
     /// Returns a source line (1-based) with surrounding whitespace trimmed.
@@ -129,6 +129,30 @@ impl Program {
     pub fn line(&self, file: &str, line: u32) -> Option<&str> {
         let nth = usize::try_from(line).ok()?.checked_sub(1)?;
         self.files.get(file)?.lines().nth(nth).map(str::trim)
+    }
+}
+
+#[cfg(test)]
+impl Program {
+    /// A program with these file names and texts. Each function extends to the next one.
+    pub(crate) fn with_files(files: &[(&str, &str)]) -> Self {
+        let mut program = Self::default();
+        for &(file, text) in files {
+            program.files.insert(file.to_owned(), text.to_owned());
+            let functions = &mut program.outline.0.entry(file.to_owned()).or_default().functions;
+            for (line, text) in (1..).zip(text.lines()) {
+                if let Some((header, _)) =
+                    text.rsplit_once('(').filter(|_| text.starts_with("func"))
+                {
+                    let name = header.rsplit(' ').next().unwrap_or_default().to_owned();
+                    functions.push(FunctionOutline { name, first: line, ..Default::default() });
+                }
+                if let Some(function) = functions.last_mut() {
+                    function.last = line;
+                }
+            }
+        }
+        program
     }
 }
 
@@ -156,14 +180,10 @@ mod tests {
 
     #[test]
     fn finds_student_function_in_browser_stack_traces() {
-        let file = |name: &str, text: &str| (name.to_owned(), text.to_owned());
-        let program = Program {
-            files: SourceFiles::from([
-                file("config.go", "func (c *config) start() {}"),
-                file("raft.go", "package raft\n\nfunc (rf *Raft) persist() {}"),
-            ]),
-            ..Program::default()
-        };
+        let program = Program::with_files(&[
+            ("config.go", "func (c *config) start() {}"),
+            ("raft.go", "package raft\n\nfunc (rf *Raft) persist() {}"),
+        ]);
         for stack in [
             "RangeError: Maximum call stack size exceeded\n    \
              at runtime.mallocgc (wasm://a:1)\n    \
@@ -173,7 +193,7 @@ mod tests {
         ] {
             let code =
                 program.innermost_function(stack).expect("stack should contain a student function");
-            assert_eq!((code.line, &*code.function), (3, "persist"));
+            assert_eq!((code.line, &*code.function), (0, "persist"));
         }
         assert_eq!(program.innermost_function("lab.__config_.start@a"), None);
     }

@@ -4,9 +4,7 @@ use std::mem;
 
 use serde::{Deserialize, Serialize};
 use trace::{Code, Line, Timed};
-use trace_check::{
-    Stall, TestActions, TraceChecker, TraceOutcome, TraceViolation, blame_accessor_caller,
-};
+use trace_check::{Stall, TestActions, TraceChecker, TraceOutcome, TraceViolation};
 use types::codec;
 use wasi_host::End;
 
@@ -14,7 +12,8 @@ use crate::cause::Cause;
 use crate::context::{FailureContext, Fallback};
 use crate::flood::FloodDetector;
 use crate::go_output::{AWAITS_VOTES_STATE, Crash, GoOutput, Waiting};
-use crate::{BrokenRule, Length, Program, Schedule, Story, TesterCheck, Topic};
+use crate::lead_up::LeadUp;
+use crate::{BrokenRule, InconclusiveReason, Length, Program, Schedule, Story, TesterCheck, Topic};
 
 /// Maximum virtual time, in microseconds, that the program is asked to run in one step.
 pub const SLICE_US: u32 = 100_000;
@@ -48,6 +47,9 @@ pub struct RunResult {
     pub context: FailureContext,
     /// The steps of a generated run, or `None` for a run of a course test.
     pub story: Option<Box<Story>>,
+    /// Why the test neither passed nor failed as it would with `go test`. The run can still have
+    /// exposed a bug.
+    pub inconclusive: Option<InconclusiveReason>,
 }
 
 /// Consumes the output of a run and computes its result.
@@ -59,6 +61,7 @@ pub struct Observer<'a> {
     go: GoOutput,
     flood: FloodDetector,
     actions: TestActions,
+    lead_up: LeadUp,
     /// The line of the first data race.
     race: Option<Code>,
     /// The rules that calls in a TinyKV unit test have broken, oldest first.
@@ -84,6 +87,7 @@ impl<'a> Observer<'a> {
             go: GoOutput::default(),
             flood: FloodDetector::default(),
             actions: TestActions::default(),
+            lead_up: LeadUp::new(program.is_tinykv()),
             race: None,
             broken_rules: Vec::new(),
             blocked: Vec::new(),
@@ -123,11 +127,12 @@ impl<'a> Observer<'a> {
         self.go.holders.apply(timed);
         self.go.ending.apply(timed);
         self.actions.record(timed);
+        self.lead_up.record(timed);
         match &timed.line {
             Line::Completion(_) => self.last_response_ms = Some(timed.us / 1_000),
             Line::DataRace(causes) => self.race = causes.location(),
-            Line::BrokenRule { rule, call, causes } if let Some(code) = causes.location() => {
-                self.broken_rules.extend(BrokenRule::new(rule, call, code, self.program));
+            Line::BrokenRule { rule, call, causes } => {
+                self.broken_rules.extend(BrokenRule::new(rule, call, causes.function));
             }
             Line::Blocked { state, causes } if let Some(code) = causes.location() => {
                 Waiting::new((*state).to_owned(), code).add_to(&mut self.blocked);
@@ -166,13 +171,22 @@ impl<'a> Observer<'a> {
         }
         let has_passed = *end == End::Exit(0) && self.go.has_passed();
         let is_skipped = *end == End::Exit(0) && self.go.is_skipped();
-        let has_failed = !(has_passed || is_skipped || self.is_stopped || self.go.is_kit_panic());
+        let is_kit_panic = self.go.is_kit_panic();
+        let has_failed = !(has_passed || is_skipped || self.is_stopped || is_kit_panic);
         let has_exited = matches!(end, End::Exit(_)) && !self.should_abort() && !self.is_stopped;
         let reason = if has_passed { None } else { self.go.reason(has_exited) };
         let tester_line = self.go.ending.tester_line(self.program, reason.as_deref());
         let unexported_field = self.go.unexported_field.take();
 
         let failure = self.take_failure(end, virtual_ms, has_failed, reason.as_deref());
+        let inconclusive = if is_skipped {
+            Some(InconclusiveReason::Skipped)
+        } else if is_kit_panic {
+            Some(InconclusiveReason::KitPanic)
+        } else {
+            failure.inconclusive_reason()
+        };
+        let end_us = failure.end_us;
         let mut outcome = self.checker.finish();
         let mut causes = failure.rank_causes(&mut outcome, self.program).peekable();
         // Lost values can break any rule, but a crash has a location of its own.
@@ -183,10 +197,14 @@ impl<'a> Observer<'a> {
         };
 
         let context = cause.as_ref().map_or_else(FailureContext::default, |cause| {
-            let fallback = Fallback::hint(cause, self.program)
-                .or_else(|| self.flood.locate(&self.program.files).map(Fallback::Hint))
-                .or(tester_line.map(Fallback::Tester));
-            FailureContext::new(cause, fallback, outcome.consequences, causes)
+            let fallback = match cause {
+                Cause::Flood(_) => self.flood.locate(&self.program.outline).map(Fallback::Sender),
+                // A generated run fails in the kit's own test.
+                _ if self.program.generated_part(self.schedule.test).is_some() => None,
+                _ => tester_line.map(Fallback::Tester),
+            };
+            let lead_up = self.lead_up.finish(cause, outcome.rollback.as_ref(), end_us);
+            FailureContext::new(cause, fallback, outcome.consequences, causes, lead_up)
         });
         RunResult {
             schedule: self.schedule,
@@ -199,6 +217,7 @@ impl<'a> Observer<'a> {
             lines: self.lines.unwrap_or_default(),
             context,
             story: None,
+            inconclusive,
         }
     }
 
@@ -269,13 +288,19 @@ struct Failure {
 }
 
 impl Failure {
-    /// The location and the message of a crash in the student's code.
-    fn student_crash(&self) -> Option<(&Code, &str)> {
-        match &self.fatal {
-            Some(Cause::Crash(Crash::Panic { message, code: Some(code) })) => Some((code, message)),
-            Some(Cause::Crash(Crash::Fatal(code))) => Some((code, "")),
-            _ => None,
+    fn is_student_crash(&self) -> bool {
+        matches!(
+            self.fatal,
+            Some(Cause::Crash(Crash::Panic { code: Some(_), .. } | Crash::Fatal(_)))
+        )
+    }
+
+    /// Why the test's failure need not occur with `go test`.
+    fn inconclusive_reason(&self) -> Option<InconclusiveReason> {
+        if self.fatal.as_ref().is_some_and(Cause::is_sandbox_limit) {
+            return Some(InconclusiveReason::SandboxLimit);
         }
+        (self.has_failed && self.has_delays).then_some(InconclusiveReason::Delays)
     }
 
     /// Whether a deviation from the protocol, which is harmless in itself, can explain the failure.
@@ -309,17 +334,16 @@ impl Failure {
         outcome: &mut TraceOutcome,
         program: &Program,
     ) -> impl Iterator<Item = Cause> + use<> {
-        let crash = self.student_crash();
-        outcome.diagnose(&program.files, crash);
+        outcome.resolve_locations(&program.outline);
         let stall = outcome.standstill.take().filter(|_| self.has_failed);
         let is_certain_stall = stall.as_ref().is_some_and(Stall::is_certain);
         outcome.deviation.take_if(|deviation| !self.is_explained_by(deviation, is_certain_stall));
         let is_stuck = stall.is_some() || self.fatal.is_some();
-        outcome.blame_failure(crash.map(|_| self.end_us), is_stuck);
+        outcome.blame_failure(self.is_student_crash().then_some(self.end_us), is_stuck);
         if let Some(Cause::Crash(Crash::Panic { code: Some(code), message })) = &mut self.fatal
             && message.contains("out of range")
         {
-            blame_accessor_caller(code, &program.files);
+            program.outline.skip_accessors(code);
         }
 
         let minor = outcome.broken.take_if(|violation| violation.is_minor());
@@ -387,6 +411,7 @@ impl RunResult {
             lines: Vec::new(),
             context: FailureContext::default(),
             story: None,
+            inconclusive: Some(InconclusiveReason::SandboxLimit),
         }
     }
 
@@ -450,6 +475,23 @@ mod tests {
     fn skipped_test_is_inconclusive() {
         let result = result_from_output(1, "--- SKIP: TestA (0.00s)\nPASS\n", &End::Exit(0));
         assert_eq!(result.verdict(), crate::Verdict::Inconclusive);
+        assert_eq!(result.inconclusive, Some(InconclusiveReason::Skipped));
+    }
+
+    #[test]
+    fn only_failure_without_delays_or_limits_is_conclusive() {
+        let reason =
+            |number, end| result_from_output(number, "--- FAIL: TestA\n", &end).inconclusive;
+        assert_eq!(reason(1, End::Exit(1)), None);
+        assert_eq!(reason(2, End::Exit(1)), Some(InconclusiveReason::Delays));
+        assert_eq!(reason(1, End::MemoryLimit), Some(InconclusiveReason::SandboxLimit));
+    }
+
+    #[test]
+    fn panic_does_not_replace_the_message_of_the_tester() {
+        let lines = "Fatal: one(102) failed to reach agreement\n--- FAIL: TestA\npanic: oh\n";
+        let reason = result_from_output(1, lines, &End::Exit(2)).reason;
+        assert_eq!(reason.as_deref(), Some("Fatal: one(102) failed to reach agreement\npanic: oh"));
     }
 
     #[test]

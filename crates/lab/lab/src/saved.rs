@@ -3,15 +3,14 @@
 
 use serde::{Deserialize, Serialize};
 use trace::Timed;
-use trace_check::SourceFiles;
 use types::codec;
 
-use crate::RunResult;
+use crate::{RunResult, SourceFiles};
 
 /// The magic number at the start of the file.
 pub const RUN_MAGIC: &[u8] = b"RPrn";
 /// The version of the format.
-const VERSION: u8 = 2;
+const VERSION: u8 = 3;
 
 /// A test run in the form in which it is saved to a file.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -86,7 +85,7 @@ mod tests {
     #[test]
     fn corrupt_or_incompatible_file_is_rejected() {
         assert_eq!(SavedRun::read(b"RPrn"), Err(ReadRunError::Corrupt));
-        assert_eq!(SavedRun::read(b"RPrn\x02\xff\xff"), Err(ReadRunError::Corrupt));
+        assert_eq!(SavedRun::read(b"RPrn\x03\xff\xff"), Err(ReadRunError::Corrupt));
         assert_eq!(SavedRun::read(b"RPrn\x07"), Err(ReadRunError::OtherVersion));
         assert_eq!(SavedRun::read(b"other"), Err(ReadRunError::Corrupt));
     }

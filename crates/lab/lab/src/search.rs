@@ -11,8 +11,8 @@ pub use self::earlier::{BugStatus, EarlierBug};
 use crate::part::TestOrder;
 use crate::ranking::rank_bugs;
 use crate::{
-    Cause, FailureContext, GENERATED_TEST_PREFIX, Length, Plan, Program, RunResult, Schedule,
-    Verdict,
+    Cause, FailureContext, GENERATED_TEST_PREFIX, InconclusiveReason, Length, Plan, Program,
+    RunResult, Schedule, Verdict,
 };
 
 /// Number of runs planned initially. They take a few minutes on eight cores.
@@ -27,11 +27,6 @@ const MAX_EXTRA_WORKERS: usize = 3;
 /// not all choose a test that has not finished yet because it is slow.
 const FIRST_RUN_MS: u64 = 60_000;
 
-/// A test of the course that has failed gets this many times its share of the time, until it has
-/// had `CONFIRMATION_RUNS` runs. The order of the bugs depends on how often such tests fail.
-const CONFIRMATION_WEIGHT: u64 = 4;
-const CONFIRMATION_RUNS: u64 = 8;
-
 /// The generated tests together get at least the total run time divided by this number.
 const GENERATED_TIME_DIVISOR: u64 = 3;
 
@@ -42,10 +37,14 @@ pub struct TestCount {
     pub passed: u32,
     /// Runs in which the test failed.
     pub failed: u32,
+    /// Those of `failed` in which one of the course's tests failed as written.
+    pub failed_as_written: u32,
     /// Runs in which the test passed although an invariant was violated.
     pub broken: u32,
-    /// Inconclusive runs: the test was skipped, or failed only under injected delays.
+    /// Runs that neither passed nor exposed a bug.
     pub inconclusive: u32,
+    /// The reason for the latest inconclusive run.
+    pub inconclusive_reason: Option<InconclusiveReason>,
 }
 
 impl TestCount {
@@ -55,10 +54,14 @@ impl TestCount {
         self.passed + self.failed + self.broken + self.inconclusive
     }
 
-    const fn record(&mut self, result: &RunResult) {
+    fn record(&mut self, result: &RunResult, fails_as_written: bool) {
+        self.failed_as_written += u32::from(fails_as_written);
         match (&result.cause, result.has_passed) {
             (None, true) => self.passed += 1,
-            (None, false) => self.inconclusive += 1,
+            (None, false) => {
+                self.inconclusive += 1;
+                self.inconclusive_reason = result.inconclusive;
+            }
             (Some(_), true) => self.broken += 1,
             (Some(_), false) => self.failed += 1,
         }
@@ -70,8 +73,6 @@ impl TestCount {
 pub struct Bug {
     /// The cause of failure in the first run that exposed the bug.
     pub cause: Cause,
-    /// The test's failure message from the first run that failed.
-    pub reason: Option<String>,
     /// The first run that exposed the bug.
     pub first: Schedule,
     /// The run that reproduces the bug with the fewest injected faults. Ties are broken by
@@ -79,7 +80,7 @@ pub struct Bug {
     pub shortest: (Length, Schedule),
     /// The tests that expose the bug.
     pub tests: Vec<BugTest>,
-    /// The fallback location from the first run, and the consequences from all runs.
+    /// The consequences from all runs. The rest is from the shrunk run, or else from the first.
     pub context: FailureContext,
     /// The result of shrinking a generated run that exposed the bug.
     #[serde(skip)]
@@ -87,7 +88,7 @@ pub struct Bug {
 }
 
 /// How often a test exposes a bug.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct BugTest {
     /// Index into [`Program::tests`].
     pub test: u16,
@@ -95,6 +96,11 @@ pub struct BugTest {
     pub runs: u32,
     /// Number of those runs in which the test still passed.
     pub passed: u32,
+    /// Number of those runs in which one of the course's tests failed as written.
+    pub failed_as_written: u32,
+    /// The test's failure message. It is from the shrunk run or from a failure as written, if there
+    /// is one.
+    pub reason: Option<String>,
     /// The [`Schedule::number`] of each run that exposed the bug, up to `MAX_SCHEDULES`.
     pub schedules: Vec<u32>,
 }
@@ -109,7 +115,7 @@ impl Bug {
     fn test_mut(&mut self, test: u16) -> &mut BugTest {
         let known = self.tests.iter().position(|known| known.test == test);
         let index = known.unwrap_or_else(|| {
-            self.tests.push(BugTest { test, runs: 0, passed: 0, schedules: Vec::new() });
+            self.tests.push(BugTest { test, ..BugTest::default() });
             self.tests.len() - 1
         });
         &mut self.tests[index]
@@ -151,11 +157,14 @@ pub struct SearchProgress {
     pub spent_ms: u64,
     /// The results of each test, parallel to [`Program::tests`].
     pub tests: Vec<TestCount>,
-    /// The bugs found, causes before their consequences.
+    /// The bugs found. Those that fail the course's tests as written are first.
     pub bugs: Vec<Bug>,
     /// Index into [`Program::tests`] of the extra test that raftkit adds. It runs only once all
     /// other tests pass.
     pub added: Option<u16>,
+    /// Indexes into [`Program::tests`] of the course's own tests.
+    #[serde(skip)]
+    pub course_tests: BTreeSet<usize>,
 }
 
 /// Scheduling state of a test.
@@ -172,8 +181,8 @@ struct Test {
 }
 
 /// Chooses runs and collects their results. Each test runs once, and then all tests get equal time,
-/// so frequent bugs are found within seconds and rare ones later. A test that has failed briefly
-/// gets more, and generated tests get a minimum share from the start.
+/// so frequent bugs are found within seconds and rare ones later. Generated tests get a minimum
+/// share from the start.
 #[derive(Debug, Default)]
 pub struct Search {
     tests: Vec<Test>,
@@ -226,6 +235,11 @@ impl Search {
                 .and_then(|(before, search)| search.progress.bugs_to_retest(before, program)),
             tests: vec![TestCount::default(); tests.len()],
             added: program.kit_test_index(),
+            course_tests: (0..=u16::MAX)
+                .take(tests.len())
+                .filter(|test| program.is_course_test(*test))
+                .map(usize::from)
+                .collect(),
             ..SearchProgress::default()
         };
         let mut reruns = BTreeSet::new();
@@ -377,8 +391,6 @@ impl Search {
         // If the first run did not pass, prioritize the second run, because one of the two has no
         // injected delays and so shows what the student sees.
         let is_undecided = test.count == 1 && results.failed + results.inconclusive > 0;
-        let needs_confirmation = is_course_test && results.failed > 0 && runs < CONFIRMATION_RUNS;
-        let weight = if needs_confirmation { CONFIRMATION_WEIGHT } else { 1 };
         let average_ms = test.spent_ms.checked_div(runs).unwrap_or(FIRST_RUN_MS);
         let expected_ms = test.spent_ms + u64::from(test.running) * average_ms;
         (
@@ -386,7 +398,7 @@ impl Search {
             prefers_generated && is_course_test,
             !is_undecided,
             test.count > 0,
-            expected_ms / weight,
+            expected_ms,
             test.priority,
         )
     }
@@ -433,13 +445,10 @@ impl Search {
         }
         progress.virtual_ms += result.virtual_ms;
         progress.spent_ms += real_ms;
-        let count = &mut progress.tests[index];
-        count.record(&result);
-        // The ranking depends on the counts, but the cards should settle as those grow.
-        let has_doubled = count.runs().is_power_of_two();
-        if progress.record_failure(result) || has_doubled {
-            rank_bugs(&mut progress.bugs, &self.order, &progress.tests);
-        }
+        let fails_as_written = result.fails_as_written() && progress.course_tests.contains(&index);
+        progress.tests[index].record(&result, fails_as_written);
+        progress.record_failure(result, fails_as_written);
+        rank_bugs(&mut progress.bugs, &self.order);
     }
 }
 
@@ -474,18 +483,16 @@ impl SearchProgress {
         self.tests.iter().copied().enumerate().filter(|(nth, _)| !self.is_skipped(*nth))
     }
 
-    /// Adds a failed run to the bug with the same cause, creating the bug if it is new. Returns
-    /// whether the bug has changed enough to affect the ranking.
-    fn record_failure(&mut self, result: RunResult) -> bool {
+    /// Adds a failed run to the bug with the same cause, creating the bug if it is new.
+    fn record_failure(&mut self, result: RunResult, fails_as_written: bool) {
         let schedule = result.schedule;
         let Some(cause) = result.cause else {
-            return false;
+            return;
         };
         let known = self.bugs.iter().position(|bug| bug.cause.is_same_bug(&cause));
         let nth = known.unwrap_or_else(|| {
             self.bugs.push(Bug {
                 cause,
-                reason: None,
                 first: schedule,
                 shortest: (result.length, schedule),
                 tests: Vec::new(),
@@ -493,23 +500,28 @@ impl SearchProgress {
                 context: FailureContext {
                     fallback: result.context.fallback,
                     consequences: Vec::new(),
+                    lead_up: result.context.lead_up,
                 },
             });
             self.bugs.len() - 1
         });
         let bug = &mut self.bugs[nth];
-        let has_new_links = bug.context.add_consequences(result.context.consequences);
-        bug.reason = bug.reason.take().or(result.reason);
+        bug.context.add_consequences(result.context.consequences);
         if result.length < bug.shortest.0 && bug.shrunk.is_none() {
             bug.shortest = (result.length, schedule);
         }
+        let is_shrunk = bug.shrunk.as_ref().is_some_and(|run| run.schedule.test == schedule.test);
         let test = bug.test_mut(schedule.test);
+        let is_first_as_written = fails_as_written && test.failed_as_written == 0;
+        if is_first_as_written || (test.reason.is_none() && !is_shrunk) {
+            test.reason = result.reason;
+        }
+        test.failed_as_written += u32::from(fails_as_written);
         test.runs += 1;
         test.passed += u32::from(result.has_passed);
         if test.schedules.len() < MAX_SCHEDULES {
             test.schedules.push(schedule.number);
         }
-        has_new_links || test.runs.is_power_of_two()
     }
 }
 
@@ -557,20 +569,6 @@ mod tests {
         let spent: Vec<u64> = search.tests.iter().map(|test| test.spent_ms).collect();
         let (least, most) = (spent.iter().min(), spent.iter().max());
         assert!(most.zip(least).is_some_and(|(most, least)| most - least <= 900), "{spent:?}");
-    }
-
-    #[test]
-    fn failed_test_gets_more_time_until_confirmed() {
-        let mut search = Search::new(&program_with_tests(&["A", "B"]), None);
-        let mut runs_after = |count| {
-            for _ in 0..count {
-                let schedule = search.next_run().expect("a run should be planned");
-                let cause = (schedule.test == 1).then(|| panic_cause("x"));
-                search.record(make_result(schedule, cause), 100);
-            }
-            [0, 1].map(|test| search.progress().tests[test].runs())
-        };
-        assert_eq!([runs_after(10), runs_after(10)], [[2, 8], [10, 10]]);
     }
 
     #[test]
@@ -661,9 +659,8 @@ mod tests {
         }
         let bugs = &search.progress().bugs;
         assert_eq!(bugs.len(), 2);
-        assert!(matches!(bugs[0].cause, Cause::Crash(_)), "crashes should rank first");
-        assert_eq!(bugs[0].tests.len(), 2);
-        assert_eq!(bugs[0].tests[0].schedules, [2, 3, 4]);
+        assert_eq!(bugs[1].tests.len(), 2);
+        assert_eq!(bugs[1].tests[0].schedules, [2, 3, 4]);
     }
 
     #[test]

@@ -1,9 +1,7 @@
 //! The checks of the courses' testers that correspond to no rule of Raft, such as resource limits.
 //! The tester's message is the only evidence for them.
 
-use i18n::Message;
 use serde::{Deserialize, Serialize};
-use trace_check::{Code, find_line};
 
 use crate::Program;
 
@@ -58,37 +56,19 @@ impl TesterCheck {
         messages.iter().find(|(_, text)| reason.contains(text)).map(|(check, _)| *check)
     }
 
-    /// The key of the title, and patterns for [`find_line`] that match the code to read first.
-    const fn key_and_patterns(self) -> (&'static str, &'static [&'static str]) {
-        match self {
-            Self::Rpcs => {
-                ("tester-rpcs", &["heartbeat = time.", "sleep( heartbeat", "func ticker("])
-            }
-            Self::Bytes => ("tester-bytes", &["appendentriesargs{"]),
-            Self::LogSize => ("tester-log-size", &["if maxraftstate", "func ) snapshot("]),
-            Self::Latency => ("tester-latency", &["func *raft) start("]),
-            Self::Snapshot => ("tester-snapshot", &["snapshotvalid true"]),
-            Self::StartIndex => ("tester-start-index", &["func *raft) start("]),
-            Self::Compaction => {
-                ("tester-compaction", &["case _compactlog", "func handleraftready("])
-            }
-            Self::Membership => {
-                ("tester-membership", &["group.applyconfchange(", "func handleraftready("])
-            }
-            Self::Split => ("tester-split", &["case _split", "func handleraftready("]),
-        }
-    }
-
+    /// The key of the title.
     pub(crate) const fn key(self) -> &'static str {
-        self.key_and_patterns().0
-    }
-
-    pub(crate) fn advice(self) -> Message {
-        Message::new(format!("{}-advice", self.key()))
-    }
-
-    pub(crate) fn find_hint(self, program: &Program) -> Option<Code> {
-        find_line(&program.files, self.key_and_patterns().1)
+        match self {
+            Self::Rpcs => "tester-rpcs",
+            Self::Bytes => "tester-bytes",
+            Self::LogSize => "tester-log-size",
+            Self::Latency => "tester-latency",
+            Self::Snapshot => "tester-snapshot",
+            Self::StartIndex => "tester-start-index",
+            Self::Compaction => "tester-compaction",
+            Self::Membership => "tester-membership",
+            Self::Split => "tester-split",
+        }
     }
 }
 
@@ -97,7 +77,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn same_message_gets_the_advice_of_each_course() {
+    fn same_message_means_a_different_check_in_each_course() {
         let check = |course: &str| {
             let program = Program { course: course.to_owned(), ..Program::default() };
             TesterCheck::from_reason(&program, "test_test.go:3: logs were not trimmed (9 > 8*1)")

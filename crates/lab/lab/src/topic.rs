@@ -4,14 +4,11 @@
 use i18n::Message;
 use serde::{Deserialize, Serialize};
 use strum::EnumString;
-use trace_check::{Code, find_line};
 
 use crate::Program;
 
-/// A part of TinyKV's Raft. Up to `Transfer`, each part depends on the earlier ones.
-#[derive(
-    Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, EnumString,
-)]
+/// A part of TinyKV's Raft.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, EnumString)]
 #[strum(serialize_all = "lowercase")]
 pub enum Topic {
     /// Reacting to the term of a message.
@@ -75,38 +72,33 @@ impl Topic {
         )
     }
 
-    /// The key of the topic's name, and a pattern for [`find_line`] that matches its code.
-    const fn key_and_pattern(self) -> (&'static str, &'static str) {
+    /// The key of the topic's name.
+    const fn key(self) -> &'static str {
         match self {
-            Self::Terms => ("topic-terms", "func *raft) step("),
-            Self::Timer => ("topic-timer", "rand.int"),
-            Self::Campaigns => ("topic-campaigns", "func becomecandidate("),
-            Self::Votes => ("topic-votes", "func ) handle vote("),
-            Self::Heartbeats => ("topic-heartbeats", "func sendheartbeat("),
-            Self::Appends => ("topic-appends", "func handleappendentries("),
-            Self::Replication => ("topic-replication", "func sendappend("),
-            Self::Commits => ("topic-commits", "func commit ("),
-            Self::Ready => ("topic-ready", "func ) ready("),
-            Self::Snapshots => ("topic-snapshots", "func handlesnapshot("),
-            Self::Membership => ("topic-membership", "func addnode("),
-            Self::Transfer => ("topic-transfer", "func *raft) transfer ("),
-            Self::Restart => ("topic-restart", "func newraft("),
-            Self::Log => ("topic-log", "func newlog("),
+            Self::Terms => "topic-terms",
+            Self::Timer => "topic-timer",
+            Self::Campaigns => "topic-campaigns",
+            Self::Votes => "topic-votes",
+            Self::Heartbeats => "topic-heartbeats",
+            Self::Appends => "topic-appends",
+            Self::Replication => "topic-replication",
+            Self::Commits => "topic-commits",
+            Self::Ready => "topic-ready",
+            Self::Snapshots => "topic-snapshots",
+            Self::Membership => "topic-membership",
+            Self::Transfer => "topic-transfer",
+            Self::Restart => "topic-restart",
+            Self::Log => "topic-log",
         }
     }
 
     /// Says that a test of this topic fails.
     pub(crate) fn title(self) -> Message {
-        Message::new("failure-unit-test").with("topic", Message::new(self.key_and_pattern().0))
+        Message::new("failure-unit-test").with("topic", Message::new(self.key()))
     }
 
     /// The rules that the tests of this topic check.
     pub(crate) fn advice(self) -> Message {
-        Message::new(format!("{}-advice", self.key_and_pattern().0))
-    }
-
-    /// The student's code for this topic.
-    pub(crate) fn find_hint(self, program: &Program) -> Option<Code> {
-        find_line(&program.files, &[self.key_and_pattern().1, "func *raft) step("])
+        Message::new(format!("{}-advice", self.key()))
     }
 }

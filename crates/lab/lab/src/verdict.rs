@@ -1,6 +1,7 @@
 //! Verdicts for runs, tests and groups of tests, shared by the page and `check-raft`.
 
-use serde::Serialize;
+use i18n::Message;
+use serde::{Deserialize, Serialize};
 
 use crate::{RunResult, SearchProgress, TestCount};
 
@@ -28,7 +29,38 @@ impl Verdict {
     }
 }
 
+/// Why a test has neither passed nor failed as it would with `go test`.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum InconclusiveReason {
+    Skipped,
+    KitPanic,
+    /// The test failed under injected delays.
+    Delays,
+    /// The sandbox ended the run, for example because of a flood or of its memory limit.
+    SandboxLimit,
+}
+
+impl InconclusiveReason {
+    /// States the reason in one sentence.
+    #[must_use]
+    pub fn describe(self) -> Message {
+        Message::new(match self {
+            Self::Skipped => "doubt-skipped",
+            Self::KitPanic => "doubt-kit-panic",
+            Self::Delays => "doubt-delays",
+            Self::SandboxLimit => "doubt-sandbox-limit",
+        })
+    }
+}
+
 impl RunResult {
+    /// Whether the test failed on its own terms, without injected delays or a limit of the sandbox.
+    #[must_use]
+    pub const fn fails_as_written(&self) -> bool {
+        !self.has_passed && self.inconclusive.is_none()
+    }
+
     /// The verdict of this run, which is never [`Verdict::NotRun`].
     #[must_use]
     pub const fn verdict(&self) -> Verdict {
@@ -54,9 +86,33 @@ impl TestCount {
             Verdict::NotRun
         }
     }
+
+    /// The verdict that `go test` would give. It ignores violations, and failures that need
+    /// injected delays.
+    #[must_use]
+    pub const fn course_verdict(self) -> Verdict {
+        if self.failed_as_written > 0 {
+            Verdict::Failed
+        } else if self.passed + self.broken > 0 {
+            Verdict::Passed
+        } else if self.runs() > 0 {
+            Verdict::Inconclusive
+        } else {
+            Verdict::NotRun
+        }
+    }
 }
 
 impl SearchProgress {
+    /// The verdict on the course's tests as written, or `None` if none of them is selected.
+    #[must_use]
+    pub fn course_verdict(&self) -> Option<Verdict> {
+        self.selected_tests()
+            .filter(|(test, _)| self.course_tests.contains(test))
+            .map(|(_, count)| count.course_verdict())
+            .max()
+    }
+
     /// The verdict over all selected tests.
     #[must_use]
     pub fn verdict(&self) -> Verdict {
@@ -83,7 +139,7 @@ mod tests {
             ((9, 1, 0, 0), Failed),
             ((9, 0, 1, 0), Failed),
         ] {
-            let count = TestCount { passed, failed, broken, inconclusive };
+            let count = TestCount { passed, failed, broken, inconclusive, ..TestCount::default() };
             assert_eq!(count.verdict(), verdict, "{count:?}");
         }
     }

@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 use trace::ResponseFlaw;
 use types::verdict::Invariant;
 
-pub(crate) use self::describe::tinykv_advice;
+pub(crate) use self::describe::{UNKNOWN_CAUSE, tinykv_advice};
 use crate::stores::StoreViolation;
 
 /// The kind of violation. Servers are identified by their index in the group.
@@ -157,24 +157,6 @@ impl Anomaly {
             Self::TimerRestarted { .. } => 2,
             _ => 0,
         }
-    }
-
-    /// Whether the violation only shows that two servers disagree. It is then the result of an
-    /// earlier mistake by one of them, which the checker has not detected.
-    pub(crate) const fn is_disagreement(self) -> bool {
-        matches!(
-            self,
-            Self::TwoLeaders { .. }
-                | Self::TermBeginsTwice { .. }
-                | Self::LeaderLacksCommitted { .. }
-                | Self::CommittedTwice { .. }
-                | Self::CommandsDiffer { .. }
-                | Self::Store(
-                    StoreViolation::DataDiffer { .. }
-                        | StoreViolation::EpochsDiffer { .. }
-                        | StoreViolation::RegionsDiffer { .. }
-                )
-        )
     }
 
     /// Whether the violation depends on log indexes, which are unreliable if the implementation

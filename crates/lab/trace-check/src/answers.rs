@@ -347,22 +347,16 @@ impl InvalidResponse {
         )
     }
 
-    /// Returns the message keys for a generic summary of this kind of violation and for advice on
-    /// fixing it.
-    pub(crate) const fn summary_keys(&self) -> (&'static str, &'static str) {
+    /// Returns the key of a summary that is the same for all responses with this flaw.
+    pub(crate) const fn summary_key(&self) -> &'static str {
         match self.flaw {
-            Flaw::MissesPut if matches!(self.call, Call::Scan) => {
-                ("summary-client-misses", "advice-client-scan-after-writes")
-            }
-            Flaw::MissesPut | Flaw::MissesAppend | Flaw::MissesRead => {
-                ("summary-client-misses", "advice-client-read-by-log")
-            }
-            Flaw::AppendedTwice => ("summary-client-twice", "advice-client-deduplicate"),
-            Flaw::Unwritten => ("summary-client-unwritten", "advice-client-match-request"),
-            Flaw::RefusedPut => ("summary-client-rejected", "advice-client-return-maybe"),
-            Flaw::TwoPuts => ("summary-client-two-puts", "advice-client-compare-version"),
-            Flaw::PutFits => ("summary-client-valid-put-rejected", "advice-client-compare-version"),
-            Flaw::NoOrder => ("summary-client-not-linearizable", "advice-client-match-request"),
+            Flaw::MissesPut | Flaw::MissesAppend | Flaw::MissesRead => "summary-client-misses",
+            Flaw::AppendedTwice => "summary-client-twice",
+            Flaw::Unwritten => "summary-client-unwritten",
+            Flaw::RefusedPut => "summary-client-rejected",
+            Flaw::TwoPuts => "summary-client-two-puts",
+            Flaw::PutFits => "summary-client-valid-put-rejected",
+            Flaw::NoOrder => "summary-client-not-linearizable",
         }
     }
 }

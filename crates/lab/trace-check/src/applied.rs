@@ -51,13 +51,6 @@ impl Cluster {
             } else {
                 self.classify_gap(id, snapshot.saturating_add(1), index)
             };
-            if let Some(Reordering { anomaly: stale, steps }) = old.reordered
-                && old.last > Some(snapshot)
-                && index > snapshot.saturating_add(1)
-            {
-                let violation = self.new_violation(stale, steps, (id, id));
-                self.stale_delivery.get_or_insert(violation);
-            }
             let reordered = &mut self.servers[id].service.reordered;
             if index == snapshot.saturating_add(1) {
                 *reordered = None;

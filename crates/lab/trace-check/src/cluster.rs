@@ -80,9 +80,6 @@ pub(crate) struct Cluster {
     pub(crate) votes_in_known_terms: bool,
     /// A deferred violation: the term was persisted, but the vote was not persisted or restored.
     pub(crate) unsaved_vote: Option<Violation>,
-    /// The first snapshot that a service received after newer entries, which were not sent again.
-    /// This is harmless if the service rejected the snapshot.
-    pub(crate) stale_delivery: Option<Violation>,
     /// Whether a leader has been seen to send its current term in a request, which shows that the
     /// term field of requests is parsed correctly.
     pub(crate) knows_terms: bool,

@@ -243,8 +243,10 @@ impl Cluster {
             streak.last_us = self.now;
         } else if self.shard_group.is_none() {
             let kind = ViolationKind::Deviation(deviation, (moment.server, other as u32));
+            // The follower's election only exposes a silent leader.
+            let is_blamed = !matches!(deviation, Deviation::SilentLeader { .. });
             let first = TraceViolation {
-                blamed: Some(0),
+                blamed: is_blamed.then_some(0),
                 call: call.to_owned(),
                 ..TraceViolation::new(kind, vec![moment])
             };

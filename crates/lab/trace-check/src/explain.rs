@@ -8,7 +8,7 @@ use crate::cluster::{Cluster, Violation};
 use crate::outcome::{Cause, Event, Moment, TraceViolation, ViolationKind};
 use crate::server::Observation;
 use crate::steps::{Step, Steps};
-use crate::stores::StoreViolation;
+use crate::stores::{MembersSource, StoreViolation};
 
 /// Maximum state lines between an applied index update and the entry's delivery to the service.
 const MAX_NEARBY_STATES: usize = 50;
@@ -59,8 +59,8 @@ impl Cluster {
         moments.sort_by_key(|(number, _)| *number);
         let (numbers, moments): (Vec<u32>, _) = moments.into_iter().unzip();
         let servers = (violation.servers.0 as u32, violation.servers.1 as u32);
-        // If the blamed step is a request, keep its RPC method so that the code that builds the
-        // request can be located later.
+        // If the blamed step is a request, keep its RPC method so that the wrapper that sends
+        // it can be skipped later.
         let request = self.steps.get(blamed).and_then(Step::line);
         let call = match request {
             Some(Line::Request(request)) => request.call.to_owned(),
@@ -307,7 +307,7 @@ impl ExplanationBuilder<'_> {
             Anomaly::VoteNotSaved { term, to } | Anomaly::VoteNotRestored { term, to } => {
                 self.add_proof(first, Event::Votes { to: to as u32 }, Field::Vote);
                 self.add_restart_moment(second);
-                self.add_proof(second, Event::LostVote { term }, Field::Vote);
+                self.add_restored_state(second, Event::LostVote { term });
                 if matches!(violation.anomaly, Anomaly::VoteNotSaved { .. }) {
                     self.blamed = first;
                 }
@@ -326,7 +326,7 @@ impl ExplanationBuilder<'_> {
                 let by = self.triggering_message(first);
                 self.add_proof(first, Event::EntersTerm { term: from, by }, Field::Term);
                 self.add_restart_moment(second);
-                self.add_proof(second, Event::Rejoins { term: to }, Field::Term);
+                self.add_restored_state(second, Event::Rejoins { term: to });
                 if matches!(violation.anomaly, Anomaly::TermNotSaved { .. }) {
                     self.blamed = first;
                 }
@@ -334,14 +334,14 @@ impl ExplanationBuilder<'_> {
             Anomaly::EntryNotSaved { index, term } | Anomaly::EntryNotRestored { index, term } => {
                 self.add_proof(first, Event::HasEntry { index, term }, Field::Log);
                 self.add_restart_moment(second);
-                self.add_proof(second, Event::Loses { index, by: None }, Field::Log);
+                self.add_restored_state(second, Event::Loses { index, by: None });
                 if matches!(violation.anomaly, Anomaly::EntryNotSaved { .. }) {
                     self.blamed = first;
                 }
             }
             Anomaly::AppliedNotRestored { applied, .. } => {
                 self.add_restart_moment(second);
-                self.add_proof(second, Event::ResumesAt { applied }, Field::Applied);
+                self.add_restored_state(second, Event::ResumesAt { applied });
             }
             _ => self.explain_apply_violation(violation),
         }
@@ -383,6 +383,11 @@ impl ExplanationBuilder<'_> {
         }
     }
 
+    /// Adds the first state after a restart. No line is known to have lost the missing part.
+    fn add_restored_state(&mut self, number: u32, event: Event) {
+        self.add_proof(number, event, Field::Term).code = None;
+    }
+
     /// Adds the events that prove a violation of a TinyKV store invariant.
     fn explain_store_violation(&mut self, violation: StoreViolation, first: u32, second: u32) {
         let saves = |is_first| Event::Saves { violation, is_first };
@@ -393,15 +398,12 @@ impl ExplanationBuilder<'_> {
             self.blamed = self.add_restart_moment(second).unwrap_or(second);
         }
         let moment = self.add_proof(second, saves(false), Field::Log);
-        // These violations are caused by code missing from a function that ran earlier, so
-        // blame that function instead of the line that exposed the problem.
-        if let StoreViolation::MembersDiffer { .. }
-        | StoreViolation::LogBeforeSnapshot { .. }
-        | StoreViolation::Skipped { .. }
-        | StoreViolation::OldSnapshot { .. } = violation
-        {
-            moment.code = Code::from_function(violation.suspect_function());
-            self.blamed = if moment.code.is_some() { second } else { first };
+        // The line that exposes these violations has not caused them.
+        if let StoreViolation::MembersDiffer { .. } | StoreViolation::Skipped { .. } = violation {
+            moment.code = None;
+        }
+        if let StoreViolation::MembersDiffer { source: MembersSource::Change, .. } = violation {
+            self.blamed = first;
         }
     }
 
@@ -446,16 +448,8 @@ impl ExplanationBuilder<'_> {
             self.add_context(taken, event, Field::Log);
             self.blamed = taken;
         }
-        let cluster = self.cluster;
-        let is_blamed = self.blamed == number;
         let event = Event::AppliesSnapshot { index: snapshot };
-        let moment = self.add_proof(number, event, Field::Applied);
-        // If no state line shows the snapshot being installed, blame the snapshot handler, which
-        // should have rejected it.
-        if is_blamed {
-            let server = cluster.servers.get(moment.server as usize);
-            moment.code = server.and_then(|server| Code::from_function(&server.snapshot_handler));
-        }
+        self.add_proof(number, event, Field::Applied);
     }
 
     /// Returns the step number of the state line that precedes step `number` on the same server, or

@@ -9,6 +9,7 @@
 mod anomaly;
 mod answers;
 mod applied;
+mod blame;
 mod cluster;
 mod conformance;
 mod describe;
@@ -17,11 +18,11 @@ mod evidence;
 mod explain;
 mod history;
 mod lagging;
-mod landmarks;
 mod members;
 mod messages;
 mod outages;
 mod outcome;
+mod outline;
 mod request;
 mod requests;
 mod rollback;
@@ -29,7 +30,6 @@ mod root_cause;
 mod rpc;
 mod server;
 mod shards;
-mod sources;
 mod standstill;
 mod state_checker;
 mod steps;
@@ -54,13 +54,9 @@ pub use self::evidence::{
     Change, Effect, Evidence, Subject, TermRuns, TracedMessage, extract_evidence,
 };
 pub use self::history::{FieldHistory, LogEntry, SavedDifference, ServerField};
-pub use self::landmarks::{find_field, find_line};
 pub use self::outcome::{Moment, Stall, TraceOutcome, TraceViolation};
+pub use self::outline::{FileOutline, FunctionOutline, Outline};
 pub use self::shards::group_name;
-pub use self::sources::{
-    SourceFiles, blame_accessor_caller, call_stack, complete_location, function_declarations,
-    locate_line, locate_sender,
-};
 pub use self::test_actions::{Fault, TestAction, TestActions};
 pub use self::text::locale;
 

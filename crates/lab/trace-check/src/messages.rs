@@ -190,7 +190,7 @@ impl Cluster {
                         server.add_vote_request(term, message.from);
                     }
                     if message.kind == Kind::Snapshot {
-                        server.snapshot_handler.clone_from(&message.call);
+                        server.has_received_snapshot = true;
                     }
                 }
             }

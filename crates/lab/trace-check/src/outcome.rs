@@ -5,16 +5,15 @@ use serde::{Deserialize, Serialize};
 use trace::{Code, Kind, ResponseFlaw, WaitingWorker, store_of};
 use types::verdict::Invariant;
 
-use crate::anomaly::{Anomaly, tinykv_advice};
+use crate::anomaly::{Anomaly, UNKNOWN_CAUSE, tinykv_advice};
 use crate::text::message;
 
 use crate::answers::{Exchange, InvalidResponse};
 use crate::deviation::Deviation;
 use crate::lagging::Lagging;
-use crate::landmarks;
 use crate::outages::Outage;
+use crate::outline::Outline;
 use crate::shards::{ShardStep, ShardViolation, group_name};
-use crate::sources::{self, SourceFiles};
 use crate::stores::StoreViolation;
 
 /// The result of checking a run.
@@ -28,10 +27,8 @@ pub struct TraceOutcome {
     pub consequences: Vec<TraceViolation>,
     /// A deviation from the paper that may explain why the test failed without a violation.
     pub deviation: Option<TraceViolation>,
-    /// A lowered applied index, which is the root cause if the program crashed while applying.
-    pub(crate) rollback: Option<TraceViolation>,
-    /// A stale snapshot that a service received, which may explain a wrong response to a client.
-    pub(crate) stale_delivery: Option<TraceViolation>,
+    /// A lowered applied index that a server had not made up for when the run ended.
+    pub rollback: Option<TraceViolation>,
 }
 
 /// The first violation in a run.
@@ -146,20 +143,8 @@ impl TraceViolation {
     }
 
     /// Whether many runs with this violation show no further damage.
-    #[must_use]
-    pub fn is_often_harmless(&self) -> bool {
+    pub(crate) fn is_often_harmless(&self) -> bool {
         self.anomaly().is_some_and(|anomaly| anomaly.severity_rank() > 0)
-    }
-
-    /// How far the violation is from the bug: 0 for a mistake of one server, 1 for a disagreement
-    /// between servers, and 2 for a wrong response to a client.
-    #[must_use]
-    pub fn distance(&self) -> u8 {
-        match self.anomaly() {
-            Some(anomaly) => anomaly.is_disagreement().into(),
-            None if matches!(self.kind, ViolationKind::Deviation(..)) => 0,
-            None => 1 + u8::from(self.is_client_visible()),
-        }
     }
 
     /// Whether the violation does lasting harm only by damaging the logs, which would be another
@@ -212,12 +197,9 @@ impl TraceViolation {
         }
     }
 
-    pub(crate) const fn is_client_visible(&self) -> bool {
-        matches!(self.kind, ViolationKind::Answer(_))
-    }
-
     /// The time of the last event, in virtual microseconds.
-    pub(crate) fn end_us(&self) -> u64 {
+    #[must_use]
+    pub fn end_us(&self) -> u64 {
         self.moments.iter().map(|moment| moment.us).max().unwrap_or(0)
     }
 
@@ -236,7 +218,7 @@ impl TraceViolation {
         matches!(self.kind, ViolationKind::Peers(..))
     }
 
-    /// Returns advice on how to fix the bug.
+    /// States the rule that was broken, or that the trace does not show the mistake.
     #[must_use]
     pub fn advice(&self) -> Message {
         self.summary_and_advice().1
@@ -248,8 +230,12 @@ impl TraceViolation {
             ViolationKind::Servers(anomaly, _)
             | ViolationKind::Peers(anomaly, _)
             | ViolationKind::Group(anomaly, ..) => *anomaly,
-            ViolationKind::Answer(response) => return messages(response.summary_keys()),
-            ViolationKind::Shard(violation) => return messages(violation.summary_keys()),
+            ViolationKind::Answer(response) => {
+                return messages((response.summary_key(), UNKNOWN_CAUSE));
+            }
+            ViolationKind::Shard(violation) => {
+                return messages((violation.summary_key(), UNKNOWN_CAUSE));
+            }
             ViolationKind::Deviation(deviation, _) => return deviation.summary_and_advice(),
         };
         let (kind, default_advice) = anomaly.summary_keys();
@@ -276,8 +262,8 @@ impl TraceViolation {
         }
     }
 
-    /// Returns the source location that most likely contains the bug. Violations of the same kind
-    /// at the same location are treated as the same bug.
+    /// Returns the code that the trace shows causing the violation. Violations of the same kind at
+    /// the same location are treated as the same bug.
     #[must_use]
     pub fn location(&self) -> Option<&Code> {
         self.blamed_moment()?.code.as_ref()
@@ -289,72 +275,44 @@ impl TraceViolation {
         self.moments.get(usize::try_from(self.blamed?).ok()?)
     }
 
-    /// Refines the source locations using the student's `files`.
-    pub fn resolve_locations(&mut self, files: &SourceFiles) {
-        for moment in &mut self.moments {
-            sources::complete_location(moment.code.as_mut(), files);
-        }
-        if let (ViolationKind::Deviation(deviation, _), [moment]) = (&self.kind, &mut *self.moments)
-        {
-            let code = moment.code.take();
-            let code = match self.call.as_str() {
-                "" => code.filter(|code| code.line > 0),
-                call => sources::locate_sender(code, call, files),
-            };
-            moment.code = deviation.locate(code, files);
-        }
-        let Some(anomaly) = self.anomaly() else {
-            return;
-        };
-        if let Some(code) = landmarks::locate_lost_state(anomaly, self.is_tinykv(), files)
-            && let Some(last) = self.moments.last_mut()
-        {
-            last.code = Some(code);
-            self.blamed = u32::try_from(self.moments.len() - 1).ok();
-            return;
-        }
-        let Some(moment) = self.blamed.and_then(|nth| self.moments.get_mut(nth as usize)) else {
+    /// Names the function of each line, and chooses the line to mark from the blamed call stack.
+    pub fn resolve_locations(&mut self, outline: &Outline) {
+        name_functions(&mut self.moments, outline);
+        let anomaly = self.anomaly();
+        let Some(Moment { code: Some(code), event, .. }) =
+            self.blamed.and_then(|nth| self.moments.get_mut(nth as usize))
+        else {
             return;
         };
         if !self.call.is_empty() {
-            sources::blame_request_builder(&mut moment.code, &self.call, files);
+            outline.skip_setters(code);
         }
-        if moment.event == Event::Restarts {
-            moment.code = landmarks::find_function("newRaft", files);
-        } else if let Some(code) = &mut moment.code {
-            refine_blame(code, anomaly, &moment.event, files);
+        if let Some(anomaly) = anomaly {
+            refine_blame(code, anomaly, event, outline);
         }
     }
 }
 
-/// Moves `code`, which is where `event` happened, to the line that made the faulty decision.
-fn refine_blame(code: &mut Code, anomaly: Anomaly, event: &Event, files: &SourceFiles) {
-    sources::blame_deferred_call(code, files);
+fn name_functions(moments: &mut [Moment], outline: &Outline) {
+    for code in moments.iter_mut().filter_map(|moment| moment.code.as_mut()) {
+        outline.name_function(code);
+    }
+}
+
+/// Moves `code`, which is where `event` happened, to the caller that made the decision.
+fn refine_blame(code: &mut Code, anomaly: Anomaly, event: &Event, outline: &Outline) {
+    outline.find_deferred_call(code);
     match (anomaly, event) {
-        (Anomaly::LeadsWithoutVotes { .. }, _) => {
-            sources::blame_deciding_caller(code, files);
-            sources::blame_vote_check(code, files);
-        }
         (Anomaly::VotedForOlderLog { .. } | Anomaly::VotedTwice { .. }, Event::Votes { .. })
-        | (Anomaly::LeadsWithoutRegion { .. }, _)
-        | (_, Event::Commits { .. }) => sources::blame_deciding_caller(code, files),
-        (Anomaly::VotedTwice { .. }, _) => {
-            sources::blame_caller_of_setter(code, files);
-            sources::blame_guard_condition(code, files);
-        }
-        (Anomaly::TermDecreased { .. } | Anomaly::CommitDecreased { .. }, _) => {
-            sources::blame_value_origin(code, files);
-        }
-        (Anomaly::Store(violation), _) if !violation.suspect_function().is_empty() => {}
-        (Anomaly::Store(StoreViolation::Responds(ResponseFlaw::NoHeader)), _) => {
-            sources::blame_value_origin(code, files);
-        }
-        (Anomaly::SendsWithoutLeading { .. }, _) => sources::blame_unguarded_sender(code, files),
-        (Anomaly::SentNewerEntry { .. }, _) => sources::blame_uncopied_slice(code, files),
-        (Anomaly::AppliedAfterSnapshot { .. } | Anomaly::AppliedBeforeSnapshot { .. }, _) => {
-            sources::blame_apply_sender(code, files);
-        }
-        _ => sources::blame_caller_of_setter(code, files),
+        | (Anomaly::LeadsWithoutVotes { .. } | Anomaly::LeadsWithoutRegion { .. }, _)
+        | (_, Event::Commits { .. }) => outline.skip_unconditional(code),
+        (
+            Anomaly::TermDecreased { .. }
+            | Anomaly::CommitDecreased { .. }
+            | Anomaly::Store(StoreViolation::Responds(ResponseFlaw::NoHeader)),
+            _,
+        ) => outline.skip_forwarders(code),
+        _ => outline.skip_setters(code),
     }
 }
 
@@ -596,20 +554,14 @@ impl Stall {
         self.code.as_ref()
     }
 
-    /// Refines the source locations using the student's `files`.
-    pub fn resolve_locations(&mut self, files: &SourceFiles) {
-        // Requests are sent by a helper from the lab skeleton, so blame the student's code that
-        // builds the request instead.
-        let refusal = self.moments.iter().find_map(|moment| match moment.event {
-            Event::Refuses { .. } => moment.code.as_ref(),
-            _ => None,
-        });
-        sources::complete_location(self.code.as_mut(), files);
-        if let Some(handler) = refusal {
-            self.code = sources::locate_sender(self.code.take(), &handler.function, files);
-        }
-        for moment in &mut self.moments {
-            sources::complete_location(moment.code.as_mut(), files);
+    /// Names the function of each line, and skips the wrapper that sends a rejected request.
+    pub fn resolve_locations(&mut self, outline: &Outline) {
+        name_functions(&mut self.moments, outline);
+        if let Some(code) = &mut self.code {
+            outline.name_function(code);
+            if matches!(self.kind, StallKind::LeaderRefused { .. }) {
+                outline.skip_setters(code);
+            }
         }
     }
 }

@@ -1,14 +1,11 @@
 //! Chooses the root cause among the violations of a run, and lists the others as its consequences.
 
-use trace::Code;
-
 use crate::anomaly::Anomaly;
 
 use crate::TraceChecker;
 use crate::cluster::{Cluster, Violation};
-use crate::landmarks;
 use crate::outcome::{TraceOutcome, TraceViolation};
-use crate::sources::SourceFiles;
+use crate::outline::Outline;
 
 /// Maximum number of later violations that are reported with a root cause.
 const MAX_CONSEQUENCES: usize = 4;
@@ -42,11 +39,11 @@ impl Cluster {
 }
 
 impl TraceChecker {
-    /// Adds the violations that follow the root cause to `outcome`, and the possible causes that
-    /// [`TraceOutcome::diagnose`] can confirm.
+    /// Adds the violations that follow the root cause to `outcome`, and the observations that
+    /// may explain a failure.
     pub(crate) fn add_related_violations(&self, outcome: &mut TraceOutcome) {
-        outcome.rollback = self.explain_first(Cluster::pending_rollback);
-        outcome.stale_delivery = self.explain_first(|group| group.stale_delivery);
+        outcome.rollback =
+            self.groups.values().find_map(|group| Some(group.explain(&group.pending_rollback()?)));
         outcome.deviation = self.suspect_deviation(None);
         // A stored violation is either about the clients, or from servers that no longer exist.
         let Some(root) = outcome.broken.as_ref().filter(|_| self.violation.is_none()) else {
@@ -76,11 +73,6 @@ impl TraceChecker {
             let damage = outcome.broken.replace(cause);
             outcome.consequences.splice(..0, damage);
         }
-    }
-
-    /// Explains the violation that `find` returns for the first group that has one.
-    fn explain_first(&self, find: fn(&Cluster) -> Option<Violation>) -> Option<TraceViolation> {
-        self.groups.values().find_map(|group| Some(group.explain(&find(group)?)))
     }
 
     fn suspect_deviation(&self, damage: Option<&TraceViolation>) -> Option<TraceViolation> {
@@ -115,38 +107,15 @@ impl TraceOutcome {
         }
     }
 
-    /// Completes the outcome using the student's `files`: confirms a suspected cause, and refines
-    /// the source locations. `crash` is the student's line at which the program crashed, if it did,
-    /// and the message of the panic.
-    pub fn diagnose(&mut self, files: &SourceFiles, crash: Option<(&Code, &str)>) {
-        let rollback = self.rollback.take();
-        let delivery = self.stale_delivery.take();
-        match &self.broken {
-            // A trace does not show whether the service installed the snapshot that it received.
-            Some(client) if client.is_client_visible() => {
-                let is_cause = |delivery: &TraceViolation| {
-                    delivery.end_us() <= client.end_us() && !landmarks::checks_snapshot_index(files)
-                };
-                if let Some(cause) = delivery.filter(is_cause) {
-                    self.consequences.extend(self.broken.replace(cause));
-                }
-            }
-            Some(broken) if !broken.is_minor() => {}
-            _ if crash.is_some_and(|(code, message)| {
-                landmarks::is_applying_entries(code, message, files)
-            }) =>
-            {
-                self.broken = rollback.or(self.broken.take());
-            }
-            _ => {}
-        }
+    /// Resolves the source locations of all findings.
+    pub fn resolve_locations(&mut self, outline: &Outline) {
         for violation in
             self.broken.iter_mut().chain(&mut self.consequences).chain(&mut self.deviation)
         {
-            violation.resolve_locations(files);
+            violation.resolve_locations(outline);
         }
         if let Some(stall) = &mut self.standstill {
-            stall.resolve_locations(files);
+            stall.resolve_locations(outline);
         }
     }
 }

@@ -273,8 +273,8 @@ pub(crate) struct Server {
     /// Whether an append request truncated the log below the commit index, and the log has not
     /// grown back since.
     pub(crate) has_lost_committed: bool,
-    /// The function that handled the latest snapshot from a leader, or empty if there was none.
-    pub(crate) snapshot_handler: Box<str>,
+    /// Whether a leader has sent the server a snapshot.
+    pub(crate) has_received_snapshot: bool,
     /// The earlier term in which the server was leader. Set only if the server entered its current
     /// term without stepping down.
     pub(crate) led_before: Option<u64>,

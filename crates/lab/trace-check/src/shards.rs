@@ -60,10 +60,10 @@ impl ShardViolation {
         }
     }
 
-    pub(crate) const fn summary_keys(self) -> (&'static str, &'static str) {
+    pub(crate) const fn summary_key(self) -> &'static str {
         match self {
-            Self::ConfigsDiffer { .. } => ("summary-configs-differ", "advice-sort-groups"),
-            Self::TwoOwners { .. } => ("summary-two-owners", "advice-check-owner"),
+            Self::ConfigsDiffer { .. } => "summary-configs-differ",
+            Self::TwoOwners { .. } => "summary-two-owners",
         }
     }
 

@@ -10,10 +10,9 @@ use trace::{Members, Response, ResponseFlaw, Saved, StateLine, StoreLine, store_
 
 use crate::anomaly::Anomaly;
 
-use self::violation::MembersSource;
 use crate::cluster::{Cluster, Violation};
 
-pub(crate) use self::violation::StoreViolation;
+pub(crate) use self::violation::{MembersSource, StoreViolation};
 
 /// Maximum microseconds for which the Raft membership may differ from the persisted region. Some
 /// stores apply entries in a separate goroutine, which persists the change first.
@@ -416,7 +415,7 @@ impl Cluster {
     }
 
     fn has_received_snapshot(&self, server: u32) -> bool {
-        self.servers.get(server as usize).is_some_and(|server| !server.snapshot_handler.is_empty())
+        self.servers.get(server as usize).is_some_and(|server| server.has_received_snapshot)
     }
 
     /// Records a store violation proved by two lines.

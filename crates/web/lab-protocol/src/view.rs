@@ -102,10 +102,8 @@ pub struct Bug {
     pub watch: Command,
     pub quotes: Vec<Quote>,
     pub detail: Option<Text>,
-    /// The other failures that precede or follow this one in the same run.
+    /// What precedes or follows the bug in the same run, and whether `go test` shows it.
     pub related: Vec<Text>,
-    /// The failure message that the test printed.
-    pub reason: Option<Remark>,
     pub tests: Vec<BugTest>,
     pub more: Option<Button>,
 }
@@ -116,6 +114,8 @@ pub struct BugTest {
     pub test: u16,
     pub name: String,
     pub summary: Text,
+    /// The test's failure message, unless an earlier test of the bug has the same one.
+    pub reason: Option<Remark>,
     pub schedules: Vec<u32>,
     pub more: Option<Button>,
 }

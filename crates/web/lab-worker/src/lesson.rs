@@ -6,7 +6,7 @@ use lab_protocol::view::SourceLine;
 
 use crate::source::method_lines;
 
-/// The file name of the recorded run. `docs/internals/lab.md` explains how to regenerate it.
+/// The file name of the recorded run. `crates/lab/README.md` explains how to regenerate it.
 pub(crate) const RUN_FILE: &str = "lab.lesson.run";
 /// The functions in which the user looks for the bug.
 const LISTED_FUNCTIONS: [&str; 3] = ["becomeFollower", "RequestVote", "startElection"];
@@ -78,7 +78,7 @@ mod tests {
 
     #[test]
     fn only_buggy_line_is_accepted_as_answer() {
-        let run = SavedRun::read(RECORDED_RUN).expect("stale run; see docs/internals/lab.md");
+        let run = SavedRun::read(RECORDED_RUN).expect("stale run; see crates/lab/README.md");
         let cause = run.result.cause.expect("run should have a cause");
         assert_eq!(cause.kind().key, "summary-older-log");
         let program = Program { files: run.files, ..Program::default() };

@@ -8,7 +8,7 @@ use std::{cell::RefCell, rc::Rc};
 use i18n::{Lang, Locale};
 use lab::{
     Bug, BugTest, Cause, Crash, FailureContext, Length, Program, Refusal, RunResult, SavedRun,
-    Schedule, TestCount,
+    Schedule, SourceFiles, TestCount,
 };
 use lab_protocol::{
     Command, Fold, FromLab, StageRequest, ToLab,
@@ -16,7 +16,6 @@ use lab_protocol::{
 };
 use protocol::{Goal, ReplayJob, ToConductor};
 use trace::Code;
-use trace_check::SourceFiles;
 use types::{id::RegionId, time::VirtualTime};
 
 use crate::{
@@ -62,14 +61,13 @@ fn make_panic_bug(line: u32, test: u16, schedules: &[u32]) -> Bug {
             message: "index out of range".to_owned(),
             code: Some(code_at(line)),
         }),
-        reason: None,
         first: make_schedule(test, schedules[0]),
         shortest: (Length::default(), make_schedule(test, schedules[0])),
         tests: vec![BugTest {
             test,
             runs: u32::try_from(schedules.len()).expect("count should fit in u32"),
-            passed: 0,
             schedules: schedules.to_vec(),
+            ..BugTest::default()
         }],
         context: FailureContext::default(),
     }
@@ -192,9 +190,34 @@ fn bug_cards_link_causes_and_consequences() {
     };
     let related = |nth: usize| text(&tests.bugs[nth].related[0]);
     assert_eq!(related(0), "Followed by: A server panics (raft.go:9)");
-    assert!(related(1).ends_with("Fix that one first: A server panics (raft.go:4)"));
-    let label = text(&tests.bugs[2].quotes[0].label);
-    assert_eq!(label, "TestBackup3B (the test that was running)");
+    assert!(related(1).ends_with("follows another bug: A server panics (raft.go:4)"));
+    assert!(tests.bugs[2].quotes.is_empty(), "the trace shows no line for a hang");
+}
+
+#[test]
+fn test_that_never_passes_is_not_shown_as_flaky() {
+    let mut bug = make_panic_bug(4, 0, &[1]);
+    bug.tests[0].reason = Some("Fatal: no agreement".to_owned());
+    let mut search = make_search(2, vec![bug]);
+    search.progress.tests[0] = TestCount {
+        failed: 1,
+        inconclusive: 1,
+        inconclusive_reason: Some(lab::InconclusiveReason::Delays),
+        ..TestCount::default()
+    };
+    let mut state = State::default();
+    load_build(&mut state, search);
+    let Page::Tests(tests) = crate::view::view(&state).page else {
+        panic!("expected the test results")
+    };
+    let locale = english_locale();
+    let test = &tests.bugs[0].tests[0];
+    let summary = locale.format_arg(&test.summary);
+    assert_eq!(summary, "passes in none of 2 schedules, and shows this bug in 1");
+    let output = test.reason.as_ref().and_then(|remark| remark.output.as_deref());
+    assert_eq!(output, Some("Fatal: no agreement"));
+    let note = locale.format_arg(&tests.notes[0]);
+    assert!(note.contains("InitialElection") && note.contains("injected delays"), "{note}");
 }
 
 #[test]
@@ -402,7 +425,7 @@ impl Worker {
     }
 }
 
-/// The example run. `docs/internals/lab.md` explains how to regenerate it.
+/// The example run. `crates/lab/README.md` explains how to regenerate it.
 const EXAMPLE_RUN: &[u8] = include_bytes!("../../../../www/lab.example.run");
 
 #[test]

@@ -4,11 +4,12 @@ use std::rc::Rc;
 
 use i18n::format::truncate;
 use lab::{
-    Cause, DiskHistory, Program, ReadRunError, Refusal, RunResult, SavedRun, Schedule, StoreHistory,
+    Cause, DiskHistory, Program, ReadRunError, Refusal, RunResult, SavedRun, Schedule, SourceFiles,
+    StoreHistory,
 };
 use lab_protocol::{Command, FromLab, Watch};
 use trace::Timed;
-use trace_check::{FieldHistory, SourceFiles, TestActions, extract_evidence};
+use trace_check::{FieldHistory, TestActions, extract_evidence};
 use types::time::VirtualTime;
 
 use crate::controller::KIT_FILE;
@@ -274,6 +275,7 @@ impl State {
             result.reason = None;
             result.has_passed = false;
             result.story = None;
+            result.inconclusive = None;
             result.context = lab::FailureContext::default();
         }
         let name = format!("{test}-{}.run", shown.schedule.number);

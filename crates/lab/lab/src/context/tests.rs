@@ -4,7 +4,7 @@ use i18n::Lang;
 use trace_check::locale;
 use wasi_host::End;
 
-use crate::{Bug, Observer, Program, RunResult, Schedule, Search};
+use crate::{Bug, Observer, Program, RunResult, Schedule, Search, Verdict};
 
 const RAFT: &str = "func (rf *Raft) applier() {
     assert(rf.commitIndex >= 0)
@@ -23,16 +23,19 @@ func (kv *KVServer) serve() {
 ";
 
 fn program() -> Program {
-    let files = [
+    let mut program = Program::with_files(&[
         ("raft.go", RAFT),
         ("config.go", "func (cfg *config) one() {\n\tcfg.t.Fatalf(\"no\")\n}\n"),
+        ("server.go", "func (rs *rfsrv) applier() {\n\tlog.Fatalf(\"no\")\n}\n"),
         ("test_test.go", "\nfunc TestA(t *testing.T) {\n\tcfg.one()\n}\n"),
-    ];
-    Program {
-        tests: vec!["TestA".to_owned()],
-        files: files.map(|(name, text)| (name.to_owned(), text.to_owned())).into(),
-        ..Program::default()
-    }
+    ]);
+    program.tests = vec!["TestA".to_owned()];
+    let outlines = &mut program.outline.0;
+    outlines.entry("server.go".to_owned()).or_default().is_tester = true;
+    let raft = outlines.entry("raft.go".to_owned()).or_default();
+    raft.functions[2].lookups = vec![9];
+    raft.fields.insert("Entry.term".to_owned(), 5);
+    program
 }
 
 fn run(number: u32, output: &str) -> RunResult {
@@ -49,7 +52,7 @@ fn en(message: &i18n::Message) -> String {
 /// Describes the failure of a run and its location.
 fn describe(result: &RunResult) -> String {
     let cause = result.cause.as_ref().expect("run should fail");
-    match result.context.fallback_location(cause, &program(), result.schedule) {
+    match result.context.fallback_location(cause) {
         Some((code, label)) => format!("{}:{} {}", code.file, code.line, en(&label)),
         None => en(&cause.summary_with_line()),
     }
@@ -71,21 +74,6 @@ fn student_panic() -> String {
 }
 
 #[test]
-fn generated_failure_points_to_student_code() {
-    let program = Program {
-        tests: vec!["TestGeneratedFaults3A".to_owned()],
-        files: [("raft.go".to_owned(), "\nfunc Make() {\n}\n".to_owned())].into(),
-        can_generate: true,
-        ..Program::default()
-    };
-    let result = run(1, "    generated.go:60: no leader\n--- FAIL: TestByHand\n");
-    let cause = result.cause.expect("run should fail");
-    let found = (result.context).fallback_location(&cause, &program, result.schedule);
-    let (code, _) = found.expect("the failure should have a location");
-    assert_eq!((code.file.as_str(), code.line), ("raft.go", 2));
-}
-
-#[test]
 fn student_fatal_call_is_a_crash_at_the_caller_of_assert() {
     let output = fatal("raft.go:6", "assert", "raft.go:2 config.go:2") + "2024/01/01 failed\n";
     for number in [1, 2] {
@@ -103,7 +91,7 @@ fn tester_fatal_call_is_not_blamed_on_the_student() {
     assert_eq!(describe(&run(1, &failed)), "test_test.go:3 TestA (the test fails here)");
     let exited = fatal("config.go:2", "one", "");
     assert_eq!(describe(&run(1, &exited)), "config.go:2 one (the test fails here)");
-    let apply_error = fatal("raft.go:3", "applier", "") + "apply error: out of order\n";
+    let apply_error = fatal("server.go:2", "applier", "") + "apply error: out of order\n";
     for output in [failed, exited, apply_error] {
         assert_eq!(run(2, &output).cause, None, "delays can cause this failure");
     }
@@ -123,12 +111,6 @@ fn tester_panic_prefers_a_line_that_can_be_quoted() {
 fn failed_assertion_is_located_from_its_message() {
     let result = run(1, "    test_test.go:3: term = 1, want 2\n--- FAIL: TestA\n");
     assert_eq!(describe(&result), "test_test.go:3 TestA (the test fails here)");
-}
-
-#[test]
-fn hang_falls_back_to_the_test() {
-    let result = RunResult::hung(Schedule { test: 0, number: 1 }, 0);
-    assert_eq!(describe(&result), "test_test.go:2 TestA (the test that was running)");
 }
 
 #[test]
@@ -161,9 +143,48 @@ const EARLY_APPLY: &str = r#"{"us":9,"wrote":0,"index":9,"commit":8,"rows":0,"at
 const SECOND_RESPONSE: &str = r#"{"us":9,"responds":0,"flaw":"second","at":"raft.go:3"}
 "#;
 
+/// The events that precede the failure of a run with this output.
+fn lead_up(output: &str) -> Vec<String> {
+    run(1, output).context.lead_up.iter().map(|event| en(&event.text)).collect()
+}
+
+const RESTART_AND_SNAPSHOT: &str = r#"{"us":4,"start":1,"incarnation":2,"of":3}
+{"us":5,"start":1,"incarnation":3,"of":3}
+{"us":6,"snapshot":4,"by":1}
+{"us":7,"snapshot":9,"by":1}
+"#;
+
 #[test]
-fn stale_read_points_to_the_apply_loop() {
-    assert_eq!(describe(&run(1, STALE_READ)), "raft.go:12 serve (start looking here)");
+fn stale_read_mentions_restart_but_marks_no_line() {
+    let output = [RESTART_AND_SNAPSHOT, STALE_READ].concat();
+    assert_eq!(describe(&run(1, &output)), "A client reads stale data");
+    let snapshot = "The service of S1 takes a snapshot that ends at 9.";
+    assert_eq!(lead_up(&output), ["S1 restarts.", snapshot]);
+}
+
+#[test]
+fn events_after_a_violation_are_not_mentioned() {
+    let restarts = RESTART_AND_SNAPSHOT.replace(r#""start":1"#, r#""start":0"#);
+    assert!(lead_up(&[TERM_DECREASES, &restarts].concat()).is_empty());
+}
+
+#[test]
+fn stale_snapshot_is_mentioned_without_being_blamed() {
+    let delivery = |index| {
+        let message = format!(r#"{{"SnapshotValid":true,"SnapshotIndex":{index}}}"#);
+        format!(r#"{{"us":1,"apply":1,"incarnation":1,"is":{message}}}"#) + "\n"
+    };
+    let output = delivery(5) + &delivery(2) + STALE_READ;
+    assert_eq!(describe(&run(1, &output)), "A client reads stale data");
+    assert!(lead_up(&output)[1].ends_with("ends at 2, although it has already reached entry 5."));
+}
+
+#[test]
+fn bugs_that_occur_in_one_run_name_each_other() {
+    let bugs = search(&[EARLY_APPLY, &[TERM_DECREASES, EARLY_APPLY].concat()]);
+    let first_note = |bug: &Bug| en(&bug.observations(&bugs, &program())[0]);
+    assert!(first_note(&bugs[0]).ends_with("another bug: A term decreases (raft.go:2)"));
+    assert!(first_note(&bugs[1]).starts_with("Followed by: A store applies an entry before"));
 }
 
 /// Returns the bugs that a search finds in runs with these outputs.
@@ -179,100 +200,52 @@ fn kinds(bugs: &[Bug]) -> Vec<String> {
     bugs.iter().map(|bug| en(&bug.cause.kind())).collect()
 }
 
-#[test]
-fn cause_is_ranked_above_a_consequence_that_was_found_first() {
-    let early = "A store applies an entry before it is committed";
-    assert_eq!(kinds(&search(&[EARLY_APPLY, TERM_DECREASES])), [early, "A term decreases"]);
-    let both = [TERM_DECREASES, EARLY_APPLY, &student_panic()].concat();
-    let bugs = search(&[EARLY_APPLY, TERM_DECREASES, &both, &both]);
-    assert_eq!(kinds(&bugs), ["A term decreases", early]);
-    let related = |bug: &Bug| bug.related_failures(&bugs).iter().map(en).collect::<Vec<_>>();
-    let panic = "Followed by: A server panics (raft.go:9)".to_owned();
-    assert_eq!(related(&bugs[0]), [format!("Followed by: {early} (raft.go:3)"), panic]);
-    assert!(related(&bugs[1])[0].ends_with("first: A term decreases (raft.go:2)"));
+/// Records a run of `test` that fails with `output`.
+fn record(search: &mut Search, test: u16, number: u32, output: &str) {
+    search.record(RunResult { schedule: Schedule { test, number }, ..run(number, output) }, 1);
+}
+
+fn search_with_tests(tests: &[&str]) -> Search {
+    let tests = tests.iter().map(|name| (*name).to_owned()).collect();
+    Search::new(&Program { tests, ..program() }, None)
 }
 
 #[test]
-fn unrelated_bugs_are_ranked_by_distance_from_the_mistake() {
-    let bugs = search(&[SECOND_RESPONSE, &student_panic(), STALE_READ, TERM_DECREASES]);
+fn failures_as_written_come_first_in_the_order_of_the_lab() {
+    let mut search = search_with_tests(&["TestC2C", "TestB2B", "TestA2A", "TestGeneratedFaults2A"]);
+    record(&mut search, 3, 1, EARLY_APPLY);
+    record(&mut search, 2, 2, STALE_READ);
+    record(&mut search, 0, 1, TERM_DECREASES);
+    record(&mut search, 1, 1, &student_panic());
     let expected = [
+        "A server panics",
         "A term decreases",
         "A client reads stale data",
-        "A server panics",
-        "A store responds to the same request twice",
+        "A store applies an entry before it is committed",
     ];
-    assert_eq!(kinds(&bugs), expected);
+    assert_eq!(kinds(&search.progress().bugs), expected);
 }
 
 #[test]
-fn bug_that_fails_earliest_part_is_ranked_first() {
-    let program = Program {
-        tests: ["TestOwn", "TestC2C", "TestB2AB", "TestA2AA", "TestGeneratedFaults2A"]
-            .map(str::to_owned)
-            .into(),
-        ..program()
-    };
-    let mut search = Search::new(&program, None);
-    let mut record = |test, output: &str, has_passed| {
-        let (schedule, run) = (Schedule { test, number: 1 }, run(1, output));
-        let result = RunResult { schedule, has_passed, ..run };
-        search.record(result, 1);
-        kinds(&search.progress().bugs).swap_remove(0)
-    };
-    record(0, EARLY_APPLY, false);
-    assert_eq!(record(1, TERM_DECREASES, false), "A term decreases");
-    assert_eq!(record(2, &student_panic(), false), "A server panics");
-    // The earliest part passes despite these violations, and a generated run stops at any.
-    assert_eq!(record(3, STALE_READ, true), "A server panics");
-    assert_eq!(record(4, TERM_DECREASES, false), "A server panics");
-    // The earliest part takes over once it usually fails.
-    assert_eq!(record(3, TERM_DECREASES, false), "A server panics");
-    record(3, TERM_DECREASES, false);
-    assert_eq!(record(3, TERM_DECREASES, false), "A term decreases");
+fn course_verdict_ignores_delays_generated_faults_and_violations() {
+    let mut search = search_with_tests(&["TestA2A", "TestGeneratedFaults2A"]);
+    record(&mut search, 1, 1, &student_panic());
+    record(&mut search, 0, 2, &student_panic());
+    assert_eq!(search.progress().course_verdict(), Some(Verdict::Inconclusive));
+    search.record(RunResult { has_passed: true, ..run(1, TERM_DECREASES) }, 1);
+    assert_eq!(search.progress().course_verdict(), Some(Verdict::Passed));
+    assert_eq!(search.progress().verdict(), Verdict::Failed);
+    record(&mut search, 0, 3, &student_panic());
+    assert_eq!(search.progress().course_verdict(), Some(Verdict::Failed));
 }
 
 #[test]
-fn rare_violation_is_not_the_cause_of_a_frequent_panic() {
-    let panic = student_panic();
-    let both = [TERM_DECREASES, &panic].concat();
-    let follows = |panics| {
-        let bugs = search(&[vec![&*both], vec![&*panic; panics]].concat());
-        let bug = bugs.iter().find(|bug| !matches!(bug.cause, crate::Cause::Rule(_)));
-        let related = bug.expect("the panic should be a bug").related_failures(&bugs);
-        !related.is_empty()
-    };
-    assert_eq!([2, 3].map(follows), [true, false]);
-}
-
-#[test]
-fn bug_that_fails_earliest_test_of_a_part_is_ranked_first() {
-    let program = Program { tests: ["TestA2B", "TestB2B"].map(str::to_owned).into(), ..program() };
-    let mut search = Search::new(&program, None);
-    let mut record = |test, number, output: &str| {
-        let mut result = run(number, output);
-        result.schedule.test = test;
-        search.record(result, 1);
-        kinds(&search.progress().bugs).swap_remove(0)
-    };
-    record(1, 1, TERM_DECREASES);
-    // One failure is not enough to displace a more informative bug.
-    assert_eq!(record(0, 1, &student_panic()), "A term decreases");
-    record(1, 2, TERM_DECREASES);
-    assert_eq!(record(0, 2, &student_panic()), "A server panics");
-}
-
-#[test]
-fn rpc_with_wrong_arguments_points_to_their_construction() {
-    let source = "type PutArgs struct{}\nfunc put() {\n\targs := PutArgs{}\n}\n";
-    let program = Program {
-        files: [("client.go".to_owned(), source.to_owned())].into(),
-        ..Program::default()
-    };
-    let message = "reflect: Call using *kv.PutArgs as type *kv.GetArgs".to_owned();
-    let cause = crate::Cause::Crash(crate::Crash::Panic { message, code: None });
-    let hint = super::Fallback::hint(&cause, &program);
-    assert!(matches!(hint, Some(super::Fallback::Hint(code)) if code.line == 3));
-    assert!(en(&cause.detail()).contains("method name"));
+fn each_test_of_a_bug_keeps_its_own_message() {
+    let mut search = search_with_tests(&["TestA2A", "TestB2B"]);
+    record(&mut search, 0, 1, "Fatal: no leader\n--- FAIL: TestA\n");
+    record(&mut search, 1, 1, "Fatal: no agreement\n--- FAIL: TestB\n");
+    let reasons = search.progress().bugs[0].tests.iter().map(|test| test.reason.as_deref());
+    assert!(reasons.eq([Some("Fatal: no leader"), Some("Fatal: no agreement")]));
 }
 
 #[test]
@@ -280,8 +253,8 @@ fn panic_inside_the_kit_is_inconclusive() {
     let kit = ("raftkit/internal/inspect.(*Field).ReadValue", "field.go:72");
     let student = ("raft.(*Raft).entry", "raft.go:9");
     let verdict = |frames: &[_]| run(1, &panic_at(frames)).verdict();
-    assert_eq!(verdict(&[kit, student]), crate::Verdict::Inconclusive);
-    assert_eq!(verdict(&[student, kit]), crate::Verdict::Failed);
+    assert_eq!(verdict(&[kit, student]), Verdict::Inconclusive);
+    assert_eq!(verdict(&[student, kit]), Verdict::Failed);
 }
 
 #[test]
@@ -343,7 +316,7 @@ fn deviation_is_reported_only_if_test_fails_without_delays() {
 fn exceeded_limit_is_reported_only_without_delays() {
     let output = "    test_test.go:3: too many RPC bytes; got 9, expected 5\n--- FAIL: TestA\n";
     let cause = run(1, output).cause.expect("run should fail");
-    assert_eq!(en(&cause.kind()), "The leader sends entries more than once");
+    assert_eq!(en(&cause.kind()), "The servers send too many bytes");
     assert_eq!(run(2, output).cause, None);
 }
 
@@ -381,9 +354,7 @@ fn index_returned_twice_explains_failed_test() {
 
 #[test]
 fn lowercase_field_is_blamed_only_if_test_fails() {
-    let source = "type Args struct {\n\tterm int\n}\ntype Entry struct {\n\tIndex, term int\n}\n";
-    let files = [("raft.go".to_owned(), source.to_owned())].into();
-    let program = Program { files, ..program() };
+    let program = program();
     let cause = |end: &str, code| {
         let mut observer = Observer::new(&program, Schedule { test: 0, number: 1 }, false);
         let warning = "labgob error: lower-case field term of Entry in RPC will break your Raft";
@@ -397,7 +368,7 @@ fn lowercase_field_is_blamed_only_if_test_fails() {
 }
 
 #[test]
-fn tinykv_unit_tests_are_grouped_and_ordered_by_topic() {
+fn tinykv_unit_tests_are_grouped_by_topic() {
     let tests = [
         "TestVoter2AB",
         "TestLeaderCycle2AA",
@@ -405,15 +376,10 @@ fn tinykv_unit_tests_are_grouped_and_ordered_by_topic() {
         "TestSplitVote2AA",
         "TestRawNodeRestart2AC",
     ];
-    let source = "func (r *Raft) becomeCandidate() {\n}\nfunc (r *Raft) Step(m pb.Message) {\n}\n\
-        func (rn *RawNode) Ready() Ready {\n}\n";
     let program = Program {
         course: "tinykv".to_owned(),
         tests: tests.map(str::to_owned).into(),
-        files: [("raft.go", source), ("raft_test.go", "")]
-            .map(|(name, text)| (name.to_owned(), text.to_owned()))
-            .into(),
-        ..Program::default()
+        ..Program::with_files(&[("raft_test.go", "")])
     };
     let mut search = Search::new(&program, None);
     for schedule in (0..5).map(|test| Schedule { test, number: 1 }) {
@@ -424,53 +390,17 @@ fn tinykv_unit_tests_are_grouped_and_ordered_by_topic() {
         assert_eq!(result.reason.as_deref(), Some("raft_test.go:9: state = 1, want 0"));
         search.record(result, 1);
     }
-    let describe = |bug: &Bug| {
-        let location = bug.context.fallback_location(&bug.cause, &program, bug.first);
-        let function = location.map(|(code, _)| code.function).unwrap_or_default();
-        format!("{} ({function}, {})", en(&bug.cause.kind()), bug.tests.len())
-    };
+    let describe = |bug: &Bug| format!("{} ({})", en(&bug.cause.kind()), bug.tests.len());
     let bugs: Vec<_> = search.progress().bugs.iter().map(describe).collect();
     assert_eq!(
         bugs,
         [
-            "Unit test failed: term handling (Step, 1)",
-            "Unit test failed: elections (becomeCandidate, 2)",
-            "Unit test failed: voting (Step, 1)",
-            "Unit test failed: RawNode (Ready, 1)",
+            "Unit test failed: elections (2)",
+            "Unit test failed: term handling (1)",
+            "Unit test failed: voting (1)",
+            "Unit test failed: RawNode (1)",
         ]
     );
-}
-
-/// Returns the bugs that a search finds in runs with this test, output and result.
-fn search_two_parts(runs: Vec<(u16, &str, bool)>) -> Vec<Bug> {
-    let program =
-        Program { tests: vec!["TestAgree2B".to_owned(), "TestSnapshot2D".to_owned()], ..program() };
-    let mut search = Search::new(&program, None);
-    for (number, (test, output, has_passed)) in (1..).zip(runs) {
-        let schedule = Schedule { test, number };
-        search.record(RunResult { schedule, has_passed, ..run(1, output) }, 1);
-    }
-    search.progress().bugs.clone()
-}
-
-#[test]
-fn bug_that_blocks_a_test_outranks_a_violation_that_is_mostly_harmless() {
-    let (panic, both) = (student_panic(), [TERM_DECREASES, &student_panic()].concat());
-    let mut runs = vec![(0, TERM_DECREASES, true); 3];
-    runs.extend([(0, TERM_DECREASES, false), (1, &both, false), (1, &panic, false)]);
-    let bugs = &search_two_parts(runs);
-    assert_eq!(kinds(bugs), ["A server panics", "A term decreases"]);
-    assert!(bugs[0].related_failures(bugs).is_empty());
-}
-
-#[test]
-fn harmless_violation_does_not_hide_that_a_panic_blocks_a_test() {
-    let (panic, both) = (student_panic(), [TERM_DECREASES, &student_panic()].concat());
-    let mut runs = vec![(0, TERM_DECREASES, true); 9];
-    runs.push((1, &panic, false));
-    runs.extend([(1, &*both, false); 7]);
-    let bugs = search_two_parts(runs);
-    assert_eq!(kinds(&bugs), ["A server panics", "A term decreases"]);
 }
 
 #[test]
@@ -486,7 +416,7 @@ fn broken_rule_explains_only_a_failed_unit_test() {
     let describe = |rules: &[&str], end: &str| {
         let mut observer = Observer::new(&program, Schedule::default(), false);
         for rule in rules {
-            let line = format!(r#"{{"us":1,"breaks":"{rule}","during":"Step","at":"raft.go:2"}}"#);
+            let line = format!(r#"{{"us":1,"breaks":"{rule}","during":"Step","in":"Step"}}"#);
             observer.read(line.as_bytes());
         }
         observer.read(end.as_bytes());
@@ -496,35 +426,11 @@ fn broken_rule_explains_only_a_failed_unit_test() {
     };
     let (rules, failed) = (["terms-old", "votes-response"], "--- FAIL: TestA\n");
     assert!(describe(&rules, "--- PASS: TestA\n").is_empty());
-    assert_eq!(describe(&rules, failed), ["A peer does not respond to a vote request (raft.go:2)"]);
+    assert_eq!(describe(&rules, failed), ["A peer does not respond to a vote request"]);
     assert_eq!(
         describe(&["terms-old", "restart-peers"], &student_panic()),
-        [
-            "A new peer does not know the members of its group (raft.go:2)",
-            "A server panics (raft.go:9)"
-        ]
+        ["A new peer does not know the members of its group", "A server panics (raft.go:9)"]
     );
     assert_eq!(describe(&rules[..1], &student_panic()), ["A server panics (raft.go:9)"]);
     assert_eq!(describe(&["other"], failed), ["Unit test failed: voting"]);
-}
-
-#[test]
-fn crash_is_ranked_first_if_only_generated_runs_have_failed() {
-    let program = Program { tests: vec!["TestGeneratedFaults2D".to_owned()], ..program() };
-    let mut search = Search::new(&program, None);
-    search.record(run(1, TERM_DECREASES), 1);
-    search.record(run(3, &student_panic()), 1);
-    assert_eq!(kinds(&search.progress().bugs)[0], "A server panics");
-}
-
-#[test]
-fn failure_under_delays_blocks_no_test() {
-    let program = Program { tests: ["TestA2B", "TestB2D"].map(str::to_owned).into(), ..program() };
-    let mut search = Search::new(&program, None);
-    for (test, number, output) in [(0, 2, TERM_DECREASES), (1, 1, &student_panic())] {
-        let mut result = run(number, output);
-        result.schedule.test = test;
-        search.record(result, 1);
-    }
-    assert_eq!(kinds(&search.progress().bugs)[0], "A server panics");
 }

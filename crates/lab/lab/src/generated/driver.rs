@@ -64,7 +64,7 @@ struct Members {
 impl Driver {
     pub(crate) const fn new(plan: Plan) -> Self {
         Self {
-            story: Story { plan, steps: Vec::new(), recovery_us: None },
+            story: Story { plan, steps: Vec::new(), events: Vec::new(), recovery_us: None },
             starts: 0,
             done: 0,
             last_us: None,

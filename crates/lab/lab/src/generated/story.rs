@@ -6,6 +6,7 @@ use types::{action::Action, id::StoreId, scheduler::OperatorRequest, store::Comm
 
 use super::Plan;
 use super::plan::{COMMITS, DROPPED_KIND, LOST_SERVER, MESSAGE_KINDS, SNAPSHOT_INTERVAL};
+use crate::lead_up::{EventKind, PrecedingEvent};
 
 /// What a generated run did, up to its failure.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -14,11 +15,18 @@ pub struct Story {
     pub plan: Plan,
     /// The steps that ran, with their times in microseconds and the course's server IDs.
     pub(super) steps: Vec<(u64, Action)>,
+    /// The snapshots and injected delays before the failure, which no step shows.
+    pub(super) events: Vec<PrecedingEvent>,
     /// When all faults ended, or `None` if the run failed earlier.
     pub(super) recovery_us: Option<u64>,
 }
 
 impl Story {
+    pub(crate) fn add_events(&mut self, lead_up: &[PrecedingEvent]) {
+        let is_hidden = |event: &&PrecedingEvent| event.kind != EventKind::Restart;
+        self.events.extend(lead_up.iter().filter(is_hidden).cloned());
+    }
+
     /// Says how many servers and steps the run has, and whether it was shrunk.
     #[must_use]
     pub fn title(&self) -> Message {
@@ -32,7 +40,15 @@ impl Story {
     /// Describes each step, with its time in microseconds.
     pub fn steps(&self) -> impl Iterator<Item = (u64, Message)> {
         let recovery = self.recovery_us.map(|us| (us, Message::new("story-recovery")));
-        self.steps.iter().filter_map(|(us, action)| Some((*us, describe(action)?))).chain(recovery)
+        let mut all: Vec<(u64, Message)> = self
+            .steps
+            .iter()
+            .filter_map(|(us, action)| Some((*us, describe(action)?)))
+            .chain(self.events.iter().map(|event| (event.us, event.text.clone())))
+            .chain(recovery)
+            .collect();
+        all.sort_by_key(|(us, _)| *us);
+        all.into_iter()
     }
 
     /// The steps as numbered lines of text.

@@ -89,7 +89,9 @@ impl Machine for FakeCluster {
     fn send_orders(&mut self, lines: &str) -> Option<End> {
         let has_command = self.orders.iter().any(|(_, order)| order.starts_with("command"));
         if self.is_buggy && has_command && lines.contains("restart 2") {
-            self.output += "panic: lost the log\n";
+            let steps = self.orders.len();
+            let delay = format!(r#"{{"us":{},"delays":2,"what":"apply"}}"#, self.now_us + 500);
+            self.output = format!("{delay}\npanic: lost the log after {steps} steps\n");
             self.end = Some(End::Exit(2));
         } else if lines.contains("finish") {
             self.output += "--- PASS: TestByHand\n";
@@ -137,7 +139,10 @@ fn search_shrinks_each_bug_without_counting_a_run() {
     let story = progress.bugs[0].story().expect("the bug should be shrunk");
     let locale = trace_check::locale(Lang::En);
     let steps = Vec::from_iter(story.steps().map(|(_, step)| locale.translate(&step)));
-    assert_eq!((steps.len(), story.plan.servers), (3, 3), "{steps:?}");
+    assert_eq!((steps.len(), story.plan.servers), (4, 3), "{steps:?}");
+    assert!(steps.iter().any(|step| step.contains("apply channel of S2 is delayed")), "{steps:?}");
+    let reason = progress.bugs[0].tests[0].reason.as_deref();
+    assert_eq!(reason, Some("panic: lost the log after 2 steps"));
     assert!(steps.contains(&"S2 crashes.".to_owned()), "{steps:?}");
     let shown = search.request(progress.bugs[0].shortest.1, true);
     assert_eq!((shown.plan.as_ref(), shown.shrink), (Some(&story.plan), false));
@@ -160,7 +165,7 @@ fn next_build_reruns_shrunk_plan_and_then_full_plan() {
     let fixed = search(false, Some(&old));
     let (progress, earlier) = (fixed.progress(), fixed.progress().earlier.iter().flatten());
     let statuses = Vec::from_iter(earlier.map(|bug| progress.status(bug)));
-    assert_eq!(statuses, [crate::BugStatus::Fixed]);
+    assert!(matches!(statuses[..], [crate::BugStatus::Fixed(_)]), "{statuses:?}");
 }
 
 #[test]
@@ -184,7 +189,7 @@ fn every_step_of_a_plan_is_described() {
     {
         let plan = Plan::generate(part, number);
         let (steps, recovery_us) = (plan.steps.clone(), None);
-        let story = Story { plan, steps, recovery_us };
+        let story = Story { plan, steps, events: Vec::new(), recovery_us };
         assert_eq!(story.steps().count(), story.steps.len());
     }
 }

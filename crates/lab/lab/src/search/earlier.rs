@@ -35,14 +35,14 @@ pub enum BugStatus {
     Failing(usize),
     /// Reruns are pending, and this many have passed so far.
     Pending(usize),
-    /// This many fail with another bug, which may hide this one.
+    /// This many fail with another bug, which may hide this one, and no more pass.
     Hidden(usize),
     /// This many belong to skipped tests.
     Skipped(usize),
-    /// This many are inconclusive.
+    /// None passes, and this many are inconclusive.
     Inconclusive(usize),
-    /// All reruns pass.
-    Fixed,
+    /// This many pass, and the bug has not appeared again.
+    Fixed(usize),
 }
 
 impl EarlierBug {
@@ -134,17 +134,18 @@ impl SearchProgress {
         if bug.schedules(Rerun::Pending).any(is_selected) {
             return BugStatus::Pending(count(Rerun::Passed));
         }
+        let passed = count(Rerun::Passed);
         let hidden = count(Rerun::OtherBug);
         let skipped = count(Rerun::Pending);
         let inconclusive = count(Rerun::Inconclusive);
-        if hidden > 0 {
+        if hidden >= passed.max(1) {
             BugStatus::Hidden(hidden)
         } else if skipped > 0 {
             BugStatus::Skipped(skipped)
-        } else if inconclusive > 0 {
+        } else if passed == 0 {
             BugStatus::Inconclusive(inconclusive)
         } else {
-            BugStatus::Fixed
+            BugStatus::Fixed(passed)
         }
     }
 
@@ -169,6 +170,9 @@ impl SearchProgress {
         }
         let mut bugs: Vec<EarlierBug> = self.bugs.iter().map(EarlierBug::new).collect();
         for old in self.earlier.iter().flatten() {
+            if matches!(self.status(old), BugStatus::Fixed(_)) {
+                continue;
+            }
             let found = self.bugs.iter().position(|bug| old.matches(&bug.cause));
             let nth = found.unwrap_or_else(|| {
                 bugs.push(EarlierBug { reruns: Vec::new(), ..old.clone() });
@@ -189,8 +193,12 @@ fn moved_line(code: &Code, before: &Program, after: &Program) -> Option<u32> {
     let new: Vec<&str> = after.files.get(&code.file)?.lines().map(str::trim).collect();
     let at = usize::try_from(code.line).ok()?.checked_sub(1)?;
     let text = old.get(at)?;
-    let header = function_header(&old[..=at]);
-    let is_same = |nth: &usize| new[*nth] == *text && function_header(&new[..=*nth]) == header;
+    let function_at = |program: &Program, nth: usize| {
+        let line = u32::try_from(nth + 1).unwrap_or(0);
+        program.outline.locate_line(&code.file, line).function
+    };
+    let function = function_at(before, at);
+    let is_same = |nth: &usize| new[*nth] == *text && function_at(after, *nth) == function;
     let equal_neighbors = |nth: &usize| {
         let above = old[..at].iter().rev().zip(new[..*nth].iter().rev());
         let below = old[at + 1..].iter().zip(&new[nth + 1..]);
@@ -199,11 +207,6 @@ fn moved_line(code: &Code, before: &Program, after: &Program) -> Option<u32> {
     };
     let nth = (0..new.len()).filter(is_same).max_by_key(equal_neighbors)?;
     u32::try_from(nth + 1).ok()
-}
-
-/// The first line of the last function that starts in `lines`.
-fn function_header<'a>(lines: &[&'a str]) -> Option<&'a str> {
-    lines.iter().copied().rfind(|line| line.starts_with("func "))
 }
 
 #[cfg(test)]
@@ -219,8 +222,7 @@ mod tests {
         fn new(source: &str, earlier: Option<&Self>) -> Self {
             let program = Program {
                 tests: vec!["A".to_owned(), "B".to_owned()],
-                files: [("raft.go".to_owned(), source.to_owned())].into(),
-                ..Program::default()
+                ..Program::with_files(&[("raft.go", source)])
             };
             let search = Search::new(&program, earlier.map(|build| (&build.0, &build.1)));
             Self(program, search)
@@ -272,7 +274,7 @@ mod tests {
         build.run(0);
         assert_eq!(build.report(), (vec![BugStatus::Pending(1)], 0));
         build.run(0);
-        assert_eq!(build.report(), (vec![BugStatus::Fixed], 0));
+        assert_eq!(build.report(), (vec![BugStatus::Fixed(2)], 0));
         assert_eq!(Build::new(SOURCE, Some(&build)).report(), (vec![], 0));
         // An edit changes the timing, so the old schedules can pass by chance.
         build.1.extend(1);
@@ -330,12 +332,16 @@ mod tests {
     }
 
     #[test]
-    fn inconclusive_rerun_is_not_a_fix() {
-        let mut build = Build::new(SOURCE, Some(&failing_build()));
-        build.run(0);
-        let schedule = build.1.next_run().expect("a run should be planned");
-        let result = RunResult { cause: None, ..RunResult::hung(schedule, 1) };
-        build.1.record(result, 1);
-        assert_eq!(build.report(), (vec![BugStatus::Inconclusive(1)], 0));
+    fn inconclusive_rerun_neither_proves_nor_hides_a_fix() {
+        for (passes, expected) in [(0, BugStatus::Inconclusive(2)), (1, BugStatus::Fixed(1))] {
+            let mut build = Build::new(SOURCE, Some(&failing_build()));
+            for nth in 0..2 {
+                let schedule = build.1.next_run().expect("a run should be planned");
+                let has_passed = nth < passes;
+                let result = RunResult { has_passed, cause: None, ..RunResult::hung(schedule, 1) };
+                build.1.record(result, 1);
+            }
+            assert_eq!(build.report(), (vec![expected], 0));
+        }
     }
 }

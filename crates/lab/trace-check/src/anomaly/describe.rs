@@ -5,6 +5,10 @@ use i18n::Message;
 use super::Anomaly;
 use crate::text::message;
 
+/// Replaces the advice if the trace shows only the effect of a mistake, such as two servers that
+/// disagree or a wrong response to a client.
+pub(crate) const UNKNOWN_CAUSE: &str = "advice-unknown-cause";
+
 /// Returns the key of the advice that replaces `advice` in TinyKV. Its Raft has no locks,
 /// goroutines or RPC replies, and the store persists its state.
 pub(crate) fn tinykv_advice(advice: &'static str) -> &'static str {
@@ -97,11 +101,11 @@ impl Anomaly {
         }
     }
 
-    /// Returns two message keys: a generic summary of this kind of violation, and advice on fixing
-    /// it.
+    /// Returns two message keys: a generic summary of this kind of violation, and the rule that it
+    /// breaks.
     pub(crate) const fn summary_keys(self) -> (&'static str, &'static str) {
         match self {
-            Self::TwoLeaders { .. } => ("summary-two-leaders", "advice-count-votes"),
+            Self::TwoLeaders { .. } => ("summary-two-leaders", UNKNOWN_CAUSE),
             Self::VotedTwice { .. } => ("summary-voted-twice", "advice-keep-vote"),
             Self::LeadsOnOthersVotes { .. } => {
                 ("summary-leader-voted-for-other", "advice-count-votes")
@@ -116,14 +120,12 @@ impl Anomaly {
             }
             Self::SentNewerEntry { .. } => ("summary-sent-newer", "advice-copy-entries"),
             Self::VotedForOlderLog { .. } => ("summary-older-log", "advice-compare-logs"),
-            Self::LeaderLacksCommitted { .. } => ("summary-lacks-committed", "advice-compare-logs"),
+            Self::LeaderLacksCommitted { .. } => ("summary-lacks-committed", UNKNOWN_CAUSE),
             Self::LeaderChangedLog { .. } => {
                 ("summary-leader-changed-log", "advice-leader-appends")
             }
-            Self::TermBeginsTwice { .. } => {
-                ("summary-term-begins-twice", "advice-compare-and-truncate")
-            }
-            Self::CommittedTwice { .. } => ("summary-committed-twice", "advice-commit-proved"),
+            Self::TermBeginsTwice { .. } => ("summary-term-begins-twice", UNKNOWN_CAUSE),
+            Self::CommittedTwice { .. } => ("summary-committed-twice", UNKNOWN_CAUSE),
             Self::CommittedReplaced { .. }
             | Self::CommittedLost { .. }
             | Self::OthersCommittedLost { .. } => {
@@ -159,7 +161,7 @@ impl Anomaly {
             Self::AppliedBeforeSnapshot { .. } => {
                 ("summary-applied-before-snapshot", "advice-snapshot-in-order")
             }
-            Self::CommandsDiffer { .. } => ("summary-commands-mismatch", "advice-compare-previous"),
+            Self::CommandsDiffer { .. } => ("summary-commands-mismatch", UNKNOWN_CAUSE),
             Self::Store(violation) => violation.summary_keys(),
         }
     }

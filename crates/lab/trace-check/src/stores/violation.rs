@@ -5,6 +5,7 @@ use serde::{Deserialize, Serialize};
 use trace::ResponseFlaw;
 use types::verdict::Invariant;
 
+use crate::anomaly::UNKNOWN_CAUSE;
 use crate::text::message;
 
 /// A violation of a store invariant.
@@ -61,22 +62,6 @@ pub(crate) enum MembersSource {
 }
 
 impl StoreViolation {
-    /// Returns the name of the TinyKV function that is likely incomplete, or an empty string if a
-    /// specific line is blamed instead.
-    pub(crate) const fn suspect_function(self) -> &'static str {
-        match self {
-            Self::MembersDiffer { source, .. } => match source {
-                MembersSource::Start => "newRaft",
-                MembersSource::Snapshot => "handleSnapshot",
-                MembersSource::Change => "",
-            },
-            Self::LogBeforeSnapshot { .. } => "ApplySnapshot",
-            Self::OldSnapshot { .. } => "handleSnapshot",
-            Self::Skipped { .. } => "Advance",
-            _ => "",
-        }
-    }
-
     pub(crate) const fn invariant(self) -> Invariant {
         match self {
             Self::RegionsOverlap { .. } | Self::StrayKey { .. } => Invariant::DisjointRanges,
@@ -161,7 +146,7 @@ impl StoreViolation {
     pub(crate) const fn summary_keys(self) -> (&'static str, &'static str) {
         match self {
             Self::RegionsOverlap { .. } => ("summary-store-overlap", "advice-store-no-overlap"),
-            Self::RegionsDiffer { .. } => ("summary-store-mismatch", "advice-store-same-on-all"),
+            Self::RegionsDiffer { .. } => ("summary-store-mismatch", UNKNOWN_CAUSE),
             Self::EpochDecreased { .. } => ("summary-store-epoch", "advice-store-keep-epoch"),
             Self::AppliedEarly { .. } => ("summary-store-early", "advice-store-apply-committed"),
             Self::IndexDecreased { .. } => ("summary-store-index", "advice-store-apply-once"),
@@ -171,10 +156,10 @@ impl StoreViolation {
             }
             Self::Skipped { .. } => ("summary-applied-gap", "advice-store-advance"),
             Self::RemovedApplies => ("summary-store-removed", "advice-store-stop-removed"),
-            Self::DataDiffer { .. } => ("summary-store-other-data", "advice-store-same-data"),
+            Self::DataDiffer { .. } => ("summary-store-other-data", UNKNOWN_CAUSE),
             Self::AppliedAgain { .. } => ("summary-store-again", "advice-store-start-at-applied"),
             Self::StrayKey { .. } => ("summary-store-key-outside-region", "advice-store-check-key"),
-            Self::EpochsDiffer { .. } => ("summary-store-other-epoch", "advice-store-same-changes"),
+            Self::EpochsDiffer { .. } => ("summary-store-other-epoch", UNKNOWN_CAUSE),
             Self::Responds(ResponseFlaw::Second) => {
                 ("summary-store-twice", "advice-store-respond-once")
             }

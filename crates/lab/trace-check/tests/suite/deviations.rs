@@ -269,8 +269,7 @@ fn deviation_replaces_the_log_damage_that_follows() {
     append(&mut trace, (2, 1), 2, |server| server.log.push(1), true);
     trace.assert_no_violation();
     trace.set_commit(0, 4);
-    let source = "func (rf *Raft) AppendEntries(args *Args, reply *Reply) {\n}\n";
-    assert!(trace.blamed_line(source).contains("AppendEntries"));
+    assert_eq!(trace.explanation().1, "AppendEntries");
     let later = trace.outcome().consequences;
     assert_eq!(en(&later[0].summary()), "A leader commits an entry without a majority");
 }

@@ -7,15 +7,18 @@ use std::path::{Path, PathBuf};
 use i18n::Lang;
 
 /// Paths of the source code that creates messages, relative to the repository root.
-const SOURCE_PATHS: [&str; 8] = [
+const SOURCE_PATHS: [&str; 11] = [
     "crates/lab/trace-check/src",
     "crates/lab/lab/src/cause.rs",
     "crates/lab/lab/src/context.rs",
     "crates/lab/lab/src/contract.rs",
     "crates/lab/lab/src/generated/story.rs",
+    "crates/lab/lab/src/lead_up.rs",
+    "crates/lab/lab/src/ranking.rs",
     "crates/lab/lab/src/tester_check.rs",
     "crates/lab/lab/src/topic.rs",
-    "crates/dev/cli/src/check_raft.rs",
+    "crates/lab/lab/src/verdict.rs",
+    "crates/dev/cli/src/check_raft/report.rs",
 ];
 
 fn repo_path(path: &str) -> PathBuf {
@@ -73,7 +76,7 @@ fn keys_in_the_code_match_the_fluent_file() {
     };
     let derived_keys = |key: &str| match key.split('-').next() {
         Some("deviation") => vec![format!("{key}-summary"), format!("{key}-advice")],
-        Some("topic" | "tester") => vec![format!("{key}-advice")],
+        Some("topic") => vec![format!("{key}-advice")],
         _ => Vec::new(),
     };
     let literals = || code.split('"').filter(is_key);

@@ -221,7 +221,7 @@ fn truncation_is_not_blamed_once_entry_is_restored() {
 }
 
 #[test]
-fn reordered_snapshots_blame_snapshot_handler() {
+fn reordered_snapshots_mark_no_line() {
     let mut trace = trace_with_applied_entries(0);
     trace.update_server(1, ("raft.go:520", "InstallSnapshot"), |server| server.snapshot = 3);
     trace.send_request((0, 1), "InstallSnapshot", r#""Term":1"#);
@@ -230,8 +230,8 @@ fn reordered_snapshots_blame_snapshot_handler() {
     trace.apply_command(1, 4, 100);
     trace.print_output("server 1 apply out of order, expected index 3, got 4");
     let moments = [3, 2].map(|index| format!("S1 applies a snapshot that ends at {index}"));
-    let (title, handler) = (STALE_SNAPSHOT_TITLE.replace("S0", "S1"), "InstallSnapshot".to_owned());
-    assert_eq!(trace.explanation(), (title, handler, moments.into()));
+    let title = STALE_SNAPSHOT_TITLE.replace("S0", "S1");
+    assert_eq!(trace.explanation(), (title, String::new(), moments.into()));
 }
 
 #[test]

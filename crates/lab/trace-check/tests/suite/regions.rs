@@ -153,10 +153,7 @@ fn detects_reapply_after_restart() {
     }
     let title = "S1 applies entries up to 7, restarts, and reapplies some of them";
     assert_eq!(trace.explanation().0, title);
-    let mut violation = trace.violation().expect("expected a violation");
-    let source = "func newRaft(c *Config) *Raft {\n}\n".to_owned();
-    violation.resolve_locations(&[("raft.go".to_owned(), source)].into());
-    assert_eq!(violation.location().map(|code| &*code.function), Some("newRaft"));
+    assert_eq!(trace.blamed_line(""), None);
 }
 
 #[test]
@@ -455,15 +452,15 @@ fn detects_membership_mismatch_with_region() {
             trace.emit_event(&state("\"last\":0,", "[1,2]"));
             trace.wait(lag_ms);
         }
-        Some(trace.violation()?.location()?.function.clone())
+        Some(trace.violation()?.location().map(|code| code.function.clone()).unwrap_or_default())
     };
     let (agrees, installs) = ([state("\"last\":0,", "[1,2,3]")], [state("", "[1,2]")]);
     assert_eq!(blamed(&agrees, 1_000), None);
     assert_eq!(blamed(&agrees, 3_000).as_deref(), Some("change"));
-    assert_eq!(blamed(&installs, 3_000).as_deref(), Some("handleSnapshot"));
-    assert_eq!(blamed(&[], 3_000).as_deref(), Some("newRaft"));
+    assert_eq!(blamed(&installs, 3_000).as_deref(), Some(""));
+    assert_eq!(blamed(&[], 3_000).as_deref(), Some(""));
     let no_members = [state("", "[]"), state("\"last\":5,", "[]")];
-    assert_eq!(blamed(&no_members, 0).as_deref(), Some("handleSnapshot"));
+    assert_eq!(blamed(&no_members, 0).as_deref(), Some(""));
 }
 
 #[test]
@@ -511,7 +508,7 @@ fn stall_with_repeated_proposals_lists_lagging_followers() {
 }
 
 #[test]
-fn unpersisted_vote_blames_save_ready_state() {
+fn unpersisted_vote_gets_tinykv_advice() {
     let mut trace = new_region(3);
     trace.campaign(1);
     let rpc = trace.send_vote_request(1, 2);
@@ -522,10 +519,7 @@ fn unpersisted_vote_blames_save_ready_state() {
     trace.emit_event(&format!(
         "\"rpc\":{rpc},\"is\":\"back\",\"reply\":{{\"Term\":1,\"VoteGranted\":true}}"
     ));
-    let mut violation = trace.violation().expect("expected a violation");
-    let source = "\nfunc (ps *PeerStorage) SaveReadyState() {\n}".to_owned();
-    violation.resolve_locations(&[("peer_storage.go".to_owned(), source)].into());
-    assert_eq!(violation.location().map(|code| code.line), Some(2));
+    let violation = trace.violation().expect("expected a violation");
     assert!(en(&violation.advice()).contains("`Ready`"));
 }
 
@@ -536,7 +530,7 @@ fn detects_stale_last_index_after_snapshot() {
     let title = "after a snapshot, S1 has applied entry 9, but its persisted log ends at 6";
     assert_eq!(trace.explanation().0, title);
     let violation = trace.violation().expect("expected a violation");
-    assert_eq!(violation.location().map(|code| &*code.function), Some("ApplySnapshot"));
+    assert!(en(&violation.advice()).contains("`RaftLocalState`"));
 }
 
 #[test]
@@ -556,10 +550,10 @@ fn duplicate_peer_id_disables_region_checks() {
 }
 
 #[test]
-fn entry_skipped_by_advance_blames_advance() {
+fn entry_skipped_by_advance_marks_no_line() {
     let mut trace = new_region(3);
     trace.emit_event("\"skips\":1,\"index\":9");
     let (title, line, _) = trace.explanation();
     assert_eq!(title, "S1 marks entry 9 as applied without applying it");
-    assert!(line.ends_with("Advance"), "{line}");
+    assert_eq!(line, "");
 }

@@ -1,38 +1,12 @@
 //! Tests for the choice of the root cause, and for rollbacks of the applied index.
 
-use trace_check::{Code, TraceOutcome};
+use trace_check::TraceOutcome;
 
 use crate::support::en;
-use crate::support::{Trace, line_number, new_cluster, source_files};
+use crate::support::{Trace, new_cluster};
 
 const NOT_RESTORED: &str = "A server does not restore its applied index";
 const STALE_SNAPSHOT: &str = "A server installs a stale snapshot";
-
-const RAFT: &str = "func (rf *Raft) readPersist(data []byte) {
-}
-func (rf *Raft) applier() {
-    rf.lastApplied++
-    command := rf.log[rf.lastApplied-rf.base]
-}
-func (rf *Raft) lazyApplier() {
-    rf.lastApplied = max(rf.lastApplied, rf.base)
-    entry := rf.log[rf.lastApplied+1]
-}
-func (rf *Raft) AppendEntries() {
-    DPrintf(\"applied %d\", rf.lastApplied)
-    term := rf.log[args.PrevLogIndex-rf.base].Term
-}
-";
-const TINYKV: &str = "func newRaft(c *Config) *Raft {
-}
-func (r *Raft) handleSnapshot(m pb.Message) {
-}
-func (d *peerMsgHandler) HandleRaftReady() {
-    for _, entry := range rd.CommittedEntries {
-        d.process(entry)
-    }
-}
-";
 
 /// Returns the summaries of the root cause and its consequences.
 fn summaries(outcome: &TraceOutcome) -> Vec<String> {
@@ -66,13 +40,13 @@ fn restart_after_snapshot(applied: usize) -> Trace {
 }
 
 #[test]
-fn discarded_entry_applied_after_restart_blames_read_persist() {
+fn discarded_entry_applied_after_restart_blames_the_restart() {
     let mut trace = restart_after_snapshot(0);
     trace.apply_command(1, 1, 104);
     let (title, _, moments) = trace.explanation();
     assert_eq!(title, "S1 had applied up to 3 but restarts with applied index 0");
     assert_eq!(moments, ["S1 restarts", "S1 resumes with applied index 0"]);
-    assert!(trace.blamed_line(RAFT).contains("readPersist"));
+    assert_eq!(trace.blamed_line(""), None);
     let differ = "Two servers apply different commands at the same index";
     assert_eq!(summaries(&trace.outcome()), [NOT_RESTORED, differ]);
 }
@@ -103,25 +77,13 @@ fn allows_replay_of_entries_that_are_still_in_the_log() {
 }
 
 #[test]
-fn only_a_crash_while_applying_is_blamed_on_the_restart() {
-    let blamed = |trace: &Trace, line| summaries(&trace.diagnose(RAFT, Some(line)));
+fn rollback_is_pending_until_a_new_entry_is_applied() {
+    let pending = |trace: &Trace| trace.outcome().rollback.map(|found| en(&found.summary()));
     let mut trace = restart_after_snapshot(0);
-    assert_eq!(blamed(&trace, "command :="), [NOT_RESTORED]);
-    assert!(blamed(&trace, "entry :=").is_empty(), "the index is raised first");
-    assert!(blamed(&trace, "term :=").is_empty(), "nothing is applied");
-    for (index, is_blamed) in [("[-1]", false), ("[-2]", true), ("[9] with length 2", false)] {
-        let code = Code {
-            file: "raft.go".to_owned(),
-            line: line_number(RAFT, "entry :="),
-            ..Code::default()
-        };
-        let mut outcome = trace.outcome();
-        outcome.diagnose(&source_files(RAFT), Some((&code, index)));
-        assert_eq!(outcome.broken.is_some(), is_blamed, "{index}");
-    }
-    assert!(blamed(&restart_after_snapshot(3), "command :=").is_empty());
+    assert_eq!(pending(&trace).as_deref(), Some(NOT_RESTORED));
+    assert_eq!(pending(&restart_after_snapshot(3)), None);
     trace.apply_command(1, 4, 100);
-    assert!(blamed(&trace, "command :=").is_empty(), "the server has recovered");
+    assert_eq!(pending(&trace), None);
 }
 
 /// Returns a trace in which `function` of S1 installs a snapshot at entry 2, and keeps the commit
@@ -174,25 +136,17 @@ fn add_stale_read(trace: &mut Trace) {
     }
 }
 
+/// The trace does not show whether the service installed the snapshot.
 #[test]
-fn stale_read_is_blamed_on_snapshot_unless_service_checks_it() {
+fn stale_read_is_not_blamed_on_stale_snapshot() {
     let mut trace = five_applied_entries();
     trace.apply_snapshot(1, 2);
     trace.commit_new_entry(0, &[1, 2]);
     trace.apply_command(1, 6, 100);
-    let service = |line: &str| format!("func (kv *KVServer) applier() {{\n\t{line}\n}}\n");
-    let blamed = |trace: &Trace, line| summaries(&trace.diagnose(&service(line), None));
-    assert!(blamed(&trace, "kv.restore(m.Snapshot)").is_empty());
     add_stale_read(&mut trace);
-    let stale_read = "A client reads stale data";
-    assert_eq!(blamed(&trace, "kv.restore(m.Snapshot)"), [STALE_SNAPSHOT, stale_read]);
-    for check in [
-        "if m.SnapshotIndex > kv.applied {",
-        "if kv.rf.CondInstallSnapshot(term, index, data) {",
-        "kv.restore(m.Snapshot, m.SnapshotIndex)",
-    ] {
-        assert_eq!(blamed(&trace, check), [stale_read], "{check}");
-    }
+    assert_eq!(summaries(&trace.outcome()), ["A client reads stale data"]);
+    let violation = trace.violation().expect("expected a violation");
+    assert!(en(&violation.advice()).contains("not the mistake"));
 }
 
 #[test]
@@ -257,7 +211,6 @@ fn every_symptom_of_ignored_config_applied_blames_new_raft() {
         symptom(&mut trace);
         let outcome = trace.outcome();
         assert_eq!((&*summaries(&outcome)[0], outcome.consequences.len()), (NOT_RESTORED, 1));
-        assert!(trace.blamed_line(TINYKV).contains("newRaft"));
         let advice = en(&outcome.broken.expect("expected a violation").advice());
         assert!(advice.contains("`Config.Applied`"), "{advice}");
 
@@ -265,8 +218,7 @@ fn every_symptom_of_ignored_config_applied_blames_new_raft() {
         symptom(&mut restored);
         assert_ne!(summaries(&restored.outcome())[0], NOT_RESTORED);
     }
-    let crashed = restarted_store(0).diagnose(TINYKV, Some("d.process"));
-    assert_eq!(summaries(&crashed), [NOT_RESTORED]);
+    assert!(restarted_store(0).outcome().rollback.is_some());
 }
 
 #[test]
@@ -290,14 +242,14 @@ fn allows_store_to_skip_applied_entries_itself() {
     let mut trace = restarted_store(0);
     trace.assert_no_violation();
     trace.commit_new_entry(2, &[1]);
-    assert!(trace.diagnose(TINYKV, Some("d.process")).broken.is_none());
+    assert!(trace.outcome().rollback.is_none());
     save_epoch(&mut trace, 4);
     let own_bug = "An epoch increases without a membership change";
     assert_eq!(summaries(&trace.outcome()), [own_bug]);
 }
 
 #[test]
-fn snapshot_that_lowers_saved_index_blames_handle_snapshot() {
+fn snapshot_that_lowers_saved_index_is_stale() {
     let install = |index, conf| {
         let mut trace = store_with_five_entries();
         trace.send_request((2, 1), "MsgSnapshot", r#""Term":1"#);
@@ -307,7 +259,6 @@ fn snapshot_that_lowers_saved_index_blames_handle_snapshot() {
     };
     let stale = install(3, 2);
     assert_eq!(summaries(&stale.outcome()), [STALE_SNAPSHOT]);
-    assert!(stale.blamed_line(TINYKV).contains("handleSnapshot"));
     install(5, 3).assert_no_violation();
     install(9, 5).assert_no_violation();
 }
@@ -321,6 +272,6 @@ fn advice_mentions_locks_only_in_the_mit_labs() {
         trace.wait(5).update_server(1, ("raft.go:9", "Step"), |server| server.term = 0);
         en(&trace.violation().expect("expected a violation").advice())
     };
-    assert!(advice(None).contains("lock"));
+    assert_eq!(advice(None), "The term must never decrease.");
     assert!(advice(Some(vec![1, 2])).contains("`becomeFollower`"));
 }

@@ -3,7 +3,7 @@
 use trace_check::{Code, TraceChecker};
 use types::verdict::Invariant;
 
-use crate::support::{Trace, assert_explanation, new_cluster};
+use crate::support::{Trace, assert_explanation, new_cluster, outline};
 use crate::support::{en, zh};
 
 /// Returns a five-server trace in which a heartbeat from leader S0 clears the vote of S3.
@@ -492,12 +492,11 @@ fn detects_entries_modified_before_send() {
 }
 
 #[test]
-fn resolves_function_names_from_sources() {
+fn resolves_function_names_from_outline() {
     let mut trace = cleared_vote_trace();
     trace.wait(10).request_vote(4, 3, true);
     let mut violation = trace.violation().expect("expected a violation");
-    let source = "func (rf *Raft) reset() {\n".to_owned() + &"\n".repeat(300);
-    violation.resolve_locations(&[("raft.go".to_owned(), source)].into());
+    violation.resolve_locations(&outline(r#"{"name":"reset","first":1,"last":300}"#));
     let line = violation.location().expect("expected a blamed line");
     assert_eq!((line.line, line.function.as_str()), (241, "reset"));
     assert_eq!(line.callers, Vec::<String>::new());

@@ -25,8 +25,7 @@ fn reports_voters_that_never_campaign() {
     assert_eq!(title, "No leader is elected");
     assert_eq!(
         detail,
-        "S2 requests votes in 12 terms. S1 refuses to vote for it but never starts an election. A \
-         rejected vote request must not reset the election timer."
+        "S2 requests votes in 12 terms. S1 refuses to vote for it but never starts an election."
     );
 }
 
@@ -77,16 +76,6 @@ fn trace_with_rejected_appends() -> Trace {
     }
     trace.kill_server(0);
     trace
-}
-
-#[test]
-fn rejected_append_blames_code_that_built_request() {
-    let source = "func (rf *Raft) AppendEntries(args *AppendArgs, reply *Reply) {\n}\n\
-        func (rf *Raft) replicate() {\n\targs := AppendArgs{}\n}\n";
-    let mut stall = trace_with_rejected_appends().outcome().standstill.expect("expected a stall");
-    stall.resolve_locations(&[("raft.go".to_owned(), source.to_owned())].into());
-    let line = stall.location().map(|code| (code.line, code.function.as_str()));
-    assert_eq!(line, Some((4, "replicate")));
 }
 
 #[test]

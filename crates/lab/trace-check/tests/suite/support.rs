@@ -1,7 +1,7 @@
 //! A builder for traces of small clusters in raftkit's format.
 
 use i18n::{Lang, Message};
-use trace_check::{Code, SourceFiles, TraceChecker, TraceOutcome, TraceViolation};
+use trace_check::{Outline, TraceChecker, TraceOutcome, TraceViolation};
 
 /// Translates a message to English.
 pub(crate) fn en(message: &Message) -> String {
@@ -317,25 +317,11 @@ impl Trace {
         self.outcome().broken
     }
 
-    /// Returns the outcome for a solution whose `raft.go` is `source`, and which crashed at the
-    /// line that contains `crash`, if that is given.
-    pub(crate) fn diagnose(&self, source: &str, crash: Option<&str>) -> TraceOutcome {
-        let crash = crash.map(|text| Code {
-            file: "raft.go".to_owned(),
-            line: line_number(source, text),
-            ..Code::default()
-        });
-        let mut outcome = self.outcome();
-        outcome.diagnose(&source_files(source), crash.as_ref().zip(Some("")));
-        outcome
-    }
-
-    /// Returns the source line that is blamed in a solution whose `raft.go` is `source`.
-    pub(crate) fn blamed_line<'a>(&self, source: &'a str) -> &'a str {
-        let violation = self.diagnose(source, None).broken.expect("expected a violation");
-        let code = violation.location().expect("expected a location");
-        let line = source.lines().nth((code.line as usize).wrapping_sub(1));
-        line.unwrap_or_else(|| panic!("no such line: {code:?}")).trim()
+    /// Returns the line that is blamed in a solution with these [`outline`] functions.
+    pub(crate) fn blamed_line(&self, functions: &str) -> Option<u32> {
+        let mut violation = self.violation().expect("expected a violation");
+        violation.resolve_locations(&outline(functions));
+        violation.location().map(|code| code.line)
     }
 
     /// Asserts that no violation is reported.
@@ -376,14 +362,10 @@ pub(crate) fn assert_explanation(trace: &Trace, title: &str, line: &str, moments
     assert_eq!(actual, (title.to_owned(), line.to_owned(), moments));
 }
 
-pub(crate) fn source_files(source: &str) -> SourceFiles {
-    [("raft.go".to_owned(), source.to_owned())].into()
-}
-
-/// Returns the number of the first line of `source` that contains `text`.
-pub(crate) fn line_number(source: &str, text: &str) -> u32 {
-    let found = (1..).zip(source.lines()).find(|(_, line)| line.contains(text));
-    found.unwrap_or_else(|| panic!("`{text}` is not in the source")).0
+/// Parses the outline of a `raft.go` whose functions are these JSON objects.
+pub(crate) fn outline(functions: &str) -> Outline {
+    let json = format!(r#"{{"raft.go":{{"functions":[{functions}]}}}}"#);
+    serde_json::from_str(&json).expect("outline should parse")
 }
 
 pub(crate) fn check_trace(lines: &[String]) -> TraceOutcome {

@@ -146,11 +146,12 @@ fn test_card(state: &State, shown: &ShownRun, program: &Program) -> Card {
     let mut notes: Vec<Text> = Vec::new();
     if let Some(RunResult { context, .. }) = shown.result.as_deref() {
         if let Some(cause) = cause
-            && let Some((code, label)) = context.fallback_location(cause, program, shown.schedule)
+            && let Some((code, label)) = context.fallback_location(cause)
         {
-            let quote = quote_source(program, &code, label, CONTEXT_LINES);
+            let quote = quote_source(program, code, label, CONTEXT_LINES);
             steps.push(Step { quote: Some(quote), ..new_step(t("run-related-code"), None, None) });
         }
+        notes.extend(context.lead_up.iter().map(|event| Text::from(event.describe())));
         notes.extend(context.describe_consequences().map(Text::from));
     }
     let is_staged = shown.stage_us.is_some();
@@ -159,13 +160,20 @@ fn test_card(state: &State, shown: &ShownRun, program: &Program) -> Card {
     }
     let last_us = steps.iter().rev().find_map(|step| step.us);
     let advice = match cause {
-        // The steps already show the blocked goroutines and the panic's message.
-        None | Some(Cause::Crash(Crash::Timeout(_)) | Cause::Blocked(_)) => None,
+        None => shown.result.as_ref().and_then(|run| Some(run.inconclusive?.describe().into())),
+        // The steps or the ending already show the blocked goroutines and the failure message.
+        Some(
+            Cause::Crash(Crash::Timeout(_))
+            | Cause::Blocked(_)
+            | Cause::Failed
+            | Cause::UnitTest(_)
+            | Cause::TesterCheck(_),
+        ) => None,
         Some(cause) if cause.is_unexplained_panic() => None,
         Some(cause) => Some(cause.detail().into()),
     };
     Card {
-        ending: describe_test_outcome(state, shown, last_us),
+        ending: describe_test_outcome(shown, last_us),
         can_play: is_staged && last_us.is_some(),
         buttons: run_navigation_buttons(state),
         is_taken_over: shown.is_taken_over,
@@ -231,12 +239,8 @@ fn run_navigation_buttons(state: &State) -> Vec<Button> {
 
 /// Describes how the test ended. For a failed test, this includes the time between the last
 /// explanation step (`last_us`) and the failure.
-fn describe_test_outcome(state: &State, shown: &ShownRun, last_us: Option<u64>) -> Option<Remark> {
-    let Some(result) = &shown.result else {
-        // Until the rerun finishes, use the message that the search stored for the bug's first run.
-        let bug = state.find_bug(shown.schedule).filter(|bug| bug.first == shown.schedule)?;
-        return Some(Remark { text: None, output: Some(bug.reason.clone()?) });
-    };
+fn describe_test_outcome(shown: &ShownRun, last_us: Option<u64>) -> Option<Remark> {
+    let result = shown.result.as_ref()?;
     if result.has_passed {
         return shown.cause.is_some().then(|| Remark { text: Some(t("run-passes")), output: None });
     }

@@ -1,7 +1,12 @@
 //! The view of the search: its progress, the bugs found, and the results of all tests.
 
+use std::collections::BTreeMap;
+
 use i18n::{Arg, Message};
-use lab::{Bug, BugStatus, BugTest, Cause, Crash, SearchProgress, TestCount, Verdict, Waiting};
+use lab::{
+    Bug, BugStatus, BugTest, Cause, Crash, InconclusiveReason, SearchProgress, TestCount, Verdict,
+    Waiting,
+};
 use lab_protocol::{
     Command, Fold,
     view::{self, Button, Remark, Status, Tests, Text},
@@ -28,11 +33,7 @@ const SKIPPED_STYLE: (&str, &str) = ("skipped", "minus");
 pub(super) fn tests_view(state: &State, build: &Build) -> Tests {
     let (search, program) = (&build.search, &build.program);
     let progress = &search.progress;
-    let has_inconclusive = progress.tests.iter().any(|count| count.inconclusive > 0);
-    let notes = [
-        program.is_tinykv().then(|| t("tinykv-files")),
-        has_inconclusive.then(|| t("inconclusive-explained")),
-    ];
+    let files_note = program.is_tinykv().then(|| t("tinykv-files"));
     let file =
         [("file", build.file.name.as_str().into()), ("time", build.file.time.as_str().into())];
     Tests {
@@ -47,11 +48,25 @@ pub(super) fn tests_view(state: &State, build: &Build) -> Tests {
         earlier: changes_since_last_build(progress),
         bugs: progress.bugs.iter().map(|bug| bug_view(state, build, bug)).collect(),
         heading: tr("all-tests", [("count", program.tests.len().into())]),
-        notes: notes.into_iter().flatten().collect(),
+        notes: files_note.into_iter().chain(inconclusive_notes(build)).collect(),
         parts: group_tests_by_part(program).iter().map(|part| part_view(build, part)).collect(),
         can_start_servers: program.is_interactive,
         file: tr("file-built", file),
     }
+}
+
+/// Names the tests that have inconclusive runs, with one note for each reason.
+fn inconclusive_notes(build: &Build) -> impl Iterator<Item = Text> {
+    let mut tests: BTreeMap<InconclusiveReason, Vec<&str>> = BTreeMap::new();
+    for (name, count) in build.program.tests.iter().zip(&build.search.progress.tests) {
+        if let Some(reason) = count.inconclusive_reason {
+            tests.entry(reason).or_default().push(short_test_name(name));
+        }
+    }
+    tests.into_iter().map(|(reason, names)| {
+        let names = Arg::join("pair-comma", names);
+        tr("inconclusive-runs", [("tests", names), ("reason", reason.describe().into())])
+    })
 }
 
 /// Formats a duration in seconds, minutes or hours, depending on its length.
@@ -137,7 +152,10 @@ fn changes_since_last_build(progress: &SearchProgress) -> Vec<Status> {
             BugStatus::Hidden(runs) => (unclear, of_all("earlier-hidden", runs)),
             BugStatus::Skipped(runs) => (SKIPPED_STYLE, of_all("earlier-skipped", runs)),
             BugStatus::Inconclusive(runs) => (unclear, of_all("earlier-inconclusive", runs)),
-            BugStatus::Fixed => (("gone", "check"), of_all("earlier-gone", bug.runs())),
+            BugStatus::Fixed(runs) if runs < bug.runs() => {
+                (("gone", "check"), of_all("earlier-gone-mostly", runs))
+            }
+            BugStatus::Fixed(runs) => (("gone", "check"), of_all("earlier-gone", runs)),
         };
         new_status(style, name(&bug.cause, bug.code.as_ref()), summary)
     });
@@ -164,11 +182,11 @@ fn visible_items<'a, T>(state: &State, fold: Fold, items: &'a [T]) -> (&'a [T], 
 
 fn bug_view(state: &State, build: &Build, bug: &Bug) -> view::Bug {
     let (cause, program) = (&bug.cause, &build.program);
-    let line = match bug.context.fallback_location(cause, program, bug.first) {
-        Some((code, label)) => Some(quote_source(program, &code, label, 0)),
+    let line = match bug.context.fallback_location(cause) {
+        Some((code, label)) => Some(quote_source(program, code, label, 0)),
         None => cause.code().map(|code| quote_source(program, code, function_label(code), 0)),
     };
-    let related = bug.related_failures(&build.search.progress.bugs);
+    let related = bug.observations(&build.search.progress.bugs, program);
     let (quotes, detail) = match cause {
         Cause::Crash(Crash::Timeout(waiting)) | Cause::Blocked(waiting) if !waiting.is_empty() => {
             let waits =
@@ -180,14 +198,9 @@ fn bug_view(state: &State, build: &Build, bug: &Bug) -> view::Bug {
         _ if matches!(cause, Cause::Rule(_)) || cause.is_unexplained_panic() => {
             (Vec::from_iter(line), None)
         }
+        Cause::Failed | Cause::UnitTest(_) | Cause::TesterCheck(_) => (Vec::from_iter(line), None),
         _ => (Vec::from_iter(line), Some(cause.detail().into())),
     };
-    let reason = bug.reason.clone().map(|reason| Remark {
-        // After an invariant violation, label the test's message as a later failure, because a
-        // different bug may have caused it.
-        text: matches!(cause, Cause::Rule(_)).then(|| t("bug-later")),
-        output: Some(reason),
-    });
     let (tests, more) = visible_items(state, Fold::Tests(schedule_id(bug.first)), &bug.tests);
     view::Bug {
         key: format!("{}-{}", bug.first.test, bug.first.number),
@@ -196,7 +209,6 @@ fn bug_view(state: &State, build: &Build, bug: &Bug) -> view::Bug {
         quotes,
         detail,
         related: related.into_iter().map(Into::into).collect(),
-        reason,
         tests: tests.iter().map(|bug_test| bug_test_view(state, build, bug, bug_test)).collect(),
         more,
     }
@@ -208,22 +220,36 @@ fn run_counts_for_test(build: &Build, test: usize) -> TestCount {
 
 fn bug_test_view(state: &State, build: &Build, bug: &Bug, bug_test: &BugTest) -> view::BugTest {
     let index = usize::from(bug_test.test);
+    let all = run_counts_for_test(build, index);
+    let has_other_outcomes = all.passed + all.broken == 0 && all.runs() > bug_test.runs;
     let (key, runs) = match (bug_test.runs.saturating_sub(bug_test.passed), bug_test.passed) {
+        (failed, _) if has_other_outcomes => ("bug-never-passes", failed),
         (failed, 0) => ("bug-fails", failed),
         (0, passed) => ("bug-breaks", passed),
         (failed, _) => ("bug-both", failed),
     };
     let counts = [
         ("count", count_arg(runs)),
-        ("all", count_arg(run_counts_for_test(build, index).runs())),
+        ("all", count_arg(all.runs())),
         ("passed", count_arg(bug_test.passed)),
     ];
+    let is_repeated = bug
+        .tests
+        .iter()
+        .take_while(|other| other.test != bug_test.test)
+        .any(|other| other.reason == bug_test.reason);
+    let reason = bug_test.reason.clone().filter(|_| !is_repeated).map(|reason| Remark {
+        // A different bug may have made the test fail after a violation.
+        text: matches!(bug.cause, Cause::Rule(_)).then(|| t("bug-later")),
+        output: Some(reason),
+    });
     let fold = Fold::Schedules(schedule_id(bug.first), bug_test.test);
     let (schedules, more) = visible_items(state, fold, &bug_test.schedules);
     view::BugTest {
         test: bug_test.test,
         name: build.program.tests.get(index).cloned().unwrap_or_default(),
         summary: tr(key, counts),
+        reason,
         schedules: schedules.to_vec(),
         more,
     }

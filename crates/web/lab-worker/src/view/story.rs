@@ -2,6 +2,7 @@
 
 use lab::Story;
 use lab_protocol::view::{self, Panel, Step, Text};
+use trace::Code;
 
 use super::new_step;
 use crate::state::ShownRun;
@@ -19,7 +20,8 @@ pub(super) fn story_panel(shown: &ShownRun, story: &Story, label: Option<Text>) 
     text.extend(story.lines().map(Text::from));
     if let Some(cause) = &shown.cause {
         text.push(cause.title().into());
-        text.extend(cause.code().map(|code| code.place().into()));
+        text.extend(cause.code().and_then(Code::known_place).map(Text::from));
     }
+    text.extend(shown.result.as_ref().and_then(|run| run.reason.clone()).map(Text::from));
     Panel::Story(view::Story { title: story.title().into(), steps: steps.collect(), text })
 }

@@ -43,9 +43,6 @@ pub(super) fn BugCard(props: &BugCardProps) -> Html {
             for text in &bug.related {
                 <Paragraph class="lab__remark" text={text.clone()} />
             }
-            if let Some(remark) = &bug.reason {
-                <RemarkLine remark={remark.clone()} />
-            }
             <ul>
                 for test in &bug.tests {
                     <FailingTest test={test.clone()} />
@@ -68,7 +65,7 @@ struct FailingTestProps {
 fn FailingTest(props: &FailingTestProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
-    let BugTest { test, name, summary, schedules, more } = &props.test;
+    let BugTest { test, name, summary, reason, schedules, more } = &props.test;
     let schedules = schedules.iter().map(|&number| {
         let args = [("number", Arg::Number(number.into())), ("test", name.clone().into())];
         html! {
@@ -88,6 +85,9 @@ fn FailingTest(props: &FailingTestProps) -> Html {
                     <WorkerButton button={more.clone()} variant={Variant::Quiet} small=true />
                 }
             </span>
+            if let Some(remark) = reason {
+                <div class="bug-card__message"><RemarkLine remark={remark.clone()} /></div>
+            }
         </li>
     }
 }

@@ -1,8 +1,8 @@
 lab-title = Run your own Raft
-lab-more = Stress-test your 6.824 or TinyKV lab
+lab-more = Find the bugs that your passing Raft still has
 
 start-title = Run your own Raft
-start-intro = Run the MIT 6.5840, 6.824 or TinyKV tests on your Go code hundreds of times, reordering messages and goroutines each time. See which rule is violated first, and on which line.
+start-intro = Find the bugs that your passing Raft still has, before the later labs do. Your MIT 6.5840, 6.824 or TinyKV code runs hundreds of times under new delays and faults, and every step is checked against the rules of Raft.
 start-save = Save the kit in your lab's directory
 start-download = Download raftkit.go
 start-run = Run it there
@@ -110,6 +110,7 @@ memory-full-more = Fewer schedules run in parallel, so testing takes longer. Clo
 bug-watch = Watch it happen
 bug-later = Later in one of these runs:
 bug-fails = fails in { $count } of { $all } schedules
+bug-never-passes = passes in none of { $all } schedules, and shows this bug in { $count }
 bug-breaks = passes but violates the rule in { $count } of { $all } schedules
 bug-both = fails in { $count } of { $all } schedules and passes but violates the rule in { $passed }
 
@@ -127,7 +128,7 @@ all-tests = { $count ->
 }
 all-tests-more = with passing schedule counts
 
-inconclusive-explained = A schedule is inconclusive if the test was skipped, raftkit could not run it, or it failed under injected delays that can fail even a correct Raft. A test is inconclusive until one of its schedules passes or shows a bug.
+inconclusive-runs = Inconclusive schedules in { $tests }: { $reason }
 
 part-election = Leader election
 part-log = Replication
@@ -178,6 +179,7 @@ earlier-gone = { $count ->
     [one] fixed: the affected schedule passes
    *[other] fixed: all { $count } affected schedules pass
 }
+earlier-gone-mostly = fixed: { $count } of { $all } affected schedules pass, and none shows this bug
 earlier-stays = still fails in { $count } of { $all } schedules
 earlier-inconclusive = inconclusive: { $count } of { $all } schedules neither passed nor showed a bug
 earlier-elsewhere = still fails, in other schedules
@@ -203,7 +205,7 @@ run-passed = The test passed
 run-plain = Inconclusive run
 run-again = Replaying this schedule to show what happened.
 run-called = called from { $lines }
-run-related-code = Related code
+run-related-code = Where the failure shows
 run-no-time = The lab's network delivers messages instantly. At low speeds, the clock pauses to show them one at a time.
 
 moment-label = Go to { $time } s

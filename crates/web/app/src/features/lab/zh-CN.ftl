@@ -1,8 +1,8 @@
 lab-title = 运行自己的 Raft
-lab-more = 反复运行 6.824 或 TinyKV 的测试
+lab-more = 找出通过测试的 Raft 中仍有的 bug
 
 start-title = 运行自己的 Raft
-start-intro = 你为 MIT 6.5840、6.824 或 TinyKV 写的 Go 代码会在这里运行，并把实验的测试跑上数百次。每一次，消息和 goroutine 的先后次序都不同。你会看到最先违反的规则，以及它在哪一行。
+start-intro = 在后续实验暴露问题之前，找出已通过测试的 Raft 中仍有的 bug。你为 MIT 6.5840、6.824 或 TinyKV 写的代码会在不同的延迟和故障下运行数百次，每一步都按 Raft 的规则接受检查。
 start-save = 把工具包保存到实验目录中
 start-download = 下载 raftkit.go
 start-run = 在那里运行它
@@ -89,6 +89,7 @@ memory-full-more = 同时运行的调度变少，所以需要更久。关闭其�
 bug-watch = 看它如何发生
 bug-later = 其中一次运行随后出现：
 bug-fails = { $all } 次中失败 { $count } 次
+bug-never-passes = { $all } 次均未通过，其中 { $count } 次出现此 bug
 bug-breaks = 测试通过，但 { $all } 次中有 { $count } 次违反规则
 bug-both = { $all } 次中失败 { $count } 次，另有 { $passed } 次通过却违反规则
 
@@ -100,7 +101,7 @@ more-tests = 还有 { $count } 个测试
 all-tests = 全部 { $count } 个测试
 all-tests-more = 以及各自通过的调度数
 
-inconclusive-explained = 如果测试被跳过、raftkit 无法运行它，或它在注入的延迟下失败（正确的 Raft 也可能如此），这次调度就没有结论。在有调度通过或暴露 bug 之前，该测试无结论。
+inconclusive-runs = { $tests } 中有无结论的调度：{ $reason }
 
 part-election = 选举
 part-log = 日志
@@ -136,6 +137,7 @@ file-built = { $file }，构建于 { $time }。它只留在此浏览器中。
 
 earlier-title = 与上一次构建相比
 earlier-gone = 已修复：曾经出错的 { $count } 种调度全部通过
+earlier-gone-mostly = 已修复：曾经出错的 { $all } 种调度中有 { $count } 种通过，且都不再出现此 bug
 earlier-stays = { $all } 种调度中仍有 { $count } 种失败
 earlier-inconclusive = 无结论：{ $all } 种调度中有 { $count } 种既未通过，也未暴露 bug
 earlier-elsewhere = 仍然失败，出现在其他调度中
@@ -157,7 +159,7 @@ run-passed = 测试通过
 run-plain = 一次没有结论的运行
 run-again = 正在重新运行这种调度，以显示经过。
 run-called = 调用处：{ $lines }
-run-related-code = 相关代码
+run-related-code = 失败显现的位置
 run-no-time = 实验的网络会立即送达消息。慢速播放时，消息逐条显示，期间时钟暂停。
 
 moment-label = 跳到第 { $time } 秒

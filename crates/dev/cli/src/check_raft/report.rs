@@ -1,0 +1,268 @@
+//! Prints the results of `check-raft` as text or JSON.
+
+use anyhow::Result;
+use i18n::{Locale, Message, format::format_seconds};
+use lab::{
+    Bug, BugTest, InconclusiveReason, Program, RunResult, Schedule, Search, SearchProgress, Story,
+    TestCount, Verdict,
+};
+use serde::Serialize;
+use trace_check::Code;
+
+use super::CheckRaft;
+
+/// Number of schedules listed for each test of a bug.
+const MAX_SCHEDULES_SHOWN: usize = 5;
+
+/// The output of `--json`.
+#[derive(Serialize)]
+struct JsonReport<'a> {
+    verdict: Verdict,
+    /// The verdict on the course's tests as written, or `None` if none of them was selected.
+    course_verdict: Option<Verdict>,
+    tests: &'a [String],
+    /// The verdict of each test, in the same order as `tests`.
+    verdicts: Vec<Verdict>,
+    /// The verdict of each test as written, or `None` if the playground has added the test.
+    course_verdicts: Vec<Option<Verdict>>,
+    progress: &'a SearchProgress,
+    bugs: Vec<BugSummary>,
+    runs: &'a [RunSummary],
+}
+
+/// The JSON summary of one run.
+#[derive(Serialize)]
+pub(super) struct RunSummary {
+    /// Index into the list of tests.
+    pub(super) test: u16,
+    pub(super) schedule: u32,
+    pub(super) verdict: Verdict,
+    pub(super) has_passed: bool,
+    pub(super) inconclusive: Option<InconclusiveReason>,
+    /// The title of the failure cause, or `None` if no failure was detected.
+    pub(super) cause: Option<String>,
+    /// Elapsed virtual time in milliseconds.
+    pub(super) virtual_ms: u64,
+    /// Elapsed wall-clock time in milliseconds.
+    pub(super) spent_ms: u64,
+    /// The run hash in hexadecimal.
+    pub(super) hash: String,
+}
+
+/// A localized description of a bug.
+#[derive(Serialize)]
+struct BugSummary {
+    kind: String,
+    title: String,
+    detail: String,
+    fails_as_written: bool,
+    /// The line that the trace shows causing the bug.
+    line: Option<String>,
+    /// The function of `line`. It can be known without a line.
+    function: Option<String>,
+    /// What precedes or follows the bug in the same run.
+    related: Vec<String>,
+    /// The steps of the shrunk run, or `None` if no generated schedule exposed the bug.
+    steps: Option<Vec<String>>,
+}
+
+fn verdict_label(verdict: Verdict, locale: &Locale) -> String {
+    locale.t(match verdict {
+        Verdict::Passed => "cli-passed",
+        Verdict::Failed => "cli-failed",
+        Verdict::Inconclusive => "cli-inconclusive",
+        Verdict::NotRun => "cli-not-run",
+    })
+}
+
+/// Prints the program's output in a single run, and then its verdict and its bug.
+pub(super) fn print_run(result: RunResult, program: &Program, locale: &Locale) {
+    for (us, line) in result.output() {
+        println!("{:>9}  {}", format_seconds(us), String::from_utf8_lossy(line));
+    }
+    println!(
+        "\n{}: hash {:016x}, {} virtual ms",
+        verdict_label(result.verdict(), locale),
+        result.hash,
+        result.virtual_ms
+    );
+    if let (None, Some(reason)) = (&result.cause, result.inconclusive) {
+        println!("{}", locale.translate(&reason.describe()));
+    }
+    let shrunk = result.story.is_some().then(|| Box::new(result.clone()));
+    let mut search = Search::new(program, None);
+    search.record(result, 0);
+    let progress = search.progress();
+    if let Some(bug) = progress.bugs.first() {
+        print_bug(&Bug { shrunk, ..bug.clone() }, progress, program, locale);
+    }
+}
+
+/// Prints the results of a search.
+pub(super) fn print_results(
+    options: &CheckRaft,
+    program: &Program,
+    progress: &SearchProgress,
+    runs: &[RunSummary],
+) -> Result<()> {
+    let locale = &options.locale();
+    if options.json {
+        let course_verdict = |(test, count): (usize, &TestCount)| {
+            progress.course_tests.contains(&test).then(|| count.course_verdict())
+        };
+        let summarize = |bug| summarize_bug(bug, progress, program, locale);
+        let report = JsonReport {
+            verdict: progress.verdict(),
+            course_verdict: progress.course_verdict(),
+            tests: &program.tests,
+            verdicts: progress.tests.iter().map(|test| test.verdict()).collect(),
+            course_verdicts: progress.tests.iter().enumerate().map(course_verdict).collect(),
+            progress,
+            bugs: progress.bugs.iter().map(summarize).collect(),
+            runs,
+        };
+        println!("{}", serde_json::to_string(&report)?);
+        return Ok(());
+    }
+    for bug in &progress.bugs {
+        print_bug(bug, progress, program, locale);
+    }
+    print_table(program, progress, locale);
+    println!("{} runs, {} bugs found", progress.runs, progress.bugs.len());
+    if let Some(verdict) = progress.course_verdict() {
+        let verdict = verdict_label(verdict, locale);
+        println!("{}", locale.tr("cli-course", [("verdict", verdict.into())]));
+    }
+    let extra = progress.bugs.iter().filter(|bug| !bug.fails_as_written()).count();
+    println!("{}", locale.tr("cli-extra", [("count", extra.into())]));
+    if program.is_tinykv() {
+        println!("TinyKV projects 1, 3C and 4 are not tested.");
+    }
+    Ok(())
+}
+
+fn summarize_bug(
+    bug: &Bug,
+    progress: &SearchProgress,
+    program: &Program,
+    locale: &Locale,
+) -> BugSummary {
+    let translate = |message: Message| locale.translate(&message);
+    let code = bug.cause.code();
+    BugSummary {
+        kind: translate(bug.cause.kind()),
+        title: translate(bug.cause.title()),
+        detail: translate(bug.cause.detail()),
+        fails_as_written: bug.fails_as_written(),
+        line: code.and_then(Code::known_place),
+        function: code.map(|code| code.function.clone()),
+        related: bug.observations(&progress.bugs, program).into_iter().map(translate).collect(),
+        steps: bug.story().map(|story| story.lines().map(translate).collect()),
+    }
+}
+
+/// Prints one line per test with its verdict and run counts by outcome, followed by the totals.
+fn print_table(program: &Program, progress: &SearchProgress, locale: &Locale) {
+    use Verdict::{Failed, Inconclusive, NotRun, Passed};
+    let counted = |count, verdict| format!("{count} {}", verdict_label(verdict, locale));
+    for (name, test) in program.tests.iter().zip(&progress.tests) {
+        let runs = [
+            (test.passed, Passed),
+            (test.failed + test.broken, Failed),
+            (test.inconclusive, Inconclusive),
+        ];
+        let runs = runs.map(|(count, verdict)| counted(count as usize, verdict));
+        let verdict = verdict_label(test.verdict(), locale);
+        print!("{verdict:<12}  {name} ({}", runs.join(", "));
+        if let Some(reason) = test.inconclusive_reason {
+            print!(": {}", locale.translate(&reason.describe()));
+        }
+        println!(")");
+    }
+    let total = |verdict| counted(progress.count(verdict), verdict);
+    let totals = [Passed, Failed, Inconclusive, NotRun].map(total).join(", ");
+    println!("\n{}", locale.tr("cli-totals", [("totals", totals.into())]));
+}
+
+/// Prints a bug, followed by an empty line. The details are those of its shrunk run, if it has one.
+fn print_bug(bug: &Bug, progress: &SearchProgress, program: &Program, locale: &Locale) {
+    let shrunk = bug.shrunk.as_deref();
+    let cause = shrunk.and_then(|run| run.cause.as_ref()).unwrap_or(&bug.cause);
+    println!("{}", locale.translate(&cause.title()));
+    if let Some((code, label)) = bug.context.fallback_location(cause) {
+        print_location(code, &locale.translate(&label), program, locale);
+    } else if let Some(code) = cause.code() {
+        print_location(code, &code.function, program, locale);
+    }
+    let detail = locale.translate(&cause.detail());
+    if !detail.is_empty() {
+        println!("  {detail}");
+    }
+    if let (Some(run), Some(story)) = (shrunk, bug.story()) {
+        print_story(run, story, program, locale);
+    }
+    for moment in cause.moments() {
+        let marker = if moment.is_proof { '!' } else { ' ' };
+        print!("  {marker} {} s  {}", format_seconds(moment.us), locale.translate(&moment.title()));
+        if let Some(code) = &moment.code {
+            print!("  ({})", join_place(code, &code.function));
+        }
+        println!();
+    }
+    for observation in bug.observations(&progress.bugs, program) {
+        println!("  {}", locale.translate(&observation));
+    }
+    for test in &bug.tests {
+        print_test(test, progress, program, locale);
+    }
+    println!();
+}
+
+fn join_place(code: &Code, label: &str) -> String {
+    code.known_place().map_or_else(|| label.to_owned(), |place| format!("{place} {label}"))
+}
+
+fn print_location(code: &Code, label: &str, program: &Program, locale: &Locale) {
+    match program.line(&code.file, code.line) {
+        Some(line) => println!("  {}: {line}", join_place(code, label)),
+        None => println!("  {}", join_place(code, label)),
+    }
+    if !code.callers.is_empty() {
+        let lines = [("lines", code.callers.join(", ").into())];
+        println!("  {}", locale.tr("cli-called-from", lines));
+    }
+}
+
+/// Prints the steps of a generated run, and then how that same run ended.
+fn print_story(run: &RunResult, story: &Story, program: &Program, locale: &Locale) {
+    let Schedule { test, number } = run.schedule;
+    let name = program.test_name(test).unwrap_or_default();
+    println!("  {name} #{number}: {}", locale.translate(&story.title()));
+    for line in story.lines() {
+        println!("    {}", locale.translate(&line));
+    }
+    if let Some(cause) = &run.cause {
+        println!("    {}", locale.translate(&cause.title()));
+    }
+    print_reason(run.reason.as_deref());
+}
+
+fn print_test(test: &BugTest, progress: &SearchProgress, program: &Program, locale: &Locale) {
+    let all = progress.tests.get(usize::from(test.test)).map_or(0, |count| count.runs());
+    let schedules: Vec<String> =
+        test.schedules.iter().take(MAX_SCHEDULES_SHOWN).map(u32::to_string).collect();
+    let summary = Message::new("cli-test-runs")
+        .with("test", program.test_name(test.test).unwrap_or_default())
+        .with("count", u64::from(test.runs))
+        .with("all", u64::from(all))
+        .with("written", u64::from(test.failed_as_written))
+        .with("schedules", schedules.join(", "));
+    println!("  {}", locale.translate(&summary));
+    print_reason(test.reason.as_deref());
+}
+
+fn print_reason(reason: Option<&str>) {
+    for line in reason.unwrap_or_default().lines() {
+        println!("    {line}");
+    }
+}
