@@ -29,7 +29,12 @@ func TestEntriesOvertakeSnapshotOnlyIfSentAsynchronously(t *testing.T) {
 	// seed produces, so try several seeds.
 	wrong := buildWasmCached(t, filepath.Join(dest, "mutex"))
 	isReordered := func(seed int) bool {
-		return strings.Contains(runWasm(t, wrong, test, seed, late).output, " applies ")
+		run := runWasm(t, wrong, test, seed, late)
+		isTraced := false
+		for _, line := range run.lines {
+			isTraced = isTraced || line["what"] == "apply"
+		}
+		return isTraced && strings.Contains(run.output, " applies ")
 	}
 	for seed := 1; !isReordered(seed); seed++ {
 		if seed == 6 {
