@@ -1,6 +1,7 @@
 //! The stages of a figure, such as (a) to (d) in Figure 8 of the Raft paper.
 
 use serde::{Deserialize, Serialize};
+use types::time::VirtualTime;
 
 use crate::lesson::Text;
 
@@ -19,6 +20,41 @@ pub struct FigureStage<Line = String> {
     /// the scenario's `before` script.
     #[serde(default = "Vec::new")]
     pub script: Vec<Line>,
+}
+
+/// The stages of a figure, and the times of those that its run has reached.
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
+pub struct FigureStages {
+    pub all: Vec<FigureStage>,
+    pub times: Vec<VirtualTime>,
+}
+
+impl FigureStages {
+    /// The index of the stage that the run is at or is moving toward. `None` before the first stage
+    /// and after the last one, where no caption applies.
+    #[must_use]
+    pub fn index_at(&self, now: VirtualTime) -> Option<usize> {
+        let has_begun = *self.times.first()? <= now;
+        let index = self.times.partition_point(|time| *time < now);
+        (has_begun && index < self.all.len()).then_some(index)
+    }
+
+    /// The time of the previous stage.
+    #[must_use]
+    pub fn time_before(&self, now: VirtualTime) -> Option<VirtualTime> {
+        self.times.iter().copied().rfind(|time| *time < now)
+    }
+
+    /// The time of the next stage, if the run has already reached it.
+    #[must_use]
+    pub fn time_after(&self, now: VirtualTime) -> Option<VirtualTime> {
+        self.times.iter().copied().find(|time| *time > now)
+    }
+
+    #[must_use]
+    pub fn has_stage_after(&self, now: VirtualTime) -> bool {
+        self.times.len() < self.all.len() || self.time_after(now).is_some()
+    }
 }
 
 impl<Line> FigureStage<Line> {

@@ -362,9 +362,7 @@ pub struct ReplayResult {
     /// [`OtherRun::Scenario`] return the scenario's key moment.
     pub frame: Option<Box<Frame>>,
     /// For a scenario: its stages.
-    pub stages: Vec<figure::FigureStage>,
-    /// The time of each of `stages`.
-    pub stage_times: Vec<VirtualTime>,
+    pub stages: Box<figure::FigureStages>,
     /// For [`OtherRun::Bug`] and [`OtherRun::Test`]: the first invariant violation.
     pub violation: Option<Box<Violation>>,
     /// For [`ReplayJob::OtherSchedule`]: the demonstration that was found.

@@ -171,8 +171,7 @@ struct Findings {
     correct_run: Option<Box<CorrectRun>>,
     /// The position of the scenario's key moment, where playback pauses.
     moment: Option<Goal>,
-    stages: Vec<protocol::figure::FigureStage>,
-    stage_times: Vec<VirtualTime>,
+    stages: protocol::figure::FigureStages,
 }
 
 /// Brings `playback` up to date with the recording that the conductor sent along with a job.
@@ -223,8 +222,8 @@ fn record_run(run: &OtherRun, found: &mut Findings) -> Result<Recording, ReplayE
         scenario::run(&scenario, RULE_REGISTRIES, report_progress).map_err(prepare_error)?;
     found.moment = Some(moment);
     let frames = scenario::run_stages(&scenario, RULE_REGISTRIES).map_err(prepare_error)?;
-    found.stage_times = frames.iter().map(|frame| frame.now).collect();
-    found.stages = scenario.stages.iter().map(|stage| stage.map(Line::text)).collect();
+    found.stages.times = frames.iter().map(|frame| frame.now).collect();
+    found.stages.all = scenario.stages.iter().map(|stage| stage.map(Line::text)).collect();
     Ok(recording)
 }
 
@@ -331,8 +330,7 @@ fn build_overview(
     }
     Ok(ReplayResult {
         frame,
-        stages: found.stages,
-        stage_times: found.stage_times,
+        stages: Box::new(found.stages),
         demo: found.demo,
         violation: found.violation,
         test: found.test,

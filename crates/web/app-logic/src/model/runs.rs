@@ -21,7 +21,6 @@ use crate::{
     },
     session::{
         Phase,
-        figure_stages::FigureStages,
         notices::PageNotice,
         past::{Past, StashedRun},
         requests::Purpose,
@@ -105,7 +104,7 @@ pub(crate) fn on_run_opened(
             return vec![Effect::send(ToConductor::EndWatch)];
         }
     };
-    model.session.scenario.stages = FigureStages { all: result.stages, times: result.stage_times };
+    model.session.scenario.stages = *result.stages;
     let mut effects = show_recording(model, result.frames, &result.happenings, real_ms);
     if let Some(moment) = result.frame {
         if let Some(past) = &mut model.session.past {

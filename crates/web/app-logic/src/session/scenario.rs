@@ -2,9 +2,9 @@
 
 use std::{cmp::Ordering, rc::Rc};
 
-use protocol::scenario::ScenarioFile;
+use protocol::{figure::FigureStages, scenario::ScenarioFile};
 
-use crate::session::{Session, figure_stages::FigureStages, past::ScenarioPart};
+use crate::session::{Session, past::ScenarioPart};
 
 /// How the live cluster gets to the state that the URL asks for.
 #[derive(Debug, Clone, PartialEq, Default)]

@@ -117,10 +117,10 @@ const PAGE_PARAMETERS: [&str; 10] =
 const BUG_EXAMPLE: &str = "commit_quorum_too_small, …";
 
 impl Setup {
-    /// Parses the URL's query parameters.
-    pub fn from_pairs(pairs: impl IntoIterator<Item = (String, String)>) -> Self {
+    /// The setup of a URL without parameters.
+    fn without_parameters() -> Self {
         let named = parse_cluster_name(DEFAULT_CLUSTER).unwrap_or_else(|error| panic!("{error}"));
-        let mut setup = Self {
+        Self {
             cluster: named.clone(),
             named,
             settings: default_settings(),
@@ -146,7 +146,12 @@ impl Setup {
             lab_lesson: false,
             ignored: Vec::new(),
             errors: Vec::new(),
-        };
+        }
+    }
+
+    /// Parses the URL's query parameters.
+    pub fn from_pairs(pairs: impl IntoIterator<Item = (String, String)>) -> Self {
+        let mut setup = Self::without_parameters();
         let mut settings = setup.settings;
         let mut names = Vec::new();
         for (name, text) in pairs {

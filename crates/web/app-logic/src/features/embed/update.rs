@@ -3,7 +3,7 @@
 use protocol::{
     FetchError, FromConductor, Goal, OtherRun, ReplayError, ReplayJob, RequestId, Run,
     ScriptFailure, ToConductor,
-    figure::remaining_lines,
+    figure::{FigureStages, remaining_lines},
     lesson::{GoalResult, LessonView, StepState, ToLesson},
     scenario::ScenarioScript,
 };
@@ -29,8 +29,7 @@ use crate::{
         runs::open_run,
     },
     session::{
-        Phase, Session, figure_stages::FigureStages, notices::PageNotice, past::ScenarioPart,
-        requests::Purpose, speed::Speed,
+        Phase, Session, notices::PageNotice, past::ScenarioPart, requests::Purpose, speed::Speed,
     },
 };
 
