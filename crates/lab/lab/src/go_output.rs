@@ -164,6 +164,8 @@ const OOM_MESSAGES: [&str; 2] = ["out of memory", "cannot allocate memory"];
 const UNMATCHED_VERSION_ERROR: &str = "unmatched version";
 /// The panic with which raftkit ends a run in which a server can never release its lock.
 const DEADLOCK_MESSAGE: &str = "test timed out early because a server is deadlocked";
+/// The state in which raftkit parks the goroutines of a server that the test has killed.
+const KILLED_STATE: &str = "select (no cases)";
 /// Precedes `term of LogEntry` in the warning that `labgob` prints once per lowercase field.
 const UNEXPORTED_FIELD_MARKER: &str = "labgob error: lower-case field ";
 /// Go appends this to a panic that the test runner recovered.
@@ -249,7 +251,7 @@ impl GoOutput {
         self.is_long_wait =
             time.contains("minutes") || (self.is_deadlocked && is_lock_state(state));
         let is_short_lock_wait = is_lock_state(state) && !self.is_long_wait;
-        self.state = (!is_short_lock_wait).then(|| state.to_owned());
+        self.state = (!is_short_lock_wait && state != KILLED_STATE).then(|| state.to_owned());
         self.place = None;
         self.id = rest.split(' ').next().and_then(|id| id.parse().ok()).unwrap_or(0);
         self.goroutines += 1;
@@ -641,6 +643,8 @@ mod tests {
         let handler = sleeping_goroutine(42, "labrpc.(*Service).dispatch");
         assert_eq!(lines(&handler.replace("sleep", "select, 2 minutes")), [42]);
         assert!(lines(&handler).is_empty(), "no goroutine blocks the test");
+        let killed = handler.replace("sleep", "select (no cases), 2 minutes");
+        assert!(lines(&killed).is_empty(), "a killed server blocks nothing");
     }
 
     #[test]

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"raftkit/builder/internal/assignments"
+	"raftkit/builder/internal/project"
 	"raftkit/builder/internal/source"
 )
 
@@ -18,7 +19,7 @@ const maxAccessorStatements = 5
 
 // A FileOutline describes one file. It matches FileOutline in crates/lab/trace-check.
 type FileOutline struct {
-	// IsTester is true for the tester's service, which has been next to raft.go since 2025.
+	// IsTester is true for the tester's files, which have been next to raft.go since 2025.
 	IsTester  bool              `json:"tester,omitempty"`
 	Functions []FunctionOutline `json:"functions,omitempty"`
 	// Fields has the line of each unexported struct field, by a name such as "Entry.term".
@@ -73,7 +74,7 @@ func OutlineFiles(paths []string) map[string]FileOutline {
 }
 
 func outlineFile(f *source.File, info *types.Info) FileOutline {
-	described := FileOutline{Fields: map[string]int{}}
+	described := FileOutline{IsTester: project.IsTesterFile(f.Syntax), Fields: map[string]int{}}
 	for _, function := range f.Functions() {
 		described.Functions = append(described.Functions, outlineFunction(f, function, info))
 	}
@@ -82,7 +83,6 @@ func outlineFile(f *source.File, info *types.Info) FileOutline {
 		if !ok || info.Defs[spec.Name] == nil {
 			return true
 		}
-		described.IsTester = described.IsTester || spec.Name.Name == "rfsrv"
 		_, isDeclared := spec.Type.(*ast.StructType)
 		fields, ok := info.Defs[spec.Name].Type().Underlying().(*types.Struct)
 		for i := 0; isDeclared && ok && i < fields.NumFields(); i++ {
