@@ -2,6 +2,7 @@
 // requests, and standard output the responses. Each message is preceded by its 4-byte length.
 import { readFileSync, readSync, writeSync } from "node:fs";
 import { pathToFileURL } from "node:url";
+import { Worker } from "node:worker_threads";
 
 const [dir, name, role = "runner"] = process.argv.slice(1);
 
@@ -26,8 +27,28 @@ function receive() {
   return head && read(new Uint32Array(head.buffer)[0]);
 }
 
+/**
+ * Ends the process if it computes for too long without sending a message. This measures CPU time,
+ * so that a busy machine is never mistaken for an infinite loop. Runs in its own thread.
+ */
+function watch(messageCount) {
+  const MAX_SILENT_CPU_US = 30_000_000;
+  let last = { count: 0, usage: process.cpuUsage() };
+  setInterval(() => {
+    const count = Atomics.load(messageCount, 0);
+    if (count !== last.count) last = { count, usage: process.cpuUsage() };
+    const { user, system } = process.cpuUsage(last.usage);
+    if (user + system > MAX_SILENT_CPU_US) process.kill(process.pid, "SIGKILL");
+  }, 1000);
+}
+
+const messageCount = new Int32Array(new SharedArrayBuffer(4));
+const watchdog = `(${watch})(require("node:worker_threads").workerData)`;
+new Worker(watchdog, { eval: true, execArgv: [], workerData: messageCount }).unref();
+
 globalThis.name = role;
 globalThis.postMessage = (buffer) => {
+  Atomics.add(messageCount, 0, 1);
   write(new Uint8Array(Uint32Array.of(buffer.byteLength).buffer));
   write(new Uint8Array(buffer));
 };

@@ -12,9 +12,6 @@ use lab::{FromRunner, Program, Refusal, RunResult, ToRunner, limit_memory};
 use types::codec;
 
 const LAUNCHER_SCRIPT: &str = include_str!("launcher.mjs");
-/// A runner that sends nothing for this long is considered hung. A heavily loaded machine can take
-/// 30 seconds between messages.
-const RESPONSE_TIMEOUT: Duration = Duration::from_secs(60);
 /// Startup timeout, long enough for Node to compile the program on a busy machine.
 const STARTUP_TIMEOUT: Duration = Duration::from_secs(120);
 
@@ -77,8 +74,8 @@ impl Runner {
         }
     }
 
-    /// Runs one test under one schedule. Returns `None` if the process hung or exited, or if
-    /// `deadline` has passed.
+    /// Runs one test under one schedule. Returns `None` if `deadline` has passed, or if the process
+    /// exited, which it also does in an infinite loop.
     pub(super) fn run(
         &mut self,
         request: &ToRunner,
@@ -90,7 +87,7 @@ impl Runner {
                 Some(deadline) => deadline.checked_duration_since(Instant::now())?,
                 None => Duration::MAX,
             };
-            let response = self.responses.recv_timeout(left.min(RESPONSE_TIMEOUT)).ok()?;
+            let response = self.responses.recv_timeout(left).ok()?;
             if let FromRunner::Done(result) = response {
                 return Some(*result);
             }
