@@ -1,6 +1,6 @@
 // Fills each section of the gallery with its figure and the HTML to copy.
 import { loadTexts, preferredLang } from "../texts.js";
-import { createSnippet, elementHtml, iframeHtml, scriptHtml } from "./snippets.js";
+import { PLAYGROUND_URL, createSnippet, elementHtml, iframeHtml, scriptHtml } from "./snippets.js";
 
 const lang = preferredLang();
 const t = await loadTexts(lang);
@@ -17,7 +17,7 @@ for (const section of document.querySelectorAll("[data-scenario]")) {
   const name = t(`gallery-${section.id}`);
   const heading = number ? `§${number} ${name}` : name;
   const isFile = scenario.endsWith(".toml");
-  const attributes = { scenario: isFile ? new URL(scenario, location.href).href : scenario };
+  const attributes = { scenario: isFile ? `${PLAYGROUND_URL}examples/${scenario}` : scenario };
   const figure = { title: t("snippet-title", { name }), attributes };
 
   const details = create("details");

@@ -1,7 +1,8 @@
 // The HTML that an author copies into a course page. A figure is `{ title, attributes }`, where the
 // attributes are those of <raft-playground>.
 
-const PLAYGROUND_URL = new URL("../", import.meta.url).href;
+// On a site that has a permanent copy of this release, `cargo xtask release` points this at it.
+export const PLAYGROUND_URL = new URL("../", import.meta.url).href;
 // `data-external` keeps Pandoc from inlining the playground.
 const IFRAME_ATTRIBUTES =
   'width="100%" height="420" style="border: 0" loading="lazy" data-external="1"';

@@ -46,3 +46,11 @@ fn parse_rejects_invalid_golden_file() {
         assert_eq!(Golden::parse(bad), None, "{bad:?}");
     }
 }
+
+/// Links made on a hosted site open in the permanent copy of its minor version, which must
+/// therefore have the same engine.
+#[test]
+fn new_engine_requires_new_minor_version() {
+    let release = concat!(env!("CARGO_PKG_VERSION_MAJOR"), ".", env!("CARGO_PKG_VERSION_MINOR"));
+    assert_eq!((release, types::ENGINE_VERSION), ("0.1", 17), "change both together");
+}

@@ -28,7 +28,7 @@ pub(super) fn pack_for_npm(dir: &Path) -> Result<PathBuf> {
 
 /// Unpacks the site in `archive` into the new directory `dir`.
 pub(super) fn unpack(archive: &Path, dir: &Path) -> Result<()> {
-    std::fs::create_dir(dir).with_context(|| format!("cannot create {}", dir.display()))?;
+    std::fs::create_dir_all(dir).with_context(|| format!("cannot create {}", dir.display()))?;
     let mut tar = exec::command("tar");
     tar.arg("-xzf").arg(std::path::absolute(archive)?);
     exec::run(tar.args(["--strip-components", "1", "-C"]).arg(dir))?;

@@ -32,7 +32,7 @@ pub(crate) struct Release {
     /// Fail unless this tag is `v` followed by the version in `Cargo.toml`.
     #[arg(long)]
     tag: Option<String>,
-    /// Add each release archive in this directory to the unpacked site, under `vX.Y/`.
+    /// Write a site for hosting instead, with each release archive in this directory under `vX.Y/`.
     #[arg(long, value_name = "DIR")]
     published: Option<PathBuf>,
 }
@@ -49,12 +49,11 @@ pub(crate) fn run(options: &Release, steps: &mut Steps) -> Result<()> {
         page::build_release(steps)?;
     }
     let page = Files::from_dir(&options.page.clone().unwrap_or_else(page::dist_dir))?;
-    let site = build_site(page)?;
     let dir = exec::report_dir("release-files")?;
-    steps.run("archive and package", |_| write_release(&site, &dir))?;
-    if let Some(archives) = &options.published {
-        permanent::add_copies(archives, &dir.join(PACKAGE_NAME))?;
-    }
+    steps.run("package", |_| match &options.published {
+        Some(archives) => write_hosted_site(page, archives, &dir.join(PACKAGE_NAME)),
+        None => write_release(&build_site(page)?, &dir),
+    })?;
     println!("release {VERSION} is in {}", dir.display());
     Ok(())
 }
@@ -87,6 +86,16 @@ fn package_json() -> String {
 
 fn list_checksums(files: &Files) -> String {
     files.iter().map(|(name, bytes)| format!("{}  {name}\n", hex_digest(bytes))).collect()
+}
+
+/// Replaces the contents of `dir` with the site and a permanent copy of each release in `archives`.
+fn write_hosted_site(mut page: Files, archives: &Path, dir: &Path) -> Result<()> {
+    exec::remove_dir(dir)?;
+    permanent::add_copies(archives, dir)?;
+    if dir.join(permanent::OWN_DIRECTORY).exists() {
+        permanent::point_links_at_copy(&mut page)?;
+    }
+    build_site(page)?.write(dir)
 }
 
 /// Replaces the contents of `dir` with the site, its archive and npm package, and their

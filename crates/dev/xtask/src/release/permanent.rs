@@ -7,6 +7,12 @@ use std::path::{Path, PathBuf};
 use anyhow::{Context, Result};
 
 use super::{PACKAGE_NAME, archive};
+use crate::files::Files;
+
+/// The directory of the permanent copy of this version. All versions that share it have the same
+/// engine, so it can open their links.
+pub(super) const OWN_DIRECTORY: &str =
+    concat!("v", env!("CARGO_PKG_VERSION_MAJOR"), ".", env!("CARGO_PKG_VERSION_MINOR"));
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 struct Version {
@@ -46,4 +52,13 @@ pub(super) fn add_copies(archives: &Path, site: &Path) -> Result<()> {
         }
     }
     Ok(())
+}
+
+/// Makes the share links and embed snippets of `page` point to the permanent copy of its version.
+pub(super) fn point_links_at_copy(page: &mut Files) -> Result<()> {
+    let meta = format!(r#"<meta name="permanent-url" content="{OWN_DIRECTORY}/"><title>"#);
+    page.replace_text("index.html", "<title>", &meta)?;
+    let url = format!(r#"new URL("../{OWN_DIRECTORY}/""#);
+    page.replace_text("examples/snippets.js", r#"new URL("../""#, &url)?;
+    page.add_offline_manifest()
 }

@@ -61,3 +61,26 @@ fn site_keeps_latest_patch_of_each_release() -> Result<()> {
     assert_eq!(files.names().count(), 3);
     Ok(())
 }
+
+#[test]
+fn hosted_site_links_to_its_release_once_that_is_published() -> Result<()> {
+    let mut page = Files::default();
+    page.add_from_disk("index.html", &exec::root().join("index.html"))?;
+    page.add_from_disk("examples/snippets.js", &exec::root().join("www/examples/snippets.js"))?;
+    exec::remove_dir(&exec::report_dir("hosted-tests")?)?;
+    let archives = exec::report_dir("hosted-tests/archives")?;
+    let dir = exec::report_dir("hosted-tests/site")?;
+    let copy = permanent::OWN_DIRECTORY;
+    let links_to_copy = |name: &str| -> Result<bool> {
+        Ok(crate::files::read_text(&dir.join(name))?.contains(&format!("{copy}/\"")))
+    };
+
+    write_hosted_site(page.clone(), &archives, &dir)?;
+    assert!(!links_to_copy("index.html")? && !links_to_copy("examples/snippets.js")?);
+
+    write_release(&build_site(page.clone())?, &archives)?;
+    write_hosted_site(page, &archives, &dir)?;
+    assert!(links_to_copy("index.html")? && links_to_copy("examples/snippets.js")?);
+    assert!(!links_to_copy(&format!("{copy}/index.html"))?);
+    Ok(())
+}

@@ -50,10 +50,13 @@ pub fn resolve_url(file: &str) -> Result<String, JsValue> {
     Ok(Url::new_with_base(file, &base)?.href())
 }
 
-/// The page's URL with `part` appended, or `None` if it cannot be resolved.
+/// The URL for links that must keep working: the permanent copy of this release if the site has
+/// one, and otherwise this page. `cargo xtask release` adds the `meta` element.
 #[must_use]
-pub fn page_url_with_suffix(part: &str) -> Option<String> {
-    resolve_url(&format!("./{part}")).ok()
+pub fn permanent_url() -> String {
+    let meta = document().query_selector("meta[name=permanent-url]").ok().flatten();
+    let path = meta.and_then(|meta| meta.get_attribute("content"));
+    resolve_url(path.as_deref().unwrap_or("./")).unwrap_or_default()
 }
 
 /// A relative URL that opens the same run as this page. It keeps the current URL fragment, and adds

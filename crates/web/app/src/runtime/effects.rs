@@ -59,7 +59,7 @@ impl Runtime {
                 self.post_to_host(&host::error_response(id, &notice_text(&t, &notice)));
             }
             Effect::SendLinkToHost(id, fragment) => {
-                let link = browser::page_url_with_suffix(&fragment).unwrap_or_default();
+                let link = browser::permanent_url() + &fragment;
                 self.post_to_host(&host::response(id, link));
             }
 

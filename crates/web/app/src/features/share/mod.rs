@@ -26,7 +26,7 @@ fn Share() -> Html {
     let dispatch = use_dispatch();
     let is_submission = *use_selector(|model| model.session.can_submit());
     let moment = use_selector(SharedMoment::new);
-    let page_url = browser::page_url_with_suffix("").unwrap_or_default();
+    let page_url = browser::permanent_url();
     let name = match &*moment {
         Some(SharedMoment::Scenario { id, .. }) => t.t(&format!("scenario-{id}")),
         _ => t.t("share-recorded-run"),
