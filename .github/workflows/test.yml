@@ -42,3 +42,19 @@ jobs:
         with:
           name: page
           path: dist
+
+  smoke:
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [ubuntu-24.04, macos-15, windows-2025]
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v5
+      - run: rustup default 1.95
+      - uses: Swatinem/rust-cache@v2
+        with:
+          cache-directories: ~/.cache/raft-playground/tools
+      - run: .ci/smoke
+        shell: bash

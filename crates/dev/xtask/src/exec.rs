@@ -145,8 +145,16 @@ pub(crate) fn capture_stdout(program: impl AsRef<OsStr>, arguments: &[&str]) -> 
 pub(crate) fn find_program(program: &str) -> Option<PathBuf> {
     let path = std::env::var_os("PATH")?;
     std::env::split_paths(&path)
-        .map(|dir| dir.join(program))
+        .filter_map(|dir| find_in(&dir, program))
         .find(|candidate| is_executable(candidate))
+}
+
+/// Looks up a program or another file in `dir`, with the extension that it has on this system.
+pub(crate) fn find_in(dir: &Path, name: &str) -> Option<PathBuf> {
+    // On Windows, npm installs a shell script next to each `.cmd` file, so the order matters.
+    let extensions: &[&str] = if cfg!(windows) { &[".exe", ".cmd", ""] } else { &[""] };
+    let mut paths = extensions.iter().map(|extension| dir.join(format!("{name}{extension}")));
+    paths.find(|path| path.exists())
 }
 
 /// Returns `PATH` with `dirs` prepended.

@@ -81,8 +81,8 @@ fn find_gofmt(go_dir: Option<&Path>) -> Result<PathBuf> {
     let mut go = exec::command("go");
     go_tests::add_to_path(go_dir, &mut go)?;
     let goroot = String::from_utf8(exec::run(go.args(["env", "GOROOT"]))?)?;
-    let gofmt = Path::new(goroot.trim()).join("bin/gofmt");
-    Ok(if gofmt.exists() { gofmt } else { "gofmt".into() })
+    let gofmt = exec::find_in(&Path::new(goroot.trim()).join("bin"), "gofmt");
+    Ok(gofmt.unwrap_or_else(|| "gofmt".into()))
 }
 
 impl Vet {

@@ -134,6 +134,19 @@ impl StepDisplay {
         self.bar.set_message(line.trim().to_owned());
     }
 
+    /// Announces an action. On a terminal, also asks whether to go ahead.
+    pub(crate) fn confirm(&self, action: &str) -> bool {
+        self.bar.suspend(|| {
+            println!("{action}");
+            if !std::io::stdin().is_terminal() {
+                return true;
+            }
+            println!("  Continue? [y/N]");
+            let answer = std::io::stdin().lines().next().and_then(Result::ok);
+            answer.is_some_and(|answer| answer.trim().eq_ignore_ascii_case("y"))
+        })
+    }
+
     /// Prints a line above the spinner.
     pub(crate) fn println(&self, line: &str) {
         self.bar.suspend(|| println!("{line}"));

@@ -1,7 +1,7 @@
 //! Installs Debian packages for programs that cannot be installed in the tool cache.
 //!
-//! Uses `apt-get` if it is available and we have root access. Otherwise the error message includes
-//! the command to run.
+//! Uses `apt-get` if it is available and we have root access, and asks first if there is a
+//! terminal. Otherwise the error message includes the command to run.
 
 use std::path::PathBuf;
 
@@ -52,13 +52,13 @@ fn install(packages: &[&str], progress: &StepDisplay) -> Result<()> {
     let manual_command = format!("sudo apt-get install -y --no-install-recommends {names}");
     let is_root = exec::capture_stdout("id", &["-u"]).is_some_and(|id| id == "0");
     let may_install = is_root || exec::capture_stdout("sudo", &["-n", "true"]).is_some();
-    if exec::find_program("apt-get").is_none() || !may_install {
+    let announcement = format!("  installing system packages with apt-get: {names}");
+    if exec::find_program("apt-get").is_none() || !may_install || !progress.confirm(&announcement) {
         bail!(
             "required packages are missing: install them with `{manual_command}` or with \
              your system's package manager, then try again"
         );
     }
-    progress.println(&format!("  installing {names}"));
     let logs = exec::report_dir("logs")?;
     let apt_get = |arguments: &str, log: &str| {
         let line = format!("DEBIAN_FRONTEND=noninteractive apt-get {arguments}");

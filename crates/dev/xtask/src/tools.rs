@@ -187,7 +187,7 @@ impl Tool {
             Source::Cargo | Source::Release(_) | Source::Conda => "bin",
             Source::Npm(dir) | Source::Pip(dir) => dir,
         });
-        if bin_dir.join(self.program).exists() {
+        if exec::find_in(&bin_dir, self.program).is_some() {
             return Ok(bin_dir);
         }
         std::fs::create_dir_all(&cache)
@@ -195,7 +195,7 @@ impl Tool {
         // Another clone may be installing tools concurrently.
         let lock = File::create(cache.join(".lock")).context("cannot create the lock file")?;
         lock.lock().context("cannot lock the tool cache")?;
-        if !bin_dir.join(self.program).exists() {
+        if exec::find_in(&bin_dir, self.program).is_none() {
             self.install(&install_dir, progress)?;
         }
         Ok(bin_dir)
@@ -208,7 +208,7 @@ impl Tool {
 
     fn install(&self, dir: &Path, progress: &StepDisplay) -> Result<()> {
         let Self { name, version, .. } = self;
-        progress.set_detail(&format!("installing {name} {version}"));
+        progress.println(&format!("  installing {name} {version} into {}", dir.display()));
         let partial = dir.with_extension("partial");
         exec::remove_dir(dir)?;
         let log = exec::report_dir("logs")?.join(format!("install-{}.log", self.file_name()));
@@ -357,7 +357,8 @@ pub(crate) fn add_wasm_target() -> Result<()> {
 
 /// Whether `dir` has the program `name` of the pinned `wasm-bindgen` version.
 fn has_bindgen_program(dir: &Path, name: &str) -> bool {
-    dir.join(name).exists() && WASM_BINDGEN.has_pinned_version(&dir.join(WASM_BINDGEN.program))
+    exec::find_in(dir, name).is_some()
+        && WASM_BINDGEN.has_pinned_version(&dir.join(WASM_BINDGEN.program))
 }
 
 impl InstalledTools {
@@ -425,8 +426,7 @@ impl InstalledTools {
     pub(crate) fn program_path(&self, name: &str) -> Result<PathBuf> {
         self.dirs
             .iter()
-            .map(|dir| dir.join(name))
-            .find(|path| path.exists())
+            .find_map(|dir| exec::find_in(dir, name))
             .with_context(|| format!("{name} was not found in any tool directory"))
     }
 }
