@@ -20,7 +20,8 @@ use crate::steps::Steps;
 use crate::tools::{self, AXE, GECKODRIVER, InstalledTools, MDBOOK, REVEAL, WASM_TARGET};
 use crate::{examples, wasm_runner};
 
-/// The main user journeys: the end-to-end tests that run without `--all` or a filter.
+/// The main user journeys: the end-to-end tests that run by default. Chromium runs the others with
+/// `--all`, and Firefox with `--extended`.
 const JOURNEYS: &[&str] = &[
     "basics::cluster_elects_leader_and_serves_put_and_get",
     "keyboard::enter_isolates_offered_store_and_returns_focus",
@@ -82,11 +83,13 @@ const CHROMIUM_ONLY_TESTS: &[&str] = &[
     "commands::",
 ];
 
-/// Slow tests that repeat another test with more seeds, bugs or window sizes. With them, `--all`
-/// would take more than 90 minutes on a slow machine, so they run only with `--extended`.
+/// Slow tests that repeat another test with more seeds, bugs or window sizes. They run only with
+/// `--extended`, every night.
 const EXTENDED_TESTS: &[&str] = &[
     "_on_many_seeds",
     "_for_many_bugs",
+    "soak::soaks_pass_on_many_new_seeds",
+    "soak::long_multiraft_soak_covers_all_events",
     "admin_commands_survive_extended_crash_point_set",
     "every_course_test_passes_with_non_default_seed",
     "disks::acknowledged_writes_survive_twenty_browser_kills",
@@ -104,12 +107,12 @@ const EXTENDED_TESTS: &[&str] = &[
 /// Options of `test`.
 #[derive(Debug, Args)]
 pub(crate) struct Test {
-    /// Run all end-to-end tests instead of the main user journeys, test the release page in
+    /// Run all end-to-end tests in Chromium and the main user journeys on the release page in
     /// Firefox, and include the ignored tests that use new seeds or need additional tools.
     #[arg(long)]
     all: bool,
     /// Also run the slowest tests, which repeat other tests with more seeds, bugs or window sizes,
-    /// and the `core` group.
+    /// the other end-to-end tests in Firefox, and the `core` group.
     #[arg(long, requires = "all")]
     extended: bool,
     /// Run only these groups.
@@ -436,12 +439,12 @@ impl TestEnvironment {
         // `--show-output` puts each test's duration in the log.
         command.args(["--", "--show-output"]);
         command.args(options.test_binary_args());
-        if group == Group::E2eFirefox && options.rest.is_empty() {
-            command.args(CHROMIUM_ONLY_TESTS.iter().flat_map(|name| ["--skip", name]));
-        }
-        let runs_journeys = !options.all && options.rest.is_empty();
+        let runs_all = if group == Group::E2eFirefox { options.extended } else { options.all };
+        let runs_journeys = !runs_all && options.rest.is_empty();
         if runs_journeys {
             command.arg("--exact").args(JOURNEYS);
+        } else if group == Group::E2eFirefox && options.rest.is_empty() {
+            command.args(CHROMIUM_ONLY_TESTS.iter().flat_map(|name| ["--skip", name]));
         }
         let report = run_test_command(&group.name(), &mut command, steps)?;
         if runs_journeys && report.error.is_none() {
