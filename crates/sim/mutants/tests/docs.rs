@@ -1,9 +1,10 @@
-//! Tests that the web app and the documentation list every injected bug.
+//! Tests that the web app and the documentation list every injected bug and invariant.
 
 use std::collections::BTreeSet;
 use std::path::Path;
 
 use mutants::CATALOG;
+use types::verdict::Invariant;
 
 fn read_repo_file(path: &str) -> String {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../..");
@@ -49,4 +50,17 @@ fn docs_reference_existing_bugs_and_tests() {
             mutants::static_bug_name(&name).is_some() || tests.contains(&format!("fn {name}()"));
         assert!(is_known, "{name}");
     }
+}
+
+#[test]
+fn docs_list_every_invariant() {
+    let rows = include_str!("../../../../docs/internals/checking.md").lines();
+    let first_cells = rows.filter_map(|row| row.strip_prefix("| ")?.split(" |").next());
+    let listed: BTreeSet<String> = first_cells
+        .filter(|cell| cell.get(1..).is_some_and(|number| number.parse::<u8>().is_ok()))
+        .map(str::to_owned)
+        .collect();
+    let label =
+        |invariant: Invariant| format!("{}{}", invariant.label_prefix(), invariant.number());
+    assert_eq!(listed, BTreeSet::from(Invariant::ALL.map(label)));
 }
