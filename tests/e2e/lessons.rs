@@ -5,7 +5,7 @@ use protocol::Run;
 use serde::Deserialize;
 use tests::harness::{Page, TIMEOUT, by, run_parallel, until};
 
-use crate::lab::wait_for_text;
+use crate::{lab::wait_for_text, screens::audit_page};
 
 /// The data attributes of the current lesson step.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
@@ -153,13 +153,15 @@ async fn challenge_is_won_and_replayed_on_correct_raft() -> Result<()> {
         page.find(&by("milestone").with("met", "true")).await?;
         page.click(&by("challenge-hint")).await?;
         page.find(&by("hint")).await?;
+        audit_page(&page, fixture.kind, "challenge").await?;
         page.click(&by("do-partition")).await?;
         page.click(&by("store").with("store", "1")).await?;
         page.click(&by("partition-apply")).await?;
         page.click(&by("campaign-S3")).await?;
         page.click(&by("challenge-replay")).await?;
         page.find(&by("challenge-verdict").with("harmless", "true")).await?;
-        page.find(&by("challenge-next")).await.map(drop)
+        page.find(&by("challenge-next")).await?;
+        audit_page(&page, fixture.kind, "won challenge").await
     })
     .await
 }
