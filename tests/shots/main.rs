@@ -1,7 +1,7 @@
 //! Takes screenshots of the built page: `cargo xtask shots`. Requires Chromium, because only its
 //! window can be as narrow as a phone.
 
-use std::path::PathBuf;
+use std::{path::PathBuf, time::Duration};
 
 use anyhow::{Result, ensure};
 use serde_json::json;
@@ -17,6 +17,9 @@ use types::{
 const WINDOW_SIZES: [(u32, u32); 3] = [(1440, 790), (1280, 640), (390, 664)];
 
 const FIGURE_SIZE: (u32, u32) = (600, 380);
+
+/// The frame rate of the README's animation. `cargo xtask shots` encodes it at the same rate.
+const FRAMES_PER_SECOND: u32 = 8;
 
 /// The themes, each with the language in which it is captured.
 const VARIANTS: [(&str, &str); 2] = [("light", "en"), ("dark", "zh")];
@@ -41,7 +44,7 @@ impl Camera {
     ) -> Result<Self> {
         ensure!(fixture.kind == Kind::Chromium, "screenshots require Chromium");
         let suffix = format!("{width}-{theme}");
-        let query = format!("hooks=1&speed=1&theme={theme}&lang={lang}&{query}");
+        let query = format!("hooks=1&theme={theme}&lang={lang}&{query}");
         let url = fixture.server.url(&format!("/?cluster=shots-{suffix}&{query}"));
         let page = Page::new(fixture.browser(&Options::default()).await?, &url);
         let metrics = json!({
@@ -125,7 +128,8 @@ async fn capture_tour_in_all_variants() -> Result<()> {
     for size in WINDOW_SIZES {
         for variant in VARIANTS {
             run_exclusive(|fixture| async move {
-                capture_tour(&Camera::open(&fixture, size, variant, "welcome=1").await?).await
+                capture_tour(&Camera::open(&fixture, size, variant, "speed=1&welcome=1").await?)
+                    .await
             })
             .await?;
         }
@@ -139,13 +143,39 @@ async fn capture_lesson_and_figure() -> Result<()> {
         for variant in VARIANTS {
             for size in WINDOW_SIZES {
                 let camera =
-                    Camera::open(&fixture, size, variant, "lesson=majority-quorum").await?;
+                    Camera::open(&fixture, size, variant, "speed=1&lesson=majority-quorum").await?;
                 camera.page.find(&by("lesson-step")).await?;
                 camera.capture("lesson").await?;
             }
-            let camera = Camera::open(&fixture, FIGURE_SIZE, variant, "embed=1").await?;
+            let camera = Camera::open(&fixture, FIGURE_SIZE, variant, "speed=1&embed=1").await?;
             camera.page.wait_for_leader().await?;
             camera.capture("figure").await?;
+        }
+        Ok(())
+    })
+    .await
+}
+
+/// Saves the frames of the README's animation: a write, a partition, an election and the recovery.
+#[tokio::test]
+async fn capture_animation() -> Result<()> {
+    run_exclusive(|fixture| async move {
+        let camera = Camera::open(&fixture, WINDOW_SIZES[1], VARIANTS[0], "").await?;
+        let page = &camera.page;
+        page.wait_for_convergence().await?;
+        let mut frames = Vec::new();
+        for (button, seconds) in
+            [("do-write", 3), ("do-partition", 1), ("partition-apply", 9), ("do-heal", 4)]
+        {
+            page.click(&by(button)).await?;
+            let mut shutter = tokio::time::interval(Duration::from_secs(1) / FRAMES_PER_SECOND);
+            for _ in 0..seconds * FRAMES_PER_SECOND {
+                shutter.tick().await;
+                frames.push(page.session.screenshot().await?);
+            }
+        }
+        for (number, frame) in frames.iter().enumerate() {
+            std::fs::write(output_dir()?.join(format!("frame-{number:03}.png")), frame)?;
         }
         Ok(())
     })

@@ -5,8 +5,14 @@ use clap::Args;
 
 use crate::browsers::Browser;
 use crate::steps::Steps;
+use crate::system_packages::{self, SystemPackage};
 use crate::tools::InstalledTools;
 use crate::{exec, page, test};
+
+const FFMPEG: SystemPackage = SystemPackage { programs: &["ffmpeg"], packages: &["ffmpeg"] };
+
+/// Uses one palette for all frames and no dithering, so that each frame stores only what moved.
+const GIF_FILTER: &str = "split[a][b];[a]palettegen[palette];[b][palette]paletteuse=dither=none";
 
 /// Options of `shots`.
 #[derive(Debug, Args)]
@@ -14,7 +20,7 @@ pub(crate) struct Shots {
     /// Use the existing build in `dist/`.
     #[arg(long)]
     no_build: bool,
-    /// Also replace the screenshots of the README and the tour.
+    /// Also replace the README's animation and the tour's screenshots. Requires ffmpeg.
     #[arg(long)]
     readme: bool,
 }
@@ -41,6 +47,11 @@ pub(crate) fn run(options: &Shots, steps: &mut Steps) -> Result<()> {
                 images.join(format!("{image}.png")),
             )?;
         }
+        system_packages::prepare(&[FFMPEG], steps)?;
+        let mut ffmpeg = exec::command("ffmpeg");
+        ffmpeg.args(["-y", "-framerate", "8", "-i"]).arg(dir.join("frame-%03d.png"));
+        ffmpeg.args(["-filter_complex", GIF_FILTER]).arg(images.join("animation.gif"));
+        steps.run_command("animation", &mut ffmpeg)?;
     }
     println!("the screenshots are in {}", dir.display());
     Ok(())
