@@ -113,6 +113,12 @@ impl Page {
             let Some((element, _)) = self.expand_one_ancestor(selector).await? else {
                 return Ok(None);
             };
+            // Such a button accepts the click, but only explains why it is not available yet.
+            let disabled = element.attr("aria-disabled").await.ok().flatten();
+            if disabled.as_deref() == Some("true") {
+                last_error.replace("the element is disabled".to_owned());
+                return Ok(None);
+            }
             // Scroll explicitly after an intercepted click: the driver does not scroll to an
             // element that is covered by a bar at the edge of a panel.
             if last_error.borrow().contains("intercepted") {
