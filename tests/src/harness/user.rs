@@ -102,7 +102,7 @@ impl Page {
     }
 
     /// Clicks an element, first expanding its `<details>` ancestor if that is collapsed. The
-    /// element must not be obscured.
+    /// element must be enabled and not obscured.
     ///
     /// # Errors
     ///

@@ -382,7 +382,7 @@ pub struct ReplayResult {
     /// Both are ordered oldest first.
     pub happenings: Vec<TimelineItem>,
     /// For [`ReplayJob::Query`]: the answer.
-    pub answer: Option<Result<Answer, QueryError>>,
+    pub answer: Option<Box<Result<Answer, QueryError>>>,
     /// For [`ReplayJob::Compare`]: the two runs.
     pub compared: Option<Box<Compared>>,
     /// For [`ReplayJob::Steps`]: the steps.

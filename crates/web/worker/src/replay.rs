@@ -311,7 +311,7 @@ fn run_job(
             return build_overview(playback, found);
         }
         ReplayJob::Compare { ref demo } => result.compared = Some(compare_demo_runs(demo)?.into()),
-        ReplayJob::Query(query) => result.answer = Some(answer_query(playback, query)),
+        ReplayJob::Query(query) => result.answer = Some(Box::new(answer_query(playback, query))),
     }
     Ok(result)
 }

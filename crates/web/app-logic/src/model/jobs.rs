@@ -29,7 +29,7 @@ pub(crate) fn on_replay_result(
 ) -> Vec<Effect> {
     model.session.requests.job_at = None;
     if let Ok(ReplayResult { answer: Some(answer), .. }) = result {
-        return on_query_result(model, id, answer);
+        return on_query_result(model, id, *answer);
     }
     match (model.session.requests.queries.remove(&id), result) {
         (
