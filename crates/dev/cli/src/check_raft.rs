@@ -67,7 +67,7 @@ pub(crate) struct CheckRaft {
     #[arg(long, requires = "save")]
     with_code: bool,
     /// Print one JSON object instead of text.
-    #[arg(long)]
+    #[arg(long, conflicts_with = "schedule")]
     json: bool,
     /// Print the output in Chinese.
     #[arg(long)]

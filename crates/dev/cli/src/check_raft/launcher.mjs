@@ -44,7 +44,9 @@ function watch(messageCount) {
 
 const messageCount = new Int32Array(new SharedArrayBuffer(4));
 const watchdog = `(${watch})(require("node:worker_threads").workerData)`;
-new Worker(watchdog, { eval: true, execArgv: [], workerData: messageCount }).unref();
+// Without `stdout` and `stderr`, Node would open ours as streams, which makes them non-blocking.
+const options = { eval: true, execArgv: [], stdout: true, stderr: true, workerData: messageCount };
+new Worker(watchdog, options).unref();
 
 globalThis.name = role;
 globalThis.postMessage = (buffer) => {
