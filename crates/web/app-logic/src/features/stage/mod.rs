@@ -48,6 +48,8 @@ pub struct PartitionTool {
     pub tool: Tool,
     /// The stores that the new partition separates from the others.
     pub far_side: BTreeSet<StoreId>,
+    /// Whether the new partition replaces the current one instead of splitting its groups.
+    pub replaces: bool,
     /// The stores selected as voters.
     pub voters: BTreeSet<StoreId>,
     /// The target of [`Tool::Pick`], or `None` for its default.

@@ -9,6 +9,7 @@ use crate::{
         links::{LinkChange, Links},
     },
     features::{
+        challenges::open_challenge,
         operations::commands::network::block_links_action,
         stage::{PartitionTool, Stage, Tool},
     },
@@ -57,6 +58,8 @@ impl Stage {
             NetworkMsg::SelectTool(tool) => {
                 session.overlay = None;
                 self.select_tool(session.cluster(), tool);
+                // In a challenge, healing in between would let a heartbeat spoil the plan.
+                self.partition.replaces = open_challenge(session).is_some();
             }
             NetworkMsg::Partition { one_way } => {
                 if self.partition.far_side.is_empty()

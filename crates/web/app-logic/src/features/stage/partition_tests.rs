@@ -72,6 +72,15 @@ fn new_partition_keeps_existing_partition() {
 }
 
 #[test]
+fn replacing_partition_has_two_sides() {
+    let mut model = partitioned_page(&[&[1, 2], &[3, 4, 5]]);
+    model.stage.partition.replaces = true;
+    model.stage.partition.far_side = [1, 3].map(StoreId::new).into();
+    let groups = store_groups(&[&[2, 4, 5], &[1, 3]]);
+    assert_eq!(model.stage.partition_groups(model.cluster()), Some(groups));
+}
+
+#[test]
 fn partition_tool_requires_open_cluster() {
     let mut model = partitioned_page(&[]);
     let press = KeyPress {

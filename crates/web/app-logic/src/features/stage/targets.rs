@@ -50,6 +50,11 @@ impl Stage {
     /// The groups that the partition being drawn would create, or `None` if it separates no stores.
     #[must_use]
     pub fn partition_groups(&self, cluster: Cluster<'_>) -> Option<Vec<Vec<StoreId>>> {
-        cluster.split_partition_groups(|store| self.partition.far_side.contains(store))
+        let is_far = |store: &StoreId| self.partition.far_side.contains(store);
+        if !self.partition.replaces {
+            return cluster.split_partition_groups(is_far);
+        }
+        let (far, near): (Vec<_>, Vec<_>) = cluster.stores().into_iter().partition(is_far);
+        (!far.is_empty() && !near.is_empty()).then(|| vec![near, far])
     }
 }

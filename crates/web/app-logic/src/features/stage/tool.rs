@@ -82,9 +82,10 @@ impl Prompt {
         let isolated =
             model.stage.default_isolated_store(model.cluster()).filter(|_| far_side.is_empty());
         let groups = model.stage.partition_groups(model.cluster()).unwrap_or_default();
+        let replaces = model.stage.partition.replaces && model.cluster().is_partitioned();
         Some(Self {
             tool: Tool::Partition,
-            hint: Message::new("partition-hint"),
+            hint: Message::new(if replaces { "partition-replace-hint" } else { "partition-hint" }),
             action: match isolated {
                 Some(store) => action_on(model, "prompt-isolate", store),
                 None => Message::new("partition-apply"),

@@ -148,6 +148,7 @@ legend-reply = Reply
 legend-refusal = Refusal
 legend-lost = Lost
 
+partition-replace-hint = Click the stores on one side of the new partition.
 partition-hint = Click stores, or drag a line between them.
 
 prompt-store = { $store }
