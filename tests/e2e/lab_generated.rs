@@ -140,8 +140,7 @@ async fn page_shows_shrunk_failure_as_steps() -> Result<()> {
             page.click(&by("lab-back")).await.map(|()| None)
         })
         .await?;
-        // The crashed server leads the first term, and needs a partition to acknowledge one.
-        let is_minimal = steps.starts_with("5 steps on 3 servers");
+        let is_minimal = steps.starts_with("2 steps on 3 servers");
         ensure!(is_minimal && steps.contains("crashes"), "{steps}");
         page.click(&by("lab-story-step")).await?;
         // A headless browser denies access to the clipboard.

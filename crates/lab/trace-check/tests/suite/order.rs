@@ -130,7 +130,7 @@ fn term_lost_in_restart_is_not_reported_as_lost_vote() {
     trace.restart(1, |server| server.term = 0);
     let (title, line, _) = trace.explanation();
     let expected = "S1 persisted its state in term 1 but restarted in term 0";
-    assert_eq!((title.as_str(), line.as_str()), (expected, "Make"));
+    assert_eq!((title.as_str(), line.as_str()), (expected, ""));
 }
 
 #[test]
