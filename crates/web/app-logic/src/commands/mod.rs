@@ -2,8 +2,8 @@
 //! id, icon, label and shortcut, its availability and its effect. Buttons, menus, shortcuts and the
 //! search are built from it.
 //!
-//! To add a command, define it in the submodule for its category, add it to a group there, and add
-//! its label to the locale files. Menus are built from these groups.
+//! To add a command, define it in the `commands` module of its feature, add it to a group there,
+//! and add its label to the locale files. Menus are built from these groups.
 
 mod disabled_reason;
 mod page;

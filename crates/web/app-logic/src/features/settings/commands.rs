@@ -44,7 +44,17 @@ pub static RESET: Definition = Definition {
     icon: "reset",
     label: "action-reset",
     question: Some("confirm-reset"),
-    ..Definition::new(|_, ()| Ok(Msg::Cluster(ClusterMsg::Reset { use_url_settings: false })))
+    // The reader of a figure may have stepped back, and must still be able to start over.
+    needs: Needs::OpenCluster,
+    ..Definition::new(|model, ()| {
+        if model.session.can_act_on_external_run() {
+            Err(DisabledReason::OwnServers)
+        } else if model.session.shows_recording() || model.session.external.is_some() {
+            Err(DisabledReason::InThePast)
+        } else {
+            Ok(Msg::Cluster(ClusterMsg::Reset { use_url_settings: false }))
+        }
+    })
 };
 
 /// Wipes every disk and restarts the cluster with the settings in the page's URL. A banner offers

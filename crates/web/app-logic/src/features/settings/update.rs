@@ -113,7 +113,7 @@ impl SettingsDialog {
                 } else {
                     session.cluster().settings()
                 };
-                vec![Intent::ResetCluster(settings)]
+                vec![Intent::GoLive, Intent::ResetCluster(settings)]
             }
             ClusterMsg::TakeOver => vec![Intent::TakeOver],
             ClusterMsg::Restart => vec![Intent::RestartWorker],

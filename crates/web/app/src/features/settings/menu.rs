@@ -8,6 +8,7 @@ use app_logic::{
     },
     text::variants,
 };
+use protocol::DiskKind;
 use yew::prelude::*;
 
 use super::{checkbox::Checkbox, open_file::OpenFile};
@@ -23,6 +24,8 @@ pub(super) fn SettingsMenu() -> Html {
     let dispatch = use_dispatch();
     let name = use_selector(|model| model.session.setup.cluster.as_str().to_owned());
     let preset = *use_selector(|model| model.cluster().settings().preset);
+    let is_simulated =
+        *use_selector(|model| model.session.storage.disks == Some(DiskKind::Simulated));
     html! {
         <Menu class="settings-menu" anchor="settings-button" label={t.t("settings-title")}
             onclose={dispatch.on(Msg::Close)}>
@@ -38,6 +41,9 @@ pub(super) fn SettingsMenu() -> Html {
             </p>
             <CommandMenuItem command={commands::CLUSTER_SETTINGS.command()} />
             <CommandMenuItem command={commands::NEW_CLUSTER.command()} />
+            if is_simulated {
+                <CommandMenuItem command={commands::USE_REAL_DISKS.command()} />
+            }
             <CommandMenuItem command={commands::RESET.command()} />
             <MenuSeparator />
             <OpenFile class="menu__item" />
