@@ -189,7 +189,7 @@ pub(super) fn peers(frame: &Frame) -> impl Iterator<Item = &StoreFrame> {
     frame.stores.iter().filter(|store| store.peer.is_some() && is_running(store))
 }
 
-const fn is_running(store: &StoreFrame) -> bool {
+pub(super) const fn is_running(store: &StoreFrame) -> bool {
     matches!(store.status, ProcessStatus::Up | ProcessStatus::Late)
 }
 

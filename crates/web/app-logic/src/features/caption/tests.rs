@@ -6,7 +6,7 @@ use types::{
     id::StoreId,
     raft::{LogIndex, LogPosition, Role, Term},
     recovery::Outage,
-    store::Command,
+    store::{Command, CommandResult},
 };
 
 use super::{Caption, Offer};
@@ -79,6 +79,23 @@ fn write_counts_disks_until_it_commits() {
     let mut frame = frame_with_write(3);
     frame.stores[0].commit = LogIndex::new(7);
     assert_starts_with(frame, "S1 has committed x = 1.");
+}
+
+#[test]
+fn failed_comparison_is_not_called_a_committed_write() {
+    let mut frame = frame_with_write(3);
+    let result = CommandResult::CompareAndSet { swapped: false, found: None };
+    frame.operations[0].state = OperationState::Done { at: frame.now, result };
+    assert_starts_with(frame, "x = 1 was not written.");
+}
+
+#[test]
+fn crashed_store_is_not_said_to_redirect() {
+    let mut frame = frame_with_write(0);
+    frame.logged.clear();
+    frame.stores[4].state = ProcessStatus::Crashed;
+    frame.operations[0].asked = Some(StoreId::new(5));
+    assert!(narrate(frame).contains("It is waiting for S5, which is not running."));
 }
 
 #[test]

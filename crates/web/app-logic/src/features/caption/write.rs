@@ -3,12 +3,12 @@
 use types::{
     frame::{Frame, OperationFrame, OperationState, StoreFrame, WhyTopic},
     raft::{LogPosition, Role},
-    store::{ColumnFamily, Command},
+    store::{ColumnFamily, Command, CommandResult},
 };
 
 use super::{
     Caption,
-    leadership::{Leadership, Quorum, find_store, peers, reaches_quorum},
+    leadership::{Leadership, Quorum, find_store, is_running, peers, reaches_quorum},
     store_message,
 };
 use crate::text::{
@@ -55,6 +55,12 @@ impl<'a> Write<'a> {
                     .detail(Message::new("caption-recovery-report"))
                     .warning()
             }
+            OperationState::Done {
+                result: CommandResult::CompareAndSet { swapped: false, .. },
+                ..
+            } => Caption::new(self.message("caption-write-failed"))
+                .detail(Message::new("caption-write-not-swapped"))
+                .warning(),
             OperationState::Done { .. } => self.describe_commit(),
             OperationState::Failed { error, .. } => {
                 let reason = describe_reply_error(error);
@@ -75,7 +81,11 @@ impl<'a> Write<'a> {
     fn describe_progress(self, leadership: Leadership<'_>) -> Option<Caption> {
         let Some((entry, proposer)) = self.entry().zip(self.proposer()) else {
             leadership.leader()?;
-            let detail = Message::new("caption-write-to-leader");
+            let asked = self.operation.asked.and_then(|id| find_store(self.frame, id));
+            let detail = match asked.filter(|store| !is_running(store)) {
+                Some(store) => store_message("caption-write-to-stopped", store.id),
+                None => Message::new("caption-write-to-leader"),
+            };
             return Some(Caption::new(self.message("caption-write-sending")).detail(detail));
         };
         let by_proposer = |key| store_message(key, proposer.id).with("write", self.text());
@@ -107,8 +117,9 @@ impl<'a> Write<'a> {
         let position = self
             .entry()
             .map(|entry| Message::new("caption-write-index").with("index", entry.index.get()));
+        let is_correct_raft = self.frame.stores.iter().all(|store| store.rules.is_none());
         Caption::new(self.message("caption-write-committed"))
-            .detail(Message::new("caption-write-durable"))
+            .details(is_correct_raft.then(|| Message::new("caption-write-durable")))
             .details(position)
     }
 
@@ -129,12 +140,13 @@ impl<'a> Write<'a> {
         Message::new(key).with("write", self.text())
     }
 
-    /// The command, where a plain put is shortened to `x = 1`.
+    /// The command, where a plain put is shortened to `x = 1`, and a compare-and-set to `x = 1 → 2`.
     fn text(self) -> String {
         let command = &self.operation.command;
         let text = command_text(command);
         let short = match command {
             Command::Put { cf: ColumnFamily::Default, .. } => text.trim_start_matches("put "),
+            Command::CompareAndSet { .. } => text.trim_start_matches("compare-and-set "),
             _ => &text,
         };
         elide_middle(short, MAX_COMMAND_CHARS)

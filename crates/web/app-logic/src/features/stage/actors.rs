@@ -7,9 +7,10 @@ use types::{
     },
     id::StoreId,
     scheduler::OperatorStep,
+    store::CommandResult,
 };
 
-use crate::text::{Message, variants};
+use crate::text::{Message, format::display_bytes, variants};
 
 /// How long the stage shows a command of the scheduler, in virtual microseconds.
 const COMMAND_DISPLAY_US: u64 = 1_500_000;
@@ -72,7 +73,18 @@ fn describe_operation(operation: &OperationFrame) -> (Message, Severity) {
         (OperationState::Open, None) => {
             (Message::new("operation-looks-for-leader"), Severity::Normal)
         }
-        (OperationState::Done { .. }, _) => (state, Severity::Normal),
+        (OperationState::Done { result, .. }, _) => match result {
+            CommandResult::Get { value: Some(value) } => {
+                (Message::new("client-read").with("value", display_bytes(value)), Severity::Normal)
+            }
+            CommandResult::Get { value: None } => {
+                (Message::new("operation-nothing-there"), Severity::Normal)
+            }
+            CommandResult::CompareAndSet { swapped: false, .. } => {
+                (Message::new("client-not-swapped"), Severity::Warning)
+            }
+            _ => (state, Severity::Normal),
+        },
         (OperationState::Unknown { .. }, _) => {
             (Message::new("client-outcome-unknown"), Severity::Warning)
         }

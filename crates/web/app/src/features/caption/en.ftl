@@ -46,6 +46,7 @@ caption-workload-rate = The workload is set to { $rate } operations per second. 
 
 caption-write-sending = The client is sending { $write }.
 caption-write-to-leader = Only the leader accepts writes. A follower redirects the client.
+caption-write-to-stopped = It is waiting for { $store }, which is not running.
 caption-write-waiting = The client is waiting for the result of { $write }.
 caption-write-replicating = { $store } is replicating { $write }.
 caption-write-stuck = { $store } cannot commit { $write }.
@@ -62,6 +63,7 @@ caption-write-committed = { $write } is committed.
 caption-write-durable = A majority saved it. Every election needs a vote from one of these stores, so no later leader can lack it.
 caption-write-index = Its log index is { $index }.
 caption-write-failed = { $write } was not written.
+caption-write-not-swapped = Its entry is committed, but the key did not have the expected value.
 caption-write-error = Reason: { $reason }
 caption-write-gave-up = The client found no leader in time, and gave up.
 caption-write-unknown = The result of { $write } is unknown.

@@ -45,6 +45,7 @@ caption-workload-rate = 负载设定为每秒 { $rate } 个操作。打开时间
 
 caption-write-sending = 客户端正在发送 { $write }。
 caption-write-to-leader = 只有 Leader 接受写入，Follower 会把客户端转给 Leader。
+caption-write-to-stopped = 它在等待 { $store }，但该节点没有运行。
 caption-write-waiting = 客户端正在等待 { $write } 的结果。
 caption-write-replicating = { $store } 正在复制 { $write }。
 caption-write-stuck = { $store } 无法提交 { $write }。
@@ -57,6 +58,7 @@ caption-write-committed = { $write } 已提交。
 caption-write-durable = 多数派已保存。每次选举都需要其中某个节点的选票，因此之后的 Leader 都会有它。
 caption-write-index = 它的日志索引是 { $index }。
 caption-write-failed = { $write } 未写入。
+caption-write-not-swapped = 它的条目已提交，但键的值与预期不符。
 caption-write-error = 原因：{ $reason }
 caption-write-gave-up = 客户端没能及时找到 Leader，已放弃。
 caption-write-unknown = { $write } 的结果未知。

@@ -102,7 +102,7 @@ store-crash-append = crashes on append
 store-crash-snapshot = crashes on snapshot
 store-bug = bug: { $rule }
 store-superseded = replaced by a recovery
-store-frozen = frozen for a merge
+store-frozen = frozen
 store-outgoing = outgoing voter
 store-incoming = incoming voter
 store-old-and-new = old and new voter
@@ -111,6 +111,8 @@ store-indexes = last { $last }, commit { $commit }
 store-entry = entry { $index }: term { $term }
 store-gone-voter = wiped { $store } is still a voter
 
+client-read = returned { $value }
+client-not-swapped = not written
 client-waits-for = waiting for { $store }
 client-workload-runs = running a workload
 client-write-lost = lost in a recovery

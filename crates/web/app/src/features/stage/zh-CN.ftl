@@ -102,7 +102,7 @@ store-crash-append = 追加时将宕机
 store-crash-snapshot = 安装快照时将宕机
 store-bug = 缺陷：{ $rule }
 store-superseded = 已被恢复取代
-store-frozen = 因合并而冻结
+store-frozen = 已冻结
 store-outgoing = 即将退出的投票者
 store-incoming = 即将加入的投票者
 store-old-and-new = 新旧配置的投票者
@@ -111,6 +111,8 @@ store-indexes = 最新 { $last }，已提交 { $commit }
 store-entry = 条目 { $index }：任期 { $term }
 store-gone-voter = 已清空的 { $store } 仍是投票者
 
+client-read = 返回 { $value }
+client-not-swapped = 未写入
 client-waits-for = 等待 { $store }
 client-workload-runs = 正在运行负载
 client-write-lost = 已在恢复中丢失
