@@ -64,3 +64,17 @@ fn docs_list_every_invariant() {
         |invariant: Invariant| format!("{}{}", invariant.label_prefix(), invariant.number());
     assert_eq!(listed, BTreeSet::from(Invariant::ALL.map(label)));
 }
+
+/// A scenario can inject any bug, including those that the page's menus do not offer.
+#[test]
+fn web_app_has_a_title_for_every_bug() {
+    let texts = read_repo_file("crates/web/app/src/features/bugs/en.ftl");
+    let untitled: Vec<&str> = CATALOG
+        .iter()
+        .map(|bug| bug.name)
+        .chain(mutants::STORES.iter().map(|bug| bug.name))
+        .chain(mutants::SCHEDULER_BUGS.iter().map(|bug| bug.name))
+        .filter(|name| !texts.contains(&format!("\nbug-{} =", name.replace('_', "-"))))
+        .collect();
+    assert_eq!(untitled, Vec::<&str>::new());
+}
