@@ -95,6 +95,8 @@ pub(crate) fn pause_at_goal(session: &mut Session) -> Vec<Effect> {
 /// Opens the user's moves, which `recording` holds, as a run without the bug.
 pub(crate) fn on_moves_recorded(model: &mut Model, recording: Vec<u8>) -> Vec<Effect> {
     let goal = model.session.setup.options.goal.clone().unwrap_or_default();
+    // They are about the run with the bug, and would seem to be about the replay.
+    model.session.notices.clear();
     open_run(model, OtherRun::WithoutBug { recording, goal })
 }
 

@@ -2,7 +2,7 @@
 //! without a description fails to compile.
 
 use types::{
-    id::{PeerId, StoreId},
+    id::{PeerId, RegionId, StoreId},
     raft::{LogIndex, LogPosition, Role},
     store::Region,
     verdict::{HistoryOp, HistoryVerdict, Invariant, TraceEvent, Violation},
@@ -75,6 +75,8 @@ pub fn describe_violation(
         Invariant::CurrentTermCommit if with_index => "broke-old-term",
         Invariant::Monotonic if with_index => "broke-monotonic",
         _ if with_index => "broke-at-entry",
+        // A check of a reply does not know its region.
+        _ if violation.region == RegionId::ZERO => "broke-rule",
         _ => "broke-in-region",
     };
     let (holders, voters) = minority.unwrap_or_default();

@@ -29,6 +29,9 @@ pub(super) fn Outcome(ViewProps { view }: &ViewProps) -> Html {
                         { t.t("challenge-replay") }
                     </Button>
                 </div>
+                if let Some(url) = view.next_url.clone() {
+                    <p><a href={url}>{ t.t("challenge-next") }</a></p>
+                }
             </>
         };
     };

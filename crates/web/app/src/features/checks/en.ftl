@@ -95,6 +95,7 @@ broke-committed = Entry { $index } on { $store } is not the one that was committ
 broke-old-term = { $store }, the leader in term { $term }, committed old-term entry { $index } by counting replicas.
 broke-monotonic = The state of { $store } regressed at entry { $index }.
 broke-at-entry = { $store } violated a rule at entry { $index } in term { $term }.
+broke-rule = { $store } violated a rule.
 broke-in-region = { $store } violated a rule in { $region }.
 
 invariant-election-safety = Election safety

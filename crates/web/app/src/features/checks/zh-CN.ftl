@@ -82,6 +82,7 @@ broke-committed = { $store } 上的条目 { $index } 不是已提交的那一条
 broke-old-term = { $store } 是任期 { $term } 的 Leader，却通过统计副本数提交了更早任期的条目 { $index }。
 broke-monotonic = { $store } 的状态在条目 { $index } 处发生回退。
 broke-at-entry = { $store } 在任期 { $term } 的条目 { $index } 处违反了规则。
+broke-rule = { $store } 违反了规则。
 broke-in-region = { $store } 在 { $region } 中违反了规则。
 
 invariant-election-safety = 选举安全
