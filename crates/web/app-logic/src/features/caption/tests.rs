@@ -93,7 +93,7 @@ fn failed_comparison_is_not_called_a_committed_write() {
 fn crashed_store_is_not_said_to_redirect() {
     let mut frame = frame_with_write(0);
     frame.logged.clear();
-    frame.stores[4].state = ProcessStatus::Crashed;
+    frame.stores[4].status = ProcessStatus::Crashed;
     frame.operations[0].asked = Some(StoreId::new(5));
     assert!(narrate(frame).contains("It is waiting for S5, which is not running."));
 }
