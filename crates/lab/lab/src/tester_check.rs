@@ -36,6 +36,7 @@ const MIT_MESSAGES: &[(TesterCheck, &str)] = &[
     (TesterCheck::LogSize, "Log size too large"),
     (TesterCheck::LogSize, "logs were not trimmed"),
     (TesterCheck::Latency, "Operations completed too slowly"),
+    (TesterCheck::Latency, "Two few gets"),
     (TesterCheck::Snapshot, "doesn't match SnapshotIndex"),
     (TesterCheck::Snapshot, "nil snapshot"),
     (TesterCheck::Snapshot, "snapshot decode error"),

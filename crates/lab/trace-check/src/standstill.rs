@@ -398,7 +398,9 @@ impl Cluster {
     /// Returns the stall for a group that has had no leader since the time `since`, or `None` if
     /// that is too recent to count as a stall.
     fn detect_no_leader(&self, since: u64) -> Option<Stall> {
-        if self.is_recent(since) {
+        // Some tests isolate every server on purpose.
+        let has_majority = (0..self.servers.len()).any(|id| self.can_reach_majority(id));
+        if self.is_recent(since) || !has_majority {
             return None;
         }
         if let Some(kind) = self.detect_removed_voter().or_else(|| self.detect_inactive_winner()) {

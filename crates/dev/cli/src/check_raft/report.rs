@@ -55,6 +55,8 @@ struct BugSummary {
     kind: String,
     title: String,
     detail: String,
+    /// The message with which each test failed.
+    messages: Vec<String>,
     fails_as_written: bool,
     /// The line that the trace shows causing the bug.
     line: Option<String>,
@@ -153,6 +155,7 @@ fn summarize_bug(
         kind: translate(bug.cause.kind()),
         title: translate(bug.cause.title()),
         detail: translate(bug.cause.detail()),
+        messages: bug.tests.iter().filter_map(|test| test.reason.clone()).collect(),
         fails_as_written: bug.fails_as_written(),
         line: code.and_then(Code::known_place),
         function: code.map(|code| code.function.clone()),

@@ -140,6 +140,17 @@ fn reports_no_leader_stall_if_leader_is_partitioned() {
 }
 
 #[test]
+fn reports_no_stall_if_no_majority_is_connected() {
+    let mut trace = new_cluster(3);
+    trace.elect(0, &[1, 2]);
+    for (from, to) in [(0, 1), (0, 2), (1, 2)] {
+        trace.emit_event(&format!(r#""link":[{from},{to}],"up":false"#));
+    }
+    trace.wait(5_000).kill_server(1);
+    assert!(trace.outcome().standstill.is_none());
+}
+
+#[test]
 fn reports_stall_if_no_election_follows_leader_crash() {
     let mut trace = new_cluster(3);
     trace.elect(0, &[1, 2]);
