@@ -140,7 +140,7 @@ impl<'a> Write<'a> {
         Message::new(key).with("write", self.text())
     }
 
-    /// The command, where a plain put is shortened to `x = 1`, and a compare-and-set to `x = 1 → 2`.
+    /// The command, without the name of a plain put or a compare-and-set: `x = 1`, `x = 1 → 2`.
     fn text(self) -> String {
         let command = &self.operation.command;
         let text = command_text(command);
