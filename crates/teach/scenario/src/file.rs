@@ -257,6 +257,8 @@ pub enum FileProblem {
     StagesWithOtherScript,
     #[error("every stage needs a `script`, except for the first, which shows the end of `before`")]
     StageScript,
+    #[error("a figure needs at least two stages: add one, or use `caption`")]
+    SingleStage,
     #[error("a playlist must have 1 to {max} chapters")]
     ChapterCount { max: usize },
     #[error("{0:?} is neither a .toml file nor one of {ids}", ids = BUILT_IN_SCENARIOS.join(", "))]
@@ -390,6 +392,9 @@ impl Scenario {
         let location = Location::Key("[[stages]]");
         if self.lesson.is_some() || !self.after.is_empty() {
             return Err(location.error(FileProblem::StagesWithOtherScript));
+        }
+        if later.is_empty() {
+            return Err(location.error(FileProblem::SingleStage));
         }
         if !first.script.is_empty() || later.iter().any(|stage| stage.script.is_empty()) {
             return Err(location.error(FileProblem::StageScript));
