@@ -68,8 +68,8 @@
       if (!entries[entries.length - 1].isIntersecting) return;
       observer.disconnect();
       root.dataset.phase = "booting";
-      startWorker();
       resolve();
+      startWorker();
     }).observe(root);
   });
 })();

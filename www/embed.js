@@ -97,7 +97,7 @@
 
     /** The URL of the frame. It also works in a plain iframe. */
     get address() {
-      this.#fallbackUrl ??= this.querySelector("a[href]")?.href;
+      this.#fallbackUrl ??= this.querySelector("a[href^='http']")?.href;
       const base = SCRIPT_URL ?? this.#fallbackUrl ?? document.baseURI;
       const url = parseUrl(this.getAttribute("src") || "./", base) ?? new URL("./", base);
       // A share link either names a scenario or contains its run in the fragment.
