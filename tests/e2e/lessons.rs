@@ -153,15 +153,19 @@ async fn challenge_is_won_and_replayed_on_correct_raft() -> Result<()> {
         page.find(&by("milestone").with("met", "true")).await?;
         page.click(&by("challenge-hint")).await?;
         page.find(&by("hint")).await?;
+        page.pause().await?;
         audit_page(&page, fixture.kind, "challenge").await?;
+        page.play().await?;
         page.click(&by("do-partition")).await?;
         page.click(&by("store").with("store", "1")).await?;
         page.click(&by("partition-apply")).await?;
         page.click(&by("campaign-S3")).await?;
+        page.find(&by("challenge-replay")).await?;
+        page.wait_for_data(&by("transport-play"), "running", "false").await?;
+        audit_page(&page, fixture.kind, "won challenge").await?;
         page.click(&by("challenge-replay")).await?;
         page.find(&by("challenge-verdict").with("harmless", "true")).await?;
-        page.find(&by("challenge-next")).await?;
-        audit_page(&page, fixture.kind, "won challenge").await
+        page.find(&by("challenge-next")).await.map(drop)
     })
     .await
 }
