@@ -91,7 +91,7 @@ impl Conductor {
     }
 
     fn activity(&self) -> Activity {
-        if self.workload.is_some() || self.projection.region_count() > MAX_REGIONS {
+        if self.has_workload() || self.projection.region_count() > MAX_REGIONS {
             return Activity::Dense;
         }
         let traffic = self.traffic();

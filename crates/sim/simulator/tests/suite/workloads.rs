@@ -19,6 +19,16 @@ fn write_only_workload() -> Workload {
 }
 
 #[test]
+fn light_workload_runs_in_real_time_at_automatic_speed() {
+    let (mut sim, _) = cluster_with_leader(2);
+    act(&mut sim, Action::Workload(Some(Workload::default())));
+    for _ in 0..100 {
+        sim.run_ms(5);
+        assert_eq!(frame(&mut sim).pace.auto_permille, 1_000);
+    }
+}
+
+#[test]
 fn load_samples_reflect_elections_and_latency() {
     let (mut sim, leader) = cluster_with_leader(2);
     act(&mut sim, Action::Workload(Some(write_only_workload())));

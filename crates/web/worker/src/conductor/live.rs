@@ -48,8 +48,7 @@ const PAUSED_STORE_TIMEOUT_US: u64 = 3_000_000;
 /// events.
 const BATCH_INTERVAL_US: u64 = 30_000;
 /// Added to the batch interval while the page is still animating the last frame, in real
-/// microseconds. The page requests the next frame after 145 ms, roughly
-/// `BATCH_INTERVAL_US + EXTRA_BATCH_DELAY_US`.
+/// microseconds.
 const EXTRA_BATCH_DELAY_US: u64 = 120_000;
 /// Replaces [`BATCH_INTERVAL_US`] while the page is hidden.
 const HIDDEN_BATCH_INTERVAL_US: u64 = 1_000_000;
