@@ -57,6 +57,7 @@ impl<'a> Leadership<'a> {
 
     /// Describes the region when nothing else has happened recently.
     pub(super) fn describe(self, frame: &Frame) -> Caption {
+        let has_leader = peers(frame).any(|store| store.role == Role::Leader);
         match self {
             Self::Leader(leader) => {
                 let term = leader.term.get();
@@ -70,8 +71,11 @@ impl<'a> Leadership<'a> {
                 Caption::new(Message::new("caption-no-leader-yet"))
                     .detail(Message::new("caption-timers"))
             }
+            // If links fail in one direction only, the followers may still follow that leader.
+            Self::Waiting if has_leader && frame.cut.is_empty() => {
+                Caption::new(Message::new("caption-leader-blocked")).why(WhyTopic::NoLeader)
+            }
             Self::Waiting => {
-                let has_leader = peers(frame).any(|store| store.role == Role::Leader);
                 let title = if has_leader { "caption-leader-cut-off" } else { "caption-no-leader" };
                 Caption::new(Message::new(title))
                     .detail(Message::new("caption-timers"))

@@ -118,6 +118,13 @@ fn write_to_minority_cannot_commit() {
 }
 
 #[test]
+fn leader_that_gets_no_replies_is_still_called_the_leader() {
+    let mut frame = frame(1_000);
+    frame.blocked = (2..=5).map(|from| (StoreId::new(from), StoreId::new(1))).collect();
+    assert_starts_with(frame, "The leader cannot reach a majority.");
+}
+
+#[test]
 fn isolated_leader_is_not_the_leader_of_the_majority() {
     let mut frame = frame(1_000);
     frame.cut = vec![stores(&[1, 2]), stores(&[3, 4, 5])];

@@ -12,6 +12,7 @@ caption-in-region = { $region }: { $title }
 caption-starting = The stores are starting.
 caption-no-leader-yet = There is no leader yet.
 caption-no-leader = There is no leader.
+caption-leader-blocked = The leader cannot reach a majority.
 caption-leader-cut-off = The majority has no leader.
 caption-timers = The first store whose timer runs out asks the others for their votes.
 caption-pre-candidate = { $store } is checking whether it could win an election.

@@ -12,6 +12,7 @@ caption-in-region = { $region }：{ $title }
 caption-starting = 节点正在启动。
 caption-no-leader-yet = 还没有 Leader。
 caption-no-leader = 当前没有 Leader。
+caption-leader-blocked = Leader 无法联系到多数派。
 caption-leader-cut-off = 多数派一侧没有 Leader。
 caption-timers = 计时器最先到期的节点会向其他节点请求投票。
 caption-pre-candidate = { $store } 正在确认自己能否当选。
