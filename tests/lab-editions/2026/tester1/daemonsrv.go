@@ -4,6 +4,8 @@ import (
 	"flag"
 	"os"
 	"os/signal"
+	"reflect"
+	"runtime"
 	"strconv"
 	"strings"
 
@@ -67,11 +69,23 @@ func InitDaemon(args []string, start FstartServer) {
 	}
 	sockrpc.Listen(socket+names[me]+controlSuffix, serve([]any{ds}).Dispatch)
 	interrupts := make(chan os.Signal, 1)
+	notify := runtime.FuncForPC(reflect.ValueOf(signal.Notify).Pointer()).Name()
+	if strings.HasPrefix(notify, "os/") {
+		forbidInKit("use os/signal")
+	}
 	signal.Notify(interrupts, os.Interrupt)
 	<-interrupts
 }
 
+// forbidInKit reports a missing hook whose absence would otherwise only slow these tests down.
+func forbidInKit(action string) {
+	if runtime.GOARCH == "wasm" {
+		panic("a server that the kit has built must not " + action)
+	}
+}
+
 func (ds *Daemon) forward(end, method string, args []byte) ([]byte, bool) {
+	forbidInKit("send its requests through a socket")
 	var reply Packet
 	ds.tester.Call("Router.Forward", &Packet{End: end, Method: method, Data: args}, &reply)
 	return reply.Data, reply.OK
