@@ -141,7 +141,8 @@ fn invalid_stages_are_rejected() {
     let first = "[[stages]]\ncaption = 'a'\n";
     for (text, expected) in [
         (format!("after = ['heal']\n{first}"), "line 2: `stages` cannot be combined"),
-        (format!("{first}script = ['heal']"), "line 1: every stage needs"),
+        (first.to_owned(), "line 1: a figure needs at least two stages"),
+        (format!("{first}script = ['heal']\n").repeat(2), "line 1: every stage needs"),
         (format!("{first}{first}"), "line 1: every stage needs"),
         (format!("{first}{first}script = ['crash S9']"), "line 5: "),
     ] {
