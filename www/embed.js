@@ -97,7 +97,8 @@
 
     /** The URL of the frame. It also works in a plain iframe. */
     get address() {
-      this.#fallbackUrl ??= this.querySelector("a[href^='http']")?.href;
+      const linked = this.querySelector("a[href]")?.href;
+      if (/^https?:/.test(linked)) this.#fallbackUrl ??= linked;
       const base = SCRIPT_URL ?? this.#fallbackUrl ?? document.baseURI;
       const url = parseUrl(this.getAttribute("src") || "./", base) ?? new URL("./", base);
       // A share link either names a scenario or contains its run in the fragment.
