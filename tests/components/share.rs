@@ -1,6 +1,5 @@
 //! Tests of the *Share* dialog.
 
-use app_logic::Effect;
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use crate::page::{Page, by};
@@ -16,8 +15,21 @@ async fn link_and_embed_appear_once_the_run_is_encoded() {
     assert!(link.starts_with("http") && link.ends_with("/#run=abc"), "{link}");
     assert!(page.input_value(&by("share-html")).contains(&format!(r#"link="{link}""#)));
     assert!(page.input_value(&by("share-iframe")).contains("?embed=1#run=abc"));
+}
 
-    page.click(&by("share-link-copy")).await;
-    assert!(page.take_effects().contains(&Effect::Copy(link)));
-    assert_eq!(page.text(&by("share-link-copy")), "Copied");
+#[wasm_bindgen_test]
+async fn copy_button_reports_whether_the_browser_copied() {
+    let mut page = Page::with_leader("").await;
+    page.click(&by("share-open")).await;
+    page.set_state(|model| model.share.link = Some("#run=abc".to_owned())).await;
+    for (write_text, label) in [
+        ("() => Promise.reject()", "Blocked. Copy manually"),
+        ("async (text) => { window.copied = text; }", "Copied"),
+    ] {
+        js_sys::eval(&format!("navigator.clipboard.writeText = {write_text}")).unwrap();
+        page.click(&by("share-link-copy")).await;
+        assert_eq!(page.text(&by("share-link-copy")), label);
+    }
+    let copied = js_sys::eval("window.copied").unwrap().as_string();
+    assert_eq!(copied, Some(page.input_value(&by("share-link"))));
 }

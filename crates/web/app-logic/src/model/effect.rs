@@ -68,8 +68,6 @@ pub enum Effect {
     StoreFile(String),
     /// Store the choice of tests in *Run your own Raft*.
     StoreLabChoices(String),
-    /// Copy this text to the clipboard.
-    Copy(String),
     /// Replace the page's URL without reloading.
     ReplaceUrl(String),
     /// Save a file.

@@ -69,9 +69,6 @@ impl Runtime {
             Effect::Redirect(url) => drop(browser::window().location().replace(&url)),
             Effect::ReplaceUrl(url) => browser::replace_url(&url),
             Effect::Save { name, bytes } => drop(files::download_bytes(&name, &bytes)),
-            Effect::Copy(text) => spawn_local(async move {
-                browser::copy(&text).await;
-            }),
             Effect::Picture(picture) => picture::download(picture),
 
             Effect::Theme(theme) => preferences::THEME.save(theme.name()),

@@ -3,6 +3,7 @@
 mod arrow_key_group;
 mod button;
 mod choice;
+mod copy_button;
 mod dialog;
 mod field;
 pub mod focus;
@@ -17,6 +18,7 @@ pub use self::{
     arrow_key_group::ArrowKeyGroup,
     button::{Button, IconButton, Variant},
     choice::{Choice, Segmented, Select},
+    copy_button::CopyButton,
     dialog::Dialog,
     field::{FileButton, field_value, is_checked},
     icon::{Icon, IconSprite},

@@ -32,8 +32,6 @@ pub struct Lab {
     pub form: ClientForm,
     /// Whether to include the program's output when the user saves a run.
     pub saves_output: bool,
-    /// Whether the user has copied [`BUILD_COMMAND`] to the clipboard.
-    pub has_copied: bool,
     /// The file that the user has chosen, until the worker has opened or rejected it.
     pub(crate) chosen_file: Option<Array>,
     /// The file of the loaded program, kept to reopen it if the worker crashes or hangs.

@@ -19,7 +19,7 @@ use crate::{
         finder::DemoMsg,
         inspector::StoreMsg,
         lab::{
-            BUILD_COMMAND, Lab,
+            Lab,
             run::{
                 on_lab_run_response, open_lab_run, play_key_moments, seek_lab_run, send_command,
             },
@@ -55,8 +55,6 @@ pub enum LabMsg {
     Seek(u64, Option<u32>),
     /// Plays back the events that led to the failure.
     Play,
-    /// Copies [`BUILD_COMMAND`].
-    CopyCommand,
     /// Sets whether a saved run includes the program's output.
     SaveOutput(bool),
     /// Sets the text of the command to submit to the user's servers.
@@ -236,10 +234,6 @@ pub(crate) fn update_lab(model: &mut Model, msg: LabMsg, real_ms: f64) -> Vec<Ef
             return seek_lab_run(model, at, server.map(|server| StoreId::new(server.into())));
         }
         LabMsg::Play => return play_key_moments(model, real_ms),
-        LabMsg::CopyCommand => {
-            model.lab.has_copied = true;
-            return vec![Effect::Copy(BUILD_COMMAND.to_owned())];
-        }
         LabMsg::SaveOutput(on) => model.lab.saves_output = on,
         LabMsg::TypeCommand(text) => model.lab.command = text,
         LabMsg::SendCommand => return send_command(model),

@@ -11,8 +11,6 @@ pub struct Share {
     /// The part of the share URL that identifies the point in time, or `None` until the user
     /// requests a link.
     pub link: Option<String>,
-    /// The text that the user most recently copied to the clipboard.
-    pub copied: Option<String>,
 }
 
 /// The displayed moment, as a link or an embed refers to it.

@@ -26,8 +26,6 @@ pub enum ShareMsg {
     SaveScenario,
     /// Exports a part of the page as an image.
     Picture(Picture),
-    /// Copies this text to the clipboard.
-    Copy(String),
 }
 
 impl Share {
@@ -36,17 +34,12 @@ impl Share {
             ShareMsg::CreateLink => self.create_link(session),
             ShareMsg::SaveScenario => save_scenario(session),
             ShareMsg::Picture(picture) => vec![Effect::Picture(picture)],
-            ShareMsg::Copy(text) => {
-                self.copied = Some(text.clone());
-                vec![Effect::Copy(text)]
-            }
         }
     }
 
     /// Creates a share link that opens the run at the displayed time.
     fn create_link(&mut self, session: &mut Session) -> Vec<Effect> {
         self.link = None;
-        self.copied = None;
         session.overlay = Some(Overlay::Share);
         if session.scenario_and_time().is_some() {
             // A link to a built-in scenario needs only its id and the time, so no recording is

@@ -6,8 +6,6 @@ start-intro = Find the bugs that your passing Raft still has, before the later l
 start-save = Save the kit in your lab's directory
 start-download = Download raftkit.go
 start-run = Run it there
-start-copy = Copy
-start-copied = Copied
 start-run-more = The kit finds your Raft and does not modify your code. For a later lab, add its directory, such as `./kvraft1` or `./shardkv1`.
 start-run-tinykv = TinyKV: add `./kv` for 2B, 2C and 3B.
 start-bring = See the results
@@ -272,7 +270,6 @@ hand-since = You now control these servers. The test stopped at your first actio
 faults-title = Faults before this point
 
 story-copy = Copy the steps
-story-copied = Copied
 
 fault-crash = { $servers } crashed
 fault-restart = { $servers } restarted

@@ -10,7 +10,7 @@ use lab_protocol::{
     Command,
     view::{Fields, Output, Panel, Story},
 };
-use yew::{platform::spawn_local, prelude::*};
+use yew::prelude::*;
 
 use super::{
     controls::Busy,
@@ -22,8 +22,7 @@ use super::{
 use crate::{
     features::lessons::RichText,
     hooks::{use_dispatch, use_selector, use_translation},
-    platform::browser,
-    ui::{Button, is_checked},
+    ui::{Button, CopyButton, is_checked},
 };
 
 /// Maximum number of characters that are shown of a log entry's command.
@@ -86,22 +85,13 @@ struct StoryPanelProps {
 #[function_component]
 fn StoryPanel(props: &StoryPanelProps) -> Html {
     let t = use_translation();
-    let copied = use_state(|| None);
     let story = &props.story;
     let text: String = story.text.iter().map(|line| t.format_arg(line) + "\n").collect();
-    let is_copied = copied.as_ref() == Some(&text);
-    let onclick = Callback::from(move |_| {
-        let (text, copied) = (text.clone(), copied.clone());
-        spawn_local(async move { copied.set(browser::copy(&text).await.then_some(text)) });
-    });
     html! {
         <section class="lab-panel" data-testid="lab-story">
             <h2 class="lab__subheading">{ t.format_arg(&story.title) }</h2>
             <Steps steps={story.steps.clone()} test_id="lab-story-step" />
-            <Button small=true icon={if is_copied { "check" } else { "double" }}
-                test_id="lab-story-copy" {onclick}>
-                { t.t(if is_copied { "story-copied" } else { "story-copy" }) }
-            </Button>
+            <CopyButton small=true test_id="lab-story-copy" label={t.t("story-copy")} {text} />
         </section>
     }
 }

@@ -1,6 +1,6 @@
 //! The start page: how to build a program, and an example of a bug that the lab finds.
 
-use app_logic::features::lab::{BUILD_COMMAND, LabMsg};
+use app_logic::features::lab::BUILD_COMMAND;
 use lab_protocol::{
     Command,
     view::{EXAMPLE_STEPS, ExampleStep, Quote, SourceLine},
@@ -13,9 +13,9 @@ use super::{
 };
 use crate::{
     features::lessons::RichText,
-    hooks::{use_dispatch, use_selector, use_translation},
+    hooks::{use_dispatch, use_translation},
     platform::browser,
-    ui::{Button, Variant},
+    ui::{Button, CopyButton, Variant},
 };
 
 /// A common build error, and the key of its help text.
@@ -64,7 +64,6 @@ pub(super) fn StartPage() -> Html {
 fn SetupSteps() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
-    let has_copied = *use_selector(|model| model.lab.has_copied);
     html! {
         <ol class="lab__card setup">
             <li class="setup__step">
@@ -78,10 +77,7 @@ fn SetupSteps() -> Html {
                 <h2 class="setup__title"><RichText text={t.t("start-run")} /></h2>
                 <div class="setup__command">
                     <code>{ BUILD_COMMAND }</code>
-                    <Button small=true icon="double" test_id="lab-copy"
-                        onclick={dispatch.on(LabMsg::CopyCommand)}>
-                        { t.t(if has_copied { "start-copied" } else { "start-copy" }) }
-                    </Button>
+                    <CopyButton small=true test_id="lab-copy" text={BUILD_COMMAND} />
                 </div>
                 for hint in ["start-run-more", "start-run-tinykv"] {
                     <p class="lab__text"><RichText text={t.t(hint)} /></p>

@@ -6,8 +6,6 @@ start-intro = 在后续实验暴露问题之前，找出已通过测试的 Raft 
 start-save = 把工具包保存到实验目录中
 start-download = 下载 raftkit.go
 start-run = 在那里运行它
-start-copy = 复制
-start-copied = 已复制
 start-run-more = 工具包会自动找到你的 Raft，不改动你的代码。后续实验请在命令后加上目录，例如 `./kvraft1` 或 `./shardkv1`。
 start-run-tinykv = TinyKV：测试 2B、2C 和 3B 时请加上 `./kv`。
 start-bring = 查看结果
@@ -226,7 +224,6 @@ hand-since = 你已经操作过这些服务器。从那一刻起测试不再动�
 faults-title = 此刻之前最近的故障
 
 story-copy = 复制步骤
-story-copied = 已复制
 
 fault-crash = { $servers } 崩溃
 fault-restart = { $servers } 重启

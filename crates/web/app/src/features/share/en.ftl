@@ -1,8 +1,6 @@
 share-open = Share
 share-title = Share this moment
 share-text = The link contains the run up to this moment, which the browser replays. Nothing is uploaded.
-share-copy = Copy
-share-copied = Copied
 share-link = Link
 share-html = To embed it in your page, copy this HTML:
 share-iframe = If your page allows no scripts, as in Canvas, copy this instead:

@@ -10,7 +10,7 @@ use crate::{
     features::timeline::PictureButtons,
     hooks::{use_dispatch, use_selector, use_translation},
     platform::browser,
-    ui::{Button, Dialog, Variant},
+    ui::{Button, CopyButton, Dialog, Variant},
 };
 
 /// The dialog, while it is open.
@@ -76,20 +76,12 @@ struct CopyFieldProps {
 #[function_component]
 fn CopyField(props: &CopyFieldProps) -> Html {
     let t = use_translation();
-    let dispatch = use_dispatch();
-    let is_copied =
-        use_selector(|model| model.share.copied.clone()).as_deref() == Some(&props.text);
     html! {
         <div class="share__row">
             <input type="text" class="field mono share__text" readonly=true data-testid={props.name}
                 aria-label={t.t(props.name)} value={props.text.clone()} />
-            <Button variant={props.variant} icon={if is_copied { "check" } else { "double" }}
-                test_id={format!("{}-copy", props.name)}
-                onclick={dispatch.on(ShareMsg::Copy(props.text.clone()))}>
-                <span role="status">
-                    { t.t(if is_copied { "share-copied" } else { "share-copy" }) }
-                </span>
-            </Button>
+            <CopyButton variant={props.variant} text={props.text.clone()}
+                test_id={format!("{}-copy", props.name)} />
         </div>
     }
 }

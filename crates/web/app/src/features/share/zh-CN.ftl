@@ -1,8 +1,6 @@
 share-open = 分享
 share-title = 分享这一刻
 share-text = 链接包含到这一刻为止的运行过程。不会上传任何内容：浏览器会重放它。
-share-copy = 复制
-share-copied = 已复制
 share-link = 链接
 share-html = 要在自己的网页中显示它，请复制这行 HTML：
 share-iframe = 如果页面不允许脚本（例如 Canvas），请改用这段 HTML：
