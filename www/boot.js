@@ -11,8 +11,9 @@ self.fetchFile = (url) =>
     return (await import("./embed.frame.js")).fetchThroughPage(url, error);
   });
 
-// If the page is already open, pasting the link from `raftkit.go -watch` changes only the fragment.
-addEventListener("hashchange", () => location.hash.startsWith("#kit=") && location.reload());
+// If the page is already open, pasting a share link or the link from `raftkit.go -watch` may change
+// only the fragment, which the page reads at startup.
+addEventListener("hashchange", () => /^#(kit|run)=/.test(location.hash) && location.reload());
 
 const root = document.documentElement;
 if (!root.dataset.failed) {
@@ -31,8 +32,8 @@ if (!root.dataset.failed) {
   if (query.get("embed") === "1") import("./embed.frame.js");
   // Only the end-to-end test server provides this module.
   if (query.get("hooks") === "1") {
-    const hooks = await import("./hooks.js");
-    await hooks.default({ module_or_path: new URL("./hooks_bg.wasm", import.meta.url) });
+    const hooks = await import("./hooks.js").catch(() => null);
+    await hooks?.default({ module_or_path: new URL("./hooks_bg.wasm", import.meta.url) });
   }
 }
 // Skip offline caching in frames, because the host page cannot be cached.

@@ -380,7 +380,10 @@ async fn share_link_opens_at_same_event() -> Result<()> {
         let html: String = teacher.eval(html, &[]).await?;
         ensure!(html.contains(&format!("link=\"{link}\"")), "{html}");
         let (_, run) = link.split_once('#').context("the link has no fragment")?;
-        let student = fixture.page(&format!("&stores=3#{run}")).await?;
+        // Pasting the link into an open tab changes only the fragment.
+        let student = fixture.page("&stores=3").await?;
+        let url = student.session.driver.current_url().await?;
+        student.session.driver.goto(format!("{url}#{run}")).await?;
         student.wait_for_data(&by("past"), "moving", "false").await?;
         show_statistics(&student).await?;
         student.wait_for_data(&by("event"), "value", &moment.event.to_string()).await?;
