@@ -83,18 +83,7 @@ pub fn msg_for_key(press: &KeyPress, model: &Model) -> Option<Msg> {
     if model.session.overlay == Some(Overlay::Split) && press.focus == Focus::Page {
         return msg_for_split_form(&press.key, model);
     }
-    if matches!(
-        model.session.overlay,
-        Some(
-            Overlay::NewCluster
-                | Overlay::Settings
-                | Overlay::Split
-                | Overlay::Workload
-                | Overlay::Confirm(_)
-                | Overlay::Finder
-                | Overlay::Search
-        )
-    ) {
+    if model.session.overlay.as_ref().is_some_and(blocks_shortcuts) {
         return None;
     }
     // The shortcut list and the run comparison are read-only overlays, so keys must not affect the
@@ -116,6 +105,33 @@ pub fn msg_for_key(press: &KeyPress, model: &Model) -> Option<Msg> {
         "Enter" if tool != Tool::Select && model.session.overlay.is_none() => Some(Msg::ApplyTool),
         key if model.appearance.letters => msg_for_character_shortcut(key, model),
         _ => None,
+    }
+}
+
+/// Whether `overlay` takes all keys. Menus do not, because they list shortcuts.
+const fn blocks_shortcuts(overlay: &Overlay) -> bool {
+    match overlay {
+        Overlay::Confirm(_)
+        | Overlay::Finder
+        | Overlay::Lessons
+        | Overlay::NewCluster
+        | Overlay::Scenarios
+        | Overlay::Search
+        | Overlay::Settings
+        | Overlay::Share
+        | Overlay::Split
+        | Overlay::Workload => true,
+        Overlay::ClusterMenu
+        | Overlay::LinkMenu(_)
+        | Overlay::MembershipMenu
+        | Overlay::MessageMenu(_)
+        | Overlay::MoreMenu
+        | Overlay::RegionMenu
+        | Overlay::SchedulerMenu
+        | Overlay::SettingsMenu
+        | Overlay::Shortcuts
+        | Overlay::StoreMenu(_)
+        | Overlay::UntilMenu => false,
     }
 }
 
@@ -153,7 +169,8 @@ fn msg_for_message_shortcut(press: &KeyPress, model: &Model) -> Option<Msg> {
     let command = match press.key.as_str() {
         "Enter" if press.focus == Focus::Page => &commands::DELIVER,
         "d" | "D" if model.appearance.letters => &commands::DUPLICATE,
-        "Delete" => &commands::DROP,
+        // The delete key of a Mac is `Backspace`.
+        "Delete" | "Backspace" => &commands::DROP,
         _ => return None,
     };
     let message = selected_message(&model.session)?;
@@ -233,6 +250,18 @@ mod tests {
         }
         let again = msg_for_key(&make_key_press("?", Focus::Page), &model);
         assert_eq!(again, Some(Msg::Open(Overlay::Shortcuts)));
+    }
+
+    #[test]
+    fn shortcuts_are_ignored_behind_dialogs() {
+        let mut model = page_with_selected_store();
+        for dialog in [Overlay::Share, Overlay::Lessons, Overlay::Scenarios, Overlay::Settings] {
+            model.session.overlay = Some(dialog);
+            for key in ["k", " "] {
+                let msg = msg_for_key(&make_key_press(key, Focus::Page), &model);
+                assert_eq!(msg, None, "{key:?} in {:?}", model.session.overlay);
+            }
+        }
     }
 
     #[test]

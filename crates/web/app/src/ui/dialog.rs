@@ -89,7 +89,8 @@ pub(super) fn use_modal(onclose: &Callback<()>) -> Modal {
     let onkeydown = {
         let onclose = onclose.clone();
         Callback::from(move |event: KeyboardEvent| {
-            if event.key() == "Escape" && !event.default_prevented() {
+            // While an input method is composing, Escape only cancels the composition.
+            if event.key() == "Escape" && !event.default_prevented() && !event.is_composing() {
                 event.prevent_default();
                 onclose.emit(());
             }

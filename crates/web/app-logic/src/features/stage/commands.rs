@@ -254,7 +254,7 @@ mod tests {
         let (id, duplicate) = key(&message(1, 0, 0));
         let action = MessageAction::Drop;
         let action = Action::Message { id, duplicate, action };
-        assert_eq!(press_key(&mut model, "Delete"), [action]);
+        assert_eq!(press_key(&mut model, "Backspace"), [action]);
         assert_eq!(model.session.overlay, None);
         assert_eq!(press_key(&mut model, "Delete"), []);
     }
