@@ -1,13 +1,13 @@
 //! Tests of the symptom finder (*My test fails*) that need its worker and the replay worker.
 
 use anyhow::{Result, ensure};
-use tests::harness::{TIMEOUT, by, run_parallel, until};
+use tests::harness::{Hosting, TIMEOUT, by, run_parallel, until};
 
 use crate::rows::press;
 
 /// Script that lists the symptom finder's JavaScript and WebAssembly files loaded so far.
 const LIST_FINDER_FILES: &str = "return performance.getEntriesByType('resource')
-    .map((entry) => entry.name).filter((name) => /finder(_bg)?\\.(js|wasm)/.test(name));";
+    .map((entry) => entry.name).filter((name) => /teach-worker(_bg)?\\.(js|wasm)/.test(name));";
 
 #[tokio::test]
 async fn finder_loads_on_demand_and_plays_bug_demo() -> Result<()> {
@@ -54,6 +54,24 @@ async fn bug_quiz_accepts_only_correct_cause() -> Result<()> {
         page.find(&by("shown-bug")).await?;
         page.click(&by("bug-back")).await?;
         page.find(&by("finder-found")).await?;
+        Ok(())
+    })
+    .await
+}
+
+#[tokio::test]
+async fn finder_loads_after_a_failed_download() -> Result<()> {
+    run_parallel(|fixture| async move {
+        let page = fixture.page("").await?;
+        page.wait_for_leader().await?;
+        fixture.server.reconfigure(Hosting { is_down: true, ..Hosting::default() });
+        press(&page, "w").await?;
+        page.find(&by("finder-failure")).await?;
+
+        fixture.server.reconfigure(Hosting::default());
+        page.paste(&by("finder-text"), "lastIndex 9 < appliedIndex 26").await?;
+        page.find(&by("finder-found")).await?;
+        ensure!(!page.is_visible(&by("finder-failure")).await?, "the error is still shown");
         Ok(())
     })
     .await

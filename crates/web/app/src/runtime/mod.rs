@@ -102,6 +102,8 @@ impl Runtime {
             Input::Event(event) => self.on_event(event),
             Input::FrameDue => self.request_frame(),
             Input::VisibilityChanged => self.on_visibility_change(),
+            // Otherwise every frame would try to restart a worker that cannot be loaded.
+            Input::ToLesson(ToLesson::Conductor(_)) if self.lesson.has_failed() => {}
             Input::ToLesson(message) => self.lesson.send(&message),
             Input::ToConductor(bytes) => {
                 self.conductor.send_bytes(&bytes);

@@ -1,5 +1,7 @@
 //! Workers that start on first use, such as the symptom finder and the lesson worker.
 
+use std::{cell::Cell, rc::Rc};
+
 use port::Client;
 use protocol::WorkerError;
 use serde::{Serialize, de::DeserializeOwned};
@@ -8,11 +10,13 @@ use yew::Callback;
 
 use super::conductor::spawn;
 
-/// A worker that starts lazily on the first message.
+/// A worker that starts on the first message, and again on the next message after it has failed.
 pub struct LazyWorker<Req, Resp> {
     role: &'static str,
     answers: Callback<Result<Resp, WorkerError>>,
     client: Option<Client<Req, Resp>>,
+    /// Whether the worker in `client` could not be loaded or has crashed.
+    has_failed: Rc<Cell<bool>>,
     /// Whether a request is in flight.
     is_busy: bool,
     next: Option<Req>,
@@ -21,8 +25,13 @@ pub struct LazyWorker<Req, Resp> {
 impl<Req: Serialize, Resp: DeserializeOwned + 'static> LazyWorker<Req, Resp> {
     /// Creates the handle without starting the worker. Responses and errors go to `answers`.
     #[must_use]
-    pub const fn new(role: &'static str, answers: Callback<Result<Resp, WorkerError>>) -> Self {
-        Self { role, answers, client: None, is_busy: false, next: None }
+    pub fn new(role: &'static str, answers: Callback<Result<Resp, WorkerError>>) -> Self {
+        Self { role, answers, client: None, has_failed: Rc::default(), is_busy: false, next: None }
+    }
+
+    #[must_use]
+    pub fn has_failed(&self) -> bool {
+        self.has_failed.get()
     }
 
     pub fn send(&mut self, message: &Req) {
@@ -60,9 +69,16 @@ impl<Req: Serialize, Resp: DeserializeOwned + 'static> LazyWorker<Req, Resp> {
 
     /// Starts the worker unless it is already running. Returns `None` if it cannot be spawned.
     pub fn start(&mut self) -> Option<&Client<Req, Resp>> {
+        if self.has_failed.take() {
+            self.terminate();
+        }
         if self.client.is_none() {
             let answers = self.answers.clone();
+            let has_failed = Rc::clone(&self.has_failed);
             let emit = move |answer: Result<Resp, port::Error>| {
+                if matches!(answer, Err(port::Error::Failed(_) | port::Error::Crashed(_))) {
+                    has_failed.set(true);
+                }
                 answers.emit(answer.map_err(to_worker_error));
             };
             match spawn(self.role) {
@@ -74,7 +90,7 @@ impl<Req: Serialize, Resp: DeserializeOwned + 'static> LazyWorker<Req, Resp> {
     }
 }
 
-/// The model does not use browser crates, so it cannot receive a `port::Error`.
+/// The model does not depend on `port`, so it has its own error type.
 fn to_worker_error(error: port::Error) -> WorkerError {
     match error {
         port::Error::Failed(message) => WorkerError::Failed(message),

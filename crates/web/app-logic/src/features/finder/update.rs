@@ -76,6 +76,7 @@ impl Finder {
     /// Sends the current text and filters to the symptom finder's worker.
     pub(crate) fn query(&mut self, lang: Lang) -> Effect {
         self.query_number += 1;
+        self.failure = None;
         Effect::Finder(Question {
             number: self.query_number,
             lang,

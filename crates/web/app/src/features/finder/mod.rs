@@ -40,7 +40,7 @@ fn Finder() -> Html {
                 oninput={dispatch.callback(|event: InputEvent|
                     FinderMsg::Query(field_value(&event)))} />
             if let Some(reason) = &finder.failure {
-                <p class="finder__error" role="alert">
+                <p class="finder__error" role="alert" data-testid="finder-failure">
                     { t.tr("finder-failed", [("reason", reason.clone().into())]) }
                 </p>
             } else if let Some(answer) = &finder.answer {
