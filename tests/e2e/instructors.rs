@@ -147,7 +147,7 @@ async fn exercise_works_on_host_without_cors() -> Result<()> {
         enter_embed(&page).await?;
         wait_for_text(&page, "[data-testid=figure-title]", "Two leaders").await?;
         wait_for_text(&page, "[data-testid=figure-caption]", "S4 or S5").await?;
-        page.click(&by("hand-in")).await?;
+        page.click(&by("share-submit")).await?;
         let link = page.find(&by("share-link")).await?.value().await?;
         ensure!(link.is_some_and(|link| link.contains("#run=")));
         // The element fetches only the files named in its attributes.
@@ -227,7 +227,7 @@ async fn saved_scenario_becomes_exercise() -> Result<()> {
         page.wait_for_data(&by("goal"), "reached", "true").await?;
         page.pause().await?;
         screens::audit_page(&page, Kind::from_env()?, "an exercise").await?;
-        page.click(&by("hand-in")).await?;
+        page.click(&by("share-submit")).await?;
         page.find(&by("share-link")).await?;
         screens::audit_page(&page, Kind::from_env()?, "a submission link").await?;
 

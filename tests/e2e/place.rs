@@ -104,7 +104,7 @@ async fn exercise_survives_a_reload_in_its_own_tab_only() -> Result<()> {
         }
         let before = read_store_attributes(&page).await?;
         reload_page(&page).await?;
-        page.find(&by("hand-in")).await?;
+        page.find(&by("share-submit")).await?;
         wait_for_store_attributes(&page, &before).await?;
         let after = page.frame().await?;
         ensure!((after.run_hash, after.now) == (paused.run_hash, paused.now));

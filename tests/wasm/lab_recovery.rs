@@ -11,7 +11,7 @@ use app_logic::{
     session::setup::Setup,
 };
 use gloo_timers::future::TimeoutFuture;
-use js_sys::{Array, Uint8Array, WebAssembly::Module};
+use js_sys::{Array, Object, Uint8Array, WebAssembly::Module};
 use lab::{FromRunner, Program, Refusal, ToRunner};
 use lab_protocol::{
     Command, FromLab, ToLab,
@@ -94,7 +94,7 @@ struct Lab {
     worker: Controller,
     replies: Rc<RefCell<Vec<FromLab>>>,
     /// The file of the loaded program.
-    program: Array,
+    program: Object,
 }
 
 impl Lab {
@@ -105,7 +105,7 @@ impl Lab {
             state: Model::new(Setup::default(), Theme::Auto, Lang::En),
             worker: Controller::new(move |batch| receiver.borrow_mut().extend(batch)),
             replies,
-            program: Array::new(),
+            program: Object::new(),
         };
         lab.dispatch(LabMsg::Open(Some(lab.program.clone())));
         lab.run_worker(WorkerEvent::Chosen(File::default()));
@@ -146,7 +146,7 @@ impl Lab {
 fn crash_during_run_reopens_program() {
     let mut lab = Lab::with_open_run();
     // A rejected file does not replace the program.
-    lab.dispatch(LabMsg::Open(Some(Array::new())));
+    lab.dispatch(LabMsg::Open(Some(Object::new())));
     lab.run_worker(WorkerEvent::Chosen(File::default()));
     lab.run_worker(WorkerEvent::Refused(Refusal::NoKit));
     let effects = lab.crash_worker();
@@ -174,7 +174,7 @@ fn hung_worker_is_replaced_after_back() {
 #[wasm_bindgen_test]
 fn file_sent_to_hung_worker_goes_to_its_replacement() {
     let mut lab = Lab::with_open_run();
-    let rebuilt = Array::new();
+    let rebuilt = Object::new();
     let open = lab.dispatch(LabMsg::Open(Some(rebuilt.clone())));
     let effects = lab.expire_timer(&open);
     assert_eq!(effects.first(), Some(&Effect::StopLabWorker));

@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-/// A supported language. To add one, list it in this file and translate `www/locales`.
+/// A supported language. `docs/internals/page.md` lists the steps for adding one.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub enum Lang {
     /// English.

@@ -540,8 +540,8 @@ pub struct Reply {
     pub result: Result<CommandResult, ReplyError>,
 }
 
-/// The reason why a request failed. Except for [`ReplyError::Undetermined`], the request is
-/// guaranteed never to take effect.
+/// The reason why a request failed. Except for [`ReplyError::Undetermined`] and
+/// [`ReplyError::SessionAhead`], the request is guaranteed never to take effect.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
 pub enum ReplyError {
     /// This store's peer does not lead the region.

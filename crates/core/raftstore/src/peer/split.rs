@@ -16,7 +16,8 @@ use crate::{
 
 impl Peer {
     /// Whether a split is valid: it must have the region's current epoch, a key inside the region,
-    /// and an ID for each new peer. Splitting at the start key would leave an empty region.
+    /// and IDs for the new region and its peers. Splitting at the start key would leave an empty
+    /// region. A region in a joint configuration cannot split.
     pub(super) fn can_split(&self, split: &Split) -> bool {
         let region = &self.region;
         let mut ids = split.new_peers.clone();
@@ -38,6 +39,8 @@ impl Peer {
     /// Applies a committed split. This region keeps the keys below the split key, and the new
     /// region gets the rest. The new region inherits the sessions and has peers on the same stores.
     pub(super) fn apply_split(&mut self, split: &Split, ctx: &mut PeerContext<'_>) {
+        // Another command may have changed the region since the split was proposed. Every replica
+        // then skips the split, because all apply the same log.
         if !self.can_split(split) {
             return;
         }

@@ -1,6 +1,6 @@
 //! The outputs of [`Model::update`](crate::Model::update).
 
-use js_sys::Array;
+use js_sys::Object;
 use lab_protocol::ToLab;
 use protocol::{RequestId, ToConductor, lesson::ToLesson};
 use symptoms::Question;
@@ -26,8 +26,8 @@ pub enum Effect {
     Finder(Question),
     /// Send a request to the lab worker.
     Lab(ToLab),
-    /// Pass the first of these files to the lab worker.
-    LabFile(Array),
+    /// Pass this `File` to the lab worker.
+    LabFile(Object),
     /// Schedule an `Event::LabTimeout` with this reply count, for when the lab worker's reply is
     /// overdue.
     StartLabTimer(u32),

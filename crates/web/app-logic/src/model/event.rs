@@ -14,13 +14,13 @@ pub enum Event {
     /// A message from the conductor.
     Conductor(Box<FromConductor>),
     /// The conductor terminated with this error.
-    Died(String),
+    ConductorExited(String),
     /// No worker could be started.
     NoWorker(String),
     /// A message from the conductor could not be decoded, for this reason.
     Unreadable(String),
-    /// A periodic real-time tick, which also fires while virtual time is paused.
-    Tick,
+    /// Fires a few times after each frame of a paused cluster, which sends no further frames.
+    Refresh,
     /// The next playback frame is due.
     AdvancePlayback,
     /// The symptom finder's answer, or why it could not be loaded.
@@ -37,8 +37,8 @@ pub enum Event {
     Recording(Result<Vec<u8>, FetchError>),
     /// A message from the host page, or from the embed itself.
     Host(String),
-    /// The browser is moving the page into its back/forward cache.
-    Hidden,
+    /// The browser is unloading the page, or moving it into its back/forward cache.
+    PageHide,
     /// The browser restored the page from its back/forward cache.
-    Restored,
+    PageRestored,
 }

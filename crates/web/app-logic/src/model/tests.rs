@@ -105,7 +105,7 @@ fn invalid_url_does_not_start_cluster() {
     let mut model = Model::new(setup, Theme::Auto, Lang::En);
     assert_eq!(model.session.phase, Phase::BadUrl);
     assert_eq!(initial_effects(&mut model), [Effect::StopWorker]);
-    assert_eq!(model.update(Event::Restored, 0.0), []);
+    assert_eq!(model.update(Event::PageRestored, 0.0), []);
 }
 
 #[test]
@@ -124,7 +124,7 @@ fn conductor_panic_is_shown_and_restartable() {
     let mut model = opened_page();
     let message = "injected".to_owned();
     receive(&mut model, FromConductor::Fatal { message });
-    model.update(Event::Died("unreachable".to_owned()), 0.0);
+    model.update(Event::ConductorExited("unreachable".to_owned()), 0.0);
     assert_eq!(model.session.phase, Phase::Died("injected".to_owned()));
     assert_eq!(dispatch(&mut model, Msg::Cluster(ClusterMsg::Restart)), [Effect::StartWorker]);
     assert_eq!(model.session.phase, Phase::Booting);
@@ -244,8 +244,8 @@ fn inspector_defaults_to_leader_and_polls_periodically() {
         receive(&mut model, FromConductor::Answer { id, result });
     }
     assert_eq!(model.inspector.error, None, "a busy store is not an error");
-    assert_eq!(model.update(Event::Tick, 5_300.0), []);
-    assert_eq!(sent_messages(&model.update(Event::Tick, 6_100.0)).len(), 2);
+    assert_eq!(model.update(Event::Refresh, 5_300.0), []);
+    assert_eq!(sent_messages(&model.update(Event::Refresh, 6_100.0)).len(), 2);
 }
 
 #[test]
@@ -301,10 +301,10 @@ fn generated_cluster_name_is_written_to_url() {
 fn hidden_inspector_sends_no_queries() {
     let mut model = opened_page();
     dispatch(&mut model, StoreMsg::Watch(Some(Tab::Store)).into());
-    assert_eq!(model.update(Event::Tick, 5_000.0), [], "the summary comes from the frame");
+    assert_eq!(model.update(Event::Refresh, 5_000.0), [], "the summary comes from the frame");
     model.inspector.sections.insert(Section::Log);
     dispatch(&mut model, StoreMsg::Watch(None).into());
-    assert_eq!(model.update(Event::Tick, 10_000.0), []);
+    assert_eq!(model.update(Event::Refresh, 10_000.0), []);
     let effects = dispatch(&mut model, StoreMsg::Watch(Some(Tab::Store)).into());
     assert_eq!(sent_messages(&effects).len(), 1);
 }
@@ -342,8 +342,8 @@ fn downloaded_disk_file_can_be_decoded() {
 #[test]
 fn page_restored_from_cache_restarts_conductor() {
     let mut model = opened_page();
-    assert_eq!(model.update(Event::Hidden, 0.0), [Effect::StopWorker]);
-    assert_eq!(model.update(Event::Restored, 0.0), [Effect::StartWorker]);
+    assert_eq!(model.update(Event::PageHide, 0.0), [Effect::StopWorker]);
+    assert_eq!(model.update(Event::PageRestored, 0.0), [Effect::StartWorker]);
 }
 
 #[test]
@@ -437,14 +437,14 @@ fn receive_violation(model: &mut Model) {
 #[test]
 fn inspector_is_polled_only_while_it_is_visible() {
     let mut model = opened_page();
-    assert_eq!(model.update(Event::Tick, 5_000.0), []);
+    assert_eq!(model.update(Event::Refresh, 5_000.0), []);
     let effects = model.update(Event::Msg(StoreMsg::Watch(Some(Tab::Disk)).into()), 5_000.0);
     assert!(matches!(
         sent_messages(&effects)[..],
         [ToConductor::Query { query: Query::Rows(_), .. }]
     ));
     model.update(Event::Msg(StoreMsg::Watch(None).into()), 5_000.0);
-    assert_eq!(model.update(Event::Tick, 10_000.0), []);
+    assert_eq!(model.update(Event::Refresh, 10_000.0), []);
 }
 
 #[test]

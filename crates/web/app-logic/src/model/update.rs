@@ -38,7 +38,9 @@ pub(crate) fn handle_event(model: &mut Model, event: Event, real_ms: f64) -> Vec
         }
         Event::Lab(replies) => on_lab_replies(model, replies, real_ms),
         Event::LabTimeout(reply_count) => on_lab_timeout(model, reply_count),
-        Event::Died(error) => with_cluster_phase(model, |model| on_worker_exit(model, error)),
+        Event::ConductorExited(error) => {
+            with_cluster_phase(model, |model| on_worker_exit(model, error))
+        }
         Event::NoWorker(error) => {
             with_cluster_phase(model, |model| model.session.phase = Phase::NoWorker(error));
             Vec::new()
@@ -62,13 +64,13 @@ pub(crate) fn handle_event(model: &mut Model, event: Event, real_ms: f64) -> Vec
         Event::Recording(_) if !model.session.is_opening_run() => Vec::new(),
         Event::Recording(result) => on_recording_loaded(model, result),
         Event::Host(message) => on_host_message(model, &message, real_ms),
-        Event::Tick => {
+        Event::Refresh => {
             model.session.expire_pending_speed();
             model.inspector.poll(&mut model.session, &model.stage, real_ms)
         }
-        Event::Hidden => vec![Effect::StopWorker],
-        Event::Restored if model.session.phase == Phase::BadUrl => Vec::new(),
-        Event::Restored => {
+        Event::PageHide => vec![Effect::StopWorker],
+        Event::PageRestored if model.session.phase == Phase::BadUrl => Vec::new(),
+        Event::PageRestored => {
             if let Some(saved) = view_state(model) {
                 restore_view_state(model, saved);
             }

@@ -89,7 +89,7 @@ pub async fn open(file: File) -> Msg {
     {
         return PastMsg::OpenScenario(scenario).into();
     }
-    LabMsg::Open(Some(Array::of1(&file))).into()
+    LabMsg::Open(Some(file.into())).into()
 }
 
 /// Takes the files from the file input of a `change` event. The input is cleared, because choosing

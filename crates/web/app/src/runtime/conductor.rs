@@ -83,7 +83,7 @@ impl Conductor {
             let (message, buffer) = match received {
                 Ok(received) => received,
                 Err(port::Error::Unreadable(why)) => return events.emit(Event::Unreadable(why)),
-                Err(error) => return events.emit(Event::Died(error.to_string())),
+                Err(error) => return events.emit(Event::ConductorExited(error.to_string())),
             };
             if let Some(tap) = &*tap.borrow() {
                 tap.emit(buffer.clone());

@@ -38,7 +38,7 @@ impl Runtime {
             Effect::Finder(question) => self.finder.request(question),
 
             Effect::Lab(request) => self.lab.send(&request),
-            Effect::LabFile(files) => self.lab.open(&files.get(0)),
+            Effect::LabFile(file) => self.lab.open(&file),
             Effect::StartLabTimer(reply_count) => self.lab.start_timer(reply_count),
             Effect::StopLabWorker => self.lab.terminate(),
 

@@ -44,7 +44,7 @@ impl FrameClock {
             // A paused conductor sends a frame only when something changes.
             self.inputs.emit(Input::FrameDue);
             self.timers =
-                REFRESH_DELAYS_MS.map(|ms| self.after(ms, Input::Event(Event::Tick))).into();
+                REFRESH_DELAYS_MS.map(|ms| self.after(ms, Input::Event(Event::Refresh))).into();
         }
     }
 

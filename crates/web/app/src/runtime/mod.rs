@@ -140,7 +140,7 @@ impl Runtime {
             Event::Finder(_) => self.finder.on_response(),
             Event::Lab(replies) => self.lab.on_reply(replies.is_err()),
             Event::Lesson(FromLesson::Refused(reason)) => browser::warn(reason),
-            Event::Hidden => self.store.read(view_state::save),
+            Event::PageHide => self.store.read(view_state::save),
             _ => {}
         }
     }
@@ -168,10 +168,12 @@ fn listen_to_page_lifecycle(inputs: &Callback<Input>) -> [EventListener; 3] {
         EventListener::new(&browser::document(), "visibilitychange", move |_| {
             onvisibility.emit(Input::VisibilityChanged);
         }),
-        EventListener::new(&window, "pagehide", move |_| onhide.emit(Input::Event(Event::Hidden))),
+        EventListener::new(&window, "pagehide", move |_| {
+            onhide.emit(Input::Event(Event::PageHide))
+        }),
         EventListener::new(&window, "pageshow", move |event| {
             if event.unchecked_ref::<PageTransitionEvent>().persisted() {
-                onshow.emit(Input::Event(Event::Restored));
+                onshow.emit(Input::Event(Event::PageRestored));
             }
         }),
     ]

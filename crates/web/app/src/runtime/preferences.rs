@@ -19,11 +19,11 @@ pub(super) struct Preference(&'static str);
 /// `www/early.js` also reads this one, before the first paint.
 pub(super) const THEME: Preference = Preference("theme");
 pub(super) const LANGUAGE: Preference = Preference("lang");
-pub(super) const LETTER_SHORTCUTS: Preference = Preference("letters");
+pub(super) const LETTER_SHORTCUTS: Preference = Preference("letter-shortcuts");
 pub(super) const PROJECTOR: Preference = Preference("projector");
-pub(super) const GUIDE: Preference = Preference("welcome");
-pub(super) const LOCAL_FILE: Preference = Preference("lesson");
-pub(super) const LAB_CHOICES: Preference = Preference("tests");
+pub(super) const GUIDE: Preference = Preference("guide");
+pub(super) const LOCAL_FILE: Preference = Preference("local-file");
+pub(super) const LAB_CHOICES: Preference = Preference("lab-choices");
 
 impl Preference {
     pub(super) fn load(&self) -> Option<String> {

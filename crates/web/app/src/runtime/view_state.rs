@@ -11,7 +11,7 @@ use web_sys::Storage;
 use crate::platform::browser::window;
 
 fn session_storage_and_key() -> Option<(Storage, String)> {
-    let key = format!("raft-playground-place {}", window().location().href().ok()?);
+    let key = format!("raft-playground-view {}", window().location().href().ok()?);
     Some((window().session_storage().ok()??, key))
 }
 

@@ -23,6 +23,13 @@ struct DatabaseInfo {
     name: String,
 }
 
+/// What to do if a database does not exist.
+enum IfMissing {
+    Fail,
+    /// Create it with these rows.
+    Create(Vec<Row>),
+}
+
 /// An open connection; dropping it closes it.
 #[derive(Debug)]
 pub struct Database {
@@ -48,31 +55,33 @@ impl Database {
         version: u32,
         tables: &[&str],
     ) -> Result<Self, DiskError> {
-        Self::open_at_version(name, version, tables, Some(&[])).await
+        Self::open_at_version(name, version, tables, IfMissing::Create(Vec::new())).await
     }
 
-    /// Opens a database at schema `version`. If the database is missing, creates it with the
-    /// initial rows in `first`, or fails if `first` is `None`.
+    /// Opens a database at schema `version`, and adds the `tables` that it lacks.
     async fn open_at_version(
         name: &str,
         version: u32,
         tables: &[&str],
-        first: Option<&[Row]>,
+        if_missing: IfMissing,
     ) -> Result<Self, DiskError> {
-        let first = first.map(<[Row]>::to_vec);
         let tables: Vec<String> = tables.iter().map(|&table| table.to_owned()).collect();
-        let missing = Rc::new(Cell::new(false));
-        let seen = Rc::clone(&missing);
+        let is_missing = Rc::new(Cell::new(false));
+        let missing_flag = Rc::clone(&is_missing);
         let mut request = idb_factory()?
             .open(name, Some(version))
             .map_err(|error| to_disk_error("open", &error))?;
         request.on_upgrade_needed(move |event| {
             let is_new = event.old_version() == Ok(0);
-            if is_new && first.is_none() {
-                seen.set(true);
-                abort_upgrade(&event);
-                return;
-            }
+            let initial_rows = match if_missing {
+                _ if !is_new => Vec::new(),
+                IfMissing::Create(rows) => rows,
+                IfMissing::Fail => {
+                    missing_flag.set(true);
+                    abort_upgrade(&event);
+                    return;
+                }
+            };
             // An error here aborts the upgrade and fails the request.
             let Ok(database) = idb::DatabaseEvent::database(&event) else {
                 return;
@@ -83,7 +92,7 @@ impl Database {
                     port::log_error(&format!("cannot create {table}: {error}"));
                 }
             }
-            for row in first.iter().flatten().filter(|_| is_new) {
+            for row in &initial_rows {
                 // Without its initial row, the disk would appear to have been cleared externally.
                 if put_initial_row(&event, row).is_none() {
                     abort_upgrade(&event);
@@ -92,7 +101,7 @@ impl Database {
         });
         match request.await {
             Ok(database) => Ok(Self { inner: database.into() }),
-            Err(_) if missing.get() => Err(DiskError::NoDatabase),
+            Err(_) if is_missing.get() => Err(DiskError::NoDatabase),
             Err(error) if is_version_error(&error) => {
                 Err(DiskError::Newer { found: Self::open(name).await?.version(), known: version })
             }
@@ -109,15 +118,15 @@ impl Database {
     pub async fn open(name: &str) -> Result<Self, DiskError> {
         let mut request =
             idb_factory()?.open(name, None).map_err(|error| to_disk_error("open", &error))?;
-        let missing = Rc::new(Cell::new(false));
-        let seen = Rc::clone(&missing);
+        let is_missing = Rc::new(Cell::new(false));
+        let missing_flag = Rc::clone(&is_missing);
         request.on_upgrade_needed(move |event| {
-            seen.set(true);
+            missing_flag.set(true);
             abort_upgrade(&event);
         });
         match request.await {
             Ok(database) => Ok(Self { inner: database.into() }),
-            Err(_) if missing.get() => Err(DiskError::NoDatabase),
+            Err(_) if is_missing.get() => Err(DiskError::NoDatabase),
             Err(error) => Err(to_disk_error("open", &error)),
         }
     }
@@ -287,8 +296,8 @@ impl Disk {
     /// Returns [`DiskError::Newer`] if the database has a newer schema, or [`DiskError::Refused`]
     /// if the request fails.
     pub async fn open_or_create(name: &str) -> Result<Self, DiskError> {
-        let first = [initial_row()];
-        let database = Database::open_at_version(name, DISK_VERSION, &TABLES, Some(&first)).await?;
+        let if_missing = IfMissing::Create(vec![initial_row()]);
+        let database = Database::open_at_version(name, DISK_VERSION, &TABLES, if_missing).await?;
         Self::from_database(database)
     }
 
@@ -299,7 +308,8 @@ impl Disk {
     /// Returns an error if the database is missing, has a newer schema, lacks a table or cannot be
     /// opened.
     pub async fn upgrade(name: &str) -> Result<Self, DiskError> {
-        let database = Database::open_at_version(name, DISK_VERSION, &TABLES, None).await?;
+        let database =
+            Database::open_at_version(name, DISK_VERSION, &TABLES, IfMissing::Fail).await?;
         Self::from_database(database)
     }
 
@@ -379,7 +389,8 @@ impl Disk {
         transaction.wait_for_commit().await
     }
 
-    /// Resets the disk to its initial state.
+    /// Resets the disk to its initial state. If even the initial row does not fit, the disk is left
+    /// empty, and [`Disk::load`] reports [`DiskError::Emptied`] until it is wiped again.
     ///
     /// # Errors
     ///

@@ -5,7 +5,7 @@ pub(crate) mod update;
 
 use std::rc::Rc;
 
-use js_sys::Array;
+use js_sys::Object;
 use lab_protocol::view::{Page, Run, RunKind, View};
 use types::id::StoreId;
 
@@ -33,9 +33,9 @@ pub struct Lab {
     /// Whether to include the program's output when the user saves a run.
     pub saves_output: bool,
     /// The file that the user has chosen, until the worker has opened or rejected it.
-    pub(crate) chosen_file: Option<Array>,
+    pub(crate) chosen_file: Option<Object>,
     /// The file of the loaded program, kept to reopen it if the worker crashes or hangs.
-    pub(crate) program_file: Option<Array>,
+    pub(crate) program_file: Option<Object>,
     /// The number of reply batches received from the worker.
     pub(crate) reply_count: u32,
     /// Whether the search started over because the worker had to be replaced.

@@ -4,7 +4,7 @@
 use std::rc::Rc;
 
 use i18n::Message;
-use js_sys::Array;
+use js_sys::Object;
 use lab_protocol::{
     Command, FromLab, StageRequest, ToLab,
     view::{FileStatus, Page, View},
@@ -45,7 +45,7 @@ const SCAN_LIMIT: u32 = 100;
 #[derive(Debug, Clone, PartialEq)]
 pub enum LabMsg {
     /// Opens the page, optionally with a program or a saved run.
-    Open(Option<Array>),
+    Open(Option<Object>),
     /// Returns to the cluster.
     Leave,
     /// Forwards a command to the lab worker.
@@ -177,11 +177,11 @@ impl Lab {
         Some(Effect::Lab(ToLab::Stage(self.run_number, request)))
     }
 
-    /// Opens the page with the first of `files`, which is a program or a saved run.
-    fn open_lab_file(&mut self, session: &mut Session, files: Array) -> Vec<Effect> {
-        self.chosen_file = Some(files.clone());
+    /// Opens the page with `file`, which is a program or a saved run.
+    fn open_lab_file(&mut self, session: &mut Session, file: Object) -> Vec<Effect> {
+        self.chosen_file = Some(file.clone());
         self.has_restarted = false;
-        let mut effects = self.open_lab_page(session, Some(Effect::LabFile(files)));
+        let mut effects = self.open_lab_page(session, Some(Effect::LabFile(file)));
         effects.extend(self.start_timer());
         effects
     }
@@ -219,7 +219,7 @@ impl Lab {
 pub(crate) fn update_lab(model: &mut Model, msg: LabMsg, real_ms: f64) -> Vec<Effect> {
     match msg {
         LabMsg::Open(_) if model.session.setup.embed => {}
-        LabMsg::Open(Some(files)) => return model.lab.open_lab_file(&mut model.session, files),
+        LabMsg::Open(Some(file)) => return model.lab.open_lab_file(&mut model.session, file),
         LabMsg::Open(None) => return model.lab.open_lab_page(&mut model.session, None),
         LabMsg::Leave => return leave_lab_page(model),
         LabMsg::Command(command) => {
@@ -333,8 +333,8 @@ fn reset_lab(model: &mut Model, file: Option<FileStatus>) -> Vec<Effect> {
     if had_run || model.lab.chosen_file.is_some() {
         effects.push(Effect::Lab(ToLab::Visible(model.session.setup.lab)));
     }
-    if let Some(files) = model.lab.chosen_file.clone() {
-        effects.push(Effect::LabFile(files));
+    if let Some(file) = model.lab.chosen_file.clone() {
+        effects.push(Effect::LabFile(file));
     }
     effects
 }

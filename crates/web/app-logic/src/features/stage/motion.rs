@@ -25,7 +25,8 @@ use crate::cluster::{
 
 /// A message that travels for fewer real milliseconds than this is not a dot.
 const MIN_TRAVEL_MS: u64 = 100;
-/// With more messages in flight than this, heartbeats and appends are not dots.
+/// With more messages in flight than this, only held messages, vote requests and snapshots are
+/// dots.
 const MAX_DOTS: usize = 40;
 /// How long a flow stays after its last message, in real milliseconds.
 const FLOW_MS: f64 = 450.0;

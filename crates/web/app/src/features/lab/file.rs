@@ -1,7 +1,6 @@
 //! Opens a student's program.
 
 use app_logic::features::lab::LabMsg;
-use js_sys::Array;
 use lab_protocol::view::FileStatus;
 use web_sys::File;
 use yew::prelude::*;
@@ -21,7 +20,7 @@ pub(super) struct ProgramButtonProps {
 #[function_component]
 pub(super) fn ProgramButton(props: &ProgramButtonProps) -> Html {
     let dispatch = use_dispatch();
-    let onchoose = dispatch.callback(|file: File| LabMsg::Open(Some(Array::of1(&file))));
+    let onchoose = dispatch.callback(|file: File| LabMsg::Open(Some(file.into())));
     html! { <FileButton test_id="lab-file" {onchoose}>{ &props.label }</FileButton> }
 }
 

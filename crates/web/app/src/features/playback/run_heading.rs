@@ -82,7 +82,7 @@ pub fn Goal() -> Html {
                 { t.t(if is_reached { "goal-reached" } else { "goal-missed" }) }
             </b>
             if can_submit {
-                <Button small=true variant={Variant::Primary} test_id="hand-in"
+                <Button small=true variant={Variant::Primary} test_id="share-submit"
                     onclick={dispatch.on(ShareMsg::CreateLink)}>
                     { t.t("goal-submit") }
                 </Button>

@@ -9,3 +9,6 @@ share-recorded-run = A recorded run
 share-scenario = Save as a scenario
 share-scenario-more = All actions in a text file that you can edit and reopen
 share-wait = Creating the link…
+
+share-submit = Submit
+share-submit-text = Send this link to your instructor. It contains all your actions. Nothing is uploaded.

@@ -34,8 +34,8 @@ fn Share() -> Html {
     let title = t.tr("share-embed-title", [("name", name.into())]);
     html! {
         <Dialog class="share" test_id="share" onclose={dispatch.on(Msg::Close)}
-            title={t.t(if is_submission { "hand-in" } else { "share-title" })}>
-            <p>{ t.t(if is_submission { "hand-in-text" } else { "share-text" }) }</p>
+            title={t.t(if is_submission { "share-submit" } else { "share-title" })}>
+            <p>{ t.t(if is_submission { "share-submit-text" } else { "share-text" }) }</p>
             if let Some(moment) = &*moment {
                 <CopyField name="share-link" variant={Variant::Primary}
                     text={moment.url(&page_url)} />

@@ -9,3 +9,6 @@ share-recorded-run = 录制的运行
 share-scenario = 保存为场景
 share-scenario-more = 一个文本文件，包含所做的一切，可以编辑后再打开
 share-wait = 正在生成链接…
+
+share-submit = 提交
+share-submit-text = 把这个链接发给老师。它包含你在这里做过的全部操作，不会上传任何内容。

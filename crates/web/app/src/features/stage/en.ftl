@@ -1,6 +1,3 @@
-hand-in = Submit
-hand-in-text = Send this link to your instructor. It contains all your actions. Nothing is uploaded.
-
 held-answer = waiting for { $store }
 held-disk = waiting for { $store }'s disk
 held-load = { $store } is loading

@@ -1,6 +1,3 @@
-hand-in = 提交
-hand-in-text = 把这个链接发给老师。它包含你在这里做过的全部操作，不会上传任何内容。
-
 held-answer = 等待 { $store } 响应
 held-disk = 等待 { $store } 的磁盘
 held-load = 等待 { $store } 加载

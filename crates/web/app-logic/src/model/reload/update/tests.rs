@@ -198,7 +198,7 @@ fn exercise_continues_after_a_reload_until_it_is_reset() {
 fn exercise_restarts_if_its_saved_run_is_damaged() {
     let refused =
         FromConductor::Scripted(Err(protocol::ScriptFailure::Replay("damaged".to_owned())));
-    for event in [Event::Conductor(Box::new(refused)), Event::Died("panic".to_owned())] {
+    for event in [Event::Conductor(Box::new(refused)), Event::ConductorExited("panic".to_owned())] {
         let (mut model, _) = open_exercise(saved_state_of_solved_exercise());
         assert_eq!(model.update(event, 0.0), [Effect::StartWorker]);
         assert_eq!(
