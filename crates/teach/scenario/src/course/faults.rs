@@ -20,8 +20,6 @@ const TINYKV_LOSS_PERMILLE: u64 = 101;
 const MIT_LOSS_PERMILLE: u64 = 100;
 /// Maximum extra message delay on the unreliable MIT 6.824 network, in virtual milliseconds.
 const MAX_DELAY_MS: u64 = 26;
-/// Timeout after which a membership change is canceled, in virtual milliseconds.
-const CONF_CHANGE_TIMEOUT_MS: u64 = 5_000;
 /// Interval between checks of a pending membership change, in virtual milliseconds.
 const CONF_CHANGE_POLL_MS: u64 = 20;
 /// The quorum of the five stores in the Figure 8 tests.
@@ -33,7 +31,6 @@ pub(super) struct PendingChange {
     region: RegionId,
     /// The region's `conf_ver` before the change.
     conf_ver: u64,
-    deadline: VirtualTime,
 }
 
 impl Runner {
@@ -120,7 +117,7 @@ impl Runner {
             Some(change) if self.is_in_progress(change) => CONF_CHANGE_POLL_MS,
             Some(change) => {
                 *pending = None;
-                // Cancel the operator in case a partition has stalled it.
+                // The operator may still be waiting for the new peer to catch up.
                 let request = OperatorRequest::Cancel { region: change.region };
                 self.act(Action::Operator { request })?;
                 1 + self.rng.below(200)
@@ -136,9 +133,7 @@ impl Runner {
     fn is_in_progress(&mut self, change: PendingChange) -> bool {
         let frame = self.frame();
         let region = frame.regions.iter().find(|known| known.region.id == change.region);
-        let is_unchanged =
-            region.is_some_and(|known| known.region.epoch.conf_ver == change.conf_ver);
-        is_unchanged && self.now() < change.deadline
+        region.is_some_and(|known| known.region.epoch.conf_ver == change.conf_ver)
     }
 
     /// Returns `None` if the random change would remove a region's last peer.
@@ -153,8 +148,7 @@ impl Runner {
             None => OperatorRequest::AddPeer { region: region.id, store },
         };
         self.act(Action::Operator { request })?;
-        let deadline = self.deadline_in_ms(CONF_CHANGE_TIMEOUT_MS);
-        Ok(Some(PendingChange { region: region.id, conf_ver: region.epoch.conf_ver, deadline }))
+        Ok(Some(PendingChange { region: region.id, conf_ver: region.epoch.conf_ver }))
     }
 
     /// Runs the main loop of the Figure 8 tests. Each round submits a command to the leader and
