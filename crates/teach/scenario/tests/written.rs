@@ -118,3 +118,8 @@ fn unsupported_action_is_exported_as_comment() {
     assert!(text.contains("# Not supported in scenarios: a store was added"), "{text}");
     assert!(Scenario::read("written", &text).is_ok(), "{text}");
 }
+
+#[test]
+fn split_via_store_requires_key() {
+    assert!(Line::try_from("split via S1".to_owned()).is_err());
+}

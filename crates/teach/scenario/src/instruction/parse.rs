@@ -82,6 +82,9 @@ fn parse_messages(action: MessageAction, link: &str) -> Result<Verb, ParseError>
 
 /// Parses `m via S1`, `m`, or an empty string.
 fn parse_split(text: &str) -> Result<Verb, ParseError> {
+    if text.starts_with("via ") {
+        return Err(ParseError::Expected("a key before via"));
+    }
     let (key, via) = split_via(text)?;
     let Some(store) = via else {
         return Ok(Verb::Split { key: (!key.is_empty()).then(|| key.to_owned()) });
