@@ -12,15 +12,28 @@ use crate::system_packages::{self, SystemPackage};
 use crate::tools::InstalledTools;
 
 const CHROMIUM: SystemPackage = SystemPackage {
-    programs: &["chromium", "chromium-browser", "google-chrome"],
+    programs: &[
+        "chromium",
+        "chromium-browser",
+        "google-chrome",
+        "/Applications/Google Chrome.app/Contents/MacOS/Google Chrome",
+        r"C:\Program Files\Google\Chrome\Application\chrome.exe",
+    ],
     // The CJK fonts are for the Chinese UI. Most tests prefer the headless shell, but it is
     // optional. It is therefore given as an apt pattern, which does not fail if no package matches.
     packages: &["chromium", "fonts-noto-cjk", "'?exact-name(chromium-headless-shell)'"],
 };
 const CHROMEDRIVER: SystemPackage =
     SystemPackage { programs: &["chromedriver"], packages: &["chromium-driver"] };
-const FIREFOX: SystemPackage =
-    SystemPackage { programs: &["firefox-esr", "firefox"], packages: &["firefox-esr"] };
+const FIREFOX: SystemPackage = SystemPackage {
+    programs: &[
+        "firefox-esr",
+        "firefox",
+        "/Applications/Firefox.app/Contents/MacOS/firefox",
+        r"C:\Program Files\Mozilla Firefox\firefox.exe",
+    ],
+    packages: &["firefox-esr"],
+};
 
 /// A browser in which tests run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -16,12 +16,15 @@ pub(crate) struct Clean {
 /// Removes `target/`, `dist/` and, with `--tools`, the installed tools.
 pub(crate) fn run(options: &Clean) -> Result<()> {
     let root = exec::root();
-    let mut dirs = vec![root.join("dist"), exec::target_dir(), root.join("target")];
     if options.tools {
-        dirs.push(tools::cache_dir()?);
+        exec::remove_dir(&tools::cache_dir()?)?;
     }
-    for dir in dirs {
-        exec::remove_dir(&dir)?;
+    exec::remove_dir(&root.join("dist"))?;
+    if cfg!(windows) {
+        // Windows cannot delete the running program.
+        println!("Run `cargo clean` to remove the compiled code as well.");
+        return Ok(());
     }
-    Ok(())
+    exec::remove_dir(&exec::target_dir())?;
+    exec::remove_dir(&root.join("target"))
 }

@@ -141,7 +141,7 @@ pub(crate) fn capture_stdout(program: impl AsRef<OsStr>, arguments: &[&str]) -> 
     Some(String::from_utf8_lossy(&stdout).trim().to_owned())
 }
 
-/// Looks up a program on `PATH`.
+/// Looks up a program on `PATH`, unless its name is an absolute path.
 pub(crate) fn find_program(program: &str) -> Option<PathBuf> {
     let path = std::env::var_os("PATH")?;
     std::env::split_paths(&path)

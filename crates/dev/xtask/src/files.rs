@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::path::{MAIN_SEPARATOR, Path, PathBuf};
 
-use anyhow::{Context, Result};
+use anyhow::{Context, Result, ensure};
 use sha2::{Digest, Sha256};
 
 /// Directories that contain only generated or third-party files.
@@ -71,9 +71,11 @@ impl Files {
         str::from_utf8(self.bytes(name)?).with_context(|| format!("{name} is not valid UTF-8"))
     }
 
-    /// Replaces the first occurrence of `old` in a text file.
+    /// Replaces the first occurrence of `old` in a text file, which must contain it.
     pub(crate) fn replace_text(&mut self, name: &str, old: &str, new: &str) -> Result<()> {
-        self.add(name, self.text(name)?.replacen(old, new, 1).into_bytes());
+        let text = self.text(name)?;
+        ensure!(text.contains(old), "{name} does not contain `{old}`");
+        self.add(name, text.replacen(old, new, 1).into_bytes());
         Ok(())
     }
 

@@ -5,7 +5,7 @@
 
 use std::path::PathBuf;
 
-use anyhow::{Context, Result, bail};
+use anyhow::{Context, Result, ensure};
 
 use crate::exec;
 use crate::steps::{StepDisplay, Steps};
@@ -13,7 +13,7 @@ use crate::steps::{StepDisplay, Steps};
 /// A required program and the packages that provide it.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct SystemPackage {
-    /// Alternative names of the program. The first one found on `PATH` is used.
+    /// Alternative names or absolute paths of the program. The first one that is found is used.
     pub(crate) programs: &'static [&'static str],
     pub(crate) packages: &'static [&'static str],
 }
@@ -21,12 +21,8 @@ pub(crate) struct SystemPackage {
 /// Returns the paths of the `needed` programs, installing any that are missing.
 pub(crate) fn prepare(needed: &[SystemPackage], steps: &mut Steps) -> Result<Vec<PathBuf>> {
     steps.run("packages", |progress| {
-        let missing: Vec<&str> = needed
-            .iter()
-            .filter(|package| package.find_program().is_none())
-            .flat_map(|package| package.packages)
-            .copied()
-            .collect();
+        let missing: Vec<&SystemPackage> =
+            needed.iter().filter(|package| package.find_program().is_none()).collect();
         if !missing.is_empty() {
             install(&missing, progress)?;
         }
@@ -47,18 +43,24 @@ impl SystemPackage {
     }
 }
 
-fn install(packages: &[&str], progress: &StepDisplay) -> Result<()> {
+fn install(missing: &[&SystemPackage], progress: &StepDisplay) -> Result<()> {
+    let programs: Vec<&str> = missing.iter().map(|package| package.programs[0]).collect();
+    let programs = programs.join(" and ");
+    ensure!(
+        exec::find_program("apt-get").is_some(),
+        "cannot find {programs}: use your system's package manager to install it, then try again"
+    );
+    let packages: Vec<&str> =
+        missing.iter().flat_map(|package| package.packages).copied().collect();
     let names = packages.join(" ");
     let manual_command = format!("sudo apt-get install -y --no-install-recommends {names}");
     let is_root = exec::capture_stdout("id", &["-u"]).is_some_and(|id| id == "0");
     let may_install = is_root || exec::capture_stdout("sudo", &["-n", "true"]).is_some();
     let announcement = format!("  installing system packages with apt-get: {names}");
-    if exec::find_program("apt-get").is_none() || !may_install || !progress.confirm(&announcement) {
-        bail!(
-            "required packages are missing: install them with `{manual_command}` or with \
-             your system's package manager, then try again"
-        );
-    }
+    ensure!(
+        may_install && progress.confirm(&announcement),
+        "cannot find {programs}: run `{manual_command}`, then try again"
+    );
     let logs = exec::report_dir("logs")?;
     let apt_get = |arguments: &str, log: &str| {
         let line = format!("DEBIAN_FRONTEND=noninteractive apt-get {arguments}");

@@ -15,8 +15,8 @@ const BUILD_ID_LEN: usize = 16;
 /// The file name of the manifest.
 const MANIFEST_FILE: &str = "files.json";
 /// Prefixes of the files that are not cached: the book, embed files and the lab's downloads.
-const UNCACHED_PREFIXES: [&str; 6] =
-    ["docs/", "embed.", "examples/", "offline.js", "lab", "raftkit.go"];
+const UNCACHED_PREFIXES: [&str; 7] =
+    ["docs/", "embed.", "examples/", "offline.js", "lab.", "lab-worker", "raftkit.go"];
 
 #[derive(Serialize)]
 struct Manifest<'a> {
@@ -82,7 +82,7 @@ mod tests {
             ("examples/course.html", ""),
             ("embed.js", ""),
             ("offline.js", ""),
-            ("lab.css", ""),
+            ("lab-worker.js", ""),
         ]);
         // The standard SHA-256 test vector for "abc".
         let abc = "sha256-ungWv48Bz+pBQUDeXa4iI7ADYaOWF3qctBD/YfIAFa0=";
