@@ -22,6 +22,8 @@ jobs:
         with:
           node-version: 20
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      # Firefox may refuse to run as root in another user's home directory.
+      - run: chown root "$HOME"
       - uses: Swatinem/rust-cache@v2
         with:
           cache-directories: ~/.cache/raft-playground/tools

@@ -27,8 +27,11 @@ jobs:
           path: dist
       - run: rustup default 1.95
       - run: cargo xtask release --page dist --tag "$GITHUB_REF_NAME"
+      # The release already exists if the tag was created on GitHub's release page.
       - working-directory: target/release-files
-        run: gh release create "$GITHUB_REF_NAME" --verify-tag --generate-notes ./*.tar.gz ./*.tgz SHA256SUMS
+        run: |
+          gh release view "$GITHUB_REF_NAME" || gh release create "$GITHUB_REF_NAME" --verify-tag --generate-notes
+          gh release upload "$GITHUB_REF_NAME" --clobber ./*.tar.gz ./*.tgz SHA256SUMS
 
   npm:
     needs: release

@@ -15,6 +15,10 @@ concurrency:
 
 jobs:
   test:
+    strategy:
+      fail-fast: false
+      matrix:
+        script: [run, release]
     runs-on: ubuntu-24.04
     # The tests install browsers from Debian packages. Ubuntu only ships them as snaps.
     container:
@@ -27,18 +31,26 @@ jobs:
         with:
           node-version: 20
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      # Firefox may refuse to run as root in another user's home directory.
+      - run: chown root "$HOME"
+      - run: rustup component add clippy rustfmt
       - uses: Swatinem/rust-cache@v2
         with:
+          key: ${{ matrix.script }}
           cache-directories: ~/.cache/raft-playground/tools
-      - run: .ci/run
+      - if: matrix.script == 'run'
+        run: .ci/run
+      - if: matrix.script == 'release'
+        run: .ci/release
       - if: failure()
         uses: actions/upload-artifact@v4
         with:
-          name: logs
+          name: logs-${{ matrix.script }}
           path: |
             target/logs
             target/e2e
-      - uses: actions/upload-artifact@v4
+      - if: matrix.script == 'release'
+        uses: actions/upload-artifact@v4
         with:
           name: page
           path: dist

@@ -83,17 +83,26 @@ const CHROMIUM_ONLY_TESTS: &[&str] = &[
     "commands::",
 ];
 
-/// Slow tests that repeat another test with more seeds, bugs or window sizes. They run only with
-/// `--extended`, every night.
+/// Records the files of a first visit for `cargo xtask figures --check`. It joins the journeys with
+/// `--release`.
+const FIRST_VISIT_TEST: &str = "budgets::first_visit_makes_few_requests";
+
+/// Slow tests that repeat another test with more seeds, bugs or window sizes, or at a higher level.
+/// They run only with `--extended`, every night.
 const EXTENDED_TESTS: &[&str] = &[
     "_on_many_seeds",
     "_for_many_bugs",
-    "soak::soaks_pass_on_many_new_seeds",
+    "_on_many_new_seeds",
     "soak::long_multiraft_soak_covers_all_events",
     "admin_commands_survive_extended_crash_point_set",
     "every_course_test_passes_with_non_default_seed",
+    FIRST_VISIT_TEST,
+    "clusters::branches_created_in_two_tabs_get_separate_clusters",
+    "disks::acknowledged_writes_survive_crashes",
     "disks::acknowledged_writes_survive_twenty_browser_kills",
     "lab_bugs::common_mistakes_are_reported_with_source_lines",
+    "lab_generated::correct_fixtures_pass_generated_faults",
+    "lab_generated::no_shrink_keeps_all_steps",
     "lab_generated::tinykv_wrong_response_is_found_and_shrunk",
     "lab_hashes::fifty_student_runs_match_between_browser_and_node",
     "lab_tinykv::ignored_applied_index_is_one_bug_in_new_raft",
@@ -101,20 +110,26 @@ const EXTENDED_TESTS: &[&str] = &[
     "past::replay_matches_live_view_for_100_events",
     "screens::chinese_text_fits_projector_and_zoomed_windows",
     "screens::english_text_fits_desktop_windows",
+    "screens::partitioned_cluster_fits_with_every_panel_open",
+    "screens::scenarios_fit_laptop_window_in_chinese",
     "screens::scenarios_fit_small_windows",
+    "submissions::untampered_links_pass_verification",
 ];
 
 /// Options of `test`.
 #[derive(Debug, Args)]
 pub(crate) struct Test {
-    /// Run all end-to-end tests in Chromium and the main user journeys on the release page in
-    /// Firefox, and include the ignored tests that use new seeds or need additional tools.
+    /// Also run the other end-to-end tests in Chromium, the workers' tests and the main user
+    /// journeys in Firefox, and the ignored tests that use new seeds or need additional tools.
     #[arg(long)]
     all: bool,
     /// Also run the slowest tests, which repeat other tests with more seeds, bugs or window sizes,
-    /// the other end-to-end tests in Firefox, and the `core` group.
+    /// the other tests in Firefox, and the `core` group.
     #[arg(long, requires = "all")]
     extended: bool,
+    /// Run the end-to-end tests on the release page, which takes minutes longer to build.
+    #[arg(long)]
+    release: bool,
     /// Run only these groups.
     #[arg(long, value_delimiter = ',', value_name = "GROUP")]
     only: Vec<Group>,
@@ -137,9 +152,9 @@ enum Group {
     Core,
     /// End-to-end tests in Chromium.
     E2eChromium,
-    /// The `chromium` group's tests, in Firefox.
+    /// The `chromium` group's tests in Firefox. Components run only with `--extended`.
     Firefox,
-    /// End-to-end tests of the release page in Firefox.
+    /// End-to-end tests in Firefox.
     E2eFirefox,
 }
 
@@ -163,15 +178,16 @@ impl Group {
     }
 
     /// Returns the command that reruns a single failed test.
-    fn rerun_command(self, test: &FailedTest, all: bool) -> String {
+    fn rerun_command(self, test: &FailedTest, options: &Test) -> String {
         let FailedTest { name, target, .. } = test;
-        let ignored = if all { "--include-ignored " } else { "" };
+        let ignored = if options.all { "--include-ignored " } else { "" };
         match self {
             Self::Go => format!("cd crates/lab/raftkit && go test -run '^{name}$' ./..."),
             Self::Native => format!("cargo test {target} -- {ignored}--exact '{name}'"),
             _ => {
-                let all = if all { "--all " } else { "" };
-                format!("cargo xtask test {all}--only {} -- {name}", self.name())
+                let all = if options.all { "--all " } else { "" };
+                let release = if options.release { "--release " } else { "" };
+                format!("cargo xtask test {all}{release}--only {} -- {name}", self.name())
             }
         }
     }
@@ -253,7 +269,7 @@ pub(crate) fn run(options: &Test, steps: &mut Steps) -> Result<()> {
         |steps| {
             // Test name filters apply only to Rust tests, so skip the Go tests if one is given.
             if groups.contains(&Group::Go) && options.rest.is_empty() {
-                reports.insert(Group::Go, run_go_tests(go, steps));
+                reports.insert(Group::Go, run_go_tests(options, go, steps));
             }
             prepare_environment(options, &groups, go, steps)
         },
@@ -336,14 +352,14 @@ fn prepare_environment(
     if needs_page {
         page::compile_programs(Profile::Quick, steps)?;
     }
-    if has(&[Group::E2eFirefox]) {
+    if needs_page && options.release {
         page::compile_programs(Profile::Release, steps)?;
     }
     if has(&[Group::Chromium, Group::Core, Group::Firefox]) {
         tools = tools.with_test_runner(steps)?;
     }
     let site = if needs_page { Some(TestSite::build(&tools, steps)?) } else { None };
-    if has(&[Group::E2eFirefox]) {
+    if needs_page && options.release {
         page::build_release(steps)?;
     }
     Ok(TestEnvironment { tools, browsers, site, go: go.map(Path::to_path_buf) })
@@ -363,8 +379,11 @@ fn run_native_tests(options: &Test, go: Option<&Path>, steps: &mut Steps) -> Res
 }
 
 /// Runs the Go tests.
-fn run_go_tests(go: Option<&Path>, steps: &mut Steps) -> Result<TestReport> {
+fn run_go_tests(options: &Test, go: Option<&Path>, steps: &mut Steps) -> Result<TestReport> {
     let mut command = go_tests::command();
+    if !options.extended {
+        command.arg("-short");
+    }
     go_tests::add_to_path(go, &mut command)?;
     let log = exec::report_dir("logs")?.join("go.log");
     let result = steps.run("go", |progress| exec::run_logged(&mut command, &log, progress));
@@ -378,7 +397,7 @@ impl TestEnvironment {
     fn run(&self, group: Group, options: &Test, steps: &mut Steps) -> Result<TestReport> {
         match group {
             Group::Native => run_native_tests(options, self.go.as_deref(), steps),
-            Group::Go => run_go_tests(self.go.as_deref(), steps),
+            Group::Go => run_go_tests(options, self.go.as_deref(), steps),
             Group::Chromium | Group::Firefox => {
                 if options.all {
                     // This test writes the native hashes that the browser tests compare against.
@@ -388,7 +407,12 @@ impl TestEnvironment {
                         steps,
                     )?;
                 }
-                let mut command = self.wasm_test_command(group, "--package tests --tests")?;
+                // Browsers differ mostly in their workers and IndexedDB.
+                let skips_components =
+                    group == Group::Firefox && !options.extended && options.rest.is_empty();
+                let targets = if skips_components { "--test wasm" } else { "--tests" };
+                let selection = format!("--package tests {targets}");
+                let mut command = self.wasm_test_command(group, &selection)?;
                 run_test_command(&group.name(), command.args(options.test_binary_args()), steps)
             }
             // Skip the `#[ignore]` tests. They only repeat other tests with more seeds, and already
@@ -425,10 +449,7 @@ impl TestEnvironment {
     /// Runs the end-to-end suite.
     fn run_e2e_tests(&self, group: Group, options: &Test, steps: &mut Steps) -> Result<TestReport> {
         let site = self.site.as_ref().context("the page was not built")?;
-        let page = match group {
-            Group::E2eFirefox => page::dist_dir(),
-            _ => site.page.clone(),
-        };
+        let page = if options.release { page::dist_dir() } else { site.page.clone() };
         let cli = engine_tools::build(steps)?;
         let mut command = e2e_command(["--test", "e2e"]);
         command.env("E2E_DIST", &page).env("E2E_TOOLS", &cli);
@@ -441,15 +462,20 @@ impl TestEnvironment {
         command.args(options.test_binary_args());
         let runs_all = if group == Group::E2eFirefox { options.extended } else { options.all };
         let runs_journeys = !runs_all && options.rest.is_empty();
+        let mut journeys = JOURNEYS.to_vec();
+        if runs_journeys && options.release && group == Group::E2eChromium {
+            command.arg("--include-ignored");
+            journeys.push(FIRST_VISIT_TEST);
+        }
         if runs_journeys {
-            command.arg("--exact").args(JOURNEYS);
+            command.arg("--exact").args(&journeys);
         } else if group == Group::E2eFirefox && options.rest.is_empty() {
             command.args(CHROMIUM_ONLY_TESTS.iter().flat_map(|name| ["--skip", name]));
         }
         let report = run_test_command(&group.name(), &mut command, steps)?;
         if runs_journeys && report.error.is_none() {
             ensure!(
-                report.results.passed == JOURNEYS.len(),
+                report.results.passed == journeys.len(),
                 "`JOURNEYS` names a test that does not exist or is ignored"
             );
         }
@@ -540,5 +566,5 @@ fn print_failure(group: Group, test: &FailedTest, options: &Test) {
     for line in &test.output {
         println!("  {line}");
     }
-    println!("to run only this test: {}", group.rerun_command(test, options.all));
+    println!("to run only this test: {}", group.rerun_command(test, options));
 }

@@ -57,6 +57,9 @@ func TestOnlyDeadlockEndsRunEarly(t *testing.T) {
 	if len(blocked) != 1 || blocked[0]["in"] != "applier" {
 		t.Errorf("blocked: %v", blocked)
 	}
+	if testing.Short() {
+		return
+	}
 	// The lock is held for longer than the timeout, but each reply could have released it.
 	trace := runWasm(t, file, "TestSnapshotBasic3D", 1, "MISTAKE=slow", "RAFTKIT_DELAY=100000")
 	last := trace.lines[len(trace.lines)-1]

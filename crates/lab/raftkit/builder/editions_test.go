@@ -16,9 +16,14 @@ import (
 	"raftkit/builder/internal/project"
 )
 
-// forEachEdition builds a lab of each edition in tests/lab-editions, and tests its program.
+// forEachEdition builds a lab of each edition in tests/lab-editions, and tests its program. With
+// -short, it uses only the latest edition.
 func forEachEdition(t *testing.T, lab string, test func(t *testing.T, program string)) {
-	for _, edition := range labtest.Editions {
+	editions := labtest.Editions
+	if testing.Short() {
+		editions = editions[len(editions)-1:]
+	}
+	for _, edition := range editions {
 		t.Run(edition, func(t *testing.T) {
 			src := labtest.CopyEdition(t, edition, t.TempDir())
 			test(t, buildWasmCached(t, filepath.Join(src, lab)))

@@ -13,13 +13,16 @@ use crate::tools::WORKFLOW_PARSER;
 use crate::{Options, exec};
 
 /// External commands that workflows may run, limited to setup, downloads and publishing.
-const EXTERNAL_COMMANDS: [&str; 7] = [
-    "gh release create ",
+const EXTERNAL_COMMANDS: [&str; 10] = [
+    "chown root ",
     "gh release download ",
     "gh release list ",
+    "gh release upload ",
+    "gh release view ",
     "git config ",
     "mkdir ",
     "npm publish ",
+    "rustup component add ",
     "rustup default ",
 ];
 
@@ -63,10 +66,8 @@ fn check_command(line: &str) -> Result<()> {
     let args: Vec<&str> = line.split_whitespace().skip(1).collect();
     Options::try_parse_from(&args)?;
     let ci_command = format!("\ncargo xtask {} ", args[1]);
-    ensure!(
-        read_repo_file(".ci/run").contains(&ci_command),
-        ".ci/run has no command like `{arguments}`"
-    );
+    let ci_scripts = read_repo_file(".ci/run") + &read_repo_file(".ci/release");
+    ensure!(ci_scripts.contains(&ci_command), "no script in .ci has a command like `{arguments}`");
     Ok(())
 }
 
@@ -84,7 +85,9 @@ fn workflows_match_schema_and_use_known_commands() {
             lines.push(line.to_owned());
         }
     }
-    assert!(lines.iter().any(|line| line == ".ci/run"));
+    for script in [".ci/run", ".ci/release", ".ci/smoke"] {
+        assert!(lines.iter().any(|line| line == script), "no workflow runs {script}");
+    }
 }
 
 #[test]
