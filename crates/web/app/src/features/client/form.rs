@@ -2,7 +2,10 @@
 
 use app_logic::{
     commands,
-    features::client::{self, ClientMsg, CommandKind, Field},
+    features::{
+        challenges::ChallengeView,
+        client::{self, ClientMsg, CommandKind, Field},
+    },
     text::variants,
 };
 use yew::prelude::*;
@@ -19,6 +22,8 @@ pub(super) fn Form() -> Html {
     let dispatch = use_dispatch();
     let error = use_selector(|model| model.client.error.clone());
     let has_options = *use_selector(|model| model.client.has_options());
+    // Many challenges are about reaching a certain store, so that option is not hidden there.
+    let is_challenge = *use_selector(|model| ChallengeView::new(model).is_some());
     let shows_more = use_state(|| has_options);
 
     let onsubmit = dispatch.callback(|event: SubmitEvent| {
@@ -41,9 +46,12 @@ pub(super) fn Form() -> Html {
                     { t.t("client-more") }
                 </Button>
             </div>
+            if *shows_more || is_challenge {
+                <OptionSelect field={Field::Via} test_id="client-via" />
+            }
             if *shows_more {
                 <MoreCommands />
-            } else if has_options {
+            } else if has_options && !is_challenge {
                 <p class="muted">{ t.t("client-options-active") }</p>
             }
             if let Some(misuse) = &*error {
@@ -73,7 +81,6 @@ fn MoreCommands() -> Html {
                 <TextInput field={Field::Limit} test_id="client-limit" />
                 <SendButton kind={CommandKind::Scan} name="client-scan" />
             </div>
-            <OptionSelect field={Field::Via} test_id="client-via" />
             <OptionSelect field={Field::Replica} test_id="client-replica" />
             <OptionSelect field={Field::Family} test_id="client-family" />
         </div>

@@ -12,7 +12,7 @@ start-bring = See the results
 start-bring-more = The kit opens them in your browser and retests on every save. If that page cannot connect, open the `.wasm` file that the kit wrote.
 start-choose = Choose the .wasm file
 start-drop = or drop it anywhere on this page
-start-private = Your code stays in this browser.
+start-private = Your code never leaves your computer.
 start-opening = Opening { $file }
 
 help-title = If step 2 prints an error
@@ -152,7 +152,7 @@ project-store = Key/value store
 project-members = Membership
 project-regions = Regions
 
-tinykv-files = The Raft tests (2A, 3A) are in `raft.wasm`, and the store tests (2B, 2C, 3B) are in `store.wasm`. The power failure test is not part of the course and runs once all other tests pass. Projects 1, 3C and 4 are skipped because their tests are deterministic.
+tinykv-files = The Raft tests (2A, 3A) are in `raft.wasm`, and the store tests (2B, 2C, 3B) are in `store.wasm`. The power failure test is not part of the course and runs once the other selected tests pass. Projects 1, 3C and 4 are skipped because their tests are deterministic.
 
 test-passes = passes
 test-passes-partly = passes, { $count } inconclusive

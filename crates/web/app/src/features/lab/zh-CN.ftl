@@ -12,7 +12,7 @@ start-bring = 查看结果
 start-bring-more = 工具包会在浏览器中打开结果，并在每次保存后重新测试。如果该页面无法连接，请打开工具包生成的 `.wasm` 文件。
 start-choose = 选择 .wasm 文件
 start-drop = 或把它拖到页面任意处
-start-private = 你的代码只留在此浏览器中。
+start-private = 你的代码不会离开你的电脑。
 start-opening = 正在打开 { $file }
 
 help-title = 如果第 2 步报错
@@ -119,7 +119,7 @@ project-store = 键值存储
 project-members = 成员与 Leader 变更
 project-regions = Region 与成员变更
 
-tinykv-files = 只涉及 Raft 的测试（2A、3A）在 `raft.wasm` 中，store 的测试（2B、2C、3B）在 `store.wasm` 中。断电测试不属于课程，其他测试都通过后才运行。项目 1、3C 和 4 不做搜索：它们的测试每次运行都一样。
+tinykv-files = 只涉及 Raft 的测试（2A、3A）在 `raft.wasm` 中，store 的测试（2B、2C、3B）在 `store.wasm` 中。断电测试不属于课程，其他选中的测试都通过后才运行。项目 1、3C 和 4 不做搜索：它们的测试每次运行都一样。
 
 test-passes = 通过
 test-passes-partly = 通过，{ $count } 次无结论

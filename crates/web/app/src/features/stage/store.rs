@@ -260,8 +260,9 @@ fn StoreLabel(props: &StoreLabelProps) -> Html {
                 { t.t(store.title_key()) }
             </span>
             if let Some(note) = store.notes.first() {
-                <span class={classes!("stage__label", severity_class(note.severity))}
-                    data-testid={note.id} title={t.translate(&note.text)}>
+                <span data-testid={note.id} title={t.translate(&note.text)} class={classes!(
+                    "stage__label", "store-label__note", severity_class(note.severity),
+                )}>
                     { t.translate(&note.text) }
                 </span>
             }
