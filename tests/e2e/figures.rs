@@ -115,6 +115,9 @@ async fn element_runs_when_script_is_inlined() -> Result<()> {
         ensure!(filtered.trim_start().starts_with("<a href="), "no fallback link: {filtered}");
         let html: String = page.eval_async(INLINE_SCRIPT, &[json!(snippet)]).await?;
         ensure!(!html.contains("/embed.js\""), "{html}");
+        // The element finds the playground through its link, which may be relative.
+        let html = html.replace("<a href=\"http:", "<a href=\"");
+        ensure!(html.contains("<a href=\"//"), "{html}");
         let _site = open_course_page(&fixture, &page, &html).await?;
         let term = "await customElements.whenDefined('raft-playground');
             return (await document.querySelector('raft-playground').ask('state')).term";

@@ -271,6 +271,25 @@ async fn check_cli_exit_codes() -> Result<()> {
 }
 
 #[tokio::test]
+#[ignore = "slow: computes for 30 seconds"]
+async fn cli_reports_infinite_loop() -> Result<()> {
+    run_parallel(|_| async {
+        let tools = std::env::var("E2E_TOOLS").context("E2E_TOOLS is not set")?;
+        let page = std::env::var("E2E_DIST").context("E2E_DIST is not set")?;
+        let dir = tempfile::tempdir()?;
+        let start = "if rf.state != leader || rf.killed() {\n\t\treturn -1";
+        let program = build_lab(dir.path(), Some((start, &format!("for {{}}; {start}")))).await?;
+        let mut check = Command::new(&tools);
+        check.arg("check-raft").arg(&program);
+        check.args(["--runner", &page, "--test", "BasicAgree", "--schedule", "1"]);
+        let output = tokio::time::timeout(Duration::from_secs(600), check.output()).await??;
+        ensure!(String::from_utf8_lossy(&output.stdout).contains("Infinite loop"), "{output:?}");
+        Ok(())
+    })
+    .await
+}
+
+#[tokio::test]
 async fn skipped_test_is_shown_as_inconclusive() -> Result<()> {
     run_parallel(|fixture| async move {
         let dir = tempfile::tempdir()?;

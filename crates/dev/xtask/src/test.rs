@@ -100,6 +100,7 @@ const EXTENDED_TESTS: &[&str] = &[
     "clusters::branches_created_in_two_tabs_get_separate_clusters",
     "disks::acknowledged_writes_survive_crashes",
     "disks::acknowledged_writes_survive_twenty_browser_kills",
+    "lab::cli_reports_infinite_loop",
     "lab_bugs::common_mistakes_are_reported_with_source_lines",
     "lab_generated::correct_fixtures_pass_generated_faults",
     "lab_generated::no_shrink_keeps_all_steps",
