@@ -1,6 +1,8 @@
 //! Takes screenshots of the built page: `cargo xtask shots`. Requires Chromium, because only its
 //! window can be as narrow as a phone.
 
+mod instructors;
+
 use std::{path::PathBuf, time::Duration};
 
 use anyhow::{Result, ensure};
@@ -28,6 +30,24 @@ fn output_dir() -> Result<PathBuf> {
     std::env::var_os("E2E_SHOTS").map_or_else(|| target_dir("shots"), |dir| Ok(dir.into()))
 }
 
+async fn resize(page: &Page, (width, height): (u32, u32)) -> Result<()> {
+    let metrics =
+        json!({ "width": width, "height": height, "deviceScaleFactor": 1, "mobile": width < 720 });
+    page.session.driver.cdp().send_raw("Emulation.setDeviceMetricsOverride", metrics).await?;
+    Ok(())
+}
+
+async fn save_screenshot(page: &Page, name: &str) -> Result<()> {
+    // Fonts and layout are complete after two drawn frames.
+    let wait_for_paint = "await document.fonts.ready;
+        await new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)));";
+    let _: serde_json::Value = page.eval_async(wait_for_paint, &[]).await?;
+    let file = output_dir()?.join(format!("{name}.png"));
+    std::fs::write(&file, page.session.screenshot().await?)?;
+    log_line(&file.display().to_string());
+    Ok(())
+}
+
 /// An open page, and the end of the names of its screenshots.
 struct Camera {
     page: Page,
@@ -38,35 +58,22 @@ impl Camera {
     /// Opens a new cluster in a window of this size.
     async fn open(
         fixture: &Fixture,
-        (width, height): (u32, u32),
+        size: (u32, u32),
         (theme, lang): (&str, &str),
         query: &str,
     ) -> Result<Self> {
         ensure!(fixture.kind == Kind::Chromium, "screenshots require Chromium");
-        let suffix = format!("{width}-{theme}");
+        let suffix = format!("{}-{theme}", size.0);
         let query = format!("hooks=1&theme={theme}&lang={lang}&{query}");
         let url = fixture.server.url(&format!("/?cluster=shots-{suffix}&{query}"));
         let page = Page::new(fixture.browser(&Options::default()).await?, &url);
-        let metrics = json!({
-            "width": width,
-            "height": height,
-            "deviceScaleFactor": 1,
-            "mobile": width < 720,
-        });
-        page.session.driver.cdp().send_raw("Emulation.setDeviceMetricsOverride", metrics).await?;
+        resize(&page, size).await?;
         page.open().await?;
         Ok(Self { page, suffix })
     }
 
     async fn capture(&self, name: &str) -> Result<()> {
-        // Fonts and layout are complete after two drawn frames.
-        let wait_for_paint = "await document.fonts.ready;
-            await new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)));";
-        let _: serde_json::Value = self.page.eval_async(wait_for_paint, &[]).await?;
-        let file = output_dir()?.join(format!("{name}-{}.png", self.suffix));
-        std::fs::write(&file, self.page.session.screenshot().await?)?;
-        log_line(&file.display().to_string());
-        Ok(())
+        save_screenshot(&self.page, &format!("{name}-{}", self.suffix)).await
     }
 
     /// Captures the cluster while it is paused with messages in flight.

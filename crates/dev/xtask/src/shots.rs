@@ -14,13 +14,24 @@ const FFMPEG: SystemPackage = SystemPackage { programs: &["ffmpeg"], packages: &
 /// Uses one palette for all frames and no dithering, so that each frame stores only what moved.
 const GIF_FILTER: &str = "split[a][b];[a]palettegen[palette];[b][palette]paletteuse=dither=none";
 
+/// The screenshots that the documentation shows, as `(screenshot, name in the guide)`.
+const GUIDE_IMAGES: [(&str, &str); 7] = [
+    ("partition-1280-light", "partition"),
+    ("snapshot-1280-light", "snapshot"),
+    ("split-1280-light", "split"),
+    ("course-page", "course-page"),
+    ("exercise", "exercise"),
+    ("lecture", "lecture"),
+    ("submissions", "submissions"),
+];
+
 /// Options of `shots`.
 #[derive(Debug, Args)]
 pub(crate) struct Shots {
     /// Use the existing build in `dist/`.
     #[arg(long)]
     no_build: bool,
-    /// Also replace the README's animation and the tour's screenshots. Requires ffmpeg.
+    /// Also replace the README's animation and the guides' screenshots. Requires ffmpeg.
     #[arg(long)]
     readme: bool,
 }
@@ -39,13 +50,8 @@ pub(crate) fn run(options: &Shots, steps: &mut Steps) -> Result<()> {
     steps.run_command("shots", &mut command)?;
     if options.readme {
         let images = exec::root().join("docs/guide/images");
-        for (shot, image) in
-            [("partition", "screenshot"), ("snapshot", "snapshot"), ("split", "split")]
-        {
-            std::fs::copy(
-                dir.join(format!("{shot}-1280-light.png")),
-                images.join(format!("{image}.png")),
-            )?;
+        for (shot, image) in GUIDE_IMAGES {
+            std::fs::copy(dir.join(format!("{shot}.png")), images.join(format!("{image}.png")))?;
         }
         system_packages::prepare(&[FFMPEG], steps)?;
         let mut ffmpeg = exec::command("ffmpeg");

@@ -169,7 +169,7 @@ fn listen_to_page_lifecycle(inputs: &Callback<Input>) -> [EventListener; 3] {
             onvisibility.emit(Input::VisibilityChanged);
         }),
         EventListener::new(&window, "pagehide", move |_| {
-            onhide.emit(Input::Event(Event::PageHide))
+            onhide.emit(Input::Event(Event::PageHide));
         }),
         EventListener::new(&window, "pageshow", move |event| {
             if event.unchecked_ref::<PageTransitionEvent>().persisted() {

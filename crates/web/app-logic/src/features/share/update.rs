@@ -18,7 +18,7 @@ pub(crate) fn encode_link(run: &[u8]) -> Option<String> {
 }
 
 /// A request to share or export the displayed run.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum ShareMsg {
     /// Creates a share link that opens the run at the displayed time.
     CreateLink,
