@@ -284,3 +284,31 @@ async fn presentation_remote_navigates_playlist() -> Result<()> {
     })
     .await
 }
+
+#[tokio::test]
+async fn links_for_instructors_lead_to_working_pages() -> Result<()> {
+    const HAS_DOCS: &str = "return (await fetch('docs/guide/instructors.html')).ok";
+    run_parallel(|fixture| async move {
+        let page = fixture.page("").await?;
+        for (link, content) in [
+            ("lecture", "[data-testid=chapter]"),
+            ("gallery", "#figure-8"),
+            ("exercise", "[data-testid=share-submit]"),
+        ] {
+            page.click(&by("lessons-open")).await?;
+            page.click(&by("tab-instructors")).await?;
+            let has_docs: bool = page.eval_async(HAS_DOCS, &[]).await?;
+            let shows_docs = "return document.querySelector('.needs-docs').checkVisibility()";
+            ensure!(page.eval::<bool>(shows_docs, &[]).await? == has_docs);
+            page.click(&by(link)).await?;
+            let is_shown = "return document.querySelector(arguments[0]) && true";
+            until(format!("{link} opens"), TIMEOUT, || async {
+                Ok(page.eval::<Option<bool>>(is_shown, &[json!(content)]).await.unwrap_or(None))
+            })
+            .await?;
+            page.open().await?;
+        }
+        Ok(())
+    })
+    .await
+}

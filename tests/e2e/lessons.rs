@@ -149,6 +149,7 @@ async fn challenge_is_won_and_replayed_on_correct_raft() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.page("").await?;
         page.click(&by("lessons-open")).await?;
+        page.click(&by("tab-challenges")).await?;
         page.click(&by("challenge-second-vote")).await?;
         page.find(&by("milestone").with("met", "true")).await?;
         page.click(&by("challenge-hint")).await?;

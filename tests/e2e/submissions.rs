@@ -166,6 +166,7 @@ async fn exercise_is_solved_submitted_and_checked() -> Result<()> {
         page.session.driver.goto(fixture.page_url("&lesson=leader-election")).await?;
         page.wait_until_open().await?;
         page.click(&by("lessons-open")).await?;
+        page.click(&by("tab-instructors")).await?;
         page.click(&by("submissions")).await?;
         page.find(&by("check")).await.map(drop)
     })

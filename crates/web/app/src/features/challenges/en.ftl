@@ -1,4 +1,4 @@
-challenges-title = Challenges: break a Raft that lacks one rule
+challenges-title = Break a Raft that lacks one rule
 challenges-moves = { $count } moves
 
 challenge-label = Challenge

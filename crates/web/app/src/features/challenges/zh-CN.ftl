@@ -1,4 +1,4 @@
-challenges-title = 挑战：攻破缺少一条规则的 Raft
+challenges-title = 攻破缺少一条规则的 Raft
 challenges-moves = { $count } 步
 
 challenge-label = 挑战

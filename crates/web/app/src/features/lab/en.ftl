@@ -2,6 +2,7 @@ lab-title = Run your own Raft
 lab-more = Find the bugs that your passing Raft still has
 
 start-title = Run your own Raft
+start-failing = This works for failing tests, too. Or look up the error message:
 start-intro = Find the bugs that your passing Raft still has, before the later labs do. Your MIT 6.5840, 6.824 or TinyKV code runs hundreds of times under new delays and faults, and every step is checked against the rules of Raft.
 start-save = Save the kit in your lab's directory
 start-download = Download raftkit.go

@@ -1,6 +1,6 @@
 //! The start page: how to build a program, and an example of a bug that the lab finds.
 
-use app_logic::features::lab::BUILD_COMMAND;
+use app_logic::{commands, features::lab::BUILD_COMMAND};
 use lab_protocol::{
     Command,
     view::{EXAMPLE_STEPS, ExampleStep, Quote, SourceLine},
@@ -12,7 +12,7 @@ use super::{
     source::SourceExcerpt,
 };
 use crate::{
-    features::lessons::RichText,
+    features::{commands::CommandButton, lessons::RichText},
     hooks::{use_dispatch, use_translation},
     platform::browser,
     ui::{Button, CopyButton, Variant},
@@ -51,6 +51,10 @@ pub(super) fn StartPage() -> Html {
             <header>
                 <h1 class="lab__title" tabindex="-1">{ t.t("start-title") }</h1>
                 <p class="lab__text">{ t.t("start-intro") }</p>
+                <p class="lab__text">
+                    { t.t("start-failing") }{ " " }
+                    <CommandButton small=true command={commands::FIND_SYMPTOM.command()} />
+                </p>
             </header>
             <div class="lab__columns">
                 <div><SetupSteps /><BuildErrors /></div>

@@ -2,6 +2,7 @@ lab-title = 运行自己的 Raft
 lab-more = 找出通过测试的 Raft 中仍有的 bug
 
 start-title = 运行自己的 Raft
+start-failing = 测试没通过时同样适用。也可以直接查询报错信息：
 start-intro = 在后续实验暴露问题之前，找出已通过测试的 Raft 中仍有的 bug。你为 MIT 6.5840、6.824 或 TinyKV 写的代码会在不同的延迟和故障下运行数百次，每一步都按 Raft 的规则接受检查。
 start-save = 把工具包保存到实验目录中
 start-download = 下载 raftkit.go

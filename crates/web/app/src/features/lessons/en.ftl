@@ -49,12 +49,23 @@ scenario-batching-after = Entries that arrive during a disk write share the next
 
 # Lessons
 lessons-title = Lessons
+lessons-tab-lessons = Lessons
+lessons-tab-challenges = Challenges
+lessons-tab-instructors = For instructors
 lessons-paths = Where to start
 lessons-count = { $count ->
     [one] 1 lesson
    *[other] { $count } lessons
 }
-lessons-submissions = For instructors: check submissions
+lessons-lecture = Present a lecture
+lessons-lecture-more = Scenarios in large type, for a projector and a remote
+lessons-gallery = Embed a figure
+lessons-gallery-more = Live figures for each part of the Raft paper, with their HTML
+lessons-exercise = Try a sample exercise
+lessons-exercise-more = Students reach a goal, and submit their run as a link
+lessons-submissions = Check submissions
+lessons-submissions-more = Paste the students' links, and get a table of results
+lessons-guide = Read the guide for instructors
 lessons-find = Find the line
 lessons-find-more = Locate a one-line bug in Go Raft code
 

@@ -1,21 +1,71 @@
-//! The list of all lessons.
+//! The dialog that lists the lessons, the challenges and the tools for instructors.
 
-use app_logic::{Msg, features::challenges::challenge_url, text::localize};
-use protocol::lesson::{ChallengeEntry, Entry, Path};
+use app_logic::{
+    Msg,
+    features::challenges::{challenge_url, shows_challenge},
+    text::localize,
+};
+use protocol::lesson::{Entry, Index, Path};
 use yew::prelude::*;
 
 use crate::{
     hooks::{use_dispatch, use_selector, use_translation},
-    ui::Dialog,
+    ui::{Dialog, Tab, Tabs},
 };
+
+const LESSONS_TAB: &str = "lessons";
+const CHALLENGES_TAB: &str = "challenges";
+const INSTRUCTORS_TAB: &str = "instructors";
+const PANEL_ID: &str = "lessons-panel";
 
 #[function_component]
 pub(super) fn LessonList() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
-    let setup = use_selector(|model| model.session.setup.clone());
     let index = use_selector(|model| model.lessons.index.clone());
     let failure = use_selector(|model| model.lessons.failure.clone());
+    let is_in_challenge = *use_selector(shows_challenge);
+    let selected =
+        use_state(|| AttrValue::from(if is_in_challenge { CHALLENGES_TAB } else { LESSONS_TAB }));
+    let tabs: Vec<Tab> = [LESSONS_TAB, CHALLENGES_TAB, INSTRUCTORS_TAB]
+        .into_iter()
+        .map(|id| Tab { id: id.into(), label: t.t(&format!("lessons-tab-{id}")).into() })
+        .collect();
+    let onselect = use_callback(selected.setter(), |id, selected| selected.set(id));
+
+    let content = match (selected.as_str(), &*index, &*failure) {
+        (INSTRUCTORS_TAB, ..) => html! { <InstructorLinks /> },
+        (CHALLENGES_TAB, Some(index), _) => html! { <Challenges index={index.clone()} /> },
+        (_, Some(index), _) => html! { <Lessons index={index.clone()} /> },
+        (_, None, Some(reason)) => html! {
+            <p class="lesson__error" role="alert">
+                { t.tr("lesson-failed", [("reason", reason.clone().into())]) }
+            </p>
+        },
+        (_, None, None) => html! { <p class="muted">{ t.t("lesson-loading") }</p> },
+    };
+    html! {
+        <Dialog wide=true class="catalog-dialog catalog-dialog--tabs" test_id="lessons"
+            title={t.t("lessons-title")} onclose={dispatch.on(Msg::Close)}>
+            <Tabs label={t.t("lessons-title")} {tabs} selected={(*selected).clone()} {onselect}
+                controls={PANEL_ID} />
+            <div id={PANEL_ID} class="catalog-dialog__panel" role="tabpanel"
+                aria-labelledby={format!("tab-{}", *selected)}>
+                { content }
+            </div>
+        </Dialog>
+    }
+}
+
+#[derive(Properties, PartialEq)]
+struct IndexProps {
+    index: Index,
+}
+
+#[function_component]
+fn Lessons(IndexProps { index }: &IndexProps) -> Html {
+    let t = use_translation();
+    let setup = use_selector(|model| model.session.setup.clone());
     let minutes = |minutes: u64| t.tr("lesson-minutes", [("minutes", minutes.to_string().into())]);
     let lesson = |lesson: &Entry| {
         html! {
@@ -34,54 +84,61 @@ pub(super) fn LessonList() -> Html {
         })
     };
     html! {
-        <Dialog wide=true class="catalog-dialog" test_id="lessons" title={t.t("lessons-title")}
-            onclose={dispatch.on(Msg::Close)}>
-            if let Some(index) = &*index {
-                <Section title={t.t("lessons-paths")}>
-                    { for index.paths.iter().enumerate().filter_map(path) }
+        <>
+            <Section title={t.t("lessons-paths")}>
+                { for index.paths.iter().enumerate().filter_map(path) }
+            </Section>
+            for chapter in &index.chapters {
+                <Section title={localize(&t, &chapter.title)}>
+                    { for chapter.lessons.iter().map(lesson) }
                 </Section>
-                <Challenges challenges={index.challenges.clone()} />
-                { for index.chapters.iter().map(|chapter| html! {
-                    <Section title={localize(&t, &chapter.title)}>
-                        { for chapter.lessons.iter().map(lesson) }
-                    </Section>
-                }) }
-                <Section title={t.t("lab-title")}>
-                    <Link href={format!("{}&lab=lesson", setup.lesson_url(None))}
-                        title={t.t("lessons-find")} detail={t.t("lessons-find-more")}
-                        note={minutes(5)} />
-                    <Link href="?view=submissions" test_id="submissions"
-                        title={t.t("lessons-submissions")} />
-                </Section>
-            } else if let Some(reason) = &*failure {
-                <p class="lesson__error" role="alert">
-                    { t.tr("lesson-failed", [("reason", reason.clone().into())]) }
-                </p>
-            } else {
-                <p class="muted">{ t.t("lesson-loading") }</p>
             }
-        </Dialog>
+            <Section title={t.t("lab-title")}>
+                <Link href={format!("{}&lab=lesson", setup.lesson_url(None))}
+                    title={t.t("lessons-find")} detail={t.t("lessons-find-more")}
+                    note={minutes(5)} />
+            </Section>
+        </>
     }
 }
 
-#[derive(Properties, PartialEq)]
-struct ChallengesProps {
-    challenges: Vec<ChallengeEntry>,
-}
-
 #[function_component]
-fn Challenges(ChallengesProps { challenges }: &ChallengesProps) -> Html {
+fn Challenges(IndexProps { index }: &IndexProps) -> Html {
     let t = use_translation();
     let setup = use_selector(|model| model.session.setup.clone());
     html! {
         <Section title={t.t("challenges-title")}>
-            { for challenges.iter().map(|challenge| html! {
+            for challenge in &index.challenges {
                 <Link href={challenge_url(&setup, &challenge.id)}
                     test_id={format!("challenge-{}", challenge.id)}
                     title={localize(&t, &challenge.title)}
                     note={t.tr("challenges-moves", [("count", challenge.moves.into())])} />
-            }) }
+            }
         </Section>
+    }
+}
+
+#[function_component]
+fn InstructorLinks() -> Html {
+    let t = use_translation();
+    let link = |name: &'static str, href: &'static str| {
+        html! {
+            <Link {href} test_id={name} title={t.t(&format!("lessons-{name}"))}
+                detail={t.t(&format!("lessons-{name}-more"))} />
+        }
+    };
+    html! {
+        <>
+            <ul class="catalog__list">
+                { link("lecture", "?playlist=examples/lecture.toml") }
+                { link("gallery", "examples/gallery.html") }
+                { link("exercise", "?scenario=examples/week5.toml") }
+                { link("submissions", "?view=submissions") }
+            </ul>
+            <p class="needs-docs">
+                <a href="docs/guide/instructors.html" target="_blank">{ t.t("lessons-guide") }</a>
+            </p>
+        </>
     }
 }
 

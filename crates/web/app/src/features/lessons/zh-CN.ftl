@@ -49,9 +49,20 @@ scenario-batching-after = 写盘期间到达的条目会合并到下一次写入
 
 # 课程
 lessons-title = 教程
+lessons-tab-lessons = 教程
+lessons-tab-challenges = 挑战
+lessons-tab-instructors = 教师
 lessons-paths = 从哪里开始
 lessons-count = { $count } 课
-lessons-submissions = 教师：检查作业
+lessons-lecture = 课堂演示
+lessons-lecture-more = 用大字号依次展示场景，适合投影仪和翻页笔
+lessons-gallery = 嵌入图示
+lessons-gallery-more = Raft 论文各部分的动态图示及其 HTML
+lessons-exercise = 试做示例作业
+lessons-exercise-more = 学生达成目标后，以链接提交自己的运行
+lessons-submissions = 检查作业
+lessons-submissions-more = 粘贴学生的链接，得到结果表格
+lessons-guide = 阅读教师指南
 lessons-find = 找出那一行
 lessons-find-more = 找出 Go 版 Raft 中的一行缺陷
 

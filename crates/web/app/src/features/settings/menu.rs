@@ -52,7 +52,7 @@ pub(super) fn SettingsMenu() -> Html {
             <MenuSeparator />
             <CommandMenuItem command={commands::OPEN_PRESENTER_VIEW.command()} />
             <CommandMenuItem command={commands::SHORTCUTS.command()} />
-            <a class="menu__item" href="docs/" target="_blank" data-testid="docs">
+            <a class="menu__item needs-docs" href="docs/" target="_blank" data-testid="docs">
                 <Icon name="lesson" />{ t.t("docs-link") }
             </a>
         </Menu>
