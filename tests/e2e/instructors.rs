@@ -122,6 +122,10 @@ async fn figure_8_opens_by_url_and_in_course_page() -> Result<()> {
         page.find(&by("scenario")).await?;
         press(&page, "f").await?;
         wait_for_text(&page, "[data-testid=headline]", "(a) S1 leads term 2").await?;
+        // One press goes to the moment that the next caption describes.
+        press(&page, PAGE_DOWN).await?;
+        page.wait_for_data(&by("store").with("store", "5"), "role", "leader").await?;
+        wait_for_text(&page, "[data-testid=headline]", "(b) S1 crashes").await?;
         page.session.driver.goto(site.url("/course.html")).await?;
         ensure!(send_command(&page, "state").await?["term"] == 2);
         Ok(())

@@ -90,7 +90,7 @@ async fn capture_lecture() -> Result<()> {
         let driver = &page.session.driver;
         driver.goto(fixture.server.url("/?scenario=figure-8")).await?;
         page.find(&by("scenario")).await?;
-        for key in ["f", PAGE_DOWN, PAGE_DOWN, PAGE_DOWN] {
+        for key in ["f", PAGE_DOWN, PAGE_DOWN] {
             tokio::time::sleep(SETTLE_TIME).await;
             driver.action_chain().send_keys(key).perform().await?;
         }

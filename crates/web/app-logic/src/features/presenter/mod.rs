@@ -55,18 +55,20 @@ pub(crate) fn headlines(session: &Session) -> impl Iterator<Item = &Line> {
     })
 }
 
-/// The times that the presenter view steps through, in no particular order: every headline, and
-/// the key moment, the stages and the end of a scenario.
-pub(crate) fn presenter_step_times(session: &Session) -> impl Iterator<Item = VirtualTime> {
+/// The times that the presenter view steps through, in no particular order. For a figure, these are
+/// its stages, which its captions describe. Otherwise they are every headline, and the key moment
+/// and the end of a scenario.
+pub(crate) fn presenter_step_times(session: &Session) -> Vec<VirtualTime> {
+    if let Some(stages) = session.figure_stages().filter(|_| session.shows_recording()) {
+        return stages.times.clone();
+    }
     let scenario = session
         .past
         .as_ref()
         .filter(|past| past.subject.is_some())
         .into_iter()
         .flat_map(|past| [past.subject, Some(past.live.now)]);
-    let stages =
-        session.figure_stages().into_iter().flat_map(|stages| stages.times.iter().copied());
-    headlines(session).map(|line| line.at).chain(scenario.flatten()).chain(stages)
+    headlines(session).map(|line| line.at).chain(scenario.flatten()).collect()
 }
 
 fn is_headline(session: &Session, body: &FactBody) -> bool {

@@ -41,9 +41,9 @@ impl Presenter {
                 Vec::new()
             }
             PresenterMsg::Previous => {
-                let shown = presenter_step_times(session).filter(|at| *at <= now).max();
-                let before = presenter_step_times(session);
-                let before = before.filter(|at| shown.is_some_and(|shown| *at < shown));
+                let times = presenter_step_times(session);
+                let shown = times.iter().copied().filter(|at| *at <= now).max();
+                let before = times.into_iter().filter(|at| shown.is_some_and(|shown| *at < shown));
                 match (before.max(), chapter.checked_sub(1)) {
                     (Some(at), _) => vec![Intent::Seek(Goal::Time(at))],
                     (None, Some(earlier)) => vec![Intent::OpenChapter(earlier)],
@@ -51,7 +51,7 @@ impl Presenter {
                 }
             }
             PresenterMsg::Next if session.past.is_some() => {
-                let next = presenter_step_times(session).filter(|at| *at > now).min();
+                let next = presenter_step_times(session).into_iter().filter(|at| *at > now).min();
                 match next {
                     Some(at) => vec![Intent::Seek(Goal::Time(at))],
                     // Without a next chapter this does nothing, so an extra key press cannot close
