@@ -10,7 +10,7 @@ use crate::{
         embed::update::{abandon_recording, fetch_required_file, mark_run_loading, starts_paused},
         lab::update::first_lab_request,
         lessons::update::start_lesson,
-        stage::ring::Ring,
+        stage::{Tool, ring::Ring},
         timeline::viewport::Viewport,
     },
     model::reload::update::abandon_exercise,
@@ -122,6 +122,7 @@ pub(crate) fn reset_cluster(model: &mut Model, settings: Settings) -> Vec<Effect
     model.inspector.clear();
     reset_run_state(model);
     model.stage.selected = None;
+    model.stage.select_tool(model.session.cluster(), Tool::Select);
     model.stage.ring = Ring::default();
     model.session.storage.resumed = false;
     model.session.setup.settings = settings;

@@ -225,7 +225,7 @@ fn granted_votes(candidate: &StoreFrame) -> usize {
     candidate.votes.iter().filter(|(_, is_granted)| *is_granted).count()
 }
 
-fn describe_candidate(frame: &Frame, candidate: &StoreFrame) -> Caption {
+pub(super) fn describe_candidate(frame: &Frame, candidate: &StoreFrame) -> Caption {
     let quorum = Quorum::new(frame, candidate);
     let caption = if candidate.role == Role::PreCandidate {
         Caption::new(store_message("caption-pre-candidate", candidate.id))

@@ -8,7 +8,7 @@ use types::{
 
 use super::{
     Caption, Offer, Tone,
-    leadership::{Leadership, Quorum, describe_later_term},
+    leadership::{Leadership, Quorum, describe_candidate, describe_later_term},
     region_event::{self, EVENT_DURATION_US},
     report::{Progress, Report},
     scenario, store_message,
@@ -229,6 +229,9 @@ impl Narrator<'_> {
             return self.name_region(caption);
         }
 
+        if let Some(candidate) = report.candidate_in(self.frame) {
+            return describe_candidate(self.frame, candidate);
+        }
         let caption = Caption::new(cause).details(report.describe_consequences());
         if report.is_admin() {
             return caption;

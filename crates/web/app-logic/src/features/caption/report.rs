@@ -69,6 +69,8 @@ pub struct Report {
     pub(crate) end: VirtualTime,
     /// The store that has installed a snapshot, and the snapshot's last index.
     pub(crate) snapshot: Option<(StoreId, LogIndex)>,
+    /// A store that has deleted conflicting entries, and the first deleted index.
+    pub(crate) overwritten: Option<(StoreId, LogIndex)>,
     /// The stores' rows from just before the action.
     pub(crate) disks: Vec<RowsView>,
     /// How the rows of [`Report::subject`] had changed when the report became final.
@@ -97,6 +99,7 @@ impl Report {
             end: before.now,
             before,
             snapshot: None,
+            overwritten: None,
             disks: Vec::new(),
             rows: None,
         }
@@ -148,6 +151,9 @@ impl Report {
                     if self.snapshot.is_none() || Some(fact.store) == self.subject() {
                         self.snapshot = Some((fact.store, last.index));
                     }
+                }
+                FactBody::Raft(RaftFact::ConflictsDeleted { from }) => {
+                    self.overwritten.get_or_insert((fact.store, from));
                 }
                 FactBody::Raft(RaftFact::RoleChanged { .. }) | FactBody::RegionChanged { .. } => {}
                 _ => continue,
@@ -258,6 +264,16 @@ impl Report {
     pub(crate) fn peer_in<'a>(&self, frame: &'a Frame, store: StoreId) -> Option<&'a StoreFrame> {
         let found = frame.stores.iter().find(|peer| peer.id == store);
         found.filter(|peer| peer.peer.is_some() && frame.region.id == self.region)
+    }
+
+    /// The store that the action has asked to start an election, while it waits for votes.
+    pub(crate) fn candidate_in<'a>(&self, frame: &'a Frame) -> Option<&'a StoreFrame> {
+        let Action::Admin { store, request } = &self.action else {
+            return None;
+        };
+        let peer = self.peer_in(frame, *store)?;
+        let is_waiting = matches!(peer.role, Role::Candidate | Role::PreCandidate);
+        (request.command == AdminCommand::Campaign && is_waiting).then_some(peer)
     }
 
     /// The store that was the leader before the action and is now a running follower.

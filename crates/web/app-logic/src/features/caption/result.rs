@@ -30,6 +30,10 @@ impl Report {
         sentences
             .extend(self.deposed_leader().map(|store| store_message("caption-deposed", store)));
 
+        if let Some((store, index)) = self.overwritten {
+            sentences.push(store_message("caption-overwritten", store).with("index", index.get()));
+        }
+
         if let Some((store, index)) = self.snapshot {
             if !self.is_snapshot_request() {
                 let installed = store_message("caption-installed", store);

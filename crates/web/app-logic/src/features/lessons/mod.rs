@@ -24,7 +24,7 @@ pub struct Lessons {
     pub open: Option<Rc<LessonView>>,
     /// The error from loading the index or the lesson, if any.
     pub failure: Option<String>,
-    /// Whether the reader has asked for the toolbar, which a lesson does not need.
+    /// Whether the toolbar is shown. A lesson does not need it before its last step.
     pub shows_controls: bool,
     /// Whether the lesson named in the URL has started.
     pub(crate) has_started: bool,

@@ -87,6 +87,7 @@ caption-healed = The network is healed.
 caption-store-added = A new, empty store has started.
 caption-store-not-member = It does not vote yet. Add it under Members to give it a replica.
 caption-deposed = { $store } stepped down as leader.
+caption-overwritten = The leader's log replaced the entries of { $store } from index { $index } on.
 caption-caught-up = { $store } caught up from commit index { $from } to { $to }.
 caption-installed = { $store } installed a snapshot at index { $index }.
 caption-snapshot-replaced = A copy of the leader’s data replaced its own data and log.

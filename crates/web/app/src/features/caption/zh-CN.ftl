@@ -18,7 +18,7 @@ caption-timers = 计时器最先到期的节点会向其他节点请求投票。
 caption-pre-candidate = { $store } 正在确认自己能否当选。
 caption-pre-votes-needed = 得到{ $quorum }同意后，它才会发起选举。
 caption-candidate = { $store } 正在请求投票。
-caption-votes-needed = 要成为任期 { $term } 的 Leader，需要{ $quorum }投票。
+caption-votes-needed = 要成为任期 { $term } 的 Leader，需要得到{ $quorum }的选票。
 caption-votes = 目前得到 { $count } 票。
 caption-leader = { $store } 是 Leader。
 caption-elected = 它赢得了任期 { $term } 的选举。
@@ -30,9 +30,9 @@ caption-stale-leader = { $store } 仍以任期 { $term } 的 Leader 身份运行
 caption-other-leader = { $store } 也仍以 Leader 身份运行，任期 { $term }。
 caption-running = { $count ->
         [0] 没有投票者在运行。
-       *[other] 有{ $running }在运行。
+       *[other] { $running }正在运行。
     }
-caption-still-quorum = 这仍是多数派。
+caption-still-quorum = 仍构成多数派。
 caption-no-quorum = 没有多数派，写入无法提交。
 caption-disconnected = 能互相通信的运行中节点太少。
 caption-quorum-rule = 选举 Leader 和提交写入都需要{ $quorum }。
@@ -51,8 +51,8 @@ caption-write-waiting = 客户端正在等待 { $write } 的结果。
 caption-write-replicating = { $store } 正在复制 { $write }。
 caption-write-stuck = { $store } 无法提交 { $write }。
 caption-write-needs = 由{ $quorum }保存后即提交。
-caption-write-saved = 目前已有 { $count } 个保存。
-caption-write-acknowledging = 目前已有 { $count } 个保存，{ $store } 正在等待它们的回复。
+caption-write-saved = 目前已有 { $count } 个节点保存。
+caption-write-acknowledging = 目前已有 { $count } 个节点保存，{ $store } 正在等待它们的回复。
 caption-write-committed-by = { $store } 已提交 { $write }。
 caption-write-replying = 多数派已保存，客户端正在等待回复。
 caption-write-committed = { $write } 已提交。
@@ -82,6 +82,7 @@ caption-healed = 网络已恢复。
 caption-store-added = 一个新的空节点已启动。
 caption-store-not-member = 它还不参与投票。在“成员”中添加它，它才会有副本。
 caption-deposed = { $store } 不再是 Leader。
+caption-overwritten = { $store } 从索引 { $index } 起的条目被 Leader 的日志覆盖。
 caption-caught-up = { $store } 的提交索引从 { $from } 追到了 { $to }。
 caption-installed = { $store } 安装了索引 { $index } 处的快照。
 caption-snapshot-replaced = Leader 数据的副本替换了它自己的数据和日志。

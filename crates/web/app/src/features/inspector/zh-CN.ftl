@@ -5,7 +5,7 @@ inspector-last-said = 这是它最后已知的状态。
 
 heading-votes = 任期 { $term } 的选票
 heading-pre-votes = 任期 { $term } 的预投票
-heading-log-rows = 最新的日志行
+heading-log-rows = 最新的日志条目
 heading-rows = 磁盘上的行
 heading-database = 数据库
 heading-changes = 操作之后的变化

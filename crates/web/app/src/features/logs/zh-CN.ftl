@@ -1,5 +1,5 @@
 log-committed = 已提交
-log-not-committed = 未确认已提交
+log-not-committed = 提交尚未确认
 log-match = match
 log-next = next
 log-before = 之前
@@ -18,7 +18,7 @@ entry-rollback-merge = RollbackMerge：回滚合并
 log-heading = 日志
 log-title-of = { $region } 的日志
 log-legend-cells = 任期与命令
-log-legend-dashed = 虚线：未确认已提交
+log-legend-dashed = 虚线：提交尚未确认
 log-options = 日志选项
 log-option-terms = 只显示任期
 log-option-progress = 显示 Leader 记录的 match 和 next 索引

@@ -42,9 +42,7 @@ pub fn Toolbar(props: &ToolbarProps) -> Html {
     let slots = if is_horizontal { size.width / BUTTON_WIDTH } else { size.height / BUTTON_HEIGHT };
     let capacity = if size.width > 0.0 { (slots as usize).saturating_sub(1) } else { usize::MAX };
     let mut operations = operations.to_vec();
-    if is_horizontal {
-        Operation::put_restart_last(&mut operations, capacity);
-    }
+    Operation::put_restart_last(&mut operations, capacity);
     let (shown, overflow) = operations.split_at(capacity.min(operations.len()));
     let buttons = shown.iter().map(|operation| html! { <Tool operation={operation.clone()} /> });
 

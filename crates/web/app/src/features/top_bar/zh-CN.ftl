@@ -1,6 +1,6 @@
 brand-name = Raft Playground
 
-top-bar-lessons = 课程
+top-bar-lessons = 教程
 
 top-bar-scenarios = 场景
 

@@ -5,14 +5,14 @@ use protocol::{Answer, FromConductor, Goal, ReplayJob, ReplayResult, Run};
 use types::{
     admin::{AdminError, AdminId, AdminOperation, AdminState},
     disk::{Row, RowKey, RowValue},
-    frame::{ProcessStatus, RegionFrame},
+    frame::{FactFrame, ProcessStatus, RegionFrame},
     id::RegionId,
-    raft::{Role, Term},
+    raft::{RaftFact, Role, Term},
     recovery::{Outage, RecoveryPlan},
     scheduler::OperatorStep,
     store::{AdminCommand, AdminRequest},
     time::VirtualTime,
-    view::{RowView, RowsView},
+    view::{Fact, FactBody, RowView, RowsView},
 };
 
 use super::*;
@@ -392,4 +392,28 @@ fn heal_announces_that_a_later_term_will_depose_the_leader() {
     assert!(
         headline(&page).iter().any(|sentence| sentence.starts_with("But S2 is in a later term"))
     );
+}
+
+#[test]
+fn heal_reports_overwritten_entries() {
+    let mut page = page_after(Action::Heal);
+    let mut after = frame_at(1_100);
+    let body = FactBody::Raft(RaftFact::ConflictsDeleted { from: LogIndex::new(3) });
+    let fact = Fact { cause: after.event, waited_for: None, region: R1, body };
+    after.facts.push(FactFrame { store: S2, at: after.now, fact });
+    show(&mut page, after);
+    let sentence = "The leader's log replaced the entries of S2 from index 3 on.".to_owned();
+    assert!(headline(&page).contains(&sentence), "{:?}", headline(&page));
+}
+
+#[test]
+fn election_that_misses_the_leader_reports_the_votes_it_needs() {
+    let action = request_to(S2, AdminCommand::Campaign);
+    let mut page = page_after(action.clone());
+    let mut after = frame_at(1_100);
+    after.stores[1].role = Role::Candidate;
+    let (id, state) = (AdminId::new(1), AdminState::Done);
+    after.admin.push(AdminOperation { id, action, state, updated_at: after.now });
+    show(&mut page, after);
+    assert!(headline(&page)[1].contains("it needs the votes of"), "{:?}", headline(&page));
 }
