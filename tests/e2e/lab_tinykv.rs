@@ -42,7 +42,7 @@ async fn ignored_applied_index_is_one_bug_in_new_raft() -> Result<()> {
         std::fs::write(&file, source.replace("= applied, applied", "= applied, 0"))?;
         let output = build_and_run(dir.path(), &dir.path().join("store.wasm")).await?;
         let stdout = String::from_utf8_lossy(&output.stdout);
-        for expected in ["newRaft: func newRaft(", "`Config.Applied`", ", 1 bugs found"] {
+        for expected in ["newRaft: func newRaft(", "`Config.Applied`", "Bugs found: 1."] {
             ensure!(stdout.contains(expected), "no `{expected}` in {stdout}");
         }
         Ok(())

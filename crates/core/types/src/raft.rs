@@ -128,7 +128,7 @@ pub enum Preset {
     /// MIT 6.824 (2021): no no-op entry, heartbeats as empty appends, fixed membership, per-peer
     /// log compaction, and client sessions.
     Mit6824,
-    /// etcd: pre-vote, check quorum and ReadIndex reads.
+    /// etcd: pre-vote and check quorum.
     Etcd,
     /// TinyKV's variant with the paper's start: term 0, an empty log, and regions that are numbered
     /// consecutively.

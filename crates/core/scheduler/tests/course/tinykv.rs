@@ -95,7 +95,7 @@ rows! {
         "7 rounds of splits, 7 of merges, 14 of both",
         fails_with: ["a region that covers others is rejected"];
     concurrent_handle_region_3c = "ConcurrentHandleRegion3C", regions::concurrent_handle_region:
-        "2,000 heartbeats in mixed order; the first ones have no epoch",
+        "three heartbeats without an epoch, then 2,000 in mixed order",
         fails_with: ["an empty epoch is rejected"];
     replicas1_3c = "Replicas13C", balance::replicas1:
         "one replica moves from the fullest store to the emptiest one that is up",

@@ -130,7 +130,8 @@ pub(super) fn print_results(
         print_bug(bug, progress, program, locale);
     }
     print_table(program, progress, locale);
-    println!("{} runs, {} bugs found", progress.runs, progress.bugs.len());
+    let totals = [("runs", u64::from(progress.runs).into()), ("bugs", progress.bugs.len().into())];
+    println!("{}", locale.tr("cli-totals", totals));
     if let Some(verdict) = progress.course_verdict() {
         let verdict = verdict_label(verdict, locale);
         println!("{}", locale.tr("cli-course", [("verdict", verdict.into())]));
@@ -138,7 +139,7 @@ pub(super) fn print_results(
     let extra = progress.bugs.iter().filter(|bug| !bug.fails_as_written()).count();
     println!("{}", locale.tr("cli-extra", [("count", extra.into())]));
     if program.is_tinykv() {
-        println!("TinyKV projects 1, 3C and 4 are not tested.");
+        println!("{}", locale.t("cli-tinykv-untested"));
     }
     Ok(())
 }

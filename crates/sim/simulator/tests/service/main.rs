@@ -13,7 +13,7 @@ use scenarios::{
 use types::{settings::TABLE, time::VirtualTime};
 
 const SEEDS: Range<u64> = 1..3;
-/// Additional seeds that only `cargo xtask test --all` runs.
+/// Additional seeds that only the nightly job runs.
 const EXTRA_SEEDS: Range<u64> = 3..6;
 
 mod restart_over_slow_link {

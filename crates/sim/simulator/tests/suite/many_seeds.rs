@@ -11,7 +11,7 @@ use types::raft::Preset;
 
 /// The number of seeds, over all presets.
 const SEED_COUNT: u64 = 200;
-/// Additional seeds for `cargo xtask test --all`.
+/// Additional seeds for the nightly tests.
 const EXTRA_SEED_COUNT: u64 = 1_800;
 const THREADS: usize = 2;
 

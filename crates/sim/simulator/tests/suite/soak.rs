@@ -11,7 +11,7 @@ use simulator::soak::{Profile, Totals, run};
 
 /// Number of seeds per profile.
 const SEED_COUNT: u64 = 8;
-/// Number of additional seeds per profile for `cargo xtask test --all`.
+/// Number of additional seeds per profile for the nightly tests.
 const LONG_SEED_COUNT: u64 = 32;
 /// Number of fixed seeds that together contain every fault and rare event. A change to the engine
 /// or to the soak alters their runs, and may require more seeds.

@@ -198,7 +198,7 @@ fn msg_for_presenter_shortcut(press: &KeyPress, model: &Model) -> Option<Msg> {
         "PageDown" | "ArrowRight" | "ArrowDown" => Some(Msg::Presenter(PresenterMsg::Next)),
         "PageUp" | "ArrowLeft" | "ArrowUp" => Some(Msg::Presenter(PresenterMsg::Previous)),
         // Presentation remotes send one of these keys for their "blank screen" button.
-        "." | "b" | "B" => Some(Msg::Time(TimeMsg::PlayOrPause)),
+        "." | "b" | "B" if model.appearance.letters => Some(Msg::Time(TimeMsg::PlayOrPause)),
         _ => None,
     }
 }
