@@ -295,9 +295,9 @@ async fn links_for_instructors_lead_to_working_pages() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.page("").await?;
         for (link, content) in [
-            ("lecture", "[data-testid=chapter]"),
-            ("gallery", "#figure-8"),
-            ("exercise", "[data-testid=share-submit]"),
+            ("lessons-lecture", "[data-testid=chapter]"),
+            ("lessons-gallery", "#figure-8"),
+            ("lessons-exercise", ".run-heading__title"),
         ] {
             page.click(&by("lessons-open")).await?;
             page.click(&by("tab-instructors")).await?;

@@ -167,7 +167,7 @@ async fn exercise_is_solved_submitted_and_checked() -> Result<()> {
         page.wait_until_open().await?;
         page.click(&by("lessons-open")).await?;
         page.click(&by("tab-instructors")).await?;
-        page.click(&by("submissions")).await?;
+        page.click(&by("lessons-submissions")).await?;
         page.find(&by("check")).await.map(drop)
     })
     .await

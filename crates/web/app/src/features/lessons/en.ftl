@@ -49,9 +49,8 @@ scenario-batching-after = Entries that arrive during a disk write share the next
 
 # Lessons
 lessons-title = Lessons
-lessons-tab-lessons = Lessons
-lessons-tab-challenges = Challenges
-lessons-tab-instructors = For instructors
+lessons-challenges = Challenges
+lessons-instructors = For instructors
 lessons-paths = Where to start
 lessons-count = { $count ->
     [one] 1 lesson

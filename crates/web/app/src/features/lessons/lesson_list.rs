@@ -27,10 +27,11 @@ pub(super) fn LessonList() -> Html {
     let is_in_challenge = *use_selector(shows_challenge);
     let selected =
         use_state(|| AttrValue::from(if is_in_challenge { CHALLENGES_TAB } else { LESSONS_TAB }));
-    let tabs: Vec<Tab> = [LESSONS_TAB, CHALLENGES_TAB, INSTRUCTORS_TAB]
-        .into_iter()
-        .map(|id| Tab { id: id.into(), label: t.t(&format!("lessons-tab-{id}")).into() })
-        .collect();
+    let tabs = vec![
+        Tab { id: LESSONS_TAB.into(), label: t.t("lessons-title").into() },
+        Tab { id: CHALLENGES_TAB.into(), label: t.t("lessons-challenges").into() },
+        Tab { id: INSTRUCTORS_TAB.into(), label: t.t("lessons-instructors").into() },
+    ];
     let onselect = use_callback(selected.setter(), |id, selected| selected.set(id));
 
     let content = match (selected.as_str(), &*index, &*failure) {
@@ -121,19 +122,18 @@ fn Challenges(IndexProps { index }: &IndexProps) -> Html {
 #[function_component]
 fn InstructorLinks() -> Html {
     let t = use_translation();
-    let link = |name: &'static str, href: &'static str| {
+    let link = |key: &'static str, href: &'static str| {
         html! {
-            <Link {href} test_id={name} title={t.t(&format!("lessons-{name}"))}
-                detail={t.t(&format!("lessons-{name}-more"))} />
+            <Link {href} test_id={key} title={t.t(key)} detail={t.t(&format!("{key}-more"))} />
         }
     };
     html! {
         <>
             <ul class="catalog__list">
-                { link("lecture", "?playlist=examples/lecture.toml") }
-                { link("gallery", "examples/gallery.html") }
-                { link("exercise", "?scenario=examples/week5.toml") }
-                { link("submissions", "?view=submissions") }
+                { link("lessons-lecture", "?playlist=examples/lecture.toml") }
+                { link("lessons-gallery", "examples/gallery.html") }
+                { link("lessons-exercise", "?scenario=examples/week5.toml") }
+                { link("lessons-submissions", "?view=submissions") }
             </ul>
             <p class="needs-docs">
                 <a href="docs/guide/instructors.html" target="_blank">{ t.t("lessons-guide") }</a>

@@ -49,9 +49,8 @@ scenario-batching-after = 写盘期间到达的条目会合并到下一次写入
 
 # 课程
 lessons-title = 教程
-lessons-tab-lessons = 教程
-lessons-tab-challenges = 挑战
-lessons-tab-instructors = 教师
+lessons-challenges = 挑战
+lessons-instructors = 教师
 lessons-paths = 从哪里开始
 lessons-count = { $count } 课
 lessons-lecture = 课堂演示
