@@ -178,3 +178,16 @@ async fn follower_shows_voters_and_learners() {
     page.run_ms(2_000).await;
     assert_eq!(members(&page), ["S1 S2 S3", "S4", ""]);
 }
+
+#[wasm_bindgen_test]
+async fn restart_appears_without_moving_other_buttons() {
+    let mut page = Page::with_leader("").await;
+    let crash = page.find(&toolbar_button("crash"));
+    let position = |page: &Page| page.find(&toolbar_button("compact")).get_bounding_client_rect();
+    let before = position(&page);
+    page.act(Action::Crash { store: page.followers()[0] }).await;
+    assert!(page.has_element(&toolbar_button("start")));
+    // The same element keeps the focus.
+    assert_eq!(page.find(&toolbar_button("crash")), crash);
+    assert_eq!(position(&page).top(), before.top());
+}

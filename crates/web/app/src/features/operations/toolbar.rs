@@ -44,7 +44,10 @@ pub fn Toolbar(props: &ToolbarProps) -> Html {
     let mut operations = operations.to_vec();
     Operation::put_restart_last(&mut operations, capacity);
     let (shown, overflow) = operations.split_at(capacity.min(operations.len()));
-    let buttons = shown.iter().map(|operation| html! { <Tool operation={operation.clone()} /> });
+    // Keys by position keep the focus in place, also when *Heal* replaces *Partition*.
+    let buttons = shown.iter().enumerate().map(|(position, operation)| {
+        html! { <Tool key={position} operation={operation.clone()} /> }
+    });
 
     html! {
         <>
