@@ -278,7 +278,9 @@ async fn cli_reports_infinite_loop() -> Result<()> {
         let page = std::env::var("E2E_DIST").context("E2E_DIST is not set")?;
         let dir = tempfile::tempdir()?;
         let start = "if rf.state != leader || rf.killed() {\n\t\treturn -1";
-        let program = build_lab(dir.path(), Some((start, &format!("for {{}}; {start}")))).await?;
+        // The kit makes `for` loops yield, so only a `goto` can keep the program from responding.
+        let spin = format!("func() {{ spin: goto spin }}(); {start}");
+        let program = build_lab(dir.path(), Some((start, &spin))).await?;
         let mut check = Command::new(&tools);
         check.arg("check-raft").arg(&program);
         check.args(["--runner", &page, "--test", "BasicAgree", "--schedule", "1"]);
