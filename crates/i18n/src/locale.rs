@@ -238,9 +238,11 @@ named = { $store } leads, { $count ->
         for entry in std::fs::read_dir(directory).expect("the directory exists") {
             let path = entry.expect("a readable entry").path();
             let text = std::fs::read_to_string(&path).expect("a readable file");
-            if let Err((_, errors)) = FluentResource::try_new(text) {
-                panic!("{}: {errors:?}", path.display());
-            }
+            let resource = FluentResource::try_new(text)
+                .unwrap_or_else(|(_, errors)| panic!("{}: {errors:?}", path.display()));
+            // This fails if a key is defined twice.
+            let added = fluent_bundle::FluentBundle::default().add_resource(resource);
+            assert_eq!(added, Ok(()), "{}", path.display());
         }
     }
 }

@@ -131,7 +131,7 @@ pub(super) fn print_results(
     }
     print_table(program, progress, locale);
     let totals = [("runs", u64::from(progress.runs).into()), ("bugs", progress.bugs.len().into())];
-    println!("{}", locale.tr("cli-totals", totals));
+    println!("{}", locale.tr("cli-runs", totals));
     if let Some(verdict) = progress.course_verdict() {
         let verdict = verdict_label(verdict, locale);
         println!("{}", locale.tr("cli-course", [("verdict", verdict.into())]));
