@@ -11,11 +11,16 @@ self.fetchFile = (url) =>
     return (await import("./embed.frame.js")).fetchThroughPage(url, error);
   });
 
+const root = document.documentElement;
+
 // If the page is already open, pasting a share link or the link from `raftkit.go -watch` may change
 // only the fragment, which the page reads at startup.
-addEventListener("hashchange", () => /^#(kit|run)=/.test(location.hash) && location.reload());
+addEventListener("hashchange", () => {
+  if (!/^#(kit|run)=/.test(location.hash)) return;
+  root.dataset.leaving = "";
+  location.reload();
+});
 
-const root = document.documentElement;
 if (!root.dataset.failed) {
   // In an embed, early.js provides this promise.
   await self.whenInView;

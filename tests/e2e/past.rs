@@ -382,6 +382,9 @@ async fn share_link_opens_at_same_event() -> Result<()> {
         let (_, run) = link.split_once('#').context("the link has no fragment")?;
         // Pasting the link into an open tab changes only the fragment.
         let student = fixture.page("&stores=3").await?;
+        student.click(&by("scenarios-open")).await?;
+        student.click(&by("scenario-election")).await?;
+        student.find(&by("scenario")).await?;
         let url = student.session.driver.current_url().await?;
         student.session.driver.goto(format!("{url}#{run}")).await?;
         student.wait_for_data(&by("past"), "moving", "false").await?;

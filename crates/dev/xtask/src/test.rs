@@ -186,7 +186,7 @@ impl Group {
             Self::Go => format!("cd crates/lab/raftkit && go test -run '^{name}$' ./..."),
             Self::Native => format!("cargo test {target} -- {ignored}--exact '{name}'"),
             _ => {
-                let all = if options.all { "--all " } else { "" };
+                let all = if options.all || name == FIRST_VISIT_TEST { "--all " } else { "" };
                 let release = if options.release { "--release " } else { "" };
                 format!("cargo xtask test {all}{release}--only {} -- {name}", self.name())
             }

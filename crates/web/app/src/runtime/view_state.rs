@@ -18,10 +18,13 @@ fn session_storage_and_key() -> Option<(Storage, String)> {
 /// Saves the view state. Best effort: if the storage is full or blocked, a reload restores only the
 /// state in the URL.
 pub(super) fn save(model: &Model) {
-    let place = view_state(model);
-    if let Some((place, (storage, key))) = place.zip(session_storage_and_key()) {
+    // `boot.js` is loading a pasted link, and the URL is already that of the new run.
+    if gloo_utils::document_element().has_attribute("data-leaving") {
+        return;
+    }
+    if let Some((state, (storage, key))) = view_state(model).zip(session_storage_and_key()) {
         let _ = storage.remove_item(&key);
-        let _ = storage.set_item(&key, &place.encode());
+        let _ = storage.set_item(&key, &state.encode());
     }
 }
 

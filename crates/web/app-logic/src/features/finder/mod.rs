@@ -92,6 +92,7 @@ impl Finder {
         let is_new = self.answer.as_ref().is_none_or(|old| old.found != answer.found);
         let symptom = (answer.outcome == MatchQuality::Match).then_some(0);
         self.answer = Some(Rc::new(answer));
+        self.failure = None;
         if is_new {
             self.ruled_out.clear();
             self.expand(symptom);

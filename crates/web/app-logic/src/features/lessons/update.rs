@@ -117,8 +117,9 @@ pub(crate) fn on_lesson_message(
                 let intents = model.steps.follow_lesson(&mut model.session, view.inside.clone());
                 effects.extend(carry_out(model, intents, real_ms));
             }
-            // The last step suggests something to try.
-            model.lessons.shows_controls |= has_moved && view.step + 1 == view.steps;
+            // The last step suggests something to try. An embed could not hide the toolbar again.
+            let has_reached_end = has_moved && view.step + 1 == view.steps;
+            model.lessons.shows_controls |= has_reached_end && !model.session.setup.embed;
             model.lessons.open = Some(view.into());
             effects.extend(model.session.update_url().filter(|_| has_moved));
             if was_preparing && !is_preparing_step(model) {
