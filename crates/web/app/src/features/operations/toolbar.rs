@@ -61,7 +61,8 @@ pub fn Toolbar(props: &ToolbarProps) -> Html {
                 data-testid="toolbar"
             >
                 <ArrowKeyGroup>
-                    { for buttons }
+                    // Yew uses keys only if all siblings have one.
+                    <>{ for buttons }</>
                     if !*is_restricted || !overflow.is_empty() {
                         <Button
                             class="toolbar__button"
