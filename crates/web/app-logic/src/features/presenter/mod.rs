@@ -22,7 +22,7 @@ pub enum PresenterMsg {
     Enter,
     /// Leaves the presenter view.
     Leave,
-    /// Goes to the next headline. If there is none yet, runs the cluster until one appears.
+    /// Goes to the next headline or stage. If there is none yet, runs until a headline appears.
     Next,
     /// Goes to the previous headline. In a playlist, `Next` and `Previous` continue into the
     /// adjacent chapter.

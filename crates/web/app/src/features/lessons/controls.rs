@@ -5,7 +5,7 @@ use yew::prelude::*;
 
 use crate::{features::operations::Toolbar, hooks::use_selector};
 
-/// The toolbar, once the reader has asked for it. A challenge always needs it.
+/// The toolbar, on request or at the last step of a lesson. A challenge always needs it.
 #[function_component]
 pub fn LessonControls() -> Html {
     let is_shown = *use_selector(|model| model.lessons.shows_controls || shows_challenge(model));

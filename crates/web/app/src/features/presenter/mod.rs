@@ -16,7 +16,7 @@ use crate::{
     ui::IconButton,
 };
 
-/// The whole page while the user presents. A presentation remote steps through the events.
+/// The whole page while the user presents. A presentation remote steps through events or stages.
 #[function_component]
 pub fn PresenterPage() -> Html {
     let t = use_translation();
