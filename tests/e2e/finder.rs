@@ -1,7 +1,7 @@
 //! Tests of the symptom finder (*My test fails*) that need its worker and the replay worker.
 
 use anyhow::{Result, ensure};
-use tests::harness::{Hosting, TIMEOUT, by, run_parallel, until};
+use tests::harness::{Hosting, by, run_parallel};
 
 use crate::rows::press;
 
@@ -32,10 +32,7 @@ async fn finder_loads_on_demand_and_plays_bug_demo() -> Result<()> {
         ensure!(!page.is_visible(&card).await?, "a violation is reported without the bug");
         // The visitor's own cluster is not affected.
         page.click(&by("past-live")).await?;
-        until("the verdict disappears", TIMEOUT, || async {
-            Ok((!page.is_visible(&card).await?).then_some(()))
-        })
-        .await?;
+        page.wait_until_hidden(&card).await?;
         page.put("key", "1").await
     })
     .await

@@ -12,14 +12,6 @@ use crate::{registry, rows::press};
 /// WebDriver code of the Enter key.
 const ENTER: &str = "\u{e007}";
 
-/// Waits until the element with this test ID is hidden or removed.
-async fn wait_until_hidden(page: &Page, id: &str) -> Result<()> {
-    until(format!("{id} is gone"), TIMEOUT, || async {
-        Ok((!page.is_visible(&by(id)).await?).then_some(()))
-    })
-    .await
-}
-
 async fn wait_for_title(page: &Page, expected: &str) -> Result<()> {
     until(format!("the caption says {expected:?}"), TIMEOUT, || async {
         Ok(page.text(&by("report-title")).await?.contains(expected).then_some(()))
@@ -73,7 +65,7 @@ async fn enter_key_runs_first_search_result() -> Result<()> {
         page.find(&by("search-hit").with("hit", "crash")).await?;
         press(&page, ENTER).await?;
         page.wait_for_state(StoreId::new(3), &ProcessStatus::Crashed).await?;
-        wait_until_hidden(&page, "search").await
+        page.wait_until_hidden(&by("search")).await
     })
     .await
 }

@@ -1,7 +1,7 @@
 //! Performs the six main operations through the toolbar, as a new user would.
 
 use anyhow::{Result, ensure};
-use tests::harness::{Page, TIMEOUT, by, run_parallel, until};
+use tests::harness::{Page, by, run_parallel};
 use types::frame::{Frame, ProcessStatus, StoreFrame};
 
 use crate::rows::{find_follower, press, wait_for_stable_leader};
@@ -38,10 +38,7 @@ async fn toolbar_performs_six_operations_on_fresh_cluster() -> Result<()> {
         click_operation(page, "split", "Split").await?;
         page.click(&by("split-apply")).await?;
         page.find(&by("region").with("start", "m")).await?;
-        until("the scheduler has finished and is hidden again", TIMEOUT, || async {
-            Ok((!page.is_visible(&by("scheduler")).await?).then_some(()))
-        })
-        .await?;
+        page.wait_until_hidden(&by("scheduler")).await?;
 
         let removed = find_follower(page).await?;
         click_operation(page, "membership", "Members").await?;

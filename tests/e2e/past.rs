@@ -384,9 +384,11 @@ async fn share_link_opens_at_same_event() -> Result<()> {
         let student = fixture.page("&stores=3").await?;
         student.click(&by("scenarios-open")).await?;
         student.click(&by("scenario-election")).await?;
-        student.find(&by("scenario")).await?;
+        student.text(&by("scenario")).await?;
         let url = student.session.driver.current_url().await?;
         student.session.driver.goto(format!("{url}#{run}")).await?;
+        // Unlike a navigation, this returns before the page has reloaded itself.
+        student.wait_until_hidden(&by("scenario")).await?;
         student.wait_for_data(&by("past"), "moving", "false").await?;
         show_statistics(&student).await?;
         student.wait_for_data(&by("event"), "value", &moment.event.to_string()).await?;

@@ -128,10 +128,7 @@ async fn branch_from_past(page: &Page) -> Result<()> {
     run_command(page, STEP_BACK.command()).await?;
     page.wait_for_data(&by("past"), "moving", "false").await?;
     run_command(page, CONTINUE_FROM_PAST.command()).await?;
-    until("the page has left the replay", TIMEOUT, || async {
-        Ok((!page.is_visible(&by("past")).await?).then_some(()))
-    })
-    .await?;
+    page.wait_until_hidden(&by("past")).await?;
     page.wait_until_open().await?;
     page.play().await?;
     ensure!(page.get("key").await?.is_some());

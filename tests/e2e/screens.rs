@@ -519,10 +519,7 @@ async fn check_scenario_fits(
     wait_for_position_after(page, start).await?;
     check_text_fits(page, &format!("the end of {scenario}"), sizes, issues).await?;
     page.click(&by("past-live")).await?;
-    until("the scenario is closed", TIMEOUT, || async {
-        Ok((!page.is_visible(&by("past")).await?).then_some(()))
-    })
-    .await
+    page.wait_until_hidden(&by("past")).await
 }
 
 async fn check_all_scenarios_fit(lang: &'static str, sizes: &'static [(u32, u32)]) -> Result<()> {

@@ -285,6 +285,18 @@ impl Page {
         }
     }
 
+    /// Waits until an element is hidden or removed.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the element is still visible after [`TIMEOUT`].
+    pub async fn wait_until_hidden(&self, selector: &Selector) -> Result<()> {
+        until(format!("{selector} is hidden"), TIMEOUT, || async {
+            Ok((!self.is_visible(selector).await?).then_some(()))
+        })
+        .await
+    }
+
     /// Waits for an element to have visible text and returns it. The text is empty during a
     /// fade-in.
     ///
