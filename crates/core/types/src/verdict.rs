@@ -150,9 +150,14 @@ impl Invariant {
         }
     }
 
-    /// `R` for a single-group invariant, `M` for a multi-region one.
+    /// The label by which the page and the docs refer to the invariant, such as `R7`.
     #[must_use]
-    pub const fn label_prefix(self) -> char {
+    pub fn label(self) -> String {
+        format!("{}{}", self.label_prefix(), self.number())
+    }
+
+    /// `R` for a single-group invariant, `M` for a multi-region one.
+    const fn label_prefix(self) -> char {
         if self.multi_region_number().is_some() { 'M' } else { 'R' }
     }
 
@@ -198,7 +203,7 @@ impl Invariant {
 
 impl fmt::Display for Invariant {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}{} {}", self.label_prefix(), self.number(), self.name())
+        write!(f, "{} {}", self.label(), self.name())
     }
 }
 

@@ -60,9 +60,7 @@ fn docs_list_every_invariant() {
         .filter(|cell| cell.get(1..).is_some_and(|number| number.parse::<u8>().is_ok()))
         .map(str::to_owned)
         .collect();
-    let label =
-        |invariant: Invariant| format!("{}{}", invariant.label_prefix(), invariant.number());
-    assert_eq!(listed, BTreeSet::from(Invariant::ALL.map(label)));
+    assert_eq!(listed, BTreeSet::from(Invariant::ALL.map(Invariant::label)));
 }
 
 /// A scenario can inject any bug, including those that the page's menus do not offer.

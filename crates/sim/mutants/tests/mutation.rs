@@ -18,7 +18,7 @@ use std::process::Command;
 
 use mutants::{CATALOG, InjectedBug};
 use simulator::group::trial::{self, Reason, Trial};
-use types::raft::Preset;
+use types::{raft::Preset, verdict::Invariant};
 
 use support::map_on_two_threads;
 
@@ -61,10 +61,10 @@ fn seed_from_git_hash() -> u64 {
     u64::from_str_radix(&digits, 16).unwrap_or(1)
 }
 
-/// Tries seeds, starting at `first`, until `bug` violates an invariant. If no seed triggers a
-/// violation, returns an error that describes the last run.
+/// Tries seeds, starting at `first`, and returns the first invariant that `bug` violates. If no seed
+/// triggers a violation, returns an error that describes the last run.
 #[expect(clippy::print_stdout, reason = "prints the violated invariant")]
-fn find_failing_seed(bug: &InjectedBug, first: u64) -> Result<(), String> {
+fn find_violation(bug: &InjectedBug, first: u64) -> Result<Invariant, String> {
     let mut end = "every run passed".to_owned();
     for seed in (0..MAX_SEEDS_PER_BUG).map(|nth| first + nth) {
         let trial = Trial {
@@ -76,13 +76,30 @@ fn find_failing_seed(bug: &InjectedBug, first: u64) -> Result<(), String> {
         };
         if let Err(failure) = trial::run(&trial) {
             end = format!("{}: {failure}", bug.name);
-            if matches!(failure.reason, Reason::Violation(_)) {
+            if let Reason::Violation(violation) = failure.reason {
                 println!("{end}");
-                return Ok(());
+                return Ok(violation.invariant);
             }
         }
     }
     Err(end)
+}
+
+/// Checks that `bug` is caught, and with the default seeds, by the invariant that the docs name.
+fn check_bug_is_caught(bug: &InjectedBug) -> Result<(), String> {
+    let first = seed_from_env().unwrap_or_else(|| first_seed_to_try(bug));
+    let invariant =
+        find_violation(bug, first).map_err(|end| format!("from seed {first}: {end}"))?;
+    let mut rows = include_str!("../../../../docs/reference/injected-bugs.md").lines();
+    let is_documented = rows.any(|row| {
+        row.starts_with(&format!("| `{}` |", bug.name))
+            && row.ends_with(&format!("| {} |", invariant.label()))
+    });
+    if is_documented || seed_from_env().is_some() {
+        Ok(())
+    } else {
+        Err(format!("{} is caught by {invariant}; update injected-bugs.md", bug.name))
+    }
 }
 
 /// Searches for a failing seed for every bug, or only for the one named in `BUG`.
@@ -92,10 +109,7 @@ fn every_bug_is_caught_within_300_seeds() {
     let is_selected = |bug: &&InjectedBug| only.as_ref().is_none_or(|name| name == bug.name);
     let cases: Vec<&InjectedBug> = CATALOG.iter().filter(is_selected).collect();
     assert!(!cases.is_empty(), "no injected bug is named {only:?}");
-    let caught = map_on_two_threads(cases, |bug| {
-        let first = seed_from_env().unwrap_or_else(|| first_seed_to_try(bug));
-        find_failing_seed(bug, first).map_err(|end| format!("from seed {first}: {end}"))
-    });
+    let caught = map_on_two_threads(cases, check_bug_is_caught);
     let missed: Vec<String> = caught.into_iter().filter_map(Result::err).collect();
     assert!(missed.is_empty(), "{missed:#?}");
 }

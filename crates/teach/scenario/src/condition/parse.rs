@@ -184,8 +184,6 @@ fn parse_invariant(label: &str) -> Result<Invariant, ParseError> {
     Invariant::ALL
         .iter()
         .copied()
-        .find(|invariant| {
-            format!("{}{}", invariant.label_prefix(), invariant.number()) == label.trim()
-        })
+        .find(|invariant| invariant.label() == label.trim())
         .ok_or_else(|| ParseError::UnknownInvariant(label.to_owned()))
 }

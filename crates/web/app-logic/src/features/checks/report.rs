@@ -246,8 +246,7 @@ fn store_name(store: StoreId) -> Arg {
 }
 
 fn violation_fields(violation: &Violation) -> Vec<Field> {
-    let invariant = violation.invariant;
-    let label = format!("{}{}", invariant.label_prefix(), invariant.number());
+    let label = violation.invariant.label();
     vec![
         Field { id: "invariant", label: "verdict-invariant", value: label },
         Field { id: "store", label: "verdict-who", value: violation.store.to_string() },

@@ -203,7 +203,7 @@ fn violation_label(frame: &Frame) -> Option<String> {
         (None, HistoryVerdict::Broken(_)) => Invariant::Linearizable,
         (None, _) => return None,
     };
-    Some(format!("{}{}", invariant.label_prefix(), invariant.number()))
+    Some(invariant.label())
 }
 
 fn store_json(store: &StoreFrame) -> Value {
