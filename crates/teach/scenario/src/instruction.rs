@@ -252,10 +252,7 @@ impl Verb {
                 let command = AdminCommand::ChangeVoters { voters: voters.clone() };
                 admin_action(via.or(known.leader)?, region, command)
             }
-            Self::Clog { from, to, clogged } => {
-                let plan = LinkPlan { clogged, ..LinkPlan::from_settings(&frame.settings) };
-                Action::Link { from, to, plan: clogged.then_some(plan) }
-            }
+            Self::Clog { from, to, clogged } => clog_action(frame, from, to, clogged),
         };
         Some(vec![action])
     }
@@ -284,6 +281,14 @@ fn link_actions(
     }
     let plan = (!overrides.is_empty()).then_some(plan);
     links.iter().map(|&(from, to)| Action::Link { from, to, plan }).collect()
+}
+
+/// Clogs or unclogs a link, and keeps its other overrides.
+fn clog_action(frame: &Frame, from: StoreId, to: StoreId, clogged: bool) -> Action {
+    let default = LinkPlan::from_settings(&frame.settings);
+    let link = frame.links.iter().find(|link| link.from == from && link.to == to);
+    let plan = LinkPlan { clogged, ..link.map_or(default, |link| link.plan) };
+    Action::Link { from, to, plan: (plan != default).then_some(plan) }
 }
 
 /// Submits `command` to one of `stores`. If there are none, the client chooses a store. If there

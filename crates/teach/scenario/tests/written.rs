@@ -123,3 +123,21 @@ fn unsupported_action_is_exported_as_comment() {
 fn split_via_store_requires_key() {
     assert!(Line::try_from("split via S1".to_owned()).is_err());
 }
+
+#[test]
+fn clog_and_unclog_keep_other_overrides() {
+    let mut author = Run::new(settings_with_seed(1), RULE_REGISTRIES);
+    let mut links_after = |line: &str| {
+        let line = Line::try_from(line.to_owned()).expect("invalid line");
+        author.execute(&line).expect("failed to execute");
+        author.frame().links
+    };
+    let lossy = links_after("link S1 -> S2: loss_permille = 300");
+    let clogged = links_after("clog S1 -> S2")[0].plan;
+    assert!(clogged.clogged);
+    assert_eq!(clogged.loss_permille, 300);
+    assert_eq!(links_after("unclog S1 -> S2"), lossy);
+
+    links_after("clog S2 -> S1");
+    assert_eq!(links_after("unclog S2 -> S1"), lossy);
+}
