@@ -21,12 +21,7 @@ pub(crate) fn send_action(model: &mut Model, action: Action, purpose: Purpose) -
     }
     if !model.session.allows(&action) {
         model.session.notify(PageNotice::NotAllowed);
-        return match purpose {
-            Purpose::HostAct(host) => {
-                vec![Effect::RejectHostRequest(host, PageNotice::NotAllowed)]
-            }
-            _ => Vec::new(),
-        };
+        return Vec::new();
     }
     let mut effects = if model.session.can_act_on_external_run() {
         Vec::new()

@@ -31,7 +31,7 @@ pub(crate) fn on_conductor_message(
     message: FromConductor,
     real_ms: f64,
 ) -> Vec<Effect> {
-    let answer = respond_to_host(&model.session, &message);
+    let answer = respond_to_host(&mut model.session, &message);
     let mut effects = handle_message(model, message, real_ms);
     effects.extend(answer);
     effects

@@ -8,7 +8,10 @@ use protocol::{
     scenario::ScenarioScript,
 };
 use serde_json::{Value, json};
-use types::{action::Action, time::VirtualTime};
+use types::{
+    action::{Action, ActionOutcome, Misuse},
+    time::VirtualTime,
+};
 
 use crate::{
     Effect, Model,
@@ -383,18 +386,14 @@ fn request_share_link(
 }
 
 /// Responds to the host page if `message` completes one of its requests.
-pub(crate) fn respond_to_host(session: &Session, message: &FromConductor) -> Vec<Effect> {
+pub(crate) fn respond_to_host(session: &mut Session, message: &FromConductor) -> Vec<Effect> {
     let (FromConductor::Acted { id, .. } | FromConductor::Replay { id, .. }) = message else {
         return Vec::new();
     };
     let answer = match (session.requests.queries.get(id), message) {
-        (Some(Purpose::HostAct(host_request)), FromConductor::Acted { result, .. }) => match result
-        {
-            Ok(_) => Effect::PostToHost(host::response(*host_request, Value::Null)),
-            Err(misuse) => {
-                Effect::RejectHostRequest(*host_request, PageNotice::Misuse(misuse.clone()))
-            }
-        },
+        (Some(&Purpose::HostAct(host_request)), FromConductor::Acted { result, .. }) => {
+            return respond_to_action(session, host_request, result).into_iter().collect();
+        }
         (Some(Purpose::HostLink(host_request)), FromConductor::Replay { result, .. }) => {
             match result {
                 Ok(result) => match encode_link(&result.link) {
@@ -409,6 +408,21 @@ pub(crate) fn respond_to_host(session: &Session, message: &FromConductor) -> Vec
         _ => return Vec::new(),
     };
     vec![answer]
+}
+
+/// A request with several actions fails with the first one that fails, or succeeds with the last.
+fn respond_to_action(
+    session: &mut Session,
+    host_request: RequestId,
+    result: &Result<ActionOutcome, Misuse>,
+) -> Option<Effect> {
+    let purpose = Purpose::HostAct(host_request);
+    if let Err(misuse) = result {
+        session.requests.discard(&purpose);
+        return Some(Effect::RejectHostRequest(host_request, PageNotice::Misuse(misuse.clone())));
+    }
+    let pending = session.requests.queries.values().filter(|other| **other == purpose);
+    (pending.count() == 1).then(|| Effect::PostToHost(host::response(host_request, Value::Null)))
 }
 
 /// Reports to the host page which quiz answer the reader chose, and whether it is correct.
@@ -434,27 +448,63 @@ pub(crate) fn on_goal_result(session: &mut Session, result: &GoalResult) -> Vec<
     vec![Effect::PostToHost(format_event(session, "goal", &detail))]
 }
 
-/// Executes the actions of one request. The result of the last one becomes the response.
+/// Executes the actions of one request, unless one of them is not allowed.
 pub(crate) fn execute_host_actions(
     model: &mut Model,
     host_request: RequestId,
-    mut actions: Vec<Action>,
+    actions: Vec<Action>,
 ) -> Vec<Effect> {
-    let Some(last) = actions.pop() else {
+    if actions.is_empty() {
         return vec![Effect::PostToHost(host::response(host_request, Value::Null))];
-    };
-    let mut effects: Vec<Effect> =
-        actions.into_iter().flat_map(|action| send_action(model, action, Purpose::Act)).collect();
-    effects.extend(send_action(model, last, Purpose::HostAct(host_request)));
-    effects
+    }
+    if !actions.iter().all(|action| model.session.allows(action)) {
+        model.session.notify(PageNotice::NotAllowed);
+        return vec![Effect::RejectHostRequest(host_request, PageNotice::NotAllowed)];
+    }
+    actions
+        .into_iter()
+        .flat_map(|action| send_action(model, action, Purpose::HostAct(host_request)))
+        .collect()
 }
 
 #[cfg(test)]
 mod tests {
-    use types::until::UntilEvent;
+    use types::{id::StoreId, until::UntilEvent};
 
     use super::*;
-    use crate::{Event, commands::tests::open_page, fixtures::frame};
+    use crate::{
+        Event, commands::tests::open_page, fixtures::frame, model::conductor::on_conductor_message,
+    };
+
+    /// What the host page is sent if it asks to crash two stores, and the crashes have `results`.
+    fn responses_to_crashes(results: [Result<ActionOutcome, Misuse>; 2]) -> Vec<Effect> {
+        let mut model = open_page(frame(1_000));
+        let crashes = [1, 2].map(|n| Action::Crash { store: StoreId::new(n) });
+        let first_id = model.session.requests.next_id;
+        execute_host_actions(&mut model, 7, crashes.into());
+        (first_id..)
+            .zip(results)
+            .map(|(id, result)| FromConductor::Acted { id, result })
+            .flat_map(|message| on_conductor_message(&mut model, message, 0.0))
+            .filter(|effect| {
+                matches!(effect, Effect::PostToHost(_) | Effect::RejectHostRequest(..))
+            })
+            .collect()
+    }
+
+    #[test]
+    fn request_with_several_actions_gets_one_response() {
+        let misuse = Misuse::NotRunning { store: StoreId::new(1) };
+        let done = || Ok(ActionOutcome::Done);
+        let failed = || Err(misuse.clone());
+        let success = [Effect::PostToHost(host::response(7, Value::Null))];
+        assert_eq!(responses_to_crashes([done(), done()]), success);
+
+        let rejection = [Effect::RejectHostRequest(7, PageNotice::Misuse(misuse.clone()))];
+        for results in [[failed(), done()], [done(), failed()], [failed(), failed()]] {
+            assert_eq!(responses_to_crashes(results), rejection);
+        }
+    }
 
     fn sent_run_commands(effects: Vec<Effect>) -> Vec<Run> {
         let run = |effect| match effect {
