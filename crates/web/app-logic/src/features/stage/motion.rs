@@ -143,6 +143,11 @@ impl Motion {
         if !traffic.is_running {
             self.losses.retain(|_, loss| traffic.flights.contains(&loss.flight));
         }
+        // Stepping takes little virtual time, so the crosses of earlier steps would pile up.
+        let is_step = !previous.is_running && previous.now < traffic.now;
+        if is_step {
+            self.losses.retain(|_, loss| loss.flight.end() >= Some(previous.now));
+        }
 
         // A dot stays until the playhead reaches its end. Those in flight are added again below.
         self.dots.retain(|_, flight| flight.end().is_some());
@@ -419,5 +424,21 @@ mod tests {
         assert_eq!(picture(&mut motion, 200.0).dots[0].glyph, Glyph::Heartbeat);
         assert_eq!(picture(&mut motion, 600.0).dots[0].glyph, Glyph::Lost);
         assert_eq!(picture(&mut motion, 2_000.0).dots, []);
+    }
+
+    #[test]
+    fn cross_stays_while_paused_until_next_step() {
+        let message = message(0, 1_000, 11_000);
+        let lost = LostMessage { at: message.sent, message, reason: LossReason::Cut };
+        let mut motion = Motion::default();
+        let mut crosses_at = |now, real_ms: f64| {
+            let mut frame = Frame { lost: vec![lost.clone()], ..frame(now) };
+            frame.pace.running = false;
+            push(&mut motion, &frame, 20, real_ms);
+            picture(&mut motion, real_ms + 5_000.0).dots.len()
+        };
+        assert_eq!(crosses_at(2_000, 0.0), 1);
+        assert_eq!(crosses_at(2_000, 10_000.0), 1);
+        assert_eq!(crosses_at(3_000, 20_000.0), 0);
     }
 }
