@@ -86,6 +86,13 @@ fn long_divergence_is_shown_whole_without_commands() {
 }
 
 #[test]
+fn legend_explains_conflicts_only_if_there_is_one() {
+    let shows_conflict = |logs: LogsView| logs.shows_conflict(&logs.columns(SPACE, None));
+    assert!(shows_conflict(logs(&[&[1, 1, 1, 4], &[1, 1, 1, 2]])));
+    assert!(!shows_conflict(logs(&[&[1, 1, 1, 4], &[1, 1, 1]])));
+}
+
+#[test]
 fn arrow_keys_skip_empty_logs_and_stop_at_the_edge() {
     let logs = logs(&[&[1; 8], &[], &[1; 2]]);
     assert_eq!(logs.neighbor(entry(1, 8), Direction::Down), entry(3, 2));

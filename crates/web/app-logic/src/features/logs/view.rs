@@ -120,6 +120,16 @@ impl LogsView {
         logs
     }
 
+    /// Whether an uncommitted entry in `columns` conflicts with the leader's log.
+    #[must_use]
+    pub fn shows_conflict(&self, columns: &Columns) -> bool {
+        self.rows
+            .iter()
+            .flat_map(|row| &row.entries)
+            .filter(|entry| columns.indexes().contains(&entry.index))
+            .any(|entry| entry.is_conflicting && !entry.is_committed)
+    }
+
     #[must_use]
     pub fn from_frame(frame: &Frame) -> Self {
         let leader = frame

@@ -81,7 +81,11 @@ pub fn LogsTable(props: &LogsTableProps) -> Html {
                 <header class="logs__header">
                     <h2 class="logs__title">{ title.clone() }</h2>
                     <span class="logs__legend">
-                        if !columns.is_paged() && !columns.terms_only {
+                        if logs.shows_conflict(&columns) {
+                            <span class="logs__legend-conflict">
+                                { t.t("log-legend-conflict") }
+                            </span>
+                        } else if !columns.is_paged() && !columns.terms_only {
                             <span class="logs__legend-cells">{ t.t("log-legend-cells") }</span>
                         }
                         { t.t("log-legend-dashed") }
