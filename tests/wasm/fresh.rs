@@ -6,13 +6,9 @@ use wasm_bindgen_test::wasm_bindgen_test;
 #[wasm_bindgen_test]
 #[ignore = "requires hashes from a native run"]
 fn fresh_seeds_match_native_hashes() {
-    let file = include_str!(concat!(env!("OUT_DIR"), "/fresh-seeds.txt"));
-    let runs = fresh::parse(file).expect("failed to parse the seed file");
-    assert_eq!(
-        runs.len() as u64,
-        SEED_COUNT,
-        "run `cargo test -p simulator --test fresh` before this suite is built"
-    );
+    let text = option_env!("FRESH_RUNS").unwrap_or_default();
+    let runs = fresh::parse(text).expect("failed to parse the runs");
+    assert_eq!(runs.len() as u64, SEED_COUNT, "run this test with `cargo xtask test --all`");
     for run in runs {
         assert_eq!(Run::from_seed(run.seed), run);
     }

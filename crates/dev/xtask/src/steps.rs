@@ -10,6 +10,9 @@ use indicatif::{ProgressBar, ProgressStyle};
 
 use crate::exec;
 
+/// Marks the steps that ran alongside others, whose times do not add up to the total.
+const CONCURRENT_SUFFIX: &str = " (concurrent)";
+
 /// The completed steps of a command and their durations.
 #[derive(Debug)]
 pub(crate) struct Steps {
@@ -67,7 +70,9 @@ impl Steps {
             (first(self), handle.join())
         });
         for mut step in background.completed {
-            step.name.push_str(" (concurrent)");
+            if !step.name.ends_with(CONCURRENT_SUFFIX) {
+                step.name.push_str(CONCURRENT_SUFFIX);
+            }
             self.completed.push(step);
         }
         Ok((first_result, second_result.map_err(|_| anyhow!("a thread panicked"))?))

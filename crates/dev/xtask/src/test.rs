@@ -21,7 +21,7 @@ use crate::tools::{self, AXE, GECKODRIVER, InstalledTools, MDBOOK, REVEAL, WASM_
 use crate::{examples, wasm_runner};
 
 /// The main user journeys: the end-to-end tests that run by default. Chromium runs the others with
-/// `--all`, and Firefox with `--extended`.
+/// `--all`, and Firefox with `--extended`. `.ci/release` runs the journeys in both browsers.
 const JOURNEYS: &[&str] = &[
     "basics::cluster_elects_leader_and_serves_put_and_get",
     "keyboard::enter_isolates_offered_store_and_returns_focus",
@@ -120,8 +120,8 @@ const EXTENDED_TESTS: &[&str] = &[
 /// Options of `test`.
 #[derive(Debug, Args)]
 pub(crate) struct Test {
-    /// Also run the other end-to-end tests in Chromium, the workers' tests and the main user
-    /// journeys in Firefox, and the ignored tests that use new seeds or need additional tools.
+    /// Also run the other end-to-end tests in Chromium, the workers' tests in Firefox, and the
+    /// ignored tests that use new seeds or need additional tools.
     #[arg(long)]
     all: bool,
     /// Also run the slowest tests, which repeat other tests with more seeds, bugs or window sizes,
@@ -161,9 +161,6 @@ enum Group {
 
 /// The groups that run without `--all`.
 const DEFAULT_GROUPS: [Group; 4] = [Group::Native, Group::Go, Group::Chromium, Group::E2eChromium];
-
-/// The groups that `--all` adds.
-const FIREFOX_GROUPS: [Group; 2] = [Group::Firefox, Group::E2eFirefox];
 
 impl Group {
     fn name(self) -> String {
@@ -222,6 +219,8 @@ struct TestEnvironment {
     /// The Go directory, which end-to-end tests need to build student programs. `None` if Go is on
     /// `PATH`.
     go: Option<PathBuf>,
+    /// The native hashes of this commit's seeds, which the browsers must reproduce with `--all`.
+    fresh_runs: Option<String>,
 }
 
 /// The page and other assets served to the end-to-end tests.
@@ -252,7 +251,7 @@ impl TestSite {
 pub(crate) fn run(options: &Test, steps: &mut Steps) -> Result<()> {
     let groups: BTreeSet<Group> = match options.only.as_slice() {
         [] if options.extended => Group::value_variants().iter().copied().collect(),
-        [] if options.all => DEFAULT_GROUPS.into_iter().chain(FIREFOX_GROUPS).collect(),
+        [] if options.all => DEFAULT_GROUPS.into_iter().chain([Group::Firefox]).collect(),
         [] => DEFAULT_GROUPS.into(),
         only => only.iter().copied().collect(),
     };
@@ -278,19 +277,20 @@ pub(crate) fn run(options: &Test, steps: &mut Steps) -> Result<()> {
     let run_batch = |batch: &[Group], steps: &mut Steps| {
         run_groups(batch, &environment, &groups, options, steps)
     };
-    // End-to-end tests are often idle, so run the other groups alongside them.
-    let (e2e_reports, other_reports) = steps.run_concurrently(
-        |steps| run_batch(&[Group::E2eChromium, Group::E2eFirefox], steps),
+    // Browsers often wait. The native tests have a lower priority, and use the time that is left.
+    let (browser_reports, native_report) = steps.run_concurrently(
         |steps| {
-            let mut reports = run_batch(&[Group::Chromium, Group::Core, Group::Firefox], steps);
-            if groups.contains(&Group::Native) {
-                reports.insert(Group::Native, run_native_tests(options, go, steps));
-            }
-            reports
+            steps.run_concurrently(
+                |steps| run_batch(&[Group::E2eChromium, Group::E2eFirefox], steps),
+                |steps| run_batch(&[Group::Chromium, Group::Core, Group::Firefox], steps),
+            )
         },
+        |steps| groups.contains(&Group::Native).then(|| run_native_tests(options, go, steps)),
     )?;
+    let (e2e_reports, wasm_reports) = browser_reports?;
     reports.extend(e2e_reports);
-    reports.extend(other_reports);
+    reports.extend(wasm_reports);
+    reports.extend(native_report.map(|report| (Group::Native, report)));
     print_summary(options, reports, steps)
 }
 
@@ -363,7 +363,16 @@ fn prepare_environment(
     if needs_page && options.release {
         page::build_release(steps)?;
     }
-    Ok(TestEnvironment { tools, browsers, site, go: go.map(Path::to_path_buf) })
+    let needs_fresh_runs = options.all && has(&[Group::Chromium, Group::Firefox]);
+    let fresh_runs = needs_fresh_runs.then(|| run_fresh_seeds(steps)).transpose()?;
+    Ok(TestEnvironment { tools, browsers, site, go: go.map(Path::to_path_buf), fresh_runs })
+}
+
+/// Runs this commit's seeds natively, and returns their hashes.
+fn run_fresh_seeds(steps: &mut Steps) -> Result<String> {
+    steps.run_command("fresh", workspace_test_command().args(["--test", "fresh"]))?;
+    let path = exec::root().join("target/fresh-seeds.txt");
+    std::fs::read_to_string(&path).with_context(|| format!("cannot read {}", path.display()))
 }
 
 /// Runs the native workspace tests.
@@ -400,20 +409,13 @@ impl TestEnvironment {
             Group::Native => run_native_tests(options, self.go.as_deref(), steps),
             Group::Go => run_go_tests(options, self.go.as_deref(), steps),
             Group::Chromium | Group::Firefox => {
-                if options.all {
-                    // This test writes the native hashes that the browser tests compare against.
-                    run_test_command(
-                        "fresh",
-                        workspace_test_command().args(["--test", "fresh"]),
-                        steps,
-                    )?;
-                }
                 // Browsers differ mostly in their workers and IndexedDB.
                 let skips_components =
                     group == Group::Firefox && !options.extended && options.rest.is_empty();
                 let targets = if skips_components { "--test wasm" } else { "--tests" };
                 let selection = format!("--package tests {targets}");
                 let mut command = self.wasm_test_command(group, &selection)?;
+                command.envs(self.fresh_runs.iter().map(|runs| ("FRESH_RUNS", runs)));
                 run_test_command(&group.name(), command.args(options.test_binary_args()), steps)
             }
             // Skip the `#[ignore]` tests. They only repeat other tests with more seeds, and already

@@ -34,11 +34,7 @@ fn commit_derived_seeds_are_deterministic() {
     assert_eq!(fresh::parse(&text), Some(runs));
     let target = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../target");
     std::fs::create_dir_all(target).expect("failed to create target dir");
-    let path = format!("{target}/fresh-seeds.txt");
-    // Rewriting an unchanged file would force the tests that include it to recompile.
-    if std::fs::read_to_string(&path).ok().as_ref() != Some(&text) {
-        std::fs::write(path, text).expect("failed to write seeds");
-    }
+    std::fs::write(format!("{target}/fresh-seeds.txt"), text).expect("failed to write seeds");
 }
 
 #[test]
