@@ -61,8 +61,8 @@ fn seed_from_git_hash() -> u64 {
     u64::from_str_radix(&digits, 16).unwrap_or(1)
 }
 
-/// Tries seeds, starting at `first`, and returns the first invariant that `bug` violates. If no seed
-/// triggers a violation, returns an error that describes the last run.
+/// Tries seeds, starting at `first`, and returns the first invariant that `bug` violates. If no
+/// seed triggers a violation, returns an error that describes the last run.
 #[expect(clippy::print_stdout, reason = "prints the violated invariant")]
 fn find_violation(bug: &InjectedBug, first: u64) -> Result<Invariant, String> {
     let mut end = "every run passed".to_owned();
