@@ -421,6 +421,7 @@ fn respond_to_action(
         session.requests.discard(&purpose);
         return Some(Effect::RejectHostRequest(host_request, PageNotice::Misuse(misuse.clone())));
     }
+    // The action that has just finished still counts as pending.
     let pending = session.requests.queries.values().filter(|other| **other == purpose);
     (pending.count() == 1).then(|| Effect::PostToHost(host::response(host_request, Value::Null)))
 }
@@ -461,10 +462,16 @@ pub(crate) fn execute_host_actions(
         model.session.notify(PageNotice::NotAllowed);
         return vec![Effect::RejectHostRequest(host_request, PageNotice::NotAllowed)];
     }
-    actions
+    let purpose = Purpose::HostAct(host_request);
+    let effects = actions
         .into_iter()
-        .flat_map(|action| send_action(model, action, Purpose::HostAct(host_request)))
-        .collect()
+        .flat_map(|action| send_action(model, action, purpose.clone()))
+        .collect();
+    if model.session.requests.is_pending(&purpose) {
+        effects
+    } else {
+        reject_request(&mut model.session, host_request, "the cluster cannot be changed now")
+    }
 }
 
 #[cfg(test)]
@@ -490,6 +497,14 @@ mod tests {
                 matches!(effect, Effect::PostToHost(_) | Effect::RejectHostRequest(..))
             })
             .collect()
+    }
+
+    #[test]
+    fn action_that_cannot_be_sent_is_rejected() {
+        let mut model = open_page(frame(1_000));
+        model.session.phase = Phase::Opening;
+        let effects = execute_host_actions(&mut model, 7, vec![Action::Heal]);
+        assert!(matches!(effects[..], [Effect::RejectHostRequest(7, _)]), "{effects:?}");
     }
 
     #[test]
