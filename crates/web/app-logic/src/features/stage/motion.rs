@@ -144,9 +144,9 @@ impl Motion {
             self.losses.retain(|_, loss| traffic.flights.contains(&loss.flight));
         }
         // Stepping takes little virtual time, so the crosses of earlier steps would pile up.
-        let is_step = !previous.is_running && previous.now < traffic.now;
-        if is_step {
-            self.losses.retain(|_, loss| loss.flight.end() >= Some(previous.now));
+        let has_left_pause = !previous.is_running && previous.now < traffic.now;
+        if has_left_pause {
+            self.losses.clear();
         }
 
         // A dot stays until the playhead reaches its end. Those in flight are added again below.
@@ -156,6 +156,7 @@ impl Motion {
             let is_dot = self.is_dot(flight, in_flight);
             match flight.fate {
                 Fate::Lost { at, .. } if at < previous.now => {}
+                Fate::Lost { .. } if has_left_pause && previous.flights.contains(flight) => {}
                 Fate::Lost { .. } if flight.message.region != traffic.region => {}
                 _ if is_dot => drop(self.dots.insert(key(&flight.message), flight.clone())),
                 Fate::Lost { .. } => self.add_loss(flight.clone(), real_ms, false),
@@ -437,8 +438,8 @@ mod tests {
             push(&mut motion, &frame, 20, real_ms);
             picture(&mut motion, real_ms + 5_000.0).dots.len()
         };
-        assert_eq!(crosses_at(2_000, 0.0), 1);
-        assert_eq!(crosses_at(2_000, 10_000.0), 1);
+        assert_eq!(crosses_at(1_000, 0.0), 1);
+        assert_eq!(crosses_at(1_000, 10_000.0), 1);
         assert_eq!(crosses_at(3_000, 20_000.0), 0);
     }
 }
