@@ -384,6 +384,7 @@ async fn share_link_opens_at_same_event() -> Result<()> {
         let student = fixture.page("&stores=3").await?;
         student.click(&by("scenarios-open")).await?;
         student.click(&by("scenario-election")).await?;
+        // Wait until the heading has faded in, because its disappearance is awaited below.
         student.text(&by("scenario")).await?;
         let url = student.session.driver.current_url().await?;
         student.session.driver.goto(format!("{url}#{run}")).await?;

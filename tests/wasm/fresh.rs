@@ -8,7 +8,11 @@ use wasm_bindgen_test::wasm_bindgen_test;
 fn fresh_seeds_match_native_hashes() {
     let text = option_env!("FRESH_RUNS").unwrap_or_default();
     let runs = fresh::parse(text).expect("failed to parse the runs");
-    assert_eq!(runs.len() as u64, SEED_COUNT, "run this test with `cargo xtask test --all`");
+    assert_eq!(
+        runs.len() as u64,
+        SEED_COUNT,
+        "no native hashes: use `cargo xtask test --all`, and see target/logs/fresh.log"
+    );
     for run in runs {
         assert_eq!(Run::from_seed(run.seed), run);
     }

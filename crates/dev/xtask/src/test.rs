@@ -364,7 +364,8 @@ fn prepare_environment(
         page::build_release(steps)?;
     }
     let needs_fresh_runs = options.all && has(&[Group::Chromium, Group::Firefox]);
-    let fresh_runs = needs_fresh_runs.then(|| run_fresh_seeds(steps)).transpose()?;
+    // A failure must not cancel the browser tests. The native group reports it.
+    let fresh_runs = if needs_fresh_runs { run_fresh_seeds(steps).ok() } else { None };
     Ok(TestEnvironment { tools, browsers, site, go: go.map(Path::to_path_buf), fresh_runs })
 }
 

@@ -87,9 +87,14 @@ fn long_divergence_is_shown_whole_without_commands() {
 
 #[test]
 fn legend_explains_conflicts_only_if_there_is_one() {
-    let shows_conflict = |logs: LogsView| logs.shows_conflict(&logs.columns(SPACE, None));
-    assert!(shows_conflict(logs(&[&[1, 1, 1, 4], &[1, 1, 1, 2]])));
-    assert!(!shows_conflict(logs(&[&[1, 1, 1, 4], &[1, 1, 1]])));
+    let shows_conflict = |follower_log: &[u64]| {
+        let mut frame = frame_with_logs(&[&[1, 1, 4], follower_log]);
+        frame.stores[1].commit = LogIndex::new(1);
+        let logs = LogsView::from_frame(&frame);
+        logs.shows_conflict(&logs.columns(SPACE, None))
+    };
+    assert!(shows_conflict(&[1, 1, 2]));
+    assert!(!shows_conflict(&[1, 1]));
 }
 
 #[test]
