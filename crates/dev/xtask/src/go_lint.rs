@@ -96,15 +96,3 @@ impl Vet {
         Ok(command)
     }
 }
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    #[ignore = "requires Go"]
-    fn go_sources_pass_lint() {
-        let failed = run(false, &mut Steps::new()).expect("failed to run the checks");
-        assert!(failed.is_empty(), "{failed:?}");
-    }
-}

@@ -96,6 +96,7 @@ const EXTENDED_TESTS: &[&str] = &[
     "soak::long_multiraft_soak_covers_all_events",
     "admin_commands_survive_extended_crash_point_set",
     "every_course_test_passes_with_non_default_seed",
+    "failover_with_crash_is_safe",
     FIRST_VISIT_TEST,
     "clusters::branches_created_in_two_tabs_get_separate_clusters",
     "disks::acknowledged_writes_survive_crashes",
@@ -109,19 +110,24 @@ const EXTENDED_TESTS: &[&str] = &[
     "lab_tinykv::ignored_applied_index_is_one_bug_in_new_raft",
     "lessons::every_lesson_in_the_list_opens",
     "past::replay_matches_live_view_for_100_events",
+    "registry::commands_work_in_embed_with_allow_list",
     "screens::chinese_text_fits_projector_and_zoomed_windows",
     "screens::english_text_fits_desktop_windows",
     "screens::partitioned_cluster_fits_with_every_panel_open",
-    "screens::scenarios_fit_laptop_window_in_chinese",
-    "screens::scenarios_fit_small_windows",
+    "screens::scenarios_fit",
+    "screens::stale_read_and_recovery_pass_axe_and_fit_all_windows",
     "submissions::untampered_links_pass_verification",
 ];
+
+/// Matches the Go tests that build other courses and editions than the journeys do, or that a
+/// journey repeats. They run only with `--all`.
+const SLOW_GO_TESTS: &str = "Editions|TestBothTinyKVPrograms|TestWatcherPublishes";
 
 /// Options of `test`.
 #[derive(Debug, Args)]
 pub(crate) struct Test {
-    /// Also run the other end-to-end tests in Chromium, the workers' tests in Firefox, and the
-    /// ignored tests that use new seeds or need additional tools.
+    /// Also run the other end-to-end tests in Chromium, the workers' tests in Firefox, the slow Go
+    /// tests, and the ignored tests that use new seeds or need additional tools.
     #[arg(long)]
     all: bool,
     /// Also run the slowest tests, which repeat other tests with more seeds, bugs or window sizes,
@@ -263,44 +269,40 @@ pub(crate) fn run(options: &Test, steps: &mut Steps) -> Result<()> {
         None
     };
     let go = go.as_deref();
-    let mut reports = Reports::new();
-    let ((), environment) = steps.run_concurrently(
-        |steps| compile_native_tests(&groups, steps),
-        |steps| {
-            // Test name filters apply only to Rust tests, so skip the Go tests if one is given.
-            if groups.contains(&Group::Go) && options.rest.is_empty() {
-                reports.insert(Group::Go, run_go_tests(options, go, steps));
-            }
-            prepare_environment(options, &groups, go, steps)
-        },
-    )?;
-    let run_batch = |batch: &[Group], steps: &mut Steps| {
-        run_groups(batch, &environment, &groups, options, steps)
-    };
-    // Browsers often wait. The native tests have a lower priority, and use the time that is left.
-    let (browser_reports, native_report) = steps.run_concurrently(
-        |steps| {
-            steps.run_concurrently(
-                |steps| run_batch(&[Group::E2eChromium, Group::E2eFirefox], steps),
-                |steps| run_batch(&[Group::Chromium, Group::Core, Group::Firefox], steps),
-            )
-        },
+    // The native tests have a lower priority, and use the time that the other groups leave.
+    let (reports, native_report) = steps.run_concurrently(
+        |steps| run_go_and_browser_groups(options, &groups, go, steps),
         |steps| groups.contains(&Group::Native).then(|| run_native_tests(options, go, steps)),
     )?;
-    let (e2e_reports, wasm_reports) = browser_reports?;
-    reports.extend(e2e_reports);
-    reports.extend(wasm_reports);
+    let mut reports = reports?;
     reports.extend(native_report.map(|report| (Group::Native, report)));
     print_summary(options, reports, steps)
 }
 
-/// Precompiles the native tests. Errors are reported later, when the group runs.
-fn compile_native_tests(groups: &BTreeSet<Group>, steps: &mut Steps) {
-    if groups.contains(&Group::Native) {
-        let mut command = workspace_test_command();
-        command.args(["--no-run", "--tests"]);
-        drop(run_test_command("compile", &mut command, steps));
+/// Runs all selected groups except [`Group::Native`].
+fn run_go_and_browser_groups(
+    options: &Test,
+    groups: &BTreeSet<Group>,
+    go: Option<&Path>,
+    steps: &mut Steps,
+) -> Result<Reports> {
+    let mut reports = Reports::new();
+    // Test name filters apply only to Rust tests, so skip the Go tests if one is given.
+    if groups.contains(&Group::Go) && options.rest.is_empty() {
+        reports.insert(Group::Go, run_go_tests(options, go, steps));
     }
+    let environment = prepare_environment(options, groups, go, steps);
+    let run_batch = |batch: &[Group], steps: &mut Steps| {
+        run_groups(batch, &environment, groups, options, steps)
+    };
+    // End-to-end tests are often idle, so run the other groups alongside them.
+    let (e2e_reports, wasm_reports) = steps.run_concurrently(
+        |steps| run_batch(&[Group::E2eChromium, Group::E2eFirefox], steps),
+        |steps| run_batch(&[Group::Chromium, Group::Core, Group::Firefox], steps),
+    )?;
+    reports.extend(e2e_reports);
+    reports.extend(wasm_reports);
+    Ok(reports)
 }
 
 /// Sequentially runs the groups in `batch` that are also in `selected`.
@@ -376,8 +378,9 @@ fn run_fresh_seeds(steps: &mut Steps) -> Result<String> {
     std::fs::read_to_string(&path).with_context(|| format!("cannot read {}", path.display()))
 }
 
-/// Runs the native workspace tests.
+/// Compiles and runs the native workspace tests.
 fn run_native_tests(options: &Test, go: Option<&Path>, steps: &mut Steps) -> Result<TestReport> {
+    steps.run_command("compile", workspace_test_command().arg("--no-run"))?;
     let mut command = workspace_test_command();
     go_tests::add_to_path(go, &mut command)?;
     if cfg!(unix) && exec::find_program("nice").is_some() {
@@ -392,6 +395,9 @@ fn run_native_tests(options: &Test, go: Option<&Path>, steps: &mut Steps) -> Res
 /// Runs the Go tests.
 fn run_go_tests(options: &Test, go: Option<&Path>, steps: &mut Steps) -> Result<TestReport> {
     let mut command = go_tests::command();
+    if !options.all {
+        command.args(["-skip", SLOW_GO_TESTS]);
+    }
     if !options.extended {
         command.arg("-short");
     }

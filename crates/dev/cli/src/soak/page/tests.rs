@@ -197,6 +197,16 @@ fn same_seed_gives_same_run() {
 
 #[test]
 fn page_displays_the_true_state_of_the_stores() {
+    check_display_with_seeds(0..60);
+}
+
+#[test]
+#[ignore = "slow: more seeds"]
+fn page_displays_the_true_state_of_the_stores_on_many_seeds() {
+    check_display_with_seeds(60..300);
+}
+
+fn check_display_with_seeds(seeds: std::ops::Range<u64>) {
     let check = |seed| {
         let mut user = User::new(seed);
         let mut session = Session::open(user.random_settings(seed));
@@ -205,7 +215,7 @@ fn page_displays_the_true_state_of_the_stores() {
         display::check_results(&session)
     };
     let failures: Vec<String> =
-        (0..300).filter_map(|seed| Some(format!("seed {seed}: {}", check(seed).err()?))).collect();
+        seeds.filter_map(|seed| Some(format!("seed {seed}: {}", check(seed).err()?))).collect();
     assert!(failures.is_empty(), "{}", failures.join("\n"));
 }
 
