@@ -114,13 +114,12 @@ const EXTENDED_TESTS: &[&str] = &[
     "screens::chinese_text_fits_projector_and_zoomed_windows",
     "screens::english_text_fits_desktop_windows",
     "screens::partitioned_cluster_fits_with_every_panel_open",
-    "screens::scenarios_fit",
-    "screens::stale_read_and_recovery_pass_axe_and_fit_all_windows",
+    "screens::scenarios_fit_laptop_window_in_chinese",
+    "screens::scenarios_fit_small_windows",
     "submissions::untampered_links_pass_verification",
 ];
 
-/// Matches the Go tests that build other courses and editions than the journeys do, or that a
-/// journey repeats. They run only with `--all`.
+/// Matches the slowest Go tests, which run only with `--all`.
 const SLOW_GO_TESTS: &str = "Editions|TestBothTinyKVPrograms|TestWatcherPublishes";
 
 /// Options of `test`.
@@ -366,7 +365,7 @@ fn prepare_environment(
         page::build_release(steps)?;
     }
     let needs_fresh_runs = options.all && has(&[Group::Chromium, Group::Firefox]);
-    // A failure must not cancel the browser tests. The native group reports it.
+    // A failure must not cancel the browser tests. Only the test that needs the hashes fails.
     let fresh_runs = if needs_fresh_runs { run_fresh_seeds(steps).ok() } else { None };
     Ok(TestEnvironment { tools, browsers, site, go: go.map(Path::to_path_buf), fresh_runs })
 }

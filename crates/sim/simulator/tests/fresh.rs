@@ -34,7 +34,10 @@ fn commit_derived_seeds_are_deterministic() {
     assert_eq!(fresh::parse(&text), Some(runs));
     let target = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../target");
     std::fs::create_dir_all(target).expect("failed to create target dir");
-    std::fs::write(format!("{target}/fresh-seeds.txt"), text).expect("failed to write seeds");
+    // Replace the file atomically, because `cargo xtask test` may be reading it.
+    let partial = format!("{target}/fresh-seeds.{}", std::process::id());
+    std::fs::write(&partial, text).expect("failed to write seeds");
+    std::fs::rename(partial, format!("{target}/fresh-seeds.txt")).expect("failed to rename seeds");
 }
 
 #[test]
