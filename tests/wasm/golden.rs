@@ -2,7 +2,7 @@
 
 use std::ops::RangeBounds;
 
-use simulator::golden::{FILE, Golden, SEEDS};
+use simulator::golden::{FILE, FIRST_MULTI_REGION_SEED, Golden, SEEDS};
 use wasm_bindgen_test::wasm_bindgen_test;
 
 fn check_seeds(seeds: impl RangeBounds<u64>) {
@@ -20,7 +20,13 @@ fn hashes_match_golden_file() {
 }
 
 #[wasm_bindgen_test]
+#[ignore = "slow: long runs"]
+fn multi_region_hashes_match_golden_file() {
+    check_seeds(FIRST_MULTI_REGION_SEED..);
+}
+
+#[wasm_bindgen_test]
 #[ignore = "slow: more seeds"]
 fn hashes_match_golden_file_on_many_seeds() {
-    check_seeds(26..);
+    check_seeds(26..FIRST_MULTI_REGION_SEED);
 }

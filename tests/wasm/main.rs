@@ -6,7 +6,6 @@
 #![cfg(target_arch = "wasm32")]
 
 mod disk;
-mod fresh;
 mod golden;
 mod lab_recovery;
 mod live_cluster;

@@ -2,8 +2,7 @@
 //! pass.
 //!
 //! The bug search starts from fixed seeds that are known to fail quickly, because other seeds could
-//! miss a rare bug by chance. The correct rules must pass on any seed, so those seeds are derived
-//! from the commit hash.
+//! miss a rare bug.
 //!
 //! `BUG=name cargo test -p mutants --test mutation -- --nocapture` tests a single bug. `BUG_SEED=n`
 //! sets the first seed.
@@ -14,7 +13,6 @@
 mod support;
 
 use std::ops::Range;
-use std::process::Command;
 
 use mutants::{CATALOG, InjectedBug};
 use simulator::group::trial::{self, Reason, Trial};
@@ -50,15 +48,6 @@ fn first_seed_to_try(bug: &InjectedBug) -> u64 {
 /// Returns the seed set in `BUG_SEED`, if any.
 fn seed_from_env() -> Option<u64> {
     std::env::var("BUG_SEED").ok()?.parse().ok()
-}
-
-/// Derives a seed from the hash of the current Git commit.
-fn seed_from_git_hash() -> u64 {
-    let head = Command::new("git").args(["rev-parse", "HEAD"]).output();
-    let hash = head.map(|output| String::from_utf8_lossy(&output.stdout).into_owned());
-    let digits = hash.unwrap_or_default().chars().take(12).collect::<String>();
-    // Fall back to a fixed seed outside a Git repository.
-    u64::from_str_radix(&digits, 16).unwrap_or(1)
 }
 
 /// Tries seeds, starting at `first`, and returns the first invariant that `bug` violates. If no
@@ -140,9 +129,9 @@ fn correct_rules_pass_trials_on_many_seeds() {
 }
 
 /// Asserts that trials without an injected bug pass. `seeds` holds offsets from a base seed, which
-/// comes from `BUG_SEED` or the Git commit hash.
+/// is `BUG_SEED` or 1.
 fn assert_correct_rules_pass(seeds: Range<u64>) {
-    let first = seed_from_env().unwrap_or_else(seed_from_git_hash);
+    let first = seed_from_env().unwrap_or(1);
     let cases = seeds.flat_map(|nth| Preset::PROTOCOLS.map(|preset| (nth, preset))).collect();
     let failures = map_on_two_threads(cases, |(nth, preset)| {
         trial::run(&Trial::new(first + nth, preset)).err().map(|failure| failure.to_string())

@@ -4,11 +4,13 @@
 use std::fmt::Write as _;
 
 pub const FILE: &str = include_str!("../../../../tests/golden/run-hashes.txt");
-/// Duration of each run.
+/// Duration of each single-region run.
 pub const VIRTUAL_SECONDS: u64 = 30;
-pub const SEEDS: std::ops::RangeInclusive<u64> = 1..=100;
+pub const SEEDS: std::ops::RangeInclusive<u64> = 1..=106;
 /// The seed that runs a heavy workload instead of random faults, which never enable batching.
 const BATCHED_SEED: u64 = 100;
+/// The seeds from this one on run a multi-region cluster with all faults of the soak test.
+pub const FIRST_MULTI_REGION_SEED: u64 = 101;
 
 const VERSION_PREFIX: &str = "engine version";
 
@@ -50,6 +52,10 @@ impl Golden {
     pub fn compute(seeds: impl Iterator<Item = u64>) -> Self {
         let run = |seed| match seed {
             BATCHED_SEED => (seed, crate::runs::batched_run_hash(seed)),
+            FIRST_MULTI_REGION_SEED.. => {
+                let (run_hash, state_hash) = crate::soak::run_and_state_hashes(seed);
+                (seed, run_hash ^ state_hash)
+            }
             _ => (seed, crate::run_hash(seed, VIRTUAL_SECONDS)),
         };
         Self { version: types::ENGINE_VERSION, runs: seeds.map(run).collect() }

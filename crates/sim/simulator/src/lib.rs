@@ -4,7 +4,7 @@
 //! * [`mod@shrink`] reduces a failing run to a few steps.
 //! * [`random_config`] and [`random_script`] derive a cluster and its faults from a seed.
 //! * [`group`] hosts a *raw group*: Raft peers without the store layer.
-//! * [`golden`] and [`fresh`] define runs whose hashes must be identical on every platform.
+//! * [`golden`] defines runs whose hashes must be identical on every platform.
 //!
 //! This crate uses no clocks, threads or files. The web app uses only its planner and shrinker, to
 //! test the code of students.
@@ -12,7 +12,6 @@
 #![deny(clippy::float_arithmetic)]
 
 mod fault;
-pub mod fresh;
 pub mod golden;
 pub mod group;
 mod plan;

@@ -1,32 +1,16 @@
-//! A short soak test with regression seeds and seeds derived from the Git commit hash. `cargo xtask
-//! soak` runs many more seeds.
-//!
-//! Derived seeds may only check what holds for every seed. Assertions about totals, such as that a
-//! rare event occurs, use fixed seeds, so that an unrelated commit cannot fail them by chance.
+//! A short soak test with fixed seeds. `cargo xtask soak` and the nightly run try new ones, and a
+//! seed that fails there is added to `failed-seeds.txt`.
 
-use std::process::Command;
 use std::thread;
 
 use simulator::soak::{Profile, Totals, run};
 
 /// Number of seeds per profile.
 const SEED_COUNT: u64 = 8;
-/// Number of additional seeds per profile for the nightly tests.
-const LONG_SEED_COUNT: u64 = 32;
 /// Number of fixed seeds that together contain every fault and rare event. A change to the engine
 /// or to the soak alters their runs, and may require more seeds.
 const COVERAGE_SEED_COUNT: u64 = 120;
 const THREADS: u64 = 2;
-
-/// Derives a seed from the commit hash, so that each commit tries new seeds reproducibly.
-fn commit_derived_seed() -> u64 {
-    let head = Command::new("git").args(["rev-parse", "HEAD"]).output();
-    let hash = head.map(|output| String::from_utf8_lossy(&output.stdout).into_owned());
-    let hash = hash.unwrap_or_default();
-    let digits: String = hash.chars().take(12).collect();
-    // Fall back to a fixed seed outside a Git repository.
-    u64::from_str_radix(&digits, 16).unwrap_or(1)
-}
 
 /// Runs `seeds` consecutive seeds, starting at `from`, and asserts that none fails.
 fn run_soak(profile: Profile, from: u64, seeds: u64) -> Totals {
@@ -57,18 +41,8 @@ fn format_failures(totals: &Totals) -> Vec<String> {
 }
 
 #[test]
-fn soaks_pass_on_new_seeds() {
-    for profile in [Profile::Raft, Profile::Store, Profile::MultiRaft] {
-        run_soak(profile, commit_derived_seed(), SEED_COUNT);
-    }
-}
-
-#[test]
-#[ignore = "slow: more seeds"]
-fn soaks_pass_on_many_new_seeds() {
-    for profile in [Profile::Raft, Profile::Store, Profile::MultiRaft] {
-        run_soak(profile, commit_derived_seed() + SEED_COUNT, LONG_SEED_COUNT);
-    }
+fn raft_groups_pass_soak() {
+    run_soak(Profile::Raft, 1, SEED_COUNT);
 }
 
 /// Asserts that clients make progress and that there is a leader at least half the time.

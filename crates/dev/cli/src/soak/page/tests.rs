@@ -239,22 +239,3 @@ fn soak_passes_and_covers_every_action() {
     let all = <Action as strum::VariantNames>::VARIANTS.iter().copied();
     assert_eq!(drawn, all.chain(["reload"]).collect());
 }
-
-/// Derives a seed from the commit hash, so that each commit tries new seeds reproducibly. Outside a
-/// Git repository, the seed is fixed.
-fn commit_derived_seed() -> u64 {
-    let head = process::Command::new("git").args(["rev-parse", "--short=12", "HEAD"]).output();
-    let hash = head.ok().and_then(|head| String::from_utf8(head.stdout).ok()).unwrap_or_default();
-    u64::from_str_radix(hash.trim(), 16).unwrap_or(100)
-}
-
-#[test]
-#[ignore = "slow: more seeds"]
-fn soak_passes_on_many_new_seeds() {
-    let first = commit_derived_seed();
-    let failures: Vec<String> = (first..first + 1_000)
-        .flat_map(|seed| run(seed).failures)
-        .map(|failure| failure.to_string())
-        .collect();
-    assert!(failures.is_empty(), "{}", failures.join("\n"));
-}
