@@ -1,6 +1,7 @@
 //! Scheduler integration tests. The TinyKV course tests are in `course`.
 
 mod broken;
+mod course;
 mod crash;
 mod hostile;
 mod operators;

@@ -18,10 +18,8 @@ use types::{
     time::StoreTime,
 };
 
-use crate::{
-    support::{epoch, passive_options, peer, region, store},
-    variant::Variant,
-};
+use super::variant::Variant;
+use crate::support::{epoch, passive_options, peer, region, store};
 
 /// A cluster whose store sizes are set by the test, as in TinyKV's mock cluster.
 struct MockCluster {

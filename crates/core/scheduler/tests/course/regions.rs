@@ -13,13 +13,11 @@ use types::{
     store::{PeerMeta, Region, RegionEpoch},
 };
 
-use crate::{
-    support::{
+use super::variant::Variant;
+use crate::support::{
         Harness, config, epoch, expect_single_step, heartbeat, heartbeat_input, options, peer,
         region, store,
-    },
-    variant::Variant,
-};
+    };
 
 /// Three regions with three peers each. Each region is led by a different store.
 fn three_regions() -> Vec<RegionInfo> {

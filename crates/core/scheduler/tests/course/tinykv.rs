@@ -2,7 +2,7 @@
 
 use std::panic::{self, AssertUnwindSafe};
 
-use crate::{
+use super::{
     balance, regions,
     variant::{BUGS, Variant},
 };

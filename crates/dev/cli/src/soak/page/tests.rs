@@ -1,6 +1,6 @@
 //! Short soak runs, and regression tests for bugs found by the `page` soak profile.
 
-use std::{collections::BTreeSet, process};
+use std::collections::BTreeSet;
 
 use anyhow::{Result, ensure};
 use app_logic::{

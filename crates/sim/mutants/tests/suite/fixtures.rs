@@ -1,7 +1,7 @@
 //! Tests compatibility with files from an earlier build: a recording replays to the same hashes,
 //! and a saved cluster resumes identically.
 //!
-//! `UPDATE_FIXTURES=1 cargo test -p mutants --test fixtures` regenerates the files. Do this only
+//! `UPDATE_FIXTURES=1 cargo test -p mutants fixtures::` regenerates the files. Do this only
 //! when `ENGINE_VERSION` or a file format version changes.
 
 // Unlike the crate itself, tests may read environment variables and files.

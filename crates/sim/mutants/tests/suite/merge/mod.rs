@@ -1,10 +1,6 @@
 //! Region merge under the invariant checker: crashes at every write, injected bugs, and the
 //! interleavings from TiKV's bug reports ([`tikv`]).
 
-#[path = "../../../../core/raftstore/tests/store/harness.rs"]
-mod harness;
-#[path = "../support/observer.rs"]
-mod observer;
 mod setup;
 mod tikv;
 
@@ -18,7 +14,7 @@ use types::{
     view::RegionChange::{CommitMerge, PrepareMerge, RollbackMerge, Snapshot},
 };
 
-use harness::{CrashPlan, CrashPoint, R1, R2, TestEnv, get, put, to_bytes};
+use crate::harness::{CrashPlan, CrashPoint, R1, R2, TestEnv, get, put, to_bytes};
 use setup::{R3, is_raft, member, two_regions};
 
 type Script = fn(&mut TestEnv);

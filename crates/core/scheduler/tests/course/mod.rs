@@ -2,8 +2,6 @@
 //!
 //! `tinykv` contains the table of tests, which also appears in `docs/reference/course-tests.md`.
 
-#[path = "../support.rs"]
-mod support;
 
 mod balance;
 mod regions;

@@ -4,13 +4,12 @@
 //! The bug search starts from fixed seeds that are known to fail quickly, because other seeds could
 //! miss a rare bug.
 //!
-//! `BUG=name cargo test -p mutants --test mutation -- --nocapture` tests a single bug. `BUG_SEED=n`
+//! `BUG=name cargo test -p mutants mutation:: -- --nocapture` tests a single bug. `BUG_SEED=n`
 //! sets the first seed.
 
 // Unlike the crate itself, tests may read environment variables.
 #![allow(clippy::disallowed_methods)]
 
-mod support;
 
 use std::ops::Range;
 
@@ -18,7 +17,7 @@ use mutants::{CATALOG, InjectedBug};
 use simulator::group::trial::{self, Reason, Trial};
 use types::{raft::Preset, verdict::Invariant};
 
-use support::map_on_two_threads;
+use crate::support::map_on_two_threads;
 
 /// Maximum number of seeds to try before an injected bug counts as undetected.
 const MAX_SEEDS_PER_BUG: u64 = 300;
@@ -79,7 +78,7 @@ fn check_bug_is_caught(bug: &InjectedBug) -> Result<(), String> {
     let first = seed_from_env().unwrap_or_else(|| first_seed_to_try(bug));
     let invariant =
         find_violation(bug, first).map_err(|end| format!("from seed {first}: {end}"))?;
-    let mut rows = include_str!("../../../../docs/reference/injected-bugs.md").lines();
+    let mut rows = include_str!("../../../../../docs/reference/injected-bugs.md").lines();
     let is_documented = rows.any(|row| {
         row.starts_with(&format!("| `{}` |", bug.name))
             && row.ends_with(&format!("| {} |", invariant.label()))

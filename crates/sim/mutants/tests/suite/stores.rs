@@ -1,10 +1,7 @@
 //! Tests injected store bugs on small clusters. Most other store bugs have a demo, which
-//! `scenario/tests/bugs.rs` runs, and `scenario/tests/bugs_without_demo.rs` covers the rest.
+//! `scenario/tests/suite/bugs.rs` runs, and `scenario/tests/suite/bugs_without_demo.rs` covers the rest.
 //! Scheduler bugs are covered by `scheduler/tests/broken.rs`.
 
-#[path = "../../../core/raftstore/tests/store/harness.rs"]
-mod harness;
-mod support;
 
 use raftstore::RuleRegistry;
 
@@ -16,8 +13,8 @@ use types::{
     store::{AdminCommand, Command, ReplyError},
 };
 
-use harness::{R1, R2, TestEnv, config, peer, put, to_bytes};
-use support::STORE_BUGS_WITH_OWN_TEST;
+use crate::harness::{R1, R2, TestEnv, config, peer, put, to_bytes};
+use crate::support::STORE_BUGS_WITH_OWN_TEST;
 
 /// Runs a scenario on a three-store cluster and returns whether it behaved correctly.
 type Case = fn(&mut TestEnv) -> bool;

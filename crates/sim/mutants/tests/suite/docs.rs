@@ -33,7 +33,7 @@ fn docs_reference_existing_bugs_and_tests() {
         let names = rows.flat_map(|row| row.split('`').skip(1).step_by(2));
         names.map(str::to_owned).collect()
     };
-    let mutations = quoted(include_str!("../../../../docs/reference/injected-bugs.md"));
+    let mutations = quoted(include_str!("../../../../../docs/reference/injected-bugs.md"));
     for bug in CATALOG {
         assert!(mutations.iter().any(|name| name == bug.name), "{}", bug.name);
     }
@@ -45,7 +45,7 @@ fn docs_reference_existing_bugs_and_tests() {
         "crates/core/raftstore/tests/store/regions.rs",
     ];
     let tests = tests.map(read_repo_file).concat();
-    for name in quoted(include_str!("../../../../docs/reference/pitfalls.md")) {
+    for name in quoted(include_str!("../../../../../docs/reference/pitfalls.md")) {
         let is_known =
             mutants::static_bug_name(&name).is_some() || tests.contains(&format!("fn {name}()"));
         assert!(is_known, "{name}");
@@ -54,7 +54,7 @@ fn docs_reference_existing_bugs_and_tests() {
 
 #[test]
 fn docs_list_every_invariant() {
-    let rows = include_str!("../../../../docs/internals/checking.md").lines();
+    let rows = include_str!("../../../../../docs/internals/checking.md").lines();
     let first_cells = rows.filter_map(|row| row.strip_prefix("| ")?.split(" |").next());
     let listed: BTreeSet<String> = first_cells
         .filter(|cell| cell.get(1..).is_some_and(|number| number.parse::<u8>().is_ok()))

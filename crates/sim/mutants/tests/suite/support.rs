@@ -6,7 +6,7 @@
 use std::collections::VecDeque;
 use std::sync::Mutex;
 
-/// The store bugs that `mutants/tests/stores.rs` tests.
+/// The store bugs that `mutants/tests/suite/stores.rs` tests.
 pub(crate) const STORE_BUGS_WITH_OWN_TEST: [&str; 6] = [
     "leader_hint_missing",
     "proposals_dropped_on_destroy",

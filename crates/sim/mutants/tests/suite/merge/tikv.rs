@@ -17,11 +17,8 @@ use types::{
     view::RegionChange::{CommitMerge, PrepareMerge, RollbackMerge, Snapshot},
 };
 
-use crate::{
-    crash_at_every_write,
-    harness::{R1, R2, TestEnv, get, put, request},
-    setup::{R3, is_raft, member, two_regions},
-};
+use super::{crash_at_every_write, setup::{R3, is_raft, member, two_regions}};
+use crate::harness::{R1, R2, TestEnv, get, put, request};
 
 const S3: StoreId = StoreId::new(3);
 const S4: StoreId = StoreId::new(4);

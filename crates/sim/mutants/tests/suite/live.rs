@@ -1,7 +1,6 @@
 //! Runs the web app's stores with each injected bug. A bug may violate an invariant or stop a store
 //! with an error, but must never cause a panic.
 
-mod support;
 
 use std::ops::Range;
 
@@ -10,7 +9,7 @@ use cluster::sim::{HostConfig, Simulation};
 use mutants::{CATALOG, InjectedBug, RULE_REGISTRIES};
 use types::{action::Action, frame::ProcessStatus, id::StoreId, io::Stop, time::VirtualTime};
 
-use support::map_on_two_threads;
+use crate::support::map_on_two_threads;
 
 const END_TIME: VirtualTime = VirtualTime::new(15_000_000);
 

@@ -2,13 +2,11 @@
 //! each demo's steps show an effect with the injected bug and none without it.
 //!
 //! To run a single demo:
-//! `DEMO=log_not_compacted cargo test -p scenario --test bugs -- --nocapture`.
+//! `DEMO=log_not_compacted cargo test -p scenario bugs:: -- --nocapture`.
 
 // Unlike the library, tests may access the environment and print.
 #![allow(clippy::disallowed_methods, clippy::print_stdout)]
 
-#[path = "../../../sim/mutants/tests/support/mod.rs"]
-mod support;
 
 use mutants::RULE_REGISTRIES;
 use std::{collections::BTreeSet, ops::RangeInclusive};
@@ -32,7 +30,7 @@ use types::{
     verdict::Violation,
 };
 
-use support::map_on_two_threads;
+use crate::support::map_on_two_threads;
 
 /// The number of seeds as `(fast, total)`. The default test runs the first `fast` seeds, and the
 /// slow, ignored test runs the rest.

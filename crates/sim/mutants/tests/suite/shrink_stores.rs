@@ -6,12 +6,11 @@
 // Unlike the crate itself, tests may read environment variables.
 #![allow(clippy::disallowed_methods)]
 
-mod support;
 
 use mutants::RULE_REGISTRIES;
 use simulator::soak::{InjectedBug, InjectedRaftBug, Profile, ShrunkFailure, shrink};
 
-use support::{map_on_two_threads, write_report_file};
+use crate::support::{map_on_two_threads, write_report_file};
 
 /// Maximum number of candidate runs to try when shrinking one failure.
 const MAX_SHRINK_RUNS: u32 = 400;

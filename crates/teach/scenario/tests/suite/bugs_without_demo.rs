@@ -1,13 +1,11 @@
 //! Tests that a soak detects the injected store bugs that have neither a demo nor their own test.
 
-#[path = "../../../sim/mutants/tests/support/mod.rs"]
-mod support;
 
 use mutants::{RULE_REGISTRIES, STORES};
 use simulator::soak::{self, InjectedBug, Profile};
 use symptoms::Library;
 
-use support::{STORE_BUGS_WITH_OWN_TEST, map_on_two_threads};
+use crate::support::{STORE_BUGS_WITH_OWN_TEST, map_on_two_threads};
 
 /// A soak must find a bug within this many seeds.
 const MAX_SEEDS_PER_BUG: u64 = 20;
@@ -25,7 +23,7 @@ fn soak_detects_store_bugs_that_have_no_dedicated_test() {
         .iter()
         .map(|bug| bug.name)
         .filter(|name| library.demo(name).is_none() && !STORE_BUGS_WITH_OWN_TEST.contains(name))
-        // `mutants/tests/merge` has a test for each of these.
+        // `mutants/tests/suite/merge` has a test for each of these.
         .filter(|name| !name.starts_with("merge_"))
         .collect();
     let missed = map_on_two_threads(remaining, |name| (!is_detected_by_soak(name)).then_some(name));

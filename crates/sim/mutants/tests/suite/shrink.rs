@@ -7,13 +7,12 @@
 // Unlike the crate itself, tests may read environment variables.
 #![allow(clippy::disallowed_methods)]
 
-mod support;
 
 use mutants::{CATALOG, InjectedBug};
 use raft::CORRECT;
 use simulator::group::trial::{self, Reason, Trial, shrink_trial};
 
-use support::{map_on_two_threads, write_report_file};
+use crate::support::{map_on_two_threads, write_report_file};
 
 /// Maximum number of candidate runs to try when shrinking one failure.
 const MAX_SHRINK_RUNS: u32 = 1_500;

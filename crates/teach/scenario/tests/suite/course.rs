@@ -8,13 +8,6 @@
 // Unlike the library, tests may read environment variables.
 #![allow(clippy::disallowed_methods)]
 
-#[cfg(target_arch = "wasm32")]
-#[macro_use(test)]
-extern crate wasm_test as wasm_bindgen_test;
-
-#[path = "../../../sim/mutants/tests/support/mod.rs"]
-mod support;
-
 use std::collections::BTreeSet;
 
 use anyhow::bail;
@@ -85,8 +78,8 @@ tests! {
 
 // The files are embedded because a browser has no file system.
 const COURSE_FILES: [(&str, &str); 2] = [
-    ("tinykv.toml", include_str!("../../../../www/scenarios/course/tinykv.toml")),
-    ("mit6824.toml", include_str!("../../../../www/scenarios/course/mit6824.toml")),
+    ("tinykv.toml", include_str!("../../../../../www/scenarios/course/tinykv.toml")),
+    ("mit6824.toml", include_str!("../../../../../www/scenarios/course/mit6824.toml")),
 ];
 
 fn load_tests() -> Vec<CourseTest> {
@@ -128,7 +121,7 @@ fn assert_fails_only_with_bug(name: &str) {
 #[test]
 #[ignore = "slow: more seeds"]
 fn every_course_test_passes_with_non_default_seed() {
-    support::map_on_two_threads(load_tests(), |test| {
+    crate::support::map_on_two_threads(load_tests(), |test| {
         let seed = test.bug.as_ref().map_or(1, |bug| bug.seed) + 1;
         let result = run_test_with_bug_and_seed(&test, None, seed, RULE_REGISTRIES)
             .unwrap_or_else(|e| panic!("{e}"));
@@ -206,7 +199,7 @@ fn every_course_test_is_run_and_documented() {
     let declared: BTreeSet<String> = TEST_NAMES.iter().map(|name| normalize_name(name)).collect();
     assert_eq!(found, declared);
     assert_eq!(found.len(), tests.len(), "duplicate test name");
-    let page = include_str!("../../../../docs/reference/course-tests.md");
+    let page = include_str!("../../../../../docs/reference/course-tests.md");
     let documented: Vec<&str> = page.lines().filter(|line| line.starts_with("| Test")).collect();
     let rows = tests.iter().map(|test| {
         let bug = test.bug.as_ref().map_or("", |bug| bug.name.as_str());

@@ -3,15 +3,9 @@
 //! acknowledged write may be lost, no batch may be partially applied, and every disk must be
 //! consistent.
 //!
-//! `cargo test -p mutants --test crashes -- --nocapture` prints the number of crash points per
+//! `cargo test -p mutants crashes:: -- --nocapture` prints the number of crash points per
 //! command.
 
-#[path = "../../../../core/raftstore/tests/store/harness.rs"]
-mod harness;
-#[path = "../support/observer.rs"]
-mod observer;
-#[path = "../support/mod.rs"]
-mod support;
 
 use std::collections::BTreeMap;
 
@@ -27,9 +21,9 @@ use types::{
     },
 };
 
-use harness::{CrashPlan, CrashPoint, R1, R2, TestEnv, config, to_bytes};
-use observer::invariant_observer;
-use support::map_on_two_threads;
+use crate::harness::{CrashPlan, CrashPoint, R1, R2, TestEnv, config, to_bytes};
+use crate::observer::invariant_observer;
+use crate::support::map_on_two_threads;
 
 /// The region created by the "split in half" step.
 const SPLIT_REGION: RegionId = RegionId::new(3);

@@ -15,7 +15,7 @@ use types::{
     view::PeerView,
 };
 
-use crate::{
+use super::{
     random_below,
     scenarios::{Sim, act, new_cluster, wait_for_leader},
 };

@@ -7,7 +7,7 @@ use scenario::{Condition, Scenario, run_stages};
 use teach_types::{figure::remaining_lines, scenario::ScenarioScript};
 use types::frame::Frame;
 
-const FIGURE_8E: &str = include_str!("../../../../www/examples/figures/figure-8e.toml");
+const FIGURE_8E: &str = include_str!("../../../../../www/examples/figures/figure-8e.toml");
 
 /// What the paper shows at one stage.
 struct Expected {
@@ -155,10 +155,10 @@ fn invalid_stages_are_rejected() {
 fn gallery_figures_exist_and_have_headings() {
     let www = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../www");
     let texts = [
-        include_str!("../../../../www/locales/scripts.en.ftl"),
-        include_str!("../../../../www/locales/scripts.zh-CN.ftl"),
+        include_str!("../../../../../www/locales/scripts.en.ftl"),
+        include_str!("../../../../../www/locales/scripts.zh-CN.ftl"),
     ];
-    let gallery = include_str!("../../../../www/examples/gallery.html");
+    let gallery = include_str!("../../../../../www/examples/gallery.html");
     let sections: Vec<&str> = gallery.lines().filter(|line| line.starts_with("<section")).collect();
     assert_ne!(sections, [""; 0]);
     for section in sections {

@@ -1,0 +1,16 @@
+//! Tests that every injected bug is detected, and that the correct rules survive the same searches.
+
+mod crashes;
+mod docs;
+mod fixtures;
+#[path = "../../../../core/raftstore/tests/store/harness.rs"]
+mod harness;
+mod live;
+mod merge;
+mod mutation;
+mod observer;
+mod recovery;
+mod shrink;
+mod shrink_stores;
+mod stores;
+mod support;

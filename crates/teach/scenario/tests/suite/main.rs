@@ -1,0 +1,17 @@
+//! Runs the scenarios, lessons, bug demos and course tests. `course` also runs in a browser.
+
+#[cfg(target_arch = "wasm32")]
+#[macro_use(test)]
+extern crate wasm_test as wasm_bindgen_test;
+
+mod bugs;
+mod bugs_without_demo;
+mod course;
+mod inside;
+mod paper;
+mod replica_reads;
+mod scenarios;
+#[path = "../../../../sim/mutants/tests/suite/support.rs"]
+mod support;
+mod texts;
+mod written;
