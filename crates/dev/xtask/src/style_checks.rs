@@ -18,7 +18,7 @@ use crate::steps::StepDisplay;
 const MAX_COLUMNS: usize = 100;
 
 /// The core crates, which must be deterministic.
-const CORE_CRATES: [&str; 9] = [
+const CORE_CRATES: [&str; 10] = [
     "core/types",
     "core/raft",
     "core/raftstore",
@@ -26,6 +26,7 @@ const CORE_CRATES: [&str; 9] = [
     "check/linearizability",
     "check/invariants",
     "sim/cluster",
+    "sim/faults",
     "sim/simulator",
     "sim/mutants",
 ];

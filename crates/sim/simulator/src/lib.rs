@@ -6,19 +6,14 @@
 //! * [`group`] hosts a *raw group*: Raft peers without the store layer.
 //! * [`golden`] defines runs whose hashes must be identical on every platform.
 //!
-//! This crate uses no clocks, threads or files. The web app uses only its planner and shrinker, to
-//! test the code of students.
+//! This crate uses no clocks, threads or files.
 
 #![deny(clippy::float_arithmetic)]
 
-mod fault;
 pub mod golden;
 pub mod group;
-mod plan;
 mod runs;
-pub mod shrink;
 pub mod soak;
 
-pub use fault::FaultKind;
-pub use plan::{FaultTiming, random_script};
-pub use runs::{effective_faults, random_config, run_and_state_hashes, run_hash};
+pub use faults::{FaultKind, FaultTiming, random_script, shrink};
+pub use runs::{effective_faults, random_config, run_hash};

@@ -104,13 +104,6 @@ pub(crate) fn batched_run_hash(seed: u64) -> u64 {
     simulation.conductor().run_hash()
 }
 
-/// Like [`run_hash`], but also returns the hash of the final state.
-#[must_use]
-pub fn run_and_state_hashes(seed: u64, virtual_seconds: u64) -> (u64, u64) {
-    let simulation = simulate(seed, virtual_seconds);
-    (simulation.conductor().run_hash(), simulation.state_hash())
-}
-
 fn simulate(seed: u64, virtual_seconds: u64) -> Simulation<Server> {
     let until = VirtualTime::new(virtual_seconds * 1_000 * US_PER_MS);
     let mut simulation = Simulation::<Server>::new(random_config(seed, until));

@@ -2,7 +2,7 @@
 
 use cluster::{rng::Rng, sim::ScriptStep};
 use serde::{Deserialize, Serialize};
-use simulator::{
+use faults::{
     FaultKind, FaultTiming, random_script,
     shrink::{Reproduction, Step, list_steps, shrink_keeping_times},
 };

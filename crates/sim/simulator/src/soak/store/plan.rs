@@ -14,7 +14,7 @@ use super::{
     super::{InjectedBug, Profile},
     operator::RegionCommand,
 };
-use crate::{FaultKind, FaultTiming, plan::max_lost_stores, random_script, shrink::Step};
+use faults::{FaultKind, FaultTiming, max_lost_stores, random_script, shrink::Step};
 use cluster::{
     ClientLoop, ClusterConfig, KeyChoice, WorkloadPlan,
     rng::Rng,

@@ -81,7 +81,8 @@ pub fn random_script(
 
 /// Returns how many stores can be lost while every region keeps a quorum, for any replica
 /// placement.
-pub(crate) fn max_lost_stores(settings: &Settings) -> u64 {
+#[must_use]
+pub fn max_lost_stores(settings: &Settings) -> u64 {
     (settings.stores.min(settings.replicas) - 1) / 2
 }
 
