@@ -3,7 +3,7 @@
 use std::{error::Error, fs, path::Path};
 
 use mutants::RULE_REGISTRIES;
-use scenario::{Changes, Run, BUILT_IN_SCENARIOS, Scenario};
+use scenario::{Changes, Run, BUILT_IN_FILES, Scenario};
 use types::{codec, id::StoreId};
 
 const TRACES: [&str; 4] = [
@@ -20,7 +20,7 @@ fn main() -> Result<(), Box<dyn Error>> {
         fs::create_dir_all(&directory)?;
         fs::write(directory.join(name), bytes)
     };
-    for (name, text) in BUILT_IN_SCENARIOS {
+    for (name, text) in BUILT_IN_FILES {
         write("scenario", name, text.as_bytes())?;
         let scenario = Scenario::read(name, text)?;
         let mut run = Run::new(scenario.settings(&Changes::new())?, RULE_REGISTRIES);

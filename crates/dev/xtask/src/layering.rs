@@ -17,8 +17,8 @@ use crate::exec;
 const BROWSER_CRATE_PREFIXES: [&str; 7] =
     ["js-sys", "web-sys", "yew", "idb", "serde-wasm-bindgen", "wasm-bindgen", "gloo"];
 
-/// The crate that runs tests in a browser. Any crate may use it as a dev-dependency.
-const TEST_SHIM: &str = "wasm-test";
+/// Any crate may use these as dev-dependencies.
+const TEST_HELPERS: [&str; 2] = ["doc-table", "wasm-test"];
 
 /// `cargo xtask serve` must compile these crates before it can build the page, so they must not
 /// depend on other workspace crates.
@@ -134,7 +134,8 @@ impl Workspace {
                 .then_some("only crates/web and tests may use browser crates");
         };
         let to = self.family(target)?;
-        if target.name == TEST_SHIM && dependency.kind == Some(DependencyKind::Dev) {
+        let is_test_helper = TEST_HELPERS.contains(&target.name.as_str());
+        if is_test_helper && dependency.kind == Some(DependencyKind::Dev) {
             None
         } else if BUILD_TOOLS.contains(&package.name.as_str()) {
             Some("build tools must not depend on workspace crates")

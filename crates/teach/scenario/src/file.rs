@@ -28,6 +28,8 @@ pub struct Scenario {
     /// Overrides of the default settings.
     #[serde(default, deserialize_with = "deserialize_changes")]
     pub settings: Changes,
+    /// The position of a built-in scenario in the menu. Other scenarios ignore it.
+    pub order: Option<u32>,
     /// The heading shown above the cluster diagram.
     pub title: Option<Text>,
     /// A sentence shown below the title that tells the reader what to observe or do.

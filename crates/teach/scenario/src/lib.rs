@@ -36,20 +36,7 @@ pub use lesson::LessonFile;
 pub use parse::{ParseError, SyntaxError};
 pub use run::{Run, RunError, run, run_stages};
 pub use script::{Script, ScriptError, ScriptStep};
-
-/// The built-in scenarios as pairs of ID and file contents, in menu order.
-pub const BUILT_IN_SCENARIOS: [(&str, &str); 10] = [
-    ("election", include_str!("../../../../www/scenarios/election.toml")),
-    ("split-vote", include_str!("../../../../www/scenarios/split-vote.toml")),
-    ("minority", include_str!("../../../../www/scenarios/minority.toml")),
-    ("longest-log", include_str!("../../../../www/scenarios/longest-log.toml")),
-    ("figure-7", include_str!("../../../../www/scenarios/figure-7.toml")),
-    ("figure-8", include_str!("../../../../www/scenarios/figure-8.toml")),
-    ("joint", include_str!("../../../../www/scenarios/joint.toml")),
-    ("snapshot", include_str!("../../../../www/scenarios/snapshot.toml")),
-    ("region-split", include_str!("../../../../www/scenarios/region-split.toml")),
-    ("batching", include_str!("../../../../www/scenarios/batching.toml")),
-];
+pub use teach_types::scenario::BUILT_IN_FILES;
 
 impl Scenario {
     /// Returns the built-in scenario with this ID, if there is one.
@@ -59,7 +46,7 @@ impl Scenario {
     /// Panics if the scenario's file is invalid. A test parses all built-in scenarios.
     #[must_use]
     pub fn built_in(id: &str) -> Option<Self> {
-        let (_, text) = BUILT_IN_SCENARIOS.iter().find(|(name, _)| *name == id)?;
+        let (_, text) = BUILT_IN_FILES.iter().find(|(name, _)| *name == id)?;
         Some(Self::read(id, text).expect("invalid built-in scenario"))
     }
 }

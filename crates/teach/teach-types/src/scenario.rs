@@ -15,19 +15,7 @@ use crate::{
     lesson::Text,
 };
 
-/// IDs of the built-in scenarios, in display order.
-pub const BUILT_IN_SCENARIOS: [&str; 10] = [
-    "election",
-    "split-vote",
-    "minority",
-    "longest-log",
-    "figure-7",
-    "figure-8",
-    "joint",
-    "snapshot",
-    "region-split",
-    "batching",
-];
+include!(concat!(env!("OUT_DIR"), "/built_in.rs"));
 
 /// Default settings for a cluster without a scenario. URL parameters can override them.
 #[must_use]

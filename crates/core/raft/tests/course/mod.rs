@@ -15,6 +15,9 @@
 //!   count only once persisted, so the test disks complete writes immediately.
 //! - The course allows one outstanding Ready at a time. Here there can be several.
 
+// The documentation is a file, which a browser cannot read.
+#[cfg(not(target_arch = "wasm32"))]
+mod table;
 mod tinykv_2aa;
 mod tinykv_2ab;
 mod tinykv_2ab_network;

@@ -40,29 +40,29 @@ fn assert_becomes_follower_on_append(mut node: RawNode) {
 }
 
 #[test]
-fn follower_update_term_from_message_adopts_term() {
+pub(super) fn follower_update_term_from_message_adopts_term() {
     assert_becomes_follower_on_append(follower_in_term(1));
 }
 
 #[test]
-fn candidate_update_term_from_message_steps_down() {
+pub(super) fn candidate_update_term_from_message_steps_down() {
     assert_becomes_follower_on_append(candidate_in_term(1));
 }
 
 #[test]
-fn leader_update_term_from_message_steps_down() {
+pub(super) fn leader_update_term_from_message_steps_down() {
     assert_becomes_follower_on_append(leader_in_term(1));
 }
 
 #[test]
-fn start_as_follower_in_term_zero() {
+pub(super) fn start_as_follower_in_term_zero() {
     let node = new_node(1, 3, Restored::default());
     assert_eq!((node.role(), node.leader()), (Role::Follower, None));
     assert_eq!(node.hard_state(), hard_state(0, 0, 0));
 }
 
 #[test]
-fn leader_bcast_beat_once_per_follower() {
+pub(super) fn leader_bcast_beat_once_per_follower() {
     let mut node = leader_in_term(1);
     node.propose("command".into()).expect("propose failed");
     drain_messages(&mut node);
@@ -88,7 +88,7 @@ fn assert_campaigns_in_term_2(mut node: RawNode) {
 }
 
 #[test]
-fn follower_start_election_requests_votes() {
+pub(super) fn follower_start_election_requests_votes() {
     let mut node = follower_in_term(1);
     step(&mut node, 2, 1, heartbeat(0));
     drain_messages(&mut node);
@@ -96,7 +96,7 @@ fn follower_start_election_requests_votes() {
 }
 
 #[test]
-fn candidate_start_new_election_requests_votes() {
+pub(super) fn candidate_start_new_election_requests_votes() {
     assert_campaigns_in_term_2(candidate_in_term(1));
 }
 
@@ -117,7 +117,7 @@ fn role_after_votes(count: u64, responses: &[Option<bool>]) -> Role {
 }
 
 #[test]
-fn leader_election_in_one_round_rpc_wins_with_majority() {
+pub(super) fn leader_election_in_one_round_rpc_wins_with_majority() {
     let (yes, none) = (Some(true), None);
     assert_eq!(role_after_votes(1, &[]), Role::Leader);
     for responses in [&[yes, yes], &[yes, none], &[none, yes]] {
@@ -129,7 +129,7 @@ fn leader_election_in_one_round_rpc_wins_with_majority() {
 }
 
 #[test]
-fn leader_election_in_one_round_rpc_without_majority() {
+pub(super) fn leader_election_in_one_round_rpc_without_majority() {
     let (yes, no, none) = (Some(true), Some(false), None);
     assert_eq!(role_after_votes(3, &[none, none]), Role::Candidate);
     for responses in [&[none; 4], &[yes, none, none, none], &[no, no, none, none]] {
@@ -138,7 +138,7 @@ fn leader_election_in_one_round_rpc_without_majority() {
 }
 
 #[test]
-fn follower_vote_once_per_term() {
+pub(super) fn follower_vote_once_per_term() {
     for (voted, candidate, granted) in
         [(0, 1, true), (0, 2, true), (1, 1, true), (2, 2, true), (1, 2, false), (2, 1, false)]
     {
@@ -154,7 +154,7 @@ fn follower_vote_once_per_term() {
 }
 
 #[test]
-fn candidate_fallback_on_append() {
+pub(super) fn candidate_fallback_on_append() {
     for term_num in [1, 2] {
         let mut node = candidate_in_term(1);
         step(&mut node, 2, term_num, append(position(0, 0), vec![], 0));
@@ -203,12 +203,12 @@ fn assert_all_timeouts_occur(make: impl Fn(&mut RawNode)) {
 }
 
 #[test]
-fn follower_election_timeout_randomized_covers_range() {
+pub(super) fn follower_election_timeout_randomized_covers_range() {
     assert_all_timeouts_occur(make_follower);
 }
 
 #[test]
-fn candidate_election_timeout_randomized_covers_range() {
+pub(super) fn candidate_election_timeout_randomized_covers_range() {
     assert_all_timeouts_occur(make_candidate);
 }
 
@@ -242,19 +242,19 @@ fn make_follower_of_non_member(node: &mut RawNode) {
 }
 
 #[test]
-fn followers_election_timeout_nonconflict_in_most_rounds() {
+pub(super) fn followers_election_timeout_nonconflict_in_most_rounds() {
     let conflicts = count_timeout_collisions(make_follower_of_non_member);
     assert!(conflicts * 10 <= TIMEOUT_SAMPLES * 3, "{conflicts} of {TIMEOUT_SAMPLES}");
 }
 
 #[test]
-fn candidates_election_timeout_nonconflict_in_most_rounds() {
+pub(super) fn candidates_election_timeout_nonconflict_in_most_rounds() {
     let conflicts = count_timeout_collisions(make_candidate);
     assert!(conflicts * 10 <= TIMEOUT_SAMPLES * 3, "{conflicts} of {TIMEOUT_SAMPLES}");
 }
 
 #[test]
-fn leader_election_requires_majority() {
+pub(super) fn leader_election_requires_majority() {
     for (count, black_holes, role) in [
         (3, 0, Role::Leader),
         (3, 1, Role::Leader),
@@ -273,7 +273,7 @@ fn leader_election_requires_majority() {
 }
 
 #[test]
-fn leader_cycle_elects_each_peer() {
+pub(super) fn leader_cycle_elects_each_peer() {
     let mut network = Network::new(3);
     for leader in 1..=3 {
         network.campaign(leader);
@@ -286,7 +286,7 @@ fn leader_cycle_elects_each_peer() {
 }
 
 #[test]
-fn vote_from_any_state_in_higher_term() {
+pub(super) fn vote_from_any_state_in_higher_term() {
     for mut node in [follower_in_term(1), candidate_in_term(1), leader_in_term(1)] {
         step(&mut node, 2, 2, request_vote(position(42, 2)));
         assert_eq!((node.role(), node.term()), (Role::Follower, term(2)));
@@ -296,7 +296,7 @@ fn vote_from_any_state_in_higher_term() {
 }
 
 #[test]
-fn single_node_candidate_becomes_leader() {
+pub(super) fn single_node_candidate_becomes_leader() {
     let mut network = Network::new(1);
     network.campaign(1);
     assert_eq!(network.node(1).role(), Role::Leader);
@@ -328,21 +328,21 @@ fn assert_candidate_follows_leader(network: &Network) {
 }
 
 #[test]
-fn candidate_reset_term_msg_heartbeat_adopts_term() {
+pub(super) fn candidate_reset_term_msg_heartbeat_adopts_term() {
     let mut network = network_with_stale_candidate();
     network.inject_message(1, 3, 3, heartbeat(0));
     assert_candidate_follows_leader(&network);
 }
 
 #[test]
-fn candidate_reset_term_msg_append_adopts_term() {
+pub(super) fn candidate_reset_term_msg_append_adopts_term() {
     let mut network = network_with_stale_candidate();
     network.inject_message(1, 3, 3, append(position(0, 0), vec![], 0));
     assert_candidate_follows_leader(&network);
 }
 
 #[test]
-fn disruptive_follower_deposes_leader() {
+pub(super) fn disruptive_follower_deposes_leader() {
     let starts = (1..=3).map(|id| (config(id, 3), restored_with(hard_state(1, 0, 0), &[])));
     let mut network = Network::from_initial_states(starts.collect());
     network.campaign(1);
@@ -359,7 +359,7 @@ fn disruptive_follower_deposes_leader() {
 }
 
 #[test]
-fn recv_msg_beat_only_on_leader() {
+pub(super) fn recv_msg_beat_only_on_leader() {
     for (mut node, sent) in [
         (leader_in_term(2), 2),
         // A follower or candidate sends nothing after one tick.
@@ -376,7 +376,7 @@ fn recv_msg_beat_only_on_leader() {
 }
 
 #[test]
-fn campaign_while_leader_is_ignored() {
+pub(super) fn campaign_while_leader_is_ignored() {
     let mut network = Network::new(1);
     network.campaign(1);
     let before = network.node(1).hard_state();
@@ -386,7 +386,7 @@ fn campaign_while_leader_is_ignored() {
 }
 
 #[test]
-fn split_vote_resolves_in_next_campaign() {
+pub(super) fn split_vote_resolves_in_next_campaign() {
     let starts = (1..=3).map(|id| (config(id, 3), restored_with(hard_state(1, 0, 0), &[])));
     let mut network = Network::from_initial_states(starts.collect());
     network.campaign(1);

@@ -29,7 +29,7 @@ fn summarize_entry(entry: &Entry) -> (u64, u64, EntryKind) {
 }
 
 #[test]
-fn leader_start_replication_sends_appends() {
+pub(super) fn leader_start_replication_sends_appends() {
     let mut node = idle_leader(3);
     let li = node.log().last_index().get();
     node.propose("some data".into()).expect("propose failed");
@@ -43,7 +43,7 @@ fn leader_start_replication_sends_appends() {
 }
 
 #[test]
-fn leader_commit_entry_applies_and_broadcasts() {
+pub(super) fn leader_commit_entry_applies_and_broadcasts() {
     let mut node = idle_leader(3);
     let li = node.log().last_index().get();
     node.propose("some data".into()).expect("propose failed");
@@ -58,7 +58,7 @@ fn leader_commit_entry_applies_and_broadcasts() {
 }
 
 #[test]
-fn leader_acknowledge_commit_requires_majority() {
+pub(super) fn leader_acknowledge_commit_requires_majority() {
     for (count, acknowledging, is_committed) in [
         (1, &[][..], true),
         (3, &[], false),
@@ -81,7 +81,7 @@ fn leader_acknowledge_commit_requires_majority() {
 }
 
 #[test]
-fn leader_commit_preceding_entries_with_own_entry() {
+pub(super) fn leader_commit_preceding_entries_with_own_entry() {
     for terms in [&[][..], &[2], &[1, 2], &[1]] {
         let mut node = follower_with_log(2, 0, terms);
         elect(&mut node, &[2]);
@@ -99,7 +99,7 @@ fn leader_commit_preceding_entries_with_own_entry() {
 }
 
 #[test]
-fn follower_commit_entry_up_to_leader_commit() {
+pub(super) fn follower_commit_entry_up_to_leader_commit() {
     let (first, second) = (entry(1, 1), entry(2, 1));
     let (first_b, second_b) =
         (crate::harness::command(1, 1, "other"), crate::harness::command(2, 1, "order"));
@@ -120,7 +120,7 @@ fn follower_commit_entry_up_to_leader_commit() {
 }
 
 #[test]
-fn follower_check_msg_append_requires_matching_prev() {
+pub(super) fn follower_check_msg_append_requires_matching_prev() {
     let check = |prev: LogPosition| {
         let mut node = follower_with_log(2, 1, &[1, 2]);
         drain_messages(&mut node);
@@ -139,7 +139,7 @@ fn follower_check_msg_append_requires_matching_prev() {
 }
 
 #[test]
-fn follower_append_entries_replaces_only_conflicts() {
+pub(super) fn follower_append_entries_replaces_only_conflicts() {
     // The TinyKV test sends entries from terms 3 and 4 in a message with term 2. No leader can do
     // that, and the peer would reject it (`StepError::BrokenEntries`), so this message has term 4.
     let row = |at: u64, term_num: u64| {
@@ -160,7 +160,7 @@ fn follower_append_entries_replaces_only_conflicts() {
 }
 
 #[test]
-fn vote_request_carries_last_log_position() {
+pub(super) fn vote_request_carries_last_log_position() {
     for (terms, term_num) in [(&[1][..], 2), (&[1, 2], 3)] {
         let mut node = new_node(1, 3, Restored::default());
         let entries = crate::harness::entries(terms);
@@ -183,7 +183,7 @@ fn vote_request_carries_last_log_position() {
 }
 
 #[test]
-fn voter_rejects_outdated_log() {
+pub(super) fn voter_rejects_outdated_log() {
     for (own, term_num, at, granted) in [
         // With the same last term, the longer log wins.
         (&[1][..], 1, 1, true),
@@ -209,7 +209,7 @@ fn voter_rejects_outdated_log() {
 }
 
 #[test]
-fn leader_only_commits_log_from_current_term_by_counting() {
+pub(super) fn leader_only_commits_log_from_current_term_by_counting() {
     for (acknowledged, commit) in [(1, 0), (2, 0), (3, 3)] {
         let mut node = new_node(1, 2, restored_log(&[1, 2]));
         elect(&mut node, &[2]);
@@ -222,7 +222,7 @@ fn leader_only_commits_log_from_current_term_by_counting() {
 }
 
 #[test]
-fn progress_leader_matches_persisted_index() {
+pub(super) fn progress_leader_matches_persisted_index() {
     let mut node = new_node(1, 2, Restored::default());
     elect(&mut node, &[2]);
     for i in 0..5 {
@@ -237,7 +237,7 @@ fn progress_leader_matches_persisted_index() {
 }
 
 #[test]
-fn handle_msg_append_rejects_mismatch() {
+pub(super) fn handle_msg_append_rejects_mismatch() {
     for (prev, hint) in [(position(2, 3), position(2, 2)), (position(3, 3), position(2, 2))] {
         let mut node = follower_with_log(2, 0, &[1, 2]);
         step(&mut node, 2, 3, append(prev, vec![], 3));
@@ -249,7 +249,7 @@ fn handle_msg_append_rejects_mismatch() {
 }
 
 #[test]
-fn handle_msg_append_resolves_conflicts_and_commits() {
+pub(super) fn handle_msg_append_resolves_conflicts_and_commits() {
     for (prev, sent, commit, terms, committed) in [
         // An append without entries, like a heartbeat, deletes nothing.
         (position(1, 1), vec![], 1, &[1, 2][..], 1),
@@ -280,7 +280,7 @@ fn deliver_vote_request(node: &mut RawNode, last: LogPosition) -> Vec<Message> {
 }
 
 #[test]
-fn recv_msg_request_vote_requires_up_to_date_log() {
+pub(super) fn recv_msg_request_vote_requires_up_to_date_log() {
     for at in 0..=3 {
         for term_num in 0..=3 {
             let mut node = new_node(1, 3, restored_with(hard_state(3, 0, 0), &[2, 2]));
@@ -295,7 +295,7 @@ fn recv_msg_request_vote_requires_up_to_date_log() {
 }
 
 #[test]
-fn recv_msg_request_vote_grants_only_same_candidate() {
+pub(super) fn recv_msg_request_vote_grants_only_same_candidate() {
     for (voted, granted) in [(2, true), (3, false)] {
         let mut node = new_node(1, 3, restored_with(hard_state(3, voted, 0), &[2, 2]));
         let response = deliver_vote_request(&mut node, position(3, 2));
@@ -304,7 +304,7 @@ fn recv_msg_request_vote_grants_only_same_candidate() {
 }
 
 #[test]
-fn recv_msg_request_vote_rejected_by_candidate_and_leader() {
+pub(super) fn recv_msg_request_vote_rejected_by_candidate_and_leader() {
     let start = || new_node(1, 3, restored_with(hard_state(2, 0, 0), &[2, 2]));
     let mut candidate = start();
     candidate.campaign();
@@ -319,7 +319,7 @@ fn recv_msg_request_vote_rejected_by_candidate_and_leader() {
 }
 
 #[test]
-fn all_server_stepdown_on_higher_term() {
+pub(super) fn all_server_stepdown_on_higher_term() {
     let follower = || new_node(1, 3, restored_with(hard_state(1, 0, 0), &[]));
     let mut candidate = new_node(1, 3, Restored::default());
     candidate.campaign();
@@ -341,7 +341,7 @@ fn all_server_stepdown_on_higher_term() {
 }
 
 #[test]
-fn leader_increase_next_after_ack() {
+pub(super) fn leader_increase_next_after_ack() {
     let mut node = new_node(1, 2, restored_log(&[1, 1, 1]));
     elect(&mut node, &[2]);
     node.propose("some data".into()).expect("propose failed");

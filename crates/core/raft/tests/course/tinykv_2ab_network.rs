@@ -8,7 +8,7 @@ use crate::harness::{
 };
 
 #[test]
-fn leader_sync_follower_log_after_election() {
+pub(super) fn leader_sync_follower_log_after_election() {
     let leaders = [1, 1, 1, 4, 4, 5, 5, 6, 6, 6];
     for followers in [
         &[1, 1, 1, 4, 4, 5, 5, 6, 6][..],
@@ -39,7 +39,7 @@ fn leader_sync_follower_log_after_election() {
 }
 
 #[test]
-fn leader_election_overwrite_newer_logs_if_uncommitted() {
+pub(super) fn leader_election_overwrite_newer_logs_if_uncommitted() {
     let voted_for_3 = || restored_with(hard_state(2, 3, 0), &[]);
     let mut network = Network::from_initial_states(vec![
         (config(1, 5), restored_with(hard_state(1, 0, 0), &[1])),
@@ -60,7 +60,7 @@ fn leader_election_overwrite_newer_logs_if_uncommitted() {
 }
 
 #[test]
-fn log_replication_reaches_every_peer() {
+pub(super) fn log_replication_reaches_every_peer() {
     let mut network = Network::new(3);
     network.campaign(1);
     network.propose(1, "some data");
@@ -71,7 +71,7 @@ fn log_replication_reaches_every_peer() {
 }
 
 #[test]
-fn log_replication_continues_under_next_leader() {
+pub(super) fn log_replication_continues_under_next_leader() {
     let mut network = Network::new(3);
     network.campaign(1);
     network.propose(1, "first");
@@ -84,7 +84,7 @@ fn log_replication_continues_under_next_leader() {
 }
 
 #[test]
-fn single_node_commit_needs_no_other_peer() {
+pub(super) fn single_node_commit_needs_no_other_peer() {
     let mut network = Network::new(1);
     network.campaign(1);
     network.propose(1, "first");
@@ -93,7 +93,7 @@ fn single_node_commit_needs_no_other_peer() {
 }
 
 #[test]
-fn commit_without_new_term_entry_uses_no_op() {
+pub(super) fn commit_without_new_term_entry_uses_no_op() {
     let mut network = Network::new(5);
     network.campaign(1);
     for other in 3..=5 {
@@ -109,7 +109,7 @@ fn commit_without_new_term_entry_uses_no_op() {
 }
 
 #[test]
-fn commit_with_heartbeat_catches_up_follower() {
+pub(super) fn commit_with_heartbeat_catches_up_follower() {
     let mut network = Network::new(5);
     network.campaign(1);
     network.isolate(5);
@@ -122,7 +122,7 @@ fn commit_with_heartbeat_catches_up_follower() {
 }
 
 #[test]
-fn dueling_candidates_both_step_down() {
+pub(super) fn dueling_candidates_both_step_down() {
     let mut network = Network::new(3);
     network.cut_link(1, 3);
     network.campaign_simultaneously(&[1, 3]);
@@ -140,7 +140,7 @@ fn dueling_candidates_both_step_down() {
 }
 
 #[test]
-fn candidate_concede_to_same_term_leader() {
+pub(super) fn candidate_concede_to_same_term_leader() {
     let mut network = Network::new(3);
     network.isolate(1);
     network.campaign(1);
@@ -159,7 +159,7 @@ fn candidate_concede_to_same_term_leader() {
 }
 
 #[test]
-fn old_messages_are_ignored() {
+pub(super) fn old_messages_are_ignored() {
     let mut network = Network::new(3);
     for leader in [1, 2, 1] {
         network.campaign(leader);
@@ -175,7 +175,7 @@ fn old_messages_are_ignored() {
 }
 
 #[test]
-fn proposal_requires_majority() {
+pub(super) fn proposal_requires_majority() {
     for (count, black_holes, commits) in
         [(3, 0, true), (3, 1, true), (3, 2, false), (4, 2, false), (5, 2, true)]
     {
@@ -202,7 +202,7 @@ fn proposal_requires_majority() {
 }
 
 #[test]
-fn heartbeat_update_commit_skips_conflicting_entries() {
+pub(super) fn heartbeat_update_commit_skips_conflicting_entries() {
     for (failures, successes) in [(1, 1), (5, 3), (5, 10)] {
         let mut network = Network::new(3);
         network.campaign(1);

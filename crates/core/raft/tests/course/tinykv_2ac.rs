@@ -8,7 +8,7 @@ use crate::harness::{
 };
 
 #[test]
-fn raw_node_start_persists_then_applies() {
+pub(super) fn raw_node_start_persists_then_applies() {
     let mut node = new_node(1, 1, Restored::default());
     node.campaign();
     drain_messages(&mut node);
@@ -32,7 +32,7 @@ fn raw_node_start_persists_then_applies() {
 }
 
 #[test]
-fn raw_node_restart_returns_unapplied_entries() {
+pub(super) fn raw_node_restart_returns_unapplied_entries() {
     let mut node = new_node(1, 1, restored_with(hard_state(1, 0, 1), &[1, 1]));
     let ready = node.ready().expect("no Ready");
     assert_eq!(ready, apply_only_ready(entries(&[1])));

@@ -12,7 +12,7 @@ use crate::harness::{
 };
 
 #[test]
-fn restore_snapshot_replaces_log_and_membership() {
+pub(super) fn restore_snapshot_replaces_log_and_membership() {
     let mut node = new_node(1, 2, Restored::default());
     step(&mut node, 2, 11, snapshot_body(position(11, 11), &[1, 2, 3]));
     assert_eq!(node.log().last_index(), index(11));
@@ -28,7 +28,7 @@ fn restore_snapshot_replaces_log_and_membership() {
 }
 
 #[test]
-fn restore_ignore_snapshot_below_commit_index() {
+pub(super) fn restore_ignore_snapshot_below_commit_index() {
     let mut node = new_node(1, 2, restored_with(hard_state(1, 0, 3), &[1, 1, 1]));
     drain_messages(&mut node);
     step(&mut node, 2, 1, snapshot_body(position(1, 1), &[1, 2]));
@@ -52,7 +52,7 @@ fn leader_with_compacted_log() -> RawNode {
 }
 
 #[test]
-fn provide_snap_sends_one_snapshot() {
+pub(super) fn provide_snap_sends_one_snapshot() {
     let mut node = leader_with_compacted_log();
     node.propose("some data".into()).expect("propose failed");
     let taken = drain_readys(&mut node);
@@ -71,7 +71,7 @@ fn provide_snap_sends_one_snapshot() {
 }
 
 #[test]
-fn restore_from_snap_msg_sets_leader() {
+pub(super) fn restore_from_snap_msg_sets_leader() {
     let mut node = new_node(2, 2, Restored::default());
     step(&mut node, 1, 2, snapshot_body(position(11, 1), &[1, 2]));
     assert_eq!(node.leader(), Some(peer(1)));
@@ -79,7 +79,7 @@ fn restore_from_snap_msg_sets_leader() {
 }
 
 #[test]
-fn restore_from_snap_with_overlaping_peers_msg_sets_voters() {
+pub(super) fn restore_from_snap_with_overlaping_peers_msg_sets_voters() {
     // The TinyKV test restores the snapshot on peer 1, which is not in {2, 3, 4}. Here peer 1 would
     // reject it (`StepError::NotInSnapshot`), so this test uses peer 3.
     let mut node = new_node(3, 3, Restored::default());
@@ -92,7 +92,7 @@ fn restore_from_snap_with_overlaping_peers_msg_sets_voters() {
 }
 
 #[test]
-fn slow_node_restore_catches_up_by_snapshot() {
+pub(super) fn slow_node_restore_catches_up_by_snapshot() {
     let mut network = Network::new(3);
     network.campaign(1);
     network.isolate(3);
@@ -112,7 +112,7 @@ fn slow_node_restore_catches_up_by_snapshot() {
 }
 
 #[test]
-fn raw_node_restart_from_snapshot_returns_later_entries() {
+pub(super) fn raw_node_restart_from_snapshot_returns_later_entries() {
     let mut restored = restored_snapshot(position(2, 1), &[1, 2]);
     restored.entries = vec![entry(3, 1)];
     restored.hard_state = hard_state(1, 0, 3);
@@ -125,7 +125,7 @@ fn raw_node_restart_from_snapshot_returns_later_entries() {
 }
 
 #[test]
-fn provide_snap_resumes_appends_after_ack() {
+pub(super) fn provide_snap_resumes_appends_after_ack() {
     let mut node = new_node(1, 3, restored_snapshot(position(11, 11), &[1, 2, 3]));
     elect_and_commit(&mut node, &[3]);
     step(&mut node, 2, 12, append_rejected(11, position(0, 0)));

@@ -20,7 +20,7 @@ fn conf_change_entry(at: u64, term_num: u64, change: &ConfChange) -> Entry {
 }
 
 #[test]
-fn raw_node_propose_and_conf_change_appends_both() {
+pub(super) fn raw_node_propose_and_conf_change_appends_both() {
     let mut node = new_node(1, 1, Restored::default());
     node.campaign();
     // The peer's own vote counts only once it is persisted. The test does not report the no-op
@@ -40,7 +40,7 @@ fn raw_node_propose_and_conf_change_appends_both() {
 }
 
 #[test]
-fn raw_node_propose_add_duplicate_node_appends_each_change() {
+pub(super) fn raw_node_propose_add_duplicate_node_appends_each_change() {
     let mut node = new_node(1, 1, Restored::default());
     elect(&mut node, &[]);
     drain_messages(&mut node);
@@ -60,14 +60,14 @@ fn raw_node_propose_add_duplicate_node_appends_each_change() {
 }
 
 #[test]
-fn add_node_adds_voter() {
+pub(super) fn add_node_adds_voter() {
     let mut node = new_node(1, 1, Restored::default());
     node.apply_conf_change(&add_voter(2)).expect("apply failed");
     assert_eq!(node.voters(), peers(&[1, 2]));
 }
 
 #[test]
-fn remove_node_including_last_voter() {
+pub(super) fn remove_node_including_last_voter() {
     let mut node = new_node(1, 2, Restored::default());
     node.apply_conf_change(&remove_member(2)).expect("apply failed");
     assert_eq!(node.voters(), peers(&[1]));
@@ -78,7 +78,7 @@ fn remove_node_including_last_voter() {
 }
 
 #[test]
-fn commit_after_remove_node_uses_smaller_quorum() {
+pub(super) fn commit_after_remove_node_uses_smaller_quorum() {
     let mut node = new_node(1, 2, Restored::default());
     elect(&mut node, &[2]);
     drain_messages(&mut node);
@@ -116,7 +116,7 @@ fn network_led_by_peer_1(count: u64) -> Network {
 }
 
 #[test]
-fn leader_transfer_to_up_to_date_node_and_back() {
+pub(super) fn leader_transfer_to_up_to_date_node_and_back() {
     let mut network = network_led_by_peer_1(3);
     network.transfer_leader(1, 2);
     assert_leader(&network, 2);
@@ -130,7 +130,7 @@ fn leader_transfer_to_up_to_date_node_and_back() {
 }
 
 #[test]
-fn leader_transfer_to_up_to_date_node_from_follower_forwards() {
+pub(super) fn leader_transfer_to_up_to_date_node_from_follower_forwards() {
     let mut network = network_led_by_peer_1(3);
     network.transfer_leader(2, 2);
     assert_leader(&network, 2);
@@ -140,7 +140,7 @@ fn leader_transfer_to_up_to_date_node_from_follower_forwards() {
 }
 
 #[test]
-fn leader_transfer_to_slow_follower_waits_for_catch_up() {
+pub(super) fn leader_transfer_to_slow_follower_waits_for_catch_up() {
     let mut network = network_led_by_peer_1(3);
     network.isolate(3);
     network.propose(1, "some data");
@@ -153,7 +153,7 @@ fn leader_transfer_to_slow_follower_waits_for_catch_up() {
 }
 
 #[test]
-fn leader_transfer_after_snapshot_succeeds() {
+pub(super) fn leader_transfer_after_snapshot_succeeds() {
     let mut network = network_led_by_peer_1(3);
     network.isolate(3);
     network.propose(1, "some data");
@@ -167,7 +167,7 @@ fn leader_transfer_after_snapshot_succeeds() {
 }
 
 #[test]
-fn leader_transfer_to_self_is_ignored() {
+pub(super) fn leader_transfer_to_self_is_ignored() {
     let mut network = network_led_by_peer_1(3);
     network.transfer_leader(1, 1);
     assert_leader(&network, 1);
@@ -175,7 +175,7 @@ fn leader_transfer_to_self_is_ignored() {
 }
 
 #[test]
-fn leader_transfer_to_non_existing_node_is_rejected() {
+pub(super) fn leader_transfer_to_non_existing_node_is_rejected() {
     let mut network = network_led_by_peer_1(3);
     let result = network.node_mut(1).transfer_leader(peer(4));
     assert_eq!(result, Err(TransferError::NotAVoter { to: peer(4) }));
@@ -186,7 +186,7 @@ fn leader_transfer_to_non_existing_node_is_rejected() {
 }
 
 #[test]
-fn leader_transfer_receive_higher_term_vote_aborts() {
+pub(super) fn leader_transfer_receive_higher_term_vote_aborts() {
     let mut network = network_led_by_peer_1(3);
     network.isolate(3);
     network.transfer_leader(1, 3);
@@ -199,7 +199,7 @@ fn leader_transfer_receive_higher_term_vote_aborts() {
 }
 
 #[test]
-fn leader_transfer_remove_node_rejects_removed_target() {
+pub(super) fn leader_transfer_remove_node_rejects_removed_target() {
     let mut network = network_led_by_peer_1(3);
     network.propose_conf_change(1, &remove_member(3));
     let result = network.node_mut(1).transfer_leader(peer(3));
@@ -209,7 +209,7 @@ fn leader_transfer_remove_node_rejects_removed_target() {
 }
 
 #[test]
-fn leader_transfer_remove_node_aborts_transfer() {
+pub(super) fn leader_transfer_remove_node_aborts_transfer() {
     let mut network = network_led_by_peer_1(3);
     network.isolate(3);
     network.transfer_leader(1, 3);
@@ -222,7 +222,7 @@ fn leader_transfer_remove_node_aborts_transfer() {
 }
 
 #[test]
-fn leader_transfer_back_cancels_transfer() {
+pub(super) fn leader_transfer_back_cancels_transfer() {
     let mut network = network_led_by_peer_1(3);
     network.isolate(3);
     network.transfer_leader(1, 3);
@@ -234,7 +234,7 @@ fn leader_transfer_back_cancels_transfer() {
 }
 
 #[test]
-fn leader_transfer_second_transfer_to_another_node_wins() {
+pub(super) fn leader_transfer_second_transfer_to_another_node_wins() {
     let mut network = network_led_by_peer_1(3);
     network.isolate(3);
     network.transfer_leader(1, 3);
@@ -252,7 +252,7 @@ fn non_member_node() -> RawNode {
 }
 
 #[test]
-fn transfer_non_member_never_becomes_leader() {
+pub(super) fn transfer_non_member_never_becomes_leader() {
     let mut node = non_member_node();
     step(&mut node, 2, 1, MessageBody::TimeoutNow);
     step(&mut node, 2, 1, request_vote_response(true));
@@ -262,7 +262,7 @@ fn transfer_non_member_never_becomes_leader() {
 }
 
 #[test]
-fn transfer_non_member_still_accepts_appends() {
+pub(super) fn transfer_non_member_still_accepts_appends() {
     let mut node = non_member_node();
     let body = crate::harness::append(position(0, 0), vec![entry(1, 1)], 0);
     step(&mut node, 2, 1, body);

@@ -4,7 +4,6 @@
 
 mod check_quorum;
 #[cfg(not(target_arch = "wasm32"))]
-mod documents;
 mod flow_control;
 mod joint;
 mod learners;

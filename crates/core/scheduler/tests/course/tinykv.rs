@@ -158,13 +158,6 @@ fn each_test_detects_its_listed_bugs() {
 #[test]
 fn course_tests_doc_matches_table() {
     assert_eq!(ROWS.len(), 22);
-    let page = include_str!("../../../../../docs/reference/course-tests.md");
-    let part = page.split("\n## ").find(|part| part.starts_with("Part C:"));
-    let written: Vec<&str> = part
-        .expect("the doc should have a Part C section")
-        .lines()
-        .filter(|line| line.starts_with('|') && line.contains("`tinykv::"))
-        .collect();
     let lines: Vec<String> = ROWS.iter().map(Row::markdown_row).collect();
-    assert_eq!(written, lines);
+    doc_table::assert_rows("reference/course-tests.md", "TinyKV scheduler tests", &lines);
 }

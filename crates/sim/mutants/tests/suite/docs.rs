@@ -8,26 +8,11 @@ use types::verdict::Invariant;
 
 fn read_repo_file(path: &str) -> String {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../..");
-    std::fs::read_to_string(root.join(path)).expect("failed to read source file")
+    std::fs::read_to_string(root.join(path)).expect("failed to read the file")
 }
 
 #[test]
-fn web_app_lists_each_raft_and_merge_bug_once() {
-    let source = read_repo_file("crates/web/app-logic/src/features/bugs/injected_bugs.rs");
-    let names = source.lines().filter_map(|line| {
-        let line = line.trim();
-        line.strip_prefix('"')?.strip_suffix("\",")
-    });
-    let offered: Vec<&str> = names.filter(|name| name.contains('_')).collect();
-    let store_bugs = mutants::STORES.iter().map(|bug| bug.name);
-    let merge_bugs = store_bugs.filter(|name| name.starts_with("merge_"));
-    let all: BTreeSet<&str> = CATALOG.iter().map(|bug| bug.name).chain(merge_bugs).collect();
-    assert_eq!(offered.len(), all.len());
-    assert_eq!(offered.into_iter().collect::<BTreeSet<_>>(), all);
-}
-
-#[test]
-fn docs_reference_existing_bugs_and_tests() {
+fn docs_reference_existing_bugs() {
     let quoted = |page: &'static str| -> Vec<String> {
         let rows = page.lines().filter(|line| line.starts_with("| ") && line.contains('`'));
         let names = rows.flat_map(|row| row.split('`').skip(1).step_by(2));
@@ -37,18 +22,8 @@ fn docs_reference_existing_bugs_and_tests() {
     for bug in CATALOG {
         assert!(mutations.iter().any(|name| name == bug.name), "{}", bug.name);
     }
-    let tests = [
-        "crates/core/raft/tests/behavior/persistence.rs",
-        "crates/core/raft/tests/features/snapshots.rs",
-        "crates/core/raftstore/tests/store/cluster.rs",
-        "crates/core/raftstore/tests/store/commands.rs",
-        "crates/core/raftstore/tests/store/regions.rs",
-    ];
-    let tests = tests.map(read_repo_file).concat();
     for name in quoted(include_str!("../../../../../docs/reference/pitfalls.md")) {
-        let is_known =
-            mutants::static_bug_name(&name).is_some() || tests.contains(&format!("fn {name}()"));
-        assert!(is_known, "{name}");
+        assert!(mutants::static_bug_name(&name).is_some(), "{name}");
     }
 }
 

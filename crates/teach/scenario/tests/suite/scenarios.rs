@@ -17,7 +17,7 @@ use cluster::{
     replay::{Goal, Playback},
 };
 use scenario::{
-    BUILT_IN_SCENARIOS, Changes, Run, Scenario, Script, ScriptStep, Section, check, run,
+    BUILT_IN_FILES, Changes, Run, Scenario, Script, ScriptStep, Section, check, run,
 };
 use teach_types::scenario::ScenarioScript;
 use types::{
@@ -133,7 +133,7 @@ fn every_scenario_passes_validation() {
 
 #[test]
 fn every_scenario_can_be_replayed() {
-    for (id, text) in BUILT_IN_SCENARIOS {
+    for (id, text) in BUILT_IN_FILES {
         let scenario = Scenario::read(id, text).unwrap_or_else(|error| panic!("{error}"));
         let (recording, moment) =
             run(&scenario, RULE_REGISTRIES, |_| ()).unwrap_or_else(|error| panic!("{error}"));
@@ -164,7 +164,7 @@ after = ["put k = 2", "run 1 s"]"#,
         ),
     ];
     let mut different = Vec::new();
-    for (id, text) in BUILT_IN_SCENARIOS.into_iter().chain(own) {
+    for (id, text) in BUILT_IN_FILES.into_iter().chain(own) {
         let scenario = Scenario::read(id, text).expect("invalid scenario");
         let settings = scenario.settings(&Changes::new()).expect("invalid settings");
         let mut before = Run::new(settings, RULE_REGISTRIES);
@@ -202,11 +202,6 @@ fn batching_scenario_grows_batches_not_disk_writes() {
     // A sample covers half a second on three stores.
     assert!(fast.log_writes <= 3 * 10, "{fast:?}");
     assert!(fast.done > 800 && !fast.has_backpressure(), "{fast:?}");
-}
-
-#[test]
-fn scenario_ids_match_list_shown_by_page() {
-    assert_eq!(BUILT_IN_SCENARIOS.map(|(id, _)| id), teach_types::scenario::BUILT_IN_SCENARIOS);
 }
 
 /// Checks a one-step lesson with extra `before` lines and returns its errors, one per line.
@@ -366,7 +361,7 @@ fn runtime_errors_include_line_number() {
 
 #[test]
 fn page_script_and_simulator_produce_same_run() {
-    for (id, text) in BUILT_IN_SCENARIOS {
+    for (id, text) in BUILT_IN_FILES {
         let scenario = Scenario::read(id, text).expect("invalid scenario");
         let setup =
             ScenarioScript::parse(text).unwrap_or_else(|| panic!("failed to parse scenario {id}"));

@@ -2,7 +2,7 @@
 
 use std::{collections::BTreeSet, fs, path::Path, sync::LazyLock};
 
-use types::{id::StoreId, raft::Role};
+use types::{id::StoreId, raft::{MessageKind, Role}};
 
 use super::*;
 use crate::features::bugs::injected_bugs;
@@ -115,13 +115,9 @@ fn every_term_is_explained() {
 
 #[test]
 fn every_kind_of_message_is_explained() {
-    let (_, kinds) =
-        include_str!("variants.rs").split_once("fn message_key(").expect("message_key exists");
-    let (kinds, _) = kinds.split_once("\n}").expect("the function ends");
-    let kinds: Vec<&str> = kinds.split('"').skip(1).step_by(2).collect();
-    assert!(kinds.len() >= 20, "{kinds:?}");
-    for kind in kinds {
-        assert!(english().has_message(&format!("glossary-{kind}")), "{kind}");
+    for kind in <MessageKind as strum::VariantArray>::VARIANTS {
+        let key = variants::message_key(*kind);
+        assert!(english().has_message(&format!("glossary-{key}")), "{key}");
     }
 }
 

@@ -4,5 +4,7 @@
 //! initial disk, messages, requests and the resulting writes. `docs/reference/course-tests.md`
 //! lists each test and how it differs.
 
+// The documentation is a file, which a browser cannot read.
+#[cfg(not(target_arch = "wasm32"))]
 mod table;
 mod tinykv;

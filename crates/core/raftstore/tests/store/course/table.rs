@@ -81,17 +81,10 @@ fn ports_keep_course_test_names() {
 
 #[test]
 fn course_tests_doc_matches_table() {
-    let page = include_str!("../../../../../../docs/reference/course-tests.md");
-    let part = page.split("\n## ").find(|part| part.starts_with("Part B.3:"));
-    let written: Vec<&str> = part
-        .expect("the doc should have a Part B.3 section")
-        .lines()
-        .filter(|line| line.starts_with('|') && line.contains("`tinykv::"))
-        .collect();
     let line = |row: &Row| {
         let Row { course, ours, difference } = row;
         format!("| {course} | `tinykv::{ours}` | {difference} |")
     };
     let lines: Vec<String> = ROWS.iter().map(line).collect();
-    assert_eq!(written, lines);
+    doc_table::assert_rows("reference/course-tests.md", "TinyKV raftstore unit tests", &lines);
 }

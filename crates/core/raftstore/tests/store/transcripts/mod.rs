@@ -4,37 +4,13 @@
 mod format;
 mod runner;
 
-fn run(name: &str) {
-    let path = format!("{}/tests/store/transcripts/scripts/{name}.txt", env!("CARGO_MANIFEST_DIR"));
-    goldenscript::run(&mut runner::Runner::default(), path).expect("the script failed");
-}
-
 #[test]
-fn membership() {
-    run("membership");
-}
-
-#[test]
-fn snapshot() {
-    run("snapshot");
-}
-
-#[test]
-fn split() {
-    run("split");
-}
-
-#[test]
-fn split_lagging_store() {
-    run("split_lagging_store");
-}
-
-#[test]
-fn merge() {
-    run("merge");
-}
-
-#[test]
-fn merge_lagging_store() {
-    run("merge_lagging_store");
+fn scripts_produce_their_transcripts() {
+    let pattern = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/store/transcripts/scripts/*.txt");
+    let paths: Vec<_> = glob::glob(pattern).expect("invalid pattern").flatten().collect();
+    assert!(!paths.is_empty(), "no file matches {pattern}");
+    for path in paths {
+        goldenscript::run(&mut runner::Runner::default(), &path)
+            .unwrap_or_else(|error| panic!("{}: {error}", path.display()));
+    }
 }
