@@ -1,4 +1,4 @@
-# Runs the tests that are too slow for every change.
+# Runs the tests that are too slow for every change, and tries new seeds.
 name: Nightly
 
 on:
@@ -28,6 +28,14 @@ jobs:
         with:
           cache-directories: ~/.cache/raft-playground/tools
       - run: cargo xtask test --all --extended
+        env:
+          PROPTEST_RNG_SEED: ${{ github.run_number }}
+      - name: Soak new seeds
+        if: success() || failure()
+        run: |
+          first=$((100000000 + GITHUB_RUN_NUMBER * 1000))
+          cargo xtask soak --seeds "$first..$((first + 500))"
+          cargo xtask soak --seeds "$first..$((first + 1000))" --profile page
       - if: failure()
         uses: actions/upload-artifact@v4
         with:

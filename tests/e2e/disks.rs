@@ -142,12 +142,6 @@ async fn acknowledged_writes_survive_browser_kill() -> Result<()> {
     kill_browser_under_load(1).await
 }
 
-#[tokio::test]
-#[ignore = "slow: restarts the browser 20 times"]
-async fn acknowledged_writes_survive_twenty_browser_kills() -> Result<()> {
-    kill_browser_under_load(20).await
-}
-
 /// Kills the browser with SIGKILL under full load, and reopens the same profile.
 ///
 /// The workload overwrites its keys, so its writes are checked through the log, which must keep
@@ -268,49 +262,6 @@ async fn count_aborted_transactions(
     Ok(count)
 }
 
-/// Crashes stores while a client writes, and checks that no acknowledged write is lost. At least
-/// half of the crashes happen during a transaction.
-#[tokio::test]
-async fn acknowledged_writes_survive_crashes() -> Result<()> {
-    run_parallel(|fixture| async move {
-        let page =
-            fixture.live_page("&client_timeout_ms=500&disk_ms_min=15&disk_ms_max=30").await?;
-        page.wait_for_leader().await?;
-        let writer = Writer::start(&page, "w").await?;
-        let mut crashes = Vec::new();
-        for round in 0..CRASH_COUNT {
-            writer.wait_for_writes(WRITES_BETWEEN_CRASHES).await?;
-            let is_leader = round % 3 == 0;
-            let store = match round % 2 {
-                0 => crash_while_running(&page, is_leader, round).await?,
-                _ => crash_during_transaction(&page, is_leader).await?,
-            };
-            let crashed = page.wait_for_state(store, &ProcessStatus::Crashed).await?;
-            crashes.push((store, crashed.writing));
-            page.start_store(store).await?;
-            page.wait_for_state(store, &ProcessStatus::Up).await?;
-        }
-        writer.wait_for_writes(WRITES_BETWEEN_CRASHES).await?;
-        let acknowledged = writer.stop().await?;
-        let open = crashes.iter().filter_map(|(_, writing)| *writing).count();
-        log_line(&format!(
-            "{} writes acknowledged over {} crashes; {open} crashes hit an open transaction, \
-             {} of which never reached the disk",
-            acknowledged.len(),
-            crashes.len(),
-            count_aborted_transactions(&page, &crashes).await?
-        ));
-        ensure!(open >= CRASH_COUNT / 2, "only {open} crashes hit an open transaction");
-
-        // Only the writer needs the short timeout.
-        let name = "client_timeout_ms".to_owned();
-        let value = Settings::default().client_timeout_ms;
-        page.act(Action::Set { name, value }).await?;
-        check_acknowledged_writes(&fixture, &page, acknowledged).await
-    })
-    .await
-}
-
 /// Checks that every key that a [`Writer`] acknowledged can be read and is on the disks.
 async fn check_acknowledged_writes(
     fixture: &Fixture,
@@ -336,4 +287,66 @@ async fn check_acknowledged_writes(
     ensure!(report.stores.len() == stores, "{} disks", report.stores.len());
     ensure!(report.is_clean(), "{}: {:#?}", file.display(), report.findings);
     Ok(())
+}
+
+mod nightly {
+    use super::*;
+
+    /// Crashes stores while a client writes, and checks that no acknowledged write is lost. At
+    /// least half of the crashes happen during a transaction.
+    #[tokio::test]
+    #[ignore = "slow: repeats another test with more cases"]
+    async fn acknowledged_writes_survive_crashes() -> Result<()> {
+        run_parallel(|fixture| async move {
+            let page =
+                fixture.live_page("&client_timeout_ms=500&disk_ms_min=15&disk_ms_max=30").await?;
+            page.wait_for_leader().await?;
+            let writer = Writer::start(&page, "w").await?;
+            let mut crashes = Vec::new();
+            for round in 0..CRASH_COUNT {
+                writer.wait_for_writes(WRITES_BETWEEN_CRASHES).await?;
+                let is_leader = round % 3 == 0;
+                let store = match round % 2 {
+                    0 => crash_while_running(&page, is_leader, round).await?,
+                    _ => crash_during_transaction(&page, is_leader).await?,
+                };
+                let crashed = page.wait_for_state(store, &ProcessStatus::Crashed).await?;
+                crashes.push((store, crashed.writing));
+                page.start_store(store).await?;
+                page.wait_for_state(store, &ProcessStatus::Up).await?;
+            }
+            writer.wait_for_writes(WRITES_BETWEEN_CRASHES).await?;
+            let acknowledged = writer.stop().await?;
+            let open = crashes.iter().filter_map(|(_, writing)| *writing).count();
+            log_line(&format!(
+                "{} writes acknowledged over {} crashes; {open} crashes hit an open transaction, \
+             {} of which never reached the disk",
+                acknowledged.len(),
+                crashes.len(),
+                count_aborted_transactions(&page, &crashes).await?
+            ));
+            ensure!(open >= CRASH_COUNT / 2, "only {open} crashes hit an open transaction");
+
+            // Only the writer needs the short timeout.
+            let name = "client_timeout_ms".to_owned();
+            let value = Settings::default().client_timeout_ms;
+            page.act(Action::Set { name, value }).await?;
+            check_acknowledged_writes(&fixture, &page, acknowledged).await
+        })
+        .await
+    }
+}
+
+mod chromium {
+    use super::*;
+
+    mod nightly {
+        use super::*;
+
+        #[tokio::test]
+        #[ignore = "slow: restarts the browser 20 times"]
+        async fn acknowledged_writes_survive_twenty_browser_kills() -> Result<()> {
+            kill_browser_under_load(20).await
+        }
+    }
 }

@@ -12,7 +12,7 @@ use tests::harness::{Fixture, Hosting, Options, Page, Server, TIMEOUT, by, run_p
 const EMBED_COUNT: usize = 10;
 
 /// Script that polls the state until a store other than `a[0]` is the leader.
-const WAIT_FOR_NEW_LEADER: &str = "
+pub(crate) const WAIT_FOR_NEW_LEADER: &str = "
     const cluster = document.querySelector('raft-playground');
     for (;;) {
         const { leader } = await cluster.ask('state');
@@ -96,33 +96,6 @@ pub(crate) async fn open_course_page(
     let page = Page::new(session, &outer.url("/course.html"));
     page.session.driver.goto(page.url.as_str()).await?;
     Ok((outer, page))
-}
-
-#[tokio::test]
-async fn host_page_observes_cluster_and_crashes_leader() -> Result<()> {
-    run_parallel(|fixture| async move {
-        let body = "<raft-playground stores=\"3\" goal=\"down(S1); always up(S2 S3)\">\
-            </raft-playground><script>
-            addEventListener('goal', (event) => { window.goal = event.detail; }, true);
-            </script>";
-        let (_outer, page) = open_course_page(&fixture, body, &Options::default()).await?;
-        let first: u64 = page.eval_async(WAIT_FOR_NEW_LEADER, &[Value::Null]).await?;
-        let send = "return await document.querySelector('raft-playground').ask(a[0]);";
-        let crash = json!(format!("crash S{first}"));
-        page.eval_async::<Value>(send, &[crash]).await?;
-        let second: u64 = page.eval_async(WAIT_FOR_NEW_LEADER, &[json!(first)]).await?;
-        ensure!(first != second);
-        let link: String = page.eval_async(send, &[json!("link")]).await?;
-        let prefix = fixture.server.url("/#run=");
-        ensure!(link.starts_with(&prefix), "{link}");
-        let goal = "return window.goal?.reached ?? null";
-        let reached = until("the goal is decided", TIMEOUT, || async {
-            page.eval::<Option<bool>>(goal, &[]).await
-        });
-        ensure!(reached.await? == (first == 1));
-        Ok(())
-    })
-    .await
 }
 
 #[tokio::test]
@@ -260,27 +233,6 @@ async fn embed_with_share_link_resumes_run() -> Result<()> {
 }
 
 #[tokio::test]
-async fn embed_enforces_allow_list() -> Result<()> {
-    run_parallel(|fixture| async move {
-        let body = "<raft-playground stores=\"3\" allow=\"crash\"></raft-playground>";
-        let (_outer, page) = open_course_page(&fixture, body, &Options::default()).await?;
-        page.eval_async::<u64>(WAIT_FOR_NEW_LEADER, &[Value::Null]).await?;
-        let lines = json!(["crash S1", "pause S2", "put a = 1"]);
-        let errors: Vec<Option<String>> = page.eval_async(COLLECT_ERRORS, &[lines]).await?;
-        let is_rejected = errors.iter().map(Option::is_some);
-        ensure!(is_rejected.eq([false, true, true]), "{errors:?}");
-        let running = "const cluster = document.querySelector('raft-playground');
-            return (await cluster.ask('state')).stores.map((store) => store.runs);";
-        until("only S1 is down", TIMEOUT, || async {
-            let running: Vec<bool> = page.eval_async(running, &[]).await?;
-            Ok((running == [false, true, true]).then_some(()))
-        })
-        .await
-    })
-    .await
-}
-
-#[tokio::test]
 async fn embed_resumes_recording_from_host_page() -> Result<()> {
     run_parallel(|fixture| async move {
         let body = "<raft-playground recording=\"unit.raftrec\"></raft-playground>\
@@ -370,4 +322,29 @@ async fn ten_embeds_on_one_page_all_respond() -> Result<()> {
         Ok(())
     })
     .await
+}
+
+mod chromium {
+    use super::*;
+
+    #[tokio::test]
+    async fn embed_enforces_allow_list() -> Result<()> {
+        run_parallel(|fixture| async move {
+            let body = "<raft-playground stores=\"3\" allow=\"crash\"></raft-playground>";
+            let (_outer, page) = open_course_page(&fixture, body, &Options::default()).await?;
+            page.eval_async::<u64>(WAIT_FOR_NEW_LEADER, &[Value::Null]).await?;
+            let lines = json!(["crash S1", "pause S2", "put a = 1"]);
+            let errors: Vec<Option<String>> = page.eval_async(COLLECT_ERRORS, &[lines]).await?;
+            let is_rejected = errors.iter().map(Option::is_some);
+            ensure!(is_rejected.eq([false, true, true]), "{errors:?}");
+            let running = "const cluster = document.querySelector('raft-playground');
+            return (await cluster.ask('state')).stores.map((store) => store.runs);";
+            until("only S1 is down", TIMEOUT, || async {
+                let running: Vec<bool> = page.eval_async(running, &[]).await?;
+                Ok((running == [false, true, true]).then_some(()))
+            })
+            .await
+        })
+        .await
+    }
 }

@@ -119,26 +119,31 @@ async fn embed_works_in_second_tab_and_restores_state() -> Result<()> {
     .await
 }
 
-#[tokio::test]
-async fn malicious_url_values_show_errors_and_start_nothing() -> Result<()> {
-    run_parallel(|fixture| async move {
-        let session = fixture.browser(&Options::default()).await?;
-        let hostile =
-            "/?hooks=1&embed=%3Cimg%20src%3Dx%20onerror%3Dalert(1)%3E&theme=..%2F..&lang=%00";
-        let page = Page::new(session, &fixture.server.url(hostile));
-        page.session.driver.goto(page.url.as_str()).await?;
-        page.wait_for_phase("bad-url").await?;
-        let text = page.text(&by("blocked-message")).await?;
-        for name in ["embed", "theme", "lang"] {
-            ensure!(text.contains(name), "{name} is not named in {text:?}");
-        }
-        ensure!(text.contains("<img src=x"), "the value is not shown as text: {text:?}");
-        let images: u32 = page.eval("return document.querySelectorAll('img').length", &[]).await?;
-        ensure!(images == 0, "the value was injected as HTML");
-        let disks: Option<String> =
-            page.eval("return document.documentElement.dataset.disks || null", &[]).await?;
-        ensure!(disks.is_none(), "a cluster was opened");
-        Ok(())
-    })
-    .await
+mod chromium {
+    use super::*;
+
+    #[tokio::test]
+    async fn malicious_url_values_show_errors_and_start_nothing() -> Result<()> {
+        run_parallel(|fixture| async move {
+            let session = fixture.browser(&Options::default()).await?;
+            let hostile =
+                "/?hooks=1&embed=%3Cimg%20src%3Dx%20onerror%3Dalert(1)%3E&theme=..%2F..&lang=%00";
+            let page = Page::new(session, &fixture.server.url(hostile));
+            page.session.driver.goto(page.url.as_str()).await?;
+            page.wait_for_phase("bad-url").await?;
+            let text = page.text(&by("blocked-message")).await?;
+            for name in ["embed", "theme", "lang"] {
+                ensure!(text.contains(name), "{name} is not named in {text:?}");
+            }
+            ensure!(text.contains("<img src=x"), "the value is not shown as text: {text:?}");
+            let images: u32 =
+                page.eval("return document.querySelectorAll('img').length", &[]).await?;
+            ensure!(images == 0, "the value was injected as HTML");
+            let disks: Option<String> =
+                page.eval("return document.documentElement.dataset.disks || null", &[]).await?;
+            ensure!(disks.is_none(), "a cluster was opened");
+            Ok(())
+        })
+        .await
+    }
 }

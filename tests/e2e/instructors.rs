@@ -9,7 +9,9 @@ use tests::harness::{
     Fixture, Hosting, Kind, Options, Page, Server, TIMEOUT, by, run_parallel, until,
 };
 
-use crate::{recording::wait_for_download, rows::press, scenarios::open_scenario, screens};
+use crate::{
+    chromium::scenarios::open_scenario, recording::wait_for_download, rows::press, screens,
+};
 
 pub(crate) const INSTRUCTOR_GUIDE: &str = include_str!("../../docs/guide/instructors.md");
 const PLACEHOLDER_PLAYGROUND_URL: &str = "https://your.host/playground/";
@@ -167,93 +169,6 @@ async fn exercise_works_on_host_without_cors() -> Result<()> {
 }
 
 #[tokio::test]
-async fn embed_loads_lesson_file_and_reports_errors() -> Result<()> {
-    run_parallel(|fixture| async move {
-        let stuck = format!("{ENGLISH_ONLY_LESSON}setup = [\n'restart S1']");
-        let files = [
-            ("lesson.toml", ENGLISH_ONLY_LESSON),
-            ("stuck.toml", &stuck),
-            ("word.toml", "title = 'a'\n\ngoal = 'leeds(S1)'"),
-            ("run.toml", "before = [\n'crash S1',\n'crash S1']"),
-        ];
-        let html = format!("<script src=\"{PLACEHOLDER_PLAYGROUND_URL}embed.js\"></script>");
-        let site = serve_course_page(&fixture, &html, &files, false).await?;
-        let page = open_url(&fixture, &site.url("/course.html")).await?;
-        let (step, notice) = ("[data-testid=lesson-step]", "[data-testid=notice]");
-        for (attributes, selector, expected) in [
-            ("scenario=lesson.toml lang=zh", step, "Only in English."),
-            ("lesson=lesson.toml", step, "Only in English."),
-            ("lesson=stuck.toml", "[data-testid=lesson-failure]", "stuck.toml, line 12: "),
-            ("scenario=word.toml", notice, "word.toml, line 3: "),
-            ("scenario=run.toml", notice, "run.toml, line 3: "),
-            ("scenario=none.toml", notice, "none.toml could not be loaded"),
-        ] {
-            let element = json!(format!("<raft-playground {attributes}></raft-playground>"));
-            let show = "document.body.innerHTML = arguments[0]; return null";
-            page.eval::<Value>(show, &[element]).await?;
-            // The cluster responds whether or not the lesson file loaded.
-            send_command(&page, "state").await?;
-            enter_embed(&page).await?;
-            wait_for_text(&page, selector, expected).await?;
-            page.session.driver.enter_default_frame().await?;
-        }
-        Ok(())
-    })
-    .await
-}
-
-#[tokio::test]
-async fn saved_scenario_becomes_exercise() -> Result<()> {
-    run_parallel(|fixture| async move {
-        let dir = tempfile::tempdir()?;
-        let options = Options { downloads: Some(dir.path().to_owned()), ..Options::default() };
-        let page =
-            Page::new(fixture.browser(&options).await?, &fixture.page_url("&disks=simulated"));
-        page.open().await?;
-        let leader = page.wait_for_leader().await?.id;
-        page.click(&by("share-open")).await?;
-        // The buttons move when the link appears above them.
-        page.find(&by("share-link")).await?;
-        page.click(&by("share-scenario")).await?;
-        let saved = std::fs::read_to_string(wait_for_download(dir.path()).await?)?;
-        let goal = format!("goal = \"leads({leader}); down(S1) or down(S2)\"\n# ");
-        let edited = saved.replace("# title", "title").replace("# goal", &goal);
-
-        page.open().await?;
-        open_scenario(&page, &edited).await?;
-        wait_for_text(&page, "[data-testid=file]", "Week 5").await?;
-        page.wait_until_open().await?;
-        page.wait_for_frame("the script has ended", |frame| frame.pace.running.then_some(()))
-            .await?;
-        ensure!(page.wait_for_leader().await?.id == leader);
-        let follower = if leader.get() == 1 { 2 } else { 1 };
-        page.crash(types::id::StoreId::new(follower)).await?;
-        page.wait_for_data(&by("goal"), "reached", "true").await?;
-        page.pause().await?;
-        screens::audit_page(&page, Kind::from_env()?, "an exercise").await?;
-        page.click(&by("share-submit")).await?;
-        page.find(&by("share-link")).await?;
-        screens::audit_page(&page, Kind::from_env()?, "a submission link").await?;
-
-        let example = "/?hooks=1&scenario=examples/week5.toml&disks=simulated";
-        page.session.driver.goto(fixture.server.url(example)).await?;
-        wait_for_text(&page, "[data-testid=file]", "Two leaders").await?;
-        page.find(&by("do-partition")).await?;
-        ensure!(
-            !page.is_visible(&by("do-crash")).await?,
-            "the exercise must hide the crash button"
-        );
-        page.click(&by("exercise-leave")).await?;
-        until("the default cluster opens", TIMEOUT, || async {
-            let url = page.session.driver.current_url().await?;
-            Ok((url.query() == Some("cluster=default&hooks=1")).then_some(()))
-        })
-        .await
-    })
-    .await
-}
-
-#[tokio::test]
 async fn presentation_remote_navigates_playlist() -> Result<()> {
     const CURRENT_CHAPTER: &str = "[data-testid=chapter][aria-current=true]";
     const GET_CHAPTER: &str = "
@@ -315,4 +230,95 @@ async fn links_for_instructors_lead_to_working_pages() -> Result<()> {
         Ok(())
     })
     .await
+}
+
+mod chromium {
+    use super::*;
+
+    #[tokio::test]
+    async fn embed_loads_lesson_file_and_reports_errors() -> Result<()> {
+        run_parallel(|fixture| async move {
+            let stuck = format!("{ENGLISH_ONLY_LESSON}setup = [\n'restart S1']");
+            let files = [
+                ("lesson.toml", ENGLISH_ONLY_LESSON),
+                ("stuck.toml", &stuck),
+                ("word.toml", "title = 'a'\n\ngoal = 'leeds(S1)'"),
+                ("run.toml", "before = [\n'crash S1',\n'crash S1']"),
+            ];
+            let html = format!("<script src=\"{PLACEHOLDER_PLAYGROUND_URL}embed.js\"></script>");
+            let site = serve_course_page(&fixture, &html, &files, false).await?;
+            let page = open_url(&fixture, &site.url("/course.html")).await?;
+            let (step, notice) = ("[data-testid=lesson-step]", "[data-testid=notice]");
+            for (attributes, selector, expected) in [
+                ("scenario=lesson.toml lang=zh", step, "Only in English."),
+                ("lesson=lesson.toml", step, "Only in English."),
+                ("lesson=stuck.toml", "[data-testid=lesson-failure]", "stuck.toml, line 12: "),
+                ("scenario=word.toml", notice, "word.toml, line 3: "),
+                ("scenario=run.toml", notice, "run.toml, line 3: "),
+                ("scenario=none.toml", notice, "none.toml could not be loaded"),
+            ] {
+                let element = json!(format!("<raft-playground {attributes}></raft-playground>"));
+                let show = "document.body.innerHTML = arguments[0]; return null";
+                page.eval::<Value>(show, &[element]).await?;
+                // The cluster responds whether or not the lesson file loaded.
+                send_command(&page, "state").await?;
+                enter_embed(&page).await?;
+                wait_for_text(&page, selector, expected).await?;
+                page.session.driver.enter_default_frame().await?;
+            }
+            Ok(())
+        })
+        .await
+    }
+
+    #[tokio::test]
+    async fn saved_scenario_becomes_exercise() -> Result<()> {
+        run_parallel(|fixture| async move {
+            let dir = tempfile::tempdir()?;
+            let options = Options { downloads: Some(dir.path().to_owned()), ..Options::default() };
+            let page =
+                Page::new(fixture.browser(&options).await?, &fixture.page_url("&disks=simulated"));
+            page.open().await?;
+            let leader = page.wait_for_leader().await?.id;
+            page.click(&by("share-open")).await?;
+            // The buttons move when the link appears above them.
+            page.find(&by("share-link")).await?;
+            page.click(&by("share-scenario")).await?;
+            let saved = std::fs::read_to_string(wait_for_download(dir.path()).await?)?;
+            let goal = format!("goal = \"leads({leader}); down(S1) or down(S2)\"\n# ");
+            let edited = saved.replace("# title", "title").replace("# goal", &goal);
+
+            page.open().await?;
+            open_scenario(&page, &edited).await?;
+            wait_for_text(&page, "[data-testid=file]", "Week 5").await?;
+            page.wait_until_open().await?;
+            page.wait_for_frame("the script has ended", |frame| frame.pace.running.then_some(()))
+                .await?;
+            ensure!(page.wait_for_leader().await?.id == leader);
+            let follower = if leader.get() == 1 { 2 } else { 1 };
+            page.crash(types::id::StoreId::new(follower)).await?;
+            page.wait_for_data(&by("goal"), "reached", "true").await?;
+            page.pause().await?;
+            screens::audit_page(&page, Kind::from_env()?, "an exercise").await?;
+            page.click(&by("share-submit")).await?;
+            page.find(&by("share-link")).await?;
+            screens::audit_page(&page, Kind::from_env()?, "a submission link").await?;
+
+            let example = "/?hooks=1&scenario=examples/week5.toml&disks=simulated";
+            page.session.driver.goto(fixture.server.url(example)).await?;
+            wait_for_text(&page, "[data-testid=file]", "Two leaders").await?;
+            page.find(&by("do-partition")).await?;
+            ensure!(
+                !page.is_visible(&by("do-crash")).await?,
+                "the exercise must hide the crash button"
+            );
+            page.click(&by("exercise-leave")).await?;
+            until("the default cluster opens", TIMEOUT, || async {
+                let url = page.session.driver.current_url().await?;
+                Ok((url.query() == Some("cluster=default&hooks=1")).then_some(()))
+            })
+            .await
+        })
+        .await
+    }
 }

@@ -10,7 +10,7 @@ use types::{
 use crate::rows::press;
 
 /// WebDriver code of the Enter key.
-const ENTER: &str = "\u{e007}";
+pub(crate) const ENTER: &str = "\u{e007}";
 const ESCAPE: &str = "\u{e00c}";
 const TAB: &str = "\u{e004}";
 const ARROW_LEFT: &str = "\u{e012}";
@@ -18,7 +18,7 @@ const ARROW_RIGHT: &str = "\u{e014}";
 
 /// Waits until the element with the test ID `expected` is focused. Pass `BODY` to wait until no
 /// element is focused.
-async fn wait_for_focus(page: &Page, expected: &str) -> Result<()> {
+pub(crate) async fn wait_for_focus(page: &Page, expected: &str) -> Result<()> {
     let script = "const { dataset, tagName } = document.activeElement;
         return dataset.testid ?? tagName;";
     until(format!("{expected} has the focus"), TIMEOUT, || async {
@@ -28,7 +28,7 @@ async fn wait_for_focus(page: &Page, expected: &str) -> Result<()> {
     .await
 }
 
-async fn focus_element(page: &Page, id: &str) -> Result<()> {
+pub(crate) async fn focus_element(page: &Page, id: &str) -> Result<()> {
     let script = "document.querySelector(`[data-testid='${arguments[0]}']`).focus()";
     let _: serde_json::Value = page.eval(script, &[id.into()]).await?;
     wait_for_focus(page, id).await
@@ -78,22 +78,6 @@ async fn arrow_keys_select_tabs() -> Result<()> {
         press(&page, ARROW_LEFT).await?;
         wait_for_focus(&page, "tab-store").await?;
         page.find(&by("section-raft")).await.map(drop)
-    })
-    .await
-}
-
-#[tokio::test]
-async fn enter_isolates_offered_store_and_returns_focus() -> Result<()> {
-    run_parallel(|fixture| async move {
-        let page = fixture.page("").await?;
-        let leader = page.wait_for_leader().await?.id;
-        focus_element(&page, "do-partition").await?;
-        press(&page, ENTER).await?;
-        wait_for_focus(&page, "partition-apply").await?;
-        press(&page, ENTER).await?;
-        let is_isolated = |frame: &Frame| frame.cut.contains(&vec![leader]).then_some(());
-        page.wait_for_frame("the leader is isolated", is_isolated).await?;
-        wait_for_focus(&page, "do-heal").await
     })
     .await
 }

@@ -14,11 +14,6 @@ use types::frame::Frame;
 
 use crate::{rows::press, screens::audit_page};
 
-/// An `(old, new)` source patch that makes a server grant its vote to every candidate.
-const DOUBLE_VOTE_BUG: (&str, &str) =
-    ("canVote := rf.votedFor == -1 || rf.votedFor == args.CandidateId", "canVote := true");
-/// The source line that must be reported for `DOUBLE_VOTE_BUG`.
-const BUGGY_LINE: &str = "rf.votedFor = args.CandidateId";
 /// The failure cards expected for `tests/lab/failures`, as `(title, text that the card contains)`.
 const EXPECTED_FAILURE_CARDS: [(&str, &str); 9] = [
     ("A server panics", "return rf.log[len(rf.log)+3].Term"),
@@ -32,7 +27,7 @@ const EXPECTED_FAILURE_CARDS: [(&str, &str); 9] = [
     ("A server exits with a fatal error", "log.Fatalf(\"server %d has no entries"),
 ];
 /// Timeout for compiling the lab and running its tests until one exposes the bug.
-const SEARCH_TIMEOUT: Duration = Duration::from_secs(180);
+pub(crate) const SEARCH_TIMEOUT: Duration = Duration::from_secs(180);
 
 /// Script that drops a file with the name `a[0]` and the bytes `a[1]` on the page.
 pub(crate) const DROP_FILE: &str = "
@@ -40,15 +35,6 @@ pub(crate) const DROP_FILE: &str = "
     data.items.add(new File([new Uint8Array(a[1])], a[0]));
     const options = { dataTransfer: data, bubbles: true, cancelable: true };
     document.body.dispatchEvent(new DragEvent('drop', options));
-    return null;";
-
-/// Script that sets `window.hasPlayed` once playback starts. Playback stops by itself, so polling
-/// the play button could miss it.
-const OBSERVE_PLAYBACK: &str = "
-    new MutationObserver(() => {
-        window.hasPlayed ||= !!document.querySelector(
-            '[data-testid=transport-play][data-running=true]');
-    }).observe(document.body, { subtree: true, attributeFilter: ['data-running'] });
     return null;";
 
 /// A WebAssembly module with no functions.
@@ -135,29 +121,6 @@ async fn invalid_or_malicious_file_is_rejected() -> Result<()> {
 }
 
 #[tokio::test]
-async fn cluster_pauses_while_lab_is_open() -> Result<()> {
-    run_parallel(|fixture| async move {
-        let page = fixture.page("&welcome=1").await?;
-        let leader = page.wait_for_leader().await?;
-        page.put("apple", "red").await?;
-        page.click(&by("lab-open")).await?;
-        page.find(&by("lab-kit")).await?;
-        let paused_at = |frame: &Frame| (!frame.pace.running).then_some(frame.now);
-        let now = page.wait_for_frame("the cluster is paused", paused_at).await?;
-        // Keyboard shortcuts must not affect the cluster while the lab view hides it.
-        press(&page, " ").await?;
-        ensure!(page.frame().await?.now == now);
-        page.click(&by("lab-leave")).await?;
-        let has_advanced = |frame: &Frame| (frame.now > now).then_some(());
-        page.wait_for_frame("time advances", has_advanced).await?;
-        ensure!(page.wait_for_leader().await?.term == leader.term);
-        ensure!(page.get("apple").await?.as_deref() == Some("red"));
-        Ok(())
-    })
-    .await
-}
-
-#[tokio::test]
 async fn every_failure_kind_is_reported_with_source_line() -> Result<()> {
     run_parallel(|fixture| async move {
         let dir = tempfile::tempdir()?;
@@ -186,56 +149,6 @@ async fn every_failure_kind_is_reported_with_source_line() -> Result<()> {
         .with_context(|| format!("cards: {:#?}", cards.borrow()))?;
         stop_search(&page).await?;
         audit_page(&page, fixture.kind, "all failure cards").await
-    })
-    .await
-}
-
-#[tokio::test]
-async fn bug_is_located_and_reported_fixed_after_rebuild() -> Result<()> {
-    run_parallel(|fixture| async move {
-        let dir = tempfile::tempdir()?;
-        let (bad, good) = (
-            build_lab(dir.path(), Some(DOUBLE_VOTE_BUG)).await?,
-            build_lab(dir.path(), None).await?,
-        );
-        let page = fixture.page("&welcome=1").await?;
-        page.wait_for_leader().await?;
-        page.click(&by("lab-open")).await?;
-        choose_file(&page, &bad).await?;
-        page.find_within(&by("lab-watch"), SEARCH_TIMEOUT).await?;
-        page.click(&by("lab-watch")).await?;
-        wait_for_text(&page, "lab-run", BUGGY_LINE).await?;
-        // The stage shows the run at the second vote and marks the voter.
-        page.find(&by("store").with("mark", "violation")).await?;
-        wait_for_text(&page, "lab-output", "=== RUN").await?;
-        audit_page(&page, fixture.kind, "a run").await?;
-        page.click(&by("lab-moment")).await?;
-        wait_for_text(&page, "lab-output", "0.").await?;
-        wait_for_text(&page, "lab-fields", "votedFor").await?;
-        // The playback buttons control the student's run, not the cluster in the background.
-        let _: serde_json::Value = page.eval_async(OBSERVE_PLAYBACK, &[]).await?;
-        page.click(&by("lab-play")).await?;
-        until("playback has started", TIMEOUT, || async {
-            let has_played: bool = page.eval("return !!window.hasPlayed", &[]).await?;
-            Ok(has_played.then_some(()))
-        })
-        .await?;
-        page.click(&by("lab-back")).await?;
-        // Every further failing schedule would have to be rerun with the fixed build.
-        stop_search(&page).await?;
-        wait_for_text(&page, "lab-title", "found").await?;
-        audit_page(&page, fixture.kind, "the tests").await?;
-        // Load the fixed build while a run of the buggy build is on the stage.
-        page.click(&by("lab-watch")).await?;
-        page.find(&by("store").with("mark", "violation")).await?;
-        choose_file(&page, &good).await?;
-        page.find_within(&by("lab-earlier").with("fate", "gone"), SEARCH_TIMEOUT).await?;
-        ensure!(!page.is_visible(&by("store")).await?, "the old run is still shown");
-        stop_search(&page).await?;
-        page.click(&by("lab-go-on")).await?;
-        page.find(&by("lab-stop")).await?;
-        page.click(&by("lab-leave")).await?;
-        page.put("apple", "red").await
     })
     .await
 }
@@ -271,27 +184,6 @@ async fn check_cli_exit_codes() -> Result<()> {
 }
 
 #[tokio::test]
-#[ignore = "slow: computes for 30 seconds"]
-async fn cli_reports_infinite_loop() -> Result<()> {
-    run_parallel(|_| async {
-        let tools = std::env::var("E2E_TOOLS").context("E2E_TOOLS is not set")?;
-        let page = std::env::var("E2E_DIST").context("E2E_DIST is not set")?;
-        let dir = tempfile::tempdir()?;
-        let start = "if rf.state != leader || rf.killed() {\n\t\treturn -1";
-        // The kit makes `for` loops yield, so only a `goto` can keep the program from responding.
-        let spin = format!("func() {{ spin: goto spin }}(); {start}");
-        let program = build_lab(dir.path(), Some((start, &spin))).await?;
-        let mut check = Command::new(&tools);
-        check.arg("check-raft").arg(&program);
-        check.args(["--runner", &page, "--test", "BasicAgree", "--schedule", "1"]);
-        let output = tokio::time::timeout(Duration::from_secs(600), check.output()).await??;
-        ensure!(String::from_utf8_lossy(&output.stdout).contains("Infinite loop"), "{output:?}");
-        Ok(())
-    })
-    .await
-}
-
-#[tokio::test]
 async fn skipped_test_is_shown_as_inconclusive() -> Result<()> {
     run_parallel(|fixture| async move {
         let dir = tempfile::tempdir()?;
@@ -308,4 +200,59 @@ async fn skipped_test_is_shown_as_inconclusive() -> Result<()> {
         audit_page(&page, fixture.kind, "an inconclusive test").await
     })
     .await
+}
+
+mod nightly {
+    use super::*;
+
+    #[tokio::test]
+    #[ignore = "slow: computes for 30 seconds"]
+    async fn cli_reports_infinite_loop() -> Result<()> {
+        run_parallel(|_| async {
+            let tools = std::env::var("E2E_TOOLS").context("E2E_TOOLS is not set")?;
+            let page = std::env::var("E2E_DIST").context("E2E_DIST is not set")?;
+            let dir = tempfile::tempdir()?;
+            let start = "if rf.state != leader || rf.killed() {\n\t\treturn -1";
+            // The kit makes `for` loops yield, so only a `goto` can block the program.
+            let spin = format!("func() {{ spin: goto spin }}(); {start}");
+            let program = build_lab(dir.path(), Some((start, &spin))).await?;
+            let mut check = Command::new(&tools);
+            check.arg("check-raft").arg(&program);
+            check.args(["--runner", &page, "--test", "BasicAgree", "--schedule", "1"]);
+            let output = tokio::time::timeout(Duration::from_secs(600), check.output()).await??;
+            ensure!(
+                String::from_utf8_lossy(&output.stdout).contains("Infinite loop"),
+                "{output:?}"
+            );
+            Ok(())
+        })
+        .await
+    }
+}
+
+mod chromium {
+    use super::*;
+
+    #[tokio::test]
+    async fn cluster_pauses_while_lab_is_open() -> Result<()> {
+        run_parallel(|fixture| async move {
+            let page = fixture.page("&welcome=1").await?;
+            let leader = page.wait_for_leader().await?;
+            page.put("apple", "red").await?;
+            page.click(&by("lab-open")).await?;
+            page.find(&by("lab-kit")).await?;
+            let paused_at = |frame: &Frame| (!frame.pace.running).then_some(frame.now);
+            let now = page.wait_for_frame("the cluster is paused", paused_at).await?;
+            // Keyboard shortcuts must not affect the cluster while the lab view hides it.
+            press(&page, " ").await?;
+            ensure!(page.frame().await?.now == now);
+            page.click(&by("lab-leave")).await?;
+            let has_advanced = |frame: &Frame| (frame.now > now).then_some(());
+            page.wait_for_frame("time advances", has_advanced).await?;
+            ensure!(page.wait_for_leader().await?.term == leader.term);
+            ensure!(page.get("apple").await?.as_deref() == Some("red"));
+            Ok(())
+        })
+        .await
+    }
 }

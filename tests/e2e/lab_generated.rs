@@ -66,61 +66,6 @@ async fn build_tinykv(dir: &Path, (old, new): (&str, &str)) -> Result<PathBuf> {
 }
 
 #[tokio::test]
-async fn correct_fixtures_pass_generated_faults() -> Result<()> {
-    run_parallel(|_| async {
-        let dir = tempfile::tempdir()?;
-        let raft = build_lab(dir.path(), None).await?;
-        let store = build_tinykv(&dir.path().join("tinykv"), ("", "")).await?;
-        for (program, runs) in [(raft, 8), (store, 4)] {
-            let report = run_generated(&program, "", runs).await?;
-            ensure!(report.verdict == "passed", "{report:?}");
-        }
-        Ok(())
-    })
-    .await
-}
-
-#[tokio::test]
-async fn time_limit_ends_search_without_reporting_a_hang() -> Result<()> {
-    run_parallel(|_| async {
-        let dir = tempfile::tempdir()?;
-        let program = build_lab(dir.path(), None).await?;
-        let options = ["--generated=1000000", "--time-limit=1"];
-        let report = tokio::time::timeout(SHRINK_TIMEOUT, check_raft(&program, &options)).await??;
-        ensure!(report.bugs.is_empty(), "{report:?}");
-        Ok(())
-    })
-    .await
-}
-
-#[tokio::test]
-async fn no_shrink_keeps_all_steps() -> Result<()> {
-    run_parallel(|_| async {
-        let dir = tempfile::tempdir()?;
-        let program = build_lab(dir.path(), Some(STATE_NOT_RESTORED)).await?;
-        let report = check_raft(&program, &["--test=3C", "--generated=8", "--no-shrink"]).await?;
-        let ReportedBug { steps, .. } = report.bugs.first().context("no bug was found")?;
-        ensure!(steps.as_ref().is_some_and(|steps| steps.len() > 5), "{steps:#?}");
-        Ok(())
-    })
-    .await
-}
-
-#[tokio::test]
-async fn skip_unstarted_omits_tests_of_empty_functions() -> Result<()> {
-    run_parallel(|_| async {
-        let dir = tempfile::tempdir()?;
-        let empty = ") Snapshot(index int, snapshot []byte) {}\nfunc (rf *Raft) unused(";
-        let program = build_lab(dir.path(), Some((") Snapshot(", empty))).await?;
-        let options = ["--test=SnapshotBasic", "--schedules=1", "--skip-unstarted"];
-        ensure!(check_raft(&program, &options).await?.bugs.is_empty());
-        ensure!(!check_raft(&program, &options[..2]).await?.bugs.is_empty());
-        Ok(())
-    })
-    .await
-}
-
-#[tokio::test]
 async fn page_shows_shrunk_failure_as_steps() -> Result<()> {
     run_parallel(|fixture| async move {
         let dir = tempfile::tempdir()?;
@@ -155,17 +100,85 @@ async fn page_shows_shrunk_failure_as_steps() -> Result<()> {
     .await
 }
 
-#[tokio::test]
-#[ignore = "slow: shrinks TinyKV runs"]
-async fn tinykv_wrong_response_is_found_and_shrunk() -> Result<()> {
-    run_parallel(|_| async {
-        let dir = tempfile::tempdir()?;
-        let program = build_tinykv(dir.path(), ANSWERS_BY_INDEX).await?;
-        let report = run_generated(&program, "2B", 4).await?;
-        let ReportedBug { line, steps } = report.bugs.first().context("no bug was found")?;
-        ensure!(line.as_ref().is_none_or(|line| line.starts_with("peer.go:")), "{line:?}");
-        ensure!(steps.as_ref().is_some_and(|steps| steps.len() <= 12), "{steps:#?}");
-        Ok(())
-    })
-    .await
+mod chromium {
+    use super::*;
+
+    #[tokio::test]
+    async fn time_limit_ends_search_without_reporting_a_hang() -> Result<()> {
+        run_parallel(|_| async {
+            let dir = tempfile::tempdir()?;
+            let program = build_lab(dir.path(), None).await?;
+            let options = ["--generated=1000000", "--time-limit=1"];
+            let report =
+                tokio::time::timeout(SHRINK_TIMEOUT, check_raft(&program, &options)).await??;
+            ensure!(report.bugs.is_empty(), "{report:?}");
+            Ok(())
+        })
+        .await
+    }
+
+    #[tokio::test]
+    async fn skip_unstarted_omits_tests_of_empty_functions() -> Result<()> {
+        run_parallel(|_| async {
+            let dir = tempfile::tempdir()?;
+            let empty = ") Snapshot(index int, snapshot []byte) {}\nfunc (rf *Raft) unused(";
+            let program = build_lab(dir.path(), Some((") Snapshot(", empty))).await?;
+            let options = ["--test=SnapshotBasic", "--schedules=1", "--skip-unstarted"];
+            ensure!(check_raft(&program, &options).await?.bugs.is_empty());
+            ensure!(!check_raft(&program, &options[..2]).await?.bugs.is_empty());
+            Ok(())
+        })
+        .await
+    }
+
+    mod nightly {
+        use super::*;
+
+        #[tokio::test]
+        #[ignore = "slow: repeats another test with more cases"]
+        async fn correct_fixtures_pass_generated_faults() -> Result<()> {
+            run_parallel(|_| async {
+                let dir = tempfile::tempdir()?;
+                let raft = build_lab(dir.path(), None).await?;
+                let store = build_tinykv(&dir.path().join("tinykv"), ("", "")).await?;
+                for (program, runs) in [(raft, 8), (store, 4)] {
+                    let report = run_generated(&program, "", runs).await?;
+                    ensure!(report.verdict == "passed", "{report:?}");
+                }
+                Ok(())
+            })
+            .await
+        }
+
+        #[tokio::test]
+        #[ignore = "slow: repeats another test with more cases"]
+        async fn no_shrink_keeps_all_steps() -> Result<()> {
+            run_parallel(|_| async {
+                let dir = tempfile::tempdir()?;
+                let program = build_lab(dir.path(), Some(STATE_NOT_RESTORED)).await?;
+                let report =
+                    check_raft(&program, &["--test=3C", "--generated=8", "--no-shrink"]).await?;
+                let ReportedBug { steps, .. } = report.bugs.first().context("no bug was found")?;
+                ensure!(steps.as_ref().is_some_and(|steps| steps.len() > 5), "{steps:#?}");
+                Ok(())
+            })
+            .await
+        }
+
+        #[tokio::test]
+        #[ignore = "slow: shrinks TinyKV runs"]
+        async fn tinykv_wrong_response_is_found_and_shrunk() -> Result<()> {
+            run_parallel(|_| async {
+                let dir = tempfile::tempdir()?;
+                let program = build_tinykv(dir.path(), ANSWERS_BY_INDEX).await?;
+                let report = run_generated(&program, "2B", 4).await?;
+                let ReportedBug { line, steps } =
+                    report.bugs.first().context("no bug was found")?;
+                ensure!(line.as_ref().is_none_or(|line| line.starts_with("peer.go:")), "{line:?}");
+                ensure!(steps.as_ref().is_some_and(|steps| steps.len() <= 12), "{steps:#?}");
+                Ok(())
+            })
+            .await
+        }
+    }
 }

@@ -73,12 +73,6 @@ async fn student_runs_match_between_browser_and_node() -> Result<()> {
     compare_browser_with_node(3).await
 }
 
-#[tokio::test]
-#[ignore = "slow: more schedules"]
-async fn fifty_student_runs_match_between_browser_and_node() -> Result<()> {
-    compare_browser_with_node(50).await
-}
-
 async fn compare_browser_with_node(count: usize) -> Result<()> {
     run_parallel(|fixture| async move {
         let dir = tempfile::tempdir()?;
@@ -121,4 +115,14 @@ async fn compare_browser_with_node(count: usize) -> Result<()> {
         Ok(())
     })
     .await
+}
+
+mod nightly {
+    use super::*;
+
+    #[tokio::test]
+    #[ignore = "slow: more schedules"]
+    async fn fifty_student_runs_match_between_browser_and_node() -> Result<()> {
+        compare_browser_with_node(50).await
+    }
 }

@@ -326,22 +326,26 @@ async fn interactive_servers_accept_commands_and_faults() -> Result<()> {
     .await
 }
 
-#[tokio::test]
-async fn violation_stops_interactive_servers() -> Result<()> {
-    run_parallel(|_| async {
-        let dir = tempfile::tempdir()?;
-        let program = build_lab(dir.path(), Some(NO_STEP_DOWN_ON_HIGHER_TERM)).await?;
-        let mut worker = LabWorker::spawn(&program).await?;
-        worker.open(FIVE_SERVERS).await?;
-        let (initial, _) = worker.seek(1_500).await?;
-        let first = find_leader(&initial)?;
-        worker.send_action(isolation_action(&initial, first)).await??;
-        let (_, early) = worker.seek(3_500).await?;
-        worker.send_action(Action::Heal).await??;
-        let (end, violated) = worker.seek(9_000).await?;
-        ensure!(early.is_none() && violated.is_some(), "{early:?}, {violated:?}");
-        ensure!(end.now < VirtualTime::new(9_000_000), "the run did not stop");
-        Ok(())
-    })
-    .await
+mod chromium {
+    use super::*;
+
+    #[tokio::test]
+    async fn violation_stops_interactive_servers() -> Result<()> {
+        run_parallel(|_| async {
+            let dir = tempfile::tempdir()?;
+            let program = build_lab(dir.path(), Some(NO_STEP_DOWN_ON_HIGHER_TERM)).await?;
+            let mut worker = LabWorker::spawn(&program).await?;
+            worker.open(FIVE_SERVERS).await?;
+            let (initial, _) = worker.seek(1_500).await?;
+            let first = find_leader(&initial)?;
+            worker.send_action(isolation_action(&initial, first)).await??;
+            let (_, early) = worker.seek(3_500).await?;
+            worker.send_action(Action::Heal).await??;
+            let (end, violated) = worker.seek(9_000).await?;
+            ensure!(early.is_none() && violated.is_some(), "{early:?}, {violated:?}");
+            ensure!(end.now < VirtualTime::new(9_000_000), "the run did not stop");
+            Ok(())
+        })
+        .await
+    }
 }

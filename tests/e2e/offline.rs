@@ -13,7 +13,7 @@ const FILL_CACHE_NOW: &str = "
     (await navigator.serviceWorker.ready).active.postMessage(null);";
 
 /// Script that waits until the service worker is active and has cached the deployed build.
-const WAIT_FOR_CACHE: &str = "
+pub(crate) const WAIT_FOR_CACHE: &str = "
     await navigator.serviceWorker.ready;
     const list = await (await fetch('./files.json', { cache: 'no-store' })).json();
     for (;;) {
@@ -25,7 +25,7 @@ const WAIT_FOR_CACHE: &str = "
 
 /// Script that creates a build named `a[0]`: it tags the page and `boot.js` with that name, and
 /// updates their hashes in the file list. `a[1]` is code to prepend to `boot.js`.
-const CREATE_BUILD: &str = "
+pub(crate) const CREATE_BUILD: &str = "
     const hash = async (text) => {
         const bytes = await crypto.subtle.digest('SHA-256', new TextEncoder().encode(text));
         return 'sha256-' + btoa(String.fromCharCode(...new Uint8Array(bytes)));
@@ -40,10 +40,6 @@ const CREATE_BUILD: &str = "
     list.files['boot.js'] = await hash(script);
     return { page, script, list: JSON.stringify(list) };";
 
-/// Script that makes the timers of `boot.js` fire 100 times sooner, because it caches the page only
-/// after a delay.
-const SPEED_UP_TIMERS: &str = "const setTimeout = (task, ms) => self.setTimeout(task, ms / 100);";
-
 /// Script that returns the build names that `CREATE_BUILD` added to the page and to `boot.js`. Both
 /// are empty for the original build.
 const READ_BUILD_NAMES: &str = "
@@ -51,7 +47,7 @@ const READ_BUILD_NAMES: &str = "
     return [page ?? '', script ?? ''];";
 
 #[derive(Deserialize)]
-struct Build {
+pub(crate) struct Build {
     page: String,
     script: String,
     list: String,
@@ -60,7 +56,7 @@ struct Build {
 impl Build {
     /// Returns a server configuration that serves this build. If `with_script` is false, the
     /// build's `boot.js` is left out to simulate a partial upload.
-    fn to_hosting(&self, with_script: bool) -> Hosting {
+    pub(crate) fn to_hosting(&self, with_script: bool) -> Hosting {
         let mut pages = BTreeMap::from([
             (SUB_PATH.to_owned(), self.page.clone().into_bytes()),
             (format!("{SUB_PATH}files.json"), self.list.clone().into_bytes()),
@@ -72,7 +68,7 @@ impl Build {
     }
 }
 
-fn cacheable_hosting() -> Hosting {
+pub(crate) fn cacheable_hosting() -> Hosting {
     Hosting { cacheable: true, ..Hosting::default() }
 }
 
@@ -105,37 +101,9 @@ async fn wait_for_build(page: &Page, build: &str) -> Result<()> {
 }
 
 /// Reloads the page while offline.
-async fn reload_offline(page: &Page, server: &Server) -> Result<[String; 2]> {
+pub(crate) async fn reload_offline(page: &Page, server: &Server) -> Result<[String; 2]> {
     server.reconfigure(Hosting { is_down: true, ..Hosting::default() });
     reload_page(page).await
-}
-
-#[tokio::test]
-async fn page_opens_offline_after_one_visit() -> Result<()> {
-    run_parallel(|fixture| async move {
-        let server = fixture.serve(cacheable_hosting()).await?;
-        let session = fixture.browser(&Options::default()).await?;
-        let page = Page::new(session, &server.url(&format!("{SUB_PATH}?stores=3")));
-        // Open a static file, so that the build script runs on the host's origin without loading
-        // the page.
-        let file = server.url(&format!("{SUB_PATH}offline.js"));
-        page.session.driver.goto(file.as_str()).await?;
-        let fast = [json!("fast"), json!(SPEED_UP_TIMERS)];
-        let fast: Build = page.eval_async(CREATE_BUILD, &fast).await?;
-        server.reconfigure(fast.to_hosting(true));
-
-        page.session.driver.goto(page.url.as_str()).await?;
-        page.wait_for_phase("open").await?;
-        page.eval_async::<Value>(WAIT_FOR_CACHE, &[]).await?;
-        ensure!(reload_offline(&page, &server).await? == ["fast", "fast"]);
-        let leader = "return document.querySelector('[data-role=leader]')?.dataset.store ?? null";
-        let leader = until("a leader is elected", TIMEOUT, || async {
-            page.eval::<Option<String>>(leader, &[]).await
-        });
-        leader.await?;
-        Ok(())
-    })
-    .await
 }
 
 #[tokio::test]

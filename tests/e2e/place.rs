@@ -6,7 +6,7 @@ use serde_json::Value;
 use tests::harness::{Options, Page, TIMEOUT, by, run_parallel, until};
 use types::{action::Action, id::StoreId, store::AdminCommand, store::AdminRequest};
 
-use crate::{clusters::wait_until_saved, lessons::wait_for_lesson_step, rows::press};
+use crate::{chromium::lessons::wait_for_lesson_step, clusters::wait_until_saved, rows::press};
 
 async fn reload_page(page: &Page) -> Result<()> {
     page.session.driver.refresh().await?;

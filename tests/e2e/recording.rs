@@ -200,12 +200,6 @@ async fn worker_run_matches_native_run() -> Result<()> {
     compare_workers_with_native(40..41).await
 }
 
-#[tokio::test]
-#[ignore = "slow: more seeds"]
-async fn worker_runs_match_native_runs_on_many_seeds() -> Result<()> {
-    compare_workers_with_native(41..45).await
-}
-
 async fn compare_workers_with_native(seeds: Range<u64>) -> Result<()> {
     run_exclusive(|fixture| async move {
         let network_faults =
@@ -265,4 +259,18 @@ async fn stage_logs_and_timeline_can_be_exported_as_svg_and_png() -> Result<()> 
         Ok(())
     })
     .await
+}
+
+mod chromium {
+    use super::*;
+
+    mod nightly {
+        use super::*;
+
+        #[tokio::test]
+        #[ignore = "slow: more seeds"]
+        async fn worker_runs_match_native_runs_on_many_seeds() -> Result<()> {
+            compare_workers_with_native(41..45).await
+        }
+    }
 }

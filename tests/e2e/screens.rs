@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use anyhow::{Context, Result, ensure};
 use protocol::BUILT_IN_SCENARIOS;
 use serde_json::{Value, json};
-use tests::harness::{Kind, Options, Page, TIMEOUT, by, run_parallel, until};
+use tests::harness::{Kind, Page, TIMEOUT, by, run_parallel, until};
 use types::{
     action::Action,
     frame::{Frame, ProcessStatus, StoreFrame},
@@ -14,10 +14,10 @@ use types::{
 };
 
 use crate::{
+    chromium::scenarios::open_scenario,
     lab::wait_for_text,
     recovery::{crash_all, read_from_replica, write_without_follower},
     rows::{click_store_menu, press, wait_for_stable_leader},
-    scenarios::open_scenario,
 };
 
 /// WebDriver code of the Escape key.
@@ -46,7 +46,7 @@ const WAIT_THREE_FRAMES: &str = "
     return null;";
 /// Script that runs axe-core on the matching parts of the page: first all rules, then the color
 /// rules in the other theme.
-const RUN_AXE: &str = "
+pub(crate) const RUN_AXE: &str = "
     const context = a[0] === 'html' ? document : { include: [[a[0]]] };
     const root = document.documentElement;
     const issues = new Set();
@@ -237,7 +237,7 @@ async fn visit_joint_consensus(
 }
 
 /// Injects axe-core and disables animations.
-async fn inject_axe(page: &Page) -> Result<()> {
+pub(crate) async fn inject_axe(page: &Page) -> Result<()> {
     if page.eval("return 'axe' in window", &[]).await? {
         return Ok(());
     }
@@ -265,46 +265,6 @@ pub(crate) async fn audit_page(page: &Page, kind: Kind, state: &str) -> Result<(
     }
     ensure!(issues.is_empty(), "{state}:\n{}", issues.join("\n"));
     Ok(())
-}
-
-/// Pages that show a prerecorded run or an embed, as `(test ID to wait for, query parameters)`.
-const REPLAY_AND_EMBED_PAGES: [(&str, &str); 6] = [
-    ("scenario", "&theme=light&scenario=figure-8"),
-    ("guesses", "&theme=light&symptom=find%20no%20region"),
-    ("compare", "&theme=light&bug=commit_quorum_too_small"),
-    ("bug-guide", "&theme=light&symptom=snapshot_keeps_stale_log"),
-    ("log", "&theme=light&embed=1&scenario=figure-8&show=stage+log"),
-    ("client", "&theme=light&embed=1&show=stage+client"),
-];
-
-#[tokio::test]
-async fn axe_finds_no_issues_in_replays_and_embeds() -> Result<()> {
-    run_parallel(|fixture| async move {
-        let mut issues = Vec::new();
-        let session = fixture.browser(&Options::default()).await?;
-        for (state, query) in REPLAY_AND_EMBED_PAGES {
-            let page = Page::new(session.clone(), &fixture.page_url(query));
-            page.open().await?;
-            let opener = match state {
-                "guesses" => Some("finder-guess"),
-                "compare" => Some("bug-compare"),
-                "bug-guide" => Some("finder-show"),
-                _ => None,
-            };
-            if let Some(button) = opener {
-                page.click(&by(button)).await?;
-            }
-            if !query.contains("embed") {
-                page.find(&by(state)).await?;
-            }
-            inject_axe(&page).await?;
-            let found: Vec<String> = page.eval_async(RUN_AXE, &[json!("html")]).await?;
-            issues.extend(found.into_iter().map(|issue| format!("{state}: {issue}")));
-        }
-        ensure!(issues.is_empty(), "{}", issues.join("\n"));
-        Ok(())
-    })
-    .await
 }
 
 /// Checks that all text in the current state fits at these window sizes, and then restores the
@@ -358,26 +318,6 @@ async fn all_states_pass_axe_and_fit_small_windows() -> Result<()> {
 /// Script that returns the position of each store.
 const LIST_STORE_POSITIONS: &str = "return [...document.querySelectorAll('.store')]
     .map((store) => store.getBoundingClientRect()).map(({ x, y }) => [x, y].map(Math.round))";
-
-#[tokio::test]
-async fn partitioned_cluster_fits_with_every_panel_open() -> Result<()> {
-    run_parallel(|fixture| async move {
-        let mut issues = BTreeSet::new();
-        for (stores, lang) in [(3, "en"), (5, "en"), (5, "zh"), (9, "zh"), (9, "en")] {
-            let query = format!("&stores={stores}&lang={lang}&preset=raft&welcome=1");
-            let page = fixture.page(&query).await?;
-            isolate_leader(&page).await?;
-            for size in [LAPTOP, SMALL_LAPTOP, PHONE, SMALL_PHONE] {
-                resize_window(&page, size).await?;
-                let state = format!("{}x{}, {stores} stores, {lang}", size.0, size.1);
-                check_every_panel(&page, &state, &mut issues).await?;
-            }
-            resize_window(&page, DEFAULT_WINDOW).await?;
-        }
-        assert_no_issues(issues)
-    })
-    .await
-}
 
 /// Isolates the leader and pauses once there is a new one. Fails if a store has moved.
 async fn isolate_leader(page: &Page) -> Result<()> {
@@ -469,23 +409,6 @@ async fn check_all_states_fit(lang: &'static str, sizes: &'static [(u32, u32)]) 
     .await
 }
 
-#[tokio::test]
-async fn chinese_text_fits_small_windows() -> Result<()> {
-    check_all_states_fit("zh", &[SMALL_PHONE]).await
-}
-
-#[tokio::test]
-#[ignore = "slow: more window sizes"]
-async fn english_text_fits_desktop_windows() -> Result<()> {
-    check_all_states_fit("en", &[TABLET, PHONE, LAPTOP]).await
-}
-
-#[tokio::test]
-#[ignore = "slow: more window sizes"]
-async fn chinese_text_fits_projector_and_zoomed_windows() -> Result<()> {
-    check_all_states_fit("zh", &[TABLET, SMALL_LAPTOP]).await
-}
-
 /// Scenarios that produce the longest labels, which none of the built-in scenarios show.
 const LONG_LABEL_SCENARIOS: [(&str, &str); 3] = [
     ("joint-pending", include_str!("../fixtures/joint-pending.toml")),
@@ -550,24 +473,71 @@ async fn check_all_scenarios_fit(lang: &'static str, sizes: &'static [(u32, u32)
     .await
 }
 
-#[tokio::test]
-async fn scenarios_fit_laptop_window_in_english() -> Result<()> {
-    check_all_scenarios_fit("en", &[DEFAULT_WINDOW]).await
-}
+mod chromium {
+    use super::*;
 
-#[tokio::test]
-async fn scenarios_fit_laptop_window_in_chinese() -> Result<()> {
-    check_all_scenarios_fit("zh", &[DEFAULT_WINDOW]).await
-}
+    #[tokio::test]
+    async fn chinese_text_fits_small_windows() -> Result<()> {
+        check_all_states_fit("zh", &[SMALL_PHONE]).await
+    }
 
-#[tokio::test]
-#[ignore = "slow: more window sizes"]
-async fn scenarios_fit_small_windows_in_english() -> Result<()> {
-    check_all_scenarios_fit("en", &[SMALL_LAPTOP, PHONE]).await
-}
+    #[tokio::test]
+    async fn scenarios_fit_laptop_window_in_english() -> Result<()> {
+        check_all_scenarios_fit("en", &[DEFAULT_WINDOW]).await
+    }
 
-#[tokio::test]
-#[ignore = "slow: more window sizes"]
-async fn scenarios_fit_small_windows_in_chinese() -> Result<()> {
-    check_all_scenarios_fit("zh", &[SMALL_LAPTOP, PHONE]).await
+    mod nightly {
+        use super::*;
+
+        #[tokio::test]
+        #[ignore = "slow: repeats another test with more cases"]
+        async fn partitioned_cluster_fits_with_every_panel_open() -> Result<()> {
+            run_parallel(|fixture| async move {
+                let mut issues = BTreeSet::new();
+                for (stores, lang) in [(3, "en"), (5, "en"), (5, "zh"), (9, "zh"), (9, "en")] {
+                    let query = format!("&stores={stores}&lang={lang}&preset=raft&welcome=1");
+                    let page = fixture.page(&query).await?;
+                    isolate_leader(&page).await?;
+                    for size in [LAPTOP, SMALL_LAPTOP, PHONE, SMALL_PHONE] {
+                        resize_window(&page, size).await?;
+                        let state = format!("{}x{}, {stores} stores, {lang}", size.0, size.1);
+                        check_every_panel(&page, &state, &mut issues).await?;
+                    }
+                    resize_window(&page, DEFAULT_WINDOW).await?;
+                }
+                assert_no_issues(issues)
+            })
+            .await
+        }
+
+        #[tokio::test]
+        #[ignore = "slow: more window sizes"]
+        async fn english_text_fits_desktop_windows() -> Result<()> {
+            check_all_states_fit("en", &[TABLET, PHONE, LAPTOP]).await
+        }
+
+        #[tokio::test]
+        #[ignore = "slow: more window sizes"]
+        async fn chinese_text_fits_projector_and_zoomed_windows() -> Result<()> {
+            check_all_states_fit("zh", &[TABLET, SMALL_LAPTOP]).await
+        }
+
+        #[tokio::test]
+        #[ignore = "slow: repeats another test with more cases"]
+        async fn scenarios_fit_laptop_window_in_chinese() -> Result<()> {
+            check_all_scenarios_fit("zh", &[DEFAULT_WINDOW]).await
+        }
+
+        #[tokio::test]
+        #[ignore = "slow: more window sizes"]
+        async fn scenarios_fit_small_windows_in_english() -> Result<()> {
+            check_all_scenarios_fit("en", &[SMALL_LAPTOP, PHONE]).await
+        }
+
+        #[tokio::test]
+        #[ignore = "slow: more window sizes"]
+        async fn scenarios_fit_small_windows_in_chinese() -> Result<()> {
+            check_all_scenarios_fit("zh", &[SMALL_LAPTOP, PHONE]).await
+        }
+    }
 }

@@ -54,40 +54,6 @@ async fn assert_dots_match_messages(page: &Page, frame: &Frame) -> Result<()> {
 }
 
 #[tokio::test]
-async fn drawn_messages_match_in_flight_messages() -> Result<()> {
-    run_parallel(|fixture| async move {
-        let network_faults = "&duplicate_permille=300&reorder_permille=200&loss_permille=50";
-        let page = fixture.page(network_faults).await?;
-        page.pause_when_converged().await?;
-        for number in 0..4 {
-            let put = Command::put(format!("key-{number}"), "1");
-            page.submit(put, None).await?;
-        }
-        let has_kind = |frame: &Frame, kind: MessageKind| {
-            frame.messages.iter().any(|message| message.kind == kind)
-        };
-        let mut frame = page
-            .step_until("an append is in flight", |frame| {
-                has_kind(frame, MessageKind::Append).then(|| frame.clone())
-            })
-            .await?;
-        let (mut saw_response, mut saw_duplicate) = (false, false);
-        let (min_steps, max_steps) = CHECKED_STEPS;
-        for step in 1..=max_steps {
-            assert_dots_match_messages(&page, &frame).await?;
-            saw_response |= has_kind(&frame, MessageKind::AppendResponse);
-            saw_duplicate |= frame.messages.iter().any(|message| message.duplicate);
-            if step >= min_steps && saw_response && saw_duplicate {
-                return Ok(());
-            }
-            frame = page.step().await?;
-        }
-        bail!("saw an append response: {saw_response}, saw a duplicate: {saw_duplicate}")
-    })
-    .await
-}
-
-#[tokio::test]
 async fn idle_cluster_suspends_while_page_is_hidden() -> Result<()> {
     run_parallel(|fixture| async move {
         // Simulated stores are never late, so no election interrupts the idle period.
@@ -115,4 +81,42 @@ async fn idle_cluster_suspends_while_page_is_hidden() -> Result<()> {
         .await
     })
     .await
+}
+
+mod chromium {
+    use super::*;
+
+    #[tokio::test]
+    async fn drawn_messages_match_in_flight_messages() -> Result<()> {
+        run_parallel(|fixture| async move {
+            let network_faults = "&duplicate_permille=300&reorder_permille=200&loss_permille=50";
+            let page = fixture.page(network_faults).await?;
+            page.pause_when_converged().await?;
+            for number in 0..4 {
+                let put = Command::put(format!("key-{number}"), "1");
+                page.submit(put, None).await?;
+            }
+            let has_kind = |frame: &Frame, kind: MessageKind| {
+                frame.messages.iter().any(|message| message.kind == kind)
+            };
+            let mut frame = page
+                .step_until("an append is in flight", |frame| {
+                    has_kind(frame, MessageKind::Append).then(|| frame.clone())
+                })
+                .await?;
+            let (mut saw_response, mut saw_duplicate) = (false, false);
+            let (min_steps, max_steps) = CHECKED_STEPS;
+            for step in 1..=max_steps {
+                assert_dots_match_messages(&page, &frame).await?;
+                saw_response |= has_kind(&frame, MessageKind::AppendResponse);
+                saw_duplicate |= frame.messages.iter().any(|message| message.duplicate);
+                if step >= min_steps && saw_response && saw_duplicate {
+                    return Ok(());
+                }
+                frame = page.step().await?;
+            }
+            bail!("saw an append response: {saw_response}, saw a duplicate: {saw_duplicate}")
+        })
+        .await
+    }
 }

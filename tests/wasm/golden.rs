@@ -25,8 +25,12 @@ fn multi_region_hashes_match_golden_file() {
     check_seeds(FIRST_MULTI_REGION_SEED..);
 }
 
-#[wasm_bindgen_test]
-#[ignore = "slow: more seeds"]
-fn hashes_match_golden_file_on_many_seeds() {
-    check_seeds(26..FIRST_MULTI_REGION_SEED);
+mod nightly {
+    use super::*;
+
+    #[wasm_bindgen_test]
+    #[ignore = "slow: more seeds"]
+    fn hashes_match_golden_file_on_many_seeds() {
+        check_seeds(26..FIRST_MULTI_REGION_SEED);
+    }
 }

@@ -1,8 +1,8 @@
-//! A minimal `wasm-bindgen` CLI with only the options that Trunk and our benchmark use.
+//! A minimal `wasm-bindgen` CLI. It supports every option that Trunk may pass, because the user's
+//! other projects can find it in Trunk's cache.
 //!
-//! `cargo xtask serve` compiles this only if no prebuilt `wasm-bindgen` is available. The official
-//! package also contains the test runner, whose HTTP server and client would slow down the first
-//! build.
+//! `cargo xtask` compiles this only if no prebuilt `wasm-bindgen` is available. The official
+//! package also contains the test runner, whose HTTP server and client would slow down the build.
 
 use std::fs;
 use std::hash::{DefaultHasher, Hash, Hasher};
@@ -15,7 +15,7 @@ use wasm_bindgen_cli_support::Bindgen;
 #[command(name = "wasm-bindgen", version)]
 struct Options {
     input: PathBuf,
-    #[arg(long, value_parser = ["web", "nodejs"])]
+    #[arg(long, value_parser = ["bundler", "deno", "no-modules", "nodejs", "web"])]
     target: String,
     #[arg(long)]
     out_dir: PathBuf,
@@ -23,6 +23,16 @@ struct Options {
     out_name: Option<String>,
     #[arg(long)]
     no_typescript: bool,
+    #[arg(long)]
+    keep_debug: bool,
+    #[arg(long)]
+    no_demangle: bool,
+    /// Ignored, because the feature is detected in the module.
+    #[arg(long)]
+    reference_types: bool,
+    /// Ignored, because the feature is detected at run time.
+    #[arg(long)]
+    weak_refs: bool,
 }
 
 impl Options {
@@ -49,8 +59,12 @@ fn main() -> anyhow::Result<()> {
 
     let mut bindgen = Bindgen::new();
     bindgen.input_path(&options.input).out_name(name);
-    bindgen.web(options.target == "web")?;
+    bindgen.bundler(options.target == "bundler")?;
+    bindgen.deno(options.target == "deno")?;
+    bindgen.no_modules(options.target == "no-modules")?;
     bindgen.nodejs(options.target == "nodejs")?;
+    bindgen.web(options.target == "web")?;
+    bindgen.keep_debug(options.keep_debug).demangle(!options.no_demangle);
     bindgen.typescript(!options.no_typescript);
     // Match the official CLI, whose default differs from the library's.
     bindgen.omit_default_module_path(false);

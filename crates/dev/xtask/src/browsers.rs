@@ -9,7 +9,7 @@ use anyhow::Result;
 
 use crate::steps::Steps;
 use crate::system_packages::{self, SystemPackage};
-use crate::tools::InstalledTools;
+use crate::tools::{self, GECKODRIVER};
 
 const CHROMIUM: SystemPackage = SystemPackage {
     programs: &[
@@ -53,13 +53,8 @@ pub(crate) struct InstalledBrowser {
 }
 
 impl Browser {
-    /// Finds the browser and its driver, installing them if possible. For Firefox, `tools` must
-    /// include geckodriver.
-    pub(crate) fn prepare(
-        self,
-        tools: &InstalledTools,
-        steps: &mut Steps,
-    ) -> Result<InstalledBrowser> {
+    /// Finds the browser and its driver, installing them if possible.
+    pub(crate) fn prepare(self, steps: &mut Steps) -> Result<InstalledBrowser> {
         let (program, driver) = match self {
             Self::Chromium => {
                 let found = system_packages::prepare(&[CHROMIUM, CHROMEDRIVER], steps)?;
@@ -67,6 +62,7 @@ impl Browser {
             }
             Self::Firefox => {
                 let found = system_packages::prepare(&[FIREFOX], steps)?;
+                let tools = tools::prepare(&[GECKODRIVER], steps)?;
                 (found[0].clone(), tools.program_path("geckodriver")?)
             }
         };

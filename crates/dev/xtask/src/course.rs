@@ -9,10 +9,8 @@ use crate::exec;
 use crate::results::Results;
 use crate::steps::Steps;
 
-/// Selects the `course` test targets: TinyKV's scheduler and cluster tests, and MIT 6.824's.
-const COURSE_TARGETS: &str = "--package scheduler --package scenario --test course";
-/// Selects the test targets that have TinyKV's other tests in a `course` module.
-const CORE_TARGETS: &str = "--package raft --package raftstore --test suite --test store";
+/// Selects the test binaries that have a `course` module.
+const TARGETS: &str = "-p raft -p raftstore -p scheduler -p scenario --test suite --test store";
 
 /// Options of `course`.
 #[derive(Debug, Args)]
@@ -27,18 +25,14 @@ pub(crate) struct Course {
 
 /// Runs the tests. Fails if any test fails or none matches the filter.
 pub(crate) fn run(options: &Course, steps: &mut Steps) -> Result<()> {
-    let mut passed = 0;
-    for (name, targets, default_filter) in
-        [("course-core", CORE_TARGETS, "course::"), ("course", COURSE_TARGETS, "")]
-    {
-        let log = exec::report_dir("logs")?.join(format!("{name}.log"));
-        let mut command = exec::cargo();
-        command.args(["test", "--no-fail-fast"]).args(targets.split(' '));
-        command.args(["--", options.only.as_deref().unwrap_or(default_filter)]);
-        command.env("COURSE_SEEDS", options.seeds.to_string());
-        steps.run(name, |progress| exec::run_logged(&mut command, &log, progress))?;
-        passed += Results::parse(&std::fs::read_to_string(&log)?).passed;
-    }
+    let log = exec::report_dir("logs")?.join("course.log");
+    let mut command = exec::cargo();
+    command.args(["test", "--no-fail-fast"]).args(TARGETS.split(' '));
+    command.args(["--", "--include-ignored", "--skip", "nightly::"]);
+    command.arg(options.only.as_deref().unwrap_or("course::"));
+    command.env("COURSE_SEEDS", options.seeds.to_string());
+    steps.run("course", |progress| exec::run_logged(&mut command, &log, progress))?;
+    let passed = Results::parse(&std::fs::read_to_string(&log)?).passed;
     if passed == 0 {
         let filter = options.only.as_deref().unwrap_or_default();
         bail!("no test has `{filter}` in its name");

@@ -143,18 +143,13 @@ pub(crate) fn capture_stdout(program: impl AsRef<OsStr>, arguments: &[&str]) -> 
 
 /// Looks up a program on `PATH`, unless its name is an absolute path.
 pub(crate) fn find_program(program: &str) -> Option<PathBuf> {
-    let path = std::env::var_os("PATH")?;
-    std::env::split_paths(&path)
-        .filter_map(|dir| find_in(&dir, program))
-        .find(|candidate| is_executable(candidate))
+    which::which(program).ok()
 }
 
 /// Looks up a program or another file in `dir`, with the extension that it has on this system.
 pub(crate) fn find_in(dir: &Path, name: &str) -> Option<PathBuf> {
-    // On Windows, npm installs a shell script next to each `.cmd` file, so the order matters.
-    let extensions: &[&str] = if cfg!(windows) { &[".exe", ".cmd", ""] } else { &[""] };
-    let mut paths = extensions.iter().map(|extension| dir.join(format!("{name}{extension}")));
-    paths.find(|path| path.exists())
+    let program = which::which_in(name, Some(dir), dir).ok();
+    program.or_else(|| Some(dir.join(name)).filter(|file| file.exists()))
 }
 
 /// Returns `PATH` with `dirs` prepended.
@@ -162,17 +157,6 @@ pub(crate) fn prepend_to_path(dirs: &[PathBuf]) -> Result<OsString> {
     let path = std::env::var_os("PATH").unwrap_or_default();
     std::env::join_paths(dirs.iter().cloned().chain(std::env::split_paths(&path)))
         .context("cannot add the tool directories to PATH")
-}
-
-#[cfg(unix)]
-fn is_executable(path: &Path) -> bool {
-    use std::os::unix::fs::PermissionsExt;
-    path.metadata().is_ok_and(|meta| meta.is_file() && meta.permissions().mode() & 0o111 != 0)
-}
-
-#[cfg(not(unix))]
-fn is_executable(path: &Path) -> bool {
-    path.is_file()
 }
 
 #[cfg(test)]

@@ -16,7 +16,6 @@ use serde::{Deserialize, Serialize};
 use crate::browsers::Browser;
 use crate::files::{find_sources, read_text};
 use crate::steps::Steps;
-use crate::tools::InstalledTools;
 use crate::{engine_tools, exec, go_tests, page, test};
 
 /// A Node script that prints each file's size after gzip compression.
@@ -162,7 +161,7 @@ fn build_site(options: &Figures, steps: &mut Steps) -> Result<PathBuf> {
 }
 
 fn benchmark_command(filter: Option<&str>, steps: &mut Steps) -> Result<Command> {
-    let chromium = Browser::Chromium.prepare(&InstalledTools::default(), steps)?;
+    let chromium = Browser::Chromium.prepare(steps)?;
     let mut command = test::e2e_command(["--bench", "page"]);
     chromium.configure(&mut command);
     // Only the `page` benchmarks run student programs.

@@ -1,4 +1,4 @@
-//! Runs `gofmt` and `go vet` on the Go kit and its fixtures.
+//! Runs `gofmt` and `go vet` on the Go kit and its fixtures, and `actionlint` on the workflows.
 
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -10,6 +10,9 @@ use crate::{exec, files, go_tests};
 
 /// The directories with Go code.
 const SOURCE_DIRS: [&str; 2] = ["crates", "tests"];
+
+/// Go verifies this module against its checksum database.
+const ACTIONLINT: &str = "github.com/rhysd/actionlint/cmd/actionlint@v1.7.7";
 
 /// One invocation of `go vet`.
 struct Vet {
@@ -57,6 +60,13 @@ pub(crate) fn run(fix: bool, steps: &mut Steps) -> Result<Vec<&'static str>> {
         if steps.run_command(vet.name, &mut vet.command(go_dir)?).is_err() {
             failed.push(vet.name);
         }
+    }
+    let mut actionlint = exec::command("go");
+    // Disable the optional linters, so that the result does not depend on what is installed.
+    actionlint.args(["run", ACTIONLINT, "-shellcheck=", "-pyflakes="]);
+    go_tests::add_to_path(go_dir, &mut actionlint)?;
+    if steps.run_command("actionlint", &mut actionlint).is_err() {
+        failed.push("actionlint");
     }
     Ok(failed)
 }

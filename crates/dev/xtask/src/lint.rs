@@ -1,5 +1,5 @@
-//! `cargo xtask lint`: runs rustfmt, native and WebAssembly Clippy, rustdoc, `gofmt`, `go vet` and
-//! our style checks.
+//! `cargo xtask lint`: runs rustfmt, native and WebAssembly Clippy, rustdoc, `gofmt`, `go vet`,
+//! `actionlint` and our style checks.
 
 use anyhow::{Result, ensure};
 use clap::Args;
@@ -40,19 +40,15 @@ pub(crate) fn run(options: &Lint, steps: &mut Steps) -> Result<()> {
 }
 
 /// The Cargo checks, as `(name, arguments)`. All native checks select the whole workspace so that
-/// they share build artifacts. The only effect of `--no-default-features` is to leave out the
-/// `wasm-bindgen` test runner.
+/// they share build artifacts.
 const CARGO_CHECKS: [(&str, &str); 5] = [
     ("fmt", "fmt --all --check"),
-    (
-        "clippy",
-        "clippy --workspace --no-default-features --all-targets --keep-going -- -D warnings",
-    ),
+    ("clippy", "clippy --workspace --all-targets --keep-going -- -D warnings"),
     // These targets are checked separately, because `--all-targets` skips targets that set
     // `test = false`.
     (
         "clippy-e2e",
-        "clippy --workspace --no-default-features --test e2e --test shots --bench page \
+        "clippy --workspace --test e2e --test shots --bench page \
          -- -D warnings",
     ),
     (
@@ -60,5 +56,5 @@ const CARGO_CHECKS: [(&str, &str); 5] = [
         "clippy --target wasm32-unknown-unknown -p worker -p app -p lab-worker \
          -p tests --all-targets --keep-going -- -D warnings",
     ),
-    ("doc", "doc --workspace --no-default-features --no-deps --document-private-items"),
+    ("doc", "doc --workspace --no-deps --document-private-items"),
 ];

@@ -32,8 +32,6 @@ mod system_packages;
 mod test;
 mod tools;
 mod wasm_runner;
-#[cfg(test)]
-mod workflows;
 
 use std::process::ExitCode;
 
@@ -84,9 +82,9 @@ enum Command {
     Shots(shots::Shots),
     /// Benchmark the Raft core against raft-rs.
     Bench(bench::Bench),
-    /// Trunk's `pre_build` hook: adds the WebAssembly target.
+    /// Trunk's `pre_build` hook: installs what Trunk needs.
     #[command(hide = true)]
-    AddTarget,
+    PreparePage,
     /// Trunk's `post_build` hook: adds the generated files.
     #[command(hide = true)]
     FinishPage,
@@ -120,7 +118,7 @@ fn run(options: Options, steps: &mut Steps) -> Result<ExitCode> {
         Command::Soak(arguments) => return engine_tools::run("soak", &arguments),
         Command::WasmRunner(command) => return wasm_runner::run(&command, steps),
         Command::FinishPage => page::post_process_page(),
-        Command::AddTarget => tools::add_wasm_target(),
+        Command::PreparePage => page::trunk_cache::provide_tools(steps),
         Command::Serve(command) => serve::run(&command, steps),
         Command::Test(command) => test::run(&command, steps),
         Command::Build => page::build_release(steps),

@@ -6,7 +6,6 @@ use clap::Args;
 use crate::browsers::Browser;
 use crate::steps::Steps;
 use crate::system_packages::{self, SystemPackage};
-use crate::tools::InstalledTools;
 use crate::{exec, page, test};
 
 const FFMPEG: SystemPackage = SystemPackage { programs: &["ffmpeg"], packages: &["ffmpeg"] };
@@ -38,7 +37,7 @@ pub(crate) struct Shots {
 
 /// Builds the page and runs the suite in Chromium.
 pub(crate) fn run(options: &Shots, steps: &mut Steps) -> Result<()> {
-    let chromium = Browser::Chromium.prepare(&InstalledTools::default(), steps)?;
+    let chromium = Browser::Chromium.prepare(steps)?;
     if !options.no_build {
         page::build_release(steps)?;
     }

@@ -1,5 +1,7 @@
 //! `cargo xtask test`: runs the tests in groups, each with its own timing and log.
 //!
+//! A test's attribute and module decide when it runs; CONTRIBUTING.md has the table.
+//!
 //! Later groups run even if an earlier one fails, so that one run reports all failures.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -17,123 +19,33 @@ use crate::go_tests;
 use crate::page::{self, Profile, Trunk};
 use crate::results::{FailedTest, Results};
 use crate::steps::Steps;
-use crate::tools::{self, AXE, GECKODRIVER, InstalledTools, MDBOOK, REVEAL, WASM_TARGET};
+use crate::tools::{self, AXE, InstalledTools, MDBOOK, REVEAL, WASM_TARGET};
 use crate::{examples, wasm_runner};
 
-/// The main user journeys: the end-to-end tests that run by default. Chromium runs the others with
-/// `--all`, and Firefox with `--extended`. `.ci/release` runs the journeys in both browsers.
-const JOURNEYS: &[&str] = &[
-    "basics::cluster_elects_leader_and_serves_put_and_get",
-    "keyboard::enter_isolates_offered_store_and_returns_focus",
-    "element::host_page_observes_cluster_and_crashes_leader",
-    "finder::finder_loads_on_demand_and_plays_bug_demo",
-    "full_scenario::keys_survive_split_faults_peer_move_and_reload",
-    "lessons::completing_lesson_offers_next_one",
-    "offline::page_opens_offline_after_one_visit",
-    "operations::toolbar_performs_six_operations_on_fresh_cluster",
-    "lab::bug_is_located_and_reported_fixed_after_rebuild",
-    "lab_watch::saving_a_file_retests_its_bugs",
-    "past::share_link_opens_at_same_event",
-    "screens::axe_finds_no_issues_in_replays_and_embeds",
-    "submissions::exercise_is_solved_submitted_and_checked",
-];
+/// Matches the end-to-end tests that run without `--all`.
+const JOURNEY_MODULE: &str = "journeys::";
+/// Matches the end-to-end tests that join the journeys with `--release`.
+const RELEASE_MODULE: &str = "release::";
+/// Matches the end-to-end tests that Firefox skips.
+const CHROMIUM_MODULE: &str = "chromium::";
+/// Matches the tests that run only with `--extended`.
+const NIGHTLY_MODULE: &str = "nightly::";
 
-/// End-to-end tests whose results do not depend on the browser, so they are skipped in Firefox.
-const CHROMIUM_ONLY_TESTS: &[&str] = &[
-    "basics::cluster_works_with",
-    "budgets::",
-    "checks::",
-    "clusters::duplicate_cluster_name",
-    "course::",
-    "disks::acknowledged_writes_survive_twenty",
-    "element::embed_enforces_allow",
-    "embed::malicious_url_values",
-    "finder::",
-    "forms::",
-    "submissions::untampered_links",
-    "submissions::many_different_runs",
-    "message_commands::",
-    "instructors::saved_scenario_becomes",
-    "instructors::embed_loads_lesson",
-    "lessons::",
-    "links::",
-    "first_visit::",
-    "explanations::",
-    "lab::cluster_pauses_while",
-    "lab_bugs::",
-    "lab_generated::no_shrink",
-    "lab_generated::skip_unstarted",
-    "lab_generated::time_limit",
-    "lab_generated::correct_fixtures",
-    "lab_generated::tinykv_wrong_response",
-    "lab_interactive::violation_stops_interactive",
-    "lab_tinykv::",
-    "past::",
-    "recording::worker_runs_match_native_runs_on_many",
-    "registry::",
-    "other_engines::",
-    "scenarios::",
-    "screens::axe_finds",
-    "screens::chinese_text_fits",
-    "screens::english_text_fits",
-    "screens::partitioned_cluster_fits",
-    "screens::scenarios_fit",
-    "time::drawn_messages_match",
-    "trunk_serve::",
-    "commands::",
-];
-
-/// Records the files of a first visit for `cargo xtask figures --check`. It joins the journeys with
-/// `--release`.
-const FIRST_VISIT_TEST: &str = "budgets::first_visit_makes_few_requests";
-
-/// Slow tests that repeat another test with more seeds, bugs or window sizes, or at a higher level.
-/// They run only with `--extended`, every night.
-const EXTENDED_TESTS: &[&str] = &[
-    "_on_many_seeds",
-    "_for_many_bugs",
-    "_on_many_new_seeds",
-    "soak::long_multiraft_soak_covers_all_events",
-    "admin_commands_survive_extended_crash_point_set",
-    "every_course_test_passes_with_non_default_seed",
-    "failover_with_crash_is_safe",
-    FIRST_VISIT_TEST,
-    "clusters::branches_created_in_two_tabs_get_separate_clusters",
-    "disks::acknowledged_writes_survive_crashes",
-    "disks::acknowledged_writes_survive_twenty_browser_kills",
-    "lab::cli_reports_infinite_loop",
-    "lab_bugs::common_mistakes_are_reported_with_source_lines",
-    "lab_generated::correct_fixtures_pass_generated_faults",
-    "lab_generated::no_shrink_keeps_all_steps",
-    "lab_generated::tinykv_wrong_response_is_found_and_shrunk",
-    "lab_hashes::fifty_student_runs_match_between_browser_and_node",
-    "lab_tinykv::ignored_applied_index_is_one_bug_in_new_raft",
-    "lessons::every_lesson_in_the_list_opens",
-    "past::replay_matches_live_view_for_100_events",
-    "registry::commands_work_in_embed_with_allow_list",
-    "screens::chinese_text_fits_projector_and_zoomed_windows",
-    "screens::english_text_fits_desktop_windows",
-    "screens::partitioned_cluster_fits_with_every_panel_open",
-    "screens::scenarios_fit_laptop_window_in_chinese",
-    "screens::scenarios_fit_small_windows",
-    "submissions::untampered_links_pass_verification",
-];
-
-/// Matches the slowest Go tests, which run only with `--all`.
-const SLOW_GO_TESTS: &str = "Editions|TestBothTinyKVPrograms|TestWatcherPublishes";
+/// The command that runs the tests that need no browser.
+const NATIVE_COMMAND: &str = "cargo xtask test --only native";
 
 /// Options of `test`.
 #[derive(Debug, Args)]
 pub(crate) struct Test {
-    /// Also run the other end-to-end tests in Chromium, the workers' tests in Firefox, the slow Go
-    /// tests, and the ignored tests that use new seeds or need additional tools.
+    /// Also run the ignored tests, the Go tests, the other end-to-end tests in Chromium, and the
+    /// workers' tests in Firefox.
     #[arg(long)]
     all: bool,
-    /// Also run the slowest tests, which repeat other tests with more seeds, bugs or window sizes,
-    /// the other tests in Firefox, and the `core` group.
+    /// Also run the tests in `nightly` modules, the other tests in Firefox, and the `core` group.
     #[arg(long, requires = "all")]
     extended: bool,
-    /// Run the end-to-end tests on the release page, which takes minutes longer to build.
+    /// Run the end-to-end tests on the release page, which takes minutes longer to build. Includes
+    /// the ignored journeys.
     #[arg(long)]
     release: bool,
     /// Run only these groups.
@@ -165,7 +77,7 @@ enum Group {
 }
 
 /// The groups that run without `--all`.
-const DEFAULT_GROUPS: [Group; 4] = [Group::Native, Group::Go, Group::Chromium, Group::E2eChromium];
+const DEFAULT_GROUPS: [Group; 3] = [Group::Native, Group::Chromium, Group::E2eChromium];
 
 impl Group {
     fn name(self) -> String {
@@ -183,12 +95,12 @@ impl Group {
     /// Returns the command that reruns a single failed test.
     fn rerun_command(self, test: &FailedTest, options: &Test) -> String {
         let FailedTest { name, target, .. } = test;
-        let ignored = if options.all { "--include-ignored " } else { "" };
+        let ignored = if options.includes_ignored() { "--include-ignored " } else { "" };
         match self {
             Self::Go => format!("cd crates/lab/raftkit && go test -run '^{name}$' ./..."),
             Self::Native => format!("cargo test {target} -- {ignored}--exact '{name}'"),
             _ => {
-                let all = if options.all || name == FIRST_VISIT_TEST { "--all " } else { "" };
+                let all = if options.all { "--all " } else { "" };
                 let release = if options.release { "--release " } else { "" };
                 format!("cargo xtask test {all}{release}--only {} -- {name}", self.name())
             }
@@ -217,15 +129,14 @@ type Reports = BTreeMap<Group, Result<TestReport>>;
 
 /// The tools, browsers and site that the test groups need.
 struct TestEnvironment {
-    tools: InstalledTools,
+    /// Provides `wasm-bindgen-test-runner`, if a group needs it.
+    runner: InstalledTools,
     browsers: Vec<InstalledBrowser>,
     /// The site for the end-to-end tests, or `None` if none were selected.
     site: Option<TestSite>,
-    /// The Go directory, which end-to-end tests need to build student programs. `None` if Go is on
-    /// `PATH`.
+    /// The directory of Go, with which some ignored tests build student programs. `None` if Go is
+    /// on `PATH` or is not needed.
     go: Option<PathBuf>,
-    /// The native hashes of this commit's seeds, which the browsers must reproduce with `--all`.
-    fresh_runs: Option<String>,
 }
 
 /// The page and other assets served to the end-to-end tests.
@@ -254,132 +165,44 @@ impl TestSite {
 
 /// Runs the selected groups.
 pub(crate) fn run(options: &Test, steps: &mut Steps) -> Result<()> {
-    let groups: BTreeSet<Group> = match options.only.as_slice() {
-        [] if options.extended => Group::value_variants().iter().copied().collect(),
-        [] if options.all => DEFAULT_GROUPS.into_iter().chain([Group::Firefox]).collect(),
-        [] => DEFAULT_GROUPS.into(),
-        only => only.iter().copied().collect(),
+    let groups = options.groups();
+    let environment = TestEnvironment::prepare(options, &groups, steps)?;
+    let run_batch = |batch: &[Group], steps: &mut Steps| -> Reports {
+        let selected = batch.iter().filter(|group| groups.contains(group));
+        selected.map(|&group| (group, environment.run(group, options, steps))).collect()
     };
-    let needs_go = [Group::Native, Group::Go, Group::E2eChromium, Group::E2eFirefox];
-    // Install Go before spawning threads, because system packages cannot be installed concurrently.
-    let go = if needs_go.iter().any(|group| groups.contains(group)) {
-        go_tests::prepare(steps)?
-    } else {
-        None
-    };
-    let go = go.as_deref();
-    // The native tests have a lower priority, and use the time that the other groups leave.
-    let (reports, native_report) = steps.run_concurrently(
-        |steps| run_go_and_browser_groups(options, &groups, go, steps),
-        |steps| groups.contains(&Group::Native).then(|| run_native_tests(options, go, steps)),
+    // Cargo locks the directory of a profile, so each thread compiles with a different one.
+    let (native_reports, mut reports) = steps.run_concurrently(
+        |steps| {
+            if groups.contains(&Group::Native) {
+                compile_native_tests(environment.site.is_some(), steps)?;
+            }
+            // End-to-end tests are often idle, so run the native tests alongside them.
+            steps.run_concurrently(
+                |steps| run_batch(&[Group::E2eChromium, Group::E2eFirefox], steps),
+                |steps| run_batch(&[Group::Native], steps),
+            )
+        },
+        |steps| run_batch(&[Group::Chromium, Group::Core, Group::Firefox, Group::Go], steps),
     )?;
-    let mut reports = reports?;
-    reports.extend(native_report.map(|report| (Group::Native, report)));
+    match native_reports {
+        Ok((e2e, native)) => reports.extend(e2e.into_iter().chain(native)),
+        Err(error) => drop(reports.insert(Group::Native, Err(error))),
+    }
     print_summary(options, reports, steps)
 }
 
-/// Runs all selected groups except [`Group::Native`].
-fn run_go_and_browser_groups(
-    options: &Test,
-    groups: &BTreeSet<Group>,
-    go: Option<&Path>,
-    steps: &mut Steps,
-) -> Result<Reports> {
-    let mut reports = Reports::new();
-    // Test name filters apply only to Rust tests, so skip the Go tests if one is given.
-    if groups.contains(&Group::Go) && options.rest.is_empty() {
-        reports.insert(Group::Go, run_go_tests(options, go, steps));
+fn compile_native_tests(with_e2e: bool, steps: &mut Steps) -> Result<()> {
+    let mut command = workspace_test_command();
+    command.args(["--no-run", "--tests"]);
+    if with_e2e {
+        command.args(["--test", "e2e"]);
     }
-    let environment = prepare_environment(options, groups, go, steps);
-    let run_batch = |batch: &[Group], steps: &mut Steps| {
-        run_groups(batch, &environment, groups, options, steps)
-    };
-    // End-to-end tests are often idle, so run the other groups alongside them.
-    let (e2e_reports, wasm_reports) = steps.run_concurrently(
-        |steps| run_batch(&[Group::E2eChromium, Group::E2eFirefox], steps),
-        |steps| run_batch(&[Group::Chromium, Group::Core, Group::Firefox], steps),
-    )?;
-    reports.extend(e2e_reports);
-    reports.extend(wasm_reports);
-    Ok(reports)
+    steps.run_command("compile", &mut command)
 }
 
-/// Sequentially runs the groups in `batch` that are also in `selected`.
-fn run_groups(
-    batch: &[Group],
-    environment: &Result<TestEnvironment>,
-    selected: &BTreeSet<Group>,
-    options: &Test,
-    steps: &mut Steps,
-) -> Reports {
-    let mut reports = Reports::new();
-    for &group in batch.iter().filter(|group| selected.contains(group)) {
-        let report = match environment {
-            Ok(environment) => environment.run(group, options, steps),
-            Err(error) => Err(anyhow!("{error:#}")),
-        };
-        reports.insert(group, report);
-    }
-    reports
-}
-
-/// Builds the page and installs the tools that the groups need.
-fn prepare_environment(
-    options: &Test,
-    groups: &BTreeSet<Group>,
-    go: Option<&Path>,
-    steps: &mut Steps,
-) -> Result<TestEnvironment> {
-    let has = |wanted: &[Group]| wanted.iter().any(|group| groups.contains(group));
-    let mut needed = Vec::new();
-    let needs_page = has(&[Group::E2eChromium, Group::E2eFirefox]);
-    if needs_page {
-        needed.extend([AXE, REVEAL]);
-        if options.all {
-            needed.push(MDBOOK);
-        }
-    }
-    if has(&[Group::Firefox, Group::E2eFirefox]) {
-        needed.push(GECKODRIVER);
-    }
-    let mut tools = tools::prepare(&needed, steps)?;
-    let mut browsers = Vec::new();
-    for browser in [Browser::Chromium, Browser::Firefox] {
-        if groups.iter().any(|group| group.browser() == Some(browser)) {
-            browsers.push(browser.prepare(&tools, steps)?);
-        }
-    }
-    // Compile the page first, because that can run in parallel with the native build. The later
-    // steps must wait until the native build releases its lock on `target/debug`.
-    if needs_page {
-        page::compile_programs(Profile::Quick, steps)?;
-    }
-    if needs_page && options.release {
-        page::compile_programs(Profile::Release, steps)?;
-    }
-    if has(&[Group::Chromium, Group::Core, Group::Firefox]) {
-        tools = tools.with_test_runner(steps)?;
-    }
-    let site = if needs_page { Some(TestSite::build(&tools, steps)?) } else { None };
-    if needs_page && options.release {
-        page::build_release(steps)?;
-    }
-    let needs_fresh_runs = options.all && has(&[Group::Chromium, Group::Firefox]);
-    // A failure must not cancel the browser tests. Only the test that needs the hashes fails.
-    let fresh_runs = if needs_fresh_runs { run_fresh_seeds(steps).ok() } else { None };
-    Ok(TestEnvironment { tools, browsers, site, go: go.map(Path::to_path_buf), fresh_runs })
-}
-
-/// Runs this commit's seeds natively, and returns their hashes.
-fn run_fresh_seeds(steps: &mut Steps) -> Result<String> {
-    steps.run_command("fresh", workspace_test_command().args(["--test", "fresh"]))?;
-    let path = exec::root().join("target/fresh-seeds.txt");
-    std::fs::read_to_string(&path).with_context(|| format!("cannot read {}", path.display()))
-}
-
-/// Compiles and runs the native workspace tests.
+/// Runs the native workspace tests.
 fn run_native_tests(options: &Test, go: Option<&Path>, steps: &mut Steps) -> Result<TestReport> {
-    steps.run_command("compile", workspace_test_command().arg("--no-run"))?;
     let mut command = workspace_test_command();
     go_tests::add_to_path(go, &mut command)?;
     if cfg!(unix) && exec::find_program("nice").is_some() {
@@ -394,9 +217,6 @@ fn run_native_tests(options: &Test, go: Option<&Path>, steps: &mut Steps) -> Res
 /// Runs the Go tests.
 fn run_go_tests(options: &Test, go: Option<&Path>, steps: &mut Steps) -> Result<TestReport> {
     let mut command = go_tests::command();
-    if !options.all {
-        command.args(["-skip", SLOW_GO_TESTS]);
-    }
     if !options.extended {
         command.arg("-short");
     }
@@ -410,6 +230,44 @@ fn run_go_tests(options: &Test, go: Option<&Path>, steps: &mut Steps) -> Result<
 }
 
 impl TestEnvironment {
+    /// Installs the browsers and tools that the groups need, and builds the page.
+    fn prepare(options: &Test, groups: &BTreeSet<Group>, steps: &mut Steps) -> Result<Self> {
+        let has = |wanted: &[Group]| wanted.iter().any(|group| groups.contains(group));
+        // The browsers come first, because installing them may need the user's help.
+        let mut browsers = Vec::new();
+        for browser in [Browser::Chromium, Browser::Firefox] {
+            if groups.iter().any(|group| group.browser() == Some(browser)) {
+                let installed = browser.prepare(steps).map_err(|error| {
+                    anyhow!("{error:#}\nTo run the tests that need no browser: {NATIVE_COMMAND}")
+                })?;
+                browsers.push(installed);
+            }
+        }
+        let needs_go = options.includes_ignored() || has(&[Group::Go]);
+        let go = if needs_go { go_tests::prepare(steps)? } else { None };
+
+        let needs_page = has(&[Group::E2eChromium, Group::E2eFirefox]);
+        let mut needed = Vec::new();
+        if needs_page {
+            needed.extend([AXE, REVEAL]);
+        }
+        if needs_page && options.all {
+            needed.push(MDBOOK);
+        }
+        let tools = tools::prepare(&needed, steps)?;
+        let needs_runner = has(&[Group::Chromium, Group::Core, Group::Firefox]);
+        let (site, runner) = steps.run_concurrently(
+            |steps| needs_page.then(|| TestSite::build(&tools, steps)),
+            |steps| needs_runner.then(|| InstalledTools::default().with_test_runner(steps)),
+        )?;
+        let site = site.transpose()?;
+        let runner = runner.transpose()?.unwrap_or_default();
+        if needs_page && options.release {
+            page::build_release(steps)?;
+        }
+        Ok(Self { runner, browsers, site, go })
+    }
+
     fn run(&self, group: Group, options: &Test, steps: &mut Steps) -> Result<TestReport> {
         match group {
             Group::Native => run_native_tests(options, self.go.as_deref(), steps),
@@ -421,7 +279,6 @@ impl TestEnvironment {
                 let targets = if skips_components { "--test wasm" } else { "--tests" };
                 let selection = format!("--package tests {targets}");
                 let mut command = self.wasm_test_command(group, &selection)?;
-                command.envs(self.fresh_runs.iter().map(|runs| ("FRESH_RUNS", runs)));
                 run_test_command(&group.name(), command.args(options.test_binary_args()), steps)
             }
             // Skip the `#[ignore]` tests. They only repeat other tests with more seeds, and already
@@ -429,8 +286,12 @@ impl TestEnvironment {
             Group::Core => {
                 let mut core = self.wasm_test_command(group, "-p raft -p raftstore --tests")?;
                 let mut report = run_test_command("core", core.args(&options.rest), steps)?;
-                let mut course = self.wasm_test_command(group, "-p scenario --test course")?;
-                report.merge(run_test_command("course", course.args(&options.rest), steps)?);
+                let mut course = self.wasm_test_command(group, "-p scenario --test suite")?;
+                course.args(&options.rest);
+                if options.rest.is_empty() {
+                    course.arg("course::");
+                }
+                report.merge(run_test_command("course", &mut course, steps)?);
                 Ok(report)
             }
             Group::E2eChromium | Group::E2eFirefox => self.run_e2e_tests(group, options, steps),
@@ -451,7 +312,7 @@ impl TestEnvironment {
         command.args(["test", "--profile", "quick", "--package", "programs"]);
         command.args(["--target", WASM_TARGET, "--no-fail-fast"]);
         command.args(selection.split(' ')).arg("--");
-        wasm_runner::configure(&mut command, &self.tools, self.browser(group)?)?;
+        wasm_runner::configure(&mut command, &self.runner, self.browser(group)?)?;
         Ok(command)
     }
 
@@ -470,38 +331,49 @@ impl TestEnvironment {
         command.args(["--", "--show-output"]);
         command.args(options.test_binary_args());
         let runs_all = if group == Group::E2eFirefox { options.extended } else { options.all };
-        let runs_journeys = !runs_all && options.rest.is_empty();
-        let mut journeys = JOURNEYS.to_vec();
-        if runs_journeys && options.release && group == Group::E2eChromium {
-            command.arg("--include-ignored");
-            journeys.push(FIRST_VISIT_TEST);
+        if !runs_all && options.rest.is_empty() {
+            command.arg(JOURNEY_MODULE);
+            if options.release {
+                command.arg(RELEASE_MODULE);
+            }
         }
-        if runs_journeys {
-            command.arg("--exact").args(&journeys);
-        } else if group == Group::E2eFirefox && options.rest.is_empty() {
-            command.args(CHROMIUM_ONLY_TESTS.iter().flat_map(|name| ["--skip", name]));
+        if group == Group::E2eFirefox && options.rest.is_empty() {
+            command.args(["--skip", CHROMIUM_MODULE]);
         }
-        let report = run_test_command(&group.name(), &mut command, steps)?;
-        if runs_journeys && report.error.is_none() {
-            ensure!(
-                report.results.passed == journeys.len(),
-                "`JOURNEYS` names a test that does not exist or is ignored"
-            );
-        }
-        Ok(report)
+        run_test_command(&group.name(), &mut command, steps)
     }
 }
 
 impl Test {
+    fn groups(&self) -> BTreeSet<Group> {
+        let mut groups: BTreeSet<Group> = match self.only.as_slice() {
+            [] if self.extended => Group::value_variants().iter().copied().collect(),
+            [] if self.all => {
+                DEFAULT_GROUPS.into_iter().chain([Group::Go, Group::Firefox]).collect()
+            }
+            [] => DEFAULT_GROUPS.into(),
+            only => only.iter().copied().collect(),
+        };
+        // Test name filters apply only to Rust tests.
+        if !self.rest.is_empty() {
+            groups.remove(&Group::Go);
+        }
+        groups
+    }
+
+    fn includes_ignored(&self) -> bool {
+        self.all || self.release
+    }
+
     /// Returns the arguments passed to every test binary.
     fn test_binary_args(&self) -> Vec<&str> {
         let mut args: Vec<&str> = self.rest.iter().map(String::as_str).collect();
-        if self.all {
+        if self.includes_ignored() {
             args.push("--include-ignored");
         }
         // A test that is requested by name always runs.
-        if self.all && !self.extended && self.rest.is_empty() {
-            args.extend(EXTENDED_TESTS.iter().flat_map(|name| ["--skip", name]));
+        if !self.extended && self.rest.is_empty() {
+            args.extend(["--skip", NIGHTLY_MODULE]);
         }
         args
     }

@@ -9,7 +9,7 @@ use clap::Args;
 use crate::browsers::{Browser, InstalledBrowser};
 use crate::exec;
 use crate::steps::Steps;
-use crate::tools::{self, GECKODRIVER, InstalledTools};
+use crate::tools::InstalledTools;
 
 /// Timeout for running one test binary, in seconds.
 const SUITE_TIMEOUT_SECS: &str = "600";
@@ -28,12 +28,12 @@ pub(crate) struct WasmRunner {
 /// Installs the missing tools and runs a test binary in Chromium, or in Firefox if `BROWSER` is
 /// `firefox`.
 pub(crate) fn run(options: &WasmRunner, steps: &mut Steps) -> Result<ExitCode> {
-    let (browser, needed) = match std::env::var("BROWSER").as_deref() {
-        Ok("firefox") => (Browser::Firefox, &[GECKODRIVER][..]),
-        _ => (Browser::Chromium, &[][..]),
+    let browser = match std::env::var("BROWSER").as_deref() {
+        Ok("firefox") => Browser::Firefox,
+        _ => Browser::Chromium,
     };
-    let tools = tools::prepare(needed, steps)?.with_test_runner(steps)?;
-    let browser = browser.prepare(&tools, steps)?;
+    let browser = browser.prepare(steps)?;
+    let tools = InstalledTools::default().with_test_runner(steps)?;
     let mut command = exec::command(tools.program_path("wasm-bindgen-test-runner")?);
     // Keep the package directory as the working directory, because the runner serves files from
     // there.

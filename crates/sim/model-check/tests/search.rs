@@ -20,13 +20,6 @@ fn small_models_are_safe() {
     }
 }
 
-#[test]
-#[ignore = "slow: a million states"]
-fn failover_with_crash_is_safe() {
-    let model = LARGE.iter().find(|model| model.name == "failover");
-    assert_safe(*model.expect("no such model"));
-}
-
 /// Asserts that a model has a counterexample for an injected bug, and returns its length.
 fn count_steps_to(violation: Violation, bug: &str, model: &str) -> usize {
     let rules = mutants::find_raft_bug(bug).expect("no such bug").rules;
@@ -65,5 +58,16 @@ fn replication_bugs_have_shortest_counterexamples() {
         ("log_always_truncated", Violation::CommittedImmutable, "membership", 16),
     ] {
         assert_eq!(count_steps_to(violation, bug, model), steps, "{bug}");
+    }
+}
+
+mod nightly {
+    use super::*;
+
+    #[test]
+    #[ignore = "slow: a million states"]
+    fn failover_with_crash_is_safe() {
+        let model = LARGE.iter().find(|model| model.name == "failover");
+        assert_safe(*model.expect("no such model"));
     }
 }

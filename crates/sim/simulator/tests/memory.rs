@@ -23,6 +23,7 @@ fn allocated_bytes() -> usize {
 }
 
 #[test]
+#[ignore = "slow: a long search"]
 fn memory_is_bounded_under_sustained_writes() {
     let mut sim = Simulation::<Server>::new(SimulationConfig::without_faults(1));
     let writers = Workload { per_second: 50, write_percent: 100, ..Workload::default() };

@@ -195,12 +195,6 @@ fn verdict_matches_brute_force() {
 }
 
 #[test]
-#[ignore = "slow: more seeds"]
-fn verdict_matches_brute_force_on_many_seeds() {
-    compare_with_brute_force(40_000, 1 << 32);
-}
-
-#[test]
 fn each_strategy_matches_brute_force() {
     for seed in 0..20_000 {
         let mut random = Random::new(2 << 40 | seed);
@@ -281,4 +275,14 @@ fn missing_key_as_empty_matches_brute_force() {
         invalid += u32::from(!linearizable);
     }
     assert!(valid > 2_000 && invalid > 2_000, "{valid} valid, {invalid} invalid");
+}
+
+mod nightly {
+    use super::*;
+
+    #[test]
+    #[ignore = "slow: more seeds"]
+    fn verdict_matches_brute_force_on_many_seeds() {
+        compare_with_brute_force(40_000, 1 << 32);
+    }
 }

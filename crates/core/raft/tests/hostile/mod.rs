@@ -44,14 +44,9 @@ fn run_sequences(seeds: std::ops::Range<u64>) {
 }
 
 #[test]
+#[ignore = "slow: a long search"]
 fn random_message_sequences_preserve_invariants() {
     run_sequences(0..4_000);
-}
-
-#[test]
-#[ignore = "slow: more seeds"]
-fn random_message_sequences_preserve_invariants_on_many_seeds() {
-    run_sequences(4_000..20_000);
 }
 
 /// Valid encoded messages for the test to corrupt.
@@ -122,4 +117,14 @@ fn decoding_random_bytes_never_panics() {
         let _ = codec::decode::<HardState>(&bytes);
     }
     assert!(values > 2_000 && errors > 20_000, "{values} values, {errors} errors");
+}
+
+mod nightly {
+    use super::*;
+
+    #[test]
+    #[ignore = "slow: more seeds"]
+    fn random_message_sequences_preserve_invariants_on_many_seeds() {
+        run_sequences(4_000..20_000);
+    }
 }

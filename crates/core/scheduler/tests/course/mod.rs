@@ -2,7 +2,6 @@
 //!
 //! `tinykv` contains the table of tests, which also appears in `docs/reference/course-tests.md`.
 
-
 mod balance;
 mod regions;
 mod tinykv;

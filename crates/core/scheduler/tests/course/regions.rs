@@ -15,9 +15,9 @@ use types::{
 
 use super::variant::Variant;
 use crate::support::{
-        Harness, config, epoch, expect_single_step, heartbeat, heartbeat_input, options, peer,
-        region, store,
-    };
+    Harness, config, epoch, expect_single_step, heartbeat, heartbeat_input, options, peer, region,
+    store,
+};
 
 /// Three regions with three peers each. Each region is led by a different store.
 fn three_regions() -> Vec<RegionInfo> {

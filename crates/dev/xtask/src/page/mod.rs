@@ -4,6 +4,7 @@ mod book;
 mod offline;
 mod raftkit;
 pub(crate) mod styles;
+pub(crate) mod trunk_cache;
 
 use std::collections::BTreeSet;
 use std::ffi::OsString;

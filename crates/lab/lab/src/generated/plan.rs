@@ -1,11 +1,11 @@
 //! Generates and shrinks the steps of a run, using the simulator's planner and shrinker.
 
 use cluster::{rng::Rng, sim::ScriptStep};
-use serde::{Deserialize, Serialize};
 use faults::{
     FaultKind, FaultTiming, random_script,
     shrink::{Reproduction, Step, list_steps, shrink_keeping_times},
 };
+use serde::{Deserialize, Serialize};
 use types::{
     action::Action,
     id::{RegionId, StoreId},

@@ -6,7 +6,6 @@
 //! `cargo test -p mutants crashes:: -- --nocapture` prints the number of crash points per
 //! command.
 
-
 use std::collections::BTreeMap;
 
 use raftstore::RuleRegistry;
@@ -380,14 +379,6 @@ fn admin_commands_survive_sampled_crash_points() {
 }
 
 #[test]
-#[ignore = "slow: more crash points"]
-fn admin_commands_survive_extended_crash_point_set() {
-    let crashes = all_crash_points().into_iter().enumerate();
-    let others = crashes.filter(|(nth, _)| !nth.is_multiple_of(SAMPLE_STRIDE));
-    run_crash_cases(others.map(|(_, crash)| crash).collect());
-}
-
-#[test]
 fn crash_harness_detects_injected_bug() {
     let run_with_bug = || {
         let mut run = Run::new(&SCRIPTS[0], None);
@@ -402,4 +393,16 @@ fn crash_harness_detects_injected_bug() {
         std::panic::catch_unwind(run_with_bug).expect_err("replicas disagree on a new region");
     let message = panic.downcast_ref::<String>().expect("panic payload should be a string");
     assert!(message.starts_with("no crash: M8"), "{message}");
+}
+
+mod nightly {
+    use super::*;
+
+    #[test]
+    #[ignore = "slow: more crash points"]
+    fn admin_commands_survive_extended_crash_point_set() {
+        let crashes = all_crash_points().into_iter().enumerate();
+        let others = crashes.filter(|(nth, _)| !nth.is_multiple_of(SAMPLE_STRIDE));
+        run_crash_cases(others.map(|(_, crash)| crash).collect());
+    }
 }

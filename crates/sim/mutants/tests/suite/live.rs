@@ -1,7 +1,6 @@
 //! Runs the web app's stores with each injected bug. A bug may violate an invariant or stop a store
 //! with an error, but must never cause a panic.
 
-
 use std::ops::Range;
 
 use cluster::Server;
@@ -65,12 +64,6 @@ fn injected_bugs_are_detected_without_panics() {
     assert_bugs_detected_without_panics(0..2);
 }
 
-#[test]
-#[ignore = "slow: more seeds"]
-fn injected_bugs_do_not_panic_on_many_seeds() {
-    assert_bugs_detected_without_panics(2..6);
-}
-
 fn assert_correct_rules_pass(seeds: Range<u64>) {
     map_on_two_threads(seeds.collect(), |seed| {
         let outcome = run_simulation(None, seed);
@@ -83,8 +76,18 @@ fn correct_rules_cause_no_violation() {
     assert_correct_rules_pass(0..10);
 }
 
-#[test]
-#[ignore = "slow: more seeds"]
-fn correct_rules_cause_no_violation_on_many_seeds() {
-    assert_correct_rules_pass(10..40);
+mod nightly {
+    use super::*;
+
+    #[test]
+    #[ignore = "slow: more seeds"]
+    fn injected_bugs_do_not_panic_on_many_seeds() {
+        assert_bugs_detected_without_panics(2..6);
+    }
+
+    #[test]
+    #[ignore = "slow: more seeds"]
+    fn correct_rules_cause_no_violation_on_many_seeds() {
+        assert_correct_rules_pass(10..40);
+    }
 }

@@ -10,7 +10,6 @@
 // Unlike the crate itself, tests may read environment variables.
 #![allow(clippy::disallowed_methods)]
 
-
 use std::ops::Range;
 
 use mutants::{CATALOG, InjectedBug};
@@ -92,6 +91,7 @@ fn check_bug_is_caught(bug: &InjectedBug) -> Result<(), String> {
 
 /// Searches for a failing seed for every bug, or only for the one named in `BUG`.
 #[test]
+#[ignore = "slow: a long search"]
 fn every_bug_is_caught_within_300_seeds() {
     let only = std::env::var("BUG").ok();
     let is_selected = |bug: &&InjectedBug| only.as_ref().is_none_or(|name| name == bug.name);
@@ -121,12 +121,6 @@ fn correct_rules_pass_trials() {
     assert_correct_rules_pass(0..MAX_SEEDS_PER_BUG / 20);
 }
 
-#[test]
-#[ignore = "slow: more seeds"]
-fn correct_rules_pass_trials_on_many_seeds() {
-    assert_correct_rules_pass(MAX_SEEDS_PER_BUG / 20..MAX_SEEDS_PER_BUG);
-}
-
 /// Asserts that trials without an injected bug pass. `seeds` holds offsets from a base seed, which
 /// is `BUG_SEED` or 1.
 fn assert_correct_rules_pass(seeds: Range<u64>) {
@@ -137,4 +131,14 @@ fn assert_correct_rules_pass(seeds: Range<u64>) {
     });
     let failures: Vec<String> = failures.into_iter().flatten().collect();
     assert!(failures.is_empty(), "from seed {first}: {failures:#?}");
+}
+
+mod nightly {
+    use super::*;
+
+    #[test]
+    #[ignore = "slow: more seeds"]
+    fn correct_rules_pass_trials_on_many_seeds() {
+        assert_correct_rules_pass(MAX_SEEDS_PER_BUG / 20..MAX_SEEDS_PER_BUG);
+    }
 }

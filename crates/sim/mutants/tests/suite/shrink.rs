@@ -7,7 +7,6 @@
 // Unlike the crate itself, tests may read environment variables.
 #![allow(clippy::disallowed_methods)]
 
-
 use mutants::{CATALOG, InjectedBug};
 use raft::CORRECT;
 use simulator::group::trial::{self, Reason, Trial, shrink_trial};
@@ -131,13 +130,18 @@ fn assert_shrinks_tenfold(is_default: impl Fn(usize, &InjectedBug) -> bool) {
 }
 
 #[test]
+#[ignore = "slow: a long search"]
 fn long_failures_shrink_tenfold() {
     const QUICK_BUGS: [&str; 2] = ["vote_cleared_in_same_term", "next_index_starts_at_zero"];
     assert_shrinks_tenfold(|_, bug| QUICK_BUGS.contains(&bug.name));
 }
 
-#[test]
-#[ignore = "slow: more bugs"]
-fn long_failures_shrink_tenfold_for_many_bugs() {
-    assert_shrinks_tenfold(|nth, _| nth % 7 == 1);
+mod nightly {
+    use super::*;
+
+    #[test]
+    #[ignore = "slow: more bugs"]
+    fn long_failures_shrink_tenfold_for_many_bugs() {
+        assert_shrinks_tenfold(|nth, _| nth % 7 == 1);
+    }
 }

@@ -6,7 +6,6 @@
 // Unlike the crate itself, tests may read environment variables.
 #![allow(clippy::disallowed_methods)]
 
-
 use mutants::RULE_REGISTRIES;
 use simulator::soak::{InjectedBug, InjectedRaftBug, Profile, ShrunkFailure, shrink};
 
@@ -92,12 +91,17 @@ fn assert_shrinks_tenfold(runs: &[(&'static str, Profile, u64)]) {
 }
 
 #[test]
+#[ignore = "slow: a long search"]
 fn store_failures_shrink_tenfold() {
     assert_shrinks_tenfold(&FAILING_RUNS[..DEFAULT_RUN_COUNT]);
 }
 
-#[test]
-#[ignore = "slow: more bugs"]
-fn store_failures_shrink_tenfold_for_many_bugs() {
-    assert_shrinks_tenfold(&FAILING_RUNS);
+mod nightly {
+    use super::*;
+
+    #[test]
+    #[ignore = "slow: more bugs"]
+    fn store_failures_shrink_tenfold_for_many_bugs() {
+        assert_shrinks_tenfold(&FAILING_RUNS);
+    }
 }

@@ -1,7 +1,6 @@
-//! Tests injected store bugs on small clusters. Most other store bugs have a demo, which
-//! `scenario/tests/suite/bugs.rs` runs, and `scenario/tests/suite/bugs_without_demo.rs` covers the rest.
+//! Tests injected store bugs on small clusters. Most other store bugs have a demo, which the
+//! `scenario` crate tests in `bugs.rs`. Its `bugs_without_demo.rs` covers the rest.
 //! Scheduler bugs are covered by `scheduler/tests/broken.rs`.
-
 
 use raftstore::RuleRegistry;
 

@@ -51,12 +51,6 @@ fn random_faults_preserve_safety() {
     check_random_faults(0..40);
 }
 
-#[test]
-#[ignore = "slow: more seeds"]
-fn random_faults_preserve_safety_on_many_seeds() {
-    check_random_faults(40..100);
-}
-
 fn check_random_faults(seeds: Range<u64>) {
     let runs = seeds.end - seeds.start;
     let (mut writes, mut leaders) = (0, 0);
@@ -111,4 +105,14 @@ fn unreliable_host_preserves_safety() {
         counts.iter_mut().zip(seen).for_each(|(count, seen)| *count += seen);
     }
     assert!(counts.iter().all(|count| *count > 5), "too few host faults: {counts:?}");
+}
+
+mod nightly {
+    use super::*;
+
+    #[test]
+    #[ignore = "slow: more seeds"]
+    fn random_faults_preserve_safety_on_many_seeds() {
+        check_random_faults(40..100);
+    }
 }

@@ -40,6 +40,7 @@ fn run_with_reloads(seed: u64) -> (u64, u64) {
 }
 
 #[test]
+#[ignore = "slow: a long search"]
 fn invariants_hold_across_reloads() {
     let (mut checked, mut restarts) = (0, 0);
     for seed in 0..300 {

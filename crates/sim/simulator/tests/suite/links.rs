@@ -376,6 +376,7 @@ fn random_action(sim: &mut Sim, rng: &mut TestRng) -> Option<Action> {
 }
 
 #[test]
+#[ignore = "slow: a long search"]
 fn random_network_faults_are_safe_and_replayable() {
     let mut totals = cluster::NetworkCounts::default();
     for seed in 0..30 {

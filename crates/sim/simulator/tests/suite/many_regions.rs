@@ -167,13 +167,17 @@ fn regions_survive_moves_and_scheduler_crashes() {
     }
 }
 
-#[test]
-#[ignore = "slow: more seeds"]
-fn regions_survive_faults_on_many_seeds() {
-    for nth in 0..12 {
-        run_and_check(4 + nth, multi_region_config(4 + nth, &[]));
-        run_and_check(8 + nth, multi_region_config(8 + nth, &DISRUPTIVE_FAULTS));
-        run_and_check(108 + nth, multi_region_config(108 + nth, &FaultKind::BASIC));
-        run_and_check(205 + nth, unreliable_config(205 + nth));
+mod nightly {
+    use super::*;
+
+    #[test]
+    #[ignore = "slow: more seeds"]
+    fn regions_survive_faults_on_many_seeds() {
+        for nth in 0..12 {
+            run_and_check(4 + nth, multi_region_config(4 + nth, &[]));
+            run_and_check(8 + nth, multi_region_config(8 + nth, &DISRUPTIVE_FAULTS));
+            run_and_check(108 + nth, multi_region_config(108 + nth, &FaultKind::BASIC));
+            run_and_check(205 + nth, unreliable_config(205 + nth));
+        }
     }
 }

@@ -126,12 +126,17 @@ fn check_seeds(default_seeds: Range<u64>) {
 }
 
 #[test]
+#[ignore = "slow: a long search"]
 fn random_groups_are_safe_and_converge() {
     check_seeds(0..SEED_COUNT);
 }
 
-#[test]
-#[ignore = "slow: more seeds"]
-fn random_groups_are_safe_on_many_seeds() {
-    check_seeds(SEED_COUNT..SEED_COUNT + EXTRA_SEED_COUNT);
+mod nightly {
+    use super::*;
+
+    #[test]
+    #[ignore = "slow: more seeds"]
+    fn random_groups_are_safe_on_many_seeds() {
+        check_seeds(SEED_COUNT..SEED_COUNT + EXTRA_SEED_COUNT);
+    }
 }

@@ -31,6 +31,7 @@ fn replay_matches_original_hashes() {
 }
 
 #[test]
+#[ignore = "slow: a long search"]
 fn replay_matches_original_run_on_unreliable_host() {
     for seed in 0..100 {
         check_replay(&mut run_random_cluster(seed, HostConfig::unreliable(seed)));

@@ -60,18 +60,7 @@ fn soaked_clusters_make_progress() {
 }
 
 #[test]
-#[ignore = "slow: more seeds"]
-fn long_multiraft_soak_covers_all_events() {
-    let all = run_soak(Profile::MultiRaft, 1, COVERAGE_SEED_COUNT);
-    check_liveness(&all);
-    assert!(all.faults.values().all(|times| *times > 0), "{:?}", all.faults);
-    assert!(all.rare.values().all(|times| *times > 0), "{:?}", all.rare);
-    // Up to 5% of the seeds may end with a cluster that is expected to stay unavailable. The usual
-    // limit is 2%, which a small sample can exceed by chance.
-    assert!(all.unavailable_seeds * 20 <= all.seeds, "{:?}", all.unavailable);
-}
-
-#[test]
+#[ignore = "slow: a long search"]
 fn regression_seeds_pass() {
     let lines = include_str!("../failed-seeds.txt").lines();
     let mut failed = Vec::new();
@@ -86,4 +75,20 @@ fn regression_seeds_pass() {
         failed.extend(failures.map(|failure| format!("{failure} (regression: {reason})")));
     }
     assert!(failed.is_empty(), "{}", failed.join("\n"));
+}
+
+mod nightly {
+    use super::*;
+
+    #[test]
+    #[ignore = "slow: more seeds"]
+    fn long_multiraft_soak_covers_all_events() {
+        let all = run_soak(Profile::MultiRaft, 1, COVERAGE_SEED_COUNT);
+        check_liveness(&all);
+        assert!(all.faults.values().all(|times| *times > 0), "{:?}", all.faults);
+        assert!(all.rare.values().all(|times| *times > 0), "{:?}", all.rare);
+        // Up to 5% of the seeds may end with a cluster that is expected to stay unavailable. The
+        // usual limit is 2%, which a small sample can exceed by chance.
+        assert!(all.unavailable_seeds * 20 <= all.seeds, "{:?}", all.unavailable);
+    }
 }

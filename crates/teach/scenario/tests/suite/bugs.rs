@@ -7,7 +7,6 @@
 // Unlike the library, tests may access the environment and print.
 #![allow(clippy::disallowed_methods, clippy::print_stdout)]
 
-
 use mutants::RULE_REGISTRIES;
 use std::{collections::BTreeSet, ops::RangeInclusive};
 
@@ -96,12 +95,6 @@ fn run_demo_and_collect_effects(demo: &Demo, has_bug: bool, seed: u64) -> BTreeS
 #[test]
 fn every_demo_reproduces_its_bug() {
     assert_demos_reproduce_bugs(1..=SEED_COUNTS.0);
-}
-
-#[test]
-#[ignore = "slow: more seeds"]
-fn every_demo_reproduces_its_bug_on_many_seeds() {
-    assert_demos_reproduce_bugs(SEED_COUNTS.0 + 1..=SEED_COUNTS.1);
 }
 
 fn assert_demos_reproduce_bugs(seeds: RangeInclusive<u64>) {
@@ -267,4 +260,14 @@ fn alternative_schedule_violates_same_invariant() {
     let without = results.iter().filter(|(_, found)| *found == Some(false));
     let without: Vec<&str> = without.map(|(bug, _)| *bug).collect();
     assert!(without.len() * 5 < all, "no other schedule for {without:?} ({all} demos in total)");
+}
+
+mod nightly {
+    use super::*;
+
+    #[test]
+    #[ignore = "slow: more seeds"]
+    fn every_demo_reproduces_its_bug_on_many_seeds() {
+        assert_demos_reproduce_bugs(SEED_COUNTS.0 + 1..=SEED_COUNTS.1);
+    }
 }

@@ -1,6 +1,5 @@
 //! Tests that a soak detects the injected store bugs that have neither a demo nor their own test.
 
-
 use mutants::{RULE_REGISTRIES, STORES};
 use simulator::soak::{self, InjectedBug, Profile};
 use symptoms::Library;
@@ -17,6 +16,7 @@ fn is_detected_by_soak(name: &'static str) -> bool {
 }
 
 #[test]
+#[ignore = "slow: a long search"]
 fn soak_detects_store_bugs_that_have_no_dedicated_test() {
     let library = Library::read().unwrap_or_else(|error| panic!("{error}"));
     let remaining: Vec<&str> = STORES

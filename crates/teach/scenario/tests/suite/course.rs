@@ -118,18 +118,6 @@ fn assert_fails_only_with_bug(name: &str) {
     );
 }
 
-#[test]
-#[ignore = "slow: more seeds"]
-fn every_course_test_passes_with_non_default_seed() {
-    crate::support::map_on_two_threads(load_tests(), |test| {
-        let seed = test.bug.as_ref().map_or(1, |bug| bug.seed) + 1;
-        let result = run_test_with_bug_and_seed(&test, None, seed, RULE_REGISTRIES)
-            .unwrap_or_else(|e| panic!("{e}"));
-        verify_test_run(result)
-            .unwrap_or_else(|reason| panic!("{}, seed {seed}: {reason}", test.name));
-    });
-}
-
 /// Checks that the steps passed, the replicas converge once all faults are cleared, the disks pass
 /// the audit, no invariant was violated, and the client history is linearizable.
 fn verify_test_run(result: TestRun) -> anyhow::Result<()> {
@@ -255,5 +243,21 @@ faults = []
         let error = parse_tests("x.toml", &format!("{rounds}[[tests]]\n{test}"));
         let error = error.expect_err("the file should be rejected").to_string();
         assert!(error.starts_with("x.toml") && error.contains(expected), "{error}");
+    }
+}
+
+mod nightly {
+    use super::*;
+
+    #[test]
+    #[ignore = "slow: more seeds"]
+    fn every_course_test_passes_with_non_default_seed() {
+        crate::support::map_on_two_threads(load_tests(), |test| {
+            let seed = test.bug.as_ref().map_or(1, |bug| bug.seed) + 1;
+            let result = run_test_with_bug_and_seed(&test, None, seed, RULE_REGISTRIES)
+                .unwrap_or_else(|e| panic!("{e}"));
+            verify_test_run(result)
+                .unwrap_or_else(|reason| panic!("{}, seed {seed}: {reason}", test.name));
+        });
     }
 }

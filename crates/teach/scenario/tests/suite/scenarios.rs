@@ -16,9 +16,7 @@ use cluster::{
     Server,
     replay::{Goal, Playback},
 };
-use scenario::{
-    BUILT_IN_FILES, Changes, Run, Scenario, Script, ScriptStep, Section, check, run,
-};
+use scenario::{BUILT_IN_FILES, Changes, Run, Scenario, Script, ScriptStep, Section, check, run};
 use teach_types::scenario::ScenarioScript;
 use types::{
     frame::{Frame, StoreFrame},

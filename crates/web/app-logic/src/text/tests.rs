@@ -2,7 +2,10 @@
 
 use std::{collections::BTreeSet, fs, path::Path, sync::LazyLock};
 
-use types::{id::StoreId, raft::{MessageKind, Role}};
+use types::{
+    id::StoreId,
+    raft::{MessageKind, Role},
+};
 
 use super::*;
 use crate::features::bugs::injected_bugs;

@@ -106,8 +106,12 @@ fn last_step_agrees_with_the_result() {
     check_seeds(0..40);
 }
 
-#[test]
-#[ignore = "slow: more seeds"]
-fn last_step_agrees_with_the_result_on_many_seeds() {
-    check_seeds(40..200);
+mod nightly {
+    use super::*;
+
+    #[test]
+    #[ignore = "slow: more seeds"]
+    fn last_step_agrees_with_the_result_on_many_seeds() {
+        check_seeds(40..200);
+    }
 }

@@ -200,12 +200,6 @@ fn page_displays_the_true_state_of_the_stores() {
     check_display_with_seeds(0..60);
 }
 
-#[test]
-#[ignore = "slow: more seeds"]
-fn page_displays_the_true_state_of_the_stores_on_many_seeds() {
-    check_display_with_seeds(60..300);
-}
-
 fn check_display_with_seeds(seeds: std::ops::Range<u64>) {
     let check = |seed| {
         let mut user = User::new(seed);
@@ -238,4 +232,14 @@ fn soak_passes_and_covers_every_action() {
     drawn.extend(["rule", "forget-routes"]);
     let all = <Action as strum::VariantNames>::VARIANTS.iter().copied();
     assert_eq!(drawn, all.chain(["reload"]).collect());
+}
+
+mod nightly {
+    use super::*;
+
+    #[test]
+    #[ignore = "slow: more seeds"]
+    fn page_displays_the_true_state_of_the_stores_on_many_seeds() {
+        check_display_with_seeds(60..300);
+    }
 }

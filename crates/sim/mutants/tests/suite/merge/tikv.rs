@@ -17,7 +17,10 @@ use types::{
     view::RegionChange::{CommitMerge, PrepareMerge, RollbackMerge, Snapshot},
 };
 
-use super::{crash_at_every_write, setup::{R3, is_raft, member, two_regions}};
+use super::{
+    crash_at_every_write,
+    setup::{R3, is_raft, member, two_regions},
+};
 use crate::harness::{R1, R2, TestEnv, get, put, request};
 
 const S3: StoreId = StoreId::new(3);

@@ -14,12 +14,12 @@ use super::{
     super::{InjectedBug, Profile},
     operator::RegionCommand,
 };
-use faults::{FaultKind, FaultTiming, max_lost_stores, random_script, shrink::Step};
 use cluster::{
     ClientLoop, ClusterConfig, KeyChoice, WorkloadPlan,
     rng::Rng,
     sim::{HostConfig, ScriptStep, SimulationConfig},
 };
+use faults::{FaultKind, FaultTiming, max_lost_stores, random_script, shrink::Step};
 
 /// Probability that a seed enables a given kind of fault, in thousandths (swarm testing).
 const ENABLE_FAULT_PERMILLE: u64 = 600;

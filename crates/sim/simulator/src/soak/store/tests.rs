@@ -152,6 +152,7 @@ fn replaying_recorded_steps_gives_same_run_hash() {
 }
 
 #[test]
+#[ignore = "slow: a long search"]
 fn replay_keeps_the_delay_of_a_crash_during_recovery() {
     // Unlike a planned crash, this one is followed by an immediate restart.
     let crashes_survivor = |steps: &[Step]| {

@@ -81,12 +81,16 @@ mod restart_over_slow_link {
         check_large_value_catch_up(&(1..2));
     }
 
-    #[test]
-    #[ignore = "slow: more seeds"]
-    fn follower_catches_up_on_many_seeds() {
-        check_log_catch_up(&EXTRA_SEEDS);
-        check_snapshot_catch_up(&EXTRA_SEEDS);
-        check_large_value_catch_up(&(2..6));
+    mod nightly {
+        use super::*;
+
+        #[test]
+        #[ignore = "slow: more seeds"]
+        fn follower_catches_up_on_many_seeds() {
+            check_log_catch_up(&EXTRA_SEEDS);
+            check_snapshot_catch_up(&EXTRA_SEEDS);
+            check_large_value_catch_up(&(2..6));
+        }
     }
 }
 
@@ -103,14 +107,6 @@ fn leader_connected_to_only_one_follower_is_replaced() {
 #[test]
 fn split_during_replica_move_leaves_no_extra_replica() {
     check_split_during_move(&(1..2));
-}
-
-#[test]
-#[ignore = "slow: more seeds"]
-fn cluster_stays_available_on_many_seeds() {
-    check_full_leader_disk(&EXTRA_SEEDS);
-    check_partially_connected_leader(&EXTRA_SEEDS);
-    check_split_during_move(&(2..4));
 }
 
 fn check_full_leader_disk(seeds: &Range<u64>) {
@@ -227,6 +223,7 @@ mod snapshot_over_slow_link {
     const MIN_BYTES_PER_MS: u64 = 5;
 
     #[test]
+    #[ignore = "slow: a long search"]
     fn catch_up_completes_under_maximum_clock_drift() {
         let rates = [ClockRate::HALF, ClockRate::NORMAL, ClockRate::DOUBLE];
         for (seed, clocks) in (0..).zip(rates.iter().flat_map(|a| rates.map(|b| (*a, b)))) {
@@ -284,6 +281,7 @@ mod snapshot_over_slow_link {
     }
 
     #[test]
+    #[ignore = "slow: a long search"]
     fn catch_up_takes_at_most_twice_the_transfer_time() {
         for preset in ["mit6824", "tinykv", "etcd"] {
             check_transfer_time(preset, 1, 10, 12);
@@ -299,13 +297,30 @@ mod snapshot_over_slow_link {
     }
 
     #[test]
+    #[ignore = "slow: a long search"]
     fn regions_catch_up_over_shared_link() {
         check_catch_up_over_shared_link(4);
     }
 
+    mod nightly {
+        use super::*;
+
+        #[test]
+        #[ignore = "slow: more seeds"]
+        fn regions_catch_up_over_shared_link_on_many_seeds() {
+            check_catch_up_over_shared_link(12);
+        }
+    }
+}
+
+mod nightly {
+    use super::*;
+
     #[test]
     #[ignore = "slow: more seeds"]
-    fn regions_catch_up_over_shared_link_on_many_seeds() {
-        check_catch_up_over_shared_link(12);
+    fn cluster_stays_available_on_many_seeds() {
+        check_full_leader_disk(&EXTRA_SEEDS);
+        check_partially_connected_leader(&EXTRA_SEEDS);
+        check_split_during_move(&(2..4));
     }
 }

@@ -10,8 +10,8 @@ use types::{
 };
 
 use crate::{
+    chromium::lessons::wait_for_lesson_step,
     lab::wait_for_text,
-    lessons::wait_for_lesson_step,
     rows::{press, select_store},
     screens::audit_page,
 };

@@ -64,7 +64,7 @@ async fn run_round_trips_through_scenario_file() -> Result<()> {
 async fn custom_lesson_file_opens_as_lesson() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.page("").await?;
-        let lesson = include_str!("../../www/scenarios/lessons/majority-quorum.toml");
+        let lesson = include_str!("../../../www/scenarios/lessons/majority-quorum.toml");
         open_scenario(&page, &lesson.replace("Three of five", "Mine: three of five")).await?;
         let title = "return document.querySelector('[data-testid=lesson] h2')?.textContent ?? ''";
         until("the lesson is open", TIMEOUT * 3, || async {

@@ -22,7 +22,7 @@ const HAS_DATABASE: &str =
     "return (await indexedDB.databases()).some(({ name }) => name === a[0]);";
 
 fn recording_of_other_engine() -> Result<Recording> {
-    let mut recording = Recording::decode(include_bytes!("../fixtures/run.recording"))?;
+    let mut recording = Recording::decode(include_bytes!("../../fixtures/run.recording"))?;
     for segment in &mut recording.segments {
         segment.engine_version = OTHER_ENGINE;
     }

@@ -106,6 +106,7 @@ async fn wait_for_fate(page: &Page, fate: &str) -> Result<()> {
 }
 
 #[tokio::test]
+#[ignore = "requires Go"]
 async fn saving_a_file_retests_its_bugs() -> Result<()> {
     run_parallel(|fixture| async move {
         let dir = tempfile::tempdir()?;

@@ -64,113 +64,39 @@ const READ_ROWS: &str = "
     return rows.map((row) => [...row.cells].map((cell) => cell.textContent.trim()));";
 
 #[derive(Debug, Deserialize)]
-struct Submission {
-    link: String,
-    reached: Option<bool>,
+pub(crate) struct Submission {
+    pub(crate) link: String,
+    pub(crate) reached: Option<bool>,
     /// The time of the `goal` event, in virtual seconds.
-    time: Option<f64>,
+    pub(crate) time: Option<f64>,
 }
 
-async fn solve_exercise(page: &Page, element: &str, lines: &[&str]) -> Result<Submission> {
+pub(crate) async fn solve_exercise(
+    page: &Page,
+    element: &str,
+    lines: &[&str],
+) -> Result<Submission> {
     page.eval_async(SOLVE_EXERCISE, &[json!(element), json!(lines)]).await
 }
 
-/// Like [`solve_exercise`], but first waits until all logs match, so that any store can win an
-/// election.
-async fn solve_with_same_logs(page: &Page, element: &str, lines: &[&str]) -> Result<Submission> {
-    let lines: Vec<&str> = ["same-logs"].iter().chain(lines).copied().collect();
-    solve_exercise(page, element, &lines).await
-}
-
-async fn open_checker(fixture: &Fixture, page: &Page, query: &str) -> Result<()> {
+pub(crate) async fn open_checker(fixture: &Fixture, page: &Page, query: &str) -> Result<()> {
     let url = format!("{}&{query}", crate::instructors::snippet_url(fixture, 2));
     page.session.driver.goto(url).await?;
     page.find(&by("check")).await.map(drop)
 }
 
-async fn fill_form(page: &Page, fields: Value, files: Value) -> Result<()> {
+pub(crate) async fn fill_form(page: &Page, fields: Value, files: Value) -> Result<()> {
     page.eval_async::<Value>(FILL_FORM, &[fields, files]).await.map(drop)
 }
 
 /// Starts checking the submissions, and returns the cells of each result row.
-async fn run_check(page: &Page, timeout: Duration) -> Result<Vec<Vec<String>>> {
+pub(crate) async fn run_check(page: &Page, timeout: Duration) -> Result<Vec<Vec<String>>> {
     page.click(&by("check")).await?;
     until("all links are checked", timeout, || page.eval(READ_ROWS, &[])).await
 }
 
-fn column_cells(rows: &[Vec<String>], index: usize) -> Vec<&str> {
+pub(crate) fn column_cells(rows: &[Vec<String>], index: usize) -> Vec<&str> {
     rows.iter().map(|cells| cells[index].as_str()).collect()
-}
-
-/// Copies the result table, and then opens the run of the first submission.
-async fn check_copy_table_and_open_run(page: &Page) -> Result<()> {
-    let stub = "navigator.clipboard.writeText = async (text) => { window.copied = text; };";
-    page.eval::<Value>(stub, &[]).await?;
-    page.click(&by("copy")).await?;
-    let copied: String = page.eval("return window.copied", &[]).await?;
-    ensure!(copied.contains("\n'=Cut\tNot checked\t\t"), "{copied}");
-
-    let use_same_tab = "document.querySelector('[data-testid=open]').target = '_self'";
-    page.eval::<Value>(use_same_tab, &[]).await?;
-    page.click(&by("open")).await?;
-    page.find(&by("past")).await?;
-    for store in ["1", "4"] {
-        let leader = by("store").with("store", store).with("role", "leader");
-        page.find(&leader).await?;
-    }
-    Ok(())
-}
-
-#[tokio::test]
-async fn exercise_is_solved_submitted_and_checked() -> Result<()> {
-    const EXERCISE_FILE: &str = include_str!("../../www/examples/week5.toml");
-    const PARTITION_COMMAND: &str = "partition S1 S2 | S3 S4 S5";
-    run_parallel(|fixture| async move {
-        let (_outer, page) =
-            open_course_page(&fixture, "<raft-playground>", &Options::default()).await?;
-        let file = fixture.server.url("/examples/week5.toml");
-        let element = format!("<raft-playground scenario=\"{file}\"></raft-playground>");
-        let lines = [PARTITION_COMMAND, "pause", "step", "wait", "campaign S4", "play"];
-        let ada = solve_with_same_logs(&page, &element, &lines).await?;
-        let lines = ["campaign S2", "leads(S2)", "link"];
-        let bob = solve_with_same_logs(&page, &element, &lines).await?;
-        // Eve is a cheating student who has edited the element to allow more commands.
-        let tampered = element.replace("scenario", "allow='pause partition campaign' scenario");
-        let lines = ["pause S2", PARTITION_COMMAND, "campaign S4"];
-        let eve = solve_with_same_logs(&page, &tampered, &lines).await?;
-        ensure!((ada.reached, eve.reached) == (Some(true), Some(true)));
-
-        open_checker(&fixture, &page, "hooks=1&lang=en").await?;
-        let (good, cut) = (&ada.link, &ada.link[..100]);
-        let (bob, eve) = (&bob.link, &eve.link);
-        let list = format!("Ada\t{good}\nBob\t{bob}\nEve\t{eve}\n=Cut\t{cut}\nCopy\t{good}");
-        fill_form(&page, json!({ "list": list, "embed": element }), json!({})).await?;
-        page.click(&by("check")).await?;
-        wait_for_text(&page, "error", "Choose that file").await?;
-        screens::audit_page(&page, fixture.kind, "the list of submissions").await?;
-        fill_form(&page, json!({}), json!({ "week5.toml": EXERCISE_FILE })).await?;
-        wait_for_text(&page, "file-name", "week5.toml").await?;
-        let rows = run_check(&page, TIMEOUT).await?;
-        let verdicts = ["Reached", "Not reached", "Does not count", "Not checked", "Reached"];
-        ensure!(column_cells(&rows, 1) == verdicts, "{rows:?}");
-        let at: f64 = rows[0][2].trim_end_matches(" s").parse()?;
-        ensure!(ada.time.is_some_and(|time| at <= time), "{rows:?} {ada:?}");
-        for (index, text) in [(0, "as Copy"), (1, "satisfying leads(S1)"), (2, "pause S2")] {
-            ensure!(rows[index][3].contains(text), "{rows:?}");
-        }
-        ensure!(page.text(&by("summary")).await? == "2 of 5 reached the goal, 1 not checked");
-        screens::audit_page(&page, fixture.kind, "checked submissions").await?;
-
-        check_copy_table_and_open_run(&page).await?;
-
-        page.session.driver.goto(fixture.page_url("&lesson=leader-election")).await?;
-        page.wait_until_open().await?;
-        page.click(&by("lessons-open")).await?;
-        page.click(&by("tab-instructors")).await?;
-        page.click(&by("lessons-submissions")).await?;
-        page.find(&by("check")).await.map(drop)
-    })
-    .await
 }
 
 /// Commands for the embed. They inject faults that determine which writes reach a disk.
@@ -195,58 +121,6 @@ const DISK_FAULT_COMMANDS: [&str; 19] = [
     "run 1 s",
     "link",
 ];
-
-/// The checker simulates the cluster separately, and must produce exactly the same run as an
-/// embed's worker.
-#[tokio::test]
-async fn untampered_links_pass_verification() -> Result<()> {
-    run_parallel(|fixture| async move {
-        let (_outer, page) =
-            open_course_page(&fixture, "<raft-playground>", &Options::default()).await?;
-        let after = ["speed 1", "play", "leads(S5)", "link"];
-        let stepped = ["step", "wait", "step", "wait", "speed 1", "play", "leads(S3)", "link"];
-        let back = ["speed 10", "crash S1", "run 2 s", "go 1", "wait", "link 1.5"];
-        let write = ["leaders = 1", "pause", "put a = 1"];
-        let write = [&write[..], &["step"; 25], &["wait", "play", "op(1) = done", "link"]].concat();
-        let exercises: [(&str, &[&str]); 5] = [
-            ("seed=3", &DISK_FAULT_COMMANDS),
-            ("scenario=figure-8 allow=none", &after),
-            ("scenario=election allow=none at=0.5 paused", &stepped),
-            ("stores=3 allow=crash", &back),
-            ("stores=3 allow=client", &write),
-        ];
-        let mut links = Vec::new();
-        for (attributes, lines) in exercises {
-            let element = format!("<raft-playground {attributes}></raft-playground>");
-            let link = solve_exercise(&page, &element, lines).await?.link;
-            links.push((element, link));
-        }
-        let element = format!("<raft-playground link=\"{}\"></raft-playground>", links[3].1);
-        let continued =
-            solve_exercise(&page, &element, &["put a = 1", "run 100 ms", "link"]).await?;
-        links.push((element, continued.link));
-        let element = "<raft-playground scenario=minority allow=crash></raft-playground>";
-        solve_exercise(&page, element, &["crash S1", "link"]).await?;
-        page.eval_async::<Value>(LISTEN_FOR_READY, &[]).await?;
-        page.session.driver.enter_frame(0).await?;
-        page.click(&by("do-reset")).await?;
-        page.eval::<Value>(STALL_AFTER_POST, &[]).await?;
-        page.click(&by("confirm-yes")).await?;
-        page.session.driver.enter_default_frame().await?;
-        let link = page.eval_async(CRASH_AND_SHARE_WHEN_READY, &[]).await?;
-        links.push((element.to_owned(), link));
-        open_checker(&fixture, &page, "lang=en").await?;
-        for (embed, list) in links {
-            let fields = json!({ "list": list, "embed": embed, "goal": "regions = 99" });
-            fill_form(&page, fields, json!({})).await?;
-            let rows = run_check(&page, TIMEOUT).await?;
-            ensure!(column_cells(&rows, 1) == ["Not reached"], "{embed}: {rows:?}");
-            page.click(&by("change")).await?;
-        }
-        Ok(())
-    })
-    .await
-}
 
 /// The start of an exercise file with five stores and a scheduler. No run reaches its goal, so each
 /// run is checked to its end.
@@ -307,4 +181,62 @@ async fn many_different_runs_are_checked_in_list_order() -> Result<()> {
         screens::audit_page(&page, fixture.kind, "submissions in Chinese").await
     })
     .await
+}
+
+mod nightly {
+    use super::*;
+
+    /// The checker simulates the cluster separately, and must produce exactly the same run as an
+    /// embed's worker.
+    #[tokio::test]
+    #[ignore = "slow: repeats another test with more cases"]
+    async fn untampered_links_pass_verification() -> Result<()> {
+        run_parallel(|fixture| async move {
+            let (_outer, page) =
+                open_course_page(&fixture, "<raft-playground>", &Options::default()).await?;
+            let after = ["speed 1", "play", "leads(S5)", "link"];
+            let stepped = ["step", "wait", "step", "wait", "speed 1", "play", "leads(S3)", "link"];
+            let back = ["speed 10", "crash S1", "run 2 s", "go 1", "wait", "link 1.5"];
+            let write = ["leaders = 1", "pause", "put a = 1"];
+            let write =
+                [&write[..], &["step"; 25], &["wait", "play", "op(1) = done", "link"]].concat();
+            let exercises: [(&str, &[&str]); 5] = [
+                ("seed=3", &DISK_FAULT_COMMANDS),
+                ("scenario=figure-8 allow=none", &after),
+                ("scenario=election allow=none at=0.5 paused", &stepped),
+                ("stores=3 allow=crash", &back),
+                ("stores=3 allow=client", &write),
+            ];
+            let mut links = Vec::new();
+            for (attributes, lines) in exercises {
+                let element = format!("<raft-playground {attributes}></raft-playground>");
+                let link = solve_exercise(&page, &element, lines).await?.link;
+                links.push((element, link));
+            }
+            let element = format!("<raft-playground link=\"{}\"></raft-playground>", links[3].1);
+            let continued =
+                solve_exercise(&page, &element, &["put a = 1", "run 100 ms", "link"]).await?;
+            links.push((element, continued.link));
+            let element = "<raft-playground scenario=minority allow=crash></raft-playground>";
+            solve_exercise(&page, element, &["crash S1", "link"]).await?;
+            page.eval_async::<Value>(LISTEN_FOR_READY, &[]).await?;
+            page.session.driver.enter_frame(0).await?;
+            page.click(&by("do-reset")).await?;
+            page.eval::<Value>(STALL_AFTER_POST, &[]).await?;
+            page.click(&by("confirm-yes")).await?;
+            page.session.driver.enter_default_frame().await?;
+            let link = page.eval_async(CRASH_AND_SHARE_WHEN_READY, &[]).await?;
+            links.push((element.to_owned(), link));
+            open_checker(&fixture, &page, "lang=en").await?;
+            for (embed, list) in links {
+                let fields = json!({ "list": list, "embed": embed, "goal": "regions = 99" });
+                fill_form(&page, fields, json!({})).await?;
+                let rows = run_check(&page, TIMEOUT).await?;
+                ensure!(column_cells(&rows, 1) == ["Not reached"], "{embed}: {rows:?}");
+                page.click(&by("change")).await?;
+            }
+            Ok(())
+        })
+        .await
+    }
 }

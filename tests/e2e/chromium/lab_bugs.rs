@@ -341,29 +341,33 @@ async fn deviation_explains_failed_test() -> Result<()> {
     run_parallel(|_| async { assert_mistakes_reported(&[HEARTBEAT_DOES_NOT_COMMIT]).await }).await
 }
 
-#[tokio::test]
-#[ignore = "slow: more bugs"]
-async fn common_mistakes_are_reported_with_source_lines() -> Result<()> {
-    run_parallel(|_| async {
-        assert_mistakes_reported(&[
-            OLD_TERM_ENTRY_COMMITTED,
-            ENTRY_APPLIED_TWICE,
-            VOTE_NOT_PERSISTED,
-            VOTE_FOR_OUTDATED_LOG,
-            NO_STEP_DOWN_ON_HIGHER_TERM,
-            STALE_APPEND_TRUNCATES_LOG,
-            DOUBLE_VOTE,
-            SENT_ENTRIES_MUTATED,
-            ENTRIES_NOT_PERSISTED,
-            REJECTED_VOTE_RESETS_TIMER,
-            SNAPSHOT_DROPS_SESSIONS,
-            STALE_REPLY_COUNTED,
-            LOG_NOT_ENCODED,
-            APPLIED_INDEX_NOT_RESTORED,
-            APPLIER_BLOCKED,
-            SNAPSHOT_NOT_PERSISTED,
-        ])
+mod nightly {
+    use super::*;
+
+    #[tokio::test]
+    #[ignore = "slow: more bugs"]
+    async fn common_mistakes_are_reported_with_source_lines() -> Result<()> {
+        run_parallel(|_| async {
+            assert_mistakes_reported(&[
+                OLD_TERM_ENTRY_COMMITTED,
+                ENTRY_APPLIED_TWICE,
+                VOTE_NOT_PERSISTED,
+                VOTE_FOR_OUTDATED_LOG,
+                NO_STEP_DOWN_ON_HIGHER_TERM,
+                STALE_APPEND_TRUNCATES_LOG,
+                DOUBLE_VOTE,
+                SENT_ENTRIES_MUTATED,
+                ENTRIES_NOT_PERSISTED,
+                REJECTED_VOTE_RESETS_TIMER,
+                SNAPSHOT_DROPS_SESSIONS,
+                STALE_REPLY_COUNTED,
+                LOG_NOT_ENCODED,
+                APPLIED_INDEX_NOT_RESTORED,
+                APPLIER_BLOCKED,
+                SNAPSHOT_NOT_PERSISTED,
+            ])
+            .await
+        })
         .await
-    })
-    .await
+    }
 }

@@ -1,11 +1,10 @@
 //! Tests of completing a lesson with real clicks, and of playing recorded scenarios.
 
 use anyhow::{Result, ensure};
-use protocol::Run;
 use serde::Deserialize;
 use tests::harness::{Page, TIMEOUT, by, run_parallel, until};
 
-use crate::{lab::wait_for_text, screens::audit_page};
+use crate::screens::audit_page;
 
 /// The data attributes of the current lesson step.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
@@ -15,7 +14,7 @@ struct Step {
 }
 
 /// Returns the state of `step`, or `None` if another step is shown or its setup script is running.
-async fn read_step_state(page: &Page, step: usize) -> Result<Option<String>> {
+pub(crate) async fn read_step_state(page: &Page, step: usize) -> Result<Option<String>> {
     let shown: Vec<Step> = page.datasets(&by("lesson-step")).await?;
     let ready = shown
         .into_iter()
@@ -28,46 +27,6 @@ async fn read_step_state(page: &Page, step: usize) -> Result<Option<String>> {
 pub(crate) async fn wait_for_lesson_step(page: &Page, step: usize) -> Result<String> {
     // Use a longer timeout, because the setup script can be slow on a busy machine.
     until(format!("step {step} is ready"), TIMEOUT * 3, || read_step_state(page, step)).await
-}
-
-/// Like [`wait_for_lesson_step`], but plays the previous step in real time instead of slow motion.
-async fn fast_forward_to_step(page: &Page, step: usize) -> Result<String> {
-    until(format!("step {step} is ready"), TIMEOUT * 3, || async {
-        // Set the speed on every poll, because the lesson worker sets its own asynchronously.
-        page.control_playback(Run::Speed(1_000)).await?;
-        read_step_state(page, step).await
-    })
-    .await
-}
-
-#[tokio::test]
-async fn completing_lesson_offers_next_one() -> Result<()> {
-    run_parallel(|fixture| async move {
-        let page = fixture.page("&lesson=majority-quorum").await?;
-        ensure!(wait_for_lesson_step(&page, 0).await? == "open", "no task");
-        // Perform the first write manually, as a user would.
-        page.click(&by("tab-client")).await?;
-        page.fill(&by("client-key"), "drink").await?;
-        page.fill(&by("client-value"), "tea").await?;
-        page.click(&by("client-put")).await?;
-        ensure!(fast_forward_to_step(&page, 1).await? == "open", "no task");
-        let task = by("lesson-task-ready");
-        page.click(&task).await?;
-        // The first button stays ready until the lesson worker has responded.
-        wait_for_text(&page, "lesson-task-ready", "milk").await?;
-        page.click(&task).await?;
-        ensure!(fast_forward_to_step(&page, 2).await? == "reading", "no question");
-        page.click(&by("lesson-answer").with("answer", "3")).await?;
-        page.find(&by("lesson-reply")).await?;
-        page.click(&by("lesson-next")).await?;
-        for step in [3, 4] {
-            ensure!(wait_for_lesson_step(&page, step).await? == "open", "no task");
-            page.click(&by("lesson-do")).await?;
-            fast_forward_to_step(&page, step + 1).await?;
-        }
-        page.find(&by("lesson-after")).await.map(drop)
-    })
-    .await
 }
 
 #[tokio::test]
@@ -86,30 +45,6 @@ async fn timeline_shows_crash_from_earlier_lesson_step() -> Result<()> {
             Ok(is_past.then_some(()))
         })
         .await
-    })
-    .await
-}
-
-#[tokio::test]
-#[ignore = "slow: more lessons"]
-async fn every_lesson_in_the_list_opens() -> Result<()> {
-    run_parallel(|fixture| async move {
-        let page = fixture.page("&lesson=leader-election&step=2").await?;
-        wait_for_lesson_step(&page, 1).await?;
-        page.click(&by("lessons-open")).await?;
-        page.find(&by("lesson-leader-election")).await?;
-        let links = "return Array.from(\
-            document.querySelectorAll('a[data-testid^=lesson-].catalog__item'), \
-            (link) => link.dataset.testid.slice('lesson-'.length))";
-        let lessons: Vec<String> = page.eval(links, &[]).await?;
-        ensure!(lessons.len() >= 16, "too few lessons: {lessons:?}");
-        for lesson in lessons {
-            let url = fixture.page_url(&format!("&lesson={lesson}"));
-            let page = Page::new(page.session.clone(), &url);
-            page.open().await?;
-            wait_for_lesson_step(&page, 0).await?;
-        }
-        Ok(())
     })
     .await
 }
@@ -169,4 +104,32 @@ async fn challenge_is_won_and_replayed_on_correct_raft() -> Result<()> {
         page.find(&by("challenge-next")).await.map(drop)
     })
     .await
+}
+
+mod nightly {
+    use super::*;
+
+    #[tokio::test]
+    #[ignore = "slow: more lessons"]
+    async fn every_lesson_in_the_list_opens() -> Result<()> {
+        run_parallel(|fixture| async move {
+            let page = fixture.page("&lesson=leader-election&step=2").await?;
+            wait_for_lesson_step(&page, 1).await?;
+            page.click(&by("lessons-open")).await?;
+            page.find(&by("lesson-leader-election")).await?;
+            let links = "return Array.from(\
+            document.querySelectorAll('a[data-testid^=lesson-].catalog__item'), \
+            (link) => link.dataset.testid.slice('lesson-'.length))";
+            let lessons: Vec<String> = page.eval(links, &[]).await?;
+            ensure!(lessons.len() >= 16, "too few lessons: {lessons:?}");
+            for lesson in lessons {
+                let url = fixture.page_url(&format!("&lesson={lesson}"));
+                let page = Page::new(page.session.clone(), &url);
+                page.open().await?;
+                wait_for_lesson_step(&page, 0).await?;
+            }
+            Ok(())
+        })
+        .await
+    }
 }

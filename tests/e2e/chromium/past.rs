@@ -16,8 +16,8 @@ use types::{
 };
 
 use crate::{
-    clusters::{LONG_TIMEOUTS, create_branch, elect_leader, wait_until_saved},
-    forms::select_option,
+    chromium::forms::select_option,
+    clusters::{LONG_TIMEOUTS, elect_leader, wait_until_saved},
     lab::wait_for_text,
     rows::{SPLIT_KEY, press, select_store},
 };
@@ -44,7 +44,7 @@ async fn read_view_state(page: &Page) -> Result<ViewState> {
 }
 
 /// Shows the event number and the run hash in the side panel.
-async fn show_statistics(page: &Page) -> Result<()> {
+pub(crate) async fn show_statistics(page: &Page) -> Result<()> {
     page.click(&by("more-menu")).await?;
     page.click(&by("menu-details")).await
 }
@@ -149,12 +149,6 @@ async fn wait_for_view_state(page: &Page, expected: &ViewState) -> Result<()> {
 #[tokio::test]
 async fn replay_matches_live_view() -> Result<()> {
     compare_replay_with_live(3).await
-}
-
-#[tokio::test]
-#[ignore = "slow: more replay positions"]
-async fn replay_matches_live_view_for_100_events() -> Result<()> {
-    compare_replay_with_live(20).await
 }
 
 /// Checks that a replay shows the same view states as the live run, at `count` events in each of
@@ -360,57 +354,6 @@ async fn opening_recording_preserves_own_cluster() -> Result<()> {
 }
 
 #[tokio::test]
-async fn share_link_opens_at_same_event() -> Result<()> {
-    run_parallel(|fixture| async move {
-        let teacher = fixture.page("&stores=5&replicas=5").await?;
-        let first = teacher.wait_for_leader().await?.id;
-        teacher.crash(first).await?;
-        teacher.wait_for_state(first, &ProcessStatus::Crashed).await?;
-        teacher.wait_for_leader().await?;
-        teacher.pause().await?;
-        let moment = teacher.state_hashes().await?;
-        teacher.click(&by("share-open")).await?;
-        let read = "return document.querySelector('[data-testid=share-link]')?.value ?? null";
-        let link = until("the share link is shown", TIMEOUT, || async {
-            teacher.eval::<Option<String>>(read, &[]).await
-        })
-        .await?;
-        ensure!(link.len() < 2_000, "{} characters", link.len());
-        let html = "return document.querySelector('[data-testid=share-html]')?.value ?? ''";
-        let html: String = teacher.eval(html, &[]).await?;
-        ensure!(html.contains(&format!("link=\"{link}\"")), "{html}");
-        let (_, run) = link.split_once('#').context("the link has no fragment")?;
-        // Pasting the link into an open tab changes only the fragment.
-        let student = fixture.page("&stores=3").await?;
-        student.click(&by("scenarios-open")).await?;
-        student.click(&by("scenario-election")).await?;
-        // Wait until the heading has faded in, because its disappearance is awaited below.
-        student.text(&by("scenario")).await?;
-        let url = student.session.driver.current_url().await?;
-        student.session.driver.goto(format!("{url}#{run}")).await?;
-        // Unlike a navigation, this returns before the page has reloaded itself.
-        student.wait_until_hidden(&by("scenario")).await?;
-        student.wait_for_data(&by("past"), "moving", "false").await?;
-        show_statistics(&student).await?;
-        student.wait_for_data(&by("event"), "value", &moment.event.to_string()).await?;
-        let hash = format!("{:016x}", moment.run);
-        student.wait_for_data(&by("run-hash"), "value", &hash).await?;
-        // Branching continues the run from the shared position as a new cluster.
-        create_branch(&student).await?;
-        student.wait_until_open().await?;
-        let frame = student
-            .wait_for_frame("the run continues", |frame| {
-                (frame.now > moment.now).then(|| frame.clone())
-            })
-            .await?;
-        ensure!(frame.stores.len() == 5, "{} stores", frame.stores.len());
-        student.wait_for_state(first, &ProcessStatus::Crashed).await?;
-        student.put("key", "1").await
-    })
-    .await
-}
-
-#[tokio::test]
 async fn scenario_opens_at_key_event_and_plays_to_end() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.page("&stores=3&scenario=figure-8").await?;
@@ -497,4 +440,14 @@ async fn run_until_stops_at_next_request_vote_and_previous_vote() -> Result<()> 
         page.wait_for_data(&second, "role", "candidate").await
     })
     .await
+}
+
+mod nightly {
+    use super::*;
+
+    #[tokio::test]
+    #[ignore = "slow: more replay positions"]
+    async fn replay_matches_live_view_for_100_events() -> Result<()> {
+        compare_replay_with_live(20).await
+    }
 }

@@ -32,25 +32,6 @@ async fn tinykv_passes_check_raft_and_accepts_commands() -> Result<()> {
 }
 
 #[tokio::test]
-#[ignore = "slow: builds a second TinyKV"]
-async fn ignored_applied_index_is_one_bug_in_new_raft() -> Result<()> {
-    run_parallel(|_| async {
-        let dir = tempfile::tempdir()?;
-        copy_dir(&repo_root().join("tests/tinykv"), dir.path())?;
-        let file = dir.path().join("raft/rawnode.go");
-        let source = std::fs::read_to_string(&file)?;
-        std::fs::write(&file, source.replace("= applied, applied", "= applied, 0"))?;
-        let output = build_and_run(dir.path(), &dir.path().join("store.wasm")).await?;
-        let stdout = String::from_utf8_lossy(&output.stdout);
-        for expected in ["newRaft: func newRaft(", "`Config.Applied`", "Bugs found: 1."] {
-            ensure!(stdout.contains(expected), "no `{expected}` in {stdout}");
-        }
-        Ok(())
-    })
-    .await
-}
-
-#[tokio::test]
 async fn failed_unit_test_shows_the_call_that_broke_a_rule() -> Result<()> {
     run_parallel(|fixture| async move {
         let dir = tempfile::tempdir()?;
@@ -132,4 +113,27 @@ async fn change_peers_and_split(page: &Page) -> Result<()> {
     page.click(&by("do-split")).await?;
     page.click(&by("split-half")).await?;
     wait_for_text(page, "region-bar", "shape").await
+}
+
+mod nightly {
+    use super::*;
+
+    #[tokio::test]
+    #[ignore = "slow: builds a second TinyKV"]
+    async fn ignored_applied_index_is_one_bug_in_new_raft() -> Result<()> {
+        run_parallel(|_| async {
+            let dir = tempfile::tempdir()?;
+            copy_dir(&repo_root().join("tests/tinykv"), dir.path())?;
+            let file = dir.path().join("raft/rawnode.go");
+            let source = std::fs::read_to_string(&file)?;
+            std::fs::write(&file, source.replace("= applied, applied", "= applied, 0"))?;
+            let output = build_and_run(dir.path(), &dir.path().join("store.wasm")).await?;
+            let stdout = String::from_utf8_lossy(&output.stdout);
+            for expected in ["newRaft: func newRaft(", "`Config.Applied`", "Bugs found: 1."] {
+                ensure!(stdout.contains(expected), "no `{expected}` in {stdout}");
+            }
+            Ok(())
+        })
+        .await
+    }
 }

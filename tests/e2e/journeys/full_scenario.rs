@@ -7,7 +7,7 @@ use tests::harness::{Page, by, run_parallel};
 use types::frame::ProcessStatus;
 use types::id::StoreId;
 
-use crate::registry;
+use crate::chromium::registry;
 use crate::rows::{
     MULTI_REGION, SPLIT_KEY, TestEnv, field_value, find_stable_leader, numeric_field,
     running_members, show_region, split_region, store_without_peer, wait_for_key_on_disk,

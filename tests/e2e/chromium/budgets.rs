@@ -55,22 +55,6 @@ async fn initial_load_makes_few_requests() -> Result<()> {
     .await
 }
 
-/// Checks the number of requests during a first visit. Also saves the requested paths, so that
-/// `cargo xtask figures --check` can add up the file sizes.
-#[tokio::test]
-#[ignore = "slow: takes 30 seconds"]
-async fn first_visit_makes_few_requests() -> Result<()> {
-    run_parallel(|fixture| async move {
-        let server = fixture.serve(Hosting::default()).await?;
-        let _page = open_as_first_visit(&fixture, &server).await?;
-        tokio::time::sleep(REQUEST_WINDOW).await;
-        let fetched = check_request_budget(&server)?;
-        let file = target_dir("bench")?.join("fetched.json");
-        Ok(std::fs::write(file, serde_json::to_string(&fetched)?)?)
-    })
-    .await
-}
-
 #[tokio::test]
 async fn paused_page_does_not_recompute_layout() -> Result<()> {
     run_parallel(|fixture| async move {
@@ -90,4 +74,24 @@ async fn paused_page_does_not_recompute_layout() -> Result<()> {
         Ok(())
     })
     .await
+}
+
+mod release {
+    use super::*;
+
+    /// Checks the number of requests during a first visit. Also saves the requested paths, so that
+    /// `cargo xtask figures --check` can add up the file sizes.
+    #[tokio::test]
+    #[ignore = "slow: takes 30 seconds"]
+    async fn first_visit_makes_few_requests() -> Result<()> {
+        run_parallel(|fixture| async move {
+            let server = fixture.serve(Hosting::default()).await?;
+            let _page = open_as_first_visit(&fixture, &server).await?;
+            tokio::time::sleep(REQUEST_WINDOW).await;
+            let fetched = check_request_budget(&server)?;
+            let file = target_dir("bench")?.join("fetched.json");
+            Ok(std::fs::write(file, serde_json::to_string(&fetched)?)?)
+        })
+        .await
+    }
 }

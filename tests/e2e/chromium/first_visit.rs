@@ -7,7 +7,7 @@ use types::{id::StoreId, raft::Preset};
 
 use app_logic::commands::NEW_CLUSTER;
 
-use crate::{registry, rows::press};
+use crate::{chromium::registry, rows::press};
 
 /// WebDriver code of the Enter key.
 const ENTER: &str = "\u{e007}";

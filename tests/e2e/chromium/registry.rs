@@ -173,20 +173,6 @@ async fn commands_work_in_live_cluster() -> Result<()> {
 }
 
 #[tokio::test]
-async fn commands_work_in_embed_with_allow_list() -> Result<()> {
-    run_parallel(|fixture| async move {
-        let all =
-            [commands_in_runnable_order(StoreId::new(1)), vec![CHANGE_VOTERS.command()]].concat();
-        let is_needed = |perm| all.iter().any(|command| command.allowed_by() == Some(perm));
-        let needed = PERMISSIONS.into_iter().filter(|(_, perm)| is_needed(*perm));
-        let names: Vec<&str> = needed.map(|(name, _)| name).collect();
-        let query = format!("&embed=1&allow={}", names.join("+"));
-        check_all_commands(&fixture.page(&query).await?, false).await
-    })
-    .await
-}
-
-#[tokio::test]
 async fn commands_work_by_touch_on_phone() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = &fixture.page("").await?;
@@ -219,4 +205,23 @@ async fn commands_work_by_touch_on_phone() -> Result<()> {
         resize_window(page, (1440, 900)).await
     })
     .await
+}
+
+mod nightly {
+    use super::*;
+
+    #[tokio::test]
+    #[ignore = "slow: repeats another test with more cases"]
+    async fn commands_work_in_embed_with_allow_list() -> Result<()> {
+        run_parallel(|fixture| async move {
+            let all = [commands_in_runnable_order(StoreId::new(1)), vec![CHANGE_VOTERS.command()]]
+                .concat();
+            let is_needed = |perm| all.iter().any(|command| command.allowed_by() == Some(perm));
+            let needed = PERMISSIONS.into_iter().filter(|(_, perm)| is_needed(*perm));
+            let names: Vec<&str> = needed.map(|(name, _)| name).collect();
+            let query = format!("&embed=1&allow={}", names.join("+"));
+            check_all_commands(&fixture.page(&query).await?, false).await
+        })
+        .await
+    }
 }

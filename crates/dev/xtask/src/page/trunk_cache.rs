@@ -1,0 +1,58 @@
+//! Trunk's `pre_build` hook. Trunk downloads `wasm-bindgen` and `wasm-opt` from GitHub unless they
+//! are on `PATH` or in its cache. Many students cannot reach GitHub, so the hook fills the cache.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use anyhow::{Context, Result};
+use directories::ProjectDirs;
+
+use crate::steps::Steps;
+use crate::tools::{self, BINARYEN, InstalledTools, Tool, WASM_BINDGEN};
+
+/// Installs the WebAssembly target, and the tools that Trunk would otherwise download.
+pub(crate) fn provide_tools(steps: &mut Steps) -> Result<()> {
+    tools::add_wasm_target()?;
+    let dirs = ProjectDirs::from("dev", "trunkrs", "trunk").context("no home directory")?;
+    let cache = dirs.cache_dir();
+
+    let bindgen = bindgen_path(cache);
+    if is_missing(&WASM_BINDGEN, &bindgen) {
+        let tools = InstalledTools::default().with_wasm_bindgen(steps)?;
+        copy_program(&tools.program_path(WASM_BINDGEN.program)?, &bindgen)?;
+    }
+
+    // The npm package has a self-contained script, whereas Trunk expects `wasm-opt.exe` on Windows.
+    let is_release = std::env::var("TRUNK_PROFILE").is_ok_and(|profile| profile == "release");
+    let wasm_opt = wasm_opt_path(cache);
+    if is_release && cfg!(unix) && is_missing(&BINARYEN, &wasm_opt) {
+        match tools::prepare(&[BINARYEN], steps) {
+            Ok(tools) => copy_program(&tools.program_path(BINARYEN.program)?, &wasm_opt)?,
+            Err(error) => println!("{error:#}\nTrunk will download wasm-opt from GitHub instead."),
+        }
+    }
+    Ok(())
+}
+
+fn bindgen_path(cache: &Path) -> PathBuf {
+    let name = format!("wasm-bindgen{}", std::env::consts::EXE_SUFFIX);
+    cache.join(format!("wasm-bindgen-{}", WASM_BINDGEN.version)).join(name)
+}
+
+fn wasm_opt_path(cache: &Path) -> PathBuf {
+    cache.join(format!("wasm-opt-version_{}/bin/wasm-opt", BINARYEN.version))
+}
+
+fn is_missing(tool: &Tool, cached: &Path) -> bool {
+    !cached.exists() && tool.find_on_path().is_none()
+}
+
+/// Copies a program atomically, so that an interrupted build leaves no broken file in the cache.
+fn copy_program(source: &Path, destination: &Path) -> Result<()> {
+    let dir = destination.parent().context("the destination has no directory")?;
+    let partial = dir.join(format!("partial-{}", std::process::id()));
+    fs::create_dir_all(dir)
+        .and_then(|()| fs::copy(source, &partial))
+        .and_then(|_| fs::rename(&partial, destination))
+        .with_context(|| format!("cannot copy {} to {}", source.display(), dir.display()))
+}

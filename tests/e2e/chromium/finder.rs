@@ -1,0 +1,42 @@
+//! Tests of the symptom finder (*My test fails*) that need its worker and the replay worker.
+
+use anyhow::{Result, ensure};
+use tests::harness::{Hosting, by, run_parallel};
+
+use crate::rows::press;
+
+#[tokio::test]
+async fn bug_quiz_accepts_only_correct_cause() -> Result<()> {
+    run_parallel(|fixture| async move {
+        let page = fixture.page("&symptom=find%20no%20region").await?;
+        page.click(&by("finder-guess")).await?;
+        page.find(&by("guesses")).await?;
+        let wrong = by("bug-guess").with("right", "false");
+        page.click(&wrong).await?;
+        ensure!(page.is_visible(&by("guesses")).await?, "wrong guess accepted");
+        page.click(&by("bug-guess").with("right", "true")).await?;
+        page.find(&by("shown-bug")).await?;
+        page.click(&by("bug-back")).await?;
+        page.find(&by("finder-found")).await?;
+        Ok(())
+    })
+    .await
+}
+
+#[tokio::test]
+async fn finder_loads_after_a_failed_download() -> Result<()> {
+    run_parallel(|fixture| async move {
+        let page = fixture.page("").await?;
+        page.wait_for_leader().await?;
+        fixture.server.reconfigure(Hosting { is_down: true, ..Hosting::default() });
+        press(&page, "w").await?;
+        page.find(&by("finder-failure")).await?;
+
+        fixture.server.reconfigure(Hosting::default());
+        page.paste(&by("finder-text"), "lastIndex 9 < appliedIndex 26").await?;
+        page.find(&by("finder-found")).await?;
+        ensure!(!page.is_visible(&by("finder-failure")).await?, "the error is still shown");
+        Ok(())
+    })
+    .await
+}

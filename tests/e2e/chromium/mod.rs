@@ -1,0 +1,22 @@
+//! Tests whose results do not depend on the browser. Firefox skips them.
+
+pub(crate) mod basics;
+pub(crate) mod budgets;
+pub(crate) mod checks;
+pub(crate) mod commands;
+pub(crate) mod course;
+pub(crate) mod explanations;
+pub(crate) mod finder;
+pub(crate) mod first_visit;
+pub(crate) mod forms;
+pub(crate) mod lab_bugs;
+pub(crate) mod lab_tinykv;
+pub(crate) mod lessons;
+pub(crate) mod links;
+pub(crate) mod message_commands;
+pub(crate) mod other_engines;
+pub(crate) mod past;
+pub(crate) mod registry;
+pub(crate) mod scenarios;
+pub(crate) mod submissions;
+pub(crate) mod trunk_serve;

@@ -1,0 +1,16 @@
+//! The main user journeys. `cargo xtask test` runs those that are not ignored, and `.ci/release`
+//! runs all of them in both browsers.
+
+mod accessibility;
+mod basics;
+mod element;
+mod finder;
+mod full_scenario;
+mod keyboard;
+mod lab;
+mod lab_watch;
+mod lessons;
+mod offline;
+mod operations;
+mod share_link;
+mod submissions;

@@ -1,0 +1,59 @@
+//! A share link opens the same moment of a run.
+
+use anyhow::{Context, Result, ensure};
+use tests::harness::{TIMEOUT, by, run_parallel, until};
+use types::frame::ProcessStatus;
+
+use crate::chromium::past::show_statistics;
+use crate::clusters::create_branch;
+
+#[tokio::test]
+async fn share_link_opens_at_same_event() -> Result<()> {
+    run_parallel(|fixture| async move {
+        let teacher = fixture.page("&stores=5&replicas=5").await?;
+        let first = teacher.wait_for_leader().await?.id;
+        teacher.crash(first).await?;
+        teacher.wait_for_state(first, &ProcessStatus::Crashed).await?;
+        teacher.wait_for_leader().await?;
+        teacher.pause().await?;
+        let moment = teacher.state_hashes().await?;
+        teacher.click(&by("share-open")).await?;
+        let read = "return document.querySelector('[data-testid=share-link]')?.value ?? null";
+        let link = until("the share link is shown", TIMEOUT, || async {
+            teacher.eval::<Option<String>>(read, &[]).await
+        })
+        .await?;
+        ensure!(link.len() < 2_000, "{} characters", link.len());
+        let html = "return document.querySelector('[data-testid=share-html]')?.value ?? ''";
+        let html: String = teacher.eval(html, &[]).await?;
+        ensure!(html.contains(&format!("link=\"{link}\"")), "{html}");
+        let (_, run) = link.split_once('#').context("the link has no fragment")?;
+        // Pasting the link into an open tab changes only the fragment.
+        let student = fixture.page("&stores=3").await?;
+        student.click(&by("scenarios-open")).await?;
+        student.click(&by("scenario-election")).await?;
+        // Wait until the heading has faded in, because its disappearance is awaited below.
+        student.text(&by("scenario")).await?;
+        let url = student.session.driver.current_url().await?;
+        student.session.driver.goto(format!("{url}#{run}")).await?;
+        // Unlike a navigation, this returns before the page has reloaded itself.
+        student.wait_until_hidden(&by("scenario")).await?;
+        student.wait_for_data(&by("past"), "moving", "false").await?;
+        show_statistics(&student).await?;
+        student.wait_for_data(&by("event"), "value", &moment.event.to_string()).await?;
+        let hash = format!("{:016x}", moment.run);
+        student.wait_for_data(&by("run-hash"), "value", &hash).await?;
+        // Branching continues the run from the shared position as a new cluster.
+        create_branch(&student).await?;
+        student.wait_until_open().await?;
+        let frame = student
+            .wait_for_frame("the run continues", |frame| {
+                (frame.now > moment.now).then(|| frame.clone())
+            })
+            .await?;
+        ensure!(frame.stores.len() == 5, "{} stores", frame.stores.len());
+        student.wait_for_state(first, &ProcessStatus::Crashed).await?;
+        student.put("key", "1").await
+    })
+    .await
+}
