@@ -15,9 +15,11 @@ async fn trunk_serve_reloads_the_page_after_a_change() -> Result<()> {
     run_exclusive(|fixture| async move {
         let (watched, dist) = (tempfile::tempdir()?, tempfile::tempdir()?);
         let address = TcpListener::bind((Ipv4Addr::LOCALHOST, 0))?.local_addr()?;
-        let path = std::env::var_os("E2E_TRUNK_PATH").context("E2E_TRUNK_PATH is not set")?;
-        let mut trunk = tokio::process::Command::new("trunk");
-        trunk.current_dir(repo_root()).env("PATH", path);
+        let program = std::env::var_os("E2E_TRUNK").context("E2E_TRUNK is not set")?;
+        let mut trunk = tokio::process::Command::new(program);
+        // With an empty cache and no GitHub, Trunk depends on the hook for `wasm-bindgen`.
+        let cache = tempfile::tempdir()?;
+        trunk.current_dir(repo_root()).env("XDG_CACHE_HOME", cache.path());
         trunk.env_remove("NO_COLOR").kill_on_drop(true);
         trunk.args(["serve", "--skip-version-check", "--log", "error"]);
         trunk.args(["--port", &address.port().to_string()]);

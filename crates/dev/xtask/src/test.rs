@@ -5,7 +5,6 @@
 //! Later groups run even if an earlier one fails, so that one run reports all failures.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
@@ -145,8 +144,6 @@ struct TestSite {
     page: PathBuf,
     /// Environment variables that point to the other assets.
     asset_paths: Vec<(&'static str, PathBuf)>,
-    /// `PATH` with Trunk and its tools.
-    trunk_path: OsString,
 }
 
 impl TestSite {
@@ -157,9 +154,10 @@ impl TestSite {
         trunk.build_test_hooks(steps)?;
         let asset_paths = vec![
             ("E2E_EXAMPLES", examples::build(&page, tools, steps)?),
+            ("E2E_TRUNK", trunk.program()?),
             ("E2E_AXE", tools.program_path(AXE.program)?),
         ];
-        Ok(Self { page, asset_paths, trunk_path: trunk.search_path()? })
+        Ok(Self { page, asset_paths })
     }
 }
 
@@ -323,7 +321,6 @@ impl TestEnvironment {
         let cli = engine_tools::build(steps)?;
         let mut command = e2e_command(["--test", "e2e"]);
         command.env("E2E_DIST", &page).env("E2E_TOOLS", &cli);
-        command.env("E2E_TRUNK_PATH", &site.trunk_path);
         command.envs(site.asset_paths.iter().cloned());
         self.browser(group)?.configure(&mut command);
         go_tests::add_to_path(self.go.as_deref(), &mut command)?;

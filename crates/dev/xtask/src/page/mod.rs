@@ -7,7 +7,6 @@ pub(crate) mod styles;
 pub(crate) mod trunk_cache;
 
 use std::collections::BTreeSet;
-use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
@@ -58,8 +57,8 @@ impl Trunk {
 
     /// Creates a `trunk build` or `trunk serve` command.
     pub(crate) fn command(&self, subcommand: &str) -> Result<Command> {
-        let mut command = exec::command(self.tools.program_path("trunk")?);
-        command.arg(subcommand).env("PATH", self.search_path()?);
+        let mut command = exec::command(self.program()?);
+        command.arg(subcommand).env("PATH", self.tools.search_path()?);
         if self.profile == Profile::Release {
             command.arg("--release");
         }
@@ -71,9 +70,9 @@ impl Trunk {
         Ok(command)
     }
 
-    /// Returns `PATH` with Trunk and its tools prepended.
-    pub(crate) fn search_path(&self) -> Result<OsString> {
-        self.tools.search_path()
+    /// Returns the path of the `trunk` program.
+    pub(crate) fn program(&self) -> Result<PathBuf> {
+        self.tools.program_path(TRUNK.program)
     }
 
     /// Builds the page into `dir`.
