@@ -117,6 +117,13 @@ impl Slot {
         matches!(self.state, ProcessState::Starting(_) | ProcessState::Up)
     }
 
+    /// Whether the store is running and can persist a write without help from the user. A stalled
+    /// disk counts, because a stall ends by itself.
+    pub(crate) fn can_persist(&self) -> bool {
+        let stays_paused = self.pause.as_ref().is_some_and(|pause| pause.resume_event.is_none());
+        self.state == ProcessState::Up && !stays_paused && !self.is_full
+    }
+
     /// Returns whether the store is starting and the host has not loaded its disk yet.
     pub(crate) const fn is_awaiting_load(&self) -> bool {
         matches!(self.state, ProcessState::Starting(Load::Due { loaded: false, .. } | Load::Late))

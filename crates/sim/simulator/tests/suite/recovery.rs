@@ -3,6 +3,7 @@
 use cluster::{HistoryChecker, Recording, replay::replay, sim::SimulationConfig};
 use types::{
     action::{Action, Identity, Misuse},
+    admin::AdminState,
     id::{RegionId, StoreId},
     recovery::{RecoveryReport, Writes},
     replica_read::Consistency,
@@ -113,6 +114,125 @@ fn newest_survivor_replicates_to_the_others() {
     // Committing the read needs both voters.
     assert_eq!(read(&mut sim, "a").as_deref(), Some("2"));
     assert_checks_pass(&mut sim);
+}
+
+/// The faults that keep a running store from persisting anything.
+fn disabling_faults(store: StoreId) -> [Action; 2] {
+    [Action::Pause { store }, Action::FillDisk { store, full: true }]
+}
+
+fn end_disabling_fault(sim: &mut Sim, fault: &Action) {
+    match *fault {
+        Action::Pause { store } => act(sim, Action::Resume { store }),
+        Action::FillDisk { store, .. } => act(sim, Action::FillDisk { store, full: false }),
+        _ => panic!("{fault:?} is not a disabling fault"),
+    }
+}
+
+fn voters(report: &RecoveryReport) -> Vec<StoreId> {
+    report.regions[0].peers.iter().map(|peer| peer.store).collect()
+}
+
+#[test]
+fn unusable_store_is_neither_survivor_nor_voter() {
+    for is_newest in [true, false] {
+        for nth in 0..2 {
+            let (mut sim, stores) = cluster(5, false);
+            let (lagging, newest) = (stores[3], stores[4]);
+            isolate(&mut sim, &[lagging]);
+            write(&mut sim, "b", "1");
+            sim.run_ms(200);
+            crash_all(&mut sim, &stores[..3]);
+            act(&mut sim, Action::Heal);
+            let (unusable, usable) = if is_newest { (newest, lagging) } else { (lagging, newest) };
+            let fault = disabling_faults(unusable)[nth].clone();
+            act(&mut sim, fault.clone());
+            assert_eq!(frame(&mut sim).recovery.outages[0].survivor, Some(usable), "{fault:?}");
+            let recovered = recover(&mut sim);
+            assert_eq!(voters(&recovered), [usable], "{fault:?}");
+            assert_eq!(recovered.lost.count, u64::from(is_newest));
+            write(&mut sim, "a", "2");
+            end_disabling_fault(&mut sim, &fault);
+            sim.run_ms(5_000);
+            assert_eq!(report(&mut sim).tombstoned, [unusable], "{fault:?}");
+            assert_checks_pass(&mut sim);
+        }
+    }
+}
+
+#[test]
+fn store_that_is_cut_off_from_the_survivor_is_no_voter() {
+    for blocked in [None, Some((0, 1)), Some((1, 0))] {
+        let (mut sim, stores) = cluster(5, false);
+        crash_all(&mut sim, &stores[2..]);
+        match blocked {
+            Some((from, to)) => {
+                act(&mut sim, Action::Block { ways: vec![(stores[from], stores[to])] });
+            }
+            None => isolate(&mut sim, &stores[1..2]),
+        }
+        let report = recover(&mut sim);
+        assert_eq!(voters(&report), [report.survivor], "{blocked:?}");
+        write(&mut sim, "a", "2");
+        assert_checks_pass(&mut sim);
+    }
+}
+
+#[test]
+fn only_survivor_recovers_once_it_is_usable() {
+    for nth in 0..2 {
+        let (mut sim, stores) = cluster(3, false);
+        crash_all(&mut sim, &stores[1..]);
+        let fault = disabling_faults(stores[0])[nth].clone();
+        act(&mut sim, fault.clone());
+        act(&mut sim, Action::Recover { region: R1 });
+        sim.run_ms(1_000);
+        end_disabling_fault(&mut sim, &fault);
+        sim.run_ms(1_000);
+        assert_eq!(voters(&report(&mut sim)), [stores[0]], "{fault:?}");
+        assert_checks_pass(&mut sim);
+    }
+}
+
+#[test]
+fn usable_store_that_missed_a_split_recovers_both_halves() {
+    for half in 0..2 {
+        let (mut sim, stores) = cluster(5, false);
+        write(&mut sim, "x", "1");
+        sim.run_ms(200);
+        isolate(&mut sim, &stores[4..]);
+        send_admin_command(&mut sim, stores[0], split_command("m"));
+        sim.run_ms(2_000);
+        crash_all(&mut sim, &stores[..3]);
+        act(&mut sim, Action::Pause { store: stores[3] });
+        let region = frame(&mut sim).regions[half].region.id;
+        act(&mut sim, Action::Recover { region });
+        sim.run_ms(1_000);
+        let report = report(&mut sim);
+        assert_eq!((report.survivor, report.regions.len()), (stores[4], 2));
+        assert_eq!(frame(&mut sim).admin.last().expect("no request").state, AdminState::Done);
+        assert_eq!(read(&mut sim, "x").as_deref(), Some("1"));
+        assert_checks_pass(&mut sim);
+    }
+}
+
+#[test]
+fn lost_generation_is_rebuilt_from_a_usable_store() {
+    for nth in 0..2 {
+        let (mut sim, stores) = cluster(3, false);
+        crash_all(&mut sim, &stores[1..]);
+        recover(&mut sim);
+        crash(&mut sim, stores[0]);
+        sim.act(Action::Wipe { store: stores[0], identity: Identity::New }).expect("it is down");
+        stores[1..].iter().for_each(|store| start_store(&mut sim, *store));
+        sim.run_ms(3_000);
+        let unusable = frame(&mut sim).recovery.outages[0].survivor.expect("no survivor");
+        act(&mut sim, disabling_faults(unusable)[nth].clone());
+        let report = recover(&mut sim);
+        assert!(![stores[0], unusable].contains(&report.survivor), "{report:?}");
+        write(&mut sim, "a", "2");
+        assert_checks_pass(&mut sim);
+    }
 }
 
 #[test]

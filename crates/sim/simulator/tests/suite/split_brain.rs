@@ -59,7 +59,13 @@ fn old_half_of_a_split_does_not_block_a_new_voter() {
     submit(&mut sim, put("b", "1"), Some(stores[0]));
     sim.run_ms(50);
     crash_all(&mut sim, &stores[1..4]);
-    recover(&mut sim, R1);
+    // The last store becomes a voter, but is cut off again before it receives the new data.
+    act(&mut sim, Action::Heal);
+    act(&mut sim, Action::Recover { region: R1 });
+    assert!(sim.run_until_condition(1_000, |sim| !frame(sim).recovery.reports.is_empty()));
+    isolate(&mut sim, &stores[..1]);
+    let report = frame(&mut sim).recovery.reports.remove(0);
+    assert_eq!((report.survivor, report.regions[0].peers.len()), (stores[0], 2));
     start_all(&mut sim, &stores[1..4]);
     command_old_leader(&mut sim, AdminCommand::ChangeVoters { voters: stores[1..].to_vec() });
     command_old_leader(&mut sim, split_command("m"));

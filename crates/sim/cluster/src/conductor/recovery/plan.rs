@@ -9,24 +9,12 @@ use types::{
     store::{Region, RegionEpoch},
 };
 
-use crate::{conductor::Conductor, projection::Replica};
+use crate::{conductor::Conductor, projection::Replica, slot::Slot};
 
 /// A plan, and the store that must carry it out.
 pub(in crate::conductor) struct PlannedRecovery {
     pub(super) survivor: StoreId,
     pub(super) plan: RecoveryPlan,
-}
-
-/// Orders replicas by how up to date they are. The lower store ID breaks a tie.
-fn freshness(replica: &Replica<'_>) -> impl Ord + use<> {
-    let log = replica.frame;
-    (
-        replica.region.epoch.range_version(),
-        log.last.term,
-        log.last.index,
-        log.commit,
-        Reverse(log.id),
-    )
 }
 
 /// Whether every key of `region` lies in one of `others`.
@@ -85,11 +73,41 @@ impl Conductor {
     /// Returns a plan for `region` whose regions still have their old epochs, or `None` if no
     /// running store has its data.
     pub(super) fn choose_survivor(&self, region: &Region) -> Option<PlannedRecovery> {
-        if self.is_generation_lost(region) {
-            self.plan_from_old_generation(region)
+        let mut recovery = if self.is_generation_lost(region) {
+            self.plan_from_old_generation(region)?
         } else {
-            self.plan_from_members(region)
+            self.plan_from_current_generation(region)?
+        };
+        let survivor = recovery.survivor;
+        for forced in &mut recovery.plan.regions {
+            forced.peers.retain(|peer| self.can_be_voter(peer.store, survivor));
         }
+        Some(recovery)
+    }
+
+    fn can_persist(&self, store: StoreId) -> bool {
+        self.slots.get(&store).is_some_and(Slot::can_persist)
+    }
+
+    /// Whether `store` can acknowledge the entries of `survivor`. Any other voter could leave the
+    /// recovered region without a quorum.
+    fn can_be_voter(&self, store: StoreId, survivor: StoreId) -> bool {
+        let is_cut = self.network.is_cut(survivor, store) || self.network.is_cut(store, survivor);
+        store == survivor || (self.can_persist(store) && !is_cut)
+    }
+
+    /// Orders the candidates for survivor: first by whether they can carry out the recovery now,
+    /// and then by how up to date they are. The lower store ID breaks a tie.
+    fn rank(&self, replica: &Replica<'_>) -> impl Ord + use<> {
+        let log = replica.frame;
+        (
+            self.can_persist(replica.store()),
+            replica.region.epoch.range_version(),
+            log.last.term,
+            log.last.index,
+            log.commit,
+            Reverse(log.id),
+        )
     }
 
     /// Whether the process that reported `replica` is still running. A crash can undo the split
@@ -105,9 +123,30 @@ impl Conductor {
         members
     }
 
-    fn plan_from_members(&self, region: &Region) -> Option<PlannedRecovery> {
+    fn best_member(&self, region: &Region) -> Option<Replica<'_>> {
+        self.running_members(region.id).into_iter().max_by_key(|replica| self.rank(replica))
+    }
+
+    /// Plans from the members of `region`. If they are all paused or full, prefers a store that has
+    /// the keys in its replica of another region without a quorum, because it has missed a split.
+    fn plan_from_current_generation(&self, region: &Region) -> Option<PlannedRecovery> {
+        let best = self.best_member(region)?;
+        if !self.can_persist(best.store()) {
+            for parent in self.projection.current_regions() {
+                if let Some(lagging) = self.best_member(parent)
+                    && self.has_only_copy(lagging, region)
+                    && !self.has_quorum(parent.id)
+                    && !self.is_recovering(parent)
+                {
+                    return Some(self.plan_from_member(parent, lagging));
+                }
+            }
+        }
+        Some(self.plan_from_member(region, best))
+    }
+
+    fn plan_from_member(&self, region: &Region, best: Replica<'_>) -> PlannedRecovery {
         let members = self.running_members(region.id);
-        let best = members.iter().copied().max_by_key(freshness)?;
         // A merge that the survivor has missed is undone.
         let mut regions = vec![Region { start: best.region.start.clone(), ..region.clone() }];
         let others = self.projection.current_regions().into_iter();
@@ -123,17 +162,22 @@ impl Conductor {
             forced.peers.retain(|peer| members.iter().any(|member| member.store() == peer.store));
         }
         let plan = RecoveryPlan { source: best.region.clone(), regions };
-        Some(PlannedRecovery { survivor: best.store(), plan })
+        PlannedRecovery { survivor: best.store(), plan }
     }
 
-    /// Whether `survivor` has missed the split that created `region`, and no other running store
-    /// has the data of that region.
+    /// Whether `survivor` has missed the split that created `region`, and that region has neither a
+    /// quorum nor a member that is as able to recover it.
     fn has_only_copy(&self, survivor: Replica<'_>, region: &Region) -> bool {
         let has_missed_split =
             survivor.region.covers(region) && survivor.generation() == region.epoch.generation;
-        has_missed_split
-            && self.running_members(region.id).is_empty()
-            && !self.is_recovering(region)
+        if !has_missed_split || self.is_recovering(region) {
+            return false;
+        }
+        self.best_member(region).is_none_or(|member| {
+            self.can_persist(survivor.store())
+                && !self.can_persist(member.store())
+                && !self.has_quorum(region.id)
+        })
     }
 
     /// Plans the recovery of a region whose generation is lost, from the replicas that it replaced.
@@ -142,7 +186,7 @@ impl Conductor {
         old.retain(|replica| self.is_running(replica));
         let mut candidates = old.clone();
         candidates.retain(|replica| replica.region.contains(&lost.start));
-        candidates.sort_by_key(|replica| Reverse(freshness(replica)));
+        candidates.sort_by_key(|replica| Reverse(self.rank(replica)));
         candidates.into_iter().find_map(|source| {
             let mut regions = self.rebuild_lost_range(lost, source.store(), &old)?;
             for forced in &mut regions {
