@@ -286,6 +286,7 @@ impl Group {
             _ if !self.replicas.contains_key(&store) => Ok(()),
             FactBody::Raft(fact) => self.on_raft_fact(store, fact),
             FactBody::Applied { to, data_hash } => self.on_apply(store, *to, *data_hash),
+            FactBody::Recovering(state) => self.on_apply(store, state.applied, state.applied_hash),
             FactBody::Flushed { to } => order::check_flush(&self.replicas[&store], *to),
             // M11 justifies this removal, so the `PeerRemoved` that follows is ignored.
             FactBody::Merged { .. } => {
@@ -302,7 +303,6 @@ impl Group {
             | FactBody::TimerReset { .. }
             | FactBody::TimerStopped
             | FactBody::RulesChanged { .. }
-            | FactBody::Recovering(_)
             | FactBody::Ready(_)
             | FactBody::AppliedWithoutEffect { .. }
             | FactBody::Crashed(_) => Ok(()),

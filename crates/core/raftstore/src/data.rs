@@ -7,10 +7,10 @@ use bytes::Bytes;
 use serde::Serialize;
 use types::{
     action::MAX_KEY_BYTES,
-    codec,
     disk::{RowKey, RowOp},
     sorted::SortedMap,
     store::ColumnFamily,
+    view::pair_hash,
 };
 
 use crate::{
@@ -267,10 +267,6 @@ impl Data {
 
 const fn pair_bytes(key: &Bytes, value: &Bytes) -> u64 {
     (key.len() + value.len()) as u64
-}
-
-fn pair_hash(cf: ColumnFamily, key: &[u8], value: &[u8]) -> u64 {
-    codec::chain(codec::chain(cf as u64, key), value)
 }
 
 /// Returns the operations that delete the keys in `[start, end)` from each of the column families.

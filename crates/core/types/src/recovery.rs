@@ -59,6 +59,11 @@ pub struct RecoveredState {
     pub plan: RecoveryPlan,
     /// The survivor's applied index before the recovery.
     pub applied: LogIndex,
+    /// The hash of the survivor's data at `applied`.
+    pub applied_hash: u64,
+    /// The values at `applied` of the keys in `forced`. With these, a checker can reconstruct the
+    /// survivor's data from `data`.
+    pub overwritten: Vec<Change>,
     /// The writes after `applied` that the recovery executed, in log order.
     pub forced: Vec<(LogPosition, Request)>,
     /// The last executed operation of each session.
@@ -89,7 +94,7 @@ pub struct Outage {
     /// The voters that prevent a quorum: those without a usable disk if the outage is permanent,
     /// and otherwise those that are not running.
     pub missing: Vec<StoreId>,
-    /// The running replica with the most up-to-date log, if any. If all data of the region's
+    /// The running replica that a recovery would continue from, if any. If all data of the region's
     /// generation is lost, this is a replica from before its recovery.
     pub survivor: Option<StoreId>,
 }

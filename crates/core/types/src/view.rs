@@ -5,6 +5,7 @@ use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 
 use crate::{
+    codec,
     disk::{Field, Row},
     event::EventId,
     id::{Cycle, Incarnation, PeerId, RegionId, StoreId},
@@ -109,6 +110,12 @@ pub enum FactBody {
     AppliedWithoutEffect {
         at: LogPosition,
     },
+}
+
+/// The hash of one key-value pair. The hash of a region's data is the wrapping sum over its pairs.
+#[must_use]
+pub fn pair_hash(cf: ColumnFamily, key: &[u8], value: &[u8]) -> u64 {
+    codec::chain(codec::chain(cf as u64, key), value)
 }
 
 /// The contents of a `Ready`, which is a batch of work that Raft hands to the store.

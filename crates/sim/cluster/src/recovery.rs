@@ -90,6 +90,8 @@ impl Confirmed {
         let state = RecoveredState {
             plan: RecoveryPlan { source, regions: report.regions.clone() },
             applied: LogIndex::ZERO,
+            applied_hash: 0,
+            overwritten: Vec::new(),
             forced: Vec::new(),
             sessions: Vec::new(),
             data: Vec::new(),

@@ -10,6 +10,7 @@ mod history;
 mod install;
 mod late_split;
 mod merge;
+mod recovered;
 mod routes;
 mod served;
 mod tiling;
@@ -34,6 +35,7 @@ pub(crate) struct Regions {
     data: data_range::DataRanges,
     routes: routes::Routes,
     conserved: conserved::SplitHashes,
+    recovered: recovered::RecoveredData,
     merges: merge::Merges,
 }
 
@@ -63,6 +65,7 @@ impl Regions {
             Observation::Data(change) => self.data.check_write(store, change),
             Observation::Request(request) => {
                 self.served.on_request(store, request);
+                self.recovered.on_request(request);
                 Ok(())
             }
             Observation::Reply(reply) => self.served.on_reply(event, store, reply),
@@ -103,7 +106,10 @@ impl Regions {
                     }
                 }
             }
-            FactBody::Recovering(state) => self.merges.on_recovery(&state.plan.regions),
+            FactBody::Recovering(state) => {
+                self.merges.on_recovery(&state.plan.regions);
+                self.recovered.check_recovery(store, state)?;
+            }
             FactBody::Merged { .. } => {
                 if let Some(source) = self.history.held(store, fact.region) {
                     self.tiling.record_merge((store, event), source);
@@ -111,6 +117,7 @@ impl Regions {
             }
             FactBody::Applied { data_hash, .. } => {
                 self.conserved.check_apply(store, fact.region, *data_hash)?;
+                self.recovered.check_apply(store, fact.region, *data_hash)?;
             }
             _ => {}
         }
@@ -129,6 +136,7 @@ impl Regions {
         self.history.on_down(store);
         self.served.on_down(store);
         self.conserved.on_down(store);
+        self.recovered.on_down(store);
         if store == StoreId::SCHEDULER {
             self.routes.discard_state();
         }

@@ -1,7 +1,7 @@
 //! Unsafe recovery: replaces a surviving peer with the first peer of a new generation, and keeps
 //! the generations of a region from exchanging Raft messages.
 
-use std::cmp::Ordering;
+use std::{cmp::Ordering, collections::BTreeSet};
 
 use types::{
     admin::{AdminError, AdminState},
@@ -250,9 +250,18 @@ fn commit_whole_log(peer: &Peer, plan: &RecoveryPlan) -> (RecoveredState, Sessio
         key: key.clone(),
         value: Some(value.clone()),
     });
+    let forced_keys: BTreeSet<_> =
+        forced.iter().flat_map(|(_, request)| request.command.keys()).collect();
+    let overwritten = forced_keys.into_iter().map(|(cf, key)| Change {
+        cf,
+        key: key.clone(),
+        value: peer.data.get(cf, key).cloned(),
+    });
     let state = RecoveredState {
         plan: plan.clone(),
         applied: peer.applied,
+        applied_hash: peer.data.hash(),
+        overwritten: overwritten.collect(),
         forced,
         sessions: sessions.iter().map(|(client, last)| (client, last.seq)).collect(),
         data: pairs.collect(),
