@@ -170,6 +170,10 @@ impl Operation {
         matches!(self.frame.state, OperationState::Open)
     }
 
+    const fn is_resolved(&self) -> bool {
+        !matches!(self.frame.state, OperationState::Open | OperationState::Unknown { .. })
+    }
+
     /// The backoff before the next attempt, in milliseconds.
     fn backoff_ms(&self) -> u64 {
         (BACKOFF_STEP_MS * u64::from(self.rejections)).min(MAX_BACKOFF_MS)
@@ -375,9 +379,8 @@ impl Client {
     /// The operation that `request` belongs to, if the history shows it without a result.
     pub(crate) fn unresolved_operation(&self, request: RequestId) -> Option<OperationId> {
         let id = *self.unanswered.get(&request)?;
-        let state = self.operation_state(id)?;
-        let is_unresolved = matches!(state, OperationState::Open | OperationState::Unknown { .. });
-        (self.is_recorded && is_unresolved).then_some(id)
+        let is_resolved = self.operations.get(&id)?.is_resolved();
+        (self.is_recorded && !is_resolved).then_some(id)
     }
 
     /// Handles a reply from a store.
@@ -644,6 +647,8 @@ impl Client {
             return;
         };
         let was_open = operation.is_open();
+        // With a session, each attempt can get a reply. The history has only the first result.
+        let was_resolved = operation.is_resolved();
         if was_open {
             ctx.ended = Some(operation.frame.asked);
         }
@@ -658,8 +663,8 @@ impl Client {
             let latency_us = ctx.now.since(operation.frame.submitted);
             ctx.latency_us = generator.is_user_workload().then_some(latency_us);
         }
-        let is_resolved = !matches!(state, OperationState::Unknown { .. });
-        if self.is_recorded && operation.frame.sendings > 0 {
+        let is_resolved = operation.is_resolved();
+        if self.is_recorded && operation.frame.sendings > 0 && !was_resolved {
             ctx.history.push(HistoryEvent::Returned {
                 client: self.id,
                 operation: id,

@@ -8,7 +8,6 @@ mod ui_writes;
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 use types::{
-    action::OperationId,
     admin::{AdminReply, AdminState},
     event::EventId,
     id::{ClientId, RegionId, StoreId},
@@ -198,11 +197,11 @@ impl RecoveryTracker {
         });
     }
 
-    /// Records a store's reply. `operation` is the one that the client would complete with it.
+    /// Records a store's reply before `client` receives it.
     pub(crate) fn on_reply(
         &mut self,
         reply: &Reply,
-        operation: Option<OperationId>,
+        client: Option<&Client>,
         projection: &Projection,
     ) {
         let (Some(write), Ok(result)) = (self.ledger.take_request(reply), &reply.result) else {
@@ -216,13 +215,15 @@ impl RecoveryTracker {
             self.observed_keys.add_command(&request.command);
             self.observed_keys.extend(scanned_keys(result).map(|key| (cf, key.clone())));
         }
-        if let Some(operation) = operation
+        if let Some(operation) = client.and_then(|client| client.unresolved_operation(reply.id))
             && let Some(correction) = self.correction_for(&write, is_stale)
         {
             self.editor.correct(request.id.client, operation, correction);
         }
         if result.has_written() && self.ledger.is_first_acknowledgment(request) {
-            if let Some(operation) = operation.filter(|_| request.id.client == UI_CLIENT) {
+            if request.id.client == UI_CLIENT
+                && let Some(&operation) = client.and_then(|client| client.unanswered.get(&reply.id))
+            {
                 let is_lost = is_stale && !self.is_kept_by_recovery(&write);
                 self.ui_writes.push(operation, &write, is_lost);
             }
@@ -361,6 +362,7 @@ impl RecoveryTracker {
             damage.keys.extend(data.iter().map(|pair| (pair.cf, pair.key.clone())));
             damage.keys.extend(self.observed_keys.iter().cloned());
         }
+        self.editor.distrust_recorded_results(&state.sessions);
         self.editor.record_recovery(
             recovered_values(&state.plan, &damage.keys, &data),
             &damage,

@@ -82,9 +82,7 @@ impl Conductor {
     }
 
     pub(super) fn track_reply(&mut self, reply: &Reply) {
-        let client = self.clients.get(&reply.id.client);
-        let operation = client.and_then(|client| client.unanswered.get(&reply.id));
-        self.recovery.on_reply(reply, operation.copied(), &self.projection);
+        self.recovery.on_reply(reply, self.clients.get(&reply.id.client), &self.projection);
     }
 
     /// Passes a fact to the recovery tracker, which must see it before the projection does.

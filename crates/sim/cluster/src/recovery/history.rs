@@ -4,7 +4,7 @@
 //! A recovery is one write that sets the damaged keys to the survivor's values. All other keys, and
 //! all later operations, are checked as usual.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use types::{
     action::OperationId,
@@ -14,10 +14,7 @@ use types::{
     time::VirtualTime,
 };
 
-use super::{
-    RecoveryContext,
-    ledger::{Damage, is_same_operation},
-};
+use super::{RecoveryContext, ledger::Damage};
 use crate::workload::{History, HistoryEvent};
 
 /// The client to which the history attributes the changes that recoveries make.
@@ -39,8 +36,9 @@ pub(super) enum Correction {
 #[derive(Debug, Clone, Default)]
 pub(super) struct HistoryEditor {
     corrections: BTreeMap<(ClientId, OperationId), Correction>,
-    /// The session operations that may return a result from before a recovery.
-    unreliable: Vec<Request>,
+    /// The session operations, by client and sequence number, that may return a result from before
+    /// a recovery.
+    unreliable: BTreeSet<(ClientId, u64)>,
     last_operation: OperationId,
 }
 
@@ -56,7 +54,7 @@ const fn unconditional_result(command: &Command) -> Option<CommandResult> {
 }
 
 impl HistoryEditor {
-    /// Changes the next result of an operation, unless it has a correction already.
+    /// Changes the result of an unresolved operation, unless it has a correction already.
     pub(super) fn correct(
         &mut self,
         client: ClientId,
@@ -67,7 +65,13 @@ impl HistoryEditor {
     }
 
     pub(super) fn is_result_unreliable(&self, request: &Request) -> bool {
-        self.unreliable.iter().any(|other| is_same_operation(other, request))
+        request.session.is_some_and(|seq| self.unreliable.contains(&(request.id.client, seq)))
+    }
+
+    /// Marks the last operation of each recovered session. The recovery may have executed it in an
+    /// uncommitted log, on a state that the history never had, and a retry returns that result.
+    pub(super) fn distrust_recorded_results(&mut self, sessions: &[(ClientId, u64)]) {
+        self.unreliable.extend(sessions);
     }
 
     /// Adds a recovery that sets `changes` to the history.
@@ -78,9 +82,8 @@ impl HistoryEditor {
         ctx: &mut RecoveryContext<'_>,
     ) {
         for request in &damage.executed {
-            match unconditional_result(&request.command) {
-                Some(result) => self.complete_before_recovery(request, result, ctx),
-                None => self.unreliable.push(request.clone()),
+            if let Some(result) = unconditional_result(&request.command) {
+                self.complete_before_recovery(request, result, ctx);
             }
         }
         let now = ctx.now;
@@ -91,7 +94,7 @@ impl HistoryEditor {
         for request in &damage.repeatable {
             let unknown = OperationState::Unknown { since: now };
             self.record_operation(request.command.clone(), unknown, ctx);
-            self.unreliable.push(request.clone());
+            self.unreliable.extend(request.session.map(|seq| (request.id.client, seq)));
         }
     }
 

@@ -2,7 +2,7 @@
 
 use std::{
     cmp::Ordering,
-    collections::{BTreeMap, BTreeSet},
+    collections::{BTreeMap, BTreeSet, VecDeque},
 };
 
 use bytes::Bytes;
@@ -23,6 +23,9 @@ pub(super) const MAX_DETAILED_WRITES: usize = 2_048;
 const MAX_DETAILED_BYTES: usize = 4 << 20;
 /// Limits the unanswered requests and the [`Run`]s. Beyond it, reports may not be exact.
 const MAX_RECORDS: usize = 16_384;
+/// The number of acknowledgments that are remembered for each session. A region or generation can
+/// answer a retry after another one has answered the client's later operations.
+const MAX_SESSION_WRITES: usize = 64;
 
 /// A client request and the position at which a leader appended it, if known.
 #[derive(Debug, Clone)]
@@ -81,14 +84,21 @@ impl KeySet {
     }
 }
 
+/// An operation of a session, and the generation that has acknowledged it.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+struct SessionWrite {
+    generation: u64,
+    seq: u64,
+}
+
 #[derive(Debug, Clone, Default)]
 pub(super) struct Ledger {
     /// Requests without a result, including reads.
     unanswered: BTreeMap<RequestId, Write>,
     acknowledged: Vec<Write>,
     runs: Vec<Run>,
-    /// The generation and sequence number of each session's last acknowledged write.
-    sessions: SortedMap<ClientId, (u64, u64)>,
+    /// The last acknowledged writes of each session, oldest first.
+    sessions: SortedMap<ClientId, VecDeque<SessionWrite>>,
     /// Keys whose values a recovery may change although none of their writes is tracked.
     untracked_keys: KeySet,
     has_overflowed: bool,
@@ -182,10 +192,19 @@ impl Ledger {
 
     /// Records an acknowledgment, and returns whether it is the first one for its operation.
     pub(super) fn is_first_acknowledgment(&mut self, request: &Request) -> bool {
-        request.session.is_none_or(|seq| {
-            let last = (request.epoch.generation, seq);
-            self.sessions.insert(request.id.client, last) != Some(last)
-        })
+        let Some(seq) = request.session else {
+            return true;
+        };
+        let write = SessionWrite { generation: request.epoch.generation, seq };
+        let recent = self.sessions.entry(request.id.client).or_default();
+        if recent.contains(&write) {
+            return false;
+        }
+        if recent.len() == MAX_SESSION_WRITES {
+            recent.pop_front();
+        }
+        recent.push_back(write);
+        true
     }
 
     pub(super) fn add_acknowledged(&mut self, write: Write) {
@@ -361,5 +380,27 @@ impl Ledger {
             repeatable,
             executed,
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn late_reply_to_a_retry_is_not_a_new_acknowledgment() {
+        let attempt = |generation, seq| Request {
+            id: RequestId { client: ClientId::new(1), seq },
+            region: RegionId::new(1),
+            epoch: RegionEpoch::start_of_generation(generation),
+            command: Command::put("a", "1"),
+            session: Some(seq),
+        };
+        let mut ledger = Ledger::default();
+        assert!(ledger.is_first_acknowledgment(&attempt(0, 1)));
+        assert!(ledger.is_first_acknowledgment(&attempt(1, 1)));
+        assert!(ledger.is_first_acknowledgment(&attempt(1, 2)));
+        assert!(!ledger.is_first_acknowledgment(&attempt(0, 1)));
+        assert!(!ledger.is_first_acknowledgment(&attempt(1, 1)));
     }
 }

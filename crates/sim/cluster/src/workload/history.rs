@@ -13,7 +13,7 @@ pub enum HistoryEvent {
     /// The client sent the operation for the first time.
     Invoked { client: ClientId, operation: OperationId, at: VirtualTime, command: Command },
     /// The operation returned to the client. If `state` is `Unknown`, a second event may follow
-    /// with the actual result.
+    /// with the actual result. Any other state is final.
     Returned { client: ClientId, operation: OperationId, at: VirtualTime, state: OperationState },
 }
 

@@ -6,16 +6,18 @@ use types::{
     action::Action,
     frame::OperationState,
     id::RegionId,
+    raft::Preset,
     settings::Override,
-    store::{Command, CommandResult},
+    store::{AdminCommand, Command, CommandResult, ReadMode},
     verdict::HistoryVerdict,
+    workload::Workload,
 };
 
 use crate::{
     recovery::{cluster, crash_all},
     support::{
-        Sim, act, frame, isolate, put, read, start_store, store_ids, submit, wait_for_leader,
-        wait_for_result, write,
+        Sim, act, frame, get, isolate, put, read, send_admin_command, start_store, store,
+        store_ids, submit, wait_for_leader, wait_for_result, write,
     },
 };
 
@@ -121,4 +123,70 @@ fn recovery_changes_only_the_keys_of_its_lost_writes() {
     assert!(changed.iter().flat_map(|command| command.keys()).all(|(_, key)| key == "b"));
     forge_last_read(&mut history, "1");
     assert!(!is_linearizable(&history));
+}
+
+/// Returns a checked cluster of three stores with sessions, in which S1 leads.
+fn cluster_with_sessions() -> Sim {
+    let mut config = SimulationConfig::without_faults(1);
+    let settings = &mut config.cluster.settings;
+    settings.stores = 3;
+    settings.preset = Preset::Raft;
+    settings.scheduler = true;
+    settings.sessions = Override::On;
+    settings.read_mode = ReadMode::Log;
+    let mut sim = Sim::new(config);
+    sim.conductor_mut().enable_invariant_checks();
+    sim.conductor_mut().enable_ui_client_history();
+    sim.run_ms(100);
+    send_admin_command(&mut sim, store(1), AdminCommand::Campaign);
+    assert_eq!(wait_for_leader(&mut sim, &[]), store(1));
+    sim.run_ms(1_000);
+    sim
+}
+
+/// The full disk delays the write until the client has retried it, and each attempt is answered.
+#[test]
+fn every_reply_of_a_split_brain_is_corrected() {
+    let mut sim = cluster_with_sessions();
+    let old = [store(2), store(3)];
+    crash_all(&mut sim, &old);
+    act(&mut sim, Action::Recover { region: R1 });
+    sim.run_ms(1_000);
+    isolate(&mut sim, &old);
+    old.iter().for_each(|store| start_store(&mut sim, *store));
+    sim.run_ms(100);
+    send_admin_command(&mut sim, store(2), AdminCommand::Campaign);
+    sim.run_ms(1_000);
+    act(&mut sim, Action::FillDisk { store: store(3), full: true });
+    submit(&mut sim, put("a", "1"), Some(store(2)));
+    sim.run_ms(4_000);
+    act(&mut sim, Action::FillDisk { store: store(3), full: false });
+    sim.run_ms(1_000);
+    act(&mut sim, Action::Heal);
+    sim.run_ms(3_000);
+    assert_eq!(read(&mut sim, "a"), None);
+    assert_eq!(frame(&mut sim).recovery.reports[0].lost.count, 1);
+    assert!(is_linearizable(&sim.conductor_mut().take_history()));
+}
+
+/// The recovery executes the read in the log of a deposed leader, between two states that the
+/// history does not show. The client's retry then gets that result from the session.
+#[test]
+fn read_that_a_recovery_executes_is_not_reported() {
+    let mut sim = cluster_with_sessions();
+    write(&mut sim, "k000", "old");
+    isolate(&mut sim, &[store(1)]);
+    wait_for_leader(&mut sim, &[store(1)]);
+    write(&mut sim, "k000", "lost");
+    crash_all(&mut sim, &[store(2), store(3)]);
+    let operation = submit(&mut sim, get("k000"), Some(store(1)));
+    sim.run_ms(100);
+    let workload = Workload { keys: 1, write_percent: 100, ..Workload::default() };
+    act(&mut sim, Action::Workload(Some(workload)));
+    sim.run_ms(3_000);
+    act(&mut sim, Action::Recover { region: R1 });
+    let result = wait_for_result(&mut sim, operation);
+    assert_eq!(result, CommandResult::Get { value: Some("old".into()) });
+    assert_ne!(frame(&mut sim).recovery.reports[0].committed.count, 0);
+    assert!(is_linearizable(&sim.conductor_mut().take_history()));
 }
