@@ -5,8 +5,8 @@ use std::collections::VecDeque;
 use raft::{Config, Instrumented, RawNode, ReadState, Ready, Restored, StepError};
 use types::codec;
 use types::raft::{
-    AppendResult, ConfChange, Entry, LogIndex, LogPosition, Message, MessageBody, ReadId, Role,
-    SingleChange, Term,
+    AppendResult, ConfChange, Entry, HardState, LogIndex, LogPosition, Message, MessageBody,
+    ReadId, Role, SingleChange, Term,
 };
 
 use crate::violation::{Violation, require};
@@ -18,6 +18,8 @@ pub(crate) struct Host {
     instrumentation: Instrumented,
     pub(crate) node: RawNode<Instrumented>,
     pub(crate) disk: Restored,
+    /// The last hard state that a Ready has returned, which the next write saves.
+    hard_state: HardState,
     /// The writes in progress, oldest first.
     writes: VecDeque<Write>,
 }
@@ -49,14 +51,20 @@ impl Host {
             .map_err(|_| Violation::InvalidDisk)?;
         let has_stored_members = disk.conf_state.iter().all(|stored| stored == node.conf_state());
         require(has_stored_members, Violation::Membership)?;
-        Ok(Self { config, instrumentation, node, disk, writes: VecDeque::new() })
+        let hard_state = disk.hard_state;
+        Ok(Self { config, instrumentation, node, disk, hard_state, writes: VecDeque::new() })
     }
 
     /// A hash that is equal for hosts that behave identically.
     pub(crate) fn hash(&self) -> u64 {
         let writes: Vec<_> =
             self.writes.iter().map(|write| (hash_disk(&write.disk), &write.messages)).collect();
-        codec::hash_of(&(self.node.canonical_hash(), hash_disk(&self.disk), writes))
+        codec::hash_of(&(
+            self.node.canonical_hash(),
+            hash_disk(&self.disk),
+            self.hard_state,
+            writes,
+        ))
     }
 
     pub(crate) fn is_leader(&self) -> bool {
@@ -122,21 +130,29 @@ impl Host {
     }
 
     pub(crate) fn process_readys(&mut self, output: &mut Output) -> Result<(), Violation> {
-        while let Some(mut ready) = self.node.ready() {
-            output.messages.append(&mut ready.messages);
-            output.reads.append(&mut ready.reads);
-            if ready.must_persist() {
-                self.start_write(&ready);
-            }
-            if let Some(write) = self.writes.back_mut() {
-                write.number = ready.number;
-                write.messages.append(&mut ready.messages_after_persist);
-            } else {
-                output.messages.append(&mut ready.messages_after_persist);
-            }
-            for entry in &ready.committed {
-                self.apply(entry)?;
-            }
+        while let Some(ready) = self.node.ready() {
+            self.process_ready(ready, output)?;
+        }
+        Ok(())
+    }
+
+    fn process_ready(&mut self, mut ready: Ready, output: &mut Output) -> Result<(), Violation> {
+        output.messages.append(&mut ready.messages);
+        output.reads.append(&mut ready.reads);
+        if let Some(hard_state) = ready.hard_state {
+            self.hard_state = hard_state;
+        }
+        if ready.must_persist() {
+            self.start_write(&ready);
+        }
+        if let Some(write) = self.writes.back_mut() {
+            write.number = ready.number;
+            write.messages.append(&mut ready.messages_after_persist);
+        } else {
+            output.messages.append(&mut ready.messages_after_persist);
+        }
+        for entry in &ready.committed {
+            self.apply(entry)?;
         }
         Ok(())
     }
@@ -146,7 +162,7 @@ impl Host {
     fn start_write(&mut self, ready: &Ready) {
         let mut disk = self.writes.back().map_or(&self.disk, |write| &write.disk).clone();
         disk.write(ready);
-        disk.hard_state = self.node.hard_state();
+        disk.hard_state = self.hard_state;
         disk.applied = self.node.applied_index();
         disk.conf_state = Some(self.node.conf_state().clone());
         self.writes.push_back(Write { number: ready.number, disk, messages: Vec::new() });
@@ -230,5 +246,39 @@ const fn reported_commit(message: &Message) -> Option<LogIndex> {
         | MessageBody::PreVoteResponse { granted: false, commit }
         | MessageBody::RequestVoteResponse { granted: false, commit } => Some(commit.index),
         _ => None,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use types::raft::Preset;
+
+    use super::*;
+    use crate::model::PEERS;
+
+    /// Lets P1 campaign, with its Ready changed by `tamper`, and checks what it then sends.
+    fn campaign(tamper: fn(&mut Ready)) -> Result<(), Violation> {
+        let config = Config::from_preset(Preset::TinyKv, PEERS[0], PEERS.to_vec());
+        let instrumentation = Instrumented { rules: &raft::CORRECT, trace: false };
+        let mut host = Host::start(config, instrumentation, Restored::default())?;
+        let before = host.clone();
+        let mut output = Output::default();
+        host.fire_timer();
+        let mut ready = host.node.ready().expect("the campaign has a Ready");
+        tamper(&mut ready);
+        host.process_ready(ready, &mut output)?;
+        host.complete_write(&mut output);
+        host.check_step(&before, None, &output)
+    }
+
+    #[test]
+    fn disk_has_only_what_ready_returns() {
+        assert_eq!(campaign(|_| {}), Ok(()));
+        let violation = Err(Violation::PersistBeforeResponding);
+        assert_eq!(campaign(|ready| ready.hard_state = None), violation);
+        let drop_vote = |ready: &mut Ready| {
+            ready.hard_state = ready.hard_state.map(|state| HardState { vote: None, ..state });
+        };
+        assert_eq!(campaign(drop_vote), violation);
     }
 }

@@ -1,8 +1,9 @@
 //! Exhaustive search of a Raft group of three real [`raft::RawNode`]s, with [Stateright].
 //!
-//! The search visits every order of message deliveries, disk writes, timeouts, proposals and
-//! crashes that the [`Bounds`] of a [`Model`] allow, and checks Raft's safety invariants in every
-//! state. A lost message is one that is never delivered, so the search also covers every loss.
+//! The search visits every order of message deliveries, duplicates, disk writes, timeouts,
+//! proposals and crashes that the [`Bounds`] of a [`Model`] allow, and checks Raft's safety
+//! invariants in every state. A lost message is one that is never delivered, so the search also
+//! covers every loss.
 //!
 //! The entry point is [`search`]. See `docs/internals/checking.md`.
 //!

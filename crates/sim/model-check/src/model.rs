@@ -18,6 +18,9 @@ pub(crate) fn position_of(peer: PeerId) -> usize {
 pub struct Model {
     pub name: &'static str,
     pub preset: Preset,
+    /// Enables pre-vote alone. With the leader stickiness of the `etcd` preset, most elections
+    /// would need more timeouts than the search can afford.
+    pub pre_vote: bool,
     /// The initial voters. The other peers run too, but are not members yet.
     pub voters: &'static [PeerId],
     pub start: Start,
@@ -50,17 +53,27 @@ pub struct Bounds {
     /// ReadIndex requests.
     pub reads: u8,
     pub crashes: u8,
+    /// Deliveries that leave a copy of the message in flight.
+    pub duplicates: u8,
 }
 
 impl Bounds {
-    pub const NONE: Self =
-        Self { timeouts: 0, heartbeats: 0, proposals: 0, changes: 0, reads: 0, crashes: 0 };
+    pub const NONE: Self = Self {
+        timeouts: 0,
+        heartbeats: 0,
+        proposals: 0,
+        changes: 0,
+        reads: 0,
+        crashes: 0,
+        duplicates: 0,
+    };
 }
 
 /// Two elections from empty disks. Without no-op entries, the logs stay empty.
 const ELECTION: Model = Model {
     name: "election",
     preset: Preset::Mit6824,
+    pre_vote: false,
     voters: &PEERS,
     start: Start::Empty,
     changes: &[],
@@ -78,6 +91,7 @@ const TWO_TERMS: Model = Model {
 const REPLICATION: Model = Model {
     name: "replication",
     preset: Preset::TinyKv,
+    pre_vote: false,
     voters: &PEERS,
     start: Start::Elected,
     changes: &[],
@@ -93,6 +107,14 @@ const FAILOVER: Model = Model {
 
 /// Without a no-op entry, a new leader's first append can end before a follower's stale entries.
 const FAILOVER_6824: Model = Model { name: "failover-6824", preset: Preset::Mit6824, ..FAILOVER };
+
+/// An election starts with a pre-vote and deposes a leader, and one message arrives twice.
+const PRE_VOTE: Model = Model {
+    name: "pre-vote",
+    pre_vote: true,
+    bounds: Bounds { timeouts: 1, duplicates: 1, ..Bounds::NONE },
+    ..REPLICATION
+};
 
 const READS: Model = Model {
     name: "reads",
@@ -122,8 +144,17 @@ const REMOVAL: Model = Model {
 };
 
 /// The models of the test suite.
-pub const SMALL: &[Model] =
-    &[ELECTION, REPLICATION, MEMBERSHIP, READS, FAILOVER, TWO_TERMS, REMOVAL, FAILOVER_6824];
+pub const SMALL: &[Model] = &[
+    ELECTION,
+    REPLICATION,
+    MEMBERSHIP,
+    READS,
+    FAILOVER,
+    TWO_TERMS,
+    REMOVAL,
+    FAILOVER_6824,
+    PRE_VOTE,
+];
 
 /// The models to search on demand.
 pub const LARGE: &[Model] = &[
@@ -135,5 +166,10 @@ pub const LARGE: &[Model] = &[
         changes: &[&[SingleChange::AddVoter(P3)]],
         bounds: Bounds { timeouts: 2, changes: 1, ..Bounds::NONE },
         ..MEMBERSHIP
+    },
+    Model {
+        preset: Preset::Mit6824,
+        bounds: Bounds { proposals: 1, ..PRE_VOTE.bounds },
+        ..PRE_VOTE
     },
 ];

@@ -5,7 +5,7 @@ use std::sync::{Mutex, MutexGuard};
 use raft::{Config, Instrumented, Restored, Rules};
 use stateright::{Model as _, Path, Property};
 use types::id::PeerId;
-use types::raft::Term;
+use types::raft::{Role, Term};
 
 use crate::Counterexample;
 use crate::history::History;
@@ -36,6 +36,8 @@ pub(crate) struct State {
 pub(crate) struct Step {
     peer: PeerId,
     event: Event,
+    /// Whether a copy of the received message stays in flight.
+    is_duplicated: bool,
 }
 
 pub(crate) struct StateSpace {
@@ -56,7 +58,8 @@ impl StateSpace {
     fn empty_state(&self) -> State {
         let instrumentation = Instrumented { rules: self.rules, trace: false };
         let hosts = PEERS.map(|id| {
-            let config = Config::from_preset(self.model.preset, id, self.model.voters.to_vec());
+            let mut config = Config::from_preset(self.model.preset, id, self.model.voters.to_vec());
+            config.pre_vote |= self.model.pre_vote;
             let host = Host::start(config, instrumentation, Restored::default());
             self.transitions().add_host(host.expect("an empty disk is valid"))
         });
@@ -88,7 +91,7 @@ impl StateSpace {
         let remaining = state.remaining;
         let mut add_if = |is_possible: bool, event: Event| {
             if is_possible {
-                steps.push(Step { peer, event });
+                steps.push(Step { peer, event, is_duplicated: false });
             }
         };
         add_if(host.is_writing(), Event::CompleteWrite);
@@ -142,12 +145,13 @@ impl StateSpace {
         }
     }
 
-    fn describe(&self, Step { peer, event }: Step) -> String {
+    fn describe(&self, Step { peer, event, is_duplicated }: Step) -> String {
         match event {
             Event::Receive(id) => {
                 let message = self.transitions().message(id).clone();
                 let (from, term) = (message.from, message.term);
-                format!("{peer} receives from {from} in {term}: {:?}", message.body)
+                let verb = if is_duplicated { "receives a copy" } else { "receives" };
+                format!("{peer} {verb} from {from} in {term}: {:?}", message.body)
             }
             Event::CompleteWrite => format!("{peer} completes a disk write"),
             Event::ElectionTimeout => format!("{peer} reaches its election timeout"),
@@ -161,9 +165,10 @@ impl StateSpace {
 }
 
 impl State {
-    /// Takes the message of `event` from the network, or counts the event against its bound.
-    fn consume(&mut self, event: Event) {
-        match event {
+    /// Takes the message of `step` from the network, or counts the step against its bound.
+    fn consume(&mut self, step: Step) {
+        match step.event {
+            Event::Receive(_) if step.is_duplicated => self.remaining.duplicates -= 1,
             Event::Receive(message) => {
                 let at = self.network.binary_search(&message).expect("the message is in flight");
                 self.network.remove(at);
@@ -196,21 +201,28 @@ impl stateright::Model for StateSpace {
     fn actions(&self, state: &State, steps: &mut Vec<Step>) {
         let transitions = self.transitions();
         let group = state.hosts.map(|id| transitions.host(id));
-        if state.network.is_empty() && group.iter().all(|host| host.node.term() == Term::ZERO) {
+        let is_initial =
+            |host: &&Host| host.node.term() == Term::ZERO && host.node.role() == Role::Follower;
+        if state.network.is_empty() && group.iter().all(is_initial) {
             // The voters are still interchangeable, so one of them can stand for all.
             self.add_local_steps(state, group[0], steps);
             return;
         }
         for &message in &state.network {
             let peer = transitions.message(message).to;
-            steps.push(Step { peer, event: Event::Receive(message) });
+            let step = Step { peer, event: Event::Receive(message), is_duplicated: false };
+            steps.push(step);
+            if state.remaining.duplicates > 0 {
+                steps.push(Step { is_duplicated: true, ..step });
+            }
         }
         for host in group {
             self.add_local_steps(state, host, steps);
         }
     }
 
-    fn next_state(&self, state: &State, Step { peer, event }: Step) -> Option<State> {
+    fn next_state(&self, state: &State, step: Step) -> Option<State> {
+        let Step { peer, event, .. } = step;
         let mut transitions = self.transitions();
         let host = state.hosts[position_of(peer)];
         let transition = match transitions.get(host, event) {
@@ -222,7 +234,7 @@ impl stateright::Model for StateSpace {
             return None;
         }
         let mut next = state.clone();
-        next.consume(event);
+        next.consume(step);
         next.violation = self.apply(&mut next, peer, &transition, &transitions).err();
         Some(next)
     }

@@ -1,6 +1,6 @@
 //! The real Raft code is safe in every state of the small models, and the search detects bugs.
 
-use model_check::{LARGE, Model, SMALL, Violation, search};
+use model_check::{Bounds, LARGE, Model, SMALL, Violation, search};
 
 /// Every model has more states than this, unless the search ends early.
 const MIN_STATES: usize = 10_000;
@@ -18,6 +18,16 @@ fn small_models_are_safe() {
     for model in SMALL {
         assert_safe(*model);
     }
+}
+
+#[test]
+fn pre_vote_and_duplicates_each_add_states() {
+    let model = *SMALL.iter().find(|model| model.name == "pre-vote").expect("no such model");
+    let count_states = |model| search(model, &raft::CORRECT).states;
+    let states = count_states(model);
+    assert!(count_states(Model { pre_vote: false, ..model }) < states);
+    let bounds = Bounds { duplicates: 0, ..model.bounds };
+    assert!(count_states(Model { bounds, ..model }) < states);
 }
 
 #[test]
