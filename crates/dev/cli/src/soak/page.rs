@@ -9,7 +9,8 @@
 //! 3. The user sends more requests to the healthy cluster. Each must take effect or be rejected
 //!    with a reason. Then the regions are checked again.
 //!
-//! The invariants and the client history are checked throughout.
+//! Between these actions, the user submits client commands ([`traffic`]). The invariants and the
+//! client history are checked throughout.
 
 mod checks;
 #[cfg(test)]
@@ -19,10 +20,10 @@ mod session;
 mod steps;
 #[cfg(test)]
 mod tests;
+mod traffic;
 mod user;
 
 use simulator::soak::{Activity, Failure, Profile, SeedReport};
-use types::time::US_PER_MS;
 
 use self::{session::Session, user::User};
 
@@ -42,8 +43,8 @@ pub(super) fn run(seed: u64) -> SeedReport {
     report.run_hash = conductor.run_hash();
     let activity = Activity {
         virtual_us: conductor.now().get(),
-        leader_us: session.leader_ms * US_PER_MS,
-        acknowledged: session.checked_writes,
+        leader_us: session.leader_us,
+        acknowledged: session.completed_operations,
     };
     report.activity.insert(Profile::Page, activity);
     report.failures.extend(result.err().map(|error| Failure {
@@ -59,13 +60,15 @@ fn run_phases(user: &mut User, session: &mut Session) -> anyhow::Result<()> {
     session.run_ms(1_500)?;
     for _ in 0..RANDOM_STEPS {
         user.take_random_step(session);
-        session.run_ms(user.random_pause_ms())?;
+        let pause_ms = user.random_pause_ms();
+        user.client.run_ms(session, pause_ms)?;
     }
     session.heal_faults();
     checks::check_no_pending_requests(session)?;
     checks::recover_lost_regions(session)?;
     checks::check_regions_recover(session)?;
     checks::check_one_group_per_key(session)?;
+    user.client.submit_batch(session)?;
     // Skip the last phase after data loss, because even a valid request could then make a region
     // lose its quorum.
     if checks::has_lost_data(session) {
@@ -74,6 +77,7 @@ fn run_phases(user: &mut User, session: &mut Session) -> anyhow::Result<()> {
     for _ in 0..HEALTHY_ROUNDS {
         let goals = user.send_admin_requests(session)?;
         checks::check_requests_complete(session, goals)?;
+        user.client.submit_batch(session)?;
         checks::check_regions_recover(session)?;
     }
     Ok(())

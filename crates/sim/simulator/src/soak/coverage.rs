@@ -47,7 +47,8 @@ pub fn find_gaps(totals: &Totals) -> Vec<CoverageGap> {
     if totals.seeds < MIN_COVERAGE_SEEDS {
         return missed;
     }
-    for run in totals.profile.profiles_with_clients() {
+    let page = (totals.profile == Profile::Page).then_some(Profile::Page);
+    for run in totals.profile.profiles_with_clients().chain(page) {
         let activity = totals.activity.get(&run).cloned().unwrap_or_default();
         let median = activity.median_acknowledged();
         if median < MIN_MEDIAN_ACKED_OPS {
@@ -126,6 +127,17 @@ mod tests {
             });
             assert_eq!(gap, CoverageGap::Acknowledged { run, median: 299 });
         }
+    }
+
+    #[test]
+    fn page_runs_must_complete_operations_too() {
+        let gap = expect_single_gap(|totals| {
+            totals.profile = Profile::Page;
+            let acknowledged = [(5, 1_000)].into();
+            let activity = ActivityTotals { acknowledged, ..totals.activity[&Profile::Store] };
+            totals.activity.insert(Profile::Page, activity);
+        });
+        assert_eq!(gap, CoverageGap::Acknowledged { run: Profile::Page, median: 5 });
     }
 
     #[test]

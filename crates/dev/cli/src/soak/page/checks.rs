@@ -209,7 +209,6 @@ pub(super) fn write_to_region(session: &mut Session, region: &Region) -> Result<
             state != OperationState::Open
         })?;
         if matches!(state, OperationState::Done { .. }) {
-            session.checked_writes += 1;
             return Ok(true);
         }
     }

@@ -11,13 +11,13 @@ use app_logic::{
     session::{notices::PageNotice, setup::Setup},
 };
 use cluster::{
-    HistoryChecker, Server,
+    HistoryChecker, HistoryEvent, Server,
     sim::{Simulation, SimulationConfig},
 };
 use protocol::{DiskKind, FromConductor, ToConductor};
 use types::{
-    action::Action,
-    frame::{Frame, ProcessStatus},
+    action::{Action, ActionOutcome},
+    frame::{Frame, OperationState, ProcessStatus},
     id::StoreId,
     io::Stop,
     scheduler::OperatorRequest,
@@ -35,9 +35,9 @@ pub(super) struct Session {
     /// reload.
     pub(super) actions: Vec<(VirtualTime, Option<Action>)>,
     /// Virtual time during which the shown region had a leader, sampled at each frame.
-    pub(super) leader_ms: u64,
-    /// Number of writes that the recovery checks sent and the cluster acknowledged.
-    pub(super) checked_writes: u64,
+    pub(super) leader_us: u64,
+    /// The number of client operations whose results the history check has received.
+    pub(super) completed_operations: u64,
     /// An additional check that runs after each frame.
     pub(super) frame_check: fn(&Self) -> Result<()>,
     /// Checks the history since the last reload, as the page's replay worker does.
@@ -61,8 +61,8 @@ impl Session {
             page: new_page_state(),
             notices: Vec::new(),
             actions: Vec::new(),
-            leader_ms: 0,
-            checked_writes: 0,
+            leader_us: 0,
+            completed_operations: 0,
             frame_check: |_| Ok(()),
             history: HistoryChecker::new(true),
             initial_settings: settings,
@@ -109,8 +109,11 @@ impl Session {
     /// at a corrupt row only if the user has corrupted its disk.
     pub(super) fn run_ms(&mut self, ms: u64) -> Result<()> {
         self.sim.run_ms(ms);
+        let last_frame = self.frame().now;
         self.send_frame();
-        self.leader_ms += ms * u64::from(self.page.cluster().leader().is_some());
+        if self.page.cluster().leader().is_some() {
+            self.leader_us += self.frame().now.since(last_frame);
+        }
         if let Some(violation) = self.sim.conductor().violation() {
             bail!("{violation}");
         }
@@ -129,6 +132,9 @@ impl Session {
     fn check_history(&mut self) -> Result<()> {
         for event in &self.sim.conductor_mut().take_history().events {
             self.history.observe(event);
+            if let HistoryEvent::Returned { state: OperationState::Done { .. }, .. } = event {
+                self.completed_operations += 1;
+            }
         }
         match self.history.check().verdict {
             HistoryVerdict::Linearizable => Ok(()),
@@ -179,10 +185,10 @@ impl Session {
     }
 
     /// Performs an action without going through the page.
-    pub(super) fn act(&mut self, action: Action) -> Result<()> {
-        self.sim.act(action.clone())?;
+    pub(super) fn act(&mut self, action: Action) -> Result<ActionOutcome> {
+        let outcome = self.sim.act(action.clone())?;
         self.actions.push((self.sim.conductor().now(), Some(action)));
-        Ok(())
+        Ok(outcome)
     }
 
     /// Selects the region at `index`, with regions sorted by start key.

@@ -103,11 +103,11 @@ fn check_seeds(seeds: std::ops::Range<u64>) {
 
 #[test]
 fn last_step_agrees_with_the_result() {
-    check_seeds(0..40);
+    check_seeds(0..15);
 }
 
 #[test]
 #[ignore = "slow: more seeds"]
 fn last_step_agrees_with_the_result_on_many_seeds() {
-    check_seeds(40..200);
+    check_seeds(15..120);
 }

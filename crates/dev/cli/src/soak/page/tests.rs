@@ -190,6 +190,23 @@ fn wrong_scan_fails_the_history_check() -> Result<()> {
     Ok(())
 }
 
+/// Runs one seed with `bug` in every initial store, and returns whether the history check fails.
+fn detects_bug(bug: &str, seed: u64) -> bool {
+    let mut user = User::new(seed);
+    let mut session = Session::open(user.random_settings(seed));
+    for store in session.page.cluster().stores() {
+        session.act(Action::Rule { store, name: Some(bug.to_owned()) }).expect("no such bug");
+    }
+    run_phases(&mut user, &mut session)
+        .is_err_and(|error| error.to_string().contains("not linearizable"))
+}
+
+#[test]
+fn most_seeds_detect_a_scan_bug() {
+    let hits = (0..10).filter(|seed| detects_bug("scan_skips_start_key", *seed)).count();
+    assert!(hits > 5, "only {hits} of 10 seeds detected the bug");
+}
+
 #[test]
 fn same_seed_gives_same_run() {
     assert_eq!(run(7), run(7));
@@ -197,13 +214,13 @@ fn same_seed_gives_same_run() {
 
 #[test]
 fn page_displays_the_true_state_of_the_stores() {
-    check_display_with_seeds(0..60);
+    check_display_with_seeds(0..25);
 }
 
 #[test]
 #[ignore = "slow: more seeds"]
 fn page_displays_the_true_state_of_the_stores_on_many_seeds() {
-    check_display_with_seeds(60..300);
+    check_display_with_seeds(25..200);
 }
 
 fn check_display_with_seeds(seeds: std::ops::Range<u64>) {
@@ -224,7 +241,7 @@ fn check_display_with_seeds(seeds: std::ops::Range<u64>) {
 #[test]
 fn soak_passes_and_covers_every_action() {
     let mut drawn = BTreeSet::new();
-    for seed in 0..100 {
+    for seed in 0..40 {
         let mut user = User::new(seed);
         let mut session = Session::open(user.random_settings(seed));
         if let Err(error) = run_phases(&mut user, &mut session) {

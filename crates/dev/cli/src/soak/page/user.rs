@@ -6,7 +6,6 @@ use app_logic::{
     cluster::messages,
     commands::{self, Command, all_commands},
     features::{
-        client::{ClientMsg, CommandKind, Field, replica_option},
         inspector::StoreMsg,
         operations::commands::region::move_peer_action,
         regions::RegionMsg,
@@ -16,13 +15,17 @@ use app_logic::{
 };
 use cluster::rng::Rng;
 use types::{
-    action::Action, id::StoreId, raft::Preset, replica_read::Consistency, settings::Settings,
+    action::Action,
+    id::StoreId,
+    raft::Preset,
+    settings::{Override, Settings},
     store::ReadMode,
 };
 
 use super::{
     checks::{self, Goal},
     session::Session,
+    traffic::{ClientTraffic, random_key},
 };
 
 /// The settings that the user may change at run time, each with a maximum that keeps the cluster
@@ -43,13 +46,14 @@ pub(super) struct User {
     /// Whether this user wipes, corrupts and removes stores. Most users do not, so that the checks
     /// can require every region to recover.
     destroys_data: bool,
+    pub(super) client: ClientTraffic,
 }
 
 impl User {
     pub(super) fn new(seed: u64) -> Self {
         let mut rng = Rng::new(&("page", seed));
         let destroys_data = rng.chance(200);
-        Self { rng, destroys_data }
+        Self { rng, destroys_data, client: ClientTraffic::new(seed) }
     }
 
     /// Picks random cluster settings. Lease reads are excluded, because they are unsafe under clock
@@ -62,6 +66,7 @@ impl User {
             scheduler: self.rng.chance(700),
             preset: self.pick(&[Preset::TinyKv, Preset::Raft, Preset::Etcd, Preset::Mit6824]),
             read_mode: self.pick(&[ReadMode::Log, ReadMode::ReadIndex]),
+            sessions: if self.rng.chance(300) { Override::On } else { Override::default() },
             ..Settings::default()
         }
     }
@@ -79,7 +84,7 @@ impl User {
             1 | 2 => heal_and_restart_stores(session),
             3 => self.partition_network(session),
             4 => self.change_random_setting(session),
-            5..=7 => self.submit_client_command(session),
+            5..=7 => self.client.submit_through_page(session),
             8..=13 => drop(self.send_random_request(session)),
             14 if self.destroys_data => self.wipe_or_corrupt_disk(session),
             15 | 16 => self.recover_region(session),
@@ -142,7 +147,7 @@ impl User {
     }
 
     fn split_at_random_key(&mut self, session: &mut Session) -> Option<Goal> {
-        let key = self.random_key();
+        let key = random_key(&mut self.rng);
         split_region(session, &key).then_some(Goal::Boundary(key))
     }
 
@@ -212,30 +217,6 @@ impl User {
         let (name, max) = self.pick(&CHANGEABLE_SETTINGS);
         let value = self.rng.between(0, max);
         session.send_inputs([ClusterMsg::Set(vec![(name, value)]).into()]);
-    }
-
-    fn submit_client_command(&mut self, session: &mut Session) {
-        use CommandKind::{Append, CompareAndSet, Delete, Get, Put, Scan};
-        let kind = self.pick(&[Put, Put, Put, Get, Get, Delete, Scan, Append, CompareAndSet]);
-        let replicas: Vec<_> = session
-            .page
-            .cluster()
-            .stores()
-            .into_iter()
-            .flat_map(|store| Consistency::ALL.map(|consistency| Some((store, consistency))))
-            .chain([None; 3])
-            .collect();
-        let inputs = [
-            ClientMsg::Edit(Field::Replica, replica_option(self.pick(&replicas))),
-            ClientMsg::Edit(Field::Key, self.random_key()),
-            ClientMsg::Edit(Field::Value, self.random_key()),
-            ClientMsg::Submit(kind),
-        ];
-        session.send_inputs(inputs.map(Msg::from));
-    }
-
-    fn random_key(&mut self) -> String {
-        format!("k{:03}", self.rng.below(12))
     }
 
     fn random_stores(&mut self, session: &Session) -> Vec<StoreId> {
