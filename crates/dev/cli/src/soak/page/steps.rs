@@ -9,6 +9,7 @@ use cluster::{
 use types::{
     action::Action,
     frame::OperationState,
+    scheduler::OperatorRequest,
     steps::{StepKind, Subject},
     time::VirtualTime,
 };
@@ -45,7 +46,11 @@ fn expectations(session: &Session) -> [Vec<Expectation>; 2] {
             ending: StepKind::OperationEnded(operation.state.clone()),
         })
         .collect();
-    // Healing sends requests of its own, which are not among the actions.
+    // Healing brings every store online. Those requests are not among the actions, and would be
+    // mistaken for the same request of the user.
+    actions.retain(|(_, action)| {
+        !matches!(action, Action::Operator { request: OperatorRequest::BringOnline { .. } })
+    });
     let requests = frame
         .admin
         .iter()
