@@ -23,6 +23,19 @@ async fn store_menu_crashes_selected_store() {
 }
 
 #[wasm_bindgen_test]
+async fn label_names_the_role_of_each_store() {
+    let mut page = Page::with_leader("stores=3").await;
+    let leader = page.wait_for_leader().await;
+    let role = |store: StoreId| {
+        page.text(&format!(".store-label[data-store='{}'] .store-label__role", store.get()))
+    };
+    assert_eq!(role(leader), "Leader");
+    for follower in page.followers() {
+        assert_eq!(role(follower), "Follower");
+    }
+}
+
+#[wasm_bindgen_test]
 async fn crash_tool_offers_leader() {
     let mut page = Page::with_leader("stores=3").await;
     let leader = page.wait_for_leader().await;
