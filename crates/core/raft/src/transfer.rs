@@ -48,26 +48,28 @@ impl<O: Instrumentation> Peer<O> {
         Ok(())
     }
 
-    /// Transfers leadership if the leader's disk has stalled for an election timeout while the rest
-    /// of the group has committed entries. A leader can apply only entries it has persisted, so it
-    /// cannot serve requests in this state.
+    /// Transfers leadership if the leader's disk has stalled for an election timeout while a voter
+    /// has persisted later entries. A leader can apply only entries it has persisted, so it cannot
+    /// serve requests in this state.
+    ///
+    /// After a failed transfer, the leader accepts entries for another election timeout, so that an
+    /// unusable transferee falls behind and is not chosen again.
     pub(crate) fn transfer_leader_if_disk_stalls(&mut self, ticks: u32) {
-        if !self.is_leader() || self.log.persisted() >= self.hard_state.commit {
+        let persisted = self.log.persisted();
+        let best = self
+            .followers
+            .iter()
+            .filter(|follower| follower.voter_sets.incoming && follower.matched() > persisted)
+            .max_by_key(|follower| (follower.matched(), Reverse(follower.id())));
+        if !self.is_leader() || best.is_none() || self.transfer.is_some() {
             self.disk_stalled_ticks = 0;
             return;
         }
         self.disk_stalled_ticks = self.disk_stalled_ticks.saturating_add(ticks);
-        if self.disk_stalled_ticks < self.config.election_ticks || self.transfer.is_some() {
+        if self.disk_stalled_ticks < self.config.election_ticks {
             return;
         }
         self.disk_stalled_ticks = 0;
-        let best = self
-            .followers
-            .iter()
-            .filter(|follower| {
-                follower.voter_sets.incoming && follower.matched() >= self.hard_state.commit
-            })
-            .max_by_key(|follower| (follower.matched(), Reverse(follower.id())));
         if let Some(to) = best.map(Progress::id) {
             // The transfer request cannot be rejected, because the chosen follower is a voter.
             let _ = self.transfer_leader(to);
