@@ -204,6 +204,15 @@ impl<O: Instrumentation> RawNode<O> {
         self.peer.propose_no_op()
     }
 
+    /// Appends a no-op entry, whose acknowledgments show which peers can persist entries.
+    ///
+    /// # Errors
+    ///
+    /// See [`RawNode::propose_no_op`].
+    pub fn append_no_op(&mut self) -> Result<(), ProposeError> {
+        self.peer.append_no_op()
+    }
+
     /// Appends a membership change to the leader's log (thesis, chapter 4). It takes effect on each
     /// peer when that peer's host applies the entry with [`RawNode::apply_conf_change`].
     ///
@@ -267,10 +276,11 @@ impl<O: Instrumentation> RawNode<O> {
     /// Makes the leader send a snapshot to a follower even if it could catch up from the log. Does
     /// nothing if this peer is not the leader or the follower is already waiting for a snapshot.
     ///
-    /// A follower ignores a snapshot that covers only entries it already has, so the leader appends
-    /// a no-op entry and withholds it from this follower. Once that entry is committed and applied,
-    /// [`Ready::snapshots_wanted`] requests a snapshot that includes it. If that takes more than 30
-    /// heartbeats, normal replication resumes.
+    /// A follower ignores a snapshot that covers only entries it has committed, so the leader
+    /// appends a no-op entry and withholds it from this follower. If the other voters do not commit
+    /// the entry within two heartbeats, the leader sends it, but withholds its commit index. Once
+    /// the entry is applied, [`Ready::snapshots_wanted`] requests a snapshot that includes it. If
+    /// that takes more than 30 heartbeats, normal replication resumes.
     pub fn force_snapshot(&mut self, to: PeerId) {
         self.peer.force_snapshot(to);
     }

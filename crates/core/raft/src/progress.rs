@@ -77,10 +77,24 @@ impl RetransmitTimer {
     }
 }
 
-/// The timeout for a snapshot requested with `force_snapshot`, in heartbeats. Such a snapshot
-/// cannot be generated until a new entry commits, which may never happen while replication to the
-/// follower is paused.
-const FORCED_SNAPSHOT_TIMEOUT_HEARTBEATS: u8 = 30;
+/// A snapshot requested with `force_snapshot`. It must include the no-op entry at `index`, and the
+/// follower must not commit that entry first, or it would ignore the snapshot.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+struct ForcedSnapshot {
+    index: LogIndex,
+    /// The number of heartbeats for which the snapshot has waited for the entry to be applied.
+    heartbeats: u8,
+    /// Whether the follower is kept from receiving the entry at all.
+    is_withheld: bool,
+}
+
+impl ForcedSnapshot {
+    /// After this many heartbeats, the leader assumes that the quorum needs the follower, and sends
+    /// it the entry.
+    const WITHHOLD_HEARTBEATS: u8 = 2;
+    /// After this many heartbeats, the leader gives up and resumes replication.
+    const TIMEOUT_HEARTBEATS: u8 = 30;
+}
 
 /// An append that the follower has not acknowledged yet.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
@@ -120,9 +134,7 @@ pub struct Progress {
     retransmit: RetransmitTimer,
     /// Whether the follower has responded since the last quorum check.
     recently_active: bool,
-    /// The number of heartbeats until a forced snapshot times out. Zero if the snapshot is not
-    /// forced.
-    forced_heartbeats_left: u8,
+    forced: Option<ForcedSnapshot>,
     /// The last index sent before the newest heartbeat, and the leader's commit index at that time.
     sent_before_heartbeat: Option<ExpectedIndexes>,
     /// The latest heartbeat round that the follower acknowledged.
@@ -145,7 +157,7 @@ impl Progress {
             may_send_empty: false,
             retransmit: RetransmitTimer::default(),
             recently_active: true,
-            forced_heartbeats_left: 0,
+            forced: None,
             sent_before_heartbeat: None,
             acked_round: 0,
             voter_sets,
@@ -292,15 +304,25 @@ impl Progress {
             ProgressState::Snapshot { last } => {
                 // As in etcd, replication resumes once the follower needs no compacted entries,
                 // even if it installed an older snapshot. If the snapshot is forced, replication
-                // resumes only after the follower acknowledges that snapshot's last index.
-                let awaited = last.unwrap_or(unsent);
-                let is_forced = self.forced_heartbeats_left > 0;
-                let required = if is_forced { awaited } else { awaited.min(truncated) };
+                // resumes only after an acknowledgment that must be the one for that snapshot.
+                let required = match self.forced {
+                    Some(forced) if forced.is_withheld => last.unwrap_or(unsent),
+                    Some(forced) => last.unwrap_or(unsent).max(forced.index.next()),
+                    None => last.unwrap_or(unsent).min(truncated),
+                };
                 if index >= required {
+                    self.forced = None;
                     self.become_replicate(index);
                 }
+                return advanced;
             }
             ProgressState::Replicate => {}
+        }
+        if let Some(forced) = self.forced
+            && index >= forced.index
+        {
+            self.become_snapshot();
+            self.forced = Some(forced);
         }
         advanced
     }
@@ -346,7 +368,7 @@ impl Progress {
     pub(crate) fn become_snapshot(&mut self) {
         self.become_probe(self.next, false);
         self.append_requested = false;
-        self.forced_heartbeats_left = 0;
+        self.forced = None;
         self.state = ProgressState::Snapshot { last: None };
     }
 
@@ -356,7 +378,35 @@ impl Progress {
     pub(crate) fn force_snapshot_after(&mut self, last: LogIndex) {
         self.next = last.next();
         self.become_snapshot();
-        self.forced_heartbeats_left = FORCED_SNAPSHOT_TIMEOUT_HEARTBEATS;
+        self.forced = Some(ForcedSnapshot { index: last.next(), heartbeats: 0, is_withheld: true });
+    }
+
+    /// The index that a snapshot for this follower must include.
+    #[must_use]
+    pub fn min_snapshot_index(&self) -> LogIndex {
+        self.forced.map_or(self.next, |forced| forced.index)
+    }
+
+    /// Limits `last` to the entries that the follower may receive before its forced snapshot.
+    pub(crate) fn limit_last_index(&self, last: LogIndex) -> LogIndex {
+        self.forced.map_or(last, |forced| last.min(forced.index))
+    }
+
+    /// Limits `commit` to the entries that the follower may commit before its forced snapshot.
+    pub(crate) fn limit_commit_index(&self, commit: LogIndex) -> LogIndex {
+        self.forced.map_or(commit, |forced| commit.min(forced.index.prev()))
+    }
+
+    /// Resumes replication if the follower's commit index shows that it has installed a forced
+    /// snapshot. Its acknowledgment does not show that if it already had the last entry.
+    pub(crate) fn finish_forced_snapshot(&mut self, follower_commit: LogIndex) -> bool {
+        let is_installed =
+            self.forced.is_some_and(|forced| forced.index <= follower_commit.min(self.matched));
+        if is_installed {
+            self.forced = None;
+            self.become_replicate(self.matched);
+        }
+        is_installed
     }
 
     /// Whether this follower needs a snapshot that the host has not provided yet.
@@ -365,11 +415,23 @@ impl Progress {
         self.state == ProgressState::Snapshot { last: None }
     }
 
-    /// Advances the timeout of a forced snapshot by one heartbeat. Returns `false` once the timeout
-    /// has expired.
-    pub(crate) fn tick_forced_snapshot(&mut self) -> bool {
-        self.forced_heartbeats_left = self.forced_heartbeats_left.saturating_sub(1);
-        self.forced_heartbeats_left > 0
+    /// Advances a forced snapshot that waits for its entry by one heartbeat. The follower may leave
+    /// the snapshot state until it has acknowledged that entry. Returns `false` on timeout.
+    pub(crate) fn tick_forced_snapshot(&mut self, commit: LogIndex) -> bool {
+        let Some(forced) = &mut self.forced else {
+            return false;
+        };
+        forced.heartbeats += 1;
+        let is_needed =
+            forced.heartbeats > ForcedSnapshot::WITHHOLD_HEARTBEATS && commit < forced.index;
+        if forced.heartbeats >= ForcedSnapshot::TIMEOUT_HEARTBEATS {
+            return false;
+        }
+        if forced.is_withheld && is_needed {
+            forced.is_withheld = false;
+            self.become_probe(self.next, false);
+        }
+        true
     }
 
     /// Records that a snapshot up to `last` was sent. No further appends or snapshots are sent
@@ -386,6 +448,7 @@ impl Progress {
     pub(crate) fn leave_snapshot_state(&mut self, arrived: bool) {
         if let ProgressState::Snapshot { last } = self.state {
             let after = last.filter(|_| arrived).map_or(LogIndex::ZERO, LogIndex::next);
+            self.forced = None;
             self.become_probe(after.max(self.matched.next()), true);
         }
     }

@@ -70,6 +70,12 @@ impl<O: Instrumentation> Peer<O> {
         Ok(())
     }
 
+    pub(crate) fn append_no_op(&mut self) -> Result<(), ProposeError> {
+        self.check_accepts_proposals()?;
+        self.append_as_leader(EntryKind::NoOp, Bytes::new());
+        Ok(())
+    }
+
     fn count_uncommitted_bytes(&self) -> usize {
         self.log
             .entries(self.hard_state.commit.next(), self.log.last_index())
@@ -127,6 +133,7 @@ impl<O: Instrumentation> Peer<O> {
         );
         let to = follower.id();
         let next = follower.next();
+        let last = follower.limit_last_index(self.log.last_index());
         let Some(term) = self.log.term(next.prev()) else {
             self.request_snapshot(at);
             return;
@@ -134,18 +141,17 @@ impl<O: Instrumentation> Peer<O> {
         let (entries, bytes) = if !with_entries {
             (Entries::default(), 0)
         } else if follower.is_probing() {
-            self.entries_for_probe(next, follower.is_probe_retransmitted())
+            self.entries_for_probe(next, last, follower.is_probe_retransmitted())
         } else {
-            self.entries_to_send(next, self.config.limits.append_bytes)
+            self.entries_to_send(next, last, self.config.limits.append_bytes)
         };
         let end = entries.last().map(|entry| entry.index);
         let body = MessageBody::Append {
             prev: LogPosition { index: next.prev(), term },
             entries,
-            commit: self.hard_state.commit,
+            commit: follower.limit_commit_index(self.hard_state.commit),
         };
         self.send(to, body, false);
-        let last = self.log.last_index();
         let limits = &self.config.limits;
         let follower = &mut self.followers[at];
         follower.on_append_sent(end, bytes);
@@ -154,9 +160,8 @@ impl<O: Instrumentation> Peer<O> {
         }
     }
 
-    /// Returns the entries starting at `from` that fit in one append, and their size in bytes.
-    fn entries_to_send(&self, from: LogIndex, bytes: usize) -> (Entries, usize) {
-        let last = self.log.last_index();
+    /// Returns the entries from `from` to `last` that fit in one append, and their size in bytes.
+    fn entries_to_send(&self, from: LogIndex, last: LogIndex, bytes: usize) -> (Entries, usize) {
         if from > last {
             return (Entries::default(), 0);
         }
@@ -166,18 +171,23 @@ impl<O: Instrumentation> Peer<O> {
 
     /// Returns the entries to send in a probe, and their size in bytes. Returns no entries if the
     /// first one exceeds the size limit for probes.
-    fn entries_for_probe(&self, from: LogIndex, is_retransmitted: bool) -> (Entries, usize) {
+    fn entries_for_probe(
+        &self,
+        from: LogIndex,
+        last: LogIndex,
+        is_retransmitted: bool,
+    ) -> (Entries, usize) {
         let max_bytes =
             if is_retransmitted { MAX_RETRANSMITTED_PROBE_BYTES } else { MAX_PROBE_BYTES };
         let limit = self.config.limits.append_bytes.min(max_bytes);
-        let (entries, bytes) = self.entries_to_send(from, limit);
+        let (entries, bytes) = self.entries_to_send(from, last, limit);
         if bytes <= max_bytes { (entries, bytes) } else { (Entries::default(), 0) }
     }
 
     /// Sends a heartbeat to each follower, in the form of an empty append if `heartbeat_as_append`
     /// is set.
     pub(crate) fn send_heartbeats(&mut self) {
-        self.abort_stalled_snapshots();
+        self.tick_forced_snapshots();
         if !self.config.heartbeat_as_append {
             self.send_heartbeat_round();
             return;
@@ -211,7 +221,7 @@ impl<O: Instrumentation> Peer<O> {
             let follower = &mut self.followers[at];
             follower.on_heartbeat_sent(self.hard_state.commit);
             let to = follower.id();
-            let matched = follower.matched();
+            let matched = follower.limit_commit_index(follower.matched());
             let commit = rule!(
                 self.instrumentation,
                 heartbeat_commit_index(matched, self.hard_state.commit)
@@ -243,7 +253,7 @@ impl<O: Instrumentation> Peer<O> {
         assert!(index <= last, "{from} acknowledges {index}, but the log ends at {last}");
         let follower = &mut self.followers[at];
         let advanced = follower.on_append_acked(index, truncated);
-        if follower.next() <= last {
+        if follower.next() <= follower.limit_last_index(last) {
             follower.request_append();
         }
         if advanced {
@@ -288,6 +298,10 @@ impl<O: Instrumentation> Peer<O> {
         let Some(at) = self.find_follower_position(from) else {
             return;
         };
+        if self.followers[at].finish_forced_snapshot(follower_commit) {
+            self.followers[at].request_append();
+            self.report_follower_progress(at);
+        }
         let follower = &mut self.followers[at];
         follower.mark_active();
         let ExpectedIndexes { last, commit } =

@@ -30,7 +30,7 @@ impl<O: Instrumentation> Peer<O> {
 
     /// Forces a snapshot for a follower; see [`crate::RawNode::force_snapshot`]. Pauses replication
     /// to the follower and appends a no-op entry, so that the snapshot includes an entry that the
-    /// follower does not have.
+    /// follower has not committed.
     pub(crate) fn force_snapshot(&mut self, to: PeerId) {
         if self.check_accepts_proposals().is_err() {
             return;
@@ -49,21 +49,26 @@ impl<O: Instrumentation> Peer<O> {
     pub(crate) fn retry_snapshot_request(&mut self, at: usize) {
         let follower = &self.followers[at];
         let to = follower.id();
-        let can_generate = follower.next() <= self.applied;
+        let can_generate = follower.min_snapshot_index() <= self.applied;
         if follower.is_awaiting_snapshot() && can_generate && !self.snapshots_wanted.contains(&to) {
             self.snapshots_wanted.push(to);
         }
     }
 
-    /// Called on each heartbeat. Aborts any forced snapshot whose no-op entry was not committed and
-    /// applied in time, so that normal replication resumes.
-    pub(crate) fn abort_stalled_snapshots(&mut self) {
+    /// Called on each heartbeat, for the forced snapshots whose no-op entry is not applied yet.
+    /// Replicates the entry to a follower that the quorum may need, and eventually aborts the
+    /// snapshot, so that normal replication resumes.
+    pub(crate) fn tick_forced_snapshots(&mut self) {
         for at in 0..self.followers.len() {
             let follower = &mut self.followers[at];
-            let is_waiting = follower.is_awaiting_snapshot() && follower.next() > self.applied;
-            if is_waiting && !follower.tick_forced_snapshot() {
-                let to = follower.id();
+            if !follower.is_awaiting_snapshot() || follower.min_snapshot_index() <= self.applied {
+                continue;
+            }
+            let to = follower.id();
+            if !follower.tick_forced_snapshot(self.hard_state.commit) {
                 self.report_snapshot(to, false);
+            } else if follower.is_probing() {
+                self.report_follower_progress(at);
             }
         }
     }
@@ -142,6 +147,7 @@ impl<O: Instrumentation> Peer<O> {
                 last,
                 commit: self.hard_state.commit,
                 own_term: self.log.term(last.index),
+                own_last: self.log.last_index(),
             })
         )
     }

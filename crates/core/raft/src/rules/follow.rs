@@ -107,6 +107,8 @@ pub struct SnapshotCheck {
     pub commit: LogIndex,
     /// The term of the local entry at `last.index`, or `None` if it is outside the log.
     pub own_term: Option<Term>,
+    /// The last index of the local log.
+    pub own_last: LogIndex,
 }
 
 /// What a follower does with a snapshot. See [`decide_snapshot_restore`].
@@ -114,7 +116,7 @@ pub struct SnapshotCheck {
 pub enum SnapshotVerdict {
     /// Everything in the snapshot is already committed locally.
     Stale,
-    /// The log already contains the snapshot's entries, so only the commit index advances.
+    /// The log contains the snapshot's entries and later ones, so only the commit index advances.
     FastForward,
     /// The snapshot replaces the whole log and the state machine.
     Restore,
@@ -123,11 +125,14 @@ pub enum SnapshotVerdict {
 /// Decides whether a follower installs a snapshot (paper, section 7; etcd: `restore`). Installing
 /// one deletes the whole log (pitfall S0-4). Even entries beyond the snapshot's last index are
 /// deleted, because the log conflicts with the snapshot at that index.
+///
+/// Unlike in etcd, a log that ends exactly at the snapshot's last entry is replaced too. That loses
+/// nothing, and lets a forced snapshot reach a follower that had to acknowledge the entry.
 #[must_use]
 pub fn decide_snapshot_restore(check: &SnapshotCheck) -> SnapshotVerdict {
     if check.last.index <= check.commit {
         SnapshotVerdict::Stale
-    } else if check.own_term == Some(check.last.term) {
+    } else if check.own_term == Some(check.last.term) && check.own_last > check.last.index {
         SnapshotVerdict::FastForward
     } else {
         SnapshotVerdict::Restore

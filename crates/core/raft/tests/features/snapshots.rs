@@ -328,16 +328,34 @@ mod forced {
     }
 
     #[test]
-    fn forced_snapshot_times_out_without_quorum() {
+    fn forced_snapshot_reaches_follower_that_quorum_needs() {
         let mut network = synced_network(2);
         network.node_mut(1).force_snapshot(peer(2));
         network.propose(1, "more data");
         assert_eq!(network.commit_indexes(), [2; 2]);
-        for _ in 0..40 {
+        for _ in 0..6 {
             network.send_heartbeats(1);
         }
-        assert_eq!(network.count_sent_messages(MessageKind::Snapshot), 0);
+        assert_eq!(network.count_sent_messages(MessageKind::Snapshot), 1);
+        assert_eq!(network.node(2).log().truncated(), position(3, 1));
         assert_eq!(network.commit_indexes(), [4; 2]);
+    }
+
+    #[test]
+    fn forced_snapshot_times_out_without_quorum() {
+        let mut node = new_node(1, 5, Restored::default());
+        elect_and_commit(&mut node, &[2, 3, 4, 5]);
+        node.force_snapshot(peer(2));
+        for _ in 0..3 {
+            node.advance_ticks(1);
+        }
+        drain_messages(&mut node);
+        step(&mut node, 2, 1, append_matched(2));
+        assert_eq!(progress_state_of_peer_2(&node), ProgressState::Snapshot { last: None });
+        for _ in 0..27 {
+            node.advance_ticks(1);
+        }
+        assert_eq!(progress_state_of_peer_2(&node), ProgressState::Probe { waiting: true });
     }
 
     #[test]
@@ -367,9 +385,12 @@ mod follower_side {
 
     #[test]
     fn would_restore_snapshot_agrees_with_step() {
-        for (term_num, last, restores) in
-            [(2, position(10, 1), true), (2, position(3, 1), false), (1, position(10, 1), false)]
-        {
+        for (term_num, last, restores) in [
+            (2, position(10, 1), true),
+            (2, position(3, 1), true),
+            (2, position(2, 1), false),
+            (1, position(10, 1), false),
+        ] {
             let mut node = follower_with_log(&[1, 1, 1], 1);
             let sent = message(1, 2, term_num, snapshot_body(last, VOTERS));
             assert_eq!(node.would_restore_snapshot(&sent), Ok(restores), "{sent:?}");
@@ -454,13 +475,13 @@ mod follower_side {
         let entries = crate::harness::entries(&[1, 1, 1]);
         step(&mut node, 1, 2, append(position(0, 0), entries, 0));
         let first = take_ready(&mut node);
-        step(&mut node, 1, 2, snapshot_body(position(3, 1), VOTERS));
+        step(&mut node, 1, 2, snapshot_body(position(2, 1), VOTERS));
         let second = take_ready(&mut node);
         assert_eq!((second.messages, second.committed.to_vec()), (vec![], vec![]));
-        let response = message(2, 1, 2, append_matched(3));
+        let response = message(2, 1, 2, append_matched(2));
         assert_eq!(second.messages_after_persist, [response]);
         node.persisted(first.number);
-        assert_eq!(drain_readys(&mut node).committed.len(), 3);
+        assert_eq!(drain_readys(&mut node).committed.len(), 2);
     }
 
     #[test]
