@@ -54,7 +54,7 @@ pub struct Rules {
     /// See [`is_conf_change_current`].
     pub is_conf_change_current: fn(RegionEpoch, RegionEpoch) -> bool,
     /// See [`must_join_as_learner`].
-    pub must_join_as_learner: fn(&JoinCheck) -> bool,
+    pub must_join_as_learner: fn(bool) -> bool,
     /// See [`needs_proposal`].
     pub needs_proposal: fn(bool) -> bool,
     /// See [`should_increment_conf_ver`].

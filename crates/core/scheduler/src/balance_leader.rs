@@ -1,13 +1,19 @@
 //! The leader balancer, which transfers leadership from stores with many leaders to stores with
 //! few.
 
+use std::collections::VecDeque;
+
 use types::{
     id::{RegionId, StoreId},
-    scheduler::OperatorReason,
+    scheduler::{OperatorReason, OperatorStep},
+    sorted::{SortedMap, SortedSet},
     store::PeerMeta,
 };
 
-use crate::{operators::Operators, region::RegionInfo, rng::Rng, rules::Rules, steps::PlanContext};
+use crate::{
+    cluster_map::StoreRegions, operators::Operators, region::RegionInfo, rules::Rules,
+    steps::PlanContext,
+};
 
 /// The maximum number of concurrent leader transfers (TinyKV: `LeaderScheduleLimit`).
 pub const MAX_LEADER_TRANSFERS: usize = 4;
@@ -20,84 +26,83 @@ pub struct Transfer {
     pub to: PeerMeta,
 }
 
-/// Plans the next leader transfer, or returns `None` if no transfer improves the balance. Stores
-/// are ranked by leader count. The planner first tries a transfer from the store with the most
-/// leaders, and then a transfer to the store with the fewest. If neither is possible, it continues
-/// with the next store from each end of the ranking.
+/// Plans the next leader transfer, or returns `None` if the placement allows no better balance.
+///
+/// The regions of a busy store may have no follower on an idle one. The planner therefore searches
+/// for the shortest chain of transfers between the two, and starts with the last transfer. Each
+/// store in between gives up a leader before it gains one.
 #[must_use]
 pub fn plan_transfer(
     ctx: &PlanContext<'_>,
     rules: &Rules,
     operators: &Operators,
-    rng: &mut Rng,
 ) -> Option<Transfer> {
     if operators.running_count(&[OperatorReason::BalanceLeader]) >= MAX_LEADER_TRANSFERS {
         return None;
     }
-    let mut stores: Vec<_> = ctx
-        .cluster
-        .stores()
-        .iter()
-        .filter(|store| store.can_be_target(ctx.options, ctx.now))
-        .collect();
-    stores.sort_by_key(|store| (store.status.leaders, store.id));
-    stores.iter().rev().zip(&stores).find_map(|(most, fewest)| {
-        plan_transfer_from(ctx, rules, operators, rng, most.id)
-            .or_else(|| plan_transfer_to(ctx, rules, operators, rng, fewest.id))
-    })
+    let counts = leader_counts(ctx, operators);
+    let fewest = *counts.values().min()?;
+    let levels: SortedSet<u64> = counts.values().copied().collect();
+    let levels =
+        levels.iter().rev().filter(|count| (rules.should_transfer_leader)(**count, fewest));
+    for &count in levels {
+        let sources = counts.iter().filter(|(_, other)| **other == count);
+        let mut queue: VecDeque<StoreId> = sources.map(|(store, _)| *store).collect();
+        let mut visited: SortedSet<StoreId> = queue.iter().copied().collect();
+        while let Some(from) = queue.pop_front() {
+            let transfers = possible_transfers(ctx, operators, from);
+            let count_on = |store: &StoreId| counts.get(store).copied().unwrap_or(0);
+            if let Some((to, transfer)) = transfers.iter().min_by_key(|(to, _)| count_on(to))
+                && (rules.should_transfer_leader)(count, count_on(to))
+            {
+                return Some(*transfer);
+            }
+            queue.extend(transfers.keys().copied().filter(|to| visited.insert(*to)));
+        }
+    }
+    None
 }
 
-fn plan_transfer_from(
+/// How many regions each available store will lead once the running operators have finished.
+fn leader_counts(ctx: &PlanContext<'_>, operators: &Operators) -> SortedMap<StoreId, u64> {
+    let stores = ctx.cluster.stores().iter().filter(|store| ctx.can_be_target(store.id));
+    let mut counts: SortedMap<StoreId, u64> =
+        stores.map(|store| (store.id, store.status.leaders)).collect();
+    for operator in operators.running() {
+        let Some(OperatorStep::TransferLeader { to }) = operator.remaining_steps().first() else {
+            continue;
+        };
+        let from = ctx.cluster.map().get(operator.region()).and_then(RegionInfo::leader_store);
+        if let Some(count) = from.and_then(|from| counts.get_mut(&from)) {
+            *count = count.saturating_sub(1);
+        }
+        if let Some(count) = counts.get_mut(&to.store) {
+            *count += 1;
+        }
+    }
+    counts
+}
+
+/// One transfer for each store that can take over a region from `from`.
+fn possible_transfers(
     ctx: &PlanContext<'_>,
-    rules: &Rules,
     operators: &Operators,
-    rng: &mut Rng,
     from: StoreId,
-) -> Option<Transfer> {
-    let led: Vec<RegionId> = ctx.cluster.map().regions_on(from)?.leaders().collect();
-    let info = pick_region(ctx, operators, rng, led)?;
-    let mut followers: Vec<PeerMeta> = info.followers().collect();
-    followers.sort_by_key(|peer| (leader_count(ctx, peer.store), peer.store));
-    let to = followers.into_iter().find(|to| {
-        let should_transfer =
-            (rules.should_transfer_leader)(leader_count(ctx, from), leader_count(ctx, to.store));
-        should_transfer && ctx.can_lead(info, *to)
-    })?;
-    Some(Transfer { region: info.id(), to })
-}
-
-fn plan_transfer_to(
-    ctx: &PlanContext<'_>,
-    rules: &Rules,
-    operators: &Operators,
-    rng: &mut Rng,
-    to: StoreId,
-) -> Option<Transfer> {
-    let followed: Vec<RegionId> = ctx.cluster.map().regions_on(to)?.followers().collect();
-    let info = pick_region(ctx, operators, rng, followed)?;
-    let from = info.leader_store()?;
-    let should_transfer =
-        (rules.should_transfer_leader)(leader_count(ctx, from), leader_count(ctx, to));
-    let to = info.region.peer_on(to)?;
-    (should_transfer && ctx.can_lead(info, to)).then_some(Transfer { region: info.id(), to })
-}
-
-fn leader_count(ctx: &PlanContext<'_>, store: StoreId) -> u64 {
-    ctx.cluster.stores().get(store).map_or(0, |store| store.status.leaders)
-}
-
-/// Picks a random region whose peers are all healthy and that has no operator.
-fn pick_region<'a>(
-    ctx: &PlanContext<'a>,
-    operators: &Operators,
-    rng: &mut Rng,
-    regions: Vec<RegionId>,
-) -> Option<&'a RegionInfo> {
+) -> SortedMap<StoreId, Transfer> {
     let map = ctx.cluster.map();
-    let is_free = |id: &RegionId| {
-        let is_healthy = map.get(*id).is_some_and(RegionInfo::is_healthy);
-        is_healthy && ctx.cluster.has_heartbeat_from(*id) && operators.get(*id).is_none()
-    };
-    let free: Vec<RegionId> = regions.into_iter().filter(is_free).collect();
-    map.get(rng.pick(&free)?)
+    let mut transfers = SortedMap::new();
+    let led = map.regions_on(from).into_iter().flat_map(StoreRegions::leaders);
+    for info in led.filter_map(|id| map.get(id)) {
+        let region = info.id();
+        let is_free = ctx.cluster.has_heartbeat_from(region) && operators.get(region).is_none();
+        if !is_free || !info.has_quorum() {
+            continue;
+        }
+        for to in info.followers() {
+            if ctx.can_lead(info, to) && !ctx.is_backing_off(info, to.store) {
+                transfers.entry(to.store).or_insert(Transfer { region, to });
+            }
+        }
+    }
+    transfers
 }

@@ -26,9 +26,15 @@ pub struct Move {
     pub to: StoreId,
 }
 
+/// A store's size in bytes once the running operators have finished.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct StoreLoad {
+    size: u64,
+    store: StoreId,
+}
+
 /// Plans the next move, or returns `None` if no move improves the balance. Sources are tried from
-/// fullest to emptiest, and the target is the emptiest store without a replica of the region.
-/// Stores that are down or offline are excluded.
+/// fullest to emptiest. Stores that are down or offline are excluded.
 #[must_use]
 pub fn plan_move(
     ctx: &PlanContext<'_>,
@@ -39,53 +45,68 @@ pub fn plan_move(
     if operators.running_count(&[OperatorReason::BalanceRegion]) >= MAX_REPLICA_MOVES {
         return None;
     }
-    let mut stores: Vec<(u64, StoreId)> = ctx
-        .cluster
-        .stores()
-        .iter()
-        .filter(|store| store.is_schedulable(ctx.options, ctx.now))
-        .map(|store| {
-            let SizeChanges { incoming, outgoing } =
-                operators.pending_size_changes(ctx.cluster, store.id);
-            let size = store.status.region_size.saturating_add(incoming);
-            (size.saturating_sub(outgoing), store.id)
-        })
-        .collect();
-    stores.sort();
-    stores.iter().rev().find_map(|(source, from)| {
-        let info = pick_region(ctx, operators, rng, *from)?;
-        let is_target =
-            |store: StoreId| info.region.peer_on(store).is_none() && ctx.can_be_target(store);
-        let (target, to) = stores.iter().find(|(_, store)| is_target(*store))?;
-        let check = MoveCheck { source: *source, target: *target, region: info.balance_size() };
-        let should_move = (rules.check_replica_move)(&check) == MoveVerdict::Worth;
-        should_move.then_some(Move { region: info.id(), from: *from, to: *to })
+    let loads = store_loads(ctx, operators);
+    loads.iter().rev().find_map(|source| {
+        let regions = ctx.cluster.map().regions_on(source.store)?;
+        let mut pick = |regions: &mut dyn Iterator<Item = RegionId>| {
+            let movable = regions.filter_map(|id| movable_region(ctx, operators, id));
+            let moves: Vec<Move> = movable
+                .filter_map(|info| plan_move_of(ctx, rules, info, *source, &loads))
+                .collect();
+            rng.pick(&moves)
+        };
+        pick(&mut regions.pending_regions())
+            .or_else(|| pick(&mut regions.followers()))
+            .or_else(|| pick(&mut regions.leaders()))
     })
 }
 
-/// Picks a random region on `store`, preferring pending peers, then followers, then leaders. Skips
-/// regions with the wrong number of replicas, which `repair` handles.
-fn pick_region<'a>(
+/// The loads of the stores that take part in balancing, emptiest first.
+fn store_loads(ctx: &PlanContext<'_>, operators: &Operators) -> Vec<StoreLoad> {
+    let mut loads = Vec::new();
+    for store in ctx.cluster.stores().iter() {
+        if store.is_schedulable(ctx.options, ctx.now) {
+            let SizeChanges { incoming, outgoing } = operators.pending_size_changes(ctx, store.id);
+            let overhead = store.status.regions.saturating_mul(ctx.options.replica_overhead_bytes);
+            let size = store.status.region_size.saturating_add(overhead).saturating_add(incoming);
+            loads.push(StoreLoad { size: size.saturating_sub(outgoing), store: store.id });
+        }
+    }
+    loads.sort();
+    loads
+}
+
+/// Skips regions with the wrong number of replicas, which `repair` handles.
+fn movable_region<'a>(
     ctx: &PlanContext<'a>,
     operators: &Operators,
-    rng: &mut Rng,
-    store: StoreId,
+    id: RegionId,
 ) -> Option<&'a RegionInfo> {
-    let map = ctx.cluster.map();
-    let store_regions = map.regions_on(store)?;
-    let is_free = |id: &RegionId| {
-        map.get(*id).is_some_and(|info| {
-            info.region.peers.len() as u64 == ctx.options.max_replicas
-                && info.leader.is_some()
-                && ctx.cluster.has_heartbeat_from(*id)
-                && operators.get(*id).is_none()
-        })
+    let info = ctx.cluster.map().get(id)?;
+    let is_free = ctx.cluster.has_heartbeat_from(id) && operators.get(id).is_none();
+    let is_complete = info.region.peers.len() as u64 == ctx.options.max_replicas;
+    (is_free && is_complete && info.leader.is_some() && info.has_quorum()).then_some(info)
+}
+
+/// Plans a move to the emptiest available store without a replica, if that improves the balance.
+fn plan_move_of(
+    ctx: &PlanContext<'_>,
+    rules: &Rules,
+    info: &RegionInfo,
+    source: StoreLoad,
+    loads: &[StoreLoad],
+) -> Option<Move> {
+    let target = loads.iter().find(|StoreLoad { store, .. }| {
+        info.region.peer_on(*store).is_none()
+            && ctx.can_be_target(*store)
+            && !ctx.is_backing_off(info, *store)
+    })?;
+    let check = MoveCheck {
+        source: source.size,
+        target: target.size,
+        region: info.balance_size(),
+        overhead: ctx.options.replica_overhead_bytes,
     };
-    let mut pick_free = |regions: &mut dyn Iterator<Item = RegionId>| {
-        let free: Vec<RegionId> = regions.filter(is_free).collect();
-        map.get(rng.pick(&free)?)
-    };
-    pick_free(&mut store_regions.pending_regions())
-        .or_else(|| pick_free(&mut store_regions.followers()))
-        .or_else(|| pick_free(&mut store_regions.leaders()))
+    let should_move = (rules.check_replica_move)(&check) == MoveVerdict::Worth;
+    should_move.then_some(Move { region: info.id(), from: source.store, to: target.store })
 }

@@ -19,7 +19,7 @@ use crate::{
     region::RegionInfo,
     region_ids::RegionIds,
     rng::Rng,
-    rows::{self, LoadedRows},
+    rows::{self, LoadedRows, RegionRow},
     rules::{CORRECT, RuleRegistry, Rules},
     scheduler::{Scheduler, clamp_options},
 };
@@ -95,6 +95,7 @@ impl Scheduler {
                 .then(|| RegionIds::starting_at(config.first_region.id.next())),
             operators: Operators::default(),
             orphan_peers: SortedMap::new(),
+            interrupted: SortedMap::new(),
             split_parents: SortedMap::new(),
             recently_resized: Vec::new(),
             rng: Rng::new(config.seed),
@@ -147,8 +148,14 @@ impl Scheduler {
         }
         self.written = store_rows::last_cycle(image)?;
         self.durable = self.written;
-        for info in regions {
+        for RegionRow { mut info, requested } in regions {
             let region = info.id();
+            // The row is not rewritten when a peer recovers or catches up.
+            info.pending.clear();
+            info.down.clear();
+            if !requested.is_empty() {
+                self.interrupted.insert(region, requested);
+            }
             self.skip_ids_used_by_region(&info.region);
             let displaced = self.cluster.put(info, self.now);
             if let Some(other) = displaced.evicted.first() {

@@ -10,6 +10,7 @@ use types::{
 };
 
 use crate::{
+    backoff::{Backoffs, DOWN_PEER_BACKOFF_US, LeaderLink},
     cluster_map::{ClusterMap, Displaced},
     region::RegionInfo,
     rules::{HeartbeatCheck, HeartbeatVerdict, Rules},
@@ -32,6 +33,7 @@ pub enum Stale {
 pub struct Cluster {
     map: ClusterMap,
     stores: Stores,
+    backoffs: Backoffs,
     /// The highest leader term reported for each region since the scheduler started.
     leader_terms: SortedMap<RegionId, Term>,
     /// Replaced regions that left a gap in the map. Their versions keep a stale region, such as the
@@ -68,6 +70,23 @@ impl Cluster {
     /// Mutable access to the known stores.
     pub const fn stores_mut(&mut self) -> &mut Stores {
         &mut self.stores
+    }
+
+    #[must_use]
+    pub const fn backoffs(&self) -> &Backoffs {
+        &self.backoffs
+    }
+
+    /// Avoids `target` for the regions that share the leader's store of `info`.
+    pub(crate) fn back_off(&mut self, info: &RegionInfo, target: StoreId, until: StoreTime) {
+        if let Some(leader) = info.leader_store() {
+            self.backoffs.extend(LeaderLink { leader, target }, until);
+        }
+    }
+
+    /// The highest term in which a leader has reported `region` since the scheduler started.
+    pub(crate) fn leader_term(&self, region: RegionId) -> Option<Term> {
+        self.leader_terms.get(&region).copied()
     }
 
     /// Whether `region` has sent a heartbeat since the scheduler started.
@@ -118,6 +137,11 @@ impl Cluster {
             }
         }
         self.leader_terms.insert(region, term);
+        if !info.down.is_empty() && info.has_quorum() {
+            for peer in info.region.peers.iter().filter(|peer| info.is_down(peer.id)) {
+                self.back_off(&info, peer.store, now.saturating_plus(DOWN_PEER_BACKOFF_US));
+            }
+        }
         Ok(self.put(info, now))
     }
 

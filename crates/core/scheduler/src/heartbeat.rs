@@ -17,13 +17,13 @@ pub const MAX_PEERS: usize = 64;
 /// # Errors
 ///
 /// Returns the first problem found: malformed region metadata, a leader that is not a voter on
-/// store `from`, or a pending peer or learner that is not a member.
+/// store `from`, or a listed peer that is not a member.
 pub fn validate_heartbeat(
     heartbeat: &RegionHeartbeat,
     from: StoreId,
     max_id: u64,
 ) -> Result<(), Refused> {
-    let RegionHeartbeat { region, leader, pending, learners, .. } = heartbeat;
+    let RegionHeartbeat { region, leader, pending, down, learners, .. } = heartbeat;
     validate_region(region, max_id)?;
     if leader.store != from || region.peer(leader.id) != Some(*leader) {
         return Err(Refused::BadLeader);
@@ -32,7 +32,7 @@ pub fn validate_heartbeat(
         return Err(Refused::BadLeader);
     }
     let is_unknown = |id: &PeerId| region.peer(*id).is_none();
-    if pending.iter().any(is_unknown) || learners.iter().any(is_unknown) {
+    if pending.iter().chain(learners).chain(down.iter().map(|peer| &peer.id)).any(is_unknown) {
         return Err(Refused::UnknownMember);
     }
     Ok(())

@@ -7,6 +7,7 @@
 //!   validates the reports.
 //! * [`operator`] and [`operators`] execute changes step by step. [`steps`] plans them for
 //!   [`repair`], [`balance_region`], [`balance_leader`] and user requests ([`manual`]).
+//! * [`backoff`] steers those plans away from stores that a leader could not use.
 //! * [`ids`] allocates IDs, each only after its reservation is durable.
 //! * [`rules`] holds the decisions that an injected bug can replace.
 //!
@@ -70,6 +71,7 @@
 
 #![deny(clippy::float_arithmetic)]
 
+pub mod backoff;
 pub mod balance_leader;
 pub mod balance_region;
 mod boot;
@@ -78,6 +80,7 @@ pub mod cluster_map;
 pub mod heartbeat;
 pub mod ids;
 pub mod inherit;
+mod leftover;
 pub mod manual;
 mod merge;
 pub mod operator;

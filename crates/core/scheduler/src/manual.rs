@@ -45,8 +45,13 @@ pub fn plan_steps(
             Ok(steps::plan_add_peer(ctx.options, new_peer(store)?))
         }
         OperatorRequest::RemovePeer { store, .. } => {
-            peer_on(store)?;
-            steps::plan_remove_peer(ctx, info, store, None).ok_or(AdminError::NoSuccessor)
+            let peer = peer_on(store)?;
+            let steps = steps::plan_remove_peer(ctx, info, store, None);
+            let steps = steps.ok_or(AdminError::NoSuccessor)?;
+            if info.needs_for_quorum(peer) {
+                return Err(AdminError::UnsafeChange);
+            }
+            Ok(steps)
         }
         OperatorRequest::MovePeer { from, to, .. } => {
             let steps = steps::plan_move_peer(ctx, info, from, to, new_peer(to)?.id);
@@ -61,6 +66,9 @@ pub fn plan_steps(
                 return Err(AdminError::NoChange);
             }
             check_reachable(to.store)?;
+            if info.is_down(to.id) && info.has_quorum() {
+                return Err(AdminError::PeerDown(to.store));
+            }
             Ok(vec![OperatorStep::TransferLeader { to }])
         }
         OperatorRequest::Split { ref key, .. } => match key {

@@ -7,7 +7,7 @@
 use types::{
     admin::AdminError,
     event::EventId,
-    id::RegionId,
+    id::{RegionId, StoreId},
     io::Output,
     scheduler::{OperatorEnd, OperatorReason, OperatorStep},
     store::PeerMeta,
@@ -17,6 +17,15 @@ use crate::{operator::Operator, region::RegionInfo, scheduler::Scheduler, steps}
 
 /// The maximum number of concurrent automatic merges (PD: `merge-schedule-limit`).
 const MAX_MERGES: usize = 8;
+
+/// A store of `target` on which either region has a peer that is down.
+fn down_store_of_target(source: &RegionInfo, target: &RegionInfo) -> Option<StoreId> {
+    let is_down = |info: &RegionInfo, store| {
+        info.region.peer_on(store).is_some_and(|peer| info.is_down(peer.id))
+    };
+    let mut stores = target.region.peers.iter().map(|peer| peer.store);
+    stores.find(|store| is_down(source, *store) || is_down(target, *store))
+}
 
 impl Scheduler {
     /// Plans the next replica change that aligns `source` with `target`, followed by the merge.
@@ -42,12 +51,14 @@ impl Scheduler {
         if let Some(store) = stores.find(is_unreachable) {
             return Err(AdminError::ReplicaBehind(store));
         }
+        if let Some(store) = down_store_of_target(source, &right) {
+            return Err(AdminError::ReplicaBehind(store));
+        }
+        // Unusable replicas go first, because the quorum may need the others until then.
         let only_in = |one: &RegionInfo, other: &RegionInfo| {
-            one.region
-                .peers
-                .iter()
-                .map(|peer| peer.store)
-                .find(|store| other.region.peer_on(*store).is_none())
+            let peers = one.region.peers.iter();
+            let extra = peers.filter(|peer| other.region.peer_on(peer.store).is_none());
+            extra.min_by_key(|peer| one.is_usable(peer.id)).map(|peer| peer.store)
         };
         let mut plan = Vec::new();
         let mut added = None;
@@ -115,6 +126,10 @@ impl Scheduler {
             return None;
         }
         if self.operators.running_count(&[OperatorReason::MergeSmall]) >= MAX_MERGES {
+            return None;
+        }
+        let ctx = self.plan_context();
+        if right.region.peers.iter().any(|peer| ctx.is_backing_off(info, peer.store)) {
             return None;
         }
         (self.is_settled(info) && self.is_settled(right)).then(|| right.id())

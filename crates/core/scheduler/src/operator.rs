@@ -3,7 +3,7 @@
 use serde::Serialize;
 use types::{
     event::EventId,
-    id::{RegionId, StoreId},
+    id::RegionId,
     scheduler::{OperatorEnd, OperatorReason, OperatorStep, OperatorView, SchedulerOptions},
     store::{PeerMeta, RegionEpoch},
     time::StoreTime,
@@ -12,6 +12,7 @@ use types::{
 use crate::{
     region::RegionInfo,
     rules::{ChangeCheck, Rules},
+    steps::PlanContext,
 };
 
 /// A sequence of steps that change one region (TinyKV: `operator.Operator`).
@@ -25,6 +26,8 @@ pub struct Operator {
     /// The in-flight steps of the operators that this one replaced. The region's leader may still
     /// execute them.
     replaced_steps: Vec<OperatorStep>,
+    /// The followers that failed to take over from the leader that this operator removes.
+    failed_successors: Vec<PeerMeta>,
     /// The number of completed steps.
     done: u32,
     created_at: StoreTime,
@@ -73,6 +76,7 @@ impl Operator {
             reason,
             steps,
             replaced_steps: Vec::new(),
+            failed_successors: Vec::new(),
             done: 0,
             created_at: now,
             overall_deadline,
@@ -169,18 +173,77 @@ impl Operator {
         self.steps.get(self.done as usize..).unwrap_or_default()
     }
 
-    /// The store on which the current step adds a peer, promotes a learner or places the leader.
+    /// The peer that the current step adds, promotes or makes the leader.
     #[must_use]
-    pub fn target_store(&self) -> Option<StoreId> {
+    pub fn target(&self) -> Option<PeerMeta> {
         match self.remaining_steps().first()? {
             OperatorStep::AddPeer { peer }
             | OperatorStep::AddLearner { peer }
             | OperatorStep::PromoteLearner { peer }
-            | OperatorStep::TransferLeader { to: peer } => Some(peer.store),
+            | OperatorStep::TransferLeader { to: peer } => Some(*peer),
             OperatorStep::RemovePeer { .. }
             | OperatorStep::Split { .. }
             | OperatorStep::Merge { .. } => None,
         }
+    }
+
+    /// The leader that the operator is about to remove, if the current step transfers leadership
+    /// for that purpose. Any other peer will then do as the new leader.
+    fn outgoing_leader(&self) -> Option<PeerMeta> {
+        match self.remaining_steps() {
+            [OperatorStep::TransferLeader { .. }, OperatorStep::RemovePeer { peer }, ..] => {
+                Some(*peer)
+            }
+            _ => None,
+        }
+    }
+
+    /// Gives the current step another successor after its transfer has failed. Returns `false` if
+    /// the step is not such a transfer, or no other follower is left to try.
+    pub(crate) fn try_next_successor(&mut self, ctx: &PlanContext<'_>, info: &RegionInfo) -> bool {
+        if self.outgoing_leader().is_none() || ctx.now >= self.overall_deadline {
+            return false;
+        }
+        self.failed_successors.extend(self.target());
+        let Some(to) = ctx.best_successor(info, &self.failed_successors) else {
+            return false;
+        };
+        self.steps[self.done as usize] = OperatorStep::TransferLeader { to };
+        self.reset_step_deadline(ctx.now);
+        true
+    }
+
+    /// Lets a transfer time out now, unless the user chose its target. Called after an election:
+    /// a target that did not win may be unable to, and each further attempt would block writes.
+    pub(crate) fn expire_transfer(&mut self, now: StoreTime) {
+        let is_transfer =
+            matches!(self.remaining_steps().first(), Some(OperatorStep::TransferLeader { .. }));
+        if is_transfer && (self.is_automatic() || self.outgoing_leader().is_some()) {
+            self.deadline = now;
+        }
+    }
+
+    /// Why the peers that the leader reports as down rule out the current step, if they do.
+    pub(crate) fn blocked_by_down_peers(
+        &self,
+        info: &RegionInfo,
+        options: &SchedulerOptions,
+    ) -> Option<OperatorEnd> {
+        let grace_us = match self.remaining_steps().first()? {
+            OperatorStep::RemovePeer { peer } => {
+                return info.needs_for_quorum(*peer).then_some(OperatorEnd::Unsafe);
+            }
+            OperatorStep::TransferLeader { .. } => 0,
+            // A new peer is silent while it installs its snapshot, and starting over is expensive.
+            _ => options.disconnected_us.min(options.leader_operator_us),
+        };
+        let down_us = info.down_us(self.target()?.id)?;
+        (down_us >= grace_us && info.has_quorum()).then_some(OperatorEnd::Unreachable)
+    }
+
+    /// Whether the operator adds or moves a replica at the user's request.
+    pub(crate) fn adds_requested_peer(&self) -> bool {
+        !self.is_automatic() && self.added_peer().is_some()
     }
 
     /// The region that the operator merges its own region into, if any.
@@ -248,7 +311,7 @@ impl Operator {
     }
 
     /// Replaces the current step with two if the leader has added its voter as a learner, which it
-    /// does if the quorum would depend on the new peer.
+    /// does for an automatic step.
     fn promote_if_added_as_learner(&mut self, info: &RegionInfo) {
         if let Some(&OperatorStep::AddPeer { peer }) = self.remaining_steps().first()
             && info.is_learner(peer.id)
@@ -263,11 +326,14 @@ impl Operator {
         let is_member = |id| info.region.peer(id).is_some();
         match step {
             OperatorStep::AddPeer { peer } | OperatorStep::PromoteLearner { peer } => {
-                is_member(peer.id) && !info.is_pending(peer.id) && !info.is_learner(peer.id)
+                is_member(peer.id) && info.is_usable(peer.id) && !info.is_learner(peer.id)
             }
-            OperatorStep::AddLearner { peer } => is_member(peer.id) && !info.is_pending(peer.id),
+            OperatorStep::AddLearner { peer } => is_member(peer.id) && info.is_usable(peer.id),
             OperatorStep::RemovePeer { peer } => !is_member(peer.id),
-            OperatorStep::TransferLeader { to } => info.leader == Some(*to),
+            OperatorStep::TransferLeader { to } => match self.outgoing_leader() {
+                Some(outgoing) => info.leader != Some(outgoing),
+                None => info.leader == Some(*to),
+            },
             OperatorStep::Split { key: Some(key) } => info.region.end == *key,
             OperatorStep::Split { key: None } => info.epoch().version > self.epoch.version,
             // The source disappears, so only the target's heartbeat can show the result.

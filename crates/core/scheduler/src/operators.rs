@@ -13,7 +13,6 @@ use types::{
 };
 
 use crate::{
-    cluster::Cluster,
     operator::{NextAction, Operator},
     region::RegionInfo,
     rules::Rules,
@@ -30,6 +29,8 @@ pub struct Operators {
     ended: VecDeque<OperatorView>,
     /// Responses to the user requests of operators that have just ended.
     replies: Vec<AdminReply>,
+    /// The regions in which an operator that is persisted has just started or ended.
+    changed: Vec<RegionId>,
 }
 
 /// The plan of a region's running or most recently ended operator.
@@ -55,6 +56,10 @@ impl Operators {
         self.running.get(&region)
     }
 
+    pub(crate) fn get_mut(&mut self, region: RegionId) -> Option<&mut Operator> {
+        self.running.get_mut(&region)
+    }
+
     /// The running operators, sorted by region.
     pub fn running(&self) -> impl Iterator<Item = &Operator> {
         self.running.values()
@@ -75,8 +80,7 @@ impl Operators {
     #[must_use]
     pub fn next_deadline(&self, ctx: &PlanContext<'_>) -> Option<StoreTime> {
         let ends = self.running.values().map(|operator| {
-            let receiver = operator.target_store();
-            let unreachable_at = receiver.and_then(|store| ctx.unreachable_at(store));
+            let unreachable_at = operator.target().and_then(|peer| ctx.unreachable_at(peer.store));
             unreachable_at.map_or(operator.deadline(), |at| at.min(operator.deadline()))
         });
         ends.min()
@@ -90,6 +94,9 @@ impl Operators {
             None => operator,
         };
         self.end_operator(region, OperatorEnd::Canceled);
+        if operator.adds_requested_peer() {
+            self.changed.push(region);
+        }
         self.running.insert(region, operator);
     }
 
@@ -122,10 +129,14 @@ impl Operators {
         let Some(mut operator) = self.running.remove(&region) else {
             return false;
         };
+        if operator.adds_requested_peer() {
+            self.changed.push(region);
+        }
         let state = match end {
             OperatorEnd::Finished => AdminState::Done,
             OperatorEnd::TimedOut => AdminState::Failed(AdminError::TimedOut),
             OperatorEnd::Unreachable => AdminState::Failed(AdminError::TargetUnreachable),
+            OperatorEnd::Unsafe => AdminState::Failed(AdminError::UnsafeStep),
             OperatorEnd::Canceled => AdminState::Failed(AdminError::Canceled),
             OperatorEnd::Superseded | OperatorEnd::RegionGone => {
                 AdminState::Failed(AdminError::RegionChanged)
@@ -149,6 +160,10 @@ impl Operators {
 
     pub(crate) fn take_replies(&mut self) -> Vec<AdminReply> {
         std::mem::take(&mut self.replies)
+    }
+
+    pub(crate) fn take_changed(&mut self) -> Vec<RegionId> {
+        std::mem::take(&mut self.changed)
     }
 
     /// Advances the region's operator after a heartbeat. Returns the message to send to the leader
@@ -182,7 +197,7 @@ impl Operators {
     }
 
     /// Returns the operators to cancel: those that timed out, whose region no longer exists, or
-    /// whose current step targets an unreachable store.
+    /// whose current step targets an unreachable store or relies on a peer that is down.
     ///
     /// Like PD, this scheduler cancels an operator whose target is unreachable. TinyKV waits for
     /// the timeout instead, which can leave the region with a member that has no data, or with a
@@ -191,15 +206,16 @@ impl Operators {
     pub fn operators_to_cancel(&self, ctx: &PlanContext<'_>) -> Vec<(RegionId, OperatorEnd)> {
         let expired = self.running.values().filter_map(|operator| {
             let region = operator.region();
-            let receiver = operator.target_store();
-            let unreachable_at = receiver.and_then(|store| ctx.unreachable_at(store));
-            if ctx.cluster.map().get(region).is_none() && !operator.awaits_split_report() {
+            let unreachable_at = operator.target().and_then(|peer| ctx.unreachable_at(peer.store));
+            let info = ctx.cluster.map().get(region);
+            if info.is_none() && !operator.awaits_split_report() {
                 Some((region, OperatorEnd::RegionGone))
             } else if ctx.now >= operator.deadline() {
                 Some((region, OperatorEnd::TimedOut))
+            } else if unreachable_at.is_some_and(|at| ctx.now >= at) {
+                Some((region, OperatorEnd::Unreachable))
             } else {
-                let is_unreachable = unreachable_at.is_some_and(|at| ctx.now >= at);
-                is_unreachable.then_some((region, OperatorEnd::Unreachable))
+                Some((region, operator.blocked_by_down_peers(info?, ctx.options)?))
             }
         });
         expired.collect()
@@ -209,24 +225,25 @@ impl Operators {
     /// will still remove from it (PD: `OpInfluence`). TinyKV ignores this, but store sizes change
     /// only when a move completes, so without it the balancer would start too many moves at once.
     #[must_use]
-    pub fn pending_size_changes(&self, cluster: &Cluster, store: StoreId) -> SizeChanges {
+    pub fn pending_size_changes(&self, ctx: &PlanContext<'_>, store: StoreId) -> SizeChanges {
         let mut incoming = 0_u64;
         let mut outgoing = 0_u64;
         for operator in self.running.values() {
-            let Some(info) = cluster.map().get(operator.region()) else {
+            let Some(info) = ctx.cluster.map().get(operator.region()) else {
                 continue;
             };
+            let size = info.balance_size().saturating_add(ctx.options.replica_overhead_bytes);
             for step in operator.remaining_steps() {
                 match step {
                     OperatorStep::AddPeer { peer } | OperatorStep::AddLearner { peer }
                         if peer.store == store && info.region.peer(peer.id).is_none() =>
                     {
-                        incoming = incoming.saturating_add(info.balance_size());
+                        incoming = incoming.saturating_add(size);
                     }
                     OperatorStep::RemovePeer { peer }
                         if peer.store == store && info.region.peer(peer.id).is_some() =>
                     {
-                        outgoing = outgoing.saturating_add(info.balance_size());
+                        outgoing = outgoing.saturating_add(size);
                     }
                     _ => {}
                 }

@@ -11,13 +11,12 @@ use types::{
 };
 
 use crate::{
-    balance_leader, balance_region, inherit,
-    operator::Operator,
-    operators::LatestOperator,
+    backoff::FAILED_STEP_BACKOFF_US,
+    balance_leader, balance_region,
     region::RegionInfo,
     repair::{self, Repair},
     scheduler::Scheduler,
-    steps,
+    steps::{self, PlanContext},
 };
 
 /// The minimum interval between balancer runs, in microseconds. Used after a run that created an
@@ -25,8 +24,6 @@ use crate::{
 pub const MIN_BALANCE_INTERVAL_US: u64 = 10_000;
 /// The maximum interval between balancer runs, in microseconds (TinyKV: `MaxScheduleInterval`).
 pub const MAX_BALANCE_INTERVAL_US: u64 = 5_000_000;
-/// The number of planning attempts per balancer run (TinyKV: `maxScheduleRetries`).
-pub const MAX_PLAN_ATTEMPTS: u32 = 10;
 /// How long to wait for region heartbeats after startup, in microseconds. After this timeout,
 /// scheduling begins even if too few regions have sent one (TinyKV: `collectTimeout`).
 pub const INITIAL_HEARTBEAT_TIMEOUT_US: u64 = 300_000_000;
@@ -68,19 +65,11 @@ impl PatrolTimers {
     }
 }
 
-/// Whether to remove `peer`, which was added by a canceled operator and may never receive any data.
-/// Returns `true` if the peer is a learner or if removing it shrinks the quorum. For example, going
-/// from four voters to three lowers the quorum from three to two, but going from three voters to
-/// two leaves it at two.
-fn should_remove_orphan(info: &RegionInfo, peer: PeerMeta) -> bool {
-    info.is_learner(peer.id) || info.voters().count().is_multiple_of(2)
-}
-
 impl Scheduler {
     /// Cancels operators that cannot succeed, and runs repair and balancing if they are due.
     pub(crate) fn patrol(&mut self, output: &mut Output) {
         for (region, end) in self.operators.operators_to_cancel(&self.plan_context()) {
-            self.cancel_operator(region, end, output);
+            self.abandon_step(region, end, output);
         }
         let waited = self.now >= self.started.saturating_plus(INITIAL_HEARTBEAT_TIMEOUT_US);
         self.is_prepared = self.is_prepared || waited || self.cluster.has_enough_heartbeats();
@@ -92,90 +81,42 @@ impl Scheduler {
             self.repair_next_batch(output);
         }
         if self.options.balance_leader && self.now >= self.timers.leaders.at {
-            let found = (0..MAX_PLAN_ATTEMPTS).any(|_| self.run_leader_balancer(output));
+            let found = self.run_leader_balancer(output);
             self.timers.leaders.reschedule(found, self.now);
         }
         if self.options.balance_region && self.now >= self.timers.regions.at {
-            let found = (0..MAX_PLAN_ATTEMPTS).any(|_| self.run_region_balancer(output));
+            let found = self.run_region_balancer(output);
             self.timers.regions.reschedule(found, self.now);
         }
     }
 
-    /// Cancels an operator that cannot succeed, and removes the replica that it added. TinyKV keeps
-    /// this replica, which then counts toward the quorum size although it may never have any data.
-    fn cancel_operator(&mut self, region: RegionId, end: OperatorEnd, output: &mut Output) {
-        let added_peer = self.operators.get(region).and_then(Operator::added_peer);
+    /// Handles an operator whose current step cannot succeed. If another follower can take over as
+    /// leader, the operator continues with it. Otherwise it is canceled, and the replica that it
+    /// added is removed. TinyKV keeps this replica, which then counts toward the quorum size
+    /// although it may never have any data.
+    fn abandon_step(&mut self, region: RegionId, end: OperatorEnd, output: &mut Output) {
+        let Some(info) = self.cluster.map().get(region).cloned() else {
+            self.operators.end_operator(region, end);
+            return;
+        };
+        let Some(operator) = self.operators.get_mut(region) else {
+            return;
+        };
+        if let Some(target) = operator.target() {
+            let until = self.now.saturating_plus(FAILED_STEP_BACKOFF_US);
+            self.cluster.back_off(&info, target.store, until);
+        }
+        let ctx = PlanContext { cluster: &self.cluster, options: &self.options, now: self.now };
+        if operator.try_next_successor(&ctx, &info) {
+            let step = self.operators.advance_operator(&info, self.table, self.now);
+            output.from_scheduler.extend(step);
+            return;
+        }
+        if let Some(added_peer) = operator.added_peer() {
+            self.orphan_peers.insert(region, added_peer);
+        }
         self.operators.end_operator(region, end);
-        let info = self.cluster.map().get(region).cloned();
-        if let Some((added_peer, info)) = added_peer.zip(info) {
-            self.orphan_peers.insert(region, added_peer);
-            self.remove_orphan_peer(&info, output);
-        }
-    }
-
-    /// Marks the replica added by the region's running operator for later removal, if the region
-    /// has enough other replicas. Call this before the operator is canceled or replaced. `next` is
-    /// the peer that the replacement operator adds, and is never marked.
-    pub(crate) fn mark_orphan_peer(&mut self, region: RegionId, next: Option<PeerMeta>) {
-        let added_peer = self.operators.get(region).and_then(Operator::added_peer);
-        let Some(added_peer) = added_peer.filter(|peer| next != Some(*peer)) else {
-            return;
-        };
-        let peers = self.cluster.map().get(region).map(|info| &info.region.peers);
-        let others = peers.into_iter().flatten().filter(|peer| **peer != added_peer);
-        if others.count() >= self.max_replicas() {
-            self.orphan_peers.insert(region, added_peer);
-        }
-    }
-
-    /// Makes `child` inherit the operator of `parent` after a split. If the operator was moving a
-    /// replica, the child has both the old and the new replica, and gets an operator that completes
-    /// the move. If the move was canceled, the child's extra replica is marked for removal.
-    pub(crate) fn inherit_operator(
-        &mut self,
-        parent: RegionId,
-        child: &RegionInfo,
-        output: &mut Output,
-    ) {
-        let Some(LatestOperator { steps, reason, is_aborted }) =
-            self.operators.latest_operator(parent)
-        else {
-            return;
-        };
-        if is_aborted {
-            if let Some(added_peer) = inherit::find_inherited_peer(&steps, child)
-                && child.region.peers.len() > self.max_replicas()
-            {
-                self.orphan_peers.insert(child.id(), added_peer);
-            }
-        } else if let Some(steps) = inherit::plan_child_steps(&self.plan_context(), &steps, child) {
-            self.start_operator(child, reason, steps, output);
-        }
-    }
-
-    fn max_replicas(&self) -> usize {
-        usize::try_from(self.options.max_replicas).unwrap_or(usize::MAX)
-    }
-
-    /// Starts an operator that removes the replica added by a canceled operator, if
-    /// `should_remove_orphan` returns `true`. The leader may add the replica after the
-    /// cancellation, so this runs on every heartbeat. Does nothing while the region has another
-    /// operator.
-    pub(crate) fn remove_orphan_peer(&mut self, info: &RegionInfo, output: &mut Output) {
-        let region = info.id();
-        let Some(&peer) = self.orphan_peers.get(&region) else {
-            return;
-        };
-        if info.region.peer(peer.id).is_none() || self.operators.get(region).is_some() {
-            return;
-        }
-        self.orphan_peers.remove(&region);
-        if should_remove_orphan(info, peer)
-            && let Some(steps) =
-                steps::plan_remove_peer(&self.plan_context(), info, peer.store, None)
-        {
-            self.start_operator(info, OperatorReason::RemoveExtra, steps, output);
-        }
+        self.remove_leftover_peer(&info, output);
     }
 
     /// The next time at which the scheduler has work to do.
@@ -241,14 +182,7 @@ impl Scheduler {
     }
 
     fn run_leader_balancer(&mut self, output: &mut Output) -> bool {
-        let mut rng = self.rng.clone();
-        let plan = balance_leader::plan_transfer(
-            &self.plan_context(),
-            self.table,
-            &self.operators,
-            &mut rng,
-        );
-        self.rng = rng;
+        let plan = balance_leader::plan_transfer(&self.plan_context(), self.table, &self.operators);
         let Some(plan) = plan else {
             return false;
         };

@@ -25,8 +25,8 @@ pub enum Refused {
     /// The sender is not the leader's store, or the leader is not a voter in the region.
     #[error("a heartbeat with an invalid leader")]
     BadLeader,
-    /// A pending peer or learner is not a member of the region, or a store asked to validate a peer
-    /// that is on another store.
+    /// A heartbeat lists a peer that is not a member of the region, or a store asked to validate a
+    /// peer that is on another store.
     #[error("a peer that is not a member of the region")]
     UnknownMember,
     /// An ID is zero or above [`crate::ids::MAX_OBSERVED_ID`], or an epoch exceeds 2^53 - 1.

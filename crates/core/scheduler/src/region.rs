@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 use types::{
     id::{PeerId, RegionId, StoreId},
-    scheduler::RegionHeartbeat,
+    scheduler::{DownPeer, RegionHeartbeat},
     store::{PeerMeta, Region, RegionEpoch},
 };
 
@@ -19,6 +19,8 @@ pub struct RegionInfo {
     pub leader: Option<PeerMeta>,
     /// Peers that need a snapshot, because the leader has compacted entries that they lack.
     pub pending: Vec<PeerId>,
+    /// Peers that do not respond to the leader or do not persist entries.
+    pub down: Vec<DownPeer>,
     /// Peers that replicate the log but do not vote.
     pub learners: Vec<PeerId>,
     /// The size of the region's keys and values in bytes, or zero if unknown.
@@ -33,6 +35,7 @@ impl RegionInfo {
             region,
             leader: None,
             pending: Vec::new(),
+            down: Vec::new(),
             learners: Vec::new(),
             approximate_size: 0,
         }
@@ -66,6 +69,46 @@ impl RegionInfo {
         self.pending.contains(&peer)
     }
 
+    /// For how many microseconds `peer` has been down, or `None` if it is not down.
+    #[must_use]
+    pub fn down_us(&self, peer: PeerId) -> Option<u64> {
+        self.down.iter().find(|down| down.id == peer).map(|down| down.down_us)
+    }
+
+    #[must_use]
+    pub fn is_down(&self, peer: PeerId) -> bool {
+        self.down_us(peer).is_some()
+    }
+
+    /// Whether `peer` is neither down nor pending. The leader confirms this before it relies on it.
+    #[must_use]
+    pub fn is_usable(&self, peer: PeerId) -> bool {
+        !self.is_down(peer) && !self.is_pending(peer)
+    }
+
+    /// Whether most voters are up. If not, the leader may be the one that is cut off, and its
+    /// report says little about the others.
+    #[must_use]
+    pub fn has_quorum(&self) -> bool {
+        self.is_majority_up(self.voters())
+    }
+
+    /// Whether the region has a quorum, but would have none without `peer`.
+    #[must_use]
+    pub fn needs_for_quorum(&self, peer: PeerMeta) -> bool {
+        self.has_quorum() && !self.is_majority_up(self.voters().filter(|voter| *voter != peer))
+    }
+
+    fn is_majority_up(&self, voters: impl Iterator<Item = PeerMeta>) -> bool {
+        let mut total = 0;
+        let mut up = 0;
+        for voter in voters {
+            total += 1;
+            up += usize::from(!self.is_down(voter.id));
+        }
+        2 * up > total
+    }
+
     /// Whether `peer` is a non-voting member.
     #[must_use]
     pub fn is_learner(&self, peer: PeerId) -> bool {
@@ -83,10 +126,11 @@ impl RegionInfo {
         self.voters().filter(move |peer| Some(peer.id) != leader)
     }
 
-    /// Whether the region has a known leader, no pending peers and no learners.
+    /// Whether the region has a known leader, only usable peers and no learners.
     #[must_use]
     pub fn is_healthy(&self) -> bool {
-        self.leader.is_some() && self.pending.is_empty() && self.learners.is_empty()
+        let is_usable = self.pending.is_empty() && self.down.is_empty();
+        self.leader.is_some() && is_usable && self.learners.is_empty()
     }
 
     /// Whether `self` and `other` agree in all fields that require a disk write when they change.
@@ -103,6 +147,7 @@ impl From<&RegionHeartbeat> for RegionInfo {
             region: heartbeat.region.clone(),
             leader: Some(heartbeat.leader),
             pending: heartbeat.pending.clone(),
+            down: heartbeat.down.clone(),
             learners: heartbeat.learners.clone(),
             approximate_size: heartbeat.approximate_size.unwrap_or(0).min(MAX_REGION_SIZE),
         }

@@ -1,5 +1,5 @@
 //! Replica repair (TinyKV: `ReplicaChecker`): keeps each region at the configured number of
-//! replicas, on stores that are neither down nor offline.
+//! replicas that its leader can use, on stores that are not offline.
 
 use types::{
     id::StoreId,
@@ -25,7 +25,7 @@ pub const REPAIR_REASONS: [OperatorReason; 5] = [
 /// A repair that a region needs.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Repair {
-    /// Move a replica off a store that is down or offline.
+    /// Move a replica that is lost or on an offline store.
     Replace { from: StoreId, to: StoreId, reason: OperatorReason },
     /// Add a replica to an under-replicated region.
     Add { to: StoreId },
@@ -47,57 +47,57 @@ impl Repair {
     }
 }
 
-/// Returns the most urgent repair for a region, if any. In order of priority:
+/// Returns the most urgent repair for a region that can commit one. In order of priority:
 ///
-/// - Replace a replica on a down store, then one on an offline store. If the region has too many
-///   replicas, just remove it.
+/// - Remove an extra voter.
 /// - Promote a leftover learner.
+/// - Replace a lost replica, then one on an offline store.
 /// - Add a missing replica.
-/// - Remove an extra replica.
 #[must_use]
 pub fn plan_repair(ctx: &PlanContext<'_>, info: &RegionInfo) -> Option<Repair> {
-    plan_replica_replacement(ctx, info, OperatorReason::ReplaceDown, is_down)
-        .or_else(|| plan_replica_replacement(ctx, info, OperatorReason::ReplaceOffline, is_offline))
+    if !info.has_quorum() {
+        return None;
+    }
+    plan_voter_removal(ctx, info)
         .or_else(|| plan_learner_promotion(ctx, info))
+        .or_else(|| plan_replica_replacement(ctx, info, OperatorReason::ReplaceDown, is_lost))
+        .or_else(|| plan_replica_replacement(ctx, info, OperatorReason::ReplaceOffline, is_offline))
         .or_else(|| plan_replica_addition(ctx, info))
-        .or_else(|| plan_voter_removal(ctx, info))
 }
 
-fn is_down(ctx: &PlanContext<'_>, store: StoreId) -> bool {
-    ctx.cluster
-        .stores()
-        .get(store)
-        .is_some_and(|store| store.health(ctx.options, ctx.now) == StoreHealth::Down)
+/// Whether the scheduler or the leader has waited for `peer` for `store_down_us`.
+fn is_lost(ctx: &PlanContext<'_>, info: &RegionInfo, peer: PeerMeta) -> bool {
+    let store = ctx.cluster.stores().get(peer.store);
+    store.is_some_and(|store| store.health(ctx.options, ctx.now) == StoreHealth::Down)
+        || info.down_us(peer.id).is_some_and(|down_us| down_us >= ctx.options.store_down_us)
 }
 
-fn is_offline(ctx: &PlanContext<'_>, store: StoreId) -> bool {
-    ctx.cluster.stores().get(store).is_some_and(|store| store.state == StoreState::Offline)
+fn is_offline(ctx: &PlanContext<'_>, _: &RegionInfo, peer: PeerMeta) -> bool {
+    ctx.cluster.stores().get(peer.store).is_some_and(|store| store.state == StoreState::Offline)
 }
 
 fn plan_replica_replacement(
     ctx: &PlanContext<'_>,
     info: &RegionInfo,
     reason: OperatorReason,
-    is_bad: fn(&PlanContext<'_>, StoreId) -> bool,
+    is_bad: fn(&PlanContext<'_>, &RegionInfo, PeerMeta) -> bool,
 ) -> Option<Repair> {
-    let from = info.region.peers.iter().find(|peer| is_bad(ctx, peer.store))?.store;
-    if info.region.peers.len() as u64 > ctx.options.max_replicas {
-        return Some(Repair::Remove { from, reason });
-    }
+    let from = info.voters().find(|peer| is_bad(ctx, info, *peer))?.store;
     let to = best_target_store(ctx, info)?;
     Some(Repair::Replace { from, to, reason })
 }
 
+/// Whether repair will promote `learner` once it has caught up.
+pub(crate) fn needs_learner(ctx: &PlanContext<'_>, info: &RegionInfo, learner: PeerMeta) -> bool {
+    let lacks_voter = (info.voters().count() as u64) < ctx.options.max_replicas;
+    let is_available = !info.is_down(learner.id) && ctx.can_be_target(learner.store);
+    ctx.options.repair && lacks_voter && is_available
+}
+
 fn plan_learner_promotion(ctx: &PlanContext<'_>, info: &RegionInfo) -> Option<Repair> {
-    if info.voters().count() as u64 >= ctx.options.max_replicas {
-        return None;
-    }
-    let peer = info
-        .region
-        .peers
-        .iter()
-        .find(|peer| info.is_learner(peer.id) && !info.is_pending(peer.id))?;
-    Some(Repair::Promote { peer: *peer })
+    let mut learners = info.learners.iter().filter_map(|id| info.region.peer(*id));
+    let peer = learners.find(|peer| needs_learner(ctx, info, *peer) && info.is_usable(peer.id))?;
+    Some(Repair::Promote { peer })
 }
 
 fn plan_replica_addition(ctx: &PlanContext<'_>, info: &RegionInfo) -> Option<Repair> {
@@ -113,22 +113,30 @@ fn plan_voter_removal(ctx: &PlanContext<'_>, info: &RegionInfo) -> Option<Repair
     if info.voters().count() as u64 <= ctx.options.max_replicas {
         return None;
     }
-    let worst = info.voters().max_by_key(|peer| {
-        let is_unreachable = !ctx.can_be_target(peer.store);
+    let worst = info.voters().filter(|peer| !info.needs_for_quorum(*peer)).max_by_key(|peer| {
+        let must_go = (is_lost(ctx, info, *peer), is_offline(ctx, info, *peer));
+        let is_unreachable = info.is_down(peer.id) || !ctx.can_be_target(peer.store);
         let is_follower = info.leader != Some(*peer);
         let size = ctx.cluster.map().store_status(peer.store).region_size;
-        let is_pending = info.is_pending(peer.id);
-        (is_unreachable, is_pending, size, is_follower, peer.store)
+        (must_go, is_unreachable, info.is_pending(peer.id), size, is_follower, peer.store)
     })?;
-    Some(Repair::Remove { from: worst.store, reason: OperatorReason::RemoveExtra })
+    let reason = if is_lost(ctx, info, worst) {
+        OperatorReason::ReplaceDown
+    } else if is_offline(ctx, info, worst) {
+        OperatorReason::ReplaceOffline
+    } else {
+        OperatorReason::RemoveExtra
+    };
+    Some(Repair::Remove { from: worst.store, reason })
 }
 
-/// The reachable store with the least data that has no replica of the region.
+/// The reachable store with the least data that has no replica of the region. Stores that the
+/// leader could not use come last.
 fn best_target_store(ctx: &PlanContext<'_>, info: &RegionInfo) -> Option<StoreId> {
     ctx.cluster
         .stores()
         .iter()
         .filter(|store| info.region.peer_on(store.id).is_none() && ctx.can_be_target(store.id))
-        .min_by_key(|store| (store.status.region_size, store.id))
+        .min_by_key(|store| (ctx.backoff_end(info, store.id), store.status.region_size, store.id))
         .map(|store| store.id)
 }

@@ -10,7 +10,7 @@ use types::{
     disk::{DiskImage, Field, FieldValue, Row, RowKey, RowOp, SchedulerKey, Table},
     id::{RegionId, StoreId},
     io::Stop,
-    scheduler::StoreState,
+    scheduler::{OperatorStep, StoreState},
     view::{RowView, RowsView},
 };
 
@@ -28,6 +28,13 @@ pub(crate) struct StoreRow {
     pub(crate) state: StoreState,
 }
 
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct RegionRow {
+    pub(crate) info: RegionInfo,
+    /// The steps of a user's running request to add or move a replica, if there is one.
+    pub(crate) requested: Vec<OperatorStep>,
+}
+
 /// The decoded contents of the scheduler's disk.
 #[derive(Debug, Default)]
 pub(crate) struct LoadedRows {
@@ -35,7 +42,7 @@ pub(crate) struct LoadedRows {
     pub(crate) ids: Option<IdsRow>,
     pub(crate) next_region: Option<RegionId>,
     pub(crate) stores: Vec<StoreRow>,
-    pub(crate) regions: Vec<RegionInfo>,
+    pub(crate) regions: Vec<RegionRow>,
 }
 
 /// Decodes a row's fields for display. Returns an empty list if the row is corrupt.
@@ -79,7 +86,7 @@ fn decode_fields(key: SchedulerKey, bytes: &[u8]) -> Result<Vec<Field>, Stop> {
             ]
         }
         SchedulerKey::Region { .. } => {
-            let info: RegionInfo = decode_value(bytes)?;
+            let RegionRow { info, .. } = decode_value(bytes)?;
             let region = &info.region;
             let peers: Vec<String> =
                 region.peers.iter().map(|peer| format!("{}@{}", peer.id, peer.store)).collect();
@@ -108,8 +115,8 @@ pub(crate) fn put_store_op(row: StoreRow) -> RowOp {
     put_scheduler_row_op(SchedulerKey::Store { store: row.store }, &row)
 }
 
-pub(crate) fn put_region_op(info: &RegionInfo) -> RowOp {
-    put_scheduler_row_op(SchedulerKey::Region { region: info.id() }, info)
+pub(crate) fn put_region_op(row: &RegionRow) -> RowOp {
+    put_scheduler_row_op(SchedulerKey::Region { region: row.info.id() }, row)
 }
 
 pub(crate) const fn delete_region_op(region: RegionId) -> RowOp {
@@ -164,9 +171,9 @@ fn load_row(loaded: &mut LoadedRows, row: &Row) -> Result<(), Stop> {
                 loaded.stores.push(row);
             }
             SchedulerKey::Region { region } => {
-                let info: RegionInfo = decode_value(&bytes)?;
-                check_key_matches(info.id() == *region)?;
-                loaded.regions.push(info);
+                let row: RegionRow = decode_value(&bytes)?;
+                check_key_matches(row.info.id() == *region)?;
+                loaded.regions.push(row);
             }
         },
         (key, _) => {

@@ -100,6 +100,8 @@ pub struct MoveCheck {
     pub target: u64,
     /// The size of the region to move.
     pub region: u64,
+    /// What each replica adds to the size of its store, besides its data.
+    pub overhead: u64,
 }
 
 /// The result of [`check_replica_move`].
@@ -116,11 +118,12 @@ pub enum MoveVerdict {
 
 /// Whether to move a replica from a fuller store to an emptier one. The store sizes must differ by
 /// more than twice the region's size, so that the source is still larger afterward (TinyKV 3C).
-/// Otherwise the replica would move back and forth (pitfall X22).
+/// Otherwise the replica would move back and forth (pitfall X22). The overhead counts only once,
+/// which lets the numbers of small replicas even out until they differ by one.
 #[must_use]
 pub fn check_replica_move(check: &MoveCheck) -> MoveVerdict {
     let difference = check.source.saturating_sub(check.target);
-    if difference > check.region.saturating_mul(2) {
+    if difference > check.region.saturating_mul(2).saturating_add(check.overhead) {
         MoveVerdict::Worth
     } else {
         MoveVerdict::TooClose { difference }
@@ -128,11 +131,11 @@ pub fn check_replica_move(check: &MoveCheck) -> MoveVerdict {
 }
 
 /// The minimum difference in leader count between two stores that triggers a transfer.
-pub const LEADER_COUNT_MARGIN: u64 = 10;
+pub const LEADER_COUNT_MARGIN: u64 = 2;
 
 /// Whether to transfer a leader from a store with `source` leaders to one with `target` leaders.
-/// The source must have at least [`LEADER_COUNT_MARGIN`] more leaders than the target. The margin
-/// is twice TinyKV's tolerance of five.
+/// The source must have at least [`LEADER_COUNT_MARGIN`] more leaders than the target. That is the
+/// smallest margin at which the leader does not move back. TinyKV's is ten, for larger clusters.
 #[must_use]
 pub fn should_transfer_leader(source: u64, target: u64) -> bool {
     source.saturating_sub(target) >= LEADER_COUNT_MARGIN
@@ -253,7 +256,7 @@ mod tests {
     #[test]
     fn move_must_leave_source_larger_than_target() {
         let worth = |source, target, region| {
-            let check = MoveCheck { source, target, region };
+            let check = MoveCheck { source, target, region, overhead: 0 };
             check_replica_move(&check) == MoveVerdict::Worth
         };
         assert!(worth(121, 100, 10) && !worth(120, 100, 10));
@@ -261,8 +264,8 @@ mod tests {
     }
 
     #[test]
-    fn leader_transfer_requires_margin_of_ten() {
-        assert!(should_transfer_leader(12, 2) && !should_transfer_leader(11, 2));
+    fn leader_transfer_requires_margin_of_two() {
+        assert!(should_transfer_leader(4, 2) && !should_transfer_leader(3, 2));
         assert!(!should_transfer_leader(2, 40));
     }
 

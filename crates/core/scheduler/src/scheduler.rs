@@ -32,7 +32,7 @@ use crate::{
     region::RegionInfo,
     region_ids::RegionIds,
     rng::Rng,
-    rows::{self, StoreRow},
+    rows::{self, RegionRow, StoreRow},
     rules::{CORRECT, RuleRegistry, Rules},
     steps::PlanContext,
 };
@@ -67,8 +67,10 @@ pub struct Scheduler {
     pub(crate) region_ids: Option<RegionIds>,
     pub(crate) operators: Operators,
     /// Replicas that a canceled operator may have added. When such a replica appears in a region
-    /// heartbeat, `remove_orphan_peer` decides whether to remove it.
+    /// heartbeat, `remove_leftover_peer` decides whether to remove it.
     pub(crate) orphan_peers: SortedMap<RegionId, PeerMeta>,
+    /// The steps of the user requests that a restart interrupted, until their regions report.
+    pub(crate) interrupted: SortedMap<RegionId, Vec<OperatorStep>>,
     /// Maps the child region of each requested split to its parent. An entry is removed when the
     /// child sends its first heartbeat.
     pub(crate) split_parents: SortedMap<RegionId, RegionId>,
@@ -288,6 +290,7 @@ impl Scheduler {
         heartbeat::validate_heartbeat(report, from, self.ids.max_id())?;
         self.skip_ids_used_by_region(&report.region);
         let info = RegionInfo::from(report);
+        let previous_term = self.cluster.leader_term(info.id());
         let Ok(displaced) =
             self.cluster.process_region_heartbeat(self.table, info.clone(), report.term, self.now)
         else {
@@ -303,6 +306,7 @@ impl Scheduler {
         let parent = self.split_parents.remove(&info.id());
         for evicted in displaced.evicted {
             self.changed_regions.insert(evicted.id());
+            self.interrupted.remove(&evicted.id());
             self.finish_merge(&evicted, &info);
             if parent == Some(evicted.id()) {
                 // The evicted region is the parent of a split. Its next heartbeat will report its
@@ -315,9 +319,15 @@ impl Scheduler {
         if let Some(parent) = parent {
             self.inherit_operator(parent, &info, output);
         }
+        if previous_term.is_some_and(|term| term < report.term)
+            && let Some(operator) = self.operators.get_mut(info.id())
+        {
+            operator.expire_transfer(self.now);
+        }
         let step = self.operators.advance_operator(&info, self.table, self.now);
         output.from_scheduler.extend(step);
-        self.remove_orphan_peer(&info, output);
+        self.resume_requested_steps(&info, output);
+        self.remove_leftover_peer(&info, output);
         self.check_merge(&info, output);
         Ok(())
     }
@@ -433,7 +443,7 @@ impl Scheduler {
         self.mark_orphan_peer(region, None);
         self.operators.end_operator(region, OperatorEnd::Canceled);
         if let Some(info) = self.cluster.map().get(region).cloned() {
-            self.remove_orphan_peer(&info, output);
+            self.remove_leftover_peer(&info, output);
         }
         Ok(AdminState::Done)
     }
@@ -534,9 +544,14 @@ impl Scheduler {
         ops.extend(self.ids.reserve_next_block().map(rows::put_ids_op));
         let next_region = self.region_ids.as_mut().and_then(RegionIds::start_write);
         ops.extend(next_region.map(rows::put_region_ids_op));
+        self.changed_regions.extend(self.operators.take_changed());
         for id in std::mem::take(&mut self.changed_regions) {
-            let info = self.cluster.map().get(id);
-            ops.push(info.map_or_else(|| rows::delete_region_op(id), rows::put_region_op));
+            ops.push(match self.cluster.map().get(id).cloned() {
+                Some(info) => {
+                    rows::put_region_op(&RegionRow { info, requested: self.requested_steps(id) })
+                }
+                None => rows::delete_region_op(id),
+            });
         }
         for id in std::mem::take(&mut self.changed_stores) {
             if let Some(store) = self.cluster.stores().get(id) {

@@ -7,7 +7,7 @@ use types::{
     time::StoreTime,
 };
 
-use crate::{cluster::Cluster, region::RegionInfo};
+use crate::{backoff::LeaderLink, cluster::Cluster, region::RegionInfo};
 
 /// The cluster state needed to plan steps.
 #[derive(Debug, Clone, Copy)]
@@ -37,12 +37,36 @@ impl PlanContext<'_> {
         Some(last_seen_at.saturating_plus(silence_us))
     }
 
-    /// Whether `peer` can become the region's leader: it is a voter, does not need a snapshot, and
-    /// is on a reachable store that is not offline.
+    /// Whether `peer` can become the region's leader: it is a usable voter on a reachable store
+    /// that is not offline.
     #[must_use]
     pub fn can_lead(&self, info: &RegionInfo, peer: PeerMeta) -> bool {
         let is_voter = info.region.peer(peer.id) == Some(peer) && !info.is_learner(peer.id);
-        is_voter && !info.is_pending(peer.id) && self.can_be_target(peer.store)
+        is_voter && info.is_usable(peer.id) && self.can_be_target(peer.store)
+    }
+
+    /// The end of the region's latest backoff from `target`. A choice that cannot wait takes the
+    /// store with the lowest value, and so tries each store in turn.
+    #[must_use]
+    pub fn backoff_end(&self, info: &RegionInfo, target: StoreId) -> Option<StoreTime> {
+        let link = LeaderLink { leader: info.leader_store()?, target };
+        self.cluster.backoffs().end(link, self.now)
+    }
+
+    /// Whether optional work, such as balancing, must leave `target` alone for now.
+    #[must_use]
+    pub fn is_backing_off(&self, info: &RegionInfo, target: StoreId) -> bool {
+        self.backoff_end(info, target).is_some_and(|end| self.now < end)
+    }
+
+    /// The best follower to take over from the region's leader, other than those in `failed`. It is
+    /// pending only if all of them are, as in the first heartbeat of a new leader.
+    #[must_use]
+    pub fn best_successor(&self, info: &RegionInfo, failed: &[PeerMeta]) -> Option<PeerMeta> {
+        info.followers()
+            .filter(|peer| !info.is_down(peer.id) && self.can_be_target(peer.store))
+            .filter(|peer| !failed.contains(peer))
+            .min_by_key(|peer| (info.is_pending(peer.id), self.backoff_end(info, peer.store)))
     }
 }
 
@@ -70,7 +94,7 @@ pub fn plan_remove_peer(
     let peer = info.region.peer_on(from)?;
     let mut steps = Vec::new();
     if info.leader_store() == Some(from) {
-        let eligible = info.followers().find(|follower| ctx.can_lead(info, *follower));
+        let eligible = ctx.best_successor(info, &[]).filter(|to| ctx.can_lead(info, *to));
         let to = eligible.or(fallback)?;
         steps.push(OperatorStep::TransferLeader { to });
     }

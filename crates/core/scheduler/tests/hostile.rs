@@ -184,6 +184,11 @@ fn random_input(rng: &mut Rng) -> Input {
                 leader,
                 term: Term::new(number(rng)),
                 pending: random_peer(rng).filter(|id| id.get() % 2 == 0).into_iter().collect(),
+                down: Vec::from_iter(
+                    random_peer(rng)
+                        .filter(|id| id.get() % 5 == 0)
+                        .map(|id| types::scheduler::DownPeer { id, down_us: u64::MAX }),
+                ),
                 learners: random_peer(rng).filter(|id| id.get() % 3 == 0).into_iter().collect(),
                 approximate_size: Some(number(rng) * 100),
             };

@@ -4,8 +4,8 @@
 use types::{
     id::{PeerId, RegionId},
     scheduler::{
-        FromScheduler, OperatorEnd, OperatorReason, OperatorRequest, OperatorStep, RegionHeartbeat,
-        SchedulerOptions,
+        DownPeer, FromScheduler, OperatorEnd, OperatorReason, OperatorRequest, OperatorStep,
+        RegionHeartbeat, SchedulerOptions,
     },
     store::PeerMeta,
 };
@@ -250,7 +250,7 @@ fn user_request_for_unreachable_store_is_rejected() {
 }
 
 #[test]
-fn move_is_canceled_when_transferee_disconnects() {
+fn move_continues_with_other_successor_when_first_disconnects() {
     let mut rig = scheduler_with_five_stores(SchedulerOptions {
         leader_operator_us: 1_000 * SECOND_US,
         ..passive_options()
@@ -267,10 +267,43 @@ fn move_is_canceled_when_transferee_disconnects() {
     let others = (1..=5).filter(|other| store(*other) != to.store);
     rig.send_store_heartbeats(&others.collect::<Vec<_>>());
     assert_eq!(rig.send_heartbeat(&message).len(), 1);
-    // The region has one replica too many, so the new one is removed.
-    let removal = OperatorStep::RemovePeer { peer: added };
-    assert_eq!(expect_single_step(&rig.advance_us(1)).1, removal);
-    assert_eq!(last_operator_outcome(&rig), Some(OperatorEnd::Unreachable));
+    assert_eq!(expect_single_step(&rig.advance_us(1)).1, transfer_to(3));
+}
+
+fn transfer_to(id: u64) -> OperatorStep {
+    OperatorStep::TransferLeader { to: peer(id, id) }
+}
+
+const REMOVE_LEADER: OperatorRequest = OperatorRequest::RemovePeer { region: R1, store: store(1) };
+
+#[test]
+fn each_successor_is_tried_once_if_it_loses_its_election() {
+    let mut rig = scheduler_with_five_stores(passive_options());
+    assert_eq!(expect_single_step(&rig.request_operator(REMOVE_LEADER)).1, transfer_to(2));
+    let mut message = heartbeat(&first_region());
+    message.term = message.term.next();
+    assert_eq!(expect_single_step(&rig.send_heartbeat(&message)).1, transfer_to(3));
+    message.term = message.term.next();
+    assert_eq!(rig.send_heartbeat(&message), []);
+    assert_eq!(last_operator_outcome(&rig), Some(OperatorEnd::TimedOut));
+}
+
+#[test]
+fn any_new_leader_lets_removal_of_old_one_continue() {
+    let mut rig = scheduler_with_five_stores(passive_options());
+    rig.request_operator(REMOVE_LEADER);
+    let message = RegionHeartbeat { leader: peer(3, 3), ..heartbeat(&first_region()) };
+    let removal = OperatorStep::RemovePeer { peer: peer(1, 1) };
+    assert_eq!(expect_single_step(&rig.send_heartbeat(&message)), (store(3), removal));
+}
+
+#[test]
+fn report_of_isolated_leader_does_not_cancel_operator() {
+    let mut rig = scheduler_with_five_stores(passive_options());
+    rig.request_operator(REMOVE_LEADER);
+    let down = [2, 3].map(|id| DownPeer { id: PeerId::new(id), down_us: 60 * SECOND_US });
+    rig.send_heartbeat(&RegionHeartbeat { down: down.to_vec(), ..heartbeat(&first_region()) });
+    assert_eq!(last_operator_outcome(&rig), None);
 }
 
 #[test]

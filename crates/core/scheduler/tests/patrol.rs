@@ -77,6 +77,7 @@ impl MockLeaders {
             OperatorStep::RemovePeer { peer } => {
                 assert_ne!(known.leader, *peer, "leader must not remove itself");
                 known.region.peers.retain(|member| member != peer);
+                known.learners.retain(|learner| *learner != peer.id);
                 known.region.epoch.conf_ver += 1;
             }
             OperatorStep::TransferLeader { to } => known.leader = *to,
@@ -265,7 +266,7 @@ fn removal_prefers_unreachable_then_pending_replica() {
 }
 
 #[test]
-fn extra_learner_is_not_promoted() {
+fn extra_learner_is_removed() {
     let mut message = heartbeat(&first_region());
     message.region.peers.push(peer(4, 4));
     message.learners = vec![peer(4, 4).id];
@@ -273,7 +274,7 @@ fn extra_learner_is_not_promoted() {
     for _ in 0..3 {
         cluster.run_one_second(&[1, 2, 3, 4]);
     }
-    assert_eq!((cluster.steps, cluster.replica_stores(1)), (0, vec![1, 2, 3, 4]));
+    assert_eq!((cluster.steps, cluster.replica_stores(1)), (1, vec![1, 2, 3]));
 }
 
 #[test]
@@ -340,7 +341,7 @@ fn leader_balancing_stops_once_counts_are_within_margin() {
     for _ in 0..60 {
         cluster.run_one_second(&[1, 2, 3]);
     }
-    assert_eq!((leader_counts(&cluster), cluster.steps), ([9, 0, 0], 0));
+    assert_eq!((leader_counts(&cluster), cluster.steps), ([1, 0, 0], 0));
     let mut cluster = MockLeaders::new(
         Harness::new(balance_leader),
         regions_on_three_stores(LEADER_COUNT_MARGIN),
@@ -362,6 +363,22 @@ fn leader_balancing_stops_once_counts_are_within_margin() {
         cluster.run_one_second(&[1, 2, 3]);
     }
     assert_eq!(cluster.steps, steps, "leader balancing did not converge");
+}
+
+/// Store 1 leads two regions and store 3 none, but no region has a replica on both.
+#[test]
+fn leaders_even_out_through_store_in_between() {
+    let mut heartbeats = regions_on_three_stores(3);
+    heartbeats[0].region.peers.pop();
+    heartbeats[1].region.peers.pop();
+    heartbeats[2].region.peers.remove(0);
+    heartbeats[2].leader = heartbeats[2].region.peers[0];
+    let balance_leader = SchedulerOptions { balance_leader: true, ..passive_options() };
+    let mut cluster = MockLeaders::new(Harness::new(balance_leader), heartbeats);
+    for _ in 0..20 {
+        cluster.run_one_second(&[1, 2, 3]);
+    }
+    assert_eq!(leader_counts(&cluster), [1, 1, 1]);
 }
 
 #[test]

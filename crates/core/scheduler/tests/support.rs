@@ -55,6 +55,7 @@ pub(crate) fn heartbeat(region: &Region) -> RegionHeartbeat {
         leader: region.peers[0],
         term: Term::new(5),
         pending: Vec::new(),
+        down: Vec::new(),
         learners: Vec::new(),
         approximate_size: Some(10),
     }

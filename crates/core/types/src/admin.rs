@@ -79,8 +79,13 @@ pub enum AdminError {
     TransferInProgress,
     #[error("too many entries are uncommitted; try again later")]
     Busy,
-    #[error("too few healthy voters would remain; restart or reconnect their stores")]
+    #[error("too few healthy voters would remain; check their stores, links and disks")]
     UnsafeChange,
+    /// Like [`AdminError::UnsafeChange`], but after the scheduler has sent steps.
+    #[error("too few healthy voters would remain; check their stores, links and disks")]
+    UnsafeStep,
+    #[error("{0} does not respond to the leader or cannot write; check it, its links and its disk")]
+    PeerDown(StoreId),
     /// The leader of a two-peer region was asked to remove itself, and transferred leadership
     /// instead.
     #[error("leadership is moving to {0} first; send the request there")]
@@ -99,7 +104,7 @@ pub enum AdminError {
     Unsupported,
     #[error("the region changed while the request was in progress; try again")]
     RegionChanged,
-    #[error("the scheduler cannot reach the target store; restart or reconnect it")]
+    #[error("the target store is unreachable or cannot write; check it, its links and its disk")]
     TargetUnreachable,
     #[error("a later request for the region canceled this one")]
     Canceled,
@@ -138,6 +143,7 @@ impl AdminError {
             self,
             Self::RegionChanged
                 | Self::TargetUnreachable
+                | Self::UnsafeStep
                 | Self::Canceled
                 | Self::Interrupted
                 | Self::TimedOut

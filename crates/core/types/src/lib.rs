@@ -46,4 +46,4 @@ pub mod workload;
 
 /// Incremented whenever engine behavior changes. A recording replays only on the version that made
 /// it.
-pub const ENGINE_VERSION: u32 = 17;
+pub const ENGINE_VERSION: u32 = 18;

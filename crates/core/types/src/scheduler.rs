@@ -22,8 +22,8 @@ pub struct SchedulerOptions {
     pub balance_leader: bool,
     /// Whether to replace lost replicas, add missing ones and remove extra ones.
     pub repair: bool,
-    /// Whether a new replica joins as a learner and becomes a voter when it has caught up. In
-    /// TinyKV it is a voter from the start.
+    /// Whether a replica that the user adds joins as a learner, and becomes a voter when it has
+    /// caught up. In TinyKV it is a voter from the start. Other new replicas always join that way.
     pub via_learner: bool,
     /// A store is considered disconnected after this long without a message from it.
     pub disconnected_us: u64,
@@ -43,6 +43,9 @@ pub struct SchedulerOptions {
     /// A region is not merged automatically for this long after its `version` changes (PD:
     /// `split-merge-interval`).
     pub split_merge_interval_us: u64,
+    /// The size in bytes that region balancing adds to each replica, so that small regions are
+    /// balanced by their number. PD likewise counts each region as at least 1 MiB.
+    pub replica_overhead_bytes: u64,
 }
 
 impl Default for SchedulerOptions {
@@ -62,6 +65,7 @@ impl Default for SchedulerOptions {
             region_operator_us: 600 * SECOND,
             merge_max_bytes: 0,
             split_merge_interval_us: 10 * SECOND,
+            replica_overhead_bytes: 0,
         }
     }
 }
@@ -76,9 +80,19 @@ pub struct RegionHeartbeat {
     pub term: Term,
     /// Peers that need a snapshot, because the leader has compacted entries that they lack.
     pub pending: Vec<PeerId>,
+    /// Peers that do not respond or do not persist entries. The leader itself can be among them.
+    pub down: Vec<DownPeer>,
     pub learners: Vec<PeerId>,
     /// The size of the region's keys and values in bytes, or `None` if the leader does not know it.
     pub approximate_size: Option<u64>,
+}
+
+/// A peer that its leader cannot use (TiKV: `PeerStats`).
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct DownPeer {
+    pub id: PeerId,
+    /// How long the leader has waited for the peer, in microseconds.
+    pub down_us: u64,
 }
 
 /// A store's heartbeat to the scheduler.
@@ -401,8 +415,11 @@ pub enum OperatorEnd {
     /// All steps are done.
     Finished,
     TimedOut,
-    /// The target store of a new replica or a leadership transfer is disconnected.
+    /// The target of a new replica or a leadership transfer is disconnected from the scheduler, or
+    /// its leader reports it as down.
     Unreachable,
+    /// Removing the peer would leave the region without a quorum.
+    Unsafe,
     /// A concurrent change modified the region's membership.
     Superseded,
     /// The region no longer exists: other regions cover its range.

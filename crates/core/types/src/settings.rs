@@ -147,7 +147,8 @@ settings! {
     balance_leader: bool = false, Live, choice::<bool>();
     /// Whether the scheduler replaces lost replicas, adds missing ones and removes extra ones.
     repair: bool = false, Live, choice::<bool>();
-    /// Whether the scheduler adds a replica as a learner, and promotes it when it has caught up.
+    /// Whether the scheduler adds a user's replica as a learner, and promotes it when it has caught
+    /// up. It always does so for the replicas that it chooses itself.
     via_learner: bool = false, Live, choice::<bool>();
     /// The scheduler considers a store down after this many milliseconds without a message from it,
     /// but never sooner than five store heartbeat intervals.
@@ -436,6 +437,7 @@ impl Settings {
                 max => self.merge_max_bytes.min(max / 2),
             },
             split_merge_interval_us: self.split_merge_interval_ms * US_PER_MS,
+            replica_overhead_bytes: 1 << 20,
             ..defaults
         }
     }

@@ -59,6 +59,10 @@ fn visible_effects(run: &mut BugRun) -> BTreeSet<String> {
     }
     seen.insert(format!("operations done, failed, unanswered: {done}, {failed}, {open}"));
     seen.insert(format!("membership {}", frame.region.epoch.conf_ver));
+    if frame.region.epoch.conf_ver > 1 {
+        // A peer that misses its removal starts an election.
+        seen.insert(format!("term {} after a membership change", frame.regions[0].term));
+    }
     let commit = frame.stores.iter().map(|store| store.commit).max().unwrap_or_default();
     for store in &frame.stores {
         let is_member = frame.region.peer_on(store.id).is_some();

@@ -5,13 +5,14 @@ use raft::{ConfChangeError, ProposeError, TransferError};
 use types::{
     admin::{AdminError, AdminState},
     codec,
+    event::EventId,
     id::{PeerId, StoreId},
     raft::Role,
     scheduler::{OperatorStep, ToScheduler, VoterChange},
     store::{AdminCommand, PeerMeta, Proposal, Split},
 };
 
-use super::{Peer, PeerContext};
+use super::{Peer, PeerContext, guard::GuardedStep};
 
 impl Peer {
     /// Starts an admin command. Returns [`AdminState::Pending`] if it completes asynchronously.
@@ -31,9 +32,11 @@ impl Peer {
             }
             AdminCommand::TransferLeader { to } => self.transfer_leader(*to),
             AdminCommand::CompactLog { keep } => self.propose_compaction(*keep),
-            AdminCommand::SendSnapshot { to } => self.force_snapshot(*to),
-            AdminCommand::Step(step) => self.run_operator_step(step, ctx),
-            AdminCommand::ChangeJointly(steps) => self.propose_change(steps, true, ctx),
+            AdminCommand::SendSnapshot { to } => self.force_snapshot(*to, ctx),
+            AdminCommand::Step(step) => self.run_operator_step(step, Some(ctx.cause), ctx),
+            AdminCommand::ChangeJointly(steps) => {
+                self.start_conf_change(Vec::new(), steps.clone(), true, ctx)
+            }
             AdminCommand::AddVoter { store } => self.add_voter(*store, ctx),
             AdminCommand::ChangeVoters { voters } => self.change_voters(voters, ctx),
             AdminCommand::Split { key, new_region, new_peers } => self.propose_split(Split {
@@ -46,10 +49,32 @@ impl Peer {
         Ok(AdminState::Pending)
     }
 
-    /// Starts one step of a scheduler operator, such as adding a peer or transferring leadership.
-    pub(crate) fn run_operator_step(
+    /// Starts a step that the scheduler has sent. See [`FromScheduler::Step`] for `is_automatic`.
+    ///
+    /// [`FromScheduler::Step`]: types::scheduler::FromScheduler::Step
+    pub(crate) fn run_scheduler_step(
         &mut self,
         step: &OperatorStep,
+        is_automatic: bool,
+        ctx: &mut PeerContext<'_>,
+    ) -> Result<(), AdminError> {
+        match *step {
+            OperatorStep::AddPeer { peer } if (self.rules.must_join_as_learner)(is_automatic) => {
+                self.run_operator_step(&OperatorStep::AddLearner { peer }, None, ctx)
+            }
+            OperatorStep::TransferLeader { to } => {
+                self.start_guarded_step(GuardedStep::Transfer { to }, None, ctx)
+            }
+            _ => self.run_operator_step(step, None, ctx),
+        }
+    }
+
+    /// Starts one step, such as adding a peer or transferring leadership. `request` is the event
+    /// that delivered the user's request, or `None` for a scheduler's step.
+    fn run_operator_step(
+        &mut self,
+        step: &OperatorStep,
+        request: Option<EventId>,
         ctx: &mut PeerContext<'_>,
     ) -> Result<(), AdminError> {
         match step {
@@ -57,7 +82,8 @@ impl Peer {
             | OperatorStep::AddLearner { .. }
             | OperatorStep::PromoteLearner { .. }
             | OperatorStep::RemovePeer { .. } => {
-                self.propose_change(std::slice::from_ref(step), false, ctx)
+                let change = GuardedStep::Change { steps: vec![step.clone()], jointly: false };
+                self.start_guarded_step(change, request, ctx)
             }
             OperatorStep::TransferLeader { to } => self.transfer_leader(to.id),
             // The store starts a merge, because it involves two peers.
@@ -103,7 +129,7 @@ impl Peer {
         Ok(())
     }
 
-    fn transfer_leader(&mut self, to: PeerId) -> Result<(), AdminError> {
+    pub(super) fn transfer_leader(&mut self, to: PeerId) -> Result<(), AdminError> {
         // A transfer to the current leader cancels any pending transfer, so pass it to Raft too.
         self.raft.transfer_leader(to).map_err(|error| match error {
             TransferError::NotAVoter { .. } => AdminError::NotVoter,
@@ -115,14 +141,17 @@ impl Peer {
         Ok(())
     }
 
-    fn force_snapshot(&mut self, to: PeerId) -> Result<(), AdminError> {
+    fn force_snapshot(&mut self, to: PeerId, ctx: &PeerContext<'_>) -> Result<(), AdminError> {
         self.check_leader()?;
         self.check_not_merging()?;
         if self.raft.transferee().is_some() {
             return Err(AdminError::TransferInProgress);
         }
-        if self.raft.progress().all(|follower| follower.id() != to) {
+        let Some(follower) = self.region.peer(to).filter(|peer| *peer != self.meta) else {
             return Err(AdminError::RegionChanged);
+        };
+        if self.is_down(to, ctx) {
+            return Err(AdminError::PeerDown(follower.store));
         }
         self.raft.force_snapshot(to);
         Ok(())
@@ -197,7 +226,8 @@ impl Peer {
         ctx: &mut PeerContext<'_>,
     ) -> Result<(), AdminError> {
         if added.is_empty() {
-            return self.propose_change(&steps, jointly, ctx);
+            let change = GuardedStep::Change { steps, jointly };
+            return self.start_guarded_step(change, Some(ctx.cause), ctx);
         }
         let change = VoterChange {
             request: ctx.cause,
@@ -224,8 +254,9 @@ impl Peer {
         let added = (0..).zip(&change.added).map(|(nth, &store)| OperatorStep::AddPeer {
             peer: PeerMeta { id: first.plus(nth), store },
         });
-        let steps: Vec<_> = added.chain(change.steps.iter().cloned()).collect();
-        self.propose_change(&steps, change.jointly, ctx)
+        let steps = added.chain(change.steps.iter().cloned()).collect();
+        let step = GuardedStep::Change { steps, jointly: change.jointly };
+        self.start_guarded_step(step, Some(change.request), ctx)
     }
 
     /// Proposes an internal command, such as a split or a log compaction.

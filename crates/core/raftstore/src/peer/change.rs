@@ -39,7 +39,7 @@ impl Peer {
                 self.region.peers.push(peer);
             }
         }
-        self.last_contact.retain(|peer, _| conf_state.contains(*peer));
+        self.forget_removed_members();
         if !(self.rules.should_increment_conf_ver)(conf_state != old) {
             // Emit the trace facts for this entry now. If they were emitted after a later split or
             // membership change, it would be unclear which entry produced them.

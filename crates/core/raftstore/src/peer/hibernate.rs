@@ -80,8 +80,6 @@ impl Peer {
             self.hibernate_state = HibernateState::Awake;
             self.idle.since = ticks;
             self.tasks.reset_after_hibernation(ticks);
-            // The other members were also hibernating, so do not treat them as unresponsive.
-            self.last_contact.values_mut().for_each(|tick| *tick = ticks);
         }
     }
 

@@ -73,6 +73,7 @@ impl Peer {
         self.run_pending_compaction();
         self.maybe_compact_locally(ctx);
         self.drive_merge(ctx);
+        self.retry_held_steps(ctx);
         let is_leader = self.raft.role() == Role::Leader;
         if is_leader && !self.tasks.was_leader {
             self.tasks.schedule_heartbeat_now();
@@ -100,7 +101,6 @@ impl Peer {
     /// Records that Raft accepted a message from `from`.
     pub(crate) fn record_contact(&mut self, from: PeerMeta, ctx: &PeerContext<'_>) {
         self.sending.record_contact(from.id, ctx.ticks);
-        self.last_contact.insert(from.id, ctx.ticks);
         let is_voter = self.raft.conf_state().is_voter(self.meta.id);
         if !is_voter || self.raft.leader() == Some(from.id) {
             self.tasks.record_leader_contact(ctx.ticks);
@@ -265,6 +265,7 @@ impl Peer {
             leader: self.meta,
             term: self.raft.term(),
             pending,
+            down: self.down_peers(ctx),
             learners: self.raft.conf_state().learners.clone(),
             approximate_size: Some(self.data.bytes()),
         };

@@ -6,12 +6,14 @@
 //! * [`change`], [`split`], [`snapshot`]: change the region itself. These are barriers: their rows
 //!   must be on disk before the region continues.
 //! * [`merge`]: merges the region into its neighbor. Each step is a barrier too.
+//! * [`usable`], [`guard`]: which peers a leader can rely on, and the steps that depend on it.
 //! * [`housekeeping`]: periodic tasks.
 //! * [`mod@hibernate`]: hibernation of idle regions.
 
 mod admin;
 mod apply;
 mod change;
+mod guard;
 mod hibernate;
 mod housekeeping;
 mod merge;
@@ -21,6 +23,7 @@ mod ready;
 mod replica_read;
 pub(crate) mod snapshot;
 mod split;
+mod usable;
 
 use std::collections::VecDeque;
 
@@ -55,11 +58,13 @@ use crate::{
 pub(crate) use self::hibernate::is_keepalive;
 use self::hibernate::{HibernateState, IdleSince};
 use self::{
+    guard::HeldStep,
     housekeeping::TaskSchedule,
     merge::MergeState,
     read::Reads,
     replica_read::ReplicaReads,
     snapshot::{Installing, Receiving, Sending},
+    usable::MemberActivity,
 };
 pub(crate) use self::{housekeeping::needs_lease, ready::can_create_peer};
 
@@ -194,8 +199,8 @@ pub(crate) struct Peer {
     pub(crate) is_recovering: bool,
     /// Peers that have sent messages but are not in the local view of the region's membership.
     other_peers: SortedMap<PeerId, PeerMeta>,
-    /// The tick at which the last message from each member was received.
-    last_contact: SortedMap<PeerId, u64>,
+    activity: MemberActivity,
+    held_steps: Vec<HeldStep>,
     sending: Sending,
     pub(crate) receiving: Option<Box<Receiving>>,
     installing: Option<Box<Installing>>,
@@ -256,7 +261,8 @@ impl Peer {
             is_blocked: false,
             is_recovering: false,
             other_peers: SortedMap::new(),
-            last_contact: SortedMap::new(),
+            activity: MemberActivity::default(),
+            held_steps: Vec::new(),
             sending: Sending::default(),
             receiving: None,
             installing: None,

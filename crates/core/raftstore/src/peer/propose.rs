@@ -11,8 +11,8 @@ use types::{
     view::FactBody,
 };
 
-use super::{Effect, LargeCommand, Peer, PeerContext};
-use crate::{apply, refused::Refused, rules::JoinCheck};
+use super::{Effect, LargeCommand, Peer, PeerContext, guard::StepAttempt, usable::Usability};
+use crate::{apply, refused::Refused};
 
 /// The size in bytes above which a retried command reuses its pending log entry instead of being
 /// appended again.
@@ -119,14 +119,15 @@ impl Peer {
         }
     }
 
-    /// Proposes a membership change. Multiple steps require joint consensus.
-    pub(super) fn propose_change(
+    /// Proposes a membership change that arrived at tick `requested_at`, if that is known to be
+    /// safe.
+    pub(super) fn attempt_change(
         &mut self,
         steps: &[OperatorStep],
         jointly: bool,
+        requested_at: u64,
         ctx: &mut PeerContext<'_>,
-    ) -> Result<(), AdminError> {
-        self.check_leader()?;
+    ) -> Result<StepAttempt, AdminError> {
         self.check_not_merging()?;
         let is_in_effect = steps.iter().all(|step| self.is_step_in_effect(step));
         if !(self.rules.needs_proposal)(is_in_effect) {
@@ -136,9 +137,13 @@ impl Peer {
         if self.removes_last_voter(&change) {
             return Err(AdminError::NoSuccessor);
         }
-        if !self.has_healthy_quorum_after(&change, ctx) {
-            ctx.effects.push(Effect::Refused(Refused::UnsafeChange));
-            return Err(AdminError::UnsafeChange);
+        match self.quorum_after(&change, requested_at, ctx) {
+            Usability::Usable => {}
+            Usability::Unknown => return Ok(StepAttempt::Held),
+            Usability::Unusable => {
+                ctx.effects.push(Effect::Refused(Refused::UnsafeChange));
+                return Err(AdminError::UnsafeChange);
+            }
         }
         // If the leader of a two-peer region removes itself and the other peer misses the commit,
         // that peer needs a vote from a removed peer. Transferring leadership first avoids this. A
@@ -149,7 +154,7 @@ impl Peer {
             return Err(AdminError::TransferredFirst(other.store));
         }
         self.raft.propose_conf_change(&change).map_err(|error| self.to_admin_error(&error))?;
-        Ok(())
+        Ok(StepAttempt::Started)
     }
 
     /// Whether `change` would destroy the region and its data. TinyKV allows that.
@@ -158,71 +163,6 @@ impl Peer {
         let adds_voter =
             change.changes.iter().any(|single| matches!(single, SingleChange::AddVoter(_)));
         !adds_voter && self.raft.conf_state().voters.iter().all(is_removed)
-    }
-
-    /// Whether a quorum of the voters would still be healthy after `change` (TiKV:
-    /// `check_conf_change`). Otherwise the change could commit, for example with the vote of the
-    /// peer that it removes, and leave a region that cannot elect a leader.
-    ///
-    /// Peers that `change` adds are not counted. They cannot have contacted the leader yet, and
-    /// counting them as unhealthy would prevent a user from replacing a failed peer. For the
-    /// scheduler's own steps, see [`Peer::without_risk_to_quorum`].
-    fn has_healthy_quorum_after(&self, change: &ConfChange, ctx: &PeerContext<'_>) -> bool {
-        let members = self.raft.conf_state();
-        let mut voters = members.voters.clone();
-        for change in &change.changes {
-            voters.retain(|voter| *voter != change.peer());
-            if let SingleChange::AddVoter(peer) = *change
-                && members.contains(peer)
-            {
-                voters.push(peer);
-            }
-        }
-        let healthy = voters.iter().filter(|voter| self.is_peer_healthy(**voter, ctx));
-        // A joint change can replace every voter with a new peer.
-        voters.is_empty() || healthy.count() >= raft::quorum::majority(voters.len())
-    }
-
-    /// Returns the step to run for one that the scheduler chose by itself. A voter on which the
-    /// quorum would depend is added as a learner, and the scheduler promotes it later.
-    pub(crate) fn without_risk_to_quorum(
-        &self,
-        step: &OperatorStep,
-        ctx: &PeerContext<'_>,
-    ) -> OperatorStep {
-        let OperatorStep::AddPeer { peer } = *step else {
-            return step.clone();
-        };
-        let voters = &self.raft.conf_state().voters;
-        let check = JoinCheck {
-            voters: voters.len(),
-            healthy_voters: voters
-                .iter()
-                .filter(|voter| self.is_peer_healthy(**voter, ctx))
-                .count(),
-        };
-        if (self.rules.must_join_as_learner)(&check) {
-            OperatorStep::AddLearner { peer }
-        } else {
-            OperatorStep::AddPeer { peer }
-        }
-    }
-
-    /// Whether a peer has contacted the leader within the minimum election timeout and can catch up
-    /// from the log without a snapshot.
-    fn is_peer_healthy(&self, peer: PeerId, ctx: &PeerContext<'_>) -> bool {
-        if peer == self.meta.id {
-            return true;
-        }
-        let last_contact = self.last_contact.get(&peer).copied().unwrap_or_default();
-        let is_responsive =
-            ctx.ticks.saturating_sub(last_contact) <= u64::from(ctx.options.election_ticks);
-        let truncated = self.raft.log().truncated().index;
-        is_responsive
-            && self
-                .raft
-                .progress()
-                .any(|follower| follower.id() == peer && follower.matched() >= truncated)
     }
 
     /// Whether the current membership already reflects `step`.

@@ -31,6 +31,7 @@ impl Peer {
     /// Fails if a committed entry cannot be applied.
     pub(crate) fn process_readys(&mut self, ctx: &mut PeerContext<'_>) -> Result<(), Stop> {
         let mut ready = self.spare_ready.take().unwrap_or_default();
+        self.observe_members(ctx.ticks);
         self.request_replica_read_indexes(ctx);
         while !self.is_blocked && self.raft.ready_into(&mut ready) {
             self.handle_ready(&mut ready, ctx)?;

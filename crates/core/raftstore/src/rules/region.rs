@@ -16,21 +16,13 @@ pub fn is_conf_change_current(proposed: RegionEpoch, current: RegionEpoch) -> bo
     proposed.conf_ver == current.conf_ver
 }
 
-/// The input of [`must_join_as_learner`].
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct JoinCheck {
-    /// The number of voters before the change.
-    pub voters: usize,
-    /// How many of them are in contact with the leader and need no snapshot.
-    pub healthy_voters: usize,
-}
-
 /// Whether a voter that the scheduler adds must first catch up as a learner (thesis, section
-/// 4.2.1). It must if the larger quorum would depend on it: its store may have just crashed, and
-/// the region could then never commit the change that removes it again.
+/// 4.2.1). It must if the scheduler chose the store, because nothing shows yet that the leader can
+/// use it. An unusable voter enlarges the quorum, and the region may then be unable to commit the
+/// change that removes it again.
 #[must_use]
-pub fn must_join_as_learner(check: &JoinCheck) -> bool {
-    check.healthy_voters < raft::quorum::majority(check.voters + 1)
+pub fn must_join_as_learner(is_automatic: bool) -> bool {
+    is_automatic
 }
 
 /// Whether a membership change must be proposed, which is the case only if it is not yet in effect.

@@ -67,12 +67,7 @@ impl Store {
             }
             FromScheduler::Step { region, epoch, step, is_automatic } => {
                 self.with_current_leader(*region, *epoch, output, |peer, ctx| {
-                    if *is_automatic {
-                        let step = peer.without_risk_to_quorum(step, ctx);
-                        peer.run_operator_step(&step, ctx)
-                    } else {
-                        peer.run_operator_step(step, ctx)
-                    }
+                    peer.run_scheduler_step(step, *is_automatic, ctx)
                 })
             }
             FromScheduler::SplitIds { region, epoch, key, new_region, new_peers } => self

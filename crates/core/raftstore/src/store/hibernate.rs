@@ -24,6 +24,8 @@ pub(super) struct HibernatingRegions {
     leader_store: SortedMap<RegionId, StoreId>,
     /// The tick of the last message from each store in `by_store`.
     last_contact: SortedMap<StoreId, u64>,
+    /// The tick at which each store last responded to a local leader.
+    pub(super) responses: SortedMap<StoreId, u64>,
     /// Followers that woke because their leader's store was unresponsive, grouped by that store.
     /// Their `WakeUp` messages may have been lost, so they are resent on that store's next message.
     unresponsive: SortedMap<StoreId, Vec<RegionId>>,
@@ -122,6 +124,28 @@ impl Store {
             Some(regions) => self.wake_followers_and_notify_leaders(regions, output),
             None => Ok(()),
         }
+    }
+
+    /// Records that `store` responded to a local leader. If it was down, the hibernating leaders
+    /// report that it is back, instead of waiting for their next region heartbeat.
+    pub(super) fn record_store_response(
+        &mut self,
+        store: StoreId,
+        output: &mut Output,
+    ) -> Result<(), Stop> {
+        let ticks = self.ticks();
+        let before = self.hibernating.responses.insert(store, ticks);
+        if before.is_some_and(|at| ticks - at > u64::from(self.options.election_ticks)) {
+            for region in self.hibernating.leading.clone() {
+                self.with_peer_no_wake(region, output, |peer, ctx| {
+                    if peer.region.peer_on(store).is_some() {
+                        peer.send_hibernation_heartbeat(ctx);
+                    }
+                    Ok(())
+                })?;
+            }
+        }
+        Ok(())
     }
 
     fn wake_followers_and_notify_leaders(

@@ -414,6 +414,7 @@ impl Store {
             return Ok(());
         };
         peer.advance_clock(ticks, self.now.get());
+        peer.adopt_store_responses(&self.hibernating.responses, ticks);
         step(peer, &mut ctx)?;
         peer.wake_if_not_idle(ticks);
         let effects = std::mem::take(&mut ctx.effects);
@@ -506,6 +507,7 @@ impl Store {
         let result = match self.peers.get_mut(&request.region) {
             Some(peer) if peer.is_initialized() => {
                 peer.advance_clock(ticks, self.now.get());
+                peer.adopt_store_responses(&self.hibernating.responses, ticks);
                 peer.wake(ticks);
                 peer.propose(request, is_busy, &mut ctx)
             }

@@ -228,6 +228,13 @@ impl Store {
     ) -> Result<(), Stop> {
         let mut refused = None;
         let is_keepalive = is_keepalive(&message);
+        let is_response = matches!(
+            message.body,
+            MessageBody::AppendResponse { .. } | MessageBody::HeartbeatResponse { .. }
+        );
+        if is_response {
+            self.record_store_response(from.store, output)?;
+        }
         self.with_peer_no_wake(region, output, |peer, ctx| {
             if !is_keepalive {
                 peer.wake(ctx.ticks);
@@ -236,6 +243,9 @@ impl Store {
             match peer.raft.step(message) {
                 Ok(()) => {
                     peer.record_contact(from, ctx);
+                    if is_response {
+                        peer.record_response(from.id, ctx.ticks);
+                    }
                     peer.process_readys(ctx)
                 }
                 Err(error) => {

@@ -258,7 +258,7 @@ impl Conductor {
         Ok(())
     }
 
-    fn check_store_is_alive(&self, store: StoreId) -> Result<(), Misuse> {
+    pub(super) fn check_store_is_alive(&self, store: StoreId) -> Result<(), Misuse> {
         if !self.require_slot(store)?.is_alive() {
             return Err(Misuse::NotRunning { store });
         }

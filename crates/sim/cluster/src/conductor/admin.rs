@@ -122,6 +122,16 @@ impl Conductor {
             AdminCommand::Step(OperatorStep::Merge { target }) => {
                 self.check_merge_is_current(store, request.region, *target)
             }
+            // The leader notices a crash only after an election timeout.
+            AdminCommand::SendSnapshot { to } => {
+                let region = self.projection.newest_region(request.region);
+                match region.and_then(|region| region.peer(*to)) {
+                    Some(peer) if self.check_store_is_alive(peer.store).is_err() => {
+                        Err(AdminError::StoreDown(peer.store))
+                    }
+                    _ => Ok(()),
+                }
+            }
             _ => Ok(()),
         }
     }

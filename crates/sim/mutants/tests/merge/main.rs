@@ -120,9 +120,11 @@ fn frozen_source_serves_only_stale_reads() {
 fn membership_change_behind_prepare_merge_is_ignored() {
     let mut env = two_regions(|_| {});
     env.propose_prepare_merge();
-    env.run_step(R1, OperatorStep::RemovePeer { peer: member(3, 3) });
+    // A removal would be held until the followers have acknowledged `PrepareMerge`.
+    env.run_step(R1, OperatorStep::AddLearner { peer: member(7, 4) });
     assert_eq!(env.take_admin_error(), None);
     env.heal();
+    assert_eq!(env.count(1, types::view::RegionChange::Membership), 0);
     assert_eq!(env.count(3, CommitMerge), 1);
     env.assert_merged(&["a", "x"]);
 }

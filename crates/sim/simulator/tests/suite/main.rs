@@ -39,6 +39,7 @@ mod steps;
 mod stores;
 mod summaries;
 mod support;
+mod usable_peers;
 mod why;
 mod withdrawn_requests;
 mod workloads;

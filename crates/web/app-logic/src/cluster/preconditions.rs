@@ -93,6 +93,10 @@ impl<'a> Cluster<'a> {
         if ways.iter().any(|way| self.blocked_links().contains(way)) {
             return Err(DisabledReason::SchedulerCut);
         }
+        self.ensure_leader_has_quorum(leader)
+    }
+
+    pub(crate) fn ensure_leader_has_quorum(self, leader: StoreId) -> Result<(), DisabledReason> {
         let all = self.stores();
         let group = self.active_partition().iter().find(|group| group.contains(&leader));
         if self.has_quorum(group.unwrap_or(&all)) { Ok(()) } else { Err(DisabledReason::NoQuorum) }
@@ -139,19 +143,6 @@ impl<'a> Cluster<'a> {
         } else {
             Err(DisabledReason::TooFewLeft)
         }
-    }
-
-    /// Checks that the region can commit without the peer on `store`. Sending a snapshot manually
-    /// requires this, because the snapshot must be ahead of the receiver's log, so the other peers
-    /// have to commit new entries first.
-    pub(crate) fn ensure_quorum_without(
-        self,
-        region: &Region,
-        store: StoreId,
-    ) -> Result<(), DisabledReason> {
-        let others: Vec<StoreId> =
-            region.peers.iter().map(|peer| peer.store).filter(|other| *other != store).collect();
-        if self.has_quorum(&others) { Ok(()) } else { Err(DisabledReason::NeededForQuorum) }
     }
 
     /// Checks that a quorum would still be running without the peer on `store`. Otherwise the

@@ -44,8 +44,6 @@ pub enum DisabledReason {
     OnlyPeer,
     /// The store's peer is a learner, which cannot vote.
     Learner,
-    /// The other peers cannot form a quorum without this peer.
-    NeededForQuorum,
     /// Removing this peer would leave too few running voters for a quorum.
     TooFewLeft,
     /// Like `TooFewLeft`, but the missing voters were wiped or removed and cannot be restarted.
@@ -153,7 +151,6 @@ impl DisabledReason {
             Self::IsLeader => "why-leads",
             Self::OnlyPeer => "why-only-peer",
             Self::Learner => "why-learner",
-            Self::NeededForQuorum => "why-needed",
             Self::TooFewLeft => "why-too-few-left",
             Self::VotersGone => "why-voters-gone",
             Self::Changing => "why-changing",

@@ -247,7 +247,7 @@ impl Peer {
         self.raft
             .progress()
             .filter(|follower| self.sending.wanted.contains(&follower.id()))
-            .map(Progress::next)
+            .map(Progress::min_snapshot_index)
             .max()
             .unwrap_or_default()
     }
@@ -331,6 +331,7 @@ impl Peer {
         copy: ChunkCopy,
         ctx: &mut PeerContext<'_>,
     ) {
+        self.record_chunk_request(to.id);
         self.drop_outdated_snapshot(to.id, last, copy);
         let has_chunk = |cached: &&mut CachedSnapshot| {
             cached.snapshot.last == last && copy.nth < cached.header.chunk_count()

@@ -173,7 +173,8 @@ impl AdminKind {
 
     fn is_carried_out_by(&self, entry: &Entry) -> bool {
         match (self, entry.kind) {
-            (Self::Membership, EntryKind::ConfChange) => true,
+            // The leader may first test its followers with a no-op entry.
+            (Self::Membership, EntryKind::ConfChange | EntryKind::NoOp) => true,
             // A follower accepts only a snapshot that is ahead of it, so the leader adds an entry.
             (Self::Snapshot { .. }, EntryKind::NoOp) => true,
             (_, EntryKind::ConfChange | EntryKind::NoOp) => false,

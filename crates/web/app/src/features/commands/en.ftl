@@ -22,7 +22,6 @@ why-learner = learners cannot vote
 why-not-allowed = not allowed on this page
 why-paused = the store is paused
 why-starting = the store is starting
-why-needed = the remaining peers cannot form a quorum
 why-too-few-left = too few of the remaining voters are running; restart or resume them first
 why-voters-gone = too many voters were wiped or removed for the rest to form a quorum
 why-has-quorum = every region has a quorum of running stores

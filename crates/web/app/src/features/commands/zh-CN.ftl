@@ -22,7 +22,6 @@ why-learner = 它是 Learner，没有投票权
 why-not-allowed = 本页面不允许此操作
 why-paused = 该节点已暂停
 why-starting = 节点正在启动
-why-needed = 其他 Peer 不足多数派，无法提交新的条目
 why-too-few-left = 剩余的投票成员中运行的太少；请先重启或恢复它们
 why-voters-gone = 剩余的投票成员中已被清空或移除的太多，无法形成多数派
 why-has-quorum = 每个 Region 的多数派都在运行

@@ -273,7 +273,8 @@ pub(crate) fn snapshot_action(
     let region = cluster.shown_region()?;
     let to = peer_on(region, store)?.id;
     let leader = cluster.leader_other_than(store)?;
-    cluster.ensure_quorum_without(region, store)?;
+    cluster.ensure_not_paused(store)?;
+    cluster.ensure_leader_has_quorum(leader)?;
     let command = AdminCommand::SendSnapshot { to };
     Ok(admin_action(leader, region.id, command))
 }

@@ -239,21 +239,21 @@ fn disabled_region_commands_have_reasons() {
     for (command, reason) in [
         (commands::TRANSFER_LEADER.on(s3), DisabledReason::Learner),
         (commands::CAMPAIGN.on(s3), DisabledReason::Learner),
-        (commands::SEND_SNAPSHOT.on(S2), DisabledReason::NeededForQuorum),
+        (commands::SEND_SNAPSHOT.on(s3), DisabledReason::Down),
         (commands::ADD_PEER.on(S4), DisabledReason::FixedMembers),
         (commands::REMOVE_PEER.on(S2), DisabledReason::FixedMembers),
     ] {
         assert_eq!(dispatched_action(&model, command), Err(reason), "{command:?}");
     }
     assert_eq!(move_peer_action(model.cluster(), S2, S4), Err(DisabledReason::FixedMembers));
-    assert!(dispatched_action(&model, commands::SEND_SNAPSHOT.on(s3)).is_ok());
+    assert!(dispatched_action(&model, commands::SEND_SNAPSHOT.on(S2)).is_ok());
     let mut frame = frame_with_two_regions();
     frame.stores[1].status = ProcessStatus::Paused;
     let model = open_page(frame);
     for (command, reason) in [
         (commands::TRANSFER_LEADER.on(S2), DisabledReason::Paused),
         (commands::CAMPAIGN.on(S2), DisabledReason::Paused),
-        (commands::SEND_SNAPSHOT.on(s3), DisabledReason::NeededForQuorum),
+        (commands::SEND_SNAPSHOT.on(S2), DisabledReason::Paused),
     ] {
         assert_eq!(dispatched_action(&model, command), Err(reason), "{command:?}");
     }

@@ -1,0 +1,150 @@
+//! Holds back a membership change or a leadership transfer until the peers that it relies on are
+//! known to be [usable](super::usable).
+//!
+//! If the leader does not know, it appends a no-op entry, unless the peers still lack earlier ones.
+//! Each peer then either makes progress or soon counts as down, so a request is held for at most a
+//! few election timeouts.
+
+use serde::Serialize;
+use types::{
+    admin::{AdminError, AdminReply, AdminState},
+    event::EventId,
+    id::PeerId,
+    raft::{ConfChange, SingleChange},
+    scheduler::OperatorStep,
+    store::PeerMeta,
+};
+
+use super::{Peer, PeerContext, usable::Usability};
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+pub(super) enum GuardedStep {
+    /// Multiple steps require joint consensus.
+    Change { steps: Vec<OperatorStep>, jointly: bool },
+    /// A transfer blocks writes, so the scheduler must not try one that cannot succeed.
+    Transfer { to: PeerMeta },
+}
+
+#[derive(Debug, Clone, Serialize)]
+pub(super) struct HeldStep {
+    step: GuardedStep,
+    /// The event that delivered the user's request, or `None` for a scheduler's step.
+    request: Option<EventId>,
+    /// The tick at which the step arrived.
+    requested_at: u64,
+    conf_ver: u64,
+}
+
+/// The result of an attempt to start a guarded step.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum StepAttempt {
+    Started,
+    Held,
+}
+
+impl Peer {
+    /// Starts `step`, or holds it. If a user's step fails later, the leader sends another reply.
+    pub(super) fn start_guarded_step(
+        &mut self,
+        step: GuardedStep,
+        request: Option<EventId>,
+        ctx: &mut PeerContext<'_>,
+    ) -> Result<(), AdminError> {
+        if request.is_none() {
+            // The scheduler repeats its current step, which replaces any earlier one.
+            self.held_steps.retain(|held| held.request.is_some() || held.step == step);
+            if self.held_steps.iter().any(|held| held.request.is_none()) {
+                return Ok(());
+            }
+        }
+        self.observe_members(ctx.ticks);
+        let conf_ver = self.region.epoch.conf_ver;
+        let held = HeldStep { step, request, requested_at: ctx.ticks, conf_ver };
+        if self.attempt_step(&held, ctx)? == StepAttempt::Held {
+            if self.has_untested_member(ctx) {
+                self.raft.append_no_op().map_err(|error| self.to_admin_error(&error))?;
+            }
+            self.held_steps.push(held);
+        }
+        Ok(())
+    }
+
+    pub(super) fn retry_held_steps(&mut self, ctx: &mut PeerContext<'_>) {
+        for held in std::mem::take(&mut self.held_steps) {
+            match (self.attempt_step(&held, ctx), held.request) {
+                (Ok(StepAttempt::Held), _) => self.held_steps.push(held),
+                (Err(error), Some(request)) => {
+                    let state = AdminState::Failed(error);
+                    ctx.output.admin_replies.push(AdminReply { request, state });
+                }
+                (Ok(StepAttempt::Started), _) | (Err(_), None) => {}
+            }
+        }
+    }
+
+    fn attempt_step(
+        &mut self,
+        held: &HeldStep,
+        ctx: &mut PeerContext<'_>,
+    ) -> Result<StepAttempt, AdminError> {
+        self.check_leader()?;
+        if held.conf_ver != self.region.epoch.conf_ver {
+            return Err(AdminError::RegionChanged);
+        }
+        let to = match &held.step {
+            GuardedStep::Change { steps, jointly } => {
+                return self.attempt_change(steps, *jointly, held.requested_at, ctx);
+            }
+            GuardedStep::Transfer { to } => *to,
+        };
+        if !self.raft.conf_state().is_voter(to.id) {
+            return Err(AdminError::NotVoter);
+        }
+        match self.usability(to.id, held.requested_at, ctx) {
+            Usability::Usable => self.transfer_leader(to.id).map(|()| StepAttempt::Started),
+            Usability::Unknown => Ok(StepAttempt::Held),
+            Usability::Unusable => Err(AdminError::PeerDown(to.store)),
+        }
+    }
+
+    /// Whether a quorum of the voters would be usable after `change` (TiKV: `check_conf_change`).
+    /// Otherwise the change could commit, for example with the vote of the peer that it removes,
+    /// and leave a region that cannot commit anything else.
+    ///
+    /// Peers that `change` adds are not counted. They cannot have persisted anything yet, and
+    /// counting them as unusable would prevent a user from replacing a failed peer. The scheduler
+    /// adds learners instead; see [`crate::rules::must_join_as_learner`].
+    pub(super) fn quorum_after(
+        &self,
+        change: &ConfChange,
+        requested_at: u64,
+        ctx: &PeerContext<'_>,
+    ) -> Usability {
+        let members = self.raft.conf_state();
+        let mut voters: Vec<PeerId> = members.voters.clone();
+        for change in &change.changes {
+            voters.retain(|voter| *voter != change.peer());
+            if let SingleChange::AddVoter(peer) = *change
+                && members.contains(peer)
+            {
+                voters.push(peer);
+            }
+        }
+        let count = |wanted: Usability| {
+            voters.iter().filter(|id| self.usability(**id, requested_at, ctx) == wanted).count()
+        };
+        let quorum = raft::quorum::majority(voters.len());
+        let usable = count(Usability::Usable);
+        // A joint change can replace every voter with a new peer.
+        if voters.is_empty() || usable >= quorum {
+            Usability::Usable
+        } else if usable + count(Usability::Unknown) < quorum {
+            Usability::Unusable
+        } else if voters == members.voters {
+            // The change itself can commit only if this quorum is usable.
+            Usability::Usable
+        } else {
+            Usability::Unknown
+        }
+    }
+}
