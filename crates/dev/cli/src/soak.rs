@@ -23,7 +23,8 @@ pub(crate) struct Soak {
     /// The seeds from A up to, but not including, B.
     #[arg(long, value_name = "A..B", value_parser = parse_seed_range)]
     seeds: Range<u64>,
-    /// What each seed runs: `store`, `raft`, `multiraft`, `page`, or `all` for the first three.
+    /// What each seed runs: `store`, `raft`, `multiraft`, `liveness`, `page`, or `all` for the
+    /// first three.
     #[arg(long, value_name = "NAME", default_value = "all", value_parser = parse_profile)]
     profile: Profile,
     /// The number of threads. Defaults to the number of cores.
@@ -53,7 +54,7 @@ pub(crate) fn run(options: &Soak) -> Result<()> {
 }
 
 fn parse_profile(name: &str) -> Result<Profile> {
-    name.parse().ok().context("use store, raft, multiraft, page or all")
+    name.parse().ok().context("use store, raft, multiraft, liveness, page or all")
 }
 
 fn check_totals(totals: &Totals) -> Result<()> {

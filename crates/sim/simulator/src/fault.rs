@@ -109,6 +109,16 @@ impl FaultKind {
         Self::SnapshotCrash,
     ];
 
+    /// The faults of a liveness run.
+    pub const LIVENESS_FAULTS: [Self; 6] = [
+        Self::Crash,
+        Self::Pause,
+        Self::Partition,
+        Self::OneWay,
+        Self::DiskFull,
+        Self::SchedulerRestart,
+    ];
+
     /// Additional faults for multi-region clusters with a scheduler.
     pub const REGION_FAULTS: [Self; 4] = [
         Self::StoreSnapshotCrash,

@@ -4,7 +4,7 @@
 //! A *store run* is a cluster with clients. After a fault phase, at least a quorum of stores (the
 //! *core*) is *healed*, meaning that its faults end. The core must then converge and accept new
 //! writes. A *multi-raft run* adds a scheduler and many regions that split and move continuously. A
-//! *raft run* is a [`crate::group::trial`] of a raw Raft group.
+//! *raft run* is a [`crate::group::trial`] of a raw Raft group. A *liveness run* heals nothing.
 //!
 //! * [`run`] returns a [`SeedReport`], and [`Totals`] aggregates the reports.
 //! * [`coverage`] reports the thresholds that a long soak missed.
@@ -16,6 +16,7 @@ pub mod coverage;
 mod expected_unavailable;
 mod failure;
 mod history;
+mod liveness;
 mod metrics;
 mod profile;
 mod rare;
@@ -92,6 +93,9 @@ pub fn run(seed: u64, profile: Profile, bug: Option<InjectedBug>) -> SeedReport 
         if bug.is_none_or(|bug| bug.affects_stores_or_scheduler(cluster)) {
             store::run(seed, cluster, bug, &mut report);
         }
+    }
+    if profile == Profile::Liveness && bug.is_none() {
+        liveness::run(seed, &mut report);
     }
     if profile.has_raw_groups() && bug.is_none_or(|bug| bug.raft.is_some()) {
         match trial::run(&shrunk::group_trial(seed, bug.and_then(|bug| bug.raft))) {

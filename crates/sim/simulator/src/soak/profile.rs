@@ -17,10 +17,12 @@ pub enum Profile {
     /// A multi-region cluster with a scheduler, covering splits, moves, snapshots and transfers
     /// under every kind of fault.
     MultiRaft,
+    /// A cluster with a scheduler that must make progress while its faults last.
+    Liveness,
     /// Random user actions in the web app. This depends on the app's logic, so it is run by
     /// `cargo xtask soak` rather than by this crate.
     Page,
-    /// All profiles except [`Profile::Page`].
+    /// All profiles except [`Profile::Liveness`] and [`Profile::Page`].
     #[default]
     All,
 }
@@ -70,6 +72,7 @@ impl Profile {
             Self::Store => by_stores,
             Self::MultiRaft => by_regions,
             Self::All => by_groups || by_regions,
+            Self::Liveness => FaultKind::LIVENESS_FAULTS.contains(&kind),
             Self::Page => false,
         }
     }

@@ -37,8 +37,8 @@ pub(super) enum Rerun {
 /// With an injected bug, the shrunk run must pass under the correct rules, so that the bug is the
 /// only cause of the failure. Returns `None` if no such run is found.
 ///
-/// Pass the profile of the [`Failure`] as `profile`. [`Profile::All`] and [`Profile::Page`] cannot
-/// be shrunk and return `None`.
+/// Pass the profile of the [`Failure`] as `profile`. [`Profile::All`], [`Profile::Liveness`] and
+/// [`Profile::Page`] cannot be shrunk and return `None`.
 #[must_use]
 pub fn shrink(
     seed: u64,
@@ -49,7 +49,7 @@ pub fn shrink(
     match profile {
         Profile::Store | Profile::MultiRaft => store::shrink(seed, profile, bug, budget),
         Profile::Raft => shrink_group(seed, bug, budget),
-        Profile::Page | Profile::All => None,
+        Profile::Liveness | Profile::Page | Profile::All => None,
     }
 }
 

@@ -100,16 +100,33 @@ fn scheduler_bug_runs_only_in_multiraft() {
 
 #[test]
 fn bug_runs_only_in_profiles_that_use_its_rule() {
+    use Profile::{All, MultiRaft, Raft, Store};
     let runs_in = |bug: InjectedBug| {
-        Vec::from_iter(Profile::VARIANTS.iter().map(|profile| bug.can_run_in(*profile)))
+        Vec::from_iter(Profile::VARIANTS.iter().copied().filter(|profile| bug.can_run_in(*profile)))
     };
-    // The results are listed in profile order: store, raft, multiraft, page, all.
-    assert_eq!(runs_in(bug_from_test_registry("drops_votes")), [true, false, true, false, true]);
-    assert_eq!(runs_in(bug_from_test_registry("accepts_stale")), [false, false, true, false, true]);
-    assert_eq!(runs_in(bug_from_test_registry("unknown")), [false; 5]);
+    assert_eq!(runs_in(bug_from_test_registry("drops_votes")), [Store, MultiRaft, All]);
+    assert_eq!(runs_in(bug_from_test_registry("accepts_stale")), [MultiRaft, All]);
+    assert_eq!(runs_in(bug_from_test_registry("unknown")), []);
     let raft_bug = InjectedBug {
         raft: Some(InjectedRaftBug { preset: Preset::Etcd, rules: &raft::CORRECT }),
         ..bug_from_test_registry("unknown")
     };
-    assert_eq!(runs_in(raft_bug), [false, true, false, false, true]);
+    assert_eq!(runs_in(raft_bug), [Raft, All]);
+}
+
+fn assert_liveness_runs_pass(seeds: std::ops::Range<u64>) {
+    for seed in seeds {
+        assert_eq!(run(seed, Profile::Liveness, None).failures, []);
+    }
+}
+
+#[test]
+fn liveness_runs_pass() {
+    assert_liveness_runs_pass(0..12);
+}
+
+#[test]
+#[ignore = "slow: more seeds"]
+fn many_liveness_runs_pass() {
+    assert_liveness_runs_pass(12..150);
 }
