@@ -36,6 +36,7 @@ jobs:
           first=$((100000000 + GITHUB_RUN_NUMBER * 1000))
           cargo xtask soak --seeds "$first..$((first + 500))"
           cargo xtask soak --seeds "$first..$((first + 1000))" --profile page
+          cargo xtask soak --seeds "$first..$((first + 1000))" --profile liveness
       - if: failure()
         uses: actions/upload-artifact@v4
         with:
