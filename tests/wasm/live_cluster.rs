@@ -9,7 +9,7 @@ use protocol::{
     ReplayError, ReplayJob, ReplayResult, RequestId, Run, ToConductor, storage,
 };
 use raftstore::rows::{self, ApplyState, Content, RaftState, RegionState};
-use scheduler::region::RegionInfo;
+use scheduler::RegionRow;
 use types::{
     action::{Action, ActionOutcome, Misuse},
     admin::AdminState,
@@ -374,8 +374,8 @@ impl Rows {
         let Content::Scheduler(bytes) = self.0.get(&key)? else {
             return None;
         };
-        let info: RegionInfo = codec::decode(bytes).expect("the row is valid");
-        Some(info.region)
+        let row: RegionRow = codec::decode(bytes).expect("the row is valid");
+        Some(row.info.region)
     }
 
     /// The states of all regions, sorted by region ID.

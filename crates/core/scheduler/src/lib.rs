@@ -98,5 +98,5 @@ pub mod steps;
 pub mod stores;
 
 pub use crate::refused::Refused;
-pub use crate::rows::{fields, row_view, rows_view};
+pub use crate::rows::{RegionRow, fields, row_view, rows_view};
 pub use crate::scheduler::{MIN_PATROL_INTERVAL_US, Scheduler};

@@ -28,11 +28,12 @@ pub(crate) struct StoreRow {
     pub(crate) state: StoreState,
 }
 
+/// What the scheduler persists about a region.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct RegionRow {
-    pub(crate) info: RegionInfo,
+pub struct RegionRow {
+    pub info: RegionInfo,
     /// The steps of a user's running request to add or move a replica, if there is one.
-    pub(crate) requested: Vec<OperatorStep>,
+    pub requested: Vec<OperatorStep>,
 }
 
 /// The decoded contents of the scheduler's disk.
