@@ -150,8 +150,9 @@ impl TestSite {
     fn build(tools: &InstalledTools, steps: &mut Steps) -> Result<Self> {
         let trunk = Trunk::prepare(Profile::Quick, steps)?;
         let page = exec::report_dir("page/quick")?;
-        trunk.build(&page, steps)?;
+        // Trunk comes last, because its hooks need the Cargo lock that the test runner may hold.
         trunk.build_test_hooks(steps)?;
+        trunk.build(&page, steps)?;
         let asset_paths = vec![
             ("E2E_EXAMPLES", examples::build(&page, tools, steps)?),
             ("E2E_TRUNK", trunk.program()?),
