@@ -4,8 +4,8 @@
 //! The bug search starts from fixed seeds that are known to fail quickly, because other seeds could
 //! miss a rare bug.
 //!
-//! `BUG=name cargo test -p mutants mutation:: -- --nocapture` tests a single bug. `BUG_SEED=n`
-//! sets the first seed.
+//! `BUG=name cargo test -p mutants every_bug -- --ignored --nocapture` tests a single bug.
+//! `BUG_SEED=n` sets the first seed.
 
 // Unlike the crate itself, tests may read environment variables.
 #![allow(clippy::disallowed_methods)]
