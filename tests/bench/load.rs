@@ -6,14 +6,17 @@
 use std::time::{Duration, Instant};
 
 use anyhow::{Result, ensure};
+use frames::{action::Action, workload::Workload};
 use serde::Deserialize;
 use serde_json::{Value, json};
 use tests::harness::{Fixture, Hosting, Page, by, log_line, run_exclusive, until};
 use tokio::time::sleep;
-use types::{action::Action, workload::Workload};
 
-use crate::page::{Browser, cpu_percent, open_cluster, per_second, percentile_95, start_chromium};
-use crate::{Measurement, save_measurements};
+use crate::{
+    Measurement,
+    page::{Browser, cpu_percent, open_cluster, per_second, percentile_95, start_chromium},
+    save_measurements,
+};
 
 /// Writes per second at which CPU usage is compared with the floor. Every build accepts this rate.
 const MODERATE_RATE: u32 = 200;

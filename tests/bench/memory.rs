@@ -3,13 +3,16 @@
 use std::time::{Duration, Instant};
 
 use anyhow::Result;
+use frames::workload::Workload;
 use tests::harness::{Session, log_line, run_exclusive};
 use tokio::time::sleep;
-use types::workload::Workload;
 
-use crate::load::{GET_COUNTERS, WriteCounters, start_writes};
-use crate::page::{open_cluster, per_second, start_chromium};
-use crate::{Measurement, save_measurements};
+use crate::{
+    Measurement,
+    load::{GET_COUNTERS, WriteCounters, start_writes},
+    page::{open_cluster, per_second, start_chromium},
+    save_measurements,
+};
 
 /// Writes per second.
 const RATE: u32 = 1_000;

@@ -1,19 +1,24 @@
 //! Load times, CPU and memory usage, and seek latency of the page.
 
-use std::collections::BTreeMap;
-use std::path::{Path, PathBuf};
-use std::sync::Arc;
-use std::sync::atomic::{AtomicU32, Ordering};
-use std::time::Duration;
+use std::{
+    collections::BTreeMap,
+    path::{Path, PathBuf},
+    sync::{
+        Arc,
+        atomic::{AtomicU32, Ordering},
+    },
+    time::Duration,
+};
 
 use anyhow::{Context, Result, ensure};
+use frames::{ProcessStatus, action::Action};
 use serde::Deserialize;
 use serde_json::{Value, json};
 use tests::harness::{
     Fixture, Hosting, ONE_REGION, Options, Page, SIMULATED_DISKS, Server, Session, build_lab,
     build_patched_lab, by, choose_file, run_exclusive,
 };
-use types::{action::Action, frame::ProcessStatus, store::Command};
+use types::store::Command;
 
 use crate::{Measurement, save_measurements};
 

@@ -21,7 +21,7 @@ async fn measure_first_step_in_five_minute_run() -> Result<()> {
         let browser = start_chromium(&fixture).await?;
         let page = open_cluster(&fixture, &browser, 5).await?;
         page.control_playback(Run::Speed(10_000)).await?;
-        let has_run = |frame: &types::frame::Frame| (frame.now.get() >= RUN_US).then_some(());
+        let has_run = |frame: &frames::Frame| (frame.now.get() >= RUN_US).then_some(());
         page.wait_for_frame_within("five minutes", Duration::from_secs(300), has_run).await?;
         page.control_playback(Run::Speed(1_000)).await?;
         page.click(&by("toolbar").inside("do-write")).await?;

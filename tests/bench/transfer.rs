@@ -1,12 +1,11 @@
 //! Measures how long it takes to transfer a large snapshot.
 
 use anyhow::{Context, Result, ensure};
+use frames::action::Action;
 use serde::Deserialize;
 use serde_json::json;
 use tests::harness::{Database, Fixture, Page, by, run_exclusive};
-use types::action::Action;
-use types::id::StoreId;
-use types::scheduler::OperatorRequest;
+use types::{id::StoreId, scheduler::OperatorRequest};
 
 use crate::{Measurement, save_measurements};
 

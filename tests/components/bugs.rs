@@ -2,7 +2,8 @@
 
 use app::features::bugs::BugSelect;
 use app_logic::features::inspector::StoreMsg;
-use types::{action::Action, id::StoreId};
+use frames::action::Action;
+use types::id::StoreId;
 use wasm_bindgen_test::wasm_bindgen_test;
 use yew::html;
 

@@ -2,8 +2,8 @@
 
 use app::features::caption::Caption;
 use app_logic::{Event, Msg, commands};
-use types::frame::ProcessStatus;
-use types::{action::Action, scheduler::OperatorRequest, workload::Workload};
+use frames::{ProcessStatus, action::Action, workload::Workload};
+use types::scheduler::OperatorRequest;
 use wasm_bindgen_test::wasm_bindgen_test;
 use yew::html;
 

@@ -1,10 +1,7 @@
 //! Tests of bug injection, the status of the checks, and the *Checks* tab.
 
-use types::{
-    action::{Action, Identity},
-    id::StoreId,
-    store::Command,
-};
+use frames::action::{Action, Identity};
+use types::{id::StoreId, store::Command};
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use crate::page::{Page, by, store_selector};

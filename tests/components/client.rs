@@ -1,6 +1,7 @@
 //! Tests of the client's form and results.
 
-use types::{action::Action, frame::OperationState, id::RegionId};
+use frames::{OperationState, action::Action};
+use types::id::RegionId;
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use crate::{

@@ -1,15 +1,18 @@
 //! Tests that each command works through its button, its menu entry and its shortcut, or through
 //! the search dialog.
 
+use frames::{
+    ProcessStatus,
+    action::{Action, Identity},
+};
 use types::{
-    action::{Action, CrashMoment, Identity},
     admin::AdminState,
-    frame::ProcessStatus,
     id::StoreId,
     raft::Role,
     scheduler::OperatorRequest,
     store::{AdminCommand, AdminRequest},
     time::ClockRate,
+    view::CrashMoment,
 };
 use wasm_bindgen_test::wasm_bindgen_test;
 

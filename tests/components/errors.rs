@@ -1,8 +1,9 @@
 //! Tests of how an invalid URL and a failed store are reported.
 
 use app_logic::{Effect, Event};
+use frames::{ProcessStatus, action::Action};
 use protocol::{FromConductor, Notice};
-use types::{action::Action, frame::ProcessStatus, io::Stop};
+use types::io::Stop;
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use crate::page::{Page, by, store_selector};

@@ -1,6 +1,6 @@
 //! Tests of the list of events.
 
-use types::action::Action;
+use frames::action::Action;
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use crate::{page::by, side_panel::mount_tab};

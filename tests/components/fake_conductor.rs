@@ -5,12 +5,13 @@ use cluster::{
     replay::{Goal, Playback},
     sim::{Simulation, SimulationConfig},
 };
+use frames::Pace;
 use mutants::RULE_REGISTRIES;
 use protocol::{
     Answer, DiskKind, FromConductor, Query, QueryError, ReplayJob, ReplayMoment, ReplayResult, Run,
     ToConductor,
 };
-use types::{frame::Pace, settings::Settings};
+use types::settings::Settings;
 
 /// Answers the page's messages. Scripts are ignored, and so are replay jobs unless `replays` is
 /// set.

@@ -1,9 +1,9 @@
 //! Tests of the symptom finder (*My test fails*): error messages, the catalog and bug demos.
 
 use app_logic::{Effect, Event};
+use frames::action::Action;
 use js_sys::{Object, Reflect};
 use symptoms::Library;
-use types::action::Action;
 use wasm_bindgen::closure::Closure;
 use wasm_bindgen_test::wasm_bindgen_test;
 

@@ -1,8 +1,8 @@
 //! Tests of the first minute of a visit: the guide, a new cluster, and the event list.
 
 use app_logic::Effect;
+use frames::action::Action;
 use protocol::{Goal, ReplayJob, ToConductor};
-use types::action::Action;
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use crate::page::{Page, by};

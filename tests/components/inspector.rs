@@ -1,7 +1,8 @@
 //! Tests of the *Store* and *Disk* tabs.
 
 use app_logic::features::inspector::StoreMsg;
-use types::{action::Action, id::StoreId};
+use frames::action::Action;
+use types::id::StoreId;
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use crate::{

@@ -1,7 +1,8 @@
 //! Tests of the table of logs.
 
 use app::features::logs::Logs;
-use types::{action::Action, id::StoreId};
+use frames::action::Action;
+use types::id::StoreId;
 use wasm_bindgen_test::wasm_bindgen_test;
 use yew::html;
 

@@ -1,10 +1,8 @@
 //! Tests of the menu of an in-flight message.
 
 use app_logic::{Event, Msg, features::stage::MessageMsg};
-use types::{
-    action::{Action, MessageAction},
-    event::OutputId,
-};
+use frames::action::{Action, MessageAction};
+use types::event::OutputId;
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use crate::page::{Page, by};

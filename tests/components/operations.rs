@@ -2,7 +2,8 @@
 
 use app::features::operations::Toolbar;
 use app_logic::text::Lang;
-use types::{action::Action, admin::AdminState, id::StoreId};
+use frames::action::Action;
+use types::{admin::AdminState, id::StoreId};
 use wasm_bindgen_test::wasm_bindgen_test;
 use yew::html;
 

@@ -15,17 +15,11 @@ use app_logic::{
     Effect, Event as PageEvent, Model, Msg, features::settings::appearance::Theme,
     model::lifecycle::initial_effects, session::setup::Setup, text::Lang,
 };
+use frames::{Frame, OperationState, ProcessStatus, StoreFrame, action::Action};
 use gloo_timers::future::TimeoutFuture;
 use js_sys::{Promise, Reflect};
 use protocol::{BUILD, FromConductor, ToConductor};
-use types::{
-    action::Action,
-    frame::{Frame, OperationState, ProcessStatus, StoreFrame},
-    id::StoreId,
-    raft::Role,
-    settings::Settings,
-    store::Command,
-};
+use types::{id::StoreId, raft::Role, settings::Settings, store::Command};
 use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::JsFuture;
 use web_sys::{Element, HtmlElement, KeyboardEventInit, MouseEventInit};

@@ -1,8 +1,9 @@
 //! Tests of the playback bar: play, speed, *Run until…* and the scrubber.
 
 use app_logic::Effect;
+use frames::action::Action;
 use protocol::{Goal, ReplayJob, ToConductor};
-use types::{action::Action, time::VirtualTime};
+use types::time::VirtualTime;
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use crate::page::{Page, by};

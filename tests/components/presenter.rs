@@ -1,7 +1,7 @@
 //! Tests of the presentation view.
 
 use app_logic::Msg;
-use types::action::Action;
+use frames::action::Action;
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use crate::page::{Page, by};

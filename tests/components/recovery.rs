@@ -1,6 +1,7 @@
 //! Tests of an unsafe recovery, from the offer to the report.
 
-use types::{action::Action, id::RegionId};
+use frames::action::Action;
+use types::id::RegionId;
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use crate::page::{Page, by};

@@ -1,11 +1,7 @@
 //! Tests of the key space, and of the commands for regions and the scheduler.
 
-use types::{
-    action::Action,
-    frame::{Frame, ProcessStatus},
-    id::StoreId,
-    scheduler::OperatorRequest,
-};
+use frames::{Frame, ProcessStatus, action::Action};
+use types::{id::StoreId, scheduler::OperatorRequest};
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use crate::page::{Page, by, store_selector};

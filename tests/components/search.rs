@@ -1,6 +1,7 @@
 //! Tests of the search dialog.
 
-use types::{action::Action, id::StoreId};
+use frames::action::Action;
+use types::id::StoreId;
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use crate::page::{Page, by};

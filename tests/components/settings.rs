@@ -1,7 +1,7 @@
 //! Tests of the settings menu and its dialogs.
 
 use app_logic::{Effect, features::settings::appearance::Theme};
-use types::action::Action;
+use frames::action::Action;
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use crate::page::{Page, by};

@@ -1,7 +1,8 @@
 //! Tests of the stage: its stores, actors, tools and menus.
 
 use app_logic::features::stage::{NetworkMsg, Pick, Tool};
-use types::{action::Action, id::StoreId};
+use frames::action::Action;
+use types::id::StoreId;
 use wasm_bindgen::JsCast;
 use wasm_bindgen_test::wasm_bindgen_test;
 use web_sys::{HtmlElement, PointerEvent, PointerEventInit};

@@ -1,12 +1,10 @@
 //! Tests of how isolated and wiped stores are shown.
 
-use types::{
+use frames::{
+    ProcessStatus,
     action::{Action, Identity},
-    frame::ProcessStatus,
-    id::StoreId,
-    raft::Role,
-    scheduler::OperatorRequest,
 };
+use types::{id::StoreId, raft::Role, scheduler::OperatorRequest};
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use crate::page::{Page, by, store_selector};

@@ -2,7 +2,7 @@
 
 use app::features::timeline::Timeline;
 use app_logic::Msg;
-use types::{action::Action, workload::Workload};
+use frames::{action::Action, workload::Workload};
 use wasm_bindgen_test::wasm_bindgen_test;
 use yew::html;
 

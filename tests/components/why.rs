@@ -2,7 +2,7 @@
 
 use app::features::why::{WhyButton, WhyDialog};
 use app_logic::features::why::WhyMsg;
-use types::frame::{TimelineItem, WhyTopic};
+use frames::{TimelineItem, WhyTopic};
 use wasm_bindgen_test::wasm_bindgen_test;
 use yew::html;
 
@@ -17,7 +17,7 @@ async fn dialog_asks_the_question_and_lists_the_causes() {
     assert!(page.text(&by("why")).contains(&format!("Why is {leader} the leader")));
 
     let frame = page.frame();
-    let action = types::action::Action::Heal;
+    let action = frames::action::Action::Heal;
     let reasons = vec![TimelineItem::Act { at: frame.now, event: frame.event, action }];
     page.set_state(|model| model.why.query.as_mut().expect("no query").reasons = Some(reasons))
         .await;

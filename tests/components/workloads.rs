@@ -1,7 +1,7 @@
 //! Tests of the automatic read and write workload.
 
 use app_logic::features::inspector::{Section, StoreMsg};
-use types::{action::Action, workload::Workload};
+use frames::{action::Action, workload::Workload};
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use crate::page::{Page, by};

@@ -4,13 +4,12 @@ use std::collections::BTreeMap;
 
 use anyhow::{Result, ensure};
 use cluster::{Recording, SavedCluster};
+use frames::{ProcessStatus, StoreFrame, action::Action};
 use serde_json::{Value, json};
 use tests::harness::{
     Hosting, ONE_REGION, Options, Page, TIMEOUT, by, run_parallel, storage_name, until,
 };
 use types::{
-    action::Action,
-    frame::{ProcessStatus, StoreFrame},
     id::StoreId,
     store::{AdminCommand, AdminRequest},
     time::VirtualTime,

@@ -1,29 +1,33 @@
 //! Tests that disks are durable: a crash loses no acknowledged write.
 
-use std::cell::RefCell;
-use std::collections::{BTreeMap, BTreeSet};
+use std::{
+    cell::RefCell,
+    collections::{BTreeMap, BTreeSet},
+};
 
 use anyhow::{Context, Result, ensure};
 use bytes::Bytes;
 use cluster::{ExternalInput, Recording};
+use frames::{Frame, ProcessStatus, StoreFrame, action::Action, workload::Workload};
 use raftstore::audit::{self, Acknowledged};
 use serde::Deserialize;
 use tests::harness::{
     Database, Fixture, Options, Page, Profile, StoredRow, TIMEOUT, by, log_line, run_parallel,
     target_dir, until,
 };
-use types::action::Action;
-use types::disk::Table;
-use types::frame::{Frame, ProcessStatus, StoreFrame};
-use types::id::{Cycle, StoreId};
-use types::raft::Role;
-use types::settings::Settings;
-use types::store::{ColumnFamily, Command};
-use types::view::RowView;
-use types::workload::Workload;
+use types::{
+    disk::Table,
+    id::{Cycle, StoreId},
+    raft::Role,
+    settings::Settings,
+    store::{ColumnFamily, Command},
+    view::RowView,
+};
 
-use crate::rows::to_stored_row;
-use crate::writer::{Writer, scan_all};
+use crate::{
+    rows::to_stored_row,
+    writer::{Writer, scan_all},
+};
 
 /// The number of acknowledged writes between two crashes.
 const WRITES_BETWEEN_CRASHES: usize = 3;

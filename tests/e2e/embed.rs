@@ -3,10 +3,10 @@
 use std::collections::BTreeMap;
 
 use anyhow::{Result, ensure};
+use frames::ProcessStatus;
 use tests::harness::{
     Database, Fixture, Hosting, Options, Page, Server, TIMEOUT, by, run_parallel, until,
 };
-use types::frame::ProcessStatus;
 use types::id::StoreId;
 
 use crate::rows::{field_value, numeric_field, press, store_selector};

@@ -1,11 +1,9 @@
 //! Tests of keyboard focus, and of shortcuts after a click.
 
 use anyhow::{Result, ensure};
+use frames::{Frame, ProcessStatus};
 use tests::harness::{Page, TIMEOUT, by, run_parallel, until};
-use types::{
-    frame::{Frame, ProcessStatus},
-    id::StoreId,
-};
+use types::id::StoreId;
 
 use crate::rows::press;
 

@@ -4,13 +4,13 @@
 use std::{cell::RefCell, time::Duration};
 
 use anyhow::{Context, Result, ensure};
+use frames::Frame;
 use serde_json::json;
 use tests::harness::{
     Page, TIMEOUT, build_lab, build_patched_lab, by, choose_file, copy_dir, repo_root,
     run_parallel, run_raftkit, until,
 };
 use tokio::process::Command;
-use types::frame::Frame;
 
 use crate::{rows::press, screens::audit_page};
 

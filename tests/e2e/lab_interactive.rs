@@ -1,10 +1,13 @@
 //! Tests interactive control of a student's servers. The lab worker runs in Node and receives the
 //! same messages as in the page.
 
-use std::path::Path;
-use std::process::Stdio;
+use std::{path::Path, process::Stdio};
 
 use anyhow::{Context, Result, bail, ensure};
+use frames::{
+    Frame, ProcessStatus,
+    action::{Action, ActionOutcome, Misuse},
+};
 use lab_protocol::{FromLab, StageRequest, ToLab, Watch};
 use protocol::{FromConductor, Goal, ReplayJob, ReplayResult, ToConductor};
 use tests::harness::{Dot, Page, TIMEOUT, build_lab, by, choose_file, run_parallel, until};
@@ -13,9 +16,7 @@ use tokio::{
     process::{Child, ChildStdin, ChildStdout, Command},
 };
 use types::{
-    action::{Action, ActionOutcome, Misuse},
     codec,
-    frame::{Frame, ProcessStatus},
     id::{RegionId, StoreId},
     raft::Role,
     time::VirtualTime,
@@ -120,7 +121,7 @@ impl LabWorker {
 
 /// The running leader with the highest term.
 fn find_leader(frame: &Frame) -> Result<StoreId> {
-    let is_leader = |store: &&types::frame::StoreFrame| {
+    let is_leader = |store: &&frames::StoreFrame| {
         store.role == Role::Leader && store.status == ProcessStatus::Up
     };
     let leaders = frame.stores.iter().filter(is_leader);

@@ -2,9 +2,13 @@
 //! exercise.
 
 use anyhow::{Result, ensure};
+use frames::action::Action;
 use serde_json::Value;
 use tests::harness::{Options, Page, TIMEOUT, by, run_parallel, until};
-use types::{action::Action, id::StoreId, store::AdminCommand, store::AdminRequest};
+use types::{
+    id::StoreId,
+    store::{AdminCommand, AdminRequest},
+};
 
 use crate::{chromium::lessons::wait_for_lesson_step, clusters::wait_until_saved, rows::press};
 

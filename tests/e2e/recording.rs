@@ -1,25 +1,25 @@
 //! Tests that a recording replays exactly, and that a seed gives the same run in workers and
 //! natively.
 
-use std::ops::Range;
-use std::path::{Path, PathBuf};
+use std::{
+    ops::Range,
+    path::{Path, PathBuf},
+};
 
 use anyhow::{Context, Result, bail, ensure};
-use cluster::Server;
-use cluster::replay::{SegmentEnd, StoreEnd, replay};
-use cluster::sim::{Simulation, SimulationConfig};
-use cluster::{ExternalInput, Recording};
+use cluster::{
+    ExternalInput, Recording, Server,
+    replay::{SegmentEnd, StoreEnd, replay},
+    sim::{Simulation, SimulationConfig},
+};
+use frames::{ProcessStatus, StoreFrame, action::Action};
 use protocol::{Hashes, Run};
 use raftstore::audit;
 use tests::harness::{
     ONE_REGION, Options, Page, SIMULATED_DISKS, TIMEOUT, by, log_line, run_exclusive, run_parallel,
     target_dir, until,
 };
-use types::action::Action;
-use types::frame::{ProcessStatus, StoreFrame};
-use types::id::StoreId;
-use types::settings::Settings;
-use types::time::VirtualTime;
+use types::{id::StoreId, settings::Settings, time::VirtualTime};
 
 use crate::reload::wait_until_actions_saved;
 

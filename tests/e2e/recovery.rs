@@ -1,9 +1,10 @@
 //! Tests merge, replica reads and unsafe recovery together, on real workers and disks.
 
 use anyhow::{Context, Result, ensure};
+use frames::{ProcessStatus, action::Action};
 use serde_json::{Value, json};
 use tests::harness::{Page, by, run_parallel};
-use types::{action::Action, frame::ProcessStatus, id::StoreId};
+use types::id::StoreId;
 
 use crate::{
     lab::wait_for_text,

@@ -2,15 +2,11 @@
 //! reset.
 
 use anyhow::{Context, Result, ensure};
+use frames::{ProcessStatus, action::Action};
 use protocol::Run;
 use serde_json::{Value, json};
 use tests::harness::{Database, Page, by, run_exclusive, run_parallel, storage_name};
-use types::action::Action;
-use types::disk::Table;
-use types::frame::ProcessStatus;
-use types::id::StoreId;
-use types::io::Stop;
-use types::time::US_PER_MS;
+use types::{disk::Table, id::StoreId, io::Stop, time::US_PER_MS};
 
 use crate::clusters::wait_until_saved;
 
@@ -69,7 +65,7 @@ async fn reopened_tab_restores_cluster() -> Result<()> {
         page.wait_for_leader().await?;
         ensure!(page.get("kept").await?.as_deref() == Some("1"));
         ensure!(page.get("kept too").await?.as_deref() == Some("2"));
-        page.act(types::action::Action::Heal).await?;
+        page.act(frames::action::Action::Heal).await?;
         page.start_store(crashed).await?;
         page.wait_for_convergence().await.map(drop)
     })

@@ -2,15 +2,17 @@
 //! IndexedDB.
 
 use anyhow::Result;
+use frames::{Frame, ProcessStatus, StoreFrame};
 use serde_json::{Value, json};
 use tests::harness::{
     Database, Fixture, Page, SIMULATED_DISKS, Selector, StoredRow, TIMEOUT, by, until,
 };
-use types::disk::{FieldValue, RowKey};
-use types::frame::{Frame, ProcessStatus, StoreFrame};
-use types::id::{RegionId, StoreId};
-use types::raft::Role;
-use types::view::RowView;
+use types::{
+    disk::{FieldValue, RowKey},
+    id::{RegionId, StoreId},
+    raft::Role,
+    view::RowView,
+};
 
 /// Query parameters for a cluster with a scheduler and three replicas per region.
 pub(crate) const MULTI_REGION: &str = "&scheduler=on&replicas=3";
@@ -19,7 +21,7 @@ pub(crate) const SPLIT_KEY: &str = "m";
 
 /// Returns the running leader of the shown region that has the highest term, if any.
 pub(crate) fn find_leader(frame: &Frame) -> Option<StoreId> {
-    let is_leader = |store: &&types::frame::StoreFrame| {
+    let is_leader = |store: &&frames::StoreFrame| {
         store.peer.is_some() && store.role == Role::Leader && store.status == ProcessStatus::Up
     };
     let newest = frame.stores.iter().filter(is_leader);
@@ -149,8 +151,7 @@ pub(crate) async fn split_region(page: &Page, key: &str) -> Result<RegionId> {
     page.fill(&by("split-key"), key).await?;
     page.click(&by("split-apply")).await?;
     page.wait_for_frame("there is one more region", |frame| {
-        let starts_at_key =
-            |entry: &&types::frame::RegionFrame| entry.region.start == key.as_bytes();
+        let starts_at_key = |entry: &&frames::RegionFrame| entry.region.start == key.as_bytes();
         let new = frame.regions.iter().find(starts_at_key)?;
         (frame.regions.len() == before + 1).then_some(new.region.id)
     })

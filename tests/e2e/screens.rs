@@ -4,14 +4,11 @@
 use std::collections::BTreeSet;
 
 use anyhow::{Context, Result, ensure};
+use frames::{Frame, ProcessStatus, StoreFrame, action::Action};
 use protocol::BUILT_IN_SCENARIOS;
 use serde_json::{Value, json};
 use tests::harness::{Kind, Page, TIMEOUT, by, run_parallel, until};
-use types::{
-    action::Action,
-    frame::{Frame, ProcessStatus, StoreFrame},
-    raft::Role,
-};
+use types::raft::Role;
 
 use crate::{
     chromium::scenarios::open_scenario,

@@ -3,13 +3,11 @@
 use std::time::Duration;
 
 use anyhow::{Context, Result, bail, ensure};
+use frames::{Frame, MessageFrame};
 use protocol::Run;
 use serde_json::json;
 use tests::harness::{Dot, Page, TIMEOUT, run_parallel, until};
-use types::frame::{Frame, MessageFrame};
-use types::raft::MessageKind;
-use types::store::Command;
-use types::time::VirtualTime;
+use types::{raft::MessageKind, store::Command, time::VirtualTime};
 
 /// How long virtual time must stand still to count as suspended. A hidden page that is not
 /// suspended advances it once per second.

@@ -3,16 +3,14 @@
 use std::time::{Duration, Instant};
 
 use anyhow::{Result, ensure};
+use frames::{OperationState, ProcessStatus};
 use protocol::{Hook, ReplayError, ReplayJob};
 use serde_json::json;
 use tests::harness::{
     Database, Hosting, Options, Page, TIMEOUT, by, log_line, run_exclusive, run_parallel,
     storage_name, until,
 };
-use types::frame::{OperationState, ProcessStatus};
-use types::id::StoreId;
-use types::raft::Role;
-use types::time::US_PER_MS;
+use types::{id::StoreId, raft::Role, time::US_PER_MS};
 
 /// Duration of a busy loop that outlasts the test unless its worker is terminated, in milliseconds.
 const HANG_MS: u32 = 120_000;

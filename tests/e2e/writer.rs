@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 
 use anyhow::{Result, ensure};
+use frames::Frame;
 use serde_json::{Value, json};
 use tests::harness::{Page, TIMEOUT, until};
-use types::frame::Frame;
 use types::store::{Command, CommandResult};
 
 /// Number of concurrent writes.

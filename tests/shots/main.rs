@@ -6,14 +6,10 @@ mod instructors;
 use std::{path::PathBuf, time::Duration};
 
 use anyhow::{Result, ensure};
+use frames::{Frame, ProcessStatus, action::Action};
 use serde_json::json;
 use tests::harness::{Fixture, Kind, Options, Page, by, log_line, run_exclusive, target_dir};
-use types::{
-    action::Action,
-    frame::{Frame, ProcessStatus},
-    raft::Role,
-    scheduler::OperatorRequest,
-};
+use types::{raft::Role, scheduler::OperatorRequest};
 
 /// What a browser leaves of the screen of a laptop, a small laptop and a phone, in pixels.
 const WINDOW_SIZES: [(u32, u32); 3] = [(1440, 790), (1280, 640), (390, 664)];

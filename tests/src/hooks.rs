@@ -5,10 +5,11 @@
 use std::{cell::RefCell, collections::BTreeMap, rc::Rc};
 
 use app::runtime::test_hooks::{FIRST_REQUEST_ID, PORT_PROPERTY};
+use frames::Frame;
 use js_sys::{ArrayBuffer, Function, Object, Promise, Reflect, Uint8Array};
 use protocol::{BUILD, FromConductor, RequestId, ToConductor};
 use serde::{Serialize, de::DeserializeOwned};
-use types::{codec, frame::Frame};
+use types::codec;
 use wasm_bindgen::{JsCast, JsValue, closure::Closure};
 
 /// Requests that are waiting for a response.

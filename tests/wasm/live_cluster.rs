@@ -2,6 +2,10 @@
 
 use std::{cell::RefCell, collections::BTreeMap, fmt::Debug, rc::Rc};
 
+use frames::{
+    Frame, OperationState, ProcessStatus, StoreFrame,
+    action::{Action, ActionOutcome, Misuse},
+};
 use gloo_timers::future::TimeoutFuture;
 use port::Client;
 use protocol::{
@@ -11,11 +15,9 @@ use protocol::{
 use raftstore::rows::{self, ApplyState, Content, RaftState, RegionState};
 use scheduler::RegionRow;
 use types::{
-    action::{Action, ActionOutcome, Misuse},
     admin::AdminState,
     codec,
     disk::{RowKey, SchedulerKey},
-    frame::{Frame, OperationState, ProcessStatus, StoreFrame},
     id::{RegionId, StoreId},
     io::Stop,
     raft::{LogIndex, Role},

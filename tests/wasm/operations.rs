@@ -2,17 +2,16 @@
 //! store workers. Each test checks the rows in IndexedDB, restarts the workers, and checks the rows
 //! again.
 
+use frames::{Frame, ProcessStatus, action::Action, workload::Workload};
 use raftstore::rows::PeerState;
 use types::{
-    action::{Action, CrashMoment},
-    frame::{Frame, ProcessStatus},
     id::StoreId,
     raft::Role,
     scheduler::OperatorRequest,
     settings::Settings,
     store::{AdminCommand, AdminRequest},
     verdict::HistoryVerdict,
-    workload::Workload,
+    view::CrashMoment,
 };
 use wasm_bindgen_test::wasm_bindgen_test;
 

@@ -1,13 +1,10 @@
 //! Tests of pausing, stepping and recording with real store workers.
 
 use cluster::{Recording, replay::replay};
+use frames::{Frame, ProcessStatus, action::Action};
 use gloo_timers::future::TimeoutFuture;
 use protocol::{Answer, Hashes, Hook, Query, Run, ToConductor};
-use types::{
-    action::Action,
-    frame::{Frame, ProcessStatus},
-    store::Command,
-};
+use types::store::Command;
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use crate::{live_cluster::LiveCluster, operations::three_replica_settings};

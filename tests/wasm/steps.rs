@@ -2,16 +2,18 @@
 
 use std::collections::BTreeMap;
 
+use frames::{
+    Frame,
+    action::Action,
+    steps::{RowChange, StepKind, Steps, Subject},
+};
 use protocol::{ReplayJob, Run};
 use raftstore::rows::{self, Content};
 use types::{
-    action::Action,
     disk::RowKey,
-    frame::Frame,
     id::StoreId,
     scheduler::OperatorRequest,
     settings::Settings,
-    steps::{RowChange, StepKind, Steps, Subject},
     store::{AdminCommand, AdminRequest, Command},
 };
 use wasm_bindgen_test::wasm_bindgen_test;

@@ -5,6 +5,13 @@ mod source_hash;
 fn main() -> std::io::Result<()> {
     source_hash::export_hash_as_env(
         "RAFT_PLAYGROUND_BUILD",
-        &["teach/symptoms", "teach/teach-types", "core/types", "web/port", "web/protocol"],
+        &[
+            "teach/symptoms",
+            "teach/teach-types",
+            "core/types",
+            "sim/frames",
+            "web/port",
+            "web/protocol",
+        ],
     )
 }

@@ -7,6 +7,7 @@ mod source_hash;
 fn main() -> std::io::Result<()> {
     let crates = [
         "core/types",
+        "sim/frames",
         "core/raft",
         "core/raftstore",
         "core/scheduler",

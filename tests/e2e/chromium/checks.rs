@@ -3,16 +3,12 @@
 use std::time::Duration;
 
 use anyhow::{Context, Result, ensure};
+use frames::{Frame, ProcessStatus, action::Action, workload::Workload};
 use protocol::{Hook, ReplayError, ReplayJob, ReplayMoment, ReplayResult, Run};
 use serde_json::json;
 use tests::harness::{Page, by, run_exclusive, run_parallel, until};
 use thirtyfour::By;
-use types::action::Action;
-use types::frame::{Frame, ProcessStatus};
-use types::id::StoreId;
-use types::store::Command;
-use types::verdict::HistoryVerdict;
-use types::workload::Workload;
+use types::{id::StoreId, store::Command, verdict::HistoryVerdict};
 
 use crate::reload::wait_until_actions_saved;
 

@@ -2,8 +2,9 @@
 //! tests cover the buttons, menu entries and shortcuts.
 
 use anyhow::{Result, ensure};
+use frames::ProcessStatus;
 use tests::harness::{by, run_parallel};
-use types::{frame::ProcessStatus, id::StoreId};
+use types::id::StoreId;
 
 use crate::rows::{click_store_menu, find_follower, wait_for_empty_disk};
 

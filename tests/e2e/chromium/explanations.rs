@@ -3,11 +3,9 @@
 //! these need the replay worker.
 
 use anyhow::{Context as _, Result, ensure};
+use frames::{Frame, ProcessStatus};
 use tests::harness::{Page, TIMEOUT, by, run_parallel, until};
-use types::{
-    frame::{Frame, ProcessStatus},
-    store::Command,
-};
+use types::store::Command;
 
 use crate::{
     chromium::lessons::wait_for_lesson_step,

@@ -1,11 +1,10 @@
 //! Tests of the first minute of a visit: the guide, the keyboard and a new cluster.
 
 use anyhow::{Result, ensure};
-use tests::harness::{Page, TIMEOUT, by, run_parallel, until};
-use types::frame::{Frame, ProcessStatus};
-use types::{id::StoreId, raft::Preset};
-
 use app_logic::commands::NEW_CLUSTER;
+use frames::{Frame, ProcessStatus};
+use tests::harness::{Page, TIMEOUT, by, run_parallel, until};
+use types::{id::StoreId, raft::Preset};
 
 use crate::{chromium::registry, rows::press};
 

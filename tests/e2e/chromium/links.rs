@@ -1,8 +1,8 @@
 //! Tests of URLs that contain cluster settings.
 
 use anyhow::{Result, ensure};
+use frames::Frame;
 use tests::harness::{Page, by, run_parallel};
-use types::frame::Frame;
 
 use crate::lab::wait_for_text;
 

@@ -3,16 +3,18 @@
 use std::collections::BTreeMap;
 
 use anyhow::{Context, Result, ensure};
+use frames::{
+    Frame, ProcessStatus,
+    action::Action,
+    until::{Until, UntilEvent},
+};
 use protocol::Run;
 use tests::harness::{Page, TIMEOUT, by, run_parallel, until};
 use types::{
-    action::Action,
-    frame::{Frame, ProcessStatus},
     id::StoreId,
     raft::{LogIndex, Role},
     scheduler::OperatorRequest,
     store::Command,
-    until::{Until, UntilEvent},
 };
 
 use crate::{

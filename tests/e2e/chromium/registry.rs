@@ -13,11 +13,12 @@ use cluster::{
     ExternalInput, Recording, Server,
     replay::{Goal, Playback},
 };
+use frames::{Frame, permission::PERMISSIONS};
 use mutants::RULE_REGISTRIES;
 use scenario::Scenario;
 use serde_json::{Value, json};
 use tests::harness::{Page, Selector, TIMEOUT, by, run_parallel, until};
-use types::{frame::Frame, id::StoreId, permission::PERMISSIONS};
+use types::id::StoreId;
 
 use crate::{
     rows::{find_follower, find_leader, press, store_selector, wait_for_leader},

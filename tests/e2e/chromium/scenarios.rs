@@ -1,9 +1,9 @@
 //! Tests of scenario files and of links to injected bugs.
 
 use anyhow::{Result, ensure};
+use frames::ProcessStatus;
 use serde_json::json;
 use tests::harness::{Options, Page, SIMULATED_DISKS, TIMEOUT, by, run_parallel, until};
-use types::frame::ProcessStatus;
 
 use crate::recording::wait_for_download;
 

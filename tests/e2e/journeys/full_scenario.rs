@@ -3,15 +3,17 @@
 
 use anyhow::{Context, Result, ensure};
 use app_logic::commands::MOVE_PEER;
+use frames::ProcessStatus;
 use tests::harness::{Page, by, run_parallel};
-use types::frame::ProcessStatus;
 use types::id::StoreId;
 
-use crate::chromium::registry;
-use crate::rows::{
-    MULTI_REGION, SPLIT_KEY, TestEnv, field_value, find_stable_leader, numeric_field,
-    running_members, show_region, split_region, store_without_peer, wait_for_key_on_disk,
-    wait_for_membership, wait_for_region_row, wait_for_stable_leader, wait_for_truncation,
+use crate::{
+    chromium::registry,
+    rows::{
+        MULTI_REGION, SPLIT_KEY, TestEnv, field_value, find_stable_leader, numeric_field,
+        running_members, show_region, split_region, store_without_peer, wait_for_key_on_disk,
+        wait_for_membership, wait_for_region_row, wait_for_stable_leader, wait_for_truncation,
+    },
 };
 
 /// Moves the shown region's peer from store `from` to store `to`, by running the command from the

@@ -1,11 +1,13 @@
 //! The page works without a pointer.
 
 use anyhow::Result;
+use frames::Frame;
 use tests::harness::run_parallel;
-use types::frame::Frame;
 
-use crate::keyboard::{ENTER, focus_element, wait_for_focus};
-use crate::rows::press;
+use crate::{
+    keyboard::{ENTER, focus_element, wait_for_focus},
+    rows::press,
+};
 
 #[tokio::test]
 async fn enter_isolates_offered_store_and_returns_focus() -> Result<()> {

@@ -1,8 +1,8 @@
 //! Performs the six main operations through the toolbar, as a new user would.
 
 use anyhow::{Result, ensure};
+use frames::{Frame, ProcessStatus, StoreFrame};
 use tests::harness::{Page, by, run_parallel};
-use types::frame::{Frame, ProcessStatus, StoreFrame};
 
 use crate::rows::{find_follower, press, wait_for_stable_leader};
 

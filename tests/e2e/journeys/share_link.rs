@@ -1,11 +1,10 @@
 //! A share link opens the same moment of a run.
 
 use anyhow::{Context, Result, ensure};
+use frames::ProcessStatus;
 use tests::harness::{TIMEOUT, by, run_parallel, until};
-use types::frame::ProcessStatus;
 
-use crate::chromium::past::show_statistics;
-use crate::clusters::create_branch;
+use crate::{chromium::past::show_statistics, clusters::create_branch};
 
 #[tokio::test]
 async fn share_link_opens_at_same_event() -> Result<()> {

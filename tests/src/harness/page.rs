@@ -1,24 +1,29 @@
 //! Controls and inspects the cluster through the page's test hooks (`?hooks=1`).
 
-use std::sync::Arc;
-use std::time::Duration;
+use std::{sync::Arc, time::Duration};
 
 use anyhow::{Context, Result, bail};
+use frames::{
+    Frame, OperationState, ProcessStatus, StoreFrame,
+    action::{Action, ActionOutcome, Misuse},
+};
 use protocol::{
     Answer, Hashes, Hook, Query, QueryError, ReplayError, ReplayJob, ReplayResult, Run,
 };
 use serde::{Serialize, de::DeserializeOwned};
 use serde_json::{Value, json};
-use types::action::{Action, ActionOutcome, Misuse, OperationId};
-use types::disk::DiskImage;
-use types::frame::{Frame, OperationState, ProcessStatus, StoreFrame};
-use types::id::StoreId;
-use types::raft::Role;
-use types::store::{Command, CommandResult};
-use types::view::{RowsView, StoreView};
+use types::{
+    disk::DiskImage,
+    id::{OperationId, StoreId},
+    raft::Role,
+    store::{Command, CommandResult},
+    view::{RowsView, StoreView},
+};
 
-use super::browser::{Session, from_json};
-use super::wait::{TIMEOUT, until};
+use super::{
+    browser::{Session, from_json},
+    wait::{TIMEOUT, until},
+};
 
 /// Maximum number of events that [`Page::step_until`] processes.
 const MAX_STEPS: u32 = 1_000;

@@ -2,9 +2,8 @@
 //! them against the region's data.
 
 use bytes::Bytes;
-use types::{
-    action::MAX_VALUE_BYTES,
-    store::{Change, ColumnFamily, Command, CommandResult, Region, ReplyError, Request},
+use types::store::{
+    Change, ColumnFamily, Command, CommandResult, MAX_VALUE_BYTES, Region, ReplyError, Request,
 };
 
 use crate::{

@@ -1,15 +1,13 @@
 //! A region's applied data in memory, with tracking of unflushed changes.
 
-use std::collections::BTreeSet;
-use std::ops::Bound;
+use std::{collections::BTreeSet, ops::Bound};
 
 use bytes::Bytes;
 use serde::Serialize;
 use types::{
-    action::MAX_KEY_BYTES,
     disk::{RowKey, RowOp},
     sorted::SortedMap,
-    store::ColumnFamily,
+    store::{ColumnFamily, MAX_KEY_BYTES},
     view::pair_hash,
 };
 

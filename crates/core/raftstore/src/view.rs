@@ -4,9 +4,8 @@ use raft::{Instrumented, RawNode};
 use types::{
     id::RegionId,
     raft::LogIndex,
-    steps::PeerMemory,
     store::Region,
-    view::{LogEntryView, PeerView, ProgressView, StoreView},
+    view::{LogEntryView, PeerMemory, PeerView, ProgressView, StoreView},
 };
 
 use crate::{

@@ -6,7 +6,6 @@ use std::fmt;
 use serde::{Deserialize, Serialize};
 
 use crate::{
-    action::Action,
     event::EventId,
     id::{StoreId, number},
     time::VirtualTime,
@@ -20,16 +19,6 @@ number! {
 /// How long a request may stay pending before it fails with [`AdminError::TimedOut`] or
 /// [`AdminError::Expired`], in milliseconds of virtual time.
 pub const ADMIN_TIMEOUT_MS: u64 = 20_000;
-
-/// An [`Action::Admin`] or [`Action::Operator`] and its outcome.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct AdminOperation {
-    pub id: AdminId,
-    pub action: Action,
-    pub state: AdminState,
-    /// The time at which the request ended, or at which it was submitted if it is still pending.
-    pub updated_at: VirtualTime,
-}
 
 /// The progress of an administrative request.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]

@@ -135,6 +135,12 @@ number! {
     Cycle, ""
 }
 
+number! {
+    /// Identifies an operation of the UI's key-value client: one command, including all its
+    /// retries.
+    OperationId, "op "
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

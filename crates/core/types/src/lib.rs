@@ -8,41 +8,34 @@
 //! time. Its *host* (web workers, the simulator or a replay) runs the stores and their disks.
 //!
 //! * Protocols: [`raft`], [`store`], [`scheduler`], and the rows of a [`disk`].
-//! * User input: [`action`], [`admin`], [`settings`], [`link`], [`workload`], [`permission`].
-//! * Output for the page and the checkers: [`frame`], [`view`], [`verdict`], [`export`],
-//!   [`recovery`], [`steps`].
+//! * Configuration and requests: [`admin`], [`settings`], [`link`].
+//! * Output for the checkers and for inspection: [`view`], [`verdict`], [`export`].
 //! * Deterministic encoding and hashing: [`codec`] and [`fingerprint`].
 //! * Maps and sets that are fast with few entries: [`sorted`].
 
 #![deny(clippy::float_arithmetic)]
 
-pub mod action;
 pub mod admin;
 pub mod codec;
 pub mod disk;
 pub mod event;
 pub mod export;
 pub mod fingerprint;
-pub mod frame;
 pub mod id;
 pub mod io;
 pub mod joint;
 pub mod link;
 pub mod merge;
-pub mod permission;
 pub mod raft;
 pub mod recovery;
 pub mod replica_read;
 pub mod scheduler;
 pub mod settings;
 pub mod sorted;
-pub mod steps;
 pub mod store;
 pub mod time;
-pub mod until;
 pub mod verdict;
 pub mod view;
-pub mod workload;
 
 /// Incremented whenever engine behavior changes. A recording replays only on the version that made
 /// it.

@@ -5,8 +5,8 @@ use std::borrow::Cow;
 use serde::{Deserialize, Serialize};
 
 use crate::{
-    action::OperationId,
     codec,
+    id::OperationId,
     raft::ReadId,
     store::{Command, RequestId},
 };

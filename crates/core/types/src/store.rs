@@ -233,7 +233,7 @@ pub enum Command {
     /// are in the same region. As in TinyKV, cross-region transactions are the client's
     /// responsibility.
     Batch {
-        /// Between 1 and [`MAX_BATCH_CHANGES`](crate::action::MAX_BATCH_CHANGES) changes. If a key
+        /// Between 1 and [`MAX_BATCH_CHANGES`] changes. If a key
         /// occurs more than once, the last change wins.
         changes: Vec<Change>,
     },
@@ -486,7 +486,7 @@ pub enum AdminCommand {
     /// IDs for new peers.
     ChangeVoters { voters: Vec<StoreId> },
     /// Starts a new generation from this peer's data. Only the conductor sends this command, for
-    /// [`Action::Recover`](crate::action::Action::Recover).
+    /// `Action::Recover`.
     Recover(Box<RecoveryPlan>),
 }
 
@@ -582,7 +582,7 @@ pub enum ReplyError {
         /// The sequence number of the last executed operation.
         seq: u64,
     },
-    /// The value would grow beyond [`MAX_VALUE_BYTES`](crate::action::MAX_VALUE_BYTES).
+    /// The value would grow beyond [`MAX_VALUE_BYTES`].
     #[error("the value would be {bytes} bytes long; the limit is {limit}")]
     ValueTooLong { bytes: u64, limit: u64 },
     /// The replica cannot serve a [`Command::ReplicaRead`] now.
@@ -746,6 +746,18 @@ pub struct StoreMessage {
     pub range: Option<(Bytes, Bytes)>,
     pub body: PeerMessage,
 }
+
+/// The maximum key size, in bytes.
+pub const MAX_KEY_BYTES: u64 = 4 * 1024;
+
+/// The maximum value size, in bytes.
+pub const MAX_VALUE_BYTES: u64 = 1024 * 1024;
+
+/// The maximum number of changes in a batch.
+pub const MAX_BATCH_CHANGES: u64 = 1_000;
+
+/// The maximum total size of the keys and values in a batch, in bytes.
+pub const MAX_BATCH_BYTES: u64 = MAX_VALUE_BYTES + MAX_KEY_BYTES;
 
 #[cfg(test)]
 mod tests {

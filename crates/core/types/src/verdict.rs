@@ -7,9 +7,8 @@ use serde::{Deserialize, Serialize};
 use strum::VariantArray;
 
 use crate::{
-    action::OperationId,
     event::EventId,
-    id::{ClientId, PeerId, RegionId, StoreId},
+    id::{ClientId, OperationId, PeerId, RegionId, StoreId},
     raft::{LogIndex, LogPosition, MessageKind, ReadId, Role, Term},
     store::{ColumnFamily, Command, CommandResult},
     time::VirtualTime,

@@ -96,7 +96,7 @@ pub enum FactBody {
     },
     /// The store reached its scheduled crash point. The conductor reports this on the store's
     /// behalf. The crash affects all of the store's regions, not just [`Fact::region`].
-    Crashed(crate::action::CrashMoment),
+    Crashed(CrashMoment),
     /// The region was merged into `target`. [`FactBody::PeerRemoved`] follows.
     Merged {
         target: RegionId,
@@ -299,3 +299,25 @@ pub struct RowView {
 
 /// The term of the first election in a TinyKV region. A new region starts at term 5 and index 5.
 pub const FIRST_TERM: Term = Term::new(6);
+
+/// A point in a store's execution at which a crash can be scheduled.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub enum CrashMoment {
+    /// The store has voted, for itself or another store, but has not persisted the vote yet.
+    BeforeVote,
+    /// The store has persisted new entries, but has not acknowledged them or seen them committed.
+    AfterAppend,
+    /// The store has persisted a snapshot's metadata, but not its data.
+    InSnapshot,
+}
+
+/// The volatile state of a peer.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct PeerMemory {
+    pub role: Role,
+    pub last: LogIndex,
+    pub commit: LogIndex,
+    pub applied: LogIndex,
+    /// The number of proposals whose clients wait for a response.
+    pub callbacks: usize,
+}

@@ -18,8 +18,9 @@ use crate::steps::StepDisplay;
 const MAX_COLUMNS: usize = 100;
 
 /// The core crates, which must be deterministic.
-const CORE_CRATES: [&str; 10] = [
+const CORE_CRATES: [&str; 11] = [
     "core/types",
+    "sim/frames",
     "core/raft",
     "core/raftstore",
     "core/scheduler",

@@ -4,15 +4,17 @@
 //! A run is determined by its starting point and the user's timestamped control commands
 //! (orders), so rewinding is implemented by replaying from the start.
 
+use frames::action::{Action, Misuse};
 use trace::{Line, OperationStep, Timed};
 use trace_check::{TraceChecker, TraceViolation};
-use types::action::{Action, Misuse};
 use wasi_host::Machine;
 
-use crate::generated::Driver;
-use crate::run::SLICE_US;
-use crate::schedule::{settings_for_takeover, settings_without_test};
-use crate::{Plan, Program, Schedule};
+use crate::{
+    Plan, Program, Schedule,
+    generated::Driver,
+    run::SLICE_US,
+    schedule::{settings_for_takeover, settings_without_test},
+};
 
 mod order;
 

@@ -5,8 +5,8 @@ pub(crate) mod operation;
 
 use std::collections::BTreeSet;
 
+use frames::action::Action;
 use trace::{Line, OperationOutcome, OperationStep, Timed, from_hex};
-use types::action::Action;
 
 pub use self::disks::{DiskHistory, DiskRow};
 

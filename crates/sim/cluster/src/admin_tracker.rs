@@ -8,9 +8,9 @@
 //! [may](AdminError::may_take_effect). In particular, a request that is still waiting for a paused
 //! process at its deadline is withdrawn.
 
+use frames::action::{Action, AdminOperation};
 use types::{
-    action::Action,
-    admin::{ADMIN_TIMEOUT_MS, AdminError, AdminId, AdminOperation, AdminReply, AdminState},
+    admin::{ADMIN_TIMEOUT_MS, AdminError, AdminId, AdminReply, AdminState},
     event::EventId,
     id::StoreId,
     raft::{ConfState, RaftFact, Role, TransferEnd},

@@ -25,12 +25,11 @@ mod search;
 use std::ops::Bound::{Excluded, Unbounded};
 
 use bytes::Bytes;
+use frames::{MAX_FRAME_OPERATIONS, OperationFrame, OperationState};
 use serde::Serialize;
 use types::{
-    action::OperationId,
     event::EventId,
-    frame::{MAX_FRAME_OPERATIONS, OperationFrame, OperationState},
-    id::{ClientId, RegionId, StoreId},
+    id::{ClientId, OperationId, RegionId, StoreId},
     scheduler::{RouteReply, RouteRequest},
     settings::Settings,
     sorted::SortedMap,

@@ -20,14 +20,18 @@ mod recovery;
 mod rounds;
 mod workload;
 
+use buffer_pool::BufferPool;
 use bytes::Bytes;
+use frames::{
+    Incident, OperationState,
+    until::{Until, UntilEvent},
+};
 use invariants::{Counts, Moment, Violation};
 use serde::Serialize;
 use types::{
     admin::AdminState,
     codec,
     event::EventId,
-    frame::{Incident, OperationState},
     id::{ClientId, Cycle, Incarnation, PeerId, RegionId, StoreId},
     io::{BootConfig, Output},
     raft::Preset,
@@ -35,7 +39,6 @@ use types::{
     sorted::{SortedMap, SortedSet},
     store::{PeerMeta, Region, RegionEpoch},
     time::{StoreTime, VirtualTime},
-    until::{Until, UntilEvent},
 };
 
 use crate::{
@@ -59,7 +62,6 @@ use crate::{
     slot::{Load, ProcessState, Slot},
     workload::{History, HistoryEvent, KeyTable, LoadMeter, OperationGenerator, WorkloadPlan},
 };
-use buffer_pool::BufferPool;
 pub use manual_clients::ClientInput;
 use manual_clients::ClientLoss;
 pub(crate) use planned_crash::PlannedCrash;

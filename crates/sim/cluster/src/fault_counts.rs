@@ -1,10 +1,10 @@
 //! Counts the injected faults that had an effect. The counts never affect the run and are excluded
 //! from all hashes.
 
+use frames::MessageFrame;
 use types::{
     disk::{DiskWrite, RowKey, RowOp, Table},
     event::OutputId,
-    frame::MessageFrame,
     id::{ClientId, RegionId, StoreId},
     raft::LogIndex,
     settings::Settings,

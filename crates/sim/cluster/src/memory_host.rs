@@ -8,11 +8,11 @@
 
 use std::collections::VecDeque;
 
+use frames::PendingIo;
 use raftstore::{image::MemoryDisk, rows};
 use serde::{Deserialize, Serialize};
 use types::{
     disk::DiskImage,
-    frame::PendingIo,
     id::{Cycle, StoreId},
     io::{Output, Stop},
     sorted::SortedMap,

@@ -9,10 +9,11 @@
 
 mod link;
 
+use frames::{Held, HoldReason, LossReason, MessageDetail, MessageFrame};
+use link::{Link, MAX_HELD_MESSAGES, sample_delay, sample_latency};
 use serde::Serialize;
 use types::{
     event::OutputId,
-    frame::{Held, HoldReason, LossReason, MessageDetail, MessageFrame},
     id::StoreId,
     link::{LatencyShape, LinkOverride, LinkPlan},
     raft::{AppendResult, MessageBody},
@@ -26,7 +27,6 @@ use crate::{
     queue::{Flight, MessageKey, after_ms},
     rng::Rng,
 };
-use link::{Link, MAX_HELD_MESSAGES, sample_delay, sample_latency};
 pub(crate) use link::{is_chunk_response, is_short};
 
 /// A directed link: sender and receiver.

@@ -7,13 +7,13 @@ use std::{
     sync::Arc,
 };
 
+use frames::action::{Action, Misuse};
 use invariants::ProgressReport;
 use raft::Limits;
 use raftstore::{RuleRegistry, Store, image::MemoryDisk};
 use scheduler::{Scheduler, rules::Rules as SchedulerRules};
 use serde::Serialize;
 use types::{
-    action::{Action, Misuse},
     disk::{DiskImage, DiskWrite},
     event::EventId,
     id::{Cycle, StoreId},

@@ -13,14 +13,14 @@ mod waiting;
 
 use std::collections::VecDeque;
 
+use frames::{
+    FactFrame, LOST_RETENTION_US, LoggedOperation, LossReason, LostMessage, MAX_FRAME_ARRIVALS,
+    MAX_FRAME_ENTRIES, MAX_FRAME_FACTS, MAX_FRAME_OPERATIONS, Members, MessageFrame, RegionFrame,
+    StoreFrame,
+    until::{Occurrence, Until, UntilEvent},
+};
 use types::{
-    action::CrashMoment,
     event::EventId,
-    frame::{
-        FactFrame, LOST_RETENTION_US, LoggedOperation, LossReason, LostMessage, MAX_FRAME_ARRIVALS,
-        MAX_FRAME_ENTRIES, MAX_FRAME_FACTS, MAX_FRAME_OPERATIONS, Members, MessageFrame,
-        RegionFrame, StoreFrame,
-    },
     id::{Cycle, PeerId, RegionId, StoreId},
     joint::JointVoters,
     raft::{ConfState, EntryBrief, LogIndex, LogPosition, RaftFact, Role, Term, VoteVerdict},
@@ -28,8 +28,7 @@ use types::{
     sorted::{SortedMap, SortedSet},
     store::{Region, RegionEpoch},
     time::{StoreClock, VirtualTime},
-    until::{Occurrence, Until, UntilEvent},
-    view::{Fact, FactBody, RegionChange},
+    view::{CrashMoment, Fact, FactBody, RegionChange},
 };
 
 use self::commands::LogTail;

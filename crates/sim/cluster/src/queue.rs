@@ -2,13 +2,12 @@
 
 use std::collections::VecDeque;
 
+use frames::MessageFrame;
 use serde::{Deserialize, Serialize};
 use types::{
-    action::OperationId,
     admin::AdminId,
     event::OutputId,
-    frame::MessageFrame,
-    id::{ClientId, Cycle, StoreId},
+    id::{ClientId, Cycle, OperationId, StoreId},
     io::Output,
     scheduler::{FromScheduler, OperatorRequest, RouteReply, RouteRequest, ToScheduler},
     store::{AdminRequest, Reply, Request, RequestId, StoreMessage},

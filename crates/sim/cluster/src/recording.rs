@@ -10,11 +10,10 @@
 //! end of a segment may be missing, because a browser may close at any time.
 
 use bytes::Buf;
+use frames::action::Action;
 use serde::{Deserialize, Serialize};
 use types::{
-    ENGINE_VERSION,
-    action::Action,
-    codec,
+    ENGINE_VERSION, codec,
     disk::DiskImage,
     event::EventId,
     id::{Cycle, StoreId},

@@ -6,13 +6,14 @@ mod ledger;
 mod ui_writes;
 
 use bytes::Bytes;
+use frames::recovery::{RecoveryReport, Writes};
 use serde::{Deserialize, Serialize};
 use types::{
     admin::{AdminReply, AdminState},
     event::EventId,
     id::{ClientId, RegionId, StoreId},
     raft::LogIndex,
-    recovery::{RecoveredState, RecoveryPlan, RecoveryReport, Writes},
+    recovery::{RecoveredState, RecoveryPlan},
     sorted::{SortedMap, SortedSet},
     store::{Change, CommandResult, Region, RegionEpoch, Reply, Request},
     time::VirtualTime,

@@ -12,12 +12,12 @@ mod why;
 
 use std::fmt::Display;
 
+use frames::PendingIo;
 use raftstore::{image::MemoryDisk, rows};
 use types::{
     ENGINE_VERSION,
     disk::DiskImage,
     event::EventId,
-    frame::PendingIo,
     id::{Cycle, Incarnation, StoreId},
     io::{Output, Stop},
     sorted::SortedMap,

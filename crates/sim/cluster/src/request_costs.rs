@@ -2,10 +2,9 @@
 
 use std::collections::VecDeque;
 
+use frames::MAX_FRAME_OPERATIONS;
 use types::{
-    action::OperationId,
-    frame::MAX_FRAME_OPERATIONS,
-    id::{PeerId, RegionId, StoreId},
+    id::{OperationId, PeerId, RegionId, StoreId},
     raft::{CommitEvidence, LogIndex, RaftFact, ReadEvidence, ReadId},
     replica_read::{RequestCost, ServedBy},
     sorted::SortedMap,

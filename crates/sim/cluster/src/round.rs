@@ -1,9 +1,9 @@
 //! The steps, store requests and effects that the conductor passes to its host.
 
+use frames::PendingIo;
 use serde::{Deserialize, Serialize};
 use types::{
     event::EventId,
-    frame::PendingIo,
     id::{Incarnation, StoreId},
     io::{BootConfig, Envelope},
     time::{StoreTime, VirtualTime},

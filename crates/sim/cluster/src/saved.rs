@@ -4,11 +4,13 @@ mod damage;
 mod regions;
 
 use bytes::Bytes;
+use frames::{
+    MAX_FRAME_OPERATIONS, OperationFrame, OperationState,
+    action::{Action, MAX_STORES},
+};
 use serde::{Deserialize, Serialize};
 use types::{
-    action::{Action, MAX_STORES},
     codec,
-    frame::{MAX_FRAME_OPERATIONS, OperationFrame, OperationState},
     id::{Incarnation, StoreId},
     io::Stop,
     link::LinkOverride,

@@ -8,11 +8,13 @@ mod event_log;
 mod host;
 mod script_step;
 
+use frames::{
+    HoldReason, MessageFrame,
+    action::{Action, ActionOutcome, MessageAction, Misuse},
+};
 use raftstore::image::MemoryDisk;
 use types::{
-    action::{Action, ActionOutcome, MessageAction, Misuse},
     codec,
-    frame::{HoldReason, MessageFrame},
     id::StoreId,
     link::LinkOverride,
     settings::Settings,

@@ -4,8 +4,8 @@ use cluster::{
     rng::Rng,
     sim::{CrashPoint, ScriptStep},
 };
+use frames::action::{Action, Identity};
 use types::{
-    action::{Action, Identity},
     id::StoreId,
     link::{LatencyShape, LinkPlan},
     settings::Settings,

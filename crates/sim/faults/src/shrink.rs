@@ -8,7 +8,8 @@ use std::{
     mem::{Discriminant, discriminant},
 };
 
-use types::{action::Action, id::StoreId, time::US_PER_MS};
+use frames::action::Action;
+use types::{id::StoreId, time::US_PER_MS};
 
 pub use list_steps::list_steps;
 

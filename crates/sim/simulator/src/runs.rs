@@ -7,11 +7,10 @@ use cluster::{
     rng::Rng,
     sim::{HostConfig, Simulation, SimulationConfig},
 };
+use frames::{action::Action, workload::Workload};
 use types::{
-    action::Action,
     settings::Settings,
     time::{US_PER_MS, VirtualTime},
-    workload::Workload,
 };
 
 use crate::{FaultKind, FaultTiming, random_script};

@@ -8,8 +8,8 @@ use cluster::{
     replay::{Goal, Playback},
     sim::{Simulation, SimulationConfig},
 };
+use frames::{action::Action, workload::Workload};
 use stats_alloc::{INSTRUMENTED_SYSTEM, StatsAlloc};
-use types::{action::Action, workload::Workload};
 
 #[global_allocator]
 static ALLOCATOR: &StatsAlloc<System> = &INSTRUMENTED_SYSTEM;

@@ -8,8 +8,8 @@
 
 use std::{fmt::Display, process::ExitCode};
 
+use frames::Frame;
 use scenario::{Scenario, check, run_stages};
-use types::frame::Frame;
 
 fn main() -> ExitCode {
     let files: Vec<String> = std::env::args().skip(1).collect();

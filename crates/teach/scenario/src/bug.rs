@@ -8,12 +8,11 @@ use cluster::{
     replay::{Goal, Playback},
     sim::{Simulation, SimulationConfig},
 };
+use frames::{FactFrame, Frame, action::Action};
 use symptoms::{DEFAULT_SEED, Demo, Step, Target};
 use teach_types::demo::Difference;
 use types::{
-    action::Action,
     codec,
-    frame::{FactFrame, Frame},
     id::{MAX_SAFE, StoreId},
     link::LinkPlan,
     scheduler::{OperatorRequest, OperatorStep},

@@ -1,10 +1,9 @@
 //! Replays the moves of a challenge on correct Raft, and verifies a challenge's stored solution.
 
 use cluster::{ExternalInput, Recording, RuleRegistries, replay};
+use frames::{Frame, action::Action, permission::Permission};
 use teach_types::{challenge::CorrectRun, lesson::GoalResult};
-use types::{
-    action::Action, frame::Frame, permission::Permission, time::US_PER_MS, verdict::HistoryVerdict,
-};
+use types::{time::US_PER_MS, verdict::HistoryVerdict};
 
 use crate::{Changes, Goal, GoalError, Line, Run, RunError, Scenario, Section};
 

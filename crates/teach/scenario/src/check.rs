@@ -7,7 +7,8 @@ use std::{
 };
 
 use cluster::RuleRegistries;
-use types::{frame::Frame, settings::Settings, verdict::HistoryVerdict};
+use frames::Frame;
+use types::{settings::Settings, verdict::HistoryVerdict};
 
 use crate::{
     Changes, Condition, LessonStep, Line, Run, RunError, Scenario,

@@ -6,9 +6,9 @@
 mod parse;
 mod predicate;
 
+use frames::Frame;
 use serde::{Deserialize, Deserializer};
 use types::{
-    frame::Frame,
     id::StoreId,
     time::{US_PER_MS, VirtualTime},
     verdict::Invariant,

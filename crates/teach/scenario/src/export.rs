@@ -4,17 +4,19 @@
 //! exactly the recorded actions.
 
 use cluster::{ExternalInput, Recording, RuleRegistries, SavedCluster, Segment};
+use frames::{
+    Frame,
+    action::{Action, MessageAction},
+    workload::{WORKLOAD_PARAMETERS, Workload},
+};
 use toml_writer::{ToTomlValue, TomlStringBuilder};
 use types::{
-    action::{Action, MessageAction},
-    frame::Frame,
     id::StoreId,
     link::LinkPlan,
     scheduler::{OperatorRequest, OperatorStep},
     settings::{Settings, TABLE},
     store::{AdminCommand, AdminRequest, Command, Region},
     time::VirtualTime,
-    workload::{WORKLOAD_PARAMETERS, Workload},
 };
 
 use crate::{

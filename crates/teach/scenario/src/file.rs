@@ -2,6 +2,7 @@
 
 use std::{collections::BTreeMap, fmt};
 
+use frames::permission::{self, Permission};
 use serde::{
     Deserialize, Deserializer,
     de::{DeserializeSeed, Error, MapAccess, Visitor},
@@ -15,7 +16,6 @@ use teach_types::{
 use toml::Spanned;
 use types::{
     id::StoreId,
-    permission::{self, Permission},
     settings::{SettingError, SettingSpec, Settings},
 };
 

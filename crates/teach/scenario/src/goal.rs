@@ -1,7 +1,8 @@
 //! Exercise goals, such as `leads(S3) or leads(S4); always up(S1 S2)`.
 
+use frames::Frame;
 use teach_types::lesson::GoalResult;
-use types::{frame::Frame, id::StoreId, time::VirtualTime};
+use types::{id::StoreId, time::VirtualTime};
 
 use crate::{Condition, ConditionTracker, SyntaxError};
 

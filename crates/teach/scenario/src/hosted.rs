@@ -1,12 +1,12 @@
 //! Parses scenarios and playlists that instructors host on their own sites.
 
+use frames::permission::Permission;
 use serde::Deserialize;
 use teach_types::{
     lesson::Text,
     scenario::{BUILT_IN_SCENARIOS, ScenarioFile, ScenarioScript},
 };
 use toml::Spanned;
-use types::permission::Permission;
 
 use crate::{Changes, FileProblem, Line, ReadError, Scenario};
 

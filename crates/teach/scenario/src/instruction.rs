@@ -4,15 +4,18 @@
 mod parse;
 mod task;
 
+use frames::{
+    Frame,
+    action::{Action, MessageAction},
+};
 use serde::{Deserialize, Deserializer};
 use types::{
-    action::{Action, CrashMoment, MessageAction},
-    frame::Frame,
     id::{RegionId, StoreId},
     link::LinkPlan,
     scheduler::{OperatorRequest, OperatorStep},
     store::{AdminCommand, AdminRequest, Command},
     time::{ClockRate, US_PER_MS},
+    view::CrashMoment,
 };
 
 use self::parse::parse_verb;

@@ -5,9 +5,8 @@ use cluster::{
     replay::{Goal, SeekError},
     sim::{Simulation, SimulationConfig},
 };
+use frames::{Frame, action::Misuse};
 use types::{
-    action::Misuse,
-    frame::Frame,
     settings::{SettingError, Settings},
     time::{US_PER_MS, VirtualTime},
 };

@@ -3,11 +3,8 @@
 
 use std::collections::VecDeque;
 
-use types::{
-    action::Action,
-    frame::Frame,
-    time::{US_PER_MS, VirtualTime},
-};
+use frames::{Frame, action::Action};
+use types::time::{US_PER_MS, VirtualTime};
 
 use crate::{ConditionTracker, Line, SyntaxError, max_timeout_us};
 

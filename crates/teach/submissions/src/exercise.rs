@@ -5,6 +5,10 @@ use cluster::{
     ExternalInput, MAX_INSTANT, RecordedInput, Recording, RecordingError, SavedCluster,
     replay::{Continuation, Divergence},
 };
+use frames::{
+    action::Misuse,
+    permission::{self, Permission},
+};
 use mutants::RULE_REGISTRIES;
 use scenario::{
     Changes, Goal, GoalError, Line, ReadError, Scenario, Script, ScriptError, ScriptStep,
@@ -14,9 +18,7 @@ use teach_types::{
     submissions::{File, Task},
 };
 use types::{
-    action::Misuse,
     id::RegionId,
-    permission::{self, Permission},
     settings::{SettingError, SettingSpec, Settings},
     time::VirtualTime,
 };

@@ -5,13 +5,12 @@ use cluster::{
     ClusterConfig, Conductor, HistoryChecker, MemoryHost, Server, check_injected_bug_supported,
     replay::Continued,
 };
-use mutants::RULE_REGISTRIES;
-use types::{
+use frames::{
+    Frame,
     action::{Action, Misuse},
-    frame::Frame,
-    settings::Settings,
-    time::VirtualTime,
 };
+use mutants::RULE_REGISTRIES;
+use types::{settings::Settings, time::VirtualTime};
 
 /// A cluster with its stores and disks.
 #[derive(Debug, Clone)]

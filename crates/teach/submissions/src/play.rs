@@ -4,17 +4,14 @@
 //! replay. Its recorded disk images, late responses and process failures are ignored.
 
 use cluster::{ExternalInput, Position, RecordedInput, Recording, Segment};
+use frames::{Frame, ProcessStatus, action::Action, permission::Permission};
 use scenario::{Goal, Script, ScriptStep};
 use teach_types::{
     lesson::GoalResult,
     link::{MAX_LENGTH, PREFIX, decode_fragment},
 };
 use types::{
-    ENGINE_VERSION,
-    action::Action,
-    codec,
-    frame::{Frame, ProcessStatus},
-    permission::Permission,
+    ENGINE_VERSION, codec,
     raft::Role,
     settings::{Settings, TABLE},
     time::VirtualTime,

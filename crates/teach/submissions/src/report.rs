@@ -3,10 +3,10 @@
 
 use std::collections::BTreeMap;
 
+use frames::permission::PERMISSIONS;
 use i18n::{Arg, Lang, Locale, Message};
 use teach_types::submissions::{Report, Row, Status};
-use types::ENGINE_VERSION;
-use types::{permission::PERMISSIONS, time::VirtualTime};
+use types::{ENGINE_VERSION, time::VirtualTime};
 
 use crate::{
     Ending, Exercise, ExerciseError, LinkVerdict, Played, Refusal, Submission, Unchecked,

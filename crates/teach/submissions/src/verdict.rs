@@ -1,6 +1,7 @@
 //! The result of checking one link.
 
-use types::{id::StoreId, permission::Permission, raft::Term, time::VirtualTime};
+use frames::permission::Permission;
+use types::{id::StoreId, raft::Term, time::VirtualTime};
 
 /// The result of checking one submitted link.
 #[derive(Debug, Clone, PartialEq, Eq)]

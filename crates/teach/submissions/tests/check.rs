@@ -4,6 +4,7 @@
 use cluster::{
     ClusterConfig, Conductor, ExternalInput, MemoryHost, RecordedInput, Recording, Server, replay,
 };
+use frames::{action::Action, permission::Permission};
 use i18n::Lang;
 use mutants::RULE_REGISTRIES;
 use scenario::{Changes, Line, Run, Scenario};
@@ -15,10 +16,7 @@ use teach_types::{
     link::encode_fragment,
     submissions::{File, Report, Status, Task},
 };
-use types::{
-    ENGINE_VERSION, action::Action, id::StoreId, io::Stop, permission::Permission,
-    time::VirtualTime,
-};
+use types::{ENGINE_VERSION, id::StoreId, io::Stop, time::VirtualTime};
 
 const EXERCISE: &str = r#"
 settings = { stores = 3, seed = 7 }

@@ -1,7 +1,8 @@
 //! The comparison of a run with and without an injected bug.
 
+use frames::FactFrame;
 use serde::{Deserialize, Serialize};
-use types::{frame::FactFrame, time::VirtualTime};
+use types::time::VirtualTime;
 
 /// The first difference between two runs.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

@@ -2,11 +2,12 @@
 
 use std::fmt;
 
+use frames::steps::Step;
 use serde::{
     Deserialize, Deserializer, Serialize,
     de::{Error, MapAccess, Visitor, value::MapAccessDeserializer},
 };
-use types::{id::StoreId, steps::Step, store::Command};
+use types::{id::StoreId, store::Command};
 
 use crate::challenge::ChallengeEntry;
 
@@ -150,7 +151,7 @@ pub struct Inside {
     /// The store whose steps are listed. The default is the leader.
     #[serde(default)]
     pub store: Option<StoreId>,
-    /// The [name](types::steps::StepKind::name) of the step.
+    /// The [name](frames::steps::StepKind::name) of the step.
     pub step: String,
     /// Whether to show what survives if the store crashes after that step.
     #[serde(default)]

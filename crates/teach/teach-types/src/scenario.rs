@@ -2,9 +2,9 @@
 
 use std::collections::BTreeMap;
 
+use frames::permission::Permission;
 use serde::{Deserialize, Serialize};
 use types::{
-    permission::Permission,
     raft::Preset,
     settings::{SettingSpec, Settings},
 };

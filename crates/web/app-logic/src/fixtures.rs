@@ -1,9 +1,9 @@
 //! Frames, stores and messages for tests.
 
 use bytes::Bytes;
+use frames::{Frame, MessageDetail, MessageFrame, Pace, ProcessStatus, StoreFrame};
 use types::{
     event::{EventId, OutputId},
-    frame::{Frame, MessageDetail, MessageFrame, Pace, ProcessStatus, StoreFrame},
     id::{Incarnation, PeerId, RegionId, StoreId},
     raft::{LogIndex, LogPosition, MessageKind, Role, Term},
     settings::Settings,
@@ -94,13 +94,13 @@ pub(crate) fn frame(now: u64) -> Frame {
         facts_skipped: 0,
         logged: Vec::new(),
         costs: Vec::new(),
-        load: types::workload::LoadFrame::default(),
+        load: frames::workload::LoadFrame::default(),
         admin: Vec::new(),
         arrived: Vec::new(),
         checks: types::verdict::Checks::default(),
-        recovery: types::recovery::RecoveryFrame::default(),
+        recovery: frames::recovery::RecoveryFrame::default(),
         client_messages: Vec::new(),
         scheduler_commands: Vec::new(),
-        damage: types::frame::Damage::default(),
+        damage: frames::Damage::default(),
     }
 }

@@ -2,8 +2,8 @@
 
 use std::borrow::Cow;
 
+use frames::action::Action;
 use serde::{Deserialize, Serialize};
-use types::action::Action;
 
 use crate::Command;
 

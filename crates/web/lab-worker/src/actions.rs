@@ -2,8 +2,9 @@
 
 use std::collections::BTreeSet;
 
+use frames::{TimelineItem, action::Action};
 use trace::Line;
-use types::{action::Action, frame::TimelineItem, time::VirtualTime};
+use types::time::VirtualTime;
 
 use crate::{
     message::{event_id, store_id},

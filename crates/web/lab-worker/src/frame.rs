@@ -3,19 +3,18 @@
 use std::collections::BTreeSet;
 
 use bytes::Bytes;
+use frames::{
+    Frame, LOST_RETENTION_US, LostMessage, MAX_FRAME_ARRIVALS, MAX_FRAME_ENTRIES, MessageFrame,
+    Pace, ProcessStatus, RegionFrame, StoreFrame, workload::LoadFrame,
+};
 use trace::from_hex;
 use types::{
-    frame::{
-        Frame, LOST_RETENTION_US, LostMessage, MAX_FRAME_ARRIVALS, MAX_FRAME_ENTRIES, MessageFrame,
-        Pace, ProcessStatus, RegionFrame, StoreFrame,
-    },
     id::{Incarnation, PeerId, RegionId},
     raft::{EntryBrief, EntryKind, LogPosition, Preset, Role, Term},
     settings::Settings,
     store::{PeerMeta, Region, RegionEpoch},
     time::VirtualTime,
     verdict::Checks,
-    workload::LoadFrame,
 };
 
 use crate::{
@@ -124,10 +123,10 @@ impl TraceRun {
             facts: Vec::new(),
             facts_skipped: 0,
             checks: Checks::default(),
-            recovery: types::recovery::RecoveryFrame::default(),
+            recovery: frames::recovery::RecoveryFrame::default(),
             client_messages: Vec::new(),
             scheduler_commands: Vec::new(),
-            damage: types::frame::Damage::default(),
+            damage: frames::Damage::default(),
             admin: Vec::new(),
             arrived: Vec::new(),
         };

@@ -1,9 +1,10 @@
 //! Interactive control of the user's servers.
 
+use frames::action::{Action, ActionOutcome, Misuse};
 use lab::{Begin, Live, Machine, Program, Stopped};
 use types::{
-    action::{Action, ActionOutcome, Misuse, OperationId},
     event::EventId,
+    id::OperationId,
     raft::{LogIndex, Term},
     time::VirtualTime,
     verdict::{Moment, Violation},

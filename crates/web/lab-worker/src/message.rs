@@ -1,9 +1,9 @@
 //! Converts traced messages into the frame data that the page draws.
 
+use frames::{Held, HoldReason, LostMessage, MessageDetail, MessageFrame};
 use trace::{Fields, Kind, Line, Request, Step, store_of};
 use types::{
     event::{EventId, OutputId},
-    frame::{Held, HoldReason, LostMessage, MessageDetail, MessageFrame},
     id::StoreId,
     raft::{LogIndex, MessageKind, Term},
     time::VirtualTime,

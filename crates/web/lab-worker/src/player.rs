@@ -1,6 +1,10 @@
 //! Handles the page's playback requests for a trace, using the same protocol as the simulated
 //! cluster.
 
+use frames::{
+    Frame,
+    action::{Action, ActionOutcome, Misuse},
+};
 use lab::{Begin, Plan, Schedule, encode_order};
 use lab_protocol::Watch;
 use protocol::{
@@ -8,12 +12,7 @@ use protocol::{
     lab::MAX_PLAYBACK_STEP_US,
 };
 use trace::Line;
-use types::{
-    action::{Action, ActionOutcome, Misuse},
-    frame::Frame,
-    id::StoreId,
-    time::VirtualTime,
-};
+use types::{id::StoreId, time::VirtualTime};
 
 use crate::{
     frame::PlaybackPoint,

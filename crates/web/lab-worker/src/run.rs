@@ -2,11 +2,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use frames::LossReason;
 use lab::StoreHistory;
 use trace::{
     Kind, Line, MAX_STORES, Request, Step, Timed, VoteEncoding, lines_inclusive, store_of,
 };
-use types::{frame::LossReason, time::VirtualTime};
+use types::time::VirtualTime;
 
 use crate::{message::clamp_for_js, world::World};
 

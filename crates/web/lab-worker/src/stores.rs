@@ -1,8 +1,7 @@
 //! TinyKV-specific parts of a run: the scheduler, stores without peers, and operations.
 
+use frames::{Frame, ProcessStatus, action::Action};
 use types::{
-    action::Action,
-    frame::{Frame, ProcessStatus},
     raft::Preset,
     time::VirtualTime,
     verdict::{Invariant, Violation},

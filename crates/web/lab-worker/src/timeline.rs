@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use types::frame::{Frame, MAX_FRAME_ARRIVALS};
+use frames::{Frame, MAX_FRAME_ARRIVALS};
 
 use crate::{
     run::{Place, TraceRun},

@@ -1,11 +1,10 @@
 //! Replays short handwritten traces in raftkit's trace format.
 
+use frames::{Frame, MessageDetail, ProcessStatus, TimelineItem, action::Action};
 use lab_protocol::Watch;
 use lab_worker::Player;
 use protocol::{FromConductor, Goal, ReplayJob, ReplayResult, ToConductor};
 use types::{
-    action::Action,
-    frame::{Frame, MessageDetail, ProcessStatus, TimelineItem},
     id::{RegionId, StoreId},
     raft::{MessageKind, Role},
     time::VirtualTime,
@@ -43,7 +42,7 @@ fn seek(player: &mut Player, to: Goal) -> Frame {
 }
 
 fn roles_and_terms(frame: &Frame) -> Vec<(Role, u64)> {
-    let role = |store: &types::frame::StoreFrame| (store.role, store.term.get());
+    let role = |store: &frames::StoreFrame| (store.role, store.term.get());
     frame.stores.iter().map(role).collect()
 }
 
@@ -111,7 +110,7 @@ fn messages_use_trace_times_and_are_lost_on_cut_links() {
     let mut player = Player::default();
     open_election_trace(&mut player, 605_000, None);
     let frame = seek(&mut player, Goal::Time(VirtualTime::new(605_000)));
-    let times = |message: &types::frame::MessageFrame| (message.sent.get(), message.due.get());
+    let times = |message: &frames::MessageFrame| (message.sent.get(), message.due.get());
     let in_flight: Vec<_> = frame.messages.iter().map(times).collect();
     assert_eq!(in_flight, [(600_001, 610_000)]);
     let lost: Vec<_> = frame.lost.iter().map(|lost| lost.at.get()).collect();
@@ -212,7 +211,7 @@ fn open_stores_trace(player: &mut Player) -> ReplayResult {
 fn snapshot_without_response_counts_as_delivered() {
     let mut player = Player::default();
     let frame = open_stores_trace(&mut player).frame.expect("expected a frame");
-    let kinds = |all: &[types::frame::MessageFrame]| -> Vec<_> {
+    let kinds = |all: &[frames::MessageFrame]| -> Vec<_> {
         all.iter().map(|message| message.kind).collect()
     };
     // The trace does not record what happened to the heartbeat.

@@ -3,12 +3,12 @@
 //! The worker parses a lesson file and observes a live cluster. The page forwards messages between
 //! the worker and the conductor without decoding them.
 
+use frames::action::Action;
 use serde::{Deserialize, Serialize};
 pub use teach_types::challenge::{Challenge, ChallengeEntry, CorrectRun};
 pub use teach_types::lesson::{
     Answer, Chapter, Entry, GoalResult, Index, Inside, Lesson, Path, Task, Text,
 };
-use types::action::Action;
 
 use crate::{RequestId, ScriptFailure, course::CourseTest, scenario::ScenarioFile};
 

@@ -12,6 +12,12 @@ pub mod submissions;
 
 use course::{CourseRun, CourseTest};
 pub use error::{FetchError, ScriptFailure, WorkerError};
+use frames::{
+    Frame, TimelineItem, WhyTopic,
+    action::{Action, ActionOutcome, Misuse},
+    steps::{Branch, CrashPoint, Steps, Subject},
+    until::Until,
+};
 use serde::{Deserialize, Serialize};
 use symptoms::Demo;
 pub use teach_types::{
@@ -21,16 +27,12 @@ pub use teach_types::{
     scenario::{self, BUILT_IN_SCENARIOS},
 };
 use types::{
-    action::{Action, ActionOutcome, Misuse},
     disk::DiskImage,
     event::EventId,
-    frame::{Frame, TimelineItem, WhyTopic},
     id::{Incarnation, RegionId, StoreId},
     io::Stop,
     settings::{SettingError, Settings},
-    steps::{Branch, CrashPoint, Steps, Subject},
     time::VirtualTime,
-    until::Until,
     verdict::{Invariant, Violation},
     view::{RowsView, StoreView},
 };

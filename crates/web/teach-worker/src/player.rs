@@ -6,6 +6,7 @@
 
 use std::collections::VecDeque;
 
+use frames::Frame;
 use protocol::{
     FromConductor, RequestId, Run, ToConductor,
     lesson::{Answer, LessonView, Press, StepState},
@@ -13,10 +14,7 @@ use protocol::{
 use scenario::{
     ConditionTracker, DEFAULT_TIMEOUT_MS, LessonFile, LessonStep, Line, ReadError, max_timeout_us,
 };
-use types::{
-    frame::Frame,
-    time::{US_PER_MS, VirtualTime},
-};
+use types::time::{US_PER_MS, VirtualTime};
 
 /// Default playback speed, in permille of real time. It is slow enough for the reader to follow
 /// individual messages.

@@ -4,12 +4,13 @@
 //! The input comes from another site, so lines are validated as strictly as in a file and the
 //! number of pending lines is limited.
 
+use frames::{Frame, action::Action};
 use protocol::{
     FromConductor, RequestId, ScriptFailure,
     lesson::{FromLesson, GoalResult},
 };
 use scenario::{Goal, Line, Script, ScriptError, ScriptStep, SyntaxError};
-use types::{action::Action, frame::Frame, id::StoreId};
+use types::id::StoreId;
 
 /// Maximum number of pending lines.
 const MAX_PENDING_LINES: usize = 20;

@@ -5,6 +5,7 @@
 
 use std::{fs, path::Path};
 
+use frames::{ProcessStatus, action::Action};
 use mutants::RULE_REGISTRIES;
 use protocol::{
     ClusterName, DiskKind, FromConductor, RequestId, Run as Pace, ScriptFailure, ToConductor,
@@ -12,9 +13,7 @@ use protocol::{
 };
 use scenario::{Run, Scenario, Script, ScriptStep};
 use teach_worker::{LessonPlayer, Reaction};
-use types::{
-    action::Action, frame::ProcessStatus, id::StoreId, settings::Settings, store::Command,
-};
+use types::{id::StoreId, settings::Settings, store::Command};
 
 /// Real time between two frames, in microseconds.
 const FRAME_US: u64 = 16_667;

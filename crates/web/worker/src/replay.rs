@@ -7,6 +7,7 @@ use cluster::{
     HistoryChecker, HistoryEvent, Recording, Server,
     replay::{Divergence, Goal, Playback, SeekError, SegmentEnd},
 };
+use frames::Frame;
 use js_sys::{ArrayBuffer, WebAssembly::Memory};
 use mutants::RULE_REGISTRIES;
 use protocol::{
@@ -15,7 +16,7 @@ use protocol::{
 };
 use scenario::{Line, Scenario, bug, challenge, course};
 use symptoms::Demo;
-use types::{codec, frame::Frame, time::VirtualTime, verdict::Violation};
+use types::{codec, time::VirtualTime, verdict::Violation};
 use wasm_bindgen::JsCast;
 use wasm_bindgen_futures::spawn_local;
 

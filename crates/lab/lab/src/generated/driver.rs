@@ -2,17 +2,19 @@
 
 use std::collections::BTreeMap;
 
+use frames::action::Action;
 use trace::{Line, Saved, Timed, store_of};
 use types::{
-    action::Action,
     id::{RegionId, StoreId},
     scheduler::OperatorRequest,
     time::US_PER_MS,
 };
 use wasi_host::Settings;
 
-use super::plan::{BASE_LATENCY_MS, DROPPED_KIND, KEYS, LEADER, LOST_SERVER, SNAPSHOT_INTERVAL};
-use super::{Part, Plan, Story};
+use super::{
+    Part, Plan, Story,
+    plan::{BASE_LATENCY_MS, DROPPED_KIND, KEYS, LEADER, LOST_SERVER, SNAPSHOT_INTERVAL},
+};
 use crate::{Machine, SLICE_US, encode_order, schedule::generated_settings};
 
 /// The time between the last step and the end of all faults. It exceeds an election timeout.

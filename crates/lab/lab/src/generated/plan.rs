@@ -5,9 +5,9 @@ use faults::{
     FaultKind, FaultTiming, random_script,
     shrink::{Reproduction, Step, list_steps, shrink_keeping_times},
 };
+use frames::action::Action;
 use serde::{Deserialize, Serialize};
 use types::{
-    action::Action,
     id::{RegionId, StoreId},
     scheduler::OperatorRequest,
     settings::Settings,

@@ -1,11 +1,14 @@
 //! Describes the steps of a generated run.
 
+use frames::action::Action;
 use i18n::{Arg, Message, format::format_seconds};
 use serde::{Deserialize, Serialize};
-use types::{action::Action, id::StoreId, scheduler::OperatorRequest, store::Command};
+use types::{id::StoreId, scheduler::OperatorRequest, store::Command};
 
-use super::Plan;
-use super::plan::{COMMITS, DROPPED_KIND, LOST_SERVER, MESSAGE_KINDS, SNAPSHOT_INTERVAL};
+use super::{
+    Plan,
+    plan::{COMMITS, DROPPED_KIND, LOST_SERVER, MESSAGE_KINDS, SNAPSHOT_INTERVAL},
+};
 use crate::lead_up::{EventKind, PrecedingEvent};
 
 /// What a generated run did, up to its failure.

@@ -1,7 +1,9 @@
+use frames::action::Action;
 use i18n::Lang;
-use types::action::Action;
-use types::id::{RegionId, StoreId};
-use types::scheduler::OperatorRequest;
+use types::{
+    id::{RegionId, StoreId},
+    scheduler::OperatorRequest,
+};
 use wasi_host::{End, Settings};
 
 use super::*;

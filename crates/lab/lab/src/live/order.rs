@@ -1,12 +1,8 @@
 //! Translates actions on a student's servers into control commands (orders) for raftkit. Server IDs
 //! are the same as in the lab's tests.
 
-use types::{
-    action::{Action, MAX_DELAY_MS, MessageAction, Misuse},
-    id::StoreId,
-    store::Command,
-    time::US_PER_MS,
-};
+use frames::action::{Action, MAX_DELAY_MS, MessageAction, Misuse};
+use types::{id::StoreId, store::Command, time::US_PER_MS};
 
 use crate::stores::operation;
 

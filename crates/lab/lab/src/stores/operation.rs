@@ -2,10 +2,10 @@
 //!
 //! The trace repeats this text, so the action can be decoded from the trace.
 
+use frames::action::{Action, Misuse};
 use i18n::format::hex;
 use trace::from_hex;
 use types::{
-    action::{Action, Misuse},
     id::{MAX_SAFE, RegionId, StoreId},
     scheduler::OperatorRequest,
     store::{AdminCommand, AdminRequest, ColumnFamily, Command},

@@ -1,8 +1,8 @@
 //! The client's retry policy for failed attempts.
 
+use frames::OperationState;
 use types::{
-    action::OperationId,
-    frame::OperationState,
+    id::OperationId,
     store::{Command, ReplyError},
 };
 

@@ -1,8 +1,7 @@
 //! The client's side of follower reads and stale reads.
 
 use types::{
-    action::OperationId,
-    id::StoreId,
+    id::{OperationId, StoreId},
     store::{Command, ReplyError},
 };
 

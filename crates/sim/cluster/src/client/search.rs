@@ -11,8 +11,7 @@
 
 use serde::Serialize;
 use types::{
-    action::OperationId,
-    id::StoreId,
+    id::{OperationId, StoreId},
     sorted::{SortedMap, SortedSet},
     store::{Command, Region, RegionEpoch, Reply, ReplyError, Request, RequestId},
     time::{US_PER_MS, VirtualTime},

@@ -1,6 +1,6 @@
 use bytes::Bytes;
+use frames::OperationState;
 use types::{
-    frame::OperationState,
     id::{Incarnation, PeerId, RegionId},
     raft::Term,
     store::{Change, ColumnFamily, CommandResult, PeerMeta, RegionEpoch},

@@ -2,15 +2,17 @@
 //! rejected action has no effect.
 
 use bytes::Bytes;
+use frames::{
+    action::{Action, ActionOutcome, Identity, MAX_STORES, Misuse},
+    workload::Workload,
+};
 use types::{
-    action::{
-        Action, ActionOutcome, Identity, MAX_BATCH_BYTES, MAX_BATCH_CHANGES, MAX_KEY_BYTES,
-        MAX_STORES, MAX_VALUE_BYTES, Misuse,
-    },
     id::StoreId,
     settings::{Scope, SettingError, Settings, TABLE},
-    store::{Change, Command, ReadMode},
-    workload::Workload,
+    store::{
+        Change, Command, MAX_BATCH_BYTES, MAX_BATCH_CHANGES, MAX_KEY_BYTES, MAX_VALUE_BYTES,
+        ReadMode,
+    },
 };
 
 use super::{Conductor, UI_CLIENT};

@@ -2,15 +2,15 @@
 //!
 //! [`AdminTracker`]: crate::admin_tracker::AdminTracker
 
+use frames::action::{Action, Misuse};
 use types::{
-    action::{Action, MAX_KEY_BYTES, Misuse},
     admin::{AdminError, AdminReply, AdminState},
     event::EventId,
     id::StoreId,
     io::{Delivered, Input},
     scheduler::{FromScheduler, OperatorRequest, OperatorStep, VoterChange},
     sorted::SortedSet,
-    store::{AdminCommand, AdminRequest},
+    store::{AdminCommand, AdminRequest, MAX_KEY_BYTES},
 };
 
 use super::{Conductor, actions::check_length};

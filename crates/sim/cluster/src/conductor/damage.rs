@@ -1,10 +1,7 @@
 //! Keeps the record of destructive actions and failed checks.
 
-use types::{
-    action::Action,
-    frame::{Damage, Incident, IncidentKind},
-    verdict::HistoryCheck,
-};
+use frames::{Damage, Incident, IncidentKind, action::Action};
+use types::verdict::HistoryCheck;
 
 use super::Conductor;
 use crate::saved::{MAX_INCIDENTS, SavedDamage};

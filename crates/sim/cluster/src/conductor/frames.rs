@@ -1,12 +1,11 @@
 //! Builds frames: the views of the cluster state that the UI renders.
 
+use frames::{
+    ClientMessage, FactFrame, Frame, MAX_FRAME_OPERATIONS, MessageFrame, OperationFrame,
+    OperationState, Pace, ProcessStatus, StoreFrame,
+};
 use types::{
-    action::OperationId,
-    frame::{
-        ClientMessage, FactFrame, Frame, MAX_FRAME_OPERATIONS, MessageFrame, OperationFrame,
-        OperationState, Pace, ProcessStatus, StoreFrame,
-    },
-    id::{RegionId, StoreId},
+    id::{OperationId, RegionId, StoreId},
     store::RequestId,
     verdict::{Checks, Violation},
 };

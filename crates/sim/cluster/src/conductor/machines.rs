@@ -1,8 +1,8 @@
 //! Adds and removes stores, and injects machine faults: pauses, clock drift, and full or wiped
 //! disks.
 
+use frames::action::{Action, DISK_STALL_MS, Identity};
 use types::{
-    action::{Action, DISK_STALL_MS, Identity},
     id::{Incarnation, StoreId},
     io::Delivered,
     scheduler::OperatorRequest,

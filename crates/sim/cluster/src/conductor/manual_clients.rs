@@ -1,12 +1,14 @@
 //! Test-driven clients. They behave like workload clients, but the test chooses each operation and
 //! predicts its result.
 
+use frames::{
+    OperationState,
+    action::{Action, Misuse},
+};
 use serde::{Deserialize, Serialize};
 use types::{
-    action::{Action, Misuse, OperationId},
     codec,
-    frame::OperationState,
-    id::{ClientId, StoreId},
+    id::{ClientId, OperationId, StoreId},
     store::{Command, RequestId},
 };
 

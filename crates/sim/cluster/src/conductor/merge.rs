@@ -1,18 +1,20 @@
 //! Applies a store's output: sends its messages, starts its disk write, and sets its timer.
 
+use frames::{
+    LoggedOperation,
+    until::{Until, UntilEvent},
+};
 use invariants::Moment;
 use types::{
     disk::{DiskWrite, RowOp},
     event::{EventId, OutputId},
     fingerprint,
-    frame::LoggedOperation,
     id::{Incarnation, StoreId},
     io::{Output, Stop},
     raft::RaftFact,
     scheduler::ToScheduler,
     store::{Reply, StoreMessage},
     time::{ClockRate, StoreClock, StoreTime, VirtualTime},
-    until::{Until, UntilEvent},
     view::{Fact, FactBody},
 };
 

@@ -1,11 +1,10 @@
 //! Per-link `LinkPlan` overrides and user actions on individual messages.
 
-use types::{
+use frames::{
+    HoldReason, LossReason, MessageFrame,
     action::{MAX_DELAY_MS, MessageAction, Misuse},
-    frame::{HoldReason, LossReason, MessageFrame},
-    id::StoreId,
-    link::LinkPlan,
 };
+use types::{id::StoreId, link::LinkPlan};
 
 use super::Conductor;
 use crate::queue::{Event, Flight, MessageKey, after_ms, ceil_ms};

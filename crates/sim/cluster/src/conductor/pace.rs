@@ -3,11 +3,10 @@
 //! The speed depends only on the cluster's state, and can change only at an event. A host that asks
 //! again after every round therefore never skips the start of a message.
 
+use frames::{MessageDetail, MessageFrame, OperationState, RegionFrame};
 use types::{
-    action::OperationId,
     admin::AdminState,
-    frame::{MessageDetail, MessageFrame, OperationState, RegionFrame},
-    id::StoreId,
+    id::{OperationId, StoreId},
     raft::MessageKind,
     settings::Settings,
     store::{PeerMessage, RequestId, TransferMessage},

@@ -5,11 +5,10 @@
 
 use serde::Serialize;
 use types::{
-    action::CrashMoment,
     id::{RegionId, StoreId},
     io::Output,
     raft::{LogIndex, RaftFact, Role, VoteVerdict},
-    view::{Fact, FactBody},
+    view::{CrashMoment, Fact, FactBody},
 };
 
 use super::Conductor;

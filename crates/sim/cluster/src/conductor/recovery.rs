@@ -8,13 +8,13 @@ mod frame;
 mod plan;
 mod superseded;
 
+use frames::{action::Misuse, recovery::RecoveryReport};
 use types::{
-    action::Misuse,
     admin::AdminError,
     event::EventId,
     id::{RegionId, StoreId},
     io::Stop,
-    recovery::{RecoveryPlan, RecoveryReport},
+    recovery::RecoveryPlan,
     store::{AdminCommand, AdminRequest, Region, Reply},
     view::Fact,
 };

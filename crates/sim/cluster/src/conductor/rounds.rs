@@ -1,18 +1,18 @@
 //! Runs rounds. A round dequeues all events that are due at one instant, delivers the resulting
 //! inputs to the stores, and applies their outputs.
 
+use frames::{LossReason, PendingIo};
 use types::{
-    action::CrashMoment,
     admin::AdminError,
     event::EventId,
     fingerprint,
-    frame::{LossReason, PendingIo},
     id::{Cycle, StoreId},
     io::{Delivered, Envelope, Input, Output},
     scheduler::{FromScheduler, ToScheduler},
     sorted::SortedMap,
     store::Request,
     time::VirtualTime,
+    view::CrashMoment,
 };
 
 use super::{Conductor, OpenRound, PendingOutput, expect_slot};

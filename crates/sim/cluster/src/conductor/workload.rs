@@ -1,6 +1,7 @@
 //! Starts and stops the user's workload, and batches the stores' inputs while it is heavy.
 
-use types::{id::ClientId, time::US_PER_MS, workload::Workload};
+use frames::workload::Workload;
+use types::{id::ClientId, time::US_PER_MS};
 
 use super::{Conductor, UI_CLIENT};
 use crate::{

@@ -8,9 +8,9 @@
 //! * An append waits for the appends before it.
 //! * Chunks get the remaining bandwidth.
 
+use frames::{Held, HoldReason};
 use serde::Serialize;
 use types::{
-    frame::{Held, HoldReason},
     link::{LatencyShape, LinkPlan},
     raft::{MessageBody, MessageKind},
     settings::Settings,

@@ -2,12 +2,8 @@
 
 use std::collections::VecDeque;
 
-use types::{
-    frame::{ClientMessage, SchedulerCommand, SchedulerCommandKind},
-    id::StoreId,
-    scheduler::FromScheduler,
-    time::VirtualTime,
-};
+use frames::{ClientMessage, SchedulerCommand, SchedulerCommandKind};
+use types::{id::StoreId, scheduler::FromScheduler, time::VirtualTime};
 
 const MAX_SCHEDULER_COMMANDS: usize = 16;
 

@@ -6,10 +6,10 @@
 use std::collections::VecDeque;
 
 use bytes::Bytes;
+use frames::{EntrySummary, MAX_FRAME_ENTRIES};
 use raftstore::rows::LogRun;
 use types::{
     codec,
-    frame::{EntrySummary, MAX_FRAME_ENTRIES},
     id::{PeerId, StoreId},
     raft::{ConfChange, Entry, EntryKind, LogIndex, LogPosition, SingleChange},
     sorted::SortedMap,

@@ -1,7 +1,7 @@
 //! Determines which regions have a quorum, and which replicas an unsafe recovery can use.
 
+use frames::{Members, StoreFrame};
 use types::{
-    frame::{Members, StoreFrame},
     id::{RegionId, StoreId},
     raft::{LogIndex, Role},
     sorted::SortedSet,

@@ -1,10 +1,10 @@
 //! Reads from the stores' rows what their facts do not report.
 
+use frames::{EntrySummary, StoreFrame};
 use raftstore::rows::{PeerState, RegionState};
 use types::{
     codec,
     disk::{Row, RowKey},
-    frame::{EntrySummary, StoreFrame},
     id::{RegionId, StoreId},
     raft::{LogIndex, LogPosition},
     store::Region,

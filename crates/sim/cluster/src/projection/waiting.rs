@@ -1,7 +1,7 @@
 //! Finds out what the regions are waiting for, so that the automatic speed can skip it.
 
+use frames::MessageFrame;
 use types::{
-    frame::MessageFrame,
     id::{RegionId, StoreId},
     raft::{LogIndex, Role},
 };

@@ -3,9 +3,8 @@
 
 use std::borrow::Cow;
 
+use frames::action::Action;
 use miniz_oxide::{deflate::compress_to_vec, inflate::decompress_to_vec_with_limit};
-
-use types::action::Action;
 
 use super::{
     ExternalInput, HEADER_BYTES, MAX_CHUNK_BYTES, Position, Record, RecordedInput, Recording,

@@ -6,10 +6,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use frames::OperationState;
 use types::{
-    action::OperationId,
-    frame::OperationState,
-    id::ClientId,
+    id::{ClientId, OperationId},
     store::{Change, Command, CommandResult, Request},
     time::VirtualTime,
 };

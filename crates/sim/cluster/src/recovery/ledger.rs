@@ -6,10 +6,11 @@ use std::{
 };
 
 use bytes::Bytes;
+use frames::recovery::Writes;
 use types::{
     id::{ClientId, RegionId},
     raft::LogPosition,
-    recovery::{RecoveredState, Writes},
+    recovery::RecoveredState,
     sorted::SortedMap,
     store::{
         Change, ColumnFamily, Command, CommandResult, RegionEpoch, Reply, ReplyError, Request,

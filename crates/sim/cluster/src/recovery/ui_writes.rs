@@ -6,10 +6,10 @@
 use std::cmp::Ordering;
 
 use bytes::Bytes;
+use frames::MAX_FRAME_OPERATIONS;
 use serde::{Deserialize, Serialize};
 use types::{
-    action::OperationId,
-    frame::MAX_FRAME_OPERATIONS,
+    id::OperationId,
     raft::LogPosition,
     recovery::RecoveredState,
     store::{Command, Request},

@@ -1,9 +1,11 @@
 //! Answers "what if the store crashed at this step?" by running a copy of the cluster.
 
-use types::{
+use frames::{
     action::Action,
-    id::RegionId,
     steps::{Branch, CrashPoint, EntryFate, Step, StepKind, Subject},
+};
+use types::{
+    id::RegionId,
     time::{US_PER_MS, VirtualTime},
 };
 

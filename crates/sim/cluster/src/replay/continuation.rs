@@ -4,7 +4,8 @@
 //! The conductor re-records the run during the replay, so the continued run's recording starts at
 //! the same point as the original and can be replayed in full.
 
-use types::{action::Action, frame::Frame, steps::CrashPoint, time::VirtualTime};
+use frames::{Frame, action::Action, steps::CrashPoint};
+use types::time::VirtualTime;
 
 use super::{
     Divergence, check_engine_version,

@@ -8,15 +8,14 @@ mod search;
 
 use std::collections::BTreeMap;
 
+use frames::{Frame, TimelineItem, until::Until};
 use types::{
     disk::DiskImage,
     event::EventId,
-    frame::{Frame, TimelineItem},
     id::{RegionId, StoreId},
     io::Output,
     sorted::SortedMap,
     time::VirtualTime,
-    until::Until,
 };
 
 use super::{Divergence, Replayer, SegmentEnd, check_engine_version, initial_conductor};

@@ -9,11 +9,13 @@ mod request;
 mod rows;
 mod tracer;
 
-use types::{
+use frames::{
     action::Action,
+    steps::{StepMoment, Steps, Subject},
+};
+use types::{
     id::{RegionId, StoreId},
     raft::LogPosition,
-    steps::{StepMoment, Steps, Subject},
     time::VirtualTime,
 };
 

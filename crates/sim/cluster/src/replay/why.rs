@@ -8,15 +8,17 @@
 //!
 //! In this module, `links` holds indexes into [`Causes::happenings`].
 
-use types::{
+use frames::{
+    FactFrame, Frame, ProcessStatus, TimelineItem, WhyTopic,
     action::Action,
+    steps::{Step, StepKind, StepMoment},
+};
+use types::{
     event::EventId,
-    frame::{FactFrame, Frame, ProcessStatus, TimelineItem, WhyTopic},
     id::{RegionId, StoreId},
     link::LinkPlan,
     raft::{AppendRefusal, RaftFact, Role, Term, VoteVerdict},
     scheduler::{OperatorRequest, OperatorStep},
-    steps::{Step, StepKind, StepMoment},
     store::{AdminCommand, Region},
     time::VirtualTime,
     view::{FactBody, RegionChange},

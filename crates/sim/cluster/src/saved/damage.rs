@@ -1,11 +1,11 @@
 //! The damage that a cluster has taken. It is saved for the page, and does not affect the run.
 
-use serde::{Deserialize, Serialize};
-use types::{
-    codec,
-    frame::Incident,
+use frames::{
+    Incident,
     recovery::{RecoveryReport, Writes},
 };
+use serde::{Deserialize, Serialize};
+use types::codec;
 
 use super::MAX_COUNTER_VALUE;
 use crate::recovery::{MAX_SHOWN_REPORTS, UiWrites, newest_writes};

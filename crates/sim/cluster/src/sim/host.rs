@@ -3,11 +3,10 @@
 //! A process can crash for three reasons (see [`CrashCause`]). On a crash, a random prefix of its
 //! pending writes is persisted and the rest are lost, as on a real disk.
 
+use frames::{PendingIo, action::Action};
 use raftstore::{image::MemoryDisk, rows};
 use serde::Serialize;
 use types::{
-    action::Action,
-    frame::PendingIo,
     id::{Cycle, StoreId},
     io::{Input, Output},
     raft::{RaftFact, Role},

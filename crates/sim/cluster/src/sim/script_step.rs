@@ -1,7 +1,8 @@
 //! Simulation script steps: actions and precisely timed crashes.
 
+use frames::action::Action;
 use serde::Serialize;
-use types::{action::Action, id::StoreId};
+use types::id::StoreId;
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub enum ScriptStep {

@@ -3,12 +3,11 @@
 use std::collections::{BTreeMap, VecDeque};
 
 use bytes::Bytes;
+use frames::{MAX_FRAME_OPERATIONS, OperationState};
 use linearizability::{Action, LiveHistory, LiveVerdict, Unexplained};
 use serde::{Deserialize, Serialize};
 use types::{
-    action::OperationId,
-    frame::{MAX_FRAME_OPERATIONS, OperationState},
-    id::ClientId,
+    id::{ClientId, OperationId},
     replica_read::Consistency,
     store::{Command, CommandResult},
     verdict::{Attributed, Cause, HistoryCheck, HistoryOp, HistoryVerdict, NonLinearizable},

@@ -3,11 +3,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use bytes::Bytes;
+use frames::OperationState;
 use linearizability::{Action, Operation};
 use types::{
-    action::OperationId,
-    frame::OperationState,
-    id::ClientId,
+    id::{ClientId, OperationId},
     replica_read::Consistency,
     store::{Change, ColumnFamily, Command, CommandResult},
     time::VirtualTime,

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use bytes::Bytes;
+use frames::workload::Workload;
 use serde::Serialize;
 use types::{
     event::EventId,
@@ -12,7 +13,6 @@ use types::{
     sorted::SortedMap,
     store::{Change, ColumnFamily, Command, CommandResult, PeerMeta},
     time::VirtualTime,
-    workload::Workload,
 };
 
 use super::{ClientLoop, KeyChoice, WorkloadPlan};

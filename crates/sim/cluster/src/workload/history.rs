@@ -1,8 +1,11 @@
 //! The operation history of a workload's clients.
 
+use frames::OperationState;
 use serde::{Deserialize, Serialize};
 use types::{
-    action::OperationId, frame::OperationState, id::ClientId, store::Command, time::VirtualTime,
+    id::{ClientId, OperationId},
+    store::Command,
+    time::VirtualTime,
 };
 
 /// The maximum number of events in a history. Further events are dropped and counted.

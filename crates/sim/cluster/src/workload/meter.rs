@@ -3,10 +3,8 @@
 
 use std::collections::VecDeque;
 
-use types::{
-    time::VirtualTime,
-    workload::{LoadFrame, LoadSample, MAX_FRAME_SAMPLES, SAMPLE_INTERVAL_US, Workload},
-};
+use frames::workload::{LoadFrame, LoadSample, MAX_FRAME_SAMPLES, SAMPLE_INTERVAL_US, Workload};
+use types::time::VirtualTime;
 
 #[derive(Debug, Clone, Default)]
 pub(crate) struct LoadMeter {

@@ -1,12 +1,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use bytes::Bytes;
+use frames::OperationState;
 use types::{
-    action::OperationId,
     codec,
     event::EventId,
-    frame::OperationState,
-    id::ClientId,
+    id::{ClientId, OperationId},
     store::{ColumnFamily, Command, CommandResult},
     time::VirtualTime,
     verdict::HistoryVerdict,

@@ -14,9 +14,9 @@ use cluster::{
     replay::{SegmentEnd, replay_nodes},
     sim::{Simulation, SimulationConfig},
 };
+use frames::action::Action;
 use mutants::RULE_REGISTRIES;
 use types::{
-    action::Action,
     id::StoreId,
     link::LinkPlan,
     scheduler::OperatorStep,

@@ -3,10 +3,13 @@
 
 use std::ops::Range;
 
-use cluster::Server;
-use cluster::sim::{HostConfig, Simulation};
+use cluster::{
+    Server,
+    sim::{HostConfig, Simulation},
+};
+use frames::{ProcessStatus, action::Action};
 use mutants::{CATALOG, InjectedBug, RULE_REGISTRIES};
-use types::{action::Action, frame::ProcessStatus, id::StoreId, io::Stop, time::VirtualTime};
+use types::{id::StoreId, io::Stop, time::VirtualTime};
 
 use crate::support::map_on_two_threads;
 

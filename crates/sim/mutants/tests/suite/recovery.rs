@@ -4,9 +4,9 @@ use cluster::{
     HistoryChecker, Server,
     sim::{Simulation, SimulationConfig},
 };
+use frames::action::Action;
 use mutants::RULE_REGISTRIES;
 use types::{
-    action::Action,
     id::{RegionId, StoreId},
     store::Command,
     verdict::{HistoryVerdict, Invariant},

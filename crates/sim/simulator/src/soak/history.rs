@@ -2,15 +2,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use cluster::{History, HistoryEvent};
+use frames::OperationState;
 use types::{
-    action::OperationId,
-    frame::OperationState,
-    id::{ClientId, RegionId},
+    id::{ClientId, OperationId, RegionId},
     replica_read::Consistency,
     store::ReplyError,
 };
-
-use cluster::{History, HistoryEvent};
 
 use super::{RareEvent, SeedReport};
 

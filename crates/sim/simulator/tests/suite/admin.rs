@@ -1,8 +1,8 @@
 //! Tests that every admin request either completes or fails with a reason.
 
 use cluster::sim::SimulationConfig;
+use frames::action::{Action, Misuse};
 use types::{
-    action::{Action, Misuse},
     admin::{ADMIN_TIMEOUT_MS, AdminError, AdminState},
     id::{PeerId, RegionId, StoreId},
     scheduler::{OperatorRequest, OperatorStep, StoreHealth},

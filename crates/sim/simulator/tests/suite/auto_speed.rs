@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 
 use cluster::sim::SimulationConfig;
+use frames::{Frame, OperationState};
 use types::{
     event::OutputId,
-    frame::{Frame, OperationState},
     id::StoreId,
     raft::{MessageKind, Preset},
 };

@@ -1,10 +1,8 @@
 //! Tests that a heavy workload costs a bounded number of store calls and disk writes.
 
 use cluster::{HistoryChecker, sim::SimulationConfig};
-use types::{
-    action::Action, id::StoreId, raft::Preset, settings::Settings, verdict::HistoryVerdict,
-    workload::Workload,
-};
+use frames::{action::Action, workload::Workload};
+use types::{id::StoreId, raft::Preset, settings::Settings, verdict::HistoryVerdict};
 
 use crate::support::{
     Sim, act, change_setting, check_replay, crash, frame, isolate, peer, store, wait_for_leader,

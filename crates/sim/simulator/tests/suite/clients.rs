@@ -7,15 +7,20 @@ use cluster::{
     ClientLoop, History, HistoryEvent, KeyChoice, MAX_WORKLOAD_KEYS, SavedCluster, WorkloadPlan,
     sim::{Simulation, SimulationConfig},
 };
+use frames::{
+    OperationState,
+    action::{Action, ActionOutcome, Misuse},
+};
 use linearizability::{Budget, Verdict};
 use simulator::group::GroupNode;
 use types::{
-    action::{Action, ActionOutcome, MAX_BATCH_BYTES, MAX_BATCH_CHANGES, MAX_VALUE_BYTES, Misuse},
-    frame::OperationState,
     id::StoreId,
     raft::Preset,
     settings::{Override, Settings},
-    store::{AdminCommand, Change, ColumnFamily, Command, CommandResult, ReplyError},
+    store::{
+        AdminCommand, Change, ColumnFamily, Command, CommandResult, MAX_BATCH_BYTES,
+        MAX_BATCH_CHANGES, MAX_VALUE_BYTES, ReplyError,
+    },
 };
 
 use crate::support::{

@@ -1,10 +1,10 @@
 //! Frames tell the truth about the damage that the user has caused, also after a reload.
 
-use types::{
-    action::{Action, Identity, OperationId},
-    frame::{IncidentKind, Tally},
-    id::RegionId,
+use frames::{
+    IncidentKind, Tally,
+    action::{Action, Identity},
 };
+use types::id::{OperationId, RegionId};
 
 use crate::{
     recovery::{cluster, crash_all},

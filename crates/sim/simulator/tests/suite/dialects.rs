@@ -1,8 +1,8 @@
 //! Tests of dialect settings and of changing timers at runtime.
 
 use cluster::sim::SimulationConfig;
+use frames::action::{Action, ActionOutcome, Misuse};
 use types::{
-    action::{Action, ActionOutcome, Misuse},
     id::{RegionId, StoreId},
     raft::Preset,
     scheduler::OperatorRequest,

@@ -1,8 +1,8 @@
-use types::{
+use frames::{
+    LossReason,
     action::{Action, Misuse},
-    frame::LossReason,
-    raft::Role,
 };
+use types::raft::Role;
 
 use crate::support::{
     Sim, act, change_setting, check_agreement, cluster_with_leader, commit_index, converge, crash,
@@ -113,7 +113,7 @@ fn in_flight_message_reaches_restarted_store() {
         sim.run_ms(150);
         let frame = sim.conductor_mut().frame();
         let now = frame.now;
-        let slow = |message: &&types::frame::MessageFrame| {
+        let slow = |message: &&frames::MessageFrame| {
             message.from == leader && message.due.since(now) > 50_000
         };
         let message = frame.messages.iter().find(slow).expect("no heartbeat in flight");

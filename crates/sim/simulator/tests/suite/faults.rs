@@ -1,8 +1,8 @@
 use std::ops::Range;
 
 use cluster::sim::{HostConfig, ScriptStep, SimulationConfig};
+use frames::action::Action;
 use simulator::{FaultKind, FaultTiming, random_script};
-use types::action::Action;
 
 use crate::support::{
     Sim, converge,

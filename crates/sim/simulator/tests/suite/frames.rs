@@ -1,13 +1,8 @@
 use std::collections::BTreeSet;
 
 use cluster::sim::{HostConfig, SimulationConfig};
-use types::{
-    frame::{MAX_FRAME_OPERATIONS, ProcessStatus, StoreFrame},
-    id::StoreId,
-    raft::Role,
-    time::VirtualTime,
-    view::PeerView,
-};
+use frames::{MAX_FRAME_OPERATIONS, ProcessStatus, StoreFrame};
+use types::{id::StoreId, raft::Role, time::VirtualTime, view::PeerView};
 
 use crate::support::{
     Sim, cluster_with_leader, frame, isolate, peer, put, send_admin_command, split_command,
@@ -103,7 +98,7 @@ fn frame_is_truncated_to_operation_and_fact_limits() {
     let frame = sim.conductor_mut().frame();
     let shown: Vec<_> = frame.operations.iter().map(|operation| operation.id).collect();
     assert_eq!(shown, ids[100 - MAX_FRAME_OPERATIONS..]);
-    assert_eq!(frame.facts.len(), types::frame::MAX_FRAME_FACTS);
+    assert_eq!(frame.facts.len(), frames::MAX_FRAME_FACTS);
     assert!(frame.facts_skipped > 0);
     let frame = sim.conductor_mut().frame();
     assert_eq!(

@@ -6,13 +6,13 @@ use cluster::{
     replay::replay_nodes,
     sim::{HostConfig, Simulation, SimulationConfig},
 };
+use frames::action::Action;
 use raft::{CORRECT, Rules};
 use simulator::group::{
     GroupNode, GroupSetup,
     trial::{Reason, Trial, run},
 };
 use types::{
-    action::Action,
     id::{PeerId, StoreId},
     raft::{ConfChange, ConfState, LogIndex, Preset, Role, SingleChange, VoteVerdict},
     store::{AdminCommand, AdminRequest, ColumnFamily, Command},

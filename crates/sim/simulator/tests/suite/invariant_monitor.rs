@@ -1,8 +1,8 @@
 //! Tests of the conductor's built-in invariant checking, as used by the web app.
 
 use cluster::{HistoryChecker, HistoryEvent, sim::HostConfig};
+use frames::OperationState;
 use types::{
-    frame::OperationState,
     store::CommandResult,
     time::VirtualTime,
     verdict::{HistoryCheck, HistoryVerdict},

@@ -1,10 +1,12 @@
 //! Tests of per-link settings and of actions on individual messages.
 
 use cluster::SavedCluster;
+use frames::{
+    HoldReason, LossReason, MessageFrame,
+    action::{Action, Identity, MAX_DELAY_MS, MessageAction, Misuse},
+};
 use simulator::{FaultKind, FaultTiming, random_script};
 use types::{
-    action::{Action, Identity, MAX_DELAY_MS, MessageAction, Misuse},
-    frame::{HoldReason, LossReason, MessageFrame},
     id::StoreId,
     link::{LatencyShape, LinkPlan},
     settings::{SettingError, Settings},

@@ -7,12 +7,14 @@ use cluster::{
     checker_adapter::{check_events, new_checker},
     sim::{CrashPoint, ScriptStep, SimulationConfig},
 };
+use frames::{
+    MessageDetail, OperationState, ProcessStatus, StoreFrame,
+    action::{Action, ActionOutcome, DISK_STALL_MS, Identity, Misuse},
+};
 use invariants::Invariant;
 use raftstore::audit;
 use types::{
-    action::{Action, ActionOutcome, DISK_STALL_MS, Identity, Misuse},
     disk::{Row, Table},
-    frame::{MessageDetail, OperationState, ProcessStatus, StoreFrame},
     id::StoreId,
     io::Stop,
     raft::{LogIndex, Role},

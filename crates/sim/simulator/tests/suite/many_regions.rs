@@ -5,11 +5,11 @@ use cluster::{
     History, WorkloadPlan,
     sim::{HostConfig, SimulationConfig},
 };
+use frames::action::Action;
 use linearizability::{Budget, Verdict};
 use raftstore::audit;
 use simulator::{FaultKind, FaultTiming, random_script};
 use types::{
-    action::Action,
     id::StoreId,
     settings::Settings,
     store::{Command, CommandResult, ReadMode},

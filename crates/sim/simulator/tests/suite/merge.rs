@@ -1,8 +1,8 @@
 //! Region merge in a whole cluster: requests, the scheduler, clients and recordings.
 
 use cluster::{Recording, replay::replay};
+use frames::action::Action;
 use types::{
-    action::Action,
     admin::{AdminError, AdminState},
     id::RegionId,
     raft::LogIndex,

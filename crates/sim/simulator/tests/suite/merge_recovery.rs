@@ -1,7 +1,7 @@
 //! Unsafe recovery of regions that are merging or have merged.
 
+use frames::action::Action;
 use types::{
-    action::Action,
     admin::{AdminError, AdminState},
     id::{RegionId, StoreId},
     scheduler::{OperatorRequest, OperatorStep},

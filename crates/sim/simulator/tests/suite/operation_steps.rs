@@ -5,17 +5,20 @@ use std::collections::BTreeMap;
 use cluster::{
     ExternalInput, Recording, RuleRegistries, Server, replay::Playback, sim::SimulationConfig,
 };
+use frames::{
+    OperationState,
+    action::Action,
+    steps::{Branch, EntryFate, RowChange, StepKind, Steps, Subject},
+};
 use types::{
-    action::{Action, CrashMoment},
     admin::AdminState,
     disk::{RowKey, RowValue},
-    frame::OperationState,
     id::{RegionId, StoreId},
     raft::Preset,
     scheduler::{OperatorRequest, OperatorStep},
     settings::Settings,
-    steps::{Branch, EntryFate, RowChange, StepKind, Steps, Subject},
     store::{AdminCommand, Command, ReadMode, ReplyError},
+    view::CrashMoment,
 };
 
 use crate::{

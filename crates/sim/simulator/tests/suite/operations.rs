@@ -1,6 +1,8 @@
-use types::{
+use frames::{
+    OperationState,
     action::{Action, ActionOutcome, Misuse},
-    frame::OperationState,
+};
+use types::{
     settings::SettingError,
     store::{Command, CommandResult, ReplyError},
 };
@@ -120,7 +122,7 @@ fn invalid_action_has_no_effect() {
         (submit(put("", "value")), Misuse::EmptyKey),
         (
             submit(get(&"x".repeat(5_000))),
-            Misuse::TooLong { bytes: 5_000, limit: types::action::MAX_KEY_BYTES },
+            Misuse::TooLong { bytes: 5_000, limit: types::store::MAX_KEY_BYTES },
         ),
         (set("stores", 7), Misuse::NotLive { name: "stores".to_owned() }),
         (set("nothing", 7), Misuse::Setting(SettingError::Unknown { name: "nothing".to_owned() })),

@@ -1,8 +1,8 @@
 //! The `raft` preset starts where the paper starts, and numbers its regions consecutively.
 
 use cluster::sim::SimulationConfig;
+use frames::action::Action;
 use types::{
-    action::Action,
     id::StoreId,
     raft::{LogIndex, Preset, Term},
 };

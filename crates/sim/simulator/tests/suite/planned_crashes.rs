@@ -1,11 +1,7 @@
 //! Tests of crashes that the user schedules for a specific event.
 
-use types::{
-    action::{Action, CrashMoment},
-    frame::ProcessStatus,
-    id::StoreId,
-    store::AdminCommand,
-};
+use frames::{ProcessStatus, action::Action};
+use types::{id::StoreId, store::AdminCommand, view::CrashMoment};
 
 use crate::support::{
     Sim, act, check_replay, cluster_with_leader, commit_index, converge, frame, isolate, peer, put,

@@ -1,15 +1,17 @@
 //! Quorum loss and unsafe recovery.
 
 use cluster::{HistoryChecker, Recording, replay::replay, sim::SimulationConfig};
-use types::{
+use frames::{
     action::{Action, Identity, Misuse},
+    recovery::{RecoveryReport, Writes},
+    workload::Workload,
+};
+use types::{
     admin::AdminState,
     id::{RegionId, StoreId},
-    recovery::{RecoveryReport, Writes},
     replica_read::Consistency,
     store::{AdminCommand, Command, CommandResult},
     verdict::HistoryVerdict,
-    workload::Workload,
 };
 
 use crate::support::{

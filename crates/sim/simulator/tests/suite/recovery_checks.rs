@@ -1,16 +1,14 @@
 //! The history check tolerates the damage of an unsafe recovery, and no bug beyond it.
 
 use cluster::{History, HistoryChecker, HistoryEvent, RuleRegistries, sim::SimulationConfig};
+use frames::{OperationState, action::Action, workload::Workload};
 use raftstore::{RuleRegistry, Rules, rules::CopyReason};
 use types::{
-    action::Action,
-    frame::OperationState,
     id::RegionId,
     raft::Preset,
     settings::Override,
     store::{AdminCommand, Command, CommandResult, ReadMode},
     verdict::HistoryVerdict,
-    workload::Workload,
 };
 
 use crate::{

@@ -1,7 +1,8 @@
 //! The scheduler's automatic steps never cost a region its quorum.
 
 use cluster::sim::SimulationConfig;
-use types::{action::Action, id::StoreId, scheduler::OperatorRequest, settings::Settings};
+use frames::action::Action;
+use types::{id::StoreId, scheduler::OperatorRequest, settings::Settings};
 
 use crate::support::{
     Sim, act, change_setting, crash, frame, send_admin_command, split_command, store, write,

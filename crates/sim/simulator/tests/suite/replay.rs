@@ -3,9 +3,9 @@ use cluster::{
     replay::{Divergence, replay},
     sim::{HostConfig, SimulationConfig},
 };
+use frames::action::Action;
 use types::{
     ENGINE_VERSION,
-    action::Action,
     id::{ClientId, StoreId},
     store::Command,
 };
@@ -114,7 +114,7 @@ fn reload_keeps_partition_and_abandons_operations() {
     sim.reload();
     assert_eq!(sim.conductor_mut().frame().cut, cut);
     let state = crate::support::operation_state(&mut sim, id);
-    assert!(matches!(state, types::frame::OperationState::Unknown { .. }));
+    assert!(matches!(state, frames::OperationState::Unknown { .. }));
     let next = crate::support::submit(&mut sim, crate::support::get("key"), None);
     assert!(next > id, "operation IDs should keep increasing");
 }

@@ -5,7 +5,8 @@ use cluster::{
     replay::{Continuation, Continued, Goal, Playback, replay},
     sim::{HostConfig, SimulationConfig},
 };
-use types::{action::Action, raft::Role, store::Command, time::VirtualTime};
+use frames::action::Action;
+use types::{raft::Role, store::Command, time::VirtualTime};
 
 use crate::support::{Sim, crash, seconds, store};
 
@@ -119,7 +120,7 @@ fn resumed_run_keeps_leader_and_crashed_stores() {
     // Run for less than an election timeout, so that no new election can start.
     host.run_until(before.now.plus(50_000));
     let after = host.conductor.frame();
-    let store_states = |frame: &types::frame::Frame| -> Vec<_> {
+    let store_states = |frame: &frames::Frame| -> Vec<_> {
         let stores = frame.stores.iter();
         stores.map(|store| (store.status.clone(), store.role, store.term)).collect()
     };

@@ -1,20 +1,14 @@
 //! Tests of enabling and disabling injected bugs during a run.
 
 use cluster::{
-    Recording,
+    Recording, RuleRegistries, Server,
     replay::{replay, replay_nodes},
     sim::{HostConfig, Simulation, SimulationConfig},
 };
-use cluster::{RuleRegistries, Server};
+use frames::action::{Action, Misuse};
 use raft::quorum::VoteResult;
 use raftstore::{CORRECT, RuleRegistry, Rules};
-use types::{
-    ENGINE_VERSION,
-    action::{Action, Misuse},
-    id::StoreId,
-    raft::Role,
-    time::VirtualTime,
-};
+use types::{ENGINE_VERSION, id::StoreId, raft::Role, time::VirtualTime};
 
 use crate::support::{
     Sim, act, change_setting, crash, frame, peer, seconds, start_store, store, store_ids,

@@ -5,15 +5,17 @@ use cluster::{
     replay::{Continuation, Divergence, Goal, Playback, SeekError, SegmentEnd, replay},
     sim::{HostConfig, SimulationConfig},
 };
+use frames::{
+    FactFrame, Frame, MessageFrame, OperationState, TimelineItem, WhyTopic,
+    action::{Action, ActionOutcome},
+    until::{Until, UntilEvent},
+};
 use types::{
-    action::{Action, ActionOutcome, OperationId},
     event::EventId,
-    frame::{FactFrame, Frame, MessageFrame, OperationState, TimelineItem, WhyTopic},
-    id::{RegionId, StoreId},
+    id::{OperationId, RegionId, StoreId},
     raft::{CommitEvidence, LogIndex, MessageKind, RaftFact, Role, Term, VoteVerdict},
     store::Command,
     time::VirtualTime,
-    until::{Until, UntilEvent},
     view::FactBody,
 };
 

@@ -3,11 +3,9 @@
 use std::collections::BTreeSet;
 
 use cluster::sim::{CrashPoint, SimulationConfig};
+use frames::{MessageDetail, action::Action};
 use simulator::FaultKind;
-use types::{
-    action::Action, frame::MessageDetail, id::StoreId, raft::MessageKind, settings::Settings,
-    view::SnapshotState,
-};
+use types::{id::StoreId, raft::MessageKind, settings::Settings, view::SnapshotState};
 
 use crate::support::{
     Sim, act, change_setting, check_replay, frame, isolate, peer, store, store_ids,

@@ -1,7 +1,7 @@
 //! After a recovery and healing, each key has one group, and its last copy is never deleted.
 
+use frames::action::{Action, ActionOutcome, Identity, Misuse};
 use types::{
-    action::{Action, ActionOutcome, Identity, Misuse},
     admin::AdminState,
     id::{RegionId, StoreId},
     scheduler::OperatorStep,

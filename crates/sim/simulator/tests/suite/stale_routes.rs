@@ -1,6 +1,7 @@
 //! Tests that a client reaches every region with a quorum, even with a stale route cache.
 
-use types::{action::Action, frame::OperationState, id::StoreId, raft::Role};
+use frames::{OperationState, action::Action};
+use types::{id::StoreId, raft::Role};
 
 use crate::{
     admin::{change_voters_command, five_store_cluster},

@@ -1,7 +1,5 @@
-use types::{
-    frame::{OperationState, ProcessStatus},
-    id::StoreId,
-};
+use frames::{OperationState, ProcessStatus};
+use types::id::StoreId;
 
 use crate::support::{
     Sim, check_agreement, check_replay, cluster_with_leader, converge, crash, frame,

@@ -4,7 +4,7 @@ use cluster::{
     WorkloadPlan,
     sim::{CrashPoint, SimulationConfig},
 };
-use types::action::{Action, MessageAction};
+use frames::action::{Action, MessageAction};
 
 use crate::support::{
     Sim, act, change_setting, crash, frame, put, seconds, store, submit, wait_for_leader,

@@ -1,8 +1,8 @@
 use std::sync::Arc;
 
 use cluster::{ClusterConfig, Conductor, HostEffect, Next, StoreRequest, sim::HostConfig};
+use frames::PendingIo;
 use types::{
-    frame::PendingIo,
     id::{Cycle, StoreId},
     io::Output,
     settings::Settings,
@@ -121,7 +121,7 @@ fn early_write_completion_does_not_change_state_hash() {
 fn unexpected_output_is_dropped() {
     let mut conductor = booting_conductor();
     let store = StoreId::new(2);
-    conductor.act(types::action::Action::Crash { store }).expect("crash was rejected");
+    conductor.act(frames::action::Action::Crash { store }).expect("crash was rejected");
     assert!(!conductor.submit_output(store, output_with_write()));
     assert!(conductor.submit_output(StoreId::new(1), empty_output()));
     assert!(

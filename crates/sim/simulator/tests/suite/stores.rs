@@ -1,9 +1,11 @@
 //! Tests of adding and removing stores in a running cluster.
 
 use cluster::sim::SimulationConfig;
-use types::{
+use frames::{
+    ProcessStatus,
     action::{Action, ActionOutcome, MAX_STORES, Misuse},
-    frame::ProcessStatus,
+};
+use types::{
     id::{RegionId, StoreId},
     raft::Role,
     scheduler::OperatorRequest,

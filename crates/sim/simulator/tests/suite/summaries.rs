@@ -1,8 +1,7 @@
 //! Frames describe the commands in the logs, merges, and what the scheduler does.
 
+use frames::{EntrySummary, SchedulerCommandKind, action::Action};
 use types::{
-    action::Action,
-    frame::{EntrySummary, SchedulerCommandKind},
     id::RegionId,
     scheduler::{OperatorRequest, OperatorStep},
     store::AdminCommand,

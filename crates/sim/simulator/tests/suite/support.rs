@@ -2,16 +2,17 @@
 
 pub(crate) mod invariants;
 
-use cluster::Server;
 use cluster::{
-    Recording,
+    Recording, Server,
     replay::{SegmentEnd, replay},
     sim::{Simulation, SimulationConfig},
 };
+use frames::{
+    Frame, OperationState,
+    action::{Action, ActionOutcome},
+};
 use types::{
-    action::{Action, ActionOutcome, OperationId},
-    frame::{Frame, OperationState},
-    id::StoreId,
+    id::{OperationId, StoreId},
     raft::{LogIndex, Role},
     scheduler::OperatorStep,
     store::{AdminCommand, AdminRequest, Command, CommandResult},

@@ -1,8 +1,8 @@
 //! Requests, repair and balancing work while some peers are unusable.
 
 use cluster::sim::SimulationConfig;
+use frames::action::Action;
 use types::{
-    action::Action,
     admin::{AdminError, AdminState},
     id::{PeerId, RegionId, StoreId},
     raft::Preset,

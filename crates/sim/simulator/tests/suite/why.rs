@@ -3,16 +3,15 @@
 use std::cell::Cell;
 
 use cluster::{replay::Goal, sim::SimulationConfig};
+use frames::{FactFrame, StoreFrame, TimelineItem, WhyTopic, action::Action};
 use types::{
-    action::{Action, CrashMoment},
-    frame::{FactFrame, StoreFrame, TimelineItem, WhyTopic},
     id::{RegionId, StoreId},
     link::LinkPlan,
     raft::{AppendRefusal, RaftFact, Role, VoteVerdict},
     scheduler::OperatorRequest,
     store::AdminCommand,
     time::VirtualTime,
-    view::{FactBody, RegionChange},
+    view::{CrashMoment, FactBody, RegionChange},
 };
 
 use crate::{

@@ -1,7 +1,7 @@
 //! A request that is reported as failed never takes effect, unless its error says that it may.
 
+use frames::action::Action;
 use types::{
-    action::Action,
     admin::{ADMIN_TIMEOUT_MS, AdminState},
     id::{RegionId, StoreId},
     scheduler::OperatorRequest,

@@ -1,13 +1,15 @@
 //! Tests of user-started workloads.
 
 use cluster::HistoryChecker;
-use types::{
+use frames::{
+    FactFrame,
     action::{Action, Misuse},
-    frame::FactFrame,
+    workload::{LoadSample, Workload},
+};
+use types::{
     raft::{RaftFact, Role},
     verdict::HistoryVerdict,
     view::FactBody,
-    workload::{LoadSample, Workload},
 };
 
 use crate::support::{

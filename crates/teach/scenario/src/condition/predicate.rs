@@ -2,12 +2,12 @@
 
 use std::collections::BTreeSet;
 
+use frames::{
+    Frame, HoldReason, MessageDetail, MessageFrame, OperationFrame, OperationState, ProcessStatus,
+    RegionFrame, StoreFrame,
+};
 use strum::EnumString;
 use types::{
-    frame::{
-        Frame, HoldReason, MessageDetail, MessageFrame, OperationFrame, OperationState,
-        ProcessStatus, RegionFrame, StoreFrame,
-    },
     id::{RegionId, StoreId},
     raft::{MessageKind, Role},
     store::{Command, CommandResult, ReplyError},

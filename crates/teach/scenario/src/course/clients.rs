@@ -4,10 +4,9 @@ use std::ops::Range;
 
 use bytes::Bytes;
 use cluster::UI_CLIENT;
+use frames::OperationState;
 use types::{
-    action::OperationId,
-    frame::OperationState,
-    id::ClientId,
+    id::{ClientId, OperationId},
     store::{Command, CommandResult},
     time::VirtualTime,
 };

@@ -1,12 +1,10 @@
 //! The reasons why a course test fails. The page shows them in English, like a course's own tester.
 
-use types::{
+use frames::{
+    OperationState,
     action::{ActionOutcome, Misuse},
-    frame::OperationState,
-    id::StoreId,
-    io::Stop,
-    store::CommandResult,
 };
+use types::{id::StoreId, io::Stop, store::CommandResult};
 
 use super::runner::{LogUnit, TIMEOUT_MS};
 use crate::{ParseError, RunError, SyntaxError};

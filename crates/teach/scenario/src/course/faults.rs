@@ -1,8 +1,7 @@
 //! The random faults of course tests: message loss, partitions, crashes and membership changes.
 
+use frames::{ProcessStatus, action::Action};
 use types::{
-    action::Action,
-    frame::ProcessStatus,
     id::{RegionId, StoreId},
     raft::Preset,
     scheduler::OperatorRequest,

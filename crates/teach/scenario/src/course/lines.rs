@@ -2,8 +2,8 @@
 
 use bytes::Bytes;
 use cluster::UI_CLIENT;
+use frames::OperationState;
 use types::{
-    frame::OperationState,
     id::{ClientId, StoreId},
     store::{Command, CommandResult},
     verdict::HistoryVerdict,

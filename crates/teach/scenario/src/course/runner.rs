@@ -4,11 +4,13 @@ use std::collections::BTreeMap;
 
 use bytes::Bytes;
 use cluster::{RuleRegistries, Server, rng::Rng, sim::Simulation};
+use frames::{
+    Frame, MessageDetail, OperationState, ProcessStatus, StoreFrame,
+    action::{Action, ActionOutcome},
+};
 use types::{
-    action::{Action, ActionOutcome, OperationId},
     disk::{Row, RowKey, Table},
-    frame::{Frame, MessageDetail, OperationState, ProcessStatus, StoreFrame},
-    id::{ClientId, StoreId},
+    id::{ClientId, OperationId, StoreId},
     scheduler::OperatorRequest,
     settings::Settings,
     store::{Command, CommandResult},

@@ -1,12 +1,14 @@
 //! The syntax of instructions.
 
-use types::{
+use frames::{
     action::{Action, MessageAction},
+    workload::{WORKLOAD_PARAMETERS, Workload},
+};
+use types::{
     id::StoreId,
     replica_read::Consistency,
     scheduler::{OperatorRequest, OperatorStep},
     store::{AdminCommand, Command},
-    workload::{WORKLOAD_PARAMETERS, Workload},
 };
 
 use super::{LINK_SETTINGS, LinkOverride, STORE_VERBS, Verb, admin_action, operator_action};

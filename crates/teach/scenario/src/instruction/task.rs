@@ -1,8 +1,8 @@
 //! Describes instructions to the reader of a lesson.
 
+use frames::action::{Action, MessageAction};
 use teach_types::lesson::Task;
 use types::{
-    action::{Action, MessageAction},
     scheduler::{OperatorRequest, OperatorStep},
     store::{AdminCommand, AdminRequest},
 };

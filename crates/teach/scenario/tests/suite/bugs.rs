@@ -7,13 +7,14 @@
 // Unlike the library, tests may access the environment and print.
 #![allow(clippy::disallowed_methods, clippy::print_stdout)]
 
-use mutants::RULE_REGISTRIES;
 use std::{collections::BTreeSet, ops::RangeInclusive};
 
 use cluster::{
     Server,
     replay::{Goal, Playback},
 };
+use frames::{Frame, OperationState, ProcessStatus};
+use mutants::RULE_REGISTRIES;
 use scenario::{
     Condition,
     bug::{
@@ -24,7 +25,6 @@ use scenario::{
 use symptoms::{Demo, Library};
 use types::{
     disk::{Row, RowKey},
-    frame::{Frame, OperationState, ProcessStatus},
     time::VirtualTime,
     verdict::Violation,
 };

@@ -12,6 +12,7 @@ use std::collections::BTreeSet;
 
 use anyhow::bail;
 use cluster::{Server, replay::replay};
+use frames::action::Action;
 use mutants::RULE_REGISTRIES;
 use raftstore::audit;
 use scenario::{
@@ -19,10 +20,7 @@ use scenario::{
     course::{TestRun, parse_tests, run_test_with_bug_and_seed},
 };
 use teach_types::course::CourseTest;
-use types::{
-    action::Action, id::StoreId, raft::Role, settings::Settings, verdict::HistoryVerdict,
-    view::PeerView,
-};
+use types::{id::StoreId, raft::Role, settings::Settings, verdict::HistoryVerdict, view::PeerView};
 
 /// Timeout for replicas to converge after all faults are cleared, in virtual milliseconds.
 const CONVERGENCE_TIMEOUT_MS: u64 = 20_000;

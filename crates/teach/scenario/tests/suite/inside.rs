@@ -6,15 +6,13 @@
 use std::{fs, path::Path};
 
 use cluster::{Server, replay::Playback};
+use frames::{
+    OperationState,
+    steps::{Branch, EntryFate, StepKind, Subject},
+};
 use mutants::RULE_REGISTRIES;
 use scenario::{LessonFile, Line, Run};
-use types::{
-    disk::FieldValue,
-    frame::OperationState,
-    id::RegionId,
-    steps::{Branch, EntryFate, StepKind, Subject},
-    view::RegionChange,
-};
+use types::{disk::FieldValue, id::RegionId, view::RegionChange};
 
 /// Finds the step that each step of the lesson shows, and returns the branches of its crashes.
 fn branches_of(id: &str) -> Vec<Branch> {

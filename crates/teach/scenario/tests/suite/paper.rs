@@ -2,10 +2,10 @@
 
 use std::path::Path;
 
+use frames::Frame;
 use mutants::RULE_REGISTRIES;
 use scenario::{Condition, Scenario, run_stages};
 use teach_types::{figure::remaining_lines, scenario::ScenarioScript};
-use types::frame::Frame;
 
 const FIGURE_8E: &str = include_str!("../../../../../www/examples/figures/figure-8e.toml");
 

@@ -1,11 +1,13 @@
 //! Tests follower reads and stale reads in a whole cluster, with its client and its checks.
 
 use cluster::{Recording, Server, replay::replay_nodes};
+use frames::{
+    Frame, OperationState,
+    action::{Action, Misuse},
+};
 use mutants::RULE_REGISTRIES;
 use scenario::{Line, Run};
 use types::{
-    action::{Action, Misuse},
-    frame::{Frame, OperationState},
     id::StoreId,
     raft::MessageKind,
     replica_read::{Consistency, ServedBy},

@@ -4,7 +4,6 @@
 // Unlike the library, tests may read files and print.
 #![allow(clippy::disallowed_methods, clippy::print_stdout)]
 
-use mutants::RULE_REGISTRIES;
 use std::{
     collections::{BTreeSet, VecDeque},
     fs,
@@ -16,13 +15,11 @@ use cluster::{
     Server,
     replay::{Goal, Playback},
 };
+use frames::{Frame, StoreFrame};
+use mutants::RULE_REGISTRIES;
 use scenario::{BUILT_IN_FILES, Changes, Run, Scenario, Script, ScriptStep, Section, check, run};
 use teach_types::scenario::ScenarioScript;
-use types::{
-    frame::{Frame, StoreFrame},
-    raft::LogIndex,
-    time::VirtualTime,
-};
+use types::{raft::LogIndex, time::VirtualTime};
 
 fn scenario_dir() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../www/scenarios")

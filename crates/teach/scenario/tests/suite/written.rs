@@ -1,9 +1,10 @@
 //! Tests that exporting a recording as a scenario and running it reproduces the same run.
 
+use frames::action::Action;
 use mutants::RULE_REGISTRIES;
 use proptest::prelude::*;
 use scenario::{Line, Run, Scenario, export_recording, run};
-use types::{action::Action, settings::Settings};
+use types::settings::Settings;
 
 /// Instructions for the property test to choose from.
 const INSTRUCTIONS: [&str; 49] = [

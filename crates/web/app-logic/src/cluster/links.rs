@@ -1,6 +1,7 @@
 //! Per-link network overrides.
 
-use types::{action::Action, id::StoreId, link::LinkPlan};
+use frames::action::Action;
+use types::{id::StoreId, link::LinkPlan};
 
 use crate::cluster::Cluster;
 

@@ -3,10 +3,8 @@
 //! A frame contains the newest entries of each log. That is enough: if two logs agree at one index,
 //! they agree on everything before it (log matching, section 5.3 of the paper).
 
-use types::{
-    frame::StoreFrame,
-    raft::{EntryBrief, LogIndex, Term},
-};
+use frames::StoreFrame;
+use types::raft::{EntryBrief, LogIndex, Term};
 
 use crate::cluster::Cluster;
 

@@ -1,9 +1,7 @@
 //! Individual in-flight messages of the latest frame.
 
-use types::{
-    event::{EventId, OutputId},
-    frame::{HoldReason, MessageFrame},
-};
+use frames::{HoldReason, MessageFrame};
+use types::event::{EventId, OutputId};
 
 use crate::cluster::Cluster;
 

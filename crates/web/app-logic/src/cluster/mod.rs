@@ -10,11 +10,10 @@ pub mod stalls;
 pub mod store_state;
 pub mod voters;
 
+use frames::{Frame, ProcessStatus, StoreFrame, recovery::Outage};
 use types::{
-    frame::{Frame, ProcessStatus, StoreFrame},
     id::StoreId,
     raft::{LogIndex, Role},
-    recovery::Outage,
     settings::Settings,
 };
 

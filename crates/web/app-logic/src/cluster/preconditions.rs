@@ -1,8 +1,8 @@
 //! Checks whether the cluster can carry out a request now. Each check fails with the reason that a
 //! disabled command shows.
 
+use frames::{ProcessStatus, StoreFrame};
 use types::{
-    frame::{ProcessStatus, StoreFrame},
     id::StoreId,
     store::{PeerMeta, Region},
 };

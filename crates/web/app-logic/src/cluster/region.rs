@@ -1,7 +1,7 @@
 //! The region that is shown and the links between its stores, from the newest frame.
 
+use frames::{ProcessStatus, RegionFrame};
 use types::{
-    frame::{ProcessStatus, RegionFrame},
     id::{PeerId, RegionId, StoreId},
     store::Region,
 };

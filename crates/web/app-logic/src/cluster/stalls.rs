@@ -3,8 +3,8 @@
 
 use std::collections::HashMap;
 
+use frames::{Frame, ProcessStatus, StoreFrame};
 use types::{
-    frame::{Frame, ProcessStatus, StoreFrame},
     id::{RegionId, StoreId},
     raft::{LogIndex, RaftFact, Role},
     time::VirtualTime,

@@ -1,7 +1,8 @@
 //! A store's local view of regions and membership. A partitioned or crashed store may be out of
 //! date, so the page must not describe it using the latest cluster-wide state.
 
-use types::{frame::StoreFrame, id::StoreId, joint::JointVoters, raft::Role, time::US_PER_MS};
+use frames::StoreFrame;
+use types::{id::StoreId, joint::JointVoters, raft::Role, time::US_PER_MS};
 
 use crate::cluster::Cluster;
 
@@ -49,13 +50,8 @@ impl Cluster<'_> {
 
 #[cfg(test)]
 mod tests {
-    use types::{
-        frame::{Frame, Members, RegionFrame},
-        id::RegionId,
-        raft::Term,
-        store::Region,
-        time::VirtualTime,
-    };
+    use frames::{Frame, Members, RegionFrame};
+    use types::{id::RegionId, raft::Term, store::Region, time::VirtualTime};
 
     use super::*;
     use crate::{cluster::voters::JointSubject, commands::tests::open_page, fixtures::frame};

@@ -1,8 +1,8 @@
 //! The voters of the shown region. During joint consensus there are two voter sets, and elections
 //! and commits need a majority of each.
 
+use frames::{ProcessStatus, StoreFrame};
 use types::{
-    frame::{ProcessStatus, StoreFrame},
     id::StoreId,
     joint::JointVoters,
     raft::{LogIndex, Role},

@@ -1,6 +1,7 @@
 //! Why a command is disabled.
 
-use types::{frame::WhyTopic, id::StoreId};
+use frames::WhyTopic;
+use types::id::StoreId;
 
 /// The reason for a disabled button or menu item, which the page shows beside it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -13,7 +13,8 @@ pub(crate) mod tests;
 
 use std::fmt;
 
-use types::{action::Action, id::StoreId, permission::Permission};
+use frames::{action::Action, permission::Permission};
+use types::id::StoreId;
 
 use crate::{
     Model, Msg, Overlay,

@@ -1,6 +1,6 @@
 //! Commands for the page itself: panels, dialogs, tools and themes.
 
-use types::{permission::Permission, steps::Subject};
+use frames::{permission::Permission, steps::Subject};
 
 use crate::{
     Msg, Overlay,

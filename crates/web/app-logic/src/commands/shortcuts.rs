@@ -205,7 +205,7 @@ fn msg_for_presenter_shortcut(press: &KeyPress, model: &Model) -> Option<Msg> {
 
 #[cfg(test)]
 mod tests {
-    use types::frame::ProcessStatus;
+    use frames::ProcessStatus;
 
     use super::*;
     use crate::{

@@ -2,13 +2,12 @@
 
 use std::collections::BTreeSet;
 
-use protocol::{DiskKind, FromConductor, ToConductor};
-use types::{
+use frames::{
+    Frame, ProcessStatus, WhyTopic,
     action::{Action, Identity},
-    frame::{Frame, ProcessStatus, WhyTopic},
-    id::StoreId,
-    scheduler::OperatorRequest,
 };
+use protocol::{DiskKind, FromConductor, ToConductor};
+use types::{id::StoreId, scheduler::OperatorRequest};
 
 use crate::{
     Effect, Event, Model, Msg, Overlay,
@@ -236,7 +235,7 @@ fn drain_requires_target_store_for_each_replica() {
     frame.settings.repair = true;
     frame.settings.replicas = 3;
     frame.region.peers.truncate(3);
-    let mut one = types::frame::RegionFrame {
+    let mut one = frames::RegionFrame {
         region: frame.region.clone(),
         leader: Some(S1),
         term: types::raft::Term::new(6),
@@ -274,7 +273,7 @@ fn drain_requires_target_store_for_each_replica() {
 #[test]
 fn learner_is_not_counted_as_voter() {
     let mut frame = frame_with_scheduler();
-    frame.regions = vec![types::frame::RegionFrame {
+    frame.regions = vec![frames::RegionFrame {
         region: frame.region.clone(),
         leader: Some(S1),
         term: types::raft::Term::new(6),
@@ -322,10 +321,10 @@ fn queued_action_sees_result_of_previous_action() {
     }
     assert_eq!(dispatch_actions(&mut model, Msg::Run(commands::CRASH.on(S2))).len(), 1);
     // A rejected action has no effect. The next frame replaces all acknowledged pending actions.
-    let refused = types::action::Misuse::NotRunning { store: S2 };
+    let refused = frames::action::Misuse::NotRunning { store: S2 };
     let id =
         model.session.requests.pending_actions.last().expect("action should be pending").request_id;
-    let answers = [Err(refused), Ok(types::action::ActionOutcome::Done)];
+    let answers = [Err(refused), Ok(frames::action::ActionOutcome::Done)];
     let mut receive = |message| model.update(Event::Conductor(Box::new(message)), 0.0);
     let [no, yes] = answers.map(|result| FromConductor::Acted { id, result });
     receive(no);
@@ -333,7 +332,7 @@ fn queued_action_sees_result_of_previous_action() {
     let mut receive = |message| model.update(Event::Conductor(Box::new(message)), 0.0);
     receive(yes);
     for id in 0..100 {
-        let result = Ok(types::action::ActionOutcome::Done);
+        let result = Ok(frames::action::ActionOutcome::Done);
         receive(FromConductor::Acted { id, result });
     }
     receive(FromConductor::Frame(Box::new(frame_with_scheduler())));

@@ -1,7 +1,7 @@
 //! Sends the user's actions to the cluster, and routes their results.
 
+use frames::action::{Action, ActionOutcome, Misuse};
 use protocol::{RequestId, ToConductor};
-use types::action::{Action, ActionOutcome, Misuse};
 
 use crate::{
     Effect, Model,

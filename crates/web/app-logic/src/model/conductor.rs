@@ -3,8 +3,9 @@
 
 use std::rc::Rc;
 
+use frames::Frame;
 use protocol::{Answer, BUILD, FromConductor, Notice, QueryError, RequestId};
-use types::{export, frame::Frame};
+use types::export;
 
 use crate::{
     Effect, Model,

@@ -1,8 +1,8 @@
 //! What a feature can ask of the rest of the page.
 
+use frames::action::Action;
 use protocol::{Goal, OtherRun, Run};
 use types::{
-    action::Action,
     id::{RegionId, StoreId},
     settings::Settings,
     time::VirtualTime,

@@ -87,8 +87,9 @@ pub(crate) fn close_top_layer(model: &mut Model) -> Vec<Effect> {
 
 #[cfg(test)]
 mod tests {
+    use frames::WhyTopic;
     use protocol::{Goal, OtherRun};
-    use types::{frame::WhyTopic, id::StoreId, time::VirtualTime};
+    use types::{id::StoreId, time::VirtualTime};
 
     use crate::{
         Event, Model, Msg, Overlay,

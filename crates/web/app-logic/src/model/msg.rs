@@ -1,6 +1,6 @@
 //! What the user can ask for.
 
-use types::action::Action;
+use frames::action::Action;
 
 use crate::{
     Overlay,

@@ -2,13 +2,9 @@
 
 use std::rc::Rc;
 
+use frames::{Frame, Pace, until::Until};
 use protocol::{Goal, ReplayError, ReplayResult, RequestId, Run, ToConductor};
-use types::{
-    frame::{Frame, Pace},
-    id::RegionId,
-    time::VirtualTime,
-    until::Until,
-};
+use types::{id::RegionId, time::VirtualTime};
 
 use crate::{
     Effect, Model,

@@ -2,8 +2,8 @@
 
 use std::rc::Rc;
 
+use frames::{Frame, TimelineItem};
 use protocol::{BUILT_IN_SCENARIOS, Goal, OtherRun, ReplayError, ReplayResult, Run, ToConductor};
-use types::frame::{Frame, TimelineItem};
 
 use crate::{
     Effect, Model, Overlay,

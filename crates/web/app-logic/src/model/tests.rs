@@ -1,13 +1,15 @@
 //! Tests for `Model::update` that run without a browser.
 
+use frames::{
+    Frame, ProcessStatus,
+    action::{Action, Misuse},
+};
 use protocol::{
     Answer, BUILD, ClusterName, DiskKind, FromConductor, Query, QueryError, Run, ToConductor,
 };
 use types::{
-    action::{Action, Misuse},
     disk::DiskImage,
     export,
-    frame::{Frame, ProcessStatus},
     id::{RegionId, StoreId},
     raft::{LogIndex, Role, Term},
     time::VirtualTime,

@@ -1,9 +1,7 @@
 //! Reports administrative requests that failed.
 
-use types::{
-    admin::{AdminOperation, AdminState},
-    frame::Frame,
-};
+use frames::{Frame, action::AdminOperation};
+use types::admin::AdminState;
 
 use crate::session::{Session, notices::PageNotice};
 
@@ -45,9 +43,9 @@ impl Session {
 
 #[cfg(test)]
 mod tests {
+    use frames::action::Action;
     use protocol::FromConductor;
     use types::{
-        action::Action,
         admin::{AdminError, AdminId},
         id::RegionId,
         scheduler::OperatorRequest,

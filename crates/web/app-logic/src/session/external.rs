@@ -3,8 +3,9 @@
 
 use std::rc::Rc;
 
+use frames::Frame;
 use protocol::{RequestId, lab::KeyMoment};
-use types::{frame::Frame, id::StoreId, raft::LogIndex, time::VirtualTime, verdict::Violation};
+use types::{id::StoreId, raft::LogIndex, time::VirtualTime, verdict::Violation};
 
 use crate::session::{Phase, Session};
 

@@ -18,8 +18,9 @@ pub mod url;
 
 use std::rc::Rc;
 
+use frames::Frame;
 use protocol::{ClusterName, DiskKind, OpenError, StorageUse};
-use types::{frame::Frame, verdict::Violation};
+use types::verdict::Violation;
 
 use crate::{
     Overlay,

@@ -1,12 +1,14 @@
 //! Notifications that stay until the user closes them.
 
+use frames::{
+    Frame,
+    action::{Action, Misuse},
+};
 use protocol::Notice;
 use types::{
-    action::{Action, CrashMoment, Misuse},
     admin::{AdminError, AdminId},
-    frame::Frame,
     id::StoreId,
-    view::FactBody,
+    view::{CrashMoment, FactBody},
 };
 
 use crate::{

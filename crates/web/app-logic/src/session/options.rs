@@ -1,12 +1,11 @@
 //! URL parameters that control an embed's content and initial state.
 
-use protocol::BUILT_IN_SCENARIOS;
-use types::{
-    id::RegionId,
+use frames::{
     permission::{self, Permission},
-    time::VirtualTime,
     until::{Until, UntilEvent},
 };
+use protocol::BUILT_IN_SCENARIOS;
+use types::{id::RegionId, time::VirtualTime};
 
 use crate::{
     features::settings::appearance::Theme,

@@ -2,9 +2,9 @@
 
 use std::rc::Rc;
 
+use frames::Frame;
 use protocol::{Goal, ReplayJob, RequestId, ToConductor};
 use types::{
-    frame::Frame,
     id::RegionId,
     settings::Settings,
     time::{US_PER_MS, VirtualTime},

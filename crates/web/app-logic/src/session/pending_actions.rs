@@ -1,10 +1,9 @@
 //! Actions that the page has sent and that no frame shows yet. If the user presses two keys
 //! quickly, the second one must apply to the result of the first.
 
+use frames::{ProcessStatus, StoreFrame, action::Action};
 use protocol::{RequestId, Run, ToConductor};
 use types::{
-    action::Action,
-    frame::{ProcessStatus, StoreFrame},
     id::StoreId,
     settings::{SettingSpec, Settings},
 };

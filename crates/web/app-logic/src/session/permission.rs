@@ -1,6 +1,6 @@
 //! Permissions of an embed's reader and host page.
 
-use types::{
+use frames::{
     action::Action,
     permission::{NONE, PERMISSIONS, Permission},
 };
@@ -78,8 +78,8 @@ mod tests {
     #[test]
     fn command_permission_matches_its_actions() {
         let mut frame = frame(1_000);
-        frame.scheduler = Some(types::frame::ProcessStatus::Up);
-        frame.stores[1].status = types::frame::ProcessStatus::Crashed;
+        frame.scheduler = Some(frames::ProcessStatus::Up);
+        frame.stores[1].status = frames::ProcessStatus::Crashed;
         let model = open_page(frame);
         let mut count = 0;
         for command in all_commands(&[STORE, StoreId::new(2)]) {

@@ -2,8 +2,9 @@
 
 use std::collections::{BTreeMap, HashSet};
 
+use frames::until::Until;
 use protocol::{Query, ReplayJob, RequestId, Run, ToConductor};
-use types::{id::StoreId, scheduler::OperatorRequest, time::VirtualTime, until::Until};
+use types::{id::StoreId, scheduler::OperatorRequest, time::VirtualTime};
 
 use crate::{
     Effect,

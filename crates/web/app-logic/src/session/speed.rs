@@ -1,9 +1,9 @@
 //! The speed of virtual time, and whether it stays below the requested one. Short delays are normal
 //! and are not reported.
 
+use frames::{Frame, Pace, PendingIo};
 use protocol::Run;
 use serde::{Deserialize, Serialize};
-use types::frame::{Frame, Pace, PendingIo};
 
 use crate::session::Session;
 

@@ -3,8 +3,9 @@
 
 use std::fmt::Display;
 
+use frames::Frame;
 use protocol::ClusterName;
-use types::{frame::Frame, id::RegionId, settings::SettingSpec};
+use types::{id::RegionId, settings::SettingSpec};
 
 use crate::{
     Effect,

@@ -1,7 +1,7 @@
 //! The text of administrative requests and of their errors.
 
+use frames::action::Action;
 use types::{
-    action::Action,
     admin::AdminError,
     id::{RegionId, StoreId},
     scheduler::{OperatorRequest, OperatorStep},

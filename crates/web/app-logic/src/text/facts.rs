@@ -1,8 +1,7 @@
 //! Localized descriptions of facts, the events that stores report.
 
+use frames::{FactFrame, Frame};
 use types::{
-    action::CrashMoment,
-    frame::{FactFrame, Frame},
     id::PeerId,
     raft::{
         AppendRefusal, CommitEvidence, ConfState, EntryBrief, JointCount, LogIndex, ProgressKind,
@@ -10,7 +9,7 @@ use types::{
     },
     store::{PeerMeta, Region},
     time::{ClockRate, US_PER_MS},
-    view::{FactBody, RegionChange},
+    view::{CrashMoment, FactBody, RegionChange},
 };
 
 use crate::{

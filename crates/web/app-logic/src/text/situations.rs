@@ -1,9 +1,7 @@
 //! Selects UI strings whose wording depends on the current state.
 
-use types::{
-    frame::{OperationFrame, OperationState},
-    replica_read::{Consistency, ServedBy},
-};
+use frames::{OperationFrame, OperationState};
+use types::replica_read::{Consistency, ServedBy};
 
 use crate::{
     session::Session,
@@ -75,7 +73,11 @@ pub fn reset_prompt_key(session: &Session) -> &'static str {
 
 #[cfg(test)]
 mod tests {
-    use types::{action::OperationId, id::StoreId, store::Command, time::VirtualTime};
+    use types::{
+        id::{OperationId, StoreId},
+        store::Command,
+        time::VirtualTime,
+    };
 
     use super::*;
     use crate::{commands::tests::open_page, fixtures::frame};

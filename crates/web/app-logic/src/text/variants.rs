@@ -1,18 +1,20 @@
 //! Identifiers and localized text for enum variants. Every match is exhaustive, so that a new
 //! variant without a text fails to compile.
 
+use frames::{
+    Held, HoldReason, OperationState, PendingIo, ProcessStatus,
+    action::{Action, MessageAction, Misuse},
+};
 use protocol::{DiskKind, Notice, OpenError, QueryError, ReplayError};
 use types::{
-    action::{Action, CrashMoment, MessageAction, Misuse},
     event::OutputId,
-    frame::{Held, HoldReason, OperationState, PendingIo, ProcessStatus},
     id::StoreId,
     io::Stop,
     raft::{EntryKind, MessageKind, Preset, Role},
     replica_read::NotReady,
     settings::{ElectionWarning, SettingError},
     store::{BusyReason, Change, Command, ReplyError},
-    view::SnapshotState,
+    view::{CrashMoment, SnapshotState},
 };
 
 use crate::{

@@ -4,8 +4,8 @@
 //! previous one, and the stage animates between two frames.
 
 use app_logic::Event;
+use frames::Frame;
 use gloo_timers::callback::Timeout;
-use types::frame::Frame;
 use yew::Callback;
 
 use super::Input;

@@ -1,12 +1,13 @@
 //! The TinyKV client panel, which lists the user's operations and their results.
 
+use frames::action::Action;
 use i18n::{
     Arg,
     format::{display_bytes, format_seconds, truncate},
 };
 use lab::{DiskRow, MAX_COMMAND_LEN, Operation, OperationEnd, OperationOutcome, Program};
 use lab_protocol::view::{self, Client, Panel, Text};
-use types::{action::Action, store::Command};
+use types::store::Command;
 
 use super::{server_name, t, tr};
 use crate::{rows::format_value, state::ShownRun};

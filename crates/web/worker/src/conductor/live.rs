@@ -12,12 +12,14 @@ use cluster::{
     Conductor, HostEffect, MemoryHost, Next, Report, Round, Server, StoreRequest,
     check_injected_bug_supported, report_late,
 };
+use frames::{
+    FactFrame, MAX_FRAME_ARRIVALS, MessageFrame, Pace, PendingIo,
+    action::{Action, ActionOutcome, Misuse},
+};
 use gloo_timers::callback::Timeout;
 use mutants::RULE_REGISTRIES;
 use protocol::{DiskKind, FromConductor, Hook, Notice, Run, ToConductor};
 use types::{
-    action::{Action, ActionOutcome, Misuse},
-    frame::{FactFrame, MAX_FRAME_ARRIVALS, MessageFrame, Pace, PendingIo},
     id::{Incarnation, StoreId},
     io::Stop,
     time::VirtualTime,

@@ -393,7 +393,8 @@ fn send_replay_error(id: RequestId, error: ReplayError) {
 
 #[cfg(test)]
 mod tests {
-    use types::{action::OperationId, frame::OperationState, id::ClientId};
+    use frames::OperationState;
+    use types::id::{ClientId, OperationId};
 
     use super::*;
 

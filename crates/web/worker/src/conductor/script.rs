@@ -2,9 +2,10 @@
 
 use std::collections::VecDeque;
 
+use frames::action::Action;
 use protocol::{FromConductor, Run, ScriptFailure};
 use scenario::{Script, ScriptStep};
-use types::{action::Action, time::VirtualTime};
+use types::time::VirtualTime;
 
 use super::{PAGE, live::Live};
 

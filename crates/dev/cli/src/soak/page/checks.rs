@@ -2,10 +2,12 @@
 
 use anyhow::{Result, bail, ensure};
 use app_logic::session::notices::PageNotice;
-use types::{
+use frames::{
+    Frame, OperationState, ProcessStatus, RegionFrame,
     action::{Action, ActionOutcome},
+};
+use types::{
     admin::{ADMIN_TIMEOUT_MS, AdminError, AdminState},
-    frame::{Frame, OperationState, ProcessStatus, RegionFrame},
     id::{PeerId, RegionId, StoreId},
     raft::Role,
     store::{Command, Region},

@@ -10,9 +10,8 @@ use app_logic::features::{
     logs::LogsView,
     stage::{Group, Scene, Shape},
 };
+use frames::{OperationFrame, OperationState, ProcessStatus, action::Action};
 use types::{
-    action::Action,
-    frame::{OperationFrame, OperationState, ProcessStatus},
     id::{PeerId, StoreId},
     raft::{ConfState, LogIndex, Role},
     store::Command,

@@ -14,15 +14,13 @@ use cluster::{
     HistoryChecker, HistoryEvent, Server,
     sim::{Simulation, SimulationConfig},
 };
+use frames::{
+    Frame, OperationState, ProcessStatus,
+    action::{Action, ActionOutcome},
+};
 use protocol::{DiskKind, FromConductor, ToConductor};
 use types::{
-    action::{Action, ActionOutcome},
-    frame::{Frame, OperationState, ProcessStatus},
-    id::StoreId,
-    io::Stop,
-    scheduler::OperatorRequest,
-    settings::Settings,
-    time::VirtualTime,
+    id::StoreId, io::Stop, scheduler::OperatorRequest, settings::Settings, time::VirtualTime,
     verdict::HistoryVerdict,
 };
 

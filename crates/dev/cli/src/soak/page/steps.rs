@@ -6,13 +6,12 @@ use cluster::{
     replay::{Goal, Playback},
     rng::Rng,
 };
-use types::{
+use frames::{
+    OperationState,
     action::Action,
-    frame::OperationState,
-    scheduler::OperatorRequest,
     steps::{StepKind, Subject},
-    time::VirtualTime,
 };
+use types::{scheduler::OperatorRequest, time::VirtualTime};
 
 use super::{run_phases, session::Session, user::User};
 

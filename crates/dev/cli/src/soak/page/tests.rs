@@ -7,8 +7,8 @@ use app_logic::{
     commands::{self, DisabledReason},
     session::notices::PageNotice,
 };
+use frames::action::Action;
 use types::{
-    action::Action,
     id::{RegionId, StoreId},
     settings::Settings,
     store::Command,

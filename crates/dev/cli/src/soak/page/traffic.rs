@@ -6,10 +6,9 @@ use app_logic::{
     features::client::{ClientForm, ClientMsg, CommandKind, Field},
 };
 use cluster::{UI_CLIENT, rng::Rng};
+use frames::{OperationState, action::ActionOutcome};
 use types::{
-    action::{ActionOutcome, OperationId},
-    frame::OperationState,
-    id::StoreId,
+    id::{OperationId, StoreId},
     replica_read::Consistency,
 };
 

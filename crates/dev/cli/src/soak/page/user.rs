@@ -14,8 +14,8 @@ use app_logic::{
     },
 };
 use cluster::rng::Rng;
+use frames::action::Action;
 use types::{
-    action::Action,
     id::StoreId,
     raft::Preset,
     settings::{Override, Settings},

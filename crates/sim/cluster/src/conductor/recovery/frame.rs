@@ -1,11 +1,10 @@
 //! Describes lost quorums and past recoveries for the page.
 
-use types::{
-    frame::RegionFrame,
-    id::StoreId,
+use frames::{
+    RegionFrame,
     recovery::{Outage, RecoveryFrame, RecoveryReport},
-    store::Region,
 };
+use types::{id::StoreId, store::Region};
 
 use crate::{
     conductor::Conductor,

@@ -2,8 +2,8 @@
 
 use std::cmp::Reverse;
 
+use frames::action::Misuse;
 use types::{
-    action::Misuse,
     id::{RegionId, StoreId},
     recovery::RecoveryPlan,
     store::{Region, RegionEpoch},

@@ -2,7 +2,7 @@
 
 use std::ops::RangeInclusive;
 
-use types::until::{Until, UntilEvent};
+use frames::until::{Until, UntilEvent};
 
 use super::{
     Cursor, Keyframe, MAX_INSTANT, Node, Playback, SeekError, Target, check_engine_version,

@@ -1,12 +1,12 @@
 //! Follows one log entry on every store.
 
+use frames::steps::{EntryFate, StepKind};
 use types::{
     id::{PeerId, RegionId, StoreId},
     raft::{
         AppendResult, CommitEvidence, EntryBrief, LogIndex, LogPosition, MessageBody, RaftFact,
     },
     sorted::{SortedMap, SortedSet},
-    steps::{EntryFate, StepKind},
     store::StoreMessage,
     time::VirtualTime,
     view::{FactBody, ReadyReport},

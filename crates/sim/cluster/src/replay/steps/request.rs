@@ -1,16 +1,14 @@
 //! The request whose steps are traced.
 
 use bytes::Bytes;
+use frames::{OperationState, action::Action, steps::StepKind};
 use raft::decode_conf_change;
 use types::{
-    action::{Action, OperationId},
     admin::{AdminError, AdminId, AdminState},
     codec,
-    frame::OperationState,
-    id::StoreId,
+    id::{OperationId, StoreId},
     raft::{Entry, EntryKind, LogPosition},
     scheduler::{OperatorRequest, OperatorStep},
-    steps::StepKind,
     store::{AdminCommand, ChangeContext, Proposal},
 };
 

@@ -1,5 +1,6 @@
 //! The rows that a transaction changes, and the rows that a store has saved.
 
+use frames::steps::{RowChange, SavedRows, WriteBatch, WritePurpose};
 use raftstore::{
     image::MemoryDisk,
     rows::{self, Content, PeerState},
@@ -10,7 +11,6 @@ use types::{
     id::RegionId,
     raft::{Entry, LogIndex},
     sorted::{SortedMap, SortedSet},
-    steps::{RowChange, SavedRows, WriteBatch, WritePurpose},
     store::Command,
     view::RowView,
 };

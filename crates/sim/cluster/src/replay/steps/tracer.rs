@@ -3,19 +3,21 @@
 mod facts;
 mod writes;
 
+use frames::{
+    OperationState,
+    action::Action,
+    steps::{
+        CrashLoss, EntryFate, SentMessage, Step, StepKind, StepMoment, Steps, Subject, WritePurpose,
+    },
+};
 use raftstore::SnapshotSize;
 use types::{
-    action::Action,
     admin::AdminState,
-    frame::OperationState,
     id::{Cycle, RegionId, StoreId},
     io::Input,
     raft::{AppendResult, MessageBody, MessageKind},
     scheduler::ToScheduler,
     sorted::{SortedMap, SortedSet},
-    steps::{
-        CrashLoss, EntryFate, SentMessage, Step, StepKind, StepMoment, Steps, Subject, WritePurpose,
-    },
     store::{Command, PeerMessage, RequestId, StoreMessage},
     time::VirtualTime,
     view::{Fact, RegionChange},

@@ -9,10 +9,19 @@ mod steps;
 
 use std::collections::BTreeMap;
 
+use cluster::{
+    HostEvent,
+    checker_adapter::check_events,
+    progress_probe,
+    rng::Rng,
+    sim::{ScriptStep, Simulation},
+};
+use frames::action::Action;
 use invariants::{Checker, Counts, Observation, Violation};
+use plan::{MAX_DURATION_MS, TrialPlan};
 use raft::{CORRECT, Rules};
+use steps::{StepEffects, Transferee};
 use types::{
-    action::Action,
     event::EventId,
     id::{RegionId, StoreId},
     io::Stop,
@@ -25,15 +34,6 @@ use crate::{
     FaultKind,
     soak::{SoakMetrics, first_line},
 };
-use cluster::{
-    HostEvent,
-    checker_adapter::check_events,
-    progress_probe,
-    rng::Rng,
-    sim::{ScriptStep, Simulation},
-};
-use plan::{MAX_DURATION_MS, TrialPlan};
-use steps::{StepEffects, Transferee};
 
 pub use reproduce::{record_failing_trial, run_again, shrink_trial};
 

@@ -1,9 +1,14 @@
 //! Derives a trial from its seed: group size, timing, host options, and a random subset of faults
 //! and operator steps (swarm testing).
 
+use cluster::{
+    ClusterConfig,
+    rng::Rng,
+    sim::{HostConfig, ScriptStep, SimulationConfig},
+};
+use frames::action::Action;
 use raft::{Lease, Limits};
 use types::{
-    action::Action,
     id::StoreId,
     raft::{LogPosition, Preset},
     settings::{Override, Settings},
@@ -15,11 +20,6 @@ use crate::{
     FaultKind, FaultTiming,
     group::{GroupSetup, HostOptions},
     random_script,
-};
-use cluster::{
-    ClusterConfig,
-    rng::Rng,
-    sim::{HostConfig, ScriptStep, SimulationConfig},
 };
 
 /// How long the script injects faults, in virtual time.

@@ -1,10 +1,10 @@
 //! The healing phase of a trial: ends all faults and checks that the group converges.
 
 use bytes::Bytes;
+use frames::action::Action;
 use invariants::ConvergenceInput;
 use raft::{Instrumented, RawNode};
 use types::{
-    action::Action,
     id::{MAX_SAFE, PeerId, StoreId},
     raft::{ConfChange, EntryKind, LogIndex, Preset},
     store::{AdminCommand, ColumnFamily, Command},

@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 
 use bytes::Bytes;
+use frames::action::Action;
 use raft::{Instrumented, RawNode};
 use types::{
-    action::Action,
     id::{PeerId, StoreId},
     raft::{ConfChange, ConfState, Role, SingleChange, Transition},
     store::{AdminCommand, AdminRequest, Command},

@@ -1,9 +1,8 @@
 //! What a liveness run requires, and how soon.
 
+use frames::{OperationState, RegionFrame, action::Action};
 use types::{
-    action::Action,
     admin::{AdminError, AdminState},
-    frame::{OperationState, RegionFrame},
     id::{ClientId, RegionId, StoreId},
     store::Command,
     time::US_PER_MS,

@@ -2,7 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use types::{action::Action, id::StoreId};
+use frames::action::Action;
+use types::id::StoreId;
 
 use crate::FaultKind;
 

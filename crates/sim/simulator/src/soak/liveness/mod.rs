@@ -14,16 +14,15 @@ use cluster::{
     rng::Rng,
     sim::{Simulation, SimulationConfig},
 };
+use faults::Faults;
+use frames::{RegionFrame, action::Action};
 use types::{
-    action::Action,
-    frame::RegionFrame,
     id::{RegionId, StoreId},
     raft::Preset,
     settings::Settings,
 };
 
 use super::{Activity, Failure, Profile, SeedReport, failure::Location};
-use faults::Faults;
 
 /// The number of faults and requests in a run.
 const STEP_COUNT: u64 = 6;

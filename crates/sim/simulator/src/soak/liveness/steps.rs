@@ -1,10 +1,9 @@
 //! The random steps of a liveness run.
 
 use cluster::Server;
+use frames::{RegionFrame, action::Action};
 use scheduler::{Scheduler, operator::Operator};
 use types::{
-    action::Action,
-    frame::RegionFrame,
     id::StoreId,
     scheduler::{OperatorRequest, OperatorStep},
     store::{AdminCommand, AdminRequest},

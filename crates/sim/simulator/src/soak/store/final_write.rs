@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use types::{
-    action::OperationId,
+    id::OperationId,
     raft::{LogIndex, Term},
 };
 

@@ -3,9 +3,9 @@
 
 use std::collections::BTreeMap;
 
+use frames::action::Action;
 use raftstore::rows::PeerState;
 use types::{
-    action::Action,
     id::RegionId,
     scheduler::{OperatorReason, OperatorRequest, OperatorStep, OperatorView},
     store::{AdminCommand, PeerMeta, Region},

@@ -2,16 +2,18 @@
 
 use std::collections::BTreeMap;
 
-use types::{
+use cluster::rng::Rng;
+use frames::{
+    MessageFrame,
     action::{Action, MessageAction},
+};
+use types::{
     event::OutputId,
-    frame::MessageFrame,
     time::{US_PER_MS, VirtualTime},
 };
 
 use super::{Reason, SoakRun};
 use crate::FaultKind;
-use cluster::rng::Rng;
 
 /// The `(min, max)` interval between message faults.
 const FAULT_INTERVAL_RANGE_MS: (u64, u64) = (40, 400);

@@ -19,11 +19,22 @@ mod text;
 
 use std::{collections::BTreeMap, fmt::Display};
 
+use cluster::{
+    HostEvent, Observed, Server,
+    checker_adapter::{check_events, new_checker},
+    decode_key,
+    sim::{ScriptStep, Simulation},
+};
+use frames::action::Action;
 use invariants::{Checker, Moment};
 use linearizability::{Budget, History, Verdict, check};
+use message_faults::MessageFaults;
+use operator::Operator;
+use plan::LastingFault;
+use reason::Reason;
 use scheduler::Scheduler;
+use text::format_operation;
 use types::{
-    action::Action,
     id::StoreId,
     io::Stop,
     scheduler::{OperatorEnd, OperatorView},
@@ -35,17 +46,6 @@ use super::{
     history::{count_outcomes, count_replica_reads},
 };
 use crate::FaultKind;
-use cluster::{
-    HostEvent, Observed, Server,
-    checker_adapter::{check_events, new_checker},
-    decode_key,
-    sim::{ScriptStep, Simulation},
-};
-use message_faults::MessageFaults;
-use operator::Operator;
-use plan::LastingFault;
-use reason::Reason;
-use text::format_operation;
 
 pub(super) use plan::Plan;
 pub(super) use shrink::{run_again, shrink};

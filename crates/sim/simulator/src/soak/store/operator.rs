@@ -1,8 +1,9 @@
 //! A simulated administrator for multi-region clusters. It splits, moves and compacts regions,
 //! transfers leadership, sends snapshots, and makes joint membership changes.
 
+use cluster::rng::Rng;
+use frames::action::Action;
 use types::{
-    action::Action,
     id::{RegionId, StoreId},
     raft::Role,
     scheduler::{OperatorRequest, OperatorStep},
@@ -10,7 +11,6 @@ use types::{
 };
 
 use super::SoakRun;
-use cluster::rng::Rng;
 
 /// A command that the simulated operator can issue.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, strum::VariantArray)]

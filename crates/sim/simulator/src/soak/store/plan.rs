@@ -1,12 +1,18 @@
 //! Derives a store run from its seed: the cluster, its clients, its faults, and the stores to heal.
 
+use cluster::{
+    ClientLoop, ClusterConfig, KeyChoice, WorkloadPlan,
+    rng::Rng,
+    sim::{HostConfig, ScriptStep, SimulationConfig},
+};
+use faults::{FaultKind, FaultTiming, max_lost_stores, random_script, shrink::Step};
+use frames::action::Action;
 use strum::VariantArray;
 use types::{
-    action::{Action, MAX_VALUE_BYTES},
     id::{MAX_SAFE, StoreId},
     raft::Preset,
     settings::Settings,
-    store::{Command, ReadMode},
+    store::{Command, MAX_VALUE_BYTES, ReadMode},
     time::{US_PER_MS, VirtualTime},
 };
 
@@ -14,12 +20,6 @@ use super::{
     super::{InjectedBug, Profile},
     operator::RegionCommand,
 };
-use cluster::{
-    ClientLoop, ClusterConfig, KeyChoice, WorkloadPlan,
-    rng::Rng,
-    sim::{HostConfig, ScriptStep, SimulationConfig},
-};
-use faults::{FaultKind, FaultTiming, max_lost_stores, random_script, shrink::Step};
 
 /// Probability that a seed enables a given kind of fault, in thousandths (swarm testing).
 const ENABLE_FAULT_PERMILLE: u64 = 600;

@@ -4,12 +4,12 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use bytes::Bytes;
 use cluster::{HostEvent, Observed, rng::Rng, sim::ScriptStep};
+use frames::{action::Action, recovery::RecoveryReport};
 use types::{
-    action::Action,
     event::EventId,
     id::{ClientId, StoreId},
     raft::LogIndex,
-    recovery::{RecoveredState, RecoveryReport},
+    recovery::RecoveredState,
     store::{AdminCommand, ColumnFamily, Command, CommandResult, Region, Request, RequestId},
     time::{US_PER_MS, VirtualTime},
     view::FactBody,

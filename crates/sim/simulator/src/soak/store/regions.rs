@@ -7,11 +7,11 @@
 use std::collections::BTreeMap;
 
 use bytes::Bytes;
+use frames::action::Action;
 use invariants::{ConvergenceInput, ReportedPeer};
 use raft::{Instrumented, RawNode};
 use raftstore::audit;
 use types::{
-    action::Action,
     id::{RegionId, StoreId},
     raft::Role,
     store::Region,

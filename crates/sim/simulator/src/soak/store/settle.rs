@@ -4,11 +4,11 @@
 use std::collections::BTreeSet;
 
 use bytes::Bytes;
+use cluster::SavedProcessState;
+use frames::{OperationState, action::Action};
 use invariants::ConvergenceInput;
 use types::{
-    action::{Action, OperationId},
-    frame::OperationState,
-    id::{MAX_SAFE, RegionId, StoreId},
+    id::{MAX_SAFE, OperationId, RegionId, StoreId},
     io::Stop,
     raft::LogIndex,
     store::Command,
@@ -23,7 +23,6 @@ use super::{
     End, LastingFault, Reason, SoakRun,
     final_write::FinalWrite,
 };
-use cluster::SavedProcessState;
 
 /// How long the healed stores may take to converge, in minimum election timeouts. This allows for
 /// client timeouts, some failed elections, and resending long logs.

@@ -1,7 +1,10 @@
+use cluster::sim::{ScriptStep, SimulationConfig};
+use frames::{
+    OperationState,
+    action::{Action, Identity},
+};
 use types::{
-    action::{Action, Identity, OperationId},
-    frame::OperationState,
-    id::{RegionId, StoreId},
+    id::{OperationId, RegionId, StoreId},
     raft::{ConfState, Preset},
     scheduler::OperatorRequest,
     settings::Settings,
@@ -19,7 +22,6 @@ use super::{
     *,
 };
 use crate::shrink::{Reproduction, Step};
-use cluster::sim::{ScriptStep, SimulationConfig};
 
 /// Returns a run in which the faults have just ended on all stores, and no disk is corrupted or
 /// wiped.

@@ -4,10 +4,12 @@ use cluster::{
     HistoryEvent, Server, WorkloadPlan,
     sim::{Simulation, SimulationConfig},
 };
+use frames::{
+    OperationState,
+    action::{Action, ActionOutcome},
+};
 use types::{
-    action::{Action, ActionOutcome, OperationId},
-    frame::OperationState,
-    id::StoreId,
+    id::{OperationId, StoreId},
     raft::{LogIndex, Role, Term},
     scheduler::{OperatorRequest, OperatorStep},
     settings::Settings,

@@ -2,9 +2,11 @@
 
 use std::fmt;
 
-use types::{
+use frames::{
+    OperationState,
     action::{Action, ActionOutcome},
-    frame::OperationState,
+};
+use types::{
     id::{RegionId, StoreId},
     link::LinkPlan,
     raft::{LogIndex, Role, Term},
@@ -115,7 +117,7 @@ fn sum_of_terms(sim: &Sim, store: StoreId) -> u64 {
     terms.map(|peer| peer.hard_state.term).map(Term::get).sum()
 }
 
-fn submit_put(sim: &mut Sim, nth: usize, bytes: usize) -> types::action::OperationId {
+fn submit_put(sim: &mut Sim, nth: usize, bytes: usize) -> types::id::OperationId {
     let command = Command::put(format!("k{nth:03}"), vec![b'x'; bytes]);
     match sim.act(Action::Submit { command, via: None }) {
         Ok(ActionOutcome::Submitted(id)) => id,

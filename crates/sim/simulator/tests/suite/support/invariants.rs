@@ -8,13 +8,12 @@ use cluster::{
     checker_adapter::{check_events, new_checker},
     sim::Simulation,
 };
+use frames::OperationState;
 use invariants::Counts;
 use raftstore::rows::{self, Content};
 use types::{
-    action::OperationId,
     codec,
-    frame::OperationState,
-    id::{ClientId, StoreId},
+    id::{ClientId, OperationId, StoreId},
     store::{Command, Proposal},
 };
 

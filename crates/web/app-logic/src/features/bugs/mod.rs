@@ -4,8 +4,9 @@ pub mod comparison;
 pub mod injected_bugs;
 pub(crate) mod update;
 
+use frames::action::Action;
 use symptoms::Demo;
-use types::{action::Action, id::StoreId, view::FactBody};
+use types::{id::StoreId, view::FactBody};
 
 use crate::{
     Overlay,

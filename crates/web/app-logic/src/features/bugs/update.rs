@@ -1,8 +1,9 @@
 //! Handles runs that demonstrate an injected bug: alternative schedules and the `bug` URL
 //! parameter.
 
+use frames::TimelineItem;
 use protocol::{Goal, OtherRun, ReplayError, ReplayJob, ReplayResult};
-use types::{frame::TimelineItem, id::StoreId, time::VirtualTime};
+use types::{id::StoreId, time::VirtualTime};
 
 use crate::{
     Effect, Model,
@@ -198,10 +199,10 @@ pub fn affected_store(session: &Session, bug: &ShownBug) -> Option<StoreId> {
 
 #[cfg(test)]
 mod tests {
+    use frames::action::Action;
     use protocol::{FromConductor, Run, ToConductor};
     use symptoms::{Demo, Library};
     use types::{
-        action::Action,
         id::{RegionId, StoreId},
         raft::{LogIndex, Term},
         time::VirtualTime,

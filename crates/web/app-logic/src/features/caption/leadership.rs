@@ -1,10 +1,7 @@
 //! Who leads the shown region, judged by each store's own state and by the network.
 
-use types::{
-    frame::{Frame, Members, ProcessStatus, StoreFrame, WhyTopic},
-    id::StoreId,
-    raft::Role,
-};
+use frames::{Frame, Members, ProcessStatus, StoreFrame, WhyTopic};
+use types::{id::StoreId, raft::Role};
 
 use super::{Caption, store_message};
 use crate::text::{Arg, Message};

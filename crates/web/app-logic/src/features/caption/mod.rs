@@ -14,7 +14,7 @@ mod tests;
 pub(crate) mod update;
 mod write;
 
-use types::frame::WhyTopic;
+use frames::WhyTopic;
 
 pub use self::{scenario::has_authored_text, update::ReportMsg};
 use crate::text::{Message, variants::store_message};

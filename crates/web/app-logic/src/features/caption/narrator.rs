@@ -1,10 +1,7 @@
 //! Chooses the most important thing to say about the displayed frame.
 
-use types::{
-    action::Action,
-    frame::{Frame, OperationState, WhyTopic},
-    time::VirtualTime,
-};
+use frames::{Frame, OperationState, WhyTopic, action::Action};
+use types::time::VirtualTime;
 
 use super::{
     Caption, Offer, Tone,

@@ -1,8 +1,8 @@
 //! Changes to the shown region that the user may not have asked for, such as those by the
 //! scheduler.
 
+use frames::{FactFrame, Frame, SchedulerCommandKind, WhyTopic};
 use types::{
-    frame::{FactFrame, Frame, SchedulerCommandKind, WhyTopic},
     scheduler::OperatorStep,
     time::VirtualTime,
     view::{FactBody, RegionChange},

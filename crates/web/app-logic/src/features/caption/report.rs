@@ -3,12 +3,11 @@
 
 use std::rc::Rc;
 
+use frames::{Frame, OperationState, RegionFrame, StoreFrame, action::Action};
 use protocol::RequestId;
 use types::{
-    action::Action,
     admin::AdminState,
     disk::RowKey,
-    frame::{Frame, OperationState, RegionFrame, StoreFrame},
     id::{RegionId, StoreId},
     raft::{LogIndex, RaftFact, Role},
     scheduler::OperatorRequest,

@@ -1,8 +1,7 @@
 //! The sentences that state what the user's latest action has changed.
 
+use frames::{Frame, RegionFrame, action::Action};
 use types::{
-    action::Action,
-    frame::{Frame, RegionFrame},
     id::{RegionId, StoreId},
     scheduler::{OperatorRequest, OperatorStep},
     store::AdminCommand,

@@ -1,11 +1,12 @@
 //! Tests of what the caption says about a frame. The results of actions are tested with the report.
 
-use types::{
-    action::OperationId,
-    frame::{Frame, LoggedOperation, Members, OperationFrame, OperationState, ProcessStatus},
-    id::StoreId,
-    raft::{LogIndex, LogPosition, Role, Term},
+use frames::{
+    Frame, LoggedOperation, Members, OperationFrame, OperationState, ProcessStatus,
     recovery::Outage,
+};
+use types::{
+    id::{OperationId, StoreId},
+    raft::{LogIndex, LogPosition, Role, Term},
     store::{Command, CommandResult},
 };
 

@@ -2,15 +2,14 @@
 
 use std::rc::Rc;
 
-use protocol::{Query, RequestId, ToConductor};
-use types::{
+use frames::{
+    Frame,
     action::{Action, ActionOutcome, Misuse},
-    frame::Frame,
-    id::StoreId,
     permission::Permission,
-    raft::LogIndex,
     steps::Subject,
 };
+use protocol::{Query, RequestId, ToConductor};
+use types::{id::StoreId, raft::LogIndex};
 
 use crate::{
     Effect,

@@ -1,7 +1,7 @@
 //! Follows a write from the client to the logs of a quorum and back.
 
+use frames::{Frame, OperationFrame, OperationState, StoreFrame, WhyTopic};
 use types::{
-    frame::{Frame, OperationFrame, OperationState, StoreFrame, WhyTopic},
     raft::{LogPosition, Role},
     store::{ColumnFamily, Command, CommandResult},
 };

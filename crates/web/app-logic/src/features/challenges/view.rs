@@ -1,7 +1,8 @@
 //! What the panel of a challenge shows.
 
+use frames::permission::Permission;
 use protocol::lesson::Text;
-use types::{id::StoreId, permission::Permission};
+use types::id::StoreId;
 
 use super::{challenge_url, file_address, open_challenge};
 use crate::Model;

@@ -1,10 +1,12 @@
 //! Describes the damage that the user has asked for, and the violations from before a reload.
 
-use types::{
-    action::{Identity, OperationId},
-    frame::{Frame, Incident, IncidentKind},
-    id::StoreId,
+use frames::{
+    Frame, Incident, IncidentKind,
+    action::Identity,
     recovery::{RecoveryReport, Writes},
+};
+use types::{
+    id::{OperationId, StoreId},
     store::Command,
     time::VirtualTime,
 };

@@ -8,7 +8,7 @@ pub mod violation;
 
 use std::rc::Rc;
 
-use types::frame::Frame;
+use frames::Frame;
 
 use crate::Model;
 

@@ -1,8 +1,8 @@
 //! The *Checks* tab as plain data.
 
+use frames::{Frame, Incident, IncidentKind};
 use types::{
     event::EventId,
-    frame::{Frame, Incident, IncidentKind},
     id::StoreId,
     time::VirtualTime,
     verdict::{Cause, HistoryCheck, HistoryVerdict, NonLinearizable, TraceStep, Violation},

@@ -1,9 +1,7 @@
 //! The one-line result of all checks. It never says that they pass without naming an exception.
 
-use types::{
-    frame::{Frame, IncidentKind},
-    verdict::{HistoryVerdict, Invariant},
-};
+use frames::{Frame, IncidentKind};
+use types::verdict::{HistoryVerdict, Invariant};
 
 use super::{checked_frame, verdicts};
 use crate::{
@@ -117,11 +115,9 @@ fn has_incident(frame: &Frame, is_wanted: impl Fn(&IncidentKind) -> bool) -> boo
 
 #[cfg(test)]
 mod tests {
+    use frames::{Incident, action::Identity, recovery::RecoveryReport};
     use types::{
-        action::{Identity, OperationId},
-        frame::Incident,
-        id::StoreId,
-        recovery::RecoveryReport,
+        id::{OperationId, StoreId},
         verdict::{Cause, Moment},
     };
 

@@ -1,8 +1,7 @@
 //! Context that the page derives for an invariant violation, in addition to the checker's report.
 
+use frames::{Frame, StoreFrame, action::Action};
 use types::{
-    action::Action,
-    frame::{Frame, StoreFrame},
     id::StoreId,
     raft::{CommitEvidence, LogIndex, RaftFact, Role, VoteVerdict},
     time::VirtualTime,
@@ -151,9 +150,9 @@ fn is_violation_cause(model: &Model, what: &What, violation: &Violation) -> bool
 mod tests {
     use std::rc::Rc;
 
+    use frames::FactFrame;
     use types::{
         event::EventId,
-        frame::FactFrame,
         id::RegionId,
         raft::{EntryBrief, EntryKind, RoleReason, Term},
         verdict::Moment,

@@ -1,6 +1,6 @@
 //! Commands for the background read and write workload.
 
-use types::{action::Action, permission::Permission};
+use frames::{action::Action, permission::Permission};
 
 use crate::{
     Msg, Overlay,

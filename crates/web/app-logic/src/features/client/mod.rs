@@ -6,12 +6,14 @@ pub(crate) mod update;
 mod view;
 
 use bytes::Bytes;
-use types::{
+use frames::{
     action::{Action, Misuse},
+    workload::Workload,
+};
+use types::{
     id::StoreId,
     replica_read::Consistency,
     store::{ColumnFamily, Command},
-    workload::Workload,
 };
 
 pub use self::{

@@ -1,12 +1,8 @@
 //! Says what became of the client's operations.
 
 use bytes::Bytes;
-use types::{
-    action::OperationId,
-    frame::{Frame, OperationFrame, OperationState},
-    steps::Subject,
-    store::CommandResult,
-};
+use frames::{Frame, OperationFrame, OperationState, steps::Subject};
+use types::{id::OperationId, store::CommandResult};
 
 use super::command_name;
 use crate::{
@@ -165,8 +161,8 @@ fn details(model: &Model, operation: &OperationFrame) -> Vec<Arg> {
 mod tests {
     use std::rc::Rc;
 
+    use frames::{LoggedOperation, RegionFrame};
     use types::{
-        frame::{LoggedOperation, RegionFrame},
         id::StoreId,
         raft::{LogIndex, LogPosition, Term},
         store::Command,

@@ -1,6 +1,6 @@
 //! Handles input in the form that sends client requests.
 
-use types::workload::WORKLOAD_PARAMETERS;
+use frames::workload::WORKLOAD_PARAMETERS;
 
 use crate::{
     features::client::{ClientForm, CommandKind, Field},

@@ -1,9 +1,7 @@
 //! What the client form offers, and what the workload achieves.
 
-use types::{
-    id::StoreId, permission::Permission, replica_read::Consistency, store::ColumnFamily,
-    workload::SAMPLE_INTERVAL_US,
-};
+use frames::{permission::Permission, workload::SAMPLE_INTERVAL_US};
+use types::{id::StoreId, replica_read::Consistency, store::ColumnFamily};
 
 use super::{CommandKind, Field, replica_option};
 use crate::{

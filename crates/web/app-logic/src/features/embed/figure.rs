@@ -132,7 +132,7 @@ impl FullPage {
 
 #[cfg(test)]
 mod tests {
-    use types::permission::Permission;
+    use frames::permission::Permission;
 
     use super::*;
     use crate::{

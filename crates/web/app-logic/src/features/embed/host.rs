@@ -3,10 +3,10 @@
 //! A request is a string such as `raft-playground/1 7 crash S2`: the version, a request id and a
 //! command. Responses and events are JSON with the same prefix. Requests are untrusted input.
 
+use frames::{Frame, StoreFrame};
 use protocol::{RequestId, Run};
 use serde_json::{Value, json};
 use types::{
-    frame::{Frame, StoreFrame},
     time::VirtualTime,
     verdict::{HistoryVerdict, Invariant},
 };
@@ -219,7 +219,7 @@ fn store_json(store: &StoreFrame) -> Value {
 
 #[cfg(test)]
 mod tests {
-    use types::until::UntilEvent;
+    use frames::until::UntilEvent;
 
     use super::*;
     use crate::{commands::tests::open_page, fixtures::frame};

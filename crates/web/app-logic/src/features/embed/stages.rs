@@ -76,8 +76,9 @@ fn stop_replay_and(session: &Session, intent: Intent) -> Vec<Intent> {
 
 #[cfg(test)]
 mod tests {
+    use frames::action::Action;
     use protocol::{FromConductor, scenario::ScenarioScript};
-    use types::{action::Action, id::StoreId, time::VirtualTime};
+    use types::{id::StoreId, time::VirtualTime};
 
     use super::*;
     use crate::{Event, commands::tests::open_page, fixtures::frame};

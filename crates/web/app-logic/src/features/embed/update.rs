@@ -1,5 +1,6 @@
 //! Handles an embed's startup, its visibility and requests from the host page.
 
+use frames::action::{Action, ActionOutcome, Misuse};
 use protocol::{
     FetchError, FromConductor, Goal, OtherRun, ReplayError, ReplayJob, RequestId, Run,
     ScriptFailure, ToConductor,
@@ -8,10 +9,7 @@ use protocol::{
     scenario::ScenarioScript,
 };
 use serde_json::{Value, json};
-use types::{
-    action::{Action, ActionOutcome, Misuse},
-    time::VirtualTime,
-};
+use types::time::VirtualTime;
 
 use crate::{
     Effect, Model,
@@ -476,7 +474,8 @@ pub(crate) fn execute_host_actions(
 
 #[cfg(test)]
 mod tests {
-    use types::{id::StoreId, until::UntilEvent};
+    use frames::until::UntilEvent;
+    use types::id::StoreId;
 
     use super::*;
     use crate::{

@@ -1,11 +1,9 @@
 //! The lines of the *Events* tab as plain data.
 
+use frames::{FactFrame, Frame, WhyTopic, action::Action, steps::Subject};
 use types::{
-    action::Action,
-    frame::{FactFrame, Frame, WhyTopic},
     id::{RegionId, StoreId},
     raft::{RaftFact, Role, Term},
-    steps::Subject,
     time::VirtualTime,
     view::FactBody,
 };

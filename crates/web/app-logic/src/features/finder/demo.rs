@@ -1,10 +1,10 @@
 //! Injects a bug into the live cluster, and performs the steps that show it.
 
 use bytes::Bytes;
+use frames::action::Action;
 use protocol::Run;
 use symptoms::{Demo, Step, Target};
 use types::{
-    action::Action,
     id::StoreId,
     link::LinkPlan,
     scheduler::OperatorStep,

@@ -2,8 +2,8 @@
 
 mod explanation;
 
+use frames::StoreFrame;
 use types::{
-    frame::StoreFrame,
     id::StoreId,
     raft::{EntryBrief, LogIndex, LogPosition, Term},
 };

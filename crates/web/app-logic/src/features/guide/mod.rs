@@ -3,13 +3,9 @@
 #[cfg(test)]
 mod tests;
 
+use frames::{Frame, OperationState, ProcessStatus, action::Action};
 use serde::{Deserialize, Serialize};
-use types::{
-    action::Action,
-    frame::{Frame, OperationState, ProcessStatus},
-    id::StoreId,
-    raft::Role,
-};
+use types::{id::StoreId, raft::Role};
 
 use crate::{
     Effect, Model, Msg,

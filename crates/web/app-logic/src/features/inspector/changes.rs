@@ -1,8 +1,8 @@
 //! Compares a store's fields and rows with their values before the user's latest action.
 
+use frames::StoreFrame;
 use types::{
     disk::{FieldValue, RowKey},
-    frame::StoreFrame,
     raft::HardState,
     view::{PeerView, RowView, RowsView},
 };

@@ -1,8 +1,8 @@
 //! The fields of the sections *Raft details* and *Process*.
 
+use frames::StoreFrame;
 use protocol::Hashes;
 use types::{
-    frame::StoreFrame,
     id::StoreId,
     raft::{LogPosition, Role},
     store::Region,

@@ -1,12 +1,11 @@
 //! The content of the *Disk* tab.
 
+use frames::{StoreFrame, steps};
 use protocol::{DiskKind, storage};
 use types::{
     disk::{Field as RowField, RowKey},
-    frame::StoreFrame,
     id::RegionId,
     raft::LogIndex,
-    steps,
     view::{RowView, RowsView},
 };
 

@@ -2,7 +2,7 @@
 
 use std::fmt::Display;
 
-use types::frame::WhyTopic;
+use frames::WhyTopic;
 
 use crate::text::{Arg, Message, variants};
 

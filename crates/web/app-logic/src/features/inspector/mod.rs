@@ -13,12 +13,12 @@ pub(crate) mod update;
 
 use std::collections::BTreeSet;
 
+use frames::{ProcessStatus, StoreFrame};
 use protocol::{Answer, Hashes, Query, QueryError, RequestId};
 use serde::{Deserialize, Serialize};
 use strum::IntoStaticStr;
 use types::{
     event::EventId,
-    frame::{ProcessStatus, StoreFrame},
     id::StoreId,
     view::{PeerView, RowsView, StoreView},
 };

@@ -1,8 +1,8 @@
 //! The top of the *Store* tab. It comes from the frame, so it needs no query and never lags.
 
+use frames::{ProcessStatus, StoreFrame, WhyTopic};
 use protocol::DiskKind;
 use types::{
-    frame::{ProcessStatus, StoreFrame, WhyTopic},
     id::StoreId,
     raft::{LogIndex, Role},
 };

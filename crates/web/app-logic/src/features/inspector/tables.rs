@@ -1,7 +1,7 @@
 //! The tables of the *Store* tab: log entries, keys and values, and regions.
 
+use frames::StoreFrame;
 use types::{
-    frame::StoreFrame,
     id::{RegionId, StoreId},
     raft::{LogIndex, LogPosition, Role, Term},
     store::Proposal,

@@ -1,6 +1,7 @@
 //! Handles actions on stores: selecting, inspecting, crashing and injecting bugs.
 
-use types::{action::Action, frame::ProcessStatus, id::StoreId};
+use frames::{ProcessStatus, action::Action};
+use types::id::StoreId;
 
 use crate::{
     Effect, Model, Overlay,

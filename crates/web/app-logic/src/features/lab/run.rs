@@ -1,10 +1,10 @@
 //! Shows runs of the user's own servers on the stage, for *Run your own Raft*.
 
 use bytes::Bytes;
+use frames::action::Action;
 use lab_protocol::Watch;
 use protocol::{FromConductor, Goal, ReplayError, ReplayJob, ReplayResult, RequestId};
 use types::{
-    action::Action,
     id::StoreId,
     store::{ColumnFamily, Command},
     time::VirtualTime,
@@ -189,14 +189,14 @@ const fn request_id_of(message: &FromConductor) -> Option<RequestId> {
 mod tests {
     use std::rc::Rc;
 
+    use frames::action::ActionOutcome;
     use lab_protocol::{FromLab, StageRequest, ToLab};
     use protocol::{OtherRun, ToConductor};
-    use types::action::ActionOutcome;
 
     use super::*;
     use crate::{
-        Event, Msg, commands,
-        commands::DisabledReason,
+        Event, Msg,
+        commands::{self, DisabledReason},
         features::{
             lab::LabMsg,
             playback::TimeMsg,
@@ -312,7 +312,7 @@ mod tests {
         let (mut model, split) = (model, commands::SPLIT.command());
         assert_eq!(reason(&model, split), Some(DisabledReason::OwnServers));
         let shown = Rc::make_mut(model.session.frame.as_mut().expect("a frame"));
-        shown.scheduler = Some(types::frame::ProcessStatus::Up);
+        shown.scheduler = Some(frames::ProcessStatus::Up);
         assert_eq!(reason(&model, split), None);
     }
 
@@ -320,15 +320,14 @@ mod tests {
     fn only_held_messages_can_be_delivered() {
         let mut model = page_with_lab_run(Some((3, 7)));
         let mut deliver = |held| {
-            let message =
-                types::frame::MessageFrame { held, ..crate::fixtures::message(1, 100, 2_000) };
+            let message = frames::MessageFrame { held, ..crate::fixtures::message(1, 100, 2_000) };
             let command = commands::DELIVER.on(crate::cluster::messages::key(&message));
             Rc::make_mut(model.session.frame.as_mut().expect("a frame")).messages = vec![message];
             command.availability(&model).err()
         };
         assert_eq!(deliver(None), Some(DisabledReason::OwnServers));
-        let (since, by) = (VirtualTime::ZERO, types::frame::HoldReason::User);
-        assert_eq!(deliver(Some(types::frame::Held { since, by })), None);
+        let (since, by) = (VirtualTime::ZERO, frames::HoldReason::User);
+        assert_eq!(deliver(Some(frames::Held { since, by })), None);
     }
 
     #[test]

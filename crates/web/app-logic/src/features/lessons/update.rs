@@ -163,11 +163,12 @@ pub(crate) fn on_lesson_message(
 mod tests {
     use std::rc::Rc;
 
+    use frames::RegionFrame;
     use protocol::{
         DiskKind, FromConductor,
         lesson::{Chapter, Entry, Index, LessonView, Text},
     };
-    use types::{frame::RegionFrame, id::RegionId};
+    use types::id::RegionId;
 
     use super::*;
     use crate::{

@@ -1,6 +1,7 @@
 //! The names of commands in the table of logs.
 
-use types::{frame::EntrySummary, raft::EntryKind};
+use frames::EntrySummary;
+use types::raft::EntryKind;
 
 use crate::text::{Arg, Message};
 

@@ -1,5 +1,5 @@
+use frames::{Frame, MAX_FRAME_ENTRIES};
 use types::{
-    frame::{Frame, MAX_FRAME_ENTRIES},
     id::StoreId,
     raft::{EntryBrief, EntryKind, LogIndex, LogPosition, Term},
 };

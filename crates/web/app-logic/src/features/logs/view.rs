@@ -2,8 +2,8 @@
 
 use std::rc::Rc;
 
+use frames::{EntrySummary, Frame, ProcessStatus, StoreFrame};
 use types::{
-    frame::{EntrySummary, Frame, ProcessStatus, StoreFrame},
     id::{RegionId, StoreId},
     raft::{EntryBrief, LogIndex, Role, Term},
     verdict::Invariant,

@@ -54,12 +54,8 @@ impl Command {
 
 #[cfg(test)]
 mod tests {
-    use types::{
-        action::Action,
-        frame::{Frame, ProcessStatus},
-        id::StoreId,
-        permission::Permission,
-    };
+    use frames::{Frame, ProcessStatus, action::Action, permission::Permission};
+    use types::id::StoreId;
 
     use super::*;
     use crate::{

@@ -142,7 +142,8 @@ impl Operation {
 
 #[cfg(test)]
 mod tests {
-    use types::{action::Action, frame::ProcessStatus, permission::Permission, store};
+    use frames::{ProcessStatus, action::Action, permission::Permission};
+    use types::store;
 
     use super::*;
     use crate::{

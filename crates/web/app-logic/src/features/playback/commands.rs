@@ -1,7 +1,7 @@
 //! Commands that control virtual time and navigate the cluster's history.
 
+use frames::until::UntilEvent;
 use protocol::Goal;
-use types::until::UntilEvent;
 
 use crate::{
     Msg,

@@ -8,7 +8,7 @@ pub(crate) mod time;
 pub mod until;
 mod view;
 
-use types::until::Until;
+use frames::until::Until;
 
 pub use self::{
     heading::{Heading, RunTitle},

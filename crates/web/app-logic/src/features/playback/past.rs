@@ -1,8 +1,8 @@
 //! Handles requests to show another moment or run, and to continue from it in a new cluster.
 
+use frames::action::Action;
 use protocol::{Goal, OtherRun, ReplayJob, ReplayResult};
 use types::{
-    action::Action,
     settings::{SettingSpec, TABLE},
     store::ReadMode,
     time::VirtualTime,

@@ -1,10 +1,8 @@
 //! Controls virtual time: play, pause, step, speed, and running until an event.
 
+use frames::until::{Occurrence, Until, UntilEvent};
 use protocol::{Goal, Run};
-use types::{
-    until::{Occurrence, Until, UntilEvent},
-    verdict::Moment,
-};
+use types::verdict::Moment;
 
 use crate::{
     features::{embed::stages, playback::Playback},
@@ -165,10 +163,10 @@ fn request_speed(permille: Option<u32>) -> Vec<Intent> {
 mod tests {
     use std::rc::Rc;
 
+    use frames::FactFrame;
     use protocol::{ReplayError, ToConductor};
     use types::{
         event::EventId,
-        frame::FactFrame,
         id::{RegionId, StoreId},
         raft::{RaftFact, Role, RoleReason, Term},
         time::VirtualTime,
@@ -177,8 +175,8 @@ mod tests {
 
     use super::*;
     use crate::{
-        Effect, Event, Model, Msg, commands,
-        commands::tests::open_page,
+        Effect, Event, Model, Msg,
+        commands::{self, tests::open_page},
         fixtures::frame,
         model::navigation::{go_to, on_seek_failed},
     };

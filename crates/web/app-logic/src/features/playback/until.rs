@@ -1,10 +1,10 @@
 //! The custom stop condition that the user builds in the last row of the *Run until…* menu.
 
-use types::{
-    frame::StoreFrame,
-    raft::{LogIndex, MessageKind, Term},
+use frames::{
+    StoreFrame,
     until::{Until, UntilEvent},
 };
+use types::raft::{LogIndex, MessageKind, Term};
 
 use crate::{cluster::Cluster, features::playback::Playback, session::Session};
 

@@ -2,8 +2,8 @@
 
 pub(crate) mod update;
 
+use frames::action::Action;
 use types::{
-    action::Action,
     raft::{CommitEvidence, LogIndex, RaftFact, Role, RoleReason},
     store::AdminCommand,
     time::VirtualTime,

@@ -86,8 +86,9 @@ impl Presenter {
 
 #[cfg(test)]
 mod tests {
+    use frames::action::Action;
     use protocol::ToConductor;
-    use types::{action::Action, id::StoreId, time::VirtualTime};
+    use types::{id::StoreId, time::VirtualTime};
 
     use super::*;
     use crate::{

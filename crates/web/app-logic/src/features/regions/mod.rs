@@ -2,11 +2,9 @@
 
 mod summary;
 
+use frames::until::{Until, UntilEvent};
 use protocol::{Goal, ReplayMoment, Run, ToConductor};
-use types::{
-    id::RegionId,
-    until::{Until, UntilEvent},
-};
+use types::id::RegionId;
 
 use crate::{
     Effect,

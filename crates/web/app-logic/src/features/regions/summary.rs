@@ -1,8 +1,7 @@
 //! What the region bar and the region menu show about each region.
 
+use frames::{Frame, RegionFrame, action::Action};
 use types::{
-    action::Action,
-    frame::{Frame, RegionFrame},
     id::{RegionId, StoreId},
     store::Region,
 };

@@ -1,10 +1,10 @@
 //! Cluster-wide commands.
 
-use protocol::DiskKind;
-use types::{
+use frames::{
     action::{Action, MAX_STORES},
     permission::Permission,
 };
+use protocol::DiskKind;
 
 use crate::{
     Msg, Overlay,

@@ -1,11 +1,11 @@
 //! Tests of the settings forms and of settings in the URL.
 
-use protocol::{DiskKind, FromConductor, ToConductor};
-use types::{
+use frames::{
+    Frame,
     action::{Action, ActionOutcome, Misuse},
-    frame::Frame,
-    settings::Settings,
 };
+use protocol::{DiskKind, FromConductor, ToConductor};
+use types::settings::Settings;
 
 use crate::{
     Effect, Event, Model, Msg, Overlay, commands,

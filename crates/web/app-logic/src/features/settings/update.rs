@@ -1,11 +1,8 @@
 //! Handles settings and the cluster lifecycle: forms, the URL and starting clusters.
 
+use frames::{action::Action, permission::Permission};
 use protocol::{ClusterName, Query, ToConductor};
-use types::{
-    action::Action,
-    permission::Permission,
-    settings::{ElectionWarning, SettingError, Settings},
-};
+use types::settings::{ElectionWarning, SettingError, Settings};
 
 use crate::{
     Effect, Model, Overlay,

@@ -1,14 +1,9 @@
 //! The client and the scheduler, as the stage shows them.
 
-use types::{
-    frame::{
-        Frame, OperationFrame, OperationState, ProcessStatus, SchedulerCommand,
-        SchedulerCommandKind,
-    },
-    id::StoreId,
-    scheduler::OperatorStep,
-    store::CommandResult,
+use frames::{
+    Frame, OperationFrame, OperationState, ProcessStatus, SchedulerCommand, SchedulerCommandKind,
 };
+use types::{id::StoreId, scheduler::OperatorStep, store::CommandResult};
 
 use crate::text::{Message, format::display_bytes, variants};
 

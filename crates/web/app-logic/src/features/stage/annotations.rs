@@ -193,7 +193,7 @@ fn cut_end(layout: &Layout, inner: Point, gap: Point) -> Point {
 
 #[cfg(test)]
 mod tests {
-    use types::frame::{Quorum, Tally};
+    use frames::{Quorum, Tally};
 
     use super::*;
 

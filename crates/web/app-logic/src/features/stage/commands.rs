@@ -1,8 +1,8 @@
 //! Commands for a single in-flight message.
 
-use types::{
+use frames::{
+    HoldReason,
     action::{Action, MessageAction},
-    frame::HoldReason,
     permission::Permission,
 };
 
@@ -152,13 +152,9 @@ pub(crate) fn message_actions(
 
 #[cfg(test)]
 mod tests {
+    use frames::{Frame, Held, MessageFrame, action::Action};
     use protocol::{Run, ToConductor};
-    use types::{
-        action::Action,
-        frame::{Frame, Held, MessageFrame},
-        id::RegionId,
-        time::VirtualTime,
-    };
+    use types::{id::RegionId, time::VirtualTime};
 
     use super::*;
     use crate::{

@@ -35,7 +35,8 @@ fn describe_store(store: &StoreScene) -> Message {
 
 #[cfg(test)]
 mod tests {
-    use types::{frame::ProcessStatus, raft::LogIndex};
+    use frames::ProcessStatus;
+    use types::raft::LogIndex;
 
     use super::*;
     use crate::{commands::tests::open_page, fixtures::frame, text::english};

@@ -353,7 +353,7 @@ impl Loss {
 
 #[cfg(test)]
 mod tests {
-    use types::frame::{Frame, LossReason, LostMessage};
+    use frames::{Frame, LossReason, LostMessage};
 
     use super::*;
     use crate::fixtures::{frame, message};

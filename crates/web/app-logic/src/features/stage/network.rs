@@ -1,7 +1,8 @@
 //! Handles changes to network partitions and links. To create a partition, the user either selects
 //! the stores to cut off (the far side) or draws a line between the stores.
 
-use types::{action::Action, id::StoreId};
+use frames::action::Action;
+use types::id::StoreId;
 
 use crate::{
     cluster::{

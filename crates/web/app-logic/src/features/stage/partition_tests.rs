@@ -1,9 +1,7 @@
 //! Tests of choosing and applying a partition.
 
-use types::{
-    frame::{Quorum, Tally},
-    id::StoreId,
-};
+use frames::{Quorum, Tally};
+use types::id::StoreId;
 
 use crate::{
     Model, Msg,

@@ -3,12 +3,8 @@
 
 use std::{cmp::Reverse, rc::Rc};
 
-use types::{
-    frame::{Frame, Quorum, StoreFrame, Tally},
-    id::StoreId,
-    joint::JointVoters,
-    link::LinkPlan,
-};
+use frames::{Frame, Quorum, StoreFrame, Tally};
+use types::{id::StoreId, joint::JointVoters, link::LinkPlan};
 
 use super::{
     actors::{ClientScene, SchedulerScene},

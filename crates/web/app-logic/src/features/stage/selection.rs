@@ -1,6 +1,7 @@
 //! What the user has selected on the stage, and the tool that is active.
 
-use types::{id::StoreId, permission::Permission};
+use frames::permission::Permission;
+use types::id::StoreId;
 
 use super::{Prompt, Scene, Subjects};
 use crate::{

@@ -2,11 +2,11 @@
 
 use std::cmp::Ordering;
 
+use frames::{Frame, ProcessStatus, StoreFrame};
 use types::{
-    action::CrashMoment,
-    frame::{Frame, ProcessStatus, StoreFrame},
     id::StoreId,
     raft::{LogIndex, Role, Term},
+    view::CrashMoment,
 };
 
 use super::actors::Severity;

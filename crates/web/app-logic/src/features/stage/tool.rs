@@ -216,7 +216,7 @@ pub(crate) fn use_tool_on(model: &mut Model, store: StoreId, real_ms: f64) -> Ve
 
 #[cfg(test)]
 mod tests {
-    use types::action::Action;
+    use frames::action::Action;
 
     use super::*;
     use crate::{

@@ -1,8 +1,8 @@
 //! The messages and election timers of one frame.
 
+use frames::{Frame, LossReason, MessageDetail, MessageFrame, ProcessStatus};
 use types::{
     event::EventId,
-    frame::{Frame, LossReason, MessageDetail, MessageFrame, ProcessStatus},
     id::{RegionId, StoreId},
     raft::{MessageKind, Role, Term},
     time::VirtualTime,

@@ -1,10 +1,12 @@
 //! The functions that do a step's job in the courses and in this project.
 
-use types::{
+use frames::{
+    EntrySummary,
     action::Action,
-    frame::EntrySummary,
-    raft::{MessageKind, Preset},
     steps::{SentMessage, Step, StepKind, Steps, Subject, WritePurpose},
+};
+use types::{
+    raft::{MessageKind, Preset},
     view::RegionChange,
 };
 

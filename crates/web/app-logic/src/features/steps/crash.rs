@@ -1,11 +1,11 @@
 //! *Crash here*: what survives if the store crashes after the current step.
 
-use types::{
+use frames::{
     action::Action,
-    id::StoreId,
     permission::Permission,
     steps::{Branch, EntryFate, Step, StepKind, Steps, Subject},
 };
+use types::id::StoreId;
 
 use super::{
     Crash, OpenSubject, StepDetails,

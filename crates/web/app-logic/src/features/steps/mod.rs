@@ -10,12 +10,12 @@ mod view;
 
 use std::rc::Rc;
 
-use protocol::{RequestId, lesson::Inside};
-use types::{
-    frame::StoreFrame,
-    id::{RegionId, StoreId},
+use frames::{
+    StoreFrame,
     steps::{Branch, Step, StepKind, Steps, Subject},
 };
+use protocol::{RequestId, lesson::Inside};
+use types::id::{RegionId, StoreId};
 
 pub(crate) use self::text::{describe_step, title};
 pub use self::{

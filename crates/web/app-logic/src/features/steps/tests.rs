@@ -2,14 +2,16 @@
 
 use std::{fs, path::Path};
 
+use frames::{
+    OperationState,
+    action::Action,
+    steps::{StepMoment, WriteBatch, WritePurpose},
+};
 use protocol::{FromConductor, Goal, ReplayJob, ReplayMoment, ReplayResult, ToConductor};
 use types::{
-    action::Action,
     event::EventId,
-    frame::OperationState,
     id::{Cycle, PeerId},
     raft::LogPosition,
-    steps::{StepMoment, WriteBatch, WritePurpose},
     store::{AdminCommand, AdminRequest, Command},
     time::VirtualTime,
 };
@@ -66,7 +68,7 @@ fn handle(page: &mut Model, event: Event, steps: &Steps) -> Vec<ReplayJob> {
         match job {
             ReplayJob::Steps { .. } => result.steps = Some(Box::new(steps.clone())),
             ReplayJob::Go { to: Goal::Moment(ReplayMoment { event, .. }), .. } => {
-                result.frame = Some(Box::new(types::frame::Frame { event, ..frame(500) }));
+                result.frame = Some(Box::new(frames::Frame { event, ..frame(500) }));
             }
             _ => {}
         }

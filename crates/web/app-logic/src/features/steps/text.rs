@@ -1,12 +1,14 @@
 //! What the page says about a step. The values come from the step; only the sentences are fixed.
 
+use frames::{
+    MessageDetail, OperationState,
+    steps::{CrashLoss, SentMessage, Step, StepKind, WritePurpose},
+};
 use types::{
     admin::AdminState,
     disk::Table,
-    frame::{MessageDetail, OperationState},
     id::PeerId,
     raft::{LogPosition, MessageKind},
-    steps::{CrashLoss, SentMessage, Step, StepKind, WritePurpose},
     store::{Region, ReplyError},
     view::{ReadyReport, RegionChange},
 };

@@ -2,16 +2,15 @@
 
 use std::rc::Rc;
 
+use frames::{
+    action::Action,
+    steps::{StepKind, Steps, Subject},
+};
 use protocol::{
     Goal, OtherRun, ReplayError, ReplayJob, ReplayMoment, ReplayResult, RequestId, Run,
     ToConductor, lesson::Inside,
 };
-use types::{
-    action::Action,
-    id::StoreId,
-    steps::{StepKind, Steps, Subject},
-    store::AdminCommand,
-};
+use types::{id::StoreId, store::AdminCommand};
 
 use super::{Crash, OpenSubject, Stepper};
 use crate::{

@@ -1,10 +1,10 @@
 //! The content of the *Steps* tab.
 
-use types::{
+use frames::{
     action::Action,
-    id::StoreId,
     steps::{StepKind, Steps, Subject},
 };
+use types::id::StoreId;
 
 use super::{
     Counterpart, CrashView, OpenSubject, StepDetails,

@@ -1,12 +1,10 @@
 //! The question and the answer of a *Why?* query, as text.
 
+use frames::{Frame, ProcessStatus, StoreFrame, TimelineItem, WhyTopic, steps::Subject};
 use protocol::Goal;
 use types::{
-    action::OperationId,
-    frame::{Frame, ProcessStatus, StoreFrame, TimelineItem, WhyTopic},
-    id::StoreId,
+    id::{OperationId, StoreId},
     raft::{LogIndex, LogPosition, RaftFact, Role, VoteVerdict},
-    steps::Subject,
     time::VirtualTime,
     view::{FIRST_TERM, FactBody},
 };

@@ -2,12 +2,9 @@
 
 mod answer;
 
+use frames::{MessageFrame, StoreFrame, TimelineItem, WhyTopic, steps::Subject};
 use protocol::{ReplayError, ReplayJob, RequestId, ToConductor};
-use types::{
-    event::EventId,
-    frame::{MessageFrame, StoreFrame, TimelineItem, WhyTopic},
-    steps::Subject,
-};
+use types::event::EventId;
 
 use crate::{
     Effect,

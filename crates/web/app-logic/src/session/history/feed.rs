@@ -5,9 +5,8 @@ use std::{
     mem::{Discriminant, discriminant},
 };
 
+use frames::{FactFrame, Frame, action::Action};
 use types::{
-    action::Action,
-    frame::{FactFrame, Frame},
     id::{PeerId, RegionId, StoreId},
     raft::{CommitEvidence, RaftFact, Role, VoteVerdict},
     store::{PeerMeta, Region},

@@ -1,9 +1,7 @@
 //! The flight of a message from its sender to its outcome.
 
-use types::{
-    frame::{Frame, MessageFrame},
-    time::VirtualTime,
-};
+use frames::{Frame, MessageFrame};
+use types::time::VirtualTime;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Flight {

@@ -6,9 +6,8 @@ pub mod timeline;
 
 use std::collections::BTreeMap;
 
+use frames::{Frame, ProcessStatus, StoreFrame, TimelineItem, action::Action};
 use types::{
-    action::Action,
-    frame::{Frame, ProcessStatus, StoreFrame, TimelineItem},
     id::StoreId,
     time::{US_PER_MS, VirtualTime},
 };

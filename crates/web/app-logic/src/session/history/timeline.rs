@@ -6,15 +6,17 @@
 
 use std::collections::{BTreeMap, HashMap, VecDeque};
 
-use types::{
+use frames::{
+    Frame, LostMessage, MAX_FRAME_ARRIVALS, ProcessStatus, StoreFrame,
     action::Action,
+    workload::{LoadSample, SAMPLE_INTERVAL_US},
+};
+use types::{
     event::EventId,
-    frame::{Frame, LostMessage, MAX_FRAME_ARRIVALS, ProcessStatus, StoreFrame},
     id::{RegionId, StoreId},
     raft::{MessageKind, RaftFact, Role, Term},
     time::VirtualTime,
     view::{FactBody, RegionChange},
-    workload::{LoadSample, SAMPLE_INTERVAL_US},
 };
 
 use crate::{
@@ -401,11 +403,10 @@ fn role_after_fact(before: Option<&RegionRole>, body: &FactBody) -> Option<Regio
 
 #[cfg(test)]
 mod tests {
+    use frames::{FactFrame, LossReason, MessageFrame};
     use types::{
-        action::CrashMoment,
-        frame::{FactFrame, LossReason, MessageFrame},
         raft::RoleReason,
-        view::Fact,
+        view::{CrashMoment, Fact},
     };
 
     use super::*;

@@ -4,7 +4,7 @@ use app_logic::{
     features::client::{OperationView, Outcome},
     text::format::find_duplicate_append,
 };
-use types::frame::WhyTopic;
+use frames::WhyTopic;
 use yew::prelude::*;
 
 use crate::{

@@ -5,7 +5,7 @@ use app_logic::{
     features::client::{ClientMsg, workload_statistics},
     text::Arg,
 };
-use types::workload::WORKLOAD_PARAMETERS;
+use frames::workload::WORKLOAD_PARAMETERS;
 use yew::prelude::*;
 
 use crate::{

@@ -5,7 +5,7 @@ use app_logic::features::{
     regions::RegionMsg,
     why::WhyMsg,
 };
-use types::frame::WhyTopic;
+use frames::WhyTopic;
 use yew::prelude::*;
 
 use super::section::Unavailable;

@@ -10,12 +10,13 @@ use app_logic::{
         variants::command_text,
     },
 };
+use frames::action::Action;
 use i18n::Arg;
 use lab_protocol::{
     Command,
     view::{Client, Disk, DiskRow, MAX_DISK_ROWS, Operation},
 };
-use types::{action::Action, scheduler::OperatorRequest};
+use types::scheduler::OperatorRequest;
 use web_sys::Element;
 use yew::prelude::*;
 

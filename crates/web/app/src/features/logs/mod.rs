@@ -4,7 +4,7 @@ mod row;
 mod table;
 
 use app_logic::features::{logs::LogsView, why::WhyMsg};
-use types::frame::WhyTopic;
+use frames::WhyTopic;
 use yew::prelude::*;
 
 use crate::{

@@ -3,7 +3,8 @@
 use std::rc::Rc;
 
 use app_logic::features::logs::{Cell, Columns, Direction, EntryId, LogEntry, LogRow, Standing};
-use types::{frame::WhyTopic, raft::LogIndex};
+use frames::WhyTopic;
+use types::raft::LogIndex;
 use yew::prelude::*;
 
 use crate::{features::term_class, hooks::use_translation, ui::Icon};

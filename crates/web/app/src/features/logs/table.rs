@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use app_logic::features::logs::{Columns, Direction, EntryId, LogsView, Space};
-use types::frame::WhyTopic;
+use frames::WhyTopic;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement};
 use yew::prelude::*;

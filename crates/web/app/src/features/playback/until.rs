@@ -10,10 +10,10 @@ use app_logic::{
     },
     text::variants::message_key,
 };
+use frames::until::{Until, UntilEvent};
 use types::{
     id::StoreId,
     raft::{LogIndex, MessageKind, Term},
-    until::{Until, UntilEvent},
 };
 use yew::prelude::*;
 

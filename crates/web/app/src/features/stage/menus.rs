@@ -7,7 +7,8 @@ use app_logic::{
         stage::{Scene, StoreScene},
     },
 };
-use types::{id::StoreId, permission::Permission};
+use frames::permission::Permission;
+use types::id::StoreId;
 use yew::prelude::*;
 
 use super::{actors::SCHEDULER_ID, link_menu::LinkMenu, message_menu::MessageMenu, store};

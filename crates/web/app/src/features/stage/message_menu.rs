@@ -5,7 +5,7 @@ use app_logic::{
     features::{stage::MessageMsg, why::response_cause},
     text::{Message, format::format_seconds, variants},
 };
-use types::frame::{MessageDetail, WhyTopic};
+use frames::{MessageDetail, WhyTopic};
 use yew::prelude::*;
 
 use super::messages::element_id;

@@ -1,7 +1,7 @@
 //! The button that opens the steps of an operation.
 
 use app_logic::features::steps::StepsMsg;
-use types::steps::Subject;
+use frames::steps::Subject;
 use yew::prelude::*;
 
 use crate::hooks::{use_dispatch, use_selector, use_translation};

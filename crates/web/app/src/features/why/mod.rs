@@ -4,7 +4,7 @@ mod cause;
 mod dialog;
 
 use app_logic::features::why::WhyMsg;
-use types::frame::WhyTopic;
+use frames::WhyTopic;
 use yew::prelude::*;
 
 use crate::hooks::{use_dispatch, use_translation};

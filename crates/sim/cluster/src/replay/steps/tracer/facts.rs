@@ -1,10 +1,9 @@
 //! The steps that stores report as facts.
 
+use frames::{EntrySummary, steps::StepKind};
 use types::{
-    frame::EntrySummary,
     id::RegionId,
     raft::{Entry, EntryKind, LogPosition, RaftFact, Role},
-    steps::StepKind,
     store::{Proposal, RequestId},
     view::{Fact, FactBody, RegionChange},
 };

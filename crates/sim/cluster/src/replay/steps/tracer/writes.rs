@@ -1,10 +1,10 @@
 //! The transactions that are steps.
 
+use frames::steps::{StepKind, WritePurpose};
 use types::{
     id::{Cycle, RegionId},
     io::Input,
     raft::EntryKind,
-    steps::{StepKind, WritePurpose},
 };
 
 use super::{Context, Tracer};

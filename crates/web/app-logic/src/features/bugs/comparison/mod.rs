@@ -4,9 +4,9 @@ mod view;
 
 use std::rc::Rc;
 
+use frames::{Frame, ProcessStatus};
 use protocol::{Compared, Difference};
 use types::{
-    frame::{Frame, ProcessStatus},
     id::StoreId,
     raft::{LogIndex, LogPosition, Role, Term},
     time::VirtualTime,

@@ -2,7 +2,8 @@
 
 use std::rc::Rc;
 
-use types::{frame::FactFrame, id::StoreId, time::VirtualTime};
+use frames::FactFrame;
+use types::{id::StoreId, time::VirtualTime};
 
 use super::{ComparedRun, Comparison};
 use crate::{

@@ -1,14 +1,14 @@
 //! Tests of the report on the user's latest action.
 
 use bytes::Bytes;
+use frames::{FactFrame, ProcessStatus, RegionFrame, action::AdminOperation, recovery::Outage};
 use protocol::{Answer, FromConductor, Goal, ReplayJob, ReplayResult, Run};
 use types::{
-    admin::{AdminError, AdminId, AdminOperation, AdminState},
+    admin::{AdminError, AdminId, AdminState},
     disk::{Row, RowKey, RowValue},
-    frame::{FactFrame, ProcessStatus, RegionFrame},
     id::RegionId,
     raft::{RaftFact, Role, Term},
-    recovery::{Outage, RecoveryPlan},
+    recovery::RecoveryPlan,
     scheduler::OperatorStep,
     store::{AdminCommand, AdminRequest},
     time::VirtualTime,

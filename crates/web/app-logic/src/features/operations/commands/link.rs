@@ -1,7 +1,7 @@
 //! Commands for the network links between stores. A command targets one direction of a link, both
 //! directions, or all links of a store.
 
-use types::{action::Action, permission::Permission};
+use frames::{action::Action, permission::Permission};
 
 use crate::{
     Msg, Overlay,

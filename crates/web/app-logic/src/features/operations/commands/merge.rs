@@ -1,8 +1,7 @@
 //! The command that merges two adjacent regions.
 
+use frames::{action::Action, permission::Permission};
 use types::{
-    action::Action,
-    permission::Permission,
     scheduler::{OperatorRequest, OperatorStep},
     store::AdminCommand,
 };

@@ -1,6 +1,7 @@
 //! Network commands: partitions and blocked links.
 
-use types::{action::Action, id::StoreId, permission::Permission};
+use frames::{action::Action, permission::Permission};
+use types::id::StoreId;
 
 use crate::{
     Msg,

@@ -1,6 +1,6 @@
 //! Unsafe recovery, and the warning before an action makes it necessary.
 
-use types::{action::Action, permission::Permission};
+use frames::{action::Action, permission::Permission};
 
 use crate::{
     Msg,
@@ -47,11 +47,11 @@ pub fn quorum_warning(session: &Session, command: Command) -> Option<Message> {
 
 #[cfg(test)]
 mod tests {
-    use types::{
-        frame::ProcessStatus,
-        id::{RegionId, StoreId},
+    use frames::{
+        ProcessStatus,
         recovery::{Outage, RecoveryFrame},
     };
+    use types::id::{RegionId, StoreId};
 
     use super::*;
     use crate::{

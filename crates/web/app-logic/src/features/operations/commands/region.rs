@@ -5,10 +5,9 @@
 //! disabled, and the others are sent directly to a peer.
 
 use bytes::Bytes;
+use frames::{action::Action, permission::Permission};
 use types::{
-    action::Action,
     id::{RegionId, StoreId},
-    permission::Permission,
     raft::Role,
     scheduler::{OperatorRequest, OperatorStep},
     store::{AdminCommand, AdminRequest},

@@ -1,10 +1,9 @@
 //! Tests of the region commands.
 
 use bytes::Bytes;
+use frames::{Frame, ProcessStatus, RegionFrame, action::Action};
 use protocol::{FromConductor, ToConductor};
 use types::{
-    action::Action,
-    frame::{Frame, ProcessStatus, RegionFrame},
     id::{PeerId, RegionId, StoreId},
     raft::{Role, Term},
     scheduler::OperatorRequest,

@@ -1,9 +1,7 @@
 //! Commands for the scheduler, which moves replicas and leaders.
 
-use types::{
-    action::Action, id::StoreId, permission::Permission, scheduler::OperatorRequest,
-    settings::Settings,
-};
+use frames::{action::Action, permission::Permission};
+use types::{id::StoreId, scheduler::OperatorRequest, settings::Settings};
 
 use crate::{
     Model, Msg,

@@ -1,12 +1,11 @@
 //! Commands for a store's process and disk.
 
-use types::{
-    action::{Action, CrashMoment, Identity},
-    frame::ProcessStatus,
-    id::StoreId,
+use frames::{
+    ProcessStatus,
+    action::{Action, Identity},
     permission::Permission,
-    time::ClockRate,
 };
+use types::{id::StoreId, time::ClockRate, view::CrashMoment};
 
 use crate::{
     Model, Msg,

@@ -1,7 +1,8 @@
 //! The command that changes several voters at once using joint consensus. The user selects the new
 //! voters in the cluster diagram.
 
-use types::{action::Action, id::StoreId, permission::Permission, store::AdminCommand};
+use frames::{action::Action, permission::Permission};
+use types::{id::StoreId, store::AdminCommand};
 
 use crate::{
     Msg,
@@ -71,12 +72,11 @@ pub fn change_voters_action(session: &Session, stage: &Stage) -> Result<Action, 
 
 #[cfg(test)]
 mod tests {
+    use frames::{Frame, Members, ProcessStatus, RegionFrame, until::UntilEvent};
     use protocol::{Run, ToConductor};
     use types::{
-        frame::{Frame, Members, ProcessStatus, RegionFrame},
         joint::JointVoters,
         raft::{EntryBrief, EntryKind, LogIndex, LogPosition, Term},
-        until::UntilEvent,
     };
 
     use super::*;

@@ -1,10 +1,7 @@
 //! The command that writes a value with one click.
 
-use types::{
-    action::Action,
-    permission::Permission,
-    store::{Command, Region},
-};
+use frames::{action::Action, permission::Permission};
+use types::store::{Command, Region};
 
 use crate::{Model, Msg, cluster::split_keys::default_split_key, commands::Definition};
 

@@ -2,8 +2,9 @@
 
 use std::rc::Rc;
 
+use frames::action::Action;
 use protocol::{Compared, FromConductor, ReplayError, RequestId, Run, ToConductor};
-use types::{action::Action, id::StoreId, time::VirtualTime};
+use types::{id::StoreId, time::VirtualTime};
 
 use super::*;
 use crate::{

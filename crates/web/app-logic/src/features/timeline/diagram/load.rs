@@ -2,10 +2,8 @@
 
 use std::fmt::Write as _;
 
-use types::{
-    time::VirtualTime,
-    workload::{LoadSample, SAMPLE_INTERVAL_US},
-};
+use frames::workload::{LoadSample, SAMPLE_INTERVAL_US};
+use types::time::VirtualTime;
 
 use super::{DiagramSource, Projection, Span};
 use crate::text::decimals::px;

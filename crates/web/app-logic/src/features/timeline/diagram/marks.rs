@@ -1,8 +1,8 @@
 //! Icons that mark the user's actions and major events.
 
+use frames::action::Action;
 use protocol::lab::KeyMoment;
 use types::{
-    action::Action,
     id::StoreId,
     raft::RaftFact,
     scheduler::{OperatorRequest, OperatorStep},

@@ -9,8 +9,9 @@ mod rows;
 #[cfg(test)]
 mod tests;
 
+use frames::Frame;
 use protocol::lab::KeyMoment;
-use types::{frame::Frame, time::VirtualTime};
+use types::time::VirtualTime;
 
 pub use self::{
     axis::{Axis, Tick},

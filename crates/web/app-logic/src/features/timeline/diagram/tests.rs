@@ -1,8 +1,5 @@
-use types::{
-    frame::{Frame, ProcessStatus},
-    id::StoreId,
-    time::VirtualTime,
-};
+use frames::{Frame, ProcessStatus};
+use types::{id::StoreId, time::VirtualTime};
 
 use super::*;
 use crate::fixtures::{frame, message};

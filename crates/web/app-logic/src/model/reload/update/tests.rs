@@ -1,14 +1,13 @@
 //! Tests for restoring the view state and exercises after a page reload.
 
+use frames::{Frame, action::Action};
 use protocol::{
     DiskKind, FromConductor, ReplayResult, Run, ToConductor,
     lesson::{FromLesson, StepState},
     scenario::ScenarioScript,
 };
 use types::{
-    action::Action,
     event::EventId,
-    frame::Frame,
     id::{RegionId, StoreId},
     time::VirtualTime,
 };

@@ -1,9 +1,10 @@
+use frames::{action::Action, permission::Permission};
 use protocol::{
     Run, ToConductor,
     lesson::{FromLesson, Text},
     scenario::ScenarioScript,
 };
-use types::{action::Action, id::StoreId, permission::Permission, settings::Settings};
+use types::{id::StoreId, settings::Settings};
 
 use super::*;
 use crate::{

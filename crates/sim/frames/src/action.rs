@@ -1,26 +1,25 @@
 //! User actions on a running cluster. Every action is recorded.
 
-use serde::{Deserialize, Serialize};
-use strum::{IntoStaticStr, VariantNames};
-
-use crate::{
-    event::OutputId,
-    id::{RegionId, StoreId, number},
-    link::LinkPlan,
-    permission::Permission,
-    scheduler::OperatorRequest,
-    settings::SettingError,
-    store::{AdminCommand, AdminRequest, Command},
-    time::ClockRate,
-    workload::Workload,
-};
 use std::fmt;
 
-number! {
-    /// Identifies an operation of the UI's key-value client: one command, including all its
-    /// retries.
-    OperationId, "op "
-}
+use serde::{Deserialize, Serialize};
+use strum::{IntoStaticStr, VariantNames};
+use types::{
+    admin::{AdminId, AdminState},
+    event::OutputId,
+    id::{OperationId, RegionId, StoreId},
+    link::LinkPlan,
+    scheduler::OperatorRequest,
+    settings::SettingError,
+    store::{
+        AdminCommand, AdminRequest, Command, MAX_BATCH_BYTES, MAX_BATCH_CHANGES, MAX_KEY_BYTES,
+        MAX_VALUE_BYTES,
+    },
+    time::{ClockRate, VirtualTime},
+    view::CrashMoment,
+};
+
+use crate::{permission::Permission, workload::Workload};
 
 /// An action performed by a user or a script.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, IntoStaticStr, VariantNames)]
@@ -57,10 +56,10 @@ pub enum Action {
         /// The links to block, as (sender, receiver) pairs.
         ways: Vec<(StoreId, StoreId)>,
     },
-    /// Sends an admin command to a store. [`Frame::admin`](crate::frame::Frame::admin) reports the
+    /// Sends an admin command to a store. [`Frame::admin`](crate::Frame::admin) reports the
     /// outcome.
     Admin { store: StoreId, request: AdminRequest },
-    /// Sends a request to the scheduler. [`Frame::admin`](crate::frame::Frame::admin) reports the
+    /// Sends a request to the scheduler. [`Frame::admin`](crate::Frame::admin) reports the
     /// outcome.
     Operator {
         /// The request, such as moving a replica or splitting a region.
@@ -132,20 +131,9 @@ pub enum Action {
     /// `None` stops the workload. If the disks are persistent, reloading the page also stops it.
     Workload(Option<Workload>),
     /// Forces a new configuration on a region that has lost its quorum (unsafe recovery).
-    /// Acknowledged writes can be lost. [`Frame::recovery`](crate::frame::Frame::recovery) lists
+    /// Acknowledged writes can be lost. [`Frame::recovery`](crate::Frame::recovery) lists
     /// them.
     Recover { region: RegionId },
-}
-
-/// A point in a store's execution at which a crash can be scheduled.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-pub enum CrashMoment {
-    /// The store has voted, for itself or another store, but has not persisted the vote yet.
-    BeforeVote,
-    /// The store has persisted new entries, but has not acknowledged them or seen them committed.
-    AfterAppend,
-    /// The store has persisted a snapshot's metadata, but not its data.
-    InSnapshot,
 }
 
 /// The duration of a disk stall, in virtual milliseconds.
@@ -387,11 +375,12 @@ pub enum Misuse {
     Recovering { region: RegionId },
 }
 
-/// The maximum key size, in bytes.
-pub const MAX_KEY_BYTES: u64 = 4 * 1024;
-/// The maximum value size, in bytes.
-pub const MAX_VALUE_BYTES: u64 = 1024 * 1024;
-/// The maximum number of changes in a batch.
-pub const MAX_BATCH_CHANGES: u64 = 1_000;
-/// The maximum total size of the keys and values in a batch, in bytes.
-pub const MAX_BATCH_BYTES: u64 = MAX_VALUE_BYTES + MAX_KEY_BYTES;
+/// An [`Action::Admin`] or [`Action::Operator`] and its outcome.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct AdminOperation {
+    pub id: AdminId,
+    pub action: Action,
+    pub state: AdminState,
+    /// The time at which the request ended, or at which it was submitted if it is still pending.
+    pub updated_at: VirtualTime,
+}

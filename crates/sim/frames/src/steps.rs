@@ -3,18 +3,17 @@
 
 use serde::{Deserialize, Serialize};
 use strum::IntoStaticStr;
-
-use crate::{
-    action::Action,
+use types::{
     admin::AdminState,
     event::EventId,
-    frame::{EntrySummary, MessageDetail, OperationState},
     id::{Cycle, RegionId, StoreId},
     raft::{LogIndex, LogPosition, MessageKind, Role, Term},
     store::{CommandResult, Region, ReplyError},
     time::VirtualTime,
-    view::{Fact, ReadyReport, RegionChange, RowView},
+    view::{Fact, PeerMemory, ReadyReport, RegionChange, RowView},
 };
+
+use crate::{EntrySummary, MessageDetail, OperationState, action::Action};
 
 /// What to step through.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -288,17 +287,6 @@ pub struct CrashLoss {
     pub saved: SavedRows,
     /// The transaction in progress, which either completes as a whole or has no effect.
     pub in_flight: Option<Cycle>,
-}
-
-/// The volatile state of a peer.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-pub struct PeerMemory {
-    pub role: Role,
-    pub last: LogIndex,
-    pub commit: LogIndex,
-    pub applied: LogIndex,
-    /// The number of proposals whose clients wait for a response.
-    pub callbacks: usize,
 }
 
 /// Where a [`Branch`] crashes a store.

@@ -2,13 +2,13 @@
 
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
-
-use super::Frame;
-use crate::{
-    action::{Identity, OperationId},
-    id::StoreId,
+use types::{
+    id::{OperationId, StoreId},
     verdict::{Cause, Invariant, Moment},
 };
+
+use super::Frame;
+use crate::action::Identity;
 
 /// The damage since the cluster was created, apart from the reports of unsafe recoveries. Unlike
 /// the checks, which start over, it survives a reload.

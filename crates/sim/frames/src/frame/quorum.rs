@@ -1,7 +1,8 @@
 //! Which stores form a quorum, and which disks have an entry.
 
+use types::{id::StoreId, raft::LogIndex};
+
 use super::{Frame, Members, ProcessStatus, StoreFrame};
-use crate::{id::StoreId, raft::LogIndex};
 
 /// How many voters of a configuration are running.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

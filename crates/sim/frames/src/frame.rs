@@ -17,23 +17,25 @@ pub use self::{
     quorum::{Quorum, Tally},
     summary::EntrySummary,
 };
-use crate::{
-    action::{Action, CrashMoment, OperationId},
-    admin::AdminOperation,
+use types::{
     event::{EventId, OutputId},
-    id::{Cycle, Incarnation, PeerId, RegionId, StoreId},
+    id::{Cycle, Incarnation, OperationId, PeerId, RegionId, StoreId},
     io::Stop,
     joint::JointVoters,
     link::LinkOverride,
     raft::{EntryBrief, LogIndex, LogPosition, MessageKind, Role, Term},
-    recovery::RecoveryFrame,
     replica_read::RequestCost,
     settings::Settings,
-    steps::Subject,
     store::{Command, CommandResult, Region, ReplyError},
     time::{ClockRate, VirtualTime},
     verdict::Checks,
-    view::Fact,
+    view::{CrashMoment, Fact},
+};
+
+use crate::{
+    action::{Action, AdminOperation},
+    recovery::RecoveryFrame,
+    steps::Subject,
     workload::LoadFrame,
 };
 

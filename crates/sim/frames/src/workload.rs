@@ -127,7 +127,7 @@ impl LoadSample {
     }
 }
 
-/// The workload's state and statistics, as part of a [`Frame`](crate::frame::Frame).
+/// The workload's state and statistics, as part of a [`Frame`](crate::Frame).
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LoadFrame {
     /// The running workload, if any.

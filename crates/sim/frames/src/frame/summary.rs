@@ -1,12 +1,12 @@
 //! Short descriptions of log entries.
 
 use serde::{Deserialize, Serialize};
-
-use super::StoreFrame;
-use crate::{
+use types::{
     id::{RegionId, StoreId},
     raft::LogIndex,
 };
+
+use super::StoreFrame;
 
 /// The command in a log entry. Long keys and values are cut off with an ellipsis.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

@@ -1,10 +1,8 @@
 //! The messages of the client and the scheduler, which do not travel between stores.
 
 use serde::{Deserialize, Serialize};
-
-use crate::{
-    action::OperationId,
-    id::{RegionId, StoreId},
+use types::{
+    id::{OperationId, RegionId, StoreId},
     scheduler::OperatorStep,
     store::RequestId,
     time::VirtualTime,

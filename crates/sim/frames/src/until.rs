@@ -2,13 +2,13 @@
 //! search the cluster's history for a matching event.
 
 use serde::{Deserialize, Serialize};
-
-use crate::{
-    frame::FactFrame,
+use types::{
     id::{RegionId, StoreId},
     raft::{CommitEvidence, LogIndex, MessageKind, RaftFact, Role, Term, VoteVerdict},
     view::{FactBody, RegionChange},
 };
+
+use crate::FactFrame;
 
 /// A breakpoint condition: the event to pause at, or to search for in the history.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
@@ -127,8 +127,9 @@ impl Until {
 
 #[cfg(test)]
 mod tests {
+    use types::{event::EventId, time::VirtualTime, view::Fact};
+
     use super::*;
-    use crate::{event::EventId, time::VirtualTime, view::Fact};
 
     const S1: StoreId = StoreId::new(1);
     const S2: StoreId = StoreId::new(2);

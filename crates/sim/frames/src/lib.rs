@@ -1,0 +1,16 @@
+//! What a user does to a cluster, and what they see of it.
+//!
+//! The conductor takes an [`action::Action`] and produces a [`Frame`]. The page depends on this
+//! crate instead of the engine, and the stores know nothing about it.
+
+#![deny(clippy::float_arithmetic)]
+
+pub mod action;
+mod frame;
+pub mod permission;
+pub mod recovery;
+pub mod steps;
+pub mod until;
+pub mod workload;
+
+pub use self::frame::*;
