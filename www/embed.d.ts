@@ -22,7 +22,7 @@ interface RaftPlaygroundAttributes {
   region?: number | string;
   /** A built-in scenario ID such as `figure-8`, or the URL of a `.toml` file. */
   scenario?: string;
-  /** Any of `stage timeline log client inspector operations controls`. */
+  /** Any of `stage map timeline log client inspector operations controls`. */
   show?: string;
   /** `"auto"`, or the speed relative to real time, from 0.01 to 10. */
   speed?: number | string;

@@ -2,7 +2,7 @@
 
 use app::features::caption::Caption;
 use app_logic::{Event, Msg, commands};
-use frames::{ProcessStatus, action::Action, workload::Workload};
+use frames::{ProcessStatus, action::Action};
 use types::scheduler::OperatorRequest;
 use wasm_bindgen_test::wasm_bindgen_test;
 use yew::html;
@@ -30,37 +30,31 @@ fn changed_field(page: &Page, id: &str) -> String {
 }
 
 #[wasm_bindgen_test]
-async fn compaction_shows_deleted_rows_and_old_values() {
+async fn compaction_shows_result_and_old_values() {
     let mut page = mount_with_keys("").await;
     let leader = page.wait_for_leader().await;
-    page.click(&store_selector(page.followers()[0])).await;
     perform(&mut page, Msg::Run(commands::COMPACT.command())).await;
     let title = format!("{leader} compacted its log up to index 8.");
-    assert!(page.text(&by("report-details")).starts_with("It deleted 3 log rows"));
     assert_eq!(page.text(&by("report-title")), title);
+    assert_eq!(page.find_all(".caption__actions button").len(), 1);
 
-    page.click(&by("report-changes")).await;
-    let shown = page.data_attr(&by("inspector"), "store");
-    assert_eq!(shown, leader.get().to_string());
-    assert_eq!(page.find_all(&by("row-deleted")).len(), 3);
-    assert!(page.text(&by("row-added")).contains("R1 raft log 9"));
-    let changes = page.text(".disk-changes:not([data-testid='log-rows'])");
-    assert!(changes.contains("truncated_state.index 5 → 8"), "{changes}");
-    page.click(&by("tab-store")).await;
+    page.inspect(leader, "raft").await;
     assert_eq!(changed_field(&page, "commit"), "8 → 9");
     assert!(!page.has_element(".fields__item--changed[data-field='term']"));
-
-    page.click(&by("report-close")).await;
-    assert!(!page.has_element(&by("report-close")) && !page.has_element(".fields__item--changed"));
 }
 
 #[wasm_bindgen_test]
-async fn compaction_under_workload_reports_no_row_count() {
+async fn write_to_old_leader_is_struck_out_after_heal() {
     let mut page = mount_with_keys("").await;
-    page.act(Action::Workload(Some(Workload::default()))).await;
+    let old = page.wait_for_leader().await;
+    let groups = vec![vec![old], page.followers()];
+    perform(&mut page, Msg::Act(Action::Partition { groups })).await;
+    page.inject_event(Event::Msg(Msg::Run(commands::WRITE.command()))).await;
+    page.click(&store_selector(old)).await;
     page.run_ms(500).await;
-    let text = perform(&mut page, Msg::Run(commands::COMPACT.command())).await;
-    assert!(text.contains("compacted") && !text.contains("deleted"), "{text}");
+    let text = perform(&mut page, Msg::Act(Action::Heal)).await;
+    assert!(text.starts_with(&format!("{old} lost ")), "{text}");
+    assert_eq!(page.find_all(&by("cell-overwritten")).len(), 1);
 }
 
 #[wasm_bindgen_test]
@@ -79,7 +73,7 @@ async fn partition_and_heal_report_leader_change() {
     let expected =
         format!("{old} stepped down as leader. {old} caught up from commit index 8 to 9");
     assert!(text.contains(&expected), "{text}");
-    page.click(&by("report-changes")).await;
+    page.inspect(old, "raft").await;
     assert_eq!(changed_field(&page, "term"), "6 → 7");
 }
 
@@ -91,10 +85,9 @@ async fn restart_and_snapshot_report_snapshot_index() {
     page.put("plum", "3").await;
     perform(&mut page, Msg::Run(commands::COMPACT.command())).await;
     let text = perform(&mut page, Msg::Act(Action::Start { store })).await;
-    let expected =
-        format!("{store} restarted from its disk. {store} installed a snapshot at index 10.");
+    let expected = format!("{store} installed a snapshot at index 10. {store} was behind");
     assert!(text.starts_with(&expected), "{text}");
-    page.click(&by("report-changes")).await;
+    page.inspect(store, "raft").await;
     assert_eq!(changed_field(&page, "applied"), "8 → 10");
 
     let text = perform(&mut page, Msg::Run(commands::SEND_SNAPSHOT.on(store))).await;
@@ -109,8 +102,7 @@ async fn split_and_removal_report_ranges_and_voters() {
     let request = OperatorRequest::Split { region, key };
     let text = perform(&mut page, Msg::Act(Action::Operator { request })).await;
     let new = page.frame().regions[1].region.id;
-    let expected =
-        format!("R1 split into R1 and {new}. R1 has the keys from start to m, and {new}");
+    let expected = format!("R1 split into R1 and {new}. R1 has start to m, and {new}");
     assert!(text.starts_with(&expected), "{text}");
     page.inspect(page.followers()[0], "raft").await;
     assert_eq!(changed_field(&page, "range"), "all keys → [\"\", m)");
@@ -119,15 +111,8 @@ async fn split_and_removal_report_ranges_and_voters() {
     let text = perform(&mut page, Msg::Run(commands::REMOVE_PEER.on(store))).await;
     let others = ["S1", "S2", "S3"].into_iter().filter(|name| *name != store.to_string());
     let others = Vec::from_iter(others).join(" ");
-    let expected = format!(
-        "{store} is no longer a voter. The voters of R1 changed from S1 S2 S3 to {others}."
-    );
+    let expected = format!("{store} is no longer a voter. The voters are {others},");
     assert!(text.starts_with(&expected), "{text}");
-    page.click(&by("report-changes")).await;
-    page.run_ms(1_000).await;
-    assert!(
-        page.text(".disk-changes:not([data-testid='log-rows'])").contains("Normal → Tombstone")
-    );
 }
 
 #[wasm_bindgen_test]
@@ -165,7 +150,11 @@ async fn replica_that_scheduler_moves_is_narrated() {
     let store = page.followers()[0];
     page.act(Action::Crash { store }).await;
     page.run_until(|frame| frame.region.peer_on(store).is_none().then_some(())).await;
-    assert_eq!(page.text(&by("report-title")), "The members of R1 changed.");
+    let title = page.text(&by("report-title"));
+    assert!(
+        title.starts_with(&format!("The scheduler moved a replica of R1 from {store}")),
+        "{title}"
+    );
 
     page.act(Action::Start { store }).await;
     page.wait_for_store(store, |store| store.peer.is_none() && store.status == ProcessStatus::Up)

@@ -102,6 +102,10 @@ impl FakeConductor {
                 playback.seek(Goal::Event { event, now }).expect("no such moment");
                 result.frame = playback.frame(Some(region)).map(Box::new);
             }
+            ReplayJob::Go { to: protocol::Goal::Step(moment), region } => {
+                playback.seek(Goal::Step(moment)).expect("no such step");
+                result.frame = playback.frame(Some(region)).map(Box::new);
+            }
             _ => return None,
         }
         Some(result)

@@ -18,6 +18,7 @@ fn first_step() -> LessonView {
             minutes: 5,
             reading: text.clone(),
             follow_up: text.clone(),
+            map: false,
         },
         steps: 3,
         step: 0,

@@ -23,6 +23,7 @@ mod guide;
 mod inspector;
 mod lessons;
 mod logs;
+mod map;
 mod message_menu;
 mod network;
 mod operations;

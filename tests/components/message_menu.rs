@@ -2,7 +2,7 @@
 
 use app_logic::{Event, Msg, features::stage::MessageMsg};
 use frames::action::{Action, MessageAction};
-use types::event::OutputId;
+use types::{event::OutputId, raft::MessageKind};
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use crate::page::{Page, by};
@@ -53,4 +53,25 @@ async fn held_message_can_be_released_but_not_delayed() {
     let expected = [MessageAction::Hold, MessageAction::Release];
     let expected = expected.map(|action| message_action(id, action));
     assert_eq!(page.take_actions(), expected);
+}
+
+#[wasm_bindgen_test]
+async fn delivered_append_says_why_it_was_accepted() {
+    let mut page = Page::with_leader("scheduler=off&latency_ms_min=60&latency_ms_max=70").await;
+    page.run_ms(1_000).await;
+    let previous = page.frame().stores[0].last.index;
+    page.click(&by("do-write")).await;
+    let append = page
+        .run_until(|frame| {
+            frame.messages.iter().find(|message| message.kind == MessageKind::Append).cloned()
+        })
+        .await;
+    page.dispatch(MessageMsg::Select((append.id, false))).await;
+    assert_eq!(page.text("[data-field='prevLogIndex']"), previous.to_string());
+    let checked = format!("[data-store='{}'] .logs__checked {}", append.to.get(), by("cell"));
+    assert_eq!(page.data_attr(&checked, "index"), previous.to_string());
+
+    page.click(&by("menu-deliver")).await;
+    page.run_ms(1).await;
+    assert!(page.text(&by("message-outcome")).starts_with("Accepted: the log of"));
 }

@@ -78,7 +78,7 @@ async fn boundary_button_merges_adjacent_regions() {
 #[wasm_bindgen_test]
 async fn first_split_adds_no_scheduler_controls() {
     let mut page = mount_with_keys("").await;
-    assert!(!page.has_element(&by("region-bar")) && !page.has_element(&by("scheduler")));
+    assert!(!page.has_element(&by("region-list")) && !page.has_element(&by("scheduler")));
     page.press("s").await;
     page.click(&by("split-apply")).await;
     wait_for_split(&mut page).await;

@@ -1,6 +1,7 @@
 //! Tests of the *Steps* tab, on a replay of the simulated cluster.
 
 use app_logic::{Msg, commands, features::steps::StepsMsg};
+use frames::MessageDetail;
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use crate::page::{Page, by};
@@ -37,7 +38,7 @@ async fn write_shows_ready_rows_and_tinykv_function() {
     for part in ["put x=1", "RaftLocalState", "last_index", "SaveReadyState", "storage.rs"] {
         assert!(step.contains(part), "{part}: {step}");
     }
-    assert!(step.contains("cycle numbers the transactions"), "{step}");
+    assert!(!step.contains("cycle"), "{step}");
     page.click(&by("steps-close")).await;
     assert!(!page.has_element(&by("past")) && !page.has_element(&by("tab-steps")));
 }
@@ -56,14 +57,32 @@ async fn follower_acknowledges_after_its_transaction() {
 }
 
 #[wasm_bindgen_test]
-async fn crash_here_says_whether_the_write_survives() {
+async fn crash_here_agrees_with_the_messages_on_the_stage() {
     let mut page = open_steps_of_write("stores=3&scheduler=off").await;
-    for (step, verdict) in [("ready", "The write is lost."), ("sent", "The write survives")] {
+    for (step, appends, verdict) in [
+        ("ready", 0, "The write is lost. It was only in the memory of"),
+        ("sent", 2, "The write survives."),
+    ] {
         go_to(&mut page, step).await;
+        let under_way = page.read(|model| {
+            let messages = model.cluster().frame.into_iter().flat_map(|frame| &frame.messages);
+            messages.filter(|message| matches!(message.detail, MessageDetail::Entries(..))).count()
+        });
+        assert_eq!(under_way, appends, "{step}");
         page.click(&by("steps-crash")).await;
         let text = page.text(&by("steps-verdict"));
         assert!(text.starts_with(verdict) && text.contains("does not know"), "{text}");
     }
+}
+
+#[wasm_bindgen_test]
+async fn crash_empties_the_memory_and_keeps_the_disk() {
+    let mut page = open_steps_of_write("stores=3&scheduler=off").await;
+    go_to(&mut page, "sent").await;
+    page.click(&by("steps-crash")).await;
+    let [memory, disk] = ["step-memory", "step-disk"].map(|id| page.text(&by(id)));
+    assert!(memory.contains("callbacks 1") && !memory.contains("RaftLocalState"), "{memory}");
+    assert!(disk.contains("RaftLocalState") && !disk.contains("callbacks"), "{disk}");
 }
 
 #[wasm_bindgen_test]

@@ -16,7 +16,7 @@ use tests::harness::{
     target_dir, until,
 };
 use types::{
-    disk::Table,
+    disk::{RowKey, Table},
     id::{Cycle, StoreId},
     raft::Role,
     settings::Settings,
@@ -119,7 +119,8 @@ async fn inspector_rows_match_indexeddb() -> Result<()> {
             ensure!(actual.iter().any(|row| row.table == "raft_log"), "{store} has no log");
             ensure!(actual.iter().any(|row| row.table == "data"), "{store} has no data");
             let shown = read_inspector_rows(&page, store).await?;
-            let reported = view.rows.iter().map(|RowView { row, key, .. }| InspectorRow {
+            let listed = view.rows.iter().filter(|view| view.row.key != RowKey::LastCycle);
+            let reported = listed.map(|RowView { row, key, .. }| InspectorRow {
                 table: row.key.table().name().to_owned(),
                 row_key: to_hex(key),
                 crc: row.value.crc.to_string(),

@@ -291,7 +291,7 @@ async fn narrow_embed_shows_lesson_and_region_bar() -> Result<()> {
             Ok(driver.enter_frame(1).await.ok())
         })
         .await?;
-        page.find(&by("region-bar")).await.map(drop)
+        page.find(&by("region-list")).await.map(drop)
     })
     .await
 }

@@ -45,7 +45,7 @@ async fn cross_origin_embed_handles_crash_shortcut() -> Result<()> {
         let page = Page::new(session, &outer.url("/course.html"));
         open_embed(&page).await?;
         page.wait_for_data(&by("app"), "route", "figure").await?;
-        for part in ["region-bar", "side-panel", "timeline", "settings-open"] {
+        for part in ["region-list", "side-panel", "timeline", "settings-open"] {
             ensure!(!page.is_visible(&by(part)).await?, "{part} is shown");
         }
         let leader = page.wait_for_leader().await?;

@@ -24,7 +24,6 @@ mod place;
 mod recording;
 mod recovery;
 mod reload;
-mod report;
 mod rows;
 mod screens;
 mod time;

@@ -80,7 +80,8 @@ async fn merged_region_is_recovered_and_survives_reload() -> Result<()> {
         }
         let (survivor, others) = write_without_follower(page, "zebra").await?;
         crash_all(page, &others).await?;
-        page.click(&by("caption").inside("do-recover")).await?;
+        page.click(&by("more-menu")).await?;
+        page.click(&by("menu-recover")).await?;
         page.click(&by("confirm-yes")).await?;
         wait_for_text(page, "recovery-writes", "put zebra = new").await?;
         wait_for_text(page, "recovery-report", &format!("from {survivor}")).await?;

@@ -373,7 +373,7 @@ async fn stale_read_and_recovery_pass_axe_and_fit_all_windows() -> Result<()> {
         audit("stale read").await?;
         let before: Value = page.eval(LIST_STORE_POSITIONS, &[]).await?;
         crash_all(page, &others).await?;
-        page.find(&by("caption").inside("do-recover")).await?;
+        page.find(&by("caption").inside("caption-restart")).await?;
         let after: Value = page.eval(LIST_STORE_POSITIONS, &[]).await?;
         ensure!(before == after, "the stores moved from {before} to {after}");
         page.act(Action::Heal).await?;
@@ -384,7 +384,8 @@ async fn stale_read_and_recovery_pass_axe_and_fit_all_windows() -> Result<()> {
         page.click(&by("confirm-yes")).await?;
         audit("outage").await?;
 
-        page.click(&by("caption").inside("do-recover")).await?;
+        page.click(&by("more-menu")).await?;
+        page.click(&by("menu-recover")).await?;
         page.click(&by("confirm-yes")).await?;
         wait_for_text(page, "recovery-report", "put apple = new").await?;
         audit("recovery report").await

@@ -304,6 +304,7 @@ impl Group {
             | FactBody::TimerStopped
             | FactBody::RulesChanged { .. }
             | FactBody::Ready(_)
+            | FactBody::Data(_)
             | FactBody::AppliedWithoutEffect { .. }
             | FactBody::Crashed(_) => Ok(()),
         }

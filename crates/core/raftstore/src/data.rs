@@ -5,6 +5,7 @@ use std::{collections::BTreeSet, ops::Bound};
 use bytes::Bytes;
 use serde::Serialize;
 use types::{
+    data::{DataKey, DataReport, DataSummary, Excerpt, KeyChange, MAX_SUMMARY_PAIRS, PairExcerpt},
     disk::{RowKey, RowOp},
     sorted::SortedMap,
     store::{ColumnFamily, MAX_KEY_BYTES},
@@ -28,6 +29,9 @@ pub(crate) struct Data {
     dirty_bytes: u64,
     /// The total size of all keys and values, in bytes.
     bytes: u64,
+    /// The changes since [`Data::take_report`], or `None` if the next report must list all pairs.
+    #[serde(skip)]
+    unreported: Option<Vec<KeyChange>>,
 }
 
 /// Consecutive key-value pairs of a region, encoded as disk rows.
@@ -77,6 +81,9 @@ impl Data {
     }
 
     fn set_value(&mut self, cf: ColumnFamily, key: &Bytes, value: Option<Bytes>) {
+        if let Some(changes) = &mut self.unreported {
+            changes.push(key_change(cf, key, value.as_ref()));
+        }
         let family = self.families.entry(cf).or_default();
         let before = family.sums();
         match value {
@@ -104,6 +111,7 @@ impl Data {
     /// must be on disk.
     pub(crate) fn split_off(&mut self, key: &Bytes) -> Self {
         assert!(self.dirty.is_empty(), "split with {} dirty keys", self.dirty.len());
+        self.unreported = None;
         let mut right = Self::default();
         for (cf, family) in self.families.iter_mut() {
             let moved = family.split_off(key);
@@ -246,6 +254,27 @@ impl Data {
         DirtyStats { keys: self.dirty.len() as u64, bytes: self.dirty_bytes }
     }
 
+    /// Reports what has changed since the previous call, if anything.
+    pub(crate) fn take_report(&mut self) -> Option<DataReport> {
+        match self.unreported.replace(Vec::new()) {
+            Some(changes) if changes.is_empty() => None,
+            Some(changes) => Some(DataReport::Changed(changes)),
+            None => {
+                let pairs = self.iter().map(|(cf, key, value)| key_change(cf, key, Some(value)));
+                Some(DataReport::Replaced(pairs.collect()))
+            }
+        }
+    }
+
+    pub(crate) fn summary(&self) -> DataSummary {
+        let first = self.iter().take(MAX_SUMMARY_PAIRS).map(|(cf, key, value)| PairExcerpt {
+            cf,
+            key: Excerpt::new(key),
+            value: Excerpt::new(value),
+        });
+        DataSummary { keys: self.len(), bytes: self.bytes, first: first.collect() }
+    }
+
     /// Returns the row operations for all changes since the last flush.
     pub(crate) fn flush(&mut self) -> Vec<RowOp> {
         self.dirty_bytes = 0;
@@ -261,6 +290,10 @@ impl Data {
             })
             .collect()
     }
+}
+
+fn key_change(cf: ColumnFamily, key: &Bytes, value: Option<&Bytes>) -> KeyChange {
+    KeyChange { key: DataKey { key: key.clone(), cf }, value: value.map(Excerpt::new) }
 }
 
 const fn pair_bytes(key: &Bytes, value: &Bytes) -> u64 {

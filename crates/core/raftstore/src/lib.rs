@@ -121,6 +121,7 @@ mod ticks;
 mod view;
 
 pub use crate::apply::append_value;
+pub use crate::pairs::{Measured, Pairs, Sums};
 pub use crate::refused::Refused;
 pub use crate::rule_registry::RuleRegistry;
 pub use crate::rules::{CORRECT, Rules};

@@ -8,30 +8,48 @@ use std::{collections::BTreeMap, ops::Bound, sync::Arc};
 
 use bytes::Bytes;
 use serde::{Serialize, Serializer, ser::SerializeMap};
+use types::data::Excerpt;
 
 /// The maximum number of pairs in a block. A block that exceeds it is split in two.
 const MAX_BLOCK_PAIRS: usize = 128;
 
+/// A value whose size [`Pairs`] adds to its totals.
+pub trait Measured: Clone {
+    fn size_bytes(&self) -> u64;
+}
+
+impl Measured for Bytes {
+    fn size_bytes(&self) -> u64 {
+        self.len() as u64
+    }
+}
+
+impl Measured for Excerpt {
+    fn size_bytes(&self) -> u64 {
+        self.bytes
+    }
+}
+
 #[derive(Debug, Clone)]
-struct Pair {
+struct Pair<V> {
     key: Bytes,
-    value: Bytes,
+    value: V,
     hash: u64,
 }
 
-impl Pair {
-    const fn sums(&self) -> Sums {
-        Sums { len: 1, bytes: (self.key.len() + self.value.len()) as u64, hash: self.hash }
+impl<V: Measured> Pair<V> {
+    fn sums(&self) -> Sums {
+        Sums { len: 1, bytes: self.key.len() as u64 + self.value.size_bytes(), hash: self.hash }
     }
 }
 
 /// Totals for a set of pairs.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
-pub(crate) struct Sums {
+pub struct Sums {
     /// The number of pairs.
-    pub(crate) len: u64,
+    pub len: u64,
     /// The total size of the keys and values, in bytes.
-    pub(crate) bytes: u64,
+    pub bytes: u64,
     /// The wrapping sum of the per-pair hashes.
     pub(crate) hash: u64,
 }
@@ -51,14 +69,14 @@ impl Sums {
 }
 
 /// A sorted run of adjacent pairs.
-#[derive(Debug, Clone, Default)]
-struct Block {
-    pairs: Vec<Pair>,
+#[derive(Debug, Clone)]
+struct Block<V> {
+    pairs: Vec<Pair<V>>,
     sums: Sums,
 }
 
-impl Block {
-    fn from_pairs(pairs: Vec<Pair>) -> Self {
+impl<V: Measured> Block<V> {
+    fn from_pairs(pairs: Vec<Pair<V>>) -> Self {
         let mut sums = Sums::default();
         for pair in &pairs {
             sums.add(pair.sums());
@@ -78,17 +96,24 @@ impl Block {
     }
 }
 
-/// An ordered map made of copy-on-write blocks. See the module documentation.
-#[derive(Debug, Clone, Default)]
-pub(crate) struct Pairs {
+/// An ordered map made of copy-on-write blocks, which is cheap to clone, split and measure.
+#[derive(Debug, Clone)]
+pub struct Pairs<V = Bytes> {
     /// Blocks keyed by their inclusive lower bound. Every key in a block is below the next block's
     /// bound.
-    blocks: BTreeMap<Bytes, Arc<Block>>,
+    blocks: BTreeMap<Bytes, Arc<Block<V>>>,
     sums: Sums,
 }
 
-impl Pairs {
-    pub(crate) const fn sums(&self) -> Sums {
+impl<V> Default for Pairs<V> {
+    fn default() -> Self {
+        Self { blocks: BTreeMap::new(), sums: Sums::default() }
+    }
+}
+
+impl<V: Measured> Pairs<V> {
+    #[must_use]
+    pub const fn sums(&self) -> Sums {
         self.sums
     }
 
@@ -97,7 +122,8 @@ impl Pairs {
         self.blocks.range::<Bytes, _>(..=key).next_back().map(|(start, _)| start)
     }
 
-    pub(crate) fn get(&self, key: &Bytes) -> Option<&Bytes> {
+    #[must_use]
+    pub fn get(&self, key: &Bytes) -> Option<&V> {
         let (_, block) = self.blocks.range::<Bytes, _>(..=key).next_back()?;
         let at = block.find(key).ok()?;
         Some(&block.pairs[at].value)
@@ -105,9 +131,10 @@ impl Pairs {
 
     /// Inserts or replaces a key-value pair. `hash` is the hash of the pair, which the map adds to
     /// its totals.
-    pub(crate) fn insert(&mut self, key: Bytes, value: Bytes, hash: u64) {
+    pub fn insert(&mut self, key: Bytes, value: V, hash: u64) {
         let start = self.block_start_key(&key).cloned().unwrap_or_default();
-        let block = Arc::make_mut(self.blocks.entry(start).or_default());
+        let empty = || Arc::new(Block::from_pairs(Vec::new()));
+        let block = Arc::make_mut(self.blocks.entry(start).or_insert_with(empty));
         let found = block.find(&key);
         let pair = Pair { key, value, hash };
         self.sums.add(pair.sums());
@@ -127,7 +154,7 @@ impl Pairs {
         }
     }
 
-    pub(crate) fn remove(&mut self, key: &Bytes) {
+    pub fn remove(&mut self, key: &Bytes) {
         let Some(start) = self.block_start_key(key).cloned() else {
             return;
         };
@@ -147,7 +174,8 @@ impl Pairs {
     }
 
     /// Removes and returns all pairs at or after `key`.
-    pub(crate) fn split_off(&mut self, key: &Bytes) -> Self {
+    #[must_use]
+    pub fn split_off(&mut self, key: &Bytes) -> Self {
         let mut blocks = self.blocks.split_off(key);
         if let Some((start, mut last)) = self.blocks.pop_last() {
             let at = last.find(key).unwrap_or_else(|at| at);
@@ -168,16 +196,16 @@ impl Pairs {
     }
 
     /// The pairs in key order.
-    pub(crate) fn iter(&self) -> impl Iterator<Item = (&Bytes, &Bytes)> {
+    pub fn iter(&self) -> impl Iterator<Item = (&Bytes, &V)> {
         self.range(Bound::Unbounded, Bound::Unbounded)
     }
 
     /// Iterates over the pairs between two bounds in key order. Empty if `to` is below `from`.
-    pub(crate) fn range<'a>(
+    pub fn range<'a>(
         &'a self,
         from: Bound<&'a Bytes>,
         to: Bound<&'a Bytes>,
-    ) -> impl Iterator<Item = (&'a Bytes, &'a Bytes)> {
+    ) -> impl Iterator<Item = (&'a Bytes, &'a V)> {
         let first_block = match from {
             Bound::Included(key) | Bound::Excluded(key) => self.block_start_key(key),
             Bound::Unbounded => None,
@@ -185,7 +213,7 @@ impl Pairs {
         let first = first_block.map_or(Bound::Unbounded, Bound::Included);
         let blocks = self.blocks.range::<Bytes, _>((first, Bound::Unbounded));
         let pairs = blocks.flat_map(move |(_, block)| {
-            let is_before = |pair: &Pair| match from {
+            let is_before = |pair: &Pair<V>| match from {
                 Bound::Included(key) => pair.key < *key,
                 Bound::Excluded(key) => pair.key <= *key,
                 Bound::Unbounded => false,
@@ -193,12 +221,32 @@ impl Pairs {
             let start = block.pairs.partition_point(is_before);
             &block.pairs[start..]
         });
-        let is_within = move |pair: &&Pair| match to {
+        let is_within = move |pair: &&Pair<V>| match to {
             Bound::Included(key) => pair.key <= *key,
             Bound::Excluded(key) => pair.key < *key,
             Bound::Unbounded => true,
         };
         pairs.take_while(is_within).map(|pair| (&pair.key, &pair.value))
+    }
+
+    /// Iterates over the keys below `key`, in descending order.
+    pub fn keys_before<'a>(&'a self, key: &'a Bytes) -> impl Iterator<Item = &'a Bytes> {
+        let blocks = self.blocks.range::<Bytes, _>(..key).rev();
+        let keys = blocks.flat_map(|(_, block)| block.pairs.iter().rev().map(|pair| &pair.key));
+        keys.skip_while(move |found| *found >= key)
+    }
+
+    /// Returns the key that has `nth` keys before it.
+    #[must_use]
+    pub fn nth_key(&self, nth: u64) -> Option<&Bytes> {
+        let mut nth = usize::try_from(nth).ok()?;
+        for block in self.blocks.values() {
+            if let Some(pair) = block.pairs.get(nth) {
+                return Some(&pair.key);
+            }
+            nth -= block.pairs.len();
+        }
+        None
     }
 
     /// Returns the first key at which the cumulative size exceeds `bytes`. Never returns the map's
@@ -372,5 +420,16 @@ mod tests {
             pairs.insert(numbered_key(n), Bytes::new(), n);
         }
         assert_matches_model(&copy, &model);
+    }
+
+    #[test]
+    fn keys_by_rank_and_in_reverse_match_model() {
+        let (pairs, model) = random_pairs_and_model();
+        for (nth, key) in (0..).zip(model.keys()).step_by(37) {
+            assert_eq!(pairs.nth_key(nth), Some(key));
+            let before = model.range::<Bytes, _>(..key).rev().map(|(key, _)| key);
+            assert!(pairs.keys_before(key).eq(before));
+        }
+        assert_eq!(pairs.nth_key(model.len() as u64), None);
     }
 }

@@ -2,10 +2,12 @@
 
 use raft::{Instrumented, RawNode};
 use types::{
+    data::DataReport,
     id::RegionId,
-    raft::LogIndex,
+    io::Output,
+    raft::{LogIndex, Message, MessageBody},
     store::Region,
-    view::{LogEntryView, PeerMemory, PeerView, ProgressView, StoreView},
+    view::{Fact, FactBody, LogEntryView, PeerMemory, PeerView, ProgressView, StoreView},
 };
 
 use crate::{
@@ -40,6 +42,40 @@ impl Store {
     #[must_use]
     pub fn raft(&self, region: RegionId) -> Option<&RawNode<Instrumented>> {
         self.peers.get(&region).map(|peer| &peer.raft)
+    }
+
+    /// Adds a [`FactBody::Data`] to `output` for each change of data and each snapshot in it. A
+    /// host that displays data must call this for every output. The store's behavior is unchanged,
+    /// and a store keeps track of its changes only after the first call.
+    pub fn report_data(&mut self, output: &mut Output) {
+        let mut reports = Vec::new();
+        for fact in &output.facts {
+            if matches!(fact.body, FactBody::Started { .. } | FactBody::Applied { .. })
+                && let Some(peer) = self.peers.get_mut(&fact.region)
+                && let Some(report) = peer.data.take_report()
+            {
+                reports.push(self.data_fact(fact.region, report));
+            }
+        }
+        for message in &output.messages {
+            if let Some(Message { body: MessageBody::Snapshot { snapshot }, .. }) =
+                message.body.raft()
+                && let Some(peer) = self.peers.get(&message.region)
+                && let Some(contents) = peer.snapshot_contents(snapshot.last.index)
+            {
+                let report = DataReport::SnapshotSent {
+                    to: message.to.store,
+                    last: snapshot.last.index,
+                    contents: Box::new(contents.clone()),
+                };
+                reports.push(self.data_fact(message.region, report));
+            }
+        }
+        output.facts.append(&mut reports);
+    }
+
+    const fn data_fact(&self, region: RegionId, report: DataReport) -> Fact {
+        Fact { cause: self.last_event, waited_for: None, region, body: FactBody::Data(report) }
     }
 
     /// Returns a view of the store's state for the UI and for tests.

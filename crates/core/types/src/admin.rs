@@ -8,7 +8,6 @@ use serde::{Deserialize, Serialize};
 use crate::{
     event::EventId,
     id::{StoreId, number},
-    time::VirtualTime,
 };
 
 number! {

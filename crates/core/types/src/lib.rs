@@ -9,7 +9,7 @@
 //!
 //! * Protocols: [`raft`], [`store`], [`scheduler`], and the rows of a [`disk`].
 //! * Configuration and requests: [`admin`], [`settings`], [`link`].
-//! * Output for the checkers and for inspection: [`view`], [`verdict`], [`export`].
+//! * Output for the checkers and for inspection: [`view`], [`data`], [`verdict`], [`export`].
 //! * Deterministic encoding and hashing: [`codec`] and [`fingerprint`].
 //! * Maps and sets that are fast with few entries: [`sorted`].
 
@@ -17,6 +17,7 @@
 
 pub mod admin;
 pub mod codec;
+pub mod data;
 pub mod disk;
 pub mod event;
 pub mod export;

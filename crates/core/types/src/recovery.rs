@@ -6,7 +6,7 @@
 use serde::{Deserialize, Serialize};
 
 use crate::{
-    id::{ClientId, RegionId, StoreId},
+    id::ClientId,
     raft::{LogIndex, LogPosition},
     store::{Change, Region, RegionEpoch, Request},
 };

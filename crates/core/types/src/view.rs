@@ -110,6 +110,8 @@ pub enum FactBody {
     AppliedWithoutEffect {
         at: LogPosition,
     },
+    /// The peer's keys and values. The conductor consumes these facts, so no frame contains one.
+    Data(crate::data::DataReport),
 }
 
 /// The hash of one key-value pair. The hash of a region's data is the wrapping sum over its pairs.

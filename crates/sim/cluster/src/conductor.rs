@@ -8,12 +8,13 @@ mod actions;
 mod admin;
 mod buffer_pool;
 mod damage;
-mod frames;
+mod frame;
 mod lateness;
 mod machines;
 mod manual_clients;
 mod merge;
 mod messages;
+mod ordering;
 mod pace;
 mod planned_crash;
 mod recovery;
@@ -48,7 +49,7 @@ use crate::{
     id_allocator::IdAllocator,
     invariant_monitor::InvariantMonitor,
     network::{Network, NetworkCounts},
-    projection::{Actors, Projection},
+    projection::{Actors, Deliveries, Projection},
     queue::{Event, Queue, ceil_ms},
     recording::{Checkpoint, ExternalInput, OutputHash, Position, Recorder},
     recovery::RecoveryTracker,
@@ -116,6 +117,8 @@ pub struct Conductor {
     projection: Projection,
     #[serde(skip)]
     actors: Actors,
+    #[serde(skip)]
+    deliveries: Deliveries,
     #[serde(skip)]
     incidents: Vec<Incident>,
     #[serde(skip)]
@@ -198,6 +201,7 @@ impl Conductor {
             recorder: Some(Recorder::new(segment, saved.clone())),
             projection: Projection::new(&region),
             actors: Actors::default(),
+            deliveries: Deliveries::default(),
             incidents: saved.damage.incidents.clone(),
             admin: AdminTracker::resume(saved.pending_admin.clone(), saved.now),
             recovery: RecoveryTracker::new(
@@ -480,6 +484,12 @@ impl Conductor {
     /// called.
     pub fn stop_recording(&mut self) {
         self.recorder = None;
+    }
+
+    /// Leaves the stores' keys and values out of this segment's frames, which speeds up a run that
+    /// nobody watches.
+    pub fn ignore_data(&mut self) {
+        self.projection.ignore_data();
     }
 
     /// Takes the hashes of all store outputs since the last call. Used by replay.

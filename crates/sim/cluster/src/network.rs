@@ -9,14 +9,14 @@
 
 mod link;
 
-use frames::{Held, HoldReason, LossReason, MessageDetail, MessageFrame};
+use frames::{Held, HoldReason, LossReason, MessageDetail, MessageFields, MessageFrame};
 use link::{Link, MAX_HELD_MESSAGES, sample_delay, sample_latency};
 use serde::Serialize;
 use types::{
     event::OutputId,
     id::StoreId,
     link::{LatencyShape, LinkOverride, LinkPlan},
-    raft::{AppendResult, MessageBody},
+    raft::{AppendResult, LogPosition, MessageBody},
     settings::Settings,
     sorted::{SortedMap, SortedSet},
     store::{PeerMessage, StoreMessage, TransferMessage},
@@ -410,10 +410,36 @@ fn build_message_frame(
         kind: message.body.kind(),
         term: message.body.term(),
         detail: message_detail(&message.body),
+        fields: message.body.raft().map(|raft| message_fields(&raft.body)).unwrap_or_default(),
         sent,
         due,
         duplicate: false,
         held: None,
+    }
+}
+
+fn message_fields(body: &MessageBody) -> MessageFields {
+    let about = |entry: LogPosition| MessageFields {
+        log_index: Some(entry.index),
+        log_term: Some(entry.term),
+        ..MessageFields::default()
+    };
+    let reply = |success| MessageFields { success: Some(success), ..MessageFields::default() };
+    match *body {
+        MessageBody::Append { prev, commit, .. } => {
+            MessageFields { leader_commit: Some(commit), ..about(prev) }
+        }
+        MessageBody::Heartbeat { commit, .. } => {
+            MessageFields { leader_commit: Some(commit), ..MessageFields::default() }
+        }
+        MessageBody::RequestVote { last, .. } | MessageBody::PreVote { last, .. } => about(last),
+        MessageBody::Snapshot { ref snapshot } => about(snapshot.last),
+        MessageBody::AppendResponse { result } => {
+            reply(matches!(result, AppendResult::Matched { .. }))
+        }
+        MessageBody::RequestVoteResponse { granted, .. }
+        | MessageBody::PreVoteResponse { granted, .. } => reply(granted),
+        _ => MessageFields::default(),
     }
 }
 

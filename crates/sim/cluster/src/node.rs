@@ -118,14 +118,18 @@ impl Node for Server {
                 Scheduler::boot_with_registry(config, rules, image, now, event, output)?;
             return Ok(Self::Scheduler(Box::new(scheduler)));
         }
-        let store =
+        let mut store =
             Store::boot_with_registry(config, rule_registries.stores, image, now, event, output)?;
+        store.report_data(output);
         Ok(Self::Store(Box::new(store)))
     }
 
     fn handle(&mut self, envelope: &Envelope, output: &mut Output) {
         match self {
-            Self::Store(store) => store.handle(envelope, output),
+            Self::Store(store) => {
+                store.handle(envelope, output);
+                store.report_data(output);
+            }
             Self::Scheduler(scheduler) => scheduler.handle(envelope, output),
         }
     }

@@ -5,9 +5,12 @@
 
 mod actors;
 mod commands;
+mod data;
+mod deliveries;
 mod generations;
 mod merge;
 mod quorum;
+mod report;
 mod rows;
 mod waiting;
 
@@ -23,7 +26,10 @@ use types::{
     event::EventId,
     id::{Cycle, PeerId, RegionId, StoreId},
     joint::JointVoters,
-    raft::{ConfState, EntryBrief, LogIndex, LogPosition, RaftFact, Role, Term, VoteVerdict},
+    raft::{
+        ConfState, EntryBrief, LogIndex, LogPosition, MessageKind, RaftFact, Role, Term,
+        VoteVerdict,
+    },
     scheduler::RegionHeartbeat,
     sorted::{SortedMap, SortedSet},
     store::{Region, RegionEpoch},
@@ -31,8 +37,11 @@ use types::{
     view::{CrashMoment, Fact, FactBody, RegionChange},
 };
 
-use self::commands::LogTail;
-pub(crate) use self::{actors::Actors, commands::summarize, merge::MergeAttempt, quorum::Replica};
+pub(crate) use self::{
+    actors::Actors, commands::summarize, deliveries::Deliveries, merge::MergeAttempt,
+    quorum::Replica,
+};
+use self::{commands::LogTail, data::ClusterData};
 use crate::saved::{SavedRegion, SavedRegions};
 
 /// A second of virtual time, in microseconds.
@@ -58,6 +67,7 @@ pub(crate) struct Projection {
     /// The epochs at which regions were frozen by `PrepareMerge`.
     frozen: SortedSet<(RegionId, RegionEpoch)>,
     logs: SortedMap<(RegionId, StoreId), LogTail>,
+    data: ClusterData,
     /// The stores that have started since the cluster was opened, so that their peers are known.
     started_stores: SortedSet<StoreId>,
     /// For each store, the times at which its writes became durable during the last second.
@@ -72,6 +82,7 @@ pub(crate) struct Projection {
     rare_facts: VecDeque<FactFrame>,
     facts_skipped: u64,
     logged: VecDeque<LoggedOperation>,
+    reports: report::Reports,
     /// The event at which the simulation pauses. `is_reached` records whether it has occurred.
     until: Option<Until>,
     is_reached: bool,
@@ -118,6 +129,8 @@ struct PeerProjection {
     members: Option<ConfState>,
     /// The region as of the peer's applied index.
     region: Option<Region>,
+    /// Whether a snapshot message has arrived since the peer last applied anything.
+    offered_snapshot: bool,
 }
 
 impl RegionView {
@@ -204,6 +217,7 @@ impl Projection {
     /// Records that `store` has started, and has reported all of its peers.
     pub(crate) fn on_store_started(&mut self, store: StoreId) {
         self.started_stores.insert(store);
+        self.sync_disk_after_boot(store);
     }
 
     /// The newest version of every region that currently exists, in the order of their keys.
@@ -263,6 +277,7 @@ impl Projection {
 
     /// All regions, in the order of their keys.
     pub(crate) fn region_frames(&self) -> Vec<RegionFrame> {
+        let count = self.region_count();
         let frame = |view: &RegionView| {
             let leader = view.leader();
             RegionFrame {
@@ -273,6 +288,7 @@ impl Projection {
                 learners: view.learners.clone(),
                 joint: view.joint.clone(),
                 is_frozen: self.is_frozen(&view.region),
+                replicas: self.replica_frames(view.region.id, count),
             }
         };
         let mut frames: Vec<RegionFrame> = self.current_views().map(frame).collect();
@@ -291,6 +307,7 @@ impl Projection {
             // This fact contains all of the region's data, which is too much for a frame.
             return;
         }
+        self.record_event(store, at, &fact);
         let before = self.max_term_and_commit(fact.region);
         let is_newest = match &fact.body {
             FactBody::Started { region, .. } | FactBody::RegionChanged { region, .. } => {
@@ -303,7 +320,10 @@ impl Projection {
             FactBody::RegionChanged { region, by: RegionChange::PrepareMerge, .. } => {
                 self.on_frozen(region);
             }
-            FactBody::PeerRemoved { .. } => drop(self.logs.remove(&(fact.region, store))),
+            FactBody::PeerRemoved { .. } => {
+                self.logs.remove(&(fact.region, store));
+                self.data.on_peer_removed(store, fact.region);
+            }
             _ => {}
         }
         if let Some(view) = self.regions.get_mut(&fact.region) {
@@ -428,7 +448,8 @@ impl Projection {
     }
 
     /// Records that a write on `store` became durable.
-    pub(crate) fn on_durable(&mut self, store: StoreId, at: VirtualTime) {
+    pub(crate) fn on_durable(&mut self, store: StoreId, cycle: Cycle, at: VirtualTime) {
+        self.data.on_durable(store, cycle);
         let instants = self.durable_at.entry(store).or_default();
         instants.push_back(at);
         drop_times_older_than_one_second(instants, at);
@@ -436,12 +457,14 @@ impl Projection {
 
     pub(crate) fn on_arrived(&mut self, message: MessageFrame, at: VirtualTime) {
         let view = self.regions.get_mut(&message.region);
-        if let Some(entry) = view.and_then(|view| view.peers.get_mut(&message.to))
-            && entry.frame.role == Role::Leader
-        {
-            let received_at = &mut entry.frame.received_at;
-            received_at.retain(|(from, _)| *from != message.from);
-            received_at.push((message.from, at));
+        if let Some(entry) = view.and_then(|view| view.peers.get_mut(&message.to)) {
+            entry.offered_snapshot |=
+                matches!(message.kind, MessageKind::Snapshot | MessageKind::Chunk);
+            if entry.frame.role == Role::Leader {
+                let received_at = &mut entry.frame.received_at;
+                received_at.retain(|(from, _)| *from != message.from);
+                received_at.push((message.from, at));
+            }
         }
         self.check_stop_event(Until {
             event: UntilEvent::Received(message.kind),
@@ -505,7 +528,7 @@ impl Projection {
     /// Builds the UI state of a store, including its peer in the displayed region. The caller fills
     /// in the process state, incarnation and in-flight write.
     pub(crate) fn store_frame(&mut self, store: StoreId, now: VirtualTime) -> StoreFrame {
-        let entry = self.shown_region_view().and_then(|view| view.peers.get(&store));
+        let entry = self.shown_region().and_then(|region| self.displayed_peer(region.id, store));
         let mut frame =
             entry.map_or_else(|| empty_store_frame(store), |entry| trimmed_frame(&entry.frame));
         frame.members = entry.and_then(|entry| entry.members(&self.store_of));
@@ -520,7 +543,7 @@ impl Projection {
         for view in self.regions.values() {
             // The initial region has a placeholder entry for each store that has not reported a
             // peer. Do not count those.
-            let entry = view.peers.get(&store);
+            let entry = self.displayed_peer(view.region.id, store);
             if let Some(entry) = entry.filter(|entry| entry.frame.peer.is_some()) {
                 frame.regions += 1;
                 frame.roles.push((view.region.id, entry.frame.role));
@@ -545,6 +568,7 @@ impl Projection {
             view.peers.remove(&store);
         }
         self.logs.retain(|(_, owner), _| *owner != store);
+        self.forget_data(store);
         self.durable_at.remove(&store);
         self.rules.remove(&store);
     }
@@ -552,8 +576,10 @@ impl Projection {
     /// Clears the volatile state of a store whose process exited. `open_write` is the write that
     /// was in flight. Whether it reached the disk is known only after the store restarts.
     pub(crate) fn on_process_end(&mut self, store: StoreId, open_write: Option<Cycle>) {
+        self.data.on_process_end(store);
         for view in self.regions.values_mut() {
             if let Some(entry) = view.peers.get_mut(&store) {
+                entry.offered_snapshot = false;
                 let frame = &mut entry.frame;
                 frame.writing = open_write;
                 frame.timer = None;
@@ -614,7 +640,12 @@ fn empty_store_frame(id: StoreId) -> StoreFrame {
 
 impl PeerProjection {
     fn new(store: StoreId) -> Self {
-        Self { frame: empty_store_frame(store), members: None, region: None }
+        Self {
+            frame: empty_store_frame(store),
+            members: None,
+            region: None,
+            offered_snapshot: false,
+        }
     }
 
     fn members(&self, store_of: &SortedMap<PeerId, StoreId>) -> Option<Members> {
@@ -675,7 +706,10 @@ impl PeerProjection {
                 frame.durable = frame.last.index;
             }
             FactBody::Raft(fact) => self.apply_raft_fact(fact, store_of),
-            FactBody::Applied { to, .. } => frame.applied = *to,
+            FactBody::Applied { to, .. } => {
+                frame.applied = *to;
+                self.offered_snapshot = false;
+            }
             FactBody::Flushed { to } => frame.flushed = *to,
             FactBody::RegionChanged { members, .. } => self.members = Some((**members).clone()),
             FactBody::Proposed { .. }
@@ -684,6 +718,7 @@ impl PeerProjection {
             | FactBody::Merged { .. }
             | FactBody::Recovering(_)
             | FactBody::Ready(_)
+            | FactBody::Data(_)
             | FactBody::AppliedWithoutEffect { .. }
             | FactBody::Crashed(_) => {}
             FactBody::TimerReset { started, deadline } => {

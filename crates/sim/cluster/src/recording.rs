@@ -74,6 +74,8 @@ pub enum ExternalInput {
     Exited(StoreId, Stop),
     /// An input that a test sent to a client other than the UI client.
     Client(ClientInput),
+    /// The host read the disk of a store that was down at the start of the segment.
+    DiskRead { store: StoreId, image: DiskImage },
 }
 
 /// A point in the run between two calls to the conductor.

@@ -382,6 +382,9 @@ impl<'a, N: Node> Replayer<'a, N> {
             ExternalInput::Loaded { store, cycle, image } => {
                 self.load_disk(*store, *cycle, image.as_ref())?;
             }
+            ExternalInput::DiskRead { store, image } => {
+                self.conductor.on_disk_read(*store, image.clone());
+            }
             ExternalInput::LoadLate(store) => self.conductor.on_load_late(*store),
             ExternalInput::LoadFailed(store, stop) => {
                 self.conductor.on_load_failed(*store, stop.clone());

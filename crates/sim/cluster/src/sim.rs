@@ -235,6 +235,11 @@ impl<N: Node> Simulation<N> {
         self.recording.extend(self.conductor.take_chunk());
         self.host.crash_all(&self.conductor);
         self.conductor = Conductor::resume(saved);
+        for store in self.conductor.stores_with_unread_disks() {
+            if let Some(disk) = self.host.disk(store) {
+                self.conductor.on_disk_read(store, disk.image());
+            }
+        }
         self.host.execute_effects(&mut self.conductor);
     }
 

@@ -1,7 +1,5 @@
 //! User actions on a running cluster. Every action is recorded.
 
-use std::fmt;
-
 use serde::{Deserialize, Serialize};
 use strum::{IntoStaticStr, VariantNames};
 use types::{
@@ -11,10 +9,7 @@ use types::{
     link::LinkPlan,
     scheduler::OperatorRequest,
     settings::SettingError,
-    store::{
-        AdminCommand, AdminRequest, Command, MAX_BATCH_BYTES, MAX_BATCH_CHANGES, MAX_KEY_BYTES,
-        MAX_VALUE_BYTES,
-    },
+    store::{AdminCommand, AdminRequest, Command},
     time::{ClockRate, VirtualTime},
     view::CrashMoment,
 };

@@ -6,7 +6,10 @@
 
 mod actors;
 mod damage;
+mod data;
+mod delivery;
 mod quorum;
+mod report;
 mod summary;
 
 use serde::{Deserialize, Serialize};
@@ -14,7 +17,16 @@ use serde::{Deserialize, Serialize};
 pub use self::{
     actors::{ClientMessage, SchedulerCommand, SchedulerCommandKind},
     damage::{Damage, Incident, IncidentKind},
+    data::{
+        DataRow, DataTable, MAX_REGIONS_WITH_PAIRS, MAX_TABLE_KEYS, Median, ReplicaFrame,
+        SnapshotFrame, Standing,
+    },
+    delivery::{Decision, DeliveredMessage, MAX_FRAME_DELIVERIES, MessageFields},
     quorum::{Quorum, Tally},
+    report::{
+        ActionReport, BeforeAction, EFFECT_WINDOW_US, MAX_OVERWRITTEN_ENTRIES, OverwrittenEntry,
+        PeerBefore, RegionEvent, RegionEventKind, SnapshotNeed,
+    },
     summary::EntrySummary,
 };
 use types::{
@@ -57,6 +69,10 @@ pub struct Frame {
     pub scheduler: Option<ProcessStatus>,
     /// The stores, sorted by ID. Their Raft state refers to the displayed region.
     pub stores: Vec<StoreFrame>,
+    /// The data of the displayed region, or `None` if it is unknown, as in a student's trace.
+    pub data: Option<DataTable>,
+    /// The snapshots of all regions that are being transferred, sorted by region and receiver.
+    pub snapshots: Vec<SnapshotFrame>,
     /// The in-flight messages, sorted by ID.
     pub messages: Vec<MessageFrame>,
     /// Messages that were lost in the last [`LOST_RETENTION_US`] of virtual time.
@@ -76,6 +92,11 @@ pub struct Frame {
     pub costs: Vec<RequestCost>,
     /// All pending administrative requests and the most recent finished ones, oldest first.
     pub admin: Vec<AdminOperation>,
+    /// `None` until the first action since the cluster was opened or reloaded.
+    pub latest_action: Option<ActionReport>,
+    /// What has happened since the latest action in its region and in the displayed one, oldest
+    /// first in each. Only the newest event of each kind and store is kept.
+    pub region_events: Vec<RegionEvent>,
     pub load: LoadFrame,
     /// The facts (state changes) that stores reported since the previous frame, oldest first; at
     /// most [`MAX_FRAME_FACTS`].
@@ -89,6 +110,9 @@ pub struct Frame {
     /// [`MAX_FRAME_ARRIVALS`]. This includes messages that were sent and delivered between two
     /// frames, and so never appear in `messages`.
     pub arrived: Vec<MessageFrame>,
+    /// The most recently delivered messages of the displayed region, oldest first; at most
+    /// [`MAX_FRAME_DELIVERIES`]. Unlike `arrived`, this does not depend on the previous frame.
+    pub delivered: Vec<DeliveredMessage>,
     pub recovery: RecoveryFrame,
     /// The UI client's requests and replies that are in flight.
     pub client_messages: Vec<ClientMessage>,
@@ -176,6 +200,10 @@ pub struct RegionFrame {
     pub joint: Option<JointVoters>,
     /// Whether the region rejects requests until its merge commits or is rolled back.
     pub is_frozen: bool,
+    /// The peers that exist on the stores, sorted by store. A new member has none until a message
+    /// reaches it, and a removed member keeps its peer until it learns of the removal. A store
+    /// with an unreadable disk is missing too.
+    pub replicas: Vec<ReplicaFrame>,
 }
 
 /// The state of a store, including the Raft state of its peer in the region that the UI displays.
@@ -183,7 +211,7 @@ pub struct RegionFrame {
 pub struct StoreFrame {
     pub id: StoreId,
     /// The state of the store's process. While the store is down, the fields below hold their last
-    /// known values.
+    /// known values, or those on its disk if it has been down since the cluster was reopened.
     pub status: ProcessStatus,
     pub incarnation: Incarnation,
     /// The name of the bug that the user injected into this store, or `None` if there is none.
@@ -265,6 +293,7 @@ pub struct MessageFrame {
     pub kind: MessageKind,
     pub term: Term,
     pub detail: MessageDetail,
+    pub fields: MessageFields,
     pub sent: VirtualTime,
     /// When the message is due to arrive. For a held message, this is when it would have arrived.
     pub due: VirtualTime,

@@ -2,8 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 use types::{
-    id::{ClientId, RegionId, StoreId},
-    raft::{LogIndex, LogPosition},
+    id::{RegionId, StoreId},
     store::{Region, Request},
 };
 

@@ -1,19 +1,22 @@
 //! The steps that an operation takes through the stores: proposal, `Ready`, write batch, messages,
 //! commit, apply and response. A replay of the recording produces them.
 
+mod crash;
+
 use serde::{Deserialize, Serialize};
 use strum::IntoStaticStr;
 use types::{
     admin::AdminState,
     event::EventId,
     id::{Cycle, RegionId, StoreId},
-    raft::{LogIndex, LogPosition, MessageKind, Role, Term},
+    raft::{LogIndex, LogPosition, MessageKind, Term},
     store::{CommandResult, Region, ReplyError},
     time::VirtualTime,
     view::{Fact, PeerMemory, ReadyReport, RegionChange, RowView},
 };
 
-use crate::{EntrySummary, MessageDetail, OperationState, action::Action};
+pub use self::crash::{Branch, CrashPoint, EntryProgress};
+use crate::{EntrySummary, Frame, MessageDetail, MessageFrame, OperationState, action::Action};
 
 /// What to step through.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -33,6 +36,14 @@ pub enum Subject {
         /// A time at which the entry was in a log.
         seen: VirtualTime,
     },
+}
+
+impl Subject {
+    /// Whether the subject is a client's read or write.
+    #[must_use]
+    pub const fn is_client_operation(&self) -> bool {
+        matches!(self, Self::Action { action: Action::Submit { .. }, .. })
+    }
 }
 
 /// The steps of one subject, on all stores.
@@ -77,8 +88,8 @@ pub struct Step {
     pub fact: Option<Box<Fact>>,
 }
 
-/// The position of a step in the recording. The steps that a store takes for one batch of inputs
-/// have the same moment.
+/// The position of a step in the recording. A store handles a batch of inputs at once, so the steps
+/// that it takes for one batch differ only in [`unsent_by`](Self::unsent_by).
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct StepMoment {
     /// The last event of the step's round.
@@ -87,6 +98,36 @@ pub struct StepMoment {
     /// The time up to which the clock runs to show the step, so that its messages are under way.
     /// Nothing else happens until then. `None` shows the end of the round.
     pub shown_at: Option<VirtualTime>,
+    /// The step's store, if the messages and responses of this round leave it only in a later step.
+    /// They are not shown, and a crash discards them.
+    pub unsent_by: Option<StoreId>,
+}
+
+impl StepMoment {
+    /// A moment at which all messages of the round have left.
+    #[must_use]
+    pub const fn new(event: EventId, at: VirtualTime, shown_at: Option<VirtualTime>) -> Self {
+        Self { event, at, shown_at, unsent_by: None }
+    }
+
+    /// Whether this moment comes after the round or the action of `other`.
+    #[must_use]
+    pub fn is_after(self, other: Self) -> bool {
+        (self.event, self.at) > (other.event, other.at)
+    }
+
+    /// Removes the messages that have not left their store yet from the frame of this moment.
+    pub fn remove_unsent(self, frame: &mut Frame) {
+        let Some(store) = self.unsent_by else {
+            return;
+        };
+        let has_left = |message: &MessageFrame| message.from != store || message.sent != self.at;
+        frame.messages.retain(has_left);
+        frame.lost.retain(|lost| has_left(&lost.message));
+        frame.client_messages.retain(|message| {
+            !message.is_reply || message.store != store || message.sent != self.at
+        });
+    }
 }
 
 /// What happened in a [`Step`].
@@ -110,17 +151,17 @@ pub enum StepKind {
     Appended {
         at: LogPosition,
     },
+    /// The part of a `Ready` that concerns the subject.
     Ready(Box<ReadyReport>),
     Sent {
         messages: Vec<SentMessage>,
-        /// The transaction that the messages had to wait for.
-        waited_for: Option<Cycle>,
+        /// Whether the messages had to wait for a transaction.
+        waited_for_disk: bool,
     },
     /// The store began a transaction.
     Write(Box<WriteBatch>),
     /// A transaction completed.
     Durable {
-        cycle: Cycle,
         purpose: WritePurpose,
     },
     /// A follower's acknowledgment reached the leader.
@@ -196,22 +237,37 @@ impl StepKind {
     pub fn write_purpose(&self) -> Option<WritePurpose> {
         match self {
             Self::Write(batch) => Some(batch.purpose),
-            Self::Durable { purpose, .. } => Some(*purpose),
+            Self::Durable { purpose } => Some(*purpose),
             _ => None,
         }
     }
 
-    /// Whether something leaves the store's process in this step.
+    /// Whether the store sends a message or a response in this step.
     #[must_use]
-    pub const fn is_output(&self) -> bool {
+    pub const fn sends(&self) -> bool {
         matches!(
             self,
             Self::Sent { .. }
-                | Self::Write(_)
                 | Self::Responded(_)
                 | Self::AskedForIds
                 | Self::SnapshotGenerated { .. }
         )
+    }
+
+    /// Whether the step is the same for every log entry, whatever the entry contains.
+    #[must_use]
+    pub fn is_replication(&self) -> bool {
+        match self {
+            Self::Appended { .. } | Self::Acknowledged { .. } | Self::Committed { .. } => true,
+            Self::Ready(ready) => ready.snapshot.is_none(),
+            Self::Sent { messages, .. } => messages.iter().all(|message| {
+                matches!(message.kind, MessageKind::Append | MessageKind::AppendResponse)
+            }),
+            _ => matches!(
+                self.write_purpose(),
+                Some(WritePurpose::Log | WritePurpose::Vote | WritePurpose::Apply)
+            ),
+        }
     }
 }
 
@@ -223,7 +279,7 @@ pub struct SentMessage {
     pub detail: MessageDetail,
 }
 
-/// The rows that one transaction changes.
+/// The rows that one transaction changes for the subject.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct WriteBatch {
     pub cycle: Cycle,
@@ -285,41 +341,6 @@ pub struct CrashLoss {
     /// `None` if the store had no peer of the region.
     pub memory: Option<PeerMemory>,
     pub saved: SavedRows,
-    /// The transaction in progress, which either completes as a whole or has no effect.
-    pub in_flight: Option<Cycle>,
-}
-
-/// Where a [`Branch`] crashes a store.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-pub struct CrashPoint {
-    pub store: StoreId,
-    pub moment: StepMoment,
-    /// Whether the messages and responses of that round have left the store.
-    pub has_sent: bool,
-}
-
-impl Steps {
-    /// The point just after step `nth`, or `None` if that is not a step of a running store.
-    #[must_use]
-    pub fn crash_point(&self, nth: usize) -> Option<CrashPoint> {
-        let step = self.steps.get(nth).filter(|step| !matches!(step.kind, StepKind::Crashed(_)))?;
-        let has_sent = self.steps[..=nth].iter().any(|earlier| {
-            earlier.store == step.store && earlier.moment == step.moment && earlier.kind.is_output()
-        });
-        Some(CrashPoint { store: step.store?, moment: step.moment, has_sent })
-    }
-}
-
-/// A copy of the run in which a store crashes at a step, and restarts after the others have had
-/// time to elect a leader.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Branch {
-    /// The crash, the restart, and the effects of the subject that the store then makes up for.
-    pub steps: Vec<Step>,
-    /// What became of the subject's entries in the branch.
-    pub fate: EntryFate,
-    /// The subject's last step in the branch, if it is a request.
-    pub ending: Option<Step>,
-    /// The encoded recording of the branch.
-    pub recording: Vec<u8>,
+    /// Whether a transaction was in progress. It either completes as a whole or has no effect.
+    pub was_writing: bool,
 }

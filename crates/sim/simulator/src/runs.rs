@@ -107,6 +107,7 @@ fn simulate(seed: u64, virtual_seconds: u64) -> Simulation<Server> {
     let until = VirtualTime::new(virtual_seconds * 1_000 * US_PER_MS);
     let mut simulation = Simulation::<Server>::new(random_config(seed, until));
     simulation.conductor_mut().stop_recording();
+    simulation.conductor_mut().ignore_data();
     simulation.run_until(until);
     simulation
 }

@@ -215,6 +215,7 @@ fn format_action(action: &Action, frame: &Frame) -> Option<String> {
         }
         Action::Workload(workload) => format!("workload {}", format_workload(*workload)),
         Action::Recover { region } => format!("recover {region}"),
+        Action::AddStore => "add-store".to_owned(),
         Action::ForgetRoutes => "clear-route-cache".to_owned(),
         _ => return None,
     })
@@ -320,7 +321,6 @@ fn format_admin(request: &AdminRequest, store: StoreId, region: &Region) -> Opti
 /// Describes an action that has no scenario syntax.
 const fn describe_unsupported(action: &Action) -> &'static str {
     match action {
-        Action::AddStore => "a store was added",
         Action::RemoveStore { .. } => "a store was removed",
         Action::Wipe { .. } => "a disk was wiped",
         Action::CorruptRow { .. } => "a row was corrupted on a disk",

@@ -421,16 +421,16 @@ impl Scenario {
         self.validate_goal(settings.stores, may_add_stores)
             .map_err(|problem| Location::Key("goal").error(problem))?;
         self.validate_challenge().map_err(|problem| Location::Key("[challenge]").error(problem))?;
-        check_stores_exist(None, self.before.iter().chain(&self.after), settings.stores)?;
+        check_stores_exist(None, self.before.iter().chain(&self.after), &mut settings.stores)?;
         for (index, step) in self.steps.iter().enumerate() {
             step.validate().map_err(|problem| Location::Step(index).error(problem))?;
             if let Some(changes) = &step.restart {
                 settings = self
                     .settings(changes)
                     .map_err(|error| Location::Restart(index).error(error))?;
-                check_stores_exist(None, &self.before, settings.stores)?;
+                check_stores_exist(None, &self.before, &mut settings.stores)?;
             }
-            check_stores_exist(Some(index), &step.all_lines(), settings.stores)?;
+            check_stores_exist(Some(index), &step.all_lines(), &mut settings.stores)?;
         }
         Ok(())
     }
@@ -517,14 +517,15 @@ impl LessonStep {
     }
 }
 
-/// Checks that no line refers to a store ID above `count`. Scripts cannot add stores.
+/// Checks that no line refers to a store ID above `count`. Counts the stores that the lines add.
 fn check_stores_exist<'a>(
     step: Option<usize>,
     lines: impl IntoIterator<Item = &'a Line>,
-    count: u64,
+    count: &mut u64,
 ) -> Result<(), ValidationError> {
     for line in lines {
-        if let Some(store) = line.stores().into_iter().find(|store| store.get() > count) {
+        *count += u64::from(line.adds_store());
+        if let Some(store) = line.stores().into_iter().find(|store| store.get() > *count) {
             let location = Location::Line { step, text: line.text() };
             return Err(location.error(FileProblem::UnknownStore { line: line.text(), store }));
         }

@@ -156,6 +156,10 @@ impl Line {
         }
     }
 
+    pub(crate) fn adds_store(&self) -> bool {
+        matches!(self, Self::Do(instruction) if instruction.verb == Action::AddStore.into())
+    }
+
     /// Formats the line so that it can be parsed again.
     #[must_use]
     pub fn text(&self) -> String {

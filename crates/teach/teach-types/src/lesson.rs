@@ -82,6 +82,9 @@ pub struct Lesson {
     pub reading: Text,
     /// A follow-up exercise.
     pub follow_up: Text,
+    /// Whether the stage starts as the region map instead of the ring.
+    #[serde(default)]
+    pub map: bool,
 }
 
 /// All lessons, as `scenarios/index.toml` lists them. A lesson's file is
@@ -189,6 +192,9 @@ pub enum Task {
     AddPeer(StoreId),
     RemovePeer(StoreId),
     ChangeVoters(Vec<StoreId>),
+    AddStore,
+    /// Switch on the balancing of regions.
+    Balance,
     /// Merge two regions.
     Merge,
     /// Run an unsafe recovery.

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use bytes::Bytes;
 use frames::{
     Frame, LOST_RETENTION_US, LostMessage, MAX_FRAME_ARRIVALS, MAX_FRAME_ENTRIES, MessageFrame,
-    Pace, ProcessStatus, RegionFrame, StoreFrame, workload::LoadFrame,
+    Pace, ProcessStatus, RegionFrame, ReplicaFrame, Standing, StoreFrame, workload::LoadFrame,
 };
 use trace::from_hex;
 use types::{
@@ -107,6 +107,8 @@ impl TraceRun {
             regions,
             scheduler: None,
             stores: self.stores().iter().map(|id| store_frame(world, group, *id)).collect(),
+            data: None,
+            snapshots: Vec::new(),
             messages: Vec::new(),
             lost: Vec::new(),
             cut: Vec::new(),
@@ -128,7 +130,10 @@ impl TraceRun {
             scheduler_commands: Vec::new(),
             damage: frames::Damage::default(),
             admin: Vec::new(),
+            latest_action: None,
+            region_events: Vec::new(),
             arrived: Vec::new(),
+            delivered: Vec::new(),
         };
         self.add_tinykv_state(&mut frame, world);
         frame
@@ -195,7 +200,7 @@ fn region_frame(id: u32, group: &Group) -> RegionFrame {
     let leader = servers()
         .filter(|(_, server)| server.is_up && server.state.is_leader())
         .max_by_key(|(_, server)| server.state.term);
-    let peers = servers().filter(|(_, server)| server.starts > 0);
+    let peers = || servers().filter(|(_, server)| server.starts > 0);
     let (conf_ver, version) = group.epoch;
     RegionFrame {
         region: Region {
@@ -206,7 +211,7 @@ fn region_frame(id: u32, group: &Group) -> RegionFrame {
                 conf_ver: clamp_for_js(conf_ver),
                 version: clamp_for_js(version),
             },
-            peers: peers.map(|(id, _)| peer_meta(id)).collect(),
+            peers: peers().map(|(id, _)| peer_meta(id)).collect(),
             ..placeholder_region(id)
         },
         leader: leader.map(|(id, _)| store_id(id)),
@@ -215,6 +220,18 @@ fn region_frame(id: u32, group: &Group) -> RegionFrame {
         learners: Vec::new(),
         joint: None,
         is_frozen: false,
+        replicas: peers().map(|(id, server)| replica_frame(id, server)).collect(),
+    }
+}
+
+/// A trace reports neither a server's data nor its place in the membership.
+fn replica_frame(id: u32, server: &Server) -> ReplicaFrame {
+    ReplicaFrame {
+        store: store_id(id),
+        role: server.is_up.then(|| raft_role(server)),
+        standing: Standing::Voter,
+        applied: log_index(server.state.applied.unwrap_or(0)),
+        data: None,
     }
 }
 

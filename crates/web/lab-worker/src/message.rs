@@ -1,6 +1,6 @@
 //! Converts traced messages into the frame data that the page draws.
 
-use frames::{Held, HoldReason, LostMessage, MessageDetail, MessageFrame};
+use frames::{Held, HoldReason, LostMessage, MessageDetail, MessageFields, MessageFrame};
 use trace::{Fields, Kind, Line, Request, Step, store_of};
 use types::{
     event::{EventId, OutputId},
@@ -52,6 +52,11 @@ impl TraceRun {
             },
             term: Term::new(clamp_for_js(term)),
             detail: message_detail(&request, kind, record.is_response, success),
+            fields: if record.is_response {
+                MessageFields { success, ..MessageFields::default() }
+            } else {
+                request_fields(&request.fields, kind)
+            },
             sent: VirtualTime::new(record.sent.us),
             due: VirtualTime::new(due),
             duplicate: false,
@@ -109,6 +114,20 @@ fn message_kind(kind: Kind, is_response: bool, has_entries: bool) -> MessageKind
         (Kind::Append, true) => MessageKind::HeartbeatResponse,
         (Kind::Snapshot | Kind::Other, true) => MessageKind::AppendResponse,
         (Kind::Other, false) => MessageKind::ReadIndex,
+    }
+}
+
+fn request_fields(fields: &Fields<'_>, kind: Kind) -> MessageFields {
+    let index = match kind {
+        Kind::Append => fields.prev_log_index().and_then(|index| u64::try_from(index).ok()),
+        Kind::Vote | Kind::Snapshot => fields.last_log_index(),
+        Kind::Other => return MessageFields::default(),
+    };
+    MessageFields {
+        log_index: index.map(log_index),
+        log_term: fields.log_term().map(|term| Term::new(clamp_for_js(term))),
+        leader_commit: fields.leader_commit().map(log_index),
+        success: None,
     }
 }
 

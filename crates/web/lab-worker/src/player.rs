@@ -4,6 +4,7 @@
 use frames::{
     Frame,
     action::{Action, ActionOutcome, Misuse},
+    steps::StepMoment,
 };
 use lab::{Begin, Plan, Schedule, encode_order};
 use lab_protocol::Watch;
@@ -211,7 +212,9 @@ impl Player {
                 Some(place) => run.playback_point_at(place),
                 None => end_of_instant(now),
             },
-            Goal::Event(event) | Goal::Moment(protocol::ReplayMoment { event, .. }) => {
+            Goal::Event(event)
+            | Goal::Moment(protocol::ReplayMoment { event, .. })
+            | Goal::Step(StepMoment { event, .. }) => {
                 run.playback_point_at(usize::try_from(event.seq).unwrap_or(run.end_position()))
             }
             Goal::Forward => run.playback_point_at(

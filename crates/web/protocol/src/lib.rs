@@ -15,7 +15,7 @@ pub use error::{FetchError, ScriptFailure, WorkerError};
 use frames::{
     Frame, TimelineItem, WhyTopic,
     action::{Action, ActionOutcome, Misuse},
-    steps::{Branch, CrashPoint, Steps, Subject},
+    steps::{Branch, CrashPoint, StepMoment, Steps, Subject},
     until::Until,
 };
 use serde::{Deserialize, Serialize};
@@ -333,6 +333,8 @@ pub enum Goal {
     Event(EventId),
     /// The exact position of an earlier frame, including the user's actions up to that position.
     Moment(ReplayMoment),
+    /// An operation's step, without the messages that leave its store only in a later step.
+    Step(StepMoment),
     /// The end of the previous round of events.
     Back,
     /// The end of the next round of events.

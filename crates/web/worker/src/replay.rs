@@ -357,6 +357,7 @@ const fn to_seek_goal(to: protocol::Goal) -> Goal {
         | protocol::Goal::AfterStep(now, _) => Goal::Time(now),
         protocol::Goal::Event(event) => Goal::Event { event, now: None },
         protocol::Goal::Moment(moment) => moment_to_seek_goal(moment),
+        protocol::Goal::Step(moment) => Goal::Step(moment),
         protocol::Goal::Back => Goal::Back,
         protocol::Goal::Forward => Goal::Forward,
         protocol::Goal::Search { until, is_later } => Goal::Search { until, is_later },

@@ -12,6 +12,8 @@
 //! Between these actions, the user submits client commands ([`traffic`]). The invariants and the
 //! client history are checked throughout.
 
+#[cfg(test)]
+mod caption;
 mod checks;
 #[cfg(test)]
 mod display;

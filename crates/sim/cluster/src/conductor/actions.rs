@@ -36,6 +36,7 @@ impl Conductor {
         }
         self.record_input(ExternalInput::Act(action.clone()));
         self.record_destructive_action(&action);
+        self.projection.on_action(action.clone(), self.now, self.network.partition_groups());
         match action {
             Action::Crash { store } => {
                 self.cancel_pending_output(store);
@@ -80,7 +81,9 @@ impl Conductor {
             Action::Submit { command, via } => {
                 let operation =
                     self.with_client(UI_CLIENT, |client, ctx| client.submit(command, via, ctx));
-                return Ok(ActionOutcome::Submitted(operation.expect("the UI client exists")));
+                let operation = operation.expect("the UI client exists");
+                self.projection.on_action_operation(operation);
+                return Ok(ActionOutcome::Submitted(operation));
             }
             fault => self.inject_machine_fault(&fault),
         }

@@ -70,12 +70,14 @@ impl Conductor {
     pub(super) fn send_admin_request(&mut self, store: StoreId, request: AdminRequest) {
         let action = Action::Admin { store, request: request.clone() };
         let id = self.admin.submit(action, self.now);
+        self.projection.on_action_request(id);
         self.schedule_with_client_latency(Event::Admin { id, store, request: Box::new(request) });
     }
 
     pub(super) fn send_operator_request(&mut self, request: OperatorRequest) {
         let action = Action::Operator { request: request.clone() };
         let id = self.admin.submit(action, self.now);
+        self.projection.on_action_request(id);
         self.schedule_with_client_latency(Event::Operator {
             id: Some(id),
             request: Box::new(request),

@@ -114,6 +114,27 @@ impl Conductor {
         slot.state = ProcessState::Starting(Load::Due { boot, loaded: true });
     }
 
+    /// The stores that have been down since the cluster was resumed. Frames show their logs and
+    /// data only after the host has called [`Conductor::on_disk_read`].
+    #[must_use]
+    pub fn stores_with_unread_disks(&self) -> Vec<StoreId> {
+        let is_unread = |slot: &&super::Slot| {
+            slot.id != StoreId::SCHEDULER && !slot.is_alive() && !slot.is_image_recorded
+        };
+        self.slots.values().filter(is_unread).map(|slot| slot.id).collect()
+    }
+
+    /// Reports the disk of one of [`Conductor::stores_with_unread_disks`]. It is recorded so that a
+    /// replay shows the same frames, but does not affect the run.
+    pub fn on_disk_read(&mut self, store: StoreId, image: DiskImage) {
+        if !self.stores_with_unread_disks().contains(&store) {
+            return;
+        }
+        let config = self.boot_config(store, self.slots[&store].incarnation);
+        self.projection.on_disk_read(&config, &image);
+        self.record_input(ExternalInput::DiskRead { store, image });
+    }
+
     /// Whether `store` is waiting for its disk to load. The first load in a segment also needs a
     /// disk image; `image` indicates whether the caller has one. Used by replay.
     pub(crate) fn is_awaiting_load(&self, store: StoreId, image: bool) -> bool {

@@ -26,6 +26,7 @@ impl Conductor {
             Action::FillDisk { store, full } => self.set_disk_full(store, full),
             Action::CorruptRow { store, nth } => {
                 self.recovery.corrupted.insert(store);
+                self.projection.forget_data(store);
                 self.effects.push(HostEffect::Corrupt { store, nth });
             }
             Action::StallDisk { store } => {

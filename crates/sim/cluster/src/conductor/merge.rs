@@ -74,6 +74,9 @@ impl Conductor {
             self.recovery.on_admin_reply(reply);
             self.on_admin_reply(reply);
         }
+        if is_alive && output.stop.is_none() && !self.is_up(store) {
+            self.projection.on_boot_begins(store);
+        }
         for fact in output.facts.drain(..) {
             self.merge_fact(store, &clock, fact);
         }
@@ -88,11 +91,15 @@ impl Conductor {
 
     /// Passes a fact that `store` reported to everything that tracks facts.
     fn merge_fact(&mut self, store: StoreId, clock: &StoreClock, fact: Fact) {
+        if let FactBody::Data(report) = fact.body {
+            return self.projection.on_data_report(store, fact.region, report, self.now);
+        }
         self.admin.on_fact(store, &fact, self.now);
         let is_local = |peer| self.projection.store_of(peer) == Some(store);
         let unanswered = &self.clients[&UI_CLIENT].unanswered;
         self.costs.on_fact(store, &fact, unanswered, &is_local);
         self.track_recovery_fact(store, &fact);
+        self.deliveries.on_fact(store, &fact, self.projection.stores_of_peers());
         if let FactBody::Proposed { request, at } = fact.body
             && let Some(operation) = self.ui_operation_for_request(request)
         {
@@ -123,6 +130,7 @@ impl Conductor {
             self.recovery.forget_recoveries_on(store);
         }
         if let Some(write) = &output.write {
+            self.projection.on_write_begins(store, write);
             self.start_write(store, write);
         }
         self.set_timer(store, output.wake_at, event);
@@ -130,6 +138,7 @@ impl Conductor {
 
     fn send_message(&mut self, message: StoreMessage, id: OutputId) {
         self.projection.record_merge_check(&message);
+        self.deliveries.on_sent(&message, id);
         self.projection.check_stop_event(Until {
             event: UntilEvent::Sent(message.body.kind()),
             store: Some(message.from.store),

@@ -145,6 +145,7 @@ impl Conductor {
 
     fn handle_event(&mut self, event: Event, pending_requests: &mut PendingRequests) {
         match event {
+            Event::Boot { store } if self.is_compacting() => self.postpone_boot(store),
             Event::Boot { store } => self.boot_store(store, pending_requests),
             Event::Wake { store } => {
                 self.slot_mut(store).timer = None;
@@ -190,6 +191,9 @@ impl Conductor {
                     self.deliver_input(store, Input::Rules(rules), pending_requests);
                 }
             }
+            Event::Admin { id, .. } if self.waits_for_write(id) => {
+                self.postpone(event);
+            }
             Event::Admin { id, store, request } if self.is_up(store) => {
                 self.admin.mark_delivered(id, self.event);
                 self.deliver_input(store, Input::Admin(*request), pending_requests);
@@ -231,7 +235,7 @@ impl Conductor {
             invariant_monitor.on_durable(moment, store, cycle);
         });
         self.slot_mut(store).write = None;
-        self.projection.on_durable(store, self.now);
+        self.projection.on_durable(store, cycle, self.now);
         if self.is_crash_due_after_write(store) {
             pending_requests.remove(&store);
             self.crash_as_planned(store);
@@ -355,6 +359,7 @@ impl Conductor {
             self.drop_message(frame, LossReason::Cut);
         } else if self.is_up(frame.to) {
             self.counter.on_arrived(&frame);
+            self.deliveries.on_arrived(&frame, self.event);
             self.deliver_input(frame.to, Input::Message(flight.message), pending_requests);
             self.projection.on_arrived(frame, self.now);
         } else {

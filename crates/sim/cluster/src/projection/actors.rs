@@ -41,13 +41,13 @@ impl Actors {
         sent: VirtualTime,
         due: VirtualTime,
     ) {
-        let (region, kind) = match message {
-            FromScheduler::Step { region, step, is_automatic, .. } => {
+        let (region, epoch, kind) = match message {
+            FromScheduler::Step { region, epoch, step, is_automatic } => {
                 let step = step.clone();
-                (*region, SchedulerCommandKind::Step { step, is_automatic: *is_automatic })
+                (*region, *epoch, SchedulerCommandKind::Step { step, is_automatic: *is_automatic })
             }
             FromScheduler::Removed { region, .. } => {
-                (region.id, SchedulerCommandKind::DestroyReplica)
+                (region.id, region.epoch, SchedulerCommandKind::DestroyReplica)
             }
             _ => return,
         };
@@ -55,14 +55,16 @@ impl Actors {
             .scheduler_commands
             .iter_mut()
             .rfind(|command| command.region == region && command.store == store);
-        if let Some(repeated) = previous.filter(|previous| previous.kind == kind) {
+        if let Some(repeated) =
+            previous.filter(|previous| previous.kind == kind && previous.epoch == epoch)
+        {
             repeated.last_sent = sent;
             return;
         }
         if self.scheduler_commands.len() == MAX_SCHEDULER_COMMANDS {
             self.scheduler_commands.pop_front();
         }
-        let command = SchedulerCommand { store, region, kind, sent, due, last_sent: sent };
+        let command = SchedulerCommand { store, region, epoch, kind, sent, due, last_sent: sent };
         self.scheduler_commands.push_back(command);
     }
 

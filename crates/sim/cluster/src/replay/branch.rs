@@ -5,7 +5,7 @@ use frames::{
     steps::{Branch, CrashPoint, EntryFate, Step, StepKind, Subject},
 };
 use types::{
-    id::RegionId,
+    id::{RegionId, StoreId},
     time::{US_PER_MS, VirtualTime},
 };
 
@@ -44,7 +44,8 @@ impl Playback<Server> {
         let settings = run.conductor.settings();
         let duration_us =
             ELECTION_TIMEOUTS * settings.election_ticks * settings.tick_ms * US_PER_MS;
-        let restart_at = point.moment.at.plus(duration_us);
+        let crashed_at = run.conductor.now();
+        let restart_at = crashed_at.plus(duration_us);
         if run.conductor.has_workload() {
             run.act(Action::Workload(None));
         }
@@ -56,27 +57,36 @@ impl Playback<Server> {
         let recording = Recording::decode(&encoded).or(Err(SeekError::BranchTooLong))?;
         let branch = Self::new(recording, self.setup);
         let crash =
-            Subject::Action { action: Action::Crash { store }, near: point.moment.at, repeats: 0 };
+            Subject::Action { action: Action::Crash { store }, near: crashed_at, repeats: 0 };
         let mut steps = branch.steps(&crash, region)?.steps;
 
-        let traced = match branch.steps(subject, region) {
+        let traced = match branch.steps_of_phase(subject, region, point.phase_began) {
             // The crash has erased the proposal of the entry.
             Err(SeekError::NoSuchSubject) => None,
             traced => Some(traced?),
         };
-        let restarted = steps.last().map_or(event, |step| step.moment.event);
-        let redone = traced.iter().flat_map(|traced| &traced.steps).filter(|step| {
-            let is_effect =
-                matches!(step.kind, StepKind::Applied { .. } | StepKind::RegionChanged { .. });
-            is_effect && step.store == Some(store) && step.moment.event >= restarted
-        });
-        steps.extend(redone.cloned());
+        let later = traced.iter().flat_map(|traced| &traced.steps);
+        let later = later.filter(|step| step.moment.event > event && explains_outcome(step, store));
+        steps.extend(later.cloned());
+        steps.sort_by_key(|step| (step.moment.event, step.moment.at));
         Ok(Branch {
             steps,
             fate: traced.as_ref().and_then(|traced| traced.fate).unwrap_or(EntryFate::Lost),
             ending: traced.and_then(|mut traced| traced.steps.pop()).filter(is_ending),
             recording: branch.encode_recording(),
         })
+    }
+}
+
+/// Whether a step after the crash of `crashed` shows how the subject is completed anyway.
+fn explains_outcome(step: &Step, crashed: StoreId) -> bool {
+    match &step.kind {
+        StepKind::Proposed { .. } | StepKind::Responded(Ok(_)) => true,
+        StepKind::Committed { quorum, .. } => !quorum.is_empty(),
+        StepKind::Applied { .. }
+        | StepKind::Overwritten { .. }
+        | StepKind::RegionChanged { .. } => step.store == Some(crashed),
+        _ => false,
     }
 }
 

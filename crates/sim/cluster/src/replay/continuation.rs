@@ -87,15 +87,21 @@ impl<N: Node> Continuation<N> {
     /// Replays up to `point` and crashes its store there, instead of following the recording. A
     /// transaction in progress is lost.
     pub(super) fn crash_at(mut self, point: CrashPoint) -> Result<Continued<N>, Divergence> {
-        let CrashPoint { store, moment, has_sent } = point;
+        let CrashPoint { store, moment, .. } = point;
+        let has_sent = moment.unsent_by != Some(store);
         let mut replayer = self.current.into_replayer(&self.segment, &self.setup);
         while replayer.event() < moment.event
             && replayer.replay_next(&self.segment, &mut self.cursor, MAX_INSTANT)?
         {}
         if has_sent {
             replayer.close_round()?;
+            // Crash in the very picture that the step shows, with its messages under way.
+            let shown_at = moment.shown_at.unwrap_or(moment.at);
+            let next_event = replayer.conductor.next_event_time().unwrap_or(shown_at);
+            replayer.conductor.advance_to(shown_at.min(next_event));
         }
-        let at = Position { seq: moment.event.seq, closed: has_sent, now: moment.at };
+        let now = replayer.conductor.now();
+        let at = Position { seq: moment.event.seq, closed: has_sent, now };
         let input = ExternalInput::Act(Action::Crash { store });
         replayer.apply_input(&RecordedInput { at, input })?;
         replayer.close_round()?;

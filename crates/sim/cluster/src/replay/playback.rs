@@ -8,7 +8,7 @@ mod search;
 
 use std::collections::BTreeMap;
 
-use frames::{Frame, TimelineItem, until::Until};
+use frames::{Frame, TimelineItem, steps::StepMoment, until::Until};
 use types::{
     disk::DiskImage,
     event::EventId,
@@ -52,6 +52,8 @@ pub enum Goal {
         /// are replayed, but no further events.
         now: Option<VirtualTime>,
     },
+    /// The moment of an operation's step.
+    Step(StepMoment),
     /// The previous round of events.
     Back,
     /// The next round of events.
@@ -119,6 +121,8 @@ pub struct Playback<N: Node> {
     pub(super) setup: N::Setup,
     keyframes: BTreeMap<Cursor, Keyframe<N>>,
     current: Option<(Cursor, Keyframe<N>)>,
+    /// Set if the current position is a [`Goal::Step`].
+    step: Option<StepMoment>,
     pub(super) on_progress: fn(VirtualTime),
 }
 
@@ -127,7 +131,14 @@ impl<N: Node> Playback<N> {
     /// match the recorded run.
     #[must_use]
     pub const fn new(recording: Recording, setup: N::Setup) -> Self {
-        Self { recording, setup, keyframes: BTreeMap::new(), current: None, on_progress: |_| {} }
+        Self {
+            recording,
+            setup,
+            keyframes: BTreeMap::new(),
+            current: None,
+            step: None,
+            on_progress: |_| {},
+        }
     }
 
     /// Sets a function that a long seek calls from time to time with the time it has reached.
@@ -158,6 +169,11 @@ impl<N: Node> Playback<N> {
                     .filter(|nth| event.seq <= self.recording.segments[*nth].end.seq)
                     .ok_or(SeekError::NoSuchEvent { event })?;
                 self.replay_to(segment, Target::Event(event.seq, now))
+            }
+            Goal::Step(moment) => {
+                self.seek(Goal::Event { event: moment.event, now: moment.shown_at })?;
+                self.step = Some(moment);
+                Ok(())
             }
             Goal::Forward => self.step_forward(),
             Goal::End => self.replay_to(self.recording.segments.len() - 1, Target::End),
@@ -335,6 +351,7 @@ impl<N: Node> Playback<N> {
             Target::End => replayer.conductor.advance_to(segment.end.now),
         }
         self.current = Some((cursor, replayer.into_keyframe(segment)));
+        self.step = None;
         Ok(())
     }
 
@@ -356,7 +373,11 @@ impl<N: Node> Playback<N> {
         if let Some(region) = region {
             current.conductor.select_region(region);
         }
-        Some(current.conductor.frame())
+        let mut frame = current.conductor.frame();
+        if let Some(step) = self.step {
+            step.remove_unsent(&mut frame);
+        }
+        Some(frame)
     }
 
     /// Encodes the whole recording, omitting the output hashes.

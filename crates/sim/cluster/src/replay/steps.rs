@@ -2,7 +2,7 @@
 //!
 //! * [`tracer`] decides which of the stores' inputs and outputs belong to the operation.
 //! * [`request`] follows the user's request, and [`entry`] follows one log entry on each store.
-//! * [`rows`] compares a transaction with the disk.
+//! * [`rows`] compares a transaction with the disk, and picks the operation's rows.
 
 mod entry;
 mod request;
@@ -57,12 +57,22 @@ impl Playback<Server> {
     /// Returns [`SeekError::NoSuchSubject`] if the subject began before the recording, or is an
     /// action without steps.
     pub fn steps(&self, subject: &Subject, region: RegionId) -> Result<Steps, SeekError> {
+        self.steps_of_phase(subject, region, VirtualTime::ZERO)
+    }
+
+    /// Like [`Playback::steps`], but the fate is that of the entries proposed since `began`.
+    pub(super) fn steps_of_phase(
+        &self,
+        subject: &Subject,
+        region: RegionId,
+        began: VirtualTime,
+    ) -> Result<Steps, SeekError> {
         let recorded = match subject {
             Subject::Entry { at, seen } => return self.trace_entry(region, *at, *seen),
             Subject::LatestAction => self.actions_with_steps().next_back(),
             Subject::Action { action, near, repeats } => self.find_action(action, *near, *repeats),
         };
-        self.trace_action(&recorded.ok_or(SeekError::NoSuchSubject)?, region)
+        self.trace_action(&recorded.ok_or(SeekError::NoSuchSubject)?, region, began)
     }
 
     fn find_action(
@@ -106,6 +116,7 @@ impl Playback<Server> {
         &self,
         recorded: &RecordedAction<'_>,
         region: RegionId,
+        phase_began: VirtualTime,
     ) -> Result<Steps, SeekError> {
         let RecordedAction { input, at, action, .. } = *recorded;
         let segment = &self.recording.segments[recorded.segment];
@@ -135,7 +146,9 @@ impl Playback<Server> {
             .filter(|other| other.input > input && other.is_repetition_of(recorded))
             .count();
         let subject = Subject::Action { action: action.clone(), near: at.now, repeats };
-        tracer.finish(subject, &replayer).ok_or(SeekError::NoSuchSubject)
+        let fate = tracer.fate_since(phase_began);
+        let steps = tracer.finish(subject, &replayer).ok_or(SeekError::NoSuchSubject)?;
+        Ok(Steps { fate, ..steps })
     }
 
     fn trace_entry(
@@ -229,7 +242,7 @@ fn is_same_request(recorded: &Action, wanted: &Action) -> bool {
 
 /// The moment of the action that `replayer` has just executed.
 fn action_moment(replayer: &Replayer<'_, Server>, at: Position) -> StepMoment {
-    StepMoment { event: replayer.event(), at: at.now, shown_at: Some(at.now) }
+    StepMoment::new(replayer.event(), at.now, Some(at.now))
 }
 
 fn current_moment(
@@ -244,5 +257,5 @@ fn current_moment(
         .flatten()
         .fold(segment.end.now, VirtualTime::min);
     let shown_at = (next > at).then(|| VirtualTime::new(next.get() - 1));
-    StepMoment { event: replayer.event(), at, shown_at }
+    StepMoment::new(replayer.event(), at, shown_at)
 }

@@ -2,11 +2,18 @@
 
 use serde::{Deserialize, Serialize};
 use types::{
+    admin::AdminState,
     id::{OperationId, RegionId, StoreId},
     scheduler::OperatorStep,
-    store::RequestId,
+    store::{RegionEpoch, RequestId},
     time::VirtualTime,
 };
+
+use super::Frame;
+
+/// The scheduler has given up on a command that it has not repeated for this long, in virtual
+/// microseconds.
+const COMMAND_TIMEOUT_US: u64 = 1_500_000;
 
 /// A request of the UI client, or its reply, in flight.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
@@ -26,6 +33,8 @@ pub struct ClientMessage {
 pub struct SchedulerCommand {
     pub store: StoreId,
     pub region: RegionId,
+    /// The version of the region for which the command is valid.
+    pub epoch: RegionEpoch,
     pub kind: SchedulerCommandKind,
     /// When the command was first sent.
     pub sent: VirtualTime,
@@ -47,4 +56,31 @@ pub enum SchedulerCommandKind {
     },
     /// Destroy a replica that is no longer a member of its region.
     DestroyReplica,
+}
+
+impl Frame {
+    /// Whether `command` is on its way, or can still take effect and has not yet.
+    #[must_use]
+    pub fn is_outstanding(&self, command: &SchedulerCommand) -> bool {
+        if command.due > self.now {
+            return true;
+        }
+        if self.now.since(command.last_sent) >= COMMAND_TIMEOUT_US {
+            return false;
+        }
+        let SchedulerCommandKind::Step { step, is_automatic } = &command.kind else {
+            return self.stores.iter().any(|store| {
+                store.id == command.store
+                    && store.roles.iter().any(|(region, _)| *region == command.region)
+            });
+        };
+        let Some(current) = self.regions.iter().find(|entry| entry.region.id == command.region)
+        else {
+            return false;
+        };
+        let is_transferred = matches!(step, OperatorStep::TransferLeader { .. })
+            && current.leader.is_some_and(|leader| leader != command.store);
+        let is_requested = self.admin.iter().any(|request| request.state == AdminState::Pending);
+        current.region.epoch == command.epoch && !is_transferred && (*is_automatic || is_requested)
+    }
 }

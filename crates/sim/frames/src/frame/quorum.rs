@@ -2,7 +2,7 @@
 
 use types::{id::StoreId, raft::LogIndex};
 
-use super::{Frame, Members, ProcessStatus, StoreFrame};
+use super::{Frame, Members, ProcessStatus, RegionFrame, StoreFrame};
 
 /// How many voters of a configuration are running.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -74,6 +74,27 @@ impl Frame {
             outgoing: members.joint.as_ref().map(|joint| tally(&joint.old)),
             is_superseded: superseded.is_some(),
         }
+    }
+
+    /// Whether the running stores among `stores` are a quorum of the region's newest membership.
+    #[must_use]
+    pub fn has_quorum(&self, region: &RegionFrame, stores: &[StoreId]) -> bool {
+        let counts = |voter: &&StoreId| {
+            stores.contains(voter)
+                && self.stores.iter().any(|store| {
+                    store.id == **voter
+                        && matches!(store.status, ProcessStatus::Up | ProcessStatus::Late)
+                })
+        };
+        let is_majority = |voters: &[StoreId]| {
+            Tally { running: voters.iter().filter(counts).count(), total: voters.len() }
+                .is_majority()
+        };
+        if let Some(joint) = &region.joint {
+            return is_majority(&joint.old) && is_majority(&joint.new);
+        }
+        let voters = region.region.peers.iter().filter(|peer| !region.learners.contains(&peer.id));
+        is_majority(&voters.map(|peer| peer.store).collect::<Vec<_>>())
     }
 
     fn newest_members(&self) -> Members {

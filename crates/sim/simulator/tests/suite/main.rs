@@ -6,6 +6,8 @@ mod batching;
 mod clients;
 mod corrupted_recordings;
 mod damage;
+mod data;
+mod deliveries;
 mod dialects;
 mod elections;
 mod faults;

@@ -3,12 +3,15 @@
 use std::collections::BTreeMap;
 
 use cluster::{
-    ExternalInput, Recording, RuleRegistries, Server, replay::Playback, sim::SimulationConfig,
+    ExternalInput, Recording, RuleRegistries, Server,
+    replay::{Goal, Playback},
+    sim::SimulationConfig,
 };
 use frames::{
     OperationState,
     action::Action,
-    steps::{Branch, EntryFate, RowChange, StepKind, Steps, Subject},
+    steps::{Branch, EntryFate, EntryProgress, RowChange, Step, StepKind, Steps, Subject},
+    workload::Workload,
 };
 use types::{
     admin::AdminState,
@@ -97,7 +100,8 @@ impl Cluster {
         for store in (1..).map(StoreId::new) {
             let Some(disk) = self.sim.disk(store) else { break };
             let image = disk.image();
-            rows.extend(image.rows.into_iter().map(|row| ((store, row.key), row.value)));
+            let listed = image.rows.into_iter().filter(|row| row.key != RowKey::LastCycle);
+            rows.extend(listed.map(|row| ((store, row.key), row.value)));
         }
         rows
     }
@@ -118,6 +122,11 @@ impl Cluster {
 fn names(steps: &Steps, store: StoreId) -> String {
     let own = steps.steps.iter().filter(|step| step.store == Some(store));
     own.map(|step| step.kind.name()).collect::<Vec<_>>().join(" ")
+}
+
+fn branch_playback(branch: &Branch) -> Playback<Server> {
+    let recording = Recording::decode(&branch.recording).expect("the recording is valid");
+    Playback::new(recording, RuleRegistries::default())
 }
 
 fn last_step(steps: &Steps) -> &StepKind {
@@ -149,8 +158,8 @@ fn put_goes_from_proposal_to_response() {
 fn only_the_followers_message_waits_for_the_disk() {
     let mut cluster = Cluster::new();
     for step in cluster.trace(submit_put).steps {
-        if let StepKind::Sent { waited_for, .. } = step.kind {
-            assert_eq!(waited_for.is_some(), step.store != Some(cluster.leader));
+        if let StepKind::Sent { waited_for_disk, .. } = step.kind {
+            assert_eq!(waited_for_disk, step.store != Some(cluster.leader));
         }
     }
 }
@@ -318,9 +327,129 @@ fn write_survives_a_crash_once_the_leader_has_sent_it() {
         let stop = ExternalInput::Act(Action::Workload(None));
         assert!(recording.segments[0].inputs.iter().all(|recorded| recorded.input != stop));
         let mut playback = Playback::<Server>::new(recording, RuleRegistries::default());
-        playback.seek(cluster::replay::Goal::End).expect("the branch replays");
+        playback.seek(Goal::End).expect("the branch replays");
         assert!(playback.matches_recording(), "{name}");
     }
+}
+
+/// At every step, a crash agrees with the frame that the page shows, and with the stated reason.
+#[test]
+fn crash_agrees_with_the_picture_at_every_step() {
+    let mut cluster = Cluster::new();
+    let steps = cluster.trace(submit_put);
+    let mut playback = new_playback(&mut cluster.sim);
+    let mut seen = Vec::new();
+    for (nth, step) in steps.steps.iter().enumerate() {
+        let Some(point) = steps.crash_point(nth) else { continue };
+        playback.seek(Goal::Step(step.moment)).expect("the step is in the recording");
+        let shown = playback.frame(None).expect("there is a position");
+        let branch = playback.crash_at(point, &steps.subject, REGION).expect("no branch");
+        let name = step.kind.name();
+
+        let mut copy = branch_playback(&branch);
+        copy.seek(Goal::Step(branch.steps[0].moment)).expect("the crash is in the branch");
+        let crashed = copy.frame(None).expect("there is a position");
+        assert_eq!(crashed.messages, shown.messages, "{name}");
+        assert_eq!(crashed.client_messages, shown.client_messages, "{name}");
+
+        let progress = steps.entry_progress(point);
+        assert_eq!(branch.fate == EntryFate::Lost, progress == EntryProgress::InMemory, "{name}");
+        if point.store == cluster.leader {
+            seen.push(progress);
+        } else if name == "appended" {
+            assert!(matches!(progress, EntryProgress::Copied(on) if on.contains(&cluster.leader)));
+        }
+    }
+    seen.dedup();
+    let mut followers = store_ids(&cluster.sim);
+    followers.retain(|store| *store != cluster.leader);
+    let expected =
+        [EntryProgress::InMemory, EntryProgress::Sent(followers), EntryProgress::Committed];
+    assert_eq!(seen, expected);
+}
+
+#[test]
+fn branch_steps_are_positions_in_its_recording() {
+    let mut cluster = Cluster::new();
+    let steps = cluster.trace(submit_put);
+    let branch = cluster.crash_after(&steps, cluster.leader, "sent");
+    let names: Vec<String> = branch.steps.iter().map(|step| step.kind.name()).collect();
+    assert_eq!(names, ["crashed", "committed", "started", "applied"]);
+    let mut playback = branch_playback(&branch);
+    for step in &branch.steps {
+        playback.seek(Goal::Step(step.moment)).expect("the step is in the branch");
+        assert_eq!(playback.frame(None).map(|frame| frame.event), Some(step.moment.event));
+    }
+}
+
+#[test]
+fn earlier_phase_does_not_decide_the_fate_of_a_later_entry() {
+    let mut cluster = Cluster::with_settings(|settings| settings.scheduler = true);
+    cluster.sim.act(Action::AddStore).expect("there is room for a store");
+    cluster.sim.run_ms(2_000);
+    let (from, to) = (cluster.follower, StoreId::new(4));
+    let request = OperatorRequest::MovePeer { region: REGION, from, to };
+    let steps = cluster.trace(|sim| act(sim, Action::Operator { request }));
+    let is_proposal = |step: &Step| step.kind.name() == "proposed";
+    let last = steps.steps.iter().rposition(is_proposal).expect("no proposal");
+    assert!(steps.steps[..last].iter().any(is_proposal), "the new peer is added first");
+    let point = steps.crash_point(last).expect("the store is running");
+    assert_eq!(steps.entry_progress(point), EntryProgress::InMemory);
+    let branch = new_playback(&mut cluster.sim).crash_at(point, &steps.subject, REGION);
+    if let EntryFate::Applied { proposed_at } = branch.expect("no branch").fate {
+        assert!(proposed_at > point.moment.at);
+    }
+}
+
+#[test]
+fn steps_leave_out_other_operations_and_regions() {
+    let mut cluster = Cluster::new();
+    let split = AdminCommand::Step(OperatorStep::Split { key: Some("k005".into()) });
+    send_admin_command(&mut cluster.sim, cluster.leader, split);
+    cluster.sim.run_ms(2_000);
+    let workload = Workload { per_second: 1_000, write_percent: 100, ..Workload::default() };
+    act(&mut cluster.sim, Action::Workload(Some(workload)));
+    cluster.sim.run_ms(300);
+    submit(&mut cluster.sim, put("b", "1"), None);
+    cluster.sim.run_ms(500);
+    let steps = cluster.latest_steps();
+    let mut data_rows = 0;
+    for step in &steps.steps {
+        match &step.kind {
+            StepKind::Ready(ready) => {
+                assert!(ready.entries.len() <= 1 && ready.committed.len() <= 1, "{ready:?}");
+                let messages = ready.messages.len() + ready.messages_after_persist.len();
+                assert!(messages <= 2 * ready.entries.len(), "{ready:?}");
+            }
+            StepKind::Write(batch) => {
+                for change in &batch.rows {
+                    match &change.row().row.key {
+                        RowKey::Data { key, .. } if key == "b" => data_rows += 1,
+                        RowKey::RaftLog { region, .. }
+                        | RowKey::RaftState { region }
+                        | RowKey::ApplyState { region } => assert_eq!(*region, steps.region),
+                        other => panic!("{other:?} is not a row of the write"),
+                    }
+                }
+            }
+            _ => {}
+        }
+    }
+    assert_eq!(data_rows, 3);
+}
+
+#[test]
+fn restart_does_not_claim_a_later_split() {
+    let mut cluster = Cluster::new();
+    crash(&mut cluster.sim, cluster.follower);
+    start_store(&mut cluster.sim, cluster.follower);
+    cluster.sim.run_ms(300);
+    let subject = cluster.latest_steps().subject;
+    let split = AdminCommand::Step(OperatorStep::Split { key: Some("m".into()) });
+    send_admin_command(&mut cluster.sim, cluster.leader, split);
+    cluster.sim.run_ms(2_000);
+    let steps = new_playback(&mut cluster.sim).steps(&subject, REGION).expect("no steps");
+    assert_eq!(names(&steps, cluster.follower), "started");
 }
 
 #[test]
@@ -340,9 +469,8 @@ fn crash_loses_the_transaction_in_progress() {
     let steps = cluster.trace(submit_put);
     let follower = cluster.follower;
     let mut rows_after = |name| {
-        let restart = cluster.crash_after(&steps, follower, name).steps.swap_remove(1).kind;
-        assert!(matches!(restart, StepKind::Started(_)));
-        restart
+        let mut later = cluster.crash_after(&steps, follower, name).steps.into_iter();
+        later.find(|step| step.kind.name() == "started").expect("the store restarts").kind
     };
     assert_eq!(rows_after("write-log"), rows_after("appended"));
     assert_ne!(rows_after("write-log"), rows_after("durable-log"));

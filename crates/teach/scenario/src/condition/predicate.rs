@@ -121,6 +121,7 @@ pub(super) enum Field {
     Flushed,
     Last,
     Truncated,
+    Replicas,
 }
 
 /// The outcome of an operation as seen by the client.
@@ -236,6 +237,7 @@ impl Field {
             Self::Flushed => store.flushed.get(),
             Self::Last => store.last.index.get(),
             Self::Truncated => store.truncated.index.get(),
+            Self::Replicas => store.regions,
         }
     }
 }

@@ -36,6 +36,9 @@ fn branches_of(id: &str) -> Vec<Branch> {
                 steps.steps.iter().map(|step| (step.store, step.kind.name())).collect();
             panic!("{id}, step {}: {inside:?} is not among {names:?}", nth + 1)
         });
+        let is_folded =
+            steps.steps[position].kind.is_replication() && !steps.subject.is_client_operation();
+        assert!(!is_folded, "{id}: the page does not list {inside:?}");
         if inside.crash {
             let point = steps.crash_point(position).expect("the store is running");
             branches.push(playback.crash_at(point, &steps.subject, region).expect("no branch"));
@@ -46,7 +49,11 @@ fn branches_of(id: &str) -> Vec<Branch> {
 
 /// The value of a field that the store reads from its disk after the crash.
 fn read_back<'a>(branch: &'a Branch, name: &str) -> &'a FieldValue {
-    let StepKind::Started(rows) = &branch.steps[1].kind else { panic!("{:?}", branch.steps) };
+    let rows = branch.steps.iter().find_map(|step| match &step.kind {
+        StepKind::Started(rows) => Some(rows),
+        _ => None,
+    });
+    let rows = rows.expect("the store restarts");
     let mut fields = rows.iter().flat_map(|row| &row.fields);
     &fields.find(|field| field.name == name).expect("no such field").value
 }

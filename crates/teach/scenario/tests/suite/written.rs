@@ -4,7 +4,7 @@ use frames::action::Action;
 use mutants::RULE_REGISTRIES;
 use proptest::prelude::*;
 use scenario::{Line, Run, Scenario, export_recording, run};
-use types::settings::Settings;
+use types::{id::StoreId, settings::Settings};
 
 /// Instructions for the property test to choose from.
 const INSTRUCTIONS: [&str; 49] = [
@@ -112,11 +112,11 @@ fn export_of_resumed_run_has_warning_and_relative_times() {
 #[test]
 fn unsupported_action_is_exported_as_comment() {
     let mut author = Run::new(settings_with_seed(1), RULE_REGISTRIES);
-    let added = author.sim_mut().act(Action::AddStore);
-    added.expect("failed to add a store");
+    let removed = author.sim_mut().act(Action::RemoveStore { store: StoreId::new(5) });
+    removed.expect("failed to remove a store");
     let recording = author.recording().expect("failed to record");
     let text = export_recording(&recording, RULE_REGISTRIES);
-    assert!(text.contains("# Not supported in scenarios: a store was added"), "{text}");
+    assert!(text.contains("# Not supported in scenarios: a store was removed"), "{text}");
     assert!(Scenario::read("written", &text).is_ok(), "{text}");
 }
 

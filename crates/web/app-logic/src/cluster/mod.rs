@@ -74,13 +74,16 @@ impl<'a> Cluster<'a> {
     /// The leader with the highest term among the stores that are alive.
     #[must_use]
     pub fn leader(self) -> Option<&'a StoreFrame> {
-        let frame = self.frame?;
-        frame
-            .stores
-            .iter()
+        self.leaders().max_by_key(|store| store.term)
+    }
+
+    /// The stores that are alive and act as the leader of the displayed region.
+    pub fn leaders(self) -> impl Iterator<Item = &'a StoreFrame> {
+        self.frame
+            .into_iter()
+            .flat_map(|frame| &frame.stores)
             .filter(|store| store.peer.is_some())
             .filter(|store| store.role == Role::Leader && is_alive(&store.status))
-            .max_by_key(|store| store.term)
     }
 
     /// The highest commit index of any store.

@@ -73,6 +73,7 @@ mod tests {
             size: None,
             learners: Vec::new(),
             is_frozen: false,
+            replicas: Vec::new(),
             joint: None,
         };
         frame.regions = vec![region(R1), region(R2)];

@@ -41,6 +41,7 @@ pub enum DisabledReason {
     HasPeer,
     /// The store leads the region.
     IsLeader,
+    NotLeader,
     /// The peer is the only one in the region.
     OnlyPeer,
     /// The store's peer is a learner, which cannot vote.
@@ -150,6 +151,7 @@ impl DisabledReason {
             Self::PeerPending => "why-peer-pending",
             Self::HasPeer => "why-has-peer",
             Self::IsLeader => "why-leads",
+            Self::NotLeader => "why-not-leader",
             Self::OnlyPeer => "why-only-peer",
             Self::Learner => "why-learner",
             Self::TooFewLeft => "why-too-few-left",

@@ -126,6 +126,7 @@ const fn blocks_shortcuts(overlay: &Overlay) -> bool {
         | Overlay::MembershipMenu
         | Overlay::MessageMenu(_)
         | Overlay::MoreMenu
+        | Overlay::PlacementMenu { .. }
         | Overlay::RegionMenu
         | Overlay::SchedulerMenu
         | Overlay::SettingsMenu

@@ -242,6 +242,7 @@ fn drain_requires_target_store_for_each_replica() {
         size: None,
         learners: Vec::new(),
         is_frozen: false,
+        replicas: Vec::new(),
         joint: None,
     };
     frame.regions = vec![one.clone()];
@@ -280,6 +281,7 @@ fn learner_is_not_counted_as_voter() {
         size: None,
         learners: vec![types::id::PeerId::new(15)],
         is_frozen: false,
+        replicas: Vec::new(),
         joint: None,
     }];
     let model = open_page(frame);

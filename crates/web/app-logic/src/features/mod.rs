@@ -14,6 +14,7 @@ pub mod inspector;
 pub mod lab;
 pub mod lessons;
 pub mod logs;
+pub mod map;
 pub mod operations;
 pub mod playback;
 pub mod presenter;

@@ -34,18 +34,9 @@ pub(crate) fn send_action(model: &mut Model, action: Action, purpose: Purpose) -
         cancel_view_jobs(model)
     };
 
-    if matches!(purpose, Purpose::HostAct(_)) {
-        model.caption.close(&mut model.session);
-    }
     let url_update = model.session.record_action(&action);
-    // Reads and settings show their results in their forms.
-    let is_write = matches!(&action, Action::Submit { command, .. } if command.is_write());
-    let is_reported = purpose == Purpose::Act || purpose == Purpose::Submit && is_write;
     let id = model.session.new_request(purpose);
-    if is_reported {
-        model.why.query = None;
-        effects.extend(model.caption.start(&mut model.session, id, &action));
-    }
+    model.why.query = None;
     model.session.add_pending_action(id, &action);
     effects.push(Effect::send(ToConductor::Act { id, action }));
     effects.extend(url_update);
@@ -59,7 +50,7 @@ pub(crate) fn on_action_result(
 ) {
     let purpose = model.session.requests.queries.remove(&id);
     model.session.acknowledge_action(id, result.is_ok());
-    model.caption.on_action_result(id, &result);
+
     model.reload.request = None;
     match (purpose, result) {
         (Some(Purpose::Submit), Err(misuse)) => model.client.error = Some(misuse),

@@ -16,7 +16,7 @@ use crate::{
         finder::demo::{isolate_removed_leader, retry_deferred_demo},
         lessons::course::update::play_test_from_url,
         side_panel::Tab,
-        stage::selected_message,
+        stage::{inspected_message, selected_message},
     },
     model::{
         actions::on_action_result,
@@ -130,7 +130,8 @@ fn on_frame(model: &mut Model, frame: Frame, real_ms: f64) -> Vec<Effect> {
         return Vec::new();
     };
     let frame = Rc::new(frame);
-    let mut effects = Vec::from_iter(record_live_frame(model, &frame, real_ms));
+    record_live_frame(model, &frame, real_ms);
+    let mut effects = Vec::new();
     if let Some(past) = &mut model.session.past {
         past.live = frame;
         return effects;
@@ -156,7 +157,7 @@ fn on_frame(model: &mut Model, frame: Frame, real_ms: f64) -> Vec<Effect> {
 }
 
 /// Passes a frame of the live run to everything that follows the run even while its past is shown.
-fn record_live_frame(model: &mut Model, frame: &Rc<Frame>, real_ms: f64) -> Option<Effect> {
+fn record_live_frame(model: &mut Model, frame: &Rc<Frame>, real_ms: f64) {
     model.session.drop_applied_actions();
     model.session.track_late_stores(frame, real_ms);
     model.session.monitor_speed(frame, real_ms);
@@ -176,7 +177,6 @@ fn record_live_frame(model: &mut Model, frame: &Rc<Frame>, real_ms: f64) -> Opti
         model.guide.record(previous, frame);
     }
     model.settings.form.drop_unchanged(frame.settings);
-    model.caption.follow(&mut model.session, frame)
 }
 
 /// Displays `frame`, and drops the selections and notices that it makes obsolete.
@@ -185,7 +185,7 @@ fn show_live_frame(model: &mut Model, frame: Rc<Frame>) {
     if model.session.phase == Phase::Opening {
         model.session.phase = Phase::Open;
     }
-    if selected_message(&model.session).is_some_and(|key| model.cluster().message(key).is_none()) {
+    if selected_message(&model.session).is_some() && inspected_message(&model.session).is_none() {
         model.session.overlay = None;
     }
     model.session.clear_blocked_operator_notices();
@@ -222,17 +222,6 @@ pub(crate) fn on_query_result(
         }
         (Some(Purpose::Recording | Purpose::Disks), Err(error)) => {
             model.session.notify(PageNotice::NoFile(error));
-            Vec::new()
-        }
-        (Some(purpose @ (Purpose::RowsBefore | Purpose::RowsAfter)), result) => {
-            match (&mut model.caption.report, result) {
-                (Some(report), Ok(Answer::Rows(rows))) if purpose == Purpose::RowsBefore => {
-                    report.disks.push(rows);
-                }
-                (Some(report), Ok(Answer::Rows(rows))) => report.count_rows(&rows),
-                // The report omits the rows of a disk that cannot be read.
-                _ => {}
-            }
             Vec::new()
         }
         (_, result) => {

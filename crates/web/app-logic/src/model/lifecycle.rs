@@ -142,7 +142,6 @@ pub(crate) fn reset_cluster(model: &mut Model, settings: Settings) -> Vec<Effect
 
 /// Clears the state of the previous run.
 pub(crate) fn reset_run_state(model: &mut Model) {
-    model.caption.close(&mut model.session);
     model.session.history.feed.reset();
     model.session.history.timeline.reset();
     model.session.history.stalls = Stalls::default();

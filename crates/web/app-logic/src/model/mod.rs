@@ -25,7 +25,6 @@ use crate::{
     cluster::Cluster,
     features::{
         bugs::Bugs,
-        caption::Reporter,
         challenges::Attempt,
         client::ClientForm,
         embed::Host,
@@ -64,7 +63,6 @@ pub struct Model {
     pub appearance: Appearance,
     pub attempt: Attempt,
     pub bugs: Bugs,
-    pub caption: Reporter,
     pub client: ClientForm,
     pub course: CourseTests,
     pub events: Filter,

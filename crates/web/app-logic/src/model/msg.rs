@@ -7,7 +7,6 @@ use crate::{
     commands::Command,
     features::{
         bugs::BugMsg,
-        caption::ReportMsg,
         challenges::ChallengeMsg,
         client::ClientMsg,
         events::EventsMsg,
@@ -15,6 +14,7 @@ use crate::{
         inspector::StoreMsg,
         lab::LabMsg,
         lessons::{LessonMsg, course::PlayTest},
+        map::StageMode,
         playback::{PastMsg, TimeMsg},
         presenter::PresenterMsg,
         regions::RegionMsg,
@@ -60,8 +60,8 @@ pub enum Msg {
     Store(StoreMsg),
     /// Shows or splits regions.
     Region(RegionMsg),
-    /// An action in the report on the user's latest action.
-    Report(ReportMsg),
+    /// Switches between the ring and the region map.
+    Stage(StageMode),
     /// Changes network partitions and links.
     Network(NetworkMsg),
     /// Selects or manipulates an in-flight message.
@@ -133,7 +133,6 @@ msg_from! {
     Timeline: TimelineMsg;
     Store: StoreMsg;
     Region: RegionMsg;
-    Report: ReportMsg;
     Network: NetworkMsg;
     Message: MessageMsg;
     Client: ClientMsg;

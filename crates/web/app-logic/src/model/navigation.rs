@@ -51,7 +51,7 @@ pub(crate) fn seek_and_show_region(
     model.timeline.viewport.pin_right_edge(frame.now);
     // A step or a search is relative to the present, so the replay must go there first.
     let (first, next) = match goal {
-        Goal::Time(_) | Goal::Event(_) | Goal::Moment(_) => (goal, None),
+        Goal::Time(_) | Goal::Event(_) | Goal::Moment(_) | Goal::Step(_) => (goal, None),
         _ => (Goal::Event(frame.event), Some(goal)),
     };
     model.session.past = Some(Past {

@@ -1,8 +1,11 @@
 //! The dialogs and menus that commands open.
 
-use types::id::StoreId;
+use types::id::{RegionId, StoreId};
 
-use crate::{cluster::links::Links, cluster::messages::MessageKey, commands::Command};
+use crate::{
+    cluster::{links::Links, messages::MessageKey},
+    commands::Command,
+};
 
 /// A dialog or menu.
 #[derive(Debug, Clone, PartialEq)]
@@ -19,6 +22,8 @@ pub enum Overlay {
     RegionMenu,
     /// The menu of membership changes for the region that is shown.
     MembershipMenu,
+    /// The menu of an empty cell of the region map.
+    PlacementMenu { region: RegionId, store: StoreId },
     /// The menu of the scheduler.
     SchedulerMenu,
     /// The dialog that asks the user to confirm a command.

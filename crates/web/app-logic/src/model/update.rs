@@ -133,11 +133,14 @@ fn handle_msg(model: &mut Model, msg: Msg, real_ms: f64) -> Vec<Effect> {
         Msg::Region(msg) => {
             model.regions.update(msg, &mut model.session, &mut model.inspector, &mut model.stage)
         }
-        Msg::Report(msg) => model.caption.update(msg, &mut model.session),
         Msg::Search(msg) => model.search.update(msg, &mut model.session, &mut model.finder),
         Msg::Share(msg) => return model.share.update(msg, &mut model.session),
         Msg::SidePanel(msg) => {
             model.side_panel.update(msg, &mut model.session);
+            Vec::new()
+        }
+        Msg::Stage(mode) => {
+            model.stage.mode = Some(mode);
             Vec::new()
         }
         Msg::Steps(msg) => {

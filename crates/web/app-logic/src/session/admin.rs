@@ -19,16 +19,20 @@ impl Session {
             None => frame.now.since(operation.updated_at) <= MAX_FAILURE_AGE_US,
         };
         let changed: Vec<_> = frame.admin.iter().filter(is_new).collect();
+        // The caption has shown the failure of the previous action, so its notice is no news.
+        if let Some(shown) =
+            previous.and_then(|last| last.latest_request()).map(|request| request.id)
+            && frame.latest_request().is_none_or(|request| request.id != shown)
+        {
+            self.notices.retain(|notice| !notice.what.is_failure_of(shown));
+        }
         for AdminOperation { id, action, state, .. } in changed {
             match *state {
                 AdminState::Pending => {}
                 AdminState::Failed(error) => {
                     self.notify(PageNotice::AdminFailed(*id, action.clone(), error));
                 }
-                AdminState::Done => self.notices.retain(|notice| match notice.what {
-                    PageNotice::AdminFailed(failed, ..) => failed != *id,
-                    _ => true,
-                }),
+                AdminState::Done => self.notices.retain(|notice| !notice.what.is_failure_of(*id)),
             }
         }
     }

@@ -61,6 +61,13 @@ pub enum PageNotice {
     NotAllowed,
 }
 
+impl PageNotice {
+    #[must_use]
+    pub fn is_failure_of(&self, request: AdminId) -> bool {
+        matches!(self, Self::AdminFailed(failed, ..) if *failed == request)
+    }
+}
+
 impl Session {
     pub(crate) fn notify(&mut self, what: PageNotice) {
         if self.notices.iter().any(|notice| notice.what == what) {

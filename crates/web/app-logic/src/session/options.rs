@@ -46,6 +46,8 @@ pub const PARAMETERS: [&str; 19] = [
 pub enum Part {
     /// The diagram of the stores, arranged in a ring.
     Stage,
+    /// The region map. With [`Part::Stage`], the reader can switch between them.
+    Map,
     /// The timeline, with one lane per store.
     Timeline,
     /// The logs of all stores.
@@ -60,8 +62,9 @@ pub enum Part {
     Controls,
 }
 
-const PARTS: [(&str, Part); 7] = [
+const PARTS: [(&str, Part); 8] = [
     ("stage", Part::Stage),
+    ("map", Part::Map),
     ("timeline", Part::Timeline),
     ("log", Part::Log),
     ("client", Part::Client),

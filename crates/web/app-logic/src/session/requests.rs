@@ -57,10 +57,6 @@ pub enum Purpose {
     Act,
     /// To refresh the inspector.
     Inspect,
-    /// To read a store's rows before the reported action.
-    RowsBefore,
-    /// To count the rows that the reported action has changed.
-    RowsAfter,
     /// To fetch the recording and save it as a file.
     Recording,
     /// To fetch the disk contents and save them as a file.

@@ -86,7 +86,7 @@ fn describe_body(body: &FactBody, peers: &[PeerMeta], tick_us: u64) -> Message {
         FactBody::TimerReset { .. } => Message::new("fact-timer-reset"),
         FactBody::TimerStopped => Message::new("fact-timer-stopped"),
         FactBody::RegionChanged { region, by, .. } => describe_region_change(region, *by),
-        FactBody::Ready(_) => Message::new("fact-ready"),
+        FactBody::Ready(_) | FactBody::Data(_) => Message::new("fact-ready"),
         FactBody::AppliedWithoutEffect { at } => {
             Message::new("fact-no-effect").with("index", at.index.to_string())
         }

@@ -20,7 +20,7 @@ use types::{
 use crate::{
     cluster::links::Way,
     commands,
-    features::{bugs::injected_bugs, operations::recovery::region_message},
+    features::{bugs::injected_bugs, operations::recovery::region_message, settings::labels},
     session::{notices::PageNotice, setup::SetupError},
     text::{
         Arg, Message, admin,
@@ -492,9 +492,7 @@ pub fn describe_action(action: &Action) -> Message {
         Action::Submit { command, .. } => {
             Message::new("done-submit").with("command", command_text(command))
         }
-        Action::Set { name, value } => {
-            Message::new("done-set").with("setting", name.clone()).with("value", value.to_string())
-        }
+        Action::Set { name, value } => labels::describe_change(name, *value),
         Action::Block { ways: blocked } => describe_link_change(blocked, &[]),
         Action::Admin { store, request } => admin::describe_admin_command(&request.command, *store),
         Action::Link { from, to, plan } => Message::new(match plan {

@@ -16,6 +16,7 @@ pub mod inspector;
 pub mod lab;
 pub mod lessons;
 pub mod logs;
+pub mod map;
 pub mod notices;
 pub mod operations;
 pub mod playback;

@@ -5,7 +5,7 @@
 
 mod conductor;
 mod effects;
-mod frames;
+mod frame_clock;
 mod host;
 mod lab;
 mod lessons;
@@ -27,7 +27,7 @@ use web_sys::PageTransitionEvent;
 use yew::{Callback, platform::spawn_local};
 
 use self::{
-    conductor::Conductor, frames::FrameClock, host::HostWindow, lab::LabWorker,
+    conductor::Conductor, frame_clock::FrameClock, host::HostWindow, lab::LabWorker,
     test_hooks::TestHooks, worker::LazyWorker,
 };
 use crate::{platform::browser, store::Store};

@@ -14,7 +14,10 @@ use wasm_bindgen::{JsCast, JsValue, closure::Closure};
 use wasm_bindgen_futures::spawn_local;
 use web_sys::{BroadcastChannel, MessageEvent};
 
-use super::{ConductorWorker, PAGE, Phase, cluster_db::ClusterDb, live::Live, send_notice};
+use super::{
+    ConductorWorker, PAGE, Phase, cluster_db::ClusterDb, live::Live, queries::load_disk_image,
+    send_notice,
+};
 use crate::{
     disk::{Disk, DiskError},
     locks::{self, Lock, LockError, LockMode},
@@ -261,6 +264,12 @@ impl ConductorWorker {
                     handle = handle.with_disk_kind(memory_fallback(&error));
                 }
                 Err(error) => return self.report_open_failure(handle, error.into()),
+            }
+        }
+        for store in conductor.stores_with_unread_disks() {
+            // The page shows an unreadable disk as unknown, and the store reports why when it starts.
+            if let Ok(image) = load_disk_image(&handle, store).await {
+                conductor.on_disk_read(store, image);
             }
         }
         // Another tab may have taken over the cluster while it was being saved.

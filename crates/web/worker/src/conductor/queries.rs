@@ -337,7 +337,7 @@ async fn load_disks(
     Ok(disks)
 }
 
-async fn load_disk_image(
+pub(super) async fn load_disk_image(
     handle: &Rc<ClusterHandle>,
     store: StoreId,
 ) -> Result<DiskImage, DiskError> {

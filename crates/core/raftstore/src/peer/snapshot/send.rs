@@ -3,6 +3,7 @@
 use raft::progress::{Progress, ProgressState};
 use serde::Serialize;
 use types::{
+    data::DataSummary,
     id::PeerId,
     raft::{ConfState, LogIndex, LogPosition, Role, Snapshot},
     sorted::SortedMap,
@@ -51,6 +52,8 @@ struct CachedSnapshot {
     /// checksum.
     #[serde(skip)]
     payload: Chunks,
+    #[serde(skip)]
+    contents: DataSummary,
     /// The tick at which the snapshot was generated or a chunk was last requested.
     last_used: u64,
     /// The latest chunk sent to each receiver.
@@ -113,6 +116,8 @@ struct Generation {
     /// payload.
     #[serde(skip)]
     packer: Packer,
+    #[serde(skip)]
+    contents: DataSummary,
 }
 
 impl Generation {
@@ -242,6 +247,11 @@ impl Peer {
         }
     }
 
+    /// The contents of the cached snapshot that ends at `last`.
+    pub(crate) fn snapshot_contents(&self, last: LogIndex) -> Option<&DataSummary> {
+        self.sending.cached.get(&last).map(|cached| &cached.contents)
+    }
+
     /// The minimum last index that a snapshot needs in order to serve every waiting follower.
     fn min_snapshot_index(&self) -> LogIndex {
         self.raft
@@ -293,6 +303,7 @@ impl Peer {
             header,
             epoch,
             payload,
+            contents: generation.contents,
             last_used: ctx.ticks,
             sent: SortedMap::new(),
         };
@@ -317,6 +328,7 @@ impl Peer {
             prefix_hash: log.prefix_hash(index)?,
             conf_state: self.raft.conf_state().clone(),
             due: ctx.now,
+            contents: self.data.summary(),
             packer: Packer::new(&region, &self.data, sessions, chunk_bytes),
             region,
         }))

@@ -9,7 +9,7 @@ use cluster::{
 use frames::{
     OperationState,
     action::Action,
-    steps::{StepKind, Subject},
+    steps::{EntryFate, EntryProgress, StepKind, Steps, Subject},
 };
 use types::{scheduler::OperatorRequest, time::VirtualTime};
 
@@ -89,12 +89,34 @@ fn check_seed(seed: u64) -> Result<usize> {
             let moments: Vec<_> = steps.steps.iter().map(|step| step.moment).collect();
             ensure!(moments.is_sorted_by_key(|moment| (moment.event, moment.at)), "{subject:?}");
 
-            let moment = moments[rng.index(moments.len())];
-            playback.seek(Goal::Event { event: moment.event, now: moment.shown_at })?;
+            let nth = rng.index(moments.len());
+            playback.seek(Goal::Step(moments[nth]))?;
+            check_crash(&playback, &steps, nth)?;
             checked += 1;
         }
     }
     Ok(checked)
+}
+
+/// Checks that the outcome of a crash at step `nth` agrees with the reason that the page gives.
+fn check_crash(playback: &Playback<Server>, steps: &Steps, nth: usize) -> Result<()> {
+    let Some(point) = steps.crash_point(nth) else {
+        return Ok(());
+    };
+    let branch = playback.crash_at(point, &steps.subject, steps.region)?;
+    let subject = &steps.subject;
+    let moments = branch.steps.iter().map(|step| (step.moment.event, step.moment.at));
+    ensure!(moments.is_sorted(), "{subject:?}");
+    let progress = steps.entry_progress(point);
+    let is_contradicted = match branch.fate {
+        EntryFate::Lost => progress == EntryProgress::Committed,
+        EntryFate::Applied { proposed_at } => {
+            progress == EntryProgress::InMemory && proposed_at <= point.moment.at
+        }
+        EntryFate::AppliedWithoutEffect | EntryFate::Undecided => false,
+    };
+    ensure!(!is_contradicted, "{subject:?}, step {nth}: {progress:?}, but {:?}", branch.fate);
+    Ok(())
 }
 
 fn check_seeds(seeds: std::ops::Range<u64>) {

@@ -7,9 +7,9 @@ use types::{
         AppendResult, CommitEvidence, EntryBrief, LogIndex, LogPosition, MessageBody, RaftFact,
     },
     sorted::{SortedMap, SortedSet},
-    store::StoreMessage,
+    store::{Request, StoreMessage},
     time::VirtualTime,
-    view::{FactBody, ReadyReport},
+    view::FactBody,
 };
 
 use crate::node::{Machine, Server};
@@ -30,7 +30,9 @@ enum Stage {
 pub(super) struct TracedEntry {
     pub(super) region: RegionId,
     pub(super) at: LogPosition,
-    proposed_at: VirtualTime,
+    pub(super) proposed_at: VirtualTime,
+    /// The client's request, if the entry contains one.
+    pub(super) request: Option<Request>,
     /// The stores that have the entry.
     stages: SortedMap<StoreId, Stage>,
     /// The links, as sender and receiver, on which the entry or its acknowledgment has been sent.
@@ -51,11 +53,13 @@ impl TracedEntry {
         region: RegionId,
         at: LogPosition,
         now: VirtualTime,
+        request: Option<Request>,
     ) -> Self {
         Self {
             region,
             at,
             proposed_at: now,
+            request,
             stages: SortedMap::from([(leader, Stage::Appended)]),
             used_links: SortedSet::new(),
             acknowledged: SortedSet::new(),
@@ -151,10 +155,6 @@ impl TracedEntry {
         }
     }
 
-    pub(super) fn is_in_ready(&self, ready: &ReadyReport) -> bool {
-        ready.entries.contains(&self.at) || ready.committed.contains(&self.at)
-    }
-
     /// Returns the step for an incoming acknowledgment that the commit is still waiting for.
     pub(super) fn on_received(&mut self, message: &StoreMessage) -> Option<StepKind> {
         let by = message.from.store;
@@ -166,14 +166,17 @@ impl TracedEntry {
     /// Returns whether an outgoing message is the first on its link to carry or to acknowledge the
     /// entry.
     pub(super) fn on_sent(&mut self, message: &StoreMessage) -> bool {
-        let carries_entry = match message.body.raft().map(|message| &message.body) {
+        (self.is_carried_by(message) || self.acknowledged_index(message).is_some())
+            && self.used_links.insert((message.from.store, message.to.store))
+    }
+
+    pub(super) fn is_carried_by(&self, message: &StoreMessage) -> bool {
+        match message.body.raft().map(|message| &message.body) {
             Some(MessageBody::Append { entries, .. }) if message.region == self.region => {
                 entries.iter().any(|entry| entry.position() == self.at)
             }
             _ => false,
-        };
-        (carries_entry || self.acknowledged_index(message).is_some())
-            && self.used_links.insert((message.from.store, message.to.store))
+        }
     }
 
     /// The index that `message` acknowledges, if that includes this entry.

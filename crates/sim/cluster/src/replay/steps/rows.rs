@@ -9,9 +9,9 @@ use scheduler::row_view;
 use types::{
     disk::{DiskWrite, Row, RowKey, RowOp, RowValue, Table},
     id::RegionId,
-    raft::{Entry, LogIndex},
+    raft::{Entry, LogIndex, LogPosition},
     sorted::{SortedMap, SortedSet},
-    store::Command,
+    store::Request,
     view::RowView,
 };
 
@@ -93,6 +93,7 @@ const fn region_of(key: &RowKey) -> Option<RegionId> {
         | RowKey::RaftState { region }
         | RowKey::ApplyState { region }
         | RowKey::RegionState { region }
+        | RowKey::Session { region, .. }
         | RowKey::Snapshot { region, .. } => Some(region),
         _ => None,
     }
@@ -107,12 +108,71 @@ fn view(key: &RowKey, value: &RowValue) -> RowView {
     row_view(Row { key: key.clone(), value: value.clone() })
 }
 
-/// Lists the rows of `disk` that `write` changes. The rows of `command` are never left out.
+/// What a transaction does for the subject in one region. A store batches the rows of all its
+/// regions and operations.
+#[derive(Debug)]
+pub(super) struct Share {
+    pub(super) region: RegionId,
+    pub(super) purpose: WritePurpose,
+    /// The subject's entries that the transaction adds to the log.
+    pub(super) logged: Vec<LogPosition>,
+    /// The subject's requests whose effects the transaction writes.
+    pub(super) requests: Vec<Request>,
+    /// Whether the subject is a reason for writing the apply state.
+    pub(super) has_apply_state: bool,
+    /// Whether the transaction adds entries of other operations to the log.
+    pub(super) has_other_entries: bool,
+}
+
+impl Share {
+    /// Whether the subject changes the row `key`. `disks` are before and after the transaction.
+    fn includes(&self, key: &RowKey, disks: [&MemoryDisk; 2]) -> bool {
+        let replaces_peer = matches!(
+            self.purpose,
+            WritePurpose::Clear | WritePurpose::Install | WritePurpose::Destroy
+        );
+        let changes_region = replaces_peer || self.purpose == WritePurpose::Region;
+        match key {
+            RowKey::Data { cf, key } => {
+                let is_in_range =
+                    |disk| match read(disk, RowKey::RegionState { region: self.region }) {
+                        Some(Content::RegionState(state)) => state.region.contains(key),
+                        _ => false,
+                    };
+                let mut own = self.requests.iter().flat_map(|request| request.command.keys());
+                own.any(|own| own == (*cf, key))
+                    || (replaces_peer && disks.into_iter().any(is_in_range))
+            }
+            _ if region_of(key) != Some(self.region) => false,
+            RowKey::RaftLog { first, .. } => match read(disks[1], key.clone()) {
+                Some(Content::RaftLog(run)) => {
+                    let is_own = |entry: &Entry| self.logged.contains(&entry.position());
+                    replaces_peer || run.entries.iter().any(is_own)
+                }
+                // The row is deleted.
+                _ => {
+                    let is_replaced = self.logged.iter().any(|at| at.index <= *first);
+                    replaces_peer || is_replaced || self.purpose == WritePurpose::Compaction
+                }
+            },
+            RowKey::Session { client, .. } => {
+                changes_region || self.requests.iter().any(|request| request.id.client == *client)
+            }
+            RowKey::ApplyState { .. } => self.has_apply_state,
+            RowKey::RegionState { .. } => changes_region,
+            RowKey::Snapshot { .. } => changes_region || self.purpose == WritePurpose::Chunks,
+            // The Raft state has the last index, which the other entries have changed.
+            _ => !self.logged.is_empty() || !self.has_other_entries || replaces_peer,
+        }
+    }
+}
+
+/// Lists the rows of `disk` that `write` changes for the subject.
 pub(super) fn describe_write(
     write: &DiskWrite,
     disk: &MemoryDisk,
     purpose: WritePurpose,
-    command: Option<&Command>,
+    shares: &[Share],
 ) -> WriteBatch {
     let mut written = disk.clone();
     written.apply(write);
@@ -121,12 +181,12 @@ pub(super) fn describe_write(
     for key in &touched_keys(write, disk) {
         let before = disk.rows().get(key);
         let after = written.rows().get(key);
-        if before == after {
+        if before == after || !shares.iter().any(|share| share.includes(key, [disk, &written])) {
             continue;
         }
         let count = counts.entry(key.table()).or_default();
         *count += 1;
-        if *count > MAX_ROWS_PER_TABLE && !command.is_some_and(|command| is_key_of(key, command)) {
+        if *count > MAX_ROWS_PER_TABLE {
             batch.omitted += 1;
             continue;
         }
@@ -155,10 +215,6 @@ fn touched_keys(write: &DiskWrite, disk: &MemoryDisk) -> SortedSet<RowKey> {
     }
     keys.sort();
     keys.into_iter().collect()
-}
-
-fn is_key_of(row: &RowKey, command: &Command) -> bool {
-    matches!(row, RowKey::Data { cf, key } if command.keys().any(|own| own == (*cf, key)))
 }
 
 /// The state records of `region` and its newest log rows.

@@ -18,7 +18,7 @@ use types::{
     raft::{AppendResult, MessageBody, MessageKind},
     scheduler::ToScheduler,
     sorted::{SortedMap, SortedSet},
-    store::{Command, PeerMessage, RequestId, StoreMessage},
+    store::{PeerMessage, RequestId, StoreMessage},
     time::VirtualTime,
     view::{Fact, RegionChange},
 };
@@ -47,8 +47,7 @@ const SETTLE_US: u64 = 1_500_000;
 #[derive(Debug)]
 pub(super) struct Tracer {
     request: Request,
-    /// The client's command, if the request is a client operation.
-    command: Option<Command>,
+
     region: RegionId,
     /// The region that a split creates, or the target of a merge.
     other_region: Option<RegionId>,
@@ -89,7 +88,7 @@ impl Tracer {
         };
         Self {
             request,
-            command: None,
+
             region,
             other_region: None,
             attempts: SortedMap::new(),
@@ -112,7 +111,7 @@ impl Tracer {
             // The crash itself is the step.
             Action::Crash { .. } => return,
             Action::Start { store } => drop(self.crashed.insert(*store)),
-            Action::Submit { command, .. } => self.command = Some(command.clone()),
+
             _ => {}
         }
         self.push(moment, None, StepKind::Requested(action.clone()), None);
@@ -167,23 +166,30 @@ impl Tracer {
 
     fn on_call(&mut self, context: &Context<'_>) {
         let call = context.call;
+        let first_step = self.steps.len();
         if call.is_boot && self.crashed.remove(&call.store) {
             let rows = saved_rows(context.machine.disk(), self.region);
             self.add(context, StepKind::Started(rows));
         }
-        let waited_for = self.on_durable(context);
+        let is_durable = self.on_durable(context);
         for delivered in &call.inputs {
             self.on_input(context, &delivered.input);
         }
         self.on_admin_replies(context);
         self.on_facts(context);
-        self.on_messages(context, waited_for);
+        self.on_messages(context, is_durable);
         for reply in &call.output.replies {
             if self.attempts.remove(&reply.id).is_some() {
                 self.add(context, StepKind::Responded(reply.result.clone()));
             }
         }
         self.on_write(context);
+
+        let taken = &mut self.steps[first_step..];
+        let before_sending = taken.iter().position(|step| step.kind.sends()).unwrap_or(0);
+        for step in &mut taken[..before_sending] {
+            step.moment.unsent_by = step.store;
+        }
     }
 
     fn on_input(&mut self, context: &Context<'_>, input: &Input) {
@@ -238,7 +244,7 @@ impl Tracer {
         }
     }
 
-    fn on_messages(&mut self, context: &Context<'_>, waited_for: Option<Cycle>) {
+    fn on_messages(&mut self, context: &Context<'_>, is_durable: bool) {
         let mut messages = Vec::new();
         for message in &context.call.output.messages {
             if self.snapshot_offer(message).is_some() && self.has_installed(message.to.store) {
@@ -249,7 +255,7 @@ impl Tracer {
                 self.add(context, step);
                 continue;
             }
-            let mut is_step = self.is_snapshot_transfer(context, message, waited_for);
+            let mut is_step = self.is_snapshot_transfer(context, message, is_durable);
             for entry in &mut self.entries {
                 is_step |= entry.on_sent(message);
             }
@@ -261,10 +267,19 @@ impl Tracer {
         }
         // Only acknowledgments wait. Other messages may merely leave at the same time.
         let acknowledges = messages.iter().any(|sent| sent.kind == MessageKind::AppendResponse);
-        let waited_for = waited_for.filter(|_| acknowledges);
+        let waited_for_disk = is_durable && acknowledges;
         if !messages.is_empty() {
-            self.add(context, StepKind::Sent { messages, waited_for });
+            self.add(context, StepKind::Sent { messages, waited_for_disk });
         }
+    }
+
+    /// Whether `store` is waiting for one of the request's snapshots, or is installing it.
+    fn awaits_snapshot(&self, store: StoreId) -> bool {
+        let is_offered = |step: &Step| matches!(step.kind, StepKind::SnapshotGenerated { to, .. } if to == store);
+        // A restarted store usually catches up from the log, whose entries are other operations.
+        let is_needed =
+            !matches!(self.request, Request::Restart(_)) || self.steps.iter().any(is_offered);
+        self.snapshot_receivers.contains(&store) && is_needed && !self.has_installed(store)
     }
 
     fn has_installed(&self, store: StoreId) -> bool {
@@ -289,7 +304,7 @@ impl Tracer {
         &self,
         context: &Context<'_>,
         message: &StoreMessage,
-        waited_for: Option<Cycle>,
+        is_durable: bool,
     ) -> bool {
         let is_receiver = |store| self.snapshot_receivers.contains(&store);
         match &message.body {
@@ -302,7 +317,7 @@ impl Tracer {
                     raft.body,
                     MessageBody::AppendResponse { result: AppendResult::Matched { .. } }
                 );
-                acknowledges && waited_for.is_some() && is_receiver(context.call.store)
+                acknowledges && is_durable && is_receiver(context.call.store)
             }
             _ => false,
         }
@@ -326,7 +341,7 @@ impl Tracer {
         let loss = CrashLoss {
             memory: machine.node().and_then(|node| node.store()?.peer_memory(self.region)),
             saved: saved_rows(machine.disk(), self.region),
-            in_flight: machine.next_write().map(|write| write.cycle),
+            was_writing: machine.next_write().is_some(),
         };
         // Show the user's action, which comes after the round.
         let moment = StepMoment { shown_at: Some(moment.at), ..moment };
@@ -441,14 +456,14 @@ impl Tracer {
         let last = self.steps.last()?.moment;
         if let Some(kind) = self.request.ending() {
             let now = conductor.now();
-            let end = StepMoment { event: conductor.event(), at: now, shown_at: Some(now) };
+            let end = StepMoment::new(conductor.event(), now, Some(now));
             let timed_out = self.timed_out.filter(|_| is_abandoned);
             let decided = self.decided.or(timed_out).unwrap_or(end);
             let moment =
                 if decided.event > last.event || decided.at > last.at { decided } else { last };
             self.steps.push(Step { moment, store: None, kind, fact: None });
         }
-        let fate = self.fate();
+        let fate = self.fate_since(VirtualTime::ZERO);
         Some(Steps {
             subject,
             region: self.region,
@@ -459,9 +474,10 @@ impl Tracer {
         })
     }
 
-    /// The best fate of any attempt.
-    fn fate(&self) -> Option<EntryFate> {
-        self.entries.iter().map(TracedEntry::fate).min_by_key(|fate| match fate {
+    /// The best fate of any entry that was proposed at or after `since`.
+    pub(super) fn fate_since(&self, since: VirtualTime) -> Option<EntryFate> {
+        let entries = self.entries.iter().filter(|entry| entry.proposed_at >= since);
+        entries.map(TracedEntry::fate).min_by_key(|fate| match fate {
             EntryFate::Applied { .. } => 0,
             EntryFate::Undecided => 1,
             EntryFate::AppliedWithoutEffect => 2,

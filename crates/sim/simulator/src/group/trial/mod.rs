@@ -160,6 +160,7 @@ impl TrialRun {
     fn with_plan(trial: &Trial, plan: TrialPlan) -> Self {
         let mut sim = Simulation::with_setup(plan.config.clone(), plan.setup.clone());
         sim.conductor_mut().stop_recording();
+        sim.conductor_mut().ignore_data();
         let region = sim.conductor().region();
         let peers = region.peers.iter().map(|peer| peer.id);
         let mut checker = Checker::new();

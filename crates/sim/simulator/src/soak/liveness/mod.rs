@@ -54,6 +54,7 @@ pub(super) fn run(seed: u64, report: &mut SeedReport) {
     config.cluster.settings = settings;
     let mut sim = Simulation::new(config);
     sim.conductor_mut().stop_recording();
+    sim.conductor_mut().ignore_data();
     sim.conductor_mut().enable_invariant_checks();
     let Settings { stores, replicas, repair, via_learner, hibernate_above, .. } = settings;
     let mut run = LivenessRun {

@@ -124,6 +124,7 @@ impl SoakRun {
         let rule_registries = bug.map(|bug| bug.rule_registries).unwrap_or_default();
         let mut sim = Simulation::<Server>::with_setup(plan.config.clone(), rule_registries);
         sim.conductor_mut().stop_recording();
+        sim.conductor_mut().ignore_data();
         let region = sim.conductor().region();
         let checker = new_checker(region);
         let metrics = SoakMetrics::new(region.id);

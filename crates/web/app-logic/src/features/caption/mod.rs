@@ -1,23 +1,33 @@
 //! The caption above the stage: the most important thing that has just happened, result first.
 //!
-//! [`Caption::narrate`] derives it from the displayed frame and from the [`report::Report`] on the
-//! user's latest action. Sentences in the present tense always describe the displayed frame.
+//! [`Caption::of_frame`] derives it from the displayed frame alone, so it does not depend on how
+//! the user got there.
 
+mod fit;
 mod leadership;
+mod narrate;
 mod narrator;
+mod outage;
+mod progress;
+mod read;
 mod region_event;
-pub mod report;
-pub mod result;
+mod report;
+mod result;
 mod scenario;
+mod scheduler;
+mod snapshot;
 #[cfg(test)]
 mod tests;
-pub(crate) mod update;
 mod write;
 
-use frames::WhyTopic;
+use frames::{WhyTopic, steps::Subject};
+use types::id::StoreId;
 
-pub use self::{scenario::has_authored_text, update::ReportMsg};
+pub use self::{fit::TextArea, scenario::has_authored_text};
 use crate::text::{Message, variants::store_message};
+
+/// How long an event is news, in virtual microseconds.
+const NEWS_US: u64 = 4_000_000;
 
 /// What the page says about the displayed frame.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -27,11 +37,7 @@ pub struct Caption {
     /// Further sentences, most important first, because only the first ones may fit.
     pub details: Vec<Message>,
     pub tone: Tone,
-    /// The question that *Why?* answers.
-    pub why: Option<WhyTopic>,
     pub offer: Option<Offer>,
-    /// Whether the caption covers the user's latest action, which can then be replayed.
-    pub has_report: bool,
 }
 
 /// How serious the news is.
@@ -45,25 +51,24 @@ pub enum Tone {
     Danger,
 }
 
-/// A way out of the described situation.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+/// The caption's button.
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Offer {
+    /// Step through the latest action.
+    Steps(Subject),
+    /// Explain a store's role, or the lack of a leader.
+    Why(WhyTopic),
+    /// Restart a store that a quorum needs.
+    Restart(StoreId),
+    /// Reconnect the stores that a quorum needs.
+    Heal,
     /// Open the details of the violation, or continue despite it.
     Violation,
-    /// Start an unsafe recovery.
-    Recovery,
 }
 
 impl Caption {
     const fn new(title: Message) -> Self {
-        Self {
-            title,
-            details: Vec::new(),
-            tone: Tone::Neutral,
-            why: None,
-            offer: None,
-            has_report: false,
-        }
+        Self { title, details: Vec::new(), tone: Tone::Neutral, offer: None }
     }
 
     fn detail(self, sentence: Message) -> Self {
@@ -75,24 +80,11 @@ impl Caption {
         self
     }
 
-    /// Makes `title` the title, and the old title the first detail.
-    fn lead_with(mut self, title: Message) -> Self {
-        self.details.insert(0, std::mem::replace(&mut self.title, title));
-        self
-    }
-
     fn warning(self) -> Self {
         Self { tone: Tone::Warning, ..self }
     }
 
     fn why(self, topic: WhyTopic) -> Self {
-        Self { why: Some(topic), ..self }
+        Self { offer: Some(Offer::Why(topic)), ..self }
     }
-}
-
-/// Follows the user's latest action, so that the caption can report its result.
-#[derive(Debug, Clone, PartialEq, Default)]
-pub struct Reporter {
-    /// `None` before the first action, and after the user has closed the report.
-    pub(crate) report: Option<report::Report>,
 }

@@ -1,93 +1,109 @@
-//! Changes to the shown region that the user may not have asked for, such as those by the
-//! scheduler.
+//! Changes to the shown region that the user has not asked for.
 
-use frames::{FactFrame, Frame, SchedulerCommandKind, WhyTopic};
-use types::{
-    scheduler::OperatorStep,
-    time::VirtualTime,
-    view::{FactBody, RegionChange},
+use frames::{
+    EntrySummary, Frame, OperationState, OverwrittenEntry, RegionEvent, RegionEventKind,
+    SchedulerCommandKind, WhyTopic,
 };
+use types::id::StoreId;
 
-use super::{Caption, store_message};
+use super::{Caption, NEWS_US, report::Report, snapshot, store_message};
 use crate::{
-    session::history::feed::{Feed, What},
-    text::{Message, format::join_stores},
+    features::logs::labels,
+    text::{Arg, Message, format::join_stores},
 };
 
-/// How long an event stays in the caption, in virtual microseconds.
-pub(super) const EVENT_DURATION_US: u64 = 4_000_000;
-
-/// Describes the newest recent change to the shown region that happened after `since`.
-pub(super) fn describe_latest(feed: &Feed, frame: &Frame, since: VirtualTime) -> Option<Caption> {
-    feed.lines
-        .iter()
-        .skip_while(|line| line.at > frame.now)
-        .take_while(|line| line.at > since && frame.now.since(line.at) < EVENT_DURATION_US)
-        .find_map(|line| match &line.what {
-            What::Fact(fact) if fact.fact.region == frame.region.id => describe(fact, frame),
-            _ => None,
-        })
+/// The events of the shown region, newest first.
+fn events(frame: &Frame) -> impl Iterator<Item = &RegionEvent> {
+    frame.region_events.iter().rev().filter(|event| event.region == frame.region.id)
 }
 
-/// Describes the step that the scheduler is taking by itself, if it started after `since`.
-pub(super) fn describe_scheduler(frame: &Frame, since: VirtualTime) -> Option<Caption> {
-    let command = frame.scheduler_commands.iter().rfind(|command| {
-        command.region == frame.region.id
-            && command.sent > since
-            && frame.now.since(command.last_sent) < EVENT_DURATION_US / 4
-    })?;
-    let SchedulerCommandKind::Step { step, is_automatic: true } = &command.kind else {
-        return None;
-    };
-    let (key, store) = match step {
-        OperatorStep::AddPeer { peer } | OperatorStep::AddLearner { peer } => {
-            ("caption-scheduler-adds", peer.store)
+/// Describes a command that the leader's log has overwritten. It is the headline until the next
+/// action, unless it happened during a request of the user.
+pub(super) fn describe_loss(frame: &Frame, report: Option<Report<'_>>) -> Option<Caption> {
+    let request_end = report.filter(|report| report.is_request()).and_then(Report::end);
+    let (event, lost) = events(frame)
+        .filter(|event| request_end.is_none_or(|end| end <= event.at))
+        .filter(|event| frame.load.running.is_none() || frame.now.since(event.at) < NEWS_US)
+        .find_map(|event| {
+            let RegionEventKind::Overwritten { entries } = &event.kind else {
+                return None;
+            };
+            let lost = entries.iter().find(|entry| entry.summary != Some(EntrySummary::NoOp))?;
+            Some((event, lost))
+        })?;
+    let index = lost.position.index.get();
+    let title = match &lost.summary {
+        Some(summary) => {
+            store_message("caption-entry-lost", event.store).with("entry", name(summary))
         }
-        OperatorStep::RemovePeer { peer } => ("caption-scheduler-removes", peer.store),
-        OperatorStep::TransferLeader { to } => ("caption-scheduler-transfers", to.store),
-        _ => return None,
+        None => store_message("caption-overwritten", event.store).with("index", index),
     };
-    let title = store_message(key, store).with("region", command.region.to_string());
-    Some(Caption::new(title).detail(Message::new("caption-scheduler-role")))
+    let is_correct_raft = frame.stores.iter().all(|store| store.rules.is_none());
+    let cause = if is_correct_raft { "caption-loss-uncommitted" } else { "caption-loss" };
+    let caption = Caption::new(title)
+        .detail(Message::new(cause).with("index", index))
+        .details(describe_client(frame, lost))
+        .why(WhyTopic::Role(event.store));
+    Some(caption.warning())
 }
 
-fn describe(fact: &FactFrame, frame: &Frame) -> Option<Caption> {
-    let about = |key| store_message(key, fact.store).with("region", fact.fact.region.to_string());
-    let (region, change) = match &fact.fact.body {
-        FactBody::PeerRemoved { .. } if frame.region.peer_on(fact.store).is_none() => {
+fn name(summary: &EntrySummary) -> Arg {
+    match summary {
+        EntrySummary::Put { key, value } => format!("{key} = {value}").into(),
+        _ => labels::full(summary),
+    }
+}
+
+/// Says what the loss of its entry means for the client.
+fn describe_client(frame: &Frame, lost: &OverwrittenEntry) -> Option<Message> {
+    let logged = || frame.logged.iter().filter(|logged| logged.region == frame.region.id);
+    let id = logged().find(|logged| logged.at == lost.position)?.operation;
+    let is_retried = logged().any(|logged| logged.operation == id && logged.at != lost.position);
+    match frame.operations.iter().find(|operation| operation.id == id)?.state {
+        OperationState::Done { .. } if is_retried => Some(Message::new("caption-loss-retried")),
+        OperationState::Done { .. } => None,
+        _ => Some(Message::new("caption-loss-unconfirmed")),
+    }
+}
+
+/// Describes the newest recent event that the report on the latest action does not include.
+pub(super) fn describe_latest(frame: &Frame, report: Option<Report<'_>>) -> Option<Caption> {
+    let is_reported = |event: &RegionEvent| {
+        let is_snapshot = matches!(event.kind, RegionEventKind::SnapshotInstalled { .. });
+        report.is_some_and(|report| report.covers(event) && (report.is_admin() || is_snapshot))
+    };
+    events(frame)
+        .filter(|event| frame.now.since(event.at) < NEWS_US && !is_reported(event))
+        .find_map(|event| describe(event, frame))
+}
+
+fn describe(event: &RegionEvent, frame: &Frame) -> Option<Caption> {
+    let about = |key| store_message(key, event.store).with("region", event.region.to_string());
+    Some(match event.kind {
+        RegionEventKind::PeerDestroyed if frame.region.peer_on(event.store).is_none() => {
             let was_commanded = frame.scheduler_commands.iter().any(|command| {
                 command.kind == SchedulerCommandKind::DestroyReplica
-                    && (command.store, command.region) == (fact.store, fact.fact.region)
-                    && fact.at.since(command.last_sent) < EVENT_DURATION_US
+                    && (command.store, command.region) == (event.store, event.region)
+                    && event.at.since(command.last_sent) < NEWS_US
             });
             let title =
                 if was_commanded { "caption-scheduler-destroyed" } else { "caption-destroyed" };
-            let caption = Caption::new(about(title))
+            Caption::new(about(title))
                 .detail(about("caption-not-member"))
-                .why(WhyTopic::Report(fact.store, fact.fact.cause));
-            return Some(caption);
+                .why(WhyTopic::Role(event.store))
         }
-        // A store that catches up applies changes that are long superseded.
-        FactBody::RegionChanged { region, by, .. } if region.epoch == frame.region.epoch => {
-            (region, by)
-        }
-        _ => return None,
-    };
-
-    let mut stores: Vec<_> = region.peers.iter().map(|peer| peer.store).collect();
-    stores.sort();
-    Some(match change {
-        RegionChange::Membership => {
+        RegionEventKind::MembersChanged => {
+            let mut stores: Vec<StoreId> =
+                frame.region.peers.iter().map(|peer| peer.store).collect();
+            stores.sort();
             let members = about("caption-members").with("stores", join_stores(&stores, ", "));
             Caption::new(about("caption-members-changed")).detail(members)
         }
-        RegionChange::Split => Caption::new(about("caption-was-split"))
+        RegionEventKind::Split => Caption::new(about("caption-was-split"))
             .detail(Message::new("caption-independent-regions")),
-        RegionChange::CommitMerge => Caption::new(about("caption-took-over")),
-        RegionChange::RollbackMerge => Caption::new(about("caption-rolled-back"))
+        RegionEventKind::Merged => Caption::new(about("caption-took-over")),
+        RegionEventKind::MergeRolledBack => Caption::new(about("caption-rolled-back"))
             .detail(Message::new("caption-rollback-entry")),
-        RegionChange::Snapshot | RegionChange::PrepareMerge | RegionChange::Recovery => {
-            return None;
-        }
+        _ => return snapshot::describe_installed(event),
     })
 }

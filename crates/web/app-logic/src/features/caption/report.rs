@@ -1,359 +1,246 @@
-//! The report on the user's latest action: the cluster's state before the action, and its state
-//! once the action has taken effect.
+//! The latest action as the displayed frame shows it: its state and its side effects.
 
-use std::rc::Rc;
-
-use frames::{Frame, OperationState, RegionFrame, StoreFrame, action::Action};
-use protocol::RequestId;
+use frames::{
+    ActionReport, BeforeAction, EFFECT_WINDOW_US, Frame, RegionEvent, RegionEventKind, RegionFrame,
+    StoreFrame, action::Action, steps::Subject,
+};
 use types::{
     admin::AdminState,
-    disk::RowKey,
     id::{RegionId, StoreId},
-    raft::{LogIndex, RaftFact, Role},
-    scheduler::OperatorRequest,
+    raft::{LogIndex, Role},
     store::AdminCommand,
     time::VirtualTime,
-    view::{FactBody, RowsView},
 };
 
-use crate::{
-    cluster::is_alive,
-    features::{
-        caption::{Reporter, leadership::are_connected},
-        inspector::changes::RowChanges,
-        side_panel::Tab,
-    },
-    session::{Session, notices::PageNotice, options::Part},
+use super::{
+    Caption, NEWS_US,
+    leadership::{Leadership, find_store, is_running},
+    snapshot, store_message,
 };
+use crate::text::{Message, admin::describe_failure};
 
-/// How long the report follows the cluster after an admin request has completed, in virtual
-/// microseconds. The stores flush the result to their disks during this time.
-const FLUSH_WINDOW_US: u64 = 500_000;
-/// How long the report follows the cluster after any other action, in virtual microseconds. This
-/// covers an election with a split vote at the default timeouts.
-const ELECTION_WINDOW_US: u64 = 3_000_000;
-/// How long before the first frame after an action its replay starts, in real milliseconds.
-const REPLAY_LEAD_MS: u64 = 100;
-
-/// How far the action of a [`Report`] has progressed.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Progress {
-    /// The conductor has not accepted the action.
-    Sent,
-    /// No frame shows the action as complete yet.
-    Accepted,
-    /// The action is complete, and the report follows its consequences until this time.
-    Settling(VirtualTime),
-    /// The report no longer changes.
-    Final,
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Report<'a> {
+    pub(super) frame: &'a Frame,
+    latest: &'a ActionReport,
 }
 
-/// What the user's latest action has changed.
-#[derive(Debug, Clone, PartialEq)]
-pub struct Report {
-    pub(crate) request: RequestId,
-    pub(crate) action: Action,
-    pub(crate) progress: Progress,
-    /// Why the action was rejected or did not complete.
-    pub failure: Option<PageNotice>,
-    /// The region that the action targets, or else the one that was shown.
-    pub(crate) region: RegionId,
-    pub(crate) before: Rc<Frame>,
-    /// The newest frame that the report has followed, or `None` until a frame shows the action.
-    pub(crate) after: Option<Rc<Frame>>,
-    /// The time of the first frame after the action was sent. The conductor does not report the
-    /// exact time of an action.
-    pub(crate) at: Option<VirtualTime>,
-    /// The time of the last notable consequence.
-    pub(crate) end: VirtualTime,
-    /// The store that has installed a snapshot, and the snapshot's last index.
-    pub(crate) snapshot: Option<(StoreId, LogIndex)>,
-    /// A store that has deleted conflicting entries, and the first deleted index.
-    pub(crate) overwritten: Option<(StoreId, LogIndex)>,
-    /// The stores' rows from just before the action.
-    pub(crate) disks: Vec<RowsView>,
-    /// How the rows of [`Report::subject`] had changed when the report became final.
-    pub(crate) rows: Option<RowCounts>,
-}
+impl<'a> Report<'a> {
+    pub(super) fn new(frame: &'a Frame) -> Option<Self> {
+        Some(Self { frame, latest: frame.latest_action.as_ref()? })
+    }
 
-/// The number of rows that an action has changed on one disk.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) struct RowCounts {
-    /// Deleted, added and changed rows.
-    pub(crate) all: [usize; 3],
-    /// The deleted rows of the region's Raft log.
-    pub(crate) deleted_from_log: usize,
-}
+    pub(super) const fn action(self) -> &'a Action {
+        &self.latest.action
+    }
 
-impl Report {
-    pub(crate) fn new(request: RequestId, action: Action, before: Rc<Frame>) -> Self {
-        Self {
-            request,
-            progress: Progress::Sent,
-            failure: None,
-            region: action.region().unwrap_or(before.region.id),
-            action,
-            after: None,
-            at: None,
-            end: before.now,
-            before,
-            snapshot: None,
-            overwritten: None,
-            disks: Vec::new(),
-            rows: None,
+    pub(super) const fn before(self) -> &'a BeforeAction {
+        &self.latest.before
+    }
+
+    pub(super) const fn region_id(self) -> RegionId {
+        self.latest.region
+    }
+
+    /// The action's region as it is now, or `None` if it was merged into another.
+    pub(super) fn region(self) -> Option<&'a RegionFrame> {
+        self.frame.regions.iter().find(|entry| entry.region.id == self.latest.region)
+    }
+
+    /// Whether the frame has the Raft state of the action's region.
+    pub(super) fn is_region_shown(self) -> bool {
+        self.frame.region.id == self.latest.region
+    }
+
+    pub(super) fn peer_on(self, store: StoreId) -> Option<&'a StoreFrame> {
+        find_store(self.frame, store).filter(|peer| peer.peer.is_some() && self.is_region_shown())
+    }
+
+    pub(super) const fn is_admin(self) -> bool {
+        self.latest.request.is_some()
+    }
+
+    /// Whether the action is a request that takes time, as opposed to a fault or a setting.
+    pub(super) const fn is_request(self) -> bool {
+        self.is_admin() || self.latest.operation.is_some()
+    }
+
+    /// When the action completed or failed, or `None` while it is in progress.
+    pub(super) fn end(self) -> Option<VirtualTime> {
+        if let Some(request) = self.frame.latest_request() {
+            return (request.state != AdminState::Pending).then_some(request.updated_at);
+        }
+        match self.frame.latest_operation() {
+            Some(operation) => operation.state.end(),
+            None => Some(self.latest.at),
         }
     }
 
-    /// Whether the action is a request whose outcome [`Frame::admin`] lists.
-    pub(crate) const fn is_admin(&self) -> bool {
-        matches!(
-            self.action,
-            Action::Admin { .. } | Action::Operator { .. } | Action::Recover { .. }
-        )
+    pub(super) fn is_pending(self) -> bool {
+        self.end().is_none()
     }
 
-    /// Whether the action is a write of the client.
-    pub(crate) fn is_write(&self) -> bool {
-        matches!(&self.action, Action::Submit { command, .. } if command.is_write())
+    /// Whether `event` happened soon enough to be reported with the action.
+    pub(super) fn covers(self, event: &RegionEvent) -> bool {
+        self.end().is_none_or(|end| event.at.since(end) <= EFFECT_WINDOW_US)
     }
 
-    /// Whether a frame shows the action, or it was rejected.
-    pub(crate) const fn is_shown_by_frame(&self) -> bool {
-        self.after.is_some() || self.failure.is_some()
+    /// The events that are reported with the action, newest first.
+    pub(super) fn events(self) -> impl Iterator<Item = &'a RegionEvent> {
+        let events = self.frame.region_events.iter().rev();
+        events.filter(move |event| event.region == self.latest.region && self.covers(event))
     }
 
-    /// The time of the newest frame that the report has followed. Later events are not its result.
-    pub(crate) fn last_followed(&self) -> VirtualTime {
-        self.after.as_ref().unwrap_or(&self.before).now
-    }
-
-    /// Whether `listed`, from [`Frame::admin`], is the request that carries out the action.
-    fn is_request(&self, listed: &Action) -> bool {
-        match (&self.action, listed) {
-            // The conductor turns a recovery into a request to the survivor.
-            (Action::Recover { region }, Action::Admin { request, .. }) => {
-                request.region == *region && matches!(request.command, AdminCommand::Recover(_))
-            }
-            (action, _) => action == listed,
-        }
-    }
-
-    /// Follows a frame of the live run. Returns `true` if the report has just become final.
-    pub(crate) fn record(&mut self, frame: &Rc<Frame>) -> bool {
-        self.at.get_or_insert(frame.now);
-        if matches!(self.progress, Progress::Sent | Progress::Final) {
+    /// Whether the action is still worth reporting.
+    pub(super) fn is_current(self) -> bool {
+        let Some(end) = self.end() else {
+            return true;
+        };
+        if matches!(self.action(), Action::Workload(Some(_))) {
             return false;
         }
-        for fact in frame.facts.iter().filter(|fact| fact.fact.region == self.region) {
-            match fact.fact.body {
-                FactBody::Raft(RaftFact::SnapshotRestored { last, .. }) => {
-                    if self.snapshot.is_none() || Some(fact.store) == self.subject() {
-                        self.snapshot = Some((fact.store, last.index));
-                    }
-                }
-                FactBody::Raft(RaftFact::ConflictsDeleted { from }) => {
-                    self.overwritten.get_or_insert((fact.store, from));
-                }
-                FactBody::Raft(RaftFact::RoleChanged { .. }) | FactBody::RegionChanged { .. } => {}
-                _ => continue,
-            }
-            self.end = fact.at;
-        }
-        if self.is_write()
-            && let Some(OperationState::Done { at, .. }) =
-                frame.operations.last().map(|operation| &operation.state)
-        {
-            self.end = self.end.max(*at);
-        }
-        // A frame has the Raft state of only one region, and the user may have selected another.
-        let is_merged = self.region_in(frame).is_none();
-        if self.progress == Progress::Accepted || frame.region.id == self.region || is_merged {
-            self.after = Some(Rc::clone(frame));
-        }
-        if self.progress == Progress::Accepted {
-            self.check_completion(frame);
-        }
-        let is_final = matches!(self.progress, Progress::Settling(end) if frame.now >= end);
-        if is_final {
-            self.progress = Progress::Final;
-        }
-        is_final
+        let has_later_election = self
+            .frame
+            .region_events
+            .iter()
+            .any(|event| event.kind == RegionEventKind::Elected && !self.covers(event));
+        let is_lasting = self.frame.load.running.is_none()
+            && (self.action().has_steps()
+                || matches!(
+                    self.action(),
+                    Action::Partition { .. } | Action::Heal | Action::AddStore
+                ));
+        !has_later_election && (is_lasting || self.frame.now.since(end) < NEWS_US)
     }
 
-    fn check_completion(&mut self, frame: &Frame) {
-        if !self.is_admin() {
-            self.progress = Progress::Settling(frame.now.plus(ELECTION_WINDOW_US));
-            return;
-        }
-        // The user may have made the same request before, so take the newest one.
-        let Some(request) = frame.admin.iter().rfind(|request| self.is_request(&request.action))
-        else {
-            return;
+    /// What to step through, if the action has steps.
+    pub(super) fn subject(self) -> Option<Subject> {
+        let action = self.action();
+        let near = self.latest.at;
+        action.has_steps().then(|| Subject::Action { action: action.clone(), near, repeats: 0 })
+    }
+
+    pub(super) fn message(self, key: &'static str) -> Message {
+        Message::new(key).with("region", self.latest.region.to_string())
+    }
+
+    pub(super) fn describe_failure(self) -> Option<Caption> {
+        let request = self.frame.latest_request()?;
+        let AdminState::Failed(error) = request.state else {
+            return None;
         };
-        self.end = self.end.max(request.updated_at);
-        self.failure = match request.state {
-            AdminState::Pending => None,
-            // Keep following the request, because it can still complete after a timeout.
-            AdminState::Failed(error) => {
-                let action = request.action.clone();
-                Some(PageNotice::AdminFailed(request.id, action, error))
-            }
-            AdminState::Done => {
-                self.progress = Progress::Settling(request.updated_at.plus(FLUSH_WINDOW_US));
-                None
-            }
-        };
-    }
-
-    /// Compares the rows that a store has now with those that it had before the action.
-    pub(crate) fn count_rows(&mut self, now: &RowsView) {
-        let Some(before) = self.disk(now.store) else {
-            return;
-        };
-        let changes = RowChanges::new(before, now);
-        let in_log = changes
-            .deleted()
-            .filter(|key| matches!(key, RowKey::RaftLog { region, .. } if *region == self.region));
-        self.rows = Some(RowCounts { deleted_from_log: in_log.count(), all: changes.counts() });
-    }
-
-    pub(crate) fn disk(&self, store: StoreId) -> Option<&RowsView> {
-        self.disks.iter().find(|disk| disk.store == store)
-    }
-
-    /// The time at which a replay of the action starts.
-    pub(crate) fn start(&self) -> VirtualTime {
-        let lead_us = REPLAY_LEAD_MS * u64::from(self.before.pace.requested_permille.max(1_000));
-        let at = self.at.unwrap_or(self.before.now);
-        VirtualTime::new(at.get().saturating_sub(lead_us))
-    }
-
-    /// The store that the action affects most directly.
-    pub(crate) fn subject(&self) -> Option<StoreId> {
-        let region = self.region_in(&self.before);
-        match &self.action {
-            Action::Admin { request, .. }
-                if let AdminCommand::SendSnapshot { to } = request.command =>
-            {
-                Some(region?.region.peer(to)?.store)
-            }
-            Action::Operator {
-                request:
-                    OperatorRequest::AddPeer { store, .. }
-                    | OperatorRequest::RemovePeer { store, .. }
-                    | OperatorRequest::MovePeer { to: store, .. },
-            } => Some(*store),
-            Action::Recover { region } => {
-                self.before
-                    .recovery
-                    .outages
-                    .iter()
-                    .find(|outage| outage.region == *region)?
-                    .survivor
-            }
-            action => action.store().or(region?.leader),
-        }
-    }
-
-    pub(crate) fn region_in<'a>(&self, frame: &'a Frame) -> Option<&'a RegionFrame> {
-        frame.regions.iter().find(|entry| entry.region.id == self.region)
-    }
-
-    /// The state of the region's peer on `store`, or `None` if `frame` shows another region.
-    pub(crate) fn peer_in<'a>(&self, frame: &'a Frame, store: StoreId) -> Option<&'a StoreFrame> {
-        let found = frame.stores.iter().find(|peer| peer.id == store);
-        found.filter(|peer| peer.peer.is_some() && frame.region.id == self.region)
+        let sentences = describe_failure(&request.action, error).into_iter().rev();
+        Some(Caption::new(Message::new("caption-failed")).details(sentences).warning())
     }
 
     /// The store that the action has asked to start an election, while it waits for votes.
-    pub(crate) fn candidate_in<'a>(&self, frame: &'a Frame) -> Option<&'a StoreFrame> {
-        let Action::Admin { store, request } = &self.action else {
+    pub(super) fn candidate(self) -> Option<&'a StoreFrame> {
+        let Action::Admin { store, request } = self.action() else {
             return None;
         };
-        let peer = self.peer_in(frame, *store)?;
+        let peer = self.peer_on(*store)?;
         let is_waiting = matches!(peer.role, Role::Candidate | Role::PreCandidate);
         (request.command == AdminCommand::Campaign && is_waiting).then_some(peer)
     }
 
-    /// The store that was the leader before the action and is now a running follower.
-    pub(crate) fn deposed_leader(&self) -> Option<StoreId> {
-        let has_role = |frame: &Frame, store, role| {
-            let peer = self.peer_in(frame, store);
-            peer.is_some_and(|peer| peer.role == role && is_alive(&peer.status))
+    /// Names the leader of the action's region, if it was elected after the action.
+    pub(super) fn describe_new_leader(self) -> Option<Message> {
+        let leader = Leadership::new(self.frame).leader().filter(|_| self.is_region_shown())?;
+        let is_new = self
+            .events()
+            .any(|event| event.kind == RegionEventKind::Elected && event.store == leader.id);
+        is_new
+            .then(|| store_message("caption-new-leader", leader.id).with("term", leader.term.get()))
+    }
+
+    /// What else has changed since the action. A workload or an earlier action may be the cause.
+    pub(super) fn describe_effects(self) -> Vec<Message> {
+        let mut sentences = self.describe_other_regions();
+        sentences.extend(self.describe_deposed_leader());
+        sentences.extend(self.events().find_map(|event| {
+            let RegionEventKind::Overwritten { entries } = &event.kind else {
+                return None;
+            };
+            let index = entries.first()?.position.index.get();
+            Some(store_message("caption-overwritten", event.store).with("index", index))
+        }));
+        match self.events().find_map(snapshot::describe_installed) {
+            Some(_) if self.snapshot_receiver().is_some() => {}
+            Some(installed) => sentences.push(installed.title),
+            None => sentences.extend(self.describe_catch_up()),
+        }
+        sentences
+    }
+
+    /// Describes the elections in the regions that are not the action's.
+    pub(super) fn describe_other_regions(self) -> Vec<Message> {
+        let mut sentences = Vec::new();
+        if let [first, ..] = self.latest.other_elections[..] {
+            let elected = Message::new("caption-other-elections")
+                .with("region", first.to_string())
+                .with("count", self.latest.other_elections.len());
+            sentences.push(elected);
+        }
+        if let Action::Crash { store } = self.action() {
+            let is_orphaned = |entry: &&RegionFrame| {
+                entry.region.id != self.latest.region && entry.leader == Some(*store)
+            };
+            let count = self.frame.regions.iter().filter(is_orphaned).count();
+            if count > 0 {
+                sentences.push(Message::new("caption-other-leaders-lost").with("count", count));
+            }
+        }
+        sentences
+    }
+
+    /// Explains why a restarted store shows fewer committed entries than before.
+    pub(super) fn describe_lost_commit(self) -> Option<Message> {
+        let Action::Start { store } = *self.action() else {
+            return None;
         };
-        let after = self.after.as_ref()?;
-        self.before.stores.iter().map(|peer| peer.id).find(|store| {
-            has_role(&self.before, *store, Role::Leader) && has_role(after, *store, Role::Follower)
-        })
+        let before = self.before().peer_on(store)?;
+        let now = self.peer_on(store)?;
+        let has_dashed_entries = now.commit < before.commit.min(now.last.index);
+        has_dashed_entries.then(|| store_message("caption-commit-lost", store))
     }
 
-    /// After a fault was repaired: the store that lagged most among those that have caught up, its
-    /// old commit index, and the commit index that it had to reach.
-    pub(crate) fn caught_up(&self) -> Option<(StoreId, LogIndex, LogIndex)> {
-        let after = self.after.as_ref()?;
-        let target = self.before.stores.iter().map(|peer| peer.commit).max()?;
-        let old = self
-            .before
-            .stores
-            .iter()
-            .filter(|old| {
-                let new = self.peer_in(after, old.id);
-                self.reconnects(old.id)
-                    && old.peer.is_some()
-                    && old.commit < target
-                    && new.is_some_and(|peer| peer.commit >= target)
-            })
-            .min_by_key(|old| old.commit)?;
-        Some((old.id, old.commit, target))
+    /// Whether a membership change has compacted the first entry.
+    pub(super) fn has_compacted_first_entry(self) -> bool {
+        self.events().any(|event| event.kind == RegionEventKind::Compacted { to: LogIndex::new(1) })
     }
 
-    /// Whether the action brings `store` back. Other followers are often one message behind, too.
-    fn reconnects(&self, store: StoreId) -> bool {
-        match self.action {
-            Action::Start { store: target } | Action::Resume { store: target } => target == store,
-            Action::Heal => self
-                .before
-                .stores
+    fn describe_deposed_leader(self) -> Option<Message> {
+        // A leader that restarts has not stepped down.
+        let deposed = self.before().peers.iter().find(|before| {
+            before.role == Role::Leader
+                && *self.action() != Action::Start { store: before.store }
+                && self
+                    .peer_on(before.store)
+                    .is_some_and(|now| now.role == Role::Follower && is_running(now))
+        })?;
+        Some(store_message("caption-deposed", deposed.store))
+    }
+
+    /// After a fault was repaired, names the store that lagged most among those that caught up.
+    fn describe_catch_up(self) -> Option<Message> {
+        let before = self.before();
+        let ahead = before.peers.iter().max_by_key(|peer| peer.commit)?;
+        // Other followers are often one message behind, too.
+        let is_reconnected = |store| match self.action() {
+            Action::Start { store: target } | Action::Resume { store: target } => *target == store,
+            Action::Heal => before
+                .cut
                 .iter()
-                .max_by_key(|other| other.commit)
-                .is_some_and(|ahead| !are_connected(&self.before, ahead.id, store)),
+                .any(|group| group.contains(&store) != group.contains(&ahead.store)),
             _ => false,
-        }
-    }
-
-    /// The store and the inspector tab that show the action's changes best, if it made any.
-    pub(crate) fn changed_store(&self) -> Option<(StoreId, Tab)> {
-        if self.is_admin() {
-            let store = self.subject().filter(|_| self.failure.is_none());
-            return Some((store?, Tab::Disk));
-        }
-        let after = self.after.as_ref()?;
-        let in_new_term = self
-            .before
-            .stores
+        };
+        let lagging = before
+            .peers
             .iter()
-            .filter_map(|old| self.peer_in(after, old.id).filter(|new| new.term > old.term))
-            .max_by_key(|new| new.role == Role::Leader);
-        let store = self.caught_up().map(|(store, ..)| store).or(self.deposed_leader());
-        Some((store.or(in_new_term.map(|new| new.id))?, Tab::Store))
-    }
-}
-
-impl Reporter {
-    /// The report that the caption shows. There is none for a time before the action.
-    #[must_use]
-    pub fn shown_report<'a>(&'a self, session: &'a Session) -> Option<&'a Report> {
-        let report = self.report.as_ref()?;
-        let frame = session.frame.as_ref()?;
-        let is_covered = session.setup.lab || session.shows_recording();
-        let is_earlier = session.past.is_some() && frame.now < report.start();
-        (!is_covered && !is_earlier).then_some(report)
-    }
-
-    /// Whether the inspector can show what the reported action has changed.
-    #[must_use]
-    pub fn can_show_changes(&self, session: &Session) -> bool {
-        let has_inspector = !session.setup.embed || session.setup.options.shows(Part::Inspector);
-        has_inspector && self.shown_report(session).and_then(Report::changed_store).is_some()
+            .filter(|old| is_reconnected(old.store) && old.commit < ahead.commit)
+            .filter(|old| self.peer_on(old.store).is_some_and(|now| now.commit >= ahead.commit))
+            .min_by_key(|old| old.commit)?;
+        let caught_up = store_message("caption-caught-up", lagging.store);
+        Some(caught_up.with("from", lagging.commit.get()).with("to", ahead.commit.get()))
     }
 }

@@ -1,193 +1,225 @@
-//! The sentences that state what the user's latest action has changed.
+//! The sentences that state what the latest action has changed.
 
-use frames::{Frame, RegionFrame, action::Action};
+use frames::{
+    ProcessStatus, RegionEventKind, RegionFrame,
+    action::{Action, MessageAction},
+};
 use types::{
+    admin::AdminState,
     id::{RegionId, StoreId},
     scheduler::{OperatorRequest, OperatorStep},
     store::AdminCommand,
 };
 
-use super::{Caption, leadership::find_store, report::Report, store_message};
+use super::{
+    Caption,
+    leadership::{find_store, is_running},
+    report::Report,
+    snapshot, store_message,
+};
 use crate::{
-    cluster::is_alive,
     features::regions::describe_range,
     text::{Message, format::join_stores, variants::describe_action},
 };
 
-impl Report {
-    /// The result in one short sentence, or else the request itself.
-    pub(super) fn describe_title(&self) -> Message {
-        match self.describe_result() {
-            Some(result) => result.title,
-            None => Message::new("caption-action").with("what", describe_action(&self.action)),
-        }
+impl Report<'_> {
+    /// The result in one short sentence.
+    pub(super) fn describe_title(self) -> Message {
+        self.describe_region_change().unwrap_or_else(|| self.describe_action()).title
     }
 
-    /// The sentences that follow [`Report::describe_title`].
-    pub(super) fn describe_consequences(&self) -> Vec<Message> {
-        let mut sentences = self.describe_result().map(|result| result.details).unwrap_or_default();
-        sentences
-            .extend(self.deposed_leader().map(|store| store_message("caption-deposed", store)));
-
-        if let Some((store, index)) = self.overwritten {
-            sentences.push(store_message("caption-overwritten", store).with("index", index.get()));
-        }
-
-        if let Some((store, index)) = self.snapshot {
-            if !self.is_snapshot_request() {
-                let installed = store_message("caption-installed", store);
-                sentences.push(installed.with("index", index.get()));
-            }
-        } else if let Some((store, from, to)) = self.caught_up() {
-            let caught_up = store_message("caption-caught-up", store);
-            sentences.push(caught_up.with("from", from.get()).with("to", to.get()));
-        }
-
-        if let Some((rows, store)) = self.rows.zip(self.subject())
-            && rows.all != [0; 3]
-        {
-            let counts = describe_row_counts(rows.all);
-            sentences.push(store_message("caption-rows", store).with("counts", counts));
-        }
-        sentences
-    }
-
-    /// Explains why a restarted store shows fewer committed entries in `frame` than before.
-    pub(super) fn describe_lost_commit(&self, frame: &Frame) -> Option<Message> {
-        let Action::Start { store } = self.action else {
-            return None;
-        };
-        let before = self.peer_in(&self.before, store)?;
-        let now = self.peer_in(frame, store)?;
-        let has_dashed_entries = now.commit < before.commit.min(now.last.index);
-        has_dashed_entries.then(|| store_message("caption-commit-lost", store))
-    }
-
-    /// Whether the result matters more than an election that happens at the same time.
-    pub(super) fn changes_regions(&self) -> bool {
-        self.is_admin() && self.describe_result().is_some()
-    }
-
-    const fn is_snapshot_request(&self) -> bool {
-        matches!(&self.action, Action::Admin { request, .. }
-            if matches!(request.command, AdminCommand::SendSnapshot { .. }))
-    }
-
-    fn describe_result(&self) -> Option<Caption> {
-        let after = self.after.as_deref()?;
-        let is_running = |id| find_store(after, id).is_some_and(|store| is_alive(&store.status));
-        match &self.action {
-            Action::Crash { store } if *store != StoreId::SCHEDULER => Some(
+    /// Describes an action that changes no region: its direct result, or else the action itself.
+    pub(super) fn describe_action(self) -> Caption {
+        match self.action() {
+            Action::Crash { store } if *store != StoreId::SCHEDULER => {
                 Caption::new(store_message("caption-crashed", *store))
-                    .detail(store_message("caption-lost-memory", *store)),
-            ),
-            Action::Start { store } if is_running(*store) => {
-                Some(Caption::new(store_message("caption-restarted", *store)))
+                    .detail(Message::new("caption-lost-memory"))
+            }
+            Action::Start { store } if *store != StoreId::SCHEDULER => {
+                self.describe_restart(*store)
             }
             Action::Partition { groups } => {
                 let groups: Vec<String> =
                     groups.iter().map(|group| join_stores(group, " ")).collect();
-                let title = Message::new("caption-partitioned").with("groups", groups.join(" | "));
-                Some(Caption::new(title))
+                Caption::new(Message::new("caption-partitioned").with("groups", groups.join(" | ")))
             }
-            Action::Heal => Some(Caption::new(Message::new("caption-healed"))),
-            Action::AddStore => Some(
-                Caption::new(Message::new("caption-store-added"))
-                    .detail(Message::new("caption-store-not-member")),
-            ),
+            Action::Heal => Caption::new(Message::new("caption-healed")),
+            Action::AddStore => Caption::new(Message::new("caption-store-added"))
+                .detail(Message::new("caption-store-not-member")),
+            Action::Message { action, .. } => Caption::new(match action {
+                MessageAction::Hold => Message::new("caption-message-held"),
+                MessageAction::Release => Message::new("caption-message-released"),
+                MessageAction::Drop => Message::new("caption-message-dropped"),
+                MessageAction::Delay { .. } => Message::new("caption-message-delayed"),
+                MessageAction::Double => Message::new("caption-message-doubled"),
+            }),
+            Action::Set { name, value } if name.starts_with("balance_") => {
+                self.describe_balancing(*value != 0)
+            }
+            _ => self.describe_request(),
+        }
+    }
+
+    pub(super) fn describe_request(self) -> Caption {
+        Caption::new(Message::new("caption-action").with("what", describe_action(self.action())))
+    }
+
+    fn describe_restart(self, store: StoreId) -> Caption {
+        match find_store(self.frame, store) {
+            Some(found) if is_running(found) => {
+                Caption::new(store_message("caption-restarted", store))
+            }
+            Some(found) if found.status == ProcessStatus::Starting => {
+                let is_compacting = self.frame.admin.iter().any(|listed| {
+                    listed.state == AdminState::Pending
+                        && matches!(&listed.action, Action::Admin { request, .. }
+                            if matches!(request.command, AdminCommand::CompactLog { .. }))
+                });
+                Caption::new(store_message("caption-restarting", store))
+                    .details(is_compacting.then(|| Message::new("caption-compacting-meanwhile")))
+            }
+            _ => self.describe_request(),
+        }
+    }
+
+    fn describe_balancing(self, is_switched_on: bool) -> Caption {
+        let settings = &self.frame.settings;
+        if !settings.balance_region && !settings.balance_leader {
+            Caption::new(Message::new("caption-balancing-off"))
+        } else if is_switched_on {
+            Caption::new(Message::new("caption-balancing-on"))
+                .details(settings.balance_region.then(|| Message::new("caption-balances-replicas")))
+                .details(settings.balance_leader.then(|| Message::new("caption-balances-leaders")))
+        } else {
+            self.describe_request()
+        }
+    }
+
+    /// The result of a completed request that has changed a region's log, range or members.
+    pub(super) fn describe_region_change(self) -> Option<Caption> {
+        match self.action() {
             Action::Admin { store, request } => match &request.command {
-                AdminCommand::CompactLog { .. } => self.describe_compaction(*store, after),
-                AdminCommand::SendSnapshot { .. } => self.describe_snapshot(),
-                AdminCommand::Step(OperatorStep::Split { .. }) => self.describe_split(after),
-                AdminCommand::Step(OperatorStep::Merge { target }) => {
-                    self.describe_merge(*target, after)
-                }
-                command if command.is_membership_change() => self.describe_voters(after),
+                AdminCommand::CompactLog { .. } => self.describe_compaction(*store),
+                AdminCommand::SendSnapshot { .. } => self.describe_requested_snapshot(),
+                AdminCommand::Step(OperatorStep::Split { .. }) => self.describe_split(),
+                AdminCommand::Step(OperatorStep::Merge { target }) => self.describe_merge(*target),
+                command if command.is_membership_change() => self.describe_voters(),
                 _ => None,
             },
             Action::Operator { request } => match request {
-                OperatorRequest::Split { .. } => self.describe_split(after),
-                OperatorRequest::Merge { target, .. } => self.describe_merge(*target, after),
-                request if request.is_membership_change() => self.describe_voters(after),
+                OperatorRequest::Split { .. } => self.describe_split(),
+                OperatorRequest::Merge { target, .. } => self.describe_merge(*target),
+                request if request.region().is_some() && request.is_membership_change() => {
+                    self.describe_voters()
+                }
                 _ => None,
             },
             Action::Recover { .. } => {
-                let voters = self.describe_voters(after)?;
                 let caption = Caption::new(self.message("caption-recovered"))
                     .detail(Message::new("caption-recovery-report"));
-                Some(caption.details(voters.details))
+                Some(caption.details(self.describe_voters()?.details))
             }
             _ => None,
         }
     }
 
-    fn message(&self, key: &'static str) -> Message {
-        Message::new(key).with("region", self.region.to_string())
+    /// Describes a snapshot that a store has needed since the action.
+    pub(super) fn describe_installed_snapshot(self) -> Option<Caption> {
+        self.events().find_map(snapshot::describe_installed)
     }
 
-    fn describe_compaction(&self, store: StoreId, after: &Frame) -> Option<Caption> {
-        let index = self.peer_in(after, store)?.truncated.index;
-        // Rows that were both written and deleted since the action are missing from the count.
-        let is_exact = index <= self.peer_in(&self.before, store)?.durable;
-        let rows = self.rows.filter(|_| is_exact).map_or(0, |rows| rows.deleted_from_log);
-        let title = store_message("caption-compacted", store).with("index", index.get());
-        let caption = Caption::new(title)
-            .detail(Message::new("caption-discarded").with("rows", rows))
-            .detail(Message::new("caption-compact-entry"));
+    /// The store to which the action sends a snapshot, if it does.
+    pub(super) fn snapshot_receiver(self) -> Option<StoreId> {
+        let Action::Admin { request, .. } = self.action() else {
+            return None;
+        };
+        let AdminCommand::SendSnapshot { to } = request.command else {
+            return None;
+        };
+        Some(self.before().region.as_ref()?.region.peer(to)?.store)
+    }
+
+    fn describe_compaction(self, store: StoreId) -> Option<Caption> {
+        let index = self.events().find_map(|event| match event.kind {
+            RegionEventKind::Compacted { to } if event.store == store => Some(to),
+            _ => None,
+        })?;
+        let lagging = self.frame.region.peers.iter().find_map(|peer| {
+            self.peer_on(peer.store).filter(|follower| follower.last.index < index)
+        });
+        let caption =
+            Caption::new(store_message("caption-compacted", store).with("index", index.get()))
+                .detail(Message::new("caption-discarded"))
+                .details(lagging.map(|store| store_message("caption-needs-snapshot", store.id)))
+                .detail(Message::new("caption-compact-entry"));
         Some(caption)
     }
 
-    fn describe_snapshot(&self) -> Option<Caption> {
-        let (store, index) = self.snapshot?;
-        let title = store_message("caption-installed", store).with("index", index.get());
-        let caption = Caption::new(title)
+    fn describe_requested_snapshot(self) -> Option<Caption> {
+        let receiver = self.snapshot_receiver()?;
+        let installed = self
+            .events()
+            .filter(|event| event.store == receiver)
+            .find_map(snapshot::describe_installed)?;
+        let caption = Caption::new(installed.title)
             .detail(Message::new("caption-snapshot-replaced"))
+            .detail(Message::new("caption-snapshot-no-op-done"))
             .detail(Message::new("caption-snapshot-usual"));
         Some(caption)
     }
 
-    fn describe_split(&self, after: &Frame) -> Option<Caption> {
-        let left = &self.region_in(after)?.region;
+    fn describe_split(self) -> Option<Caption> {
+        let left = &self.region()?.region;
         let right =
-            &after.regions.iter().find(|entry| left.is_left_neighbor_of(&entry.region))?.region;
-        let about = |key| self.message(key).with("new", right.id.to_string());
+            self.frame.regions.iter().find(|entry| left.is_left_neighbor_of(&entry.region))?;
+        let about = |key| self.message(key).with("new", right.region.id.to_string());
         let ranges = about("caption-split-ranges")
             .with("left", describe_range(left))
-            .with("right", describe_range(right));
+            .with("right", describe_range(&right.region));
+        let election = match right.leader {
+            Some(leader) => about("caption-split-leader").with("store", leader.to_string()),
+            None => about("caption-split-electing"),
+        };
         let caption = Caption::new(about("caption-split"))
             .detail(ranges)
-            .detail(Message::new("caption-independent-regions"));
+            .detail(election)
+            .detail(Message::new("caption-initial-log"));
         Some(caption)
     }
 
-    fn describe_merge(&self, target: RegionId, after: &Frame) -> Option<Caption> {
-        let merged = &after.regions.iter().find(|entry| entry.region.id == target)?.region;
+    fn describe_merge(self, target: RegionId) -> Option<Caption> {
+        let merged = &self.frame.regions.iter().find(|entry| entry.region.id == target)?.region;
         let about = |key| self.message(key).with("target", target.to_string());
         let range = about("caption-merged-range").with("range", describe_range(merged));
         Some(Caption::new(about("caption-merged")).detail(range))
     }
 
-    fn describe_voters(&self, after: &Frame) -> Option<Caption> {
-        let old = voters(self.region_in(&self.before)?);
-        let new = voters(self.region_in(after)?);
+    fn describe_voters(self) -> Option<Caption> {
+        let old = voters(self.before().region.as_ref()?);
+        let new = voters(self.region()?);
         let added: Vec<_> = new.iter().filter(|store| !old.contains(store)).collect();
         let removed: Vec<_> = old.iter().filter(|store| !new.contains(store)).collect();
         let title = match (&added[..], &removed[..]) {
             ([], []) => return None,
             ([store], []) => store_message("caption-voter-added", **store),
             ([], [store]) => store_message("caption-voter-removed", **store),
+            ([to], [from]) => self
+                .message("caption-replica-moved")
+                .with("from", from.to_string())
+                .with("to", to.to_string()),
             _ => self.message("caption-members-changed"),
         };
         let change = self
             .message("caption-voters")
-            .with("old", join_stores(&old, " "))
             .with("new", join_stores(&new, " "))
             .with("quorum", new.len() / 2 + 1);
-        Some(Caption::new(title).detail(change))
+        let compaction =
+            self.has_compacted_first_entry().then(|| Message::new("caption-first-entry-compacted"));
+        Some(Caption::new(title).detail(change).details(compaction))
     }
 }
 
-fn voters(entry: &RegionFrame) -> Vec<StoreId> {
+pub(super) fn voters(entry: &RegionFrame) -> Vec<StoreId> {
     let mut stores: Vec<StoreId> = entry
         .region
         .peers
@@ -197,13 +229,4 @@ fn voters(entry: &RegionFrame) -> Vec<StoreId> {
         .collect();
     stores.sort();
     stores
-}
-
-/// Describes the numbers of deleted, added and changed rows.
-#[must_use]
-pub fn describe_row_counts([deleted, added, changed]: [usize; 3]) -> Message {
-    Message::new("rows-counts")
-        .with("deleted", deleted)
-        .with("added", added)
-        .with("changed", changed)
 }

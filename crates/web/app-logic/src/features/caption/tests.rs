@@ -1,8 +1,8 @@
-//! Tests of what the caption says about a frame. The results of actions are tested with the report.
+//! Tests of what the caption says about a frame. The `page` soak has tests with real runs.
 
 use frames::{
-    Frame, LoggedOperation, Members, OperationFrame, OperationState, ProcessStatus,
-    recovery::Outage,
+    ActionReport, BeforeAction, Frame, LoggedOperation, Members, OperationFrame, OperationState,
+    ProcessStatus, recovery::Outage,
 };
 use types::{
     id::{OperationId, StoreId},
@@ -11,14 +11,14 @@ use types::{
 };
 
 use super::{Caption, Offer};
-use crate::{commands::tests::open_page, fixtures::frame, text::english};
+use crate::{fixtures::frame, text::english};
 
 fn stores(ids: &[u64]) -> Vec<StoreId> {
     ids.iter().copied().map(StoreId::new).collect()
 }
 
-fn narrate(frame: Frame) -> String {
-    let caption = Caption::narrate(&open_page(frame));
+fn narrate(frame: &Frame) -> String {
+    let caption = Caption::of_frame(frame, true);
     let sentences: Vec<String> = std::iter::once(&caption.title)
         .chain(&caption.details)
         .map(|sentence| english().translate(sentence))
@@ -27,7 +27,7 @@ fn narrate(frame: Frame) -> String {
 }
 
 #[track_caller]
-fn assert_starts_with(frame: Frame, expected: &str) {
+fn assert_starts_with(frame: &Frame, expected: &str) {
     let text = narrate(frame);
     assert!(text.starts_with(expected), "{text}");
 }
@@ -46,6 +46,15 @@ fn frame_with_write(saved: usize) -> Frame {
         submitted: frame.now,
         state: OperationState::Open,
     });
+    frame.latest_action = Some(ActionReport {
+        action: frame.operations[0].action(),
+        at: frame.now,
+        region: frame.region.id,
+        request: None,
+        operation: Some(id),
+        before: BeforeAction::default(),
+        other_elections: Vec::new(),
+    });
     frame.logged.push(LoggedOperation { operation: id, region: frame.region.id, at });
     for store in &mut frame.stores[..saved] {
         store.last = at;
@@ -58,28 +67,28 @@ fn frame_with_write(saved: usize) -> Frame {
 fn first_election_is_narrated() {
     let mut frame = frame(1_000);
     frame.stores[0].role = Role::Follower;
-    assert_starts_with(frame.clone(), "There is no leader yet. The first store whose timer");
+    assert_starts_with(&frame, "There is no leader yet. The first store whose timer");
 
     frame.stores[2].role = Role::Candidate;
     frame.stores[2].votes = vec![(StoreId::new(3), true), (StoreId::new(1), false)];
     let expected = "S3 is asking for votes. To lead term 6, it needs the votes of 3 of the 5 \
                     stores. So far, it has 1.";
-    assert_eq!(narrate(frame.clone()), expected);
+    assert_eq!(narrate(&frame), expected);
 
     frame.stores[2].role = Role::Leader;
-    assert_starts_with(frame, "S3 is the leader. It was elected in term 6.");
+    assert_starts_with(&frame, "S3 is the leader. It was elected in term 6.");
 }
 
 #[test]
 fn write_counts_disks_until_it_commits() {
     let expected = "S1 is replicating x = 1. It commits when 3 of the 5 stores have saved it. \
                     So far, 2 have.";
-    assert_eq!(narrate(frame_with_write(2)), expected);
-    assert!(narrate(frame_with_write(3)).ends_with("S1 is waiting for their replies."));
+    assert_eq!(narrate(&frame_with_write(2)), expected);
+    assert!(narrate(&frame_with_write(3)).ends_with("S1 is waiting for their replies."));
 
     let mut frame = frame_with_write(3);
     frame.stores[0].commit = LogIndex::new(7);
-    assert_starts_with(frame, "S1 has committed x = 1.");
+    assert_starts_with(&frame, "S1 has committed x = 1.");
 }
 
 #[test]
@@ -87,7 +96,7 @@ fn failed_comparison_is_not_called_a_committed_write() {
     let mut frame = frame_with_write(3);
     let result = CommandResult::CompareAndSet { swapped: false, found: None };
     frame.operations[0].state = OperationState::Done { at: frame.now, result };
-    assert_starts_with(frame, "x = 1 was not written.");
+    assert_starts_with(&frame, "x = 1 was not written.");
 }
 
 #[test]
@@ -96,7 +105,7 @@ fn crashed_store_is_not_said_to_redirect() {
     frame.logged.clear();
     frame.stores[4].status = ProcessStatus::Crashed;
     frame.operations[0].asked = Some(StoreId::new(5));
-    assert!(narrate(frame).contains("It is waiting for S5, which is not running."));
+    assert!(narrate(&frame).contains("It is waiting for S5, which is not running."));
 }
 
 #[test]
@@ -108,32 +117,32 @@ fn queued_write_does_not_replace_write_in_progress() {
         sendings: 0,
         ..frame.operations[0].clone()
     });
-    assert_starts_with(frame, "S1 is replicating x = 1.");
+    assert_starts_with(&frame, "S1 is replicating x = 1.");
 }
 
 #[test]
 fn write_to_minority_cannot_commit() {
     let mut frame = frame_with_write(2);
     frame.cut = vec![stores(&[1, 2]), stores(&[3, 4, 5])];
-    assert_starts_with(frame, "S1 cannot commit x = 1.");
+    assert_starts_with(&frame, "S1 cannot commit x = 1.");
 }
 
 #[test]
 fn leader_that_gets_no_replies_is_still_called_the_leader() {
     let mut frame = frame(1_000);
     frame.blocked = (2..=5).map(|from| (StoreId::new(from), StoreId::new(1))).collect();
-    assert_starts_with(frame, "The leader cannot reach a majority.");
+    assert_starts_with(&frame, "The leader cannot reach a majority.");
 }
 
 #[test]
 fn isolated_leader_is_not_the_leader_of_the_majority() {
     let mut frame = frame(1_000);
     frame.cut = vec![stores(&[1, 2]), stores(&[3, 4, 5])];
-    assert_starts_with(frame.clone(), "The majority has no leader.");
+    assert_starts_with(&frame, "The majority has no leader.");
 
     frame.stores[2].role = Role::Leader;
     frame.stores[2].term = Term::new(7);
-    let text = narrate(frame);
+    let text = narrate(&frame);
     assert!(text.starts_with("S3 is the leader."), "{text}");
     assert!(text.contains("S1 still acts as the leader of term 6, but it cannot"), "{text}");
 }
@@ -143,17 +152,33 @@ fn leader_counts_quorum_by_its_own_configuration() {
     let mut frame = frame(1_000);
     frame.cut = vec![stores(&[1, 2]), stores(&[3, 4, 5])];
     frame.stores[0].members = Some(Members { voters: stores(&[1, 2, 3]), ..Members::default() });
-    let text = narrate(frame);
+    let text = narrate(&frame);
     assert!(text.starts_with("S1 is the leader.") && text.contains("2 of the 3 voters"), "{text}");
 }
 
 #[test]
-fn lost_quorum_offers_recovery() {
+fn lost_quorum_offers_restart_unless_disks_are_gone() {
     let mut frame = frame(1_000);
     for store in &mut frame.stores[2..] {
         store.status = ProcessStatus::Crashed;
     }
-    frame.recovery.outages.push(Outage { region: frame.region.id, ..Outage::default() });
-    assert_eq!(Caption::narrate(&open_page(frame.clone())).offer, Some(Offer::Recovery));
-    assert_starts_with(frame, "No quorum, so no write can commit. 2 of the 5 stores are running.");
+    frame.recovery.outages.push(Outage {
+        region: frame.region.id,
+        is_permanent: false,
+        missing: stores(&[3, 4, 5]),
+        survivor: Some(StoreId::new(1)),
+    });
+    assert_eq!(Caption::of_frame(&frame, true).offer, Some(Offer::Restart(StoreId::new(3))));
+    assert_starts_with(&frame, "No quorum, so no write can commit. 2 of the 5 stores are running.");
+
+    frame.recovery.outages[0].is_permanent = true;
+    assert_eq!(Caption::of_frame(&frame, true).offer, None);
+    assert!(narrate(&frame).contains("S3, S4, S5 is gone. Unsafe recovery is under More."));
+}
+
+#[test]
+fn partition_without_majority_offers_heal() {
+    let mut frame = frame(1_000);
+    frame.cut = vec![stores(&[1, 2]), stores(&[3, 4]), stores(&[5])];
+    assert_eq!(Caption::of_frame(&frame, true).offer, Some(Offer::Heal));
 }

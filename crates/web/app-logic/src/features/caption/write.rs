@@ -1,6 +1,6 @@
 //! Follows a write from the client to the logs of a quorum and back.
 
-use frames::{Frame, OperationFrame, OperationState, StoreFrame, WhyTopic};
+use frames::{Frame, OperationFrame, OperationState, StoreFrame};
 use types::{
     raft::{LogPosition, Role},
     store::{ColumnFamily, Command, CommandResult},
@@ -48,7 +48,7 @@ impl<'a> Write<'a> {
 
     /// Returns `None` while the write only waits for a leader, which is then the bigger news.
     pub(super) fn describe(self, leadership: Leadership<'_>) -> Option<Caption> {
-        let caption = match &self.operation.state {
+        Some(match &self.operation.state {
             OperationState::Open => self.describe_progress(leadership)?,
             OperationState::Done { .. } if self.frame.is_lost(self.operation.id) => {
                 Caption::new(self.message("caption-write-lost"))
@@ -74,8 +74,7 @@ impl<'a> Write<'a> {
             OperationState::NeverSent { .. } => Caption::new(self.message("caption-write-failed"))
                 .detail(Message::new("caption-write-gave-up"))
                 .warning(),
-        };
-        Some(caption.why(WhyTopic::Operation(self.operation.id)))
+        })
     }
 
     fn describe_progress(self, leadership: Leadership<'_>) -> Option<Caption> {

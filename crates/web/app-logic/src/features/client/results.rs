@@ -218,6 +218,7 @@ mod tests {
             learners: Vec::new(),
             joint: None,
             is_frozen: true,
+            replicas: Vec::new(),
         });
         assert_eq!(status(&frame), "retrying: R1 is merging");
     }

@@ -43,7 +43,7 @@ impl Figure {
         Self {
             title: options.title.clone().or(file_title).filter(|title| !title.is_empty()),
             caption: options.caption.clone(),
-            has_stage: options.shows(Part::Stage),
+            has_stage: options.shows(Part::Stage) || options.shows(Part::Map),
             has_logs: options.shows(Part::Log),
             has_timeline: options.shows(Part::Timeline),
             has_toolbar: options.shows(Part::Operations) || options.invites_action(),

@@ -1,13 +1,14 @@
 //! Compares a store's fields and rows with their values before the user's latest action.
 
-use frames::StoreFrame;
+use frames::{BeforeAction, StoreFrame};
 use types::{
-    disk::{FieldValue, RowKey},
+    disk::RowKey,
     raft::HardState,
     view::{PeerView, RowView, RowsView},
 };
 
-use crate::{Model, cluster::is_alive, features::caption::report::Report};
+use super::row_text::is_listed;
+use crate::{Model, cluster::is_alive};
 
 /// A row before and after a change. A deleted row has no new value, and an added row no old one.
 pub type RowChange<'a> = (Option<&'a RowView>, Option<&'a RowView>);
@@ -21,12 +22,12 @@ impl<'a> RowChanges<'a> {
     #[must_use]
     pub fn new(before: &'a RowsView, now: &'a RowsView) -> Self {
         let [mut deleted, mut added, mut changed] = Self::default().0;
-        for old in &before.rows {
+        for old in before.rows.iter().filter(is_listed) {
             if find_row(now, &old.row.key).is_none() {
                 deleted.push((Some(old), None));
             }
         }
-        for new in &now.rows {
+        for new in now.rows.iter().filter(is_listed) {
             match find_row(before, &new.row.key) {
                 None => added.push((None, Some(new))),
                 Some(old) if old.row.value != new.row.value => changed.push((Some(old), Some(new))),
@@ -41,10 +42,6 @@ impl<'a> RowChanges<'a> {
     pub fn counts(&self) -> [usize; 3] {
         self.0.each_ref().map(Vec::len)
     }
-
-    pub(crate) fn deleted(&self) -> impl Iterator<Item = &RowKey> {
-        self.0[0].iter().filter_map(|(old, _)| Some(&(*old)?.row.key))
-    }
 }
 
 /// The row of `disk` that has this key.
@@ -54,47 +51,57 @@ pub fn find_row<'a>(disk: &'a RowsView, key: &RowKey) -> Option<&'a RowView> {
     disk.rows.get(at.ok()?)
 }
 
-/// The report, if the displayed time is after its action.
-fn report_to_compare(model: &Model) -> Option<&Report> {
-    let report = model.caption.shown_report(&model.session)?;
-    let is_after = model.session.frame.as_ref()?.now >= report.at?;
-    (is_after && report.after.is_some()).then_some(report)
-}
-
 /// The rows that `store` had before the user's latest action, if they were read.
 #[must_use]
-pub fn rows_before_action<'a>(model: &'a Model, store: &StoreFrame) -> Option<&'a RowsView> {
-    report_to_compare(model)?.disk(store.id)
+pub const fn rows_before_action<'a>(
+    _model: &'a Model,
+    _store: &StoreFrame,
+) -> Option<&'a RowsView> {
+    None
 }
 
-/// The state that the peer on `store` had before the user's latest action.
-pub(super) fn store_before_action<'a>(
-    model: &'a Model,
-    store: &StoreFrame,
-) -> Option<&'a StoreFrame> {
-    let report = report_to_compare(model)?;
-    report.peer_in(&report.before, store.id).filter(|old| old.peer == store.peer)
+/// The state of the displayed region before the latest action, if that action was about it.
+fn before_action(model: &Model) -> Option<&BeforeAction> {
+    let frame = model.session.frame.as_deref()?;
+    let report = frame.latest_action.as_ref()?;
+    (report.region == frame.region.id).then_some(&report.before)
 }
 
-/// The state that `store` and its `peer` had before the user's latest action. It is rebuilt
-/// from the frame, because a store that was down could not be queried. Values that frames lack
-/// are copied from `peer`, so they never appear as changed.
+/// The state that the peer on `store` had before the latest action. Values that the frame does not
+/// keep are copied from `store`, so they never appear as changed.
+pub(super) fn store_before_action(model: &Model, store: &StoreFrame) -> Option<StoreFrame> {
+    let old = before_action(model)?.peer_on(store.id).filter(|old| Some(old.peer) == store.peer)?;
+    Some(StoreFrame {
+        role: old.role,
+        term: old.term,
+        vote: old.vote,
+        leader: old.leader,
+        truncated: old.truncated,
+        last: old.last,
+        durable: old.durable,
+        commit: old.commit,
+        applied: old.applied,
+        flushed: old.flushed,
+        ..store.clone()
+    })
+}
+
+/// Like [`store_before_action`], but also rebuilds the `peer` that the store has reported.
 #[must_use]
-pub fn peer_before_action<'a>(
-    model: &'a Model,
+pub fn peer_before_action(
+    model: &Model,
     store: &StoreFrame,
     peer: &PeerView,
-) -> Option<(&'a StoreFrame, PeerView)> {
+) -> Option<(StoreFrame, PeerView)> {
     // The last response of a store that is down can be older than the action.
-    let report = report_to_compare(model).filter(|_| is_alive(&store.status))?;
-    let old = report.peer_in(&report.before, store.id).filter(|old| old.peer == Some(peer.peer))?;
-    // A frame has only the newest version of the region. The disk shows whether this peer had
-    // applied that version.
-    let newest = &report.before.region;
-    let epoch = FieldValue::Text(newest.epoch.to_string());
-    let key = RowKey::RegionState { region: newest.id };
-    let row = report.disk(store.id).and_then(|disk| find_row(disk, &key));
-    let was_current = row.is_some_and(|row| row.fields.iter().any(|field| field.value == epoch));
+    if !is_alive(&store.status) || store.peer != Some(peer.peer) {
+        return None;
+    }
+    let before = before_action(model)?;
+    let old = store_before_action(model, store)?;
+    // The frame has only the newest version of the region, which this peer may not have applied.
+    let newest = &before.region.as_ref()?.region;
+    let was_current = before.peer_on(store.id)?.epoch == newest.epoch;
     let peer_on = |store: Option<_>| Some(newest.peer_on(store?)?.id);
     let view = PeerView {
         region: if was_current { newest } else { &peer.region }.clone(),

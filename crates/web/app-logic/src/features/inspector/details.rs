@@ -29,7 +29,7 @@ pub fn raft_details(model: &Model) -> Vec<FieldGroup> {
     };
     let mut groups = peer_groups(model, store, peer);
     if let Some((old_store, old_peer)) = peer_before_action(model, store, peer) {
-        for (group, old) in groups.iter_mut().zip(peer_groups(model, old_store, &old_peer)) {
+        for (group, old) in groups.iter_mut().zip(peer_groups(model, &old_store, &old_peer)) {
             mark_changes(&mut group.fields, &old.fields);
         }
     }

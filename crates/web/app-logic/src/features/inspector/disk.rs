@@ -12,7 +12,7 @@ use types::{
 use super::{
     Field,
     changes::{RowChange, RowChanges, find_row},
-    row_text::{describe_row, format_fields, format_value},
+    row_text::{describe_row, format_fields, format_value, is_listed},
     selected_store,
 };
 use crate::{
@@ -141,10 +141,14 @@ impl DiskView {
                 .map(|row| DiskRow::new(row, before))
                 .collect(),
             database: database_name(model, store),
-            rows: disk.rows.iter().take(limit).map(|row| DiskRow::new(row, before)).collect(),
-            total: disk.rows.len(),
+            rows: listed_rows(disk).take(limit).map(|row| DiskRow::new(row, before)).collect(),
+            total: listed_rows(disk).count(),
         })
     }
+}
+
+fn listed_rows(disk: &RowsView) -> impl Iterator<Item = &RowView> {
+    disk.rows.iter().filter(is_listed)
 }
 
 fn newest_log_rows(disk: &RowsView, shown: RegionId) -> &[RowView] {
@@ -168,7 +172,7 @@ fn disk_fields(store: &StoreFrame, disk: &RowsView) -> Vec<Field> {
         fields.push(Field { id: "last", ..Field::new("field-last-on-disk", store.durable) });
         fields.push(Field::new("field-flushed", store.flushed));
     }
-    fields.push(Field::new("field-rows", disk.rows.len()));
+    fields.push(Field::new("field-rows", listed_rows(disk).count()));
     if is_alive(&store.status) {
         fields.push(Field::new("field-transactions", store.writes_per_second));
     }
@@ -283,4 +287,32 @@ impl ChangedRow {
 fn all_values(fields: &[RowField]) -> Vec<SavedValue> {
     let value = truncate(&format_fields(fields), MAX_VALUE_CHARS);
     vec![SavedValue { name: String::new(), value, previous: None }]
+}
+
+#[cfg(test)]
+mod tests {
+    use bytes::Bytes;
+    use types::{
+        disk::{Row, RowValue},
+        id::StoreId,
+    };
+
+    use super::*;
+
+    fn disk(crc: u32) -> RowsView {
+        let rows = [RowKey::LastCycle, RowKey::RaftState { region: RegionId::new(1) }].map(|key| {
+            let row = Row { key, value: RowValue { bytes: Bytes::new(), crc } };
+            RowView { row, key: Bytes::new(), fields: Vec::new() }
+        });
+        RowsView { store: StoreId::new(1), rows: rows.into() }
+    }
+
+    #[test]
+    fn transaction_counter_is_neither_listed_nor_a_change() {
+        let (before, after) = (disk(1), disk(2));
+        assert_eq!(listed_rows(&after).count(), 1);
+        let changes = DiskChanges::new(&RowChanges::new(&before, &after)).expect("a row changed");
+        let meanings: Vec<Arg> = changes.rows.into_iter().map(|row| row.meaning).collect();
+        assert_eq!(meanings, ["R1 RaftLocalState".into()]);
+    }
 }

@@ -1,14 +1,23 @@
 //! Describes the rows of a disk.
 
-use types::disk::{Field as RowField, FieldValue, Row, RowKey};
+use types::{
+    disk::{Field as RowField, FieldValue, Row, RowKey},
+    view::RowView,
+};
 
 use crate::text::format::display_key;
+
+/// Whether the page lists a row. The transaction counter changes with every write, and exists only
+/// so that a recording knows which transactions have survived a crash.
+pub(super) fn is_listed(view: &&RowView) -> bool {
+    view.row.key != RowKey::LastCycle
+}
 
 /// The meaning of a row, with TinyKV's names.
 pub(super) fn describe_row(row: &Row, fields: &[RowField]) -> String {
     match &row.key {
         RowKey::StoreIdent => "store ident".to_owned(),
-        RowKey::LastCycle => "last cycle".to_owned(),
+        RowKey::LastCycle => "transaction counter".to_owned(),
         RowKey::RaftLog { region, first } => match last_index(fields) {
             Some(last) if last > first.get() => format!("{region} raft log {first}–{last}"),
             _ => format!("{region} raft log {first}"),

@@ -130,7 +130,7 @@ impl StoreSummary {
         let store = selected_store(model).filter(|store| store.peer.is_some())?;
         let mut fields = summary_fields(store);
         if let Some(before) = store_before_action(model, store) {
-            mark_changes(&mut fields, &summary_fields(before));
+            mark_changes(&mut fields, &summary_fields(&before));
         }
         let peers = match store.role {
             // Progress and votes are volatile.

@@ -85,6 +85,7 @@ pub(crate) mod tests {
                 minutes: 3,
                 reading: text(),
                 follow_up: text(),
+                map: false,
             },
             steps: 6,
             step: 3,

@@ -220,6 +220,7 @@ mod tests {
             size: None,
             learners: Vec::new(),
             is_frozen: false,
+            replicas: Vec::new(),
             joint: None,
         });
         for region in [frame.region.id, RegionId::new(4)] {

@@ -155,7 +155,8 @@ impl LogsView {
 
         let mut columns =
             Columns { first: 0, count, terms_only, has_snapshots, oldest, newest, home: 0 };
-        let centered = self.highlighted.map(|index| index.saturating_sub(count / 2));
+        let checked = self.rows.iter().find_map(|row| row.checked);
+        let centered = checked.or(self.highlighted).map(|index| index.saturating_sub(count / 2));
         columns.home = columns.clamp(centered.unwrap_or(newest));
         columns.first = scrolled_to.map_or(columns.home, |first| columns.clamp(first));
         columns

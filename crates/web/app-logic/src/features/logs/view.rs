@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use frames::{EntrySummary, Frame, ProcessStatus, StoreFrame};
+use frames::{EntrySummary, Frame, OverwrittenEntry, ProcessStatus, StoreFrame};
 use types::{
     id::{RegionId, StoreId},
     raft::{EntryBrief, LogIndex, Role, Term},
@@ -13,7 +13,7 @@ use super::{Columns, labels};
 use crate::{
     Model,
     cluster::is_alive,
-    features::checks::violation::violated_index,
+    features::{checks::violation::violated_index, stage::inspected_message},
     text::{Arg, Message},
 };
 
@@ -46,8 +46,12 @@ pub struct LogRow {
     pub last: u64,
     /// The newest entries, oldest first.
     pub entries: Vec<LogEntry>,
+    /// The entries that the leader's log has replaced since the latest action.
+    pub overwritten: Vec<OverwrittenEntry>,
     /// The leader's progress for this store, if it knows it.
     pub progress: Option<Progress>,
+    /// The index that the selected message is checked against, if this store is its receiver.
+    pub checked: Option<u64>,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -103,6 +107,11 @@ impl LogsView {
                 logs.highlight_violation(violation.store, index.get(), is_mismatch);
             }
             _ => logs.highlighted = model.session.key_moment_log_index().map(LogIndex::get),
+        }
+        if let Some(cell) = inspected_message(&model.session).and_then(|message| message.checked)
+            && let Some(row) = logs.rows.iter_mut().find(|row| row.store == cell.store)
+        {
+            Rc::make_mut(row).checked = Some(cell.index.get());
         }
         let leader_entries =
             model.cluster().leader().into_iter().flat_map(|leader| &leader.entries);
@@ -197,7 +206,9 @@ impl LogRow {
             commit: store.commit.get(),
             last: 0,
             entries: Vec::new(),
+            overwritten: frame.overwritten_entries(store.id).to_vec(),
             progress: None,
+            checked: None,
         };
         if store.peer.is_some() {
             row.compacted = store.truncated.index.get();
@@ -220,6 +231,16 @@ impl LogRow {
             None if index <= self.last => Cell::Omitted,
             None => Cell::Empty,
         }
+    }
+
+    /// What the row had at `index` before it was overwritten: the command, or else the term.
+    #[must_use]
+    pub fn overwritten_label(&self, index: u64, columns: &Columns) -> Option<Arg> {
+        let entry = self.overwritten.iter().find(|entry| entry.position.index.get() == index)?;
+        Some(match &entry.summary {
+            Some(summary) if !columns.terms_only => labels::short(summary),
+            _ => entry.position.term.get().into(),
+        })
     }
 
     /// The text that replaces the cells, if they would hide why the row is empty.

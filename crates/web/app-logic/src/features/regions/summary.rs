@@ -29,6 +29,20 @@ pub enum RegionStatus {
 }
 
 impl RegionStatus {
+    #[must_use]
+    pub fn of(frame: &Frame, entry: &RegionFrame) -> Self {
+        let is_divided =
+            !frame.cut.is_empty() && !frame.cut.iter().any(|side| frame.has_quorum(entry, side));
+        let has_outage = frame.recovery.outages.iter().any(|it| it.region == entry.region.id);
+        let leader = frame.stores.iter().find(|store| Some(store.id) == entry.leader);
+        match leader {
+            _ if has_outage || is_divided => Self::NoQuorum,
+            _ if entry.is_frozen => Self::Frozen,
+            Some(leader) if is_alive(&leader.status) => Self::Led(leader.id),
+            _ => Self::NoLeader,
+        }
+    }
+
     /// A label of a few words.
     #[must_use]
     pub fn describe(self) -> Message {
@@ -87,13 +101,7 @@ impl RegionSummary {
         let leader = entry
             .leader
             .filter(|id| model.cluster().store(*id).is_some_and(|store| is_alive(&store.status)));
-        let status = if frame.recovery.outages.iter().any(|outage| outage.region == region.id) {
-            RegionStatus::NoQuorum
-        } else if entry.is_frozen {
-            RegionStatus::Frozen
-        } else {
-            leader.map_or(RegionStatus::NoLeader, RegionStatus::Led)
-        };
+        let status = RegionStatus::of(frame, entry);
 
         let is_shown = region.id == frame.region.id;
         let is_enabled =

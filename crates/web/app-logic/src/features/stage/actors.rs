@@ -2,13 +2,11 @@
 
 use frames::{
     Frame, OperationFrame, OperationState, ProcessStatus, SchedulerCommand, SchedulerCommandKind,
+    action::Action,
 };
 use types::{id::StoreId, scheduler::OperatorStep, store::CommandResult};
 
 use crate::text::{Message, format::display_bytes, variants};
-
-/// How long the stage shows a command of the scheduler, in virtual microseconds.
-const COMMAND_DISPLAY_US: u64 = 1_500_000;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Actor {
@@ -27,7 +25,7 @@ pub enum Severity {
 
 #[derive(Debug, Clone, PartialEq, Default)]
 pub struct ClientScene {
-    /// The oldest pending operation or else the latest one, such as `put x = 1`.
+    /// The oldest pending operation or else a recent one, such as `put x = 1`.
     pub operation: Option<String>,
     pub status: Option<Message>,
     pub severity: Severity,
@@ -42,7 +40,7 @@ impl ClientScene {
         if pending.is_none() && frame.load.running.is_some() {
             return Self { status: Some(Message::new("client-workload-runs")), ..Self::default() };
         }
-        let Some(operation) = pending.or(frame.operations.last()) else {
+        let Some(operation) = pending.or_else(|| recent_operation(frame)) else {
             return Self::default();
         };
         let (status, severity) = if frame.is_lost(operation.id) {
@@ -57,6 +55,16 @@ impl ClientScene {
             target: pending.and_then(|operation| operation.asked),
         }
     }
+}
+
+/// The last operation, unless the user has done something else since it ended.
+fn recent_operation(frame: &Frame) -> Option<&OperationFrame> {
+    let operation = frame.operations.last()?;
+    let report = frame.latest_action.as_ref()?;
+    let is_recent = report.operation == Some(operation.id)
+        || operation.state.end().is_some_and(|end| end > report.at)
+        || matches!(report.action, Action::Recover { .. }) && frame.is_lost(operation.id);
+    is_recent.then_some(operation)
 }
 
 fn describe_operation(operation: &OperationFrame) -> (Message, Severity) {
@@ -111,7 +119,7 @@ impl SchedulerScene {
         let command = frame
             .scheduler_commands
             .iter()
-            .rfind(|command| frame.now.since(command.last_sent) < COMMAND_DISPLAY_US)
+            .rfind(|command| frame.is_outstanding(command))
             .filter(|_| !is_faulty && !is_isolated);
         let process_status = Message::new(variants::process_state_key(&process));
         let (status, severity) = match command {

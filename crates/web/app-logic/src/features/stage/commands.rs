@@ -256,7 +256,27 @@ mod tests {
     }
 
     #[test]
-    fn selected_message_pauses_cluster_and_is_deselected_on_arrival() {
+    fn deliver_keeps_menu_open_and_runs_until_arrival() {
+        let mut model = open_page(paused_frame(vec![message(1, 100, 2_000)]));
+        let selected = key(&message(1, 0, 0));
+        dispatch_actions(&mut model, MessageMsg::Select(selected).into());
+        let effects = model.update(Event::Msg(Msg::Run(DELIVER.on(selected))), 0.0);
+        let until = frames::until::Until {
+            event: frames::until::UntilEvent::Received(types::raft::MessageKind::Heartbeat),
+            store: Some(types::id::StoreId::new(2)),
+            region: Some(RegionId::new(1)),
+        };
+        assert!(effects.contains(&Effect::send(ToConductor::Run(Run::Until(until)))));
+        let mut next = paused_frame(Vec::new());
+        let message = message(1, 100, 2_000);
+        next.delivered.push(frames::DeliveredMessage { message, decision: None, reply: None });
+        let next = protocol::FromConductor::Frame(Box::new(next));
+        model.update(Event::Conductor(Box::new(next)), 1.0);
+        assert_eq!(selected_message(&model.session), Some(selected));
+    }
+
+    #[test]
+    fn selected_message_pauses_cluster_and_is_deselected_when_gone() {
         let mut running = paused_frame(vec![message(1, 100, 2_000)]);
         running.pace.running = true;
         let mut model = open_page(running);

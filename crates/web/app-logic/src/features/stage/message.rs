@@ -1,14 +1,18 @@
 //! Handles selecting and manipulating individual in-flight messages.
 
+use frames::{
+    MessageFrame,
+    until::{Until, UntilEvent},
+};
 use protocol::Run;
 
 use crate::{
     Overlay,
     cluster::messages::{MessageKey, key},
     commands::Handling,
-    features::stage::commands::message_actions,
+    features::stage::{InspectedMessage, commands::message_actions},
     model::intent::Intent,
-    session::Session,
+    session::{Session, requests::Purpose},
 };
 
 /// A user action on in-flight messages.
@@ -34,9 +38,30 @@ pub(crate) fn update_message(msg: MessageMsg, session: &mut Session) -> Vec<Inte
         }
         MessageMsg::Handle(message, handling) => {
             let actions = message_actions(session, message, handling).unwrap_or_default();
-            actions.into_iter().map(Intent::Act).collect()
+            match delivery_condition(session, message) {
+                // The menu stays open, to show what the receiver decides.
+                Some(until) if handling == Handling::Deliver && !actions.is_empty() => actions
+                    .into_iter()
+                    .map(|action| Intent::Send(action, Purpose::Act))
+                    .chain([Intent::Run(Run::Until(until))])
+                    .collect(),
+                _ => actions.into_iter().map(Intent::Act).collect(),
+            }
         }
     }
+}
+
+/// The event at which a message is delivered, or `None` if time must not run until then: the
+/// message would be lost, or the run cannot stop at an event.
+fn delivery_condition(session: &Session, message: MessageKey) -> Option<Until> {
+    let cluster = session.cluster();
+    let MessageFrame { from, to, kind, region, .. } = *cluster.message(message)?;
+    let is_cut = cluster.blocked_links().contains(&(from, to))
+        || cluster.active_partition().iter().any(|side| side.contains(&from) != side.contains(&to));
+    if is_cut || !cluster.is_up(to) || session.external.is_some() || session.is_running() {
+        return None;
+    }
+    Some(Until { event: UntilEvent::Received(kind), store: Some(to), region: Some(region) })
 }
 
 /// Opens the menu of a message, and pauses virtual time so that the message is not delivered
@@ -75,4 +100,10 @@ pub fn selected_message(session: &Session) -> Option<MessageKey> {
         Some(Overlay::MessageMenu(message_key)) => Some(message_key),
         _ => None,
     }
+}
+
+/// The message whose menu is open, with its fields and its outcome.
+#[must_use]
+pub fn inspected_message(session: &Session) -> Option<InspectedMessage> {
+    InspectedMessage::new(session.frame.as_deref()?, selected_message(session)?)
 }

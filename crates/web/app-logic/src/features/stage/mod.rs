@@ -5,6 +5,7 @@ mod annotations;
 pub mod commands;
 mod description;
 mod geometry;
+mod inspection;
 mod layout;
 pub(crate) mod message;
 mod motion;
@@ -25,19 +26,20 @@ use std::collections::BTreeSet;
 use types::id::StoreId;
 
 use self::ring::Ring;
-use crate::cluster::Cluster;
+use crate::{cluster::Cluster, features::map::StageMode};
 
 pub use self::{
     actors::{Actor, ClientScene, SchedulerScene, Severity},
     annotations::{Annotations, Slot, Subjects, runs},
     geometry::{Point, Rect, Segment, path_data},
+    inspection::{CheckedCell, InspectedMessage, MessageField},
     layout::Layout,
-    message::{MessageMsg, selected_message},
+    message::{MessageMsg, inspected_message, selected_message},
     motion::{Dot, FlowLine, Motion, Picture, TimerRing},
     network::NetworkMsg,
     scene::{Group, JointScene, LinkScene, Scene},
     selection::Selection,
-    store::{Note, Shape, StoreScene},
+    store::{Note, ReplicaChip, Shape, StoreScene},
     tool::{Pick, Prompt, Tool},
     traffic::{Fate, Glyph, Traffic},
 };
@@ -61,6 +63,8 @@ pub struct PartitionTool {
 pub struct Stage {
     /// The selected store, whose details the panels show.
     pub selected: Option<StoreId>,
+    /// The view that the user has chosen, if any. See [`StageMode::shown`].
+    pub mode: Option<StageMode>,
     /// The active stage tool and its current selection.
     pub partition: PartitionTool,
     /// The order of the stores in their ring.

@@ -140,23 +140,22 @@ impl Motion {
         let previous = std::mem::replace(&mut self.newest, Rc::clone(traffic));
         self.is_reduced = is_reduced;
         self.flows.retain(|_, flow| traffic.is_running && flow.until_ms > real_ms);
+        // A paused picture shows exactly the losses of its frame, however the user got there.
         if !traffic.is_running {
             self.losses.retain(|_, loss| traffic.flights.contains(&loss.flight));
         }
-        // Stepping takes little virtual time, so the crosses of earlier steps would pile up.
-        let has_left_pause = !previous.is_running && previous.now < traffic.now;
-        if has_left_pause {
-            self.losses.clear();
-        }
 
         // A dot stays until the playhead reaches its end. Those in flight are added again below.
-        self.dots.retain(|_, flight| flight.end().is_some());
+        self.dots.retain(|_, flight| match flight.fate {
+            Fate::InFlight | Fate::Blocked => false,
+            Fate::Arrived => true,
+            Fate::Lost { .. } => traffic.is_running,
+        });
         let in_flight = traffic.flights.iter().filter(|flight| flight.end().is_none()).count();
         for flight in &traffic.flights {
             let is_dot = self.is_dot(flight, in_flight);
             match flight.fate {
-                Fate::Lost { at, .. } if at < previous.now => {}
-                Fate::Lost { .. } if has_left_pause && previous.flights.contains(flight) => {}
+                Fate::Lost { at, .. } if traffic.is_running && at < previous.now => {}
                 Fate::Lost { .. } if flight.message.region != traffic.region => {}
                 _ if is_dot => drop(self.dots.insert(key(&flight.message), flight.clone())),
                 Fate::Lost { .. } => self.add_loss(flight.clone(), real_ms, false),
@@ -417,29 +416,42 @@ mod tests {
 
     #[test]
     fn blocked_message_ends_as_cross() {
-        let message = message(0, 1_000, 11_000);
-        let lost = LostMessage { at: message.sent, message, reason: LossReason::Cut };
         let mut motion = Motion::default();
         push(&mut motion, &frame(500), 20, 0.0);
-        push(&mut motion, &Frame { lost: vec![lost], ..frame(2_000) }, 20, 100.0);
+        push(&mut motion, &with_loss(2_000), 20, 100.0);
         assert_eq!(picture(&mut motion, 200.0).dots[0].glyph, Glyph::Heartbeat);
         assert_eq!(picture(&mut motion, 600.0).dots[0].glyph, Glyph::Lost);
         assert_eq!(picture(&mut motion, 2_000.0).dots, []);
     }
 
-    #[test]
-    fn cross_stays_while_paused_until_next_step() {
+    /// A frame in which a blocked link has lost a message at 1 ms.
+    fn with_loss(now: u64) -> Frame {
         let message = message(0, 1_000, 11_000);
-        let lost = LostMessage { at: message.sent, message, reason: LossReason::Cut };
-        let mut motion = Motion::default();
-        let mut crosses_at = |now, real_ms: f64| {
-            let mut frame = Frame { lost: vec![lost.clone()], ..frame(now) };
+        let blocked = vec![(message.from, message.to)];
+        let lost = vec![LostMessage { at: message.sent, message, reason: LossReason::Cut }];
+        Frame { lost, blocked, ..frame(now) }
+    }
+
+    #[test]
+    fn paused_crosses_do_not_depend_on_earlier_frames() {
+        let mut stepped = Motion::default();
+        for (now, real_ms, crosses) in
+            [(1_000, 0.0, 1), (3_000, 10_000.0, 1), (20_000, 20_000.0, 0)]
+        {
+            let mut frame = with_loss(now);
             frame.pace.running = false;
-            push(&mut motion, &frame, 20, real_ms);
-            picture(&mut motion, real_ms + 5_000.0).dots.len()
-        };
-        assert_eq!(crosses_at(1_000, 0.0), 1);
-        assert_eq!(crosses_at(1_000, 10_000.0), 1);
-        assert_eq!(crosses_at(3_000, 20_000.0), 0);
+            for motion in [&mut stepped, &mut Motion::default()] {
+                push(motion, &frame, 20, real_ms);
+                assert_eq!(picture(motion, real_ms + 5_000.0).dots.len(), crosses, "at {now}");
+            }
+        }
+    }
+
+    #[test]
+    fn healed_link_shows_no_earlier_losses() {
+        let healed = Frame { blocked: Vec::new(), ..with_loss(2_000) };
+        for is_running in [false, true] {
+            assert_eq!(Traffic::new(&healed, is_running, 20).flights, []);
+        }
     }
 }

@@ -2,9 +2,9 @@
 
 use std::cmp::Ordering;
 
-use frames::{Frame, ProcessStatus, StoreFrame};
+use frames::{Frame, ProcessStatus, RegionFrame, StoreFrame};
 use types::{
-    id::StoreId,
+    id::{RegionId, StoreId},
     raft::{LogIndex, Role, Term},
     view::CrashMoment,
 };
@@ -12,7 +12,7 @@ use types::{
 use super::actors::Severity;
 use crate::{
     cluster::{is_alive, store_state},
-    features::{bugs::injected_bugs, checks::violation::Mark},
+    features::{bugs::injected_bugs, checks::violation::Mark, regions::region_color},
     text::{Message, variants},
 };
 
@@ -75,6 +75,15 @@ impl Note {
     }
 }
 
+/// One of a store's replicas.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct ReplicaChip {
+    pub region: RegionId,
+    /// The number of the region's color.
+    pub color: usize,
+    pub is_leader: bool,
+}
+
 /// The votes that a candidate has received, including its own.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Votes {
@@ -98,6 +107,8 @@ pub struct StoreScene {
     /// The most severe note comes first.
     pub notes: Vec<Note>,
     pub mark: Option<Mark>,
+    /// The store's replicas, in key order. Empty while the cluster has only one region.
+    pub chips: Vec<ReplicaChip>,
 }
 
 impl StoreScene {
@@ -135,6 +146,7 @@ impl StoreScene {
             votes,
             notes,
             mark: None,
+            chips: chips(store, frame),
         }
     }
 
@@ -147,10 +159,23 @@ impl StoreScene {
             Shape::PreCandidate => "role-pre-candidate",
             Shape::Candidate => "role-candidate",
             Shape::Learner => "role-learner",
-            Shape::Empty => "role-none",
+            Shape::Empty if self.chips.is_empty() => "role-none",
+            Shape::Empty => "role-elsewhere",
             Shape::Down => variants::process_state_key(&self.status),
         }
     }
+}
+
+fn chips(store: &StoreFrame, frame: &Frame) -> Vec<ReplicaChip> {
+    if frame.regions.len() < 2 {
+        return Vec::new();
+    }
+    let chip = |entry: &RegionFrame| {
+        let is_leader = entry.replica_on(store.id)?.role == Some(Role::Leader);
+        let region = entry.region.id;
+        Some(ReplicaChip { region, color: region_color(frame, region), is_leader })
+    };
+    frame.regions.iter().filter_map(chip).collect()
 }
 
 fn fault_notes(store: &StoreFrame) -> Vec<Note> {
@@ -203,12 +228,6 @@ fn replica_notes(store: &StoreFrame, frame: &Frame) -> Vec<Note> {
             (true, true) => Some(Note::plain("voter-of", text("store-old-and-new"))),
             (false, false) => None,
         });
-    }
-    if frame.regions.len() > 1 && !store.roles.is_empty() {
-        let leaders = store.roles.iter().filter(|(_, role)| *role == Role::Leader).count();
-        let text =
-            Message::new("store-regions").with("count", store.roles.len()).with("leads", leaders);
-        notes.push(Note::plain("store-regions", text));
     }
     notes
 }

@@ -31,6 +31,8 @@ pub enum Pick {
     Crash,
     Restart,
     Snapshot,
+    /// Asks which of several leaders gets a write.
+    Write,
 }
 
 impl Pick {
@@ -40,6 +42,7 @@ impl Pick {
             Self::Crash => &commands::CRASH,
             Self::Restart => &commands::START,
             Self::Snapshot => &commands::SEND_SNAPSHOT,
+            Self::Write => &commands::WRITE_TO,
         }
     }
 }
@@ -128,6 +131,7 @@ impl Prompt {
             Pick::Crash => ("prompt-crash-hint", "prompt-crash"),
             Pick::Restart => ("prompt-restart-hint", "prompt-restart"),
             Pick::Snapshot => ("prompt-snapshot-hint", "prompt-snapshot"),
+            Pick::Write => ("prompt-write-hint", "prompt-write"),
         };
         Self {
             tool: Tool::Pick(pick),
@@ -173,6 +177,13 @@ fn pick_target(model: &Model, pick: Pick) -> StoreId {
     model.stage.partition.aimed.unwrap_or_else(|| match (pick, leader) {
         (Pick::Snapshot, _) => model.stage.default_snapshot_receiver(model.cluster()),
         (Pick::Crash, Some(leader)) => leader,
+        // The outdated leader makes for the more interesting experiment.
+        (Pick::Write, _) => model
+            .cluster()
+            .leaders()
+            .min_by_key(|store| store.term)
+            .map(|store| store.id)
+            .unwrap_or_default(),
         _ => model
             .stage
             .default_target(model.cluster(), &|store| refusal(model, pick, store).is_none()),
@@ -217,6 +228,7 @@ pub(crate) fn use_tool_on(model: &mut Model, store: StoreId, real_ms: f64) -> Ve
 #[cfg(test)]
 mod tests {
     use frames::action::Action;
+    use types::raft::{Role, Term};
 
     use super::*;
     use crate::{
@@ -267,6 +279,20 @@ mod tests {
         assert_eq!(action_label(&model), "Crash S2");
         assert_eq!(press_enter(&mut model, Focus::Page), [Action::Crash { store: S2 }]);
         assert_eq!(Prompt::new(&model), None);
+    }
+
+    #[test]
+    fn write_asks_which_of_two_leaders() {
+        let mut frame = frame(1_000);
+        frame.stores[1].role = Role::Leader;
+        frame.stores[1].term = Term::new(7);
+        let mut model = open_page(frame);
+        assert_eq!(dispatch_actions(&mut model, Msg::Run(commands::WRITE.command())), []);
+        assert_eq!(action_label(&model), "Write to S1");
+        let refusal = Prompt::new(&model).and_then(|prompt| prompt.refusal(StoreId::new(3)));
+        assert_eq!(refusal, Some(DisabledReason::NotLeader));
+        let sent = press_enter(&mut model, Focus::Page);
+        assert!(matches!(sent[..], [Action::Submit { via: Some(S1), .. }]), "{sent:?}");
     }
 
     #[test]

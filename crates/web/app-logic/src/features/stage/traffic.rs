@@ -1,6 +1,6 @@
 //! The messages and election timers of one frame.
 
-use frames::{Frame, LossReason, MessageDetail, MessageFrame, ProcessStatus};
+use frames::{Frame, LossReason, LostMessage, MessageDetail, MessageFrame, ProcessStatus};
 use types::{
     event::EventId,
     id::{RegionId, StoreId},
@@ -171,6 +171,7 @@ impl Traffic {
         let lost = frame
             .lost
             .iter()
+            .filter(|lost| is_loss_current(frame, lost, is_running))
             .map(|lost| flight(&lost.message, Fate::Lost { at: lost.at, reason: lost.reason }));
         let in_flight = frame.messages.iter().map(|message| {
             flight(message, if is_cut(frame, message) { Fate::Blocked } else { Fate::InFlight })
@@ -224,6 +225,22 @@ fn actor_messages(frame: &Frame) -> impl Iterator<Item = ActorMessage> {
         due: command.due,
     });
     client.chain(scheduler).filter(|message| message.due > frame.now)
+}
+
+/// Whether a lost message still says something about the cluster. Frames keep it for much longer
+/// than it took to travel, which is many seconds at a slow speed.
+fn is_loss_current(frame: &Frame, lost: &LostMessage, is_running: bool) -> bool {
+    let has_cause = match lost.reason {
+        LossReason::Cut => is_cut(frame, &lost.message),
+        LossReason::Down => !frame.stores.iter().any(|store| {
+            store.id == lost.message.to
+                && matches!(store.status, ProcessStatus::Up | ProcessStatus::Late)
+        }),
+        LossReason::Random | LossReason::Full | LossReason::User => true,
+    };
+    // While time runs, the animation needs all losses since the previous frame, and fades them out.
+    let travel_us = lost.message.due.since(lost.message.sent);
+    has_cause && (is_running || frame.now.since(lost.at) <= travel_us)
 }
 
 fn is_cut(frame: &Frame, message: &MessageFrame) -> bool {

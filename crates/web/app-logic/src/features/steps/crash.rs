@@ -1,75 +1,305 @@
-//! *Crash here*: what survives if the store crashes after the current step.
+//! *Crash here*: what survives if the store crashes after the current step, and why.
 
 use frames::{
+    OperationState,
     action::Action,
-    permission::Permission,
-    steps::{Branch, EntryFate, Step, StepKind, Steps, Subject},
+    steps::{
+        Branch, CrashPoint, EntryFate, EntryProgress, Step, StepKind, Steps, Subject, WritePurpose,
+    },
 };
-use types::id::StoreId;
+use types::{id::StoreId, store::AdminCommand};
 
-use super::{
-    Crash, OpenSubject, StepDetails,
-    text::{describe_step, title},
-};
-use crate::{Model, features::lessons::shows_lesson, text::Message};
+use super::text::{StoreContents, note, title};
+use crate::text::{Message, format::join_stores};
 
 #[derive(Debug, Clone, PartialEq)]
 pub struct CrashView {
     pub store: StoreId,
+    /// Whether the replay worker is still running the branch.
     pub is_pending: bool,
+    /// Whether the branch may be opened in the player.
+    pub can_watch: bool,
     pub branch: Option<BranchView>,
 }
 
 #[derive(Debug, Clone, PartialEq)]
 pub struct BranchView {
-    /// The fate of the entry, and the result of the request.
-    pub verdict: Vec<Message>,
-    /// The titles and details of the crash and the restart.
-    pub steps: Vec<(Message, StepDetails)>,
-    pub can_watch: bool,
+    /// What became of the entry, and the result of the request. Never empty.
+    pub outcomes: Vec<Outcome>,
+    /// The store's memory and disk at the crash.
+    pub contents: Option<StoreContents>,
+    /// The titles of the steps after the crash.
+    pub later: Vec<Message>,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Outcome {
+    pub verdict: Message,
+    /// Sentences that explain the verdict. Never empty.
+    pub reasons: Vec<Message>,
 }
 
 impl CrashView {
-    pub(super) fn new(model: &Model, open: &OpenSubject) -> Option<Self> {
-        let steps = open.steps.as_deref()?;
-        let point = steps.crash_point(open.position)?;
-        // The branch could give away the solution of an exercise that forbids crashes.
-        if !model.session.setup.options.allows(Permission::Crash) {
-            return None;
-        }
-        let branch = match &open.crash {
-            Some(Crash::Done(branch)) => Some(BranchView {
-                verdict: verdict(steps, open.current()?, branch),
-                steps: branch.steps.iter().map(|step| (title(step), describe_step(step))).collect(),
-                can_watch: !model.session.setup.embed && !shows_lesson(model),
-            }),
-            _ => None,
-        };
-        let is_pending = matches!(open.crash, Some(Crash::Pending(_)));
-        Some(Self { store: point.store, is_pending, branch })
+    /// Returns `None` if the step at `position` is not a step of a running store. The caller sets
+    /// `is_pending` and `can_watch`.
+    pub(super) fn new(steps: &Steps, position: usize, branch: Option<&Branch>) -> Option<Self> {
+        let point = steps.crash_point(position)?;
+        let branch = branch.map(|branch| BranchView::new(steps, point, branch));
+        Some(Self { store: point.store, is_pending: false, can_watch: false, branch })
     }
 }
 
-fn verdict(steps: &Steps, crashed_after: &Step, branch: &Branch) -> Vec<Message> {
-    let is_write = matches!(
-        &steps.subject,
-        Subject::Action { action: Action::Submit { command, .. }, .. } if command.is_write()
-    );
-    let fate = match branch.fate {
-        EntryFate::Applied { proposed_at } if proposed_at > crashed_after.moment.at => {
-            "steps-fate-later"
+impl BranchView {
+    fn new(steps: &Steps, point: CrashPoint, branch: &Branch) -> Self {
+        let mut outcomes: Vec<Outcome> = entry_outcome(steps, point, branch).into_iter().collect();
+        let snapshot = snapshot_progress(steps, point);
+        if let Some(ending) = &branch.ending {
+            let mut reasons: Vec<Message> = snapshot.into_iter().collect();
+            reasons.extend(ending_reason(steps, point, branch, ending));
+            let verdict = Message::new("steps-sentence").with("text", title(ending));
+            outcomes.push(Outcome { verdict, reasons });
+        } else if outcomes.is_empty() {
+            let store = point.store.to_string();
+            let verdict = Message::new("steps-fate-restarts").with("store", store);
+            outcomes.push(Outcome { verdict, reasons: snapshot.into_iter().collect() });
         }
-        EntryFate::Applied { .. } => "steps-fate-applied",
-        EntryFate::AppliedWithoutEffect => "steps-fate-no-effect",
-        EntryFate::Undecided => "steps-fate-undecided",
-        EntryFate::Lost => "steps-fate-lost",
+        for outcome in outcomes.iter_mut().filter(|outcome| outcome.reasons.is_empty()) {
+            outcome.reasons.push(continues_without(point.store, branch));
+        }
+        Self {
+            outcomes,
+            contents: branch.steps.first().and_then(StoreContents::of),
+            later: branch.steps.iter().skip(1).map(title).collect(),
+        }
+    }
+}
+
+fn entry_outcome(steps: &Steps, point: CrashPoint, branch: &Branch) -> Option<Outcome> {
+    let is_write = match &steps.subject {
+        Subject::Action { action: Action::Submit { command, .. }, .. } => command.is_write(),
+        // The user has asked for a snapshot, not for the empty entry before it.
+        Subject::Action { action: Action::Admin { request, .. }, .. }
+            if matches!(request.command, AdminCommand::SendSnapshot { .. }) =>
+        {
+            return None;
+        }
+        _ => false,
     };
-    let what = if is_write { "steps-the-write" } else { "steps-the-entry" };
-    let fate = steps.fate.map(|_| Message::new(fate).with("what", Message::new(what)));
-    let ending = branch.ending.as_ref().map(|ending| {
-        let is_operation = matches!(ending.kind, StepKind::OperationEnded(_));
-        let reason = describe_step(ending).note.filter(|_| !is_operation);
-        [Message::new("steps-sentence").with("text", title(ending))].into_iter().chain(reason)
+    if !steps.steps.iter().any(|step| matches!(step.kind, StepKind::Proposed { .. })) {
+        return None;
+    }
+    let what =
+        if is_write { Message::new("steps-the-write") } else { Message::new("steps-the-entry") };
+    let verdict = match branch.fate {
+        EntryFate::Applied { proposed_at } if proposed_at > point.moment.at => {
+            Message::new("steps-fate-later").with("what", what)
+        }
+        EntryFate::Applied { .. } => Message::new("steps-fate-applied").with("what", what),
+        EntryFate::AppliedWithoutEffect => Message::new("steps-fate-no-effect").with("what", what),
+        EntryFate::Undecided => Message::new("steps-fate-undecided").with("what", what),
+        EntryFate::Lost => Message::new("steps-fate-lost").with("what", what),
+    };
+    let progress = steps.entry_progress(point);
+    let reasons =
+        [Some(describe_progress(&progress, point.store)), what_follows(&progress, branch)];
+    Some(Outcome { verdict, reasons: reasons.into_iter().flatten().collect() })
+}
+
+fn describe_progress(progress: &EntryProgress, crashed: StoreId) -> Message {
+    let store = crashed.to_string();
+    match progress {
+        EntryProgress::NotProposed => Message::new("steps-because-not-proposed"),
+        EntryProgress::InMemory => Message::new("steps-because-in-memory").with("store", store),
+        EntryProgress::OnDisk => Message::new("steps-because-on-disk").with("store", store),
+        EntryProgress::Sent(to) => Message::new("steps-because-sent")
+            .with("store", store)
+            .with("to", join_stores(to, ", ")),
+        EntryProgress::Copied(on) => {
+            Message::new("steps-because-copied").with("stores", join_stores(on, ", "))
+        }
+        EntryProgress::Overwritten => Message::new("steps-because-overwritten"),
+        EntryProgress::Committed => Message::new("steps-because-committed"),
+    }
+}
+
+/// What the cluster does with the entry after the crash, unless `progress` has decided its fate.
+fn what_follows(progress: &EntryProgress, branch: &Branch) -> Option<Message> {
+    let commit = branch.steps.iter().find(|step| matches!(step.kind, StepKind::Committed { .. }));
+    match (progress, branch.fate, commit.and_then(|step| step.store)) {
+        (EntryProgress::Committed, ..) => None,
+        (
+            EntryProgress::NotProposed | EntryProgress::InMemory | EntryProgress::Overwritten,
+            EntryFate::Lost,
+            _,
+        ) => None,
+        (_, EntryFate::Lost, _) => Some(Message::new("steps-then-replaced")),
+        (_, EntryFate::Undecided, _) => Some(Message::new("steps-then-no-quorum")),
+        (_, _, leader) => {
+            Some(Message::new("steps-then-committed").with("store", leader?.to_string()))
+        }
+    }
+}
+
+/// How much of a snapshot its receiver has saved, if one has been generated.
+fn snapshot_progress(steps: &Steps, point: CrashPoint) -> Option<Message> {
+    let receiver = steps.taken_by(point.moment).rev().find_map(|step| match step.kind {
+        StepKind::SnapshotGenerated { to, .. } => Some(to),
+        _ => None,
+    })?;
+    let has_saved = |purpose| {
+        let durable = StepKind::Durable { purpose };
+        steps
+            .taken_by(point.moment)
+            .any(|step| step.store == Some(receiver) && step.kind == durable)
+    };
+    let store = receiver.to_string();
+    Some(if has_saved(WritePurpose::Clear) {
+        Message::new("steps-because-snapshot-saved").with("store", store)
+    } else if has_saved(WritePurpose::Chunks) {
+        Message::new("steps-because-chunks-saved").with("store", store)
+    } else {
+        Message::new("steps-because-snapshot-unsaved").with("store", store)
+    })
+}
+
+/// Why the client's operation or the request ends as it does in the branch.
+fn ending_reason(
+    steps: &Steps,
+    point: CrashPoint,
+    branch: &Branch,
+    ending: &Step,
+) -> Option<Message> {
+    let StepKind::OperationEnded(state) = &ending.kind else {
+        return note(&ending.kind);
+    };
+    let is_response = |step: &&Step| matches!(step.kind, StepKind::Responded(Ok(_)));
+    match state {
+        OperationState::Done { .. } => {
+            if let Some(response) = steps.taken_by(point.moment).find(is_response) {
+                let store = response.store?.to_string();
+                return Some(Message::new("steps-because-responded").with("store", store));
+            }
+            let store = branch.steps.iter().find(is_response)?.store?.to_string();
+            Some(Message::new("steps-then-responds").with("store", store))
+        }
+        OperationState::Open | OperationState::Unknown { .. } if holds_request(steps, point) => {
+            Some(Message::new("steps-because-callback").with("store", point.store.to_string()))
+        }
+        OperationState::Open | OperationState::NeverSent { .. } => {
+            Some(Message::new("steps-then-no-response"))
+        }
+        OperationState::Failed { .. } | OperationState::Unknown { .. } => note(&ending.kind),
+    }
+}
+
+/// Whether the crashing store has taken the client's request, and has not responded to it.
+fn holds_request(steps: &Steps, point: CrashPoint) -> bool {
+    let mut own = steps.taken_by(point.moment).rev().filter(|step| step.store == Some(point.store));
+    let holds = own.find_map(|step| match step.kind {
+        StepKind::Accepted | StepKind::Proposed { .. } => Some(true),
+        StepKind::Responded(_) => Some(false),
+        _ => None,
     });
-    fate.into_iter().chain(ending.into_iter().flatten()).collect()
+    holds == Some(true)
+}
+
+/// The reason for an outcome that the crash has not affected in any more specific way.
+fn continues_without(crashed: StoreId, branch: &Branch) -> Message {
+    let redoes = branch.steps.iter().any(|step| matches!(step.kind, StepKind::Applied { .. }));
+    if redoes {
+        Message::new("steps-then-applies").with("store", crashed.to_string())
+    } else {
+        Message::new("steps-because-disk-survives").with("store", crashed.to_string())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use frames::{EntrySummary, steps::CrashLoss};
+    use types::{
+        admin::AdminState, id::PeerId, raft::Role, store::Command, time::VirtualTime,
+        view::PeerMemory,
+    };
+
+    use super::*;
+    use crate::{
+        features::steps::samples::{
+            AT, S1, S2, admin, appends, committed, durable, proposed, step, steps_of,
+        },
+        text::english,
+    };
+
+    const APPLIED: EntryFate = EntryFate::Applied { proposed_at: VirtualTime::ZERO };
+
+    /// A put whose proposal and messages are in one round.
+    fn put() -> Steps {
+        let action = Action::Submit { command: Command::put("x", "1"), via: None };
+        let kinds = [proposed(EntrySummary::NoOp), appends(), committed(&[S1, S2])];
+        let mut steps = steps_of(action, kinds.map(|kind| (S1, kind)));
+        steps.steps[1].moment = steps.steps[0].moment;
+        steps.steps[0].moment.unsent_by = Some(S1);
+        steps
+    }
+
+    fn branch(fate: EntryFate, ending: StepKind) -> Branch {
+        let (last, commit) = (AT.index, AT.index);
+        let memory = PeerMemory { role: Role::Leader, last, commit, applied: commit, callbacks: 1 };
+        let loss = CrashLoss { memory: Some(memory), saved: Vec::new(), was_writing: false };
+        let mut steps = vec![step(5, Some(S1), StepKind::Crashed(Box::new(loss)))];
+        if fate == APPLIED {
+            steps.push(step(6, Some(S2), committed(&[S2])));
+        }
+        Branch { steps, fate, ending: Some(step(9, None, ending)), recording: Vec::new() }
+    }
+
+    fn view(steps: &Steps, position: usize, branch: &Branch) -> BranchView {
+        let crash = CrashView::new(steps, position, Some(branch)).expect("the store is running");
+        crash.branch.expect("there is a branch")
+    }
+
+    fn text(view: &BranchView) -> String {
+        let locale = english();
+        let sentences = view
+            .outcomes
+            .iter()
+            .flat_map(|outcome| std::iter::once(&outcome.verdict).chain(&outcome.reasons));
+        sentences.map(|sentence| locale.translate(sentence)).collect::<Vec<_>>().join(" ")
+    }
+
+    #[test]
+    fn every_verdict_on_a_write_has_its_reason() {
+        let cases = [
+            (EntryFate::Lost, "The write is lost. It was only in the memory of S1"),
+            (APPLIED, "S1 had already sent it to S2"),
+            (APPLIED, "It was already committed"),
+        ];
+        for (position, (fate, expected)) in cases.into_iter().enumerate() {
+            let branch = branch(fate, StepKind::OperationEnded(OperationState::Open));
+            let text = text(&view(&put(), position, &branch));
+            assert!(text.contains(expected), "{text}");
+            assert!(text.ends_with("S1 had not responded, and loses the request with its memory."));
+            assert_eq!(text.contains("S2 commits it"), position == 1, "{text}");
+        }
+    }
+
+    #[test]
+    fn snapshot_is_explained_by_what_its_receiver_has_saved() {
+        let generated = StepKind::SnapshotGenerated { to: S2, last: AT, chunks: 2, bytes: 9 };
+        let kinds = [
+            (S1, proposed(EntrySummary::NoOp)),
+            (S1, generated),
+            (S2, durable(WritePurpose::Chunks)),
+            (S2, durable(WritePurpose::Clear)),
+        ];
+        let steps = steps_of(admin(AdminCommand::SendSnapshot { to: PeerId::new(2) }), kinds);
+        let branch = branch(APPLIED, StepKind::RequestEnded(AdminState::Done));
+        let reasons = ["only its memory", "not saved any", "saved chunks", "whole snapshot"];
+        for (position, reason) in reasons.into_iter().enumerate() {
+            let text = text(&view(&steps, position, &branch));
+            assert!(
+                text.starts_with("The request is complete.") && text.contains(reason),
+                "{text}"
+            );
+        }
+    }
 }

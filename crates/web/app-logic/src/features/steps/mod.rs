@@ -2,6 +2,9 @@
 
 mod course;
 mod crash;
+mod list;
+#[cfg(test)]
+mod samples;
 #[cfg(test)]
 mod tests;
 mod text;
@@ -20,8 +23,9 @@ use types::id::{RegionId, StoreId};
 pub(crate) use self::text::{describe_step, title};
 pub use self::{
     course::Counterpart,
-    crash::{BranchView, CrashView},
-    text::StepDetails,
+    crash::{BranchView, CrashView, Outcome},
+    list::ListedStep,
+    text::{StepDetails, StoreContents},
     update::StepsMsg,
     view::{Navigation, StepItem, StepsView},
 };
@@ -97,7 +101,7 @@ impl OpenSubject {
         self.steps
             .iter()
             .flat_map(|steps| steps.steps.iter().enumerate())
-            .filter(|(_, step)| is_on_side(step, self.side))
+            .filter(|(_, step)| list::is_on_side(step, self.side))
     }
 
     fn previous(&self) -> Option<usize> {
@@ -107,15 +111,4 @@ impl OpenSubject {
     fn next(&self) -> Option<usize> {
         self.listed().map(|(nth, _)| nth).find(|nth| *nth > self.position)
     }
-}
-
-/// A rejection is listed on every side, because it shows where an attempt ended. A snapshot's
-/// generation is also listed on the side of its receiver.
-fn is_on_side(step: &Step, side: Option<StoreId>) -> bool {
-    let is_shared = match step.kind {
-        StepKind::Responded(Err(_)) => true,
-        StepKind::SnapshotGenerated { to, .. } => side == Some(to),
-        _ => step.store.is_none(),
-    };
-    side.is_none() || is_shared || step.store == side
 }

@@ -7,7 +7,7 @@ use frames::{
     action::Action,
     steps::{StepMoment, WriteBatch, WritePurpose},
 };
-use protocol::{FromConductor, Goal, ReplayJob, ReplayMoment, ReplayResult, ToConductor};
+use protocol::{FromConductor, Goal, ReplayJob, ReplayResult, ToConductor};
 use types::{
     event::EventId,
     id::{Cycle, PeerId},
@@ -45,7 +45,7 @@ fn put_steps() -> Steps {
     ];
     let steps = (0..).zip(kinds).map(|(seq, (store, kind))| {
         let event = EventId { segment: 1, seq };
-        let moment = StepMoment { event, at: VirtualTime::new(seq), shown_at: None };
+        let moment = StepMoment::new(event, VirtualTime::new(seq), None);
         Step { moment, store, kind, fact: None }
     });
     Steps {
@@ -67,7 +67,7 @@ fn handle(page: &mut Model, event: Event, steps: &Steps) -> Vec<ReplayJob> {
         let mut result = ReplayResult::default();
         match job {
             ReplayJob::Steps { .. } => result.steps = Some(Box::new(steps.clone())),
-            ReplayJob::Go { to: Goal::Moment(ReplayMoment { event, .. }), .. } => {
+            ReplayJob::Go { to: Goal::Step(StepMoment { event, .. }), .. } => {
                 result.frame = Some(Box::new(frames::Frame { event, ..frame(500) }));
             }
             _ => {}

@@ -1,12 +1,11 @@
 //! What the page says about a step. The values come from the step; only the sentences are fixed.
 
 use frames::{
-    MessageDetail, OperationState,
+    EntrySummary, MessageDetail, OperationState,
     steps::{CrashLoss, SentMessage, Step, StepKind, WritePurpose},
 };
 use types::{
     admin::AdminState,
-    disk::Table,
     id::PeerId,
     raft::{LogPosition, MessageKind},
     store::{Region, ReplyError},
@@ -34,8 +33,27 @@ pub struct StepDetails {
     pub rows: Vec<ChangedRow>,
     /// The number of changed rows that are not listed.
     pub omitted_rows: usize,
-    /// Whether a field or a row has the number of a transaction.
-    pub shows_cycle: bool,
+    /// For a crash or a restart.
+    pub contents: Option<StoreContents>,
+}
+
+/// A store's memory and disk, of which a crash empties the first.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct StoreContents {
+    /// The values that a crash has erased from memory, or `None` for a restart.
+    pub lost: Option<Vec<(&'static str, Arg)>>,
+    pub disk: Vec<ChangedRow>,
+}
+
+impl StoreContents {
+    pub(super) fn of(step: &Step) -> Option<Self> {
+        let (lost, rows) = match &step.kind {
+            StepKind::Crashed(loss) => (Some(memory_fields(loss)), &loss.saved),
+            StepKind::Started(rows) => (None, rows),
+            _ => return None,
+        };
+        Some(Self { lost, disk: rows.iter().map(ChangedRow::unchanged).collect() })
+    }
 }
 
 /// What happens in the step, without a period.
@@ -106,45 +124,36 @@ pub(crate) fn title(step: &Step) -> Message {
 }
 
 pub(crate) fn describe_step(step: &Step) -> StepDetails {
-    let mut details = StepDetails { note: note(&step.kind), ..StepDetails::default() };
-    match &step.kind {
-        StepKind::Write(batch) => {
-            details.rows = batch.rows.iter().filter_map(ChangedRow::from_change).collect();
-            // Every transaction ends with its own number, which is the least interesting row.
-            let meta =
-                batch.rows.iter().take_while(|change| change.row().row.key.table() == Table::Meta);
-            details.rows.rotate_left(meta.count());
-            details.omitted_rows = batch.omitted;
-        }
-        StepKind::Crashed(loss) => {
-            details.rows = loss.saved.iter().map(ChangedRow::unchanged).collect();
-        }
-        StepKind::Started(rows) => details.rows = rows.iter().map(ChangedRow::unchanged).collect(),
-        _ => {}
+    let mut details = StepDetails {
+        note: note(&step.kind),
+        fields: fields(&step.kind),
+        contents: StoreContents::of(step),
+        ..StepDetails::default()
+    };
+    if let StepKind::Write(batch) = &step.kind {
+        details.rows = batch.rows.iter().filter_map(ChangedRow::from_change).collect();
+        details.omitted_rows = batch.omitted;
     }
-    details.fields = fields(&step.kind);
-    details.shows_cycle = matches!(
-        step.kind,
-        StepKind::Write(_) | StepKind::Durable { .. } | StepKind::Sent { waited_for: Some(_), .. }
-    );
     details
 }
 
-fn note(kind: &StepKind) -> Option<Message> {
+/// Why the step matters.
+pub(super) fn note(kind: &StepKind) -> Option<Message> {
     Some(Message::new(match kind {
         StepKind::Requested(_) | StepKind::Accepted | StepKind::Elected { .. } => return None,
         StepKind::AskedForIds => "steps-asked-for-ids-note",
         StepKind::Proposed { has_callback: true, .. } => "steps-proposed-callback-note",
+        StepKind::Proposed { command: Some(EntrySummary::NoOp), .. } => "steps-proposed-no-op-note",
         StepKind::Proposed { .. } => "steps-proposed-note",
         StepKind::Appended { .. } => "steps-appended-note",
         StepKind::Ready(ready) => ready_keys(ready).1,
-        StepKind::Sent { messages, waited_for } => match sent_keys(messages) {
+        StepKind::Sent { messages, waited_for_disk } => match sent_keys(messages) {
             (_, Some(note)) => note,
-            _ if waited_for.is_some() => "steps-sent-waited-note",
+            _ if *waited_for_disk => "steps-sent-waited-note",
             _ => return None,
         },
         StepKind::Write(batch) => write_keys(batch.purpose).1,
-        StepKind::Durable { purpose: WritePurpose::Log, .. } => "steps-durable-log-note",
+        StepKind::Durable { purpose: WritePurpose::Log } => "steps-durable-log-note",
         StepKind::Durable { .. } => "steps-durable-note",
         StepKind::Acknowledged { .. } => "steps-acknowledged-note",
         StepKind::Committed { quorum, .. } if quorum.is_empty() => "steps-learned-note",
@@ -160,7 +169,7 @@ fn note(kind: &StepKind) -> Option<Message> {
         StepKind::RegionChanged { by, .. } => region_keys(*by).1,
         StepKind::PeerCreated { .. } => "steps-created-note",
         StepKind::PeerDestroyed { .. } => "steps-destroyed-note",
-        StepKind::Crashed(loss) if loss.in_flight.is_some() => "steps-crashed-writing-note",
+        StepKind::Crashed(loss) if loss.was_writing => "steps-crashed-writing-note",
         StepKind::Crashed(_) => "steps-crashed-note",
         StepKind::Started(_) => "steps-started-note",
         StepKind::OperationEnded(OperationState::Failed { error, .. }) => {
@@ -233,11 +242,9 @@ fn fields(kind: &StepKind) -> Vec<(&'static str, Arg)> {
             position.into_iter().chain(command).collect()
         }
         StepKind::Ready(ready) => ready_fields(ready),
-        StepKind::Sent { messages, waited_for } => {
-            let sent = messages.iter().map(|message| ("message", describe_message(message)));
-            sent.chain(waited_for.map(|cycle| ("after cycle", cycle.get().into()))).collect()
+        StepKind::Sent { messages, .. } => {
+            messages.iter().map(|message| ("message", describe_message(message))).collect()
         }
-        StepKind::Durable { cycle, .. } => vec![("cycle", cycle.get().into())],
         StepKind::Acknowledged { index, .. } => vec![("match", index.get().into())],
         StepKind::Committed { quorum, .. } if !quorum.is_empty() => {
             vec![("quorum", join_stores(quorum, ", ").into())]
@@ -250,7 +257,7 @@ fn fields(kind: &StepKind) -> Vec<(&'static str, Arg)> {
             ("chunks", u64::from(*chunks).into()),
         ],
         StepKind::RegionChanged { region, .. } => region_fields(region),
-        StepKind::Crashed(loss) => memory_fields(loss),
+
         _ => Vec::new(),
     }
 }

@@ -7,8 +7,8 @@ use frames::{
     steps::{StepKind, Steps, Subject},
 };
 use protocol::{
-    Goal, OtherRun, ReplayError, ReplayJob, ReplayMoment, ReplayResult, RequestId, Run,
-    ToConductor, lesson::Inside,
+    Goal, OtherRun, ReplayError, ReplayJob, ReplayResult, RequestId, Run, ToConductor,
+    lesson::Inside,
 };
 use types::{id::StoreId, store::AdminCommand};
 
@@ -207,8 +207,8 @@ impl OpenSubject {
         self.position = nth;
         self.crash = None;
         self.refresh_ms = None;
-        let moment = ReplayMoment { event: step.moment.event, now: step.moment.shown_at };
-        let seek = Intent::SeekInRegion(Goal::Moment(moment), steps.region);
+
+        let seek = Intent::SeekInRegion(Goal::Step(step.moment), steps.region);
         step.store.map(Intent::Select).into_iter().chain([seek]).collect()
     }
 

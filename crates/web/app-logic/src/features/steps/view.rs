@@ -2,13 +2,14 @@
 
 use frames::{
     action::Action,
+    permission::Permission,
     steps::{StepKind, Steps, Subject},
 };
 use types::id::StoreId;
 
 use super::{
-    Counterpart, CrashView, OpenSubject, StepDetails,
-    text::{describe_step, title},
+    Counterpart, Crash, CrashView, OpenSubject, StepDetails, list::listed_steps,
+    text::describe_step,
 };
 use crate::{
     Model,
@@ -67,13 +68,9 @@ impl StepsView {
         let mut sides: Vec<StoreId> = steps.steps.iter().filter_map(|step| step.store).collect();
         sides.sort();
         sides.dedup();
-        let items = open
-            .listed()
-            .map(|(position, step)| StepItem {
-                position,
-                name: step.kind.name(),
-                title: title(step),
-            })
+        let items = listed_steps(steps, open.side, true)
+            .into_iter()
+            .map(|step| StepItem { position: step.position, name: step.name, title: step.title })
             .collect();
         let is_live = !model.session.shows_recording() && !shows_lesson(model);
         let is_following = open.refresh_ms.is_some() && model.session.is_running();
@@ -85,7 +82,7 @@ impl StepsView {
             position: open.position,
             details: describe_step(step),
             counterpart: Counterpart::of(step, steps, model.cluster().settings().preset),
-            crash: CrashView::new(model, open),
+            crash: crash_view(model, open, steps),
             navigation: (!shows_lesson(model)).then(|| Navigation {
                 can_go_back: open.previous().is_some(),
                 can_go_on: open.next().is_some(),
@@ -94,6 +91,22 @@ impl StepsView {
             can_run_further: !steps.is_complete && is_live && !is_following,
         })
     }
+}
+
+fn crash_view(model: &Model, open: &OpenSubject, steps: &Steps) -> Option<CrashView> {
+    // The branch could give away the solution of an exercise that forbids crashes.
+    if !model.session.setup.options.allows(Permission::Crash) {
+        return None;
+    }
+    let branch = match &open.crash {
+        Some(Crash::Done(branch)) => Some(&**branch),
+        _ => None,
+    };
+    Some(CrashView {
+        is_pending: matches!(open.crash, Some(Crash::Pending(_))),
+        can_watch: !model.session.setup.embed && !shows_lesson(model),
+        ..CrashView::new(steps, open.position, branch)?
+    })
 }
 
 fn heading(subject: &Subject) -> Arg {

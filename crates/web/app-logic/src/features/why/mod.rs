@@ -2,14 +2,13 @@
 
 mod answer;
 
-use frames::{MessageFrame, StoreFrame, TimelineItem, WhyTopic, steps::Subject};
+use frames::{StoreFrame, TimelineItem, WhyTopic, steps::Subject};
 use protocol::{ReplayError, ReplayJob, RequestId, ToConductor};
-use types::event::EventId;
 
 use crate::{
     Effect,
     features::stage::Stage,
-    session::{Session, history::feed::What, notices::PageNotice, requests::Purpose},
+    session::{Session, notices::PageNotice, requests::Purpose},
 };
 
 pub use self::answer::{Answer, Reason, WhyView};
@@ -98,24 +97,4 @@ impl WhyDialog {
             }
         }
     }
-}
-
-/// The event that caused a store to send this response, if it is still in the feed. The
-/// response may have been sent later, after a disk write.
-#[must_use]
-pub fn response_cause(session: &Session, response: &MessageFrame) -> Option<EventId> {
-    session
-        .history
-        .feed
-        .lines
-        .iter()
-        .filter_map(|line| match &line.what {
-            What::Fact(fact) => {
-                let is_sender = fact.store == response.from && fact.fact.region == response.region;
-                (is_sender && fact.fact.body.is_explainable()).then_some(fact.fact.cause)
-            }
-            _ => None,
-        })
-        .filter(|cause| *cause <= response.id.event)
-        .max()
 }

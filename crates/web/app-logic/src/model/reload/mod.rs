@@ -13,6 +13,8 @@ use types::{
     time::VirtualTime,
 };
 
+use crate::features::map::StageMode;
+
 pub use self::update::restore_view_state;
 use crate::{
     Model,
@@ -45,6 +47,7 @@ pub(crate) struct Layout {
     pub(crate) side_panel: SidePanel,
     pub(crate) sections: BTreeSet<Section>,
     pub(crate) details: bool,
+    pub(crate) stage: Option<StageMode>,
 }
 
 /// Identifies the displayed frame, so that it can be shown again after a reload.
@@ -164,6 +167,7 @@ pub fn view_state(model: &Model) -> Option<ViewState> {
             side_panel: model.side_panel,
             sections: model.inspector.sections.clone(),
             details: model.appearance.details,
+            stage: model.stage.mode,
         },
         selected: model.stage.selected,
         is_presenting: model.presenter.on,

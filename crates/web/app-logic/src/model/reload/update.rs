@@ -92,6 +92,7 @@ pub fn restore_view_state(model: &mut Model, mut saved: ViewState) {
     model.side_panel = saved.layout.side_panel;
     model.inspector.sections.clone_from(&saved.layout.sections);
     model.appearance.details = saved.layout.details;
+    model.stage.mode = saved.layout.stage;
     model.guide.done.clone_from(&saved.guide);
     // A lesson needs no further restoring: the URL has its step, which determines the cluster's
     // state.

@@ -322,9 +322,10 @@ fn is_listed(body: &FactBody) -> bool {
         | FactBody::Merged { .. }
         | FactBody::RulesChanged { .. }
         | FactBody::Crashed(_) => true,
-        FactBody::Recovering(_) | FactBody::Ready(_) | FactBody::AppliedWithoutEffect { .. } => {
-            false
-        }
+        FactBody::Recovering(_)
+        | FactBody::Data(_)
+        | FactBody::Ready(_)
+        | FactBody::AppliedWithoutEffect { .. } => false,
         FactBody::Raft(fact) => match fact {
             RaftFact::RoleChanged { .. }
             | RaftFact::VoteDecided { .. }

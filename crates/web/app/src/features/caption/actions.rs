@@ -1,9 +1,9 @@
-//! The buttons beside the caption.
+//! The button beside the caption.
 
 use app_logic::{
-    commands,
+    Msg, commands,
     features::{
-        caption::{Offer, ReportMsg},
+        caption::Offer,
         playback::TimeMsg,
         side_panel::{SidePanelMsg, Tab},
     },
@@ -11,24 +11,35 @@ use app_logic::{
 use yew::prelude::*;
 
 use crate::{
-    features::{commands::CommandButton, steps::StepsButton},
-    hooks::{use_dispatch, use_selector, use_translation},
-    ui::{Button, IconButton},
+    features::{steps::StepsButton, why::WhyButton},
+    hooks::{use_dispatch, use_translation},
+    ui::Button,
 };
 
 #[derive(Properties, PartialEq)]
-pub(super) struct OfferButtonsProps {
+pub(super) struct OfferButtonProps {
     pub(super) offer: Offer,
 }
 
 #[function_component]
-pub(super) fn OfferButtons(&OfferButtonsProps { offer }: &OfferButtonsProps) -> Html {
+pub(super) fn OfferButton(OfferButtonProps { offer }: &OfferButtonProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
 
     match offer {
-        Offer::Recovery => html! {
-            <CommandButton command={commands::RECOVER.command()} small=true />
+        Offer::Steps(subject) => html! { <StepsButton subject={subject.clone()} /> },
+        Offer::Why(topic) => html! { <WhyButton topic={*topic} /> },
+        Offer::Restart(store) => html! {
+            <Button small=true icon="restart" test_id="caption-restart"
+                onclick={dispatch.on(Msg::Run(commands::START.on(*store)))}>
+                { t.tr("prompt-restart", [("store", store.to_string().into())]) }
+            </Button>
+        },
+        Offer::Heal => html! {
+            <Button small=true icon="heal" test_id="caption-heal"
+                onclick={dispatch.on(Msg::Run(commands::HEAL.command()))}>
+                { t.t("caption-heal") }
+            </Button>
         },
         Offer::Violation => html! {
             <>
@@ -45,52 +56,5 @@ pub(super) fn OfferButtons(&OfferButtonsProps { offer }: &OfferButtonsProps) -> 
                 </Button>
             </>
         },
-    }
-}
-
-/// The buttons for the result of the user's latest action.
-#[function_component]
-pub(super) fn ReportButtons() -> Html {
-    let t = use_translation();
-    let dispatch = use_dispatch();
-    let has_changes = use_selector(|model| model.caption.can_show_changes(&model.session));
-    let subject = use_selector(|model| model.caption.subject(&model.session));
-    let can_replay = use_selector(|model| {
-        model.caption.shown_report(&model.session).is_some_and(|report| report.failure.is_none())
-    });
-
-    html! {
-        <>
-            if let Some(subject) = (*subject).clone() {
-                <StepsButton {subject} />
-            }
-            if *has_changes {
-                <Button
-                    small=true
-                    test_id="report-changes"
-                    onclick={dispatch.on(ReportMsg::ShowChanges)}
-                >
-                    { t.t("caption-changes") }
-                </Button>
-            }
-            if *can_replay {
-                <Button
-                    small=true
-                    icon="earlier"
-                    title={t.t("caption-replay-hint")}
-                    test_id="report-replay"
-                    onclick={dispatch.on(ReportMsg::Replay)}
-                >
-                    { t.t("caption-replay-button") }
-                </Button>
-            }
-            <IconButton
-                icon="x"
-                small=true
-                label={t.t("caption-dismiss")}
-                test_id="report-close"
-                onclick={dispatch.on(ReportMsg::Close)}
-            />
-        </>
     }
 }

@@ -1,10 +1,7 @@
 caption-label = What is happening
 caption-expand = Show the whole caption
 caption-collapse = Show less
-caption-replay-button = Replay
-caption-replay-hint = Replay your last action slowly
-caption-changes = Show changes
-caption-dismiss = Dismiss the result
+caption-heal = Heal
 caption-in-region = { $region }: { $title }
 
 ## Leadership
@@ -23,6 +20,7 @@ caption-votes = So far, it has { $count }.
 caption-leader = { $store } is the leader.
 caption-elected = It was elected in term { $term }.
 caption-write-rule = A write commits when { $quorum } have saved it.
+caption-initial-log = As in TiKV, a new region starts its log at index 6 and term 6.
 caption-new-leader = { $store } is now the leader, in term { $term }.
 caption-same-leader = { $store } is still the leader.
 caption-later-term = But { $store } is in a later term, which will make the leader step down.
@@ -41,7 +39,7 @@ caption-of-stores = { $count } of the { $total } stores
 caption-of-voters = { $count } of the { $total } voters
 caption-both-majorities = a majority of the old voters and a majority of the new voters
 caption-workload = { $store } is leading under a workload.
-caption-workload-rate = The workload is set to { $rate } operations per second. Open the timeline to see its throughput and latency.
+caption-workload-rate = It is set to { $rate } operations per second. The timeline shows its throughput and latency.
 
 ## Writes
 
@@ -61,7 +59,7 @@ caption-write-acknowledging = So far, { $count } have, and { $store } is waiting
 caption-write-committed-by = { $store } has committed { $write }.
 caption-write-replying = A majority has saved it. The client is waiting for the reply.
 caption-write-committed = { $write } is committed.
-caption-write-durable = A majority saved it. Every election needs a vote from one of these stores, so no later leader can lack it.
+caption-write-durable = A majority saved it, so every later leader will have it.
 caption-write-index = Its log index is { $index }.
 caption-write-failed = { $write } was not written.
 caption-write-not-swapped = Its entry is committed, but the key did not have the expected value.
@@ -71,45 +69,122 @@ caption-write-unknown = The result of { $write } is unknown.
 caption-write-may-commit = The client received no definite reply. The write may or may not take effect.
 caption-write-lost = { $write } was lost in an unsafe recovery.
 
+## Reads
+
+caption-reading = The client is reading { $key }.
+caption-scanning = The client is scanning a range of keys.
+caption-read-waiting = It is waiting for the reply of { $store }.
+caption-read = The client read { $key } = { $value }.
+caption-read-nothing = The client found no value for { $key }.
+caption-scanned = { $count ->
+        [one] The scan found 1 key.
+       *[other] The scan found { $count } keys.
+    }
+caption-read-failed = The read failed.
+caption-read-timed-out = The client received no reply in time.
+caption-read-by-log = The read went through the log, so it saw every earlier write.
+caption-read-by-index = The leader first confirmed with a majority that it still leads. The read needed no log entry.
+caption-read-by-lease = The leader holds a lease, so it replied without asking the others.
+caption-read-by-follower = The replica asked the leader for its commit index, and applied the log up to it first.
+caption-read-stale = The replica replied from its own data, which may be out of date.
+
+## Requests in progress
+
+caption-compacting = { $store } is compacting its log.
+caption-compact-after-write = The write in progress comes first.
+caption-joining = { $store } is joining { $region }.
+caption-leaving = { $store } is leaving { $region }.
+caption-changing-voters = The voters are changing to { $new }.
+caption-splitting = { $region } is splitting.
+caption-merging = { $region } is merging into { $target }.
+caption-recovering = { $region } is being recovered by force.
+caption-recovery-rule = A surviving replica starts a new group from its own log.
+caption-transfer-rule = The leader brings its successor up to date, and has it start an election.
+caption-request-at-store = The request goes to { $store } first.
+caption-request-at-scheduler = The request goes to the scheduler, which sends each step to the leader.
+caption-request-entry = The change is log entry { $index }.
+caption-request-applying = The replicas are applying the change.
+caption-request-reporting = A step is done. The scheduler continues when the leader reports that the replicas are ready.
+caption-step-add = The scheduler asks { $leader } to add { $store } as a voter.
+caption-step-learner = { $store } gets a snapshot first, and then a vote.
+caption-step-promote = { $store } has caught up, and now becomes a voter.
+caption-step-remove = The scheduler asks { $leader } to remove { $store }.
+caption-step-transfer = { $leader } hands its leadership over to { $store }.
+caption-step-split = { $store } gets IDs for the new region from the scheduler, and then proposes the split.
+caption-step-merge = The scheduler asks { $store } to start the merge.
+
+## Snapshots
+
+caption-snapshot-sending = { $leader } is sending a snapshot to { $store }.
+caption-snapshot-preparing = The leader commits a no-op, and then copies its data.
+caption-snapshot-no-op = { $store } would ignore a snapshot with nothing new, so a no-op comes first.
+caption-snapshot-no-op-done = The no-op made the snapshot newer than its log.
+caption-snapshot-under-way = A copy of the leader’s data is on its way.
+caption-snapshot-contents = A snapshot is a copy of the leader’s data.
+caption-snapshot-for-new = A new replica has no data, so it starts from a snapshot.
+caption-snapshot-for-compacted = { $store } was behind, and the leader had compacted its log up to index { $index }.
+
 ## Results of actions
 
 caption-action = You { $what }.
-caption-replay = Replay: you { $what }.
-caption-pending = Waiting for the result…
-caption-paused = Press play to complete the request.
+caption-paused = Press play to continue.
 caption-failed = The request did not succeed.
 caption-crashed = { $store } crashed.
-caption-lost-memory = { $store } kept only what was on its disk.
+caption-lost-memory = It kept only what was on its disk.
+caption-restarting = { $store } is restarting.
+caption-compacting-meanwhile = The leader is still compacting its log.
 caption-restarted = { $store } restarted from its disk.
-caption-commit-lost = The latest commit index of { $store } was only in memory, so entries are dashed until a leader confirms them.
+caption-commit-lost = Its commit index was only in memory, so entries are dashed until a leader confirms them.
 caption-partitioned = The network was cut: { $groups }.
 caption-healed = The network is healed.
 caption-store-added = A new, empty store has started.
-caption-store-not-member = It does not vote yet. Add it under Members to give it a replica.
+caption-store-not-member = It has no replica yet. Give it one under Members, or switch on balancing.
+caption-balancing-on = Balancing is on.
+caption-balancing-off = Balancing is off.
+caption-balances-replicas = The scheduler moves replicas from full stores to emptier ones.
+caption-balances-leaders = The leaders are spread over the stores.
+caption-message-held = You held a message.
+caption-message-released = You released a message.
+caption-message-dropped = You dropped a message.
+caption-message-delayed = You delayed a message.
+caption-message-doubled = You duplicated a message.
+caption-other-elections = { $count ->
+        [one] { $region } elected a new leader.
+       *[other] { $count } other regions elected new leaders.
+    }
+caption-other-leaders-lost = { $count ->
+        [one] 1 other region has lost its leader.
+       *[other] { $count } other regions have lost their leader.
+    }
 caption-deposed = { $store } stepped down as leader.
 caption-overwritten = The leader's log replaced the entries of { $store } from index { $index } on.
+caption-entry-lost = { $store } lost { $entry }.
+caption-loss = The new leader’s log overwrote it at index { $index }.
+caption-loss-uncommitted = It was not committed, so the new leader’s log overwrote it at index { $index }.
+caption-loss-unconfirmed = The client never got a confirmation.
+caption-loss-retried = The client sent it again, and it is now committed.
 caption-caught-up = { $store } caught up from commit index { $from } to { $to }.
 caption-installed = { $store } installed a snapshot at index { $index }.
-caption-snapshot-replaced = A copy of the leader’s data replaced its own data and log.
-caption-snapshot-usual = Normally, a leader sends one only after it has compacted entries that the follower needs.
+caption-snapshot-replaced = The leader’s data replaced its own data and log.
+caption-snapshot-usual = Normally, only a follower that misses compacted entries gets one.
 caption-compacted = { $store } compacted its log up to index { $index }.
-caption-compact-entry = The request is a log entry, so the other replicas do the same.
-caption-discarded = { $rows ->
-        [0] It discarded these entries,
-        [one] It deleted 1 log row,
-       *[other] It deleted { $rows } log rows,
-    } because the data already includes their effect.
-caption-rows = Rows on the disk of { $store }: { $counts }.
+caption-compact-entry = The other replicas do the same.
+caption-discarded = The entries are gone, but the data stays.
+caption-needs-snapshot = { $store } lacks some of them, so it will need a snapshot.
 caption-voter-added = { $store } is now a voter.
 caption-voter-removed = { $store } is no longer a voter.
-caption-voters = The voters of { $region } changed from { $old } to { $new }. A majority is now { $quorum }.
+caption-voters = The voters are { $new }, so a majority is { $quorum }.
+caption-replica-moved = A replica of { $region } moved from { $from } to { $to }.
+caption-first-entry-compacted = Entry 1 was compacted, so that any new replica starts from a snapshot.
 caption-recovered = { $region } was recovered by force.
 caption-recovery-report = The checks panel lists the consequences.
 
 ## Regions
 
 caption-split = { $region } split into { $region } and { $new }.
-caption-split-ranges = { $region } has the keys from { $left }, and { $new } those from { $right }.
+caption-split-ranges = { $region } has { $left }, and { $new } has { $right }.
+caption-split-leader = { $store } leads { $new }.
+caption-split-electing = { $new } is electing a leader.
 caption-was-split = The key range of { $region } comes from a split.
 caption-independent-regions = Each region has its own log and elects its own leader.
 caption-frozen = { $region } is frozen while it merges into { $target }.
@@ -126,10 +201,20 @@ caption-members = Its members are now { $stores }.
 caption-destroyed = { $store } destroyed its replica of { $region }.
 caption-not-member = { $store } is no longer a member of the region.
 caption-scheduler-destroyed = The scheduler had { $store } destroy its replica of { $region }.
-caption-scheduler-adds = The scheduler requested a replica of { $region } on { $store }.
-caption-scheduler-removes = The scheduler requested to remove { $store } from { $region }.
-caption-scheduler-transfers = The scheduler requested that { $store } lead { $region }.
-caption-scheduler-role = It replaces lost replicas and balances the stores by sending commands to leaders.
+caption-scheduler-adding = The scheduler is adding a replica of { $region } on { $store }.
+caption-scheduler-added = The scheduler added a replica of { $region } on { $store }.
+caption-scheduler-removing = The scheduler is removing { $store } from { $region }.
+caption-scheduler-removed = The scheduler removed { $store } from { $region }.
+caption-scheduler-moving-to = The scheduler is moving a replica of { $region } to { $store }.
+caption-scheduler-moving = The scheduler is moving a replica of { $region } from { $from } to { $store }.
+caption-scheduler-moved = The scheduler moved a replica of { $region } from { $from } to { $store }.
+caption-scheduler-transferring = The scheduler is making { $store } the leader of { $region }.
+caption-scheduler-transferred = The scheduler made { $store } the leader of { $region }.
+caption-replica-counts = { $others ->
+        [one] { $from } has 1 replica,
+       *[other] { $from } has { $others } replicas,
+    } and { $store } has { $count }.
+caption-scheduler-role = The scheduler balances the stores and replaces lost replicas.
 caption-authored = { $text }
 
 
@@ -139,9 +224,7 @@ shown-bug-schedule = Find another schedule
 shown-bug-look = Look at { $store }.
 shown-bug-is-off = The same steps without the bug.
 
-outage-permanent = { $region } has lost its quorum and cannot recover by itself.
-outage-disks-lost = The data on { $stores } is gone. Electing a leader and replacing a voter both need a majority of the voters.
+outage-permanent = { $region } cannot recover by itself, because the data on { $stores } is gone.
 outage-temporary = { $region } has no quorum.
-outage-stores-down = Not running: { $stores }. Restart stores to resume without losing data.
-outage-survivor = An unsafe recovery would continue from the log of { $store }.
+outage-recovery = Unsafe recovery is under More.
 outage-others = Other regions without a quorum: { $count }.

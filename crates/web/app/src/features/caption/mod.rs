@@ -5,9 +5,8 @@ mod actions;
 use app_logic::features::caption;
 use yew::prelude::*;
 
-use self::actions::{OfferButtons, ReportButtons};
+use self::actions::OfferButton;
 use crate::{
-    features::why::WhyButton,
     hooks::{use_element_size, use_selector, use_translation},
     ui::IconButton,
 };
@@ -41,12 +40,19 @@ pub fn Caption(&CaptionProps { compact }: &CaptionProps) -> Html {
     let sentence = t.translate(&caption.title);
     let title = sentence.trim_end_matches(['.', '。']);
     let details: Vec<String> = caption.details.iter().map(|detail| t.translate(detail)).collect();
+    let fitting = if *is_tall {
+        details.len()
+    } else {
+        caption::TextArea { width: window.width }.fitting_details(title, &details)
+    };
+    let (shown, folded) = details.split_at(if *is_expanded { details.len() } else { fitting });
     let tone: &str = caption.tone.into();
     let class = classes!(
         "caption",
         compact.then_some("caption--compact"),
         is_tall.then_some("caption--tall"),
         is_expanded.then_some("caption--expanded"),
+        (fitting < details.len()).then_some("caption--folded"),
         (text.height > window.height + 1.0).then_some("caption--clipped"),
     );
 
@@ -61,18 +67,16 @@ pub fn Caption(&CaptionProps { compact }: &CaptionProps) -> Html {
                         </h2>
                         { " " }
                         <p class="caption__detail" data-testid="report-details">
-                            { details.join(" ").replace("。 ", "。") }
+                            { join(shown) }
+                            if !folded.is_empty() {
+                                <span class="visually-hidden">{ " " }{ join(folded) }</span>
+                            }
                         </p>
                     </div>
                 </div>
                 <div class="caption__actions" ref={actions_ref}>
-                    if let Some(offer) = caption.offer {
-                        <OfferButtons {offer} />
-                    } else if let Some(topic) = caption.why {
-                        <WhyButton {topic} />
-                    }
-                    if caption.has_report {
-                        <ReportButtons />
+                    if let Some(offer) = caption.offer.clone() {
+                        <OfferButton {offer} />
                     }
                 </div>
                 <IconButton
@@ -87,4 +91,8 @@ pub fn Caption(&CaptionProps { compact }: &CaptionProps) -> Html {
             </div>
         </section>
     }
+}
+
+fn join(sentences: &[String]) -> String {
+    sentences.join(" ").replace("。 ", "。")
 }

@@ -1,10 +1,7 @@
 caption-label = 当前情况
 caption-expand = 显示完整说明
 caption-collapse = 收起
-caption-replay-button = 回放
-caption-replay-hint = 慢速回放上一个操作
-caption-changes = 查看变化
-caption-dismiss = 关闭结果
+caption-heal = 恢复网络
 caption-in-region = { $region }：{ $title }
 
 ## Leadership
@@ -23,6 +20,7 @@ caption-votes = 目前得到 { $count } 票。
 caption-leader = { $store } 是 Leader。
 caption-elected = 它赢得了任期 { $term } 的选举。
 caption-write-rule = 写入由{ $quorum }保存后即提交。
+caption-initial-log = 与 TiKV 一样，新 Region 的日志从索引 6、任期 6 开始。
 caption-new-leader = { $store } 现在是 Leader，任期 { $term }。
 caption-same-leader = { $store } 仍是 Leader。
 caption-later-term = 但 { $store } 的任期更大，这会让 Leader 退位。
@@ -40,7 +38,7 @@ caption-of-stores = { " " }{ $total } 个节点中的 { $count } 个
 caption-of-voters = { " " }{ $total } 个投票者中的 { $count } 个
 caption-both-majorities = 新旧投票者各自的多数派
 caption-workload = { $store } 正作为 Leader 处理负载。
-caption-workload-rate = 负载设定为每秒 { $rate } 个操作。打开时间线可查看吞吐量和延迟。
+caption-workload-rate = 负载设定为每秒 { $rate } 个操作。时间线显示吞吐量和延迟。
 
 ## Writes
 
@@ -56,7 +54,7 @@ caption-write-acknowledging = 目前已有 { $count } 个节点保存，{ $store
 caption-write-committed-by = { $store } 已提交 { $write }。
 caption-write-replying = 多数派已保存，客户端正在等待回复。
 caption-write-committed = { $write } 已提交。
-caption-write-durable = 多数派已保存。每次选举都需要其中某个节点的选票，因此之后的 Leader 都会有它。
+caption-write-durable = 多数派已保存，因此之后的 Leader 都会有它。
 caption-write-index = 它的日志索引是 { $index }。
 caption-write-failed = { $write } 未写入。
 caption-write-not-swapped = 它的条目已提交，但键的值与预期不符。
@@ -66,44 +64,116 @@ caption-write-unknown = { $write } 的结果未知。
 caption-write-may-commit = 客户端没有收到明确的回复，这次写入可能生效，也可能不生效。
 caption-write-lost = { $write } 在有损恢复中丢失了。
 
+## Reads
+
+caption-reading = 客户端正在读取 { $key }。
+caption-scanning = 客户端正在扫描一段键。
+caption-read-waiting = 它在等待 { $store } 的回复。
+caption-read = 客户端读到 { $key } = { $value }。
+caption-read-nothing = 客户端没有读到 { $key } 的值。
+caption-scanned = 扫描到 { $count } 个键。
+caption-read-failed = 读取失败。
+caption-read-timed-out = 客户端没有及时收到回复。
+caption-read-by-log = 这次读取经过了日志，因此能看到之前的所有写入。
+caption-read-by-index = Leader 先向多数派确认自己仍是 Leader。这次读取不需要日志条目。
+caption-read-by-lease = Leader 持有租约，因此无需询问其他节点就直接回复。
+caption-read-by-follower = 该副本先向 Leader 询问提交索引，并把日志应用到该位置。
+caption-read-stale = 该副本直接用自己的数据回复，数据可能已过期。
+
+## Requests in progress
+
+caption-compacting = { $store } 正在压缩日志。
+caption-compact-after-write = 先完成正在进行的写入。
+caption-joining = { $store } 正在加入 { $region }。
+caption-leaving = { $store } 正在离开 { $region }。
+caption-changing-voters = 投票者正在变更为 { $new }。
+caption-splitting = { $region } 正在分裂。
+caption-merging = { $region } 正在合并到 { $target }。
+caption-recovering = { $region } 正在被强制恢复。
+caption-recovery-rule = 一个幸存的副本以自己的日志为准组建新的 Raft 组。
+caption-transfer-rule = Leader 先让继任者追上日志，再让它发起选举。
+caption-request-at-store = 请求先发给 { $store }。
+caption-request-at-scheduler = 请求先发给调度器，再由它把每一步发给 Leader。
+caption-request-entry = 这项变更是第 { $index } 条日志。
+caption-request-applying = 各副本正在应用这项变更。
+caption-request-reporting = 一步已完成。Leader 报告副本就绪后，调度器会继续。
+caption-step-add = 调度器请 { $leader } 把 { $store } 添加为投票者。
+caption-step-learner = { $store } 先接收快照，再获得投票权。
+caption-step-promote = { $store } 已追上，即将成为投票者。
+caption-step-remove = 调度器请 { $leader } 移除 { $store }。
+caption-step-transfer = { $leader } 把 Leader 身份移交给 { $store }。
+caption-step-split = { $store } 先从调度器获取新 Region 的 ID，再提议分裂。
+caption-step-merge = 调度器请 { $store } 开始合并。
+
+## Snapshots
+
+caption-snapshot-sending = { $leader } 正在向 { $store } 发送快照。
+caption-snapshot-preparing = Leader 先提交一条 no-op，再复制自己的数据。
+caption-snapshot-no-op = { $store } 会忽略没有新内容的快照，所以先追加一条 no-op。
+caption-snapshot-no-op-done = 那条 no-op 让快照比它的日志更新。
+caption-snapshot-under-way = Leader 数据的副本正在传输。
+caption-snapshot-contents = 快照是 Leader 数据的副本。
+caption-snapshot-for-new = 新副本没有数据，因此从快照开始。
+caption-snapshot-for-compacted = { $store } 落后了，而 Leader 已把日志压缩到索引 { $index }。
+
 ## Results of actions
 
 caption-action = 你{ $what }。
-caption-replay = 回放：你{ $what }。
-caption-pending = 正在等待结果…
-caption-paused = 按播放以完成请求。
+caption-paused = 按播放继续。
 caption-failed = 请求未成功。
 caption-crashed = { $store } 宕机了。
-caption-lost-memory = { $store } 只保留了磁盘上的内容。
+caption-lost-memory = 它只保留了磁盘上的内容。
+caption-restarting = { $store } 正在重启。
+caption-compacting-meanwhile = Leader 仍在压缩日志。
 caption-restarted = { $store } 已从磁盘重启。
-caption-commit-lost = { $store } 最新的提交索引只在内存中，所以日志显示为虚线，直到 Leader 再次确认。
+caption-commit-lost = 它的提交索引只在内存中，所以日志显示为虚线，直到 Leader 再次确认。
 caption-partitioned = 网络已分区：{ $groups }。
 caption-healed = 网络已恢复。
 caption-store-added = 一个新的空节点已启动。
-caption-store-not-member = 它还不参与投票。在“成员”中添加它，它才会有副本。
+caption-store-not-member = 它还没有副本。可在“成员”中添加，或开启均衡。
+caption-balancing-on = 均衡已开启。
+caption-balancing-off = 均衡已关闭。
+caption-balances-replicas = 调度器会把副本从较满的节点移到较空的节点。
+caption-balances-leaders = Leader 会被分散到各个节点。
+caption-message-held = 你扣留了一条消息。
+caption-message-released = 你放行了一条消息。
+caption-message-dropped = 你丢弃了一条消息。
+caption-message-delayed = 你延迟了一条消息。
+caption-message-doubled = 你复制了一条消息。
+caption-other-elections = { $count ->
+        [1] { $region } 选出了新 Leader。
+       *[other] 另有 { $count } 个 Region 选出了新 Leader。
+    }
+caption-other-leaders-lost = 另有 { $count } 个 Region 失去了 Leader。
 caption-deposed = { $store } 不再是 Leader。
 caption-overwritten = { $store } 从索引 { $index } 起的条目被 Leader 的日志覆盖。
+caption-entry-lost = { $store } 丢失了 { $entry }。
+caption-loss = 新 Leader 的日志在索引 { $index } 处覆盖了它。
+caption-loss-uncommitted = 它没有提交，因此新 Leader 的日志在索引 { $index } 处覆盖了它。
+caption-loss-unconfirmed = 客户端从未收到确认。
+caption-loss-retried = 客户端已重新发送，它现在已提交。
 caption-caught-up = { $store } 的提交索引从 { $from } 追到了 { $to }。
 caption-installed = { $store } 安装了索引 { $index } 处的快照。
-caption-snapshot-replaced = Leader 数据的副本替换了它自己的数据和日志。
-caption-snapshot-usual = 通常，只有 Follower 需要的日志已被压缩时，Leader 才发送快照。
+caption-snapshot-replaced = Leader 的数据替换了它自己的数据和日志。
+caption-snapshot-usual = 通常，只有缺少已压缩条目的 Follower 才会收到快照。
 caption-compacted = { $store } 把日志压缩到了索引 { $index }。
-caption-compact-entry = 该请求是一条日志，因此其他副本也会压缩。
-caption-discarded = { $rows ->
-        [0] 这些条目已被丢弃，
-       *[other] 删除了 { $rows } 行日志，
-    }因为数据已包含它们的效果。
-caption-rows = { $store } 磁盘上的行：{ $counts }。
+caption-compact-entry = 其他副本也会压缩。
+caption-discarded = 这些条目已删除，但数据仍在。
+caption-needs-snapshot = { $store } 缺少其中一些条目，因此将需要快照。
 caption-voter-added = { $store } 现在是投票者。
 caption-voter-removed = { $store } 不再是投票者。
-caption-voters = { $region } 的投票者从 { $old } 变为 { $new }，多数派现在是 { $quorum } 个。
+caption-voters = 投票者现在是 { $new }，多数派为 { $quorum } 个。
+caption-replica-moved = { $region } 的一个副本从 { $from } 移到了 { $to }。
+caption-first-entry-compacted = 第 1 条日志已被压缩，这样新副本都会从快照开始。
 caption-recovered = { $region } 已被强制恢复。
 caption-recovery-report = 检查面板列出了后果。
 
 ## Regions
 
 caption-split = { $region } 分裂为 { $region } 和 { $new }。
-caption-split-ranges = { $region } 的键范围：{ $left }；{ $new } 的键范围：{ $right }。
+caption-split-ranges = { $region }：{ $left }；{ $new }：{ $right }。
+caption-split-leader = { $store } 是 { $new } 的 Leader。
+caption-split-electing = { $new } 正在选举 Leader。
 caption-was-split = { $region } 的键范围刚由分裂产生。
 caption-independent-regions = 每个 Region 都有自己的日志，并选举自己的 Leader。
 caption-frozen = { $region } 正在合并到 { $target }，期间被冻结。
@@ -120,10 +190,17 @@ caption-members = 现在的成员是 { $stores }。
 caption-destroyed = { $store } 销毁了它的 { $region } 副本。
 caption-not-member = { $store } 已不是该 Region 的成员。
 caption-scheduler-destroyed = 调度器让 { $store } 销毁了它的 { $region } 副本。
-caption-scheduler-adds = 调度器请求在 { $store } 上添加 { $region } 的副本。
-caption-scheduler-removes = 调度器请求把 { $store } 移出 { $region }。
-caption-scheduler-transfers = 调度器请求由 { $store } 担任 { $region } 的 Leader。
-caption-scheduler-role = 它通过向 Leader 发送命令来补齐副本、均衡各节点。
+caption-scheduler-adding = 调度器正在 { $store } 上添加 { $region } 的副本。
+caption-scheduler-added = 调度器在 { $store } 上添加了 { $region } 的副本。
+caption-scheduler-removing = 调度器正在把 { $store } 移出 { $region }。
+caption-scheduler-removed = 调度器把 { $store } 移出了 { $region }。
+caption-scheduler-moving-to = 调度器正在把 { $region } 的一个副本移到 { $store }。
+caption-scheduler-moving = 调度器正在把 { $region } 的副本从 { $from } 移到 { $store }。
+caption-scheduler-moved = 调度器把 { $region } 的副本从 { $from } 移到了 { $store }。
+caption-scheduler-transferring = 调度器正在让 { $store } 成为 { $region } 的 Leader。
+caption-scheduler-transferred = 调度器让 { $store } 成为了 { $region } 的 Leader。
+caption-replica-counts = { $from } 有 { $others } 个副本，{ $store } 有 { $count } 个。
+caption-scheduler-role = 调度器负责均衡各节点并补齐丢失的副本。
 caption-authored = { $text }
 
 
@@ -133,9 +210,7 @@ shown-bug-schedule = 换一种时序再找一次
 shown-bug-look = 看 { $store }。
 shown-bug-is-off = 同样的步骤，没有缺陷。
 
-outage-permanent = { $region } 已失去多数派，无法自行恢复。
-outage-disks-lost = { $stores } 上的数据已丢失。选举 Leader 和替换投票成员都需要多数派。
+outage-permanent = { $stores } 上的数据已丢失，{ $region } 无法自行恢复。
 outage-temporary = { $region } 没有多数派。
-outage-stores-down = 未运行：{ $stores }。重启节点即可继续服务，不会丢失数据。
-outage-survivor = 有损恢复将以 { $store } 的日志为准。
+outage-recovery = 有损恢复位于“更多”菜单中。
 outage-others = 其他没有多数派的 Region：{ $count } 个。

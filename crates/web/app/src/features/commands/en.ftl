@@ -17,6 +17,7 @@ why-no-peer = the region has no peer on this store
 why-peer-pending = this store has not created its peer yet
 why-has-peer = the region already has a peer on this store
 why-leads = this peer is the leader
+why-not-leader = this peer is not a leader
 why-only-peer = this is the only peer
 why-learner = learners cannot vote
 why-not-allowed = not allowed on this page

@@ -17,6 +17,7 @@ why-no-peer = 该节点上没有此 Region 的 Peer
 why-peer-pending = 该节点尚未创建 Peer
 why-has-peer = 该节点上已有此 Region 的 Peer
 why-leads = 它是 Leader
+why-not-leader = 它不是 Leader
 why-only-peer = 它是唯一的 Peer
 why-learner = 它是 Learner，没有投票权
 why-not-allowed = 本页面不允许此操作

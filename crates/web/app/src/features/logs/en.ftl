@@ -19,6 +19,7 @@ log-heading = Logs
 log-title-of = Logs of { $region }
 log-legend-cells = term and command
 log-legend-conflict = red fill: conflicts with the leader
+log-overwritten = lost
 log-legend-dashed = dashed: not known to be committed
 log-options = Log options
 log-option-terms = Show only terms

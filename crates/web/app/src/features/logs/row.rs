@@ -48,7 +48,7 @@ pub(super) fn Row(props: &RowProps) -> Html {
     };
     let class =
         classes!("logs__row", (row.standing == Standing::Down).then_some("logs__row--down"));
-    html! {
+    html! { <>
         <tr {class} data-testid="log-row" data-store={row.store.get().to_string()}
             data-commit={row.commit.to_string()}>
             <th scope="row" class="logs__store">
@@ -59,7 +59,7 @@ pub(super) fn Row(props: &RowProps) -> Html {
                 }
             </th>
             if columns.has_snapshots {
-                <td>
+                <td class={checked_class(row.checked.is_some_and(|index| index <= row.compacted))}>
                     if row.compacted > 0 {
                         <span class="logs__cell logs__cell--compacted" data-testid="log-before"
                             data-last={row.compacted.to_string()}
@@ -71,14 +71,15 @@ pub(super) fn Row(props: &RowProps) -> Html {
                 </td>
             }
             if let Some(note) = row.note(columns) {
-                <td colspan={columns.count.to_string()}>
+                <td colspan={columns.count.to_string()}
+                    class={checked_class(row.checked.is_some())}>
                     <span class="logs__cell logs__cell--note" data-testid="log-note">
                         { t.translate(&note) }
                     </span>
                 </td>
             } else {
                 for index in columns.indexes() {
-                    <td>{ cell(index) }</td>
+                    <td class={checked_class(row.checked == Some(index))}>{ cell(index) }</td>
                 }
             }
             if props.shows_progress {
@@ -89,7 +90,49 @@ pub(super) fn Row(props: &RowProps) -> Html {
                 </td>
             }
         </tr>
+        if columns.indexes().any(|index| row.overwritten_label(index, columns).is_some()) {
+            <OverwrittenRow row={row.clone()} columns={*columns} />
+        }
+    </> }
+}
+
+#[derive(Debug, Properties, PartialEq)]
+struct OverwrittenRowProps {
+    row: Rc<LogRow>,
+    columns: Columns,
+}
+
+/// The entries that a store has lost, each below the entry that replaced it.
+#[function_component]
+fn OverwrittenRow(OverwrittenRowProps { row, columns }: &OverwrittenRowProps) -> Html {
+    let t = use_translation();
+    let cell = |index| {
+        let label = row.overwritten_label(index, columns)?;
+        Some(html! {
+            <del class="logs__cell logs__cell--overwritten" data-testid="cell-overwritten">
+                { t.format_arg(&label) }
+            </del>
+        })
+    };
+    html! {
+        <tr>
+            <th scope="row" class="logs__store logs__store--overwritten">
+                <span class="visually-hidden">{ format!("{} ", row.store) }</span>
+                { t.t("log-overwritten") }
+            </th>
+            if columns.has_snapshots {
+                <td />
+            }
+            for index in columns.indexes() {
+                <td>{ cell(index) }</td>
+            }
+        </tr>
     }
+}
+
+/// Marks the cell that the selected message is checked against.
+fn checked_class(is_checked: bool) -> Option<&'static str> {
+    is_checked.then_some("logs__checked")
 }
 
 /// The icon beside a store's name, and the key of its text.

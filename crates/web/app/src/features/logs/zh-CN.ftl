@@ -19,6 +19,7 @@ log-heading = 日志
 log-title-of = { $region } 的日志
 log-legend-cells = 任期与命令
 log-legend-conflict = 红底：与 Leader 冲突
+log-overwritten = 丢失
 log-legend-dashed = 虚线：提交尚未确认
 log-options = 日志选项
 log-option-terms = 只显示任期

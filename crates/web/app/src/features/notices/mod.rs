@@ -63,13 +63,12 @@ pub fn Notices() -> Html {
 
 /// The notices to show. The caption already says why the latest action failed.
 fn open_notices(model: &Model) -> Vec<ShownNotice> {
-    let in_caption =
-        model.caption.shown_report(&model.session).and_then(|report| report.failure.as_ref());
+    let in_caption = model.session.frame.as_ref().and_then(|frame| frame.latest_request());
     model
         .session
         .notices
         .iter()
-        .filter(|notice| Some(&notice.what) != in_caption)
+        .filter(|notice| !in_caption.is_some_and(|request| notice.what.is_failure_of(request.id)))
         .cloned()
         .collect()
 }

@@ -2,12 +2,16 @@
 
 use app_logic::{
     Msg, Overlay, commands,
-    features::regions::{RegionMsg, RegionSummary},
+    features::{
+        map::StageMode,
+        regions::{RegionMsg, RegionSummary},
+    },
 };
 use yew::prelude::*;
 
 use super::segment::{RegionSegment, element_id};
 use crate::{
+    features::map::{MapBar, StageSwitch},
     hooks::{use_dispatch, use_selector, use_translation},
     ui::IconButton,
 };
@@ -15,9 +19,25 @@ use crate::{
 /// Above this number of regions, the gaps between them shrink.
 const MAX_SPACED_REGIONS: usize = 12;
 
-/// Renders nothing until there is a second region, or the user starts a split.
+/// The row above the stage. It has no height while it has no contents.
 #[function_component]
 pub fn RegionBar() -> Html {
+    let mode = *use_selector(StageMode::shown);
+    html! {
+        <div class="region-bar" data-testid="region-bar">
+            if mode == StageMode::Map {
+                <MapBar />
+            } else {
+                <RegionList />
+            }
+            <StageSwitch />
+        </div>
+    }
+}
+
+/// Renders nothing until there is a second region, or the user starts a split.
+#[function_component]
+fn RegionList() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
     let regions = use_selector(RegionSummary::for_bar);
@@ -43,7 +63,7 @@ pub fn RegionBar() -> Html {
     });
 
     html! {
-        <div class="region-bar" data-testid="region-bar">
+        <>
             <div
                 class={classes!(
                     "region-bar__list",
@@ -67,7 +87,7 @@ pub fn RegionBar() -> Html {
                 test_id="region-menu"
                 onclick={dispatch.on(Msg::Open(Overlay::RegionMenu))}
             />
-        </div>
+        </>
     }
 }
 

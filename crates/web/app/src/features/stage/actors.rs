@@ -13,7 +13,7 @@ use super::store::severity_class;
 use crate::{hooks::use_translation, ui::Icon};
 
 /// The ID of the scheduler's button, to which its menu is anchored.
-pub(super) const SCHEDULER_ID: &str = "scheduler";
+pub const SCHEDULER_ID: &str = "scheduler";
 
 #[derive(Properties, PartialEq)]
 pub(super) struct ActorsProps {

@@ -13,7 +13,7 @@ use yew::prelude::*;
 
 use super::{actors::SCHEDULER_ID, link_menu::LinkMenu, message_menu::MessageMenu, store};
 use crate::{
-    features::{bugs::BugSelect, commands::CommandMenuItem},
+    features::{bugs::BugSelect, commands::CommandMenuItem, map::PlacementMenu},
     hooks::{use_dispatch, use_selector, use_translation},
     ui::{Menu, MenuGroup, MenuItem, MenuSeparator},
 };
@@ -25,6 +25,9 @@ pub fn StageDialogs() -> Html {
         Some(Overlay::StoreMenu(store)) => html! { <StoreMenu {store} /> },
         Some(Overlay::MessageMenu(message)) => html! { <MessageMenu {message} /> },
         Some(Overlay::LinkMenu(links)) => html! { <LinkMenu {links} /> },
+        Some(Overlay::PlacementMenu { region, store }) => {
+            html! { <PlacementMenu {region} {store} /> }
+        }
         Some(Overlay::SchedulerMenu) => html! { <SchedulerMenu /> },
         _ => Html::default(),
     }

@@ -2,17 +2,16 @@ use app_logic::{
     Msg,
     cluster::messages::MessageKey,
     commands::{self, DELAY, DELAYS_MS, Handling},
-    features::{stage::MessageMsg, why::response_cause},
-    text::{Message, format::format_seconds, variants},
+    features::stage::{MessageMsg, inspected_message},
+    text::{format::format_seconds, variants},
 };
-use frames::{MessageDetail, WhyTopic};
 use yew::prelude::*;
 
-use super::messages::element_id;
+use super::{messages::element_id, store};
 use crate::{
-    features::{commands::CommandMenuItem, why::WhyButton},
+    features::commands::CommandMenuItem,
     hooks::{use_dispatch, use_selector, use_translation},
-    ui::{Button, Icon, Menu},
+    ui::{Button, Icon, Menu, MenuItem},
 };
 
 #[derive(Properties, PartialEq)]
@@ -24,53 +23,57 @@ pub(super) struct MessageMenuProps {
 pub(super) fn MessageMenu(&MessageMenuProps { message: key }: &MessageMenuProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
-    let message = use_selector(move |model| model.cluster().message(key).cloned());
+    let inspected = use_selector(|model| inspected_message(&model.session));
     let can_delay = *use_selector(move |model| DELAY.on(key).availability(model).is_ok());
-    let why = use_selector(move |model| {
-        let message = model.cluster().message(key)?;
-        let is_decision =
-            matches!(message.detail, MessageDetail::Vote(_) | MessageDetail::Rejected);
-        let cause = response_cause(&model.session, message).filter(|_| is_decision)?;
-        Some(WhyTopic::Report(message.from, cause))
-    });
     let onclose = dispatch.on(Msg::Close);
 
     // The animation lags behind the cluster, so a message can arrive just before it is clicked.
-    let Some(message) = &*message else {
+    let Some(inspected) = &*inspected else {
         return html! {
             <Menu label={t.t("stage-messages")} anchor="stage" {onclose}>
                 <p class="stage-menu__text">{ t.t("why-arrived") }</p>
             </Menu>
         };
     };
+    let message = &inspected.message;
     let name = t.t(variants::message_key(message.kind));
     let times = [
         ("sent", format_seconds(message.sent.get()).into()),
         ("due", format_seconds(message.due.get()).into()),
     ];
+    let anchor =
+        if inspected.is_in_flight { element_id(key) } else { store::element_id(message.to) };
     html! {
-        <Menu label={name.clone()} anchor={element_id(key)} {onclose}>
+        <Menu label={name.clone()} {anchor} {onclose}>
             <p class="stage-menu__heading">
                 <b data-about={variants::message_key(message.kind)}>{ name }</b>
                 <span>{ format!("{} → {}", message.from, message.to) }</span>
-                <span class="muted">
-                    { t.tr("store-term", [("term", message.term.get().to_string().into())]) }
-                </span>
             </p>
-            <p class="stage-menu__text">
-                if let Some(detail) = describe_detail(message.detail) {
-                    <b>{ t.translate(&detail) }</b>
+            <dl class="message-fields" data-testid="message-fields">
+                for field in &inspected.fields {
+                    <dt>{ field.name }</dt>
+                    <dd data-field={field.name}>{ &field.value }</dd>
                 }
-                { t.tr("message-times", times) }
-                if let Some(topic) = *why { <WhyButton {topic} /> }
+            </dl>
+            <p class="message-outcome" role="status" data-testid="message-outcome"
+                data-accepted={inspected.is_accepted.map(|accepted| accepted.to_string())}>
+                { inspected.explanation.as_ref().map(|text| t.translate(text)) }
             </p>
-            { for commands::MESSAGE_COMMANDS.iter().map(|command| html! {
-                if command.id == DELAY.id && can_delay {
-                    <DelayButtons message={key} />
-                } else {
-                    <CommandMenuItem command={command.on(key)} />
-                }
-            }) }
+            if inspected.is_in_flight {
+                <p class="stage-menu__text">{ t.tr("message-times", times) }</p>
+                { for commands::MESSAGE_COMMANDS.iter().map(|command| html! {
+                    if command.id == DELAY.id && can_delay {
+                        <DelayButtons message={key} />
+                    } else {
+                        <CommandMenuItem command={command.on(key)} />
+                    }
+                }) }
+            } else if let Some(reply) = inspected.reply {
+                <MenuItem icon="deliver" test_id="menu-reply"
+                    onclick={dispatch.on(MessageMsg::Select(reply))}>
+                    { t.t("message-show-reply") }
+                </MenuItem>
+            }
         </Menu>
     }
 }
@@ -91,21 +94,4 @@ fn DelayButtons(&MessageMenuProps { message }: &MessageMenuProps) -> Html {
             }) }
         </div>
     }
-}
-
-fn describe_detail(detail: MessageDetail) -> Option<Message> {
-    let at = |key, index: types::raft::LogIndex| Message::new(key).with("index", index.to_string());
-    Some(match detail {
-        MessageDetail::Plain => return None,
-        MessageDetail::Entries(first, last) if first == last => at("message-entry", first),
-        MessageDetail::Entries(first, last) => Message::new("message-entries")
-            .with("first", first.to_string())
-            .with("last", last.to_string()),
-        MessageDetail::Vote(true) => Message::new("message-yes"),
-        MessageDetail::Vote(false) => Message::new("message-no"),
-        MessageDetail::Matched(index) => at("message-matched", index),
-        MessageDetail::Rejected => Message::new("message-rejected"),
-        MessageDetail::Commit(index) => at("message-commit", index),
-        MessageDetail::Chunk(nth) => Message::new("message-nth-chunk").with("nth", nth.to_string()),
-    })
 }

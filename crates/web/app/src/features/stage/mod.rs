@@ -3,6 +3,7 @@
 mod actors;
 mod backdrop;
 mod canvas;
+mod chips;
 mod description;
 mod joint;
 mod legend;
@@ -19,25 +20,63 @@ mod view;
 
 use std::rc::Rc;
 
-use app_logic::features::stage::{Scene, Selection};
+use app_logic::{
+    Msg,
+    features::{
+        map::StageMode,
+        stage::{Scene, Selection},
+    },
+};
 use yew::prelude::*;
 
-pub use self::{description::StageDescription, menus::StageDialogs, view::StageView};
-use crate::hooks::{use_dispatch, use_selector};
+pub use self::{
+    actors::SCHEDULER_ID,
+    description::StageDescription,
+    menus::StageDialogs,
+    prompt::ToolPrompt,
+    store::{element_id as store_element_id, severity_class},
+    view::StageView,
+};
+use crate::{
+    features::map::RegionMap,
+    hooks::{use_dispatch, use_selector},
+};
 
-/// The interactive stage of the displayed run.
+/// The interactive stage of the displayed run: the ring or the region map.
 #[function_component]
 pub fn Stage() -> Html {
     let dispatch = use_dispatch();
-    let onaction = use_callback((), move |msg: app_logic::Msg, ()| dispatch.send(msg));
-    let scene: Rc<Scene> = use_selector(Scene::new);
-    let selection = use_selector(Selection::new);
-    html! { <StageView id="stage" {scene} {selection} {onaction} /> }
+    let onaction = use_callback((), move |msg: Msg, ()| dispatch.send(msg));
+    match *use_selector(StageMode::shown) {
+        StageMode::Ring => html! { <Ring {onaction} /> },
+        StageMode::Map => html! { <RegionMap {onaction} /> },
+    }
 }
 
 /// The stage of the displayed run, without a selection or any controls.
 #[function_component]
 pub fn StagePicture() -> Html {
+    match *use_selector(StageMode::shown) {
+        StageMode::Ring => html! { <Ring /> },
+        StageMode::Map => html! { <RegionMap /> },
+    }
+}
+
+#[derive(Properties, PartialEq)]
+struct RingProps {
+    #[prop_or_default]
+    onaction: Option<Callback<Msg>>,
+}
+
+#[function_component]
+fn Ring(RingProps { onaction }: &RingProps) -> Html {
     let scene: Rc<Scene> = use_selector(Scene::new);
-    html! { <StageView id="stage" {scene} /> }
+    let is_interactive = onaction.is_some();
+    let selection =
+        use_selector(
+            move |model| {
+                if is_interactive { Selection::new(model) } else { Selection::default() }
+            },
+        );
+    html! { <StageView id="stage" {scene} {selection} onaction={onaction.clone()} /> }
 }

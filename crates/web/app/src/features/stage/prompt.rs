@@ -15,7 +15,7 @@ use crate::{
 const CONFIRM_ID: &str = "tool-confirm";
 
 #[derive(Properties, PartialEq)]
-pub(super) struct ToolPromptProps {
+pub struct ToolPromptProps {
     pub prompt: Prompt,
     pub rect: Rect,
     pub onaction: Callback<Msg>,
@@ -23,7 +23,7 @@ pub(super) struct ToolPromptProps {
 
 /// Asks for the target of the active tool, and offers a default.
 #[function_component]
-pub(super) fn ToolPrompt(props: &ToolPromptProps) -> Html {
+pub fn ToolPrompt(props: &ToolPromptProps) -> Html {
     let ToolPromptProps { prompt, onaction, .. } = props;
     let t = use_translation();
     use_effect_with(prompt.tool, |_| focus_confirm_button());

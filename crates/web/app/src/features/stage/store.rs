@@ -3,13 +3,17 @@ use std::rc::Rc;
 use app_logic::{
     Msg, Overlay,
     commands::DisabledReason,
-    features::stage::{Layout, NetworkMsg, Rect, Selection, Severity, Shape, StoreScene, Tool},
-    features::{checks::violation::Mark, inspector::StoreMsg},
+    features::{
+        checks::violation::Mark,
+        inspector::StoreMsg,
+        stage::{Layout, NetworkMsg, Rect, Selection, Severity, Shape, StoreScene, Tool},
+    },
     text::{Locale, variants},
 };
 use types::id::StoreId;
 use yew::prelude::*;
 
+use super::chips::ReplicaChips;
 use crate::{
     features::term_class,
     hooks::use_translation,
@@ -17,7 +21,7 @@ use crate::{
 };
 
 /// The ID of a store's button, to which menus are anchored.
-pub(super) fn element_id(store: StoreId) -> String {
+pub fn element_id(store: StoreId) -> String {
     format!("store-{}", store.get())
 }
 
@@ -31,7 +35,7 @@ const fn shape_class(shape: Shape) -> Option<&'static str> {
     }
 }
 
-pub(super) const fn severity_class(severity: Severity) -> Option<&'static str> {
+pub const fn severity_class(severity: Severity) -> Option<&'static str> {
     match severity {
         Severity::Normal => None,
         Severity::Warning => Some("stage__warning"),
@@ -204,6 +208,11 @@ fn StoreButton(props: &StoreButtonProps) -> Html {
 fn describe(store: &StoreScene, refusal: Option<DisabledReason>, locale: &Locale) -> String {
     let mut parts = vec![locale.t(store.title_key())];
     parts.extend(store.notes.iter().map(|note| locale.translate(&note.text)));
+    if !store.chips.is_empty() {
+        let leads = store.chips.iter().filter(|chip| chip.is_leader).count();
+        let counts = [("count", store.chips.len().into()), ("leads", leads.into())];
+        parts.push(locale.tr("store-regions", counts));
+    }
     parts.extend(refusal.map(|reason| locale.t(reason.key())));
     parts.join(" · ")
 }
@@ -265,6 +274,8 @@ fn StoreLabel(props: &StoreLabelProps) -> Html {
                 )}>
                     { t.translate(&note.text) }
                 </span>
+            } else if !store.chips.is_empty() {
+                <ReplicaChips chips={store.chips.clone()} width={props.rect.width} />
             }
         </div>
     }

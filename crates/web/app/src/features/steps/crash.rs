@@ -3,7 +3,7 @@
 use app_logic::features::steps::{CrashView, StepsMsg};
 use yew::prelude::*;
 
-use super::details::Details;
+use super::details::MemoryAndDisk;
 use crate::{
     hooks::{use_dispatch, use_reveal, use_translation},
     ui::Button,
@@ -19,7 +19,7 @@ pub(super) fn CrashHere(CrashHereProps { crash }: &CrashHereProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
     let result = use_reveal(crash.branch.is_some().then_some(()));
-    let with_verdict = crash.branch.as_ref().filter(|branch| !branch.verdict.is_empty());
+
     let store = [("store", crash.store.to_string().into())];
     html! {
         <div class="crash-here" ref={result}>
@@ -30,21 +30,30 @@ pub(super) fn CrashHere(CrashHereProps { crash }: &CrashHereProps) -> Html {
             <div role="status">
                 if crash.is_pending {
                     <p>{ t.t("steps-crash-wait") }</p>
-                } else if let Some(branch) = with_verdict {
-                    <p class="crash-here__verdict" data-testid="steps-verdict">
-                        for sentence in &branch.verdict {
-                            { t.translate(sentence) }{ " " }
+                } else if let Some(branch) = &crash.branch {
+                    <div class="crash-here__verdict" data-testid="steps-verdict">
+                        for outcome in &branch.outcomes {
+                            <p>
+                                <b>{ t.translate(&outcome.verdict) }</b>
+                                for reason in &outcome.reasons {
+                                    { " " }{ t.translate(reason) }
+                                }
+                            </p>
                         }
-                    </p>
+                    </div>
                 }
             </div>
             if let Some(branch) = &crash.branch {
-                <p class="step__note">{ t.tr("steps-branch", store) }</p>
-                for (title, details) in &branch.steps {
-                    <h3 class="crash-here__title">{ t.translate(title) }</h3>
-                    <Details details={details.clone()} />
+                if let Some(contents) = &branch.contents {
+                    <MemoryAndDisk contents={contents.clone()} />
                 }
-                if branch.can_watch {
+                <p class="step__note">{ t.tr("steps-branch", store) }</p>
+                <ol class="crash-here__later" data-testid="steps-later">
+                    for title in &branch.later {
+                        <li>{ t.translate(title) }</li>
+                    }
+                </ol>
+                if crash.can_watch {
                     <Button small=true icon="play" test_id="steps-watch"
                         onclick={dispatch.on(StepsMsg::WatchBranch)}>
                         { t.t("steps-watch") }

@@ -1,6 +1,9 @@
 //! The values of a step, and where the courses do the same job.
 
-use app_logic::features::steps::{Counterpart, StepDetails};
+use app_logic::{
+    features::steps::{Counterpart, StepDetails, StoreContents},
+    text::Arg,
+};
 use yew::prelude::*;
 
 use crate::{
@@ -22,11 +25,7 @@ pub(super) fn Details(DetailsProps { details }: &DetailsProps) -> Html {
                 <p class="step__note">{ t.translate(note) }</p>
             }
             if !details.fields.is_empty() {
-                <dl class="step__fields mono" data-testid="step-fields">
-                    for (name, value) in &details.fields {
-                        <div><dt>{ *name }</dt>{ " " }<dd>{ t.format_arg(value) }</dd></div>
-                    }
-                </dl>
+                <Fields fields={details.fields.clone()} />
             }
             if !details.rows.is_empty() {
                 <ChangedRows rows={details.rows.clone()} />
@@ -34,10 +33,62 @@ pub(super) fn Details(DetailsProps { details }: &DetailsProps) -> Html {
             if details.omitted_rows > 0 {
                 <p>{ t.tr("steps-more-rows", [("count", details.omitted_rows.into())]) }</p>
             }
-            if details.shows_cycle {
-                <p class="muted"><RichText text={t.t("steps-cycle")} /></p>
+            if let Some(contents) = &details.contents {
+                <MemoryAndDisk contents={contents.clone()} />
             }
         </>
+    }
+}
+
+#[derive(Properties, PartialEq)]
+struct FieldsProps {
+    fields: Vec<(&'static str, Arg)>,
+}
+
+#[function_component]
+fn Fields(FieldsProps { fields }: &FieldsProps) -> Html {
+    let t = use_translation();
+    html! {
+        <dl class="step__fields mono" data-testid="step-fields">
+            for (name, value) in fields {
+                <div><dt>{ *name }</dt>{ " " }<dd>{ t.format_arg(value) }</dd></div>
+            }
+        </dl>
+    }
+}
+
+#[derive(Properties, PartialEq)]
+pub(super) struct MemoryAndDiskProps {
+    pub(super) contents: StoreContents,
+}
+
+/// A store's memory and disk as two boxes. A restart shows only the disk that it reads.
+#[function_component]
+pub(super) fn MemoryAndDisk(MemoryAndDiskProps { contents }: &MemoryAndDiskProps) -> Html {
+    let t = use_translation();
+    html! {
+        <div class="store-boxes">
+            if let Some(lost) = &contents.lost {
+                <div class="store-box store-box--emptied" data-testid="step-memory">
+                    <p class="store-box__name">
+                        <b>{ t.t("steps-memory") }</b>{ " " }{ t.t("steps-memory-emptied") }
+                    </p>
+                    if !lost.is_empty() {
+                        <del><Fields fields={lost.clone()} /></del>
+                    }
+                </div>
+            }
+            <div class="store-box" data-testid="step-disk">
+                <p class="store-box__name">
+                    <b>{ t.t("steps-disk") }</b>{ " " }{ t.t("steps-disk-kept") }
+                </p>
+                if contents.disk.is_empty() {
+                    <p class="muted">{ t.t("steps-disk-no-rows") }</p>
+                } else {
+                    <ChangedRows rows={contents.disk.clone()} />
+                }
+            </div>
+        </div>
     }
 }
 

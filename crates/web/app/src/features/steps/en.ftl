@@ -13,7 +13,6 @@ steps-incomplete = The run ends before the stores are done with this operation.
 steps-injected-bug = This cluster has an injected bug. The values are real, but the notes describe a correct store.
 steps-omitted = { $count } later steps are not listed.
 steps-more-rows = The batch changes { $count } more rows.
-steps-cycle = `cycle` numbers the transactions of this store.
 steps-not-recorded = The recording does not contain the start of this operation, so it has no steps.
 steps-in-course = In { $course }: `{ $function }`
 steps-not-in-course = { $course } has no such step.
@@ -25,17 +24,37 @@ why-no-operation = write a value first
 
 steps-crash = Crash { $store } here
 steps-crash-wait = Running the branch…
-steps-branch = In a copy of the run, { $store } crashes after this step, and restarts once the others have had time for an election. A store handles each batch of inputs at once, so its memory may be a few steps ahead.
+steps-branch = In a copy of the run, { $store } crashes after this step, and loses any transaction in progress. Then:
 steps-watch = Watch this branch
 steps-branch-too-long = This run is too long for a branch. Reset the cluster, and repeat the operation.
 steps-the-write = The write
 steps-the-entry = The entry
-steps-fate-applied = { $what } survives: it is committed and applied.
-steps-fate-later = { $what } is proposed again after the crash, and is then applied.
+steps-fate-applied = { $what } survives.
+steps-fate-later = { $what } takes effect through a new proposal after the crash.
 steps-fate-no-effect = { $what } has no effect: it is committed, but fails when it is applied.
 steps-fate-undecided = { $what } is still in a log, but has not been applied.
 steps-fate-lost = { $what } is lost.
 steps-sentence = { $text }.
+steps-fate-restarts = { $store } can restart from its disk.
+steps-because-not-proposed = No store had proposed it yet.
+steps-because-in-memory = It was only in the memory of { $store }, which had neither sent nor saved it.
+steps-because-on-disk = Only { $store } had it, on its disk.
+steps-because-sent = { $store } had already sent it to { $to }, and a crash does not stop messages that have left.
+steps-because-copied = It had already reached { $stores }.
+steps-because-overwritten = A later leader had already replaced it.
+steps-because-committed = It was already committed, so a quorum had it on disk.
+steps-because-snapshot-unsaved = { $store } had not saved any of the snapshot, so its old data was untouched.
+steps-because-chunks-saved = { $store } had saved chunks of the snapshot, and its old data was untouched.
+steps-because-snapshot-saved = { $store } had the whole snapshot on its disk, so it needs no other store to install it.
+steps-because-responded = { $store } had already sent the response.
+steps-because-callback = { $store } had not responded, and loses the request with its memory.
+steps-because-disk-survives = { $store } loses only its memory, and continues from what it has saved.
+steps-then-committed = After the crash, { $store } commits it as the leader.
+steps-then-replaced = But every copy is lost or replaced before a leader can commit it.
+steps-then-no-quorum = No leader gets it committed and applied before the copy of the run ends.
+steps-then-applies = { $store } applies the entry from its log after the restart.
+steps-then-responds = { $store } responds after the crash.
+steps-then-no-response = No store completes the request before the copy of the run ends.
 
 ## Requests
 
@@ -45,6 +64,7 @@ steps-asked-for-ids = { $store } asks the scheduler for new IDs
 steps-asked-for-ids-note = New peers and regions need IDs that are unique in the whole cluster.
 steps-proposed = { $store } proposes entry { $index }
 steps-proposed-note = The entry is only in memory. It takes effect when it is applied, like any write.
+steps-proposed-no-op-note = The entry is empty. A leader appends one after its election, to test its followers before a membership change, or so that a requested snapshot is ahead of its receiver.
 steps-proposed-callback = { $store } proposes entry { $index } and keeps its callback
 steps-proposed-callback-note = The callback waits in memory under this index and term. It answers the client when that index is applied.
 steps-responded = { $store } responds to the client
@@ -88,6 +108,9 @@ steps-applied-note = The change is in memory first. After a crash, the store app
 steps-overwritten = { $store } deletes entry { $index }
 steps-overwritten-note = A later leader’s log conflicts with this one, at this position or before it. A callback keeps waiting until a replacement is committed.
 steps-elected = { $store } becomes the leader of { $region } in term { $term }
+steps-replicated = Entry { $index } is replicated and committed
+steps-replicating = Entry { $index } is being replicated
+steps-replicated-note = These { $count } steps are the same as for a write: the stores save the entry and acknowledge it, until a quorum has it.
 
 ## Transactions
 
@@ -146,7 +169,12 @@ steps-write-destroy-note = RegionLocalState stays as a tombstone, so that an old
 ## Crashes
 
 steps-crashed = { $store } crashes and loses its memory
-steps-crashed-note = The values below were in memory, and are gone. The rows stay on disk.
-steps-crashed-writing-note = The values below were in memory, and are gone. The transaction in progress has either completed as a whole or had no effect.
+steps-crashed-note = A crash empties the memory, and leaves the disk as it is.
+steps-crashed-writing-note = A crash empties the memory. The transaction in progress has either reached the disk as a whole or had no effect.
 steps-started = { $store } restarts and reads its disk
 steps-started-note = It starts as a follower, and applies committed entries after applied_index again.
+steps-memory = Memory
+steps-memory-emptied = emptied by the crash
+steps-disk = Disk
+steps-disk-kept = survives the crash
+steps-disk-no-rows = No rows of this region

@@ -13,7 +13,6 @@ steps-incomplete = 运行到此为止，节点还没有处理完这个操作。
 steps-injected-bug = 这个集群注入了 bug。数值是真实的，但说明描述的是正确的节点。
 steps-omitted = 之后还有 { $count } 步未列出。
 steps-more-rows = 这个批次还修改了另外 { $count } 行。
-steps-cycle = `cycle` 是这个节点上事务的序号。
 steps-not-recorded = 录制中没有这个操作的开头，因此无法分步查看。
 steps-in-course = { $course } 中：`{ $function }`
 steps-not-in-course = { $course } 中没有这一步。
@@ -25,17 +24,37 @@ why-no-operation = 请先写入一个值
 
 steps-crash = 在此让 { $store } 宕机
 steps-crash-wait = 正在运行分支…
-steps-branch = 在运行的副本中，{ $store } 在这一步之后宕机，等其他节点有时间完成选举后再重启。节点一次处理一批输入，所以内存可能比这一步超前几步。
+steps-branch = 在运行的副本中，{ $store } 在这一步之后宕机，进行中的事务随之丢失。随后：
 steps-watch = 观看这个分支
 steps-branch-too-long = 这次运行太长，无法创建分支。请重置集群后重新执行该操作。
 steps-the-write = 这次写入
 steps-the-entry = 这条日志
-steps-fate-applied = { $what }保留了下来：它已提交并应用。
-steps-fate-later = { $what }在宕机后被重新提议，随后被应用。
+steps-fate-applied = { $what }保留了下来。
+steps-fate-later = { $what }通过宕机之后的新提议生效。
 steps-fate-no-effect = { $what }没有生效：它已提交，但在应用时失败了。
 steps-fate-undecided = { $what }仍在某个节点的日志中，但尚未应用。
 steps-fate-lost = { $what }丢失了。
 steps-sentence = { $text }。
+steps-fate-restarts = { $store } 可以从磁盘重启。
+steps-because-not-proposed = 当时还没有节点提议它。
+steps-because-in-memory = 它只在 { $store } 的内存中，既没有发出，也没有保存。
+steps-because-on-disk = 只有 { $store } 的磁盘上有它。
+steps-because-sent = { $store } 已经把它发给了 { $to }，宕机不会影响已发出的消息。
+steps-because-copied = 它已经到达 { $stores }。
+steps-because-overwritten = 它已经被之后的 Leader 覆盖。
+steps-because-committed = 它已经提交，因此多数派的磁盘上都有它。
+steps-because-snapshot-unsaved = { $store } 还没有保存快照的任何部分，旧数据保持不变。
+steps-because-chunks-saved = { $store } 已经保存了快照的分块，旧数据保持不变。
+steps-because-snapshot-saved = { $store } 的磁盘上已有完整的快照，无需其他节点即可完成安装。
+steps-because-responded = { $store } 已经发出了应答。
+steps-because-callback = { $store } 还没有应答，请求随内存一起丢失。
+steps-because-disk-survives = { $store } 只丢失内存，重启后从已保存的状态继续。
+steps-then-committed = 宕机之后，{ $store } 作为 Leader 提交了它。
+steps-then-replaced = 但在有 Leader 提交它之前，所有副本都已丢失或被覆盖。
+steps-then-no-quorum = 直到这个运行副本结束，都没有 Leader 能提交并应用它。
+steps-then-applies = { $store } 重启后从日志中应用这条日志。
+steps-then-responds = 宕机之后，{ $store } 发出了应答。
+steps-then-no-response = 直到这个运行副本结束，都没有节点完成这个请求。
 
 ## Requests
 
@@ -45,6 +64,7 @@ steps-asked-for-ids = { $store } 向调度器申请新的 ID
 steps-asked-for-ids-note = 新的 Peer 和 Region 需要在整个集群中唯一的 ID。
 steps-proposed = { $store } 提议日志 { $index }
 steps-proposed-note = 这条日志还只在内存中。和普通写入一样，它在应用时才生效。
+steps-proposed-no-op-note = 这是一条空日志。Leader 会在当选后、在成员变更前探测 Follower 时，或为了让请求的快照比接收方更新而追加它。
 steps-proposed-callback = { $store } 提议日志 { $index } 并保存回调
 steps-proposed-callback-note = 回调以这个索引和任期为键保存在内存中，在该索引被应用时应答客户端。
 steps-responded = { $store } 应答客户端
@@ -88,6 +108,9 @@ steps-applied-note = 修改先发生在内存中。如果宕机，节点会从�
 steps-overwritten = { $store } 删除日志 { $index }
 steps-overwritten-note = 之后的 Leader 的日志在这个位置或更早的位置与它冲突。回调会继续等待，直到替代的日志被提交。
 steps-elected = { $store } 成为 { $region } 任期 { $term } 的 Leader
+steps-replicated = 日志 { $index } 完成复制并提交
+steps-replicating = 日志 { $index } 正在复制
+steps-replicated-note = 这 { $count } 步与普通写入相同：各节点保存并确认这条日志，直到多数派都拥有它。
 
 ## Transactions
 
@@ -146,7 +169,12 @@ steps-write-destroy-note = RegionLocalState 作为墓碑保留，使旧消息无
 ## Crashes
 
 steps-crashed = { $store } 宕机，内存丢失
-steps-crashed-note = 下面的值原本在内存中，现已丢失。这些行仍在磁盘上。
-steps-crashed-writing-note = 下面的值原本在内存中，现已丢失。进行中的事务要么整体完成，要么毫无效果。
+steps-crashed-note = 宕机会清空内存，磁盘保持不变。
+steps-crashed-writing-note = 宕机会清空内存。进行中的事务要么整体写入磁盘，要么毫无效果。
 steps-started = { $store } 重启并读取磁盘
 steps-started-note = 它以 Follower 身份启动，并重新应用 applied_index 之后已提交的日志。
+steps-memory = 内存
+steps-memory-emptied = 已被宕机清空
+steps-disk = 磁盘
+steps-disk-kept = 宕机后仍然保留
+steps-disk-no-rows = 没有这个 Region 的行

@@ -2,10 +2,10 @@
 
 use frames::{EntrySummary, steps::StepKind};
 use types::{
-    id::RegionId,
-    raft::{Entry, EntryKind, LogPosition, RaftFact, Role},
+    id::{RegionId, StoreId},
+    raft::{Entry, EntryKind, LogPosition, MessageKind, RaftFact, Role},
     store::{Proposal, RequestId},
-    view::{Fact, FactBody, RegionChange},
+    view::{Fact, FactBody, ReadyReport, RegionChange},
 };
 
 use super::{Context, Tracer};
@@ -87,9 +87,11 @@ impl Tracer {
     fn trace_entry(&mut self, context: &Context<'_>, fact: &Fact, at: LogPosition) {
         let store = context.call.store;
         let entry = find_entry(context, fact.region, at);
+        let mut request = None;
         if let Some(entry) = entry {
             self.snapshot_receivers.extend(added_stores(entry));
             match decode_proposal(entry) {
+                Some(Proposal::Request(proposed)) => request = Some(proposed),
                 Some(Proposal::Split(split)) => self.other_region = Some(split.new_region),
                 Some(Proposal::PrepareMerge(merge)) => self.other_region = Some(merge.target.id),
                 _ => {}
@@ -104,7 +106,7 @@ impl Tracer {
             command: entry.and_then(|entry| summarize(entry, peers)),
             has_callback: matches!(fact.body, FactBody::Proposed { .. }),
         };
-        self.entries.push(TracedEntry::new(store, fact.region, at, context.moment.at));
+        self.entries.push(TracedEntry::new(store, fact.region, at, context.moment.at, request));
         self.push(context.moment, Some(store), step, Some(fact));
     }
 
@@ -126,16 +128,11 @@ impl Tracer {
         let region = fact.region;
         let is_receiver = self.snapshot_receivers.contains(&store);
         // Whether the fact results from applying one of the request's entries.
-        let is_applying = self.entries.iter().any(|entry| entry.awaits_flush(store));
-        let is_effect = is_applying && self.command.is_none();
+        let is_effect = self.entries.iter().any(|entry| entry.awaits_flush(store));
         match &fact.body {
             FactBody::Ready(ready) => {
-                let has_entry = self
-                    .entries
-                    .iter()
-                    .any(|entry| entry.region == region && entry.is_in_ready(ready));
-                let has_snapshot = is_receiver && ready.snapshot.is_some();
-                (has_entry || has_snapshot).then(|| StepKind::Ready(ready.clone()))
+                let own = self.own_part_of(context, region, ready)?;
+                Some(StepKind::Ready(Box::new(own)))
             }
             FactBody::Raft(RaftFact::ReadConfirmed { id, index, .. }) => {
                 let is_own = self.attempts.keys().any(|request| request.read_id() == *id);
@@ -148,15 +145,16 @@ impl Tracer {
                 let is_step = match by {
                     RegionChange::Snapshot => is_receiver,
                     RegionChange::Recovery => self.holds_election(context, region.id),
-                    _ => is_effect,
+                    _ => is_effect && self.proposed_commands().any(|command| causes(command, *by)),
                 };
                 is_step.then(|| StepKind::RegionChanged { region: region.clone(), by: *by })
             }
             FactBody::Started { .. } if !context.call.is_boot => {
-                (is_effect || is_receiver).then_some(StepKind::PeerCreated { region })
+                let is_split_off = is_effect && self.other_region == Some(region);
+                (is_split_off || is_receiver).then_some(StepKind::PeerCreated { region })
             }
             FactBody::PeerRemoved { .. } => {
-                self.removes_peers().then_some(StepKind::PeerDestroyed { region })
+                self.removes_peer_of(store).then_some(StepKind::PeerDestroyed { region })
             }
             FactBody::Raft(RaftFact::RoleChanged { role: Role::Leader, term, .. }) => {
                 let is_own = self.holds_election(context, region);
@@ -164,6 +162,42 @@ impl Tracer {
             }
             _ => None,
         }
+    }
+
+    /// Leaves out the heartbeats and the entries of other operations. Returns `None` if nothing in
+    /// `ready` concerns the request.
+    fn own_part_of(
+        &self,
+        context: &Context<'_>,
+        region: RegionId,
+        ready: &ReadyReport,
+    ) -> Option<ReadyReport> {
+        let traced = || self.entries.iter().filter(|entry| entry.region == region);
+        let is_own = |at: &LogPosition| traced().any(|entry| entry.at == *at);
+        let mut own = ready.clone();
+        own.entries.retain(is_own);
+        own.committed.retain(is_own);
+        if !self.snapshot_receivers.contains(&context.call.store) {
+            own.snapshot = None;
+        }
+        let saves = !own.entries.is_empty() || own.snapshot.is_some();
+        if !saves && own.committed.is_empty() {
+            return None;
+        }
+
+        // The report has only the kinds of the messages. An append can also be a heartbeat.
+        let sent = context.call.output.messages.iter();
+        let appends = sent.filter(|message| traced().any(|entry| entry.is_carried_by(message)));
+        let (appends, acknowledgments) = if saves { (appends.count(), 1) } else { (0, 0) };
+        for kinds in [&mut own.messages, &mut own.messages_after_persist] {
+            let first = |wanted, count| {
+                kinds.iter().copied().filter(move |kind| *kind == wanted).take(count)
+            };
+            *kinds = first(MessageKind::Append, appends)
+                .chain(first(MessageKind::AppendResponse, acknowledgments))
+                .collect();
+        }
+        Some(own)
     }
 
     /// The commands of the entries that have been proposed for the request.
@@ -178,14 +212,11 @@ impl Tracer {
         self.proposed_commands().any(|command| matches!(command, EntrySummary::Compact { .. }))
     }
 
-    pub(super) fn removes_peers(&self) -> bool {
-        self.proposed_commands().any(|command| {
-            matches!(
-                command,
-                EntrySummary::Remove(_)
-                    | EntrySummary::LeaveJoint
-                    | EntrySummary::CommitMerge { .. }
-            )
+    pub(super) fn removes_peer_of(&self, store: StoreId) -> bool {
+        self.proposed_commands().any(|command| match command {
+            EntrySummary::Remove(removed) => *removed == store,
+            EntrySummary::LeaveJoint | EntrySummary::CommitMerge { .. } => true,
+            _ => false,
         })
     }
 
@@ -209,6 +240,23 @@ impl Tracer {
                 matches!(command, EntrySummary::Split { new_region, .. } if *new_region == region)
             }),
         }
+    }
+}
+
+/// Whether applying `command` can change a region in this way.
+const fn causes(command: &EntrySummary, change: RegionChange) -> bool {
+    match command {
+        EntrySummary::Split { .. } => matches!(change, RegionChange::Split),
+        EntrySummary::PrepareMerge { .. } => matches!(change, RegionChange::PrepareMerge),
+        EntrySummary::CommitMerge { .. } => matches!(change, RegionChange::CommitMerge),
+        EntrySummary::RollbackMerge => matches!(change, RegionChange::RollbackMerge),
+        EntrySummary::AddVoter(_)
+        | EntrySummary::AddLearner(_)
+        | EntrySummary::Remove(_)
+        | EntrySummary::EnterJoint
+        | EntrySummary::LeaveJoint
+        | EntrySummary::ConfChange => matches!(change, RegionChange::Membership),
+        _ => false,
     }
 }
 

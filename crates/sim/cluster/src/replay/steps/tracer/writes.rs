@@ -2,23 +2,28 @@
 
 use frames::steps::{StepKind, WritePurpose};
 use types::{
-    id::{Cycle, RegionId},
+    id::{RegionId, StoreId},
     io::Input,
-    raft::EntryKind,
+    raft::{Entry, EntryKind},
 };
 
 use super::{Context, Tracer};
-use crate::replay::steps::rows::{RegionWrite, describe_write};
+use crate::replay::steps::rows::{RegionWrite, Share, describe_write};
 
 impl Tracer {
-    /// Adds a step if one of the request's transactions has completed, and returns its number.
-    pub(super) fn on_durable(&mut self, context: &Context<'_>) -> Option<Cycle> {
+    /// Adds a step if one of the request's transactions has completed, and returns whether it has.
+    pub(super) fn on_durable(&mut self, context: &Context<'_>) -> bool {
         let store = context.call.store;
-        let &(cycle, purpose) = self.writes.get(&store)?;
-        context.call.inputs.iter().find(|delivered| delivered.input == Input::Durable(cycle))?;
-        self.writes.remove(&store);
-        self.add(context, StepKind::Durable { cycle, purpose });
-        Some(cycle)
+        let Some(&(cycle, purpose)) = self.writes.get(&store) else {
+            return false;
+        };
+        let inputs = &context.call.inputs;
+        let is_durable = inputs.iter().any(|delivered| delivered.input == Input::Durable(cycle));
+        if is_durable {
+            self.writes.remove(&store);
+            self.add(context, StepKind::Durable { purpose });
+        }
+        is_durable
     }
 
     /// Adds a step if the store begins a transaction for the request.
@@ -26,59 +31,86 @@ impl Tracer {
         let Some(write) = &context.call.output.write else {
             return;
         };
-        let store = context.call.store;
         let disk = context.machine.disk();
-        let mut found = None;
-        for region in self.regions() {
-            let purpose = self.purpose_of(context, region, &RegionWrite::new(write, disk, region));
-            found = found.or(purpose);
-        }
-        if let Some(purpose) = found {
-            self.writes.insert(store, (write.cycle, purpose));
-            let batch = describe_write(write, disk, purpose, self.command.as_ref());
+        let shares: Vec<Share> = self
+            .regions()
+            .filter_map(|region| {
+                self.share_of(context, region, &RegionWrite::new(write, disk, region))
+            })
+            .collect();
+        if let Some(&Share { purpose, .. }) = shares.first() {
+            self.writes.insert(context.call.store, (write.cycle, purpose));
+            let batch = describe_write(write, disk, purpose, &shares);
             self.add(context, StepKind::Write(Box::new(batch)));
         }
     }
 
     /// What a transaction does for the request in `region`, if anything.
-    fn purpose_of(
+    fn share_of(
         &mut self,
         context: &Context<'_>,
         region: RegionId,
         write: &RegionWrite,
-    ) -> Option<WritePurpose> {
+    ) -> Option<Share> {
         let store = context.call.store;
-        let mut logs_entry = false;
+        let mut logged = Vec::new();
+        let mut requests = Vec::new();
         let mut flushes_entry = false;
         for entry in self.entries.iter_mut().filter(|entry| entry.region == region) {
             if write.entries.iter().any(|written| written.position() == entry.at) {
                 entry.on_log_write(store);
-                logs_entry = true;
+                logged.push(entry.at);
             }
-            flushes_entry |= write.applied.is_some_and(|applied| entry.on_flush(store, applied));
+            if write.applied.is_some_and(|applied| entry.on_flush(store, applied)) {
+                flushes_entry = true;
+                requests.extend(entry.request.clone());
+            }
         }
 
         let purpose = write.purpose()?;
-        let is_receiver = self.snapshot_receivers.contains(&store);
         let is_election = self.holds_election(context, region)
             && write.entries.iter().all(|entry| entry.kind == EntryKind::NoOp);
         let is_own = match purpose {
-            WritePurpose::Chunks | WritePurpose::Clear | WritePurpose::Install => is_receiver,
-            WritePurpose::Region => {
-                is_receiver || is_election || (flushes_entry && self.command.is_none())
+            WritePurpose::Chunks | WritePurpose::Clear | WritePurpose::Install => {
+                self.snapshot_receivers.contains(&store)
             }
-            WritePurpose::Destroy => self.removes_peers(),
+            WritePurpose::Region => {
+                self.awaits_snapshot(store)
+                    || is_election
+                    || (flushes_entry && self.changes_region(store))
+            }
+            WritePurpose::Destroy => self.removes_peer_of(store),
             WritePurpose::Compaction => flushes_entry && self.compacts(),
-            WritePurpose::Vote => is_receiver || is_election,
+            WritePurpose::Vote => self.awaits_snapshot(store) || is_election,
             WritePurpose::Log => is_election,
             WritePurpose::Apply => is_election && !write.has_data,
         };
-        if is_own {
-            Some(purpose)
-        } else if logs_entry {
-            Some(WritePurpose::Log)
+        let purpose = if is_own {
+            purpose
+        } else if !logged.is_empty() {
+            WritePurpose::Log
+        } else if flushes_entry {
+            WritePurpose::Apply
         } else {
-            flushes_entry.then_some(WritePurpose::Apply)
+            return None;
+        };
+        if is_election {
+            logged.extend(write.entries.iter().map(Entry::position));
         }
+        Some(Share {
+            region,
+            purpose,
+            has_apply_state: is_own || flushes_entry,
+            has_other_entries: write.entries.len() > logged.len(),
+            logged,
+            requests,
+        })
+    }
+
+    /// Whether one of the request's entries has changed a region on `store`.
+    fn changes_region(&self, store: StoreId) -> bool {
+        self.steps.iter().any(|step| {
+            step.store == Some(store) && matches!(step.kind, StepKind::RegionChanged { .. })
+        })
     }
 }

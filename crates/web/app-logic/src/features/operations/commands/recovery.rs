@@ -55,10 +55,8 @@ mod tests {
 
     use super::*;
     use crate::{
-        Model, Overlay,
-        commands::tests::open_page,
-        features::operations::{commands::voters::change_voters_action, recovery::outage_text},
-        fixtures::frame,
+        Model, Overlay, commands::tests::open_page,
+        features::operations::commands::voters::change_voters_action, fixtures::frame,
         text::english,
     };
 
@@ -116,14 +114,5 @@ mod tests {
             change_voters_action(&model.session, &model.stage),
             Err(DisabledReason::VotersGone)
         );
-    }
-
-    #[test]
-    fn outage_says_whether_a_restart_helps() {
-        let describe =
-            |is_permanent| text(&outage_text(&page_with_outage(is_permanent, None).session));
-        assert!(describe(true).contains("cannot recover by itself"));
-        assert!(describe(true).contains("S1, S2"));
-        assert!(describe(false).contains("Restart"));
     }
 }

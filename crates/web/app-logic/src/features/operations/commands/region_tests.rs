@@ -47,6 +47,7 @@ fn frame_with_two_regions() -> Frame {
             size: Some(2_048),
             learners: Vec::new(),
             is_frozen: false,
+            replicas: Vec::new(),
             joint: None,
         })
         .collect();

@@ -116,6 +116,7 @@ mod tests {
             size: None,
             learners: Vec::new(),
             is_frozen: false,
+            replicas: Vec::new(),
             joint,
         }];
         frame

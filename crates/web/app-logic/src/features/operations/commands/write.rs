@@ -3,26 +3,50 @@
 use frames::{action::Action, permission::Permission};
 use types::store::{Command, Region};
 
-use crate::{Model, Msg, cluster::split_keys::default_split_key, commands::Definition};
+use crate::{
+    Model, Msg,
+    cluster::split_keys::default_split_key,
+    commands::{Definition, DisabledReason, StoreCommand},
+    features::stage::{NetworkMsg, Pick, Tool},
+};
 
 /// The keys that successive writes use.
 const KEYS: &str = "xyzabcdefghijklmnopqrstuvw";
 
 pub(crate) static CLIENT_COMMANDS: &[&Definition] = &[&WRITE];
 
-/// Puts `x = 1`, then `y = 2`, and so on.
+/// Puts `x = 1`, then `y = 2`, and so on. With several leaders, asks for one first.
 pub static WRITE: Definition = Definition {
     id: "write",
     allowed_by: Some(Permission::Client),
     icon: "append",
     label: "operation-write",
     ..Definition::new(|model, ()| {
-        let number = next_number(model);
-        let command =
-            Command::put(key(model.cluster().shown_region()?, number), number.to_string());
-        Ok(Msg::Act(Action::Submit { command, via: None }))
+        if model.cluster().leaders().count() > 1 {
+            return Ok(NetworkMsg::SelectTool(Tool::Pick(Pick::Write)).into());
+        }
+        Ok(Msg::Act(Action::Submit { command: next_write(model)?, via: None }))
     })
 };
+
+/// Sends the next write to one of several stores that act as the leader.
+pub static WRITE_TO: StoreCommand = StoreCommand {
+    id: "write-to",
+    allowed_by: Some(Permission::Client),
+    icon: "append",
+    label: "operation-write",
+    ..Definition::new(|model, store| {
+        if !model.cluster().leaders().any(|leader| leader.id == store) {
+            return Err(DisabledReason::NotLeader);
+        }
+        Ok(Msg::Act(Action::Submit { command: next_write(model)?, via: Some(store) }))
+    })
+};
+
+fn next_write(model: &Model) -> Result<Command, DisabledReason> {
+    let number = next_number(model);
+    Ok(Command::put(key(model.cluster().shown_region()?, number), number.to_string()))
+}
 
 /// The number after the value of the latest put, or 1 if there is no such number.
 fn next_number(model: &Model) -> usize {

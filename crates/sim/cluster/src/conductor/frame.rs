@@ -24,6 +24,13 @@ impl Conductor {
     pub fn frame(&mut self) -> Frame {
         let (facts, facts_skipped) = self.projection.take_facts();
         let regions = self.projection.region_frames();
+        let region = self.projection.shown_region().unwrap_or(&self.region).clone();
+        let shown = regions.iter().find(|frame| frame.region.id == region.id);
+        let data = self.projection.data_table(&region, shown.map_or(&[], |frame| &frame.replicas));
+        let messages = self.message_frames();
+        let reaches =
+            |from, to| self.is_up(from) && self.is_up(to) && !self.network.is_cut(from, to);
+        let snapshots = self.projection.snapshot_frames(&messages, &reaches);
         Frame {
             event: self.event,
             now: self.now,
@@ -34,12 +41,16 @@ impl Conductor {
                 ..Pace::default()
             },
             settings: self.settings,
-            region: self.projection.shown_region().unwrap_or(&self.region).clone(),
+            latest_action: self.projection.action_report(region.id),
+            region_events: self.projection.region_events(region.id),
+            region,
             recovery: self.recovery_frame(&regions),
             regions,
             scheduler: self.scheduler_status(),
             stores: self.store_ids().into_iter().map(|id| self.store_frame(id)).collect(),
-            messages: self.message_frames(),
+            data,
+            snapshots,
+            messages,
             lost: self.projection.recently_lost_messages(self.now),
             cut: self.network.partition_groups().to_vec(),
             blocked: self.network.blocked_links(),
@@ -57,6 +68,9 @@ impl Conductor {
                 ..Checks::default()
             },
             arrived: self.projection.take_arrived_messages(),
+            delivered: self
+                .deliveries
+                .in_region(self.projection.shown_region().unwrap_or(&self.region).id),
             client_messages: self.actors.client_messages(self.now).collect(),
             scheduler_commands: self.actors.scheduler_commands().cloned().collect(),
             damage: self.damage_frame(),

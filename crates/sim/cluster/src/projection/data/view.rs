@@ -1,0 +1,129 @@
+//! Builds the data in a frame.
+
+use std::collections::BTreeSet;
+
+use bytes::Bytes;
+use frames::{
+    DataRow, DataTable, MAX_REGIONS_WITH_PAIRS, MAX_TABLE_KEYS, MessageFrame, ReplicaFrame,
+    SnapshotFrame,
+};
+use types::{
+    data::{DataKey, MAX_SUMMARY_PAIRS},
+    id::{RegionId, StoreId},
+    raft::MessageKind,
+    store::Region,
+};
+
+use super::{Projection, ReplicaData, StoreData};
+use crate::projection::waiting::Reachability;
+
+impl Projection {
+    /// The replicas of one of `region_count` regions.
+    pub(in crate::projection) fn replica_frames(
+        &self,
+        region: RegionId,
+        region_count: usize,
+    ) -> Vec<ReplicaFrame> {
+        let pairs = if region_count <= MAX_REGIONS_WITH_PAIRS { MAX_SUMMARY_PAIRS } else { 0 };
+        let stores = self.data.stores.iter();
+        stores.filter_map(|(store, data)| self.replica_frame(region, *store, data, pairs)).collect()
+    }
+
+    fn replica_frame(
+        &self,
+        region: RegionId,
+        store: StoreId,
+        store_data: &StoreData,
+        pairs: usize,
+    ) -> Option<ReplicaFrame> {
+        let data = Some(store_data.replicas.get(&region)?.keys.summary(pairs));
+        if !store_data.is_running {
+            let standing = store_data.disk.peers.get(&region)?.standing;
+            let applied = store_data.disk.applied(region);
+            return Some(ReplicaFrame { store, role: None, standing, applied, data });
+        }
+        let peer = self.regions.get(&region)?.peers.get(&store)?;
+        Some(ReplicaFrame {
+            store,
+            role: Some(peer.frame.role),
+            standing: peer.standing(),
+            applied: peer.frame.applied,
+            data,
+        })
+    }
+
+    /// The data of `region`, which has the replicas `frames`.
+    pub(crate) fn data_table(&self, region: &Region, frames: &[ReplicaFrame]) -> Option<DataTable> {
+        if self.data.is_ignored {
+            return None;
+        }
+        let mut replicas: Vec<(&ReplicaFrame, &ReplicaData)> = frames
+            .iter()
+            .filter_map(|frame| {
+                Some((frame, self.data.stores.get(&frame.store)?.replicas.get(&region.id)?))
+            })
+            .collect();
+        replicas.sort_by_key(|(frame, _)| std::cmp::Reverse(frame.applied));
+        let by_progress: Vec<&ReplicaData> = replicas.iter().map(|(_, data)| *data).collect();
+
+        let mut table = key_window(region, &by_progress);
+        table.median = by_progress
+            .first()
+            .and_then(|newest| newest.keys.within(&region.start, &region.end).median());
+        table.rows = replicas
+            .iter()
+            .map(|(frame, data)| DataRow {
+                store: frame.store,
+                values: table.keys.iter().map(|key| data.keys.get(key).cloned()).collect(),
+            })
+            .collect();
+        table.rows.sort_by_key(|row| row.store);
+        Some(table)
+    }
+
+    /// The snapshots that one of `messages` carries, or that their receivers are working on.
+    pub(crate) fn snapshot_frames(
+        &self,
+        messages: &[MessageFrame],
+        reaches: Reachability<'_>,
+    ) -> Vec<SnapshotFrame> {
+        let is_active = |snapshot: &&SnapshotFrame| {
+            let SnapshotFrame { region, from, to, last, .. } = **snapshot;
+            let is_in_flight = messages.iter().any(|message| {
+                matches!(message.kind, MessageKind::Snapshot | MessageKind::Chunk)
+                    && (message.region, message.from, message.to) == (region, from, to)
+            });
+            let receiver = self.regions.get(&region).and_then(|view| view.peers.get(&to));
+            let is_received = receiver.is_some_and(|peer| {
+                let is_installing = peer.frame.truncated.index == last && reaches(to, to);
+                let is_fetching = peer.offered_snapshot && reaches(from, to);
+                peer.frame.applied < last && (is_installing || is_fetching)
+            });
+            is_in_flight || is_received
+        };
+        self.data.snapshots.values().filter(is_active).cloned().collect()
+    }
+}
+
+/// A table without rows, whose keys are the region's first ones, or else those that end with the
+/// key that was written last. The most advanced replica comes first in `replicas`.
+fn key_window(region: &Region, replicas: &[&ReplicaData]) -> DataTable {
+    let last_written = replicas
+        .iter()
+        .find_map(|replica| replica.last_written.as_ref())
+        .filter(|written| region.contains(&written.key));
+    let anchor: &Bytes = last_written.map_or(&region.start, |written| &written.key);
+    let nearby: BTreeSet<DataKey> = replicas
+        .iter()
+        .flat_map(|replica| replica.keys.around(anchor, MAX_TABLE_KEYS + 1))
+        .filter(|key| region.contains(&key.key))
+        .collect();
+    let up_to_written = last_written.map_or(0, |written| nearby.range(..=written).count());
+    let skipped = up_to_written.saturating_sub(MAX_TABLE_KEYS);
+    DataTable {
+        has_earlier: skipped > 0,
+        has_later: nearby.len() > skipped + MAX_TABLE_KEYS,
+        keys: nearby.into_iter().skip(skipped).take(MAX_TABLE_KEYS).collect(),
+        ..DataTable::default()
+    }
+}

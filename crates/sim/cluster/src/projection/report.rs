@@ -1,0 +1,194 @@
+//! Keeps the latest action, the state before it, and the notable events since.
+//!
+//! None of this depends on the displayed region or on when frames are taken, so a replay reproduces
+//! it.
+
+use std::mem::discriminant;
+
+use frames::{
+    ActionReport, BeforeAction, EFFECT_WINDOW_US, MAX_OVERWRITTEN_ENTRIES, OverwrittenEntry,
+    PeerBefore, RegionEvent, RegionEventKind, RegionFrame, SnapshotNeed, StoreFrame,
+    action::Action,
+};
+use types::{
+    admin::AdminId,
+    id::{OperationId, RegionId, StoreId},
+    raft::{LogIndex, LogPosition, RaftFact, Role},
+    sorted::SortedMap,
+    time::VirtualTime,
+    view::{Fact, FactBody, RegionChange},
+};
+
+use super::{PeerProjection, Projection};
+
+#[derive(Debug, Clone, Default)]
+pub(super) struct Reports {
+    latest: Option<LatestAction>,
+    events: SortedMap<RegionId, Vec<RegionEvent>>,
+}
+
+#[derive(Debug, Clone)]
+struct LatestAction {
+    action: Action,
+    at: VirtualTime,
+    request: Option<AdminId>,
+    operation: Option<OperationId>,
+    /// The state of all regions before the action, because the user can display any of them later.
+    regions: Vec<RegionFrame>,
+    peers: Vec<(RegionId, PeerBefore)>,
+    cut: Vec<Vec<StoreId>>,
+}
+
+impl Projection {
+    /// Starts the report on an action that is about to take effect.
+    pub(crate) fn on_action(&mut self, action: Action, at: VirtualTime, cut: &[Vec<StoreId>]) {
+        let peers = self.current_views().flat_map(|view| {
+            view.peers.values().filter_map(|peer| {
+                let before = PeerBefore::new(&peer.frame, peer.region.as_ref()?.epoch)?;
+                Some((view.region.id, before))
+            })
+        });
+        let latest = LatestAction {
+            action,
+            at,
+            request: None,
+            operation: None,
+            regions: self.region_frames(),
+            peers: peers.collect(),
+            cut: cut.to_vec(),
+        };
+        self.reports = Reports { latest: Some(latest), events: SortedMap::new() };
+    }
+
+    /// Records the administrative request that carries out the latest action.
+    pub(crate) const fn on_action_request(&mut self, request: AdminId) {
+        if let Some(latest) = &mut self.reports.latest {
+            latest.request = Some(request);
+        }
+    }
+
+    /// Records the client operation that the latest action has submitted.
+    pub(crate) const fn on_action_operation(&mut self, operation: OperationId) {
+        if let Some(latest) = &mut self.reports.latest {
+            latest.operation = Some(operation);
+        }
+    }
+
+    /// The report on the latest action, for a frame that displays `shown`.
+    pub(crate) fn action_report(&self, shown: RegionId) -> Option<ActionReport> {
+        let latest = self.reports.latest.as_ref()?;
+        let region = latest.action.region().unwrap_or(shown);
+        let peers = latest.peers.iter().filter(|(of, _)| *of == region).map(|(_, peer)| *peer);
+        let is_election = |event: &RegionEvent| {
+            event.kind == RegionEventKind::Elected && event.at.since(latest.at) <= EFFECT_WINDOW_US
+        };
+        let other_elections = latest
+            .regions
+            .iter()
+            .map(|before| before.region.id)
+            .filter(|other| *other != region && self.events_of(*other).iter().any(is_election));
+        Some(ActionReport {
+            action: latest.action.clone(),
+            at: latest.at,
+            region,
+            request: latest.request,
+            operation: latest.operation,
+            before: BeforeAction {
+                region: latest.regions.iter().find(|before| before.region.id == region).cloned(),
+                peers: peers.collect(),
+                cut: latest.cut.clone(),
+            },
+            other_elections: other_elections.collect(),
+        })
+    }
+
+    /// The events of `shown`, and those of the region that the latest action targets.
+    pub(crate) fn region_events(&self, shown: RegionId) -> Vec<RegionEvent> {
+        let target = self.reports.latest.as_ref().and_then(|latest| latest.action.region());
+        let regions = target.into_iter().filter(|target| *target != shown).chain([shown]);
+        regions.flat_map(|region| self.events_of(region)).cloned().collect()
+    }
+
+    fn events_of(&self, region: RegionId) -> &[RegionEvent] {
+        self.reports.events.get(&region).map_or(&[], Vec::as_slice)
+    }
+
+    /// Keeps `fact` if it is notable. The view must not reflect the fact yet.
+    pub(super) fn record_event(&mut self, store: StoreId, at: VirtualTime, fact: &Fact) {
+        let Some(kind) = self.event_kind(store, fact) else {
+            return;
+        };
+        let events = self.reports.events.entry(fact.region).or_default();
+        events.retain(|old| old.store != store || discriminant(&old.kind) != discriminant(&kind));
+        events.push(RegionEvent { region: fact.region, store, at, kind });
+    }
+
+    fn event_kind(&mut self, store: StoreId, fact: &Fact) -> Option<RegionEventKind> {
+        Some(match &fact.body {
+            FactBody::Raft(RaftFact::RoleChanged { role: Role::Leader, .. }) => {
+                RegionEventKind::Elected
+            }
+            FactBody::Raft(RaftFact::Compacted { to }) => {
+                RegionEventKind::Compacted { to: to.index }
+            }
+            FactBody::Raft(RaftFact::SnapshotRestored { last, .. }) => {
+                let need = self.snapshot_need(fact.region, store);
+                RegionEventKind::SnapshotInstalled { index: last.index, need }
+            }
+            FactBody::Raft(RaftFact::ConflictsDeleted { from }) => {
+                let entries = self.entries_from(fact.region, store, *from)?;
+                RegionEventKind::Overwritten { entries }
+            }
+            FactBody::PeerRemoved { .. } => RegionEventKind::PeerDestroyed,
+            FactBody::RegionChanged { region, by, .. } => {
+                // Every peer reports the change, and one that catches up does so much later.
+                let is_known = self
+                    .newest_region(region.id)
+                    .is_some_and(|known| !known.peers.is_empty() && known.epoch >= region.epoch);
+                match by {
+                    _ if is_known => return None,
+                    RegionChange::Split => RegionEventKind::Split,
+                    RegionChange::Membership => RegionEventKind::MembersChanged,
+                    RegionChange::CommitMerge => RegionEventKind::Merged,
+                    RegionChange::RollbackMerge => RegionEventKind::MergeRolledBack,
+                    RegionChange::Snapshot
+                    | RegionChange::PrepareMerge
+                    | RegionChange::Recovery => return None,
+                }
+            }
+            _ => return None,
+        })
+    }
+
+    fn snapshot_need(&self, region: RegionId, store: StoreId) -> Option<SnapshotNeed> {
+        let view = self.regions.get(&region)?;
+        let Some(replica) = view.peers.get(&store).and_then(PeerProjection::replica) else {
+            return Some(SnapshotNeed::NewReplica);
+        };
+        let compacted = view.leader()?.truncated.index;
+        (replica.frame.commit < compacted).then_some(SnapshotNeed::Compacted(compacted))
+    }
+
+    /// The first entries that the peer on `store` has at `from` or later.
+    fn entries_from(
+        &mut self,
+        region: RegionId,
+        store: StoreId,
+        from: LogIndex,
+    ) -> Option<Vec<OverwrittenEntry>> {
+        let peer = &self.regions.get(&region)?.peers.get(&store)?.frame;
+        let entries = peer.entries.iter().filter(|entry| entry.index >= from);
+        let mut tail = StoreFrame {
+            id: store,
+            generation: peer.generation,
+            entries: entries.take(MAX_OVERWRITTEN_ENTRIES).copied().collect(),
+            ..StoreFrame::default()
+        };
+        tail.summaries = self.summaries(region, &tail);
+        let overwritten = tail.entries.iter().map(|entry| OverwrittenEntry {
+            position: LogPosition { index: entry.index, term: entry.term },
+            summary: tail.summary(entry.index).cloned(),
+        });
+        Some(overwritten.collect())
+    }
+}

@@ -1,0 +1,152 @@
+//! The phases of an administrative request that is in progress.
+
+use frames::{
+    EntrySummary, OperationState, RegionFrame, SchedulerCommandKind, StoreFrame, action::Action,
+};
+use types::{
+    id::StoreId,
+    raft::LogIndex,
+    scheduler::{OperatorRequest, OperatorStep},
+    store::AdminCommand,
+};
+
+use super::{
+    Caption,
+    leadership::{Leadership, Quorum, find_store},
+    report::Report,
+    scheduler::describe_step,
+    snapshot, store_message,
+};
+use crate::text::{Message, format::join_stores};
+
+impl Report<'_> {
+    /// The title says what the request will do, and the details say how far it has come.
+    pub(super) fn describe_progress(self, leadership: Leadership<'_>) -> Caption {
+        let leader = leadership.leader().filter(|_| self.is_region_shown());
+        let caption = self.describe_goal();
+        if let Some(transfer) = snapshot::describe_transfer(self.frame) {
+            if self.snapshot_receiver().is_some() {
+                return caption.detail(Message::new("caption-snapshot-under-way"));
+            }
+            return caption.detail(transfer.title).details(transfer.details);
+        }
+        let replication = leader.and_then(|leader| {
+            let index = self.uncommitted_entry(leader)?;
+            Some(self.describe_replication(leader, index))
+        });
+        match replication {
+            Some(sentences) => caption.details(sentences),
+            None => caption.detail(self.describe_wait()),
+        }
+    }
+
+    fn describe_goal(self) -> Caption {
+        let on = |key, store: StoreId| self.message(key).with("store", store.to_string());
+        let merging = |target: String| self.message("caption-merging").with("target", target);
+        let title = match self.action() {
+            Action::Admin { store, request } => match &request.command {
+                AdminCommand::CompactLog { .. } => store_message("caption-compacting", *store),
+                AdminCommand::SendSnapshot { .. } => {
+                    let receiver = self.snapshot_receiver().unwrap_or_default();
+                    snapshot::describe_sending(*store, receiver)
+                }
+                AdminCommand::AddVoter { store } => on("caption-joining", *store),
+                AdminCommand::ChangeVoters { voters } => {
+                    self.message("caption-changing-voters").with("new", join_stores(voters, " "))
+                }
+                AdminCommand::Step(OperatorStep::RemovePeer { peer }) => {
+                    on("caption-leaving", peer.store)
+                }
+                AdminCommand::Step(OperatorStep::Split { .. }) => self.message("caption-splitting"),
+                AdminCommand::Step(OperatorStep::Merge { target }) => merging(target.to_string()),
+                _ => return self.describe_request(),
+            },
+            Action::Operator { request } => match request {
+                OperatorRequest::AddPeer { store, .. } => on("caption-joining", *store),
+                OperatorRequest::RemovePeer { store, .. } => on("caption-leaving", *store),
+                OperatorRequest::MovePeer { from, to, .. } => {
+                    on("caption-scheduler-moving", *to).with("from", from.to_string())
+                }
+                OperatorRequest::TransferLeader { to, .. } => {
+                    on("caption-scheduler-transferring", *to)
+                }
+                OperatorRequest::Split { .. } => self.message("caption-splitting"),
+                OperatorRequest::Merge { target, .. } => merging(target.to_string()),
+                _ => return self.describe_request(),
+            },
+            Action::Recover { .. } => self.message("caption-recovering"),
+            _ => return self.describe_request(),
+        };
+        Caption::new(title)
+    }
+
+    /// The index of the entry that the request is waiting for, if the leader has appended it.
+    fn uncommitted_entry(self, leader: &StoreFrame) -> Option<LogIndex> {
+        let is_snapshot = self.snapshot_receiver().is_some();
+        let (index, _) = leader.summaries.iter().find(|(index, summary)| {
+            let is_relevant = match summary {
+                EntrySummary::NoOp => is_snapshot,
+                EntrySummary::Put { .. }
+                | EntrySummary::Delete { .. }
+                | EntrySummary::Append { .. }
+                | EntrySummary::CompareAndSet { .. }
+                | EntrySummary::Get { .. }
+                | EntrySummary::Scan { .. }
+                | EntrySummary::Batch { .. } => false,
+                _ => !is_snapshot,
+            };
+            is_relevant && *index > leader.commit
+        })?;
+        Some(*index)
+    }
+
+    fn describe_replication(self, leader: &StoreFrame, index: LogIndex) -> Vec<Message> {
+        let quorum = Quorum::new(self.frame, leader);
+        let saved = quorum.count(|voter| {
+            find_store(self.frame, voter).is_some_and(|store| store.has_persisted(leader, index))
+        });
+        let entry = match self.snapshot_receiver() {
+            Some(receiver) => store_message("caption-snapshot-no-op", receiver),
+            None => Message::new("caption-request-entry").with("index", index.get()),
+        };
+        vec![
+            entry,
+            quorum.message("caption-write-needs"),
+            Message::new("caption-write-saved").with("count", saved),
+        ]
+    }
+
+    /// What the request is waiting for while it has no entry in the log.
+    fn describe_wait(self) -> Message {
+        let step = self.frame.scheduler_commands.iter().rev().find_map(|command| {
+            let SchedulerCommandKind::Step { step, is_automatic: false } = &command.kind else {
+                return None;
+            };
+            let is_current =
+                command.region == self.region_id() && self.frame.is_outstanding(command);
+            is_current.then(|| describe_step(step, command.store))
+        });
+        if let Some(step) = step {
+            return step;
+        }
+        let has_open_write = self.frame.operations.iter().any(|operation| {
+            operation.state == OperationState::Open && operation.command.is_write()
+        });
+        let epoch = |entry: &RegionFrame| entry.region.epoch;
+        let has_changed = self.region().map(epoch) != self.before().region.as_ref().map(epoch);
+        match self.action() {
+            Action::Admin { store, request } => match request.command {
+                AdminCommand::CompactLog { .. } if has_open_write => {
+                    Message::new("caption-compact-after-write")
+                }
+                AdminCommand::SendSnapshot { .. } => Message::new("caption-snapshot-preparing"),
+                AdminCommand::TransferLeader { .. } => Message::new("caption-transfer-rule"),
+                _ if has_changed => Message::new("caption-request-applying"),
+                _ => store_message("caption-request-at-store", *store),
+            },
+            Action::Recover { .. } => Message::new("caption-recovery-rule"),
+            _ if has_changed => Message::new("caption-request-reporting"),
+            _ => Message::new("caption-request-at-scheduler"),
+        }
+    }
+}

@@ -1,0 +1,244 @@
+//! One store's replica of one region, according to that store.
+
+use frames::{Frame, RegionFrame, ReplicaFrame, Standing, action::Action};
+use types::{
+    admin::AdminState,
+    data::DataSummary,
+    id::{RegionId, StoreId},
+    raft::Role,
+    scheduler::OperatorRequest,
+};
+
+use super::{CellDetail, MapColumn};
+use crate::{
+    features::regions::RegionStatus,
+    text::{Arg, Message, data::display_summary, format::format_size},
+};
+
+/// Pairs beyond this many characters are only counted.
+const MAX_CONTENTS_CHARS: usize = 48;
+
+#[derive(Debug, Clone, PartialEq)]
+pub struct MapCell {
+    pub region: RegionId,
+    pub color: usize,
+    pub detail: CellDetail,
+    pub is_shown: bool,
+    pub has_quorum: bool,
+    /// `None` if the store has no replica, and is no member.
+    pub replica: Option<MapReplica>,
+    pub transfer: Option<Transfer>,
+}
+
+#[derive(Debug, Clone, PartialEq)]
+pub struct MapReplica {
+    pub role: ReplicaRole,
+    pub note: Option<CellNote>,
+    /// `None` if the data is unknown or the cell has no room for it, so that writes do not render
+    /// small cells again.
+    pub data: Option<DataSummary>,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, strum::IntoStaticStr)]
+#[strum(serialize_all = "kebab-case")]
+pub enum ReplicaRole {
+    Leader,
+    Follower,
+    Candidate,
+    Learner,
+    /// A member whose store has not initialized the replica yet.
+    Pending,
+    /// The store is down, and its disk has the replica.
+    OnDisk,
+    /// The store is down, and its disk has no readable replica.
+    Missing,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, strum::IntoStaticStr)]
+#[strum(serialize_all = "kebab-case")]
+pub enum CellNote {
+    /// The region has a quorum on another side of the partition.
+    CutOff,
+    Joining,
+    Leaving,
+    /// The replica is no longer a member, but its store has not destroyed it.
+    Removed,
+}
+
+/// A cell's part in sending a snapshot.
+#[derive(Debug, Clone, PartialEq)]
+pub enum Transfer {
+    /// The snapshot crosses this cell.
+    Passing,
+    Receiving {
+        from: StoreId,
+        /// How many rows the sender is below this one. Negative if it is above.
+        rows: isize,
+        contents: DataSummary,
+    },
+}
+
+impl MapCell {
+    pub(super) fn new(
+        frame: &Frame,
+        entry: &RegionFrame,
+        column: &MapColumn,
+        store: StoreId,
+        is_alive: bool,
+    ) -> Self {
+        let found = entry.replica_on(store);
+        let is_member = entry.region.peer_on(store).is_some();
+        let role = match found {
+            Some(replica) => Some(ReplicaRole::of(replica)),
+            None if is_member && is_alive => Some(ReplicaRole::Pending),
+            None if is_member => Some(ReplicaRole::Missing),
+            None => None,
+        };
+        let is_cut_off = column.quorum_side.as_ref().is_some_and(|side| !side.contains(&store));
+        let note = match found.map(|replica| replica.standing) {
+            None | Some(Standing::Uninitialized) => None,
+            Some(_) if !is_member => Some(CellNote::Removed),
+            Some(_) if is_cut_off && is_alive => Some(CellNote::CutOff),
+            Some(Standing::Joining) => Some(CellNote::Joining),
+            Some(Standing::Leaving) => Some(CellNote::Leaving),
+            Some(_) if is_asked_to_leave(frame, column.region, store) => Some(CellNote::Leaving),
+            Some(Standing::Voter | Standing::Learner) => None,
+        };
+        let data = match (found.and_then(|replica| replica.data.as_ref()), column.detail) {
+            (Some(data), CellDetail::Keys) => Some(data.clone()),
+            (Some(data), CellDetail::Count) => Some(DataSummary { first: Vec::new(), ..*data }),
+            _ => None,
+        };
+        Self {
+            region: column.region,
+            color: column.color,
+            detail: column.detail,
+            is_shown: column.is_shown,
+            has_quorum: column.status != RegionStatus::NoQuorum,
+            replica: role.map(|role| MapReplica { role, note, data }),
+            transfer: Transfer::at(frame, column.region, store),
+        }
+    }
+
+    /// Everything that the cell shows, in words.
+    #[must_use]
+    pub fn description(&self, store: StoreId) -> Message {
+        let mut parts: Vec<Arg> = Vec::new();
+        match &self.replica {
+            Some(replica) => {
+                parts.push(replica.role.name().into());
+                parts.extend(replica.note.map(|note| note.name().into()));
+                parts.extend(replica.data.as_ref().map(describe_contents));
+            }
+            None => parts.push(Message::new("role-none").into()),
+        }
+        if let Some(Transfer::Receiving { from, contents, .. }) = &self.transfer {
+            let snapshot = Message::new("map-snapshot")
+                .with("store", from.to_string())
+                .with("contents", describe_contents(contents));
+            parts.push(snapshot.into());
+        }
+        Message::new("map-cell")
+            .with("region", self.region.to_string())
+            .with("store", store.to_string())
+            .with("details", Arg::join("map-list", parts))
+    }
+}
+
+/// The pairs, if the frame has all of them, and otherwise their number and size.
+#[must_use]
+pub fn describe_contents(data: &DataSummary) -> Arg {
+    if data.keys == 0 {
+        Message::new("map-empty").into()
+    } else if data.first.len() as u64 == data.keys {
+        display_summary(data, MAX_CONTENTS_CHARS).into()
+    } else {
+        Message::new("map-contents")
+            .with("count", data.keys)
+            .with("size", format_size(data.bytes))
+            .into()
+    }
+}
+
+/// Whether a request to move or remove this replica is in progress.
+fn is_asked_to_leave(frame: &Frame, replica_of: RegionId, replica_on: StoreId) -> bool {
+    frame.admin.iter().filter(|request| request.state == AdminState::Pending).any(|request| {
+        matches!(
+            request.action,
+            Action::Operator {
+                request: OperatorRequest::MovePeer { region, from: store, .. }
+                    | OperatorRequest::RemovePeer { region, store },
+            } if region == replica_of && store == replica_on
+        )
+    })
+}
+
+impl ReplicaRole {
+    const fn of(replica: &ReplicaFrame) -> Self {
+        match (replica.role, replica.standing) {
+            (None, _) => Self::OnDisk,
+            (Some(_), Standing::Uninitialized) => Self::Pending,
+            (Some(Role::Leader), _) => Self::Leader,
+            (Some(Role::Candidate | Role::PreCandidate), _) => Self::Candidate,
+            (Some(Role::Follower), Standing::Learner) => Self::Learner,
+            (Some(Role::Follower), _) => Self::Follower,
+        }
+    }
+
+    #[must_use]
+    pub fn name(self) -> Message {
+        match self {
+            Self::Leader => Message::new("role-leader"),
+            Self::Follower => Message::new("role-follower"),
+            Self::Candidate => Message::new("role-candidate"),
+            Self::Learner => Message::new("role-learner"),
+            Self::Pending => Message::new("map-pending"),
+            Self::OnDisk => Message::new("map-on-disk"),
+            Self::Missing => Message::new("map-missing"),
+        }
+    }
+
+    #[must_use]
+    pub const fn icon(self) -> &'static str {
+        match self {
+            Self::Leader => "crown",
+            Self::Follower => "r-follower",
+            Self::Candidate => "r-candidate",
+            Self::Learner => "r-learner",
+            Self::Pending => "hourglass",
+            Self::OnDisk => "disk",
+            Self::Missing => "x",
+        }
+    }
+}
+
+impl CellNote {
+    #[must_use]
+    pub fn name(self) -> Message {
+        match self {
+            Self::CutOff => Message::new("map-cut-off"),
+            Self::Joining => Message::new("map-joining"),
+            Self::Leaving => Message::new("map-leaving"),
+            Self::Removed => Message::new("map-removed"),
+        }
+    }
+}
+
+impl Transfer {
+    fn at(frame: &Frame, region: RegionId, store: StoreId) -> Option<Self> {
+        if let Some(snapshot) = frame.snapshot_to(region, store) {
+            let row = |id| frame.stores.partition_point(|other| other.id < id).cast_signed();
+            return Some(Self::Receiving {
+                from: snapshot.from,
+                rows: row(snapshot.from) - row(store),
+                contents: snapshot.contents.clone(),
+            });
+        }
+        let is_between = frame.snapshots.iter().any(|snapshot| {
+            snapshot.region == region
+                && snapshot.from.min(snapshot.to) < store
+                && store < snapshot.from.max(snapshot.to)
+        });
+        is_between.then_some(Self::Passing)
+    }
+}

@@ -1,0 +1,14 @@
+//! The region map: stores by regions, with each replica's role and data.
+
+mod bar;
+mod cell;
+mod footer;
+mod grid;
+mod placement;
+mod rows;
+
+pub use self::{
+    bar::{MapBar, StageSwitch},
+    grid::RegionMap,
+    placement::PlacementMenu,
+};
