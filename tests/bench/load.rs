@@ -36,7 +36,7 @@ const SLOW_TIMEOUT: Duration = Duration::from_secs(120);
 /// The pause between two clicks.
 const CLICK_INTERVAL: Duration = Duration::from_millis(250);
 /// The buttons that are clicked in turn. Each redraws the side panel and undoes the other.
-const CLICKED_BUTTONS: [&str; 2] = ["tab-client", "tab-store"];
+const CLICKED_BUTTONS: [&str; 2] = ["tab-data", "tab-store"];
 
 /// Script that starts the floor at `a[0]` writes per second.
 const START_FLOOR: &str = "

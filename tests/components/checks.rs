@@ -94,7 +94,7 @@ async fn stale_read_shows_witness_without_alarm() {
     page.run_ms(500).await;
     page.act(Action::FillDisk { store, full: true }).await;
     page.put("x", "new").await;
-    page.click(&by("tab-client")).await;
+    page.click(&by("tab-data")).await;
     page.click(&by("client-more")).await;
     page.fill(&by("client-key"), "x").await;
     page.fill(&by("client-replica"), &format!("stale-{}", store.get())).await;
@@ -106,7 +106,7 @@ async fn stale_read_shows_witness_without_alarm() {
     assert!(page.text(&by("verdict")).contains("You asked for this"));
     assert_eq!(page.data_attr(&by("check-invariants"), "severity"), "exception");
     assert_eq!(page.text(&by("check-invariants")), "Stale read");
-    page.click(&by("tab-client")).await;
+    page.click(&by("tab-data")).await;
     page.click(&by("operation-details")).await;
     assert!(page.text(&by("operation")).contains("stale read, 0 Raft messages"));
 }

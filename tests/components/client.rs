@@ -19,7 +19,7 @@ async fn send(page: &mut Page, button: &str) -> String {
 
 #[wasm_bindgen_test]
 async fn results_say_what_happened() {
-    let mut page = mount_tab("preset=raft&stores=3", "tab-client").await;
+    let mut page = mount_tab("preset=raft&stores=3", "tab-data").await;
     page.fill(&by("client-key"), "a").await;
     page.fill(&by("client-value"), "1").await;
     assert_eq!(send(&mut page, "client-put").await, "committed at index 2");
@@ -35,7 +35,7 @@ async fn results_say_what_happened() {
 
 #[wasm_bindgen_test]
 async fn form_explains_what_it_rejects() {
-    let mut page = mount_tab("stores=3", "tab-client").await;
+    let mut page = mount_tab("stores=3", "tab-data").await;
     page.click(&by("client-put")).await;
     assert!(page.has_element(&by("client-error")), "the key is empty");
 
@@ -51,7 +51,7 @@ async fn form_explains_what_it_rejects() {
 
 #[wasm_bindgen_test]
 async fn write_that_a_recovery_lost_is_not_shown_as_done() {
-    let mut page = mount_tab("scheduler=off&stores=3", "tab-client").await;
+    let mut page = mount_tab("scheduler=off&stores=3", "tab-data").await;
     let leader = page.wait_for_leader().await;
     let followers = page.followers();
     let groups = vec![vec![leader, followers[0]], vec![followers[1]]];
@@ -64,7 +64,7 @@ async fn write_that_a_recovery_lost_is_not_shown_as_done() {
     }
     page.act(Action::Recover { region: RegionId::new(1) }).await;
     page.run_until(|frame| frame.recovery.reports.first().cloned()).await;
-    page.click(&by("tab-client")).await;
+    page.click(&by("tab-data")).await;
     assert_eq!(page.data_attr(&by("operation"), "state"), "lost");
     assert!(page.text(&by("operation-result")).contains("lost"));
 }

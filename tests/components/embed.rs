@@ -21,7 +21,7 @@ async fn default_figure_has_only_basic_parts() {
 async fn author_opts_in_to_parts() {
     let page = Page::with_leader("embed=1&show=timeline client operations controls").await;
     assert!(!page.has_element("#stage"));
-    for id in ["toolbar", "timeline", "speed-menu", "tab-client"] {
+    for id in ["toolbar", "timeline", "speed-menu", "tab-data"] {
         assert!(page.has_element(&by(id)), "{id} is missing");
     }
 }

@@ -2,25 +2,26 @@
 
 use cluster::{
     HistoryChecker, Recording, Server,
-    replay::{Goal, Playback},
     sim::{Simulation, SimulationConfig},
 };
 use frames::Pace;
 use mutants::RULE_REGISTRIES;
-use protocol::{
-    Answer, DiskKind, FromConductor, Query, QueryError, ReplayJob, ReplayMoment, ReplayResult, Run,
-    ToConductor,
-};
+use protocol::{Answer, DiskKind, FromConductor, Query, QueryError, Run, ToConductor};
 use types::settings::Settings;
 
+use crate::fake_replay::FakeReplay;
+
 /// Answers the page's messages. Scripts are ignored, and so are replay jobs unless `replays` is
-/// set.
+/// set. A copy starts as a new cluster.
 pub(crate) struct FakeConductor {
     pub(crate) sim: Simulation<Server>,
     pub(crate) pace: Pace,
     /// The highest speed that frames report as reached, in thousandths of real time.
     pub(crate) max_permille: u32,
     pub(crate) replays: bool,
+    replay: FakeReplay,
+    /// Whether the cluster is a copy that has yet to report that it is ready.
+    is_continuing: bool,
     history: HistoryChecker,
     is_violated: bool,
 }
@@ -39,6 +40,8 @@ impl FakeConductor {
             pace,
             max_permille: u32::MAX,
             replays: false,
+            replay: FakeReplay::default(),
+            is_continuing: false,
             history: HistoryChecker::new(true),
             is_violated: false,
         }
@@ -48,6 +51,7 @@ impl FakeConductor {
         match message {
             ToConductor::Open { cluster, settings, is_paused, .. } => {
                 *self = Self::new(settings, is_paused);
+                self.is_continuing = cluster.is_branch();
                 return Some(FromConductor::Opened {
                     cluster,
                     resumed: false,
@@ -65,8 +69,13 @@ impl FakeConductor {
                 return Some(FromConductor::Answer { id, result });
             }
             ToConductor::Replay { id, job } if self.replays => {
-                return Some(FromConductor::Replay { id, result: Ok(self.replay(job)?) });
+                let live = Recording::decode(self.sim.recording()).expect("the recording is valid");
+                return Some(FromConductor::Replay { id, result: Ok(self.replay.run(job, live)?) });
             }
+            ToConductor::Watch { id, run } if self.replays => {
+                return Some(FromConductor::Replay { id, result: Ok(self.replay.open(run)) });
+            }
+            ToConductor::EndWatch => self.replay = FakeReplay::default(),
             ToConductor::Run(run) => self.apply_run_command(run),
             ToConductor::Show(region) => self.sim.conductor_mut().select_region(region),
             _ => {}
@@ -83,32 +92,6 @@ impl FakeConductor {
                 return self.apply_run_command(Run::Pause);
             }
         }
-    }
-
-    /// Runs the jobs of the *Steps* tab, as the replay worker would.
-    fn replay(&mut self, job: ReplayJob) -> Option<ReplayResult> {
-        let recording = Recording::decode(self.sim.recording()).expect("the recording is valid");
-        let mut playback = Playback::<Server>::new(recording, RULE_REGISTRIES);
-        let mut result = ReplayResult::default();
-        match job {
-            ReplayJob::Steps { subject, region, .. } => {
-                result.steps = Some(playback.steps(&subject, region).expect("no steps").into());
-            }
-            ReplayJob::CrashAt { point, subject, region } => {
-                let branch = playback.crash_at(point, &subject, region).expect("no branch");
-                result.branch = Some(branch.into());
-            }
-            ReplayJob::Go { to: protocol::Goal::Moment(ReplayMoment { event, now }), region } => {
-                playback.seek(Goal::Event { event, now }).expect("no such moment");
-                result.frame = playback.frame(Some(region)).map(Box::new);
-            }
-            ReplayJob::Go { to: protocol::Goal::Step(moment), region } => {
-                playback.seek(Goal::Step(moment)).expect("no such step");
-                result.frame = playback.frame(Some(region)).map(Box::new);
-            }
-            _ => return None,
-        }
-        Some(result)
     }
 
     fn apply_run_command(&mut self, run: Run) {
@@ -166,6 +149,8 @@ impl FakeConductor {
             Pace { actual_permille: reached * u32::from(self.pace.running), ..self.pace.clone() };
         let violated = violation.map(|violation| FromConductor::Violated(Box::new(violation)));
         let frame = FromConductor::Frame(Box::new(frame));
-        violated.into_iter().chain([frame]).collect()
+        let ready =
+            std::mem::take(&mut self.is_continuing).then_some(FromConductor::Scripted(Ok(true)));
+        violated.into_iter().chain([frame]).chain(ready).collect()
     }
 }

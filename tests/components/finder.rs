@@ -1,7 +1,6 @@
 //! Tests of the symptom finder (*My test fails*): error messages, the catalog and bug demos.
 
 use app_logic::{Effect, Event};
-use frames::action::Action;
 use js_sys::{Object, Reflect};
 use symptoms::Library;
 use wasm_bindgen::closure::Closure;
@@ -30,9 +29,9 @@ fn symptom_selector(id: &str) -> String {
 }
 
 #[wasm_bindgen_test]
-async fn user_finds_cause_by_error_message_and_injects_bug() {
+async fn user_finds_cause_by_error_message_and_watches_its_demo() {
     let mut page = Page::with_leader("scheduler=off").await;
-    let store = page.wait_for_leader().await;
+    page.enable_replays();
     page.press("w").await;
     page.fill(&by("finder-text"), PANIC_LINE).await;
     answer_query(&mut page).await;
@@ -42,18 +41,13 @@ async fn user_finds_cause_by_error_message_and_injects_bug() {
 
     let cause = by("finder-cause") + "[data-cause='snapshot-keeps-log']";
     page.click(&cause).await;
-    page.click(&by("finder-show")).await;
-    let bug = "snapshot_keeps_stale_log";
-    assert_eq!(page.data_attr(&by("bug-guide"), "bug"), bug);
-    let name = Some(bug.to_owned());
-    assert_eq!(page.take_actions(), [Action::Rule { store, name }]);
+    page.click(&by("finder-watch")).await;
+    assert!(!page.has_element(&by("finder-text")));
+    assert_eq!(page.data_attr(&by("run-heading"), "kind"), "bug-demo");
+    assert_eq!(page.take_actions(), [], "the user's cluster gets no bug");
 
-    let isolate_step = by("guide-step-isolate");
-    page.click(&isolate_step).await;
-    assert!(page.frame().cut.contains(&vec![store]));
-    page.take_actions();
-    page.click(&by("guide-remove")).await;
-    assert_eq!(page.take_actions(), [Action::Rule { store, name: None }]);
+    page.click(&by("bug-back")).await;
+    assert_eq!(page.data_attr(&by("finder-details"), "cause"), "snapshot-keeps-log");
 }
 
 #[wasm_bindgen_test]
@@ -98,5 +92,5 @@ async fn unknown_symptom_suggests_catalog_and_lab() {
     assert_eq!(page.data_attr(&by("finder-found"), "symptom"), "too-slow");
 
     page.click(&by("finder-lab")).await;
-    assert!(page.has_element(&by("lab-leave")));
+    assert!(page.has_element(&by("lab-page")));
 }

@@ -8,9 +8,8 @@ use wasm_bindgen_test::wasm_bindgen_test;
 use crate::page::{Page, by};
 
 #[wasm_bindgen_test]
-async fn steps_tick_off_and_end_with_two_leaders() {
-    let mut page = Page::with_leader("preset=raft").await;
-    page.set_state(|model| model.guide.is_open = true).await;
+async fn steps_tick_off_until_the_guide_is_finished() {
+    let mut page = Page::with_leader("preset=raft&welcome=1").await;
     assert!(page.text(&by("guide-about")).contains("in memory"));
 
     for (step, result) in [
@@ -27,6 +26,14 @@ async fn steps_tick_off_and_end_with_two_leaders() {
         assert!(title.contains(result), "{step}: {title}");
     }
     assert!(page.text(&by("report-details")).contains("still acts as the leader"));
+
+    for step in ["heal", "write-more", "write-more", "compact", "snapshot", "membership", "split"] {
+        assert!(!page.has_element(&by("guide-finished")), "{step}");
+        page.click(&by(&format!("guide-{step}"))).await;
+        page.run_ms(5_000).await;
+    }
+    page.click(&by("split-apply")).await;
+    page.run_ms(5_000).await;
     assert!(page.has_element(&by("guide-finished")));
 
     page.click(&by("guide-dismiss")).await;

@@ -1,4 +1,4 @@
-//! Tests of the lesson panel and of the list of scenarios.
+//! Tests of the lesson panel.
 
 use app_logic::{Effect, Event};
 use protocol::lesson::{
@@ -88,16 +88,6 @@ async fn toolbar_is_hidden_until_requested() {
     assert!(!page.has_element(&by("do-partition")));
     page.click(&by("lesson-controls")).await;
     assert!(page.has_element(&by("do-partition")));
-}
-
-#[wasm_bindgen_test]
-async fn scenarios_lead_to_course_tests_and_finder() {
-    let mut page = Page::mount("").await;
-    page.click(&by("scenarios-open")).await;
-    assert!(page.take_effects().contains(&Effect::FetchTests));
-    assert!(page.has_element(&by("scenario-figure-8")));
-    page.click(&by("do-finder")).await;
-    assert!(page.has_element(&by("finder-text")));
 }
 
 #[wasm_bindgen_test]

@@ -7,17 +7,21 @@
 #![cfg(target_arch = "wasm32")]
 
 mod fake_conductor;
+mod fake_replay;
 mod page;
 
 mod bugs;
 mod caption;
+mod catalogs;
 mod checks;
 mod client;
 mod commands;
+mod data;
 mod embed;
 mod errors;
 mod events;
 mod finder;
+mod focus;
 mod glossary;
 mod guide;
 mod inspector;
@@ -28,6 +32,7 @@ mod message_menu;
 mod network;
 mod operations;
 mod playback;
+mod player;
 mod presenter;
 mod recovery;
 mod regions;

@@ -176,7 +176,10 @@ async fn region_operations_act_on_column_chosen_by_keyboard() {
     page.click(&by("menu-compact")).await;
     finish_request(&mut page, right).await;
 
-    press_keys(&mut page, &["s", "t", "Enter"]).await;
+    // A synthetic key press neither types nor submits a form.
+    page.press("s").await;
+    page.fill(&by("split-key"), "t").await;
+    page.click(&by("split-apply")).await;
     finish_request(&mut page, right).await;
 }
 

@@ -1,7 +1,7 @@
 //! Tests of the toolbar's operations, and of how the page shows their results.
 
 use app::features::operations::Toolbar;
-use app_logic::text::Lang;
+use app_logic::{features::settings::AppearanceMsg, text::Lang};
 use frames::action::Action;
 use types::{admin::AdminState, id::StoreId};
 use wasm_bindgen_test::wasm_bindgen_test;
@@ -58,7 +58,7 @@ async fn admin_operations_succeed_on_fresh_cluster() {
 async fn operations_have_same_names_everywhere() {
     for lang in [Lang::En, Lang::Zh] {
         let mut page = mount_fresh("").await;
-        page.set_state(|state| state.appearance.lang = lang).await;
+        page.dispatch(AppearanceMsg::Lang(lang)).await;
         let leader = page.wait_for_leader().await;
         page.inspect(leader, "commands").await;
         let leader = store_selector(leader);

@@ -9,11 +9,11 @@ use std::{
 use app::{
     app::{Root, RootProps},
     platform::browser,
-    store::Store,
+    shared_model::SharedModel,
 };
 use app_logic::{
-    Effect, Event as PageEvent, Model, Msg, features::settings::appearance::Theme,
-    model::lifecycle::initial_effects, session::setup::Setup, text::Lang,
+    Effect, Event as PageEvent, Model, Msg, Preferences,
+    features::settings::appearance::Appearance, run::setup::Setup,
 };
 use frames::{Frame, OperationState, ProcessStatus, StoreFrame, action::Action};
 use gloo_timers::future::TimeoutFuture;
@@ -90,11 +90,13 @@ pub(crate) fn store_selector(id: StoreId) -> String {
 /// The mounted page, connected to a simulated cluster instead of workers.
 pub(crate) struct Page {
     root: Element,
-    store: Store,
+    shared: SharedModel,
     onmessage: Callback<Msg>,
     /// Messages that the views have emitted and that are waiting to be applied to the state.
     emitted: Rc<RefCell<VecDeque<Msg>>>,
     conductor: FakeConductor,
+    /// The conductor of the user's cluster, while a sandbox is displayed.
+    parked: Option<FakeConductor>,
     /// The page's real-time clock, which advances with virtual time.
     real_ms: f64,
     actions: Vec<Action>,
@@ -104,10 +106,15 @@ pub(crate) struct Page {
 impl Page {
     /// Mounts the page for a URL query such as `stores=3&lang=zh-CN`, at virtual time zero.
     pub(crate) async fn mount(query: &str) -> Self {
-        let pairs = query.split('&').filter_map(|pair| pair.split_once('='));
-        let setup = Setup::from_pairs(pairs.map(|(name, value)| (name.into(), value.into())));
-        let lang = setup.lang.unwrap_or(Lang::En);
-        let store = Store::new(Model::new(setup, Theme::Auto, lang));
+        let setup = Setup::from_query(query);
+        let preferences = Preferences {
+            appearance: Appearance {
+                lang: setup.lang.unwrap_or_default(),
+                ..Appearance::default()
+            },
+            shows_guide: setup.welcome == Some(true),
+        };
+        let shared = SharedModel::new(Model::new(setup, preferences));
         let emitted = Rc::new(RefCell::new(VecDeque::new()));
         let queue = Rc::clone(&emitted);
         let onmessage = Callback::from(move |msg| queue.borrow_mut().push_back(msg));
@@ -127,20 +134,20 @@ impl Page {
             body.insert_adjacent_html("beforeend", &style).expect("the markup is valid");
         }
         let props =
-            RootProps { store: store.clone(), onmessage: onmessage.clone(), children: None };
+            RootProps { shared: shared.clone(), onmessage: onmessage.clone(), children: None };
         MOUNTED.set(Some(yew::Renderer::with_root_and_props(root.clone(), props).render()));
         let mut page = Self {
             root,
-            store,
+            shared,
             onmessage,
+            parked: None,
             emitted,
             conductor: FakeConductor::new(Settings::default(), true),
             real_ms: 0.0,
             actions: Vec::new(),
             effects: Vec::new(),
         };
-        let effects = page.store.write(initial_effects);
-        page.run_effects(effects);
+        page.update_state(PageEvent::Loaded);
         page.settle().await;
         page
     }
@@ -153,7 +160,7 @@ impl Page {
     }
 
     fn update_state(&mut self, event: PageEvent) {
-        let effects = self.store.write(|model| model.update(event, self.real_ms));
+        let effects = self.shared.write(|model| model.update(event, self.real_ms));
         self.run_effects(effects);
     }
 
@@ -167,6 +174,15 @@ impl Page {
             let reply = match effect {
                 Effect::StartWorker => Some(FromConductor::Hello { build: BUILD.to_owned() }),
                 Effect::Send(message) => self.send(*message),
+                Effect::ParkWorker(_) => {
+                    let new = FakeConductor::new(Settings::default(), true);
+                    self.parked = Some(std::mem::replace(&mut self.conductor, new));
+                    None
+                }
+                Effect::UnparkWorker => {
+                    self.conductor = self.parked.take().expect("a conductor is parked");
+                    None
+                }
                 _ => None,
             };
             if let Some(reply) = reply {
@@ -208,7 +224,7 @@ impl Page {
                 self.update_state(PageEvent::Msg(msg));
             }
             self.deliver_frame();
-            self.store.notify();
+            self.shared.notify();
             wait_until_rendered().await;
             // A component may send a message when it is mounted.
             if self.emitted.borrow().is_empty() {
@@ -223,15 +239,9 @@ impl Page {
         self.settle().await;
     }
 
-    /// Changes the model directly.
-    pub(crate) async fn set_state(&mut self, change: impl FnOnce(&mut Model)) {
-        self.store.write(change);
-        self.settle().await;
-    }
-
     /// Reads the model.
     pub(crate) fn read<T>(&self, read: impl FnOnce(&Model) -> T) -> T {
-        self.store.read(read)
+        self.shared.read(read)
     }
 
     /// Sends a message without involving the components.
@@ -243,7 +253,7 @@ impl Page {
     /// Mounts `view` in place of the whole page.
     pub(crate) async fn set_view(&mut self, view: Html) {
         let props = RootProps {
-            store: self.store.clone(),
+            shared: self.shared.clone(),
             onmessage: self.onmessage.clone(),
             children: Some(view),
         };
@@ -266,7 +276,7 @@ impl Page {
 impl Page {
     /// Returns the latest frame that the page has received.
     pub(crate) fn frame(&self) -> Rc<Frame> {
-        let frame = self.read(|model| model.session.frame.clone());
+        let frame = self.read(|model| model.session.frame().cloned());
         frame.expect("the cluster is open")
     }
 
@@ -277,7 +287,7 @@ impl Page {
         self.conductor.max_permille = permille;
     }
 
-    /// Makes the conductor answer the replay jobs of the *Steps* tab.
+    /// Makes the conductor answer replay jobs.
     pub(crate) const fn enable_replays(&mut self) {
         self.conductor.replays = true;
     }
@@ -429,6 +439,14 @@ impl Page {
         element.focus().expect("the element can be focused");
     }
 
+    /// Presses a control with the keyboard, and waits until the page has placed the focus.
+    pub(crate) async fn activate(&mut self, selector: &str) {
+        self.focus(selector);
+        self.find(selector).unchecked_into::<HtmlElement>().click();
+        self.settle().await;
+        wait_until_rendered().await;
+    }
+
     /// Presses a key on the focused element, or on the page. Default actions, such as activating a
     /// button, do not run.
     pub(crate) async fn press(&mut self, key: &str) {
@@ -451,6 +469,13 @@ impl Page {
     pub(crate) async fn click_more(&mut self, command: &str) {
         self.click(&by("more-menu")).await;
         self.click(&by(&format!("menu-{command}"))).await;
+    }
+
+    /// Opens a built-in scenario from *Learn*.
+    pub(crate) async fn open_figure(&mut self, id: &str) {
+        for id in ["learn-open", "tab-figures", &format!("scenario-{id}")] {
+            self.click(&by(id)).await;
+        }
     }
 
     /// Selects a store, and expands a section of its tab.

@@ -92,7 +92,7 @@ async fn scrubber_keys_enter_and_leave_the_past() {
     page.focus(&by("scrubber"));
     page.press("ArrowLeft").await;
     assert!(matches!(take_seeks(&mut page)[..], [at] if at < now));
-    assert!(page.has_element(&by("past-live")));
+    assert!(page.has_element(&by("home")));
     assert_eq!(page.find(&by("playback")).client_height(), height);
 
     page.press("End").await;

@@ -32,6 +32,6 @@ async fn recovery_from_menu_lists_lost_writes() {
     assert!(page.text(&by("recovery-report")).contains("put drink = juice"));
     page.run_ms(500).await;
     assert!(page.text(&by("history-total")).contains("apart from"));
-    page.click(&by("tab-client")).await;
+    page.click(&by("tab-data")).await;
     assert_eq!(page.data_attr(&by("operation"), "state"), "lost");
 }

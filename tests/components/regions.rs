@@ -80,6 +80,7 @@ async fn first_split_adds_no_scheduler_controls() {
     let mut page = mount_with_keys("").await;
     assert!(!page.has_element(&by("region-list")) && !page.has_element(&by("scheduler")));
     page.press("s").await;
+    page.fill(&by("split-key"), "m").await;
     page.click(&by("split-apply")).await;
     wait_for_split(&mut page).await;
     assert_key_space_shows_split(&page);

@@ -1,8 +1,13 @@
 //! Tests of the *Share* dialog.
 
+use app_logic::features::share::ShareMsg;
+use protocol::link::encode_fragment;
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use crate::page::{Page, by};
+
+/// Stands for the run that the replay worker has encoded.
+const RUN: &[u8] = b"abc";
 
 #[wasm_bindgen_test]
 async fn link_and_embed_appear_once_the_run_is_encoded() {
@@ -10,18 +15,18 @@ async fn link_and_embed_appear_once_the_run_is_encoded() {
     page.click(&by("share-open")).await;
     assert!(page.has_element(&by("share")) && !page.has_element(&by("share-link")));
 
-    page.set_state(|model| model.share.link = Some("#run=abc".to_owned())).await;
-    let link = page.input_value(&by("share-link"));
-    assert!(link.starts_with("http") && link.ends_with("/#run=abc"), "{link}");
+    page.dispatch(ShareMsg::Encoded(Ok(RUN.to_vec()))).await;
+    let (link, fragment) = (page.input_value(&by("share-link")), encode_fragment(RUN));
+    assert!(link.starts_with("http") && link.ends_with(&format!("/{fragment}")), "{link}");
     assert!(page.input_value(&by("share-html")).contains(&format!(r#"link="{link}""#)));
-    assert!(page.input_value(&by("share-iframe")).contains("?embed=1#run=abc"));
+    assert!(page.input_value(&by("share-iframe")).contains(&format!("?embed=1{fragment}")));
 }
 
 #[wasm_bindgen_test]
 async fn copy_button_reports_whether_the_browser_copied() {
     let mut page = Page::with_leader("").await;
     page.click(&by("share-open")).await;
-    page.set_state(|model| model.share.link = Some("#run=abc".to_owned())).await;
+    page.dispatch(ShareMsg::Encoded(Ok(RUN.to_vec()))).await;
     for (write_text, label) in [
         ("() => Promise.reject()", "Blocked. Copy manually"),
         ("async (text) => { window.copied = text; }", "Copied"),

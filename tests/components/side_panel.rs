@@ -28,7 +28,7 @@ async fn sends_queries(page: &mut Page) -> bool {
 
 #[wasm_bindgen_test]
 async fn selecting_a_store_shows_its_tab() {
-    let mut page = mount_tab("stores=3", "tab-client").await;
+    let mut page = mount_tab("stores=3", "tab-data").await;
     page.dispatch(StoreMsg::Select(Some(StoreId::new(2)))).await;
     assert_eq!(page.data_attr(&by("inspector"), "store"), "2");
     assert!(page.has_element(&by("logs")));

@@ -27,10 +27,10 @@ fn current_step(page: &Page) -> String {
 #[wasm_bindgen_test]
 async fn write_shows_ready_rows_and_tinykv_function() {
     let mut page = open_steps_of_write("stores=3&scheduler=off").await;
-    page.click(&by("steps-next")).await;
+    page.click(&by("player-next")).await;
     assert!(page.text(&by("report-title")).contains("keeps its callback"));
     assert!(page.text(&by("step-course")).contains("proposeRaftCommand"));
-    page.click(&by("steps-next")).await;
+    page.click(&by("player-next")).await;
     assert!(page.text(&by("step-fields")).contains("messages [2 × Append]"));
 
     go_to(&mut page, "write-log").await;
@@ -39,7 +39,7 @@ async fn write_shows_ready_rows_and_tinykv_function() {
         assert!(step.contains(part), "{part}: {step}");
     }
     assert!(!step.contains("cycle"), "{step}");
-    page.click(&by("steps-close")).await;
+    page.click(&by("home")).await;
     assert!(!page.has_element(&by("past")) && !page.has_element(&by("tab-steps")));
 }
 
@@ -47,7 +47,7 @@ async fn write_shows_ready_rows_and_tinykv_function() {
 async fn follower_acknowledges_after_its_transaction() {
     let mut page = open_steps_of_write("stores=3&scheduler=off").await;
     let side = page.read(|model| {
-        model.session.live_frame().and_then(|frame| {
+        model.session.newest_frame().and_then(|frame| {
             frame.stores.iter().find(|store| store.leader != Some(store.id)).map(|store| store.id)
         })
     });

@@ -34,8 +34,8 @@ async fn isolated_leader_is_rendered_from_its_stale_state() {
     for &id in &others {
         page.wait_for_store(id, |store| store.roles.len() == 2).await;
     }
-    assert!(page.text(&store_selector(isolated)).contains("leads 1 of 1 regions"));
-    assert!(page.text(&store_selector(others[0])).contains("of 2 regions"));
+    assert!(page.text(&store_selector(isolated)).contains("has 1 of the regions, and leads 1"));
+    assert!(page.text(&store_selector(others[0])).contains("has 2 of the regions"));
     let inspector = page.text(&by("inspector"));
     assert_eq!(inspector.matches("no reply,").count(), 4, "{inspector}");
 }

@@ -19,8 +19,7 @@ async fn dialog_asks_the_question_and_lists_the_causes() {
     let frame = page.frame();
     let action = frames::action::Action::Heal;
     let reasons = vec![TimelineItem::Act { at: frame.now, event: frame.event, action }];
-    page.set_state(|model| model.why.query.as_mut().expect("no query").reasons = Some(reasons))
-        .await;
+    page.dispatch(WhyMsg::Answered(Ok(reasons))).await;
     assert!(page.text(&by("why-reasons")).starts_with("You healed"));
 
     page.click(&by("why-close")).await;

@@ -7,7 +7,7 @@ use wasm_bindgen_test::wasm_bindgen_test;
 use crate::page::{Page, by};
 
 async fn start_workload(page: &mut Page) {
-    page.click(&by("tab-client")).await;
+    page.click(&by("tab-data")).await;
     page.click(&by("client-more")).await;
     page.click(&by("do-workload")).await;
     page.click(&by("workload-start")).await;

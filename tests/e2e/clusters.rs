@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use anyhow::{Result, ensure};
+use app_logic::commands::CONTINUE_FROM_PAST;
 use cluster::{Recording, SavedCluster};
 use frames::{ProcessStatus, StoreFrame, action::Action};
 use serde_json::{Value, json};
@@ -79,7 +80,9 @@ async fn current_url(page: &Page) -> Option<String> {
 /// Branches a new cluster from the current playback position, and returns the cluster's URL.
 pub(crate) async fn create_branch(page: &Page) -> Result<String> {
     let before: String = page.eval("return location.href", &[]).await?;
-    page.click(&by("past-branch")).await?;
+    page.find(&by("past")).await?;
+    page.click(&by("speed-menu")).await?;
+    page.click(&by(&format!("menu-{}", CONTINUE_FROM_PAST.command().id()))).await?;
     until("the URL changes", TIMEOUT, || async {
         Ok(current_url(page).await.filter(|after| *after != before))
     })
@@ -97,7 +100,7 @@ async fn share_link_in_second_tab_leaves_cluster_in_first() -> Result<()> {
         let run = link.find("#run=").map_or("", |start| &link[start..]);
         ensure!(!run.is_empty(), "{link} has no run");
         let second = open_tab(&first, &format!("{}{run}", first.url)).await?;
-        second.find(&by("past-branch")).await?;
+        second.find(&by("past")).await?;
         first.session.driver.switch_to_window(first_window).await?;
         first.put("still", "here").await.map(drop)
     })
@@ -243,11 +246,11 @@ mod nightly {
             let first = fixture.live_page("&scenario=election").await?;
             let driver = &first.session.driver;
             let first_window = driver.window().await?;
-            first.find(&by("past-branch")).await?;
+            first.find(&by("past")).await?;
             // Open the second tab before the first tab creates its branch.
             let scenario_url = first.url.replace("cluster=c", "cluster=d");
             let second = open_tab(&first, &scenario_url).await?;
-            second.find(&by("past-branch")).await?;
+            second.find(&by("past")).await?;
             let second_window = driver.window().await?;
             driver.switch_to_window(first_window.clone()).await?;
             let first_url = create_branch(&first).await?;

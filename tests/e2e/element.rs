@@ -222,7 +222,7 @@ async fn embed_with_share_link_resumes_run() -> Result<()> {
         let replayed = page.run_replay_job(ReplayJob::Go { to, region }).await??.frame;
         page.session.driver.enter_default_frame().await?;
         ensure!(replayed.is_some_and(|replayed| replayed.run_hash == live.run_hash));
-        for line in ["speed 1", "play", "leads(S3)"] {
+        for line in ["speed 1", "play", "campaigns(S3)"] {
             send(line).await?;
         }
         let times: Vec<f64> = page.eval("return window.times", &[]).await?;
@@ -261,7 +261,7 @@ async fn narrow_embed_shows_lesson_and_region_bar() -> Result<()> {
     run_parallel(|fixture| async move {
         let body = "<div style=\"width: 390px\">\
             <raft-playground lesson=\"majority-quorum\" show=\"stage client operations controls\">\
-            </raft-playground><raft-playground scenario=\"region-split\"></raft-playground>";
+            </raft-playground><raft-playground scenario=\"region-split\" at=3></raft-playground>";
         let (_outer, page) = open_course_page(&fixture, body, &Options::default()).await?;
         let driver = &page.session.driver;
         until("the lesson's frame exists", TIMEOUT, || async {

@@ -157,40 +157,7 @@ async fn mdbook_example_runs() -> Result<()> {
     .await
 }
 
-#[tokio::test]
-async fn embed_form_generates_matching_snippet() -> Result<()> {
-    run_parallel(|fixture| async move {
-        // Unlike the other examples, the form is a page of the playground itself.
-        let session = fixture.browser(&Options::default()).await?;
-        let page = Page::new(session, &fixture.server.url("/examples/build.html"));
-        page.session.driver.goto(page.url.as_str()).await?;
-        let choose = "const [name, value] = arguments;
-            const field = document.querySelector(`[name=${name}]`);
-            field.value = value;
-            field.dispatchEvent(new Event('change', { bubbles: true }));
-            const snippet = document.querySelector('.snippet--script pre').textContent;
-            return [snippet, field.checkVisibility()];";
-        wait_for_snippets(&page).await?;
-        let choose = async |name: &str, value: &str| {
-            let args = [json!(name), json!(value)];
-            page.eval::<(String, bool)>(choose, &args).await
-        };
-        let (snippet, _) = choose("scenario", "election").await?;
-        ensure!(snippet.contains(r#"<raft-playground scenario="election""#), "{snippet}");
-        ensure!(
-            page.eval_async::<u64>(COUNT_STORES, &[json!("#shown raft-playground")]).await? == 5
-        );
-
-        choose("scenario", "link").await?;
-        let (snippet, is_visible) = choose("link", "https://your.host/#run=1").await?;
-        ensure!(is_visible && !snippet.contains("scenario"), "{snippet}");
-        ensure!(snippet.contains(r#"link="https://your.host/#run=1""#), "{snippet}");
-        Ok(())
-    })
-    .await
-}
-
-/// Waits until the form or the gallery has loaded its texts and generated its HTML.
+/// Waits until the gallery has loaded its texts and generated its HTML.
 pub(crate) async fn wait_for_snippets(page: &Page) -> Result<()> {
     let has_snippet = "return !!document.querySelector('.snippet')";
     until("the page has a snippet", TIMEOUT, || async {

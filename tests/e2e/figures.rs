@@ -84,8 +84,8 @@ async fn iframe_survives_allowlist_and_steps_through_stages() -> Result<()> {
         driver.enter_frame(0).await?;
         wait_for_stage(&page, 'a', "1").await?;
         for (button, letter, leader) in [
-            ("transport-step", 'b', "5"),
-            ("past-back", 'a', "1"),
+            ("player-next", 'b', "5"),
+            ("player-back", 'a', "1"),
             ("transport-play", 'b', "5"),
             ("do-reset", 'a', "1"),
             ("transport-play", 'b', "5"),

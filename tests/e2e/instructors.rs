@@ -15,11 +15,9 @@ use crate::{
 
 pub(crate) const INSTRUCTOR_GUIDE: &str = include_str!("../../docs/guide/instructors.md");
 const PLACEHOLDER_PLAYGROUND_URL: &str = "https://your.host/playground/";
-const PLACEHOLDER_COURSE_URL: &str = "https://your.course/";
 
-/// WebDriver codes of the keys that a presentation remote sends.
+/// The WebDriver code of the key with which a presentation remote advances.
 const PAGE_DOWN: &str = "\u{e00f}";
-const PAGE_UP: &str = "\u{e00e}";
 
 /// A lesson file that has only English text.
 const ENGLISH_ONLY_LESSON: &str = r#"
@@ -46,19 +44,17 @@ async fn serve_course_page(
     fixture: &Fixture,
     html: &str,
     extra: &[(&str, &str)],
-    cors: bool,
 ) -> Result<Server> {
     let html = format!("<!doctype html><title>Course</title>{html}");
     let html = html.replace(PLACEHOLDER_PLAYGROUND_URL, &fixture.server.url("/"));
     let mut files = vec![("course.html", html.as_str())];
-    files.push(("lost-write.toml", include_str!("../../www/examples/lost-write.toml")));
     for file in guide_snippets("toml") {
         let named = file.strip_prefix("# ").and_then(|file| file.split_once('\n'));
         files.push(named.context("a TOML snippet has no file name comment")?);
     }
     let page = |(name, text): &(&str, &str)| (format!("/{name}"), text.as_bytes().to_vec());
     let pages: BTreeMap<_, _> = files.iter().chain(extra).map(page).collect();
-    let hosting = Hosting { pages, cors, ..Hosting::default() };
+    let hosting = Hosting { pages, ..Hosting::default() };
     fixture.serve(hosting).await
 }
 
@@ -74,13 +70,11 @@ pub(crate) fn snippet_url(fixture: &Fixture, nth: usize) -> String {
     url.replace(PLACEHOLDER_PLAYGROUND_URL, &fixture.server.url("/"))
 }
 
-/// Opens the `nth` URL in the guide, with the placeholder course URL replaced by that of `course`.
-async fn open_snippet_url(fixture: &Fixture, nth: usize, course: &Server) -> Result<Page> {
-    let url = snippet_url(fixture, nth);
+/// Opens the `nth` URL in the guide.
+async fn open_snippet_url(fixture: &Fixture, nth: usize) -> Result<Page> {
     // Use a cluster name unique to this test, and simulated disks so that one worker is enough.
     let query = format!("&cluster={}&disks=simulated&welcome=0", fixture.cluster_name("c"));
-    open_url(fixture, &(url.replace(PLACEHOLDER_COURSE_URL, &course.url("/")) + query.as_str()))
-        .await
+    open_url(fixture, &(snippet_url(fixture, nth) + query.as_str())).await
 }
 
 async fn send_command(page: &Page, line: &str) -> Result<Value> {
@@ -107,21 +101,16 @@ async fn enter_embed(page: &Page) -> Result<()> {
 }
 
 #[test]
-fn example_files_match_instructor_guide() {
-    for file in [
-        include_str!("../../www/examples/week5.toml"),
-        include_str!("../../www/examples/lecture.toml"),
-    ] {
-        assert!(INSTRUCTOR_GUIDE.contains(file), "{file}");
-    }
+fn example_file_matches_instructor_guide() {
+    assert!(INSTRUCTOR_GUIDE.contains(include_str!("../../www/examples/week5.toml")));
 }
 
 #[tokio::test]
 async fn figure_8_opens_by_url_and_in_course_page() -> Result<()> {
     run_parallel(|fixture| async move {
-        let site = serve_course_page(&fixture, guide_snippets("html")[0], &[], false).await?;
-        let page = open_snippet_url(&fixture, 0, &site).await?;
-        page.find(&by("scenario")).await?;
+        let site = serve_course_page(&fixture, guide_snippets("html")[0], &[]).await?;
+        let page = open_snippet_url(&fixture, 0).await?;
+        page.find(&by("run-heading")).await?;
         press(&page, "f").await?;
         wait_for_text(&page, "[data-testid=headline]", "(a) S1 leads term 2").await?;
         // One press goes to the moment that the next caption describes.
@@ -136,11 +125,10 @@ async fn figure_8_opens_by_url_and_in_course_page() -> Result<()> {
 }
 
 #[tokio::test]
-async fn exercise_works_on_host_without_cors() -> Result<()> {
+async fn challenge_works_on_host_without_cors() -> Result<()> {
     run_parallel(|fixture| async move {
         let site =
-            serve_course_page(&fixture, guide_snippets("html")[1], &[("grades.toml", "")], false)
-                .await?;
+            serve_course_page(&fixture, guide_snippets("html")[1], &[("grades.toml", "")]).await?;
         let page = open_url(&fixture, &site.url("/course.html")).await?;
         let state = send_command(&page, "state").await?;
         ensure!(state["leader"] == 1 && state["term"] == 1, "{state}");
@@ -169,52 +157,14 @@ async fn exercise_works_on_host_without_cors() -> Result<()> {
 }
 
 #[tokio::test]
-async fn presentation_remote_navigates_playlist() -> Result<()> {
-    const CURRENT_CHAPTER: &str = "[data-testid=chapter][aria-current=true]";
-    const GET_CHAPTER: &str = "
-        const busy = document.querySelector('[data-testid=presenter]').ariaBusy;
-        return busy === 'true' ? null : document.querySelector(arguments[0]).textContent;";
-    run_parallel(|fixture| async move {
-        let site = serve_course_page(&fixture, "", &[], true).await?;
-        let page = open_snippet_url(&fixture, 1, &site).await?;
-        wait_for_text(&page, CURRENT_CHAPTER, "1Election").await?;
-        let press_until = async |key: &str, chapter: &str| {
-            until(format!("{chapter} is shown"), TIMEOUT * 2, || async {
-                let shown: Option<String> =
-                    page.eval(GET_CHAPTER, &[json!(CURRENT_CHAPTER)]).await?;
-                match shown {
-                    Some(shown) if shown.starts_with(chapter) => return Ok(Some(())),
-                    Some(_) => press(&page, key).await?,
-                    None => {}
-                }
-                Ok(None)
-            })
-            .await
-        };
-        press_until(PAGE_DOWN, "2A lost write").await?;
-        wait_for_text(&page, "[data-testid=headline]", "Only S1 has the entry").await?;
-        screens::audit_page(&page, Kind::from_env()?, "a chapter").await?;
-        press_until(PAGE_DOWN, "3").await?;
-        page.session.driver.refresh().await?;
-        wait_for_text(&page, CURRENT_CHAPTER, "3").await?;
-        press_until(PAGE_UP, "2").await?;
-        page.click(&by("chapter")).await?;
-        wait_for_text(&page, CURRENT_CHAPTER, "1Election").await
-    })
-    .await
-}
-
-#[tokio::test]
 async fn links_for_instructors_lead_to_working_pages() -> Result<()> {
     const HAS_DOCS: &str = "return (await fetch('docs/guide/instructors.html')).ok";
     run_parallel(|fixture| async move {
         let page = fixture.page("").await?;
-        for (link, content) in [
-            ("lessons-lecture", "[data-testid=chapter]"),
-            ("lessons-gallery", "#figure-8"),
-            ("lessons-exercise", ".run-heading__title"),
-        ] {
-            page.click(&by("lessons-open")).await?;
+        for (link, content) in
+            [("lessons-gallery", "#figure-8"), ("lessons-challenge", "[data-testid=challenge]")]
+        {
+            page.click(&by("learn-open")).await?;
             page.click(&by("tab-instructors")).await?;
             let has_docs: bool = page.eval_async(HAS_DOCS, &[]).await?;
             let shows_docs = "return document.querySelector('.needs-docs').checkVisibility()";
@@ -246,7 +196,7 @@ mod chromium {
                 ("run.toml", "before = [\n'crash S1',\n'crash S1']"),
             ];
             let html = format!("<script src=\"{PLACEHOLDER_PLAYGROUND_URL}embed.js\"></script>");
-            let site = serve_course_page(&fixture, &html, &files, false).await?;
+            let site = serve_course_page(&fixture, &html, &files).await?;
             let page = open_url(&fixture, &site.url("/course.html")).await?;
             let (step, notice) = ("[data-testid=lesson-step]", "[data-testid=notice]");
             for (attributes, selector, expected) in [
@@ -272,7 +222,7 @@ mod chromium {
     }
 
     #[tokio::test]
-    async fn saved_scenario_becomes_exercise() -> Result<()> {
+    async fn saved_scenario_becomes_challenge() -> Result<()> {
         run_parallel(|fixture| async move {
             let dir = tempfile::tempdir()?;
             let options = Options { downloads: Some(dir.path().to_owned()), ..Options::default() };
@@ -290,7 +240,7 @@ mod chromium {
 
             page.open().await?;
             open_scenario(&page, &edited).await?;
-            wait_for_text(&page, "[data-testid=file]", "Week 5").await?;
+            wait_for_text(&page, "[data-testid=challenge]", "Week 5").await?;
             page.wait_until_open().await?;
             page.wait_for_frame("the script has ended", |frame| frame.pace.running.then_some(()))
                 .await?;
@@ -299,20 +249,20 @@ mod chromium {
             page.crash(types::id::StoreId::new(follower)).await?;
             page.wait_for_data(&by("goal"), "reached", "true").await?;
             page.pause().await?;
-            screens::audit_page(&page, Kind::from_env()?, "an exercise").await?;
+            screens::audit_page(&page, Kind::from_env()?, "a challenge").await?;
             page.click(&by("share-submit")).await?;
             page.find(&by("share-link")).await?;
             screens::audit_page(&page, Kind::from_env()?, "a submission link").await?;
 
             let example = "/?hooks=1&scenario=examples/week5.toml&disks=simulated";
             page.session.driver.goto(fixture.server.url(example)).await?;
-            wait_for_text(&page, "[data-testid=file]", "Two leaders").await?;
+            wait_for_text(&page, "[data-testid=challenge]", "Two leaders").await?;
             page.find(&by("do-partition")).await?;
             ensure!(
                 !page.is_visible(&by("do-crash")).await?,
-                "the exercise must hide the crash button"
+                "the challenge must hide the crash button"
             );
-            page.click(&by("exercise-leave")).await?;
+            page.click(&by("home")).await?;
             until("the default cluster opens", TIMEOUT, || async {
                 let url = page.session.driver.current_url().await?;
                 Ok((url.query() == Some("cluster=default&hooks=1")).then_some(()))

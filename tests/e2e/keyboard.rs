@@ -51,17 +51,17 @@ async fn space_key_pauses_instead_of_pressing_last_clicked_button() -> Result<()
 async fn dialog_traps_and_restores_focus() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.page("").await?;
-        focus_element(&page, "lessons-open").await?;
+        focus_element(&page, "learn-open").await?;
         press(&page, ENTER).await?;
         page.find(&by("dialog-close")).await?;
         press(&page, TAB).await?;
         wait_for_focus(&page, "dialog-close").await?;
-        let steal_focus = "const button = document.querySelector('[data-testid=lessons-open]');
+        let steal_focus = "const button = document.querySelector('[data-testid=learn-open]');
             button.focus();
             return document.activeElement === button;";
         ensure!(!page.eval::<bool>(steal_focus, &[]).await?, "the page behind takes the focus");
         press(&page, ESCAPE).await?;
-        wait_for_focus(&page, "lessons-open").await
+        wait_for_focus(&page, "learn-open").await
     })
     .await
 }

@@ -239,6 +239,7 @@ mod chromium {
             let page = fixture.page("&welcome=1").await?;
             let leader = page.wait_for_leader().await?;
             page.put("apple", "red").await?;
+            page.click(&by("debug-open")).await?;
             page.click(&by("lab-open")).await?;
             page.find(&by("lab-kit")).await?;
             let paused_at = |frame: &Frame| (!frame.pace.running).then_some(frame.now);
@@ -246,7 +247,7 @@ mod chromium {
             // Keyboard shortcuts must not affect the cluster while the lab view hides it.
             press(&page, " ").await?;
             ensure!(page.frame().await?.now == now);
-            page.click(&by("lab-leave")).await?;
+            page.click(&by("home")).await?;
             let has_advanced = |frame: &Frame| (frame.now > now).then_some(());
             page.wait_for_frame("time advances", has_advanced).await?;
             ensure!(page.wait_for_leader().await?.term == leader.term);

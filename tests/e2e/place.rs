@@ -1,5 +1,5 @@
 //! Tests that a reload restores the user's view: the paused state, lesson step, scenario or
-//! exercise.
+//! challenge.
 
 use anyhow::{Result, ensure};
 use frames::action::Action;
@@ -66,10 +66,12 @@ async fn lesson_step_and_scenario_position_survive_reload() -> Result<()> {
 
         let page = Page::new(page.session.clone(), &fixture.page_url("&disks=simulated"));
         page.open().await?;
-        page.click(&by("scenarios-open")).await?;
+        page.click(&by("learn-open")).await?;
+        page.click(&by("tab-figures")).await?;
         page.click(&by("scenario-figure-8")).await?;
-        page.find(&by("scenario")).await?;
-        page.click(&by("past-back")).await?;
+        page.find(&by("run-heading")).await?;
+        page.click(&by("player-next")).await?;
+        page.wait_for_data(&by("player-position"), "stage", "2").await?;
         page.wait_for_data(&by("past"), "moving", "false").await?;
         let before: Vec<Value> = page.datasets(&by("past")).await?;
         reload_page(&page).await?;
@@ -80,13 +82,13 @@ async fn lesson_step_and_scenario_position_survive_reload() -> Result<()> {
 }
 
 #[tokio::test]
-async fn exercise_survives_a_reload_in_its_own_tab_only() -> Result<()> {
+async fn challenge_survives_a_reload_in_its_own_tab_only() -> Result<()> {
     run_parallel(|fixture| async move {
-        let url = "/?cluster=exercise&disks=simulated&hooks=1&scenario=examples/week5.toml";
+        let url = "/?cluster=challenge&disks=simulated&hooks=1&scenario=examples/week5.toml";
         let session = fixture.browser(&Options::default()).await?;
         let page = Page::new(session, &fixture.server.url(url));
         let wait_for_start = || {
-            page.wait_for_frame("the exercise starts", |frame| {
+            page.wait_for_frame("the challenge starts", |frame| {
                 (frame.pace.running && frame.cut.is_empty()).then_some(())
             })
         };
@@ -122,10 +124,7 @@ async fn exercise_survives_a_reload_in_its_own_tab_only() -> Result<()> {
         driver.close_window().await?;
         driver.switch_to_window(first).await?;
 
-        page.click(&by("settings-open")).await?;
-        page.click(&by("menu-reset")).await?;
-        ensure!(!page.text(&by("sure")).await?.contains("exercise"));
-        page.click(&by("confirm-yes")).await?;
+        page.click(&by("challenge-reset")).await?;
         wait_for_start().await
     })
     .await

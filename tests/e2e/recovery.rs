@@ -16,7 +16,7 @@ use crate::{
 
 /// Reads `key` through the client form. `replica` is an option of the replica list.
 pub(crate) async fn read_from_replica(page: &Page, key: &str, replica: &str) -> Result<()> {
-    page.click(&by("tab-client")).await?;
+    page.click(&by("tab-data")).await?;
     if !page.is_visible(&by("client-replica")).await? {
         page.click(&by("client-more")).await?;
     }

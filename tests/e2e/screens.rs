@@ -119,10 +119,13 @@ async fn visit_all_states(
     // A running cluster would keep re-rendering the page during the checks.
     page.pause().await?;
     page.click(&by("store").with("store", "1")).await?;
-    for tab in ["tab-store", "tab-disk", "tab-client", "tab-events"] {
+    for tab in ["tab-store", "tab-disk", "tab-data", "tab-events"] {
         page.click(&by(tab)).await?;
         visit(tab, "[data-testid=side-panel]").await?;
     }
+    page.click(&by("stage-mode-map")).await?;
+    visit("map", ".stage").await?;
+    page.click(&by("stage-mode-ring")).await?;
     page.click(&by("timeline-toggle")).await?;
     visit("timeline", "[data-testid=playback]").await?;
     page.click(&by("timeline-toggle")).await?;
@@ -149,19 +152,21 @@ async fn visit_all_states(
 }
 
 /// The buttons to click for each menu and dialog.
-const DIALOGS: [&[&str]; 12] = [
+const DIALOGS: [&[&str]; 14] = [
     &["store-menu"],
     &["do-membership"],
     &["do-split"],
     &["more-menu"],
     &["more-menu", "menu-workload"],
     &["speed-menu"],
-    &["scenarios-open"],
+    &["learn-open"],
+    &["learn-open", "tab-figures"],
+    &["debug-open"],
     &["settings-open"],
     &["settings-open", "menu-cluster-settings"],
     &["settings-open", "menu-new-cluster"],
     &["settings-open", "menu-shortcuts"],
-    &["settings-open", "menu-reset"],
+    &["start-over"],
 ];
 
 /// Visits the message menu, a partition, a membership change and a crash. The cluster must be
@@ -439,7 +444,7 @@ async fn check_scenario_fits(
     page.find(&by("scrubber")).await?.send_keys(END).await?;
     wait_for_position_after(page, start).await?;
     check_text_fits(page, &format!("the end of {scenario}"), sizes, issues).await?;
-    page.click(&by("past-live")).await?;
+    page.click(&by("home")).await?;
     page.wait_until_hidden(&by("past")).await
 }
 
@@ -451,14 +456,15 @@ async fn check_all_scenarios_fit(lang: &'static str, sizes: &'static [(u32, u32)
         let _: Value = page.eval(DISABLE_ANIMATIONS, &[]).await?;
         let mut issues = BTreeSet::new();
         for scenario in BUILT_IN_SCENARIOS {
-            page.click(&by("scenarios-open")).await?;
+            page.click(&by("learn-open")).await?;
+            page.click(&by("tab-figures")).await?;
             page.click(&by(&format!("scenario-{scenario}"))).await?;
             check_scenario_fits(&page, scenario, sizes, &mut issues).await?;
         }
         for (scenario, file) in LONG_LABEL_SCENARIOS {
             open_scenario(&page, file).await?;
             wait_for_position_after(&page, 0).await?;
-            page.click(&by("tab-client")).await?;
+            page.click(&by("tab-data")).await?;
             check_text_fits(&page, &format!("{scenario}, client"), sizes, &mut issues).await?;
             // The leader has been checked. Now inspect S3, which is the store that receives a
             // snapshot.

@@ -14,7 +14,7 @@ const FIGURE: &str = r#"<h2>Committing entries from earlier terms</h2>
     <p>A leader may commit an entry by counting replicas only if the entry is from its own term.
     Step through the figure to see why.</p>
     <raft-playground scenario="figure-8"></raft-playground>"#;
-const EXERCISE_FILE: &str = include_str!("../../www/examples/week5.toml");
+const CHALLENGE_FILE: &str = include_str!("../../www/examples/week5.toml");
 
 /// WebDriver code of the key that a presentation remote sends.
 const PAGE_DOWN: &str = "\u{e00f}";
@@ -26,7 +26,7 @@ const RUN_LINES: &str = "await customElements.whenDefined('raft-playground');
     let answer = null;
     for (const line of a[0]) answer = await document.querySelector('raft-playground').ask(line);
     return answer;";
-/// Script that drops the exercise file `a[0]` on the page.
+/// Script that drops the challenge file `a[0]` on the page.
 const DROP_FILE: &str = "const dataTransfer = new DataTransfer();
     dataTransfer.items.add(new File([a[0]], 'week5.toml'));
     dispatchEvent(new DragEvent('drop', { dataTransfer, cancelable: true }));";
@@ -57,12 +57,12 @@ async fn capture(page: &Page, name: &str) -> Result<()> {
     save_screenshot(page, name).await
 }
 
-fn exercise(fixture: &Fixture, attributes: &str) -> String {
+fn challenge(fixture: &Fixture, attributes: &str) -> String {
     let file = fixture.server.url("/examples/week5.toml");
     format!(r#"<raft-playground scenario="{file}" {attributes}></raft-playground>"#)
 }
 
-/// Returns the link that a student submits after running `lines` in the exercise.
+/// Returns the link that a student submits after running `lines` in the challenge.
 async fn submit(fixture: &Fixture, page: &Page, element: &str, lines: &[&str]) -> Result<String> {
     let _site = open_course_page(fixture, page, element).await?;
     run_lines(page, &[&["speed 1", "same-logs"], lines, &["play"]].concat()).await?;
@@ -76,9 +76,9 @@ async fn capture_course_pages() -> Result<()> {
         let page = open_browser(&fixture, (940, 680)).await?;
         let _site = open_course_page(&fixture, &page, FIGURE).await?;
         capture(&page, "course-page").await?;
-        let content = format!("<h2>Exercise for week 5</h2>{}", exercise(&fixture, ""));
+        let content = format!("<h2>Challenge for week 5</h2>{}", challenge(&fixture, ""));
         let _site = open_course_page(&fixture, &page, &content).await?;
-        capture(&page, "exercise").await
+        capture(&page, "challenge").await
     })
     .await
 }
@@ -89,7 +89,7 @@ async fn capture_lecture() -> Result<()> {
         let page = open_browser(&fixture, (1280, 720)).await?;
         let driver = &page.session.driver;
         driver.goto(fixture.server.url("/?scenario=figure-8")).await?;
-        page.find(&by("scenario")).await?;
+        page.find(&by("run-heading")).await?;
         for key in ["f", PAGE_DOWN, PAGE_DOWN] {
             tokio::time::sleep(SETTLE_TIME).await;
             driver.action_chain().send_keys(key).perform().await?;
@@ -104,8 +104,8 @@ async fn capture_submissions() -> Result<()> {
     const PARTITION: &str = "partition S1 S2 | S3 S4 S5";
     run_exclusive(|fixture| async move {
         let page = open_browser(&fixture, (1100, 520)).await?;
-        let element = exercise(&fixture, "");
-        let tampered = exercise(&fixture, r#"allow="pause partition campaign""#);
+        let element = challenge(&fixture, "");
+        let tampered = challenge(&fixture, r#"allow="pause partition campaign""#);
         let ada = submit(&fixture, &page, &element, &[PARTITION, "campaign S4"]).await?;
         let bob = submit(&fixture, &page, &element, &["campaign S2"]).await?;
         let chen = submit(&fixture, &page, &element, &[PARTITION, "campaign S5"]).await?;
@@ -116,7 +116,7 @@ async fn capture_submissions() -> Result<()> {
         page.session.driver.goto(fixture.server.url("/?view=submissions")).await?;
         let list = format!("Ada\t{ada}\nBob\t{bob}\nChen\t{chen}\nDana\t{dana}\nEve\t{eve}");
         page.paste(&by("list"), &list).await?;
-        page.eval_async::<Value>(DROP_FILE, &[json!(EXERCISE_FILE)]).await?;
+        page.eval_async::<Value>(DROP_FILE, &[json!(CHALLENGE_FILE)]).await?;
         page.find(&by("file-name")).await?;
         page.click(&by("check")).await?;
         page.wait_for_data(&by("result"), "state", "done").await?;

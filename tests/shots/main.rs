@@ -5,7 +5,7 @@ mod instructors;
 
 use std::{path::PathBuf, time::Duration};
 
-use anyhow::{Result, ensure};
+use anyhow::{Context, Result, ensure};
 use frames::{Frame, ProcessStatus, action::Action};
 use serde_json::json;
 use tests::harness::{Fixture, Kind, Options, Page, by, log_line, run_exclusive, target_dir};
@@ -122,7 +122,7 @@ async fn capture_tour(camera: &Camera) -> Result<()> {
         (led.count() == 2).then_some(())
     })
     .await?;
-    page.click(&by("tab-client")).await?;
+    page.click(&by("tab-data")).await?;
     camera.capture_with_messages("split").await
 }
 
@@ -159,7 +159,7 @@ async fn capture_lesson_and_figure() -> Result<()> {
     .await
 }
 
-/// Saves the frames of the README's animation: a write, a partition, an election and the recovery.
+/// Saves the frames of the README's animation: writes, a crash, a snapshot and a split.
 #[tokio::test]
 async fn capture_animation() -> Result<()> {
     run_exclusive(|fixture| async move {
@@ -167,10 +167,22 @@ async fn capture_animation() -> Result<()> {
         let page = &camera.page;
         page.wait_for_convergence().await?;
         let mut frames = Vec::new();
-        for (button, seconds) in
-            [("do-write", 3), ("do-partition", 1), ("partition-apply", 9), ("do-heal", 4)]
-        {
-            page.click(&by(button)).await?;
+        let follower = page.frame().await?.stores.into_iter().find(|it| it.role != Role::Leader);
+        let follower = follower.context("no follower")?.id.get().to_string();
+        let clicks = [
+            (by("do-write"), 3),
+            (by("do-crash"), 1),
+            (by("store").with("store", &follower), 1),
+            (by("do-write"), 2),
+            (by("do-write"), 2),
+            (by("do-compact"), 3),
+            (by("do-start"), 6),
+            (by("do-split"), 2),
+            (by("split-apply"), 4),
+            (by("stage-mode-map"), 3),
+        ];
+        for (button, seconds) in clicks {
+            page.click(&button).await?;
             let mut shutter = tokio::time::interval(Duration::from_secs(1) / FRAMES_PER_SECOND);
             for _ in 0..seconds * FRAMES_PER_SECOND {
                 shutter.tick().await;

@@ -2,14 +2,7 @@
 
 use std::{cell::RefCell, rc::Rc};
 
-use app_logic::{
-    Effect, Event, Model, Msg,
-    features::{
-        lab::LabMsg,
-        settings::appearance::{Lang, Theme},
-    },
-    session::setup::Setup,
-};
+use app_logic::{Effect, Event, Model, Msg, Preferences, features::lab::LabMsg, run::setup::Setup};
 use gloo_timers::future::TimeoutFuture;
 use js_sys::{Array, Object, Uint8Array, WebAssembly::Module};
 use lab::{FromRunner, Program, Refusal, ToRunner};
@@ -102,7 +95,7 @@ impl Lab {
         let replies = Rc::new(RefCell::new(Vec::new()));
         let receiver = Rc::clone(&replies);
         let mut lab = Self {
-            state: Model::new(Setup::default(), Theme::Auto, Lang::En),
+            state: Model::new(Setup::default(), Preferences::default()),
             worker: Controller::new(move |batch| receiver.borrow_mut().extend(batch)),
             replies,
             program: Object::new(),

@@ -98,25 +98,37 @@ pub(crate) struct LiveCluster {
 impl LiveCluster {
     /// Creates a cluster with a unique `name`, and waits for its first leader.
     pub(crate) async fn start(name: &str, settings: Settings) -> Self {
+        let name = ClusterName::try_from(name.to_owned()).expect("the name is valid");
+        let cluster = Self::open(name, settings, false);
+        cluster.wait_for_leader().await;
+        cluster
+    }
+
+    /// Reopens the cluster in new workers, as a reload does. Taking it over ensures that its latest
+    /// state is saved first.
+    pub(crate) async fn reload(self) -> Self {
+        let reopened = Self::open(self.name.clone(), Settings::default(), true);
+        reopened.wait_for_frame("reopened cluster", |_| Some(())).await;
+        reopened
+    }
+
+    fn open(name: ClusterName, settings: Settings, take_over: bool) -> Self {
         let worker = port::spawn("conductor", "/wasm/worker.js").expect("the worker starts");
         let inbox = Rc::new(RefCell::new(Inbox::default()));
         let receiver = Rc::clone(&inbox);
         let conductor = Client::new(worker, move |message| {
             receiver.borrow_mut().receive(message);
         });
-        let name = ClusterName::try_from(name.to_owned()).expect("the name is valid");
         conductor.send(&ToConductor::Open {
             build: BUILD.to_owned(),
             cluster: name.clone(),
             settings,
-            take_over: false,
+            take_over,
             is_paused: false,
             recording: None,
         });
         conductor.send(&ToConductor::Run(Run::Speed(SPEED_PERMILLE)));
-        let cluster = Self { name, conductor, inbox };
-        cluster.wait_for_leader().await;
-        cluster
+        Self { name, conductor, inbox }
     }
 
     pub(crate) fn send(&self, message: &ToConductor) {
@@ -124,7 +136,11 @@ impl LiveCluster {
     }
 
     /// Calls `probe` until it returns `Ok`.
-    async fn poll<T, E: Debug>(&self, what: &str, probe: impl AsyncFn() -> Result<T, E>) -> T {
+    pub(crate) async fn poll<T, E: Debug>(
+        &self,
+        what: &str,
+        probe: impl AsyncFn() -> Result<T, E>,
+    ) -> T {
         let deadline = port::real_us() + TIMEOUT_US;
         loop {
             let errors = self.inbox.borrow().errors.clone();

@@ -12,23 +12,15 @@ function escapeHtml(text) {
 }
 
 /** The URL of the playground with these attributes as parameters. */
-function playgroundUrl({ link, ...parameters }) {
+function playgroundUrl(parameters) {
   const url = new URL(PLAYGROUND_URL);
-  if (URL.canParse(link)) {
-    const shared = new URL(link);
-    url.search = shared.search;
-    url.hash = shared.hash;
-  }
   for (const [name, value] of Object.entries(parameters)) url.searchParams.set(name, value);
   return url.href;
 }
 
 function linkHtml({ title, attributes }) {
   // The other attributes only affect an embed.
-  const opened = Object.entries(attributes).filter(([name]) =>
-    /^(scenario|link|stores)$/.test(name),
-  );
-  const url = playgroundUrl(Object.fromEntries(opened));
+  const url = playgroundUrl({ scenario: attributes.scenario });
   return `<a href="${escapeHtml(url)}">${escapeHtml(title)}</a>`;
 }
 

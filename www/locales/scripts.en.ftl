@@ -1,66 +1,5 @@
 ### Texts of scripts that run without the app. `www/texts.js` reads only single-line messages.
 
-## The embed builder (examples/build.html)
-
-builder-title = Create an embed
-builder-intro = Choose what your readers see, then copy the HTML into your page.
-builder-scenario = What to show
-builder-scenarios = Scenarios
-builder-election = Election
-builder-split-vote = Split vote
-builder-minority = Partition
-builder-longest-log = Longest log
-builder-figure-7 = Figure 7 of the paper
-builder-figure-8 = Figure 8 of the paper
-builder-joint = Joint consensus
-builder-snapshot = Snapshot
-builder-region-split = Region split
-builder-batching = Batching
-builder-custom = Your own
-builder-moment = A moment from your cluster
-builder-new = A new cluster
-builder-link = Share link
-builder-stores = Stores
-builder-show-stage = cluster
-builder-show-timeline = timeline
-builder-show-log = log
-builder-show-client = client
-builder-show-inspector = inspector
-builder-show-operations = operations
-builder-show-controls = controls
-builder-speed = Speed
-builder-default = Default
-builder-paused = Start paused
-builder-more = More
-builder-heading = Title
-builder-caption = Caption
-builder-goal = Goal for the reader
-builder-until = Pause at the first
-builder-never = Never
-builder-until-leader = leader
-builder-until-vote = vote
-builder-until-commit = commit
-builder-lang = Language
-builder-auto = Reader's preference
-builder-theme = Theme
-builder-light = Light
-builder-dark = Dark
-builder-allow = Readers may:
-builder-allow-crash = crash stores
-builder-allow-restart = restart them
-builder-allow-pause = pause stores
-builder-allow-partition = partition the network
-builder-allow-client = read and write
-builder-allow-campaign = start elections
-builder-allow-transfer = transfer leadership
-builder-allow-messages = hold and drop messages
-builder-allow-regions = change regions
-builder-allow-disks = fill and wipe disks
-builder-allow-stores = add and remove stores
-builder-allow-settings = change settings
-builder-allow-bugs = inject bugs
-builder-gallery = Or choose a figure from the gallery.
-
 ## The HTML to copy (examples/snippets.js)
 
 snippet-title = { $name } in Raft Playground
@@ -75,7 +14,6 @@ snippet-selected = Cannot use the clipboard. Copy the selected text.
 
 gallery-title = Figure gallery
 gallery-intro = Each figure runs a real Raft cluster. Copy its HTML into your course page.
-gallery-builder = Or create your own.
 gallery-paper = The Raft paper
 gallery-operations = Operations
 gallery-html = HTML to copy

@@ -7,14 +7,14 @@ submissions-intro = Paste your students' links to see who reached the goal.
 submissions-list = Names and links
 submissions-list-example = Group 01, https://…
 submissions-list-help = One submission per line. Paste from a spreadsheet, or drop a CSV file.
-submissions-embed = Exercise
+submissions-embed = Challenge
 submissions-embed-example = <raft-playground scenario="figure-8" …>
 submissions-embed-help = Choose the scenario file, or paste the embed code from your course page. Each link is replayed from its initial state.
 submissions-choose = Choose file
 submissions-remove = Remove
 submissions-goal = Goal
 submissions-allow = Allowed actions
-submissions-inherited = Same as in the exercise
+submissions-inherited = Same as in the challenge
 submissions-goal-help = For example, “leads(S3); always up(S1)” and “crash restart”.
 submissions-check = Check links
 # The encoding of CSV files that are not Unicode, as a `TextDecoder` label.
@@ -24,9 +24,9 @@ submissions-legacy-encoding = windows-1252
 
 submissions-no-links = No run links found. A run link contains #run=.
 submissions-failed = The check failed. Check your network connection and try again.
-submissions-no-goal = The exercise has no goal. Enter one, such as leads(S3).
-submissions-needs-file = The exercise starts from the file { $file }. Choose that file too.
-submissions-invalid = Invalid exercise: { $reason }
+submissions-no-goal = The challenge has no goal. Enter one, such as leads(S3).
+submissions-needs-file = The challenge starts from the file { $file }. Choose that file too.
+submissions-invalid = Invalid challenge: { $reason }
 
 ## The report
 
@@ -51,7 +51,7 @@ submissions-missed = Not reached
 submissions-refused = Does not count
 submissions-unchecked = Not checked
 
-## A run of the exercise
+## A run of the challenge
 
 submissions-join-items = { $head }; { $tail }
 submissions-join-sentences = { $head } { $tail }
@@ -69,10 +69,10 @@ submissions-row = row { $number }
 
 ## A link that does not count
 
-submissions-setting = The link has { $name } = { $found }, but the exercise has { $wanted }.
-submissions-other-start = The run's initial state differs from the exercise's.
-submissions-ends-early = The run ends before the exercise begins.
-submissions-forbidden = At { $at } s: { $action }. The exercise does not allow “{ $permission }”.
+submissions-setting = The link has { $name } = { $found }, but the challenge has { $wanted }.
+submissions-other-start = The run's initial state differs from the challenge's.
+submissions-ends-early = The run ends before the challenge begins.
+submissions-forbidden = At { $at } s: { $action }. The challenge does not allow “{ $permission }”.
 submissions-other-run = Replaying the actions gives a different run. The link was edited, or created with real disks.
 
 ## A link that cannot be checked

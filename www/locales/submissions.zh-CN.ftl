@@ -7,14 +7,14 @@ submissions-intro = 粘贴学生提交的链接，查看谁达到了目标。
 submissions-list = 姓名和链接
 submissions-list-example = 第 1 组, https://…
 submissions-list-help = 每行一份，可直接从表格复制，也可以拖入 CSV 文件。
-submissions-embed = 练习
+submissions-embed = 挑战
 submissions-embed-example = <raft-playground scenario="figure-8" …>
-submissions-embed-help = 选择练习的场景文件，或粘贴课程网页里的元素。每个链接都从这个起点重新运行。
+submissions-embed-help = 选择挑战的场景文件，或粘贴课程网页里的元素。每个链接都从这个起点重新运行。
 submissions-choose = 选择文件
 submissions-remove = 移除
 submissions-goal = 目标
 submissions-allow = 允许的操作
-submissions-inherited = 与练习相同
+submissions-inherited = 与挑战相同
 submissions-goal-help = 例如 leads(S3); always up(S1) 和 crash restart。
 submissions-check = 检查链接
 # The encoding of CSV files that are not Unicode, as a `TextDecoder` label.
@@ -24,9 +24,9 @@ submissions-legacy-encoding = gb18030
 
 submissions-no-links = 列表中没有指向运行的链接。这样的链接包含 #run=。
 submissions-failed = 检查无法运行。请检查网络连接后重试。
-submissions-no-goal = 练习没有目标。请填写一个，例如 leads(S3)。
-submissions-needs-file = 练习从文件 { $file } 开始。请同时选择该文件。
-submissions-invalid = 练习无法使用：{ $reason }
+submissions-no-goal = 挑战没有目标。请填写一个，例如 leads(S3)。
+submissions-needs-file = 挑战从文件 { $file } 开始。请同时选择该文件。
+submissions-invalid = 挑战无法使用：{ $reason }
 
 ## The report
 
@@ -51,7 +51,7 @@ submissions-missed = 未达到
 submissions-refused = 无效
 submissions-unchecked = 未检查
 
-## A run of the exercise
+## A run of the challenge
 
 submissions-join-items = { $head }；{ $tail }
 submissions-join-sentences = { $head }{ $tail }
@@ -69,10 +69,10 @@ submissions-row = 第 { $number } 行
 
 ## A link that does not count
 
-submissions-setting = 链接的集群设置是 { $name } = { $found }，而练习是 { $wanted }。
-submissions-other-start = 这次运行的开头与练习不同。
-submissions-ends-early = 这次运行在练习开始之前就结束了。
-submissions-forbidden = 在 { $at } 秒：{ $action }。练习不允许“{ $permission }”。
+submissions-setting = 链接的集群设置是 { $name } = { $found }，而挑战是 { $wanted }。
+submissions-other-start = 这次运行的开头与挑战不同。
+submissions-ends-early = 这次运行在挑战开始之前就结束了。
+submissions-forbidden = 在 { $at } 秒：{ $action }。挑战不允许“{ $permission }”。
 submissions-other-run = 重放这些操作得到的运行与链接不符。链接被改动过，或来自使用真实磁盘的集群。
 
 ## A link that cannot be checked

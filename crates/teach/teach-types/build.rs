@@ -1,4 +1,4 @@
-//! Finds the built-in scenarios in `www/scenarios`, and lists them in `OUT_DIR`.
+//! Finds the built-in scenarios and bug demos in `www/scenarios`, and lists them in `OUT_DIR`.
 
 use std::{env, error::Error, fs, path::Path};
 
@@ -13,8 +13,19 @@ struct Scenario {
 
 fn main() -> Result<(), Box<dyn Error>> {
     println!("cargo::rerun-if-changed={DIRECTORY}");
+    let directory = Path::new(DIRECTORY);
+    let out = env::var("OUT_DIR")?;
+    let out = Path::new(&out);
+    let scenarios = read_scenarios(directory)?;
+    fs::write(out.join("built_in.rs"), list(&scenarios, "BUILT_IN_SCENARIOS", "BUILT_IN_FILES"))?;
+    let demos = read_scenarios(&directory.join("bugs"))?;
+    fs::write(out.join("bug_demos.rs"), list(&demos, "BUG_DEMOS", "BUG_DEMO_FILES"))?;
+    Ok(())
+}
+
+fn read_scenarios(directory: &Path) -> Result<Vec<Scenario>, Box<dyn Error>> {
     let mut scenarios = Vec::new();
-    for entry in fs::read_dir(DIRECTORY)? {
+    for entry in fs::read_dir(directory)? {
         let entry = entry?;
         let name = entry.file_name();
         let Some(id) = name.to_str().and_then(|name| name.strip_suffix(".toml")) else {
@@ -30,16 +41,18 @@ fn main() -> Result<(), Box<dyn Error>> {
         scenarios.push(Scenario { order, id: id.to_owned(), text });
     }
     scenarios.sort_by_key(|scenario| (scenario.order, scenario.id.clone()));
+    Ok(scenarios)
+}
 
+/// Returns the source code of two constants: the IDs, and the IDs with their files.
+fn list(scenarios: &[Scenario], ids_name: &str, files_name: &str) -> String {
     let count = scenarios.len();
     let ids: Vec<_> = scenarios.iter().map(|scenario| &scenario.id).collect();
     let files: Vec<_> = scenarios.iter().map(|scenario| (&scenario.id, &scenario.text)).collect();
-    let code = format!(
-        "/// IDs of the built-in scenarios, in display order.
-        pub const BUILT_IN_SCENARIOS: [&str; {count}] = {ids:?};
-        /// The built-in scenarios as pairs of ID and file contents, in display order.
-        pub const BUILT_IN_FILES: [(&str, &str); {count}] = {files:?};"
-    );
-    fs::write(Path::new(&env::var("OUT_DIR")?).join("built_in.rs"), code)?;
-    Ok(())
+    format!(
+        "/// The file names without `.toml`, in display order.
+        pub const {ids_name}: [&str; {count}] = {ids:?};
+        /// Each of [`{ids_name}`] with the content of its file.
+        pub const {files_name}: [(&str, &str); {count}] = {files:?};"
+    )
 }

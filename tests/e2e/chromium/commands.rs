@@ -13,8 +13,7 @@ async fn reset_deletes_all_keys() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.page("").await?;
         page.put("key", "1").await?;
-        page.click(&by("settings-open")).await?;
-        page.click(&by("menu-reset")).await?;
+        page.click(&by("start-over")).await?;
         page.click(&by("confirm-yes")).await?;
         page.wait_for_frame("the cluster is reset", |frame| {
             frame.operations.is_empty().then_some(())

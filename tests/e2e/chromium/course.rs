@@ -9,9 +9,9 @@ const PAUSE_PLAYBACK: &str = "
     document.querySelector('[data-testid=transport-play][data-running=true]')?.click();
     return true;";
 
-/// Waits until the caption shows that the course test is at `step`.
+/// Waits until the player shows that the course test is at `step`.
 async fn wait_for_step(page: &Page, step: &str) -> Result<()> {
-    page.wait_for_data(&by("course-caption"), "step", step).await
+    page.wait_for_data(&by("player-position"), "stage", step).await
 }
 
 #[tokio::test]
@@ -25,7 +25,7 @@ async fn course_test_can_be_found_stepped_and_played() -> Result<()> {
         page.click(&hit).await?;
         // On a busy machine, preparing the test can be slow.
         until("the test is ready to play", TIMEOUT * 3, || async {
-            let is_shown = page.is_visible(&by("course-caption")).await?;
+            let is_shown = page.is_visible(&by("course-step")).await?;
             Ok(is_shown.then_some(()))
         })
         .await?;
@@ -33,9 +33,9 @@ async fn course_test_can_be_found_stepped_and_played() -> Result<()> {
         page.wait_for_data(&by("past"), "moving", "false").await?;
         page.click(&by("course-step").with("step", "4")).await?;
         wait_for_step(&page, "4").await?;
-        page.click(&by("course-back")).await?;
+        page.click(&by("player-back")).await?;
         wait_for_step(&page, "3").await?;
-        page.click(&by("course-next")).await?;
+        page.click(&by("player-next")).await?;
         wait_for_step(&page, "4").await?;
         page.click(&by("course-switch")).await?;
         let failed = by("course-step").with("failed", "true");
@@ -44,7 +44,7 @@ async fn course_test_can_be_found_stepped_and_played() -> Result<()> {
             Ok(has_failed.then_some(()))
         })
         .await?;
-        page.click(&by("course-leave")).await?;
+        page.click(&by("home")).await?;
         page.put("key", "1").await
     })
     .await
@@ -55,7 +55,7 @@ async fn url_opens_course_test() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.page("&test=TestReElection2A").await?;
         until("the test is ready to play", TIMEOUT * 3, || async {
-            let is_shown = page.is_visible(&by("course-caption")).await?;
+            let is_shown = page.is_visible(&by("course-step")).await?;
             Ok(is_shown.then_some(()))
         })
         .await

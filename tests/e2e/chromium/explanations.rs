@@ -4,7 +4,7 @@
 
 use anyhow::{Context as _, Result, ensure};
 use frames::{Frame, ProcessStatus};
-use tests::harness::{Page, TIMEOUT, by, run_parallel, until};
+use tests::harness::{Database, Page, TIMEOUT, by, run_parallel, until};
 use types::store::Command;
 
 use crate::{
@@ -36,7 +36,7 @@ async fn page_explains_finished_and_pending_writes() -> Result<()> {
         let page = fixture.page("&stores=3&replicas=3").await?;
         let leader = page.wait_for_leader().await?.id;
         page.put("color", "red").await?;
-        page.click(&by("tab-client")).await?;
+        page.click(&by("tab-data")).await?;
         ask_about_newest_operation(&page).await?;
         let name = leader.to_string();
         wait_for_explanation(&page, &["sent put color = red", &name, "entry is committed."])
@@ -90,25 +90,22 @@ async fn buggy_run_is_compared_with_correct_run() -> Result<()> {
         // Start paused, so that the user's own cluster has not elected a leader yet.
         let page = fixture.page("&bug=vote_before_persist&paused=1").await?;
         page.click(&by("bug-compare")).await?;
-        wait_for_text(&page, "compare-difference", "First difference at 2.").await?;
+        wait_for_text(&page, "compare-difference", "First difference at 0.").await?;
         page.click(&by("compare-close")).await?;
-        page.find(&by("past")).await?;
-        // The user can then inject the bug into their own cluster.
-        page.click(&by("bug-back")).await?;
-        page.click(&by("finder-show")).await?;
-        page.find(&by("bug-guide")).await.map(drop)
+        page.find(&by("past")).await.map(drop)
     })
     .await
 }
 
-/// Waits until the *Events* tab names this kind of disks. The page may be navigating meanwhile.
-async fn wait_for_disks(page: &Page, kind: &str) -> Result<()> {
-    until(format!("the disks are {kind}"), TIMEOUT, || async {
-        let is_open = page.click(&by("tab-events")).await.is_ok();
-        let disks = by("disks").with("value", kind);
-        Ok((is_open && page.is_visible(&disks).await.unwrap_or(false)).then_some(()))
-    })
-    .await
+/// Waits until the page has moved to a cluster with real disks, and returns that cluster's name.
+async fn wait_for_real_cluster(page: &Page) -> Result<String> {
+    let name = until("a cluster with real disks opens", TIMEOUT, || async {
+        let url = page.session.driver.current_url().await?;
+        let name = url.query_pairs().find(|(key, _)| key == "cluster");
+        let is_real = !url.as_str().contains("disks=simulated");
+        Ok(name.filter(|_| is_real).map(|(_, name)| name.into_owned()))
+    });
+    name.await
 }
 
 #[tokio::test]
@@ -117,7 +114,7 @@ async fn simulated_cluster_continues_on_real_disks() -> Result<()> {
         let page = fixture.page("&stores=3&replicas=3").await?;
         let leader = page.wait_for_leader().await?.id;
         page.put("color", "red").await?;
-        wait_for_disks(&page, "simulated").await?;
+
         page.crash(leader).await?;
         page.wait_for_state(leader, &ProcessStatus::Crashed).await?;
         page.wait_for_leader().await?;
@@ -127,8 +124,10 @@ async fn simulated_cluster_continues_on_real_disks() -> Result<()> {
         page.fill(&by("search-text"), "real disks").await?;
         page.click(&by("search-hit").with("hit", "real-disks")).await?;
         page.click(&by("confirm-yes")).await?;
-        wait_for_disks(&page, "indexeddb").await?;
+        let cluster = wait_for_real_cluster(&page).await?;
+        page.wait_until_open().await?;
         page.wait_for_leader().await?;
+        ensure!(!Database::new(&cluster, leader).rows(&page).await?.is_empty());
         ensure!(page.get("color").await? == Some("red".to_owned()));
         Ok(())
     })
@@ -146,7 +145,7 @@ async fn write_is_stepped_through_and_crashed_in_a_branch() -> Result<()> {
         page.click(&by("caption").inside("steps-open")).await?;
         wait_for_text(&page, "report-title", "You sent put x = 1").await?;
         for _ in 0..4 {
-            page.click(&by("steps-next")).await?;
+            page.click(&by("player-next")).await?;
         }
         wait_for_text(&page, "report-title", &format!("{leader} writes the log")).await?;
         page.click(&by("steps-crash")).await?;

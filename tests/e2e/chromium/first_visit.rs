@@ -37,7 +37,7 @@ async fn first_minute_leads_from_election_to_lessons() -> Result<()> {
         page.click(&by("guide-crash")).await?;
         wait_for_title(page, "is now the leader").await?;
         page.click(&by("guide-partition")).await?;
-        page.find(&by("guide-finished")).await?;
+        page.wait_for_data(&by("guide-partition"), "done", "true").await?;
         wait_for_title(page, "is now the leader").await?;
         ensure!(page.text(&by("report-details")).await?.contains("still acts as the leader"));
 
@@ -49,7 +49,7 @@ async fn first_minute_leads_from_election_to_lessons() -> Result<()> {
         ensure!(!page.is_visible(&by("tab-start")).await?, "the guide is shown again");
         page.session.driver.goto(format!("{url}&welcome=1")).await?;
         page.click(&by("guide-lessons")).await?;
-        page.find(&by("lessons")).await.map(drop)
+        page.find(&by("learn")).await.map(drop)
     })
     .await
 }

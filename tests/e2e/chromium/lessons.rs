@@ -54,9 +54,10 @@ async fn scenario_plays_and_user_cluster_resumes_afterward() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.page("").await?;
         page.wait_for_leader().await?;
-        page.click(&by("scenarios-open")).await?;
+        page.click(&by("learn-open")).await?;
+        page.click(&by("tab-figures")).await?;
         page.click(&by("scenario-election")).await?;
-        page.find(&by("scenario")).await?;
+        page.find(&by("run-heading")).await?;
         let paused_at = page
             .wait_for_frame("the user's cluster pauses", |frame| {
                 (!frame.pace.running).then_some(frame.now)
@@ -70,7 +71,7 @@ async fn scenario_plays_and_user_cluster_resumes_afterward() -> Result<()> {
             Ok((now != first).then_some(()))
         })
         .await?;
-        page.click(&by("past-live")).await?;
+        page.click(&by("home")).await?;
         page.wait_for_frame("the user's cluster resumes", |frame| {
             (frame.now > paused_at).then_some(())
         })
@@ -83,7 +84,7 @@ async fn scenario_plays_and_user_cluster_resumes_afterward() -> Result<()> {
 async fn challenge_is_won_and_replayed_on_correct_raft() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.page("").await?;
-        page.click(&by("lessons-open")).await?;
+        page.click(&by("learn-open")).await?;
         page.click(&by("tab-challenges")).await?;
         page.click(&by("challenge-second-vote")).await?;
         page.find(&by("milestone").with("met", "true")).await?;
@@ -115,7 +116,7 @@ mod nightly {
         run_parallel(|fixture| async move {
             let page = fixture.page("&lesson=leader-election&step=2").await?;
             wait_for_lesson_step(&page, 1).await?;
-            page.click(&by("lessons-open")).await?;
+            page.click(&by("learn-open")).await?;
             page.find(&by("lesson-leader-election")).await?;
             let links = "return Array.from(\
             document.querySelectorAll('a[data-testid^=lesson-].catalog__item'), \

@@ -39,16 +39,10 @@ async fn read_view_state(page: &Page) -> Result<ViewState> {
             // Replayed frames do not include the timers.
             if (!field.textContent.includes('ticks'))
                 shown[field.dataset.field] = field.dataset.value;
-        for (const id of ['event', 'run-hash', 'in-flight'])
-            shown[id] = document.querySelector(`[data-testid=${id}]`).dataset.value;
+        const clock = document.querySelector('[data-testid=clock]');
+        Object.assign(shown, { event: clock.dataset.event, hash: clock.dataset.runHash });
         return shown;";
     page.eval(script, &[]).await
-}
-
-/// Shows the event number and the run hash in the side panel.
-pub(crate) async fn show_statistics(page: &Page) -> Result<()> {
-    page.click(&by("more-menu")).await?;
-    page.click(&by("menu-details")).await
 }
 
 /// Shows everything that [`read_view_state`] reads.
@@ -58,9 +52,7 @@ async fn show_details(page: &Page, store: StoreId) -> Result<()> {
     if section.attr("aria-expanded").await?.as_deref() != Some("true") {
         page.click(&by("section-raft")).await?;
     }
-    if !page.is_visible(&by("event")).await? {
-        show_statistics(page).await?;
-    }
+
     Ok(())
 }
 
@@ -72,7 +64,7 @@ async fn open_until_menu(page: &Page) -> Result<()> {
 /// Waits until the page has finished seeking and shows `event`.
 async fn wait_for_event(page: &Page, event: &str) -> Result<()> {
     page.wait_for_data(&by("past"), "moving", "false").await?;
-    page.wait_for_data(&by("event"), "value", event).await
+    page.wait_for_data(&by("clock"), "event", event).await
 }
 
 /// Advances by one event, in either the live cluster or a replay.
@@ -112,7 +104,7 @@ async fn record_view_states(
             let is_next = |frame: &Frame| (frame.event > event).then_some(frame.event);
             event = page.wait_for_frame("the next event is processed", is_next).await?;
         }
-        page.wait_for_data(&by("event"), "value", &event.to_string()).await?;
+        page.wait_for_data(&by("clock"), "event", &event.to_string()).await?;
         // Wait for the inspector, which lags because it queries the store's worker.
         let caught_up = until("the inspector has caught up", TIMEOUT, || async {
             let (frame, shown) = (page.frame().await?, read_view_state(page).await?);
@@ -229,7 +221,7 @@ async fn check_replayed_view_states(
         wait_for_view_state(page, moment).await?;
     }
     press(page, END_KEY).await?;
-    page.wait_for_data(&by("event"), "value", &present).await
+    page.wait_for_data(&by("clock"), "event", &present).await
 }
 
 #[tokio::test]
@@ -267,8 +259,10 @@ async fn timeline_click_shows_former_leader() -> Result<()> {
         let leader = by("store").with("store", &first.id.get().to_string());
         page.wait_for_data(&leader, "role", "leader").await?;
         page.wait_for_data(&leader, "status", "up").await?;
-        // The crash shortcut has no effect while the page shows the past.
+        // In the past, the crash shortcut only asks where to perform the crash.
         press(&page, "k").await?;
+        page.find(&by("in-the-past")).await?;
+        page.click(&by("dialog-close")).await?;
         ensure!(page.wait_for_state(first.id, &ProcessStatus::Crashed).await.is_ok());
         page.wait_for_data(&leader, "status", "up").await?;
         press(&page, " ").await?;
@@ -341,13 +335,12 @@ async fn opening_recording_preserves_own_cluster() -> Result<()> {
             }
         }
         student.wait_for_data(&by("past"), "moving", "false").await?;
-        show_statistics(&student).await?;
-        student.wait_for_data(&by("event"), "value", &end.event.to_string()).await?;
+        student.wait_for_data(&by("clock"), "event", &end.event.to_string()).await?;
         let hash = format!("{:016x}", end.run);
-        student.wait_for_data(&by("run-hash"), "value", &hash).await?;
+        student.wait_for_data(&by("clock"), "runHash", &hash).await?;
         let crashed = by("store").with("store", &first.get().to_string());
         student.wait_for_data(&crashed, "status", "crashed").await?;
-        student.click(&by("past-live")).await?;
+        student.click(&by("home")).await?;
         student.wait_for_data(&by("store").with("store", "1"), "status", "up").await?;
         ensure!(!student.is_visible(&by("store").with("store", "5")).await?);
         student.put("key", "1").await
@@ -356,22 +349,23 @@ async fn opening_recording_preserves_own_cluster() -> Result<()> {
 }
 
 #[tokio::test]
-async fn scenario_opens_at_key_event_and_plays_to_end() -> Result<()> {
+async fn figure_opens_at_first_stage_and_steps_to_last() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.page("&stores=3&scenario=figure-8").await?;
-        page.find(&by("scenario")).await?;
+        page.find(&by("run-heading")).await?;
         for (store, role) in [("1", "leader"), ("2", "follower")] {
             let store = by("store").with("store", store);
             page.wait_for_data(&store, "role", role).await?;
             page.wait_for_data(&store, "term", "2").await?;
             page.wait_for_data(&store, "commit", "1").await?;
         }
-        // Speed up the playback, which starts at a tenth of real time.
-        press(&page, "]").await?;
-        page.click(&by("transport-play")).await?;
+        for stage in 2..=4 {
+            page.click(&by("player-next")).await?;
+            page.wait_for_data(&by("player-position"), "stage", &stage.to_string()).await?;
+        }
         let last = by("store").with("store", "5");
         page.wait_for_data(&last, "term", "5").await?;
-        page.click(&by("past-live")).await?;
+        page.click(&by("home")).await?;
         page.put("key", "1").await
     })
     .await
@@ -402,7 +396,6 @@ async fn run_until_finds_new_leader_forward_and_backward() -> Result<()> {
         page.put("key", "1").await?;
         open_until_menu(&page).await?;
         page.click(&by("menu-back-to-leader")).await?;
-        show_statistics(&page).await?;
         wait_for_event(&page, &elected.event.to_string()).await
     })
     .await

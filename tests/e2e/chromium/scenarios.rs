@@ -44,7 +44,7 @@ async fn run_round_trips_through_scenario_file() -> Result<()> {
         page.wait_for_data(&by("past"), "moving", "false").await?;
         let crashed = by("store").with("store", &first.get().to_string());
         page.wait_for_data(&crashed, "status", "crashed").await?;
-        page.click(&by("past-live")).await?;
+        page.click(&by("home")).await?;
         // An invalid file is rejected with a line number, and the cluster keeps running.
         open_scenario(&page, "before = [\"crush S1\"]").await?;
         let reason = page.text(&by("notice")).await?;
@@ -54,7 +54,7 @@ async fn run_round_trips_through_scenario_file() -> Result<()> {
         page.click(&by("job-cancel")).await?;
         open_scenario(&page, &text).await?;
         page.wait_for_data(&crashed, "status", "crashed").await?;
-        page.click(&by("past-live")).await?;
+        page.click(&by("home")).await?;
         page.wait_for_leader().await.map(drop)
     })
     .await
@@ -104,7 +104,7 @@ async fn bug_link_opens_before_violation_and_finds_more_schedules() -> Result<()
         .await?;
         let card = by("verdict").with("kind", "invariant");
         page.find(&card).await?;
-        page.click(&by("past-live")).await?;
+        page.click(&by("home")).await?;
         page.put("key", "1").await
     })
     .await

@@ -14,7 +14,7 @@ use crate::{element::open_course_page, lab::wait_for_text, screens};
 /// Script that replaces the embed with the element `a[0]`, and sends it the commands `a[1]`.
 /// Returns the link if the last command requests one. Otherwise, returns the outcome and link of
 /// the `goal` event.
-const SOLVE_EXERCISE: &str = "
+const SOLVE_CHALLENGE: &str = "
     document.querySelector('raft-playground').outerHTML = a[0];
     const cluster = document.querySelector('raft-playground');
     const decided = new Promise((resolve) => cluster.addEventListener('goal', resolve));
@@ -71,16 +71,16 @@ pub(crate) struct Submission {
     pub(crate) time: Option<f64>,
 }
 
-pub(crate) async fn solve_exercise(
+pub(crate) async fn solve_challenge(
     page: &Page,
     element: &str,
     lines: &[&str],
 ) -> Result<Submission> {
-    page.eval_async(SOLVE_EXERCISE, &[json!(element), json!(lines)]).await
+    page.eval_async(SOLVE_CHALLENGE, &[json!(element), json!(lines)]).await
 }
 
 pub(crate) async fn open_checker(fixture: &Fixture, page: &Page, query: &str) -> Result<()> {
-    let url = format!("{}&{query}", crate::instructors::snippet_url(fixture, 2));
+    let url = format!("{}&{query}", crate::instructors::snippet_url(fixture, 1));
     page.session.driver.goto(url).await?;
     page.find(&by("check")).await.map(drop)
 }
@@ -122,9 +122,9 @@ const DISK_FAULT_COMMANDS: [&str; 19] = [
     "link",
 ];
 
-/// The start of an exercise file with five stores and a scheduler. No run reaches its goal, so each
+/// The start of a challenge file with five stores and a scheduler. No run reaches its goal, so each
 /// run is checked to its end.
-const EXERCISE_PREFIX: &str = "settings = { scheduler = 'on' }
+const CHALLENGE_PREFIX: &str = "settings = { scheduler = 'on' }
     goal = 'leads(S3, term >= 99); always up(S5)'
     allow = 'crash restart client bugs'
     before = ['campaign S1', 'leads(S1)'";
@@ -143,13 +143,13 @@ fn distinct_submission_line(index: u64) -> Result<String> {
 
 /// Commands that make a store panic, which terminates the worker that checks the run.
 const PANICKING_COMMANDS: &str =
-    "'run 100 ms', 'inject panic_on_missing_entry into S2', 'crash S2',
+    "'run 100 ms', 'inject next_index_underflow into S1 S3 S4 S5', 'crash S2',
     'put a = 1', 'op(1) = done', 'restart S2', 'put b = 2', 'stopped(S2)'";
 
 /// Returns the CSV line for a student who runs the commands in `lines`.
 fn submission_line(index: u64, lines: &str) -> Result<String> {
-    let scenario = Scenario::read("a run", &format!("{EXERCISE_PREFIX}, {lines}]"))?;
-    let (recording, _) = scenario::run(&scenario, RULE_REGISTRIES, |_| ())?;
+    let scenario = Scenario::read("a run", &format!("{CHALLENGE_PREFIX}, {lines}]"))?;
+    let recording = scenario::run(&scenario, RULE_REGISTRIES, |_| ())?.recording;
     let fragment = protocol::link::encode_fragment(&recording.encode_link());
     Ok(format!("Student {index},https://course.example/{fragment}\n"))
 }
@@ -166,7 +166,7 @@ async fn many_different_runs_are_checked_in_list_order() -> Result<()> {
         page.find(&by("check")).await?;
         let has_cluster: bool = page.eval("return 'conductor' in window", &[]).await?;
         ensure!(!has_cluster);
-        let files = json!({ "list.csv": list, "week5.toml": format!("{EXERCISE_PREFIX}]") });
+        let files = json!({ "list.csv": list, "week5.toml": format!("{CHALLENGE_PREFIX}]") });
         fill_form(&page, json!({}), files).await?;
         wait_for_text(&page, "file-name", "week5.toml").await?;
         // The two files are read concurrently, and loading the list would cancel a running check.
@@ -195,12 +195,13 @@ mod nightly {
             let (_outer, page) =
                 open_course_page(&fixture, "<raft-playground>", &Options::default()).await?;
             let after = ["speed 1", "play", "leads(S5)", "link"];
-            let stepped = ["step", "wait", "step", "wait", "speed 1", "play", "leads(S3)", "link"];
+            let stepped =
+                ["step", "wait", "step", "wait", "speed 1", "play", "campaigns(S3)", "link"];
             let back = ["speed 10", "crash S1", "run 2 s", "go 1", "wait", "link 1.5"];
             let write = ["leaders = 1", "pause", "put a = 1"];
             let write =
                 [&write[..], &["step"; 25], &["wait", "play", "op(1) = done", "link"]].concat();
-            let exercises: [(&str, &[&str]); 5] = [
+            let challenges: [(&str, &[&str]); 5] = [
                 ("seed=3", &DISK_FAULT_COMMANDS),
                 ("scenario=figure-8 allow=none", &after),
                 ("scenario=election allow=none at=0.5 paused", &stepped),
@@ -208,17 +209,17 @@ mod nightly {
                 ("stores=3 allow=client", &write),
             ];
             let mut links = Vec::new();
-            for (attributes, lines) in exercises {
+            for (attributes, lines) in challenges {
                 let element = format!("<raft-playground {attributes}></raft-playground>");
-                let link = solve_exercise(&page, &element, lines).await?.link;
+                let link = solve_challenge(&page, &element, lines).await?.link;
                 links.push((element, link));
             }
             let element = format!("<raft-playground link=\"{}\"></raft-playground>", links[3].1);
             let continued =
-                solve_exercise(&page, &element, &["put a = 1", "run 100 ms", "link"]).await?;
+                solve_challenge(&page, &element, &["put a = 1", "run 100 ms", "link"]).await?;
             links.push((element, continued.link));
             let element = "<raft-playground scenario=minority allow=crash></raft-playground>";
-            solve_exercise(&page, element, &["crash S1", "link"]).await?;
+            solve_challenge(&page, element, &["crash S1", "link"]).await?;
             page.eval_async::<Value>(LISTEN_FOR_READY, &[]).await?;
             page.session.driver.enter_frame(0).await?;
             page.click(&by("do-reset")).await?;

@@ -8,10 +8,10 @@ use crate::screens::{RUN_AXE, inject_axe};
 
 /// Pages that show a prerecorded run or an embed, as `(test ID to wait for, query parameters)`.
 const REPLAY_AND_EMBED_PAGES: [(&str, &str); 6] = [
-    ("scenario", "&theme=light&scenario=figure-8"),
+    ("run-heading", "&theme=light&scenario=figure-8"),
     ("guesses", "&theme=light&symptom=find%20no%20region"),
     ("compare", "&theme=light&bug=commit_quorum_too_small"),
-    ("bug-guide", "&theme=light&symptom=snapshot_keeps_stale_log"),
+    ("shown-bug", "&theme=light&bug=snapshot_keeps_stale_log"),
     ("log", "&theme=light&embed=1&scenario=figure-8&show=stage+log"),
     ("client", "&theme=light&embed=1&show=stage+client"),
 ];
@@ -28,7 +28,7 @@ async fn axe_finds_no_issues_in_replays_and_embeds() -> Result<()> {
             let opener = match state {
                 "guesses" => Some("finder-guess"),
                 "compare" => Some("bug-compare"),
-                "bug-guide" => Some("finder-show"),
+
                 _ => None,
             };
             if let Some(button) = opener {

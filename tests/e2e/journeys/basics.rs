@@ -32,7 +32,7 @@ async fn cluster_elects_leader_and_serves_put_and_get() -> Result<()> {
             leader.id,
             elapsed_ms / 1000.0
         ));
-        page.click(&by("tab-client")).await?;
+        page.click(&by("tab-data")).await?;
         page.fill(&by("client-key"), "greeting").await?;
         page.fill(&by("client-value"), "hello").await?;
         page.click(&by("client-put")).await?;

@@ -31,7 +31,7 @@ async fn finder_loads_on_demand_and_plays_bug_demo() -> Result<()> {
         page.wait_for_data(&by("past"), "moving", "false").await?;
         ensure!(!page.is_visible(&card).await?, "a violation is reported without the bug");
         // The visitor's own cluster is not affected.
-        page.click(&by("past-live")).await?;
+        page.click(&by("home")).await?;
         page.wait_until_hidden(&card).await?;
         page.put("key", "1").await
     })

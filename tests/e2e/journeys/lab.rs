@@ -33,6 +33,7 @@ async fn bug_is_located_and_reported_fixed_after_rebuild() -> Result<()> {
         );
         let page = fixture.page("&welcome=1").await?;
         page.wait_for_leader().await?;
+        page.click(&by("debug-open")).await?;
         page.click(&by("lab-open")).await?;
         choose_file(&page, &bad).await?;
         page.find_within(&by("lab-watch"), SEARCH_TIMEOUT).await?;
@@ -67,7 +68,7 @@ async fn bug_is_located_and_reported_fixed_after_rebuild() -> Result<()> {
         stop_search(&page).await?;
         page.click(&by("lab-go-on")).await?;
         page.find(&by("lab-stop")).await?;
-        page.click(&by("lab-leave")).await?;
+        page.click(&by("home")).await?;
         page.put("apple", "red").await
     })
     .await

@@ -23,7 +23,7 @@ async fn completing_lesson_offers_next_one() -> Result<()> {
         let page = fixture.page("&lesson=majority-quorum").await?;
         ensure!(wait_for_lesson_step(&page, 0).await? == "open", "no task");
         // Perform the first write manually, as a user would.
-        page.click(&by("tab-client")).await?;
+        page.click(&by("tab-data")).await?;
         page.fill(&by("client-key"), "drink").await?;
         page.fill(&by("client-value"), "tea").await?;
         page.click(&by("client-put")).await?;

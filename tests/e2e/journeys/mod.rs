@@ -14,3 +14,4 @@ mod offline;
 mod operations;
 mod share_link;
 mod submissions;
+mod tour;

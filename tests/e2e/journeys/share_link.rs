@@ -4,7 +4,7 @@ use anyhow::{Context, Result, ensure};
 use frames::ProcessStatus;
 use tests::harness::{TIMEOUT, by, run_parallel, until};
 
-use crate::{chromium::past::show_statistics, clusters::create_branch};
+use crate::clusters::create_branch;
 
 #[tokio::test]
 async fn share_link_opens_at_same_event() -> Result<()> {
@@ -29,19 +29,20 @@ async fn share_link_opens_at_same_event() -> Result<()> {
         let (_, run) = link.split_once('#').context("the link has no fragment")?;
         // Pasting the link into an open tab changes only the fragment.
         let student = fixture.page("&stores=3").await?;
-        student.click(&by("scenarios-open")).await?;
+        student.click(&by("learn-open")).await?;
+        student.click(&by("tab-figures")).await?;
         student.click(&by("scenario-election")).await?;
         // Wait until the heading has faded in, because its disappearance is awaited below.
-        student.text(&by("scenario")).await?;
+        let figure = by("run-heading").with("kind", "figure");
+        student.text(&figure).await?;
         let url = student.session.driver.current_url().await?;
         student.session.driver.goto(format!("{url}#{run}")).await?;
         // Unlike a navigation, this returns before the page has reloaded itself.
-        student.wait_until_hidden(&by("scenario")).await?;
+        student.wait_until_hidden(&figure).await?;
         student.wait_for_data(&by("past"), "moving", "false").await?;
-        show_statistics(&student).await?;
-        student.wait_for_data(&by("event"), "value", &moment.event.to_string()).await?;
+        student.wait_for_data(&by("clock"), "event", &moment.event.to_string()).await?;
         let hash = format!("{:016x}", moment.run);
-        student.wait_for_data(&by("run-hash"), "value", &hash).await?;
+        student.wait_for_data(&by("clock"), "runHash", &hash).await?;
         // Branching continues the run from the shared position as a new cluster.
         create_branch(&student).await?;
         student.wait_until_open().await?;

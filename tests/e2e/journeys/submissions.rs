@@ -1,11 +1,11 @@
-//! A student solves an exercise, and the instructor checks the submission.
+//! A student solves a challenge, and the instructor checks the submission.
 
 use anyhow::{Result, ensure};
 use serde_json::{Value, json};
 use tests::harness::{Options, Page, TIMEOUT, by, run_parallel};
 
 use crate::chromium::submissions::{
-    Submission, column_cells, fill_form, open_checker, run_check, solve_exercise,
+    Submission, column_cells, fill_form, open_checker, run_check, solve_challenge,
 };
 use crate::{element::open_course_page, lab::wait_for_text, screens};
 
@@ -28,17 +28,17 @@ async fn check_copy_table_and_open_run(page: &Page) -> Result<()> {
     Ok(())
 }
 
-/// Like [`solve_exercise`], but first waits until all logs match, so that any store can win an
+/// Like [`solve_challenge`], but first waits until all logs match, so that any store can win an
 /// election.
 async fn solve_with_same_logs(page: &Page, element: &str, lines: &[&str]) -> Result<Submission> {
     let lines: Vec<&str> = ["same-logs"].iter().chain(lines).copied().collect();
-    solve_exercise(page, element, &lines).await
+    solve_challenge(page, element, &lines).await
 }
 
 #[tokio::test]
 #[ignore = "slow: replays submissions"]
-async fn exercise_is_solved_submitted_and_checked() -> Result<()> {
-    const EXERCISE_FILE: &str = include_str!("../../../www/examples/week5.toml");
+async fn challenge_is_solved_submitted_and_checked() -> Result<()> {
+    const CHALLENGE_FILE: &str = include_str!("../../../www/examples/week5.toml");
     const PARTITION_COMMAND: &str = "partition S1 S2 | S3 S4 S5";
     run_parallel(|fixture| async move {
         let (_outer, page) =
@@ -63,7 +63,7 @@ async fn exercise_is_solved_submitted_and_checked() -> Result<()> {
         page.click(&by("check")).await?;
         wait_for_text(&page, "error", "Choose that file").await?;
         screens::audit_page(&page, fixture.kind, "the list of submissions").await?;
-        fill_form(&page, json!({}), json!({ "week5.toml": EXERCISE_FILE })).await?;
+        fill_form(&page, json!({}), json!({ "week5.toml": CHALLENGE_FILE })).await?;
         wait_for_text(&page, "file-name", "week5.toml").await?;
         let rows = run_check(&page, TIMEOUT).await?;
         let verdicts = ["Reached", "Not reached", "Does not count", "Not checked", "Reached"];
@@ -80,7 +80,7 @@ async fn exercise_is_solved_submitted_and_checked() -> Result<()> {
 
         page.session.driver.goto(fixture.page_url("&lesson=leader-election")).await?;
         page.wait_until_open().await?;
-        page.click(&by("lessons-open")).await?;
+        page.click(&by("learn-open")).await?;
         page.click(&by("tab-instructors")).await?;
         page.click(&by("lessons-submissions")).await?;
         page.find(&by("check")).await.map(drop)

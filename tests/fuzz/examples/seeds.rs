@@ -24,7 +24,7 @@ fn main() -> Result<(), Box<dyn Error>> {
         write("scenario", name, text.as_bytes())?;
         let scenario = Scenario::read(name, text)?;
         let mut run = Run::new(scenario.settings(&Changes::new())?, RULE_REGISTRIES);
-        for line in scenario.before.iter().chain(&scenario.after) {
+        for line in scenario.before.iter().chain(&scenario.sequel()) {
             run.execute(line)?;
         }
         for store in [StoreId::SCHEDULER, StoreId::new(1), StoreId::new(2)] {

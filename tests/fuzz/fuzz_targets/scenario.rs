@@ -1,4 +1,4 @@
-//! Parses a scenario file or a playlist, and runs the beginning of its script.
+//! Parses a scenario file , and runs the beginning of its script.
 
 #![no_main]
 
@@ -12,7 +12,7 @@ const SHORT_WAIT: Line = Line::Run(fuzz::MAX_RUN_US / MAX_LINES as u64);
 
 fuzz_target!(|text: &str| {
     let _ =
-        scenario::parse_scenario_or_playlist(None, Some(text)).map_err(|error| error.to_string());
+        scenario::parse_hosted_file(None, Some(text)).map_err(|error| error.to_string());
     let Ok(scenario) = Scenario::read("fuzz.toml", text) else {
         return;
     };
@@ -22,7 +22,8 @@ fuzz_target!(|text: &str| {
     let mut run = Run::new(settings, RULE_REGISTRIES);
     let steps = scenario.steps.iter();
     let steps = steps.flat_map(|step| step.setup.iter().chain(&step.solution));
-    let lines = scenario.before.iter().chain(&scenario.after).chain(steps);
+    let sequel = scenario.sequel();
+let lines = scenario.before.iter().chain(&sequel).chain(steps);
     for line in lines.take(MAX_LINES) {
         let _ = match line {
             Line::Do(_) => run.execute(line),

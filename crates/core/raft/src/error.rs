@@ -138,6 +138,9 @@ pub enum StepError {
         /// The leader's last index.
         last: LogIndex,
     },
+    /// An injected bug simulates a panic. The host must stop the peer.
+    #[error("panic: {message}")]
+    Panic { message: &'static str },
 }
 
 /// A membership change that is invalid for the current membership.

@@ -329,11 +329,10 @@ impl<O: Instrumentation> Peer<O> {
             return Ok(());
         }
         self.maybe_become_follower(&message);
-        self.dispatch_message(message);
-        Ok(())
+        self.dispatch_message(message)
     }
 
-    fn dispatch_message(&mut self, message: Message) {
+    fn dispatch_message(&mut self, message: Message) -> Result<(), StepError> {
         let Message { from, term, .. } = message;
         let kind = message.body.kind();
         let is_pre_vote = matches!(kind, MessageKind::PreVote | MessageKind::PreVoteResponse);
@@ -363,7 +362,7 @@ impl<O: Instrumentation> Peer<O> {
                 self.commit_by_vote_rejection(from, granted, commit);
             }
             MessageBody::Append { prev, entries, commit } => {
-                self.handle_append(from, prev, entries, commit);
+                self.handle_append(from, prev, entries, commit)?;
             }
             MessageBody::AppendResponse { result } => self.handle_append_response(from, result),
             MessageBody::Heartbeat { commit, round } => {
@@ -385,6 +384,7 @@ impl<O: Instrumentation> Peer<O> {
             MessageBody::ReadIndexResponse { id, index } => self.reads.push_confirmed(id, index),
             MessageBody::TransferLeader { .. } | MessageBody::ReadIndex { .. } => {}
         }
+        Ok(())
     }
 
     /// Whether to ignore a vote request because the current leader is alive.

@@ -1,19 +1,25 @@
 //! Log replication and commitment (paper, sections 5.3 and 5.4.2).
 
 use bytes::Bytes;
-use types::id::PeerId;
-use types::raft::{
-    AppendRefusal, AppendResult, CommitEvidence, Entries, EntryBrief, EntryKind, JointCount,
-    LogIndex, LogPosition, MessageBody, RaftFact, Term,
+use types::{
+    id::PeerId,
+    raft::{
+        AppendRefusal, AppendResult, CommitEvidence, Entries, EntryBrief, EntryKind, JointCount,
+        LogIndex, LogPosition, MessageBody, RaftFact, Term,
+    },
 };
 
-use crate::error::ProposeError;
-use crate::instrumentation::Instrumentation;
-use crate::membership::VoterSets;
-use crate::peer::Peer;
-use crate::progress::{ExpectedIndexes, Progress, ProgressState};
-use crate::rules::{
-    CommitCheck, CommitVerdict, PrevCheck, PrevVerdict, Rejection, RepairCheck, Splice, SpliceCheck,
+use crate::{
+    StepError,
+    error::ProposeError,
+    instrumentation::Instrumentation,
+    membership::VoterSets,
+    peer::Peer,
+    progress::{ExpectedIndexes, Progress, ProgressState},
+    rules::{
+        CommitCheck, CommitVerdict, PrevCheck, PrevVerdict, Rejection, RepairCheck, Splice,
+        SpliceCheck,
+    },
 };
 
 // Replication on the leader.
@@ -434,7 +440,7 @@ impl<O: Instrumentation> Peer<O> {
         prev: LogPosition,
         entries: Entries,
         leader_commit: LogIndex,
-    ) {
+    ) -> Result<(), StepError> {
         self.on_leader_contact(from);
         let verdict = rule!(
             self.instrumentation,
@@ -453,6 +459,7 @@ impl<O: Instrumentation> Peer<O> {
                     index: rule!(self.instrumentation, acked_index(end, self.log.last_index())),
                 }
             }
+            PrevVerdict::Panic(message) => return Err(StepError::Panic { message }),
             PrevVerdict::Behind => AppendResult::Matched { index: self.hard_state.commit },
             PrevVerdict::Missing | PrevVerdict::Conflict { .. } => {
                 self.report_fact(|peer| RaftFact::AppendRefused {
@@ -473,6 +480,7 @@ impl<O: Instrumentation> Peer<O> {
         };
         let accepts = matches!(result, AppendResult::Matched { .. });
         self.send(from, MessageBody::AppendResponse { result }, accepts);
+        Ok(())
     }
 
     fn append_received_entries(&mut self, prev: LogPosition, end: LogIndex, entries: Entries) {

@@ -4,12 +4,15 @@ use std::ops::Bound;
 
 use bytes::Bytes;
 use serde::Serialize;
-use types::{id::RegionId, sorted::SortedMap, store::Region};
+use types::{id::RegionId, io::Stop, sorted::SortedMap, store::Region};
 
 /// The non-overlapping ranges of the initialized regions, keyed by start key.
 #[derive(Debug, Clone, Default, Serialize)]
 pub(crate) struct Ranges {
     by_start: SortedMap<Bytes, (Bytes, RegionId)>,
+    /// A region whose range was missing when it was removed. See [`Ranges::check`].
+    #[serde(skip)]
+    missing: Option<RegionId>,
 }
 
 impl Ranges {
@@ -25,19 +28,20 @@ impl Ranges {
         self.by_start.insert(region.start.clone(), value);
     }
 
-    /// Removes the range of a region.
-    ///
-    /// # Panics
-    ///
-    /// Panics if the map does not contain exactly this range (TinyKV: "meta corruption detected").
+    /// Removes the range of a region, which the map must contain exactly.
     pub(crate) fn remove(&mut self, region: &Region) {
-        let removed = self.by_start.remove(&region.start);
-        assert_eq!(
-            removed,
-            Some((region.end.clone(), region.id)),
-            "range map out of sync for {}",
-            region.id
-        );
+        if self.by_start.remove(&region.start) != Some((region.end.clone(), region.id)) {
+            self.missing = Some(region.id);
+        }
+    }
+
+    /// Fails if a removed range was not in the map (TinyKV: "meta corruption detected"). An injected
+    /// bug causes this, and a real panic would abort every store in the WebAssembly instance.
+    pub(crate) fn check(&self) -> Result<(), Stop> {
+        match self.missing {
+            Some(id) => Err(Stop::Panic { message: format!("range map out of sync for {id}") }),
+            None => Ok(()),
+        }
     }
 
     /// The region that holds `key`.

@@ -77,7 +77,9 @@ impl Refused {
             | StepError::BadSnapshot { .. }
             | StepError::ImpossibleSnapshot { .. }
             | StepError::MatchBeyondLog { .. } => Some(Self::ImpossibleMessage),
-            StepError::CommittedOverwritten { .. } | StepError::CommitBeyondLog { .. } => None,
+            StepError::CommittedOverwritten { .. }
+            | StepError::CommitBeyondLog { .. }
+            | StepError::Panic { .. } => None,
         }
     }
 }

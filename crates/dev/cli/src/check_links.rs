@@ -1,8 +1,8 @@
-//! `cargo xtask check-links FILE`: checks which student submissions reach an exercise's goal.
+//! `cargo xtask check-links FILE`: checks which student submissions reach a challenge's goal.
 //!
 //! Prints the same table as the submissions page (`docs/guide/submissions.md`). The exit code is 1
 //! if any submission fails, and 0 if all of them pass. It is 2 if none fails, but a link, the input
-//! file or the exercise cannot be checked.
+//! file or the challenge cannot be checked.
 
 use std::io::{self, Write as _};
 use std::panic::{AssertUnwindSafe, catch_unwind};
@@ -16,14 +16,14 @@ use anyhow::{Context, Result, ensure};
 use clap::Args;
 use i18n::{Lang, Locale};
 use protocol::submissions::{File, Report, Row, Status, Task};
-use submissions::{Exercise, LinkVerdict, Submission, TIMEOUT_SECS, Unchecked, report};
+use submissions::{LinkVerdict, PreparedChallenge, Submission, TIMEOUT_SECS, Unchecked, report};
 
 /// Options of `check-links`.
 #[derive(Debug, Args)]
 pub(crate) struct CheckLinks {
     /// A file with one name and link per line, such as a CSV file.
     file: PathBuf,
-    /// The scenario file or recording that the exercise starts from.
+    /// The scenario file or recording that the challenge starts from.
     #[arg(long, value_name = "FILE")]
     scenario: Option<PathBuf>,
     /// The element from the course page, or its attributes: 'scenario=figure-8', 'stores=3 seed=7'.
@@ -71,7 +71,7 @@ fn read_file(path: &Path) -> Result<File> {
 }
 
 fn check_submissions(options: &CheckLinks, locale: &Locale) -> Result<Report> {
-    let exercise = Exercise::open(&Task {
+    let challenge = PreparedChallenge::open(&Task {
         embed: options.embed.clone().unwrap_or_default(),
         file: options.scenario.as_deref().map(read_file).transpose()?,
         goal: options.goal.clone().unwrap_or_default(),
@@ -81,12 +81,16 @@ fn check_submissions(options: &CheckLinks, locale: &Locale) -> Result<Report> {
     let list = submissions::parse_submission_list(&String::from_utf8_lossy(&bytes));
     let has_link = list.iter().any(|entry| !entry.runs.is_empty());
     ensure!(has_link, "{name} has no link with #run=");
-    let rows = check_in_parallel(&exercise, &list, locale);
-    Ok(report::build_report(&exercise, rows, locale))
+    let rows = check_in_parallel(&challenge, &list, locale);
+    Ok(report::build_report(&challenge, rows, locale))
 }
 
 /// Checks the submissions on all cores, and returns their rows in the order of `list`.
-fn check_in_parallel(exercise: &Exercise, list: &[Submission], locale: &Locale) -> Vec<Row> {
+fn check_in_parallel(
+    challenge: &PreparedChallenge,
+    list: &[Submission],
+    locale: &Locale,
+) -> Vec<Row> {
     let next = AtomicUsize::new(0);
     let work = || {
         let mut rows = Vec::new();
@@ -95,7 +99,7 @@ fn check_in_parallel(exercise: &Exercise, list: &[Submission], locale: &Locale) 
             let Some(submission) = list.get(index) else {
                 return rows;
             };
-            rows.push((index, check_submission(exercise, submission, locale)));
+            rows.push((index, check_submission(challenge, submission, locale)));
         }
     };
     let cores = thread::available_parallelism().map_or(1, usize::from);
@@ -110,10 +114,14 @@ fn check_in_parallel(exercise: &Exercise, list: &[Submission], locale: &Locale) 
     rows.into_iter().map(|(_, row)| row).collect()
 }
 
-fn check_submission(exercise: &Exercise, submission: &Submission, locale: &Locale) -> Row {
+fn check_submission(
+    challenge: &PreparedChallenge,
+    submission: &Submission,
+    locale: &Locale,
+) -> Row {
     let start = Instant::now();
     let is_overdue = || start.elapsed().as_secs() >= TIMEOUT_SECS;
-    let outcome = catch_unwind(AssertUnwindSafe(|| exercise.check(submission, &is_overdue)))
+    let outcome = catch_unwind(AssertUnwindSafe(|| challenge.check(submission, &is_overdue)))
         .unwrap_or(LinkVerdict::Unchecked(Unchecked::Failed));
     report::build_result_row(submission, &outcome, locale)
 }

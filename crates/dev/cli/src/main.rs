@@ -25,8 +25,8 @@ enum Command {
     Replay(replay::Replay),
     /// Check exported disks offline.
     CheckDisk(check_disk::CheckDisk),
-    /// Check which submissions reach the goal of an exercise. Exits with 0 if all do, 1 if any does
-    /// not, and 2 if a link, the list or the exercise cannot be checked.
+    /// Check which submissions reach the goal of a challenge. Exits with 0 if all do, 1 if any does
+    /// not, and 2 if a link, the list or the challenge cannot be checked.
     CheckLinks(check_links::CheckLinks),
     /// Run the tests of your own Raft over many schedules. Exit codes: 0 passed, 1 a test failed
     /// as written, 2 inconclusive, 3 not every test has run, 4 passed as written but has a bug.

@@ -66,8 +66,8 @@ enum Command {
     Replay(engine_tools::Arguments),
     /// Check exported disks offline.
     CheckDisk(engine_tools::Arguments),
-    /// Check which submissions reach the goal of an exercise. Exits with 0 if all do, 1 if any does
-    /// not, and 2 if a link, the list or the exercise cannot be checked.
+    /// Check which submissions reach the goal of a challenge. Exits with 0 if all do, 1 if any does
+    /// not, and 2 if a link, the list or the challenge cannot be checked.
     CheckLinks(engine_tools::Arguments),
     /// Run the tests of your own Raft over many schedules. Exit codes: 0 passed, 1 a test failed
     /// as written, 2 inconclusive, 3 not every test has run, 4 passed as written but has a bug.

@@ -19,7 +19,7 @@ const GUIDE_IMAGES: [(&str, &str); 7] = [
     ("snapshot-1280-light", "snapshot"),
     ("split-1280-light", "split"),
     ("course-page", "course-page"),
-    ("exercise", "exercise"),
+    ("challenge", "challenge"),
     ("lecture", "lecture"),
     ("submissions", "submissions"),
 ];

@@ -127,6 +127,9 @@ struct PeerProjection {
     frame: StoreFrame,
     /// The membership that the peer has applied.
     members: Option<ConfState>,
+    /// The membership from before the peer's `Started` fact. A peer that a split has created
+    /// reports its membership just before that fact, and again only with its next input.
+    initial_members: Option<ConfState>,
     /// The region as of the peer's applied index.
     region: Option<Region>,
     /// Whether a snapshot message has arrived since the peer last applied anything.
@@ -643,6 +646,7 @@ impl PeerProjection {
         Self {
             frame: empty_store_frame(store),
             members: None,
+            initial_members: None,
             region: None,
             offered_snapshot: false,
         }
@@ -691,7 +695,12 @@ impl PeerProjection {
                 applied,
             } => {
                 *frame = empty_store_frame(frame.id);
-                self.members = None;
+                self.initial_members = self.members.take().filter(|_| !region.peers.is_empty());
+                // The survivor of a recovery has data, but reports no members until it is on disk.
+                if region.peers.is_empty() && region.epoch.generation > 0 && applied.get() > 0 {
+                    let voters = vec![*peer];
+                    self.initial_members = Some(ConfState { voters, ..ConfState::default() });
+                }
                 frame.peer = Some(*peer);
                 frame.generation = region.epoch.generation;
                 frame.incarnation = *incarnation;

@@ -1,8 +1,8 @@
-//! The groups of actions that an embedded playground or an exercise can allow.
+//! The groups of actions that an embedded playground or a challenge can allow.
 
 use serde::{Deserialize, Serialize};
 
-/// A group of user actions that an embedded playground or an exercise can permit by listing it in
+/// A group of user actions that an embedded playground or a challenge can permit by listing it in
 /// the `allow` parameter.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Permission {

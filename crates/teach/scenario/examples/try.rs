@@ -1,4 +1,4 @@
-//! A tool for scenario authors: runs scenarios, prints the state after each step and reports
+//! A tool for scenario authors: runs scenarios, prints the state after each step or stage, and reports
 //! errors.
 //!
 //! `cargo run -p scenario --example try -- www/scenarios/lessons/majority-quorum.toml`
@@ -9,7 +9,7 @@
 use std::{fmt::Display, process::ExitCode};
 
 use frames::Frame;
-use scenario::{Scenario, check, run_stages};
+use scenario::{Scenario, check};
 
 fn main() -> ExitCode {
     let files: Vec<String> = std::env::args().skip(1).collect();
@@ -26,10 +26,6 @@ fn main() -> ExitCode {
 
 fn check_file(file: &str) -> anyhow::Result<()> {
     let scenario = Scenario::read(file, &std::fs::read_to_string(file)?)?;
-    let stages = run_stages(&scenario, mutants::RULE_REGISTRIES).unwrap_or_default();
-    for (number, frame) in (1..).zip(&stages) {
-        print_frame(format!("stage {number}"), frame);
-    }
     let result =
         check(&scenario, mutants::RULE_REGISTRIES, |place, frame| print_frame(place, &frame));
     if let Err(errors) = result {

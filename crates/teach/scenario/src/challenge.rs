@@ -92,16 +92,18 @@ pub fn replay_without_bug(
     })
 }
 
-/// Verifies that the stored solution uses only permitted moves, wins with the bug, and fails
-/// without it. Calls `on_section_end` with the state after the setup and after each move.
+/// Verifies that the stored solution uses only permitted moves and wins. If the challenge removes a
+/// rule, the solution must also cause a violation, and fail without the bug. Calls `on_section_end`
+/// with the state after the setup and after each move.
 pub(crate) fn check_solution(
     scenario: &Scenario,
+    has_rule: bool,
     rule_registries: RuleRegistries,
     mut on_section_end: impl FnMut(Section, Frame),
 ) -> Result<(), ChallengeError> {
     let goal_text = scenario.goal.as_deref().unwrap_or_default();
     let mut goal = Goal::read(goal_text)?;
-    let allowed = scenario.allow.as_deref().and_then(Permission::parse_list).unwrap_or_default();
+    let allowed = scenario.allow.as_deref().and_then(Permission::parse_list);
     let settings = scenario.settings(&Changes::new()).map_err(RunError::from)?;
     let mut run = Run::new(settings, rule_registries);
     scenario.before.iter().try_for_each(|line| run.execute(line))?;
@@ -112,6 +114,7 @@ pub(crate) fn check_solution(
             return Err(ChallengeError::NeedlessMove(line.text()));
         }
         if let Line::Do(instruction) = line
+            && let Some(allowed) = &allowed
             && instruction.actions(&frame).iter().any(|act| !allowed.contains(&act.permission()))
         {
             return Err(ChallengeError::Forbidden(line.text()));
@@ -123,6 +126,9 @@ pub(crate) fn check_solution(
     let frame = run.frame();
     if goal.evaluate(&frame) != Some(GoalResult::Reached) {
         return Err(ChallengeError::Unsolved(goal.unmet_conditions(&frame)));
+    }
+    if !has_rule {
+        return Ok(());
     }
     if !has_violation(&frame) {
         return Err(ChallengeError::NoViolation);

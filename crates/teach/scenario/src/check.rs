@@ -3,7 +3,7 @@
 
 use std::{
     collections::{BTreeMap, BTreeSet},
-    fmt,
+    fmt, iter,
 };
 
 use cluster::RuleRegistries;
@@ -22,8 +22,8 @@ pub enum Section {
     Before,
     /// A step, numbered from 1.
     Step(usize),
-    /// The `after` script.
-    After,
+    /// A stage after the first, numbered from 2.
+    Stage(usize),
     /// A move of a challenge's solution, numbered from 1.
     Move(usize),
 }
@@ -33,7 +33,7 @@ impl fmt::Display for Section {
         match self {
             Self::Before => f.write_str("before"),
             Self::Step(index) => write!(f, "step {index}"),
-            Self::After => f.write_str("after"),
+            Self::Stage(index) => write!(f, "stage {index}"),
             Self::Move(index) => write!(f, "move {index}"),
         }
     }
@@ -124,8 +124,9 @@ pub fn check(
     rule_registries: RuleRegistries,
     mut on_section_end: impl FnMut(Section, Frame),
 ) -> Result<(), Vec<CheckError>> {
-    if scenario.challenge.is_some() {
-        return check_solution(scenario, rule_registries, on_section_end)
+    let has_rule = scenario.challenge.as_ref().is_some_and(|challenge| challenge.rule.is_some());
+    if has_rule || !scenario.solution.is_empty() {
+        return check_solution(scenario, has_rule, rule_registries, on_section_end)
             .map_err(|error| vec![error.into()]);
     }
     let mut instructions = BTreeMap::new();
@@ -171,8 +172,11 @@ fn split_into_segments(scenario: &Scenario) -> Vec<Segment<'_>> {
         }
         current.extend(Section::Step(number), step_parts(step));
     }
-    // Only a scenario without steps has an `after` script.
-    current.extend(Section::After, scenario.after.iter().map(Part::Line));
+    // Only a scenario without steps has stages.
+    for (number, stage) in (1..).zip(&scenario.stages).skip(1) {
+        let lines = iter::once(&Line::STAGE_SEPARATOR).chain(&stage.script);
+        current.extend(Section::Stage(number), lines.map(Part::Line));
+    }
     segments.push(current);
     segments
 }

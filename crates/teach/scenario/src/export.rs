@@ -26,7 +26,7 @@ use crate::{
 
 /// The header of every exported file.
 const HEADER: &str = r#"# For the format, see docs/reference/scenarios.md.
-# To turn this file into an exercise, uncomment and edit these lines:
+# To turn this file into a challenge, uncomment and edit these lines:
 # title = "Week 5"
 # caption = "Make S2 or S3 the leader."
 # goal = "leads(S2) or leads(S3)"

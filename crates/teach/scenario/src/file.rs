@@ -9,9 +9,8 @@ use serde::{
 };
 use teach_types::{
     challenge::Challenge,
-    figure::{FigureStage, join_scripts},
+    figure::{FigureStage, ensure_first_stage, join_scripts},
     lesson::{Answer, Inside, Lesson, Text},
-    scenario::BUILT_IN_SCENARIOS,
 };
 use toml::Spanned;
 use types::{
@@ -21,7 +20,7 @@ use types::{
 
 use crate::{Condition, Goal, GoalError, Line};
 
-/// A scripted run. With a goal it is an exercise, and with steps it is a lesson.
+/// A scripted run. With a goal it is a challenge, and with steps it is a lesson.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Scenario {
@@ -32,9 +31,9 @@ pub struct Scenario {
     pub order: Option<u32>,
     /// The heading shown above the cluster diagram.
     pub title: Option<Text>,
-    /// A sentence shown below the title that tells the reader what to observe or do.
+    /// The task of a challenge, and the default caption of the first stage.
     pub caption: Option<Text>,
-    /// The source text of a valid [`Goal`]. A scenario with a goal is an exercise.
+    /// The source text of a valid [`Goal`]. A scenario with a goal is a challenge.
     pub goal: Option<String>,
     /// The reader's permissions, in the format of [`Permission::parse_list`]. `None` allows
     /// everything.
@@ -42,14 +41,10 @@ pub struct Scenario {
     /// The script that runs before the cluster is displayed.
     #[serde(default)]
     pub before: Vec<Line>,
-    /// The script that runs once the `before` script has finished. The UI plays it back while the
-    /// reader watches. In a figure with stages, it consists of their scripts.
-    #[serde(default)]
-    pub after: Vec<Line>,
-    /// The stages of a figure, in order.
+    /// The stages, in order. Only a lesson has none.
     #[serde(default)]
     pub stages: Vec<FigureStage<Line>>,
-    /// The texts of a challenge, or `None` if this is not one.
+    /// The texts of a challenge. `Some` exactly if `goal` is.
     pub challenge: Option<Challenge>,
     /// Moves that win the challenge. Only [`check`](crate::check()) runs them.
     #[serde(default)]
@@ -59,7 +54,7 @@ pub struct Scenario {
     /// The steps of the lesson, in order.
     #[serde(default)]
     pub steps: Vec<LessonStep>,
-    /// The 1-based line numbers of the lines in `before`, followed by those in `after`.
+    /// The 1-based line numbers of the lines in `before`, followed by those in the stages.
     #[serde(skip)]
     pub line_numbers: Vec<u32>,
 }
@@ -69,8 +64,7 @@ pub struct Scenario {
 struct SpannedScripts {
     #[serde(default)]
     before: Vec<Spanned<String>>,
-    #[serde(default)]
-    after: Vec<Spanned<String>>,
+
     #[serde(default)]
     stages: Vec<FigureStage<Spanned<String>>>,
 }
@@ -220,7 +214,7 @@ pub enum ReadError {
     },
 }
 
-/// What is wrong with a scenario, playlist or course test file.
+/// What is wrong with a scenario or course test file.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum FileProblem {
     #[error("{}", .0.message())]
@@ -241,13 +235,15 @@ pub enum FileProblem {
     NotALesson,
     #[error("a lesson needs both `lesson` and `steps`")]
     IncompleteLesson,
-    #[error("a lesson cannot have `after`; use `steps` instead")]
-    LessonWithAfter,
+    #[error("a lesson cannot have `stages`; use `steps` instead")]
+    LessonWithStages,
     #[error("a lesson cannot have `goal`; use `until` instead")]
     LessonWithGoal,
-    #[error("a challenge needs a `goal`, and one `progress` text for each of its conditions")]
+    #[error("a challenge needs a `goal`")]
+    ChallengeWithoutGoal,
+    #[error("add one `progress` text for each condition of the goal, or remove `progress`")]
     ChallengeProgress,
-    #[error("a challenge needs `allow` without `bugs`, and cannot have `after`")]
+    #[error("a challenge with a `rule` needs `allow` without `bugs`, and only one stage")]
     ChallengeMoves,
     #[error("exactly one answer must be correct")]
     CorrectAnswerCount,
@@ -255,18 +251,10 @@ pub enum FileProblem {
     QuestionWithSolution,
     #[error("`solution` needs `until`")]
     SolutionWithoutUntil,
-    #[error("`stages` cannot be combined with `after` or `lesson`")]
-    StagesWithOtherScript,
     #[error("every stage needs a `script`, except for the first, which shows the end of `before`")]
     StageScript,
-    #[error("a figure needs at least two stages: add one, or use `caption`")]
-    SingleStage,
-    #[error("a playlist must have 1 to {max} chapters")]
-    ChapterCount { max: usize },
-    #[error("{0:?} is neither a .toml file nor one of {ids}", ids = BUILT_IN_SCENARIOS.join(", "))]
-    UnknownChapter(String),
-    #[error("use the full URL of {0:?}: https://…")]
-    RelativeChapter(String),
+    #[error("only one stage can have `start`")]
+    SeveralStarts,
     #[error("{test}: unknown fault {fault:?}; define it in `rounds.faults`")]
     UnknownFault { test: String, fault: String },
     #[error("{test}: specify either `clients`, or `checks` and `steps`")]
@@ -367,42 +355,46 @@ impl Scenario {
     pub fn read(file: &str, text: &str) -> Result<Self, ReadError> {
         let to_read_error = |error| ReadError::from_toml_error(file, text, error);
         let mut scenario: Self = toml::from_str(text).map_err(to_read_error)?;
-        let SpannedScripts { before, after, stages } =
-            toml::from_str(text).map_err(to_read_error)?;
-        scenario.line_numbers = before
-            .iter()
-            .chain(&after)
-            .map(|line| line_number_at(text, line.span().start))
-            .collect();
+        let SpannedScripts { before, stages } = toml::from_str(text).map_err(to_read_error)?;
+        scenario.line_numbers =
+            before.iter().map(|line| line_number_at(text, line.span().start)).collect();
         let stages: Vec<FigureStage<u32>> = stages
             .iter()
             .map(|stage| stage.map(|line| line_number_at(text, line.span().start)))
             .collect();
         // A separator is not in the file, and cannot fail.
         scenario.line_numbers.extend(join_scripts(&stages, &0));
-        scenario.join_stages().and_then(|()| scenario.validate()).map_err(|error| {
+        scenario.validate().map_err(|error| {
             ReadError::at(file, text, error.location.byte_offset_in(text), *error.problem)
         })?;
+        if scenario.lesson.is_none() {
+            ensure_first_stage(&mut scenario.stages, scenario.caption.as_ref());
+        }
+        if scenario.goal.is_some() {
+            scenario.challenge.get_or_insert_default();
+        }
         Ok(scenario)
     }
 
-    /// Builds `after` from the scripts of the stages, if there are any.
-    fn join_stages(&mut self) -> Result<(), ValidationError> {
+    /// The script that leads from the first stage to the last one.
+    #[must_use]
+    pub fn sequel(&self) -> Vec<Line> {
+        join_scripts(&self.stages, &Line::STAGE_SEPARATOR)
+    }
+
+    fn validate_stages(&self) -> Result<(), FileProblem> {
         let Some((first, later)) = self.stages.split_first() else {
             return Ok(());
         };
-        let location = Location::Key("[[stages]]");
-        if self.lesson.is_some() || !self.after.is_empty() {
-            return Err(location.error(FileProblem::StagesWithOtherScript));
+        if self.lesson.is_some() {
+            Err(FileProblem::LessonWithStages)
+        } else if !first.script.is_empty() || later.iter().any(|stage| stage.script.is_empty()) {
+            Err(FileProblem::StageScript)
+        } else if self.stages.iter().filter(|stage| stage.start).count() > 1 {
+            Err(FileProblem::SeveralStarts)
+        } else {
+            Ok(())
         }
-        if later.is_empty() {
-            return Err(location.error(FileProblem::SingleStage));
-        }
-        if !first.script.is_empty() || later.iter().any(|stage| stage.script.is_empty()) {
-            return Err(location.error(FileProblem::StageScript));
-        }
-        self.after = join_scripts(&self.stages, &Line::Run(1));
-        Ok(())
     }
 
     /// Checks the constraints that span multiple fields.
@@ -410,9 +402,7 @@ impl Scenario {
         if self.lesson.is_some() == self.steps.is_empty() {
             return Err(Location::Lesson.error(FileProblem::IncompleteLesson));
         }
-        if self.lesson.is_some() && !self.after.is_empty() {
-            return Err(Location::Lesson.error(FileProblem::LessonWithAfter));
-        }
+        self.validate_stages().map_err(|problem| Location::Key("[[stages]]").error(problem))?;
         let mut settings = self
             .settings(&Changes::new())
             .map_err(|error| Location::Key("settings").error(error))?;
@@ -421,7 +411,13 @@ impl Scenario {
         self.validate_goal(settings.stores, may_add_stores)
             .map_err(|problem| Location::Key("goal").error(problem))?;
         self.validate_challenge().map_err(|problem| Location::Key("[challenge]").error(problem))?;
-        check_stores_exist(None, self.before.iter().chain(&self.after), &mut settings.stores)?;
+        check_stores_exist(None, self.before.iter().chain(&self.sequel()), &mut settings.stores)?;
+        let mut selected = self.stages.iter().filter_map(|stage| stage.store);
+        if let Some(store) = selected.find(|store| !(1..=settings.stores).contains(&store.get())) {
+            let line = format!("store = {}", store.get());
+            let location = Location::Line { step: None, text: line.clone() };
+            return Err(location.error(FileProblem::UnknownStore { line, store }));
+        }
         for (index, step) in self.steps.iter().enumerate() {
             step.validate().map_err(|problem| Location::Step(index).error(problem))?;
             if let Some(changes) = &step.restart {
@@ -462,14 +458,14 @@ impl Scenario {
         let Some(challenge) = &self.challenge else {
             return Ok(());
         };
-        let goal = Goal::read(self.goal.as_ref().ok_or(FileProblem::ChallengeProgress)?)?;
-        if goal.condition_count() != challenge.progress.len() {
+        let goal = Goal::read(self.goal.as_ref().ok_or(FileProblem::ChallengeWithoutGoal)?)?;
+        if !challenge.progress.is_empty() && goal.condition_count() != challenge.progress.len() {
             return Err(FileProblem::ChallengeProgress);
         }
         // The replay without the bug takes every action after the last injection as a move.
         let allowed = self.allow.as_deref().and_then(Permission::parse_list);
         let may_inject = allowed.is_none_or(|allowed| allowed.contains(&Permission::Bugs));
-        if may_inject || !self.after.is_empty() {
+        if challenge.rule.is_some() && (may_inject || self.stages.len() > 1) {
             return Err(FileProblem::ChallengeMoves);
         }
         Ok(())

@@ -1,4 +1,4 @@
-//! Exercise goals, such as `leads(S3) or leads(S4); always up(S1 S2)`.
+//! Challenge goals, such as `leads(S3) or leads(S4); always up(S1 S2)`.
 
 use frames::Frame;
 use teach_types::lesson::GoalResult;

@@ -146,6 +146,9 @@ impl<'de> Deserialize<'de> for Line {
 }
 
 impl Line {
+    /// The parsed [`teach_types::figure::STAGE_SEPARATOR`].
+    pub(crate) const STAGE_SEPARATOR: Self = Self::Run(1);
+
     /// Returns the stores that the line refers to.
     #[must_use]
     pub fn stores(&self) -> Vec<StoreId> {
@@ -209,6 +212,20 @@ fn referenced_stores(action: &Action) -> Vec<StoreId> {
 }
 
 impl Instruction {
+    /// If the instruction injects a bug, returns one that selects the correct rules instead. Runs
+    /// with either instruction have the same events until the bug takes effect.
+    pub(crate) fn without_bug(&self) -> Self {
+        let mut instruction = self.clone();
+        if let Verb::Act(actions) = &mut instruction.verb {
+            for action in actions {
+                if let Action::Rule { name, .. } = action {
+                    *name = None;
+                }
+            }
+        }
+        instruction
+    }
+
     /// Converts the instruction to actions, based on the cluster state in `frame`. The result is
     /// empty if the instruction has no target yet, for example when no matching message is in
     /// flight.
@@ -265,15 +282,11 @@ impl Verb {
     }
 }
 
-pub(crate) const fn admin_action(
-    store: StoreId,
-    region: RegionId,
-    command: AdminCommand,
-) -> Action {
+const fn admin_action(store: StoreId, region: RegionId, command: AdminCommand) -> Action {
     Action::Admin { store, request: AdminRequest { region, command } }
 }
 
-pub(crate) const fn operator_action(request: OperatorRequest) -> Action {
+const fn operator_action(request: OperatorRequest) -> Action {
     Action::Operator { request }
 }
 

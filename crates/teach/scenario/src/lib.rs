@@ -1,4 +1,4 @@
-//! Scripted runs of a cluster: scenarios, lessons, exercises, course tests and bug demonstrations.
+//! Scripted runs of a cluster: scenarios, lessons, challenges, course tests and bug demos.
 //!
 //! The entry point is [`Scenario::read`], which parses a file from `www/scenarios/`. See
 //! `docs/reference/scenarios.md` for the format.
@@ -30,11 +30,11 @@ pub use condition::{Condition, ConditionTracker, DEFAULT_TIMEOUT_MS, max_timeout
 pub use export::{action_to_line, export_recording};
 pub use file::{Changes, FileProblem, LessonStep, ReadError, Scenario};
 pub use goal::{Goal, GoalError};
-pub use hosted::{HostedFile, parse_scenario_or_playlist};
+pub use hosted::parse_hosted_file;
 pub use instruction::{Instruction, Line};
 pub use lesson::LessonFile;
 pub use parse::{ParseError, SyntaxError};
-pub use run::{Run, RunError, run, run_stages};
+pub use run::{Run, RunError, StagedRun, run, run_stages};
 pub use script::{Script, ScriptError, ScriptStep};
 pub use teach_types::scenario::BUILT_IN_FILES;
 

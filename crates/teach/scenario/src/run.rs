@@ -6,6 +6,7 @@ use cluster::{
     sim::{Simulation, SimulationConfig},
 };
 use frames::{Frame, action::Misuse};
+use teach_types::figure::{FigureStages, ensure_first_stage};
 use types::{
     settings::{SettingError, Settings},
     time::{US_PER_MS, VirtualTime},
@@ -57,9 +58,17 @@ pub enum RunError {
     Replay(#[from] SeekError),
 }
 
-/// Runs a scenario, or the `before` script of a lesson. Returns the full recording and the position
-/// at the end of `before`. `rule_registries` provides the injectable bugs, and `report` is called
-/// with the virtual time as the run progresses.
+/// A recorded run of a scenario.
+#[derive(Debug)]
+pub struct StagedRun {
+    pub recording: Recording,
+    pub stages: FigureStages,
+    /// The position of the stage at which the player opens.
+    pub start: Goal,
+}
+
+/// Runs a scenario, or the `before` script of a lesson. `rule_registries` provides the injectable
+/// bugs, and `report` is called with the virtual time as the run progresses.
 ///
 /// # Errors
 ///
@@ -68,24 +77,14 @@ pub fn run(
     scenario: &Scenario,
     rule_registries: RuleRegistries,
     report: fn(VirtualTime),
-) -> Result<(Recording, Goal), RunError> {
-    let settings = scenario.settings(&Changes::new())?;
-    let mut run = Run::new(settings, rule_registries);
+) -> Result<StagedRun, RunError> {
+    let mut run = Run::new(scenario.settings(&Changes::new())?, rule_registries);
     run.report = report;
-    let mut line_numbers = scenario.line_numbers.iter().copied();
-    run.execute_numbered(&scenario.before, &mut line_numbers)?;
-    let Frame { event, now, .. } = run.frame();
-    if !scenario.after.is_empty() {
-        // Advance the clock by one microsecond. Seeking replays all actions recorded at the target
-        // time, so seeking to the end of `before` would otherwise also replay the first actions of
-        // `after`.
-        run.sim.run_until(now.plus(1));
-    }
-    run.execute_numbered(&scenario.after, &mut line_numbers)?;
-    Ok((run.recording()?, Goal::Event { event, now: Some(now) }))
+    let frames = run.execute_stages(scenario)?;
+    run.finish(scenario, &frames)
 }
 
-/// Runs a figure, and returns the frame at each of its stages.
+/// Runs a scenario, and returns the frame at each of its stages.
 ///
 /// # Errors
 ///
@@ -94,18 +93,7 @@ pub fn run_stages(
     scenario: &Scenario,
     rule_registries: RuleRegistries,
 ) -> Result<Vec<Frame>, RunError> {
-    let Some((_, later)) = scenario.stages.split_first() else {
-        return Ok(Vec::new());
-    };
-    let mut run = Run::new(scenario.settings(&Changes::new())?, rule_registries);
-    scenario.before.iter().try_for_each(|line| run.execute(line))?;
-    let mut frames = vec![run.frame()];
-    for stage in later {
-        run.execute(&Line::Run(1))?;
-        stage.script.iter().try_for_each(|line| run.execute(line))?;
-        frames.push(run.frame());
-    }
-    Ok(frames)
+    Run::new(scenario.settings(&Changes::new())?, rule_registries).execute_stages(scenario)
 }
 
 /// A running scenario.
@@ -160,6 +148,38 @@ impl Run {
             }
             Line::Wait(conditions) => self.wait(conditions),
         }
+    }
+
+    /// Executes `before` and the scripts of all stages, and returns the frame at each stage.
+    pub(crate) fn execute_stages(&mut self, scenario: &Scenario) -> Result<Vec<Frame>, RunError> {
+        let mut line_numbers = scenario.line_numbers.iter().copied();
+        self.execute_numbered(&scenario.before, &mut line_numbers)?;
+        let mut frames = vec![self.frame()];
+        for (index, stage) in scenario.stages.iter().enumerate().skip(1) {
+            self.execute(&Line::STAGE_SEPARATOR)?;
+            if index > 1 {
+                // The line numbers are those of the joined scripts, which include this separator.
+                line_numbers.next();
+            }
+            self.execute_numbered(&stage.script, &mut line_numbers)?;
+            frames.push(self.frame());
+        }
+        Ok(frames)
+    }
+
+    /// Ends the run of `scenario`. `frames` has the frame at each of its stages.
+    pub(crate) fn finish(
+        &mut self,
+        scenario: &Scenario,
+        frames: &[Frame],
+    ) -> Result<StagedRun, RunError> {
+        let mut all: Vec<_> = scenario.stages.iter().map(|stage| stage.map(Line::text)).collect();
+        ensure_first_stage(&mut all, None);
+        let mut stages = FigureStages::new(scenario.title.clone(), all);
+        stages.times = frames.iter().map(|frame| frame.now).collect();
+        let Frame { event, now, .. } = frames[stages.first];
+        let start = Goal::Event { event, now: Some(now) };
+        Ok(StagedRun { recording: self.recording()?, stages, start })
     }
 
     /// Executes `lines`, and takes one item from `line_numbers` for each of them.

@@ -51,11 +51,15 @@ impl Script {
         Self { lines: lines.into_iter().collect(), ..Self::default() }
     }
 
-    /// Creates a script that continues from a recorded position. The script starts by waiting one
-    /// microsecond, so that seeking to that position does not also replay the script's first
-    /// actions.
+    /// Creates a script that continues from a recorded position. Unless it is empty, the script
+    /// starts by waiting one microsecond, so that seeking to that position does not also replay the
+    /// script's first actions.
     pub fn continuation(lines: impl IntoIterator<Item = Line>) -> Self {
-        Self::new(std::iter::once(Line::Run(1)).chain(lines))
+        let mut script = Self::new(lines);
+        if !script.lines.is_empty() {
+            script.lines.push_front(Line::STAGE_SEPARATOR);
+        }
+        script
     }
 
     /// Parses a script.

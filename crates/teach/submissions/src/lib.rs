@@ -1,25 +1,25 @@
 //! Checks the links that students submit (`docs/guide/submissions.md`).
 //!
 //! Links are untrusted, so the checker reads only their actions, single-step commands and timing.
-//! It replays these on the instructor's own [`Exercise`] and verifies that they are allowed and
+//! It replays these on the instructor's own [`PreparedChallenge`] and verifies that they are allowed and
 //! reach the goal.
 //!
 //! * [`parse_submission_list`] finds names and links in a pasted table.
-//! * [`Exercise::check`] gives the [`LinkVerdict`] of one link.
+//! * [`PreparedChallenge::check`] gives the [`LinkVerdict`] of one link.
 //! * [`report`] translates outcomes into rows and a table for spreadsheets.
 //!
 //! This crate does not read the clock or spawn threads. Its callers, the web UI and
 //! `cargo xtask check-links`, handle timeouts and parallelism.
 
 mod attributes;
-mod exercise;
+mod challenge;
 mod host;
 mod list;
 mod play;
 pub mod report;
 mod verdict;
 
-pub use exercise::{Exercise, ExerciseError};
+pub use challenge::{PreparedChallenge, TaskError};
 pub use list::{Submission, parse_submission_list};
 pub use verdict::{Ending, Leader, LinkVerdict, Played, Refusal, Unchecked};
 

@@ -1,4 +1,4 @@
-//! Replays the actions from a submitted link on an exercise's cluster.
+//! Replays the actions from a submitted link on a challenge's cluster.
 //!
 //! The link is untrusted. Its settings, end position and hash are only compared with those of the
 //! replay. Its recorded disk images, late responses and process failures are ignored.
@@ -18,8 +18,8 @@ use types::{
 };
 
 use crate::{
-    Ending, Exercise, Leader, LinkVerdict, Played, Refusal, Submission, Unchecked,
-    exercise::is_manual_input, host::Host,
+    Ending, Leader, LinkVerdict, Played, PreparedChallenge, Refusal, Submission, Unchecked,
+    challenge::is_manual_input, host::Host,
 };
 
 /// Maximum number of events in a run. Longer runs are not checked. Five idle stores take over an
@@ -35,7 +35,7 @@ const TIMEOUT_CHECK_INTERVAL: u32 = 256;
 const REPLAY_MISMATCH: LinkVerdict = LinkVerdict::Refused(Refusal::OtherRun);
 const RUN_TOO_LONG: LinkVerdict = LinkVerdict::Unchecked(Unchecked::TooLong);
 
-impl Exercise {
+impl PreparedChallenge {
     /// Checks one submission. The check stops as soon as `is_overdue` returns true.
     ///
     /// # Panics
@@ -83,8 +83,8 @@ impl Exercise {
         Ok(player.finish())
     }
 
-    /// Returns the inputs that follow the exercise's setup. Fails if the segment's settings or
-    /// setup differ from the exercise's.
+    /// Returns the inputs that follow the challenge's setup. Fails if the segment's settings or
+    /// setup differ from the challenge's.
     fn student_inputs<'a>(
         &self,
         segment: &'a Segment,
@@ -166,7 +166,7 @@ struct StudentAction {
     line: String,
 }
 
-/// The actions of one instruction of the exercise's script, as found in a recording.
+/// The actions of one instruction of the challenge's script, as found in a recording.
 struct ScriptedActions {
     actions: Vec<Action>,
     /// The number of recorded inputs up to and including the last action.
@@ -178,7 +178,7 @@ struct Player<'a> {
     allowed: Option<&'a [Permission]>,
     host: Host,
     goal: Goal,
-    /// The rest of the exercise's script, or `None` once the student has acted.
+    /// The rest of the challenge's script, or `None` once the student has acted.
     sequel: Option<Script>,
     /// The actions that the student performed before the goal was reached or violated.
     actions: Vec<StudentAction>,

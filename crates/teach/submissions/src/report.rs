@@ -9,7 +9,7 @@ use teach_types::submissions::{Report, Row, Status};
 use types::{ENGINE_VERSION, time::VirtualTime};
 
 use crate::{
-    Ending, Exercise, ExerciseError, LinkVerdict, Played, Refusal, Submission, Unchecked,
+    Ending, LinkVerdict, Played, PreparedChallenge, Refusal, Submission, TaskError, Unchecked,
     list::sanitize,
 };
 
@@ -84,7 +84,7 @@ pub fn build_result_row(submission: &Submission, outcome: &LinkVerdict, locale: 
 /// Builds the report. While any row is pending, the report only summarizes progress. Afterward, it
 /// includes the totals, duplicate markers and the spreadsheet table.
 #[must_use]
-pub fn build_report(exercise: &Exercise, mut rows: Vec<Row>, locale: &Locale) -> Report {
+pub fn build_report(challenge: &PreparedChallenge, mut rows: Vec<Row>, locale: &Locale) -> Report {
     let mut table = String::new();
     if rows.iter().all(|row| row.status != Status::Waiting) {
         mark_duplicates(&mut rows, locale);
@@ -92,8 +92,8 @@ pub fn build_report(exercise: &Exercise, mut rows: Vec<Row>, locale: &Locale) ->
     }
     Report {
         summary: locale.translate(&summarize(&rows)),
-        goal: exercise.goal_text.clone(),
-        allow: exercise.allow_text.clone().unwrap_or_else(|| locale.t("submissions-everything")),
+        goal: challenge.goal_text.clone(),
+        allow: challenge.allow_text.clone().unwrap_or_else(|| locale.t("submissions-everything")),
         rows,
         table,
     }
@@ -201,7 +201,7 @@ impl Unchecked {
     }
 }
 
-impl ExerciseError {
+impl TaskError {
     /// Returns the localizable error message. Details of syntax errors are not translated.
     #[must_use]
     pub fn message(&self) -> Message {

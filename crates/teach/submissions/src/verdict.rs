@@ -6,9 +6,9 @@ use types::{id::StoreId, raft::Term, time::VirtualTime};
 /// The result of checking one submitted link.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum LinkVerdict {
-    /// The link contains a valid run of the exercise.
+    /// The link contains a valid run of the challenge.
     Played(Played),
-    /// The link is rejected, because an embed of the exercise could not have produced it.
+    /// The link is rejected, because an embed of the challenge could not have produced it.
     Refused(Refusal),
     /// The link could not be checked.
     Unchecked(Unchecked),
@@ -39,7 +39,7 @@ pub struct Leader {
     pub term: Term,
 }
 
-/// How a run of the exercise ends. Conditions are given as source text.
+/// How a run of the challenge ends. Conditions are given as source text.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Ending {
     Reached,
@@ -49,16 +49,16 @@ pub enum Ending {
     Unmet(Vec<String>),
 }
 
-/// Why a link is not a valid run of the exercise.
+/// Why a link is not a valid run of the challenge.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Refusal {
-    /// The run's settings differ from the exercise's. Describes the first mismatch.
+    /// The run's settings differ from the challenge's. Describes the first mismatch.
     Setting { name: &'static str, found: String, wanted: String },
-    /// The run resumed a saved cluster, or its setup differs from the exercise's.
+    /// The run resumed a saved cluster, or its setup differs from the challenge's.
     OtherStart,
-    /// The run ends before the exercise's setup is complete.
+    /// The run ends before the challenge's setup is complete.
     EndsEarly,
-    /// The run contains an action that the exercise's `allow` list does not permit.
+    /// The run contains an action that the challenge's `allow` list does not permit.
     Forbidden { at: VirtualTime, action: String, permission: Permission },
     /// Replaying the actions does not reproduce the recorded run.
     OtherRun,

@@ -9,8 +9,8 @@ use i18n::Lang;
 use mutants::RULE_REGISTRIES;
 use scenario::{Changes, Line, Run, Scenario};
 use submissions::{
-    Ending, Exercise, LinkVerdict, Played, Refusal, Submission, Unchecked, parse_submission_list,
-    report,
+    Ending, LinkVerdict, Played, PreparedChallenge, Refusal, Submission, Unchecked,
+    parse_submission_list, report,
 };
 use teach_types::{
     link::encode_fragment,
@@ -18,12 +18,14 @@ use teach_types::{
 };
 use types::{ENGINE_VERSION, id::StoreId, io::Stop, time::VirtualTime};
 
-const EXERCISE: &str = r#"
+const CHALLENGE: &str = r#"
 settings = { stores = 3, seed = 7 }
 goal = "leads(S2) or leads(S3); always up(S1)"
 allow = "partition client"
 before = ["campaign S1", "leads(S1)", "run 100.5 ms"]
-after = ["run 300 ms", "pause S3", "for 20 ms: leads(S1)", "run 10 ms", "resume S3"]
+[[stages]]
+[[stages]]
+script = ["run 300 ms", "pause S3", "for 20 ms: leads(S1)", "run 10 ms", "resume S3"]
 "#;
 const SOLUTION: [&str; 3] = ["run 20.25 ms", "partition S1 | S2 S3", "leads(S2|S3)"];
 const REFUSED_OTHER_RUN: LinkVerdict = LinkVerdict::Refused(Refusal::OtherRun);
@@ -66,12 +68,12 @@ fn make_submission(name: &str, recording: &Recording) -> Submission {
 }
 
 fn check_recording(task: &Task, recording: &Recording) -> LinkVerdict {
-    let exercise = Exercise::open(task).expect("invalid exercise");
-    exercise.check(&make_submission("Ada", recording), &|| false)
+    let challenge = PreparedChallenge::open(task).expect("invalid challenge");
+    challenge.check(&make_submission("Ada", recording), &|| false)
 }
 
-fn check_against_default_exercise(recording: &Recording) -> LinkVerdict {
-    check_recording(&task_from_file(EXERCISE, ""), recording)
+fn check_against_default_challenge(recording: &Recording) -> LinkVerdict {
+    check_recording(&task_from_file(CHALLENGE, ""), recording)
 }
 
 #[track_caller]
@@ -92,50 +94,50 @@ fn expect_forbidden(outcome: LinkVerdict) -> (String, Permission) {
 
 #[test]
 fn solution_ignores_actions_after_goal_is_reached() {
-    let mut run = student_run(EXERCISE, &SOLUTION);
+    let mut run = student_run(CHALLENGE, &SOLUTION);
     let at = run.frame().now;
     let first =
-        expect_played(check_against_default_exercise(&run.recording().expect("failed to record")));
+        expect_played(check_against_default_challenge(&run.recording().expect("failed to record")));
     assert_eq!((&first.ending, first.at), (&Ending::Reached, at));
     assert_eq!(first.actions, ["partition S1 | S2 S3"]);
     execute_lines(&mut run, &["run 1 s", "heal", "run 1 s"]);
     assert_eq!(
-        expect_played(check_against_default_exercise(&run.recording().expect("failed to record"))),
+        expect_played(check_against_default_challenge(&run.recording().expect("failed to record"))),
         first
     );
 }
 
 #[test]
 fn failed_run_reports_unmet_or_violated_conditions() {
-    let idle = expect_played(check_against_default_exercise(&record_student_run(
-        EXERCISE,
+    let idle = expect_played(check_against_default_challenge(&record_student_run(
+        CHALLENGE,
         &["put a = 1", "run 2 s"],
     )));
     let missing = vec!["leads(S2) or leads(S3)".to_owned()];
     assert_eq!(idle.ending, Ending::Unmet(missing));
     assert_eq!(idle.leaders[0].store, StoreId::new(1));
-    let mut lenient = task_from_file(EXERCISE, "");
+    let mut lenient = task_from_file(CHALLENGE, "");
     lenient.allow = "crash restart".to_owned();
     // No virtual time passes while S1 is down.
     let lines = ["crash S1", "restart S1", "leads(S2|S3)"];
-    let broke = expect_played(check_recording(&lenient, &record_student_run(EXERCISE, &lines)));
+    let broke = expect_played(check_recording(&lenient, &record_student_run(CHALLENGE, &lines)));
     assert_eq!(broke.ending, Ending::Violated(vec!["up(S1)".to_owned()]));
     assert_eq!(broke.actions, ["crash S1"]);
 }
 
 #[test]
 fn duration_goal_can_be_reached_between_events() {
-    let mut run = student_run(EXERCISE, &["partition S1 | S2 S3"]);
+    let mut run = student_run(CHALLENGE, &["partition S1 | S2 S3"]);
     let due = run.frame().now.plus(50_000);
     execute_lines(&mut run, &["run 1 s"]);
-    let goal = task_from_file(EXERCISE, "for 50 ms: partition(S1 | S2 S3)");
+    let goal = task_from_file(CHALLENGE, "for 50 ms: partition(S1 | S2 S3)");
     let result = expect_played(check_recording(&goal, &run.recording().expect("failed to record")));
     assert_eq!((result.ending, result.at), (Ending::Reached, due));
 }
 
 #[test]
 fn single_stepped_and_rewound_runs_can_be_submitted() {
-    let mut run = student_run(EXERCISE, &SOLUTION[..2]);
+    let mut run = student_run(CHALLENGE, &SOLUTION[..2]);
     let begin = run.frame().now;
     // These single steps must not complete a disk write, because the simulator and an embed record
     // that differently.
@@ -148,14 +150,14 @@ fn single_stepped_and_rewound_runs_can_be_submitted() {
     let moments = (begin.get()..reached.get() + 200_000).step_by(23_456);
     for at in moments.map(VirtualTime::new).chain([reached]) {
         playback.seek(replay::Goal::Time(at)).expect("invalid position");
-        let result = expect_played(check_against_default_exercise(
+        let result = expect_played(check_against_default_challenge(
             &playback.recording_up_to_position().expect("invalid position"),
         ));
         assert_eq!(result.ending == Ending::Reached, at >= reached, "{at}");
     }
     let early = replay::Goal::Time(VirtualTime::new(50_000));
     playback.seek(early).expect("invalid position");
-    let early = check_against_default_exercise(
+    let early = check_against_default_challenge(
         &playback.recording_up_to_position().expect("invalid position"),
     );
     assert_eq!(early, LinkVerdict::Refused(Refusal::EndsEarly));
@@ -210,49 +212,51 @@ fn forged_write_to_full_disk_is_rejected() {
 #[test]
 fn scripted_actions_are_not_attributed_to_student() {
     let after = ["run 300.001 ms", "pause S3", "run 30 ms", "resume S3"];
-    let result = expect_played(check_against_default_exercise(&record_student_run(
-        EXERCISE,
+    let result = expect_played(check_against_default_challenge(&record_student_run(
+        CHALLENGE,
         &[&after[..], &SOLUTION].concat(),
     )));
     assert_eq!((result.ending, result.actions.len()), (Ending::Reached, 1));
     let pause = ("pause S3".to_owned(), Permission::Pause);
     let early = ["run 300 ms", "pause S3"];
     assert_eq!(
-        expect_forbidden(check_against_default_exercise(&record_student_run(EXERCISE, &early))),
+        expect_forbidden(check_against_default_challenge(&record_student_run(CHALLENGE, &early))),
         pause
     );
     let after_own_action = ["put a = 1", "run 300.001 ms", "pause S3"];
     assert_eq!(
-        expect_forbidden(check_against_default_exercise(&record_student_run(
-            EXERCISE,
+        expect_forbidden(check_against_default_challenge(&record_student_run(
+            CHALLENGE,
             &after_own_action
         ))),
         pause
     );
     let short = ["run 300.001 ms", "pause S3", "run 29 ms", "resume S3"];
     assert_eq!(
-        expect_forbidden(check_against_default_exercise(&record_student_run(EXERCISE, &short))).0,
+        expect_forbidden(check_against_default_challenge(&record_student_run(CHALLENGE, &short))).0,
         "resume S3"
     );
     let other = ["run 300.001 ms", "pause S2"];
     assert_eq!(
-        expect_forbidden(check_against_default_exercise(&record_student_run(EXERCISE, &other))).0,
+        expect_forbidden(check_against_default_challenge(&record_student_run(CHALLENGE, &other))).0,
         "pause S2"
     );
 }
 
 #[test]
-fn exercise_can_start_from_timestamp_or_settings_or_link() {
-    let mut later = task_from_file(&EXERCISE.replace("for 20 ms: leads(S1)", "run 20 ms"), "");
+fn challenge_can_start_from_timestamp_or_settings_or_link() {
+    let mut later = task_from_file(&CHALLENGE.replace("for 20 ms: leads(S1)", "run 20 ms"), "");
     later.embed = "at=0.6".to_owned();
     let after = ["run 300.001 ms", "pause S3", "run 30 ms", "resume S3"];
     let lines = [&after[..], &["run 300 ms"], &SOLUTION].concat();
     assert_eq!(
-        expect_played(check_recording(&later, &record_student_run(EXERCISE, &lines))).actions.len(),
+        expect_played(check_recording(&later, &record_student_run(CHALLENGE, &lines)))
+            .actions
+            .len(),
         1
     );
     assert_eq!(
-        check_recording(&later, &record_student_run(EXERCISE, &SOLUTION)),
+        check_recording(&later, &record_student_run(CHALLENGE, &SOLUTION)),
         REFUSED_OTHER_START
     );
 
@@ -267,13 +271,13 @@ fn exercise_can_start_from_timestamp_or_settings_or_link() {
     assert_eq!(result.ending, Ending::Reached);
 
     let start =
-        &make_submission("", &record_student_run(EXERCISE, &["crash S2", "run 1 s"])).runs[0];
+        &make_submission("", &record_student_run(CHALLENGE, &["crash S2", "run 1 s"])).runs[0];
     let linked = task_from_embed(&format!("link='https://a.b/{start}' goal=up(S2) allow=restart"));
     let lines = ["crash S2", "run 1 s", "restart S2", "up(S2)"];
-    let result = expect_played(check_recording(&linked, &record_student_run(EXERCISE, &lines)));
+    let result = expect_played(check_recording(&linked, &record_student_run(CHALLENGE, &lines)));
     assert_eq!((result.ending, result.actions.len()), (Ending::Reached, 1));
     assert_eq!(
-        check_recording(&linked, &record_student_run(EXERCISE, &["run 2 s"])),
+        check_recording(&linked, &record_student_run(CHALLENGE, &["run 2 s"])),
         REFUSED_OTHER_START
     );
 }
@@ -286,16 +290,17 @@ fn forbidden_action_is_rejected_even_after_goal() {
         ("inject longer_log_wins into S2", Permission::Bugs),
     ] {
         let lines = [&SOLUTION[..], &[line]].concat();
-        let found =
-            expect_forbidden(check_against_default_exercise(&record_student_run(EXERCISE, &lines)));
+        let found = expect_forbidden(check_against_default_challenge(&record_student_run(
+            CHALLENGE, &lines,
+        )));
         assert_eq!(found, (line.to_owned(), permission));
     }
 }
 
 #[test]
 fn different_initial_state_is_rejected() {
-    let seed = check_against_default_exercise(&record_student_run(
-        &EXERCISE.replace("seed = 7", "seed = 8"),
+    let seed = check_against_default_challenge(&record_student_run(
+        &CHALLENGE.replace("seed = 7", "seed = 8"),
         &SOLUTION,
     ));
     let (name, found, wanted) = ("seed", "8".to_owned(), "7".to_owned());
@@ -305,63 +310,63 @@ fn different_initial_state_is_rejected() {
         ("\"campaign S1\", \"leads(S1)\"", "\"campaign S2\""),
         ("\"campaign S1\", \"leads(S1)\",", ""),
         ("\"campaign S1\"", "\"run 1 ms\", \"campaign S1\""),
-        // This action is allowed, but it is inserted into the exercise's setup steps.
+        // This action is allowed, but it is inserted into the challenge's setup steps.
         ("\"leads(S1)\",", "\"leads(S1)\", \"put a = 1\","),
     ] {
-        let file = EXERCISE.replace(honest, forged);
+        let file = CHALLENGE.replace(honest, forged);
         assert_eq!(
-            check_against_default_exercise(&record_student_run(&file, &["run 1 s"])),
+            check_against_default_challenge(&record_student_run(&file, &["run 1 s"])),
             REFUSED_OTHER_START,
             "{forged}"
         );
     }
-    let mut with_bug = record_student_run(EXERCISE, &SOLUTION);
+    let mut with_bug = record_student_run(CHALLENGE, &SOLUTION);
     with_bug.segments[0].saved.stores[1].rules = Some("longer_log_wins".to_owned());
-    assert_eq!(check_against_default_exercise(&with_bug), REFUSED_OTHER_START);
-    let mut run = student_run(EXERCISE, &[]);
+    assert_eq!(check_against_default_challenge(&with_bug), REFUSED_OTHER_START);
+    let mut run = student_run(CHALLENGE, &[]);
     run.sim_mut().reload();
     execute_lines(&mut run, &["leaders = 1"]);
     let mut reloaded = run.recording().expect("failed to record");
-    assert_eq!(check_against_default_exercise(&reloaded), REFUSED_OTHER_START);
+    assert_eq!(check_against_default_challenge(&reloaded), REFUSED_OTHER_START);
     reloaded.segments.remove(0);
-    assert_eq!(check_against_default_exercise(&reloaded), REFUSED_OTHER_START);
+    assert_eq!(check_against_default_challenge(&reloaded), REFUSED_OTHER_START);
 }
 
 /// Each forged recording replays without an error and appears to reach the goal.
 #[test]
 fn forged_delays_crashes_and_clock_jumps_are_not_trusted() {
     let replays = |forged: &Recording| replay::replay(forged).expect("replay failed");
-    let mut run = student_run(EXERCISE, &[]);
+    let mut run = student_run(CHALLENGE, &[]);
     run.sim_mut().set_stuck(StoreId::new(1), true);
     execute_lines(&mut run, &["leads(S2|S3)"]);
     let late = run.recording().expect("failed to record");
     replays(&late);
-    assert_eq!(check_against_default_exercise(&late), REFUSED_OTHER_RUN);
+    assert_eq!(check_against_default_challenge(&late), REFUSED_OTHER_RUN);
 
-    let mut jumps = record_student_run(EXERCISE, &SOLUTION[..2]);
+    let mut jumps = record_student_run(CHALLENGE, &SOLUTION[..2]);
     jumps.segments[0].end.now = VirtualTime::new(9_000_000);
     replays(&jumps);
     assert_eq!(
-        check_recording(&task_from_file(EXERCISE, "for 5 s: leads(S1)"), &jumps),
+        check_recording(&task_from_file(CHALLENGE, "for 5 s: leads(S1)"), &jumps),
         REFUSED_OTHER_RUN
     );
 
-    let mut died = record_student_run(EXERCISE, &SOLUTION[..2]);
+    let mut died = record_student_run(CHALLENGE, &SOLUTION[..2]);
     let at = died.segments[0].inputs.last().expect("no recorded action").at;
     let message = String::new();
     let input = ExternalInput::Exited(StoreId::new(1), Stop::Panic { message });
     died.segments[0].inputs.push(RecordedInput { at, input });
     replays(&died);
-    let result = expect_played(check_recording(&task_from_file(EXERCISE, "down(S1)"), &died));
+    let result = expect_played(check_recording(&task_from_file(CHALLENGE, "down(S1)"), &died));
     assert_eq!(result.ending, Ending::Unmet(vec!["down(S1)".to_owned()]));
 }
 
 #[test]
 fn forged_end_position_and_oversized_run_are_rejected() {
     let forged = |forge: fn(&mut cluster::Segment)| {
-        let mut recording = record_student_run(EXERCISE, &SOLUTION);
+        let mut recording = record_student_run(CHALLENGE, &SOLUTION);
         forge(&mut recording.segments[0]);
-        check_against_default_exercise(&recording)
+        check_against_default_challenge(&recording)
     };
     assert_eq!(forged(|segment| segment.end.run_hash ^= 1), REFUSED_OTHER_RUN);
     assert_eq!(forged(|segment| segment.end.seq += 50), REFUSED_OTHER_RUN);
@@ -376,24 +381,26 @@ fn forged_end_position_and_oversized_run_are_rejected() {
     assert_eq!(forged(flood), too_long);
     let newer = LinkVerdict::Unchecked(Unchecked::OtherEngine(ENGINE_VERSION + 1));
     assert_eq!(forged(|segment| segment.engine_version += 1), newer);
-    let exercise = Exercise::open(&task_from_file(EXERCISE, "")).expect("invalid exercise");
-    let long = make_submission("", &record_student_run(EXERCISE, &["run 10 s"]));
-    assert_eq!(exercise.check(&long, &|| true), too_long);
+    let challenge =
+        PreparedChallenge::open(&task_from_file(CHALLENGE, "")).expect("invalid challenge");
+    let long = make_submission("", &record_student_run(CHALLENGE, &["run 10 s"]));
+    assert_eq!(challenge.check(&long, &|| true), too_long);
 }
 
 #[test]
 fn engine_version_mismatch_is_reported_despite_unknown_format() {
-    let mut recording = record_student_run(EXERCISE, &[]);
+    let mut recording = record_student_run(CHALLENGE, &[]);
     recording.segments[0].engine_version = 300;
     let mut bytes = recording.encode();
     bytes[4] += 1;
-    let exercise = Exercise::open(&task_from_file(EXERCISE, "")).expect("invalid exercise");
-    let outcome = exercise.check(&parse_submission_list(&encode_fragment(&bytes))[0], &|| false);
+    let challenge =
+        PreparedChallenge::open(&task_from_file(CHALLENGE, "")).expect("invalid challenge");
+    let outcome = challenge.check(&parse_submission_list(&encode_fragment(&bytes))[0], &|| false);
     assert_eq!(outcome, LinkVerdict::Unchecked(Unchecked::OtherEngine(300)));
 }
 
 #[test]
-fn invalid_exercise_reports_cause() {
+fn invalid_challenge_reports_cause() {
     let lesson = include_str!("../../../../www/scenarios/lessons/majority-quorum.toml");
     for (task, expected) in [
         (task_from_embed("stores=3"), "no goal"),
@@ -407,7 +414,7 @@ fn invalid_exercise_reports_cause() {
         (task_from_file("before = [\"down(S1) within 1 s\"]", "connected"), "line 1"),
         (task_from_file(lesson, "connected"), "lesson"),
     ] {
-        let error = Exercise::open(&task).expect_err(expected).to_string();
+        let error = PreparedChallenge::open(&task).expect_err(expected).to_string();
         assert!(error.contains(expected), "{error}");
     }
 }
@@ -435,19 +442,20 @@ fn list_parser_accepts_csv_tsv_and_free_text() {
 
 #[test]
 fn table_keeps_order_marks_duplicates_and_escapes_formulas() {
-    let solved = make_submission("", &record_student_run(EXERCISE, &SOLUTION)).runs.remove(0);
+    let solved = make_submission("", &record_student_run(CHALLENGE, &SOLUTION)).runs.remove(0);
     let longer = [&SOLUTION[..], &["run 1 s", "heal"]].concat();
-    let copied = make_submission("", &record_student_run(EXERCISE, &longer)).runs.remove(0);
-    let idle = make_submission("", &record_student_run(EXERCISE, &["run 1 s"])).runs.remove(0);
+    let copied = make_submission("", &record_student_run(CHALLENGE, &longer)).runs.remove(0);
+    let idle = make_submission("", &record_student_run(CHALLENGE, &["run 1 s"])).runs.remove(0);
     let cut = &solved[..55];
     let list =
         format!("=1+1,{solved}\n\n\"a\tb\x1b\",{copied}\nIda,{idle}\nIvo,{idle}\nCut,{cut}\nNone");
-    let exercise = Exercise::open(&task_from_file(EXERCISE, "")).expect("invalid exercise");
+    let challenge =
+        PreparedChallenge::open(&task_from_file(CHALLENGE, "")).expect("invalid challenge");
     let locale = report::load_locale(Lang::En);
     let row =
-        |one: &Submission| report::build_result_row(one, &exercise.check(one, &|| false), &locale);
+        |one: &Submission| report::build_result_row(one, &challenge.check(one, &|| false), &locale);
     let rows = parse_submission_list(&list).iter().map(row).collect();
-    let Report { summary, rows, table, .. } = report::build_report(&exercise, rows, &locale);
+    let Report { summary, rows, table, .. } = report::build_report(&challenge, rows, &locale);
     assert_eq!(summary, "2 of 6 reached the goal, 2 not checked");
     assert_eq!((rows[1].status, &rows[5].run), (Status::Empty, &None));
     let lines = table.lines().map(|line| line.split('\t').collect());

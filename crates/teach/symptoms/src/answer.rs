@@ -3,8 +3,6 @@
 use i18n::Lang;
 use serde::{Deserialize, Serialize};
 
-use crate::demo::Demo;
-
 /// A course or Raft library that has its own catalog of symptoms.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
@@ -147,9 +145,8 @@ pub struct Cause {
     pub fix: String,
     /// The fix as code. May be empty.
     pub code: Vec<CodeLine>,
-    /// The demo that reproduces this cause, or `None` if it cannot be reproduced reliably.
-    pub demo: Option<Demo>,
-    /// The name of the injected bug that simulates this mistake. May be empty.
+    /// The name of the injected bug that simulates this mistake. May be empty. The cause has a demo
+    /// if `www/scenarios/bugs` has a file with this name.
     pub bug: String,
     /// The id of a related lesson. May be empty.
     pub lesson: String,

@@ -8,8 +8,7 @@ use i18n::Lang;
 use crate::{
     answer::{Course, TestGroup},
     data::{
-        self, CauseEntry, CauseReference, DataError, DemoEntry, SharedData, SymptomEntry,
-        TestGroupEntry, Text,
+        self, CauseEntry, CauseReference, DataError, SharedData, SymptomEntry, TestGroupEntry, Text,
     },
     input::Input,
     template::{Match, Template},
@@ -51,7 +50,6 @@ pub(crate) struct PossibleCause {
     pub(crate) entry: CauseEntry,
     /// What distinguishes this cause from the symptom's other causes.
     pub(crate) clue: Text,
-    pub(crate) demo: Option<DemoEntry>,
 }
 
 /// A symptom's error line in the pasted text.
@@ -150,13 +148,7 @@ impl PossibleCause {
         let Some(entry) = shared.causes.get(&id) else {
             return Err(DataError::UnknownCause { symptom: symptom.to_owned(), cause: id });
         };
-        let demo = entry.demo.as_ref().and_then(|bug| shared.demos.get(bug)).cloned();
-        if let Some(bug) = &entry.demo
-            && demo.is_none()
-        {
-            return Err(DataError::UnknownDemo { cause: id, demo: bug.clone() });
-        }
-        Ok(Self { id, entry: entry.clone().for_course(course), clue: reference.clue.clone(), demo })
+        Ok(Self { id, entry: entry.clone().for_course(course), clue: reference.clue.clone() })
     }
 }
 
@@ -188,9 +180,9 @@ impl Symptom {
         input.lower.split_whitespace().all(|word| text.contains(word))
     }
 
-    /// Whether one of the causes has a demo of the injected bug `bug`.
-    pub(crate) fn has_demo_of(&self, bug: &str) -> bool {
-        self.causes.iter().any(|cause| cause.entry.demo.as_deref() == Some(bug))
+    /// Whether the injected bug `bug` simulates one of the causes.
+    pub(crate) fn is_caused_by(&self, bug: &str) -> bool {
+        self.causes.iter().any(|cause| cause.entry.bug == bug)
     }
 
     /// Finds the first occurrence of this symptom's error line in `input`.

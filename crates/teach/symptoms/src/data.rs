@@ -5,10 +5,7 @@ use std::collections::BTreeMap;
 use i18n::Lang;
 use serde::{Deserialize, de::DeserializeOwned};
 
-use crate::{
-    answer::Course,
-    demo::{Step, Target},
-};
+use crate::answer::Course;
 
 /// An error in a data file.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -22,9 +19,6 @@ pub enum DataError {
     /// A symptom lists a cause that does not exist.
     #[error("symptom {symptom}: unknown cause {cause:?}; add it to a data/causes-*.toml file")]
     UnknownCause { symptom: String, cause: String },
-    /// A cause names a demo that does not exist.
-    #[error("cause {cause}: unknown demo {demo:?}; add it to data/demos.toml")]
-    UnknownDemo { cause: String, demo: String },
 }
 
 /// A file that is embedded in the program.
@@ -52,7 +46,6 @@ const ETCD_ERRORS: DataFile = data_file!("errors-etcd.toml");
 const GO_ERRORS: DataFile = data_file!("errors-go.toml");
 const BEHAVIORS: DataFile = data_file!("behaviors.toml");
 const TESTS: DataFile = data_file!("tests.toml");
-const DEMOS: DataFile = data_file!("demos.toml");
 const CAUSES: [DataFile; 6] = [
     data_file!("causes-go.toml"),
     data_file!("causes-raft.toml"),
@@ -67,8 +60,6 @@ const CAUSES: [DataFile; 6] = [
 pub(crate) struct SharedData {
     /// The causes, by ID.
     pub(crate) causes: BTreeMap<String, CauseEntry>,
-    /// The demos, by the name of their injected bug.
-    pub(crate) demos: BTreeMap<String, DemoEntry>,
     pub(crate) test_groups: Vec<TestGroupEntry>,
 }
 
@@ -83,7 +74,7 @@ impl SharedData {
         for file in &CAUSES {
             causes.append(&mut file.parse()?);
         }
-        Ok(Self { causes, demos: DEMOS.parse()?, test_groups: TESTS.parse::<TestFile>()?.group })
+        Ok(Self { causes, test_groups: TESTS.parse::<TestFile>()?.group })
     }
 }
 
@@ -186,8 +177,8 @@ pub(crate) struct CauseEntry {
     pub(crate) code: String,
     #[serde(default, rename = "course")]
     overrides: BTreeMap<Course, CauseOverride>,
-    pub(crate) demo: Option<String>,
-    pub(crate) bug: Option<String>,
+    #[serde(default)]
+    pub(crate) bug: String,
     #[serde(default)]
     pub(crate) lesson: String,
     #[serde(default)]
@@ -210,31 +201,6 @@ impl CauseEntry {
         }
         self
     }
-}
-
-#[derive(Debug, Clone, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub(crate) struct DemoEntry {
-    pub(crate) target: Target,
-    #[serde(default)]
-    pub(crate) all_stores: bool,
-    #[serde(default)]
-    pub(crate) panics: bool,
-    pub(crate) steps: Vec<Step>,
-    #[serde(default)]
-    pub(crate) until: Vec<String>,
-    #[serde(default)]
-    pub(crate) inspect: Inspect,
-    pub(crate) effect: Text,
-}
-
-/// Where the effect of a demo is visible.
-#[derive(Debug, Clone, Default, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub(crate) struct Inspect {
-    pub(crate) store: u64,
-    #[serde(default)]
-    pub(crate) panel: String,
 }
 
 #[derive(Debug, Clone, Deserialize)]

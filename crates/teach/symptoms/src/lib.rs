@@ -1,5 +1,5 @@
 //! The catalog behind *My test fails*: known test failures of each [`Course`], their possible
-//! causes, and [`Demo`]s that reproduce those causes with an injected bug.
+//! causes, and the injected bugs that simulate those causes.
 //!
 //! The entry point is [`Library::answer`], which the `finder` program runs in a web worker. It
 //! matches pasted output against the testers' exact error lines, and otherwise returns catalog
@@ -12,7 +12,6 @@
 mod answer;
 mod catalog;
 mod data;
-mod demo;
 mod input;
 mod library;
 mod show;
@@ -22,5 +21,4 @@ pub use answer::{
     Answer, Cause, CodeLine, Course, Found, MatchQuality, Piece, Question, TestGroup,
 };
 pub use data::DataError;
-pub use demo::{DEFAULT_SEED, Demo, Step, Target};
 pub use library::Library;

@@ -1,26 +1,22 @@
 //! Looks up a user's query in the symptom catalogs. Each answer lists symptoms from only one
 //! course.
 
-use std::collections::BTreeMap;
-
 use i18n::Lang;
 
 use crate::{
     answer::{Answer, Course, Found, MatchQuality, Question},
     catalog::Catalog,
     data::{DataError, SharedData},
-    demo::Demo,
     input::Input,
 };
 
 /// Maximum length in bytes of a keyword query.
 const MAX_QUERY_BYTES: usize = 200;
 
-/// The catalogs of all courses, and all demos.
+/// The catalogs of all courses.
 #[derive(Debug)]
 pub struct Library {
     catalogs: Vec<Catalog>,
-    demos: BTreeMap<String, Demo>,
 }
 
 /// The result of looking up a text in one catalog.
@@ -44,12 +40,7 @@ impl Library {
             .into_iter()
             .map(|course| Catalog::read(course, &shared))
             .collect::<Result<_, _>>()?;
-        let demos = shared
-            .demos
-            .iter()
-            .map(|(bug, entry)| (bug.clone(), Demo::new(bug, entry, Lang::En)))
-            .collect();
-        Ok(Self { catalogs, demos })
+        Ok(Self { catalogs })
     }
 
     /// Looks up the question's text in the catalog of the selected course. If no course is
@@ -62,29 +53,20 @@ impl Library {
         answer
     }
 
-    /// The names of all injected bugs that have a demo.
-    pub fn bugs_with_demo(&self) -> impl Iterator<Item = &str> {
-        self.demos.keys().map(String::as_str)
-    }
-
-    /// Returns the demo of an injected bug, with its text in English, or `None` if the bug has no
-    /// demo.
-    #[must_use]
-    pub fn demo(&self, bug: &str) -> Option<&Demo> {
-        self.demos.get(bug)
-    }
-
     /// If the question's text is the name of an injected bug (as in `?bug=NAME`), returns an answer
-    /// with the cause that the bug's demo reproduces.
+    /// with the cause that the bug simulates.
     fn lookup_bug(&self, question: &Question) -> Option<Answer> {
-        let bug = &self.demo(&question.text)?.bug;
+        let bug = &question.text;
+        if bug.is_empty() {
+            return None;
+        }
         self.catalogs
             .iter()
             .filter(|catalog| question.course.is_none_or(|course| course == catalog.course))
             .find_map(|catalog| {
-                let symptom = catalog.symptoms.iter().find(|symptom| symptom.has_demo_of(bug))?;
+                let symptom = catalog.symptoms.iter().find(|symptom| symptom.is_caused_by(bug))?;
                 let mut found = symptom.to_catalog_entry(question.lang);
-                found.causes.retain(|cause| cause.demo.is_some() && cause.bug == *bug);
+                found.causes.retain(|cause| cause.bug == *bug);
                 found.causes.truncate(1);
                 Some(Answer {
                     course: Some(catalog.course),

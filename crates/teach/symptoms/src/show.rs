@@ -5,7 +5,6 @@ use i18n::Lang;
 use crate::{
     answer::{Cause, CodeLine, Found, Piece},
     catalog::{PossibleCause, Symptom},
-    demo::Demo,
     input::Input,
     template::Match,
 };
@@ -47,7 +46,6 @@ impl Symptom {
 impl PossibleCause {
     fn translate(&self, lang: Lang) -> Cause {
         let entry = &self.entry;
-        let bug = entry.demo.as_ref().or(entry.bug.as_ref()).cloned().unwrap_or_default();
         Cause {
             id: self.id.clone(),
             title: entry.title.get(lang).to_owned(),
@@ -55,8 +53,7 @@ impl PossibleCause {
             check: entry.check.get(lang).to_owned(),
             fix: entry.fix.get(lang).to_owned(),
             code: entry.code.lines().map(parse_code_line).collect(),
-            demo: self.demo.as_ref().map(|demo| Demo::new(&bug, demo, lang)),
-            bug,
+            bug: entry.bug.clone(),
             lesson: entry.lesson.clone(),
             scenario: entry.scenario.clone(),
         }

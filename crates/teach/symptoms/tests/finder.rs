@@ -38,7 +38,6 @@ fn catalogs_are_complete_in_both_languages() {
                 assert!(!found.meaning.is_empty() && !found.meaning.contains('{'), "{id}");
                 for cause in &found.causes {
                     let mut texts = vec![&cause.title, &cause.check, &cause.fix];
-                    texts.extend(cause.demo.iter().map(|demo| &demo.effect));
                     texts.extend((found.causes.len() > 1).then_some(&cause.sign));
                     assert!(texts.iter().all(|text| !text.is_empty()), "{id}: {}", cause.id);
                 }
@@ -179,11 +178,11 @@ fn every_listed_test_can_be_selected() {
 
 #[test]
 fn every_demo_is_found_by_its_bug_name() {
-    for bug in LIBRARY.bugs_with_demo() {
+    for bug in teach_types::demo::BUG_DEMOS {
         let answer = lookup(bug, None);
         let causes = answer.found.iter().flat_map(|found| &found.causes);
-        let demos: Vec<_> = causes.map(|cause| cause.demo.as_ref()).collect();
-        assert_eq!(demos, [LIBRARY.demo(bug)], "{bug}");
+        let bugs: Vec<_> = causes.map(|cause| &cause.bug).collect();
+        assert_eq!(bugs, [bug]);
     }
 }
 

@@ -1,21 +1,23 @@
-//! Challenges: exercises in which Raft lacks one rule, and the user wins by causing a violation.
+//! Challenges: scenarios with a goal that the user must reach.
 
 use serde::{Deserialize, Serialize};
 
 use crate::lesson::Text;
 
-/// The texts that turn an exercise into a challenge.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
+/// The texts of a challenge. All of them are optional.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default, deny_unknown_fields)]
 pub struct Challenge {
-    /// The rule that the injected bug removes.
-    pub rule: Text,
-    /// A description of each condition of the goal, in the same order.
+    /// The rule that the injected bug removes. Only a challenge with a rule can be replayed on
+    /// correct Raft.
+    pub rule: Option<Text>,
+    /// A description of each condition of the goal, in the same order, or empty to show the
+    /// conditions themselves.
     pub progress: Vec<Text>,
     /// Revealed one at a time, so the last one gives away the most.
     pub hints: Vec<Text>,
-    /// Why the rule prevents the violation. Shown once the goal is reached.
-    pub explanation: Text,
+    /// Shown once the goal is reached.
+    pub explanation: Option<Text>,
 }
 
 /// A challenge's entry in the [`Index`](crate::lesson::Index).

@@ -1,7 +1,7 @@
-//! The stages of a figure, such as (a) to (d) in Figure 8 of the Raft paper.
+//! The stages of a scenario, such as (a) to (d) in Figure 8 of the Raft paper.
 
 use serde::{Deserialize, Serialize};
-use types::time::VirtualTime;
+use types::{id::StoreId, time::VirtualTime};
 
 use crate::lesson::Text;
 
@@ -10,26 +10,65 @@ use crate::lesson::Text;
 pub const STAGE_SEPARATOR: &str = "run 0.001 ms";
 
 /// A moment at which a scenario pauses and shows a caption. `Line` is a line of its script.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct FigureStage<Line = String> {
     /// The letter that the stage has in a printed figure.
     pub label: Option<String>,
+    /// Empty if the stage has no caption.
+    #[serde(default)]
     pub caption: Text,
+    /// Replaces `caption` when a bug demo runs on correct Raft. The replay worker substitutes it.
+    pub caption_without_bug: Option<Text>,
+    /// The store to select.
+    pub store: Option<StoreId>,
+    /// The panel to open.
+    pub panel: Option<Panel>,
+    /// Whether the player opens at this stage.
+    #[serde(default)]
+    pub start: bool,
     /// Leads from the previous stage to this one. Empty for the first stage, which shows the end of
     /// the scenario's `before` script.
     #[serde(default = "Vec::new")]
     pub script: Vec<Line>,
 }
 
-/// The stages of a figure, and the times of those that its run has reached.
+/// A part of the page that a stage can open.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum Panel {
+    /// The logs of all stores.
+    Logs,
+    /// The keys and values of all stores.
+    Data,
+    /// The state of the selected store.
+    Store,
+    /// The rows on the selected store's disk.
+    Disk,
+    Events,
+    Checks,
+    Timeline,
+}
+
+/// The stages of a scenario, and the times of those that its run has reached.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct FigureStages {
+    pub title: Option<Text>,
     pub all: Vec<FigureStage>,
+    /// Strictly increasing.
     pub times: Vec<VirtualTime>,
+    /// The index of the stage at which the player opens.
+    pub first: usize,
 }
 
 impl FigureStages {
+    /// The stages of a run that has not reached any of them yet.
+    #[must_use]
+    pub fn new(title: Option<Text>, all: Vec<FigureStage>) -> Self {
+        let first = all.iter().position(|stage| stage.start).unwrap_or(0);
+        Self { title, all, times: Vec::new(), first }
+    }
+
     /// The index of the stage that the run is at or is moving toward. `None` before the first stage
     /// and after the last one, where no caption applies.
     #[must_use]
@@ -63,6 +102,10 @@ impl<Line> FigureStage<Line> {
         FigureStage {
             label: self.label.clone(),
             caption: self.caption.clone(),
+            caption_without_bug: self.caption_without_bug.clone(),
+            store: self.store,
+            panel: self.panel,
+            start: self.start,
             script: self.script.iter().map(convert).collect(),
         }
     }
@@ -81,4 +124,25 @@ pub fn remaining_lines(stages: &[FigureStage]) -> Vec<usize> {
     (1..=stages.len())
         .map(|next| stages[next..].iter().map(|stage| stage.script.len() + 1).sum())
         .collect()
+}
+
+/// Makes sure that a file has a first stage, which shows the end of `before`. That stage takes the
+/// file's `caption` unless it has its own.
+pub fn ensure_first_stage<Line>(stages: &mut Vec<FigureStage<Line>>, caption: Option<&Text>) {
+    if stages.is_empty() {
+        stages.push(FigureStage {
+            label: None,
+            caption: Text::default(),
+            caption_without_bug: None,
+            store: None,
+            panel: None,
+            start: false,
+            script: Vec::new(),
+        });
+    }
+    if let Some(caption) = caption
+        && stages[0].caption.is_empty()
+    {
+        stages[0].caption = caption.clone();
+    }
 }

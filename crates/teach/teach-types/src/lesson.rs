@@ -13,7 +13,7 @@ use crate::challenge::ChallengeEntry;
 
 /// Text in English and Chinese. If a file provides only one language, as `text = "…"` or
 /// `text.zh = "…"`, it is used for both.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize)]
 pub struct Text {
     /// English.
     pub en: String,
@@ -26,6 +26,11 @@ impl Text {
     #[must_use]
     pub fn untranslated(text: &str) -> Self {
         Self { en: text.to_owned(), zh: text.to_owned() }
+    }
+
+    #[must_use]
+    pub const fn is_empty(&self) -> bool {
+        self.en.is_empty() && self.zh.is_empty()
     }
 }
 
@@ -214,7 +219,7 @@ pub enum Task {
     Other(String),
 }
 
-/// Whether the reader reached the goal of an embedded exercise.
+/// Whether the reader reached the goal of an embedded challenge.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum GoalResult {
     /// Every condition holds.

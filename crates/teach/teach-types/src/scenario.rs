@@ -11,7 +11,7 @@ use types::{
 
 use crate::{
     challenge::Challenge,
-    figure::{FigureStage, STAGE_SEPARATOR, join_scripts},
+    figure::{FigureStage, STAGE_SEPARATOR, ensure_first_stage, join_scripts},
     lesson::Text,
 };
 
@@ -34,11 +34,11 @@ pub struct ScenarioFile {
     pub text: String,
     /// The scenario's title. Defaults to the file name without `.toml`.
     pub title: Text,
-    /// Text that tells the reader what to watch for or, in an exercise, what to do.
+    /// Text that tells the reader what to watch for or, in a challenge, what to do.
     pub caption: Option<Text>,
-    /// The goal that the reader should reach. Only exercises have one.
+    /// The goal that the reader should reach. Only challenges have one.
     pub goal: Option<String>,
-    /// The rule, the hints and the other texts of a challenge.
+    /// The rule, the hints and the other texts of a challenge. `Some` exactly if `goal` is.
     pub challenge: Option<Challenge>,
     /// The actions that the reader may perform. `None` allows all of them.
     pub allowed: Option<Vec<Permission>>,
@@ -51,14 +51,14 @@ pub struct ScenarioFile {
 pub struct ScenarioScript {
     /// The cluster settings.
     pub settings: Settings,
-    /// The script lines that lead up to the scenario's key moment, where the cluster pauses.
+    /// The script lines that lead up to the first stage, where the cluster pauses.
     pub lines: Vec<String>,
-    /// The script lines that run when the cluster resumes after the key moment.
+    /// The scripts of the later stages, joined.
     pub sequel: Vec<String>,
     /// The 1-based line number in the file of each item of `lines`, then of `sequel`. Empty for
     /// built-in scenarios, which are covered by tests.
     pub line_numbers: Vec<u32>,
-    /// The stages of a figure. If there are any, `sequel` consists of their scripts.
+    /// The stages. Empty only for the setup of a lesson.
     pub stages: Vec<FigureStage>,
 }
 
@@ -71,9 +71,8 @@ impl ScenarioScript {
         struct File {
             #[serde(default)]
             settings: BTreeMap<String, toml::Value>,
+            caption: Option<Text>,
             before: Vec<String>,
-            #[serde(default)]
-            after: Vec<String>,
             #[serde(default)]
             stages: Vec<FigureStage>,
         }
@@ -89,14 +88,9 @@ impl ScenarioScript {
             spec.set(&mut settings, spec.parse(&value).ok()?).ok()?;
         }
         let settings = settings.validate().ok()?;
-        let mut sequel = file.after;
-        sequel.extend(join_scripts(&file.stages, &STAGE_SEPARATOR.to_owned()));
-        Some(Self {
-            settings,
-            lines: file.before,
-            sequel,
-            line_numbers: Vec::new(),
-            stages: file.stages,
-        })
+        let mut stages = file.stages;
+        ensure_first_stage(&mut stages, file.caption.as_ref());
+        let sequel = join_scripts(&stages, &STAGE_SEPARATOR.to_owned());
+        Some(Self { settings, lines: file.before, sequel, line_numbers: Vec::new(), stages })
     }
 }

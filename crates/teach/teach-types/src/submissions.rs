@@ -2,13 +2,13 @@
 
 use serde::{Deserialize, Serialize};
 
-/// An exercise as the instructor specifies it. Empty strings mean "not set".
+/// A challenge as the instructor specifies it. Empty strings mean "not set".
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 pub struct Task {
     /// The HTML of the `<raft-playground>` element on the course page, or only its attributes. The
     /// attributes take precedence over the values in `file`.
     pub embed: String,
-    /// The scenario or recording that the exercise starts from.
+    /// The scenario or recording that the challenge starts from.
     pub file: Option<File>,
     /// The goal that students must reach. If set, it overrides the goal in `embed` and `file`.
     pub goal: String,
@@ -40,7 +40,7 @@ pub enum Status {
     Waiting,
     Reached,
     Missed,
-    /// The submitted link does not contain a run of this exercise.
+    /// The submitted link does not contain a run of this challenge.
     Refused,
     /// The link could not be checked.
     Unchecked,

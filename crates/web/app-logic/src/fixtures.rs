@@ -1,13 +1,17 @@
 //! Frames, stores and messages for tests.
 
 use bytes::Bytes;
-use frames::{Frame, MessageDetail, MessageFrame, Pace, ProcessStatus, StoreFrame};
+use frames::{
+    DataRow, DataTable, Frame, MessageDetail, MessageFrame, Pace, ProcessStatus, RegionFrame,
+    ReplicaFrame, Standing, StoreFrame,
+};
 use types::{
+    data::{DataKey, DataSummary, Excerpt},
     event::{EventId, OutputId},
     id::{Incarnation, PeerId, RegionId, StoreId},
     raft::{LogIndex, LogPosition, MessageKind, Role, Term},
     settings::Settings,
-    store::{PeerMeta, Region, RegionEpoch},
+    store::{ColumnFamily, PeerMeta, Region, RegionEpoch},
     time::{ClockRate, VirtualTime},
 };
 
@@ -109,4 +113,38 @@ pub(crate) fn frame(now: u64) -> Frame {
         scheduler_commands: Vec::new(),
         damage: frames::Damage::default(),
     }
+}
+
+/// A frame whose one region has these keys. Each store has applied `applied` entries, and has
+/// these values, of which an empty one is missing. The stores without a row have no replica.
+pub(crate) fn frame_with_data(keys: &[&'static str], rows: &[(u64, &[&'static str])]) -> Frame {
+    let mut frame = frame(0);
+    let key = |key: &&'static str| DataKey { key: Bytes::from(*key), cf: ColumnFamily::Default };
+    let mut table = DataTable { keys: keys.iter().map(key).collect(), ..DataTable::default() };
+    let mut replicas = Vec::new();
+    for (store, (applied, values)) in frame.stores.iter().zip(rows) {
+        let value = |text: &&'static str| (!text.is_empty()).then(|| Excerpt::new(&(*text).into()));
+        let values: Vec<_> = values.iter().map(value).collect();
+        let keys = values.iter().flatten().count() as u64;
+        table.rows.push(DataRow { store: store.id, values });
+        replicas.push(ReplicaFrame {
+            store: store.id,
+            role: Some(store.role),
+            standing: Standing::Voter,
+            applied: LogIndex::new(*applied),
+            data: Some(DataSummary { keys, ..DataSummary::default() }),
+        });
+    }
+    frame.data = Some(table);
+    frame.regions = vec![RegionFrame {
+        region: frame.region.clone(),
+        leader: Some(StoreId::new(1)),
+        term: Term::new(6),
+        size: None,
+        learners: Vec::new(),
+        joint: None,
+        is_frozen: false,
+        replicas,
+    }];
+    frame
 }

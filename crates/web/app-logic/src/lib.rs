@@ -1,15 +1,14 @@
 //! The logic of the page. It needs no browser, so its tests run natively.
 //!
 //! [`Model::update`] applies an [`Event`] and returns the [`Effect`]s that the page performs.
+//! Imports point down this list:
 //!
-//! * [`session`]: the connection to the conductor, and the run that is displayed.
-//! * [`cluster`]: queries on the displayed frame, such as its leader or its voters.
-//! * [`features`]: the state, messages and queries of each part of the page.
-//! * [`commands`]: the registry of everything that the user can do.
+//! * [`model`]: owns everything, routes messages and carries out requests.
+//! * [`features`] and their [`commands`]: the state, messages, update function and view data of
+//!   each part of the page.
+//! * [`run`]: the displayed run, the position in it, and the player.
+//! * [`cluster`]: queries on a frame, such as its leader or its voters.
 //! * [`text`]: localized text that several features share.
-//!
-//! Store internals are out of scope. The page depends only on `types`, `protocol`, `symptoms`
-//! and `lab-protocol`.
 
 pub mod cluster;
 pub mod commands;
@@ -17,7 +16,13 @@ pub mod features;
 #[cfg(test)]
 mod fixtures;
 pub mod model;
-pub mod session;
+pub mod run;
+#[cfg(test)]
+mod testing;
 pub mod text;
 
-pub use self::model::{Model, effect::Effect, event::Event, msg::Msg, overlay::Overlay};
+pub use self::{
+    features::{Page, msg::Msg, overlay::Overlay},
+    model::{Model, Preferences, event::Event},
+    run::effect::Effect,
+};

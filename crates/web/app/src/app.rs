@@ -1,6 +1,6 @@
 //! The root components: the context providers and the router.
 
-use app_logic::{Model, Msg};
+use app_logic::{Msg, Page};
 use yew::prelude::*;
 
 use crate::{
@@ -23,26 +23,27 @@ use crate::{
         why::WhyDialog,
     },
     hooks::{
-        Dispatch, Translator, use_dropped_files, use_root_attributes, use_selector, use_shortcuts,
+        Dispatch, Translator, use_dropped_files, use_focus_recovery, use_root_attributes,
+        use_selector, use_shortcuts,
     },
     pages::{LessonPage, PlaygroundPage},
     route::Route,
     runtime::{self, Runtime},
-    store::Store,
+    shared_model::SharedModel,
     ui::IconSprite,
 };
 
 /// The page, connected to its workers.
 #[function_component]
 pub fn App() -> Html {
-    let store = use_memo((), |()| Store::new(runtime::initial_model()));
-    let onmessage = use_memo((), |()| Runtime::spawn(Store::clone(&store)));
-    html! { <Root store={Store::clone(&store)} onmessage={Callback::clone(&onmessage)} /> }
+    let shared = use_memo((), |()| SharedModel::new(runtime::initial_model()));
+    let onmessage = use_memo((), |()| Runtime::spawn(SharedModel::clone(&shared)));
+    html! { <Root shared={SharedModel::clone(&shared)} onmessage={Callback::clone(&onmessage)} /> }
 }
 
 #[derive(Properties, PartialEq)]
 pub struct RootProps {
-    pub store: Store,
+    pub shared: SharedModel,
     /// Receives the user's actions.
     pub onmessage: Callback<Msg>,
     /// Replaces the current page. Tests use this to mount a single component.
@@ -54,14 +55,14 @@ pub struct RootProps {
 #[function_component]
 pub fn Root(props: &RootProps) -> Html {
     html! {
-        <ContextProvider<Store> context={props.store.clone()}>
+        <ContextProvider<SharedModel> context={props.shared.clone()}>
             <ContextProvider<Dispatch> context={Dispatch::new(props.onmessage.clone())}>
                 <TranslationProvider>
                     <IconSprite />
                     { props.children.clone().unwrap_or_else(|| html! { <Router /> }) }
                 </TranslationProvider>
             </ContextProvider<Dispatch>>
-        </ContextProvider<Store>>
+        </ContextProvider<SharedModel>>
     }
 }
 
@@ -72,7 +73,7 @@ struct TranslationProviderProps {
 
 #[function_component]
 fn TranslationProvider(props: &TranslationProviderProps) -> Html {
-    let lang = use_selector(|model: &Model| model.appearance.lang);
+    let lang = use_selector(|model: &Page| model.appearance.lang);
     let translator = use_memo(*lang, |lang| Translator::new(*lang));
     html! {
         <ContextProvider<Translator> context={Translator::clone(&translator)}>
@@ -125,6 +126,14 @@ fn Overlays() -> Html {
             <WhyDialog />
             <GlossaryTooltip />
             <Notices />
+            <FocusRecovery />
         </>
     }
+}
+
+/// A component of its own, because the hook renders it often.
+#[function_component]
+fn FocusRecovery() -> Html {
+    use_focus_recovery();
+    Html::default()
 }

@@ -6,7 +6,7 @@
 //! * [`features`]: one directory per feature, with its components, styles and texts.
 //! * [`ui`]: buttons, dialogs, menus and tabs, which know nothing about Raft.
 //! * [`hooks`]: how components read the model, send messages and observe the browser.
-//! * [`store`] and [`runtime`]: hold the model, and perform its effects.
+//! * [`shared_model`] and [`runtime`]: hold the model, and perform its effects.
 //! * [`platform`]: wrappers around browser APIs.
 //!
 //! The model and its update functions need no browser, and are in the `app_logic` crate.
@@ -18,7 +18,7 @@ pub mod pages;
 pub mod platform;
 pub mod route;
 pub mod runtime;
-pub mod store;
+pub mod shared_model;
 pub mod ui;
 
 use platform::browser;

@@ -1,6 +1,6 @@
 //! The pages of the application.
 
-use app_logic::{Model, features::lessons::course::has_side_panel};
+use app_logic::{Page, features::lessons::course::has_side_panel, run::Displayed};
 
 /// The page that is shown. The URL's query selects it, because static hosts cannot route paths.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, strum::IntoStaticStr)]
@@ -22,19 +22,15 @@ pub enum Route {
 impl Route {
     /// Returns the page for the current state of `model`.
     #[must_use]
-    pub fn of(model: &Model) -> Self {
-        if model.session.setup.submissions {
-            Self::Submissions
-        } else if model.presenter.on {
-            Self::Presenter
-        } else if model.session.setup.lab {
-            Self::Lab
-        } else if model.session.setup.embed {
-            Self::Figure
-        } else if has_side_panel(model) {
-            Self::Lesson
-        } else {
-            Self::Playground
+    pub fn of(model: &Page) -> Self {
+        let setup = &model.session.setup;
+        match model.session.displayed() {
+            _ if setup.submissions => Self::Submissions,
+            _ if model.presenter.on => Self::Presenter,
+            _ if setup.embed => Self::Figure,
+            Displayed::Trace(_) => Self::Lab,
+            Displayed::Sandbox(_) | Displayed::Recorded(_) if has_side_panel(model) => Self::Lesson,
+            Displayed::Sandbox(_) | Displayed::Recorded(_) | Displayed::Live => Self::Playground,
         }
     }
 

@@ -24,7 +24,7 @@ pub enum ToLesson {
         /// The first step to show, 0-based.
         step: usize,
     },
-    /// Parses an instructor's scenario or playlist file.
+    /// Parses an instructor's scenario file.
     Read {
         /// The file's URL, or `None` for a local file.
         address: Option<String>,
@@ -51,7 +51,7 @@ pub enum ToLesson {
         /// The script command, for example `crash S2`.
         line: String,
     },
-    /// Sets the goal of an embedded exercise, as semicolon-separated conditions.
+    /// Sets the goal of an embedded challenge, as semicolon-separated conditions.
     Goal(String),
 }
 
@@ -78,8 +78,6 @@ pub enum FromLesson {
     Refused(String),
     /// The scenario parsed in response to [`ToLesson::Read`].
     File(Box<ScenarioFile>),
-    /// The playlist chapters from a [`ToLesson::Read`], as scenario IDs and file URLs.
-    Playlist(Vec<String>),
     /// The list of all lessons.
     Index(Index),
     /// The course tests of a file.

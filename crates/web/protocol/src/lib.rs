@@ -19,10 +19,10 @@ use frames::{
     until::Until,
 };
 use serde::{Deserialize, Serialize};
-use symptoms::Demo;
+
 pub use teach_types::{
     course,
-    demo::Difference,
+    demo::{BUG_DEMOS, Demo, Difference},
     figure, link,
     scenario::{self, BUILT_IN_SCENARIOS},
 };
@@ -178,10 +178,9 @@ pub enum ToConductor {
     Visible(bool),
     /// Runs a scenario script as fast as possible, then pauses. Only for simulated clusters.
     Script {
-        /// The script lines that lead up to the situation that the scenario demonstrates (its key
-        /// moment).
+        /// The script lines that lead up to the first stage.
         lines: Vec<String>,
-        /// The lines that follow the key moment.
+        /// The scripts of the later stages, joined.
         sequel: Vec<String>,
         /// Source line numbers for errors. See
         /// [`ScenarioScript::line_numbers`](scenario::ScenarioScript::line_numbers).
@@ -362,14 +361,14 @@ pub struct ReplayMoment {
 pub struct ReplayResult {
     /// For [`ReplayJob::Replay`]: the state hashes at the replayed moment.
     pub hashes: Option<Hashes>,
-    /// The resulting frame, or `None` if the job produces none. [`OtherRun::BuiltIn`] and
-    /// [`OtherRun::Scenario`] return the scenario's key moment.
+    /// The resulting frame, or `None` if the job produces none. A run with stages returns the frame
+    /// at the stage where the player opens.
     pub frame: Option<Box<Frame>>,
-    /// For a scenario: its stages.
+    /// For a scenario or a bug demo: its title and at least one stage, each with its time.
     pub stages: Box<figure::FigureStages>,
     /// For [`OtherRun::Bug`] and [`OtherRun::Test`]: the first invariant violation.
     pub violation: Option<Box<Violation>>,
-    /// For [`ReplayJob::OtherSchedule`]: the demonstration that was found.
+    /// For [`OtherRun::Bug`] and [`ReplayJob::OtherSchedule`]: the demo that was opened.
     pub demo: Option<Box<Demo>>,
     /// For [`OtherRun::Test`]: the outcome.
     pub test: Option<Box<CourseRun>>,

@@ -21,9 +21,9 @@ pub type Response = Result<Report, JobError>;
 /// Why a [`Job`] cannot start. Each variant has a message in the job's language.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
 pub enum JobError {
-    /// The exercise is invalid.
+    /// The challenge is invalid.
     #[error("{0}")]
-    Exercise(String),
+    Challenge(String),
     /// The list has no link.
     #[error("{0}")]
     NoLinks(String),

@@ -1,7 +1,7 @@
 //! Plays a lesson, and parses scenario files for the page.
 
 use protocol::lesson::{FromLesson, ToLesson};
-use scenario::{HostedFile, ReadError};
+use scenario::ReadError;
 use types::codec::{self, DecodeError};
 
 use crate::{LessonPlayer, Reaction, requests::Requests};
@@ -19,8 +19,9 @@ enum MessageError {
     Conductor(#[from] DecodeError),
 }
 
-#[derive(Default)]
-struct LessonWorker {
+/// The state of the lesson worker. It needs no browser, so native tests use it too.
+#[derive(Debug, Default)]
+pub struct LessonWorker {
     /// `None` until a lesson is opened.
     player: Option<LessonPlayer>,
     requests: Requests,
@@ -28,13 +29,17 @@ struct LessonWorker {
 
 pub(crate) fn run() {
     let mut worker = LessonWorker::default();
-    PAGE.serve(move |message| match worker.handle(message) {
-        Ok(responses) => responses.iter().for_each(|response| PAGE.send(response)),
-        Err(error) => PAGE.send(&FromLesson::Refused(error.to_string())),
+    PAGE.serve(move |message| {
+        worker.respond(message).iter().for_each(|response| PAGE.send(response))
     });
 }
 
 impl LessonWorker {
+    /// Handles a message from the page, and returns the responses.
+    pub fn respond(&mut self, message: ToLesson) -> Vec<FromLesson> {
+        self.handle(message).unwrap_or_else(|error| vec![FromLesson::Refused(error.to_string())])
+    }
+
     fn handle(&mut self, message: ToLesson) -> Result<Vec<FromLesson>, MessageError> {
         Ok(match message {
             ToLesson::Open { file, text, step } => {
@@ -43,10 +48,8 @@ impl LessonWorker {
                 to_responses(reactions)
             }
             ToLesson::Read { address, text } => {
-                match scenario::parse_scenario_or_playlist(address.as_deref(), text.as_deref())? {
-                    HostedFile::Scenario(file) => vec![FromLesson::File(file)],
-                    HostedFile::Playlist(chapters) => vec![FromLesson::Playlist(chapters)],
-                }
+                let file = scenario::parse_hosted_file(address.as_deref(), text.as_deref())?;
+                vec![FromLesson::File(Box::new(file))]
             }
             ToLesson::List(text) => vec![FromLesson::Index(toml::from_str(&text)?)],
             ToLesson::Tests { file, text } => {

@@ -6,6 +6,7 @@ mod lesson;
 mod player;
 mod requests;
 
+pub use lesson::LessonWorker;
 pub use player::{LessonPlayer, Reaction};
 
 /// Starts either the lesson worker or the symptom finder worker, depending on this web worker's

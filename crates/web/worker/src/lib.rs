@@ -26,6 +26,8 @@ mod stored_clusters;
 mod submissions;
 pub mod wire;
 
+pub use replay::run_job;
+
 /// The engine's build ID: a hash of the sources of all crates that affect the outcome of a run.
 pub const BUILD: &str = env!("RAFT_PLAYGROUND_ENGINE");
 

@@ -9,7 +9,7 @@ use i18n::{Lang, Locale};
 use port::{Client, Server};
 use protocol::submissions::{Job, JobError, Response, Row, Task};
 use serde::{Deserialize, Serialize};
-use submissions::{Exercise, LinkVerdict, Submission, TIMEOUT_SECS, Unchecked, report};
+use submissions::{LinkVerdict, PreparedChallenge, Submission, TIMEOUT_SECS, Unchecked, report};
 
 const MAX_CHECKERS: usize = 8;
 /// Delay before a report is sent, in milliseconds. Results that arrive meanwhile are batched.
@@ -32,14 +32,15 @@ pub(crate) fn run_checker() {
     let mut opened = None;
     COORDINATOR.serve(move |request| match request {
         Request::Open(task, lang) => {
-            let exercise = Exercise::open(&task).expect("the coordinator validated the task");
-            opened = Some((exercise, report::load_locale(lang)));
+            let challenge =
+                PreparedChallenge::open(&task).expect("the coordinator validated the task");
+            opened = Some((challenge, report::load_locale(lang)));
             COORDINATOR.send(&None);
         }
         Request::Check(submission) => {
-            let (exercise, locale) = opened.as_ref().expect("`Open` is the first request");
+            let (challenge, locale) = opened.as_ref().expect("`Open` is the first request");
             let deadline = port::real_us() + TIMEOUT_SECS * 1_000_000;
-            let outcome = exercise.check(&submission, &|| port::real_us() > deadline);
+            let outcome = challenge.check(&submission, &|| port::real_us() > deadline);
             COORDINATOR.send(&Some(report::build_result_row(&submission, &outcome, locale)));
         }
     });
@@ -68,7 +69,7 @@ struct Coordinator {
     /// The first request to each checker.
     open: Request,
     locale: Locale,
-    exercise: Exercise,
+    challenge: PreparedChallenge,
     list: Vec<Submission>,
     rows: Vec<Row>,
     /// The index of the first submission that no checker has received.
@@ -87,8 +88,8 @@ struct Checker {
 impl Coordinator {
     fn new(Job { task, list, lang }: Job) -> Result<Self, JobError> {
         let locale = report::load_locale(lang);
-        let exercise = Exercise::open(&task)
-            .map_err(|error| JobError::Exercise(locale.translate(&error.message())))?;
+        let challenge = PreparedChallenge::open(&task)
+            .map_err(|error| JobError::Challenge(locale.translate(&error.message())))?;
         let list = submissions::parse_submission_list(&list);
         if list.iter().all(|submission| submission.runs.is_empty()) {
             return Err(JobError::NoLinks(locale.t("submissions-no-links")));
@@ -98,7 +99,7 @@ impl Coordinator {
             open: Request::Open(task, lang),
             rows: list.iter().map(waiting).collect(),
             locale,
-            exercise,
+            challenge,
             list,
             next: 0,
             checkers: Vec::new(),
@@ -107,7 +108,7 @@ impl Coordinator {
     }
 
     fn send_report(&self) {
-        let report = report::build_report(&self.exercise, self.rows.clone(), &self.locale);
+        let report = report::build_report(&self.challenge, self.rows.clone(), &self.locale);
         PAGE.send(&Ok(report));
     }
 }

@@ -2,18 +2,9 @@
 
 use bytes::Bytes;
 use cluster::{HistoryEvent, Report, StoreRequest};
-use protocol::{ClusterName, FromConductor, ReplayError, ReplayJob, ReplayResult, RequestId};
+use protocol::{ClusterName, FromConductor, ReplayError, ReplayJob, ReplayResult, RequestId, Demo};
 use serde::{Deserialize, Serialize};
-use symptoms::Demo;
-use types::{
-    codec,
-    disk::DiskImage,
-    id::{Cycle, Incarnation, StoreId},
-    io::Stop,
-    time::VirtualTime,
-    verdict::HistoryCheck,
-    view::StoreView,
-};
+use types::{codec, disk::DiskImage, id::{Cycle, Incarnation, StoreId}, io::Stop, time::VirtualTime, verdict::HistoryCheck, view::StoreView};
 
 /// A query ID that matches a response to its request.
 pub type Question = u32;

@@ -27,6 +27,9 @@ pub enum PrevVerdict {
     Missing,
     /// The local entry at `prev.index` has a different term.
     Conflict { own: Term },
+    /// The check panics with this message. Only injected bugs return this, because a real panic
+    /// would abort every store that shares a WebAssembly instance.
+    Panic(&'static str),
 }
 
 /// Checks whether this peer's log contains the entry `prev`, which precedes the entries of an

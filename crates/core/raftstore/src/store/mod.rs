@@ -164,7 +164,7 @@ impl Store {
     /// Adds the next write and wake-up time to `output`, or the stop reason if `result` is an
     /// error.
     pub(crate) fn finish_output(&mut self, result: Result<(), Stop>, output: &mut Output) {
-        match result {
+        match result.and_then(|()| self.ranges.check()) {
             Ok(()) if std::mem::take(&mut self.defers_write) => output.wake_at = Some(self.now),
             Ok(()) => {
                 output.write = self.build_next_write().map(Arc::new);

@@ -399,12 +399,13 @@ fn check_entries_decodable(message: &Message) -> Result<(), Refused> {
     if is_valid { Ok(()) } else { Err(Refused::MalformedEntry) }
 }
 
-/// Converts a Raft error that indicates data loss on this disk into a stop reason.
+/// Converts a fatal Raft error, such as data loss on this disk, into a stop reason.
 fn step_error_to_stop(region: RegionId, error: &raft::StepError) -> Stop {
     match error {
         raft::StepError::CommittedOverwritten { index, theirs, .. } => {
             Stop::CommittedOverwritten { region, index: *index, term: *theirs }
         }
+        raft::StepError::Panic { message } => Stop::Panic { message: (*message).to_owned() },
         _ => Stop::InconsistentDisk { region, reason: error.to_string() },
     }
 }

@@ -2,7 +2,7 @@
 //!
 //! The user goes through the same commands and forms as in the browser. A run has three phases:
 //!
-//! 1. The [`user`] performs random actions, including page reloads.
+//! 1. The [`user`] performs random actions, including page reloads and clicks in the past.
 //! 2. All faults are healed. Every request must have ended, and regions without a quorum are
 //!    recovered. Every region with a quorum must then accept a write and bring its voters up to
 //!    date, and no replica from before a recovery may remain.
@@ -13,10 +13,18 @@
 //! client history are checked throughout.
 
 #[cfg(test)]
+mod browser;
+#[cfg(test)]
 mod caption;
+#[cfg(test)]
+mod catalogs;
 mod checks;
 #[cfg(test)]
 mod display;
+#[cfg(test)]
+mod positions;
+#[cfg(test)]
+mod screen;
 mod session;
 #[cfg(test)]
 mod steps;
@@ -61,7 +69,7 @@ pub(super) fn run(seed: u64) -> SeedReport {
 fn run_phases(user: &mut User, session: &mut Session) -> anyhow::Result<()> {
     session.run_ms(1_500)?;
     for _ in 0..RANDOM_STEPS {
-        user.take_random_step(session);
+        user.take_random_step(session)?;
         let pause_ms = user.random_pause_ms();
         user.client.run_ms(session, pause_ms)?;
     }

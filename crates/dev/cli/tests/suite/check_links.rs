@@ -5,16 +5,15 @@ use std::process::Command;
 use mutants::RULE_REGISTRIES;
 use scenario::Scenario;
 
-const EXERCISE_SETUP: &str =
+const CHALLENGE_SETUP: &str =
     "settings = { stores = 3 }\nallow = 'crash'\nbefore = ['campaign S1', 'leads(S1)'";
 
-/// Returns the share link of a submission that runs `lines` after the exercise's setup.
+/// Returns the share link of a submission that runs `lines` after the challenge's setup.
 fn share_link(lines: &str) -> String {
-    let scenario = Scenario::read("file", &format!("{EXERCISE_SETUP}, {lines}]"))
+    let scenario = Scenario::read("file", &format!("{CHALLENGE_SETUP}, {lines}]"))
         .expect("scenario should parse");
-    let (recording, _) =
-        scenario::run(&scenario, RULE_REGISTRIES, |_| ()).expect("scenario should run");
-    let fragment = protocol::link::encode_fragment(&recording.encode_link());
+    let run = scenario::run(&scenario, RULE_REGISTRIES, |_| ()).expect("scenario should run");
+    let fragment = protocol::link::encode_fragment(&run.recording.encode_link());
     format!("https://course.example/{fragment}")
 }
 
@@ -26,7 +25,7 @@ fn prints_verdicts_in_input_order_and_sets_exit_code() {
     let solved = format!("Ada,{}\n", share_link("'crash S1', 'leads(S2|S3)', 'run 20 s'"));
     let (idle, cheated) =
         (share_link("'run 1 s'"), share_link("'run 100 ms', 'transfer S2', 'leads(S2)'"));
-    write("week5.toml", format!("{EXERCISE_SETUP}]"));
+    write("week5.toml", format!("{CHALLENGE_SETUP}]"));
     write("all.csv", format!("{solved}Bob,{idle}\nEve,{cheated}\n"));
     write("cut.csv", format!("{solved}Bob,{}\n", &idle[..60]));
     write("one.csv", solved);

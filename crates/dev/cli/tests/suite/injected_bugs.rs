@@ -1,6 +1,6 @@
 //! The page does not link the engine, so it has its own list of the injectable bugs.
 
-use app_logic::features::bugs::injected_bugs::CHAPTERS;
+use app_logic::text::injected_bugs::CHAPTERS;
 
 #[test]
 fn page_lists_each_raft_and_merge_bug_once() {

@@ -3,7 +3,7 @@ use super::*;
 fn fake_site() -> Result<Files> {
     let mut page = Files::default();
     page.add("index.html", "abc".into());
-    page.add("examples/build.html", "builder".into());
+    page.add("examples/gallery.html", "gallery".into());
     build_site(page)
 }
 

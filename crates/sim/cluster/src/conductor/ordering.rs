@@ -52,7 +52,8 @@ impl Conductor {
     }
 
     /// The recent, pending requests to compact a whole log that can complete without another store.
-    /// There are none under a workload, whose writes never end.
+    /// There are none under a workload, whose writes never end, or before the user's first request,
+    /// so that the soaks still restart stores in the middle of a compaction.
     fn ordered_compactions(&self) -> impl Iterator<Item = AdminOperation> {
         self.admin.operations(self.now).filter(|operation| {
             let Action::Admin {
@@ -65,6 +66,7 @@ impl Conductor {
             operation.state == AdminState::Pending
                 && self.now.since(operation.updated_at) < MAX_WAIT_US
                 && !self.has_workload()
+                && self.clients[&UI_CLIENT].operations().next().is_some()
                 && self.projection.missing_voters(region, &|store| self.is_up(store)).is_none()
         })
     }

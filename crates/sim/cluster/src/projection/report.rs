@@ -7,8 +7,7 @@ use std::mem::discriminant;
 
 use frames::{
     ActionReport, BeforeAction, EFFECT_WINDOW_US, MAX_OVERWRITTEN_ENTRIES, OverwrittenEntry,
-    PeerBefore, RegionEvent, RegionEventKind, RegionFrame, SnapshotNeed, StoreFrame,
-    action::Action,
+    PeerBefore, RegionEvent, RegionEventKind, SnapshotNeed, StoreFrame, action::Action,
 };
 use types::{
     admin::AdminId,
@@ -34,27 +33,32 @@ struct LatestAction {
     request: Option<AdminId>,
     operation: Option<OperationId>,
     /// The state of all regions before the action, because the user can display any of them later.
-    regions: Vec<RegionFrame>,
-    peers: Vec<(RegionId, PeerBefore)>,
+    before: SortedMap<RegionId, BeforeAction>,
     cut: Vec<Vec<StoreId>>,
 }
 
 impl Projection {
     /// Starts the report on an action that is about to take effect.
     pub(crate) fn on_action(&mut self, action: Action, at: VirtualTime, cut: &[Vec<StoreId>]) {
-        let peers = self.current_views().flat_map(|view| {
-            view.peers.values().filter_map(|peer| {
-                let before = PeerBefore::new(&peer.frame, peer.region.as_ref()?.epoch)?;
-                Some((view.region.id, before))
-            })
+        let before = self.current_views().map(|view| {
+            let peers = view
+                .peers
+                .values()
+                .filter_map(|peer| PeerBefore::new(&peer.frame, peer.region.as_ref()?.epoch));
+            let before = BeforeAction {
+                region: Some(view.region.clone()),
+                learners: view.learners.clone(),
+                peers: peers.collect(),
+                cut: Vec::new(),
+            };
+            (view.region.id, before)
         });
         let latest = LatestAction {
             action,
             at,
             request: None,
             operation: None,
-            regions: self.region_frames(),
-            peers: peers.collect(),
+            before: before.collect(),
             cut: cut.to_vec(),
         };
         self.reports = Reports { latest: Some(latest), events: SortedMap::new() };
@@ -78,14 +82,14 @@ impl Projection {
     pub(crate) fn action_report(&self, shown: RegionId) -> Option<ActionReport> {
         let latest = self.reports.latest.as_ref()?;
         let region = latest.action.region().unwrap_or(shown);
-        let peers = latest.peers.iter().filter(|(of, _)| *of == region).map(|(_, peer)| *peer);
+        let before = latest.before.get(&region).cloned().unwrap_or_default();
         let is_election = |event: &RegionEvent| {
             event.kind == RegionEventKind::Elected && event.at.since(latest.at) <= EFFECT_WINDOW_US
         };
         let other_elections = latest
-            .regions
-            .iter()
-            .map(|before| before.region.id)
+            .before
+            .keys()
+            .copied()
             .filter(|other| *other != region && self.events_of(*other).iter().any(is_election));
         Some(ActionReport {
             action: latest.action.clone(),
@@ -93,11 +97,7 @@ impl Projection {
             region,
             request: latest.request,
             operation: latest.operation,
-            before: BeforeAction {
-                region: latest.regions.iter().find(|before| before.region.id == region).cloned(),
-                peers: peers.collect(),
-                cut: latest.cut.clone(),
-            },
+            before: BeforeAction { cut: latest.cut.clone(), ..before },
             other_elections: other_elections.collect(),
         })
     }

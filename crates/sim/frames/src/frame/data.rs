@@ -1,4 +1,4 @@
-//! The keys and values of replicas and snapshots. None of these types grows with the number of keys.
+//! The keys and values of replicas and snapshots, in bounded space.
 
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};

@@ -6,11 +6,11 @@ use types::{
     admin::AdminId,
     id::{OperationId, PeerId, RegionId, StoreId},
     raft::{LogIndex, LogPosition, Role, Term},
-    store::RegionEpoch,
+    store::{Region, RegionEpoch},
     time::VirtualTime,
 };
 
-use super::{EntrySummary, Frame, OperationFrame, OperationState, RegionFrame, StoreFrame};
+use super::{EntrySummary, Frame, OperationFrame, OperationState, StoreFrame};
 use crate::action::{Action, AdminOperation};
 
 /// The latest action that the cluster has accepted, from the user or from a script.
@@ -37,7 +37,8 @@ pub const EFFECT_WINDOW_US: u64 = 3_000_000;
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct BeforeAction {
     /// `None` if the region did not exist yet.
-    pub region: Option<RegionFrame>,
+    pub region: Option<Region>,
+    pub learners: Vec<PeerId>,
     /// The region's peers, sorted by store.
     pub peers: Vec<PeerBefore>,
     /// The groups of the network partition, as in [`Frame::cut`].

@@ -1,6 +1,11 @@
 //! Injected bugs that panic, modeled on indexing errors in student implementations.
+//!
+//! The bugs that have a demo only simulate the panic, so that the replay worker survives it.
 
-use raft::{CORRECT, Rules, rules};
+use raft::{
+    CORRECT, Rules,
+    rules::{self, PrevVerdict},
+};
 use types::raft::{ConfState, LogIndex};
 
 /// Returns `index - base`. Panics on underflow, like the student code it imitates.
@@ -23,7 +28,9 @@ pub(super) static INDEX_INTO_COMPACTED_LOG: Rules = Rules {
 /// entry in its log.
 pub(super) static PREV_OFFSET_UNDERFLOW: Rules = Rules {
     check_log_consistency: |check| {
-        offset_or_panic(check.prev.index, check.truncated.next());
+        if check.prev.index <= check.truncated {
+            return PrevVerdict::Panic("index out of range");
+        }
         rules::check_log_consistency(check)
     },
     ..CORRECT
@@ -33,7 +40,9 @@ pub(super) static PREV_OFFSET_UNDERFLOW: Rules = Rules {
 /// its log.
 pub(super) static MISSING_TERM_IS_FATAL: Rules = Rules {
     check_log_consistency: |check| {
-        assert!(check.own_term.is_some(), "the entry is unavailable");
+        if check.own_term.is_none() {
+            return PrevVerdict::Panic("the entry is unavailable");
+        }
         rules::check_log_consistency(check)
     },
     ..CORRECT

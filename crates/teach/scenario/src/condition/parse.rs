@@ -99,6 +99,7 @@ fn parse_comparison(name: &str, inner: &str, rest: &str) -> Result<Predicate, Pa
         "regions" => Predicate::Regions(right.bound()?),
         "held" => Predicate::Held(right.bound()?),
         "version" => Predicate::Version(parse_region(inner)?, right.bound()?),
+        "conf-ver" => Predicate::ConfVer(parse_region(inner)?, right.bound()?),
         "disks" => {
             let (index, term) =
                 inner.split_once('@').ok_or(ParseError::Expected("an entry such as 2@1"))?;

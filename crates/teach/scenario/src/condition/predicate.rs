@@ -59,6 +59,8 @@ pub(super) enum Predicate {
     Regions(Bound),
     /// Compares the version of a region's epoch with a bound.
     Version(RegionId, Bound),
+    /// Compares the configuration version of a region's epoch with a bound.
+    ConfVer(RegionId, Bound),
     /// A snapshot is in flight to this store.
     Fetches(StoreId),
     /// Entries are in flight on this link.
@@ -163,6 +165,7 @@ impl Predicate {
             | Self::Regions(_)
             | Self::Joint(_)
             | Self::Version(..)
+            | Self::ConfVer(..)
             | Self::Held(_)
             | Self::Violated(_) => Vec::new(),
         }
@@ -204,6 +207,8 @@ impl Predicate {
             Self::Regions(bound) => bound.is_satisfied_by(frame.regions.len() as u64),
             Self::Version(id, bound) => find_region(frame, *id)
                 .is_some_and(|found| bound.is_satisfied_by(found.region.epoch.version)),
+            Self::ConfVer(id, bound) => find_region(frame, *id)
+                .is_some_and(|found| bound.is_satisfied_by(found.region.epoch.conf_ver)),
             Self::Fetches(store) => {
                 frame.messages.iter().filter(|message| message.to == *store).any(|message| {
                     matches!(message.kind, MessageKind::Snapshot | MessageKind::Chunk)

@@ -2,7 +2,7 @@
 
 use mutants::{RULE_REGISTRIES, STORES};
 use simulator::soak::{self, InjectedBug, Profile};
-use symptoms::Library;
+use teach_types::demo::BUG_DEMOS;
 
 use crate::support::{STORE_BUGS_WITH_OWN_TEST, map_on_two_threads};
 
@@ -18,11 +18,10 @@ fn is_detected_by_soak(name: &'static str) -> bool {
 #[test]
 #[ignore = "slow: a long search"]
 fn soak_detects_store_bugs_that_have_no_dedicated_test() {
-    let library = Library::read().unwrap_or_else(|error| panic!("{error}"));
     let remaining: Vec<&str> = STORES
         .iter()
         .map(|bug| bug.name)
-        .filter(|name| library.demo(name).is_none() && !STORE_BUGS_WITH_OWN_TEST.contains(name))
+        .filter(|name| !BUG_DEMOS.contains(name) && !STORE_BUGS_WITH_OWN_TEST.contains(name))
         // `mutants/tests/suite/merge` has a test for each of these.
         .filter(|name| !name.starts_with("merge_"))
         .collect();

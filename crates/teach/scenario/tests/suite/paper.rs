@@ -4,8 +4,9 @@ use std::path::Path;
 
 use frames::Frame;
 use mutants::RULE_REGISTRIES;
-use scenario::{Condition, Scenario, run_stages};
+use scenario::{Condition, Scenario, Script, run, run_stages};
 use teach_types::{figure::remaining_lines, scenario::ScenarioScript};
+use types::time::VirtualTime;
 
 const FIGURE_8E: &str = include_str!("../../../../../www/examples/figures/figure-8e.toml");
 
@@ -131,17 +132,32 @@ fn page_and_simulator_join_stages_alike() {
         { caption = 'c', script = ['restart S1'] }]";
     let script = ScenarioScript::parse(text).expect("invalid scenario");
     let scenario = Scenario::read("a test", text).expect("invalid scenario");
-    let after: Vec<String> = scenario.after.iter().map(scenario::Line::text).collect();
-    assert_eq!(script.sequel, after);
+    let sequel: Vec<String> = scenario.sequel().iter().map(scenario::Line::text).collect();
+    assert_eq!(script.sequel, sequel);
     assert_eq!(remaining_lines(&script.stages), [5, 2, 0]);
+}
+
+#[test]
+fn file_without_stages_has_one_with_its_caption() {
+    let text = "caption = 'a'\nbefore = ['run 1 s']";
+    let script = ScenarioScript::parse(text).expect("invalid scenario");
+    assert_eq!(script.stages.len(), 1);
+    assert_eq!(script.stages[0].caption.en, "a");
+    let scenario = Scenario::read("a test", text).expect("invalid scenario");
+    let stages = run(&scenario, RULE_REGISTRIES, |_| ()).expect("the script failed").stages;
+    assert_eq!(stages.all, script.stages);
+    assert_eq!(stages.times, [VirtualTime::new(1_000_000)]);
+    // The conductor reports a stage when this many lines remain.
+    let sequel = Script::read_continuation(script.sequel).expect("invalid script");
+    assert_eq!(remaining_lines(&script.stages), [sequel.remaining_lines()]);
 }
 
 #[test]
 fn invalid_stages_are_rejected() {
     let first = "[[stages]]\ncaption = 'a'\n";
     for (text, expected) in [
-        (format!("after = ['heal']\n{first}"), "line 2: `stages` cannot be combined"),
-        (first.to_owned(), "line 1: a figure needs at least two stages"),
+        (format!("{first}start = true\n{first}start = true\nscript = ['heal']"), "only one stage"),
+        (format!("{first}store = 9"), "line 3: \"store = 9\": there is no S9"),
         (format!("{first}script = ['heal']\n").repeat(2), "line 1: every stage needs"),
         (format!("{first}{first}"), "line 1: every stage needs"),
         (format!("{first}{first}script = ['crash S9']"), "line 5: "),

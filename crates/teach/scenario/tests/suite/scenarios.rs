@@ -17,7 +17,10 @@ use cluster::{
 };
 use frames::{Frame, StoreFrame};
 use mutants::RULE_REGISTRIES;
-use scenario::{BUILT_IN_FILES, Changes, Run, Scenario, Script, ScriptStep, Section, check, run};
+use scenario::{
+    BUILT_IN_FILES, Changes, Run, Scenario, Script, ScriptStep, Section, StagedRun, check, run,
+    run_stages,
+};
 use teach_types::scenario::ScenarioScript;
 use types::{raft::LogIndex, time::VirtualTime};
 
@@ -130,16 +133,16 @@ fn every_scenario_passes_validation() {
 fn every_scenario_can_be_replayed() {
     for (id, text) in BUILT_IN_FILES {
         let scenario = Scenario::read(id, text).unwrap_or_else(|error| panic!("{error}"));
-        let (recording, moment) =
+        let StagedRun { recording, start, .. } =
             run(&scenario, RULE_REGISTRIES, |_| ()).unwrap_or_else(|error| panic!("{error}"));
         let mut playback = Playback::<Server>::new(recording, RULE_REGISTRIES);
         let (_, end) = playback.span();
         playback.seek(Goal::Time(end)).unwrap_or_else(|error| panic!("{id}: {error}"));
         assert!(playback.matches_recording(), "{id}");
-        playback.seek(moment).unwrap_or_else(|error| panic!("{id}: {error}"));
+        playback.seek(start).unwrap_or_else(|error| panic!("{id}: {error}"));
         let shown = playback.hashes().expect("invalid position").now;
         let rest_ms = end.since(shown) / 1_000;
-        assert!(rest_ms > 300, "{id} ends too soon after its key moment: {rest_ms} ms");
+        assert!(rest_ms > 300, "{id} ends too soon after its first stage: {rest_ms} ms");
         assert!(end < VirtualTime::new(60_000_000), "{id} takes {end:?}");
     }
 }
@@ -150,12 +153,12 @@ fn scenario_opens_at_end_of_before_script() {
         (
             "crash",
             r#"before = ["run 1 s"]
-after = ["crash S1", "run 1 s"]"#,
+stages = [{}, { script = ["crash S1", "run 1 s"] }]"#,
         ),
         (
             "put",
             r#"before = ["put k = 1", "op(1) = done"]
-after = ["put k = 2", "run 1 s"]"#,
+stages = [{}, { script = ["put k = 2", "run 1 s"] }]"#,
         ),
     ];
     let mut different = Vec::new();
@@ -166,10 +169,10 @@ after = ["put k = 2", "run 1 s"]"#,
         for line in &scenario.before {
             before.execute(line).expect("the script failed");
         }
-        let (recording, moment) =
+        let StagedRun { recording, start, .. } =
             run(&scenario, RULE_REGISTRIES, |_| ()).expect("the script failed");
         let mut playback = Playback::<Server>::new(recording, RULE_REGISTRIES);
-        playback.seek(moment).expect("failed to seek");
+        playback.seek(start).expect("failed to seek");
         let shown = playback.frame(None).expect("invalid position");
         let expected = before.frame();
         let seen = |frame: &Frame| (frame.now, frame.stores.clone(), frame.operations.clone());
@@ -184,14 +187,9 @@ after = ["put k = 2", "run 1 s"]"#,
 #[test]
 fn batching_scenario_grows_batches_not_disk_writes() {
     let scenario = Scenario::built_in("batching").expect("missing scenario");
-    let settings = scenario.settings(&Changes::new());
-    let mut run = Run::new(settings.expect("invalid settings"), RULE_REGISTRIES);
-    let [slow, fast] = [&scenario.before, &scenario.after].map(|script| {
-        for line in script {
-            run.execute(line).expect("the script failed");
-        }
-        *run.frame().load.samples.last().expect("no sample")
-    });
+    let frames = run_stages(&scenario, RULE_REGISTRIES).expect("the script failed");
+    let [slow, fast] = [frames.first(), frames.last()]
+        .map(|frame| *frame.expect("no stage").load.samples.last().expect("no sample"));
     assert!(matches!(slow.batch_size(), Some(1 | 2)), "{slow:?}");
     assert!(fast.batch_size() > Some(80), "{fast:?}");
     // A sample covers half a second on three stores.
@@ -318,7 +316,7 @@ follow_up = { en = "a", zh = "b" }
         ("before = [\n  \"crash S1\",\n  \"crahs S1\",\n]".to_owned(), 3),
         ("before = [\n  \"crash S1\",\n  \"crash S6\",\n]".to_owned(), 3),
         ("before = [\n  \"crash S1\"\n  \"crash S2\",\n]".to_owned(), 3),
-        ("before = []\nafter = [\n\n7]".to_owned(), 4),
+        ("[[stages]]\nscript = [\n\n7]".to_owned(), 4),
         ("before = []\n[settings]\nseed = 5\nstores = 50".to_owned(), 4),
         ("before = []\n[settings]\nseed = 5\nstroes = 5".to_owned(), 4),
         ("before = []\n\nsettings = { latency_ms_min = 90 }".to_owned(), 3),
@@ -355,6 +353,23 @@ fn runtime_errors_include_line_number() {
 }
 
 #[test]
+fn runtime_error_in_later_stage_includes_line_number() {
+    let text = "stages = [{},\n{ script = ['heal'] },\n{ script = ['heal',\n'restart S1'] }]";
+    let scenario = Scenario::read("a test", text).expect("invalid scenario");
+    let error = run(&scenario, RULE_REGISTRIES, |_| ()).expect_err("S1 is running").to_string();
+    assert!(error.starts_with("line 4: "), "{error}");
+}
+
+#[test]
+fn challenge_without_rule_needs_only_a_goal() {
+    let text = "goal = 'down(S1)'\nsolution = ['crash S1']\nchallenge.hints = ['a']";
+    let scenario = Scenario::read("a test", text).expect("invalid scenario");
+    assert_eq!(check(&scenario, RULE_REGISTRIES, |_, _| ()), Ok(()));
+    let error = Scenario::read("a test", "challenge.hints = ['a']").expect_err("no goal");
+    assert!(error.to_string().contains("needs a `goal`"), "{error}");
+}
+
+#[test]
 fn page_script_and_simulator_produce_same_run() {
     for (id, text) in BUILT_IN_FILES {
         let scenario = Scenario::read(id, text).expect("invalid scenario");
@@ -380,7 +395,7 @@ fn page_script_and_simulator_produce_same_run() {
             }
         }
         let result = scenario::run(&scenario, RULE_REGISTRIES, |_| ()).expect("the script failed");
-        let end = result.0.segments.last().map(|segment| segment.end.run_hash);
+        let end = result.recording.segments.last().map(|segment| segment.end.run_hash);
         assert_eq!(Some(run.frame().run_hash), end, "{id}");
     }
 }

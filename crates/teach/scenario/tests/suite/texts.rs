@@ -6,12 +6,12 @@
 
 use std::{collections::BTreeSet, fs, path::Path};
 
-use scenario::{Condition, LessonStep, Line, Scenario};
+use scenario::{BUILT_IN_FILES, Condition, LessonStep, Line, Scenario};
 use serde::de::DeserializeOwned;
 use serde_json::Value;
-use symptoms::Library;
 use teach_types::{
     challenge::Challenge,
+    demo::{BUG_DEMO_FILES, BUG_DEMOS},
     lesson::{Answer, Entry, Index, Inside, Lesson, Text},
 };
 
@@ -100,9 +100,32 @@ fn challenge_texts_follow_style_rules() {
         let challenge = scenario.challenge.expect("not a challenge");
         assert!(challenge.hints.len() >= 3, "{id} has too few hints");
         let task = scenario.caption.expect("missing caption");
-        let texts = [&task, &challenge.rule, &challenge.explanation];
+        let rule = challenge.rule.expect("missing rule");
+        let explanation = challenge.explanation.expect("missing explanation");
+        assert!(!challenge.progress.is_empty(), "{id} has no progress texts");
+        let texts = [&task, &rule, &explanation];
         for text in texts.into_iter().chain(&challenge.progress).chain(&challenge.hints) {
             if let Some(problem) = find_style_problem(text, 45, 80) {
+                problems.push(format!("{id}: {problem}: {} {}", text.en, text.zh));
+            }
+        }
+    }
+    assert!(problems.is_empty(), "{}", problems.join("\n"));
+}
+
+#[test]
+fn scenarios_and_demos_have_title_and_captions() {
+    let mut problems = Vec::new();
+    for (id, text) in BUILT_IN_FILES.into_iter().chain(BUG_DEMO_FILES) {
+        let scenario = Scenario::read(id, text).unwrap_or_else(|error| panic!("{error}"));
+        assert!(scenario.stages.len() > 1, "{id} has only one stage");
+        let mut texts = vec![scenario.title.expect(id)];
+        for stage in scenario.stages {
+            texts.push(stage.caption);
+            texts.extend(stage.caption_without_bug);
+        }
+        for text in &texts {
+            if let Some(problem) = find_style_problem(text, 35, 70) {
                 problems.push(format!("{id}: {problem}: {} {}", text.en, text.zh));
             }
         }
@@ -227,7 +250,6 @@ fn schema_matches_struct_fields_and_line_syntax() {
 fn symptom_doc_links_are_valid() {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../docs/guide/failing-tests.md");
     let page = fs::read_to_string(path).expect("failed to read failing-tests.md");
-    let library = Library::read().expect("invalid symptom data");
     let links = page.split('`').filter_map(|text| text.strip_prefix('?'));
     let mut count = 0;
     for link in links.filter(|link| !link.ends_with("=NAME") && !link.ends_with("=TEXT")) {
@@ -237,7 +259,7 @@ fn symptom_doc_links_are_valid() {
             pairs.find(|(known, _)| *known == name).map(|(_, value)| value)
         };
         if let Some(bug) = value("bug") {
-            assert!(library.demo(bug).is_some(), "{link}");
+            assert!(BUG_DEMOS.contains(&bug), "{link}");
         } else {
             let all = load_lessons();
             let lesson = all.iter().find(|(id, _)| Some(id.as_str()) == value("lesson"));

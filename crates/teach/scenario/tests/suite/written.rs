@@ -92,7 +92,7 @@ proptest! {
         let scenario = Scenario::read("written", &text);
         let scenario = scenario.unwrap_or_else(|error| panic!("{error}\n{text}"));
         let again = run(&scenario, RULE_REGISTRIES, |_| ());
-        let (again, _) = again.unwrap_or_else(|error| panic!("{error}\n{text}"));
+        let again = again.unwrap_or_else(|error| panic!("{error}\n{text}")).recording;
         prop_assert_eq!(again.segments[0].end, recording.segments[0].end, "{}", text);
     }
 }

@@ -5,8 +5,7 @@ use types::{id::StoreId, link::LinkPlan};
 
 use crate::cluster::Cluster;
 
-/// A directed link: sender and receiver.
-pub type Way = (StoreId, StoreId);
+pub use crate::text::format::Way;
 
 /// The links that a change applies to.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -140,8 +139,7 @@ impl<'a> Cluster<'a> {
         let mut ways = self.blocked_links().to_vec();
         ways.retain(|&(from, to)| !links.contains(&(from, to)) && !links.contains(&(to, from)));
         let is_changed = ways.len() < self.blocked_links().len();
-        Some(Action::Block { ways })
-            .filter(|action| is_changed && self.setup.options.allows(action.permission()))
+        (is_changed && self.may_partition).then_some(Action::Block { ways })
     }
 
     /// The groups of the network partition. There are fewer than two if there is no partition.

@@ -75,8 +75,6 @@ impl Cluster<'_> {
 
 #[cfg(test)]
 mod tests {
-    use std::rc::Rc;
-
     use types::{
         id::StoreId,
         raft::{EntryKind, LogPosition, Role},
@@ -88,6 +86,7 @@ mod tests {
         commands::tests::open_page,
         features::glossary::{CommitStatus, explain_entry, is_replacement_committed},
         fixtures::{frame, store},
+        testing::frame_mut,
     };
 
     /// Builds a store whose log is compacted up to `truncated`, followed by one entry per element
@@ -139,7 +138,7 @@ mod tests {
             store_with_log(4, (8, 7), &[], 8),
             store_with_log(5, (5, 5), &[6, 7], 6),
         ]);
-        let stores = model.session.frame.as_ref().expect("a frame").stores.iter();
+        let stores = model.session.frame().expect("a frame").stores.iter();
         let holds = |store: &StoreFrame| {
             let up_to = model.cluster().committed_prefix_end(store);
             (up_to.get(), model.cluster().has_all_committed_entries(store))
@@ -183,7 +182,7 @@ mod tests {
         assert_eq!(commit_status(&model, 2, 7), (4, CommitStatus::EarlierTerm(leader, term)));
         assert_eq!(commit_status(&model, 5, 7), (1, CommitStatus::Contradicted(leader, term)));
         let mut few = figure_8_state(Some(1));
-        for store in &mut Rc::make_mut(few.session.frame.as_mut().expect("a frame")).stores[2..4] {
+        for store in &mut frame_mut(&mut few).stores[2..4] {
             store.durable = LogIndex::new(6);
         }
         assert_eq!(commit_status(&few, 2, 7), (2, CommitStatus::EarlierTermNoQuorum(leader, term)));
@@ -211,7 +210,7 @@ mod tests {
         let leader = StoreId::new(5);
         let mut model = figure_8_state(Some(5));
         assert_eq!(commit_status(&model, 5, 7), (1, CommitStatus::AwaitingDisks));
-        let frame = Rc::make_mut(model.session.frame.as_mut().expect("a frame"));
+        let frame = frame_mut(&mut model);
         for store in &mut frame.stores[..2] {
             store.entries[1].term = Term::new(9);
         }

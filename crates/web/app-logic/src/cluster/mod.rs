@@ -1,14 +1,18 @@
 //! Queries on the displayed frame: its leader, voters, regions, links and messages.
 
+pub(crate) mod disabled_reason;
 pub mod links;
 pub mod log;
 pub mod messages;
+pub(crate) mod pending;
 pub mod preconditions;
 pub mod region;
 pub mod split_keys;
 pub mod stalls;
 pub mod store_state;
 pub mod voters;
+
+use std::collections::BTreeMap;
 
 use frames::{Frame, ProcessStatus, StoreFrame, recovery::Outage};
 use types::{
@@ -17,7 +21,7 @@ use types::{
     settings::Settings,
 };
 
-use crate::session::{history::History, requests::Requests, setup::Setup};
+use crate::cluster::pending::{Lateness, Pending};
 
 /// Whether `votes` of `voters` are a majority.
 #[must_use]
@@ -35,14 +39,15 @@ pub fn is_alive(status: &ProcessStatus) -> bool {
 }
 
 /// A view of the displayed cluster. Its queries read the frame, except for those in
-/// `session/pending_actions.rs`, which include actions that no frame shows yet.
+/// `pending.rs`, which include actions that no frame shows yet.
 #[derive(Debug, Clone, Copy)]
 pub struct Cluster<'a> {
     /// The displayed frame, or `None` until the first one has arrived.
     pub frame: Option<&'a Frame>,
-    pub(crate) setup: &'a Setup,
-    pub(crate) requests: &'a Requests,
-    pub(crate) history: &'a History,
+    pub(crate) initial_settings: &'a Settings,
+    pub(crate) may_partition: bool,
+    pub(crate) pending: &'a Pending,
+    pub(crate) late_stores: &'a BTreeMap<StoreId, Lateness>,
 }
 
 impl<'a> Cluster<'a> {
@@ -51,7 +56,7 @@ impl<'a> Cluster<'a> {
     pub fn settings(self) -> Settings {
         match self.frame {
             Some(frame) => self.with_pending_settings(frame.settings),
-            None => self.setup.settings,
+            None => *self.initial_settings,
         }
     }
 
@@ -60,7 +65,7 @@ impl<'a> Cluster<'a> {
     pub fn stores(self) -> Vec<StoreId> {
         match self.frame {
             Some(frame) => frame.stores.iter().map(|store| store.id).collect(),
-            None => (1..=self.setup.settings.stores).map(StoreId::new).collect(),
+            None => (1..=self.initial_settings.stores).map(StoreId::new).collect(),
         }
     }
 

@@ -7,10 +7,7 @@ use types::{
     store::{PeerMeta, Region},
 };
 
-use crate::{
-    cluster::{Cluster, is_alive, is_majority},
-    commands::DisabledReason,
-};
+use crate::cluster::{Cluster, disabled_reason::DisabledReason, is_alive, is_majority};
 
 impl<'a> Cluster<'a> {
     pub(crate) fn shown_region(self) -> Result<&'a Region, DisabledReason> {
@@ -166,7 +163,7 @@ impl<'a> Cluster<'a> {
         let is_target = |other: &StoreFrame| {
             other.id != store
                 && is_alive(&other.status)
-                && !self.requests.draining.contains(&other.id)
+                && !self.pending.draining.contains(&other.id)
         };
         let is_stuck = |region: &Region| {
             let mut others = frame.stores.iter().filter(|other| is_target(other));

@@ -1,5 +1,6 @@
-//! Short keys at which a region can be split, even if it holds no data.
+//! Keys at which a region can be split, even if it holds no data.
 
+use frames::Frame;
 use types::store::Region;
 
 /// The shortest keys inside `region` and after its start key, in ascending order. They differ only
@@ -34,6 +35,17 @@ pub fn default_split_key(region: &Region) -> String {
     let keys = split_keys(region);
     let middle = keys.get(keys.len().saturating_sub(1) / 2);
     middle.cloned().unwrap_or_default()
+}
+
+/// The median stored key of the displayed region. Falls back to [`default_split_key`] if the
+/// region has too few keys, or if the user could not type the median.
+#[must_use]
+pub fn suggested_split_key(frame: &Frame) -> String {
+    let median = frame.data.as_ref().and_then(|table| table.median.as_ref());
+    match median.map(|median| str::from_utf8(&median.key)) {
+        Some(Ok(key)) => key.to_owned(),
+        _ => default_split_key(&frame.region),
+    }
 }
 
 #[cfg(test)]

@@ -5,7 +5,6 @@
 //! To add a command, define it in the `commands` module of its feature, add it to a group there,
 //! and add its label to the locale files. Menus are built from these groups.
 
-mod disabled_reason;
 mod page;
 pub mod shortcuts;
 #[cfg(test)]
@@ -17,12 +16,13 @@ use frames::{action::Action, permission::Permission};
 use types::id::StoreId;
 
 use crate::{
-    Model, Msg, Overlay,
+    Msg, Overlay, Page,
     cluster::{links::Links, messages::MessageKey},
-    session::Phase,
+    run::Capability,
 };
 
-pub use self::{disabled_reason::DisabledReason, page::*};
+pub use self::page::*;
+pub use crate::cluster::disabled_reason::DisabledReason;
 pub use crate::features::{
     client::commands::*,
     operations::{
@@ -36,26 +36,6 @@ pub use crate::features::{
     settings::commands::*,
     stage::commands::*,
 };
-
-/// The IDs of the commands that remain available when the cluster runs the user's own Raft
-/// implementation.
-const EXTERNAL_COMMAND_IDS: [&str; 11] = [
-    "crash",
-    "start",
-    "isolate",
-    "partition",
-    "heal",
-    "mute",
-    "deafen",
-    "hold",
-    "delay",
-    "deliver",
-    "drop",
-];
-/// The IDs of the additional commands that are available when the user's own implementation is a
-/// TinyKV cluster with a scheduler.
-const EXTERNAL_REGION_COMMAND_IDS: [&str; 6] =
-    ["split", "compact", "lead", "add-peer", "move-peer", "remove-peer"];
 
 /// A command whose target is a `T`: `()`, a store, links or an in-flight message.
 pub struct Definition<T = ()> {
@@ -71,21 +51,21 @@ pub struct Definition<T = ()> {
     pub question: Option<&'static str>,
     /// The alternate label and icon, if the command is a toggle.
     pub toggled: Option<Toggled<T>>,
-    /// The locale key of the text that the event feed shows after this command has run. It is set
-    /// only for store commands that always perform the same action, and is empty otherwise.
-    pub done: &'static str,
     /// The permission that an embed needs, or `None` if the command does not change the cluster.
     pub allowed_by: Option<Permission>,
     /// The precondition for running the command.
     pub needs: Needs,
+    /// What the displayed run must be able to do, or `None` if any run can. Otherwise the command
+    /// is not offered.
+    pub capability: Option<Capability>,
     /// Returns the message to dispatch, or why the command is disabled.
-    pub run: fn(&Model, T) -> Result<Msg, DisabledReason>,
+    pub run: fn(&Page, T) -> Result<Msg, DisabledReason>,
 }
 
 /// The label and icon of a toggle command in its alternate state, such as *Resume* for *Pause*.
 pub struct Toggled<T> {
     /// Returns whether the command is currently in its alternate state.
-    pub when: fn(&Model, T) -> bool,
+    pub when: fn(&Page, T) -> bool,
     /// The id used for `data-testid`.
     pub id: &'static str,
     /// The name of the command's icon.
@@ -129,14 +109,11 @@ pub enum Needs {
     Nothing,
     /// The command requires an open cluster.
     OpenCluster,
-    /// The command changes the cluster, so it requires an open cluster and is disabled while a past
-    /// state is shown.
-    Present,
 }
 
 impl<T> Definition<T> {
     /// Creates a definition with the defaults for a command that changes the cluster.
-    pub(crate) const fn new(run: fn(&Model, T) -> Result<Msg, DisabledReason>) -> Self {
+    pub(crate) const fn new(run: fn(&Page, T) -> Result<Msg, DisabledReason>) -> Self {
         Self {
             id: "",
             icon: "",
@@ -144,9 +121,9 @@ impl<T> Definition<T> {
             shortcut: "",
             question: None,
             toggled: None,
-            done: "",
             allowed_by: None,
-            needs: Needs::Present,
+            needs: Needs::OpenCluster,
+            capability: Some(Capability::Internals),
             run,
         }
     }
@@ -242,12 +219,12 @@ impl Command {
 
     /// Returns the current label, icon and availability of `command`.
     #[must_use]
-    pub fn view(self, model: &Model) -> CommandView {
+    pub fn view(self, page: &Page) -> CommandView {
         match self {
-            Command::Global(definition) => command_view(model, self, definition, ()),
-            Command::Store(definition, store) => command_view(model, self, definition, store),
-            Command::Links(definition, links) => command_view(model, self, definition, links),
-            Command::Message(definition, message) => command_view(model, self, definition, message),
+            Command::Global(definition) => command_view(page, self, definition, ()),
+            Command::Store(definition, store) => command_view(page, self, definition, store),
+            Command::Links(definition, links) => command_view(page, self, definition, links),
+            Command::Message(definition, message) => command_view(page, self, definition, message),
         }
     }
 
@@ -256,8 +233,8 @@ impl Command {
     /// # Errors
     ///
     /// Returns the reason if the command is disabled.
-    pub fn availability(self, model: &Model) -> Result<Msg, DisabledReason> {
-        self.view(model).availability
+    pub fn availability(self, page: &Page) -> Result<Msg, DisabledReason> {
+        self.view(page).availability
     }
 
     /// The message to dispatch after the user confirms `command`.
@@ -265,12 +242,12 @@ impl Command {
     /// # Errors
     ///
     /// Returns the reason if the command has since become disabled.
-    pub fn msg_after_confirmation(self, model: &Model) -> Result<Msg, DisabledReason> {
+    pub fn msg_after_confirmation(self, page: &Page) -> Result<Msg, DisabledReason> {
         match self {
-            Command::Global(definition) => msg_if_enabled(model, definition, ()),
-            Command::Store(definition, store) => msg_if_enabled(model, definition, store),
-            Command::Links(definition, links) => msg_if_enabled(model, definition, links),
-            Command::Message(definition, message) => msg_if_enabled(model, definition, message),
+            Command::Global(definition) => msg_if_enabled(page, definition, ()),
+            Command::Store(definition, store) => msg_if_enabled(page, definition, store),
+            Command::Links(definition, links) => msg_if_enabled(page, definition, links),
+            Command::Message(definition, message) => msg_if_enabled(page, definition, message),
         }
     }
 }
@@ -323,6 +300,7 @@ pub fn all_commands(stores: &[StoreId]) -> Vec<Command> {
         store_commands().map(move |command| command.on(store)).chain(links)
     };
     let global = [
+        CLUSTER_COMMANDS,
         CLIENT_COMMANDS,
         REGION_COMMANDS,
         SCHEDULER_COMMANDS,
@@ -332,24 +310,24 @@ pub fn all_commands(stores: &[StoreId]) -> Vec<Command> {
         NON_MENU_COMMANDS,
         DIALOG_COMMANDS,
     ];
-    let global = CLUSTER_MENU.into_iter().chain(global).flatten().map(|command| command.command());
+    let global = global.into_iter().flatten().map(|command| command.command());
     stores.iter().flat_map(on).chain(global).collect()
 }
 
 fn command_view<T: Copy>(
-    model: &Model,
+    page: &Page,
     command: Command,
     definition: &'static Definition<T>,
     target: T,
 ) -> CommandView {
     let toggled = definition.toggled.as_ref();
-    let (id, icon, label) = match toggled.filter(|toggled| (toggled.when)(model, target)) {
+    let (id, icon, label) = match toggled.filter(|toggled| (toggled.when)(page, target)) {
         Some(toggled) => (toggled.id, toggled.icon, toggled.label),
         None => (definition.id, definition.icon, definition.label),
     };
-    let result = msg_if_enabled(model, definition, target);
+    let result = msg_if_enabled(page, definition, target);
     let question =
-        quorum_warning(&model.session, command).map(|_| QUORUM_WARNING).or(definition.question);
+        quorum_warning(&page.session, command).map(|_| QUORUM_WARNING).or(definition.question);
     CommandView {
         id,
         icon,
@@ -363,28 +341,23 @@ fn command_view<T: Copy>(
     }
 }
 
+/// A command that changes the cluster stays enabled in the past, where it offers a copy.
 fn msg_if_enabled<T>(
-    model: &Model,
+    page: &Page,
     definition: &Definition<T>,
     target: T,
 ) -> Result<Msg, DisabledReason> {
-    let is_open = model.session.phase == Phase::Open;
-    let options = &model.session.setup.options;
-    if definition.allowed_by.is_some_and(|needed| !options.allows(needed)) {
+    let session = &page.session;
+    if definition.allowed_by.is_some_and(|needed| !session.setup.options.allows(needed)) {
         return Err(DisabledReason::NotAllowed);
     }
-    match definition.needs {
-        Needs::OpenCluster | Needs::Present if !is_open => Err(DisabledReason::NotOpen),
-        Needs::Present if model.session.can_act_on_external_run() => {
-            let is_for_stores = model.cluster().scheduler_status().is_some()
-                && EXTERNAL_REGION_COMMAND_IDS.contains(&definition.id);
-            if is_for_stores || EXTERNAL_COMMAND_IDS.contains(&definition.id) {
-                (definition.run)(model, target)
-            } else {
-                Err(DisabledReason::OwnServers)
-            }
+    if definition.needs == Needs::OpenCluster {
+        if !session.is_open() {
+            return Err(DisabledReason::NotOpen);
         }
-        Needs::Present if model.session.is_read_only() => Err(DisabledReason::InThePast),
-        _ => (definition.run)(model, target),
+        if definition.capability.is_some_and(|needed| !session.can(needed)) {
+            return Err(DisabledReason::Unsupported);
+        }
     }
+    (definition.run)(page, target)
 }

@@ -3,8 +3,8 @@
 use frames::{permission::Permission, steps::Subject};
 
 use crate::{
-    Msg, Overlay,
-    commands::{CONTINUE_FROM_PAST, Definition, DisabledReason, Needs, Toggled, USE_REAL_DISKS},
+    Msg, Overlay, Page,
+    commands::{CONTINUE_FROM_PAST, Definition, DisabledReason, Needs, USE_REAL_DISKS},
     features::{
         lab::LabMsg,
         presenter::PresenterMsg,
@@ -13,7 +13,7 @@ use crate::{
         stage::{NetworkMsg, Tool},
         steps::StepsMsg,
     },
-    session::history::feed::What,
+    run::history::feed::What,
 };
 
 /// The commands that do not appear in a menu.
@@ -23,10 +23,9 @@ pub(crate) static NON_MENU_COMMANDS: &[&Definition] = &[
     &CLIENT,
     &EVENTS,
     &STEPS,
-    &DETAILS,
     &REGION_MENU,
     &SELECT,
-    &SCENARIOS,
+    &DEBUG,
     &SETTINGS,
     &CLUSTER_SETTINGS,
     &SEARCH,
@@ -38,14 +37,10 @@ pub static STEPS: Definition = Definition {
     id: "steps",
     icon: "step",
     label: "steps-command",
-    needs: Needs::OpenCluster,
-    ..Definition::new(|model, ()| {
-        if model.session.external.is_some() {
-            return Err(DisabledReason::OwnServers);
-        }
-        let has_subject = model
+    ..Definition::new(|page, ()| {
+        let has_subject = page
             .session
-            .history
+            .history()
             .feed
             .lines
             .iter()
@@ -74,8 +69,8 @@ pub static LAB: Definition = Definition {
     icon: "play",
     label: "lab-title",
     needs: Needs::Nothing,
-    ..Definition::new(|model, ()| {
-        if model.session.setup.embed {
+    ..Definition::new(|page, ()| {
+        if page.session.setup.embed {
             Err(DisabledReason::NotAllowed)
         } else {
             Ok(Msg::Lab(LabMsg::Open(None)))
@@ -83,36 +78,31 @@ pub static LAB: Definition = Definition {
     })
 };
 
-/// Opens the list of lessons.
-pub static LESSONS: Definition = Definition {
-    id: "lessons",
+/// Opens the lessons, figures and challenges.
+pub static LEARN: Definition = Definition {
+    id: "learn",
     icon: "lesson",
-    label: "lessons-title",
+    label: "learn-title",
     needs: Needs::Nothing,
-    ..Definition::new(|_, ()| Ok(Msg::Open(Overlay::Lessons)))
+    ..Definition::new(|page, ()| open_outside_embed(page, Overlay::Learn))
 };
 
-/// Opens the list of scenarios. Not available in embeds, which have exactly one run.
-pub static SCENARIOS: Definition = Definition {
-    id: "scenarios",
-    icon: "play",
-    label: "scenarios-title",
+/// Opens the tools for a failing lab, the course tests and the bug demos.
+pub static DEBUG: Definition = Definition {
+    id: "debug",
+    icon: "warn",
+    label: "debug-title",
     needs: Needs::Nothing,
-    ..Definition::new(|model, ()| {
-        if model.session.setup.embed {
-            return Err(DisabledReason::NotAllowed);
-        }
-        Ok(Msg::Open(Overlay::Scenarios))
-    })
+    ..Definition::new(|page, ()| open_outside_embed(page, Overlay::Debug))
 };
 
 /// Opens the presenter view.
 pub static OPEN_PRESENTER_VIEW: Definition = Definition {
     id: "present",
+    capability: None,
     icon: "read",
     label: "key-present",
     shortcut: "F",
-    needs: Needs::OpenCluster,
     ..Definition::new(|_, ()| Ok(Msg::Presenter(PresenterMsg::Enter)))
 };
 
@@ -122,7 +112,7 @@ pub static CLIENT: Definition = Definition {
     icon: "client",
     label: "command-client",
     needs: Needs::Nothing,
-    ..Definition::new(|_, ()| Ok(Msg::SidePanel(SidePanelMsg::Open(Tab::Client))))
+    ..Definition::new(|_, ()| Ok(Msg::SidePanel(SidePanelMsg::Open(Tab::Data))))
 };
 
 /// Shows the list of events.
@@ -134,31 +124,14 @@ pub static EVENTS: Definition = Definition {
     ..Definition::new(|_, ()| Ok(Msg::SidePanel(SidePanelMsg::Open(Tab::Events))))
 };
 
-/// Shows or hides the scheduler and the run statistics.
-pub static DETAILS: Definition = Definition {
-    id: "details",
-    icon: "info",
-    label: "command-details",
-    needs: Needs::Nothing,
-    toggled: Some(Toggled {
-        when: |model, ()| model.appearance.details,
-        id: "details",
-        icon: "x",
-        label: "command-fewer-details",
-    }),
-    ..Definition::new(|model, ()| {
-        Ok(Msg::Appearance(AppearanceMsg::Details(!model.appearance.details)))
-    })
-};
-
 /// Opens the menu of the region that is shown.
 pub static REGION_MENU: Definition = Definition {
     id: "region-menu",
+    capability: None,
     icon: "cluster",
     label: "command-region-menu",
     shortcut: "G",
-    needs: Needs::OpenCluster,
-    ..Definition::new(|model, ()| match model.session.frame {
+    ..Definition::new(|page, ()| match page.session.frame() {
         Some(_) => Ok(Msg::Open(Overlay::RegionMenu)),
         None => Err(DisabledReason::NotOpen),
     })
@@ -181,8 +154,8 @@ pub static SETTINGS: Definition = Definition {
     icon: "settings",
     label: "settings-title",
     needs: Needs::Nothing,
-    ..Definition::new(|model, ()| {
-        let setup = &model.session.setup;
+    ..Definition::new(|page, ()| {
+        let setup = &page.session.setup;
         if setup.embed && !setup.options.allows(Permission::Settings) {
             return Err(DisabledReason::NotAllowed);
         }
@@ -228,3 +201,8 @@ pub static THEME: Definition = Definition {
     needs: Needs::Nothing,
     ..Definition::new(|_, ()| Ok(Msg::Appearance(AppearanceMsg::NextTheme)))
 };
+
+/// An embed has exactly one run, so it has no lists of others.
+fn open_outside_embed(page: &Page, overlay: Overlay) -> Result<Msg, DisabledReason> {
+    if page.session.setup.embed { Err(DisabledReason::NotAllowed) } else { Ok(Msg::Open(overlay)) }
+}

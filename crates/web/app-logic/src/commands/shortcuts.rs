@@ -4,18 +4,17 @@ use protocol::Goal;
 use types::{id::StoreId, time::VirtualTime};
 
 use crate::{
-    Model, Msg, Overlay,
+    Msg, Overlay, Page,
     commands::{self, all_commands},
     features::{
         embed::Figure,
         inspector::StoreMsg,
-        playback::{PastMsg, TimeMsg},
+        layer::top_layer,
+        playback::PlayerMsg,
         presenter::PresenterMsg,
         regions::RegionMsg,
         stage::{MessageMsg, Tool, selected_message},
     },
-    model::layer::top_layer,
-    session::Phase,
 };
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -45,32 +44,32 @@ pub enum Focus {
 
 /// Returns the message to dispatch for a key press, or `None` if the browser should handle it.
 #[must_use]
-pub fn msg_for_key(press: &KeyPress, model: &Model) -> Option<Msg> {
+pub fn msg_for_key(press: &KeyPress, page: &Page) -> Option<Msg> {
     // Ignore auto-repeat, except for Alt shortcuts and the keys that step forward and back.
     if press.held && !press.alt && !matches!(press.key.as_str(), "." | ",") {
         return None;
     }
-    let is_quiet_figure = model.session.setup.embed && Figure::new(model).is_quiet();
+    let is_quiet_figure = page.session.setup.embed && Figure::new(page).is_quiet();
     if is_quiet_figure && !matches!(press.key.as_str(), " " | "Escape") {
         return None;
     }
     let is_search = press.modified && !press.alt && press.key.eq_ignore_ascii_case("k");
     // While the *Run your own Raft* view hides the cluster, shortcuts must not change the cluster.
-    let is_hidden = model.session.setup.lab && !model.session.shows_external_run();
-    if is_hidden && model.session.overlay.is_none() && !is_search {
+    let is_hidden = page.session.shows_lab() && page.session.trace().is_none();
+    if is_hidden && page.overlay.is_none() && !is_search {
         return None;
     }
-    let is_plain = !press.modified && press.focus != Focus::Text && model.session.overlay.is_none();
-    if let Some(msg) = msg_for_presenter_shortcut(press, model).filter(|_| is_plain) {
+    let is_plain = !press.modified && press.focus != Focus::Text && page.overlay.is_none();
+    if let Some(msg) = msg_for_presenter_shortcut(press, page).filter(|_| is_plain) {
         return Some(msg);
     }
     if press.key == "Escape" {
-        return top_layer(model).map(|_| Msg::Close);
+        return top_layer(page).map(|_| Msg::Close);
     }
     if is_search {
         return Some(Msg::Open(Overlay::Search));
     }
-    if press.alt && press.focus != Focus::Text && model.session.overlay.is_none() {
+    if press.alt && press.focus != Focus::Text && page.overlay.is_none() {
         return match press.key.as_str() {
             "ArrowLeft" => Some(Msg::Region(RegionMsg::ShowAdjacent { next: false })),
             "ArrowRight" => Some(Msg::Region(RegionMsg::ShowAdjacent { next: true })),
@@ -80,30 +79,33 @@ pub fn msg_for_key(press: &KeyPress, model: &Model) -> Option<Msg> {
     if press.modified || press.focus == Focus::Text {
         return None;
     }
-    if model.session.overlay == Some(Overlay::Split) && press.focus == Focus::Page {
-        return msg_for_split_form(&press.key, model);
+    if page.overlay == Some(Overlay::Split) && press.focus == Focus::Page {
+        return msg_for_split_form(&press.key, page);
     }
-    if model.session.overlay.as_ref().is_some_and(blocks_shortcuts) {
+    if page.overlay.as_ref().is_some_and(blocks_shortcuts) {
         return None;
     }
     // The shortcut list and the run comparison are read-only overlays, so keys must not affect the
     // page behind them.
-    let is_covered = model.bugs.comparison.is_some() && !model.presenter.on;
-    if (model.session.overlay == Some(Overlay::Shortcuts) || is_covered) && press.key != "?" {
+    let is_covered = page.bugs.comparison.is_some() && !page.presenter.on;
+    if (page.overlay == Some(Overlay::Shortcuts) || is_covered) && press.key != "?" {
         return None;
     }
-    if let Some(msg) = msg_for_message_shortcut(press, model) {
+    if let Some(msg) = msg_for_message_shortcut(press, page) {
         return Some(msg);
     }
-    let tool = model.stage.partition.tool;
+    let tool = page.stage.partition.tool;
+    let has_stages = page.session.stage_position().is_some();
     match press.key.as_str() {
-        " " if press.focus == Focus::Page => Some(Msg::Time(TimeMsg::PlayOrPause)),
-        "End" if model.session.past.is_some() => Some(Msg::Past(PastMsg::GoLive)),
-        "Home" if model.session.past.is_some() => {
-            Some(Msg::Past(PastMsg::GoTo(Goal::Time(VirtualTime::ZERO))))
+        " " if press.focus == Focus::Page => Some(Msg::Player(PlayerMsg::PlayOrPause)),
+        "PageDown" if has_stages => Some(PlayerMsg::Next.into()),
+        "PageUp" if has_stages => Some(PlayerMsg::Back.into()),
+        "End" if page.session.player().is_some() => Some(Msg::Player(PlayerMsg::GoLive)),
+        "Home" if page.session.player().is_some() => {
+            Some(Msg::Player(PlayerMsg::GoTo(Goal::Time(VirtualTime::ZERO))))
         }
-        "Enter" if tool != Tool::Select && model.session.overlay.is_none() => Some(Msg::ApplyTool),
-        key if model.appearance.letters => msg_for_character_shortcut(key, model),
+        "Enter" if tool != Tool::Select && page.overlay.is_none() => Some(Msg::ApplyTool),
+        key if page.appearance.letters => msg_for_character_shortcut(key, page),
         _ => None,
     }
 }
@@ -113,16 +115,16 @@ const fn blocks_shortcuts(overlay: &Overlay) -> bool {
     match overlay {
         Overlay::Confirm(_)
         | Overlay::Finder
-        | Overlay::Lessons
+        | Overlay::InThePast(_)
+        | Overlay::Learn
         | Overlay::NewCluster
-        | Overlay::Scenarios
+        | Overlay::Debug
         | Overlay::Search
         | Overlay::Settings
         | Overlay::Share
         | Overlay::Split
         | Overlay::Workload => true,
-        Overlay::ClusterMenu
-        | Overlay::LinkMenu(_)
+        Overlay::LinkMenu(_)
         | Overlay::MembershipMenu
         | Overlay::MessageMenu(_)
         | Overlay::MoreMenu
@@ -138,68 +140,68 @@ const fn blocks_shortcuts(overlay: &Overlay) -> bool {
 
 /// Returns the message that applies a key press to the split form, so that characters typed before
 /// its text field receives focus are not lost.
-fn msg_for_split_form(key: &str, model: &Model) -> Option<Msg> {
+fn msg_for_split_form(key: &str, page: &Page) -> Option<Msg> {
     match key {
         "Enter" => Some(Msg::Region(RegionMsg::Split)),
         key if key.chars().count() == 1 => {
-            Some(Msg::Region(RegionMsg::TypeKey(format!("{}{key}", model.regions.split_key))))
+            Some(Msg::Region(RegionMsg::TypeKey(format!("{}{key}", page.regions.split_key))))
         }
         _ => None,
     }
 }
 
 /// Returns the message for a single-character shortcut, if `key` is one.
-fn msg_for_character_shortcut(key: &str, model: &Model) -> Option<Msg> {
+fn msg_for_character_shortcut(key: &str, page: &Page) -> Option<Msg> {
     match key {
         "n" => return Some(Msg::Message(MessageMsg::SelectAdjacent { next: true })),
         "N" => return Some(Msg::Message(MessageMsg::SelectAdjacent { next: false })),
         _ => {}
     }
     let key = key.to_ascii_uppercase();
-    let mut views = all_commands(model.stage.selected.as_slice())
+    let mut views = all_commands(page.session.selected().as_slice())
         .into_iter()
-        .map(|command| command.view(model));
+        .map(|command| command.view(page));
     match views.find(|view| view.shortcut == key) {
         Some(view) => view.availability.ok(),
-        None => msg_for_digit_shortcut(&key, model),
+        None => msg_for_digit_shortcut(&key, page),
     }
 }
 
 /// Returns the [`Msg`] for a shortcut that acts on the selected in-flight message, if one applies.
-fn msg_for_message_shortcut(press: &KeyPress, model: &Model) -> Option<Msg> {
+fn msg_for_message_shortcut(press: &KeyPress, page: &Page) -> Option<Msg> {
     let command = match press.key.as_str() {
         "Enter" if press.focus == Focus::Page => &commands::DELIVER,
-        "d" | "D" if model.appearance.letters => &commands::DUPLICATE,
+        "d" | "D" if page.appearance.letters => &commands::DUPLICATE,
         // The delete key of a Mac is `Backspace`.
         "Delete" | "Backspace" => &commands::DROP,
         _ => return None,
     };
-    let message = selected_message(&model.session)?;
-    command.on(message).availability(model).ok()
+    let message = selected_message(page.overlay.as_ref())?;
+    command.on(message).availability(page).ok()
 }
 
-fn msg_for_digit_shortcut(key: &str, model: &Model) -> Option<Msg> {
+fn msg_for_digit_shortcut(key: &str, page: &Page) -> Option<Msg> {
     let number: u64 = key.parse().ok().filter(|_| key.len() == 1)?;
     let store = StoreId::try_from(number).ok()?;
-    model.cluster().stores().contains(&store).then_some(Msg::Store(StoreMsg::Select(Some(store))))
+    page.cluster().stores().contains(&store).then_some(Msg::Store(StoreMsg::Select(Some(store))))
 }
 
 /// Returns the message for a presenter view shortcut, or `None` if the key is not such a shortcut.
-fn msg_for_presenter_shortcut(press: &KeyPress, model: &Model) -> Option<Msg> {
-    let is_open = model.session.phase == Phase::Open && model.session.frame.is_some();
+fn msg_for_presenter_shortcut(press: &KeyPress, page: &Page) -> Option<Msg> {
+    let is_open = page.session.is_open() && page.session.frame().is_some();
     match press.key.as_str() {
-        "f" | "F" if model.appearance.letters && is_open => {
-            Some(Msg::Presenter(if model.presenter.on {
+        "f" | "F" if page.appearance.letters && is_open => {
+            Some(Msg::Presenter(if page.presenter.on {
                 PresenterMsg::Leave
             } else {
                 PresenterMsg::Enter
             }))
         }
-        _ if !model.presenter.on => None,
+        _ if !page.presenter.on => None,
         "PageDown" | "ArrowRight" | "ArrowDown" => Some(Msg::Presenter(PresenterMsg::Next)),
         "PageUp" | "ArrowLeft" | "ArrowUp" => Some(Msg::Presenter(PresenterMsg::Previous)),
         // Presentation remotes send one of these keys for their "blank screen" button.
-        "." | "b" | "B" if model.appearance.letters => Some(Msg::Time(TimeMsg::PlayOrPause)),
+        "." | "b" | "B" if page.appearance.letters => Some(Msg::Player(PlayerMsg::PlayOrPause)),
         _ => None,
     }
 }
@@ -210,9 +212,9 @@ mod tests {
 
     use super::*;
     use crate::{
-        features::settings::appearance::{Lang, Theme},
+        Model, Preferences,
         fixtures::frame,
-        session::{Phase, setup::Setup},
+        run::{Phase, setup::Setup},
     };
 
     fn make_key_press(key: &str, focus: Focus) -> KeyPress {
@@ -221,31 +223,31 @@ mod tests {
 
     #[test]
     fn shortcuts_are_ignored_in_text_fields() {
-        let model = Model::new(Setup::default(), Theme::Auto, Lang::En);
+        let model = Model::new(Setup::default(), Preferences::default());
         for key in [" ", ".", "k", "1", "?"] {
             assert_eq!(msg_for_key(&make_key_press(key, Focus::Text), &model), None, "{key}");
         }
         assert_eq!(
             msg_for_key(&make_key_press(" ", Focus::Page), &model),
-            Some(Msg::Time(TimeMsg::PlayOrPause))
+            Some(Msg::Player(PlayerMsg::PlayOrPause))
         );
         assert_eq!(msg_for_key(&make_key_press(" ", Focus::Button), &model), None);
     }
 
     fn page_with_selected_store() -> Model {
-        let mut model = Model::new(Setup::default(), Theme::Auto, Lang::En);
+        let mut model = Model::new(Setup::default(), Preferences::default());
         model.session.phase = Phase::Open;
         let mut frame = frame(1_000);
         frame.scheduler = Some(ProcessStatus::Up);
-        model.session.frame = Some(frame.into());
-        model.stage.selected = Some(StoreId::new(1));
+        model.session.live.newest = Some(frame.into());
+        model.session.selected = Some(StoreId::new(1));
         model
     }
 
     #[test]
     fn shortcuts_are_ignored_while_shortcut_list_is_open() {
         let mut model = page_with_selected_store();
-        model.session.overlay = Some(Overlay::Shortcuts);
+        model.overlay = Some(Overlay::Shortcuts);
         for key in ["k", "a", " ", "1", "h"] {
             assert_eq!(msg_for_key(&make_key_press(key, Focus::Page), &model), None, "{key}");
         }
@@ -256,11 +258,11 @@ mod tests {
     #[test]
     fn shortcuts_are_ignored_behind_dialogs() {
         let mut model = page_with_selected_store();
-        for dialog in [Overlay::Share, Overlay::Lessons, Overlay::Scenarios, Overlay::Settings] {
-            model.session.overlay = Some(dialog);
+        for dialog in [Overlay::Share, Overlay::Learn, Overlay::Debug, Overlay::Settings] {
+            model.overlay = Some(dialog);
             for key in ["k", " "] {
                 let msg = msg_for_key(&make_key_press(key, Focus::Page), &model);
-                assert_eq!(msg, None, "{key:?} in {:?}", model.session.overlay);
+                assert_eq!(msg, None, "{key:?} in {:?}", model.overlay);
             }
         }
     }
@@ -300,7 +302,7 @@ mod tests {
 
     #[test]
     fn alt_arrows_switch_regions() {
-        let model = Model::new(Setup::default(), Theme::Auto, Lang::En);
+        let model = Model::new(Setup::default(), Preferences::default());
         for (key, next) in [("ArrowLeft", false), ("ArrowRight", true)] {
             let mut press = make_key_press(key, Focus::Page);
             assert_eq!(msg_for_key(&press, &model), None);
@@ -316,7 +318,7 @@ mod tests {
 
     #[test]
     fn digits_select_only_existing_stores() {
-        let model = Model::new(Setup::default(), Theme::Auto, Lang::En);
+        let model = Model::new(Setup::default(), Preferences::default());
         let five = Some(Msg::Store(StoreMsg::Select(Some(StoreId::new(5)))));
         assert_eq!(msg_for_key(&make_key_press("5", Focus::Page), &model), five);
         assert_eq!(msg_for_key(&make_key_press("6", Focus::Page), &model), None);

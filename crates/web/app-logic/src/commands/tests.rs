@@ -6,7 +6,7 @@ use frames::{
     Frame, ProcessStatus, WhyTopic,
     action::{Action, Identity},
 };
-use protocol::{DiskKind, FromConductor, ToConductor};
+use protocol::{FromConductor, ToConductor};
 use types::{id::StoreId, scheduler::OperatorRequest};
 
 use crate::{
@@ -14,11 +14,10 @@ use crate::{
     commands::{self, DisabledReason, all_commands},
     features::{
         inspector::StoreMsg,
-        settings::appearance::{Lang, Theme},
         stage::{NetworkMsg, Tool},
     },
     fixtures::{frame, store},
-    session::setup::Setup,
+    testing::{dispatch, open_page_at_url, sent},
     text::{english, variants},
 };
 
@@ -26,15 +25,7 @@ const S1: StoreId = StoreId::new(1);
 const S2: StoreId = StoreId::new(2);
 
 pub(crate) fn open_page(frame: Frame) -> Model {
-    let mut model = Model::new(Setup::default(), Theme::Auto, Lang::En);
-    let cluster = model.session.setup.cluster.clone();
-    for message in [
-        FromConductor::Opened { cluster, resumed: false, disks: DiskKind::IndexedDb },
-        FromConductor::Frame(Box::new(frame)),
-    ] {
-        model.update(Event::Conductor(Box::new(message)), 0.0);
-    }
-    model
+    open_page_at_url("", frame)
 }
 
 fn frame_with_scheduler() -> Frame {
@@ -105,9 +96,9 @@ fn destructive_commands_require_confirmation() {
     ] {
         let first = command.availability(&model).expect("command is available");
         assert_eq!(dispatch_actions(&mut model, first), []);
-        assert_eq!(model.session.overlay, Some(Overlay::Confirm(command)));
+        assert_eq!(model.overlay, Some(Overlay::Confirm(command)));
         assert_eq!(dispatch_actions(&mut model, Msg::Confirm(command)), [action]);
-        assert_eq!(model.session.overlay, None);
+        assert_eq!(model.overlay, None);
     }
     let first = commands::RESET.command().availability(&model).expect("command is available");
     assert_eq!(dispatch_actions(&mut model, first), []);
@@ -321,11 +312,10 @@ fn queued_action_sees_result_of_previous_action() {
     ] {
         assert_eq!(dispatch_actions(&mut model, Msg::Run(command)), expected, "{command:?}");
     }
-    assert_eq!(dispatch_actions(&mut model, Msg::Run(commands::CRASH.on(S2))).len(), 1);
+    let crash = sent(&dispatch(&mut model, Msg::Run(commands::CRASH.on(S2))));
+    let Some(&ToConductor::Act { id, .. }) = crash.last() else { panic!("{crash:?}") };
     // A rejected action has no effect. The next frame replaces all acknowledged pending actions.
     let refused = frames::action::Misuse::NotRunning { store: S2 };
-    let id =
-        model.session.requests.pending_actions.last().expect("action should be pending").request_id;
     let answers = [Err(refused), Ok(frames::action::ActionOutcome::Done)];
     let mut receive = |message| model.update(Event::Conductor(Box::new(message)), 0.0);
     let [no, yes] = answers.map(|result| FromConductor::Acted { id, result });
@@ -365,7 +355,7 @@ fn inspector_commands_target_latest_selection() {
         [rule]
     );
     // A menu acts on its own store, not on the selected one.
-    model.session.overlay = Some(Overlay::StoreMenu(S1));
+    model.overlay = Some(Overlay::StoreMenu(S1));
     let rule = Action::Rule { store: S1, name: name.clone() };
     assert_eq!(dispatch_actions(&mut model, Msg::Store(StoreMsg::InjectBugHere(name))), [rule]);
 }
@@ -398,5 +388,35 @@ fn store_commands_are_searchable_and_have_text_and_permission() {
     }
     for id in ["inspect", "fill-disk", "corrupt-row", "scheduler-power"] {
         assert!(found.contains(id), "{id} is not searchable");
+    }
+}
+
+#[test]
+fn no_command_is_in_two_menus() {
+    let global = [
+        commands::MORE_OPERATIONS,
+        commands::MEMBERSHIP_MENU_COMMANDS,
+        commands::REGION_MENU_COMMANDS,
+        commands::SCHEDULER_COMMANDS,
+        commands::RUN_UNTIL,
+        commands::SEEK_BACK_TO,
+    ];
+    let global = global.into_iter().chain(commands::SETTINGS_MENU_SECTIONS).flatten();
+    let mut ids: Vec<_> = global.map(|command| command.id).collect();
+    ids.extend(commands::store_commands().map(|command| command.id));
+    ids.extend(commands::LINK_COMMANDS.iter().map(|command| command.id));
+    ids.extend(commands::MESSAGE_COMMANDS.iter().map(|command| command.id));
+    let mut listed = BTreeSet::new();
+    ids.retain(|id| !listed.insert(*id));
+    assert_eq!(ids, [""; 0]);
+
+    // These have no button that is always visible.
+    for command in [&commands::ADD_STORE, &commands::CHANGE_VOTERS] {
+        assert!(listed.contains(command.id), "{}", command.id);
+    }
+    let buttons = commands::main_commands(&open_page(frame(1_000)));
+    for command in commands::REGION_COMMANDS {
+        let has_button = buttons.contains(&command.command());
+        assert!(has_button || listed.contains(command.id), "{}", command.id);
     }
 }

@@ -1,243 +1,216 @@
-//! Handles messages from the conductor, the worker that runs the cluster. Each one goes to the
-//! session first, and then to the features that follow the cluster.
+//! Handles messages from the conductor, the worker that runs the cluster.
 
 use std::rc::Rc;
 
-use frames::Frame;
-use protocol::{Answer, BUILD, FromConductor, Notice, QueryError, RequestId};
+use frames::{Frame, action::Misuse};
+use protocol::{
+    Answer, BUILD, FromConductor, Notice, QueryError, ReplayError, ReplayResult, RequestId, Run,
+};
 use types::export;
 
 use crate::{
-    Effect, Model,
+    Effect, Model, Page,
     features::{
-        challenges::continue_after_violation,
+        bugs::BugMsg,
+        challenges::ChallengeMsg,
         checks,
-        embed::update::{on_script_finished, respond_to_host},
-        finder::demo::{isolate_removed_leader, retry_deferred_demo},
-        lessons::course::update::play_test_from_url,
-        side_panel::Tab,
-        stage::{inspected_message, selected_message},
+        client::ClientMsg,
+        embed::HostMsg,
+        guide::GuideMsg,
+        inspector::StoreMsg,
+        presenter::PresenterMsg,
+        regions::RegionMsg,
+        settings::ClusterMsg,
+        share::ShareMsg,
+        side_panel::{SidePanelMsg, Tab},
+        stage::{InspectedMessage, NetworkMsg, selected_message},
+        steps::StepsMsg,
+        why::WhyMsg,
     },
-    model::{
-        actions::on_action_result,
-        jobs::on_replay_result,
-        lifecycle::{on_opened, on_worker_exit, open_cluster, reset_run_state, restart_worker},
-        runs::open_run,
-    },
-    session::{Phase, notices::PageNotice, requests::Purpose},
+    run::{Phase, notices::PageNotice, queries::Purpose},
 };
 
-pub(crate) fn on_conductor_message(
-    model: &mut Model,
-    message: FromConductor,
-    real_ms: f64,
-) -> Vec<Effect> {
-    let answer = respond_to_host(&mut model.session, &message);
-    let mut effects = handle_message(model, message, real_ms);
-    effects.extend(answer);
-    effects
-}
-
-fn handle_message(model: &mut Model, message: FromConductor, real_ms: f64) -> Vec<Effect> {
-    match message {
-        FromConductor::Hello { build } if build == BUILD => {
-            // Clear the takeover flag after its first use, so that another tab can reclaim the
-            // cluster.
-            let take_over = std::mem::take(&mut model.session.setup.take_over);
-            open_cluster(model, take_over)
-        }
-        FromConductor::Hello { .. } | FromConductor::WrongBuild { .. } => {
-            model.session.phase = Phase::WrongBuild;
-            vec![Effect::StopWorker]
-        }
-        FromConductor::Opened { cluster, disks, resumed } => {
-            on_opened(model, cluster, disks, resumed)
-        }
-        FromConductor::StorageFull(usage) => {
-            model.session.storage.full = usage.map(|usage| (usage, None));
-            Vec::new()
-        }
-        FromConductor::OpenElsewhere => {
-            if model.session.setup.advance_embed_slot()
-                || model.session.setup.give_up_saved_cluster()
-            {
-                return restart_worker(model);
+impl Model {
+    pub(super) fn on_conductor_message(&mut self, message: FromConductor) {
+        let session = &mut self.page.session;
+        match message {
+            FromConductor::Hello { build } if build == BUILD => {
+                // Take over only once, so that another tab can reclaim the cluster.
+                let take_over = std::mem::take(&mut session.setup.take_over);
+                self.open_cluster(take_over);
             }
-            model.session.phase = Phase::Elsewhere;
-            Vec::new()
-        }
-        FromConductor::TakenOver => {
-            model.session.phase = Phase::TakenOver;
-            vec![Effect::StopWorker]
-        }
-        FromConductor::Frame(frame) => on_frame(model, *frame, real_ms),
-        FromConductor::Acted { id, result } => {
-            on_action_result(model, id, result);
-            Vec::new()
-        }
-        FromConductor::Answer { id, result } => on_query_result(model, id, result),
-        FromConductor::Replay { id, result } => on_replay_result(model, id, result, real_ms),
-        FromConductor::ReplayAt(now) => {
-            model.session.requests.job_at = model.session.pending_job().map(|_| now);
-            Vec::new()
-        }
-        FromConductor::Violated(violation) => {
-            model.session.violation = Some(Rc::from(violation));
-            model.side_panel.open(Tab::Checks);
-            continue_after_violation(&mut model.session)
-        }
-        FromConductor::Fatal { message } => on_worker_exit(model, message),
-        FromConductor::Scripted(result) if model.session.setup.lesson.is_none() => {
-            on_script_finished(model, result)
-        }
-        // During a lesson, the lesson worker handles the script's result.
-        FromConductor::Scripted(_) => Vec::new(),
-        FromConductor::StageReached(at) => {
-            model.session.startup.stages.times.push(at);
-            Vec::new()
-        }
-        FromConductor::Notice(Notice::CannotOpen(error)) => {
-            model.session.phase = Phase::CannotOpen(error);
-            Vec::new()
-        }
-        FromConductor::Notice(notice) => {
-            model.session.notify(PageNotice::Notice(notice));
-            Vec::new()
-        }
-    }
-}
-
-/// Drops references to removed stores, and selects the leader if no store is selected.
-fn update_selections_for_current_stores(model: &mut Model) {
-    let stores = model.cluster().stores();
-    model.stage.ring.sync(&stores);
-    let tool = &mut model.stage.partition;
-    for chosen in [&mut tool.far_side, &mut tool.voters] {
-        chosen.retain(|store| stores.contains(store));
-    }
-    if model.stage.selected.take_if(|store| !stores.contains(store)).is_some() {
-        model.inspector.clear();
-    }
-    model.client.via.take_if(|store| !stores.contains(store));
-    model.client.replica.take_if(|(store, _)| !stores.contains(store));
-    if model.stage.selected.is_none() {
-        model.stage.selected = model.cluster().leader().map(|store| store.id);
-    }
-}
-
-fn on_frame(model: &mut Model, frame: Frame, real_ms: f64) -> Vec<Effect> {
-    let Some(frame) = model.session.stash_live_frame(frame) else {
-        return Vec::new();
-    };
-    let frame = Rc::new(frame);
-    record_live_frame(model, &frame, real_ms);
-    let mut effects = Vec::new();
-    if let Some(past) = &mut model.session.past {
-        past.live = frame;
-        return effects;
-    }
-
-    show_live_frame(model, frame);
-    effects.extend(model.host.report_ready(&model.session));
-    if !model.session.setup.continues_recording()
-        && let Some(run) = model.session.setup.run.take()
-    {
-        effects.extend(open_run(model, run));
-        return effects;
-    }
-    effects.extend(model.lab.pause_for_lab(&mut model.session));
-    effects.extend(open_content_from_url(model));
-    effects.extend(isolate_removed_leader(model, real_ms));
-    effects.extend(retry_deferred_demo(model, real_ms));
-    effects.extend(model.inspector.poll(&mut model.session, &model.stage, real_ms));
-    effects.extend(model.steps.refresh(&mut model.session, real_ms));
-    effects.extend(model.presenter.pause_at_new_headline(&mut model.session));
-    effects.extend(model.host.report_state_to_host(&model.session));
-    effects
-}
-
-/// Passes a frame of the live run to everything that follows the run even while its past is shown.
-fn record_live_frame(model: &mut Model, frame: &Rc<Frame>, real_ms: f64) {
-    model.session.drop_applied_actions();
-    model.session.track_late_stores(frame, real_ms);
-    model.session.monitor_speed(frame, real_ms);
-    if let Some(previous) = model.session.live_frame() {
-        let is_other_run =
-            previous.event.segment != frame.event.segment || previous.now > frame.now;
-        if is_other_run {
-            model.session.past = None;
-            reset_run_state(model);
-        } else if checks::has_new_finding(previous, frame) {
-            model.side_panel.open(Tab::Checks);
-        }
-    }
-
-    model.session.record_frame(frame);
-    if let Some(previous) = model.session.live_frame() {
-        model.guide.record(previous, frame);
-    }
-    model.settings.form.drop_unchanged(frame.settings);
-}
-
-/// Displays `frame`, and drops the selections and notices that it makes obsolete.
-fn show_live_frame(model: &mut Model, frame: Rc<Frame>) {
-    model.session.frame = Some(frame);
-    if model.session.phase == Phase::Opening {
-        model.session.phase = Phase::Open;
-    }
-    if selected_message(&model.session).is_some() && inspected_message(&model.session).is_none() {
-        model.session.overlay = None;
-    }
-    model.session.clear_blocked_operator_notices();
-    update_selections_for_current_stores(model);
-}
-
-/// Opens the course test, file or recording that the URL names, unless that has already happened.
-fn open_content_from_url(model: &mut Model) -> Vec<Effect> {
-    let mut effects = play_test_from_url(model);
-    effects.extend(model.files.fetch_file_from_url(&model.session));
-    if !model.session.setup.continues_recording()
-        && let Some(url) = model.session.setup.options.recording.take()
-    {
-        model.session.new_request(Purpose::OpenRun);
-        effects.push(Effect::FetchRecording(url));
-    }
-    effects
-}
-
-pub(crate) fn on_query_result(
-    model: &mut Model,
-    id: RequestId,
-    result: Result<Answer, QueryError>,
-) -> Vec<Effect> {
-    let cluster = model.session.setup.cluster.as_str();
-    let file =
-        |extension: &str, bytes| Effect::Save { name: format!("{cluster}.{extension}"), bytes };
-    match (model.session.requests.queries.remove(&id), result) {
-        (Some(Purpose::Recording), Ok(Answer::Recording(bytes))) => {
-            vec![file("raftrec", bytes)]
-        }
-        (Some(Purpose::Disks), Ok(Answer::Disks(disks))) => {
-            vec![file("raftdisks", export::encode(&disks))]
-        }
-        (Some(Purpose::Recording | Purpose::Disks), Err(error)) => {
-            model.session.notify(PageNotice::NoFile(error));
-            Vec::new()
-        }
-        (_, result) => {
-            let is_transient = match &result {
-                Err(QueryError::Unresponsive { store }) => model.cluster().is_up(*store),
-                _ => false,
-            };
-            let is_down = result.is_err() && !is_transient;
-            if model.inspector.on_response(id, result, is_transient)
-                && is_down
-                && model.session.past.is_some()
-            {
-                // Clear the inspector, because its data may be from after the shown moment.
-                model.inspector.view = None;
+            FromConductor::Hello { .. } | FromConductor::WrongBuild { .. } => {
+                session.phase = Phase::WrongBuild;
+                session.effects.push(Effect::StopWorker);
             }
-            Vec::new()
+            FromConductor::Opened { cluster, disks, resumed } => {
+                self.on_opened(cluster, disks, resumed)
+            }
+            FromConductor::StorageFull(usage) => {
+                session.storage.full = usage.map(|usage| (usage, None))
+            }
+            FromConductor::OpenElsewhere => {
+                if session.setup.advance_embed_slot() || session.setup.give_up_saved_cluster() {
+                    session.restart_worker();
+                } else {
+                    session.phase = Phase::Elsewhere;
+                }
+            }
+            FromConductor::TakenOver => {
+                session.phase = Phase::TakenOver;
+                session.effects.push(Effect::StopWorker);
+            }
+            FromConductor::Frame(frame) => self.on_frame(*frame),
+            FromConductor::Acted { id, result } => self.on_action_result(id, result.map(drop)),
+            FromConductor::Answer { id, result } => self.on_query_result(id, result),
+            FromConductor::Replay { id, result } => self.on_job_result(id, result),
+            FromConductor::ReplayAt(now) => {
+                session.queries.job_at = session.pending_job().map(|_| now)
+            }
+            FromConductor::Violated(violation) => {
+                session.live.violation = Some(Rc::from(violation));
+                // The conductor has paused, but a challenge's goal is the damage that follows.
+                if session.is_challenge()
+                    && session.startup.is_reached.is_none()
+                    && session.is_running()
+                {
+                    session.run(Run::Play);
+                }
+                self.request(SidePanelMsg::Reveal(Tab::Checks));
+            }
+            FromConductor::Fatal { message } => self.on_worker_exit(message),
+            // During a lesson, the lesson worker handles the script's result.
+            FromConductor::Scripted(_) if session.setup.lesson.is_some() => {}
+            FromConductor::Scripted(result) => self.on_script_finished(result.map(drop)),
+            FromConductor::StageReached(at) => session.startup.stages.times.push(at),
+            FromConductor::Notice(Notice::CannotOpen(error)) => {
+                session.phase = Phase::CannotOpen(error)
+            }
+            FromConductor::Notice(notice) => session.notify(PageNotice::Notice(notice)),
         }
+    }
+
+    fn on_frame(&mut self, frame: Frame) {
+        let Page { session, overlay, real_ms, .. } = &mut self.page;
+        let previous = session.live.newest.clone();
+        let has_finding =
+            previous.as_ref().is_some_and(|previous| checks::has_new_finding(previous, &frame));
+        session.on_live_frame(frame, *real_ms);
+        if !session.is_present() {
+            return;
+        }
+        if selected_message(overlay.as_ref()).is_some_and(|key| {
+            session.frame().and_then(|frame| InspectedMessage::new(frame, key)).is_none()
+        }) {
+            *overlay = None;
+        }
+        if has_finding {
+            self.request(SidePanelMsg::Reveal(Tab::Checks));
+        }
+        if let Some(previous) = previous {
+            self.request(RegionMsg::Advanced(previous.clone()));
+            self.request(GuideMsg::Advanced(previous));
+        }
+        self.request(ClusterMsg::Advanced);
+        self.request(ClientMsg::StoresChanged);
+        self.request(NetworkMsg::StoresChanged);
+        self.request(StoreMsg::Poll);
+        self.request(StepsMsg::Advanced);
+        self.request(PresenterMsg::Advanced);
+        self.request(HostMsg::Advanced);
+        self.open_content_from_url();
+    }
+
+    pub(super) fn on_action_result(&mut self, id: RequestId, result: Result<(), Misuse>) {
+        let session = &mut self.page.session;
+        session.pending.acknowledge(id, result.is_ok());
+        self.reload.on_action();
+        let purpose = session.queries.pending.remove(&id);
+        if let Err(misuse) = &result
+            && purpose != Some(Purpose::Submit)
+        {
+            session.notify(PageNotice::Misuse(misuse.clone()));
+        }
+        match (purpose, result) {
+            (Some(Purpose::HostAct(request)), result) => {
+                self.request(HostMsg::Acted(request, result))
+            }
+            (Some(Purpose::Submit), Err(misuse)) => self.request(ClientMsg::Rejected(misuse)),
+            (Some(Purpose::Setting(name)), Err(_)) => self.request(ClusterMsg::Rejected(name)),
+            _ => {}
+        }
+    }
+
+    fn on_query_result(&mut self, id: RequestId, result: Result<Answer, QueryError>) {
+        let session = &mut self.page.session;
+        match (session.queries.pending.remove(&id), result) {
+            (Some(Purpose::Inspect), result) => self.request(StoreMsg::Answered(Box::new(result))),
+            (Some(Purpose::RowsBefore), Ok(Answer::Rows(rows))) => {
+                self.request(StoreMsg::RowsBefore(rows))
+            }
+            (Some(Purpose::Recording), Ok(Answer::Recording(bytes))) => self.save("raftrec", bytes),
+            (Some(Purpose::Disks), Ok(Answer::Disks(disks))) => {
+                self.save("raftdisks", export::encode(&disks))
+            }
+            (Some(Purpose::Recording | Purpose::Disks), Err(error)) => {
+                session.notify(PageNotice::NoFile(error))
+            }
+            _ => {}
+        }
+    }
+
+    pub(super) fn on_job_result(
+        &mut self,
+        id: RequestId,
+        result: Result<ReplayResult, ReplayError>,
+    ) {
+        let Page { session, real_ms, .. } = &mut self.page;
+        session.queries.job_at = None;
+        if let Ok(ReplayResult { answer: Some(answer), .. }) = result {
+            return self.on_query_result(id, *answer);
+        }
+        let Some(purpose) = session.queries.pending.remove(&id) else {
+            return;
+        };
+        match (purpose, result) {
+            (Purpose::Moment, result) => session.on_seek_result(id, result),
+            (Purpose::OpenRun, result) => session.on_run_opened(result, *real_ms),
+            (Purpose::Schedule, result) => session.on_schedule_found(result, *real_ms),
+            (Purpose::Share, result) => {
+                self.request(ShareMsg::Encoded(result.map(|result| result.link)))
+            }
+            (Purpose::HostLink(request), result) => {
+                self.request(HostMsg::Encoded(request, result.map(|result| result.link)))
+            }
+            (Purpose::Why, result) => {
+                self.request(WhyMsg::Answered(result.map(|result| result.happenings)))
+            }
+            (Purpose::Steps | Purpose::Crash, result) => {
+                self.request(StepsMsg::Answered(Box::new(result)))
+            }
+            (
+                Purpose::Compare | Purpose::Copy(_) | Purpose::Scenario | Purpose::Moves,
+                Err(error),
+            ) => session.notify(PageNotice::NoMoment(error)),
+            (Purpose::Compare, Ok(ReplayResult { compared: Some(runs), .. })) => {
+                self.request(BugMsg::Compared(runs))
+            }
+            (Purpose::Copy(actions), Ok(result)) => self.open_copy(result, actions),
+            (Purpose::Scenario, Ok(result)) => self.save("toml", result.link),
+            (Purpose::Moves, Ok(result)) => {
+                // They are about the run with the bug, and would seem to be about the replay.
+                session.notices.clear();
+                self.request(ChallengeMsg::Recorded(result.link));
+            }
+            (Purpose::ReloadFrames, Ok(result)) => session.on_trace_reloaded(result),
+            (Purpose::Autosave, Ok(result)) => self.on_challenge_saved(result.link),
+            _ => {}
+        }
+    }
+
+    /// Downloads a file that is named after the cluster.
+    fn save(&mut self, extension: &str, bytes: Vec<u8>) {
+        let name = format!("{}.{extension}", self.session.setup.cluster.as_str());
+        self.request(Effect::Save { name, bytes });
     }
 }

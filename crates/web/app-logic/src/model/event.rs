@@ -9,6 +9,8 @@ use crate::Msg;
 /// An input to the update function.
 #[derive(Debug, Clone, PartialEq)]
 pub enum Event {
+    /// The page has loaded. This is the first event.
+    Loaded,
     /// A user action.
     Msg(Msg),
     /// A message from the conductor.

@@ -1,155 +1,207 @@
-//! Starts the conductor, and opens and resets its cluster.
+//! Starts the conductor, and opens, resets and leaves its cluster.
 
-use protocol::{BUILD, ClusterName, DiskKind, OtherRun, ToConductor};
+use frames::action::Action;
+use protocol::{BUILD, ClusterName, DiskKind, OtherRun, Query, ReplayResult, ToConductor};
 use types::settings::Settings;
 
 use crate::{
-    Effect, Model, Overlay,
-    cluster::stalls::Stalls,
+    Effect, Model, Page,
     features::{
-        embed::update::{abandon_recording, fetch_required_file, mark_run_loading, starts_paused},
-        lab::update::first_lab_request,
-        lessons::update::start_lesson,
-        stage::{Tool, ring::Ring},
-        timeline::viewport::Viewport,
+        challenges::ChallengeMsg, lab::LabMsg, lessons::LessonMsg, search::SearchMsg,
+        settings::LifecycleMsg,
     },
-    model::reload::update::abandon_exercise,
-    session::{Phase, requests::Purpose},
+    run::{
+        Phase, Storage,
+        queries::Purpose,
+        setup::{Setup, default_settings},
+    },
 };
 
-/// The effects to perform when the page has just loaded.
-pub fn initial_effects(model: &mut Model) -> Vec<Effect> {
-    match model.session.phase {
-        _ if model.session.setup.submissions => Vec::new(),
-        // The worker may have started before the URL was parsed.
-        Phase::BadUrl => vec![Effect::StopWorker],
-        _ if model.session.overlay == Some(Overlay::Finder) => {
-            vec![Effect::StartWorker, model.finder.query(model.appearance.lang)]
+impl Model {
+    pub(super) fn on_loaded(&mut self) {
+        let setup = &self.page.session.setup;
+        if setup.submissions {
+            return;
         }
-        _ if model.session.setup.lab => {
-            vec![Effect::StartWorker, first_lab_request(&model.session)]
+        if self.session.phase == Phase::BadUrl {
+            // The worker may have started before the URL was parsed.
+            return self.request(Effect::StopWorker);
         }
-        _ => vec![Effect::StartWorker],
-    }
-}
-
-pub(crate) fn restart_worker(model: &mut Model) -> Vec<Effect> {
-    model.session.phase = Phase::Booting;
-    model.session.requests.queries.clear();
-    model.session.requests.pending_actions.clear();
-    model.session.past = None;
-    if model.reload.pending.is_some() {
-        // Drop the old frame, so that the view state is restored only once the new worker sends
-        // a frame.
-        model.session.frame = None;
-    }
-    model.inspector.clear();
-    vec![Effect::StartWorker]
-}
-
-pub(crate) fn on_worker_exit(model: &mut Model, error: String) -> Vec<Effect> {
-    if model.reload.is_replaying_exercise(&model.session) {
-        return abandon_exercise(model, error);
-    }
-    if model.session.setup.continues_recording() && !model.session.startup.is_ready {
-        // A store in the recorded run may have crashed the worker.
-        abandon_recording(&mut model.session, error);
-        return restart_worker(model);
-    }
-    match model.session.phase {
-        Phase::Elsewhere
-        | Phase::TakenOver
-        | Phase::WrongBuild
-        | Phase::CannotOpen(_)
-        | Phase::Died(_) => {}
-        Phase::Booting => model.session.phase = Phase::NoWorker(error),
-        _ => model.session.phase = Phase::Died(error),
-    }
-    vec![Effect::StopWorker]
-}
-
-pub(crate) fn open_cluster(model: &mut Model, take_over: bool) -> Vec<Effect> {
-    model.session.phase = Phase::Opening;
-    mark_run_loading(&mut model.session, &model.reload);
-    if let Some(fetch) = fetch_required_file(&model.session, &mut model.files) {
-        return vec![fetch];
-    }
-    let recording = match &model.session.setup.run {
-        Some(OtherRun::Recording(run)) if model.session.setup.continues_recording() => {
-            Some(run.clone())
+        let symptom = setup.symptom.clone();
+        self.request(Effect::StartWorker);
+        self.requests.extend(symptom.map(|text| SearchMsg::Lookup(text).into()));
+        if self.session.shows_lab() {
+            self.request(LabMsg::Toggled);
         }
-        _ if model.reload.replays_exercise => {
-            model.reload.exercise.clone().map(|run| run.recording)
+    }
+
+    /// The role with which the conductor's worker is started. See `Setup::worker_role`.
+    pub fn worker_role(&self) -> &'static str {
+        if self.reload.replays_challenge { "continued" } else { self.session.setup.worker_role() }
+    }
+
+    pub(super) fn manage_cluster(&mut self, msg: LifecycleMsg) {
+        let Page { session, overlay, .. } = &mut self.page;
+        let setup = &session.setup;
+        match msg {
+            LifecycleMsg::Reset { use_url_settings } => {
+                session.go_live();
+                // A scenario's script may have changed the settings.
+                let uses_url = use_url_settings || session.startup.script.is_some();
+                let settings =
+                    if uses_url { session.setup.settings } else { session.cluster().settings() };
+                self.reset_cluster(settings);
+            }
+            LifecycleMsg::Replace(settings) => {
+                session.go_live();
+                self.reset_cluster(*settings);
+            }
+            LifecycleMsg::KeepSettings => {
+                session.setup.settings = session.cluster().settings();
+                session.setup.is_new = false;
+                session.update_url();
+            }
+            LifecycleMsg::OpenAlternate => {
+                let url = setup.url(&setup.alternate_cluster_name(), setup.settings);
+                self.request(Effect::Navigate(url));
+            }
+            LifecycleMsg::OpenPlainUrl => {
+                let url = setup.url(&setup.named, default_settings());
+                self.request(Effect::Navigate(url));
+            }
+            LifecycleMsg::TakeOver => self.open_cluster(true),
+            LifecycleMsg::Restart => session.restart_worker(),
+            LifecycleMsg::Reload => session.effects.extend([Effect::StopWorker, Effect::Reload]),
+            LifecycleMsg::Choose(cluster) => {
+                if let Some((_, chosen)) = &mut session.storage.full {
+                    *chosen = cluster;
+                }
+            }
+            LifecycleMsg::Delete => {
+                if let Some(cluster) =
+                    session.storage.full.as_mut().and_then(|(_, chosen)| chosen.take())
+                {
+                    session.send(ToConductor::Delete(cluster));
+                }
+            }
+            LifecycleMsg::SaveRecording => {
+                *overlay = None;
+                session.query(Purpose::Recording, Query::Recording);
+            }
+            LifecycleMsg::SaveDisks => {
+                *overlay = None;
+                session.query(Purpose::Disks, Query::Disks);
+            }
         }
-        _ => None,
-    };
-    vec![Effect::send(ToConductor::Open {
-        build: BUILD.to_owned(),
-        cluster: model.session.setup.cluster.clone(),
-        settings: model.session.setup.settings,
-        take_over,
-        is_paused: starts_paused(&model.session, &model.reload),
-        recording,
-    })]
-}
-
-pub(crate) fn on_opened(
-    model: &mut Model,
-    cluster: ClusterName,
-    disks: DiskKind,
-    resumed: bool,
-) -> Vec<Effect> {
-    model.session.phase = Phase::Open;
-    model.session.storage.disks = Some(disks);
-    model.session.storage.full = None;
-    model.session.storage.resumed = resumed;
-    reset_run_state(model);
-    model.attempt.met_conditions.clear();
-    let mut effects = match model.session.setup.lesson {
-        Some(_) if model.session.setup.test.is_none() => start_lesson(model),
-        _ => model.host.start_embed(&mut model.session, &model.reload),
-    };
-    if model.session.setup.test.is_some() {
-        effects.extend(model.course.fetch_tests());
     }
-    effects.extend(model.session.set_cluster_name(cluster));
-    effects
-}
 
-/// Wipes every disk and restarts the cluster with `settings`.
-pub(crate) fn reset_cluster(model: &mut Model, settings: Settings) -> Vec<Effect> {
-    model.session.overlay = None;
-    model.inspector.clear();
-    reset_run_state(model);
-    model.stage.selected = None;
-    model.stage.select_tool(model.session.cluster(), Tool::Select);
-    model.stage.ring = Ring::default();
-    model.session.storage.resumed = false;
-    model.session.setup.settings = settings;
-    let url_has_settings = !model.session.setup.url_settings.is_empty()
-        || std::mem::take(&mut model.session.setup.is_new);
-    model.session.startup.is_ready = false;
-    model.session.requests.discard(&Purpose::Exercise);
-    if std::mem::take(&mut model.reload).replays_exercise {
-        // Restart the worker, because the current one would replay the saved run again.
-        return restart_worker(model);
+    /// Opens a lesson, a challenge or a copy beside the user's cluster. Anything else needs a
+    /// reload.
+    pub(super) fn navigate(&mut self, url: String) {
+        if Setup::from_query(&url).is_sandbox() && !self.session.setup.embed {
+            self.page.session.open_sandbox(url);
+        } else {
+            self.request(Effect::Navigate(url));
+        }
     }
-    let is_paused = starts_paused(&model.session, &model.reload);
-    let reset = Effect::send(ToConductor::Reset { settings, is_paused });
-    let url_update = url_has_settings.then(|| model.session.update_url()).flatten();
-    std::iter::once(reset).chain(url_update).collect()
-}
 
-/// Clears the state of the previous run.
-pub(crate) fn reset_run_state(model: &mut Model) {
-    model.session.history.feed.reset();
-    model.session.history.timeline.reset();
-    model.session.history.stalls = Stalls::default();
-    model.timeline.viewport = Viewport::default();
-    model.session.requests.draining.clear();
-    model.session.requests.pending_actions.clear();
-    model.session.violation = None;
-    model.why.query = None;
-    model.steps.open = None;
-    model.finder.guide = None;
+    /// Opens the cluster that the replay worker has made from the displayed moment.
+    pub(super) fn open_copy(&mut self, result: ReplayResult, actions: Vec<Action>) {
+        let session = &mut self.page.session;
+        if let Some((cluster, settings)) = result.cluster.zip(session.settings_for_continuation()) {
+            let url = session.setup.without_challenge().with_real_disks().url(&cluster, settings);
+            self.navigate(url);
+        } else {
+            // An embed continues in place.
+            session.setup.run = Some(OtherRun::Recording(result.link));
+            session.setup.options.scenario = None;
+            session.startup.script = None;
+            session.restart_worker();
+        }
+        self.page.session.startup.actions = actions;
+    }
+
+    pub(super) fn on_worker_exit(&mut self, error: String) {
+        if self.is_replaying_challenge() {
+            return self.abandon_challenge(error);
+        }
+        let session = &mut self.page.session;
+        if session.setup.continues_recording() && !session.startup.is_ready {
+            // A store in the recorded run may have crashed the worker.
+            self.abandon_recording(error);
+            return self.page.session.restart_worker();
+        }
+        match session.phase {
+            Phase::Elsewhere
+            | Phase::TakenOver
+            | Phase::WrongBuild
+            | Phase::CannotOpen(_)
+            | Phase::Died(_) => {}
+            Phase::Booting => session.phase = Phase::NoWorker(error),
+            _ => session.phase = Phase::Died(error),
+        }
+        session.effects.push(Effect::StopWorker);
+    }
+
+    pub(super) fn open_cluster(&mut self, take_over: bool) {
+        self.page.session.phase = Phase::Opening;
+        self.mark_run_loading();
+        if self.fetch_required_file() {
+            return;
+        }
+        let setup = &self.session.setup;
+        let recording = match &setup.run {
+            Some(OtherRun::Recording(run)) if setup.continues_recording() => Some(run.clone()),
+            _ if self.reload.replays_challenge => {
+                self.reload.challenge.clone().map(|run| run.recording)
+            }
+            _ => None,
+        };
+        let open = ToConductor::Open {
+            build: BUILD.to_owned(),
+            cluster: setup.cluster.clone(),
+            settings: setup.settings,
+            take_over,
+            is_paused: self.starts_paused(),
+            recording,
+        };
+        self.page.session.send(open);
+    }
+
+    pub(super) fn on_opened(&mut self, cluster: ClusterName, disks: DiskKind, resumed: bool) {
+        let session = &mut self.page.session;
+        session.phase = Phase::Open;
+        session.storage = Storage { disks: Some(disks), resumed, full: None };
+        session.clear_live_run();
+        self.request(ChallengeMsg::Progress(Vec::new()));
+        if self.session.setup.lesson.is_some() {
+            self.request(LessonMsg::Start);
+        } else {
+            self.start_up();
+        }
+        self.page.session.set_cluster_name(cluster);
+    }
+
+    /// Wipes every disk and restarts the cluster with `settings`.
+    fn reset_cluster(&mut self, settings: Settings) {
+        let Page { session, overlay, .. } = &mut self.page;
+        *overlay = None;
+        session.clear_live_run();
+        session.selected = None;
+        session.storage.resumed = false;
+        session.setup.settings = settings;
+        session.startup.is_ready = false;
+        session.queries.discard(&Purpose::Autosave);
+        let url_has_settings =
+            !session.setup.url_settings.is_empty() || std::mem::take(&mut session.setup.is_new);
+        if std::mem::take(&mut self.reload).replays_challenge {
+            // The current worker would replay the saved run again.
+            return session.restart_worker();
+        }
+        let is_paused = self.starts_paused();
+        self.page.session.send(ToConductor::Reset { settings, is_paused });
+        if url_has_settings {
+            self.page.session.update_url();
+        }
+    }
 }

@@ -1,128 +1,141 @@
-//! The page's state, and the flows that involve several features.
-//!
-//! A feature changes only its own state and the [`Session`]. For anything else it returns an
-//! `Intent`, which the functions in this module carry out.
+//! Owns the page's state, routes messages to the features, and carries out their requests.
 
-pub(crate) mod actions;
-pub(crate) mod conductor;
-pub(crate) mod effect;
+mod changes;
+mod conductor;
+mod dispatch;
 pub(crate) mod event;
-pub(crate) mod intent;
-pub(crate) mod jobs;
-pub mod layer;
-pub mod lifecycle;
-pub(crate) mod msg;
-pub(crate) mod navigation;
-pub(crate) mod overlay;
+mod files;
+#[cfg(test)]
+mod files_tests;
+#[cfg(test)]
+mod home_tests;
+mod lifecycle;
+mod perform;
 pub mod reload;
-pub(crate) mod runs;
+mod startup;
 #[cfg(test)]
 pub(crate) mod tests;
-pub(crate) mod update;
+mod workers;
+
+use std::ops::Deref;
 
 use crate::{
-    Effect, Event, Overlay,
-    cluster::Cluster,
+    Effect, Event, Page,
     features::{
-        bugs::Bugs,
-        challenges::Attempt,
-        client::ClientForm,
-        embed::Host,
-        events::Filter,
-        finder::Finder,
-        guide::Guide,
-        inspector::Inspector,
-        lab::Lab,
-        lessons::{Lessons, course::CourseTests, files::Files},
-        playback::Playback,
-        presenter::Presenter,
-        regions::Regions,
-        search::Search,
-        settings::{
-            SettingsDialog,
-            appearance::{Appearance, Lang, Theme},
-        },
-        share::Share,
-        side_panel::SidePanel,
-        stage::Stage,
-        steps::Stepper,
-        timeline::TimelineView,
-        why::WhyDialog,
+        embed::HostMsg, finder::FinderMsg, inspector::StoreMsg, lab::LabMsg, request::Request,
+        settings::appearance::Appearance,
     },
-    model::{
-        reload::{Reload, update::finish_restore},
-        update::handle_event,
-    },
-    session::{Phase, Session, setup::Setup},
+    model::reload::Reload,
+    run::{Phase, Session, notices::PageNotice, setup::Setup},
 };
 
-/// The session, and the state of each feature.
+/// What the browser remembers about the user.
+#[derive(Debug, Clone, PartialEq, Default)]
+pub struct Preferences {
+    pub appearance: Appearance,
+    /// Whether the user has yet to dismiss the guide.
+    pub shows_guide: bool,
+}
+
+/// The page's state. It dereferences to a [`Page`], and only [`Model::update`] changes that.
 #[derive(Debug, Clone, PartialEq, Default)]
 pub struct Model {
-    pub session: Session,
-    pub appearance: Appearance,
-    pub attempt: Attempt,
-    pub bugs: Bugs,
-    pub client: ClientForm,
-    pub course: CourseTests,
-    pub events: Filter,
-    pub files: Files,
-    pub finder: Finder,
-    pub guide: Guide,
-    pub host: Host,
-    pub inspector: Inspector,
-    pub lab: Lab,
-    pub lessons: Lessons,
-    pub playback: Playback,
-    pub presenter: Presenter,
-    pub regions: Regions,
-    pub reload: Reload,
-    pub search: Search,
-    pub settings: SettingsDialog,
-    pub share: Share,
-    pub side_panel: SidePanel,
-    pub stage: Stage,
-    pub steps: Stepper,
-    pub timeline: TimelineView,
-    pub why: WhyDialog,
+    page: Page,
+    reload: Reload,
+    /// Whether the lesson worker is parsing a scenario file.
+    awaits_file: bool,
+    /// The requests that the current step has led to.
+    requests: Vec<Request>,
 }
 
 impl Model {
-    /// The state of a page that has just loaded. If the URL has a symptom or a bug, the symptom
-    /// finder is open.
-    #[must_use]
-    pub fn new(setup: Setup, theme: Theme, lang: Lang) -> Self {
-        let symptom = setup.symptom.clone().or_else(|| setup.bug.clone());
-        let mut model = Self {
+    /// The state of a page that has just loaded.
+    pub fn new(setup: Setup, preferences: Preferences) -> Self {
+        let mut page = Page {
             session: Session::new(setup),
-            appearance: Appearance { theme, lang, ..Appearance::default() },
-            ..Self::default()
+            appearance: preferences.appearance,
+            ..Page::default()
         };
-        if let Some(text) = symptom
-            && model.session.phase != Phase::BadUrl
-        {
-            model.finder.text = text;
-            model.session.overlay = Some(Overlay::Finder);
-        }
-        model
-    }
-
-    /// The displayed cluster. See [`Session::cluster`].
-    #[must_use]
-    pub fn cluster(&self) -> Cluster<'_> {
-        self.session.cluster()
+        page.guide.is_open = preferences.shows_guide;
+        Self { page, ..Self::default() }
     }
 
     /// Handles an event at real time `real_ms`, in milliseconds, and returns the effects to
     /// perform.
     pub fn update(&mut self, event: Event, real_ms: f64) -> Vec<Effect> {
-        let mut effects = handle_event(self, event, real_ms);
-        // Send this first, because the lab worker needs the selected server to handle a seek.
-        if let Some(change) = self.lab.sync_lab_worker(&self.session, &self.stage) {
-            effects.insert(0, change);
+        self.page.real_ms = real_ms;
+        self.on_event(event);
+        self.drain_requests();
+        self.finish_restore();
+        self.autosave_challenge();
+        self.request(LabMsg::Sync);
+        self.request(HostMsg::Sync);
+        self.drain_requests();
+        std::mem::take(&mut self.page.session.effects)
+    }
+
+    fn request(&mut self, request: impl Into<Request>) {
+        self.requests.push(request.into());
+    }
+
+    /// Carries out the requests depth first, so that each one sees the result of the previous one.
+    fn drain_requests(&mut self) {
+        let mut stack = Vec::new();
+        loop {
+            let direct = std::mem::take(&mut self.requests);
+            // Features catch up with the session before they get any other message.
+            for change in std::mem::take(&mut self.page.session.changes) {
+                self.on_change(change);
+            }
+            stack.extend(self.requests.drain(..).chain(direct).rev());
+            match stack.pop() {
+                Some(request) => self.perform(request),
+                None => return,
+            }
         }
-        effects.extend(finish_restore(self));
-        effects.extend(self.reload.autosave_exercise(&mut self.session, real_ms));
-        effects
+    }
+
+    fn on_event(&mut self, event: Event) {
+        let Page { session, real_ms, .. } = &mut self.page;
+        match event {
+            Event::Loaded => self.on_loaded(),
+            Event::Msg(msg) => self.request(msg),
+            Event::Conductor(message) => self.on_conductor_message(*message),
+            Event::ConductorExited(error) => self.on_worker_exit(error),
+            Event::NoWorker(error) => session.phase = Phase::NoWorker(error),
+            Event::Unreadable(reason) => session.notify(PageNotice::Unreadable(reason)),
+            Event::Lab(Ok(replies)) => self.on_lab_replies(replies),
+            Event::Lab(Err(error)) => self.request(LabMsg::Failed(error.to_string())),
+            Event::LabTimeout(reply_count) => self.request(LabMsg::TimedOut(reply_count)),
+            Event::Finder(answer) => self.request(FinderMsg::Answered(Box::new(answer))),
+            Event::Lesson(message) => self.on_lesson_message(message),
+            Event::Host(message) => self.request(HostMsg::Request(message)),
+            Event::Scenario(text) => self.on_scenario_loaded(&text),
+            Event::Recording(result) => self.on_recording_loaded(result),
+            Event::AdvancePlayback => session.advance_playback(*real_ms),
+            Event::Refresh => {
+                session.expire_pending_speed();
+                self.request(StoreMsg::Poll);
+            }
+            Event::PageHide => session.effects.push(Effect::StopWorker),
+            Event::PageRestored if session.phase == Phase::BadUrl => {}
+            Event::PageRestored => self.on_page_restored(),
+        }
+    }
+}
+
+impl Deref for Model {
+    type Target = Page;
+
+    fn deref(&self) -> &Page {
+        &self.page
+    }
+}
+
+/// Tests arrange states directly.
+#[cfg(test)]
+impl std::ops::DerefMut for Model {
+    fn deref_mut(&mut self) -> &mut Page {
+        &mut self.page
     }
 }

@@ -21,45 +21,18 @@ use crate::{
     features::{
         client::{ClientMsg, CommandKind, Field},
         inspector::{Section, StoreMsg},
-        playback::TimeMsg,
-        settings::{
-            ClusterMsg,
-            appearance::{Lang, Theme},
-            election_warning,
-        },
+        playback::{PlayerMsg, TimeMsg},
+        settings::{ClusterMsg, LifecycleMsg, election_warning},
         side_panel::Tab,
         stage::{NetworkMsg, Tool},
     },
     fixtures::frame,
-    model::lifecycle::initial_effects,
-    session::{Phase, history::feed::What, setup::Setup},
+    run::{Phase, history::feed::What},
+    testing::{dispatch, open_page_at_url, page_at_url, receive, receive_frame},
 };
 
-fn new_page() -> Model {
-    Model::new(Setup::default(), Theme::Auto, Lang::En)
-}
-
-fn receive(model: &mut Model, message: FromConductor) -> Vec<Effect> {
-    model.update(Event::Conductor(Box::new(message)), 0.0)
-}
-
-fn dispatch(model: &mut Model, msg: Msg) -> Vec<Effect> {
-    model.update(Event::Msg(msg), 0.0)
-}
-
 fn opened_page() -> Model {
-    let mut model = new_page();
-    let cluster = model.session.setup.cluster.clone();
-    receive(
-        &mut model,
-        FromConductor::Opened { cluster, resumed: false, disks: DiskKind::IndexedDb },
-    );
-    receive_frame(&mut model, frame(1_000));
-    model
-}
-
-fn receive_frame(model: &mut Model, frame: Frame) -> Vec<Effect> {
-    receive(model, FromConductor::Frame(Box::new(frame)))
+    open_page_at_url("", frame(1_000))
 }
 
 fn sent_messages(effects: &[Effect]) -> Vec<&ToConductor> {
@@ -84,8 +57,8 @@ fn sent_action(effects: &[Effect]) -> Option<&Action> {
 
 #[test]
 fn cluster_opens_after_hello() {
-    let mut model = new_page();
-    assert_eq!(initial_effects(&mut model), [Effect::StartWorker]);
+    let mut model = page_at_url("");
+    assert_eq!(model.update(Event::Loaded, 0.0), [Effect::StartWorker]);
     let build = BUILD.to_owned();
     let effects = receive(&mut model, FromConductor::Hello { build });
     assert!(matches!(sent_messages(&effects)[..], [ToConductor::Open { take_over: false, .. }]));
@@ -94,7 +67,7 @@ fn cluster_opens_after_hello() {
 
 #[test]
 fn worker_with_mismatched_build_is_stopped() {
-    let mut model = new_page();
+    let mut model = page_at_url("");
     let build = "another".to_owned();
     let effects = receive(&mut model, FromConductor::Hello { build });
     assert_eq!(effects, [Effect::StopWorker]);
@@ -103,19 +76,18 @@ fn worker_with_mismatched_build_is_stopped() {
 
 #[test]
 fn invalid_url_does_not_start_cluster() {
-    let setup = Setup::from_pairs([("stores".to_owned(), "99".to_owned())]);
-    let mut model = Model::new(setup, Theme::Auto, Lang::En);
+    let mut model = page_at_url("stores=99");
     assert_eq!(model.session.phase, Phase::BadUrl);
-    assert_eq!(initial_effects(&mut model), [Effect::StopWorker]);
+    assert_eq!(model.update(Event::Loaded, 0.0), [Effect::StopWorker]);
     assert_eq!(model.update(Event::PageRestored, 0.0), []);
 }
 
 #[test]
 fn cluster_open_elsewhere_can_be_taken_over() {
-    let mut model = new_page();
+    let mut model = page_at_url("");
     receive(&mut model, FromConductor::OpenElsewhere);
     assert_eq!(model.session.phase, Phase::Elsewhere);
-    let effects = dispatch(&mut model, Msg::Cluster(ClusterMsg::TakeOver));
+    let effects = dispatch(&mut model, Msg::Lifecycle(LifecycleMsg::TakeOver));
     assert!(matches!(sent_messages(&effects)[..], [ToConductor::Open { take_over: true, .. }]));
     let mut other = opened_page();
     assert_eq!(receive(&mut other, FromConductor::TakenOver), [Effect::StopWorker]);
@@ -128,19 +100,19 @@ fn conductor_panic_is_shown_and_restartable() {
     receive(&mut model, FromConductor::Fatal { message });
     model.update(Event::ConductorExited("unreachable".to_owned()), 0.0);
     assert_eq!(model.session.phase, Phase::Died("injected".to_owned()));
-    assert_eq!(dispatch(&mut model, Msg::Cluster(ClusterMsg::Restart)), [Effect::StartWorker]);
+    assert_eq!(dispatch(&mut model, Msg::Lifecycle(LifecycleMsg::Restart)), [Effect::StartWorker]);
     assert_eq!(model.session.phase, Phase::Booting);
 }
 
 #[test]
 fn play_toggle_uses_running_state_of_latest_frame() {
     let mut model = opened_page();
-    let effects = dispatch(&mut model, Msg::Time(TimeMsg::PlayOrPause));
+    let effects = dispatch(&mut model, Msg::Player(PlayerMsg::PlayOrPause));
     assert_eq!(sent_messages(&effects), [&ToConductor::Run(Run::Pause)]);
     let mut paused = frame(2_000);
     paused.pace.running = false;
     receive_frame(&mut model, paused);
-    let effects = dispatch(&mut model, Msg::Time(TimeMsg::PlayOrPause));
+    let effects = dispatch(&mut model, Msg::Player(PlayerMsg::PlayOrPause));
     assert_eq!(sent_messages(&effects), [&ToConductor::Run(Run::Play)]);
 }
 
@@ -150,8 +122,8 @@ fn speed_changes_between_frames_accumulate() {
     assert!(model.session.is_auto_speed());
     receive_frame(&mut model, frame(2_000));
     for (msg, run) in [
-        (Msg::Time(TimeMsg::PlayOrPause), Run::Pause),
-        (Msg::Time(TimeMsg::PlayOrPause), Run::Play),
+        (Msg::Player(PlayerMsg::PlayOrPause), Run::Pause),
+        (Msg::Player(PlayerMsg::PlayOrPause), Run::Play),
         (Msg::Time(TimeMsg::Faster), Run::Speed(4_000)),
         (Msg::Time(TimeMsg::Faster), Run::Speed(10_000)),
         (Msg::Time(TimeMsg::Slower), Run::Speed(4_000)),
@@ -228,7 +200,7 @@ fn rejected_command_shows_error_in_form() {
 #[test]
 fn inspector_defaults_to_leader_and_polls_periodically() {
     let mut model = opened_page();
-    assert_eq!(model.stage.selected, Some(StoreId::new(1)));
+    assert_eq!(model.session.selected(), Some(StoreId::new(1)));
     model.inspector.sections.insert(Section::Process);
     let effects = model.update(Event::Msg(StoreMsg::Watch(Some(Tab::Store)).into()), 5_000.0);
     let queries: Vec<_> = sent_messages(&effects)
@@ -239,15 +211,14 @@ fn inspector_defaults_to_leader_and_polls_periodically() {
         })
         .collect();
     let store = StoreId::new(1);
-    assert_eq!(queries[0].1, Query::Store(store));
-    assert_eq!(queries[1].1, Query::Hashes);
+    assert!(matches!(queries[..], [(_, query)] if query == Query::Store(store)), "{queries:?}");
     for (id, _) in queries {
         let result: Result<Answer, _> = Err(QueryError::Unresponsive { store });
         receive(&mut model, FromConductor::Answer { id, result });
     }
     assert_eq!(model.inspector.error, None, "a busy store is not an error");
     assert_eq!(model.update(Event::Refresh, 5_300.0), []);
-    assert_eq!(sent_messages(&model.update(Event::Refresh, 6_100.0)).len(), 2);
+    assert_eq!(sent_messages(&model.update(Event::Refresh, 6_100.0)).len(), 1);
 }
 
 #[test]
@@ -276,10 +247,7 @@ fn new_cluster_keeps_or_replaces_current() {
 #[test]
 fn generated_cluster_name_is_written_to_url() {
     let open = |query: &str, named: &str, resumed: bool| {
-        let pairs = query.split('&').filter_map(|pair| pair.split_once('='));
-        let pairs = pairs.map(|(name, value)| (name.to_owned(), value.to_owned()));
-        let mut model = new_page();
-        model.session.setup = Setup::from_pairs(pairs);
+        let mut model = page_at_url(query);
         let message = FromConductor::Opened {
             cluster: ClusterName::try_from(named.to_owned()).expect("a name"),
             resumed,
@@ -302,19 +270,19 @@ fn generated_cluster_name_is_written_to_url() {
 #[test]
 fn hidden_inspector_sends_no_queries() {
     let mut model = opened_page();
-    dispatch(&mut model, StoreMsg::Watch(Some(Tab::Store)).into());
+    dispatch(&mut model, StoreMsg::Watch(Some(Tab::Store)));
     assert_eq!(model.update(Event::Refresh, 5_000.0), [], "the summary comes from the frame");
     model.inspector.sections.insert(Section::Log);
-    dispatch(&mut model, StoreMsg::Watch(None).into());
+    dispatch(&mut model, StoreMsg::Watch(None));
     assert_eq!(model.update(Event::Refresh, 10_000.0), []);
-    let effects = dispatch(&mut model, StoreMsg::Watch(Some(Tab::Store)).into());
+    let effects = dispatch(&mut model, StoreMsg::Watch(Some(Tab::Store)));
     assert_eq!(sent_messages(&effects).len(), 1);
 }
 
 #[test]
 fn files_are_named_after_the_cluster() {
     let mut model = opened_page();
-    let effects = dispatch(&mut model, Msg::Cluster(ClusterMsg::SaveRecording));
+    let effects = dispatch(&mut model, Msg::Lifecycle(LifecycleMsg::SaveRecording));
     let [ToConductor::Query { id, query }] = sent_messages(&effects)[..] else {
         panic!("expected one query, got {effects:?}");
     };
@@ -328,7 +296,7 @@ fn files_are_named_after_the_cluster() {
 #[test]
 fn downloaded_disk_file_can_be_decoded() {
     let mut model = opened_page();
-    let effects = dispatch(&mut model, Msg::Cluster(ClusterMsg::SaveDisks));
+    let effects = dispatch(&mut model, Msg::Lifecycle(LifecycleMsg::SaveDisks));
     let [ToConductor::Query { id, .. }] = sent_messages(&effects)[..] else {
         panic!("expected one query, got {effects:?}");
     };
@@ -398,7 +366,7 @@ fn store_is_shown_as_late_only_after_threshold() {
 fn feed_reports_store_lag_exceeding_election_timeout() {
     let mut model = opened_page();
     let lateness = |model: &Model| {
-        let lines = model.session.history.feed.lines.iter();
+        let lines = model.session.history().feed.lines.iter();
         let late = lines.filter(|line| matches!(line.what, What::Late(_)));
         late.map(|line| line.at.get()).collect::<Vec<_>>()
     };
@@ -422,7 +390,7 @@ fn feed_reports_store_lag_exceeding_election_timeout() {
     }
 }
 
-fn receive_violation(model: &mut Model) {
+pub(crate) fn receive_violation(model: &mut Model) -> Vec<Effect> {
     let violation = Violation {
         invariant: Invariant::ElectionSafety,
         store: StoreId::new(1),
@@ -433,7 +401,7 @@ fn receive_violation(model: &mut Model) {
         message: String::new(),
         trace: Vec::new(),
     };
-    receive(model, FromConductor::Violated(violation.into()));
+    receive(model, FromConductor::Violated(violation.into()))
 }
 
 #[test]

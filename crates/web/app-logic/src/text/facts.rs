@@ -12,12 +12,10 @@ use types::{
     view::{CrashMoment, FactBody, RegionChange},
 };
 
-use crate::{
-    features::bugs::injected_bugs,
-    text::{
-        Message,
-        format::{display_bounds, join_stores},
-    },
+use crate::text::{
+    Message,
+    format::{display_bounds, join_stores},
+    injected_bugs,
 };
 
 /// The fact's variant name, for use in HTML attributes.

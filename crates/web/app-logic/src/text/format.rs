@@ -112,6 +112,9 @@ pub fn truncated_bounds(region: &Region) -> (String, String) {
     (truncate(&start, 16), truncate(&end, 16))
 }
 
+/// A directed link: sender and receiver.
+pub type Way = (StoreId, StoreId);
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -6,7 +6,8 @@ pub mod decimals;
 pub(crate) mod admin;
 pub mod facts;
 pub mod format;
-mod situations;
+pub mod injected_bugs;
+pub mod settings;
 pub mod variants;
 
 pub use i18n::{Arg, Lang, Locale, Message};
@@ -23,5 +24,3 @@ pub(crate) use self::tests::{english, locale};
 
 #[cfg(test)]
 mod tests;
-
-pub use self::situations::{operation_cost, operation_detail, reset_prompt_key};

@@ -8,7 +8,7 @@ use types::{
 };
 
 use super::*;
-use crate::features::bugs::injected_bugs;
+use crate::text::injected_bugs;
 
 static EN: LazyLock<String> = LazyLock::new(|| read_texts(Lang::En));
 static ZH: LazyLock<String> = LazyLock::new(|| read_texts(Lang::Zh));

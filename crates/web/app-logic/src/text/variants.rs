@@ -5,10 +5,10 @@ use frames::{
     Held, HoldReason, OperationState, PendingIo, ProcessStatus,
     action::{Action, MessageAction, Misuse},
 };
-use protocol::{DiskKind, Notice, OpenError, QueryError, ReplayError};
+use protocol::{DiskKind, Notice, OpenError, QueryError};
 use types::{
     event::OutputId,
-    id::StoreId,
+    id::{RegionId, StoreId},
     io::Stop,
     raft::{EntryKind, MessageKind, Preset, Role},
     replica_read::NotReady,
@@ -17,15 +17,10 @@ use types::{
     view::{CrashMoment, SnapshotState},
 };
 
-use crate::{
-    cluster::links::Way,
-    commands,
-    features::{bugs::injected_bugs, operations::recovery::region_message, settings::labels},
-    session::{notices::PageNotice, setup::SetupError},
-    text::{
-        Arg, Message, admin,
-        format::{column_family_prefix, display_bounds, display_bytes, display_key, join_stores},
-    },
+use crate::text::{
+    Arg, Message, admin,
+    format::{Way, column_family_prefix, display_bounds, display_bytes, display_key, join_stores},
+    injected_bugs, settings,
 };
 
 /// The part of a locale key after its first hyphen.
@@ -303,27 +298,6 @@ pub fn describe_election_warning(warning: ElectionWarning) -> Message {
     }
 }
 
-/// Describes an invalid URL parameter.
-#[must_use]
-pub fn describe_setup_error(error: &SetupError) -> Message {
-    match error {
-        SetupError::Cluster(text) => Message::new("setup-bad-cluster").with("text", text.clone()),
-        SetupError::Setting(error) => describe_setting_error(error),
-        SetupError::Misspelled { name, meant } => {
-            Message::new("setup-misspelt").with("name", name.clone()).with("meant", *meant)
-        }
-        SetupError::Choice { name, text, choices } => Message::new("setup-bad-choice")
-            .with("name", name.clone())
-            .with("text", text.clone())
-            .with("choices", choices.clone()),
-        SetupError::Duplicate(name) => Message::new("setup-twice").with("name", name.clone()),
-        SetupError::Requires(name, needed) => {
-            Message::new("setup-without").with("name", *name).with("needed", *needed)
-        }
-        SetupError::NotEmbedded(name) => Message::new("setup-not-embedded").with("name", *name),
-    }
-}
-
 /// Describes why a command failed.
 #[must_use]
 pub fn describe_reply_error(error: &ReplyError) -> Message {
@@ -411,7 +385,7 @@ pub fn describe_open_error(error: &OpenError) -> Message {
 }
 
 /// Describes a notice from the conductor.
-fn describe_notice(notice: &Notice) -> Vec<Message> {
+pub(crate) fn describe_notice(notice: &Notice) -> Vec<Message> {
     match notice {
         Notice::CannotOpen(error) => vec![describe_open_error(error)],
         Notice::DiskRefused { store, reason } => {
@@ -428,45 +402,8 @@ fn describe_notice(notice: &Notice) -> Vec<Message> {
     }
 }
 
-fn with_reason(key: &'static str, reason: &str) -> Message {
+pub(crate) fn with_reason(key: &'static str, reason: &str) -> Message {
     Message::new(key).with("reason", reason)
-}
-
-/// Describes a notice in one or more sentences.
-#[must_use]
-pub fn describe_page_notice(notice: &PageNotice) -> Vec<Message> {
-    let sentence = match notice {
-        PageNotice::Notice(inner) => return describe_notice(inner),
-        PageNotice::AdminFailed(_, action, error) => {
-            return admin::describe_failure(action, *error);
-        }
-        PageNotice::NoFile(error) => {
-            return vec![Message::new("notice-no-file"), describe_query_error(error)];
-        }
-        PageNotice::Misuse(error) => describe_misuse(error),
-        PageNotice::Waits(why) => Message::new("notice-waits").with("why", Message::new(why.key())),
-        PageNotice::Unreadable(reason) => with_reason("notice-unreadable", reason),
-        PageNotice::NotAllowed => Message::new("notice-not-allowed"),
-        PageNotice::InThePast => Message::new("notice-in-the-past"),
-        PageNotice::Crashed(store, moment) => store_message(crash_notice_key(*moment), *store),
-        PageNotice::TooLong => Message::new("notice-too-long"),
-        PageNotice::NoRecording(error) => with_reason("notice-no-recording", &error.to_string()),
-        PageNotice::NoMoment(ReplayError::NoSchedule) => Message::new("notice-no-schedule"),
-        PageNotice::NoMoment(ReplayError::NoSuchSubject) => Message::new("steps-not-recorded"),
-        PageNotice::NoMoment(ReplayError::BranchTooLong) => Message::new("steps-branch-too-long"),
-        PageNotice::NoMoment(ReplayError::NotFound { .. }) => Message::new("notice-not-found"),
-        PageNotice::NoMoment(ReplayError::Unsaved { reason }) => {
-            with_reason("notice-unsaved", reason)
-        }
-        PageNotice::NoMoment(error) => with_reason("notice-no-moment", &error.to_string()),
-        PageNotice::Host(reason) => with_reason("notice-host", reason),
-        PageNotice::File(reason) => with_reason("notice-file", reason),
-        PageNotice::Value(error) => describe_setup_error(error),
-        PageNotice::Ignored(names) => {
-            Message::new("notice-ignored").with("names", names.join(", "))
-        }
-    };
-    vec![sentence]
 }
 
 /// The untranslated identifier of the disks' storage backend.
@@ -492,7 +429,7 @@ pub fn describe_action(action: &Action) -> Message {
         Action::Submit { command, .. } => {
             Message::new("done-submit").with("command", command_text(command))
         }
-        Action::Set { name, value } => labels::describe_change(name, *value),
+        Action::Set { name, value } => settings::describe_change(name, *value),
         Action::Block { ways: blocked } => describe_link_change(blocked, &[]),
         Action::Admin { store, request } => admin::describe_admin_command(&request.command, *store),
         Action::Link { from, to, plan } => Message::new(match plan {
@@ -520,18 +457,13 @@ pub fn describe_action(action: &Action) -> Message {
         Action::Rule { store, name: Some(name) } => {
             store_message("done-rule", *store).with("rule", injected_bugs::title(name))
         }
-        _ => match commands::store_command_for_action(action) {
-            Some((command, store)) => store_message(command.done, store),
-            None => Message::new(<&str>::from(action)),
-        },
-    }
-}
-
-const fn crash_notice_key(moment: CrashMoment) -> &'static str {
-    match moment {
-        CrashMoment::BeforeVote => "notice-crashed-vote",
-        CrashMoment::AfterAppend => "notice-crashed-append",
-        CrashMoment::InSnapshot => "notice-crashed-snapshot",
+        Action::Crash { store } => store_message("done-crash", *store),
+        Action::Start { store } => store_message("done-start", *store),
+        Action::Pause { store } => store_message("done-pause", *store),
+        Action::StallDisk { store } => store_message("done-stall-disk", *store),
+        Action::CorruptRow { store, .. } => store_message("done-corrupt-row", *store),
+        Action::Wipe { store, .. } => store_message("done-wipe", *store),
+        Action::RemoveStore { store } => store_message("done-remove-store", *store),
     }
 }
 
@@ -632,4 +564,8 @@ fn format_change(Change { cf, key, value }: &Change) -> String {
         Some(value) => format!("{key} = {}", display_bytes(value)),
         None => format!("{key} = ∅"),
     }
+}
+
+pub(crate) fn region_message(key: &'static str, region: RegionId) -> Message {
+    Message::new(key).with("region", region.to_string())
 }

@@ -7,6 +7,7 @@ pub mod challenges;
 pub mod checks;
 pub mod client;
 pub mod commands;
+pub mod data;
 pub mod embed;
 pub mod events;
 pub mod finder;

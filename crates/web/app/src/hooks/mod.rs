@@ -2,6 +2,7 @@
 
 mod dropped_files;
 mod element_size;
+mod focus_recovery;
 mod media_query;
 mod model;
 mod preference;
@@ -14,8 +15,9 @@ mod window_event;
 pub use self::{
     dropped_files::{use_dropped_files, use_file_drop},
     element_size::{Size, use_element_size},
+    focus_recovery::use_focus_recovery,
     media_query::{use_is_phone, use_media_query, use_reduced_motion},
-    model::{Dispatch, use_dispatch, use_selector, use_store},
+    model::{Dispatch, use_dispatch, use_selector, use_shared_model},
     preference::use_preference,
     reveal::use_reveal,
     root_attributes::use_root_attributes,

@@ -2,14 +2,14 @@
 
 use std::rc::Rc;
 
-use app_logic::{Model, Msg};
+use app_logic::{Msg, Page};
 use yew::prelude::*;
 
-use crate::store::Store;
+use crate::shared_model::SharedModel;
 
-/// Returns the store, for code that reads the model outside of a render, such as an animation loop.
+/// Returns the model, for code that reads the model outside of a render, such as an animation loop.
 #[hook]
-pub fn use_store() -> Store {
+pub fn use_shared_model() -> SharedModel {
     use_context().expect("the component is inside `Root`")
 }
 
@@ -21,20 +21,20 @@ pub fn use_store() -> Store {
 pub fn use_selector<T, F>(select: F) -> Rc<T>
 where
     T: PartialEq + 'static,
-    F: Fn(&Model) -> T + 'static,
+    F: Fn(&Page) -> T + 'static,
 {
-    let store = use_store();
+    let shared = use_shared_model();
     let trigger = use_force_update();
-    let value = Rc::new(store.read(&select));
+    let value = Rc::new(shared.read(|model| select(model)));
 
     let rendered = use_mut_ref(|| None);
     rendered.replace(Some(Selection { select, value: Rc::clone(&value) }));
 
     // An effect would subscribe too late, and miss a change right after the first render.
     use_memo((), |()| {
-        store.clone().subscribe(move || {
+        shared.clone().subscribe(move || {
             let is_stale =
-                |selection: &Selection<T, F>| store.read(|model| selection.is_stale(model));
+                |selection: &Selection<T, F>| shared.read(|model| selection.is_stale(model));
             if rendered.borrow().as_ref().is_some_and(is_stale) {
                 trigger.force_update();
             }
@@ -49,9 +49,9 @@ struct Selection<T, F> {
     value: Rc<T>,
 }
 
-impl<T: PartialEq, F: Fn(&Model) -> T> Selection<T, F> {
-    fn is_stale(&self, model: &Model) -> bool {
-        (self.select)(model) != *self.value
+impl<T: PartialEq, F: Fn(&Page) -> T> Selection<T, F> {
+    fn is_stale(&self, page: &Page) -> bool {
+        (self.select)(page) != *self.value
     }
 }
 

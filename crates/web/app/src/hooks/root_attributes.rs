@@ -1,6 +1,6 @@
 //! Mirrors the model in attributes of `<html>`, for the stylesheets, the scripts and the tests.
 
-use app_logic::{Model, text::variants};
+use app_logic::{Page, text::variants};
 use yew::prelude::*;
 
 use super::use_selector;
@@ -22,7 +22,7 @@ pub fn use_root_attributes() {
     });
 }
 
-fn attributes(model: &Model) -> [(&'static str, String); 8] {
+fn attributes(model: &Page) -> [(&'static str, String); 8] {
     let appearance = &model.appearance;
     [
         ("lang", appearance.lang.tag()),

@@ -5,20 +5,20 @@ use wasm_bindgen::JsCast;
 use web_sys::HtmlElement;
 use yew::prelude::*;
 
-use super::{use_dispatch, use_store, use_window_event};
+use super::{use_dispatch, use_shared_model, use_window_event};
 use crate::platform::browser;
 
 /// Runs the shortcut for each key press that no control has handled.
 #[hook]
 pub fn use_shortcuts() {
-    let store = use_store();
+    let shared = use_shared_model();
     let dispatch = use_dispatch();
     use_window_event("keydown", move |event| {
         let Some(event) = event.dyn_ref::<KeyboardEvent>() else { return };
         if event.default_prevented() || event.is_composing() {
             return;
         }
-        if let Some(msg) = store.read(|model| shortcuts::msg_for_key(&key_press(event), model)) {
+        if let Some(msg) = shared.read(|model| shortcuts::msg_for_key(&key_press(event), model)) {
             event.prevent_default();
             dispatch.send(msg);
         }

@@ -25,7 +25,7 @@ pub(super) struct ClusterAreaProps {
 
 #[function_component]
 pub(super) fn ClusterArea(props: &ClusterAreaProps) -> Html {
-    let is_comparing = *use_selector(|model| model.bugs.comparison.is_some());
+    let is_comparing = *use_selector(|page| page.bugs.comparison.is_some());
     html! {
         <main class="cluster-area">
             <RunHeading />

@@ -7,6 +7,7 @@ use super::cluster_area::ClusterArea;
 use crate::{
     features::{
         challenges::ChallengePanel,
+        data::PinnedData,
         lessons::{LessonControls, LessonPanel},
         logs::Logs,
         side_panel::SidePanel,
@@ -22,7 +23,7 @@ pub fn LessonPage() -> Html {
     let aside = html! {
         if !is_phone {
             <div class="lesson-page__details">
-                <div class="lesson-page__logs"><Logs /></div>
+                <div class="lesson-page__logs"><Logs /><PinnedData /></div>
                 <SidePanel />
             </div>
         }

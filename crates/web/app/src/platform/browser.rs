@@ -75,6 +75,13 @@ pub fn replace_url(url: &str) {
     }
 }
 
+/// Adds a history entry without reloading. The browser does not allow this in a sandboxed frame.
+pub fn push_url(url: &str) {
+    if let Ok(history) = window().history() {
+        let _ = history.push_state_with_url(&JsValue::NULL, "", Some(url));
+    }
+}
+
 /// Copies `text` to the clipboard. Returns whether the browser allowed it.
 pub async fn copy(text: &str) -> bool {
     // Only secure contexts have a clipboard.

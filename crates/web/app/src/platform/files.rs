@@ -2,7 +2,7 @@
 
 use app_logic::{
     Msg,
-    features::{lab::LabMsg, playback::PastMsg},
+    features::{lab::LabMsg, playback::PlayerMsg},
 };
 use gloo_timers::callback::Timeout;
 use js_sys::{Array, Promise, Uint8Array};
@@ -82,12 +82,12 @@ async fn read_recording(file: &Blob) -> Result<Option<Vec<u8>>, JsValue> {
 /// nor a scenario, and explains what is wrong with it.
 pub async fn open(file: File) -> Msg {
     if let Ok(Some(recording)) = read_recording(&file).await {
-        return PastMsg::Open(OtherRun::Recording(recording)).into();
+        return PlayerMsg::Open(OtherRun::Recording(recording)).into();
     }
     if file.name().ends_with(".toml")
         && let Some(scenario) = read_text(&file).await
     {
-        return PastMsg::OpenScenario(scenario).into();
+        return PlayerMsg::OpenFile(scenario).into();
     }
     LabMsg::Open(Some(file.into())).into()
 }

@@ -24,6 +24,8 @@ pub(super) struct Conductor {
     hooks: Option<TestHooks>,
     /// An optional subscriber to the raw bytes of every message.
     tap: Tap,
+    /// The events that are held back while the conductor is parked.
+    held: Rc<RefCell<Option<Vec<Event>>>>,
 }
 
 type Tap = Rc<RefCell<Option<Callback<ArrayBuffer>>>>;
@@ -32,7 +34,7 @@ impl Conductor {
     /// Creates the connection without starting the worker. Incoming messages go to `events`, except
     /// responses to test hooks.
     pub(super) fn new(events: Callback<Event>, hooks: Option<TestHooks>) -> Self {
-        Self { client: None, events, hooks, tap: Tap::default() }
+        Self { client: None, events, hooks, tap: Tap::default(), held: Rc::default() }
     }
 
     /// Starts a worker with this role, terminating any previous one.
@@ -52,9 +54,27 @@ impl Conductor {
         self.client = None;
     }
 
+    /// Returns the connection, with its events held back, and leaves one without a worker.
+    pub(super) fn park(&mut self) -> Self {
+        self.held.replace(Some(Vec::new()));
+        std::mem::replace(self, Self::new(self.events.clone(), self.hooks.clone()))
+    }
+
+    /// Passes on the events that were held back, and asks for a frame.
+    pub(super) fn unpark(&self) {
+        for event in self.held.take().unwrap_or_default() {
+            self.events.emit(event);
+        }
+        self.send(&ToConductor::Credit);
+    }
+
     /// Passes the bytes of every message to `receiver` from now on.
     pub(super) fn set_raw_subscriber(&self, receiver: Callback<ArrayBuffer>) {
         self.tap.replace(Some(receiver));
+    }
+
+    pub(super) fn clear_raw_subscriber(&self) {
+        self.tap.take();
     }
 
     /// Whether a subscriber to the raw messages is installed.
@@ -77,7 +97,12 @@ impl Conductor {
     }
 
     fn listen(&self, worker: &Worker) -> Client<ToConductor, FromConductor> {
-        let (events, hooks) = (self.events.clone(), self.hooks.clone());
+        let (target, held) = (self.events.clone(), Rc::clone(&self.held));
+        let events = Callback::from(move |event| match &mut *held.borrow_mut() {
+            Some(held) => held.push(event),
+            None => target.emit(event),
+        });
+        let hooks = self.hooks.clone();
         let tap = Rc::clone(&self.tap);
         let client = Client::with_buffers(worker.clone(), move |received| {
             let (message, buffer) = match received {

@@ -1,15 +1,13 @@
 //! Performs the effects that the model's update function returns.
 
-use app_logic::{Effect, Event, features::embed::host};
+use app_logic::{Effect, Event, Model, features::embed::host, run::setup::Setup};
 use gloo_timers::future::TimeoutFuture;
-use lab_protocol::{StageRequest, ToLab};
-use protocol::{FetchError, ToConductor};
+use protocol::FetchError;
 use yew::platform::spawn_local;
 
-use super::{Input, Runtime, preferences};
-use crate::features::timeline::picture;
+use super::{Input, Parked, Runtime, preferences};
 use crate::{
-    features::notices::notice_text,
+    features::{notices::notice_text, timeline::picture},
     hooks::Translator,
     platform::{browser, files},
 };
@@ -26,11 +24,23 @@ impl Runtime {
 
     fn perform(&mut self, effect: Effect) {
         match effect {
-            Effect::StartWorker => self
-                .conductor
-                .start(self.store.read(|model| model.reload.worker_role(&model.session))),
+            Effect::StartWorker => self.conductor.start(self.shared.read(Model::worker_role)),
             Effect::StopWorker => self.conductor.stop(),
-            Effect::Send(message) => self.send_to_shown_cluster(message),
+            Effect::ParkWorker(cluster) => {
+                self.request_frame();
+                self.parked = Some(Parked { cluster, conductor: self.conductor.park() });
+            }
+            Effect::UnparkWorker => {
+                if let Some(parked) = self.parked.take() {
+                    self.conductor = parked.conductor;
+                    self.conductor.unpark();
+                }
+            }
+            Effect::StopLessonWorker => {
+                self.conductor.clear_raw_subscriber();
+                self.lesson.terminate();
+            }
+            Effect::Send(message) => self.conductor.send(&message),
             Effect::AdvancePlayback => self.spawn_task(async {
                 TimeoutFuture::new(PLAYBACK_STEP_MS).await;
                 Input::Event(Event::AdvancePlayback)
@@ -55,7 +65,7 @@ impl Runtime {
 
             Effect::PostToHost(message) => self.post_to_host(&message),
             Effect::RejectHostRequest(id, notice) => {
-                let t = Translator::new(self.store.read(|model| model.appearance.lang));
+                let t = Translator::new(self.shared.read(|model| model.appearance.lang));
                 self.post_to_host(&host::error_response(id, &notice_text(&t, &notice)));
             }
             Effect::SendLinkToHost(id, fragment) => {
@@ -66,7 +76,7 @@ impl Runtime {
             // The browser can refuse each of these in a sandboxed frame.
             Effect::Reload => drop(browser::window().location().reload()),
             Effect::Navigate(url) => drop(browser::window().location().assign(&url)),
-            Effect::Redirect(url) => drop(browser::window().location().replace(&url)),
+            Effect::PushUrl(url) => push_url(&url),
             Effect::ReplaceUrl(url) => browser::replace_url(&url),
             Effect::Save { name, bytes } => drop(files::download_bytes(&name, &bytes)),
             Effect::Picture(picture) => picture::download(picture),
@@ -87,17 +97,6 @@ impl Runtime {
         spawn_local(async move { inputs.emit(task.await) });
     }
 
-    /// Sends a message to the conductor, or to the lab worker if it concerns a student's run.
-    fn send_to_shown_cluster(&mut self, message: Box<ToConductor>) {
-        let is_about_run = matches!(*message, ToConductor::Replay { .. } | ToConductor::Act { .. });
-        let lab_run =
-            self.store.read(|model| model.session.external.as_ref().map(|_| model.lab.run_number));
-        match lab_run.filter(|_| is_about_run) {
-            Some(run) => self.lab.send(&ToLab::Stage(run, StageRequest::Conductor(message))),
-            None => self.conductor.send(&message),
-        }
-    }
-
     fn post_to_host(&self, message: &str) {
         if let Some(host) = &self.host {
             host.post(message);
@@ -112,4 +111,13 @@ async fn fetch_recording(url: String) -> Input {
         Err(error) => Err(FetchError::Request(error.to_string())),
     };
     Input::Event(Event::Recording(result))
+}
+
+/// Adds a history entry for entering or leaving a sandbox, unless the browser's Back button has
+/// already left it. An entry that only led to the sandbox, such as a file's URL, is replaced.
+fn push_url(url: &str) {
+    let current = Setup::from_query(&browser::window().location().search().unwrap_or_default());
+    let has_left = !current.is_sandbox() && !Setup::from_query(url).is_sandbox();
+    let is_redirect = !current.is_sandbox() && current.options.file.is_some();
+    if has_left || is_redirect { browser::replace_url(url) } else { browser::push_url(url) }
 }

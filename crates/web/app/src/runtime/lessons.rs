@@ -5,7 +5,7 @@
 use app_logic::{
     Event,
     features::lessons::course::COURSE_FILES,
-    session::url::{LOCAL_FILE_URL, is_custom_file},
+    run::url::{LOCAL_FILE_URL, is_custom_file},
 };
 use js_sys::{ArrayBuffer, Uint8Array};
 use protocol::{
@@ -19,7 +19,7 @@ use crate::platform::files;
 /// Routes a message of the lesson worker.
 pub(super) fn to_input(message: Result<FromLesson, WorkerError>) -> Input {
     match message.unwrap_or_else(|error| FromLesson::Refused(error.to_string())) {
-        FromLesson::Conductor(bytes) => Input::ToConductor(bytes),
+        FromLesson::Conductor(bytes) => Input::ToLessonConductor(bytes),
         message => Input::Event(Event::Lesson(message)),
     }
 }
@@ -63,7 +63,7 @@ impl Runtime {
         });
     }
 
-    /// Passes an instructor's scenario or playlist to the worker.
+    /// Passes an instructor's file to the worker.
     pub(super) fn fetch_custom_file(&self, url: String) {
         self.spawn_task(async move {
             let text = fetch_custom(&url).await;
@@ -81,8 +81,7 @@ impl Runtime {
             Input::ToLesson(ToLesson::Conductor(Uint8Array::new(&bytes).to_vec()))
         }));
         // The worker needs a frame, and a paused conductor would not send one by itself.
-        if let Some(region) = self.store.read(|model| Some(model.session.frame.as_ref()?.region.id))
-        {
+        if let Some(region) = self.shared.read(|model| Some(model.session.frame()?.region.id)) {
             self.conductor.send(&ToConductor::Show(region));
             self.request_frame();
         }

@@ -14,12 +14,12 @@ pub mod test_hooks;
 mod view_state;
 pub mod worker;
 
-use app_logic::{Effect, Event, Msg, model::lifecycle::initial_effects};
+use app_logic::{Effect, Event, Msg, features::playback::PlayerMsg, run::setup::Setup};
 use futures_channel::mpsc;
 use futures_util::StreamExt;
 use gloo_events::EventListener;
 use protocol::{
-    FromConductor, ToConductor,
+    ClusterName, FromConductor, ToConductor,
     lesson::{FromLesson, ToLesson},
 };
 use wasm_bindgen::JsCast;
@@ -30,7 +30,7 @@ use self::{
     conductor::Conductor, frame_clock::FrameClock, host::HostWindow, lab::LabWorker,
     test_hooks::TestHooks, worker::LazyWorker,
 };
-use crate::{platform::browser, store::Store};
+use crate::{platform::browser, shared_model::SharedModel};
 
 pub use self::preferences::initial_model;
 
@@ -44,34 +44,44 @@ enum Input {
     VisibilityChanged,
     /// A message for the lesson worker.
     ToLesson(ToLesson),
-    /// An encoded message for the conductor, from the lesson worker or from a test.
+    /// An encoded message for the conductor, from a test.
     ToConductor(Vec<u8>),
+    /// An encoded message for the conductor of a lesson, from the lesson worker.
+    ToLessonConductor(Vec<u8>),
+    /// The user has pressed the browser's Back or Forward button.
+    HistoryChanged,
+}
+
+struct Parked {
+    cluster: ClusterName,
+    conductor: Conductor,
 }
 
 /// Owns the workers and the timers.
 pub struct Runtime {
-    store: Store,
+    shared: SharedModel,
     inputs: Callback<Input>,
     conductor: Conductor,
+    /// The conductor of the user's cluster, while a sandbox has its own.
+    parked: Option<Parked>,
     frames: FrameClock,
     finder: LazyWorker<symptoms::Question, symptoms::Answer>,
     lesson: LazyWorker<ToLesson, FromLesson>,
     lab: LabWorker,
     /// The host page, if this page is an embed.
     host: Option<HostWindow>,
-    _listeners: [EventListener; 3],
+    _listeners: [EventListener; 4],
 }
 
 impl Runtime {
     /// Opens the cluster and keeps running. Returns the callback for the user's actions.
     #[must_use]
-    pub fn spawn(store: Store) -> Callback<Msg> {
+    pub fn spawn(shared: SharedModel) -> Callback<Msg> {
         let (sender, mut receiver) = mpsc::unbounded();
         let inputs = Callback::from(move |input| drop(sender.unbounded_send(input)));
-        let mut runtime = Self::new(store, inputs.clone());
+        let mut runtime = Self::new(shared, inputs.clone());
         spawn_local(async move {
-            let effects = runtime.store.write(initial_effects);
-            runtime.perform_all(effects);
+            runtime.on_event(Event::Loaded);
             while let Some(input) = receiver.next().await {
                 runtime.handle(input);
             }
@@ -79,20 +89,21 @@ impl Runtime {
         inputs.reform(|msg| Input::Event(Event::Msg(msg)))
     }
 
-    fn new(store: Store, inputs: Callback<Input>) -> Self {
+    fn new(shared: SharedModel, inputs: Callback<Input>) -> Self {
         let events = inputs.reform(Input::Event);
-        let has_hooks = store.read(|model| model.session.setup.hooks);
+        let has_hooks = shared.read(|model| model.session.setup.hooks);
         let hooks = has_hooks.then(|| TestHooks::install(inputs.reform(Input::ToConductor)));
-        let is_embed = store.read(|model| model.session.setup.embed);
+        let is_embed = shared.read(|model| model.session.setup.embed);
         Self {
             conductor: Conductor::new(events.clone(), hooks),
+            parked: None,
             frames: FrameClock::new(inputs.clone()),
             finder: LazyWorker::new("finder", events.reform(Event::Finder)),
             lesson: LazyWorker::new("lesson", inputs.reform(lessons::to_input)),
             lab: LabWorker::new(events.clone()),
             host: is_embed.then(|| HostWindow::listen(events)),
             _listeners: listen_to_page_lifecycle(&inputs),
-            store,
+            shared,
             inputs,
         }
     }
@@ -105,7 +116,11 @@ impl Runtime {
             // Otherwise every frame would try to restart a worker that cannot be loaded.
             Input::ToLesson(ToLesson::Conductor(_)) if self.lesson.has_failed() => {}
             Input::ToLesson(message) => self.lesson.send(&message),
-            Input::ToConductor(bytes) => {
+            // A lesson resets its cluster, so it must never reach another one.
+            Input::ToLessonConductor(_)
+                if self.shared.read(|model| model.session.setup.lesson.is_none()) => {}
+            Input::HistoryChanged => self.on_history_change(),
+            Input::ToConductor(bytes) | Input::ToLessonConductor(bytes) => {
                 self.conductor.send_bytes(&bytes);
                 self.request_frame();
             }
@@ -115,7 +130,7 @@ impl Runtime {
     fn on_event(&mut self, event: Event) {
         self.observe(&event);
         let is_user_action = matches!(event, Event::Msg(_));
-        let effects = self.store.write(|model| model.update(event, browser::now_ms()));
+        let effects = self.shared.write(|model| model.update(event, browser::now_ms()));
         let sends = effects.iter().any(|effect| matches!(effect, Effect::Send(_)));
         self.perform_all(effects);
         if is_user_action && sends {
@@ -123,7 +138,7 @@ impl Runtime {
             self.request_frame();
         }
         if !browser::document().hidden() {
-            self.store.notify();
+            self.shared.notify();
         }
     }
 
@@ -140,17 +155,34 @@ impl Runtime {
             Event::Finder(_) => self.finder.on_response(),
             Event::Lab(replies) => self.lab.on_reply(replies.is_err()),
             Event::Lesson(FromLesson::Refused(reason)) => browser::warn(reason),
-            Event::PageHide => self.store.read(view_state::save),
+            Event::PageHide => {
+                self.shared.read(view_state::save);
+                self.parked = None;
+            }
             _ => {}
+        }
+    }
+
+    /// Only opening and leaving a sandbox add history entries. The URL says all about a sandbox,
+    /// so a reload shows it. The user's cluster is still in memory.
+    fn on_history_change(&mut self) {
+        let url = browser::window().location().search().unwrap_or_default();
+        let setup = Setup::from_query(&url);
+        let is_sandbox = self.shared.read(|model| model.session.setup.is_sandbox());
+        if is_sandbox && self.parked.as_ref().is_some_and(|parked| parked.cluster == setup.cluster)
+        {
+            self.on_event(Event::Msg(PlayerMsg::GoHome.into()));
+        } else if is_sandbox || setup.is_sandbox() {
+            self.perform_all(vec![Effect::StopWorker, Effect::Reload]);
         }
     }
 
     fn on_visibility_change(&mut self) {
         // The browser may discard a hidden tab without a `pagehide` event.
-        self.store.read(view_state::save);
+        self.shared.read(view_state::save);
         self.request_frame();
         self.conductor.send(&ToConductor::Visible(!browser::document().hidden()));
-        self.store.notify();
+        self.shared.notify();
     }
 
     /// Allows the conductor to send its next frame, unless it is allowed to already.
@@ -161,13 +193,15 @@ impl Runtime {
     }
 }
 
-fn listen_to_page_lifecycle(inputs: &Callback<Input>) -> [EventListener; 3] {
+fn listen_to_page_lifecycle(inputs: &Callback<Input>) -> [EventListener; 4] {
     let window = browser::window();
+    let onhistory = inputs.clone();
     let (onvisibility, onhide, onshow) = (inputs.clone(), inputs.clone(), inputs.clone());
     [
         EventListener::new(&browser::document(), "visibilitychange", move |_| {
             onvisibility.emit(Input::VisibilityChanged);
         }),
+        EventListener::new(&window, "popstate", move |_| onhistory.emit(Input::HistoryChanged)),
         EventListener::new(&window, "pagehide", move |_| {
             onhide.emit(Input::Event(Event::PageHide));
         }),

@@ -1,14 +1,13 @@
 //! Creates the model from the URL and from what the browser remembers.
 
 use app_logic::{
-    Model, features::settings::appearance::Theme, model::reload::restore_view_state,
-    session::setup::Setup,
+    Model,
+    features::settings::appearance::{Appearance, Theme},
+    model::Preferences,
+    run::setup::Setup,
 };
 use i18n::Lang;
-use js_sys::Array;
 use protocol::OtherRun;
-use wasm_bindgen::JsCast;
-use web_sys::UrlSearchParams;
 
 use super::view_state;
 use crate::platform::{browser, storage};
@@ -58,26 +57,18 @@ pub fn initial_model() -> Model {
     // Tests see the guide only if they ask for it.
     let shows_guide = setup.welcome.unwrap_or_else(|| !setup.hooks && GUIDE.load_flag(true));
 
-    let mut model = Model::new(setup, theme, lang);
-    model.appearance.letters = LETTER_SHORTCUTS.load_flag(true);
-    model.appearance.projector = is_large;
-    model.guide.is_open = shows_guide;
+    let appearance =
+        Appearance { theme, lang, letters: LETTER_SHORTCUTS.load_flag(true), projector: is_large };
+    let mut model = Model::new(setup, Preferences { appearance, shows_guide });
     if !is_embed && let Some(saved) = view_state::load() {
-        restore_view_state(&mut model, saved);
+        model.restore_view_state(saved);
     }
     model
 }
 
 fn parse_url() -> Setup {
     let location = browser::window().location();
-    let Ok(params) = UrlSearchParams::new_with_str(&location.search().unwrap_or_default()) else {
-        return Setup::default();
-    };
-    let pairs = params.entries().into_iter().flatten().filter_map(|pair| {
-        let pair: Array = pair.unchecked_into();
-        pair.get(0).as_string().zip(pair.get(1).as_string())
-    });
-    let mut setup = Setup::from_pairs(pairs);
+    let mut setup = Setup::from_query(&location.search().unwrap_or_default());
     if let Some(run) = protocol::link::decode_fragment(&location.hash().unwrap_or_default()) {
         setup.run = Some(OtherRun::Recording(run));
     }

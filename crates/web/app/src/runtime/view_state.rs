@@ -1,10 +1,7 @@
 //! Saves the user's view state (layout, selection and timeline position) in `sessionStorage`, per
 //! tab and URL.
 
-use app_logic::{
-    Model,
-    model::reload::{ViewState, view_state},
-};
+use app_logic::{Model, model::reload::ViewState};
 use js_sys::Reflect;
 use web_sys::Storage;
 
@@ -22,7 +19,7 @@ pub(super) fn save(model: &Model) {
     if gloo_utils::document_element().has_attribute("data-leaving") {
         return;
     }
-    if let Some((state, (storage, key))) = view_state(model).zip(session_storage_and_key()) {
+    if let Some((state, (storage, key))) = model.view_state().zip(session_storage_and_key()) {
         let _ = storage.remove_item(&key);
         let _ = storage.set_item(&key, &state.encode());
     }

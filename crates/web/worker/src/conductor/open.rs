@@ -267,7 +267,7 @@ impl ConductorWorker {
             }
         }
         for store in conductor.stores_with_unread_disks() {
-            // The page shows an unreadable disk as unknown, and the store reports why when it starts.
+            // The page shows an unreadable disk as unknown. The store reports why when it starts.
             if let Ok(image) = load_disk_image(&handle, store).await {
                 conductor.on_disk_read(store, image);
             }

@@ -12,10 +12,9 @@ use super::{PAGE, live::Live};
 /// The scripts in progress.
 #[derive(Debug, Default)]
 pub(super) struct Scripts {
-    /// The script that sets up the situation that the scenario demonstrates (its key moment), or
-    /// `None` once it has finished.
+    /// The script that leads to the first stage, or `None` once it has finished.
     before: Option<Script>,
-    /// The script that runs after the key moment.
+    /// The scripts of the later stages.
     after: Option<Script>,
     /// Whether the scripts run at full speed instead of following the clock.
     pub(super) is_preparing: bool,
@@ -166,7 +165,7 @@ impl Live {
     }
 
     /// Cancels the remaining script after a user action. A script that is still fast-forwarding to
-    /// the scenario's key moment continues.
+    /// the first stage continues.
     pub(super) fn cancel_script(&mut self) {
         self.scripts.after = None;
         self.scripts.stages.clear();

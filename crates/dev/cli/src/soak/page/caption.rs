@@ -17,6 +17,7 @@ use frames::{Frame, action::Action};
 use i18n::{Lang, Locale};
 use types::{
     id::{PeerId, RegionId, StoreId},
+    raft::Preset,
     scheduler::OperatorRequest,
     settings::Settings,
     store::{AdminCommand, AdminRequest, Command},
@@ -35,7 +36,7 @@ static ENGLISH: LazyLock<Locale> = LazyLock::new(|| {
     Locale::parse(Lang::En, texts)
 });
 
-/// A cluster whose first leader is S1.
+/// A cluster like that of a first visit, whose first leader is S1.
 struct Run {
     sim: Simulation<Server>,
 }
@@ -43,7 +44,7 @@ struct Run {
 impl Run {
     fn new(settings: Settings) -> Self {
         let mut config = SimulationConfig::without_faults(settings.seed);
-        config.cluster.settings = settings;
+        config.cluster.settings = Settings { preset: Preset::Raft, scheduler: true, ..settings };
         let mut run = Self { sim: Simulation::with_setup(config, mutants::RULE_REGISTRIES) };
         run.sim.run_ms(100);
         run.act(admin(AdminCommand::Campaign));
@@ -89,7 +90,6 @@ fn phone_caption(frame: &Frame) -> String {
 /// Checks that `phases` appear in this order, and that the last one stays.
 #[track_caller]
 fn assert_phases(captions: &[String], phases: &[&str]) {
-    eprintln!("{captions:#?}");
     let mut rest = captions;
     for phase in phases {
         let position = rest.iter().position(|caption| caption.contains(phase));

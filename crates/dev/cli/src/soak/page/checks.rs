@@ -1,7 +1,7 @@
 //! Checks that must pass once all faults are healed.
 
 use anyhow::{Result, bail, ensure};
-use app_logic::session::notices::PageNotice;
+use app_logic::run::notices::PageNotice;
 use frames::{
     Frame, OperationState, ProcessStatus, RegionFrame,
     action::{Action, ActionOutcome},

@@ -3,15 +3,29 @@
 //! The page knows only frames, which the conductor derives from facts. These checks read the
 //! stores' own Raft state and data instead.
 
-use anyhow::{Result, ensure};
-use app_logic::features::{
-    checks::{Severity, Status},
-    client::OperationView,
-    logs::LogsView,
-    stage::{Group, Scene, Shape},
+use std::collections::BTreeMap;
+
+use anyhow::{Context, Result, ensure};
+use app_logic::{
+    features::{
+        checks::{Severity, Status},
+        client::OperationView,
+        data::{Contents, DataView},
+        logs::{LogsView, Standing},
+        map::{CellDetail, RegionGrid, ReplicaRole},
+        stage::{Group, Scene, Shape},
+    },
+    text::{data::display_excerpt, format::display_key},
 };
 use frames::{OperationFrame, OperationState, ProcessStatus, action::Action};
+use raftstore::{
+    image::MemoryDisk,
+    rows::{self, Content, RegionState},
+};
 use types::{
+    codec,
+    data::Excerpt,
+    disk::RowKey,
     id::{PeerId, StoreId},
     raft::{ConfState, LogIndex, Role},
     store::Command,
@@ -41,6 +55,9 @@ pub(super) fn check_display(session: &Session) -> Result<()> {
         check_quorum_label(session, group, &replicas)?;
     }
     check_logs(&LogsView::new(&session.page), &replicas)?;
+    check_replicas(session)?;
+    check_data_table(session, &replicas)?;
+    check_map(session)?;
     check_disk_counts(session, &replicas)?;
     check_status(session, &replicas)
 }
@@ -115,6 +132,131 @@ fn check_logs(logs: &LogsView, replicas: &[Replica]) -> Result<()> {
             ensure!(cell.is_committed == (index <= state.hard_state.commit), "commit: {cell:?}");
             ensure!(!cell.is_durable || index <= state.persisted, "not on disk: {cell:?}");
         }
+    }
+    Ok(())
+}
+
+/// Skips a disk that the user has corrupted. A second corruption can undo the first, but the page
+/// learns that only when the store starts.
+fn check_replicas(session: &Session) -> Result<()> {
+    let mut frame = session.frame().clone();
+    frame.stores.retain(|store| is_up(session, store.id) || !session.has_corrupted(store.id));
+    simulator::check_frame_data(&session.sim, &frame).map_err(anyhow::Error::msg)
+}
+
+/// Each cell has the value in its store's state machine.
+fn check_data_table(session: &Session, replicas: &[Replica]) -> Result<()> {
+    let view = DataView::new(session.frame()).context("the data is unknown")?;
+    // A store lists only its first pairs.
+    let is_listed = |replica: &&Replica| replica.state.data.len() as u64 == replica.state.data_len;
+    for Replica { store, state, .. } in replicas.iter().filter(is_listed) {
+        let row = view.rows.iter().find(|row| row.store == *store).context("no row")?;
+        ensure!(row.applied == Some(state.applied.get()), "wrong applied index: {row:?}");
+        let Contents::Cells(cells) = &row.contents else {
+            let shown = &session.frame().region;
+            ensure!(!state.data.iter().any(|(_, key, _)| shown.contains(key)), "no data: {row:?}");
+            continue;
+        };
+        for (column, cell) in view.columns.iter().zip(cells) {
+            let name = format!("{}{}", column.prefix, column.key);
+            let stored = state.data.iter().find(|(cf, key, _)| display_key(*cf, key) == name);
+            let value = stored.map(|(.., value)| display_excerpt(&Excerpt::new(value)));
+            ensure!(cell.value == value, "{name} on {store} is {value:?}, not {cell:?}");
+        }
+    }
+    Ok(())
+}
+
+/// Each cell of the region map has the role and the number of keys of its store's replica.
+/// [`simulator::check_frame_data`] has compared the data of crashed stores with their disks.
+fn check_map(session: &Session) -> Result<()> {
+    let grid = RegionGrid::new(session.frame(), CellDetail::Keys);
+    for row in &grid.rows {
+        if row.status == ProcessStatus::Crashed {
+            let is_idle = |role| matches!(role, ReplicaRole::OnDisk | ReplicaRole::Missing);
+            let mut replicas = row.cells.iter().flat_map(|cell| &cell.replica);
+            ensure!(replicas.all(|replica| is_idle(replica.role)), "it is down: {row:?}");
+        }
+        let store = session.sim.node(row.store).and_then(|node| node.store());
+        let (ProcessStatus::Up, Some(store), Some(disk)) =
+            (&row.status, store, session.sim.disk(row.store))
+        else {
+            continue;
+        };
+        let peers: Vec<_> = store.view().peers.into_iter().zip(store.groups()).collect();
+        for cell in &row.cells {
+            let role = cell.replica.as_ref().map(|replica| replica.role);
+            let found = peers.iter().find(|(peer, _)| peer.region.id == cell.region);
+            let Some((peer, (_, raft))) = found else {
+                let is_absent = matches!(role, None | Some(ReplicaRole::Pending));
+                ensure!(is_absent, "{} has no {cell:?}", row.store);
+                continue;
+            };
+            let expected = map_role(peer, raft.conf_state());
+            let is_unreported = role == Some(ReplicaRole::Follower) && is_split_unsaved(peer, disk);
+            ensure!(
+                role == Some(expected) || is_unreported,
+                "{} is {expected:?}, not {cell:?}",
+                row.store
+            );
+            let keys = cell.replica.as_ref().and_then(|replica| Some(replica.data.as_ref()?.keys));
+            ensure!(keys == Some(peer.data_len), "{} has other keys than {cell:?}", row.store);
+        }
+    }
+    Ok(())
+}
+
+/// A peer that a split creates may campaign at once, but reports that only after it is on disk.
+fn is_split_unsaved(peer: &PeerView, disk: &MemoryDisk) -> bool {
+    let row = disk.rows().get(&RowKey::RegionState { region: peer.region.id });
+    let saved = row.and_then(|value| codec::decode::<RegionState>(&value.bytes).ok());
+    saved.is_none_or(|saved| saved.region.peers.is_empty())
+}
+
+fn map_role(peer: &PeerView, members: &ConfState) -> ReplicaRole {
+    match peer.role {
+        _ if !members.contains(peer.peer) => ReplicaRole::Pending,
+        Role::Leader => ReplicaRole::Leader,
+        Role::Candidate | Role::PreCandidate => ReplicaRole::Candidate,
+        Role::Follower if members.learners.contains(&peer.peer) => ReplicaRole::Learner,
+        Role::Follower => ReplicaRole::Follower,
+    }
+}
+
+/// Each log has the newest entries on its store's disk, and no others that it calls durable. Skips
+/// a store that is still loading its disk, or would reject it.
+pub(super) fn check_logs_equal_disks(session: &Session) -> Result<()> {
+    let region = session.frame().region.id;
+    for row in &LogsView::new(&session.page).rows {
+        let Some(disk) = session.sim.disk(row.store) else { continue };
+        let image = disk.image();
+        let is_corrupt = image.rows.iter().any(|row| rows::decode(row).is_err());
+        if is_corrupt || row.standing == Standing::Starting {
+            continue;
+        }
+        let mut stored = BTreeMap::new();
+        let (mut compacted, mut last) = (0, 0);
+        for row in &image.rows {
+            match (&row.key, rows::decode(row)?) {
+                (RowKey::RaftLog { region: id, .. }, Content::RaftLog(run)) if *id == region => {
+                    stored.extend(run.entries.iter().map(|entry| (entry.index.get(), entry.term)));
+                }
+                (RowKey::RaftState { region: id }, Content::RaftState(state)) if *id == region => {
+                    last = state.last.index.get();
+                }
+                (RowKey::ApplyState { region: id }, Content::ApplyState(state))
+                    if *id == region =>
+                {
+                    compacted = state.truncated.index.get();
+                }
+                _ => {}
+            }
+        }
+        let omitted = row.last.saturating_sub(frames::MAX_FRAME_ENTRIES as u64);
+        stored.retain(|index, _| *index > compacted.max(omitted) && *index <= last);
+        let durable = row.entries.iter().filter(|entry| entry.is_durable);
+        let shown: BTreeMap<_, _> = durable.map(|entry| (entry.index, entry.term)).collect();
+        ensure!(shown == stored, "{} shows {shown:?}, but its disk has {stored:?}", row.store);
     }
     Ok(())
 }

@@ -1,14 +1,11 @@
 //! The page's state, connected to a simulated cluster instead of a worker.
 
-use anyhow::{Result, bail};
+use anyhow::{Result, bail, ensure};
 use app_logic::{
-    Effect, Event, Model, Msg,
+    Effect, Event, Model, Msg, Overlay, Preferences,
     commands::Command,
-    features::{
-        regions::RegionMsg,
-        settings::appearance::{Lang, Theme},
-    },
-    session::{notices::PageNotice, setup::Setup},
+    features::{playback::PlayerMsg, regions::RegionMsg},
+    run::{notices::PageNotice, setup::Setup},
 };
 use cluster::{
     HistoryChecker, HistoryEvent, Server,
@@ -18,7 +15,7 @@ use frames::{
     Frame, OperationState, ProcessStatus,
     action::{Action, ActionOutcome},
 };
-use protocol::{DiskKind, FromConductor, ToConductor};
+use protocol::{DiskKind, FromConductor, ReplayError, ToConductor};
 use types::{
     id::StoreId, io::Stop, scheduler::OperatorRequest, settings::Settings, time::VirtualTime,
     verdict::HistoryVerdict,
@@ -99,7 +96,7 @@ impl Session {
     }
 
     pub(super) fn frame(&self) -> &Frame {
-        self.page.session.frame.as_ref().expect("a frame is sent on connect")
+        self.page.session.frame().expect("a frame is sent on connect")
     }
 
     /// Advances virtual time by `ms` and sends the new cluster state to the page. Fails if an
@@ -140,7 +137,7 @@ impl Session {
         }
     }
 
-    fn has_corrupted(&self, disk: StoreId) -> bool {
+    pub(super) fn has_corrupted(&self, disk: StoreId) -> bool {
         self.actions.iter().any(|(_, action)| match action {
             Some(Action::CorruptRow { store, .. }) => *store == disk,
             _ => false,
@@ -157,14 +154,10 @@ impl Session {
     /// open and the timeline is not left rewound.
     pub(super) fn send_inputs(&mut self, msgs: impl IntoIterator<Item = Msg>) -> bool {
         let mut page = self.page.clone();
-        let actions: Vec<_> = msgs
+        let actions: Vec<_> = send_to_page(&mut page, msgs)
             .into_iter()
-            .flat_map(|msg| page.update(Event::Msg(msg), 0.0))
-            .filter_map(|effect| match effect {
-                Effect::Send(message) => match *message {
-                    ToConductor::Act { id, action } => Some((id, action)),
-                    _ => None,
-                },
+            .filter_map(|message| match message {
+                ToConductor::Act { id, action } => Some((id, action)),
                 _ => None,
             })
             .collect();
@@ -180,6 +173,33 @@ impl Session {
             self.deliver_to_page(FromConductor::Acted { id, result });
         }
         true
+    }
+
+    /// Rewinds to `at`, sends an operation's `msg` there, and returns to the present with `exit`.
+    /// Fails unless the page holds the action back and asks. The seek is answered too late.
+    pub(super) fn try_in_the_past(
+        &mut self,
+        at: VirtualTime,
+        msg: Msg,
+        exit: PlayerMsg,
+    ) -> Result<()> {
+        let sent = send_to_page(&mut self.page, [PlayerMsg::Scrub(at).into(), msg]);
+        let asks = matches!(self.page.overlay, Some(Overlay::InThePast(_)));
+        ensure!(asks, "the page does not offer to go live: {:?}", self.page.overlay);
+        let sent = [sent, send_to_page(&mut self.page, [exit.into()])].concat();
+        for message in sent {
+            match message {
+                ToConductor::Act { action, .. } => bail!("{action:?} was sent from the past"),
+                ToConductor::Replay { id, .. } => {
+                    let result = Err(ReplayError::Ended { reason: "it is too late".to_owned() });
+                    self.deliver_to_page(FromConductor::Replay { id, result });
+                }
+                _ => {}
+            }
+        }
+        let is_back = self.page.session.is_present() && self.page.overlay.is_none();
+        ensure!(is_back, "the page has not returned to the present");
+        Ok(())
     }
 
     /// Performs an action without going through the page.
@@ -261,11 +281,26 @@ impl Session {
 
     fn deliver_to_page(&mut self, message: FromConductor) {
         self.page.update(Event::Conductor(Box::new(message)), 0.0);
-        let shown = self.page.session.notices.drain(..);
-        self.notices.extend(shown.map(|notice| notice.what));
+        for notice in self.page.session.notices.clone() {
+            self.page.update(Event::Msg(Msg::DismissNotice(notice.number)), 0.0);
+            self.notices.push(notice.what);
+        }
     }
 }
 
 fn new_page_state() -> Model {
-    Model::new(Setup::default(), Theme::Auto, Lang::En)
+    let mut page = Model::new(Setup::default(), Preferences::default());
+    page.update(Event::Loaded, 0.0);
+    page
+}
+
+/// Returns what the page sends to the conductor in response.
+fn send_to_page(page: &mut Model, msgs: impl IntoIterator<Item = Msg>) -> Vec<ToConductor> {
+    msgs.into_iter()
+        .flat_map(|msg| page.update(Event::Msg(msg), 0.0))
+        .filter_map(|effect| match effect {
+            Effect::Send(message) => Some(*message),
+            _ => None,
+        })
+        .collect()
 }

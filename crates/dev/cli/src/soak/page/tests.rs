@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use anyhow::{Result, ensure};
 use app_logic::{
     commands::{self, DisabledReason},
-    session::notices::PageNotice,
+    run::notices::PageNotice,
 };
 use frames::action::Action;
 use types::{

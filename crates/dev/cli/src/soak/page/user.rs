@@ -2,12 +2,14 @@
 
 use anyhow::Result;
 use app_logic::{
-    Msg,
+    Msg, Overlay,
     cluster::messages,
     commands::{self, Command, all_commands},
     features::{
         inspector::StoreMsg,
+        map::{MapControls, ReplicaMove, StageMode},
         operations::commands::region::move_peer_action,
+        playback::PlayerMsg,
         regions::RegionMsg,
         settings::ClusterMsg,
         stage::{NetworkMsg, Tool},
@@ -20,6 +22,7 @@ use types::{
     raft::Preset,
     settings::{Override, Settings},
     store::ReadMode,
+    time::VirtualTime,
 };
 
 use super::{
@@ -78,8 +81,8 @@ impl User {
         self.rng.below(max)
     }
 
-    pub(super) fn take_random_step(&mut self, session: &mut Session) {
-        match self.rng.below(23) {
+    pub(super) fn take_random_step(&mut self, session: &mut Session) -> Result<()> {
+        match self.rng.below(25) {
             0 => session.reload(),
             1 | 2 => heal_and_restart_stores(session),
             3 => self.partition_network(session),
@@ -89,8 +92,11 @@ impl User {
             14 if self.destroys_data => self.wipe_or_corrupt_disk(session),
             15 | 16 => self.recover_region(session),
             17 => self.toggle_pause(session),
+            18 => self.click_in_the_past(session)?,
+            19 => self.use_map(session),
             _ => self.click_random_command(session),
         }
+        Ok(())
     }
 
     /// Sends either one random admin request, or a split and a voter change that overlap in time.
@@ -182,6 +188,48 @@ impl User {
         }
     }
 
+    /// Clicks an operation in the past, and again after returning to the present.
+    fn click_in_the_past(&mut self, session: &mut Session) -> Result<()> {
+        let store = self.pick(&session.page.cluster().stores());
+        let command = self.pick(&[
+            commands::CRASH.on(store),
+            commands::ISOLATE.on(store),
+            commands::ADD_PEER.on(store),
+            commands::COMPACT.command(),
+        ]);
+        let Ok(msg) = command.msg_after_confirmation(&session.page) else {
+            return Ok(());
+        };
+        let at = VirtualTime::new(self.rng.below(session.frame().now.get()));
+        let exit = if self.rng.chance(500) { PlayerMsg::GoHome } else { PlayerMsg::GoLive };
+        session.try_in_the_past(at, msg, exit)?;
+        session.click(command);
+        Ok(())
+    }
+
+    /// Switches one of the scheduler's policies on the region map, or moves a replica to a cell.
+    fn use_map(&mut self, session: &mut Session) {
+        let open_map = Msg::Stage(StageMode::Map);
+        if self.rng.chance(300) {
+            let controls = MapControls::new(&session.page);
+            let policies = controls.iter().flat_map(|controls| &controls.policies);
+            let switches: Vec<_> = policies.map(|policy| policy.command).collect();
+            if let Some(switch) = self.rng.pick(&switches) {
+                session.send_inputs([open_map, Msg::Run(switch)]);
+            }
+            return;
+        }
+        session.show_region(self.rng.index(session.frame().regions.len()));
+        let store = self.pick(&session.page.cluster().stores());
+        let menu = Overlay::PlacementMenu { region: session.frame().region.id, store };
+        let moves = ReplicaMove::all_to(&session.page, store);
+        let mut actions: Vec<_> = moves.into_iter().flat_map(|offer| offer.action).collect();
+        if !actions.is_empty() {
+            let action = actions.swap_remove(self.rng.index(actions.len()));
+            session.send_inputs([open_map, Msg::Open(menu), Msg::Act(action)]);
+        }
+    }
+
     /// Crashes a store, then wipes or corrupts its disk. Random clicks would rarely do this,
     /// because both commands require a crashed store.
     fn wipe_or_corrupt_disk(&mut self, session: &mut Session) {
@@ -235,7 +283,7 @@ pub(super) fn change_voters(session: &mut Session, voters: &[StoreId]) -> bool {
     let current = session.page.cluster().voting_stores();
     let mut toggled = session.page.cluster().stores();
     toggled.retain(|store| voters.contains(store) != current.contains(store));
-    apply_tool_to_stores(session, Tool::Voters, toggled, RegionMsg::ChangeVoters.into())
+    apply_tool_to_stores(session, Tool::Voters, toggled, NetworkMsg::ChangeVoters.into())
 }
 
 /// Splits the selected region at `key`, or in half if `key` is empty. Returns whether the page sent

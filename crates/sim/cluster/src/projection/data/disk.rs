@@ -94,7 +94,7 @@ impl Disk {
 
 impl PeerProjection {
     pub(super) fn standing(&self) -> Standing {
-        match (self.frame.peer, &self.members) {
+        match (self.frame.peer, self.members.as_ref().or(self.initial_members.as_ref())) {
             (Some(peer), Some(members)) => standing(peer, members),
             _ => Standing::Uninitialized,
         }

@@ -1,86 +1,100 @@
 //! Runs that demonstrate an injected bug.
 
 pub mod comparison;
-pub mod injected_bugs;
-pub(crate) mod update;
+
+mod update;
 
 use frames::action::Action;
-use symptoms::Demo;
+use protocol::{BUG_DEMOS, Demo, OtherRun};
 use types::{id::StoreId, view::FactBody};
 
 use crate::{
-    Overlay,
-    features::bugs::comparison::Comparison,
-    session::{Session, history::feed::What},
+    Msg, Page,
+    features::{bugs::comparison::Comparison, playback::PlayerMsg},
+    run::{Session, Source, history::feed::What, queries::Purpose},
 };
 
-pub use self::update::{BugMsg, affected_store, is_searching_schedule};
+pub use self::update::BugMsg;
 
-/// The bug that the displayed recording demonstrates, if any.
+/// What the user is doing with the displayed bug demo, besides watching it.
 #[derive(Debug, Clone, PartialEq, Default)]
 pub struct Bugs {
-    /// The injected bug that the shown run demonstrates.
-    pub shown_bug: Option<ShownBug>,
-    /// The dialog that opened the displayed run, which is the symptom finder.
-    pub opened_from: Option<Overlay>,
-    /// The open side-by-side comparison of a run with and without its bug, if any.
+    quiz: Option<Quiz>,
+    /// The open side-by-side comparison of the run with and without its bug.
     pub comparison: Option<Box<Comparison>>,
     /// The stores whose state differs from the other run in a comparison.
     pub(crate) different_stores: Vec<StoreId>,
 }
 
-/// An injected bug that a run demonstrates.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct ShownBug {
-    /// The fault in the code.
-    pub title: String,
-    /// The observable effect of the bug.
-    pub effect: String,
-    /// The demo that reproduces the bug.
-    pub demo: Box<Demo>,
-    /// Whether the bug is injected. If `false`, this is the same run without the bug.
-    pub has_bug: bool,
-    /// The candidate answers for guessing the bug. Empty if the bug is already revealed.
+/// The user is to guess which bug a demo has.
+#[derive(Debug, Clone, PartialEq)]
+pub struct Quiz {
+    /// The name of the bug in the demo.
+    pub bug: String,
+    /// Empty once the user has guessed right.
     pub guesses: Vec<Guess>,
-    /// Whether the user has guessed the bug correctly.
-    pub is_guessed: bool,
-    /// Whether the run was opened from the URL. It then starts just before the bug takes effect.
-    pub is_linked: bool,
 }
 
-impl ShownBug {
-    /// Reveals the bug if the guess is right, and marks the guess as wrong otherwise.
-    pub(crate) fn guess(&mut self, nth: usize) {
-        match self.guesses.get_mut(nth) {
-            Some(guess) if guess.title == self.title => {
-                self.guesses.clear();
-                self.is_guessed = true;
-            }
-            Some(guess) => guess.is_wrong = true,
-            None => {}
-        }
-    }
-}
-
-/// A candidate answer when the user guesses the bug.
-#[derive(Debug, Clone, PartialEq, Eq)]
+/// A possible answer to a [`Quiz`].
+#[derive(Debug, Clone, PartialEq)]
 pub struct Guess {
+    pub bug: String,
     /// The fault in the code.
     pub title: String,
-    /// The observable effect of this bug.
-    pub effect: String,
+    /// What the user would have seen with this bug.
+    pub sign: String,
     /// Whether the user picked this answer and it was wrong.
     pub is_wrong: bool,
 }
 
+/// The controls of the displayed bug demo.
+#[derive(Debug, Clone, PartialEq)]
+pub struct DemoView {
+    pub demo: Box<Demo>,
+    pub has_bug: bool,
+    pub quiz: Option<Quiz>,
+    /// Whether another schedule could violate the same invariant.
+    pub has_violation: bool,
+    pub is_searching: bool,
+}
+
+impl DemoView {
+    /// Returns `None` unless a bug demo is displayed.
+    pub fn new(page: &Page) -> Option<Self> {
+        let session = &page.session;
+        let Source::Bug { demo, has_bug } = session.source()? else {
+            return None;
+        };
+        Some(Self {
+            demo: demo.clone(),
+            has_bug: *has_bug,
+            quiz: page.bugs.quiz(session).cloned(),
+            has_violation: session.violation().is_some(),
+            is_searching: session.queries.is_pending(&Purpose::Schedule),
+        })
+    }
+}
+
+/// Whether the bug with this name has a demo.
+pub fn has_demo(bug: &str) -> bool {
+    BUG_DEMOS.contains(&bug)
+}
+
+/// The message that opens the demo of the bug with this name.
+pub fn open_demo(bug: &str) -> Msg {
+    PlayerMsg::Open(OtherRun::Bug { demo: Box::new(Demo::new(bug)), has_bug: true }).into()
+}
+
 impl Bugs {
+    fn quiz(&self, session: &Session) -> Option<&Quiz> {
+        let quiz = self.quiz.as_ref()?;
+        matches!(session.source()?, Source::Bug { demo, .. } if demo.bug == quiz.bug)
+            .then_some(quiz)
+    }
+
     /// Whether the user is still guessing the bug, in which case the UI must not reveal it.
-    #[must_use]
     pub fn is_guessing(&self, session: &Session) -> bool {
-        self.shown_bug
-            .as_ref()
-            .filter(|_| session.past.is_some())
-            .is_some_and(|bug| !bug.guesses.is_empty())
+        self.quiz(session).is_some_and(|quiz| !quiz.guesses.is_empty())
     }
 
     /// Whether the event feed line `what` would reveal the bug that the user is guessing.

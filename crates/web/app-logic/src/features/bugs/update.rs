@@ -1,29 +1,19 @@
-//! Handles runs that demonstrate an injected bug: alternative schedules and the `bug` URL
-//! parameter.
+//! Varies and compares the run that demonstrates an injected bug.
 
-use frames::TimelineItem;
-use protocol::{Goal, OtherRun, ReplayError, ReplayJob, ReplayResult};
-use types::{id::StoreId, time::VirtualTime};
+use protocol::{Compared, OtherRun, ReplayJob};
+use types::time::VirtualTime;
 
 use crate::{
-    Effect, Model,
     features::{
-        bugs::{Bugs, ShownBug},
-        inspector::Section,
-        side_panel::Tab,
+        bugs::{Bugs, Quiz, comparison::Comparison},
+        playback::PlayerMsg,
+        request::{Context, Request, Requests},
     },
-    model::{
-        intent::Intent,
-        navigation::{go_live, go_to, toggle_playback},
-        runs::{on_run_opened, open_run},
-    },
-    session::{
-        Phase, Session, notices::PageNotice, pending_actions::PendingSpeed, requests::Purpose,
-    },
+    run::{Source, queries::Purpose},
 };
 
 /// A user action on the run that demonstrates an injected bug.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq)]
 pub enum BugMsg {
     /// Runs the shown demo again with its bug toggled on or off.
     Switch,
@@ -37,319 +27,185 @@ pub enum BugMsg {
     OtherSchedule,
     /// Answers the quiz about which bug the shown run has, using the option at this index.
     Guess(usize),
+    /// Makes the demo that is being opened a quiz, or an ordinary demo for `None`.
+    SetQuiz(Option<Quiz>),
+    /// The replay worker has compared the two runs.
+    Compared(Box<Compared>),
+    /// Another run is displayed.
+    RunChanged,
 }
 
 impl Bugs {
-    pub(crate) fn update(&mut self, msg: BugMsg, session: &mut Session) -> Vec<Intent> {
-        match msg {
-            BugMsg::Switch => {
-                if let Some(bug) = &self.shown_bug {
-                    return vec![Intent::OpenBug(ShownBug {
-                        has_bug: !bug.has_bug,
-                        ..bug.clone()
-                    })];
+    pub(crate) fn update(&mut self, msg: BugMsg, context: &Context, requests: &mut Requests) {
+        let session = context.session;
+        match (msg, session.source()) {
+            (BugMsg::SetQuiz(quiz), _) => self.quiz = quiz,
+            (BugMsg::EndCompare, _) => self.comparison = None,
+            (BugMsg::RunChanged, _) => {
+                self.comparison = None;
+                if self.quiz(session).is_none() && !session.is_opening_run() {
+                    self.quiz = None;
                 }
             }
-            BugMsg::Compare => return self.request_comparison(session),
-            BugMsg::CompareAt(at) => {
+            (BugMsg::CompareAt(at), _) => {
                 if let Some(comparison) = &mut self.comparison {
                     comparison.seek_to(at);
                 }
             }
-            BugMsg::EndCompare => self.comparison = None,
-            BugMsg::OtherSchedule => return self.request_other_schedule(session),
-            BugMsg::Guess(index) => {
-                if let Some(bug) = &mut self.shown_bug {
-                    bug.guess(index);
+            (BugMsg::Guess(index), _) => self.guess(index),
+            (BugMsg::Switch, Some(Source::Bug { demo, has_bug })) => {
+                requests
+                    .push(PlayerMsg::Open(OtherRun::Bug { demo: demo.clone(), has_bug: !has_bug }));
+            }
+            (BugMsg::Compare, Some(Source::Bug { demo, .. })) => {
+                requests.push(Request::StopPlaying);
+                requests.push(Request::Job(
+                    Purpose::Compare,
+                    ReplayJob::Compare { demo: demo.clone() },
+                ));
+            }
+            (BugMsg::Compared(runs), Some(Source::Bug { .. })) => {
+                self.comparison = Some(Box::new(Comparison::new(*runs)))
+            }
+            (BugMsg::OtherSchedule, Some(Source::Bug { demo, .. })) => {
+                if let Some(violation) = session.violation()
+                    && !session.queries.is_pending(&Purpose::Schedule)
+                {
+                    let job = ReplayJob::OtherSchedule {
+                        demo: demo.clone(),
+                        invariant: violation.invariant,
+                    };
+                    requests.push(Request::StopPlaying);
+                    requests.push(Request::Job(Purpose::Schedule, job));
                 }
             }
-        }
-        Vec::new()
-    }
-
-    fn request_other_schedule(&self, session: &mut Session) -> Vec<Intent> {
-        let (Some(violation), Some(bug)) = (&session.violation, &self.shown_bug) else {
-            return Vec::new();
-        };
-        let invariant = violation.invariant;
-        let demo = bug.demo.clone();
-        if session.past.is_none() || is_searching_schedule(session) {
-            return Vec::new();
-        }
-        let job = ReplayJob::OtherSchedule { demo, invariant };
-        vec![Intent::Effect(session.request_job(Purpose::Schedule, job))]
-    }
-
-    fn request_comparison(&self, session: &mut Session) -> Vec<Intent> {
-        let Some(demo) = self.shown_bug.as_ref().map(|bug| bug.demo.clone()) else {
-            return Vec::new();
-        };
-        // Stop playback, which would otherwise continue behind the comparison.
-        if let Some(past) = &mut session.past {
-            past.played_ms = None;
-        }
-        vec![Intent::Effect(session.request_job(Purpose::Compare, ReplayJob::Compare { demo }))]
-    }
-}
-
-/// Whether a search for another schedule is in progress.
-#[must_use]
-pub fn is_searching_schedule(session: &Session) -> bool {
-    session.requests.is_pending(&Purpose::Schedule)
-}
-
-/// Replaces the shown run with the schedule that was found.
-pub(crate) fn on_schedule_found(
-    model: &mut Model,
-    result: Result<ReplayResult, ReplayError>,
-    real_ms: f64,
-) -> Vec<Effect> {
-    // The user may have closed the run in the meantime.
-    let shown = model.session.past.as_ref().filter(|past| past.is_recording());
-    let (Some(resumes), Some(bug)) = (shown.map(|past| past.resumes), &mut model.bugs.shown_bug)
-    else {
-        return Vec::new();
-    };
-    match result {
-        Ok(result) => {
-            if let Some(demo) = &result.demo {
-                bug.demo = demo.clone();
+            // The user has closed the demo in the meantime.
+            (BugMsg::Switch | BugMsg::Compare | BugMsg::Compared(_) | BugMsg::OtherSchedule, _) => {
             }
-            // Discard the effects: the replay worker already has the new run, and the cluster
-            // must stay paused.
-            drop(go_live(model));
-            model.session.requests.pending_speed = PendingSpeed::default();
-            let effects = on_run_opened(model, Ok(result), real_ms);
-            if let Some(past) = &mut model.session.past {
-                past.resumes = resumes;
-            }
-            effects
-        }
-        Err(error) => {
-            model.session.notify(PageNotice::NoMoment(error));
-            Vec::new()
         }
     }
-}
 
-/// Opens the run for the bug named in the URL, once the symptom finder has provided its steps.
-pub(crate) fn open_bug_from_url(model: &mut Model) -> Vec<Effect> {
-    let demo = model.finder.expanded_demo();
-    let Some(demo) = demo.filter(|demo| model.session.setup.bug.as_ref() == Some(&demo.bug)) else {
-        return Vec::new();
-    };
-    let has_bug = true;
-    let run = OtherRun::Bug { demo, has_bug };
-    if model.session.phase == Phase::Open && model.session.frame.is_some() {
-        return open_run(model, run);
+    /// Reveals the bug if the guess is right, and marks the guess as wrong otherwise.
+    fn guess(&mut self, index: usize) {
+        let Some(quiz) = &mut self.quiz else {
+            return;
+        };
+        match quiz.guesses.get_mut(index) {
+            Some(guess) if guess.bug == quiz.bug => quiz.guesses.clear(),
+            Some(guess) => guess.is_wrong = true,
+            None => {}
+        }
     }
-    model.session.setup.run = Some(run);
-    Vec::new()
-}
-
-/// Starts playing the run that demonstrates `bug`. If the run was opened from a link, seeks to
-/// just before the last action instead, so that the user can watch its consequences.
-pub(crate) fn start_bug_run(
-    model: &mut Model,
-    bug: &ShownBug,
-    actions: &[TimelineItem],
-    real_ms: f64,
-) -> Vec<Effect> {
-    select_affected_store_and_panel(model, bug);
-    let last = actions.iter().rev().find_map(|action| match action {
-        TimelineItem::Act { at, .. } => Some(at.prev()),
-        TimelineItem::Fact(_) => None,
-    });
-    match last.filter(|_| bug.is_linked) {
-        Some(before) => go_to(model, Goal::Time(before)),
-        None => toggle_playback(model, real_ms),
-    }
-}
-
-/// Selects the store on which the effect of the bug will be visible, and opens the panel that
-/// shows it.
-fn select_affected_store_and_panel(model: &mut Model, bug: &ShownBug) {
-    let Some(store) = affected_store(&model.session, bug) else {
-        return;
-    };
-    model.stage.selected = Some(store);
-    let (tab, section) = match bug.demo.panel.as_str() {
-        "client" => (Tab::Client, None),
-        "storage" => (Tab::Disk, None),
-        "log" => (Tab::Logs, None),
-        "raft" => (Tab::Store, Some(Section::Raft)),
-        "store" => (Tab::Store, Some(Section::Regions)),
-        _ => return,
-    };
-    model.side_panel.open(tab);
-    model.inspector.sections.extend(section);
-    model.inspector.refresh();
-}
-
-/// The store on which the effect of `bug` is visible: the one that violated an invariant, or
-/// else the one that the demo specifies.
-#[must_use]
-pub fn affected_store(session: &Session, bug: &ShownBug) -> Option<StoreId> {
-    let store = match &session.violation {
-        Some(violation) => violation.store,
-        None => StoreId::new(bug.demo.store),
-    };
-    session.cluster().store(store).map(|store| store.id)
 }
 
 #[cfg(test)]
 mod tests {
-    use frames::action::Action;
-    use protocol::{FromConductor, Run, ToConductor};
-    use symptoms::{Demo, Library};
+    use protocol::{BUG_DEMOS, Demo, FromConductor, ReplayError, ReplayResult, Run, ToConductor};
     use types::{
         id::{RegionId, StoreId},
         raft::{LogIndex, Term},
-        time::VirtualTime,
         verdict::{Invariant, Moment, Violation},
     };
 
     use super::*;
     use crate::{
-        Event, Msg,
-        features::{
-            bugs::BugMsg,
-            playback::PastMsg,
-            settings::appearance::{Lang, Theme},
-        },
+        Event, Model, Overlay,
+        features::bugs::DemoView,
         fixtures::frame,
-        model::lifecycle::initial_effects,
-        session::setup::Setup,
+        testing::{
+            answer, dispatch, open_page_at_url, page_at_url, receive, receive_frame,
+            receive_opened, recorded_run, request_id, sent, shown_time,
+        },
     };
 
-    const BUG_NAME: &str = "snapshot_keeps_stale_log";
-
-    fn receive(model: &mut Model, message: FromConductor) -> Vec<ToConductor> {
-        sent_messages(model.update(Event::Conductor(Box::new(message)), 0.0))
-    }
-
-    fn sent_messages(effects: Vec<Effect>) -> Vec<ToConductor> {
-        let sent = effects.into_iter().filter_map(|effect| match effect {
-            Effect::Send(message) => Some(*message),
-            _ => None,
-        });
-        sent.collect()
-    }
-
-    /// A run from 1,000 to 901,000 µs that has one action at 500,000 µs and violates an invariant.
-    fn bug_run_result(demo: Demo) -> ReplayResult {
-        let frames = vec![frame(1_000), frame(901_000)];
-        let (event, at) = (frames[1].event, frames[1].now);
+    /// A run that violates an invariant.
+    fn bug_run(demo: Demo) -> ReplayResult {
+        let violation = Violation {
+            invariant: Invariant::LogMatching,
+            store: StoreId::new(1),
+            region: RegionId::new(1),
+            term: Term::new(6),
+            index: LogIndex::new(7),
+            moment: Moment::default(),
+            message: String::new(),
+            trace: Vec::new(),
+        };
         ReplayResult {
-            violation: Some(Box::new(Violation {
-                invariant: Invariant::LogMatching,
-                store: StoreId::new(1),
-                region: RegionId::new(1),
-                term: Term::new(6),
-                index: LogIndex::new(7),
-                moment: Moment { event, at },
-                message: String::new(),
-                trace: Vec::new(),
-            })),
+            violation: Some(Box::new(violation)),
             demo: Some(Box::new(demo)),
-            frames,
-            happenings: vec![TimelineItem::Act {
-                at: VirtualTime::new(500_000),
-                event,
-                action: Action::Heal,
-            }],
-            ..ReplayResult::default()
+            ..recorded_run()
         }
     }
 
-    /// Opens a page whose URL names a bug. Returns the page, the id of the request for the bug's
-    /// run, and the demo.
-    fn page_with_bug_link() -> (Model, protocol::RequestId, Demo) {
-        let setup = Setup::from_pairs([("bug".to_owned(), BUG_NAME.to_owned())]);
-        let mut model = Model::new(setup, Theme::Auto, Lang::En);
-        let effects = initial_effects(&mut model);
-        let question = effects.iter().find_map(|effect| match effect {
-            Effect::Finder(question) => Some(question),
-            _ => None,
-        });
-        let library = Library::read().expect("valid library");
-        let answer = library.answer(question.expect("finder should be queried"));
-        // The cluster is not open yet.
-        assert_eq!(model.update(Event::Finder(Ok(answer)), 0.0), []);
-        model.session.phase = Phase::Open;
-        let frame = FromConductor::Frame(Box::new(frame(9_000)));
-        match &receive(&mut model, frame)[..] {
-            [ToConductor::Watch { id, run: OtherRun::Bug { demo, has_bug: true } }] => {
-                assert_eq!(demo.bug, BUG_NAME);
-                (model, *id, (**demo).clone())
-            }
-            other => panic!("{other:?}"),
-        }
+    /// A page that shows the demo which its URL names.
+    fn page_with_demo() -> Model {
+        let demo = Demo::new(BUG_DEMOS[0]);
+        let mut model = page_at_url(&format!("bug={}", demo.bug));
+        receive_opened(&mut model);
+        let effects = receive_frame(&mut model, frame(9_000));
+        let expected = OtherRun::Bug { demo: Box::new(demo.clone()), has_bug: true };
+        assert!(
+            matches!(&sent(&effects)[..], [ToConductor::Watch { run, .. }] if *run == expected)
+        );
+        answer(&mut model, &effects, bug_run(demo));
+        model
+    }
+
+    fn view(model: &Model) -> DemoView {
+        DemoView::new(model).expect("a demo is shown")
     }
 
     #[test]
-    fn bug_link_opens_just_before_last_action() {
-        let (mut model, id, demo) = page_with_bug_link();
-        let result = Ok(bug_run_result(demo));
-        let sent = receive(&mut model, FromConductor::Replay { id, result });
-        let seeks = sent.iter().any(|message| match message {
-            ToConductor::Replay { job: ReplayJob::Go { to, .. }, .. } => {
-                *to == Goal::Time(VirtualTime::new(499_999))
-            }
-            _ => false,
-        });
-        assert!(seeks, "{sent:?}");
-        assert!(!model.session.is_playing_recording());
+    fn bug_link_opens_its_demo_paused() {
+        let model = page_with_demo();
+        assert!(view(&model).has_bug && !model.session.is_playing());
     }
 
     #[test]
-    fn bug_run_selects_affected_store_and_panel() {
-        let (mut model, id, demo) = page_with_bug_link();
-        let bug = model.bugs.shown_bug.as_mut().expect("a run was opened");
-        (bug.demo.store, bug.demo.panel) = (2, "client".to_owned());
-        let violation = None;
-        let result = Ok(ReplayResult { violation, ..bug_run_result(demo) });
-        receive(&mut model, FromConductor::Replay { id, result });
-        assert_eq!(model.stage.selected, Some(StoreId::new(2)));
-        assert_eq!(model.side_panel.tab, Some(Tab::Client));
+    fn link_to_bug_without_demo_opens_the_finder() {
+        let model = open_page_at_url("bug=no_such_bug", frame(9_000));
+        assert_eq!(model.overlay, Some(Overlay::Finder));
+        assert!(!model.session.is_opening_run());
     }
 
     #[test]
     fn found_schedule_replaces_shown_bug_run() {
-        let (mut model, id, demo) = page_with_bug_link();
-        let result = Ok(bug_run_result(demo.clone()));
-        receive(&mut model, FromConductor::Replay { id, result });
-        let search = Event::Msg(Msg::Bug(BugMsg::OtherSchedule));
-        let requests = sent_messages(model.update(search.clone(), 0.0));
-        let [ToConductor::Replay { id, .. }] = requests[..] else {
-            panic!("{requests:?}");
-        };
-        assert_eq!(model.update(search.clone(), 0.0), [], "one search at a time");
-        let result = Ok(bug_run_result(Demo { seed: 7, ..demo }));
-        let sent = receive(&mut model, FromConductor::Replay { id, result });
-        assert!(!sent.contains(&ToConductor::EndWatch), "{sent:?}");
-        assert_eq!(model.bugs.shown_bug.as_ref().map(|bug| bug.demo.seed), Some(7));
+        let mut model = page_with_demo();
+        let search = dispatch(&mut model, BugMsg::OtherSchedule);
+        assert_eq!(dispatch(&mut model, BugMsg::OtherSchedule), [], "one search at a time");
+        let found = Demo { seed: Some(7), ..Demo::new(BUG_DEMOS[0]) };
+        let effects = answer(&mut model, &search, bug_run(found));
+        assert!(!sent(&effects).contains(&ToConductor::EndWatch), "{effects:?}");
+        assert_eq!(view(&model).demo.seed, Some(7));
         assert!(!model.session.is_running());
-        let closed = self::sent_messages(model.update(Event::Msg(Msg::Past(PastMsg::GoLive)), 0.0));
-        let expected = [ToConductor::EndWatch, ToConductor::Run(Run::Play)];
-        assert_eq!(closed, expected);
-        let now = model.session.frame.as_ref().map(|frame| frame.now.get());
-        assert_eq!(now, Some(9_000));
-        assert_eq!(model.update(search, 0.0), [], "no run is open");
+        let closed = sent(&dispatch(&mut model, PlayerMsg::GoHome));
+        assert_eq!(closed, [ToConductor::EndWatch, ToConductor::Run(Run::Play)]);
+        assert_eq!(shown_time(&model), 9_000);
+        assert_eq!(dispatch(&mut model, BugMsg::OtherSchedule), [], "no run is open");
     }
 
     #[test]
     fn failed_schedule_search_keeps_run_and_notifies() {
-        let (mut model, id, demo) = page_with_bug_link();
-        receive(&mut model, FromConductor::Replay { id, result: Ok(bug_run_result(demo)) });
-        let search = Event::Msg(Msg::Bug(BugMsg::OtherSchedule));
-        let requests = sent_messages(model.update(search, 0.0));
-        let [ToConductor::Replay { id, .. }] = requests[..] else {
-            panic!("{requests:?}");
-        };
-        let result = Err(ReplayError::NoSchedule);
-        receive(&mut model, FromConductor::Replay { id, result });
-        assert!(model.session.past.is_some());
+        let mut model = page_with_demo();
+        let id = request_id(&dispatch(&mut model, BugMsg::OtherSchedule));
+        receive(&mut model, FromConductor::Replay { id, result: Err(ReplayError::NoSchedule) });
+        assert!(model.session.shows_recording());
         assert_eq!(model.session.notices.len(), 1);
+    }
+
+    #[test]
+    fn playback_does_not_close_comparison() {
+        let mut model = page_with_demo();
+        dispatch(&mut model, PlayerMsg::PlayOrPause);
+        let effects = dispatch(&mut model, BugMsg::Compare);
+        let compared =
+            Compared { runs: [vec![frame(1_000)], vec![frame(1_000)]], difference: None };
+        answer(
+            &mut model,
+            &effects,
+            ReplayResult { compared: Some(compared.into()), ..ReplayResult::default() },
+        );
+        model.update(Event::AdvancePlayback, 100.0);
+        assert!(model.bugs.comparison.is_some());
     }
 }

@@ -13,7 +13,6 @@ mod read;
 mod region_event;
 mod report;
 mod result;
-mod scenario;
 mod scheduler;
 mod snapshot;
 #[cfg(test)]
@@ -23,7 +22,7 @@ mod write;
 use frames::{WhyTopic, steps::Subject};
 use types::id::StoreId;
 
-pub use self::{fit::TextArea, scenario::has_authored_text};
+pub use self::{fit::TextArea, narrate::has_authored_text};
 use crate::text::{Message, variants::store_message};
 
 /// How long an event is news, in virtual microseconds.

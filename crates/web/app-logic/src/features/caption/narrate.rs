@@ -1,22 +1,23 @@
 //! Chooses between the caption of the displayed frame and the texts that replace it.
 
-use super::{Caption, Offer, Tone, scenario};
+use super::{Caption, Offer, Tone};
 use crate::{
-    Model,
-    features::{checks::verdicts::invariant_key, steps},
+    Page,
+    features::{challenges::shows_challenge, checks::verdicts::invariant_key},
+    run::StageText,
     text::Message,
 };
 
 impl Caption {
-    /// Describes a violation, the current step, or else the displayed frame.
+    /// Describes a violation, the current stage, or else the displayed frame.
     #[must_use]
-    pub fn narrate(model: &Model) -> Self {
-        let session = &model.session;
-        let Some(frame) = session.frame.as_deref() else {
+    pub fn narrate(page: &Page) -> Self {
+        let session = &page.session;
+        let Some(frame) = session.frame() else {
             return Self::new(Message::new("caption-starting"));
         };
         if let Some(violation) = session.pausing_violation()
-            && !model.bugs.is_guessing(session)
+            && !page.bugs.is_guessing(session)
         {
             let name = Message::new(invariant_key(violation.invariant));
             return Self {
@@ -26,19 +27,51 @@ impl Caption {
                     .detail(Message::new("banner-stopped-more"))
             };
         }
-        if let Some(step) = model.steps.shown_step(session) {
-            return Self::new(steps::title(step)).details(steps::describe_step(step).note);
-        }
-
+        // A demo's captions would give away the answer to the quiz.
+        let stage = session.stage_text().filter(|_| !page.bugs.is_guessing(session));
         let mut caption = Self::of_frame(frame, session.is_running());
-        let authored = scenario::authored_text(model);
-        if !authored.is_empty() {
-            caption.details = authored;
+        match stage {
+            Some(StageText::Step { title, note }) => return Self::new(title).details(note),
+            Some(StageText::Authored { label, caption }) => {
+                return Self::authored(label.as_deref(), page.appearance.text(&caption));
+            }
+            None => {}
         }
-        // Lessons and exercises crash majorities on purpose, and ask what happens next.
-        if session.setup.lesson.is_some() || session.setup.embed || session.is_read_only() {
+        // An embedded challenge has no panel for its task.
+        if let Some(goal) = session.setup.options.goal.clone().filter(|_| !shows_challenge(page)) {
+            let task = session.startup.file.as_ref().and_then(|file| file.caption.as_ref());
+            caption.details = vec![match task {
+                Some(task) => {
+                    Message::new("caption-authored").with("text", page.appearance.text(task))
+                }
+                None => Message::new("challenge-raw-goal").with("goal", goal),
+            }];
+        }
+        // Lessons and challenges crash majorities on purpose, and ask what happens next.
+        if session.setup.lesson.is_some()
+            || session.is_challenge()
+            || session.setup.embed
+            || !session.can_act()
+        {
             caption.offer.take_if(|offer| matches!(offer, Offer::Restart(_) | Offer::Heal));
         }
         caption
     }
+
+    /// The author's first sentence is the title.
+    fn authored(label: Option<&str>, text: &str) -> Self {
+        let end = [". ", "。"].iter().filter_map(|stop| Some(text.find(stop)? + stop.len())).min();
+        let (first, rest) = text.split_at(end.unwrap_or(text.len()));
+        let title = match label {
+            Some(label) => format!("({label}) {}", first.trim_end()),
+            None => first.trim_end().to_owned(),
+        };
+        let sentence = |text: &str| Message::new("caption-authored").with("text", text);
+        Self::new(sentence(&title)).details((!rest.is_empty()).then(|| sentence(rest)))
+    }
+}
+
+/// Whether the displayed run has an author's text at any moment. Such text needs more space.
+pub fn has_authored_text(page: &Page) -> bool {
+    page.session.has_authored_stages() || page.session.is_challenge() && !shows_challenge(page)
 }

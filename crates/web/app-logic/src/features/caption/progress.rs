@@ -1,8 +1,6 @@
 //! The phases of an administrative request that is in progress.
 
-use frames::{
-    EntrySummary, OperationState, RegionFrame, SchedulerCommandKind, StoreFrame, action::Action,
-};
+use frames::{EntrySummary, OperationState, SchedulerCommandKind, StoreFrame, action::Action};
 use types::{
     id::StoreId,
     raft::LogIndex,
@@ -132,8 +130,8 @@ impl Report<'_> {
         let has_open_write = self.frame.operations.iter().any(|operation| {
             operation.state == OperationState::Open && operation.command.is_write()
         });
-        let epoch = |entry: &RegionFrame| entry.region.epoch;
-        let has_changed = self.region().map(epoch) != self.before().region.as_ref().map(epoch);
+
+        let has_changed = self.region().map(|entry| &entry.region) != self.before().region.as_ref();
         match self.action() {
             Action::Admin { store, request } => match request.command {
                 AdminCommand::CompactLog { .. } if has_open_write => {

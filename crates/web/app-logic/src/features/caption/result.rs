@@ -1,14 +1,14 @@
 //! The sentences that state what the latest action has changed.
 
 use frames::{
-    ProcessStatus, RegionEventKind, RegionFrame,
+    ProcessStatus, RegionEventKind,
     action::{Action, MessageAction},
 };
 use types::{
     admin::AdminState,
-    id::{RegionId, StoreId},
+    id::{PeerId, RegionId, StoreId},
     scheduler::{OperatorRequest, OperatorStep},
-    store::AdminCommand,
+    store::{AdminCommand, Region},
 };
 
 use super::{
@@ -136,7 +136,7 @@ impl Report<'_> {
         let AdminCommand::SendSnapshot { to } = request.command else {
             return None;
         };
-        Some(self.before().region.as_ref()?.region.peer(to)?.store)
+        Some(self.before().region.as_ref()?.peer(to)?.store)
     }
 
     fn describe_compaction(self, store: StoreId) -> Option<Caption> {
@@ -195,8 +195,9 @@ impl Report<'_> {
     }
 
     fn describe_voters(self) -> Option<Caption> {
-        let old = voters(self.before().region.as_ref()?);
-        let new = voters(self.region()?);
+        let old = voters(self.before().region.as_ref()?, &self.before().learners);
+        let current = self.region()?;
+        let new = voters(&current.region, &current.learners);
         let added: Vec<_> = new.iter().filter(|store| !old.contains(store)).collect();
         let removed: Vec<_> = old.iter().filter(|store| !new.contains(store)).collect();
         let title = match (&added[..], &removed[..]) {
@@ -219,12 +220,11 @@ impl Report<'_> {
     }
 }
 
-pub(super) fn voters(entry: &RegionFrame) -> Vec<StoreId> {
-    let mut stores: Vec<StoreId> = entry
-        .region
+pub(super) fn voters(region: &Region, learners: &[PeerId]) -> Vec<StoreId> {
+    let mut stores: Vec<StoreId> = region
         .peers
         .iter()
-        .filter(|peer| !entry.learners.contains(&peer.id))
+        .filter(|peer| !learners.contains(&peer.id))
         .map(|peer| peer.store)
         .collect();
     stores.sort();

@@ -84,7 +84,7 @@ impl Move<'_> {
             return None;
         }
         let replicas = self.region.region.peers.len() as u64 + u64::from(!is_member);
-        let is_voter = voters(self.region).contains(&store);
+        let is_voter = voters(&self.region.region, &self.region.learners).contains(&store);
         let title = if replicas > self.frame.settings.scheduler_options().max_replicas {
             self.on("caption-scheduler-moving-to", store)
         } else if is_voter {

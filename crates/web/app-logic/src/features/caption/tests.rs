@@ -2,16 +2,24 @@
 
 use frames::{
     ActionReport, BeforeAction, Frame, LoggedOperation, Members, OperationFrame, OperationState,
-    ProcessStatus, recovery::Outage,
+    ProcessStatus,
+    action::{Action, AdminOperation},
+    recovery::Outage,
 };
 use types::{
-    id::{OperationId, StoreId},
+    admin::{AdminError, AdminId, AdminState},
+    id::{OperationId, RegionId, StoreId},
     raft::{LogIndex, LogPosition, Role, Term},
-    store::{Command, CommandResult},
+    recovery::RecoveryPlan,
+    scheduler::OperatorStep,
+    store::{AdminCommand, AdminRequest, Command, CommandResult},
 };
 
 use super::{Caption, Offer};
-use crate::{fixtures::frame, text::english};
+use crate::{
+    fixtures::{frame, frame_with_data},
+    text::{Message, english},
+};
 
 fn stores(ids: &[u64]) -> Vec<StoreId> {
     ids.iter().copied().map(StoreId::new).collect()
@@ -181,4 +189,58 @@ fn partition_without_majority_offers_heal() {
     let mut frame = frame(1_000);
     frame.cut = vec![stores(&[1, 2]), stores(&[3, 4]), stores(&[5])];
     assert_eq!(Caption::of_frame(&frame, true).offer, Some(Offer::Heal));
+}
+
+/// A frame with one region, whose latest action is a request to S2 in this state.
+fn frame_with_request(command: AdminCommand, state: AdminState) -> Frame {
+    let mut frame = frame_with_data(&[], &[]);
+    let id = AdminId::new(1);
+    let request = AdminRequest { region: frame.region.id, command };
+    let action = Action::Admin { store: StoreId::new(2), request };
+    frame.admin.push(AdminOperation { id, action: action.clone(), state, updated_at: frame.now });
+    frame.latest_action = Some(ActionReport {
+        action,
+        at: frame.now,
+        region: frame.region.id,
+        request: Some(id),
+        operation: None,
+        before: BeforeAction { region: Some(frame.region.clone()), ..BeforeAction::default() },
+        other_elections: Vec::new(),
+    });
+    frame
+}
+
+#[test]
+fn merge_reports_its_failure_or_the_range_of_its_target() {
+    let target = RegionId::new(2);
+    let merge =
+        |state| frame_with_request(AdminCommand::Step(OperatorStep::Merge { target }), state);
+    let failed = narrate(&merge(AdminState::Failed(AdminError::TimedOut)));
+    assert!(failed.contains("timed out") && !failed.contains("merged"), "{failed}");
+    let mut frame = merge(AdminState::Done);
+    frame.region.id = target;
+    frame.regions[0].region.id = target;
+    assert_starts_with(&frame, "R1 merged into R2.");
+    assert!(narrate(&frame).contains("all keys"), "{}", narrate(&frame));
+}
+
+#[test]
+fn recovery_names_the_remaining_voters() {
+    let plan = RecoveryPlan { source: frame(0).region, regions: Vec::new() };
+    let mut frame = frame_with_request(AdminCommand::Recover(Box::new(plan)), AdminState::Done);
+    frame.latest_action.as_mut().expect("an action").action =
+        Action::Recover { region: frame.region.id };
+    frame.regions[0].region.peers.truncate(1);
+    let voters = Message::new("caption-voters")
+        .with("region", "R1")
+        .with("new", "S1")
+        .with("quorum", 1_usize);
+    assert!(narrate(&frame).contains(&english().translate(&voters)), "{}", narrate(&frame));
+}
+
+#[test]
+fn election_that_misses_the_leader_reports_the_votes_it_needs() {
+    let mut frame = frame_with_request(AdminCommand::Campaign, AdminState::Done);
+    frame.stores[1].role = Role::Candidate;
+    assert!(narrate(&frame).contains("votes"), "{}", narrate(&frame));
 }

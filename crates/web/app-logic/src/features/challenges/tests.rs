@@ -1,13 +1,19 @@
 use std::rc::Rc;
 
 use protocol::{
-    FromConductor, ReplayResult, ToConductor,
-    lesson::{FromLesson, GoalResult, Text},
+    FromConductor, ReplayResult, Run, ToConductor,
+    lesson::{Challenge, CorrectRun, FromLesson, GoalResult, Text},
     scenario::ScenarioFile,
 };
 
 use super::*;
-use crate::{Event, Msg, commands::tests::open_page, fixtures::frame};
+use crate::{
+    Event, Model, Msg,
+    commands::tests::open_page,
+    fixtures::frame,
+    model::tests::receive_violation,
+    testing::{sent, sent_runs},
+};
 
 const GOAL: &str = "leads(S1); leads(S2)";
 
@@ -25,10 +31,10 @@ fn page_with_challenge() -> Model {
         caption: None,
         goal: Some(GOAL.to_owned()),
         challenge: Some(Challenge {
-            rule: text("One vote"),
+            rule: Some(text("One vote")),
             progress: vec![text("S1 leads"), text("S2 leads")],
             hints: vec![text("first"), text("second")],
-            explanation: text("Majorities overlap"),
+            explanation: Some(text("Majorities overlap")),
         }),
         allowed: None,
         script: None,
@@ -42,16 +48,6 @@ fn view(model: &Model) -> ChallengeView {
 
 fn marks(model: &Model) -> Vec<bool> {
     view(model).milestones.iter().map(|milestone| milestone.is_met).collect()
-}
-
-fn sent(effects: Vec<Effect>) -> Vec<ToConductor> {
-    effects
-        .into_iter()
-        .filter_map(|effect| match effect {
-            Effect::Send(message) => Some(*message),
-            _ => None,
-        })
-        .collect()
 }
 
 #[test]
@@ -68,24 +64,24 @@ fn challenge_runs_past_violations_until_goal() {
     let mut model = page_with_challenge();
     model.update(Event::Lesson(FromLesson::Progress(vec![1])), 0.0);
     assert_eq!(marks(&model), [false, true]);
-    assert_eq!(sent(continue_after_violation(&mut model.session)), [ToConductor::Run(Run::Play)]);
+    assert_eq!(sent_runs(&receive_violation(&mut model)), [Run::Play]);
 
     let effects = model.update(Event::Lesson(FromLesson::Goal(GoalResult::Reached)), 0.0);
-    assert!(sent(effects).contains(&ToConductor::Run(Run::Pause)));
+    assert!(sent(&effects).contains(&ToConductor::Run(Run::Pause)));
     assert_eq!(marks(&model), [true, true]);
-    assert_eq!(continue_after_violation(&mut model.session), []);
+    assert_eq!(sent_runs(&receive_violation(&mut model)), []);
 }
 
 #[test]
 fn replay_shows_own_moves_without_bug() {
     let mut model = page_with_challenge();
     let effects = model.update(Event::Msg(Msg::Challenge(ChallengeMsg::Replay)), 0.0);
-    let [ToConductor::Replay { id, .. }] = sent(effects)[..] else {
+    let [ToConductor::Replay { id, .. }] = sent(&effects)[..] else {
         panic!("the recording was not requested");
     };
     let mut respond = |id, result| {
         let message = FromConductor::Replay { id, result: Ok(result) };
-        sent(model.update(Event::Conductor(Box::new(message)), 0.0))
+        sent(&model.update(Event::Conductor(Box::new(message)), 0.0))
     };
     let opened = respond(id, ReplayResult { link: vec![7], ..ReplayResult::default() });
     let [ToConductor::Watch { id, run }] = &opened[..] else {
@@ -103,8 +99,13 @@ fn replay_shows_own_moves_without_bug() {
 }
 
 #[test]
-fn goal_in_url_makes_challenge_a_plain_exercise() {
+fn goal_in_url_replaces_the_texts_about_the_files_goal() {
     let mut model = page_with_challenge();
     model.session.setup.options.goal = Some("down(S1)".to_owned());
-    assert!(!shows_challenge(&model));
+    let view = view(&model);
+    assert_eq!((view.rule, view.explanation, view.hints_left), (None, None, 0));
+    assert_eq!(
+        view.milestones,
+        [Milestone { text: Text::untranslated("`down(S1)`"), is_met: false }]
+    );
 }

@@ -4,15 +4,16 @@ use frames::permission::Permission;
 use protocol::lesson::Text;
 use types::id::StoreId;
 
-use super::{challenge_url, file_address, open_challenge};
-use crate::Model;
+use super::{challenge_url, file_address};
+use crate::{Page, run::Source};
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ChallengeView {
     pub title: Text,
-    pub rule: Text,
+    /// The rule that the injected bug removes, if there is such a bug.
+    pub rule: Option<Text>,
     pub task: Option<Text>,
-    pub explanation: Text,
+    pub explanation: Option<Text>,
     pub state: ChallengeState,
     pub milestones: Vec<Milestone>,
     /// The hints that the user has asked for.
@@ -28,6 +29,8 @@ pub struct ChallengeView {
 pub enum ChallengeState {
     Playing,
     Won,
+    /// A condition that must always hold was violated.
+    Lost,
     /// The user's moves are shown on correct Raft.
     Replaying {
         /// Whether they end without a violation and short of the goal.
@@ -46,44 +49,56 @@ pub struct Milestone {
 
 impl ChallengeView {
     /// Returns `None` if no challenge is open.
-    #[must_use]
-    pub fn new(model: &Model) -> Option<Self> {
-        let Model { session, attempt, .. } = model;
-        let challenge = open_challenge(session)?;
+    pub fn new(page: &Page) -> Option<Self> {
+        let Page { session, attempt, .. } = page;
+        let goal = session.setup.options.goal.as_ref()?;
         let file = session.startup.file.as_ref()?;
-        let correct_run = attempt.correct_run.as_ref().filter(|_| session.shows_recording());
-        let state = match correct_run {
-            Some(run) => ChallengeState::Replaying {
-                is_harmless: run.passes_checks
-                    && run.met_conditions.len() < challenge.progress.len(),
+        // The texts describe the file's goal, which the URL can replace.
+        let texts = file.challenge.as_ref().filter(|_| file.goal.as_ref() == Some(goal));
+        let conditions = match texts {
+            Some(texts) if !texts.progress.is_empty() => texts.progress.clone(),
+            _ => goal
+                .split(';')
+                .map(|part| Text::untranslated(&format!("`{}`", part.trim())))
+                .collect(),
+        };
+        let hints = texts.map_or(&[][..], |texts| &texts.hints);
+        let correct_run = match session.source() {
+            Some(Source::WithoutBug(run)) => run.as_deref(),
+            _ => None,
+        };
+        let state = match (correct_run, session.startup.is_reached) {
+            (Some(run), _) => ChallengeState::Replaying {
+                is_harmless: run.passes_checks && run.met_conditions.len() < conditions.len(),
                 skipped_moves: run.skipped_moves,
             },
-            None if session.startup.is_reached == Some(true) => ChallengeState::Won,
-            None => ChallengeState::Playing,
+            (None, Some(true)) => ChallengeState::Won,
+            (None, Some(false)) => ChallengeState::Lost,
+            (None, None) => ChallengeState::Playing,
         };
         let met_conditions = correct_run.map_or(&attempt.met_conditions, |run| &run.met_conditions);
-        let milestones = challenge.progress.iter().enumerate().map(|(position, text)| Milestone {
-            text: text.clone(),
+        let milestones = conditions.into_iter().enumerate().map(|(position, text)| Milestone {
+            text,
             is_met: state == ChallengeState::Won || met_conditions.contains(&position),
         });
         let may_campaign = session.setup.options.allows(Permission::Campaign);
         Some(Self {
             title: file.title.clone(),
-            rule: challenge.rule.clone(),
+            rule: texts.and_then(|texts| texts.rule.clone()),
             task: file.caption.clone(),
-            explanation: challenge.explanation.clone(),
+            explanation: texts.and_then(|texts| texts.explanation.clone()),
             state,
             milestones: milestones.collect(),
-            hints: challenge.hints.iter().take(attempt.hints).cloned().collect(),
-            hints_left: challenge.hints.len().saturating_sub(attempt.hints),
-            candidates: if may_campaign { model.cluster().stores() } else { Vec::new() },
-            next_url: file.address.as_deref().and_then(|address| next_url(model, address)),
+            hints: hints.iter().take(attempt.hints).cloned().collect(),
+            hints_left: hints.len().saturating_sub(attempt.hints),
+            candidates: if may_campaign { page.cluster().stores() } else { Vec::new() },
+            next_url: file.address.as_deref().and_then(|address| next_url(page, address)),
         })
     }
 }
 
-fn next_url(model: &Model, address: &str) -> Option<String> {
-    let challenges = &model.lessons.index.as_ref()?.challenges;
+fn next_url(page: &Page, address: &str) -> Option<String> {
+    let challenges = &page.lessons.index.as_ref()?.challenges;
     let next = challenges.iter().skip_while(|entry| file_address(&entry.id) != address).nth(1)?;
-    Some(challenge_url(&model.session.setup, &next.id))
+    Some(challenge_url(&page.session.setup, &next.id))
 }

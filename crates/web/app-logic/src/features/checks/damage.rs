@@ -12,13 +12,11 @@ use types::{
 };
 
 use super::verdicts::invariant_key;
-use crate::{
-    features::bugs::injected_bugs,
-    text::{
-        Arg, Message,
-        format::{display_bytes, elide_middle, join_stores},
-        variants::command_text,
-    },
+use crate::text::{
+    Arg, Message,
+    format::{display_bytes, elide_middle, join_stores},
+    injected_bugs,
+    variants::command_text,
 };
 
 const MAX_COMMAND_CHARS: usize = 48;

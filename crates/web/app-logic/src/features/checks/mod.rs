@@ -10,7 +10,7 @@ use std::rc::Rc;
 
 use frames::Frame;
 
-use crate::Model;
+use crate::Page;
 
 pub use self::{
     damage::{IncidentView, RecoveryView, WriteList},
@@ -20,8 +20,8 @@ pub use self::{
 
 /// Whether the *Checks* tab has more to say than that all checks pass.
 #[must_use]
-pub fn has_report(model: &Model) -> bool {
-    Status::new(model).is_some_and(|status| status.severity != Severity::Pass)
+pub fn has_report(page: &Page) -> bool {
+    Status::new(page).is_some_and(|status| status.severity != Severity::Pass)
 }
 
 /// Whether `frame` has a recovery or a non-linearizable operation that the `previous` frame lacks.
@@ -39,11 +39,11 @@ pub(crate) fn has_new_finding(previous: &Frame, frame: &Frame) -> bool {
 
 /// The frame whose results the page reports. The checks cover the whole run, also while its past is
 /// shown. Returns `None` during a quiz, because the results would reveal the bug.
-fn checked_frame(model: &Model) -> Option<&Frame> {
-    let frame = if model.session.shows_recording() {
-        model.session.frame.as_ref()
+fn checked_frame(page: &Page) -> Option<&Frame> {
+    let frame = if page.session.shows_recording() {
+        page.session.frame()
     } else {
-        model.session.live_frame()
+        page.session.newest_frame()
     };
-    frame.map(Rc::as_ref).filter(|_| !model.bugs.is_guessing(&model.session))
+    frame.map(Rc::as_ref).filter(|_| !page.bugs.is_guessing(&page.session))
 }

@@ -14,19 +14,19 @@ use super::{
     verdicts,
 };
 use crate::{
-    Model,
+    Page,
     cluster::stalls::{Need, Stall},
     features::{
-        bugs::injected_bugs,
         checks::violation::{
             other_leader_in_violation_term, replica_count_at_violation, violation_causes,
         },
         events::{Author, EventView},
     },
-    session::history::feed::{Line, What},
+    run::history::feed::{Line, What},
     text::{
         Arg, Message,
         format::{display_key, group_digits},
+        injected_bugs,
     },
 };
 
@@ -111,12 +111,12 @@ pub struct StallView {
 
 impl Report {
     #[must_use]
-    pub fn new(model: &Model) -> Self {
-        let Some(frame) = checked_frame(model) else {
+    pub fn new(page: &Page) -> Self {
+        let Some(frame) = checked_frame(page) else {
             return Self::default();
         };
         let witness = frame.checks.history.witness();
-        let violation = model.session.violation.as_deref();
+        let violation = page.session.violation();
         let has_details = |incident: &Incident| match &incident.kind {
             IncidentKind::Violation { .. } => {
                 violation.is_some_and(|violation| violation.moment == incident.moment)
@@ -126,7 +126,7 @@ impl Report {
             IncidentKind::Wipe { .. } | IncidentKind::BugInjected { .. } => false,
         };
         let incidents = frame.damage.incidents.iter().rev();
-        let stall = model.session.history.stalls.longest_stall(frame.now);
+        let stall = page.session.history().stalls.longest_stall(frame.now);
         Self {
             witness: witness.map(|(witness, cause)| WitnessView::new(witness, cause)),
             recoveries: frame.recovery.reports.iter().rev().map(RecoveryView::new).collect(),
@@ -136,7 +136,7 @@ impl Report {
                 .map(IncidentView::new)
                 .collect(),
             stall: stall
-                .filter(|_| !model.session.shows_recording())
+                .filter(|_| !page.session.shows_recording())
                 .map(|stall| StallView::new(stall, frame.now)),
         }
     }
@@ -145,8 +145,8 @@ impl Report {
 impl Coverage {
     /// Returns `None` for a recording, which is not checked while it plays.
     #[must_use]
-    pub fn new(model: &Model) -> Option<Self> {
-        let frame = checked_frame(model).filter(|_| !model.session.shows_recording())?;
+    pub fn new(page: &Page) -> Option<Self> {
+        let frame = checked_frame(page).filter(|_| !page.session.shows_recording())?;
         let checks = &frame.checks;
         let key = if checks.broken.is_some() { "checks-stopped" } else { "checks-hold" };
         Some(Self {
@@ -181,32 +181,32 @@ fn describe_history(check: &HistoryCheck, is_recovered: bool) -> Message {
 
 impl ViolationView {
     #[must_use]
-    pub fn new(model: &Model) -> Option<Self> {
-        let frame = checked_frame(model)?;
-        let violation = model.session.violation.as_deref()?;
+    pub fn new(page: &Page) -> Option<Self> {
+        let frame = checked_frame(page)?;
+        let violation = page.session.violation()?;
         let store = frame.stores.iter().find(|store| store.id == violation.store);
         let trace = &violation.trace[violation.trace.len().saturating_sub(MAX_TRACE_STEPS)..];
         Some(Self {
             name: verdicts::invariant_key(violation.invariant),
             at: violation.moment.at,
-            hidden_event: model
+            hidden_event: page
                 .session
                 .visible_violation()
                 .is_none()
                 .then_some(violation.moment.event),
             summary: verdicts::describe_violation(
                 violation,
-                replica_count_at_violation(&model.session),
-                other_leader_in_violation_term(&model.session),
+                replica_count_at_violation(&page.session),
+                other_leader_in_violation_term(&page.session),
             ),
             injected_bug: store.and_then(|store| store.rules_in_force.as_ref()).map(|name| {
                 Message::new("verdict-culprit")
                     .with("store", violation.store.to_string())
                     .with("rule", injected_bugs::title(name))
             }),
-            causes: causes(model, frame, violation),
-            is_live: model.session.past.is_none(),
-            is_paused: !model.session.is_running(),
+            causes: causes(page, frame, violation),
+            is_live: page.session.is_present(),
+            is_paused: !page.session.is_running(),
             fields: violation_fields(violation),
             trace: trace.iter().map(|step| Step::of_trace(step, frame)).collect(),
             trace_note: Message::new("verdict-steps-shown")
@@ -216,8 +216,8 @@ impl ViolationView {
     }
 }
 
-fn causes(model: &Model, frame: &Frame, violation: &Violation) -> Vec<Step> {
-    let lines = violation_causes(model);
+fn causes(page: &Page, frame: &Frame, violation: &Violation) -> Vec<Step> {
+    let lines = violation_causes(page);
     let is_violation = |line: &&Line| {
         matches!(&line.what, What::Fact(fact)
             if fact.store == violation.store && fact.at == violation.moment.at)
@@ -226,7 +226,7 @@ fn causes(model: &Model, frame: &Frame, violation: &Violation) -> Vec<Step> {
     lines
         .iter()
         .map(|line| {
-            let EventView { author, text, .. } = EventView::new(model, frame, line);
+            let EventView { author, text, .. } = EventView::new(page, frame, line);
             Step { actor: author_name(author), text, at: line.latest_event_time() }
         })
         .chain(last.map(|step| Step::of_trace(step, frame)))

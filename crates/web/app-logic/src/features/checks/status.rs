@@ -5,7 +5,7 @@ use types::verdict::{HistoryVerdict, Invariant};
 
 use super::{checked_frame, verdicts};
 use crate::{
-    Model,
+    Page,
     text::{Arg, Message},
 };
 
@@ -31,17 +31,17 @@ pub struct Status {
 impl Status {
     /// Returns `None` if nothing is known, as for a recording without findings.
     #[must_use]
-    pub fn new(model: &Model) -> Option<Self> {
-        let frame = checked_frame(model)?;
-        let shown = model.session.violation.as_ref().map(|violation| violation.invariant);
+    pub fn new(page: &Page) -> Option<Self> {
+        let frame = checked_frame(page)?;
+        let shown = page.session.violation().map(|violation| violation.invariant);
         let broken = frame.checks.broken.map(|broken| broken.invariant).or(shown);
         let (severity, label) = if let Some(label) = violation_label(frame, broken) {
             (Severity::Violation, label)
         } else if let Some(label) = damage_label(frame) {
             (Severity::Exception, label)
-        } else if model.session.shows_recording() {
+        } else if page.session.shows_recording() {
             return None;
-        } else if let Some(label) = exception_label(model, frame) {
+        } else if let Some(label) = exception_label(page, frame) {
             (Severity::Exception, label)
         } else {
             (Severity::Pass, Message::new("checks-pass"))
@@ -93,8 +93,8 @@ fn damage_label(frame: &Frame) -> Option<Message> {
 }
 
 /// What limits the meaning of checks that pass.
-fn exception_label(model: &Model, frame: &Frame) -> Option<Message> {
-    if let Some(stall) = model.session.history.stalls.longest_stall(frame.now) {
+fn exception_label(page: &Page, frame: &Frame) -> Option<Message> {
+    if let Some(stall) = page.session.history().stalls.longest_stall(frame.now) {
         return Some(Message::new("progress-none").with("store", stall.store.to_string()));
     }
     let key = match frame.checks.history.verdict {

@@ -1,5 +1,7 @@
 //! Context that the page derives for an invariant violation, in addition to the checker's report.
 
+use std::rc::Rc;
+
 use frames::{Frame, StoreFrame, action::Action};
 use types::{
     id::StoreId,
@@ -10,9 +12,9 @@ use types::{
 };
 
 use crate::{
-    Model,
+    Page,
     cluster::log::{Slot, slot},
-    session::{
+    run::{
         Session,
         history::feed::{Line, What},
     },
@@ -43,15 +45,15 @@ impl Line {
 
 /// The reason to highlight `store` on the stage, if any.
 #[must_use]
-pub fn store_mark(model: &Model, store: StoreId) -> Option<Mark> {
-    let violation = model.session.visible_violation();
+pub fn store_mark(page: &Page, store: StoreId) -> Option<Mark> {
+    let violation = page.session.visible_violation();
     if violation.is_some_and(|violation| violation.store == store) {
         return Some(Mark::Violation);
     }
-    if model.session.is_violating_server(store) {
+    if page.session.is_violating_server(store) {
         return Some(Mark::Violation);
     }
-    model.bugs.different_stores.contains(&store).then_some(Mark::Difference)
+    page.bugs.different_stores.contains(&store).then_some(Mark::Difference)
 }
 
 /// The log index of the visible violation, if it concerns an entry of the shown region.
@@ -66,9 +68,9 @@ pub fn violated_index(session: &Session) -> Option<LogIndex> {
 /// total number of voters. Returns `None` if no available frame has that information.
 #[must_use]
 pub fn replica_count_at_violation(session: &Session) -> Option<(usize, usize)> {
-    let violation = session.violation.as_deref()?;
-    let newest = session.past.as_ref().map(|past| &*past.live);
-    let mut frames = session.frame.as_deref().into_iter().chain(newest);
+    let violation = session.violation()?;
+    let newest = session.newest_frame().map(Rc::as_ref);
+    let mut frames = session.frame().map(Rc::as_ref).into_iter().chain(newest);
     let frame = frames.find(|frame: &&Frame| {
         let moment = violation.moment;
         frame.now == moment.at && frame.event >= moment.event
@@ -90,7 +92,7 @@ pub fn replica_count_at_violation(session: &Session) -> Option<(usize, usize)> {
 /// A store other than the violating one that became leader in the same term, if any.
 #[must_use]
 pub fn other_leader_in_violation_term(session: &Session) -> Option<StoreId> {
-    let violation = session.violation.as_deref()?;
+    let violation = session.violation()?;
     let mut steps = violation.trace.iter();
     let is_leader = |seen: TraceEvent| seen == TraceEvent::Role(Role::Leader, violation.term);
     let found = steps.find(|step| step.store != violation.store && is_leader(step.seen));
@@ -100,28 +102,28 @@ pub fn other_leader_in_violation_term(session: &Session) -> Option<StoreId> {
 /// The events that led to the violation, oldest first: what the user did, elections, and
 /// commits.
 #[must_use]
-pub fn violation_causes(model: &Model) -> Vec<&Line> {
-    let Some(violation) = model.session.violation.as_deref() else {
+pub fn violation_causes(page: &Page) -> Vec<&Line> {
+    let Some(violation) = page.session.violation() else {
         return Vec::new();
     };
-    let mut reasons: Vec<&Line> = model
+    let mut reasons: Vec<&Line> = page
         .session
-        .history
+        .history()
         .feed
         .lines
         .iter()
         .filter(|line| line.latest_event_time() <= violation.moment.at)
-        .filter(|line| is_violation_cause(model, &line.what, violation))
+        .filter(|line| is_violation_cause(page, &line.what, violation))
         .take(MAX_CAUSES)
         .collect();
     reasons.sort_by_key(|line| (line.latest_event_time(), line.number));
     reasons
 }
 
-fn is_violation_cause(model: &Model, what: &What, violation: &Violation) -> bool {
+fn is_violation_cause(page: &Page, what: &What, violation: &Violation) -> bool {
     let fact = match what {
         What::Action(Action::Set { .. } | Action::Message { .. }) => return false,
-        What::Action(Action::Rule { .. }) => return !model.bugs.reveals_bug(&model.session, what),
+        What::Action(Action::Rule { .. }) => return !page.bugs.reveals_bug(&page.session, what),
         What::Action(_) | What::Links { .. } => return true,
         What::Late(_) | What::Skipped(_) => return false,
         What::Fact(fact) => &fact.fact,
@@ -160,7 +162,7 @@ mod tests {
     };
 
     use super::*;
-    use crate::{commands::tests::open_page, fixtures::frame};
+    use crate::{Model, commands::tests::open_page, fixtures::frame};
 
     /// A page on which store 2 committed entry 7 without a quorum at 4,000 µs.
     fn page_with_violation(now: u64) -> Model {
@@ -175,7 +177,7 @@ mod tests {
             store.entries = vec![entry(if store.id.get() == 2 { 6 } else { 7 })];
         }
         let mut model = open_page(frame);
-        model.session.violation = Some(Rc::new(Violation {
+        model.session.live.violation = Some(Rc::new(Violation {
             invariant: Invariant::CommittedOnQuorum,
             store: StoreId::new(2),
             region: RegionId::new(1),
@@ -225,9 +227,9 @@ mod tests {
         };
         let mut earlier = frame(3_000);
         earlier.facts = vec![role(3, 2_900, Role::Leader), role(1, 2_950, Role::Follower)];
-        model.session.history.feed.record_action(VirtualTime::new(2_000), &Action::Heal, &[]);
-        model.session.history.feed.record(&earlier);
-        model.session.history.feed.record_action(VirtualTime::new(4_500), &Action::Heal, &[]);
+        model.session.live.history.feed.record_action(VirtualTime::new(2_000), &Action::Heal, &[]);
+        model.session.live.history.feed.record(&earlier);
+        model.session.live.history.feed.record_action(VirtualTime::new(4_500), &Action::Heal, &[]);
         let reasons = violation_causes(&model);
         let times: Vec<u64> = reasons.iter().map(|line| line.latest_event_time().get()).collect();
         assert_eq!(times, [2_000, 2_900]);

@@ -25,7 +25,7 @@ pub static START_WORKLOAD: Definition = Definition {
     allowed_by: Some(Permission::Client),
     icon: "play",
     label: "action-start-workload",
-    ..Definition::new(|model, ()| Ok(Msg::Act(Action::Workload(Some(model.client.workload)))))
+    ..Definition::new(|page, ()| Ok(Msg::Act(Action::Workload(Some(page.client.workload)))))
 };
 
 /// Stops the workload.
@@ -34,8 +34,8 @@ pub static STOP_WORKLOAD: Definition = Definition {
     allowed_by: Some(Permission::Client),
     icon: "pause",
     label: "action-stop-workload",
-    ..Definition::new(|model, ()| {
-        if model.cluster().has_workload() {
+    ..Definition::new(|page, ()| {
+        if page.cluster().has_workload() {
             Ok(Msg::Act(Action::Workload(None)))
         } else {
             Err(DisabledReason::NoWorkload)

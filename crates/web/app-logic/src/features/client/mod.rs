@@ -2,6 +2,7 @@
 
 pub mod commands;
 mod results;
+pub mod situations;
 pub(crate) mod update;
 mod view;
 

@@ -6,11 +6,12 @@ use types::{id::OperationId, store::CommandResult};
 
 use super::command_name;
 use crate::{
-    Model,
+    Page,
+    features::client::situations::{operation_cost, operation_detail},
     text::{
         Arg, Message,
         format::{display_bytes, format_seconds, truncate},
-        operation_cost, operation_detail, variants,
+        variants,
     },
 };
 
@@ -46,19 +47,19 @@ pub enum Outcome {
 impl OperationView {
     /// The operations in the displayed frame, newest first.
     #[must_use]
-    pub fn list(model: &Model) -> Vec<Self> {
-        let Some(frame) = &model.session.frame else {
+    pub fn list(page: &Page) -> Vec<Self> {
+        let Some(frame) = page.session.frame() else {
             return Vec::new();
         };
-        frame.operations.iter().rev().map(|operation| Self::new(model, frame, operation)).collect()
+        frame.operations.iter().rev().map(|operation| Self::new(page, frame, operation)).collect()
     }
 
-    fn new(model: &Model, frame: &Frame, operation: &OperationFrame) -> Self {
+    fn new(page: &Page, frame: &Frame, operation: &OperationFrame) -> Self {
         let is_lost = frame.is_lost(operation.id);
         let (outcome, status) = match &operation.state {
             _ if is_lost => (Outcome::Failed, Message::new("result-lost").into()),
             OperationState::Open => {
-                (Outcome::Waiting, describe_wait(model, frame, operation).into())
+                (Outcome::Waiting, describe_wait(page, frame, operation).into())
             }
             OperationState::Done { result, .. } => describe_result(frame, operation, result),
             OperationState::Failed { error, .. } => {
@@ -78,23 +79,23 @@ impl OperationView {
             command: truncate(&variants::command_text(&operation.command), MAX_COMMAND_CHARS),
             outcome,
             status,
-            details: details(model, operation),
+            details: details(page, operation),
             subject: frame.subject_of(operation),
         }
     }
 }
 
-fn describe_wait(model: &Model, frame: &Frame, operation: &OperationFrame) -> Message {
+fn describe_wait(page: &Page, frame: &Frame, operation: &OperationFrame) -> Message {
     let key = operation.command.key();
     let frozen = frame.regions.iter().find(|entry| entry.is_frozen && entry.region.contains(key));
     match (frozen, operation.asked) {
         (Some(entry), _) if operation.sendings > 1 => {
             Message::new("result-merging").with("region", entry.region.id.to_string())
         }
-        (_, Some(store)) if operation.sendings <= 1 && model.session.is_running() => {
+        (_, Some(store)) if operation.sendings <= 1 && page.session.is_running() => {
             Message::new("result-waiting").with("store", store.to_string())
         }
-        _ => operation_detail(&model.session, operation)
+        _ => operation_detail(&page.session, operation)
             .unwrap_or_else(|| Message::new("operation-open")),
     }
 }
@@ -146,14 +147,14 @@ fn format_pairs(pairs: &[(Bytes, Bytes)]) -> String {
     truncate(&pairs.join(", "), MAX_SCAN_CHARS)
 }
 
-fn details(model: &Model, operation: &OperationFrame) -> Vec<Arg> {
+fn details(page: &Page, operation: &OperationFrame) -> Vec<Arg> {
     let submitted = format_seconds(operation.submitted.get());
     let mut details = vec![Message::new("result-started").with("seconds", submitted).into()];
-    details.extend(operation_detail(&model.session, operation).map(Arg::from));
+    details.extend(operation_detail(&page.session, operation).map(Arg::from));
     if let OperationState::Done { at, .. } | OperationState::Failed { at, .. } = &operation.state {
         details.push(format!("{} ms", at.since(operation.submitted) / 1_000).into());
     }
-    details.extend(operation_cost(&model.session, operation).map(Arg::from));
+    details.extend(operation_cost(&page.session, operation).map(Arg::from));
     details
 }
 
@@ -170,7 +171,7 @@ mod tests {
     };
 
     use super::*;
-    use crate::{fixtures, text};
+    use crate::{Model, fixtures, text};
 
     fn frame_with_put(state: OperationState, sendings: u32) -> Frame {
         let mut frame = fixtures::frame(0);
@@ -188,7 +189,7 @@ mod tests {
 
     fn status(frame: &Frame) -> String {
         let mut model = Model::default();
-        model.session.frame = Some(Rc::new(frame.clone()));
+        model.session.live.newest = Some(Rc::new(frame.clone()));
         text::english().format_arg(&OperationView::list(&model)[0].status)
     }
 

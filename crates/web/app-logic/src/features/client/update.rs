@@ -1,11 +1,13 @@
 //! Handles input in the form that sends client requests.
 
-use frames::workload::WORKLOAD_PARAMETERS;
+use frames::{action::Misuse, workload::WORKLOAD_PARAMETERS};
 
 use crate::{
-    features::client::{ClientForm, CommandKind, Field},
-    model::intent::Intent,
-    session::{Session, requests::Purpose},
+    features::{
+        client::{ClientForm, CommandKind, Field},
+        request::{Context, Request, Requests},
+    },
+    run::queries::Purpose,
 };
 
 /// A user action in the client form.
@@ -17,15 +19,18 @@ pub enum ClientMsg {
     Submit(CommandKind),
     /// Sets the workload parameter with this index in [`WORKLOAD_PARAMETERS`].
     EditWorkload(usize, String),
+    /// The cluster has rejected the request.
+    Rejected(Misuse),
+    /// A store may have left the cluster.
+    StoresChanged,
 }
 
 impl ClientForm {
-    pub(crate) fn update(&mut self, msg: ClientMsg, session: &mut Session) -> Vec<Intent> {
+    pub(crate) fn update(&mut self, msg: ClientMsg, context: &Context, requests: &mut Requests) {
         match msg {
             ClientMsg::Edit(field, text) => {
                 self.edit(field, text);
                 self.error = None;
-                Vec::new()
             }
             ClientMsg::EditWorkload(index, text) => {
                 if let Some((parameter, value)) =
@@ -33,13 +38,18 @@ impl ClientForm {
                 {
                     *(parameter.place)(&mut self.workload) = value;
                 }
-                Vec::new()
             }
-            ClientMsg::Submit(request) if !self.supports(request) => Vec::new(),
-            ClientMsg::Submit(request) => {
+            ClientMsg::Submit(kind) if !self.supports(kind) => {}
+            ClientMsg::Submit(kind) => {
                 self.error = None;
-                session.overlay = None;
-                vec![Intent::Send(self.action(request), Purpose::Submit)]
+                requests.close_overlay();
+                requests.push(Request::Send(self.action(kind), Purpose::Submit));
+            }
+            ClientMsg::Rejected(misuse) => self.error = Some(misuse),
+            ClientMsg::StoresChanged => {
+                let cluster = context.session.cluster();
+                self.via.take_if(|store| cluster.store(*store).is_none());
+                self.replica.take_if(|(store, _)| cluster.store(*store).is_none());
             }
         }
     }

@@ -5,9 +5,8 @@ use types::{id::StoreId, replica_read::Consistency, store::ColumnFamily};
 
 use super::{CommandKind, Field, replica_option};
 use crate::{
-    Model,
+    Page,
     features::inspector,
-    session::Phase,
     text::{Arg, Message, format::group_digits},
 };
 
@@ -51,12 +50,12 @@ pub fn choices(field: Field, stores: &[StoreId]) -> Vec<Choice> {
 
 /// The locale key of the reason why the form cannot send a command of this kind.
 #[must_use]
-pub fn disabled_reason(model: &Model, kind: CommandKind) -> Option<&'static str> {
-    if model.session.phase != Phase::Open {
+pub fn disabled_reason(page: &Page, kind: CommandKind) -> Option<&'static str> {
+    if !page.session.is_open() {
         Some("client-not-open")
-    } else if !model.session.setup.options.allows(Permission::Client) {
+    } else if !page.session.setup.options.allows(Permission::Client) {
         Some("client-not-allowed")
-    } else if !model.client.supports(kind) {
+    } else if !page.client.supports(kind) {
         Some("client-default-family-only")
     } else {
         None
@@ -65,8 +64,8 @@ pub fn disabled_reason(model: &Model, kind: CommandKind) -> Option<&'static str>
 
 /// The throughput and latency of the running workload. Empty if none runs.
 #[must_use]
-pub fn workload_statistics(model: &Model) -> Vec<inspector::Field> {
-    let Some(load) = model.session.frame.as_ref().map(|frame| &frame.load) else {
+pub fn workload_statistics(page: &Page) -> Vec<inspector::Field> {
+    let Some(load) = page.session.frame().map(|frame| &frame.load) else {
         return Vec::new();
     };
     if load.running.is_none() {

@@ -1,17 +1,9 @@
 //! What an embedded figure shows.
 
-use protocol::Goal;
-
 use crate::{
-    Model, Msg, commands,
-    features::{
-        checks,
-        lessons::shows_lesson,
-        playback::{PastMsg, TimeMsg},
-        presenter::PresenterMsg,
-        side_panel::Tab,
-    },
-    session::{options::Part, setup::Setup},
+    Msg, Page, commands,
+    features::{checks, lessons::shows_lesson, side_panel::Tab},
+    run::{options::Part, setup::Setup},
     text::decimals::decimals,
 };
 
@@ -23,10 +15,11 @@ pub struct Figure {
     pub caption: Option<String>,
     pub has_stage: bool,
     pub has_logs: bool,
+    pub has_data: bool,
     pub has_timeline: bool,
     pub has_toolbar: bool,
     pub has_lesson: bool,
-    /// The side panel includes the logs.
+    /// The side panel includes the logs and the data.
     pub has_side_panel: bool,
     pub has_steps: bool,
     pub has_speed: bool,
@@ -34,27 +27,32 @@ pub struct Figure {
 
 impl Figure {
     #[must_use]
-    pub fn new(model: &Model) -> Self {
-        let options = &model.session.setup.options;
-        let file_title =
-            model.session.shown_file().map(|file| model.appearance.text(&file.title).to_owned());
+    pub fn new(page: &Page) -> Self {
+        let options = &page.session.setup.options;
+        let file_title = page
+            .session
+            .startup
+            .file
+            .as_ref()
+            .map(|file| page.appearance.text(&file.title).to_owned());
         // The report of a failed check is in the side panel.
-        let shows_report = model.side_panel.tab == Some(Tab::Checks) && checks::has_report(model);
+        let shows_report = page.side_panel.tab == Some(Tab::Checks) && checks::has_report(page);
         Self {
             title: options.title.clone().or(file_title).filter(|title| !title.is_empty()),
             caption: options.caption.clone(),
             has_stage: options.shows(Part::Stage) || options.shows(Part::Map),
             has_logs: options.shows(Part::Log),
+            has_data: options.shows(Part::Data),
             has_timeline: options.shows(Part::Timeline),
             has_toolbar: options.shows(Part::Operations) || options.invites_action(),
-            has_lesson: shows_lesson(model),
+            has_lesson: shows_lesson(page),
             has_side_panel: options.shows(Part::Client)
                 || options.shows(Part::Inspector)
                 || shows_report
-                || model.steps.is_open(),
+                || page.steps.is_open(),
             has_steps: options.parts.is_empty()
                 || options.shows(Part::Controls)
-                || model.session.figure_stages().is_some(),
+                || page.session.stage_position().is_some(),
             has_speed: options.shows(Part::Controls),
         }
     }
@@ -67,35 +65,11 @@ impl Figure {
     }
 }
 
-/// What a figure's *Back*, *Next* and *Reset* buttons do.
-#[derive(Debug, Clone, PartialEq)]
-pub struct Steps {
-    pub back: Msg,
-    pub next: Msg,
-    pub reset: Msg,
-}
-
-impl Steps {
-    /// A scenario steps through its stages, or else through its important events. Any other run may
-    /// never have another one, so it steps through all events.
-    #[must_use]
-    pub fn new(model: &Model) -> Self {
-        let has_nothing_to_lose =
-            Figure::new(model).is_quiet() && model.session.setup.is_simulated();
-        let command = commands::RESET.command();
-        let reset = if has_nothing_to_lose { Msg::Confirm(command) } else { Msg::Run(command) };
-        if model.session.figure_stages().is_some() {
-            Self { back: TimeMsg::PreviousStage.into(), next: TimeMsg::NextStage.into(), reset }
-        } else if model.session.setup.options.scenario.is_some() {
-            Self {
-                back: Msg::Presenter(PresenterMsg::Previous),
-                next: Msg::Presenter(PresenterMsg::Next),
-                reset,
-            }
-        } else {
-            Self { back: PastMsg::GoTo(Goal::Back).into(), next: TimeMsg::Step.into(), reset }
-        }
-    }
+/// What a figure's *Reset* button does. It asks first only if the reader has something to lose.
+pub fn reset_figure(page: &Page) -> Msg {
+    let has_nothing_to_lose = Figure::new(page).is_quiet() && page.session.setup.is_simulated();
+    let command = commands::RESET.command();
+    if has_nothing_to_lose { Msg::Confirm(command) } else { Msg::Run(command) }
 }
 
 /// Where a figure's link to the full playground leads.
@@ -111,21 +85,21 @@ impl FullPage {
     /// Some browsers partition storage between frames and tabs. In those, the tab cannot take over
     /// the figure's cluster, and starts a new one with the same settings and seed.
     #[must_use]
-    pub fn new(model: &Model) -> Self {
-        let options = &model.session.setup.options;
-        if model.session.setup.continues_recording() {
+    pub fn new(page: &Page) -> Self {
+        let options = &page.session.setup.options;
+        if page.session.setup.continues_recording() {
             return Self::Run { recording: options.recording.clone() };
         }
-        let setup = Setup { embed: false, ..model.session.setup.clone() };
+        let setup = Setup { embed: false, ..page.session.setup.clone() };
         Self::Query(if let Some(file) = &options.file {
-            setup.exercise_url(file)
+            setup.challenge_url(file)
         } else if let Some(scenario) = options.scenario {
             let at = options.at.map(|at| format!("&at={}", decimals(at.get() as f64 / 1e6, 6)));
             format!("?scenario={scenario}{}", at.unwrap_or_default())
         } else if setup.lesson.is_some() {
-            setup.lesson_cluster_url() + &model.session.lesson_parameters()
+            setup.lesson_cluster_url() + &page.session.lesson_parameters()
         } else {
-            setup.url(&setup.cluster, model.cluster().settings()) + "&take_over=1"
+            setup.url(&setup.cluster, page.cluster().settings()) + "&take_over=1"
         })
     }
 }
@@ -136,10 +110,12 @@ mod tests {
 
     use super::*;
     use crate::{
+        Model,
         commands::{
             shortcuts::{Focus, KeyPress, msg_for_key},
             tests::open_page,
         },
+        features::playback::PlayerMsg,
         fixtures::frame,
     };
 
@@ -173,7 +149,7 @@ mod tests {
             msg_for_key(&press, model)
         };
         assert_eq!(msg("p", &model), None);
-        assert_eq!(msg(" ", &model), Some(TimeMsg::PlayOrPause.into()));
+        assert_eq!(msg(" ", &model), Some(PlayerMsg::PlayOrPause.into()));
         model.session.setup.options.parts = vec![Part::Stage, Part::Operations];
         assert!(msg("p", &model).is_some());
     }

@@ -3,6 +3,8 @@
 //! A request is a string such as `raft-playground/1 7 crash S2`: the version, a request id and a
 //! command. Responses and events are JSON with the same prefix. Requests are untrusted input.
 
+use std::rc::Rc;
+
 use frames::{Frame, StoreFrame};
 use protocol::{RequestId, Run};
 use serde_json::{Value, json};
@@ -13,7 +15,7 @@ use types::{
 
 use crate::{
     cluster::is_alive,
-    session::{Session, options},
+    run::{Session, options},
     text::variants::role_name,
 };
 
@@ -177,7 +179,7 @@ pub fn error_response(id: RequestId, reason: &str) -> String {
 /// Formats an event message for the host page. `detail` is a JSON object.
 #[must_use]
 pub fn format_event(session: &Session, name: &str, detail: &Value) -> String {
-    let now_us = session.frame.as_ref().map_or(0, |frame| frame.now.get());
+    let now_us = session.frame().map_or(0, |frame| frame.now.get());
     add_prefix(&json!({ "event": name, "time": now_us as f64 / 1e6, "detail": detail }))
 }
 
@@ -186,12 +188,12 @@ pub fn format_event(session: &Session, name: &str, detail: &Value) -> String {
 pub fn state_json(session: &Session) -> Value {
     let leader = session.cluster().leader();
     let stores: Vec<Value> =
-        session.frame.iter().flat_map(|frame| &frame.stores).map(store_json).collect();
+        session.frame().into_iter().flat_map(|frame| &frame.stores).map(store_json).collect();
     json!({
         "leader": leader.map(|leader| leader.id.get()),
         "term": leader.map(|leader| leader.term.get()),
         "commit": session.cluster().commit_index().get(),
-        "broken": session.frame.as_deref().and_then(violation_label),
+        "broken": session.frame().map(Rc::as_ref).and_then(violation_label),
         "stores": stores,
     })
 }

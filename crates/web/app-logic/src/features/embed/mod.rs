@@ -2,12 +2,13 @@
 
 mod figure;
 pub mod host;
-pub(crate) mod stages;
-pub(crate) mod update;
+mod stages;
+mod update;
 
 pub use self::{
-    figure::{Figure, FullPage, Steps},
+    figure::{Figure, FullPage, reset_figure},
     stages::{StageCaption, StagesView},
+    update::HostMsg,
 };
 use crate::features::embed::host::RateLimiter;
 
@@ -15,14 +16,12 @@ use crate::features::embed::host::RateLimiter;
 #[derive(Debug, Clone, PartialEq, Default)]
 pub struct Host {
     /// Rate limiter for the host page's requests.
-    pub(crate) limiter: RateLimiter,
-    /// Whether the embed is out of view, or its tab is hidden.
-    pub(crate) is_hidden: bool,
+    limiter: RateLimiter,
+
     /// The cluster state that was last reported to the host page.
-    pub(crate) last_report: Option<serde_json::Value>,
+    last_report: Option<serde_json::Value>,
     /// The lesson step that was last reported to the host page.
-    pub(crate) step: Option<usize>,
-    /// Whether the ready notification has yet to be sent to the host page. It is sent with the
-    /// first frame.
-    pub(crate) is_ready_pending: bool,
+    step: Option<usize>,
+    /// Whether the host page knows that the cluster is ready.
+    has_reported_ready: bool,
 }

@@ -1,508 +1,255 @@
-//! Handles an embed's startup, its visibility and requests from the host page.
+//! Answers the requests of the host page, and tells it what happens.
 
-use frames::action::{Action, ActionOutcome, Misuse};
-use protocol::{
-    FetchError, FromConductor, Goal, OtherRun, ReplayError, ReplayJob, RequestId, Run,
-    ScriptFailure, ToConductor,
-    figure::{FigureStages, remaining_lines},
-    lesson::{GoalResult, LessonView, StepState, ToLesson},
-    scenario::ScenarioScript,
-};
+use frames::action::{Action, Misuse};
+use protocol::{Goal, ReplayError, RequestId, ScriptFailure, lesson::ToLesson};
 use serde_json::{Value, json};
-use types::time::VirtualTime;
 
 use crate::{
-    Effect, Model,
+    Effect,
     features::{
-        challenges::open_challenge,
         embed::{
             Host,
-            host::{self, HostCommand, Rejection, Request, format_event, state_json},
+            host::{self, HostCommand, Rejection, format_event, state_json},
         },
-        lessons::{Lessons, files::Files},
+        playback::PlayerMsg,
+        request::{Context, Request, Requests},
         share::update::encode_link,
     },
-    model::{
-        actions::send_action,
-        lifecycle::open_cluster,
-        navigation::{go_live, go_to},
-        reload::{Reload, update::abandon_exercise},
-        runs::open_run,
-    },
-    session::{
-        Phase, Session, notices::PageNotice, past::ScenarioPart, requests::Purpose, speed::Speed,
-    },
+    run::{Session, notices::PageNotice, queries::Purpose},
 };
 
-/// The default speed for a scenario, in thousandths of real time. Slow enough to follow messages.
-const SCENARIO_SPEED: u32 = 100;
+#[derive(Debug, Clone, PartialEq)]
+pub enum HostMsg {
+    /// A message from the host page, or from the embed's own script.
+    Request(String),
+    /// The lesson worker has turned the script line of a request into actions.
+    Parsed(RequestId, Result<Vec<Action>, ScriptFailure>),
+    /// The cluster has performed or rejected one action of a request.
+    Acted(RequestId, Result<(), Misuse>),
+    /// The replay worker has encoded the run for a link.
+    Encoded(RequestId, Result<Vec<u8>, ReplayError>),
+    /// Reports that the cluster has become ready, if it has.
+    Sync,
+    /// The cluster has sent a frame.
+    Advanced,
+    /// The goal has been reached, or missed for good.
+    Decided {
+        is_reached: bool,
+    },
+    LessonPreparing,
+    LessonStep {
+        step: usize,
+        steps: usize,
+    },
+    /// The reader has answered the question of a lesson's step.
+    Answered {
+        step: usize,
+        answer: usize,
+        is_correct: bool,
+    },
+}
 
 impl Host {
-    /// Runs the scenario's script on a new cluster, or starts immediately if there is none.
-    pub(crate) fn start_embed(&mut self, session: &mut Session, reload: &Reload) -> Vec<Effect> {
-        session.startup.is_ready = false;
-        session.startup.is_reached = None;
-        mark_run_loading(session, reload);
-        let script = session.startup.script.as_ref().filter(|_| !reload.replays_exercise);
-        let all = script.map(|script| script.stages.clone()).unwrap_or_default();
-        session.startup.stages = FigureStages { all, times: Vec::new() };
-        match &session.startup.script {
-            _ if reload.replays_exercise => Vec::new(),
-            Some(script) => vec![Effect::send(ToConductor::Script {
-                lines: script.lines.clone(),
-                sequel: script.sequel.clone(),
-                line_numbers: script.line_numbers.clone(),
-                at: session.setup.options.at,
-                stages: remaining_lines(&script.stages),
-            })],
-            // Wait for the conductor to finish replaying the recording.
-            None if session.setup.continues_recording() => Vec::new(),
-            None => self.start_with_url_options(session, reload),
+    pub(crate) fn update(&mut self, msg: HostMsg, context: &Context, requests: &mut Requests) {
+        let session = context.session;
+        if !session.setup.embed {
+            return;
+        }
+        let event = |name, detail: &Value| Effect::PostToHost(format_event(session, name, detail));
+        match msg {
+            HostMsg::Request(message) => self.on_request(&message, context, requests),
+            HostMsg::Parsed(id, Ok(actions)) => perform(id, actions, session, requests),
+            HostMsg::Parsed(id, Err(error)) => reject(id, &error.to_string(), requests),
+            // A request with several actions fails with the first one that fails, or succeeds with
+            // the last.
+            HostMsg::Acted(id, Ok(())) if session.queries.is_pending(&Purpose::HostAct(id)) => {}
+            HostMsg::Acted(id, Ok(())) => requests.push(success(id)),
+            HostMsg::Acted(id, Err(misuse)) => {
+                requests.push(Request::Discard(Purpose::HostAct(id)));
+                requests.push(Effect::RejectHostRequest(id, PageNotice::Misuse(misuse)));
+            }
+            HostMsg::Encoded(id, result) => {
+                requests.push(match result.map(|run| encode_link(&run)) {
+                    Ok(Some(link)) => Effect::SendLinkToHost(id, link),
+                    Ok(None) => Effect::RejectHostRequest(id, PageNotice::TooLong),
+                    Err(error) => Effect::RejectHostRequest(id, PageNotice::NoMoment(error)),
+                })
+            }
+            HostMsg::Sync => self.report_ready(session, requests),
+            HostMsg::Advanced => {
+                self.report_ready(session, requests);
+                let state = state_json(session);
+                if session.startup.is_ready && self.last_report.as_ref() != Some(&state) {
+                    requests.push(event("state", &state));
+                    self.last_report = Some(state);
+                }
+            }
+            HostMsg::Decided { is_reached } => {
+                requests.push(event("goal", &json!({ "reached": is_reached })))
+            }
+            HostMsg::LessonPreparing => self.step = None,
+            HostMsg::LessonStep { step, steps } => {
+                self.report_ready(session, requests);
+                if self.step.replace(step) != Some(step) {
+                    requests.push(event("step", &json!({ "step": step + 1, "steps": steps })));
+                }
+            }
+            HostMsg::Answered { step, answer, is_correct } => {
+                let detail =
+                    json!({ "step": step + 1, "answer": answer + 1, "correct": is_correct });
+                requests.push(event("answer", &detail));
+            }
         }
     }
 
-    /// Applies the region, speed, goal and pause state from the URL, and marks the embed as ready.
-    fn start_with_url_options(&mut self, session: &mut Session, reload: &Reload) -> Vec<Effect> {
-        let options = reload.start_options(session);
-        let restored = reload.exercise.as_ref().filter(|_| reload.replays_exercise);
-        session.startup.is_reached = restored.and_then(|run| run.is_reached);
-        let ready = self.mark_ready(session);
-        let mut effects = Vec::new();
-        if let Some(region) = options.region {
-            effects.push(Effect::send(ToConductor::Show(region)));
+    /// Waits for the first frame, because the reported state would otherwise have no stores.
+    fn report_ready(&mut self, session: &Session, requests: &mut Requests) {
+        let is_ready = session.startup.is_ready && session.frame().is_some();
+        if is_ready && !self.has_reported_ready {
+            self.last_report = None;
+            requests.push(Effect::PostToHost(format_event(session, "ready", &json!({}))));
         }
-        // A scenario scripts its pauses, and the automatic speed would not skip them.
-        let is_watched = options.scenario.is_some()
-            || (session.startup.file.is_some() && options.goal.is_none());
-        // The automatic speed would rush to an election timeout while the user is thinking.
-        let is_slow = is_watched || open_challenge(session).is_some();
-        let default = if is_slow { Speed::Fixed(SCENARIO_SPEED) } else { Speed::Auto };
-        effects.extend(session.run(options.speed.unwrap_or(default).into()));
-        // Playing would replace the first caption before the reader has read it.
-        let waits_for_reader =
-            session.setup.embed && session.startup.script.is_some() && !options.invites_action();
-        let run = match options.until {
-            Some(until) => Run::Until(until),
-            None if options.is_paused || waits_for_reader => Run::Pause,
-            None => Run::Play,
+        self.has_reported_ready = is_ready;
+    }
+
+    fn on_request(&mut self, message: &str, context: &Context, requests: &mut Requests) {
+        const TOO_MANY: &str = "too many requests per second";
+        let Some(request) = host::parse_request(message) else {
+            return;
         };
-        if self.is_hidden {
-            effects.extend(session.run(Run::Pause));
-            session.requests.deferred_run = (run != Run::Pause).then_some(run);
-        } else if run != Run::Play
-            || session.setup.is_scenario_live()
-            || starts_paused(session, reload)
-        {
-            effects.extend(session.run(run));
-        }
-        if let Some(goal) = options.goal.filter(|_| session.startup.is_reached.is_none()) {
-            effects.push(Effect::Lesson(Box::new(ToLesson::Goal(goal))));
-        }
-        effects.extend(ready);
-        effects
-    }
-
-    /// Marks the embed as ready for requests from the host page.
-    fn mark_ready(&mut self, session: &mut Session) -> Option<Effect> {
-        self.last_report = None;
-        let was_ready = std::mem::replace(&mut session.startup.is_ready, true);
-        self.is_ready_pending |= session.setup.embed && !was_ready;
-        self.report_ready(session)
-    }
-
-    /// Sends the pending `ready` event to the host page. Waits for the first frame, because the
-    /// reported state would otherwise have no stores.
-    pub(crate) fn report_ready(&mut self, session: &Session) -> Option<Effect> {
-        let can_report = session.startup.is_ready && session.frame.is_some();
-        let is_due = can_report && std::mem::take(&mut self.is_ready_pending);
-        is_due.then(|| Effect::PostToHost(format_event(session, "ready", &json!({}))))
-    }
-
-    /// Pauses virtual time while the embed is not visible.
-    fn set_visible(&mut self, session: &mut Session, is_visible: bool) -> Vec<Effect> {
-        self.is_hidden = !is_visible;
-        match (is_visible, session.requests.deferred_run.take()) {
-            (true, Some(run)) => session.run(run),
-            (false, None) if session.is_running() && session.past.is_none() => {
-                let until = session.requests.awaited;
-                let pause = session.run(Run::Pause);
-                session.requests.deferred_run = Some(until.map_or(Run::Play, Run::Until));
-                pause
+        match (self.limiter.acquire(context.real_ms), request) {
+            (Ok(()), Ok(request)) => execute(request, context.session, requests),
+            (Ok(()), Err(Rejection { id: Some(id), reason })) => {
+                reject(id, &reason.to_string(), requests)
             }
-            (_, saved) => {
-                session.requests.deferred_run = saved;
-                Vec::new()
+            (Ok(()), Err(Rejection { id: None, reason })) => {
+                requests.push(Request::Notify(PageNotice::Host(reason.to_string())))
             }
-        }
-    }
-
-    /// Sends the cluster's state to the host page if it changed.
-    pub(crate) fn report_state_to_host(&mut self, session: &Session) -> Option<Effect> {
-        if !session.setup.embed || !session.startup.is_ready {
-            return None;
-        }
-        let report = state_json(session);
-        if self.last_report.as_ref() == Some(&report) {
-            return None;
-        }
-        let event = format_event(session, "state", &report);
-        self.last_report = Some(report);
-        Some(Effect::PostToHost(event))
-    }
-
-    /// Notifies the host page when the lesson moves to another step.
-    pub(crate) fn report_lesson_step(
-        &mut self,
-        session: &mut Session,
-        view: &LessonView,
-    ) -> Vec<Effect> {
-        if view.state == StepState::Preparing {
-            self.step = None;
-            session.startup.is_ready = false;
-            return Vec::new();
-        }
-        if self.step.replace(view.step) == Some(view.step) {
-            return Vec::new();
-        }
-        let detail = json!({ "step": view.step + 1, "steps": view.steps });
-        let event = Effect::PostToHost(format_event(session, "step", &detail));
-        let event = session.setup.embed.then_some(event);
-        self.mark_ready(session).into_iter().chain(event).collect()
-    }
-}
-
-/// Fetches the recording or scenario file that is needed before the cluster can open. Returns
-/// `None` if no file is needed.
-pub(crate) fn fetch_required_file(session: &Session, files: &mut Files) -> Option<Effect> {
-    let options = &session.setup.options;
-    if session.setup.continues_recording() {
-        return options
-            .recording
-            .clone()
-            .filter(|_| session.setup.run.is_none())
-            .map(Effect::FetchRecording);
-    }
-    if session.startup.script.is_some() || !session.setup.is_scenario_live() {
-        return None;
-    }
-    match options.file.clone() {
-        Some(address) => Some(files.fetch_file(address)),
-        None => options.scenario.map(Effect::FetchScenario),
-    }
-}
-
-/// Marks the run as loading while an embed's cluster replays its recording.
-pub(crate) fn mark_run_loading(session: &mut Session, reload: &Reload) {
-    let is_continued = session.setup.continues_recording() || reload.replays_exercise;
-    if is_continued && !session.is_opening_run() {
-        session.new_request(Purpose::OpenRun);
-    }
-}
-
-/// Handles the download of the recording named in the URL. The standalone page shows the
-/// recording, whereas an embed resumes the cluster from the recording's end.
-pub(crate) fn on_recording_loaded(
-    model: &mut Model,
-    result: Result<Vec<u8>, FetchError>,
-) -> Vec<Effect> {
-    let is_continued = model.session.setup.continues_recording();
-    match result {
-        Ok(recording) if is_continued => {
-            model.session.setup.run = Some(OtherRun::Recording(recording));
-        }
-        Ok(recording) => return open_run(model, OtherRun::Recording(recording)),
-        Err(error) => abandon_recording(&mut model.session, error.to_string()),
-    }
-    if is_continued { open_cluster(model, false) } else { Vec::new() }
-}
-
-/// Discards a recording that cannot be loaded or replayed, and notifies the user. Also drops
-/// the exercise goal, which does not apply to the fallback cluster.
-pub(crate) fn abandon_recording(session: &mut Session, reason: String) {
-    let options = &mut session.setup.options;
-    session.setup.run = None;
-    options.recording = None;
-    options.goal = None;
-    session.requests.discard(&Purpose::OpenRun);
-    session.notify(PageNotice::NoRecording(ReplayError::Recording { reason }));
-}
-
-/// Handles the loaded scenario file and opens its cluster.
-pub(crate) fn on_scenario_loaded(model: &mut Model, text: &str) -> Vec<Effect> {
-    let Some(script) = ScenarioScript::parse(text) else {
-        // The file is invalid, so open the cluster without a scenario.
-        model.session.setup.options.scenario = None;
-        report_host_error(&mut model.session, "cannot read the scenario file");
-        return open_cluster(model, false);
-    };
-    model.session.setup.settings = script.settings;
-    model.session.startup.script = Some(script);
-    open_cluster(model, false)
-}
-
-/// Whether the cluster should open paused. A cluster with a scenario always does, so that no
-/// events occur before the scenario's script runs.
-pub(crate) fn starts_paused(session: &Session, reload: &Reload) -> bool {
-    session.startup.script.is_some() || session.setup.options.is_paused || reload.was_paused()
-}
-
-/// Starts the cluster after the scenario's script has finished. `result` is `Ok(true)` if the
-/// cluster is past the scenario's key moment.
-pub(crate) fn on_script_finished(
-    model: &mut Model,
-    result: Result<bool, ScriptFailure>,
-) -> Vec<Effect> {
-    if model.session.setup.cluster.is_branch() {
-        model.reload.is_replayed = true;
-        return if model.reload.was_paused() { Vec::new() } else { model.session.run(Run::Play) };
-    }
-    let is_after = result == Ok(true);
-    match result {
-        Ok(_) => {
-            model.session.requests.discard(&Purpose::OpenRun);
-            model.session.startup.part = Some(match model.session.setup.options.at {
-                _ if is_after => ScenarioPart::After,
-                Some(_) => ScenarioPart::Before,
-                None => ScenarioPart::Subject,
-            });
-        }
-        Err(error) if model.reload.is_replaying_exercise(&model.session) => {
-            return abandon_exercise(model, error.to_string());
-        }
-        Err(error) if model.session.setup.continues_recording() => {
-            abandon_recording(&mut model.session, error.to_string());
-        }
-        Err(error) => abandon_scenario(&mut model.session, &error.to_string()),
-    }
-    if model.session.startup.is_ready {
-        // The cluster was already started by an earlier result from the same script.
-        Vec::new()
-    } else {
-        model.host.start_with_url_options(&mut model.session, &model.reload)
-    }
-}
-
-/// Reports which line of the scenario failed, and drops the goal that depended on it.
-fn abandon_scenario(session: &mut Session, reason: &str) {
-    session.setup.options.goal = None;
-    let name = session.startup.file.as_ref().map_or("scenario", |file| &file.name);
-    session.notify(PageNotice::File(format!("{name}, {reason}")));
-}
-
-/// Handles a message from the host page.
-pub(crate) fn on_host_message(model: &mut Model, message: &str, real_ms: f64) -> Vec<Effect> {
-    let Some(request) = host::parse_request(message) else {
-        return Vec::new();
-    };
-    match (model.host.limiter.acquire(real_ms), request) {
-        (Ok(()), Ok(request)) => execute_host_request(model, request),
-        (Ok(()), Err(Rejection { id, reason })) => match id {
-            Some(id) => reject_request(&mut model.session, id, &reason.to_string()),
-            None => report_host_error(&mut model.session, &reason.to_string()),
-        },
-        (Err(is_first), request) => {
-            const REASON: &str = "too many requests per second";
-            if is_first {
-                report_host_error(&mut model.session, REASON);
-            }
-            let id = match request {
-                Ok(request) => Some(request.id),
-                Err(rejection) => rejection.id,
-            };
-            id.map(|id| Effect::PostToHost(host::error_response(id, REASON))).into_iter().collect()
-        }
-    }
-}
-
-/// Shows a notice for an invalid request from the host page.
-fn report_host_error(session: &mut Session, reason: &str) -> Vec<Effect> {
-    // Show only the latest error, so that notices do not cover the stage.
-    session.notices.retain(|notice| !matches!(notice.what, PageNotice::Host(_)));
-    session.notify(PageNotice::Host(reason.to_owned()));
-    Vec::new()
-}
-
-pub(crate) fn reject_request(session: &mut Session, id: RequestId, reason: &str) -> Vec<Effect> {
-    report_host_error(session, reason);
-    vec![Effect::RejectHostRequest(id, PageNotice::Host(reason.to_owned()))]
-}
-
-fn execute_host_request(model: &mut Model, Request { id, command }: Request) -> Vec<Effect> {
-    if let HostCommand::InView(is_visible) = command {
-        return model.host.set_visible(&mut model.session, is_visible);
-    }
-    if model.session.phase != Phase::Open || !model.session.startup.is_ready {
-        return reject_request(&mut model.session, id, "the cluster is not ready");
-    }
-    let mut effects = match command {
-        HostCommand::State => {
-            let state = state_json(&model.session);
-            return vec![Effect::PostToHost(host::response(id, state))];
-        }
-        HostCommand::InView(_) => return Vec::new(),
-        HostCommand::Link(at) => return request_share_link(&mut model.session, id, at),
-        HostCommand::Line(line) => {
-            let mut effects = go_live(model);
-            let line = ToLesson::Line { id, line };
-            effects.push(Effect::Lesson(Box::new(line)));
-            return effects;
-        }
-        HostCommand::Go(at) => go_to(model, Goal::Time(at)),
-        HostCommand::GoLive => go_live(model),
-        HostCommand::Run(run) => {
-            let mut effects = go_live(model);
-            effects.extend(model.session.run(run));
-            effects
-        }
-    };
-    effects.push(Effect::PostToHost(host::response(id, Value::Null)));
-    effects
-}
-
-fn request_share_link(
-    session: &mut Session,
-    host_request: RequestId,
-    at: Option<VirtualTime>,
-) -> Vec<Effect> {
-    let Some(frame) = session.frame.clone() else {
-        return reject_request(session, host_request, "the cluster is not open");
-    };
-    let region = frame.region.id;
-    let mut effects = Vec::new();
-    let go = |to| ReplayJob::Go { to, region };
-    if let Some(at) = at {
-        effects.push(session.request_job(Purpose::Act, go(Goal::Time(at))));
-    }
-    let is_live = at.is_none() && session.past.is_none();
-    let job = ReplayJob::Share { is_live };
-    effects.push(session.request_job(Purpose::HostLink(host_request), job));
-    if at.is_some() && session.past.is_some() {
-        // Seek back to the shown moment, because later replay jobs assume that position.
-        effects.push(session.request_job(Purpose::Act, go(Goal::Event(frame.event))));
-    }
-    effects
-}
-
-/// Responds to the host page if `message` completes one of its requests.
-pub(crate) fn respond_to_host(session: &mut Session, message: &FromConductor) -> Vec<Effect> {
-    let (FromConductor::Acted { id, .. } | FromConductor::Replay { id, .. }) = message else {
-        return Vec::new();
-    };
-    let answer = match (session.requests.queries.get(id), message) {
-        (Some(&Purpose::HostAct(host_request)), FromConductor::Acted { result, .. }) => {
-            return respond_to_action(session, host_request, result).into_iter().collect();
-        }
-        (Some(Purpose::HostLink(host_request)), FromConductor::Replay { result, .. }) => {
-            match result {
-                Ok(result) => match encode_link(&result.link) {
-                    Some(link) => Effect::SendLinkToHost(*host_request, link),
-                    None => Effect::RejectHostRequest(*host_request, PageNotice::TooLong),
-                },
-                Err(error) => {
-                    Effect::RejectHostRequest(*host_request, PageNotice::NoMoment(error.clone()))
+            (Err(is_first), request) => {
+                if is_first {
+                    requests.push(Request::Notify(PageNotice::Host(TOO_MANY.to_owned())));
+                }
+                if let Some(id) =
+                    request.map_or_else(|rejection| rejection.id, |request| Some(request.id))
+                {
+                    requests.push(Effect::PostToHost(host::error_response(id, TOO_MANY)));
                 }
             }
         }
-        _ => return Vec::new(),
-    };
-    vec![answer]
-}
-
-/// A request with several actions fails with the first one that fails, or succeeds with the last.
-fn respond_to_action(
-    session: &mut Session,
-    host_request: RequestId,
-    result: &Result<ActionOutcome, Misuse>,
-) -> Option<Effect> {
-    let purpose = Purpose::HostAct(host_request);
-    if let Err(misuse) = result {
-        session.requests.discard(&purpose);
-        return Some(Effect::RejectHostRequest(host_request, PageNotice::Misuse(misuse.clone())));
     }
-    // The action that has just finished still counts as pending.
-    let pending = session.requests.queries.values().filter(|other| **other == purpose);
-    (pending.count() == 1).then(|| Effect::PostToHost(host::response(host_request, Value::Null)))
 }
 
-/// Reports to the host page which quiz answer the reader chose, and whether it is correct.
-pub(crate) fn report_quiz_answer(
+fn execute(
+    host::Request { id, command }: host::Request,
     session: &Session,
-    lessons: &Lessons,
-    nth: usize,
-) -> Option<Effect> {
-    let view = lessons.open.as_ref().filter(|_| session.setup.embed)?;
-    let is_correct = view.answers.get(nth)?.correct;
-    let detail = json!({ "step": view.step + 1, "answer": nth + 1, "correct": is_correct });
-    Some(Effect::PostToHost(format_event(session, "answer", &detail)))
-}
-
-/// Handles the lesson worker's verdict on the goal of an exercise.
-pub(crate) fn on_goal_result(session: &mut Session, result: &GoalResult) -> Vec<Effect> {
-    if let GoalResult::Unreadable(reason) = result {
-        return report_host_error(session, reason);
+    requests: &mut Requests,
+) {
+    match command {
+        HostCommand::InView(is_visible) => requests.push(Request::SetVisible(is_visible)),
+        _ if !session.is_open() || !session.startup.is_ready || session.frame().is_none() => {
+            reject(id, "the cluster is not ready", requests)
+        }
+        HostCommand::State => {
+            requests.push(Effect::PostToHost(host::response(id, state_json(session))))
+        }
+        HostCommand::Link(at) => requests.push(Request::HostLink(id, at)),
+        HostCommand::Line(line) => {
+            requests.push(PlayerMsg::GoLive);
+            requests.push(Effect::Lesson(Box::new(ToLesson::Line { id, line })));
+        }
+        HostCommand::Go(at) => {
+            requests.push(PlayerMsg::GoTo(Goal::Time(at)));
+            requests.push(success(id));
+        }
+        HostCommand::GoLive => {
+            requests.push(PlayerMsg::GoLive);
+            requests.push(success(id));
+        }
+        HostCommand::Run(run) => {
+            requests.push(PlayerMsg::GoLive);
+            requests.push(Request::Run(run));
+            requests.push(success(id));
+        }
     }
-    let is_reached = *result == GoalResult::Reached;
-    session.startup.is_reached = Some(is_reached);
-    let detail = json!({ "reached": is_reached });
-    vec![Effect::PostToHost(format_event(session, "goal", &detail))]
 }
 
-/// Executes the actions of one request, unless one of them is not allowed.
-pub(crate) fn execute_host_actions(
-    model: &mut Model,
-    host_request: RequestId,
-    actions: Vec<Action>,
-) -> Vec<Effect> {
+/// Performs the actions of one request, unless one of them is not allowed.
+fn perform(id: RequestId, actions: Vec<Action>, session: &Session, requests: &mut Requests) {
     if actions.is_empty() {
-        return vec![Effect::PostToHost(host::response(host_request, Value::Null))];
-    }
-    if !actions.iter().all(|action| model.session.allows(action)) {
-        model.session.notify(PageNotice::NotAllowed);
-        return vec![Effect::RejectHostRequest(host_request, PageNotice::NotAllowed)];
-    }
-    let purpose = Purpose::HostAct(host_request);
-    let effects = actions
-        .into_iter()
-        .flat_map(|action| send_action(model, action, purpose.clone()))
-        .collect();
-    if model.session.requests.is_pending(&purpose) {
-        effects
+        requests.push(success(id));
+    } else if !actions.iter().all(|action| session.allows(action)) {
+        requests.push(Request::Notify(PageNotice::NotAllowed));
+        requests.push(Effect::RejectHostRequest(id, PageNotice::NotAllowed));
+    } else if !session.is_open() || !session.can_act() || session.is_preparing_scenario() {
+        reject(id, "the cluster cannot be changed now", requests);
     } else {
-        reject_request(&mut model.session, host_request, "the cluster cannot be changed now")
+        for action in actions {
+            requests.push(Request::Send(action, Purpose::HostAct(id)));
+        }
     }
+}
+
+fn success(id: RequestId) -> Effect {
+    Effect::PostToHost(host::response(id, Value::Null))
+}
+
+fn reject(id: RequestId, reason: &str, requests: &mut Requests) {
+    let notice = PageNotice::Host(reason.to_owned());
+    requests.push(Request::Notify(notice.clone()));
+    requests.push(Effect::RejectHostRequest(id, notice));
 }
 
 #[cfg(test)]
 mod tests {
-    use frames::until::UntilEvent;
+    use frames::{action::ActionOutcome, until::UntilEvent};
+    use protocol::{FromConductor, OtherRun, Run, ToConductor};
     use types::id::StoreId;
 
     use super::*;
     use crate::{
-        Event, commands::tests::open_page, fixtures::frame, model::conductor::on_conductor_message,
+        Event, Model,
+        features::playback::TimeMsg,
+        fixtures::frame,
+        run::Phase,
+        testing::{
+            dispatch, open_page_at_url, page_at_url, receive, receive_frame, receive_hello,
+            receive_opened, sent, sent_runs,
+        },
     };
+
+    fn embed() -> Model {
+        open_page_at_url("embed=1", frame(1_000))
+    }
+
+    fn request(model: &mut Model, line: &str) -> Vec<Effect> {
+        model.update(Event::Host(format!("raft-playground/1 7 {line}")), 0.0)
+    }
+
+    fn set_visible(model: &mut Model, is_visible: bool) -> Vec<Run> {
+        model.session.set_visible(is_visible);
+        sent_runs(&std::mem::take(&mut model.session.effects))
+    }
 
     /// What the host page is sent if it asks to crash two stores, and the crashes have `results`.
     fn responses_to_crashes(results: [Result<ActionOutcome, Misuse>; 2]) -> Vec<Effect> {
-        let mut model = open_page(frame(1_000));
+        let mut model = embed();
         let crashes = [1, 2].map(|n| Action::Crash { store: StoreId::new(n) });
-        let first_id = model.session.requests.next_id;
-        execute_host_actions(&mut model, 7, crashes.into());
-        (first_id..)
-            .zip(results)
-            .map(|(id, result)| FromConductor::Acted { id, result })
-            .flat_map(|message| on_conductor_message(&mut model, message, 0.0))
-            .filter(|effect| {
-                matches!(effect, Effect::PostToHost(_) | Effect::RejectHostRequest(..))
-            })
+        let ids = sent(&dispatch(&mut model, HostMsg::Parsed(7, Ok(crashes.into()))))
+            .into_iter()
+            .filter_map(|message| match message {
+                ToConductor::Act { id, .. } => Some(id),
+                _ => None,
+            });
+        ids.zip(results)
+            .flat_map(|(id, result)| receive(&mut model, FromConductor::Acted { id, result }))
             .collect()
     }
 
     #[test]
     fn action_that_cannot_be_sent_is_rejected() {
-        let mut model = open_page(frame(1_000));
+        let mut model = embed();
         model.session.phase = Phase::Opening;
-        let effects = execute_host_actions(&mut model, 7, vec![Action::Heal]);
+        let effects = dispatch(&mut model, HostMsg::Parsed(7, Ok(vec![Action::Heal])));
         assert!(matches!(effects[..], [Effect::RejectHostRequest(7, _)]), "{effects:?}");
     }
 
@@ -520,56 +267,41 @@ mod tests {
         }
     }
 
-    fn sent_run_commands(effects: Vec<Effect>) -> Vec<Run> {
-        let run = |effect| match effect {
-            Effect::Send(message) => match *message {
-                ToConductor::Run(run) => Some(run),
-                _ => None,
-            },
-            _ => None,
-        };
-        effects.into_iter().filter_map(run).collect()
-    }
-
     #[test]
     fn embed_pauses_when_hidden_and_resumes_when_visible() {
-        let mut model = open_page(frame(1_000));
-        let until = Run::Until(UntilEvent::Leader.anywhere());
-        model.session.run(until);
-        assert_eq!(
-            sent_run_commands(model.host.set_visible(&mut model.session, false)),
-            [Run::Pause]
-        );
-        assert_eq!(sent_run_commands(model.host.set_visible(&mut model.session, false)), []);
-        assert_eq!(sent_run_commands(model.host.set_visible(&mut model.session, true)), [until]);
-        assert_eq!(sent_run_commands(model.host.set_visible(&mut model.session, true)), []);
+        let mut model = embed();
+        let until = UntilEvent::Leader.anywhere();
+        dispatch(&mut model, TimeMsg::Until(until));
+        assert_eq!(set_visible(&mut model, false), [Run::Pause]);
+        assert_eq!(set_visible(&mut model, false), []);
+        assert_eq!(set_visible(&mut model, true), [Run::Until(until)]);
+        assert_eq!(set_visible(&mut model, true), []);
     }
 
     #[test]
     fn paused_embed_stays_paused_when_visible() {
-        let mut model = open_page(frame(1_000));
+        let mut model = embed();
         // The host page can pause while the embed is out of view.
-        model.host.set_visible(&mut model.session, false);
-        model.update(Event::Host("raft-playground/1 7 pause".to_owned()), 0.0);
-        assert_eq!(sent_run_commands(model.host.set_visible(&mut model.session, true)), []);
-        model.session.run(Run::Play);
-        model.session.run(Run::Pause);
-        assert_eq!(sent_run_commands(model.host.set_visible(&mut model.session, false)), []);
-        assert_eq!(sent_run_commands(model.host.set_visible(&mut model.session, true)), []);
+        set_visible(&mut model, false);
+        request(&mut model, "pause");
+        assert_eq!(set_visible(&mut model, true), []);
+        request(&mut model, "play");
+        request(&mut model, "pause");
+        assert_eq!(set_visible(&mut model, false), []);
+        assert_eq!(set_visible(&mut model, true), []);
     }
 
     #[test]
     fn embed_cannot_open_another_run() {
-        let mut model = open_page(frame(1_000));
-        model.session.setup.embed = true;
+        let mut model = embed();
         let scenario = OtherRun::BuiltIn("figure-8".to_owned());
-        assert_eq!(open_run(&mut model, scenario), []);
+        assert_eq!(dispatch(&mut model, PlayerMsg::Open(scenario)), []);
         assert_eq!(model.session.notices.len(), 1);
     }
 
     #[test]
     fn invalid_host_requests_get_replies_but_only_one_notice() {
-        let mut model = open_page(frame(1_000));
+        let mut model = embed();
         let mut request = |line: &str, real_ms: f64| {
             let message = format!("raft-playground/1 7 {line}");
             let effects = model.update(Event::Host(message), real_ms);
@@ -587,72 +319,54 @@ mod tests {
     #[test]
     fn embed_sets_goal_only_if_replay_succeeds() {
         for result in [Ok(true), Err(ScriptFailure::Replay("corrupt recording".to_owned()))] {
-            let mut model = open_page(frame(1_000));
-            let pairs = [("embed", "1"), ("recording", "a"), ("goal", "leads(S1)")];
-            let pairs = pairs.map(|(name, text)| (name.to_owned(), text.to_owned()));
-            model.session.setup = crate::session::setup::Setup::from_pairs(pairs);
-            assert_eq!(open_cluster(&mut model, false), [Effect::FetchRecording("a".to_owned())]);
-            let opened = model.update(Event::Recording(Ok(vec![7])), 0.0);
-            let Some(Effect::Send(message)) = opened.first() else {
-                panic!("{opened:?}");
-            };
-            let recording = Some(vec![7]);
-            assert!(matches!(&**message, ToConductor::Open { recording: sent, .. }
-                if *sent == recording));
-            model.session.phase = Phase::Open;
-            assert_eq!(model.host.start_embed(&mut model.session, &model.reload), []);
+            let mut model = page_at_url("embed=1&recording=a&goal=leads(S1)");
+            assert_eq!(receive_hello(&mut model), [Effect::FetchRecording("a".to_owned())]);
+            let opened = sent(&model.update(Event::Recording(Ok(vec![7])), 0.0));
+            assert!(
+                matches!(&opened[..], [ToConductor::Open { recording: Some(run), .. }] if *run == [7])
+            );
+            assert_eq!(receive_opened(&mut model), []);
             let is_replayed = result.is_ok();
-            let effects = on_script_finished(&mut model, result);
+            let effects = receive(&mut model, FromConductor::Scripted(result));
             let sets_goal = |effect: &Effect| matches!(effect, Effect::Lesson(_));
             assert_eq!(effects.iter().any(sets_goal), is_replayed);
             assert_eq!(model.session.notices.len(), usize::from(!is_replayed));
-            assert_eq!(sent_run_commands(effects).last(), Some(&Run::Play));
+            assert_eq!(sent_runs(&effects).last(), Some(&Run::Play));
         }
     }
 
     #[test]
     fn embed_is_ready_after_first_frame() {
-        let mut model = open_page(frame(1_000));
-        model.session.setup.embed = true;
-        let first = model.session.frame.take();
-        let is_host_event = |effect: &Effect| matches!(effect, Effect::PostToHost(_));
-        assert!(
-            !model.host.start_embed(&mut model.session, &model.reload).iter().any(is_host_event)
-        );
-        model.session.frame = first;
-        assert!(model.host.report_ready(&model.session).as_ref().is_some_and(is_host_event));
-        assert_eq!(model.host.report_ready(&model.session), None);
+        let mut model = page_at_url("embed=1");
+        let reports = |effects: Vec<Effect>| {
+            let is_ready = |effect: &&Effect| matches!(effect, Effect::PostToHost(event) if event.contains("\"ready\""));
+            effects.iter().filter(is_ready).count()
+        };
+        assert_eq!(reports(receive_opened(&mut model)), 0);
+        assert_eq!(reports(receive_frame(&mut model, frame(1_000))), 1);
+        assert_eq!(reports(receive_frame(&mut model, frame(2_000))), 0);
     }
 
     #[test]
     fn scenario_applies_settings_and_script_then_waits() {
-        let mut model = open_page(frame(1_000));
-        model.session.setup.embed = true;
-        model.session.setup.options.scenario = Some("figure-8");
-        assert_eq!(open_cluster(&mut model, false), [Effect::FetchScenario("figure-8")]);
-        let text = "settings = { stores = 3 }\nbefore = [\n  \"campaign S1\",\n]\n\n\
-            after = [\n  \"crash S1\",\n]\n";
-        let opened = on_scenario_loaded(&mut model, text);
-        assert!(matches!(&opened[..], [Effect::Send(open)]
-            if matches!(**open, ToConductor::Open { is_paused: true, .. })));
+        let mut model = page_at_url("embed=1&scenario=figure-8");
+        assert_eq!(receive_hello(&mut model), [Effect::FetchScenario("figure-8")]);
+        let text = "settings = { stores = 3 }\nbefore = ['campaign S1']\n\
+            stages = [{ caption = 'one' }, { caption = 'two', script = ['crash S1'] }]";
+        let opened = sent(&model.update(Event::Scenario(text.to_owned()), 0.0));
+        assert!(matches!(opened[..], [ToConductor::Open { is_paused: true, .. }]));
         assert_eq!(model.session.setup.settings.stores, 3);
         let script = ToConductor::Script {
             lines: vec!["campaign S1".to_owned()],
             sequel: vec!["crash S1".to_owned()],
             line_numbers: Vec::new(),
             at: None,
-            stages: Vec::new(),
+            stages: vec![2, 0],
         };
-        assert_eq!(
-            model.host.start_embed(&mut model.session, &model.reload),
-            [Effect::send(script)]
-        );
+        assert_eq!(receive_opened(&mut model), [Effect::send(script)]);
         assert!(!model.session.startup.is_ready);
-        model.session.phase = Phase::Open;
-        assert_eq!(
-            sent_run_commands(on_script_finished(&mut model, Ok(false))).last(),
-            Some(&Run::Pause)
-        );
+        let effects = receive(&mut model, FromConductor::Scripted(Ok(false)));
+        assert_eq!(sent_runs(&effects).last(), Some(&Run::Pause));
         assert!(model.session.startup.is_ready);
     }
 }

@@ -9,9 +9,12 @@ use types::{
 };
 
 use crate::{
-    Model,
+    Page,
     features::lessons::shows_lesson,
-    session::history::feed::{Line, Repeats, What},
+    run::{
+        Capability,
+        history::feed::{Line, Repeats, What},
+    },
     text::{
         Arg, Message, facts,
         format::{format_seconds, group_digits},
@@ -53,31 +56,30 @@ pub enum Author {
 impl EventView {
     /// The newest `limit` events that pass the filter.
     #[must_use]
-    pub fn list(model: &Model, limit: usize) -> Vec<Self> {
-        let Some(frame) = &model.session.frame else {
+    pub fn list(page: &Page, limit: usize) -> Vec<Self> {
+        let Some(frame) = page.session.frame() else {
             return Vec::new();
         };
-        model
-            .session
-            .history
+        page.session
+            .history()
             .feed
             .lines
             .iter()
             .filter(|line| {
-                line.matches(model.events) && !model.bugs.reveals_bug(&model.session, &line.what)
+                line.matches(page.events) && !page.bugs.reveals_bug(&page.session, &line.what)
             })
             .take(limit)
-            .map(|line| Self::new(model, frame, line))
+            .map(|line| Self::new(page, frame, line))
             .collect()
     }
 
     #[must_use]
-    pub fn new(model: &Model, frame: &Frame, line: &Line) -> Self {
-        let is_prepared = model.session.shows_recording() || shows_lesson(model);
+    pub fn new(page: &Page, frame: &Frame, line: &Line) -> Self {
+        let is_prepared = page.session.shows_recording() || shows_lesson(page);
         let actor = if is_prepared { Author::Script } else { Author::User };
         let (author, text) = match &line.what {
             What::Fact(fact) => {
-                let text = facts::describe(fact, frame, &model.session.history.feed.peers);
+                let text = facts::describe(fact, frame, &page.session.history().feed.peers);
                 let text = match &line.repeats {
                     Some(repeats) => describe_repeats(text, fact, repeats),
                     None => text,
@@ -110,8 +112,10 @@ impl EventView {
                 .filter(|_| frame.regions.len() > 1),
             why: fact.and_then(|fact| why_topic(fact, frame)),
             subject: match &line.what {
-                What::Action(action) if action.has_steps() && model.session.external.is_none() => {
-                    let repeats = count_later_repeats(model, line, action);
+                What::Action(action)
+                    if action.has_steps() && page.session.can(Capability::Internals) =>
+                {
+                    let repeats = count_later_repeats(page, line, action);
                     Some(Subject::Action { action: action.clone(), near: line.at, repeats })
                 }
                 _ => None,
@@ -121,8 +125,8 @@ impl EventView {
 }
 
 /// How often `action` was performed again after `line`, at the same instant.
-fn count_later_repeats(model: &Model, line: &Line, action: &Action) -> usize {
-    let lines = &model.session.history.feed.lines;
+fn count_later_repeats(page: &Page, line: &Line, action: &Action) -> usize {
+    let lines = &page.session.history().feed.lines;
     lines
         .iter()
         .filter(|other| other.at == line.at && other.number > line.number)

@@ -1,18 +1,14 @@
-//! The state of the symptom finder (*My test fails*): the query, the checklist of causes, and the
-//! running demo.
+//! The state of the symptom finder (*My test fails*): the query, and the checklist of causes.
 
-pub(crate) mod demo;
 pub(crate) mod update;
 
 use std::rc::Rc;
 
-use symptoms::{Answer, Cause, Course, Demo, Found, MatchQuality};
-use types::id::StoreId;
+use symptoms::{Answer, Cause, Course, Found, MatchQuality};
 
-pub use self::{
-    demo::{DemoMsg, demo_step_msgs, resolve_target_store},
-    update::FinderMsg,
-};
+use crate::features::bugs::has_demo;
+
+pub use self::update::FinderMsg;
 
 /// The state of the finder.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -33,32 +29,8 @@ pub struct Finder {
     pub cause: Option<usize>,
     /// The ids of the causes that the user has ruled out.
     pub ruled_out: Vec<String>,
-    /// The active demo.
-    pub guide: Option<Guide>,
-    /// A demo that is waiting for a leader to be elected before it starts, and its title.
-    pub waiting: Option<(String, Demo)>,
     /// The sequence number of the latest query.
     pub(crate) query_number: u32,
-}
-
-/// An injected bug and the steps that show it.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Guide {
-    /// The title, which describes the mistake in the code.
-    pub title: String,
-    /// The bug and its steps.
-    pub demo: Demo,
-    /// The store that the steps act on.
-    pub store: StoreId,
-    /// The stores that have the bug.
-    pub stores: Vec<StoreId>,
-    /// The number of completed steps.
-    pub done: usize,
-    /// The number of keys that the demo has written.
-    pub(crate) written: u64,
-    /// The leader that is removing its own peer. Once the peer is removed, the demo isolates this
-    /// store so that its in-flight messages are lost.
-    pub(crate) leaving: Option<StoreId>,
 }
 
 impl Finder {
@@ -78,11 +50,6 @@ impl Finder {
     #[must_use]
     pub fn expanded_cause(&self) -> Option<&Cause> {
         self.expanded_symptom()?.causes.get(self.cause?)
-    }
-
-    /// The run that demonstrates the bug of the expanded cause.
-    pub(crate) fn expanded_demo(&self) -> Option<Box<Demo>> {
-        self.expanded_cause()?.demo.clone().map(Box::new)
     }
 
     /// Sets the displayed answer. If it lists the same symptoms as the previous answer, for example
@@ -106,14 +73,10 @@ impl Finder {
             self.expanded_symptom().and_then(|found| (found.causes.len() == 1).then_some(0));
     }
 
-    /// The causes of the expanded symptom that have a replayable demo, each with its index.
-    #[must_use]
-    pub fn demonstrable_causes(&self) -> Vec<(usize, &Cause)> {
-        let numbered =
-            self.expanded_symptom().into_iter().flat_map(|found| &found.causes).enumerate();
-        let can_replay = |demo: &Demo| !demo.is_fatal;
-        let can_replay = |cause: &Cause| cause.demo.as_ref().is_some_and(can_replay);
-        numbered.filter(|(_, cause)| can_replay(cause)).collect()
+    /// The causes of the expanded symptom that have a demo.
+    pub fn demonstrable_causes(&self) -> Vec<&Cause> {
+        let causes = self.expanded_symptom().into_iter().flat_map(|found| &found.causes);
+        causes.filter(|cause| has_demo(&cause.bug)).collect()
     }
 
     /// Whether any cause has an injected bug but no demo, so that only a course test can reproduce
@@ -123,7 +86,7 @@ impl Finder {
             .iter()
             .flat_map(|answer| &answer.found)
             .flat_map(|found| &found.causes)
-            .any(|cause| cause.demo.is_none() && !cause.bug.is_empty())
+            .any(|cause| !has_demo(&cause.bug) && !cause.bug.is_empty())
     }
 
     /// Whether the latest query is still pending.
@@ -139,7 +102,7 @@ mod tests {
     use symptoms::{Library, Question};
 
     use super::*;
-    use crate::{features::bugs::injected_bugs, text::english};
+    use crate::text::{english, injected_bugs};
 
     #[test]
     fn causes_refer_to_existing_lessons_scenarios_and_bugs() {
@@ -158,8 +121,7 @@ mod tests {
                 scenario.is_empty() || protocol::BUILT_IN_SCENARIOS.contains(&scenario.as_str()),
                 "{scenario}"
             );
-            let is_described =
-                cause.demo.is_some() || !injected_bugs::symptom(&english, bug).is_empty();
+            let is_described = has_demo(bug) || !injected_bugs::symptom(&english, bug).is_empty();
             assert!(bug.is_empty() || is_described, "{bug}");
         }
     }

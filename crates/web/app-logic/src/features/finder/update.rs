@@ -1,16 +1,17 @@
 //! Queries the symptom finder, and opens the runs that its answer offers.
 
 use i18n::Lang;
-use protocol::{OtherRun, WorkerError};
+use protocol::WorkerError;
 use symptoms::{Answer, Course, Question};
 
 use crate::{
     Effect,
     features::{
-        bugs::{Guess, ShownBug},
+        bugs::{BugMsg, Guess, Quiz, has_demo, open_demo},
         finder::Finder,
+        lessons::course::CourseMsg,
+        request::{Context, Requests},
     },
-    model::intent::Intent,
 };
 
 /// A user action in the finder.
@@ -34,24 +35,29 @@ pub enum FinderMsg {
     Watch,
     /// Opens a run with the bug of a random cause, and asks the user to guess the cause.
     Guess,
+    /// The dialog has been opened, so the answer must be in the page's language.
+    Refresh,
+    /// The worker has answered, or has failed to start.
+    Answered(Box<Result<Answer, WorkerError>>),
 }
 
 impl Finder {
-    /// `real_ms` is the source of randomness for the quiz.
-    pub(crate) fn update(&mut self, msg: FinderMsg, lang: Lang, real_ms: f64) -> Vec<Intent> {
-        self.waiting = None;
+    pub(crate) fn update(&mut self, msg: FinderMsg, context: &Context, requests: &mut Requests) {
         match msg {
+            FinderMsg::Refresh => requests.push(self.query(context.lang)),
             FinderMsg::Query(text) => {
                 self.text = text;
-                return vec![Intent::Effect(self.query(lang))];
+                requests.push(self.query(context.lang));
             }
-            FinderMsg::Course(course) => return self.filter_catalog(Some(course), None, lang),
+            FinderMsg::Course(course) => {
+                requests.push(self.filter(Some(course), None, context.lang))
+            }
             FinderMsg::Test(test) => {
-                return self.filter_catalog(self.shown_course(), Some(test), lang);
+                requests.push(self.filter(self.shown_course(), Some(test), context.lang))
             }
             FinderMsg::Browse => {
                 self.text.clear();
-                return self.filter_catalog(self.shown_course(), None, lang);
+                requests.push(self.filter(self.shown_course(), None, context.lang));
             }
             FinderMsg::RuleOut(id, is_ruled_out) => {
                 self.ruled_out.retain(|other| *other != id);
@@ -60,21 +66,34 @@ impl Finder {
             FinderMsg::Symptom(index) => self.expand(index),
             FinderMsg::Cause(index) => self.cause = index,
             FinderMsg::Watch => {
-                if let Some(demo) = self.expanded_demo() {
-                    return vec![Intent::OpenRun(OtherRun::Bug { demo, has_bug: true })];
+                if let Some(cause) = self.expanded_cause().filter(|cause| has_demo(&cause.bug)) {
+                    requests.push(open_demo(&cause.bug));
+                    requests.push(BugMsg::SetQuiz(None));
                 }
             }
             FinderMsg::Guess => {
-                if let Some(bug) = self.quiz(real_ms as usize) {
-                    return vec![Intent::OpenBug(bug)];
+                // The time of a click is random enough to choose a bug.
+                if let Some(quiz) = self.quiz(context.real_ms as usize) {
+                    requests.push(open_demo(&quiz.bug));
+                    requests.push(BugMsg::SetQuiz(Some(quiz)));
+                }
+            }
+            FinderMsg::Answered(answer) => {
+                match *answer {
+                    Ok(answer) if answer.number == self.query_number => self.set_answer(answer),
+                    // The user has changed the query since it was sent.
+                    Ok(_) => {}
+                    Err(error) => self.failure = Some(error.to_string()),
+                }
+                if self.needs_course_tests() {
+                    requests.push(CourseMsg::Fetch);
                 }
             }
         }
-        Vec::new()
     }
 
     /// Sends the current text and filters to the symptom finder's worker.
-    pub(crate) fn query(&mut self, lang: Lang) -> Effect {
+    fn query(&mut self, lang: Lang) -> Effect {
         self.query_number += 1;
         self.failure = None;
         Effect::Finder(Question {
@@ -86,48 +105,118 @@ impl Finder {
         })
     }
 
-    /// Handles the worker's response, or its failure to start.
-    pub(crate) fn on_response(&mut self, answer: Result<Answer, WorkerError>) {
-        match answer {
-            Ok(answer) if answer.number == self.query_number => self.set_answer(answer),
-            // Ignore a stale response: the user has changed the query text since it was sent.
-            Ok(_) => {}
-            Err(error) => self.failure = Some(error.to_string()),
-        }
-    }
-
-    fn filter_catalog(
-        &mut self,
-        course: Option<Course>,
-        test: Option<String>,
-        lang: Lang,
-    ) -> Vec<Intent> {
+    fn filter(&mut self, course: Option<Course>, test: Option<String>, lang: Lang) -> Effect {
         self.course = course;
         self.test = test;
-        vec![Intent::Effect(self.query(lang))]
+        self.query(lang)
     }
 
     /// The bug of a random cause of the expanded symptom, with all causes as possible answers.
-    fn quiz(&self, random: usize) -> Option<ShownBug> {
+    fn quiz(&self, random: usize) -> Option<Quiz> {
         let causes = self.demonstrable_causes();
-        let (_, answer) = causes.get(random.checked_rem(causes.len())?)?;
-        let demo = answer.demo.clone()?;
-        let guesses = causes
-            .iter()
-            .map(|(_, cause)| Guess {
-                title: cause.title.clone(),
-                effect: cause.demo.as_ref().map(|demo| demo.effect.clone()).unwrap_or_default(),
-                is_wrong: false,
-            })
-            .collect();
-        Some(ShownBug {
-            title: answer.title.clone(),
-            effect: demo.effect.clone(),
-            demo: Box::new(demo),
-            has_bug: true,
-            guesses,
-            is_guessed: false,
-            is_linked: false,
-        })
+        let answer = causes.get(random.checked_rem(causes.len())?)?;
+        let guesses = causes.iter().map(|cause| Guess {
+            bug: cause.bug.clone(),
+            title: cause.title.clone(),
+            sign: cause.sign.clone(),
+            is_wrong: false,
+        });
+        Some(Quiz { bug: answer.bug.clone(), guesses: guesses.collect() })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use symptoms::Library;
+
+    use super::*;
+    use crate::{
+        Event, Model, Msg, Overlay,
+        commands::tests::open_page,
+        features::bugs::DemoView,
+        fixtures::frame,
+        testing::{answer, dispatch, recorded_run},
+    };
+
+    /// Dispatches `msg` and responds to the resulting query as the worker would.
+    fn dispatch_and_answer_query(model: &mut Model, msg: Msg) {
+        let effects = dispatch(model, msg);
+        let [Effect::Finder(question)] = &effects[..] else {
+            panic!("{effects:?}");
+        };
+        let answer = Library::read().expect("valid data").answer(question);
+        model.update(Event::Finder(Ok(answer)), 0.0);
+    }
+
+    fn search(model: &mut Model, text: &str) {
+        dispatch_and_answer_query(model, Msg::Finder(FinderMsg::Query(text.to_owned())));
+    }
+
+    fn expand_cause(model: &mut Model, text: &str, id: &str) {
+        search(model, text);
+        let causes = &model.finder.expanded_symptom().expect("a match").causes;
+        let nth = causes.iter().position(|cause| cause.id == id);
+        dispatch(model, Msg::Finder(FinderMsg::Cause(nth)));
+    }
+
+    #[test]
+    fn only_exact_matches_expand_and_no_cause_is_preselected() {
+        let mut model = open_page(frame(1_000));
+        search(&mut model, "request timeout");
+        assert_eq!(model.finder.expanded_symptom(), None);
+        search(&mut model, "panic: request timeout");
+        assert!(model.finder.expanded_symptom().is_some());
+        assert_eq!(model.finder.expanded_cause(), None);
+    }
+
+    #[test]
+    fn ruled_out_causes_persist_until_symptom_changes() {
+        let mut model = open_page(frame(1_000));
+        expand_cause(&mut model, "panic: request timeout", "last-two");
+        let id = "slow-machine".to_owned();
+        dispatch(&mut model, Msg::Finder(FinderMsg::RuleOut(id.clone(), true)));
+        dispatch_and_answer_query(&mut model, Msg::Open(Overlay::Finder));
+        assert_eq!(model.finder.ruled_out, [id]);
+        assert!(model.finder.expanded_cause().is_some_and(|cause| cause.id == "last-two"));
+        search(&mut model, "find no region");
+        assert!(model.finder.ruled_out.is_empty() && model.finder.cause.is_none());
+    }
+
+    #[test]
+    fn browsing_keeps_course_detected_from_query() {
+        let mut model = open_page(frame(1_000));
+        search(&mut model, "one(101) failed to reach agreement");
+        dispatch_and_answer_query(&mut model, Msg::Finder(FinderMsg::Browse));
+        assert_eq!(model.finder.shown_course(), Some(Course::Mit));
+        assert_eq!(model.finder.expanded_symptom(), None);
+    }
+
+    #[test]
+    fn stale_answer_is_ignored() {
+        let mut model = open_page(frame(1_000));
+        search(&mut model, "request timeout");
+        let old = model.finder.answer.as_deref().cloned().expect("answer should be set");
+        dispatch(&mut model, Msg::Finder(FinderMsg::Query("something else".to_owned())));
+        model.update(Event::Finder(Ok(old)), 0.0);
+        assert!(model.finder.is_query_pending());
+    }
+
+    #[test]
+    fn quiz_hides_bug_until_guessed() {
+        let mut model = open_page(frame(1_000));
+        search(&mut model, "find no region");
+        let effects = dispatch(&mut model, FinderMsg::Guess);
+        answer(&mut model, &effects, recorded_run());
+        assert_eq!(model.finder.cause, None, "the finder does not show the answer");
+        let Quiz { bug, guesses } =
+            DemoView::new(&model).and_then(|view| view.quiz).expect("a quiz");
+        let right =
+            guesses.iter().position(|guess| guess.bug == bug).expect("the answer is offered");
+        for index in (0..guesses.len()).filter(|index| *index != right).chain([right]) {
+            assert!(model.bugs.is_guessing(&model.session));
+            assert!(!guesses[index].sign.is_empty());
+            dispatch(&mut model, BugMsg::Guess(index));
+        }
+        assert!(!model.bugs.is_guessing(&model.session));
     }
 }

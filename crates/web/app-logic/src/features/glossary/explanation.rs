@@ -4,7 +4,7 @@ use types::{id::StoreId, raft::Term};
 
 use super::{CommitStatus, EntryExplanation, Topic};
 use crate::{
-    Model,
+    Page,
     features::glossary::explain_entry,
     text::{Locale, Message},
 };
@@ -22,13 +22,13 @@ pub struct Explanation {
 impl Explanation {
     /// Returns `None` for an unknown term, or an entry that is not in the displayed frame.
     #[must_use]
-    pub fn new(model: &Model, locale: &Locale, topic: &Topic) -> Option<Self> {
+    pub fn new(page: &Page, locale: &Locale, topic: &Topic) -> Option<Self> {
         match topic {
             Topic::Term(key) => Self::of_term(locale, key),
             Topic::Entry(store, index) => {
-                let entry = explain_entry(model.cluster(), *store, *index)?;
+                let entry = explain_entry(page.cluster(), *store, *index)?;
                 Some(Self {
-                    text: describe_entry(model, locale, &entry),
+                    text: describe_entry(page, locale, &entry),
                     source: Some(paper_section(entry.status).to_owned()),
                 })
             }
@@ -53,11 +53,11 @@ pub(crate) fn terms(locale: &Locale) -> impl Iterator<Item = &str> {
 
 /// Says how many voters hold an entry, and whether it is committed or what it still needs.
 #[must_use]
-pub fn describe_entry(model: &Model, locale: &Locale, entry: &EntryExplanation) -> String {
+pub fn describe_entry(page: &Page, locale: &Locale, entry: &EntryExplanation) -> String {
     let holders = match entry.joint {
         None => Message::new("about-entry")
             .with("holders", entry.holders.to_string())
-            .with("voters", model.cluster().voter_count().to_string()),
+            .with("voters", page.cluster().voter_count().to_string()),
         Some([(old, old_voters), (new, new_voters)]) => Message::new("about-entry-joint")
             .with("old", old.to_string())
             .with("ofold", old_voters.to_string())
@@ -66,7 +66,7 @@ pub fn describe_entry(model: &Model, locale: &Locale, entry: &EntryExplanation) 
     }
     .with("index", entry.entry.index.to_string())
     .with("term", entry.entry.term.get().to_string());
-    let status = describe_status(entry, model.cluster().quorum());
+    let status = describe_status(entry, page.cluster().quorum());
     format!("{} {}", locale.translate(&holders), locale.translate(&status))
 }
 

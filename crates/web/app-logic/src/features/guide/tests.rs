@@ -1,4 +1,7 @@
-use super::*;
+use frames::{ProcessStatus, action::Action};
+use types::id::StoreId;
+
+use super::{step::cut_off_leader, *};
 use crate::{commands::tests::open_page, fixtures::frame};
 
 fn with_crashed(index: usize) -> Frame {

@@ -7,8 +7,7 @@ use types::{
     view::{PeerView, RowView, RowsView},
 };
 
-use super::row_text::is_listed;
-use crate::{Model, cluster::is_alive};
+use crate::{Page, cluster::is_alive, features::inspector::row_text::is_listed};
 
 /// A row before and after a change. A deleted row has no new value, and an added row no old one.
 pub type RowChange<'a> = (Option<&'a RowView>, Option<&'a RowView>);
@@ -51,26 +50,25 @@ pub fn find_row<'a>(disk: &'a RowsView, key: &RowKey) -> Option<&'a RowView> {
     disk.rows.get(at.ok()?)
 }
 
-/// The rows that `store` had before the user's latest action, if they were read.
-#[must_use]
-pub const fn rows_before_action<'a>(
-    _model: &'a Model,
-    _store: &StoreFrame,
-) -> Option<&'a RowsView> {
-    None
+/// The rows that `store` had before the latest action, if the page read them at the time.
+pub fn rows_before_action<'a>(page: &'a Page, store: &StoreFrame) -> Option<&'a RowsView> {
+    let before = page.inspector.before.as_ref().filter(|_| !page.session.shows_recording())?;
+    let latest = page.session.frame()?.latest_action.as_ref()?;
+    let is_same = latest.action == before.action && latest.at >= before.at;
+    before.disks.iter().find(|disk| is_same && disk.store == store.id)
 }
 
 /// The state of the displayed region before the latest action, if that action was about it.
-fn before_action(model: &Model) -> Option<&BeforeAction> {
-    let frame = model.session.frame.as_deref()?;
+fn before_action(page: &Page) -> Option<&BeforeAction> {
+    let frame = page.session.frame()?;
     let report = frame.latest_action.as_ref()?;
     (report.region == frame.region.id).then_some(&report.before)
 }
 
 /// The state that the peer on `store` had before the latest action. Values that the frame does not
 /// keep are copied from `store`, so they never appear as changed.
-pub(super) fn store_before_action(model: &Model, store: &StoreFrame) -> Option<StoreFrame> {
-    let old = before_action(model)?.peer_on(store.id).filter(|old| Some(old.peer) == store.peer)?;
+pub(super) fn store_before_action(page: &Page, store: &StoreFrame) -> Option<StoreFrame> {
+    let old = before_action(page)?.peer_on(store.id).filter(|old| Some(old.peer) == store.peer)?;
     Some(StoreFrame {
         role: old.role,
         term: old.term,
@@ -89,7 +87,7 @@ pub(super) fn store_before_action(model: &Model, store: &StoreFrame) -> Option<S
 /// Like [`store_before_action`], but also rebuilds the `peer` that the store has reported.
 #[must_use]
 pub fn peer_before_action(
-    model: &Model,
+    page: &Page,
     store: &StoreFrame,
     peer: &PeerView,
 ) -> Option<(StoreFrame, PeerView)> {
@@ -97,10 +95,10 @@ pub fn peer_before_action(
     if !is_alive(&store.status) || store.peer != Some(peer.peer) {
         return None;
     }
-    let before = before_action(model)?;
-    let old = store_before_action(model, store)?;
+    let before = before_action(page)?;
+    let old = store_before_action(page, store)?;
     // The frame has only the newest version of the region, which this peer may not have applied.
-    let newest = &before.region.as_ref()?.region;
+    let newest = before.region.as_ref()?;
     let was_current = before.peer_on(store.id)?.epoch == newest.epoch;
     let peer_on = |store: Option<_>| Some(newest.peer_on(store?)?.id);
     let view = PeerView {

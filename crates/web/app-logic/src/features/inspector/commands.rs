@@ -4,7 +4,7 @@ use types::id::StoreId;
 
 use super::selected_store;
 use crate::{
-    Model,
+    Page,
     commands::{self, Command},
     text::Message,
 };
@@ -24,12 +24,11 @@ pub struct CommandGroup {
 impl StoreCommandGroups {
     /// The commands that make sense for the selected store and its replica of the displayed region.
     #[must_use]
-    pub fn new(model: &Model) -> Option<Self> {
-        let store = selected_store(model)?.id;
-        let region = model.cluster().region()?;
+    pub fn new(page: &Page) -> Option<Self> {
+        let store = selected_store(page)?.id;
+        let region = page.cluster().region()?;
 
-        let power =
-            if model.cluster().is_down(store) { &commands::START } else { &commands::CRASH };
+        let power = if page.cluster().is_down(store) { &commands::START } else { &commands::CRASH };
         let mut faults = vec![
             power.on(store),
             commands::PAUSE.on(store),
@@ -40,7 +39,7 @@ impl StoreCommandGroups {
         let rare_faults = commands::STORE_GROUPS.iter().flat_map(|group| group.commands);
         faults.extend(rare_faults.map(|command| command.on(store)));
 
-        let peer_commands = if model.cluster().is_member(store) {
+        let peer_commands = if page.cluster().is_member(store) {
             commands::PEER_COMMANDS
         } else {
             commands::NO_PEER_COMMANDS
@@ -62,7 +61,7 @@ impl StoreCommandGroups {
             },
         ];
         for group in &mut groups {
-            group.commands.retain(|command| command.is_applicable(model));
+            group.commands.retain(|command| command.is_applicable(page));
         }
         Some(Self { store, groups })
     }

@@ -1,7 +1,6 @@
 //! The fields of the sections *Raft details* and *Process*.
 
 use frames::StoreFrame;
-use protocol::Hashes;
 use types::{
     id::StoreId,
     raft::{LogPosition, Role},
@@ -11,7 +10,7 @@ use types::{
 
 use super::{Field, FieldGroup, field::mark_changes, selected_peer, selected_store, selected_view};
 use crate::{
-    Model,
+    Page,
     cluster::{is_alive, store_state},
     features::inspector::changes::peer_before_action,
     text::{
@@ -23,24 +22,24 @@ use crate::{
 
 /// The state of the selected store's peer. Empty if the store has none or has not responded.
 #[must_use]
-pub fn raft_details(model: &Model) -> Vec<FieldGroup> {
-    let (Some(store), Some(peer)) = (selected_store(model), selected_peer(model)) else {
+pub fn raft_details(page: &Page) -> Vec<FieldGroup> {
+    let (Some(store), Some(peer)) = (selected_store(page), selected_peer(page)) else {
         return Vec::new();
     };
-    let mut groups = peer_groups(model, store, peer);
-    if let Some((old_store, old_peer)) = peer_before_action(model, store, peer) {
-        for (group, old) in groups.iter_mut().zip(peer_groups(model, &old_store, &old_peer)) {
+    let mut groups = peer_groups(page, store, peer);
+    if let Some((old_store, old_peer)) = peer_before_action(page, store, peer) {
+        for (group, old) in groups.iter_mut().zip(peer_groups(page, &old_store, &old_peer)) {
             mark_changes(&mut group.fields, &old.fields);
         }
     }
     groups
 }
 
-fn peer_groups(model: &Model, store: &StoreFrame, peer: &PeerView) -> Vec<FieldGroup> {
+fn peer_groups(page: &Page, store: &StoreFrame, peer: &PeerView) -> Vec<FieldGroup> {
     let region = Message::new("inspector-region").with("region", peer.region.id.to_string());
     vec![
         FieldGroup { heading: None, fields: raft_fields(store, peer) },
-        FieldGroup { heading: Some(region), fields: region_fields(model, store, peer) },
+        FieldGroup { heading: Some(region), fields: region_fields(page, store, peer) },
     ]
 }
 
@@ -76,15 +75,15 @@ fn volatile_fields(peer: &PeerView) -> Vec<Field> {
     ]
 }
 
-fn region_fields(model: &Model, store: &StoreFrame, peer: &PeerView) -> Vec<Field> {
+fn region_fields(page: &Page, store: &StoreFrame, peer: &PeerView) -> Vec<Field> {
     let region = &peer.region;
-    let all_voters = model.cluster().voters_seen_by(store);
+    let all_voters = page.cluster().voters_seen_by(store);
     // The polled list of peers can lag behind the frame, so skip stores that have just left.
     let learners: Vec<StoreId> = region
         .peers
         .iter()
         .map(|peer| peer.store)
-        .filter(|id| !all_voters.contains(id) && model.cluster().is_member(*id))
+        .filter(|id| !all_voters.contains(id) && page.cluster().is_member(*id))
         .collect();
     let joint = store_state::joint(store);
 
@@ -139,43 +138,25 @@ fn snapshot_field(state: SnapshotState) -> Field {
     }
 }
 
-/// The selected store's process, clock and hashes.
+/// The selected store's process and clock.
 #[must_use]
-pub fn process_details(model: &Model) -> Vec<FieldGroup> {
-    let Some(store) = selected_store(model) else {
+pub fn process_details(page: &Page) -> Vec<FieldGroup> {
+    let Some(store) = selected_store(page) else {
         return Vec::new();
     };
-    let status = model.cluster().process_state(store.id).unwrap_or_else(|| store.status.clone());
-    let tick_ms = model.cluster().settings().tick_ms;
+    let status = page.cluster().process_state(store.id).unwrap_or_else(|| store.status.clone());
+    let tick_ms = page.cluster().settings().tick_ms;
     let mut fields = vec![
         Field::new("field-process", variants::process_state_name(&status))
             .shown_as(Message::new(variants::process_state_key(&status))),
         Field::new("field-incarnation", store.incarnation),
         Field::new("field-tick", tick_ms).shown_as(format!("{tick_ms} ms")),
     ];
-    if let Some(view) = selected_view(model) {
-        fields.extend([
+    if let Some(view) = selected_view(page) {
+        fields.push(
             Field::new("field-now", view.now)
                 .shown_as(format!("{} s", format_seconds(view.now.get()))),
-            Field::new("field-written", view.written),
-            Field::new("field-durable", view.durable),
-        ]);
+        );
     }
-    let mut groups = vec![FieldGroup { heading: None, fields }];
-    groups.extend(model.inspector.hashes.as_ref().map(|hashes| hash_group(hashes, store.id)));
-    groups
-}
-
-fn hash_group(hashes: &Hashes, store: StoreId) -> FieldGroup {
-    let hash_field = |label, hash: u64| Field::new(label, format!("{hash:016x}")).wide();
-    let state = hashes.stores.iter().find(|hash| hash.store == store);
-    let mut fields = Vec::from_iter(state.map(|hash| hash_field("field-state-hash", hash.state)));
-    fields.extend([
-        hash_field("field-conductor-hash", hashes.conductor),
-        hash_field("field-run-hash", hashes.run),
-        Field::new("field-event", hashes.event).wide(),
-    ]);
-    let heading =
-        Message::new("heading-hashes-at").with("seconds", format_seconds(hashes.now.get()));
-    FieldGroup { heading: Some(heading), fields }
+    vec![FieldGroup { heading: None, fields }]
 }

@@ -16,7 +16,7 @@ use super::{
     selected_store,
 };
 use crate::{
-    Model,
+    Page,
     cluster::is_alive,
     features::{
         inspector::changes::rows_before_action,
@@ -121,15 +121,15 @@ impl ChangeKind {
 impl DiskView {
     /// The selected store's disk with its first `limit` rows, once they have been read.
     #[must_use]
-    pub fn new(model: &Model, limit: usize) -> Option<Self> {
-        let store = selected_store(model)?;
-        let disk = model.inspector.rows.as_ref().filter(|disk| disk.store == store.id)?;
-        let region = model.cluster().region()?.id;
-        let before = rows_before_action(model, store);
+    pub fn new(page: &Page, limit: usize) -> Option<Self> {
+        let store = selected_store(page)?;
+        let disk = page.inspector.rows.as_ref().filter(|disk| disk.store == store.id)?;
+        let region = page.cluster().region()?.id;
+        let before = rows_before_action(page, store);
         Some(Self {
             region,
             fields: disk_fields(store, disk),
-            pending: model.steps.pending_write(&model.session, store).map(describe_step),
+            pending: page.steps.pending_write(&page.session, store).map(describe_step),
             changes: before.and_then(|before| DiskChanges::new(&RowChanges::new(before, disk))),
             states: disk
                 .rows
@@ -140,7 +140,7 @@ impl DiskView {
                 .iter()
                 .map(|row| DiskRow::new(row, before))
                 .collect(),
-            database: database_name(model, store),
+            database: database_name(page, store),
             rows: listed_rows(disk).take(limit).map(|row| DiskRow::new(row, before)).collect(),
             total: listed_rows(disk).count(),
         })
@@ -160,8 +160,8 @@ fn newest_log_rows(disk: &RowsView, shown: RegionId) -> &[RowView] {
     &log[log.len().saturating_sub(MAX_LOG_ROWS)..]
 }
 
-fn database_name(model: &Model, store: &StoreFrame) -> Option<String> {
-    let session = &model.session;
+fn database_name(page: &Page, store: &StoreFrame) -> Option<String> {
+    let session = &page.session;
     let is_real = session.storage.disks == Some(DiskKind::IndexedDb) && !session.shows_recording();
     is_real.then(|| storage::store_storage_name(&session.setup.cluster, store.id))
 }

@@ -13,17 +13,18 @@ pub(crate) mod update;
 
 use std::collections::BTreeSet;
 
-use frames::{ProcessStatus, StoreFrame};
-use protocol::{Answer, Hashes, Query, QueryError, RequestId};
+use frames::{ProcessStatus, StoreFrame, action::Action};
+use protocol::{Query, QueryError};
 use serde::{Deserialize, Serialize};
 use strum::IntoStaticStr;
 use types::{
     event::EventId,
     id::StoreId,
+    time::VirtualTime,
     view::{PeerView, RowsView, StoreView},
 };
 
-use crate::{Model, cluster::is_alive, features::side_panel::Tab, text::Message};
+use crate::{Page, cluster::is_alive, features::side_panel::Tab, text::Message};
 
 pub use self::{
     commands::{CommandGroup, StoreCommandGroups},
@@ -92,130 +93,100 @@ pub struct Inspector {
     pub view: Option<Box<StoreView>>,
     /// The disk rows that the store last reported.
     pub rows: Option<RowsView>,
-    /// The hashes from the last response.
-    pub hashes: Option<Hashes>,
+    /// The disks from just before the user's latest action.
+    before: Option<DisksBefore>,
     /// Why the last query failed, or `None` if it succeeded.
     pub error: Option<QueryError>,
     /// The number of consecutive queries that a running store has not answered.
     missed_queries: u32,
-    waiting: Vec<RequestId>,
+    is_waiting: bool,
+    polled_store: Option<StoreId>,
     polled_ms: f64,
     polled_version: Option<(EventId, u64)>,
 }
 
+#[derive(Debug, Clone, PartialEq)]
+struct DisksBefore {
+    action: Action,
+    /// The time of the last frame before the action.
+    at: VirtualTime,
+    disks: Vec<RowsView>,
+}
+
 impl Inspector {
-    #[must_use]
     pub fn is_open(&self, section: Section) -> bool {
         self.sections.contains(&section)
     }
 
-    /// Clears the store's data but keeps what is open.
-    pub fn clear(&mut self) {
-        let sections = std::mem::take(&mut self.sections);
-        *self = Self { sections, visible_tab: self.visible_tab, ..Self::default() };
+    /// Clears the store's responses.
+    fn clear(&mut self) {
+        self.view = None;
+        self.rows = None;
+        self.error = None;
+        self.missed_queries = 0;
+        self.refresh();
     }
 
     /// Makes the next poll due at once.
-    pub fn refresh(&mut self) {
+    const fn refresh(&mut self) {
         self.polled_version = None;
         self.polled_ms = f64::NEG_INFINITY;
-        self.waiting.clear();
+        self.is_waiting = false;
     }
 
-    /// Returns the queries to send for `store` now, if a poll is due. `version` combines the latest
+    /// Returns the query to send for `store` now, if a poll is due. `version` combines the latest
     /// event id with a number derived from the store's process state. Polling slows down while it
     /// stays the same.
-    pub fn due_queries(
+    fn due_query(
         &mut self,
         store: StoreId,
         tab: Tab,
         version: (EventId, u64),
         real_ms: f64,
-    ) -> Vec<Query> {
+    ) -> Option<Query> {
         let waited = real_ms - self.polled_ms;
-        let waiting = !self.waiting.is_empty() && waited < QUERY_TIMEOUT_MS;
-        let idle = self.polled_version == Some(version) && waited < IDLE_POLL_INTERVAL_MS;
-        if waiting || waited < POLL_INTERVAL_MS || idle {
-            return Vec::new();
+        let is_waiting = self.is_waiting && waited < QUERY_TIMEOUT_MS;
+        let is_idle = self.polled_version == Some(version) && waited < IDLE_POLL_INTERVAL_MS;
+        if is_waiting || waited < POLL_INTERVAL_MS || is_idle {
+            return None;
         }
         self.polled_ms = real_ms;
         self.polled_version = Some(version);
-        self.waiting.clear();
-        if tab == Tab::Disk {
-            return vec![Query::Rows(store)];
-        }
-        if self.sections.iter().all(|section| *section == Section::Commands) {
+        self.is_waiting =
+            tab == Tab::Disk || self.sections.iter().any(|section| *section != Section::Commands);
+        if !self.is_waiting {
             // A response would be outdated by the time that a section shows it.
             self.view = None;
             self.error = None;
-            return Vec::new();
+            return None;
         }
-        let mut queries = vec![Query::Store(store)];
-        queries.extend(self.is_open(Section::Process).then_some(Query::Hashes));
-        queries
-    }
-
-    /// Records the id of a sent query.
-    pub fn track_request(&mut self, id: RequestId) {
-        self.waiting.push(id);
-    }
-
-    /// Handles a response. Returns `false` if the query is stale. `is_transient` means that a
-    /// running store did not respond, in which case its previous data is kept.
-    pub fn on_response(
-        &mut self,
-        id: RequestId,
-        result: Result<Answer, QueryError>,
-        is_transient: bool,
-    ) -> bool {
-        let Some(at) = self.waiting.iter().position(|pending| *pending == id) else {
-            return false;
-        };
-        self.waiting.remove(at);
-        match result {
-            Ok(Answer::Store(view)) => {
-                self.view = Some(view);
-                self.error = None;
-                self.missed_queries = 0;
-            }
-            Ok(Answer::Rows(rows)) => {
-                self.rows = Some(rows);
-                self.error = None;
-            }
-            Ok(Answer::Hashes(hashes)) => self.hashes = Some(hashes),
-            Ok(Answer::Recording(_) | Answer::Disks(_)) => return false,
-            Err(_) if is_transient && self.missed_queries < MAX_MISSED_QUERIES => {
-                self.missed_queries += 1;
-            }
-            Err(error) => self.error = Some(error),
-        }
-        true
+        Some(if tab == Tab::Disk { Query::Rows(store) } else { Query::Store(store) })
     }
 }
 
-fn selected_store(model: &Model) -> Option<&StoreFrame> {
-    model.cluster().store(model.stage.selected?)
+fn selected_store(page: &Page) -> Option<&StoreFrame> {
+    page.cluster().store(page.session.selected()?)
 }
 
 /// The last response of the selected store.
-fn selected_view(model: &Model) -> Option<&StoreView> {
-    model.inspector.view.as_deref().filter(|view| Some(view.store) == model.stage.selected)
+fn selected_view(page: &Page) -> Option<&StoreView> {
+    page.inspector.view.as_deref().filter(|view| Some(view.store) == page.session.selected())
 }
 
 /// The selected store's peer of the displayed region, from its last response.
-fn selected_peer(model: &Model) -> Option<&PeerView> {
-    let region = model.cluster().region()?.id;
-    selected_view(model)?.peers.iter().find(|peer| peer.region.id == region)
+fn selected_peer(page: &Page) -> Option<&PeerView> {
+    let region = page.cluster().region()?.id;
+    selected_view(page)?.peers.iter().find(|peer| peer.region.id == region)
 }
 
 /// Why the state of the selected store's peer cannot be shown.
 #[must_use]
-pub fn unavailable_reason(model: &Model) -> Message {
-    match selected_store(model).zip(model.cluster().region()) {
+pub fn unavailable_reason(page: &Page) -> Message {
+    match selected_store(page).zip(page.cluster().region()) {
         Some((store, _)) if store.status == ProcessStatus::Starting => {
             Message::new("inspector-loading")
         }
-        Some((store, _)) if !is_alive(&store.status) || model.inspector.error.is_some() => {
+        Some((store, _)) if !is_alive(&store.status) || page.inspector.error.is_some() => {
             Message::new("inspector-unavailable")
         }
         Some((store, region)) if store.peer.is_none() => {
@@ -227,12 +198,32 @@ pub fn unavailable_reason(model: &Model) -> Message {
 
 #[cfg(test)]
 mod tests {
+    use protocol::{FromConductor, ToConductor};
+
     use super::*;
+    use crate::{
+        Effect, Event, Model,
+        commands::tests::open_page,
+        fixtures::frame,
+        testing::{dispatch, receive, sent},
+    };
 
     const STORE: StoreId = StoreId::new(1);
 
-    fn version_at_event(seq: u64) -> (EventId, u64) {
-        (EventId { segment: 1, seq }, 0)
+    /// Whether a query is due after the event `seq`. The store answers at once.
+    fn polls(inspector: &mut Inspector, seq: u64, real_ms: f64) -> bool {
+        let version = (EventId { segment: 1, seq }, 0);
+        let query = inspector.due_query(STORE, Tab::Disk, version, real_ms);
+        inspector.is_waiting = false;
+        query.is_some()
+    }
+
+    fn time_out(model: &mut Model, effects: &[Effect]) {
+        let [ToConductor::Query { id, .. }] = sent(effects)[..] else {
+            panic!("expected one query, got {effects:?}")
+        };
+        let result = Err(QueryError::Unresponsive { store: STORE });
+        receive(model, FromConductor::Answer { id, result });
     }
 
     #[test]
@@ -241,9 +232,7 @@ mod tests {
         inspector.refresh();
         let mut queries = 0;
         for at in 0..100 {
-            queries += inspector
-                .due_queries(STORE, Tab::Disk, version_at_event(at), 10.0 * at as f64)
-                .len();
+            queries += usize::from(polls(&mut inspector, at, 10.0 * at as f64));
         }
         assert_eq!(queries, 4);
     }
@@ -252,30 +241,32 @@ mod tests {
     fn polls_less_often_when_idle() {
         let mut inspector = Inspector::default();
         inspector.refresh();
-        assert_eq!(inspector.due_queries(STORE, Tab::Disk, version_at_event(1), 0.0).len(), 1);
-        assert!(inspector.due_queries(STORE, Tab::Disk, version_at_event(1), 900.0).is_empty());
-        assert_eq!(inspector.due_queries(STORE, Tab::Disk, version_at_event(2), 901.0).len(), 1);
-        assert_eq!(inspector.due_queries(STORE, Tab::Disk, version_at_event(2), 1_950.0).len(), 1);
+        assert!(polls(&mut inspector, 1, 0.0));
+        assert!(!polls(&mut inspector, 1, 900.0));
+        assert!(polls(&mut inspector, 2, 901.0));
+        assert!(polls(&mut inspector, 2, 1_950.0));
     }
 
     #[test]
     fn stale_response_is_ignored() {
-        let mut inspector = Inspector::default();
-        inspector.track_request(7);
-        let error = Err(QueryError::Unresponsive { store: STORE });
-        assert!(!inspector.on_response(6, error.clone(), false));
-        assert!(inspector.on_response(7, error.clone(), false));
-        assert!(!inspector.on_response(7, error, false));
+        let mut model = open_page(frame(1_000));
+        let stale = dispatch(&mut model, StoreMsg::Watch(Some(Tab::Disk)));
+        let latest = dispatch(&mut model, StoreMsg::Invalidate);
+        for (query, counted) in [(&stale, 0), (&latest, 1), (&latest, 1)] {
+            time_out(&mut model, query);
+            assert_eq!(model.inspector.missed_queries, counted);
+        }
     }
 
     #[test]
     fn store_is_unresponsive_after_repeated_timeouts() {
-        let mut inspector = Inspector::default();
-        for id in 0..=MAX_MISSED_QUERIES {
-            assert_eq!(inspector.error, None, "after {id}");
-            inspector.track_request(id);
-            inspector.on_response(id, Err(QueryError::Unresponsive { store: STORE }), true);
+        let mut model = open_page(frame(1_000));
+        let mut query = dispatch(&mut model, StoreMsg::Watch(Some(Tab::Disk)));
+        for missed in 0..=MAX_MISSED_QUERIES {
+            assert_eq!(model.inspector.error, None, "after {missed}");
+            time_out(&mut model, &query);
+            query = model.update(Event::Refresh, f64::from(missed + 1) * IDLE_POLL_INTERVAL_MS);
         }
-        assert!(inspector.error.is_some());
+        assert!(model.inspector.error.is_some());
     }
 }

@@ -9,7 +9,7 @@ use types::{
 
 use super::{Field, field::mark_changes, selected_store};
 use crate::{
-    Model,
+    Page,
     cluster::{is_alive, store_state},
     features::inspector::changes::store_before_action,
     text::{Message, variants},
@@ -37,13 +37,13 @@ pub struct Badge {
 
 impl StoreHeader {
     #[must_use]
-    pub fn new(model: &Model) -> Option<Self> {
-        let store = selected_store(model)?;
+    pub fn new(page: &Page) -> Option<Self> {
+        let store = selected_store(page)?;
         let is_alive = is_alive(&store.status);
-        let error = model.inspector.error.as_ref().filter(|_| is_alive);
+        let error = page.inspector.error.as_ref().filter(|_| is_alive);
         Some(Self {
             store: store.id,
-            badges: badges(model, store),
+            badges: badges(page, store),
             question: question(store),
             stop_reason: match &store.status {
                 ProcessStatus::Stopped(stop) => Some(variants::describe_stop_reason(stop)),
@@ -55,7 +55,7 @@ impl StoreHeader {
     }
 }
 
-fn badges(model: &Model, store: &StoreFrame) -> Vec<Badge> {
+fn badges(page: &Page, store: &StoreFrame) -> Vec<Badge> {
     let badge = |icon, label, explanation: &'static str| Badge {
         icon,
         label,
@@ -63,8 +63,8 @@ fn badges(model: &Model, store: &StoreFrame) -> Vec<Badge> {
     };
     let worker = badge(None, "badge-worker", "badge-worker-explained");
     let memory = badge(Some("memory"), "badge-memory", "badge-memory-explained");
-    let (process, disk) = match &model.session.storage.disks {
-        _ if model.session.shows_recording() => {
+    let (process, disk) = match &page.session.storage.disks {
+        _ if page.session.shows_recording() => {
             return vec![badge(None, "badge-recording", "badge-recording-explained")];
         }
         None => return Vec::new(),
@@ -126,17 +126,17 @@ pub struct PeerStatus {
 impl StoreSummary {
     /// Returns `None` if the selected store has no replica of the displayed region.
     #[must_use]
-    pub fn new(model: &Model) -> Option<Self> {
-        let store = selected_store(model).filter(|store| store.peer.is_some())?;
+    pub fn new(page: &Page) -> Option<Self> {
+        let store = selected_store(page).filter(|store| store.peer.is_some())?;
         let mut fields = summary_fields(store);
-        if let Some(before) = store_before_action(model, store) {
+        if let Some(before) = store_before_action(page, store) {
             mark_changes(&mut fields, &summary_fields(&before));
         }
         let peers = match store.role {
             // Progress and votes are volatile.
             _ if !is_alive(&store.status) => None,
-            Role::Leader => Some(followers(model, store)),
-            Role::Candidate | Role::PreCandidate => Some(votes(model, store)),
+            Role::Leader => Some(followers(page, store)),
+            Role::Candidate | Role::PreCandidate => Some(votes(page, store)),
             Role::Follower => None,
         };
         Some(Self { fields, peers: peers.filter(|list| !list.peers.is_empty()) })
@@ -161,11 +161,11 @@ fn summary_fields(store: &StoreFrame) -> Vec<Field> {
     fields
 }
 
-fn followers(model: &Model, leader: &StoreFrame) -> PeerList {
+fn followers(page: &Page, leader: &StoreFrame) -> PeerList {
     // The frame keeps the progress of removed members, and has none for silent ones.
-    let mut stores = model.cluster().voters_seen_by(leader);
+    let mut stores = page.cluster().voters_seen_by(leader);
     stores.extend(
-        leader.progress.iter().map(|(id, ..)| *id).filter(|id| model.cluster().is_member(*id)),
+        leader.progress.iter().map(|(id, ..)| *id).filter(|id| page.cluster().is_member(*id)),
     );
     stores.sort();
     stores.dedup();
@@ -173,15 +173,15 @@ fn followers(model: &Model, leader: &StoreFrame) -> PeerList {
     PeerList {
         kind: PeerListKind::Followers,
         heading: Message::new("heading-followers"),
-        quorum: describe_quorum(model, leader, "progress-quorum"),
-        peers: stores.into_iter().map(|store| follower_status(model, leader, store)).collect(),
+        quorum: describe_quorum(page, leader, "progress-quorum"),
+        peers: stores.into_iter().map(|store| follower_status(page, leader, store)).collect(),
     }
 }
 
-fn follower_status(model: &Model, leader: &StoreFrame, store: StoreId) -> PeerStatus {
+fn follower_status(page: &Page, leader: &StoreFrame, store: StoreId) -> PeerStatus {
     let progress = leader.progress.iter().find(|(id, ..)| *id == store);
     let matched = progress.map_or(LogIndex::ZERO, |(_, matched, _)| *matched);
-    let silence_us = model.cluster().silence_us(leader, store);
+    let silence_us = page.cluster().silence_us(leader, store);
     let status = match silence_us {
         Some(us) => Message::new("progress-silent")
             .with("seconds", format!("{}.{}", us / 1_000_000, us / 100_000 % 10)),
@@ -192,7 +192,7 @@ fn follower_status(model: &Model, leader: &StoreFrame, store: StoreId) -> PeerSt
     PeerStatus { store, status, matched: Some(matched), is_warning: silence_us.is_some() }
 }
 
-fn votes(model: &Model, candidate: &StoreFrame) -> PeerList {
+fn votes(page: &Page, candidate: &StoreFrame) -> PeerList {
     let is_pre_vote = candidate.role == Role::PreCandidate;
     let heading = if is_pre_vote {
         Message::new("heading-pre-votes").with("term", candidate.term.next().get().to_string())
@@ -216,16 +216,16 @@ fn votes(model: &Model, candidate: &StoreFrame) -> PeerList {
     PeerList {
         kind: PeerListKind::Votes,
         heading,
-        quorum: describe_quorum(model, candidate, "votes-needed"),
-        peers: model.cluster().voters_seen_by(candidate).into_iter().map(vote_status).collect(),
+        quorum: describe_quorum(page, candidate, "votes-needed"),
+        peers: page.cluster().voters_seen_by(candidate).into_iter().map(vote_status).collect(),
     }
 }
 
-fn describe_quorum(model: &Model, store: &StoreFrame, key: &'static str) -> Message {
+fn describe_quorum(page: &Page, store: &StoreFrame, key: &'static str) -> Message {
     if store_state::joint(store).is_some() {
         return Message::new("joint-majorities");
     }
-    let voters = model.cluster().voters_seen_by(store).len();
+    let voters = page.cluster().voters_seen_by(store).len();
     Message::new(key)
         .with("quorum", (voters / 2 + 1).to_string())
         .with("voters", voters.to_string())

@@ -10,7 +10,7 @@ use types::{
 
 use super::{details::describe_range, selected_peer, selected_store, selected_view};
 use crate::{
-    Model,
+    Page,
     cluster::is_alive,
     features::logs::labels,
     text::{
@@ -56,14 +56,14 @@ pub enum Replication {
 impl LogTable {
     /// The newest `limit` entries of the selected store.
     #[must_use]
-    pub fn new(model: &Model, limit: usize) -> Option<Self> {
-        let store = selected_store(model)?;
-        let peer = selected_peer(model)?;
+    pub fn new(page: &Page, limit: usize) -> Option<Self> {
+        let store = selected_store(page)?;
+        let peer = selected_peer(page)?;
         let entries = peer.log.iter().rev().take(limit).map(|view| LogTableEntry {
             index: view.entry.index,
             term: view.entry.term,
             text: describe_entry(store, view),
-            replication: replication(model, store, peer, view.entry.index),
+            replication: replication(page, store, peer, view.entry.index),
         });
         Some(Self {
             store: store.id,
@@ -107,7 +107,7 @@ fn describe_entry(store: &StoreFrame, view: &LogEntryView) -> Arg {
     message.into()
 }
 
-fn replication(model: &Model, store: &StoreFrame, peer: &PeerView, index: LogIndex) -> Replication {
+fn replication(page: &Page, store: &StoreFrame, peer: &PeerView, index: LogIndex) -> Replication {
     if index <= peer.hard_state.commit {
         return Replication::Committed;
     }
@@ -122,7 +122,7 @@ fn replication(model: &Model, store: &StoreFrame, peer: &PeerView, index: LogInd
             peer.progress.iter().any(|known| known.peer == member.id && known.matched >= index)
         })
     };
-    let voters = model.cluster().voters_seen_by(store);
+    let voters = page.cluster().voters_seen_by(store);
     let copies = voters.iter().filter(|voter| has_copy(**voter)).count();
     Replication::Counted { copies, voters: voters.len() }
 }
@@ -144,8 +144,8 @@ pub struct Pair {
 impl DataTable {
     /// The first `limit` pairs in the selected store's state machine.
     #[must_use]
-    pub fn new(model: &Model, limit: usize) -> Option<Self> {
-        let peer = selected_peer(model)?;
+    pub fn new(page: &Page, limit: usize) -> Option<Self> {
+        let peer = selected_peer(page)?;
         let pairs: Vec<Pair> = peer
             .data
             .iter()
@@ -186,9 +186,9 @@ pub struct Replica {
 
 impl RegionTable {
     #[must_use]
-    pub fn new(model: &Model) -> Option<Self> {
-        let store = selected_store(model)?;
-        let peers = &selected_view(model)?.peers;
+    pub fn new(page: &Page) -> Option<Self> {
+        let store = selected_store(page)?;
+        let peers = &selected_view(page)?.peers;
         let is_alive = is_alive(&store.status);
         let led = peers.iter().filter(|peer| is_alive && peer.role == Role::Leader).count();
         let replicas = peers.iter().map(|peer| Replica {

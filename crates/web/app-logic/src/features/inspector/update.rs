@@ -1,24 +1,29 @@
 //! Handles actions on stores: selecting, inspecting, crashing and injecting bugs.
 
-use frames::{ProcessStatus, action::Action};
-use types::id::StoreId;
+use frames::{action::Action, permission::Permission};
+use protocol::{Answer, Query, QueryError};
+use types::{id::StoreId, raft::LogIndex, view::RowsView};
 
+use super::{DisksBefore, MAX_MISSED_QUERIES};
 use crate::{
-    Effect, Model, Overlay,
+    Overlay,
     cluster::is_alive,
     features::{
         inspector::{Inspector, Section},
-        side_panel::Tab,
-        stage::{Stage, Tool, tool::use_tool_on},
+        request::{Context, Request, Requests},
+        side_panel::{SidePanelMsg, Tab},
+        stage::{NetworkMsg, Tool},
     },
-    model::actions::act,
-    session::{Phase, Session, requests::Purpose},
+    run::{Capability, Session, queries::Purpose},
 };
+
+/// Above this commit index, the disks may be large, so only one of them is read before an action.
+const MAX_COMMIT_TO_READ_ALL_DISKS: LogIndex = LogIndex::new(1_000);
 
 /// A user action on a store.
 #[derive(Debug, Clone, PartialEq)]
 pub enum StoreMsg {
-    /// Selects a store. With the partition or voters tool, toggles it in that tool's selection.
+    /// Selects a store, and opens the inspector. A tool on the stage takes this message instead.
     Select(Option<StoreId>),
     /// Crashes a running store, or starts one that is down.
     CrashOrStart(StoreId),
@@ -33,106 +38,150 @@ pub enum StoreMsg {
     ToggleSection(Section),
     /// The *Store* or the *Disk* tab has appeared, or neither is visible any more.
     Watch(Option<Tab>),
+    /// Sends the queries that are due.
+    Poll,
+    /// The last responses are about another run, moment or region.
+    Invalidate,
+    /// A store has answered a poll.
+    Answered(Box<Result<Answer, QueryError>>),
+    /// The user is about to perform this action, so the disks are read to compare them later.
+    BeforeAction(Action),
+    /// A store has returned its rows from before the action.
+    RowsBefore(RowsView),
 }
 
 impl Inspector {
-    /// Selects `store` and loads it into the inspector.
-    fn inspect_store(
-        &mut self,
-        session: &mut Session,
-        stage: &mut Stage,
-        store: StoreId,
-        real_ms: f64,
-    ) -> Vec<Effect> {
-        if stage.selected.replace(store) != Some(store) {
-            self.clear();
+    pub(crate) fn update(&mut self, msg: StoreMsg, context: &Context, requests: &mut Requests) {
+        let session = context.session;
+        match msg {
+            StoreMsg::Select(None) => requests.close_overlay(),
+            StoreMsg::Select(Some(store)) => {
+                let tab = self.visible_tab.unwrap_or(Tab::Store);
+                requests.push(StoreMsg::Inspect(store, tab));
+            }
+            StoreMsg::Inspect(store, tab) => {
+                self.refresh();
+                requests.push(NetworkMsg::SelectTool(Tool::Select));
+                requests.push(SidePanelMsg::Open(tab));
+                requests.push(Request::Select(Some(store)));
+                requests.push(StoreMsg::Poll);
+            }
+            StoreMsg::ShowSection(store, section) => {
+                self.sections = [section].into();
+                self.revealed = Some(section);
+                requests.push(StoreMsg::Inspect(store, Tab::Store));
+            }
+            StoreMsg::ToggleSection(section) => {
+                if !self.sections.remove(&section) {
+                    self.sections.insert(section);
+                }
+                self.revealed = None;
+                self.refresh();
+                self.poll(context, requests);
+            }
+            StoreMsg::Watch(tab) => {
+                self.visible_tab = tab;
+                self.clear();
+                self.poll(context, requests);
+            }
+            StoreMsg::CrashOrStart(store) if session.cluster().is_down(store) => {
+                requests.push(Request::Act(Action::Start { store }))
+            }
+            StoreMsg::CrashOrStart(store) => requests.push(Request::Act(Action::Crash { store })),
+            StoreMsg::InjectBugHere(name) => {
+                let store = match context.overlay {
+                    Some(Overlay::StoreMenu(store)) => Some(*store),
+                    _ => session.selected(),
+                };
+                if let Some(store) = store {
+                    requests.push(Request::Act(Action::Rule { store, name }));
+                }
+            }
+            StoreMsg::Poll => self.poll(context, requests),
+            StoreMsg::Invalidate => {
+                self.clear();
+                requests.push(Request::Discard(Purpose::Inspect));
+                self.poll(context, requests);
+            }
+            StoreMsg::Answered(result) => self.on_response(*result, session),
+            StoreMsg::BeforeAction(action) => self.read_disks_before(action, session, requests),
+            StoreMsg::RowsBefore(rows) => {
+                if let Some(before) = &mut self.before {
+                    before.disks.push(rows);
+                }
+            }
         }
-        self.refresh();
-        self.poll(session, stage, real_ms)
     }
 
-    /// Sends the inspector's queries that are due.
-    pub(crate) fn poll(
-        &mut self,
-        session: &mut Session,
-        stage: &Stage,
-        real_ms: f64,
-    ) -> Vec<Effect> {
-        let (Some(store), Some(frame)) = (stage.selected, &session.frame) else {
-            return Vec::new();
+    fn poll(&mut self, context: &Context, requests: &mut Requests) {
+        let session = context.session;
+        if self.polled_store != session.selected() {
+            self.polled_store = session.selected();
+            self.clear();
+        }
+        let (Some(store), Some(frame), Some(tab)) =
+            (session.selected(), session.frame(), self.visible_tab)
+        else {
+            return;
         };
-        let Some(tab) = self.visible_tab.filter(|_| session.phase == Phase::Open) else {
-            return Vec::new();
-        };
-        let alive = |status: &ProcessStatus| u64::from(is_alive(status));
+        if !session.is_open() || !session.can(Capability::Internals) {
+            return;
+        }
         let process = session
             .cluster()
             .store(store)
-            .map_or(0, |store| 2 * store.incarnation.get() + alive(&store.status));
-        let version = (frame.event, process);
-        let due = self.due_queries(store, tab, version, real_ms);
-        let send = |query| {
-            let id = session.new_request(Purpose::Inspect);
-            self.track_request(id);
-            session.build_query_effect(id, query)
-        };
-        due.into_iter().map(send).collect()
+            .map_or(0, |store| 2 * store.incarnation.get() + u64::from(is_alive(&store.status)));
+        if let Some(query) = self.due_query(store, tab, (frame.event, process), context.real_ms) {
+            requests.push(Request::Discard(Purpose::Inspect));
+            requests.push(Request::Query(Purpose::Inspect, query));
+        }
     }
-}
 
-pub(crate) fn update_store(model: &mut Model, msg: StoreMsg, real_ms: f64) -> Vec<Effect> {
-    match msg {
-        StoreMsg::Select(store) => select_store(model, store, real_ms),
-        StoreMsg::CrashOrStart(store) => match model.cluster().process_state(store) {
-            Some(_) if model.cluster().is_down(store) => act(model, Action::Start { store }),
-            Some(_) => act(model, Action::Crash { store }),
-            None => Vec::new(),
-        },
-        StoreMsg::InjectBugHere(name) => {
-            let store = match model.session.overlay {
-                Some(Overlay::StoreMenu(store, ..)) => Some(store),
-                _ => model.stage.selected,
-            };
-            store.map_or_else(Vec::new, |store| act(model, Action::Rule { store, name }))
-        }
-        StoreMsg::Inspect(store, tab) => {
-            model.stage.select_tool(model.session.cluster(), Tool::Select);
-            model.side_panel.open(tab);
-            select_store(model, Some(store), real_ms)
-        }
-        StoreMsg::ShowSection(store, section) => {
-            model.inspector.sections = [section].into();
-            let effects = update_store(model, StoreMsg::Inspect(store, Tab::Store), real_ms);
-            model.inspector.revealed = Some(section);
-            effects
-        }
-        StoreMsg::Watch(tab) => {
-            model.inspector.visible_tab = tab;
-            model.inspector.clear();
-            model.inspector.refresh();
-            model.inspector.poll(&mut model.session, &model.stage, real_ms)
-        }
-        StoreMsg::ToggleSection(section) => {
-            if !model.inspector.sections.remove(&section) {
-                model.inspector.sections.insert(section);
+    fn on_response(&mut self, result: Result<Answer, QueryError>, session: &Session) {
+        self.is_waiting = false;
+        match result {
+            Ok(Answer::Store(view)) => {
+                self.view = Some(view);
+                self.error = None;
+                self.missed_queries = 0;
             }
-            model.inspector.revealed = None;
-            model.inspector.refresh();
-            model.inspector.poll(&mut model.session, &model.stage, real_ms)
+            Ok(Answer::Rows(rows)) => {
+                self.rows = Some(rows);
+                self.error = None;
+            }
+            Ok(_) => {}
+            Err(QueryError::Unresponsive { store })
+                if session.cluster().is_up(store) && self.missed_queries < MAX_MISSED_QUERIES =>
+            {
+                self.missed_queries += 1
+            }
+            Err(error) => {
+                self.error = Some(error);
+                // The last response may be from after the displayed moment.
+                self.view.take_if(|_| !session.is_present());
+            }
         }
     }
-}
 
-fn select_store(model: &mut Model, store: Option<StoreId>, real_ms: f64) -> Vec<Effect> {
-    model.session.overlay = None;
-    let Some(store) = store else {
-        return Vec::new();
-    };
-    if model.stage.partition.tool != Tool::Select {
-        return use_tool_on(model, store, real_ms);
+    fn read_disks_before(&mut self, action: Action, session: &Session, requests: &mut Requests) {
+        use Permission::{Bugs, Client, Disks, Messages, Settings, Stores};
+        requests.push(Request::Discard(Purpose::RowsBefore));
+        self.before = None;
+        // These actions either write no rows themselves, or would race with the read.
+        if matches!(action.permission(), Bugs | Client | Disks | Messages | Settings | Stores)
+            || !session.can(Capability::Internals)
+        {
+            return;
+        }
+        let cluster = session.cluster();
+        let is_large =
+            cluster.has_workload() || cluster.commit_index() > MAX_COMMIT_TO_READ_ALL_DISKS;
+        for store in cluster.stores() {
+            if !is_large || Some(store) == action.store().or(session.selected()) {
+                requests.push(Request::Query(Purpose::RowsBefore, Query::Rows(store)));
+            }
+        }
+        let at = session.frame().map(|frame| frame.now).unwrap_or_default();
+        self.before = Some(DisksBefore { action, at, disks: Vec::new() });
     }
-    if model.side_panel.tab != Some(Tab::Disk) {
-        model.side_panel.open(Tab::Store);
-    }
-    model.inspector.inspect_store(&mut model.session, &mut model.stage, store, real_ms)
 }

@@ -1,6 +1,7 @@
 //! The UI state of *Run your own Raft*. All other state is kept in the lab worker.
 
-pub(crate) mod run;
+#[cfg(test)]
+mod run_tests;
 pub(crate) mod update;
 
 use std::rc::Rc;
@@ -20,10 +21,8 @@ pub const BUILD_COMMAND: &str = "go run raftkit.go -watch";
 pub struct Lab {
     /// The latest view from the worker.
     pub view: Rc<View>,
-    /// The id that the lab worker assigned to the most recently displayed run.
-    pub run_number: u32,
-    /// Whether, according to the lab worker, the cluster diagram still shows the run `run_number`.
-    pub(crate) is_staged: bool,
+    /// The number of the run that, according to the lab worker, is on the stage.
+    staged: Option<u32>,
     /// The selected server, as last sent to the worker.
     pub(crate) selected: Option<StoreId>,
     /// The server command that the user is typing.
@@ -40,8 +39,6 @@ pub struct Lab {
     pub(crate) reply_count: u32,
     /// Whether the search started over because the worker had to be replaced.
     pub has_restarted: bool,
-    /// Whether to resume the cluster when the user leaves *Run your own Raft*.
-    pub(crate) resumes_cluster: bool,
 }
 
 impl Lab {

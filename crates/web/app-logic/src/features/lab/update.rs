@@ -1,53 +1,40 @@
-//! Handles entering and leaving the *Run your own Raft* page, and communication with the lab
-//! worker.
+//! Handles input in *Run your own Raft*, and the replies of the lab worker.
 
 use std::rc::Rc;
 
+use frames::action::Action;
 use i18n::Message;
 use js_sys::Object;
 use lab_protocol::{
-    Command, FromLab, StageRequest, ToLab,
+    Command, StageRequest, ToLab,
     view::{FileStatus, Page, View},
 };
-use protocol::{ReplayError, Run, WorkerError};
+use protocol::{Goal, ReplayError};
 use types::{id::StoreId, time::VirtualTime};
 
 use crate::{
-    Effect, Model, Msg, Overlay,
+    Effect, Msg,
     features::{
-        client::{ClientForm, ClientMsg, CommandKind, Field},
-        finder::DemoMsg,
-        inspector::StoreMsg,
-        lab::{
-            Lab,
-            run::{
-                on_lab_run_response, open_lab_run, play_key_moments, seek_lab_run, send_command,
-            },
-        },
-        lessons::LessonMsg,
-        playback::PastMsg,
-        presenter::PresenterMsg,
-        settings::{AppearanceMsg, ClusterMsg},
-        share::ShareMsg,
-        side_panel::SidePanelMsg,
-        stage::{NetworkMsg, Stage},
-        steps::StepsMsg,
-        why::WhyMsg,
+        client::{ClientForm, CommandKind, Field},
+        lab::Lab,
+        playback::PlayerMsg,
+        request::{Context, Request, Requests},
     },
-    model::{actions::act, runs::close_external_run},
-    session::{Session, notices::PageNotice},
+    run::{Session, notices::PageNotice},
 };
 
 /// Maximum number of keys that a scan from the TinyKV client form returns.
 const SCAN_LIMIT: u32 = 100;
+
+/// The initial text of the command field. It is a number because the course tests use numbers as
+/// commands.
+const INITIAL_COMMAND_TEXT: &str = "101";
 
 /// A user action in *Run your own Raft*.
 #[derive(Debug, Clone, PartialEq)]
 pub enum LabMsg {
     /// Opens the page, optionally with a program or a saved run.
     Open(Option<Object>),
-    /// Returns to the cluster.
-    Leave,
     /// Forwards a command to the lab worker.
     Command(Command),
     /// Seeks to a time in microseconds. If a server is given, shows the state right after that
@@ -65,6 +52,22 @@ pub enum LabMsg {
     Edit(Field, String),
     /// Submits the TinyKV client form.
     Submit(CommandKind),
+    /// The page has been opened or closed.
+    Toggled,
+    /// Tells the worker if the user has closed its run or selected another server.
+    Sync,
+    /// The worker has sent what to display.
+    View(Rc<View>),
+    /// The worker has put the run with this number on the stage, with this server selected.
+    Staged(u32, Option<StoreId>),
+    /// The worker has taken its run off the stage.
+    Unstaged,
+    /// The worker has replied, so it is not hung.
+    Replied,
+    /// The worker has crashed or could not start, for this reason.
+    Failed(String),
+    /// The timer of `Effect::StartLabTimer` has expired.
+    TimedOut(u32),
 }
 
 impl From<Command> for Msg {
@@ -73,72 +76,68 @@ impl From<Command> for Msg {
     }
 }
 
-/// Whether `msg` requires the cluster view, so that the page must leave *Run your own Raft* first.
-///
-/// Only the user's requests are listed. Components also send messages when they are unmounted or
-/// resized, which opening the lab causes.
-pub(crate) fn requires_cluster_view(msg: &Msg) -> bool {
-    match msg {
-        Msg::Open(overlay) => matches!(
-            overlay,
-            Overlay::StoreMenu(..)
-                | Overlay::MessageMenu(_)
-                | Overlay::RegionMenu
-                | Overlay::MembershipMenu
-                | Overlay::SchedulerMenu
-                | Overlay::ClusterMenu
-                | Overlay::UntilMenu
-        ),
-        Msg::Appearance(msg) => *msg == AppearanceMsg::Details(true),
-        Msg::Act(_)
-        | Msg::ApplyTool
-        | Msg::Client(ClientMsg::Submit(_))
-        | Msg::Cluster(
-            ClusterMsg::ApplySetting(..)
-            | ClusterMsg::Set(_)
-            | ClusterMsg::Start
-            | ClusterMsg::Reset { .. }
-            | ClusterMsg::SaveRecording
-            | ClusterMsg::SaveDisks,
-        )
-        | Msg::CourseTest(_)
-        | Msg::Demo(DemoMsg::Start)
-        | Msg::Lesson(LessonMsg::Open(_))
-        | Msg::Message(_)
-        | Msg::Network(
-            NetworkMsg::Isolate(_)
-            | NetworkMsg::Heal
-            | NetworkMsg::SelectTool(_)
-            | NetworkMsg::Partition { .. }
-            | NetworkMsg::ChangeLinks(..),
-        )
-        | Msg::Past(
-            PastMsg::GoTo(_)
-            | PastMsg::GoLive
-            | PastMsg::Branch
-            | PastMsg::OnRealDisks
-            | PastMsg::Open(_)
-            | PastMsg::OpenScenario(_),
-        )
-        | Msg::Presenter(PresenterMsg::Enter)
-        | Msg::Region(_)
-        | Msg::Share(ShareMsg::CreateLink | ShareMsg::SaveScenario)
-        | Msg::SidePanel(SidePanelMsg::Open(_))
-        | Msg::Steps(StepsMsg::Open(_))
-        | Msg::Store(
-            StoreMsg::Select(Some(_))
-            | StoreMsg::CrashOrStart(_)
-            | StoreMsg::InjectBugHere(_)
-            | StoreMsg::Inspect(..)
-            | StoreMsg::ShowSection(..),
-        )
-        | Msg::Time(_)
-        | Msg::Why(WhyMsg::Ask(_) | WhyMsg::AskAboutSelected) => true,
-        _ => false,
-    }
-}
-
 impl Lab {
+    pub(crate) fn update(&mut self, msg: LabMsg, context: &Context, requests: &mut Requests) {
+        let session = context.session;
+        match msg {
+            LabMsg::Open(_) if session.setup.embed => {}
+            LabMsg::Open(file) => {
+                requests.close_overlay();
+                requests.push(Request::EnterLab);
+                if let Some(file) = file {
+                    self.chosen_file = Some(file.clone());
+                    self.has_restarted = false;
+                    requests.push(Effect::LabFile(file));
+                    self.start_timer(requests);
+                }
+            }
+            LabMsg::Toggled if session.setup.lab_lesson => requests.push(Command::Lesson),
+            LabMsg::Toggled => requests.push(Effect::Lab(ToLab::Visible(session.shows_lab()))),
+            LabMsg::Command(command) => {
+                requests.push(Effect::Lab(ToLab::Command(command)));
+                if command == Command::Back {
+                    self.start_timer(requests);
+                }
+            }
+            LabMsg::Seek(..) | LabMsg::SendCommand | LabMsg::Submit(_)
+                if session.trace().is_none() => {}
+            LabMsg::Seek(us, server) => {
+                let at = VirtualTime::try_from(us).unwrap_or_default();
+                let server = server.map(|server| StoreId::new(server.into()));
+                requests.push(Request::StopPlaying);
+                requests.push(Request::Select(server.or(session.selected())));
+                // The worker needs the selected server to handle the seek.
+                requests.push(LabMsg::Sync);
+                requests.push(PlayerMsg::GoTo(
+                    server.map_or(Goal::Time(at), |server| Goal::AfterStep(at, server)),
+                ));
+            }
+            LabMsg::Play => requests.push(Request::PlayKeyMoments),
+            LabMsg::SaveOutput(on) => self.saves_output = on,
+            LabMsg::TypeCommand(text) => self.command = text,
+            LabMsg::SendCommand => self.send_command(requests),
+            LabMsg::Edit(field, text) => self.form.edit(field, text),
+            LabMsg::Submit(kind) => requests.push(Request::Act(self.form.action(kind))),
+            LabMsg::Sync => self.sync(session, requests),
+            LabMsg::View(view) => self.on_view(view),
+            LabMsg::Staged(number, server) => {
+                self.staged = Some(number);
+                self.selected = server;
+                self.form = ClientForm { limit: SCAN_LIMIT.to_string(), ..ClientForm::default() };
+                INITIAL_COMMAND_TEXT.clone_into(&mut self.command);
+            }
+            LabMsg::Unstaged => self.unstage(session, requests),
+            LabMsg::Replied => self.reply_count = self.reply_count.wrapping_add(1),
+            LabMsg::Failed(reason) => self.on_failure(reason, session, requests),
+            LabMsg::TimedOut(reply_count) => {
+                if reply_count == self.reply_count && self.run().is_some() {
+                    requests.push(Effect::StopLabWorker);
+                    self.start_over(None, session, requests);
+                }
+            }
+        }
+    }
+
     /// Shows `view`. If the worker has just opened the chosen file as a program, keeps that file.
     fn on_view(&mut self, view: Rc<View>) {
         let is_opening = |view: &View| matches!(view.file, Some(FileStatus::Opening(_)));
@@ -156,230 +155,99 @@ impl Lab {
     /// Starts the hang timer when the user tries to leave a run. The user's servers run in the lab
     /// worker, so an infinite loop in their code blocks it. Other requests have no timeout, because
     /// taking over a long test can legitimately be slow.
-    fn start_timer(&self) -> Option<Effect> {
-        let timer = Effect::StartLabTimer(self.reply_count);
-        self.run().map(|_| timer)
+    fn start_timer(&self, requests: &mut Requests) {
+        if self.run().is_some() {
+            requests.push(Effect::StartLabTimer(self.reply_count));
+        }
     }
 
-    /// Notifies the lab worker if the user has closed its run or selected another server.
-    pub(crate) fn sync_lab_worker(&mut self, session: &Session, stage: &Stage) -> Option<Effect> {
-        let request = if !self.is_staged {
-            return None;
-        } else if !session.shows_external_run() {
-            self.is_staged = false;
-            StageRequest::Close
-        } else if self.selected != stage.selected {
-            self.selected = stage.selected;
-            StageRequest::Select(stage.selected)
-        } else {
-            return None;
+    fn sync(&mut self, session: &Session, requests: &mut Requests) {
+        let Some(number) = self.staged else {
+            return;
         };
-        Some(Effect::Lab(ToLab::Stage(self.run_number, request)))
-    }
-
-    /// Opens the page with `file`, which is a program or a saved run.
-    fn open_lab_file(&mut self, session: &mut Session, file: Object) -> Vec<Effect> {
-        self.chosen_file = Some(file.clone());
-        self.has_restarted = false;
-        let mut effects = self.open_lab_page(session, Some(Effect::LabFile(file)));
-        effects.extend(self.start_timer());
-        effects
-    }
-
-    fn open_lab_page(&mut self, session: &mut Session, open: Option<Effect>) -> Vec<Effect> {
-        session.overlay = None;
-        session.setup.lab = true;
-        session.setup.lab_lesson = false;
-        let mut effects = self.pause_for_lab(session);
-        effects.extend(session.update_url());
-        effects.push(Effect::Lab(ToLab::Visible(true)));
-        effects.extend(open);
-        effects
-    }
-
-    /// Pauses virtual time while *Run your own Raft* is open, to free the CPU for the user's
-    /// program.
-    pub(crate) fn pause_for_lab(&mut self, session: &mut Session) -> Vec<Effect> {
-        if !session.setup.lab || !session.is_running() {
-            return Vec::new();
-        }
-        match &mut session.past {
-            Some(past) if past.is_recording() => {
-                past.played_ms = None;
-                Vec::new()
-            }
-            _ => {
-                self.resumes_cluster = true;
-                session.run(Run::Pause)
-            }
+        if session.trace().is_none() {
+            self.staged = None;
+            requests.push(Effect::Lab(ToLab::Stage(number, StageRequest::Close)));
+        } else if self.selected != session.selected() {
+            self.selected = session.selected();
+            requests.push(Effect::Lab(ToLab::Stage(number, StageRequest::Select(self.selected))));
         }
     }
-}
 
-pub(crate) fn update_lab(model: &mut Model, msg: LabMsg, real_ms: f64) -> Vec<Effect> {
-    match msg {
-        LabMsg::Open(_) if model.session.setup.embed => {}
-        LabMsg::Open(Some(file)) => return model.lab.open_lab_file(&mut model.session, file),
-        LabMsg::Open(None) => return model.lab.open_lab_page(&mut model.session, None),
-        LabMsg::Leave => return leave_lab_page(model),
-        LabMsg::Command(command) => {
-            let mut effects = vec![Effect::Lab(ToLab::Command(command))];
-            if command == Command::Back {
-                effects.extend(model.lab.start_timer());
-            }
-            return effects;
-        }
-        LabMsg::Seek(us, server) => {
-            let at = VirtualTime::try_from(us).unwrap_or_default();
-            return seek_lab_run(model, at, server.map(|server| StoreId::new(server.into())));
-        }
-        LabMsg::Play => return play_key_moments(model, real_ms),
-        LabMsg::SaveOutput(on) => model.lab.saves_output = on,
-        LabMsg::TypeCommand(text) => model.lab.command = text,
-        LabMsg::SendCommand => return send_command(model),
-        LabMsg::Edit(field, text) => model.lab.form.edit(field, text),
-        LabMsg::Submit(kind) if model.session.can_act_on_external_run() => {
-            return act(model, model.lab.form.action(kind));
-        }
-        LabMsg::Submit(_) => {}
-    }
-    Vec::new()
-}
-
-/// The first request to the lab worker when the URL opens *Run your own Raft* directly.
-pub(crate) const fn first_lab_request(session: &Session) -> Effect {
-    Effect::Lab(if session.setup.lab_lesson {
-        ToLab::Command(Command::Lesson)
-    } else {
-        ToLab::Visible(true)
-    })
-}
-
-pub(crate) fn on_lab_replies(
-    model: &mut Model,
-    replies: Result<Vec<FromLab>, WorkerError>,
-    real_ms: f64,
-) -> Vec<Effect> {
-    let replies = match replies {
-        Ok(replies) => replies,
-        Err(error) => return on_lab_failure(model, error.to_string()),
-    };
-    model.lab.reply_count = model.lab.reply_count.wrapping_add(1);
-    let mut effects = Vec::new();
-    for reply in replies {
-        match reply {
-            FromLab::View(view) => model.lab.on_view(Rc::from(view)),
-            FromLab::Watch(watch, result) => {
-                model.lab.run_number = watch.run;
-                model.lab.is_staged = true;
-                model.lab.selected = watch.server;
-                model.lab.form = ClientForm::default();
-                model.lab.form.limit = SCAN_LIMIT.to_string();
-                effects.extend(open_lab_run(model, watch, *result, real_ms));
-            }
-            FromLab::Conductor(answer) => {
-                effects.extend(on_lab_run_response(model, *answer, real_ms));
-            }
-            FromLab::Close => {
-                model.lab.is_staged = false;
-                effects.extend(close_external_run(model));
-            }
-            FromLab::Save { name, bytes } => effects.push(Effect::Save { name, bytes }),
-            FromLab::Remember(choices) => effects.push(Effect::StoreLabChoices(choices)),
+    fn unstage(&mut self, session: &Session, requests: &mut Requests) {
+        self.staged = None;
+        if session.trace().is_some() {
+            requests.push(PlayerMsg::GoLive);
         }
     }
-    effects
-}
 
-/// Handles a crash of the lab worker, or its failure to start.
-fn on_lab_failure(model: &mut Model, reason: String) -> Vec<Effect> {
-    let advice = Message::new("no-worker-more").with("reason", reason.as_str());
-    let failure = FileStatus::Failed(Message::new("no-worker").into(), advice.into());
-    let has_started = !matches!(model.lab.view.page, Page::Start);
-    if has_started {
-        model.session.notify(PageNotice::NoRecording(ReplayError::Ended { reason }));
+    /// Submits the typed command to the latest leader. A numeric command is then incremented.
+    fn send_command(&mut self, requests: &mut Requests) {
+        if self.command.is_empty() {
+            return;
+        }
+        let command = types::store::Command::put(self.command.clone(), "");
+        if let Ok(number) = self.command.parse::<u32>() {
+            self.command = number.saturating_add(1).to_string();
+        }
+        requests.push(Request::Act(Action::Submit { command, via: None }));
     }
-    // Reopen the program only if a run was open, because a crash that is caused by the program
-    // or its search would repeat forever.
-    model.lab.chosen_file = None;
-    if model.lab.run().is_none() {
-        model.lab.program_file = None;
-    }
-    reset_lab(model, (!has_started).then_some(failure))
-}
 
-/// Replaces the lab worker if it has not replied since the timer was started.
-pub(crate) fn on_lab_timeout(model: &mut Model, reply_count: u32) -> Vec<Effect> {
-    if reply_count != model.lab.reply_count || model.lab.run().is_none() {
-        return Vec::new();
+    fn on_failure(&mut self, reason: String, session: &Session, requests: &mut Requests) {
+        let advice = Message::new("no-worker-more").with("reason", reason.as_str());
+        let failure = FileStatus::Failed(Message::new("no-worker").into(), advice.into());
+        let has_started = !matches!(self.view.page, Page::Start);
+        if has_started {
+            requests.push(Request::Notify(PageNotice::NoRecording(ReplayError::Ended { reason })));
+        }
+        // Reopen the program only if a run was open, because a crash that is caused by the program
+        // or its search would repeat forever.
+        self.chosen_file = None;
+        if self.run().is_none() {
+            self.program_file = None;
+        }
+        self.start_over((!has_started).then_some(failure), session, requests);
     }
-    let mut effects = vec![Effect::StopLabWorker];
-    effects.extend(reset_lab(model, None));
-    effects
-}
 
-/// Returns to the start page after the worker's state was lost. Sends a new worker the file
-/// that the user has just chosen, or else the previous program.
-fn reset_lab(model: &mut Model, file: Option<FileStatus>) -> Vec<Effect> {
-    let lab = &mut model.lab;
-    let page = Page::Start;
-    let had_run = lab.run().is_some();
-    lab.view = Rc::new(View { file, page });
-    lab.is_staged = false;
-    lab.has_restarted = lab.chosen_file.is_none();
-    lab.chosen_file = lab.chosen_file.take().or(lab.program_file.take());
-    let mut effects = close_external_run(model);
-    // Even without a file, a new worker gets the program from `raftkit.go -watch`.
-    if had_run || model.lab.chosen_file.is_some() {
-        effects.push(Effect::Lab(ToLab::Visible(model.session.setup.lab)));
+    /// Returns to the start page after the worker's state was lost. Sends a new worker the file
+    /// that the user has just chosen, or else the previous program.
+    fn start_over(&mut self, file: Option<FileStatus>, session: &Session, requests: &mut Requests) {
+        let had_run = self.run().is_some();
+        self.view = Rc::new(View { file, page: Page::Start });
+        self.has_restarted = self.chosen_file.is_none();
+        self.chosen_file = self.chosen_file.take().or(self.program_file.take());
+        self.unstage(session, requests);
+        // Even without a file, a new worker gets the program from `raftkit.go -watch`.
+        if had_run || self.chosen_file.is_some() {
+            requests.push(Effect::Lab(ToLab::Visible(session.shows_lab())));
+        }
+        if let Some(file) = self.chosen_file.clone() {
+            requests.push(Effect::LabFile(file));
+        }
     }
-    if let Some(file) = model.lab.chosen_file.clone() {
-        effects.push(Effect::LabFile(file));
-    }
-    effects
-}
-
-/// Leaves *Run your own Raft*, and resumes the cluster if it was running before.
-pub(crate) fn leave_lab_page(model: &mut Model) -> Vec<Effect> {
-    if !std::mem::take(&mut model.session.setup.lab) {
-        return Vec::new();
-    }
-    model.session.setup.lab_lesson = false;
-    let mut effects = close_external_run(model);
-    effects.push(Effect::Lab(ToLab::Visible(false)));
-    if std::mem::take(&mut model.lab.resumes_cluster) {
-        effects.extend(model.session.run(Run::Play));
-    }
-    effects.extend(model.session.update_url());
-    effects
 }
 
 #[cfg(test)]
 mod tests {
-    use protocol::ToConductor;
+    use protocol::Run;
 
     use super::*;
     use crate::{
-        Event,
+        Event, Model, Overlay,
         commands::{
             self,
             shortcuts::{Focus, KeyPress, msg_for_key},
             tests::open_page,
         },
-        features::playback::TimeMsg,
+        features::{
+            inspector::StoreMsg, settings::AppearanceMsg, side_panel::SidePanelMsg, steps::StepsMsg,
+        },
         fixtures::frame,
+        testing::sent_runs,
     };
 
     fn dispatch(model: &mut Model, msg: Msg) -> Vec<Run> {
-        let effects = model.update(Event::Msg(msg), 0.0).into_iter();
-        let run = |effect| match effect {
-            Effect::Send(message) => match *message {
-                ToConductor::Run(run) => Some(run),
-                _ => None,
-            },
-            _ => None,
-        };
-        effects.filter_map(run).collect()
+        sent_runs(&model.update(Event::Msg(msg), 0.0))
     }
 
     fn key_press(key: &str, modified: bool) -> KeyPress {
@@ -391,13 +259,13 @@ mod tests {
         let open = || Msg::Run(commands::LAB.command());
         let mut model = open_page(frame(1_000));
         assert_eq!(dispatch(&mut model, open()), [Run::Pause]);
-        assert!(model.session.setup.lab && !model.session.is_running());
+        assert!(model.session.shows_lab() && !model.session.is_running());
         assert_eq!(dispatch(&mut model, open()), []);
-        assert_eq!(dispatch(&mut model, Msg::Lab(LabMsg::Leave)), [Run::Play]);
+        assert_eq!(dispatch(&mut model, PlayerMsg::GoHome.into()), [Run::Play]);
         // The cluster stays paused if the user had paused it.
-        dispatch(&mut model, Msg::Time(TimeMsg::PlayOrPause));
+        dispatch(&mut model, Msg::Player(PlayerMsg::PlayOrPause));
         assert_eq!(dispatch(&mut model, open()), []);
-        assert_eq!(dispatch(&mut model, Msg::Lab(LabMsg::Leave)), []);
+        assert_eq!(dispatch(&mut model, PlayerMsg::GoHome.into()), []);
     }
 
     #[test]
@@ -413,10 +281,10 @@ mod tests {
             [Msg::Open(Overlay::Search), Msg::Close, Msg::Appearance(AppearanceMsg::NextTheme)]
         {
             dispatch(&mut model, msg);
-            assert!(model.session.setup.lab);
+            assert!(model.session.shows_lab());
         }
         dispatch(&mut model, Msg::Run(commands::REGION_MENU.command()));
-        assert!(!model.session.setup.lab);
+        assert!(!model.session.shows_lab());
     }
 
     #[test]
@@ -430,7 +298,7 @@ mod tests {
             Msg::Steps(StepsMsg::Close),
         ] {
             dispatch(&mut model, msg.clone());
-            assert!(model.session.setup.lab, "{msg:?}");
+            assert!(model.session.shows_lab(), "{msg:?}");
         }
     }
 }

@@ -1,7 +1,7 @@
 //! The list of lessons, and the open lesson.
 
 pub mod course;
-pub mod files;
+
 mod tasks;
 pub(crate) mod update;
 
@@ -9,7 +9,7 @@ use std::rc::Rc;
 
 use protocol::lesson::{Entry, Index, LessonView, StepState};
 
-use crate::{Model, session::Session};
+use crate::{Page, run::Session};
 
 pub use self::{
     tasks::{TaskButton, TaskState},
@@ -27,7 +27,7 @@ pub struct Lessons {
     /// Whether the toolbar is shown. A lesson does not need it before its last step.
     pub shows_controls: bool,
     /// Whether the lesson named in the URL has started.
-    pub(crate) has_started: bool,
+    has_started: bool,
 }
 
 impl Lessons {
@@ -51,18 +51,17 @@ impl Lessons {
 
 /// Whether the page shows the panel of a lesson.
 #[must_use]
-pub fn shows_lesson(model: &Model) -> bool {
-    model.session.setup.lesson.is_some() && !model.presenter.on
+pub fn shows_lesson(page: &Page) -> bool {
+    page.session.setup.lesson.is_some() && !page.presenter.on
 }
 
 /// Whether the lesson is shown and is running the setup for its next step.
 #[must_use]
-pub fn is_preparing_step(model: &Model) -> bool {
-    model
-        .lessons
+pub fn is_preparing_step(page: &Page) -> bool {
+    page.lessons
         .open
         .as_ref()
-        .filter(|_| shows_lesson(model))
+        .filter(|_| shows_lesson(page))
         .is_some_and(|view| view.state == StepState::Preparing)
 }
 
@@ -72,7 +71,7 @@ pub(crate) mod tests {
     use protocol::lesson::{Chapter, Lesson, Path, Text};
 
     use super::*;
-    use crate::{commands::tests::open_page, fixtures::frame};
+    use crate::{Model, commands::tests::open_page, fixtures::frame};
 
     pub(crate) fn with_lesson_step(step: StepState) -> Model {
         let text = || Text { en: String::new(), zh: String::new() };

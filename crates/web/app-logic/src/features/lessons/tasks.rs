@@ -115,7 +115,7 @@ mod tests {
     #[test]
     fn only_the_next_task_is_ready() {
         let model = with_lesson_step(StepState::Open { is_scripted: false, is_late: false });
-        let mut view = Rc::unwrap_or_clone(model.lessons.open.expect("a lesson is open"));
+        let mut view = Rc::unwrap_or_clone(model.lessons.open.clone().expect("a lesson is open"));
         view.tasks = vec![Task::Heal, Task::Merge, Task::Recover];
         view.tasks_done = 1;
         view.is_task_ready = true;

@@ -1,14 +1,14 @@
 //! Which indexes the table of logs shows, and how the keyboard moves between its entries.
 
-use std::ops::RangeInclusive;
+use std::{ops::RangeInclusive, rc::Rc};
 
 use types::id::StoreId;
 
-use super::{LogRow, LogsView};
+use super::{LogRow, LogsView, Prefix};
 
 /// The widths of the table's parts in pixels, as in its stylesheet.
 const STORE_WIDTH: f64 = 36.0;
-const SNAPSHOT_WIDTH: f64 = 52.0;
+
 const PROGRESS_WIDTH: f64 = 84.0;
 const MIN_COMMAND_WIDTH: f64 = 66.0;
 const MIN_TERM_WIDTH: f64 = 21.0;
@@ -31,8 +31,6 @@ pub struct Columns {
     pub first: u64,
     pub count: u64,
     pub terms_only: bool,
-    /// Whether any log starts with a snapshot, which gets a column.
-    pub has_snapshots: bool,
     /// The lowest index that the table can show.
     oldest: u64,
     newest: u64,
@@ -129,18 +127,10 @@ impl LogsView {
     #[must_use]
     pub fn columns(&self, space: Space, scrolled_to: Option<u64>) -> Columns {
         let newest = self.rows.iter().map(|row| row.last).max().unwrap_or(0);
-        let oldest = self
-            .rows
-            .iter()
-            .filter_map(|row| Some(row.entries.first()?.index))
-            .min()
-            .unwrap_or(newest + 1);
-        let has_snapshots = self.rows.iter().any(|row| row.compacted > 0);
+        let oldest = self.oldest_index(newest);
 
-        let width = space.width
-            - STORE_WIDTH
-            - if has_snapshots { SNAPSHOT_WIDTH } else { 0.0 }
-            - if space.has_progress { PROGRESS_WIDTH } else { 0.0 };
+        let width =
+            space.width - STORE_WIDTH - if space.has_progress { PROGRESS_WIDTH } else { 0.0 };
         let fitting = |column_width: f64| ((width / column_width) as u64).max(2);
         let hides_divergence = self
             .first_divergence()
@@ -153,13 +143,25 @@ impl LogsView {
             fitting(MIN_COMMAND_WIDTH)
         };
 
-        let mut columns =
-            Columns { first: 0, count, terms_only, has_snapshots, oldest, newest, home: 0 };
+        let mut columns = Columns { first: 0, count, terms_only, oldest, newest, home: 0 };
         let checked = self.rows.iter().find_map(|row| row.checked);
         let centered = checked.or(self.highlighted).map(|index| index.saturating_sub(count / 2));
         columns.home = columns.clamp(centered.unwrap_or(newest));
         columns.first = scrolled_to.map_or(columns.home, |first| columns.clamp(first));
         columns
+    }
+
+    /// The first column. A few columns come before the oldest entry if a log has discarded them, so
+    /// that a compaction replaces cells instead of moving them.
+    fn oldest_index(&self, newest: u64) -> u64 {
+        let entries = self.rows.iter().filter_map(|row| row.entries.first());
+        let first = entries.map(|entry| entry.index).min().unwrap_or(newest + 1);
+        let columns_before = |row: &Rc<LogRow>| match row.prefix {
+            _ if row.compacted + 1 < first => 0,
+            Prefix::Initial => 1,
+            Prefix::Discarded | Prefix::Installing => MIN_COLUMNS - 1,
+        };
+        first.saturating_sub(self.rows.iter().map(columns_before).max().unwrap_or(0)).max(1)
     }
 
     /// The lowest index at which two logs have entries of different terms.

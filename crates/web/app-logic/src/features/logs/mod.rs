@@ -8,5 +8,5 @@ mod view;
 
 pub use self::{
     columns::{Columns, Direction, EntryId, Space},
-    view::{Cell, LogEntry, LogRow, LogsView, Progress, Standing},
+    view::{Cell, LogEntry, LogRow, LogsView, Prefix, PrefixText, Progress, Standing},
 };

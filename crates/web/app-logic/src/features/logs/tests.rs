@@ -43,7 +43,7 @@ fn entry(store: u64, index: u64) -> EntryId {
 fn empty_logs_start_at_index_one_without_a_snapshot() {
     let columns = logs(&[&[], &[]]).columns(SPACE, None);
     assert_eq!(columns.indexes(), 1..=5);
-    assert!(!columns.has_snapshots && !columns.is_paged());
+    assert!(!columns.is_paged());
 }
 
 #[test]
@@ -107,4 +107,32 @@ fn arrow_keys_skip_empty_logs_and_stop_at_the_edge() {
     let columns = logs.columns(SPACE, None);
     assert_eq!(logs.tab_stop(&columns, Some(entry(3, 2))), Some(entry(1, 4)));
     assert_eq!(columns.reveal(2), Some(2));
+}
+
+/// Discards the entries of the first store's log up to `index`.
+fn compact(frame: &mut Frame, index: u64, term: u64) {
+    let store = &mut frame.stores[0];
+    store.truncated = LogPosition { index: LogIndex::new(index), term: Term::new(term) };
+    store.entries.retain(|entry| entry.index.get() > index);
+}
+
+#[test]
+fn compaction_replaces_cells_in_place() {
+    let mut frame = frame_with_logs(&[&[1; 6]]);
+    let before = LogsView::from_frame(&frame).columns(SPACE, None);
+    compact(&mut frame, 5, 1);
+    let logs = LogsView::from_frame(&frame);
+    let after = logs.columns(SPACE, None);
+    assert_eq!(after.indexes(), before.indexes());
+    assert_eq!((logs.rows[0].prefix, logs.rows[0].prefix_columns(&after)), (Prefix::Discarded, 4));
+}
+
+#[test]
+fn new_region_has_discarded_nothing() {
+    let mut frame = frame_with_logs(&[&[5, 5, 5, 5, 5, 6]]);
+    frame.region.id = types::id::RegionId::new(2);
+    compact(&mut frame, 5, 5);
+    let logs = LogsView::from_frame(&frame);
+    assert_eq!(logs.rows[0].prefix, Prefix::Initial);
+    assert_eq!(logs.columns(SPACE, None).first, 5);
 }

@@ -5,13 +5,13 @@ use std::rc::Rc;
 use frames::{EntrySummary, Frame, OverwrittenEntry, ProcessStatus, StoreFrame};
 use types::{
     id::{RegionId, StoreId},
-    raft::{EntryBrief, LogIndex, Role, Term},
+    raft::{EntryBrief, LogIndex, LogPosition, Role, Term},
     verdict::Invariant,
 };
 
 use super::{Columns, labels};
 use crate::{
-    Model,
+    Page,
     cluster::is_alive,
     features::{checks::violation::violated_index, stage::inspected_message},
     text::{Arg, Message},
@@ -42,6 +42,7 @@ pub struct LogRow {
     pub standing: Standing,
     /// The last index that a snapshot has replaced, or 0.
     pub compacted: u64,
+    pub prefix: Prefix,
     pub commit: u64,
     pub last: u64,
     /// The newest entries, oldest first.
@@ -52,6 +53,24 @@ pub struct LogRow {
     pub progress: Option<Progress>,
     /// The index that the selected message is checked against, if this store is its receiver.
     pub checked: Option<u64>,
+}
+
+/// Why a log has no entries up to [`LogRow::compacted`].
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Prefix {
+    /// The store's data includes their effects.
+    Discarded,
+    /// The store is still installing the snapshot that replaces them.
+    Installing,
+    /// They never existed, because the region was created with this index.
+    Initial,
+}
+
+/// The text for the start of a log, for cells of different widths.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct PrefixText {
+    pub long: Message,
+    pub short: Message,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -83,11 +102,10 @@ pub struct LogEntry {
     pub is_highlighted: bool,
 }
 
-/// What a log has at an index.
+/// What a log has at an index after [`LogRow::compacted`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Cell<'a> {
     Entry(&'a LogEntry),
-    Compacted,
     /// An entry that is too old to be included in the frame.
     Omitted,
     Empty,
@@ -96,28 +114,27 @@ pub enum Cell<'a> {
 impl LogsView {
     /// The logs of the displayed frame, with the entry of a violation highlighted.
     #[must_use]
-    pub fn new(model: &Model) -> Self {
-        let Some(frame) = &model.session.frame else {
+    pub fn new(page: &Page) -> Self {
+        let Some(frame) = page.session.frame() else {
             return Self::default();
         };
         let mut logs = Self::from_frame(frame);
-        match (model.session.visible_violation(), violated_index(&model.session)) {
+        match (page.session.visible_violation(), violated_index(&page.session)) {
             (Some(violation), Some(index)) => {
                 let is_mismatch = violation.invariant == Invariant::LogMatching;
                 logs.highlight_violation(violation.store, index.get(), is_mismatch);
             }
-            _ => logs.highlighted = model.session.key_moment_log_index().map(LogIndex::get),
+            _ => logs.highlighted = page.session.key_moment_log_index().map(LogIndex::get),
         }
-        if let Some(cell) = inspected_message(&model.session).and_then(|message| message.checked)
+        if let Some(cell) = inspected_message(page).and_then(|message| message.checked)
             && let Some(row) = logs.rows.iter_mut().find(|row| row.store == cell.store)
         {
             Rc::make_mut(row).checked = Some(cell.index.get());
         }
-        let leader_entries =
-            model.cluster().leader().into_iter().flat_map(|leader| &leader.entries);
+        let leader_entries = page.cluster().leader().into_iter().flat_map(|leader| &leader.entries);
         logs.missing_majorities = leader_entries
             .filter_map(|entry| {
-                let voters = match model.cluster().missing_majorities(entry.index)? {
+                let voters = match page.cluster().missing_majorities(entry.index)? {
                     (true, true) => "log-needs-both",
                     (true, false) => "log-needs-old",
                     (false, true) => "log-needs-new",
@@ -197,12 +214,26 @@ fn standing(store: &StoreFrame) -> Standing {
     }
 }
 
+fn prefix(frame: &Frame, store: &StoreFrame) -> Prefix {
+    /// Where the log of a new region starts, as in TiKV.
+    const INITIAL: LogPosition = LogPosition { index: LogIndex::new(5), term: Term::new(5) };
+    let started_empty = frame.settings.dialect().empty_log_at_start && frame.region.id.get() == 1;
+    if frame.data.is_some() && store.applied < store.truncated.index {
+        Prefix::Installing
+    } else if store.truncated == INITIAL && !started_empty {
+        Prefix::Initial
+    } else {
+        Prefix::Discarded
+    }
+}
+
 impl LogRow {
     fn new(frame: &Frame, store: &StoreFrame, leader: Option<&StoreFrame>) -> Self {
         let mut row = Self {
             store: store.id,
             standing: standing(store),
             compacted: 0,
+            prefix: prefix(frame, store),
             commit: store.commit.get(),
             last: 0,
             entries: Vec::new(),
@@ -226,11 +257,36 @@ impl LogRow {
     #[must_use]
     pub fn cell(&self, index: u64) -> Cell<'_> {
         match self.entries.iter().find(|entry| entry.index == index) {
-            _ if index <= self.compacted => Cell::Compacted,
             Some(entry) => Cell::Entry(entry),
             None if index <= self.last => Cell::Omitted,
             None => Cell::Empty,
         }
+    }
+
+    /// How many of `columns` come before the log's first entry.
+    #[must_use]
+    pub fn prefix_columns(&self, columns: &Columns) -> u64 {
+        (self.compacted + 1).saturating_sub(columns.first).min(columns.count)
+    }
+
+    #[must_use]
+    pub fn prefix_text(&self) -> PrefixText {
+        let index = self.compacted;
+        let (long, short) = match self.prefix {
+            Prefix::Discarded => (
+                Message::new("log-discarded").with("index", index),
+                Message::new("log-discarded-short"),
+            ),
+            Prefix::Installing => (
+                Message::new("log-installing").with("index", index),
+                Message::new("log-installing-short"),
+            ),
+            Prefix::Initial => (
+                Message::new("log-initial").with("index", index),
+                Message::new("log-initial-short"),
+            ),
+        };
+        PrefixText { long, short }
     }
 
     /// What the row had at `index` before it was overwritten: the command, or else the term.
@@ -249,7 +305,7 @@ impl LogRow {
         if self.standing == Standing::NoReplica {
             return Some(Message::new("log-no-replica"));
         }
-        let is_behind = self.last > self.compacted && self.last < columns.first;
+        let is_behind = (1..columns.first).contains(&self.last);
         is_behind.then(|| Message::new("log-ends-at").with("index", self.last.to_string()))
     }
 }

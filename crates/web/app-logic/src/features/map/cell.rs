@@ -145,12 +145,12 @@ impl MapCell {
     }
 }
 
-/// The pairs, if the frame has all of them, and otherwise their number and size.
+/// The pairs, if the frame has at least half of them, and otherwise their number and size.
 #[must_use]
 pub fn describe_contents(data: &DataSummary) -> Arg {
     if data.keys == 0 {
         Message::new("map-empty").into()
-    } else if data.first.len() as u64 == data.keys {
+    } else if 2 * data.first.len() as u64 >= data.keys {
         display_summary(data, MAX_CONTENTS_CHARS).into()
     } else {
         Message::new("map-contents")

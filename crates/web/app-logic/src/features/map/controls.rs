@@ -5,7 +5,7 @@ use types::id::StoreId;
 
 use super::is_quiet_figure;
 use crate::{
-    Model,
+    Page,
     commands::{BALANCE, Command, DisabledReason, MOVE_PEER, REPAIR},
     features::{
         lessons::shows_lesson, operations::commands::region::move_peer_action,
@@ -34,19 +34,19 @@ pub struct SchedulerPolicy {
 impl MapControls {
     /// Returns `None` where the user only watches.
     #[must_use]
-    pub fn new(model: &Model) -> Option<Self> {
-        let is_reading = shows_lesson(model) && !model.lessons.shows_controls;
-        if is_quiet_figure(model) || is_reading || model.presenter.on {
+    pub fn new(page: &Page) -> Option<Self> {
+        let is_reading = shows_lesson(page) && !page.lessons.shows_controls;
+        if is_quiet_figure(page) || is_reading || page.presenter.on {
             return None;
         }
-        let cluster = model.cluster();
+        let cluster = page.cluster();
         let settings = cluster.settings();
         let is_balancing = settings.balance_region || settings.balance_leader;
         let policy = |command: Command, name, is_on| SchedulerPolicy {
             command,
             name,
             is_on,
-            disabled: command.availability(model).err(),
+            disabled: command.availability(page).err(),
         };
         let mut policies = vec![
             policy(BALANCE.command(), Message::new("map-balance"), is_balancing),
@@ -73,14 +73,14 @@ pub struct ReplicaMove {
 impl ReplicaMove {
     /// One move for each member, or none if an embed forbids them.
     #[must_use]
-    pub fn all_to(model: &Model, to: StoreId) -> Vec<Self> {
-        let cluster = model.cluster();
+    pub fn all_to(page: &Page, to: StoreId) -> Vec<Self> {
+        let cluster = page.cluster();
         cluster
             .stores()
             .into_iter()
             .filter(|from| cluster.is_member(*from))
             .map(|from| {
-                let availability = MOVE_PEER.on(from).availability(model);
+                let availability = MOVE_PEER.on(from).availability(page);
                 Self { from, action: availability.and(move_peer_action(cluster, from, to)) }
             })
             .filter(|candidate| candidate.action != Err(DisabledReason::NotAllowed))

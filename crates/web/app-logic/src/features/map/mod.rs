@@ -17,7 +17,7 @@ pub use self::{
     interaction::GridPosition,
     sizes::{CellDetail, ColumnSizes},
 };
-use crate::{Model, features::embed::Figure, session::options::Part};
+use crate::{Page, features::embed::Figure, run::options::Part};
 
 /// How the stage draws the cluster.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
@@ -31,36 +31,36 @@ pub enum StageMode {
 impl StageMode {
     /// The user's choice, or else that of the lesson or the figure.
     #[must_use]
-    pub fn shown(model: &Model) -> Self {
-        if !has_replicas(model) {
+    pub fn shown(page: &Page) -> Self {
+        if !has_replicas(page) {
             return Self::Ring;
         }
-        let is_map_lesson = model.lessons.open.as_ref().is_some_and(|open| open.lesson.map);
-        let prefers_map = is_map_lesson || model.session.setup.options.shows(Part::Map);
-        model.stage.mode.unwrap_or(if prefers_map { Self::Map } else { Self::Ring })
+        let is_map_lesson = page.lessons.open.as_ref().is_some_and(|open| open.lesson.map);
+        let prefers_map = is_map_lesson || page.session.setup.options.shows(Part::Map);
+        page.stage.mode.unwrap_or(if prefers_map { Self::Map } else { Self::Ring })
     }
 
     /// Whether to show the switch. The map adds nothing while every store has the same one region.
     #[must_use]
-    pub fn is_offered(model: &Model) -> bool {
-        let Some(frame) = model.cluster().frame.filter(|_| has_replicas(model)) else {
+    pub fn is_offered(page: &Page) -> bool {
+        let Some(frame) = page.cluster().frame.filter(|_| has_replicas(page)) else {
             return false;
         };
-        if is_quiet_figure(model) {
-            let options = &model.session.setup.options;
+        if is_quiet_figure(page) {
+            let options = &page.session.setup.options;
             return options.shows(Part::Stage) && options.shows(Part::Map);
         }
         frame.regions.len() > 1
             || frame.stores.iter().any(|store| frame.region.peer_on(store.id).is_none())
-            || Self::shown(model) == Self::Map
+            || Self::shown(page) == Self::Map
     }
 }
 
 /// A student's trace does not report its replicas' data.
-fn has_replicas(model: &Model) -> bool {
-    model.cluster().frame.is_none_or(|frame| frame.data.is_some())
+fn has_replicas(page: &Page) -> bool {
+    page.cluster().frame.is_none_or(|frame| frame.data.is_some())
 }
 
-fn is_quiet_figure(model: &Model) -> bool {
-    model.session.setup.embed && Figure::new(model).is_quiet()
+fn is_quiet_figure(page: &Page) -> bool {
+    page.session.setup.embed && Figure::new(page).is_quiet()
 }

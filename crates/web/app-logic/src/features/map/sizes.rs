@@ -38,7 +38,7 @@ impl ColumnSizes {
     #[must_use]
     pub fn new(width: f64, regions: usize, is_touch: bool) -> Self {
         let is_narrow = width < NARROW_WIDTH;
-        let stores = if is_narrow { 52.0 } else { 88.0 };
+        let stores = if is_narrow { 62.0 } else { 88.0 };
         let room = width - stores;
         let count = regions.max(1) as f64;
         let even = (room / count).floor().min(MAX_COLUMN_WIDTH);

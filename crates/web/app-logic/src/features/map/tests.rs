@@ -12,7 +12,7 @@ use types::{
 
 use super::*;
 use crate::{
-    Msg, Overlay,
+    Model, Msg, Overlay,
     commands::tests::{dispatch_actions, open_page},
     features::{
         logs::Direction,
@@ -20,7 +20,6 @@ use crate::{
         stage::{NetworkMsg, Pick, Scene, Selection, Tool},
     },
     fixtures::frame,
-    model::reload::{restore_view_state, view_state},
 };
 
 const R1: RegionId = RegionId::new(1);
@@ -89,7 +88,7 @@ fn chosen_mode_survives_reload() {
     dispatch_actions(&mut model, Msg::Stage(StageMode::Map));
     let mut reloaded = Model::default();
     assert_eq!(StageMode::shown(&reloaded), StageMode::Ring);
-    restore_view_state(&mut reloaded, view_state(&model).expect("the page has a frame"));
+    reloaded.restore_view_state(model.view_state().expect("the page has a frame"));
     assert_eq!(StageMode::shown(&reloaded), StageMode::Map);
 }
 

@@ -3,7 +3,7 @@
 use types::id::StoreId;
 
 use crate::{
-    Model,
+    Page,
     commands::{ADD_PEER, Command, DisabledReason, REMOVE_PEER},
 };
 
@@ -44,30 +44,29 @@ pub struct Member {
 impl Member {
     /// One row per store, or none if an embed forbids membership changes.
     #[must_use]
-    pub fn all(model: &Model) -> Vec<Self> {
-        model
-            .cluster()
+    pub fn all(page: &Page) -> Vec<Self> {
+        page.cluster()
             .stores()
             .into_iter()
-            .map(|store| Self::new(model, store))
-            .filter(|member| member.disabled != Some(DisabledReason::NotAllowed))
+            .map(|store| Self::new(page, store))
+            .filter(|member| !member.disabled.is_some_and(DisabledReason::hides_command))
             .collect()
     }
 
-    fn new(model: &Model, store: StoreId) -> Self {
-        let membership = if !model.cluster().is_member(store) {
+    fn new(page: &Page, store: StoreId) -> Self {
+        let membership = if !page.cluster().is_member(store) {
             Membership::None
-        } else if model.cluster().leader().is_some_and(|leader| leader.id == store) {
+        } else if page.cluster().leader().is_some_and(|leader| leader.id == store) {
             Membership::Leader
-        } else if model.cluster().is_learner(store) {
+        } else if page.cluster().is_learner(store) {
             Membership::Learner
-        } else if model.cluster().joint().is_some_and(|joint| !joint.new.contains(&store)) {
+        } else if page.cluster().joint().is_some_and(|joint| !joint.new.contains(&store)) {
             Membership::Outgoing
         } else {
             Membership::Voter
         };
         let definition = if membership == Membership::None { &ADD_PEER } else { &REMOVE_PEER };
         let command = definition.on(store);
-        Self { store, membership, command, disabled: command.availability(model).err() }
+        Self { store, membership, command, disabled: command.availability(page).err() }
     }
 }

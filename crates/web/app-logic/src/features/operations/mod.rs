@@ -2,7 +2,7 @@
 
 pub mod commands;
 mod members;
-pub mod recovery;
+
 pub(crate) mod targets;
 mod toolbar;
 

@@ -1,19 +1,20 @@
 //! The default targets of operations, and which commands a menu hides.
 
 use crate::{
-    Model,
+    Page,
     commands::{
         COMPACT, CRASH, Command, DisabledReason, HEAL, MEMBERSHIP, PARTITION, SEND_SNAPSHOT, SPLIT,
         START, StoreCommand, WRITE,
     },
+    features::stage::targets::{default_snapshot_receiver, default_target},
 };
 
 /// The toolbar's commands on their default targets, for a list that cannot ask for a store.
 #[must_use]
-pub fn main_commands(model: &Model) -> [Command; 9] {
+pub fn main_commands(page: &Page) -> [Command; 9] {
     let on_default = |command: &'static StoreCommand| {
-        command.on(model.stage.default_target(model.cluster(), &|store| {
-            command.on(store).availability(model).is_ok()
+        command.on(default_target(&page.session, &|store| {
+            command.on(store).availability(page).is_ok()
         }))
     };
     [
@@ -22,7 +23,7 @@ pub fn main_commands(model: &Model) -> [Command; 9] {
         HEAL.command(),
         on_default(&CRASH),
         on_default(&START),
-        SEND_SNAPSHOT.on(model.stage.default_snapshot_receiver(model.cluster())),
+        SEND_SNAPSHOT.on(default_snapshot_receiver(&page.session)),
         COMPACT.command(),
         MEMBERSHIP.command(),
         SPLIT.command(),
@@ -34,12 +35,13 @@ impl Command {
     /// *Restart* for a running store. A command that only has an unmet precondition, such as *Wipe
     /// the disk* for a running store, stays visible with its reason.
     #[must_use]
-    pub fn is_applicable(self, model: &Model) -> bool {
+    pub fn is_applicable(self, page: &Page) -> bool {
         use DisabledReason as Reason;
-        match self.availability(model) {
+        match self.availability(page) {
             Err(Reason::Up) => self.id() != START.id,
             Err(
                 Reason::NotAllowed
+                | Reason::Unsupported
                 | Reason::Down
                 | Reason::IsLeader
                 | Reason::Learner
@@ -64,7 +66,7 @@ mod tests {
             TRANSFER_LEADER, WIPE,
             tests::{dispatch_actions, open_page},
         },
-        features::stage::NetworkMsg,
+        features::stage::{NetworkMsg, targets::default_isolated_store},
         fixtures::frame,
     };
 
@@ -81,13 +83,13 @@ mod tests {
         frame.cut = vec![group(&[2]), group(&[1, 3, 4, 5])];
         frame.stores[2].status = ProcessStatus::Crashed;
         let model = open_page(frame);
-        assert_eq!(model.stage.default_snapshot_receiver(model.cluster()), StoreId::new(4));
+        assert_eq!(default_snapshot_receiver(&model.session), StoreId::new(4));
     }
 
     #[test]
     fn partition_tool_isolates_selected_store_by_default() {
         let mut model = open_page(fresh_frame());
-        model.stage.selected = Some(StoreId::new(5));
+        model.session.selected = Some(StoreId::new(5));
         dispatch_actions(&mut model, Msg::Run(PARTITION.command()));
         let apply = Msg::Network(NetworkMsg::Partition { one_way: false });
         let groups = vec![(1..5).map(StoreId::new).collect(), vec![StoreId::new(5)]];
@@ -99,8 +101,8 @@ mod tests {
         let mut frame = fresh_frame();
         frame.stores[4].status = ProcessStatus::Crashed;
         let mut model = open_page(frame);
-        model.stage.selected = Some(StoreId::new(5));
-        assert_eq!(model.stage.default_isolated_store(model.cluster()), Some(StoreId::new(1)));
+        model.session.selected = Some(StoreId::new(5));
+        assert_eq!(default_isolated_store(&model.session), Some(StoreId::new(1)));
     }
 
     #[test]

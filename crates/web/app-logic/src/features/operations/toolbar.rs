@@ -3,12 +3,9 @@
 use types::id::StoreId;
 
 use crate::{
-    Model, Msg, Overlay,
+    Msg, Overlay, Page,
     commands::{self, Command, DisabledReason},
-    features::{
-        challenges::open_challenge,
-        stage::{NetworkMsg, Pick, Tool},
-    },
+    features::stage::{NetworkMsg, Pick, Tool},
 };
 
 /// A button of the toolbar.
@@ -31,26 +28,28 @@ impl Operation {
     /// *Write* and the six operations, without those that an embed forbids. *Heal* takes the place
     /// of *Partition* during a partition, and *Restart* appears while a store is down.
     #[must_use]
-    pub fn all(model: &Model) -> Vec<Self> {
+    pub fn all(page: &Page) -> Vec<Self> {
         let with_overlay = |command: Command, overlay| Self {
-            is_active: model.session.overlay == Some(overlay),
-            ..Self::new(model, command)
+            is_active: page.overlay == Some(overlay),
+            ..Self::new(page, command)
         };
         let operations = [
-            Some(Self::new(model, commands::WRITE.command())),
-            Self::repartition(model),
-            Some(Self::network(model)),
-            Some(Self::picking(model, Pick::Crash)),
-            Self::restart(model),
-            Some(Self::picking(model, Pick::Snapshot)),
-            Some(Self::new(model, commands::COMPACT.command())),
+            Some(Self::new(page, commands::WRITE.command())),
+            Self::repartition(page),
+            Some(Self::network(page)),
+            Some(Self::picking(page, Pick::Crash)),
+            Self::restart(page),
+            Some(Self::picking(page, Pick::Snapshot)),
+            Some(Self::new(page, commands::COMPACT.command())),
             Some(with_overlay(commands::MEMBERSHIP.command(), Overlay::MembershipMenu)),
             Some(with_overlay(commands::SPLIT.command(), Overlay::Split)),
         ];
         operations
             .into_iter()
             .flatten()
-            .filter(|operation| operation.action != Err(DisabledReason::NotAllowed))
+            .filter(|operation| {
+                !operation.action.as_ref().is_err_and(|reason| reason.hides_command())
+            })
             .collect()
     }
 
@@ -80,8 +79,8 @@ impl Operation {
         }
     }
 
-    fn new(model: &Model, command: Command) -> Self {
-        let view = command.view(model);
+    fn new(page: &Page, command: Command) -> Self {
+        let view = command.view(page);
         Self {
             id: view.id,
             icon: view.icon,
@@ -92,48 +91,48 @@ impl Operation {
         }
     }
 
-    fn network(model: &Model) -> Self {
-        let is_active = model.stage.partition.tool == Tool::Partition;
-        if model.cluster().is_partitioned() && !is_active {
-            Self { is_repair: true, ..Self::new(model, commands::HEAL.command()) }
+    fn network(page: &Page) -> Self {
+        let is_active = page.stage.partition.tool == Tool::Partition;
+        if page.cluster().is_partitioned() && !is_active {
+            Self { is_repair: true, ..Self::new(page, commands::HEAL.command()) }
         } else {
-            Self { is_active, ..Self::new(model, commands::PARTITION.command()) }
+            Self { is_active, ..Self::new(page, commands::PARTITION.command()) }
         }
     }
 
     /// *Partition* beside *Heal*. In a challenge, healing first would let messages through.
-    fn repartition(model: &Model) -> Option<Self> {
-        let is_needed = open_challenge(&model.session).is_some() && Self::network(model).is_repair;
-        is_needed.then(|| Self::new(model, commands::PARTITION.command()))
+    fn repartition(page: &Page) -> Option<Self> {
+        let is_needed = page.session.is_challenge() && Self::network(page).is_repair;
+        is_needed.then(|| Self::new(page, commands::PARTITION.command()))
     }
 
-    fn restart(model: &Model) -> Option<Self> {
-        let down: Vec<StoreId> = model
+    fn restart(page: &Page) -> Option<Self> {
+        let down: Vec<StoreId> = page
             .cluster()
             .stores()
             .into_iter()
-            .filter(|store| model.cluster().is_down(*store))
+            .filter(|store| page.cluster().is_down(*store))
             .collect();
         let operation = match down[..] {
             [] => return None,
-            [store] => Self::new(model, commands::START.on(store)),
-            _ => Self::picking(model, Pick::Restart),
+            [store] => Self::new(page, commands::START.on(store)),
+            _ => Self::picking(page, Pick::Restart),
         };
         Some(Self { is_repair: true, ..operation })
     }
 
     /// An operation that asks for its store on the stage. If no store qualifies, it is disabled
     /// for the reason of the first one.
-    fn picking(model: &Model, pick: Pick) -> Self {
-        let stores = model.cluster().stores();
+    fn picking(page: &Page, pick: Pick) -> Self {
+        let stores = page.cluster().stores();
         let target = stores
             .iter()
-            .find(|store| pick.command().on(**store).availability(model).is_ok())
+            .find(|store| pick.command().on(**store).availability(page).is_ok())
             .or(stores.first())
             .copied()
             .unwrap_or_default();
-        let operation = Self::new(model, pick.command().on(target));
-        let is_active = model.stage.partition.tool == Tool::Pick(pick);
+        let operation = Self::new(page, pick.command().on(target));
+        let is_active = page.stage.partition.tool == Tool::Pick(pick);
         let tool = if is_active { Tool::Select } else { Tool::Pick(pick) };
         let action = operation.action.map(|_| NetworkMsg::SelectTool(tool).into());
         Self { is_active, action, ..operation }
@@ -147,6 +146,7 @@ mod tests {
 
     use super::*;
     use crate::{
+        Model,
         commands::tests::{dispatch_actions, open_page},
         fixtures::frame,
     };
@@ -200,7 +200,7 @@ mod tests {
     #[test]
     fn quick_writes_count_up_before_any_frame_shows_them() {
         let mut model = fresh_cluster();
-        for (key, value) in [("x", "1"), ("y", "2"), ("z", "3"), ("a", "4")] {
+        for (key, value) in [("x", "1"), ("a", "2"), ("m", "3"), ("x", "4")] {
             let sent = dispatch_actions(&mut model, Msg::Run(commands::WRITE.command()));
             let command = store::Command::put(key, value);
             assert_eq!(sent, [Action::Submit { command, via: None }]);

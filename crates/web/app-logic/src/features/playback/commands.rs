@@ -5,9 +5,9 @@ use protocol::Goal;
 
 use crate::{
     Msg,
-    commands::{Definition, Needs, Toggled},
+    commands::{Definition, Toggled},
     features::{
-        playback::{PastMsg, TimeMsg},
+        playback::{PlayerMsg, TimeMsg},
         share::ShareMsg,
         why::WhyMsg,
     },
@@ -22,7 +22,7 @@ macro_rules! until {
             id: $id,
             icon: $icon,
             label: $id,
-            needs: Needs::OpenCluster,
+            capability: None,
             ..Definition::new(|_, ()| Ok(Msg::Time(TimeMsg::$msg(UntilEvent::$until.anywhere()))))
         },)*]
     };
@@ -52,56 +52,56 @@ pub static SEEK_BACK_TO: &[&Definition] = until! {
 /// Starts or pauses virtual time.
 pub static PLAY: Definition = Definition {
     id: "play",
+    capability: None,
     icon: "play",
     label: "transport-play",
     shortcut: "Space",
-    needs: Needs::OpenCluster,
     toggled: Some(Toggled {
-        when: |model, ()| model.session.is_running(),
+        when: |page, ()| page.session.is_running(),
         id: "play",
         icon: "pause",
         label: "transport-pause",
     }),
-    ..Definition::new(|_, ()| Ok(Msg::Time(TimeMsg::PlayOrPause)))
+    ..Definition::new(|_, ()| Ok(Msg::Player(PlayerMsg::PlayOrPause)))
 };
 
 /// Advances the cluster by one event.
 pub static STEP: Definition = Definition {
     id: "step",
+    capability: None,
     icon: "step",
     label: "transport-step",
     shortcut: ".",
-    needs: Needs::OpenCluster,
     ..Definition::new(|_, ()| Ok(Msg::Time(TimeMsg::Step)))
 };
 
 /// Goes back by one event.
 pub static STEP_BACK: Definition = Definition {
     id: "step-back",
+    capability: None,
     icon: "earlier",
     label: "past-back",
     shortcut: ",",
-    needs: Needs::OpenCluster,
-    ..Definition::new(|_, ()| Ok(Msg::Past(PastMsg::GoTo(Goal::Back))))
+    ..Definition::new(|_, ()| Ok(Msg::Player(PlayerMsg::GoTo(Goal::Back))))
 };
 
 /// Slows virtual time down.
 pub static SLOWER: Definition = Definition {
     id: "slower",
+    capability: None,
     icon: "minus",
     label: "command-slower",
     shortcut: "[",
-    needs: Needs::OpenCluster,
     ..Definition::new(|_, ()| Ok(Msg::Time(TimeMsg::Slower)))
 };
 
 /// Speeds virtual time up.
 pub static FASTER: Definition = Definition {
     id: "faster",
+    capability: None,
     icon: "plus",
     label: "command-faster",
     shortcut: "]",
-    needs: Needs::OpenCluster,
     ..Definition::new(|_, ()| Ok(Msg::Time(TimeMsg::Faster)))
 };
 
@@ -111,7 +111,6 @@ pub static WHY: Definition = Definition {
     icon: "help",
     label: "why-label",
     shortcut: "Y",
-    needs: Needs::OpenCluster,
     ..Definition::new(|_, ()| Ok(Msg::Why(WhyMsg::AskAboutSelected)))
 };
 
@@ -120,6 +119,5 @@ pub static SHARE: Definition = Definition {
     id: "share",
     icon: "transfer",
     label: "share-title",
-    needs: Needs::OpenCluster,
     ..Definition::new(|_, ()| Ok(Msg::Share(ShareMsg::CreateLink)))
 };

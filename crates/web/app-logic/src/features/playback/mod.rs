@@ -2,7 +2,7 @@
 
 pub mod commands;
 mod heading;
-pub(crate) mod past;
+mod player;
 mod scrubber;
 pub(crate) mod time;
 pub mod until;
@@ -11,8 +11,8 @@ mod view;
 use frames::until::Until;
 
 pub use self::{
-    heading::{Heading, RunTitle},
-    past::PastMsg,
+    heading::{Heading, RunKind},
+    player::PlayerMsg,
     scrubber::{Scrubber, Segment},
     time::{SPEEDS, TimeMsg},
     view::{PastKind, PastView, RunStatus},

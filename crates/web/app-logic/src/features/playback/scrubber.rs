@@ -2,7 +2,7 @@
 
 use types::{raft::Term, time::VirtualTime};
 
-use crate::session::history::timeline::Leadership;
+use crate::run::history::timeline::Leadership;
 
 /// The shortest time that the scrubber of a live run covers, in microseconds.
 const MIN_LIVE_LENGTH_US: u64 = 2_000_000;
@@ -25,7 +25,7 @@ pub struct Scrubber {
     pub now: VirtualTime,
     /// They cover the run from `begin` to `end`, in order.
     pub segments: Vec<Segment>,
-    /// The times that a scenario or a test result points out.
+    /// The times of the stages, or those that a test result points out.
     pub key_moments: Vec<VirtualTime>,
     /// Whether the run continues after `end`.
     pub is_growing: bool,

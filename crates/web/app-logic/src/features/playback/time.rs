@@ -5,9 +5,11 @@ use protocol::{Goal, Run};
 use types::verdict::Moment;
 
 use crate::{
-    features::{embed::stages, playback::Playback},
-    model::intent::Intent,
-    session::{Session, history::feed::What, past::Past, speed::Speed},
+    features::{
+        playback::{Playback, PlayerMsg},
+        request::{Context, Request, Requests},
+    },
+    run::{Session, history::feed::What, speed::Speed},
 };
 
 /// The speeds that *faster* and *slower* step through, in thousandths of real time.
@@ -18,15 +20,9 @@ const NOMINAL_AUTO_SPEED: u32 = 30;
 /// A user action that controls virtual time.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum TimeMsg {
-    /// Starts or pauses virtual time. If a past moment is shown, returns to the present and
-    /// resumes.
-    PlayOrPause,
     /// Delivers one event. If a past moment is shown, seeks to the next event instead.
     Step,
-    /// Shows the previous stage of a figure.
-    PreviousStage,
-    /// Shows the next stage of a figure.
-    NextStage,
+
     /// Sets the speed, in thousandths of real time.
     Speed(u32),
     /// Lets the speed follow what the cluster is doing.
@@ -45,80 +41,59 @@ pub enum TimeMsg {
 }
 
 impl Playback {
-    pub(crate) fn update(&mut self, msg: TimeMsg, session: &mut Session) -> Vec<Intent> {
-        if msg == TimeMsg::PlayOrPause
-            && let Some(replay) = stages::replay(session)
-        {
-            return vec![replay];
-        }
+    pub(crate) fn update(&mut self, msg: TimeMsg, context: &Context, requests: &mut Requests) {
+        let session = context.session;
         match msg {
-            TimeMsg::PreviousStage => stages::go_back(session).unwrap_or_default(),
-            TimeMsg::NextStage => stages::go_forward(session).unwrap_or_default(),
-            TimeMsg::PlayOrPause if session.past.as_ref().is_some_and(Past::is_recording) => {
-                vec![Intent::TogglePlayback]
-            }
-            TimeMsg::PlayOrPause if is_within_slow_replay(session) => vec![Intent::TogglePlayback],
-            TimeMsg::PlayOrPause => match &mut session.past {
-                Some(past) => {
-                    past.resumes = true;
-                    vec![Intent::GoLive]
-                }
-                None => {
-                    let run = if session.is_running() { Run::Pause } else { Run::Play };
-                    vec![Intent::Run(run)]
-                }
-            },
             TimeMsg::Step if session.shows_state_before_reload() => {
-                vec![Intent::GoLive, Intent::Run(Run::Step)]
+                requests.push(PlayerMsg::GoLive);
+                requests.push(Request::Run(Run::Step));
             }
-            TimeMsg::Step if session.past.is_some() => vec![Intent::Seek(Goal::Forward)],
-            TimeMsg::Step => vec![Intent::Run(Run::Step)],
-            TimeMsg::Speed(permille) => vec![Intent::Run(Run::Speed(permille))],
-            TimeMsg::AutoSpeed => vec![Intent::Run(Run::AutoSpeed)],
-            TimeMsg::Faster => request_speed(next_faster_speed(session)),
-            TimeMsg::Slower => request_speed(next_slower_speed(session)),
-            TimeMsg::Until(until) => {
-                session.overlay = None;
-                if session.is_read_only() {
-                    vec![Intent::Seek(seek_target(session, until, true))]
+            TimeMsg::Step if session.is_present() => requests.push(Request::Run(Run::Step)),
+            TimeMsg::Step => requests.push(PlayerMsg::GoTo(Goal::Forward)),
+            TimeMsg::Speed(permille) => requests.push(Request::Run(Run::Speed(permille))),
+            TimeMsg::AutoSpeed => requests.push(Request::Run(Run::AutoSpeed)),
+            TimeMsg::Faster | TimeMsg::Slower => {
+                let speed = if msg == TimeMsg::Faster {
+                    next_faster_speed(session)
                 } else {
-                    vec![Intent::GoLive, Intent::Run(Run::Until(until))]
+                    next_slower_speed(session)
+                };
+                if let Some(permille) = speed {
+                    requests.push(Request::Run(Run::Speed(permille)));
+                }
+            }
+            TimeMsg::Until(until) => {
+                requests.close_overlay();
+                if session.is_present() || session.shows_state_before_reload() {
+                    requests.push(PlayerMsg::GoLive);
+                    requests.push(Request::Run(Run::Until(until)));
+                } else {
+                    requests.push(PlayerMsg::GoTo(seek_target(session, until, true)));
                 }
             }
             TimeMsg::Last(until) => {
-                session.overlay = None;
-                vec![Intent::Seek(seek_target(session, until, false))]
+                requests.close_overlay();
+                requests.push(PlayerMsg::GoTo(seek_target(session, until, false)));
             }
-            TimeMsg::ChooseUntil(until) => {
-                self.until = Some(until);
-                Vec::new()
-            }
+            TimeMsg::ChooseUntil(until) => self.until = Some(until),
         }
     }
-}
-
-fn is_within_slow_replay(session: &Session) -> bool {
-    let end = session.past.as_ref().and_then(|past| past.replay_end);
-    let now = session.frame.as_ref().map(|frame| frame.now);
-    session.is_playing_recording() || now.zip(end).is_some_and(|(now, end)| now < end)
 }
 
 /// The seek target for the previous or next occurrence of an event. If the page has no record
 /// of it, the replay worker searches for it.
 fn seek_target(session: &Session, until: Until, is_later: bool) -> Goal {
-    let now = session.frame.as_ref().map(|frame| frame.now);
+    let now = session.frame().map(|frame| frame.now);
     let is_beyond = |at| if is_later { Some(at) > now } else { Some(at) < now };
     let known = match until.event {
-        UntilEvent::Violation => session
-            .violation
-            .as_ref()
-            .map(|found| found.moment)
-            .filter(|moment| is_beyond(moment.at)),
+        UntilEvent::Violation => {
+            session.violation().map(|found| found.moment).filter(|moment| is_beyond(moment.at))
+        }
         // Only these infrequent events are listed individually in the feed.
         UntilEvent::Leader | UntilEvent::Members | UntilEvent::Split if !is_later => {
             let before = Default::default();
             let mut lines = session
-                .history
+                .history()
                 .feed
                 .lines
                 .iter()
@@ -155,16 +130,10 @@ fn next_slower_speed(session: &Session) -> Option<u32> {
     SPEEDS.into_iter().rev().find(|speed| *speed < nominal_speed(session))
 }
 
-fn request_speed(permille: Option<u32>) -> Vec<Intent> {
-    permille.map(Run::Speed).into_iter().map(Intent::Run).collect()
-}
-
 #[cfg(test)]
 mod tests {
-    use std::rc::Rc;
-
     use frames::FactFrame;
-    use protocol::{ReplayError, ToConductor};
+    use protocol::{FromConductor, ReplayError, ToConductor};
     use types::{
         event::EventId,
         id::{RegionId, StoreId},
@@ -178,7 +147,7 @@ mod tests {
         Effect, Event, Model, Msg,
         commands::{self, tests::open_page},
         fixtures::frame,
-        model::navigation::{go_to, on_seek_failed},
+        testing::{dispatch, finish_seek, receive, request_id, sent_runs, shown_time},
     };
 
     fn election_fact(at: u64) -> FactFrame {
@@ -206,8 +175,8 @@ mod tests {
         assert_eq!(seek_target(&model.session, leader, false), goal(500));
         let back = Msg::Run(commands::SEEK_BACK_TO[0].command());
         model.update(Event::Msg(back), 0.0);
-        assert!(model.session.past.is_some());
-        model.session.past = None;
+        assert!(model.session.player().is_some());
+        dispatch(&mut model, PlayerMsg::GoLive);
         let effects = model.update(Event::Msg(Msg::Run(commands::RUN_UNTIL[0].command())), 0.0);
         let run = Effect::send(ToConductor::Run(Run::Until(leader)));
         assert_eq!(effects, [run]);
@@ -231,26 +200,28 @@ mod tests {
         now.facts_skipped = 1;
         now.facts.clear();
         let mut model = model;
-        model.session.history.feed.record(&now);
+        model.session.live.history.feed.record(&now);
         assert!(is_searched(&model, leader));
     }
 
     #[test]
     fn failed_forward_search_resumes_cluster_until_event() {
         let mut model = open_page(frame(900));
-        go_to(&mut model, Goal::Time(VirtualTime::new(100)));
+        let effects = dispatch(&mut model, PlayerMsg::GoTo(Goal::Time(VirtualTime::new(100))));
+        finish_seek(&mut model, effects);
         let until = UntilEvent::Operation.anywhere();
-        let not_found = |is_later| ReplayError::NotFound { until, is_later };
-        let mut past = frame(100);
-        past.pace = Default::default();
-        model.session.frame = Some(Rc::new(past));
-        assert_eq!(on_seek_failed(&mut model, not_found(false), None), []);
-        assert!(model.session.past.is_some(), "shown moment should not change");
+        let fail_search = |model: &mut Model, is_later| {
+            let id =
+                request_id(&dispatch(model, PlayerMsg::GoTo(Goal::Search { until, is_later })));
+            let result = Err(ReplayError::NotFound { until, is_later });
+            receive(model, FromConductor::Replay { id, result })
+        };
+        assert_eq!(fail_search(&mut model, false), []);
+        assert_eq!(shown_time(&model), 100);
         assert_eq!(model.session.notices.len(), 1);
-        let effects = on_seek_failed(&mut model, not_found(true), None);
-        assert!(model.session.past.is_none());
-        let run = Effect::send(ToConductor::Run(Run::Until(until)));
-        assert!(effects.contains(&run), "{effects:?}");
+        let effects = fail_search(&mut model, true);
+        assert!(model.session.is_present());
+        assert_eq!(sent_runs(&effects).last(), Some(&Run::Until(until)));
         assert_eq!(model.session.notices.len(), 1);
     }
 }

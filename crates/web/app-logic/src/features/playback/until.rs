@@ -6,7 +6,7 @@ use frames::{
 };
 use types::raft::{LogIndex, MessageKind, Term};
 
-use crate::{cluster::Cluster, features::playback::Playback, session::Session};
+use crate::{cluster::Cluster, features::playback::Playback, run::Session};
 
 impl Playback {
     /// The stop condition that the user chose. Defaults to receiving an append message.
@@ -29,7 +29,13 @@ impl Playback {
 #[must_use]
 pub fn selectable_stop_events(session: &Session) -> [(&'static str, UntilEvent); 8] {
     let highest = |field: fn(&StoreFrame) -> u64| {
-        session.frame.iter().flat_map(|frame| &frame.stores).map(field).max().unwrap_or_default()
+        session
+            .frame()
+            .into_iter()
+            .flat_map(|frame| &frame.stores)
+            .map(field)
+            .max()
+            .unwrap_or_default()
     };
     let term = Term::new(highest(|store| store.term.get()) + 1);
     let index = LogIndex::new(highest(|store| store.commit.get()) + 1);
@@ -50,8 +56,8 @@ pub fn selectable_stop_events(session: &Session) -> [(&'static str, UntilEvent);
 #[must_use]
 pub fn can_still_occur(session: &Session, until: Until) -> bool {
     session
-        .frame
-        .iter()
+        .frame()
+        .into_iter()
         .flat_map(|frame| &frame.stores)
         .filter(|store| until.store.is_none_or(|only| store.id == only))
         .all(|store| match until.event {

@@ -3,7 +3,11 @@
 use types::time::VirtualTime;
 
 use super::scrubber::{Scrubber, segments};
-use crate::{Model, features::lessons::is_preparing_step, session::Phase};
+use crate::{
+    Page,
+    features::lessons::is_preparing_step,
+    run::{Capability, Displayed, Player},
+};
 
 /// Whether time runs.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, strum::IntoStaticStr)]
@@ -17,22 +21,22 @@ pub enum RunStatus {
 }
 
 impl RunStatus {
-    #[must_use]
-    pub fn new(model: &Model) -> Self {
-        match model.session.phase {
-            Phase::Booting | Phase::Opening => Self::Loading,
-            Phase::Open if is_preparing_step(model) || model.session.is_opening_run() => {
-                Self::Loading
-            }
-            Phase::Open if !model.session.is_running() => Self::Paused,
-            Phase::Open if model.session.past.is_some() => Self::Replay,
-            Phase::Open => Self::Live,
-            _ => Self::Stopped,
+    pub fn new(page: &Page) -> Self {
+        let session = &page.session;
+        if !session.is_open() {
+            if session.phase.is_blocked() { Self::Stopped } else { Self::Loading }
+        } else if is_preparing_step(page) || session.is_opening_run() {
+            Self::Loading
+        } else if !session.is_running() {
+            Self::Paused
+        } else if session.is_present() {
+            Self::Live
+        } else {
+            Self::Replay
         }
     }
 
     /// The identifier used in HTML attributes and locale keys.
-    #[must_use]
     pub fn name(self) -> &'static str {
         self.into()
     }
@@ -46,8 +50,6 @@ pub enum PastKind {
     /// The moment at which the cluster was paused before the page was reloaded.
     BeforeReload,
     Recording,
-    /// A run of another implementation, which the page cannot continue.
-    Trace,
 }
 
 /// The displayed moment, while it is not the present.
@@ -58,46 +60,59 @@ pub struct PastView {
     /// How long before the end of the run the moment is.
     pub before_end_us: u64,
     pub is_seeking: bool,
+    pub can_copy: bool,
+    /// Whether the present is not the user's own cluster, to which the top bar leads.
+    pub has_own_present: bool,
 }
 
 impl PastView {
-    #[must_use]
-    pub fn new(model: &Model) -> Option<Self> {
-        let past = model.session.past.as_ref()?;
-        let now = model.session.frame.as_ref()?.now;
-        let kind = if model.session.external.is_some() {
-            PastKind::Trace
-        } else if past.is_recording() {
+    pub fn new(page: &Page) -> Option<Self> {
+        let session = &page.session;
+        let now = session.player()?.frame.now;
+        let kind = if session.shows_recording() {
             PastKind::Recording
-        } else if model.session.shows_state_before_reload() {
+        } else if session.shows_state_before_reload() {
             PastKind::BeforeReload
         } else {
             PastKind::Rewound
         };
-        let before_end_us = past.live.now.since(now);
-        Some(Self { kind, now, before_end_us, is_seeking: model.session.is_seeking() })
+        Some(Self {
+            kind,
+            now,
+            before_end_us: session.newest_frame()?.now.since(now),
+            is_seeking: session.is_seeking(),
+            can_copy: session.can(Capability::Copy),
+            has_own_present: session.setup.embed
+                || matches!(session.displayed(), Displayed::Sandbox(_)),
+        })
     }
 }
 
 impl Scrubber {
     #[must_use]
-    pub fn new(model: &Model) -> Self {
-        let now = model.session.frame.as_ref().map(|frame| frame.now).unwrap_or_default();
-        let begin = model.session.past.as_ref().map(|past| past.begin).unwrap_or_default();
-        let end = model.session.live_frame().map_or(now, |frame| frame.now.max(now));
-        let leaderships = model
+    pub fn new(page: &Page) -> Self {
+        let now = page.session.frame().map(|frame| frame.now).unwrap_or_default();
+        let begin = page.session.player().map(Player::begin).unwrap_or_default();
+        let end = page.session.newest_frame().map_or(now, |frame| frame.now.max(now));
+        let leaderships = page
             .session
-            .frame
-            .as_ref()
-            .map(|frame| model.session.history.timeline.leaderships(frame.region.id))
+            .frame()
+            .map(|frame| page.session.history().timeline.leaderships(frame.region.id))
             .unwrap_or_default();
-        let key_moments = model
+        let key_moments = page
             .session
-            .external
-            .iter()
-            .flat_map(|run| &run.moments)
+            .trace()
+            .into_iter()
+            .flat_map(|trace| &trace.moments)
             .map(|moment| moment.at)
-            .chain(model.session.past.as_ref().and_then(|past| past.subject))
+            .chain(
+                page.session
+                    .player()
+                    .into_iter()
+                    .flat_map(Player::stages)
+                    .filter(|stage| stage.text.is_some())
+                    .map(|stage| stage.at),
+            )
             .collect();
         Self {
             begin,
@@ -105,7 +120,7 @@ impl Scrubber {
             now,
             segments: segments(&leaderships, begin, end),
             key_moments,
-            is_growing: !model.session.shows_recording() || model.session.is_external_run_live(),
+            is_growing: !page.session.shows_recording() || page.session.is_trace_live(),
         }
     }
 }

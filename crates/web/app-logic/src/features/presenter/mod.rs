@@ -1,101 +1,133 @@
-//! The presenter view, which describes the latest important event in a large headline.
+//! The presentation view, in which a remote steps through the stages or the important events.
 
-pub(crate) mod update;
-
-use frames::action::Action;
-use types::{
-    raft::{CommitEvidence, LogIndex, RaftFact, Role, RoleReason},
-    store::AdminCommand,
-    time::VirtualTime,
-    view::FactBody,
+use crate::features::{
+    playback::PlayerMsg,
+    request::{Context, Request, Requests},
+    why::WhyMsg,
 };
+use protocol::{Goal, Run};
 
-use crate::session::{
-    Session,
-    history::feed::{Line, What},
-};
-
-/// A user action in the presenter view.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum PresenterMsg {
-    /// Enters the presenter view.
     Enter,
-    /// Leaves the presenter view.
     Leave,
-    /// Goes to the next headline or stage. If there is none yet, runs until a headline appears.
+    /// Goes to the next stage or important event. If there is none yet, runs until one happens.
     Next,
-    /// Goes to the previous headline. In a playlist, `Next` and `Previous` continue into the
-    /// adjacent chapter.
     Previous,
-    /// Goes to a chapter of the playlist, counted from 0.
-    Chapter(usize),
+    /// The cluster has sent a frame.
+    Advanced,
 }
 
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Default)]
 pub struct Presenter {
-    /// Whether the presenter view is open.
+    /// Whether the presentation view is open.
     pub on: bool,
-    /// If set, the simulation pauses at the first headline whose event feed line number exceeds
-    /// this value.
-    pub(crate) until: Option<u64>,
+    /// The cluster pauses at the first important event whose line in the feed has a higher number.
+    until: Option<u64>,
 }
 
-/// The events that the presenter view shows as headlines, newest first.
-pub(crate) fn headlines(session: &Session) -> impl Iterator<Item = &Line> {
-    session.history.feed.lines.iter().filter(|line| match &line.what {
-        // Skip the campaign request, because the resulting election gets its own headline.
-        What::Action(Action::Admin { request, .. })
-            if request.command == AdminCommand::Campaign =>
-        {
-            false
+impl Presenter {
+    pub(crate) fn update(&mut self, msg: PresenterMsg, context: &Context, requests: &mut Requests) {
+        let session = context.session;
+        let now = session.frame().map(|frame| frame.now).unwrap_or_default();
+        let has_stages = session.stage_position().is_some();
+        let times = || session.history().headlines().map(|line| line.at);
+        let newest = || session.history().headlines().next().map(|line| line.number);
+        match msg {
+            PresenterMsg::Enter | PresenterMsg::Leave => {
+                *self = Self { on: msg == PresenterMsg::Enter, until: None };
+                requests.close_overlay();
+                requests.push(WhyMsg::Close);
+            }
+            PresenterMsg::Previous if has_stages => requests.push(PlayerMsg::Back),
+            PresenterMsg::Next if has_stages => requests.push(PlayerMsg::Next),
+            PresenterMsg::Previous => {
+                let shown = times().filter(|at| *at <= now).max();
+                if let Some(at) = times().filter(|at| Some(*at) < shown).max() {
+                    requests.push(PlayerMsg::GoTo(Goal::Time(at)));
+                }
+            }
+            PresenterMsg::Next if session.is_present() => {
+                self.until = Some(newest().unwrap_or(0));
+                requests.push(Request::Run(Run::Play));
+            }
+            PresenterMsg::Next => match times().filter(|at| *at > now).min() {
+                Some(at) => requests.push(PlayerMsg::GoTo(Goal::Time(at))),
+                // An extra key press must not close a recording.
+                None if session.shows_recording() => {}
+                None => requests.push(PlayerMsg::GoLive),
+            },
+            PresenterMsg::Advanced => {
+                if self.until.take_if(|until| newest() > Some(*until)).is_some() {
+                    requests.push(Request::Run(Run::Pause));
+                }
+            }
         }
-        What::Action(_) | What::Links { .. } => true,
-        What::Fact(fact) => is_headline(session, &fact.fact.body),
-        What::Late(_) | What::Skipped(_) => false,
-    })
-}
-
-/// The times that the presenter view steps through, in no particular order. For a figure, these are
-/// its stages, which its captions describe. Otherwise they are every headline, and the key moment
-/// and the end of a scenario.
-pub(crate) fn presenter_step_times(session: &Session) -> Vec<VirtualTime> {
-    if let Some(stages) = session.figure_stages().filter(|_| session.shows_recording()) {
-        return stages.times.clone();
     }
-    let scenario = session
-        .past
-        .as_ref()
-        .filter(|past| past.subject.is_some())
-        .into_iter()
-        .flat_map(|past| [past.subject, Some(past.live.now)]);
-    headlines(session).map(|line| line.at).chain(scenario.flatten()).collect()
 }
 
-fn is_headline(session: &Session, body: &FactBody) -> bool {
-    match body {
-        FactBody::RegionChanged { .. } | FactBody::RulesChanged { .. } | FactBody::Crashed(_) => {
-            true
-        }
-        FactBody::Raft(fact) => match fact {
-            RaftFact::RoleChanged { role, reason, .. } => {
-                *role != Role::Follower || *reason == RoleReason::QuorumLost
-            }
-            RaftFact::SnapshotRestored { .. } => true,
-            RaftFact::Committed { to, evidence: CommitEvidence::Quorum { .. }, .. } => {
-                is_client_entry(session, *to)
-            }
-            _ => false,
+#[cfg(test)]
+mod tests {
+    use frames::action::Action;
+    use types::{id::StoreId, time::VirtualTime};
+
+    use super::*;
+    use crate::{
+        Model, Msg,
+        commands::{
+            shortcuts::{Focus, KeyPress, msg_for_key},
+            tests::open_page,
         },
-        _ => false,
-    }
-}
+        fixtures::frame,
+        testing::{dispatch, receive_frame, sent_runs, sent_seek},
+    };
 
-/// Whether the event feed shows that a client command was proposed at this log index.
-fn is_client_entry(session: &Session, index: LogIndex) -> bool {
-    session.history.feed.lines.iter().any(|line| match &line.what {
-        What::Fact(fact) => {
-            matches!(&fact.fact.body, FactBody::Proposed { at, .. } if at.index == index)
+    fn press_key(key: &str, model: &Model) -> Option<Msg> {
+        let press = KeyPress {
+            key: key.to_owned(),
+            modified: false,
+            alt: false,
+            held: false,
+            focus: Focus::Page,
+        };
+        msg_for_key(&press, model)
+    }
+
+    /// A page in the presenter view, after a store was crashed and restarted.
+    fn page_in_presenter_view() -> Model {
+        let mut model = open_page(frame(9_000));
+        let store = StoreId::new(1);
+        for (at, action) in [(2_000, Action::Crash { store }), (5_000, Action::Start { store })] {
+            model.session.live.history.feed.record_action(VirtualTime::new(at), &action, &[]);
         }
-        _ => false,
-    })
+        dispatch(&mut model, PresenterMsg::Enter);
+        model
+    }
+
+    #[test]
+    fn page_up_seeks_to_previous_headline() {
+        let mut model = page_in_presenter_view();
+        assert_eq!(press_key("PageUp", &model), Some(PresenterMsg::Previous.into()));
+        let seek = sent_seek(&dispatch(&mut model, PresenterMsg::Previous));
+        assert_eq!(seek.map(|seek| seek.goal), Some(Goal::Time(VirtualTime::new(2_000))));
+    }
+
+    #[test]
+    fn next_button_plays_until_new_headline() {
+        let mut model = page_in_presenter_view();
+        assert_eq!(sent_runs(&dispatch(&mut model, PresenterMsg::Next)), [Run::Play]);
+        assert_eq!(sent_runs(&receive_frame(&mut model, frame(9_400))), []);
+        dispatch(&mut model, Msg::Act(Action::Crash { store: StoreId::new(2) }));
+        assert_eq!(sent_runs(&receive_frame(&mut model, frame(9_500))), [Run::Pause]);
+        assert_eq!(sent_runs(&receive_frame(&mut model, frame(9_600))), []);
+    }
+
+    #[test]
+    fn presenter_keys_apply_only_in_presenter_view() {
+        let mut model = page_in_presenter_view();
+        assert_eq!(press_key("b", &model), Some(PlayerMsg::PlayOrPause.into()));
+        dispatch(&mut model, PresenterMsg::Leave);
+        assert_eq!(press_key("b", &model), None);
+        assert_eq!(press_key("f", &model), Some(PresenterMsg::Enter.into()));
+    }
 }

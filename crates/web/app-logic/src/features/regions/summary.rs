@@ -7,7 +7,7 @@ use types::{
 };
 
 use crate::{
-    Model, Overlay,
+    Overlay, Page,
     cluster::{is_alive, split_keys::split_keys},
     commands::{Command, MERGE, SPLIT},
     features::operations::commands::merge::merge_action,
@@ -77,35 +77,35 @@ pub struct RegionSummary {
 impl RegionSummary {
     /// All regions, in key order.
     #[must_use]
-    pub fn all(model: &Model) -> Vec<Self> {
-        let Some(frame) = &model.session.frame else {
+    pub fn all(page: &Page) -> Vec<Self> {
+        let Some(frame) = page.session.frame() else {
             return Vec::new();
         };
-        frame.regions.iter().map(|entry| Self::new(model, frame, entry)).collect()
+        frame.regions.iter().map(|entry| Self::new(page, frame, entry)).collect()
     }
 
     /// Like [`RegionSummary::all`], but empty while regions are not relevant yet: there is only
     /// one, and the user is not splitting it.
     #[must_use]
-    pub fn for_bar(model: &Model) -> Vec<Self> {
-        let has_several = model.session.frame.as_ref().is_some_and(|frame| frame.regions.len() > 1);
-        if has_several || model.session.overlay == Some(Overlay::Split) {
-            Self::all(model)
+    pub fn for_bar(page: &Page) -> Vec<Self> {
+        let has_several = page.session.frame().is_some_and(|frame| frame.regions.len() > 1);
+        if has_several || page.overlay == Some(Overlay::Split) {
+            Self::all(page)
         } else {
             Vec::new()
         }
     }
 
-    fn new(model: &Model, frame: &Frame, entry: &RegionFrame) -> Self {
+    fn new(page: &Page, frame: &Frame, entry: &RegionFrame) -> Self {
         let region = &entry.region;
         let leader = entry
             .leader
-            .filter(|id| model.cluster().store(*id).is_some_and(|store| is_alive(&store.status)));
+            .filter(|id| page.cluster().store(*id).is_some_and(|store| is_alive(&store.status)));
         let status = RegionStatus::of(frame, entry);
 
         let is_shown = region.id == frame.region.id;
         let is_enabled =
-            |command: Command| !model.presenter.on && command.availability(model).is_ok();
+            |command: Command| !page.presenter.on && command.availability(page).is_ok();
         let can_split = is_shown && is_enabled(SPLIT.command());
         let can_merge =
             (is_shown || frame.region.is_left_neighbor_of(region)) && is_enabled(MERGE.command());
@@ -122,7 +122,7 @@ impl RegionSummary {
             color: region_color(frame, region.id),
             is_shown,
             split_keys: if can_split { split_keys(region) } else { Vec::new() },
-            merge: can_merge.then(|| merge_action(&model.session, &region.start).ok()).flatten(),
+            merge: can_merge.then(|| merge_action(&page.session, &region.start).ok()).flatten(),
         }
     }
 }

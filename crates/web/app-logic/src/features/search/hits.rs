@@ -7,12 +7,12 @@ use symptoms::MatchQuality;
 
 use super::{SearchMsg, command_score, match_score};
 use crate::{
-    Model, Msg,
-    commands::{self, Command, all_commands},
+    Msg, Page,
+    commands::{self, Command, DisabledReason, all_commands},
     features::{
         glossary::{self, Explanation},
-        lessons::{LessonMsg, course::PlayTest},
-        playback::PastMsg,
+        lessons::course::CourseMsg,
+        playback::PlayerMsg,
         why::WhyMsg,
     },
     text::{Locale, localize},
@@ -42,15 +42,15 @@ pub struct Hit {
 
 /// The results for the current query. Without a query, these are the most common commands.
 #[must_use]
-pub fn search(model: &Model, locale: &Locale) -> Vec<Hit> {
-    let query = Query { model, locale, text: model.search.text.trim() };
+pub fn search(page: &Page, locale: &Locale) -> Vec<Hit> {
+    let query = Query { page, locale, text: page.search.text.trim() };
     if query.text.is_empty() {
         return query.rank(query.suggested_commands());
     }
     let mut hits = query.rank(query.all_commands());
     hits.truncate(MAX_COMMANDS);
     // Scenarios and course tests open another run, which an embed cannot do.
-    let can_open_runs = !model.session.setup.embed;
+    let can_open_runs = !page.session.setup.embed;
     hits.extend(query.scenarios().filter(|_| can_open_runs));
     hits.extend(query.lessons().take(MAX_LESSONS));
     hits.extend(query.course_tests().filter(|_| can_open_runs).take(MAX_TESTS));
@@ -60,7 +60,7 @@ pub fn search(model: &Model, locale: &Locale) -> Vec<Hit> {
 }
 
 struct Query<'a> {
-    model: &'a Model,
+    page: &'a Page,
     locale: &'a Locale,
     text: &'a str,
 }
@@ -72,26 +72,29 @@ impl Query<'_> {
 
     fn suggested_commands(&self) -> Vec<Command> {
         let others = [&commands::FIND_SYMPTOM, &commands::NEW_CLUSTER, &commands::SHORTCUTS];
-        crate::features::operations::main_commands(self.model)
+        crate::features::operations::main_commands(self.page)
             .into_iter()
             .chain(others.map(commands::Definition::command))
-            .filter(|command| command.is_applicable(self.model))
+            .filter(|command| command.is_applicable(self.page))
             .collect()
     }
 
     /// The commands of the selected store come first, so they win ties.
     fn all_commands(&self) -> Vec<Command> {
-        let mut stores = self.model.cluster().stores();
-        stores.sort_by_key(|store| Some(*store) != self.model.stage.selected);
+        let mut stores = self.page.cluster().stores();
+        stores.sort_by_key(|store| Some(*store) != self.page.session.selected());
         let mut commands = all_commands(&stores);
-        commands.retain(|command| *command != commands::SEARCH.command());
+        commands.retain(|command| {
+            *command != commands::SEARCH.command()
+                && command.availability(self.page) != Err(DisabledReason::Unsupported)
+        });
         commands
     }
 
     /// The commands that match, with the enabled ones first, and then the best matches.
     fn rank(&self, mut commands: Vec<Command>) -> Vec<Hit> {
         let score = |command: Command| {
-            let view = command.view(self.model);
+            let view = command.view(self.page);
             let score = command_score(self.locale, self.text, &view, &target_name(command))?;
             Some((view.availability.is_err(), score))
         };
@@ -108,10 +111,10 @@ impl Query<'_> {
     }
 
     fn command_hit(&self, command: Command) -> Hit {
-        let view = command.view(self.model);
+        let view = command.view(self.page);
         let store = command.store();
         // Shortcuts act on the selected store.
-        let has_shortcut = store.is_none() || store == self.model.stage.selected;
+        let has_shortcut = store.is_none() || store == self.page.session.selected();
         let mut hit = Hit {
             group: "search-commands",
             id: view.id.to_owned(),
@@ -139,31 +142,30 @@ impl Query<'_> {
                 id: format!("scenario-{id}"),
                 icon: "play",
                 title: self.locale.t(&format!("scenario-{id}")),
-                msg: Some(PastMsg::Open(OtherRun::BuiltIn(id.to_owned())).into()),
+                msg: Some(PlayerMsg::Open(OtherRun::BuiltIn(id.to_owned())).into()),
                 ..Hit::default()
             })
             .filter(|hit| self.matches(&hit.title))
     }
 
     fn lessons(&self) -> impl Iterator<Item = Hit> {
-        self.model
+        self.page
             .lessons
             .all()
-            .enumerate()
-            .map(|(position, lesson)| Hit {
+            .map(|lesson| Hit {
                 group: "lessons-title",
                 id: format!("lesson-{}", lesson.id),
                 icon: "lesson",
                 title: localize(self.locale, &lesson.title),
                 detail: localize(self.locale, &lesson.reading),
-                msg: Some(LessonMsg::Open(position).into()),
+                msg: Some(Msg::Navigate(self.page.session.setup.lesson_url(Some(&lesson.id)))),
                 ..Hit::default()
             })
             .filter(|hit| self.matches(&format!("{} {}", hit.title, hit.detail)))
     }
 
     fn course_tests(&self) -> impl Iterator<Item = Hit> {
-        self.model
+        self.page
             .course
             .all
             .iter()
@@ -177,14 +179,14 @@ impl Query<'_> {
                 icon: "play",
                 title: test.title(),
                 detail: test.course.clone(),
-                msg: Some(PlayTest { nth, has_bug: false }.into()),
+                msg: Some(CourseMsg::Play { nth, has_bug: false }.into()),
                 ..Hit::default()
             })
     }
 
     /// If the user must choose a course first, returns one result that opens the finder.
     fn symptoms(&self) -> Vec<Hit> {
-        let finder = &self.model.finder;
+        let finder = &self.page.finder;
         let Some(answer) = finder.answer.as_ref().filter(|_| finder.text.trim() == self.text)
         else {
             return Vec::new();
@@ -241,6 +243,7 @@ mod tests {
 
     use super::*;
     use crate::{
+        Model,
         commands::tests::open_page,
         fixtures::frame,
         text::{Lang, locale},
@@ -266,7 +269,7 @@ mod tests {
     #[test]
     fn store_command_is_listed_once_for_selected_store() {
         let mut model = open_page(frame(1_000));
-        model.stage.selected = Some(StoreId::new(3));
+        model.session.selected = Some(StoreId::new(3));
         let mut hits = search_for(&mut model, "crash");
         hits.retain(|hit| hit.id == "crash");
         let msgs: Vec<_> = hits.into_iter().map(|hit| hit.msg).collect();

@@ -3,11 +3,11 @@
 use crate::{
     Overlay,
     features::{
-        finder::{Finder, FinderMsg},
+        finder::FinderMsg,
+        lessons::{LessonMsg, course::CourseMsg},
+        request::{Context, Request, Requests},
         search::Search,
     },
-    model::intent::Intent,
-    session::Session,
 };
 
 /// A user action in the search dialog.
@@ -19,35 +19,33 @@ pub enum SearchMsg {
     Symptom(usize),
     /// Opens the symptom finder with this text.
     Lookup(String),
+    /// The dialog has been opened.
+    Reset,
 }
 
 /// Minimum query length for the finder. A single letter matches half of all symptoms.
 const MIN_QUERY_CHARS: usize = 2;
 
 impl Search {
-    pub(crate) fn update(
-        &mut self,
-        msg: SearchMsg,
-        session: &mut Session,
-        finder: &mut Finder,
-    ) -> Vec<Intent> {
+    pub(crate) fn update(&mut self, msg: SearchMsg, _: &Context, requests: &mut Requests) {
         match msg {
             SearchMsg::Type(text) => {
                 self.text.clone_from(&text);
-                if text.trim().chars().count() < MIN_QUERY_CHARS {
-                    finder.text = text;
-                    return Vec::new();
+                if text.trim().chars().count() >= MIN_QUERY_CHARS {
+                    requests.push(FinderMsg::Query(text));
+                    requests.push(LessonMsg::FetchIndex);
+                    requests.push(CourseMsg::Fetch);
                 }
-                vec![Intent::Msg(FinderMsg::Query(text).into()), Intent::FetchCatalog]
             }
             SearchMsg::Lookup(text) => {
-                session.overlay = Some(Overlay::Finder);
-                vec![Intent::Msg(FinderMsg::Query(text).into())]
+                requests.push(Request::Overlay(Some(Overlay::Finder)));
+                requests.push(FinderMsg::Query(text));
             }
             SearchMsg::Symptom(index) => {
-                session.overlay = Some(Overlay::Finder);
-                vec![Intent::Msg(FinderMsg::Symptom(Some(index)).into())]
+                requests.push(Request::Overlay(Some(Overlay::Finder)));
+                requests.push(FinderMsg::Symptom(Some(index)));
             }
+            SearchMsg::Reset => self.text.clear(),
         }
     }
 }

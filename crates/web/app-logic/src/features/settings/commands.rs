@@ -9,17 +9,35 @@ use protocol::DiskKind;
 use crate::{
     Msg, Overlay,
     commands::{
-        Definition, DisabledReason, FIND_SYMPTOM, HEAL, LAB, LESSONS, Needs, OPEN_PRESENTER_VIEW,
-        PARTITION, SHORTCUTS, WORKLOAD,
+        CLUSTER_SETTINGS, Definition, DisabledReason, FIND_SYMPTOM, HEAL, LAB, LEARN, Needs,
+        OPEN_PRESENTER_VIEW, PARTITION, SHORTCUTS, WORKLOAD,
     },
-    features::{playback::PastMsg, settings::ClusterMsg},
+    features::{playback::PlayerMsg, settings::LifecycleMsg},
+    run::Capability,
 };
 
-/// The commands of the cluster menu, grouped into sections.
-pub static CLUSTER_MENU: [&[&Definition]; 3] = [
-    &[&NEW_CLUSTER, &LESSONS, &FIND_SYMPTOM, &LAB, &OPEN_PRESENTER_VIEW, &SHORTCUTS],
-    &[&WORKLOAD, &PARTITION, &HEAL, &ADD_STORE, &RESET],
+/// The commands for the cluster as a whole, and for the page's dialogs.
+pub(crate) static CLUSTER_COMMANDS: &[&Definition] = &[
+    &NEW_CLUSTER,
+    &LEARN,
+    &FIND_SYMPTOM,
+    &LAB,
+    &OPEN_PRESENTER_VIEW,
+    &SHORTCUTS,
+    &WORKLOAD,
+    &PARTITION,
+    &HEAL,
+    &ADD_STORE,
+    &RESET,
+    &SAVE_RECORDING,
+    &SAVE_DISKS,
+];
+
+/// The sections of the settings menu: the cluster, its files, and the page.
+pub static SETTINGS_MENU_SECTIONS: [&[&Definition]; 3] = [
+    &[&CLUSTER_SETTINGS, &NEW_CLUSTER, &USE_REAL_DISKS],
     &[&SAVE_RECORDING, &SAVE_DISKS],
+    &[&OPEN_PRESENTER_VIEW, &SHORTCUTS],
 ];
 
 /// Adds a store.
@@ -29,8 +47,8 @@ pub static ADD_STORE: Definition = Definition {
     icon: "plus",
     label: "action-add-store",
     shortcut: "A",
-    ..Definition::new(|model, ()| {
-        if model.cluster().stores().len() as u64 >= MAX_STORES {
+    ..Definition::new(|page, ()| {
+        if page.cluster().stores().len() as u64 >= MAX_STORES {
             Err(DisabledReason::TooManyStores)
         } else {
             Ok(Msg::Act(Action::AddStore))
@@ -44,15 +62,11 @@ pub static RESET: Definition = Definition {
     icon: "reset",
     label: "action-reset",
     question: Some("confirm-reset"),
-    // The reader of a figure may have stepped back, and must still be able to start over.
-    needs: Needs::OpenCluster,
-    ..Definition::new(|model, ()| {
-        if model.session.can_act_on_external_run() {
-            Err(DisabledReason::OwnServers)
-        } else if model.session.shows_recording() || model.session.external.is_some() {
+    ..Definition::new(|page, ()| {
+        if page.session.shows_recording() {
             Err(DisabledReason::InThePast)
         } else {
-            Ok(Msg::Cluster(ClusterMsg::Reset { use_url_settings: false }))
+            Ok(Msg::Lifecycle(LifecycleMsg::Reset { use_url_settings: false }))
         }
     })
 };
@@ -64,7 +78,7 @@ pub static RESET_TO_URL: Definition = Definition {
     icon: "reset",
     label: "action-reset-as-asked",
     question: Some("confirm-reset-as-asked"),
-    ..Definition::new(|_, ()| Ok(Msg::Cluster(ClusterMsg::Reset { use_url_settings: true })))
+    ..Definition::new(|_, ()| Ok(Msg::Lifecycle(LifecycleMsg::Reset { use_url_settings: true })))
 };
 
 /// Opens the form for creating a new cluster.
@@ -82,11 +96,13 @@ pub static CONTINUE_FROM_PAST: Definition = Definition {
     id: "continue",
     icon: "move",
     label: "past-branch",
-    needs: Needs::OpenCluster,
-    ..Definition::new(|model, ()| match (&model.session.external, &model.session.past) {
-        (Some(_), _) => Err(DisabledReason::OwnServers),
-        (None, None) => Err(DisabledReason::InThePresent),
-        (None, Some(_)) => Ok(Msg::Past(PastMsg::Branch)),
+    capability: Some(Capability::Copy),
+    ..Definition::new(|page, ()| {
+        if page.session.is_present() {
+            Err(DisabledReason::InThePresent)
+        } else {
+            Ok(PlayerMsg::Copy(Vec::new()).into())
+        }
     })
 };
 
@@ -97,9 +113,8 @@ pub static USE_REAL_DISKS: Definition = Definition {
     icon: "disk",
     label: "action-real-disks",
     question: Some("confirm-real-disks"),
-    needs: Needs::OpenCluster,
-    ..Definition::new(|model, ()| match model.session.storage.disks {
-        Some(DiskKind::Simulated) => Ok(Msg::Past(PastMsg::OnRealDisks)),
+    ..Definition::new(|page, ()| match page.session.storage.disks {
+        Some(DiskKind::Simulated) => Ok(Msg::Player(PlayerMsg::OnRealDisks)),
         _ => Err(DisabledReason::HasRealDisks),
     })
 };
@@ -109,8 +124,7 @@ pub static SAVE_RECORDING: Definition = Definition {
     id: "recording",
     icon: "download",
     label: "menu-download-recording",
-    needs: Needs::OpenCluster,
-    ..Definition::new(|_, ()| Ok(Msg::Cluster(ClusterMsg::SaveRecording)))
+    ..Definition::new(|_, ()| Ok(Msg::Lifecycle(LifecycleMsg::SaveRecording)))
 };
 
 /// Saves the disks of all stores as a file.
@@ -118,6 +132,5 @@ pub static SAVE_DISKS: Definition = Definition {
     id: "disks",
     icon: "disk",
     label: "menu-download-disks",
-    needs: Needs::OpenCluster,
-    ..Definition::new(|_, ()| Ok(Msg::Cluster(ClusterMsg::SaveDisks)))
+    ..Definition::new(|_, ()| Ok(Msg::Lifecycle(LifecycleMsg::SaveDisks)))
 };

@@ -3,10 +3,10 @@
 use i18n::group_digits;
 use types::settings::{Scope, SettingSpec, Settings};
 
-use super::{labels::value_label, setting_groups::GROUPS};
+use super::setting_groups::GROUPS;
 use crate::{
-    Model, Overlay,
-    text::{Arg, Locale, Message, decimals::decimals},
+    Overlay, Page,
+    text::{Arg, Locale, Message, decimals::decimals, settings::value_label},
 };
 
 /// A collapsible group of fields.
@@ -23,12 +23,12 @@ pub struct GroupView {
 impl GroupView {
     /// The groups of the open form. For a running cluster, they have only its live settings.
     #[must_use]
-    pub fn all(model: &Model) -> Vec<Self> {
-        let settings = model
+    pub fn all(page: &Page) -> Vec<Self> {
+        let settings = page
             .settings
-            .form_settings(&model.session)
-            .unwrap_or_else(|_| model.cluster().settings());
-        let is_live = model.session.overlay == Some(Overlay::Settings);
+            .form_settings(&page.context())
+            .unwrap_or_else(|_| page.cluster().settings());
+        let is_live = page.overlay == Some(Overlay::Settings);
         GROUPS
             .iter()
             .map(|group| Self {
@@ -42,12 +42,12 @@ impl GroupView {
                     .filter(|spec| !is_live || spec.scope == Scope::Live)
                     .map(|spec| FieldView {
                         name: spec.name,
-                        text: model.settings.setting_field_text(&model.session, spec.name),
+                        text: page.settings.setting_field_text(&page.context(), spec.name),
                         unit: spec.unit(),
                         options: spec.option_names(),
                         is_on_by_preset: spec.option_names().contains(&"preset")
                             && is_enabled_by_preset(spec, settings),
-                        in_force: value_in_force(model, spec).filter(|_| is_live),
+                        in_force: value_in_force(page, spec).filter(|_| is_live),
                     })
                     .collect(),
             })
@@ -98,10 +98,10 @@ impl FieldView {
     }
 }
 
-fn value_in_force(model: &Model, spec: &SettingSpec) -> Option<String> {
-    let settings = model.cluster().settings();
+fn value_in_force(page: &Page, spec: &SettingSpec) -> Option<String> {
+    let settings = page.cluster().settings();
     let value = spec.format(settings.get(spec.name)?);
-    (value != model.settings.form.text(spec.name, settings)).then_some(value)
+    (value != page.settings.form.text(spec.name, settings)).then_some(value)
 }
 
 /// A short summary of a group's values.

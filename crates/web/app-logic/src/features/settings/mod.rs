@@ -4,7 +4,8 @@ pub mod appearance;
 pub mod commands;
 mod fields;
 pub mod form;
-pub mod labels;
+
+mod lifecycle;
 pub mod setting_groups;
 mod shortcuts;
 #[cfg(test)]
@@ -16,6 +17,7 @@ use crate::features::settings::form::SettingsForm;
 pub use self::{
     appearance::AppearanceMsg,
     fields::{FieldView, GroupView},
+    lifecycle::LifecycleMsg,
     shortcuts::Shortcut,
     update::{ClusterMsg, election_warning},
 };

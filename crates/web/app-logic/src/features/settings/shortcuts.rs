@@ -1,6 +1,6 @@
 //! The rows of the list of keyboard shortcuts.
 
-use crate::{Model, commands::all_commands};
+use crate::{Page, commands::all_commands};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Shortcut {
@@ -25,12 +25,12 @@ const OTHER_KEYS: [Shortcut; 10] = [
 
 impl Shortcut {
     #[must_use]
-    pub fn all(model: &Model) -> Vec<Self> {
+    pub fn all(page: &Page) -> Vec<Self> {
         // The shortcuts of a store's commands are listed even if no store is selected.
-        let store = model.stage.selected.or_else(|| model.cluster().stores().first().copied());
+        let store = page.session.selected().or_else(|| page.cluster().stores().first().copied());
         all_commands(store.as_slice())
             .into_iter()
-            .map(|command| command.view(model))
+            .map(|command| command.view(page))
             .filter(|view| !view.shortcut.is_empty())
             .map(|view| Self { keys: view.shortcut, label: view.label })
             .chain(OTHER_KEYS)

@@ -10,33 +10,13 @@ use types::settings::Settings;
 use crate::{
     Effect, Event, Model, Msg, Overlay, commands,
     features::settings::{
-        AppearanceMsg, ClusterMsg,
+        AppearanceMsg, ClusterMsg, LifecycleMsg,
         appearance::{Lang, Theme},
     },
     fixtures::frame,
-    model::lifecycle::initial_effects,
-    session::{
-        Phase,
-        notices::PageNotice,
-        setup::{Setup, default_settings},
-    },
+    run::{Phase, notices::PageNotice, setup::default_settings},
+    testing::{dispatch, page_at_url, receive, sent},
 };
-
-fn page_with_query(url: &str) -> Model {
-    let pairs = url
-        .split('&')
-        .filter_map(|pair| pair.split_once('='))
-        .map(|(name, value)| (name.to_owned(), value.to_owned()));
-    Model::new(Setup::from_pairs(pairs), Theme::Auto, Lang::En)
-}
-
-fn receive(model: &mut Model, message: FromConductor) -> Vec<Effect> {
-    model.update(Event::Conductor(Box::new(message)), 0.0)
-}
-
-fn dispatch(model: &mut Model, msg: Msg) -> Vec<Effect> {
-    model.update(Event::Msg(msg), 0.0)
-}
 
 fn frame_with_settings(settings: Settings) -> Frame {
     Frame { settings, ..frame(1_000) }
@@ -45,7 +25,7 @@ fn frame_with_settings(settings: Settings) -> Frame {
 /// Opens a page at `url` whose cluster has `settings`. `resumed` indicates whether the cluster
 /// already existed.
 fn opened_page(url: &str, resumed: bool, settings: Settings) -> Model {
-    let mut model = page_with_query(url);
+    let mut model = page_at_url(url);
     let cluster = model.session.setup.cluster.clone();
     let disks = DiskKind::IndexedDb;
     receive(&mut model, FromConductor::Opened { cluster, resumed, disks });
@@ -96,7 +76,7 @@ fn latency_range_applies_when_both_bounds_are_valid() {
     let mut model = opened_page("", false, default_settings());
     dispatch(&mut model, Msg::Open(Overlay::Settings));
     assert_eq!(type_setting(&mut model, "latency_ms_min", "50"), []);
-    assert!(model.settings.form_settings(&model.session).is_err());
+    assert!(model.settings.form_settings(&model.context()).is_err());
     let effects = type_setting(&mut model, "latency_ms_max", "80");
     let both = [("latency_ms_max", 80), ("latency_ms_min", 50)];
     assert_eq!(sent_setting_changes(&effects), both);
@@ -122,9 +102,10 @@ fn form_shows_effective_value() {
     receive(&mut model, FromConductor::Acted { id, result });
     assert_eq!((shown(&model), model.session.notices.len()), ("0".to_owned(), 1));
     // The setting was accepted, so the field shows the cluster's value again.
-    type_setting(&mut model, "loss_permille", "200");
-    let id =
-        model.session.requests.pending_actions.last().expect("action should be pending").request_id;
+    let effects = type_setting(&mut model, "loss_permille", "200");
+    let [ToConductor::Act { id, .. }] = sent(&effects)[..] else {
+        panic!("expected one action, got {effects:?}")
+    };
     let result = Ok(ActionOutcome::Done);
     receive(&mut model, FromConductor::Acted { id, result });
     for loss_permille in [200, 7] {
@@ -142,7 +123,7 @@ fn existing_cluster_reports_ignored_url_settings() {
         ignored_settings.iter().map(|(spec, _)| spec.name).collect::<Vec<_>>()
     };
     assert_eq!(names(&opened_page(url, true, default_settings())), ["stores", "preset"]);
-    let from_url = page_with_query(url).session.setup.settings;
+    let from_url = page_at_url(url).session.setup.settings;
     assert_eq!(names(&opened_page(url, true, from_url)), Vec::<&str>::new());
     assert_eq!(names(&opened_page(url, false, default_settings())), Vec::<&str>::new());
     let embed = format!("{url}&embed=1");
@@ -155,7 +136,7 @@ fn reset_to_url_settings_requires_confirmation() {
     let first =
         commands::RESET_TO_URL.command().view(&model).availability.expect("command is available");
     assert_eq!(dispatch(&mut model, first), []);
-    assert_eq!(model.session.overlay, Some(Overlay::Confirm(commands::RESET_TO_URL.command())));
+    assert_eq!(model.overlay, Some(Overlay::Confirm(commands::RESET_TO_URL.command())));
     let effects = dispatch(&mut model, Msg::Confirm(commands::RESET_TO_URL.command()));
     let settings = Settings { stores: 3, ..default_settings() };
     let url = "?cluster=default&stores=3&lang=zh-CN".to_owned();
@@ -167,10 +148,10 @@ fn reset_to_url_settings_requires_confirmation() {
 #[test]
 fn settings_conflict_lets_user_keep_or_switch_cluster() {
     let mut model = opened_page("stores=3", true, default_settings());
-    let go = dispatch(&mut model, Msg::Cluster(ClusterMsg::OpenAlternate));
+    let go = dispatch(&mut model, Msg::Lifecycle(LifecycleMsg::OpenAlternate));
     let alternate = "?cluster=default-stores-3&stores=3".to_owned();
     assert_eq!(go, [Effect::Navigate(alternate)]);
-    let keep = dispatch(&mut model, Msg::Cluster(ClusterMsg::KeepSettings));
+    let keep = dispatch(&mut model, Msg::Lifecycle(LifecycleMsg::KeepSettings));
     assert_eq!(keep, [Effect::ReplaceUrl("?cluster=default".to_owned())]);
     assert_eq!(model.session.ignored_settings().len(), 0);
 }
@@ -180,17 +161,17 @@ fn changed_setting_updates_url() {
     let mut model = opened_page(
         "loss_permille=10&stores=3",
         false,
-        page_with_query("loss_permille=10&stores=3").session.setup.settings,
+        page_at_url("loss_permille=10&stores=3").session.setup.settings,
     );
     dispatch(&mut model, Msg::Open(Overlay::Settings));
     let effects = type_setting(&mut model, "loss_permille", "20");
     let url = "?cluster=default&stores=3&loss_permille=20".to_owned();
-    assert_eq!(effects.last(), Some(&Effect::ReplaceUrl(url)));
+    assert!(effects.contains(&Effect::ReplaceUrl(url)), "{effects:?}");
 }
 
 #[test]
 fn theme_and_language_survive_reload() {
-    let mut model = page_with_query("lang=zh&stores=3");
+    let mut model = page_at_url("lang=zh&stores=3");
     let chosen = dispatch(&mut model, Msg::Appearance(AppearanceMsg::Lang(Lang::En)));
     let url = "?cluster=default&stores=3&lang=en".to_owned();
     assert_eq!(chosen, [Effect::Lang(Lang::En), Effect::ReplaceUrl(url)]);
@@ -200,19 +181,19 @@ fn theme_and_language_survive_reload() {
 
 #[test]
 fn invalid_url_fallback_keeps_cluster_and_page_options() {
-    let mut model = page_with_query("cluster=lesson&stores=99&embed=1&lang=tlh&theme=dark");
+    let mut model = page_at_url("cluster=lesson&stores=99&embed=1&lang=tlh&theme=dark");
     assert_eq!(model.session.phase, Phase::BadUrl);
     let plain = "?cluster=lesson&embed=1&theme=dark".to_owned();
     assert_eq!(
-        dispatch(&mut model, Msg::Cluster(ClusterMsg::OpenPlainUrl)),
+        dispatch(&mut model, Msg::Lifecycle(LifecycleMsg::OpenPlainUrl)),
         [Effect::Navigate(plain)]
     );
 }
 
 #[test]
 fn tracking_parameter_is_ignored_with_notice() {
-    let mut model = page_with_query("utm_source=mail&stores=3");
-    assert_eq!(initial_effects(&mut model), [Effect::StartWorker]);
+    let mut model = page_at_url("utm_source=mail&stores=3");
+    assert_eq!(model.update(Event::Loaded, 0.0), [Effect::StartWorker]);
     let ignored = PageNotice::Ignored(vec!["utm_source".to_owned()]);
     assert_eq!(model.session.notices.first().map(|notice| &notice.what), Some(&ignored));
 }
@@ -228,7 +209,7 @@ fn changing_preset_resets_derived_settings() {
             &mut model,
             Msg::Cluster(ClusterMsg::EditSetting(name.to_owned(), text.to_owned())),
         );
-        model.settings.form_settings(&model.session).map(|settings| settings.replicas)
+        model.settings.form_settings(&model.context()).map(|settings| settings.replicas)
     };
     for (preset, replicas) in [("tinykv", 9), ("mit6824", 9), ("etcd", 9)] {
         assert_eq!(choose("preset", preset), Ok(replicas), "{preset}");

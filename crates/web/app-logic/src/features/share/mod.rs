@@ -2,8 +2,9 @@
 
 pub(crate) mod update;
 
-pub use self::update::{Picture, ShareMsg};
-use crate::Model;
+pub use self::update::ShareMsg;
+use crate::Page;
+pub use crate::run::effect::Picture;
 
 /// The state of the *Share* dialog.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -28,13 +29,12 @@ pub enum SharedMoment {
 
 impl SharedMoment {
     /// Returns `None` while the link is being computed.
-    #[must_use]
-    pub fn new(model: &Model) -> Option<Self> {
-        match model.session.scenario_and_time().filter(|_| !model.session.can_submit()) {
-            Some((id, at)) => {
-                Some(Self::Scenario { id: id.to_string(), at: at.map(|at| at.to_string()) })
+    pub fn new(page: &Page) -> Option<Self> {
+        match page.session.built_in_scenario() {
+            Some(id) => {
+                Some(Self::Scenario { id: id.to_owned(), at: page.session.time_parameter() })
             }
-            None => model.share.link.clone().map(Self::Recording),
+            None => page.share.link.clone().map(Self::Recording),
         }
     }
 

@@ -2,14 +2,17 @@
 //! nothing is uploaded.
 
 use protocol::{
-    ReplayError, ReplayJob, ReplayResult,
+    ReplayError, ReplayJob,
     link::{MAX_LENGTH, encode_fragment},
 };
 
 use crate::{
     Effect, Overlay,
-    features::share::Share,
-    session::{Session, notices::PageNotice, requests::Purpose},
+    features::{
+        request::{Context, Request, Requests},
+        share::Share,
+    },
+    run::{effect::Picture, notices::PageNotice, queries::Purpose},
 };
 
 /// The URL fragment that encodes a run, or `None` if it is too long.
@@ -18,7 +21,7 @@ pub(crate) fn encode_link(run: &[u8]) -> Option<String> {
 }
 
 /// A request to share or export the displayed run.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub enum ShareMsg {
     /// Creates a share link that opens the run at the displayed time.
     CreateLink,
@@ -26,66 +29,41 @@ pub enum ShareMsg {
     SaveScenario,
     /// Exports a part of the page as an image.
     Picture(Picture),
+    /// The replay worker has encoded the run.
+    Encoded(Result<Vec<u8>, ReplayError>),
+    /// The replay worker will not answer.
+    JobsCanceled,
 }
 
 impl Share {
-    pub(crate) fn update(&mut self, msg: ShareMsg, session: &mut Session) -> Vec<Effect> {
+    pub(crate) fn update(&mut self, msg: ShareMsg, context: &Context, requests: &mut Requests) {
+        let is_live = context.session.is_present();
+        let is_waiting = context.overlay == Some(&Overlay::Share) && self.link.is_none();
         match msg {
-            ShareMsg::CreateLink => self.create_link(session),
-            ShareMsg::SaveScenario => save_scenario(session),
-            ShareMsg::Picture(picture) => vec![Effect::Picture(picture)],
-        }
-    }
-
-    /// Creates a share link that opens the run at the displayed time.
-    fn create_link(&mut self, session: &mut Session) -> Vec<Effect> {
-        self.link = None;
-        session.overlay = Some(Overlay::Share);
-        if session.scenario_and_time().is_some() {
-            // A link to a built-in scenario needs only its id and the time, so no recording is
-            // required.
-            return Vec::new();
-        }
-        // Drop any pending link request, because it refers to a different moment.
-        session.requests.discard(&Purpose::Share);
-        let is_live = session.past.is_none();
-        vec![session.request_job(Purpose::Share, ReplayJob::Share { is_live })]
-    }
-
-    pub(crate) fn on_link_created(
-        &mut self,
-        session: &mut Session,
-        result: Result<ReplayResult, ReplayError>,
-    ) {
-        // The user may have closed the dialog, or opened another one.
-        if session.overlay != Some(Overlay::Share) {
-            return;
-        }
-        match result.map(|result| encode_link(&result.link)) {
-            Ok(Some(link)) => self.link = Some(link),
-            Ok(None) => {
-                session.overlay = None;
-                session.notify(PageNotice::TooLong);
+            ShareMsg::CreateLink => {
+                self.link = None;
+                requests.push(Request::Overlay(Some(Overlay::Share)));
+                // A link to a built-in scenario needs only its ID and the time.
+                if context.session.built_in_scenario().is_none() {
+                    requests.push(Request::Job(Purpose::Share, ReplayJob::Share { is_live }));
+                }
             }
-            Err(error) => {
-                session.overlay = None;
-                session.notify(PageNotice::NoMoment(error));
+            ShareMsg::SaveScenario => {
+                requests.push(Request::Job(Purpose::Scenario, ReplayJob::Write { is_live }))
             }
+            ShareMsg::Picture(picture) => requests.push(Effect::Picture(picture)),
+            // The user may have closed the dialog, or opened another one.
+            ShareMsg::Encoded(_) | ShareMsg::JobsCanceled if !is_waiting => {}
+            ShareMsg::Encoded(result) => match result.map(|run| encode_link(&run)) {
+                Ok(Some(link)) => self.link = Some(link),
+                failure => {
+                    requests.close_overlay();
+                    requests.push(Request::Notify(
+                        failure.map_or_else(PageNotice::NoMoment, |_| PageNotice::TooLong),
+                    ));
+                }
+            },
+            ShareMsg::JobsCanceled => requests.close_overlay(),
         }
     }
-}
-
-/// Exports the run, up to the shown moment, as a scenario file.
-fn save_scenario(session: &mut Session) -> Vec<Effect> {
-    let is_live = session.past.is_none();
-    vec![session.request_job(Purpose::Scenario, ReplayJob::Write { is_live })]
-}
-
-/// A request to export a part of the page as an image.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Picture {
-    /// The id of the DOM element to export.
-    pub part: &'static str,
-    /// The format: `svg` or `png`.
-    pub format: &'static str,
 }

@@ -1,13 +1,13 @@
 //! The side panel and its tabs.
 
-mod statistics;
 mod view;
 
+use protocol::figure::Panel;
 use serde::{Deserialize, Serialize};
 
-use crate::session::Session;
+use crate::features::request::{Context, Requests};
 
-pub use self::{statistics::run_statistics, view::SidePanelView};
+pub use self::view::SidePanelView;
 
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SidePanel {
@@ -23,9 +23,10 @@ pub enum Tab {
     Start,
     /// Only on a phone, which has no room to always show the logs.
     Logs,
+    /// The replicas' keys and values, and the client's form and results.
+    Data,
     Store,
     Disk,
-    Client,
     Events,
     /// The steps of an operation inside the stores.
     Steps,
@@ -34,22 +35,24 @@ pub enum Tab {
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum SidePanelMsg {
+    /// The user opens a tab.
     Open(Tab),
+    /// The page opens a tab by itself, and leaves an open dialog alone.
+    Reveal(Tab),
     /// Closes the sheet.
     Close,
 }
 
 impl SidePanel {
-    pub const fn open(&mut self, tab: Tab) {
-        self.tab = Some(tab);
-    }
-
-    pub(crate) fn update(&mut self, msg: SidePanelMsg, session: &mut Session) {
-        self.tab = match msg {
-            SidePanelMsg::Open(tab) => Some(tab),
-            SidePanelMsg::Close => None,
-        };
-        session.overlay = None;
+    pub(crate) fn update(&mut self, msg: SidePanelMsg, _: &Context, requests: &mut Requests) {
+        match msg {
+            SidePanelMsg::Open(tab) => {
+                self.tab = Some(tab);
+                requests.close_overlay();
+            }
+            SidePanelMsg::Reveal(tab) => self.tab = Some(tab),
+            SidePanelMsg::Close => self.tab = None,
+        }
     }
 }
 
@@ -58,9 +61,9 @@ impl Tab {
     pub const ALL: [Self; 8] = [
         Self::Start,
         Self::Logs,
+        Self::Data,
         Self::Store,
         Self::Disk,
-        Self::Client,
         Self::Events,
         Self::Steps,
         Self::Checks,
@@ -71,7 +74,19 @@ impl Tab {
         self.into()
     }
 
-    #[must_use]
+    /// The tab that shows what a stage is about. The timeline is part of the playback bar.
+    pub(crate) const fn of_panel(panel: Panel) -> Option<Self> {
+        match panel {
+            Panel::Logs => Some(Self::Logs),
+            Panel::Data => Some(Self::Data),
+            Panel::Store => Some(Self::Store),
+            Panel::Disk => Some(Self::Disk),
+            Panel::Events => Some(Self::Events),
+            Panel::Checks => Some(Self::Checks),
+            Panel::Timeline => None,
+        }
+    }
+
     pub fn from_name(name: &str) -> Option<Self> {
         Self::ALL.into_iter().find(|tab| tab.name() == name)
     }
@@ -84,7 +99,7 @@ impl Tab {
             Self::Logs => "tab-logs",
             Self::Store => "tab-store",
             Self::Disk => "tab-disk",
-            Self::Client => "tab-client",
+            Self::Data => "tab-data",
             Self::Events => "tab-events",
             Self::Steps => "tab-steps",
             Self::Checks => "tab-checks",

@@ -11,7 +11,7 @@ use crate::{
     cluster::messages::MessageKey,
     commands::{Definition, DisabledReason, Toggled},
     features::stage::MessageMsg,
-    session::Session,
+    run::{Capability, Session},
 };
 
 /// A command that targets an in-flight message.
@@ -41,29 +41,31 @@ pub enum Handling {
 /// Delivers a message at once, or releases one that is held.
 pub static DELIVER: MessageCommand = MessageCommand {
     id: "deliver",
+    capability: Some(Capability::Faults),
     allowed_by: Some(Permission::Messages),
     icon: "deliver",
     label: "action-deliver",
     shortcut: "Enter",
     toggled: Some(Toggled {
-        when: |model, message| model.cluster().is_held_by_user(message),
+        when: |page, message| page.cluster().is_held_by_user(message),
         id: "release",
         icon: "play",
         label: "action-release",
     }),
-    ..Definition::new(|model, message| {
-        msg_for_message_operation(&model.session, message, Handling::Deliver)
+    ..Definition::new(|page, message| {
+        msg_for_message_operation(&page.session, message, Handling::Deliver)
     })
 };
 
 /// Holds a message until it is released.
 pub static HOLD: MessageCommand = MessageCommand {
     id: "hold",
+    capability: Some(Capability::Faults),
     allowed_by: Some(Permission::Messages),
     icon: "pause",
     label: "action-hold",
-    ..Definition::new(|model, message| {
-        msg_for_message_operation(&model.session, message, Handling::Hold)
+    ..Definition::new(|page, message| {
+        msg_for_message_operation(&page.session, message, Handling::Hold)
     })
 };
 
@@ -71,11 +73,12 @@ pub static HOLD: MessageCommand = MessageCommand {
 /// delays.
 pub static DELAY: MessageCommand = MessageCommand {
     id: "delay",
+    capability: Some(Capability::Faults),
     allowed_by: Some(Permission::Messages),
     icon: "hourglass",
     label: "action-delay",
-    ..Definition::new(|model, message| {
-        msg_for_message_operation(&model.session, message, Handling::Delay(DELAYS_MS[0]))
+    ..Definition::new(|page, message| {
+        msg_for_message_operation(&page.session, message, Handling::Delay(DELAYS_MS[0]))
     })
 };
 
@@ -86,20 +89,21 @@ pub static DUPLICATE: MessageCommand = MessageCommand {
     icon: "double",
     label: "action-double",
     shortcut: "D",
-    ..Definition::new(|model, message| {
-        msg_for_message_operation(&model.session, message, Handling::Duplicate)
+    ..Definition::new(|page, message| {
+        msg_for_message_operation(&page.session, message, Handling::Duplicate)
     })
 };
 
 /// Drops a message.
 pub static DROP: MessageCommand = MessageCommand {
     id: "drop",
+    capability: Some(Capability::Faults),
     allowed_by: Some(Permission::Messages),
     icon: "x",
     label: "action-drop",
     shortcut: "Del",
-    ..Definition::new(|model, message| {
-        msg_for_message_operation(&model.session, message, Handling::Drop)
+    ..Definition::new(|page, message| {
+        msg_for_message_operation(&page.session, message, Handling::Drop)
     })
 };
 
@@ -131,8 +135,8 @@ pub(crate) fn message_actions(
         (Handling::Deliver, Some(HoldReason::User)) => vec![MessageAction::Release],
         // Early delivery is not supported when the cluster runs the user's own Raft
         // implementation.
-        (Handling::Deliver, None) if session.external.is_some() => {
-            return Err(DisabledReason::OwnServers);
+        (Handling::Deliver, None) if !session.can(Capability::Internals) => {
+            return Err(DisabledReason::Unsupported);
         }
         (Handling::Deliver, None) => vec![MessageAction::Hold, MessageAction::Release],
         (Handling::Hold | Handling::Delay(_), Some(HoldReason::User)) => {
@@ -242,7 +246,7 @@ mod tests {
         other.region = RegionId::new(2);
         let all = vec![message(1, 0, 3_000), message(2, 0, 2_000), other];
         let mut model = open_page(paused_frame(all));
-        let nth = |model: &Model| selected_message(&model.session).map(|(id, _)| id.nth);
+        let nth = |model: &Model| selected_message(model.overlay.as_ref()).map(|(id, _)| id.nth);
         for (name, expected) in [("n", 2), ("n", 1), ("n", 2), ("N", 1)] {
             assert_eq!(press_key(&mut model, name), []);
             assert_eq!(nth(&model), Some(expected), "{name}");
@@ -251,7 +255,7 @@ mod tests {
         let action = MessageAction::Drop;
         let action = Action::Message { id, duplicate, action };
         assert_eq!(press_key(&mut model, "Backspace"), [action]);
-        assert_eq!(model.session.overlay, None);
+        assert_eq!(model.overlay, None);
         assert_eq!(press_key(&mut model, "Delete"), []);
     }
 
@@ -272,7 +276,7 @@ mod tests {
         next.delivered.push(frames::DeliveredMessage { message, decision: None, reply: None });
         let next = protocol::FromConductor::Frame(Box::new(next));
         model.update(Event::Conductor(Box::new(next)), 1.0);
-        assert_eq!(selected_message(&model.session), Some(selected));
+        assert_eq!(selected_message(model.overlay.as_ref()), Some(selected));
     }
 
     #[test]
@@ -286,6 +290,6 @@ mod tests {
         assert!(HOLD.on(selected).availability(&model).is_ok());
         let next = protocol::FromConductor::Frame(Box::new(paused_frame(Vec::new())));
         model.update(Event::Conductor(Box::new(next)), 1.0);
-        assert_eq!(model.session.overlay, None);
+        assert_eq!(model.overlay, None);
     }
 }

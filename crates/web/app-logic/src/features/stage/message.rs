@@ -7,12 +7,15 @@ use frames::{
 use protocol::Run;
 
 use crate::{
-    Overlay,
+    Overlay, Page,
     cluster::messages::{MessageKey, key},
     commands::Handling,
-    features::stage::{InspectedMessage, commands::message_actions},
-    model::intent::Intent,
-    session::{Session, requests::Purpose},
+    features::{
+        playback::PlayerMsg,
+        request::{Context, Request, Requests},
+        stage::{InspectedMessage, commands::message_actions},
+    },
+    run::{Capability, Session, queries::Purpose},
 };
 
 /// A user action on in-flight messages.
@@ -29,23 +32,24 @@ pub enum MessageMsg {
     Handle(MessageKey, Handling),
 }
 
-pub(crate) fn update_message(msg: MessageMsg, session: &mut Session) -> Vec<Intent> {
+/// The selected message is the open menu, so this feature has no state of its own.
+pub(crate) fn update_message(msg: MessageMsg, context: &Context, requests: &mut Requests) {
     match msg {
-        MessageMsg::Select(message) => select_message(session, Some(message)),
+        MessageMsg::Select(message) => select_message(Some(message), context, requests),
         MessageMsg::SelectAdjacent { next } => {
-            let adjacent = adjacent_message(session, next);
-            select_message(session, adjacent)
+            select_message(adjacent_message(context, next), context, requests)
         }
         MessageMsg::Handle(message, handling) => {
-            let actions = message_actions(session, message, handling).unwrap_or_default();
-            match delivery_condition(session, message) {
+            let actions = message_actions(context.session, message, handling).unwrap_or_default();
+            match delivery_condition(context.session, message) {
                 // The menu stays open, to show what the receiver decides.
-                Some(until) if handling == Handling::Deliver && !actions.is_empty() => actions
-                    .into_iter()
-                    .map(|action| Intent::Send(action, Purpose::Act))
-                    .chain([Intent::Run(Run::Until(until))])
-                    .collect(),
-                _ => actions.into_iter().map(Intent::Act).collect(),
+                Some(until) if handling == Handling::Deliver && !actions.is_empty() => {
+                    for action in actions {
+                        requests.push(Request::Send(action, Purpose::Act));
+                    }
+                    requests.push(Request::Run(Run::Until(until)));
+                }
+                _ => actions.into_iter().for_each(|action| requests.push(Request::Act(action))),
             }
         }
     }
@@ -58,23 +62,29 @@ fn delivery_condition(session: &Session, message: MessageKey) -> Option<Until> {
     let MessageFrame { from, to, kind, region, .. } = *cluster.message(message)?;
     let is_cut = cluster.blocked_links().contains(&(from, to))
         || cluster.active_partition().iter().any(|side| side.contains(&from) != side.contains(&to));
-    if is_cut || !cluster.is_up(to) || session.external.is_some() || session.is_running() {
+    if is_cut
+        || !cluster.is_up(to)
+        || !session.can(Capability::Internals)
+        || session.is_running()
+        || !session.is_present()
+    {
         return None;
     }
     Some(Until { event: UntilEvent::Received(kind), store: Some(to), region: Some(region) })
 }
 
-/// Opens the menu of a message, and pauses virtual time so that the message is not delivered
-/// while the menu is open.
-fn select_message(session: &mut Session, message: Option<MessageKey>) -> Vec<Intent> {
-    session.overlay = message.map(Overlay::MessageMenu);
-    if session.is_running() { vec![Intent::Run(Run::Pause)] } else { Vec::new() }
+/// Opens the menu of a message, and pauses so that the message is not delivered meanwhile.
+fn select_message(message: Option<MessageKey>, context: &Context, requests: &mut Requests) {
+    requests.push(Request::Overlay(message.map(Overlay::MessageMenu)));
+    if context.session.is_running() {
+        requests.push(PlayerMsg::PlayOrPause);
+    }
 }
 
 /// The message of the shown region that is due directly after or before the selected one. Wraps
 /// around at either end.
-fn adjacent_message(session: &Session, next: bool) -> Option<MessageKey> {
-    let frame = session.frame.as_ref()?;
+fn adjacent_message(context: &Context, next: bool) -> Option<MessageKey> {
+    let frame = context.session.frame()?;
     let all = || {
         frame
             .messages
@@ -82,7 +92,7 @@ fn adjacent_message(session: &Session, next: bool) -> Option<MessageKey> {
             .filter(|message| message.region == frame.region.id)
             .map(|message| (message.due, key(message)))
     };
-    let selected = all().find(|(_, key)| Some(*key) == selected_message(session));
+    let selected = all().find(|(_, key)| Some(*key) == selected_message(context.overlay));
     let later = all().filter(|other| Some(*other) > selected);
     let earlier = all().filter(|other| Some(*other) < selected);
     let adjacent = if next {
@@ -95,15 +105,15 @@ fn adjacent_message(session: &Session, next: bool) -> Option<MessageKey> {
 
 /// The message whose menu is open.
 #[must_use]
-pub fn selected_message(session: &Session) -> Option<MessageKey> {
-    match session.overlay {
-        Some(Overlay::MessageMenu(message_key)) => Some(message_key),
+pub const fn selected_message(overlay: Option<&Overlay>) -> Option<MessageKey> {
+    match overlay {
+        Some(Overlay::MessageMenu(message_key)) => Some(*message_key),
         _ => None,
     }
 }
 
 /// The message whose menu is open, with its fields and its outcome.
 #[must_use]
-pub fn inspected_message(session: &Session) -> Option<InspectedMessage> {
-    InspectedMessage::new(session.frame.as_deref()?, selected_message(session)?)
+pub fn inspected_message(page: &Page) -> Option<InspectedMessage> {
+    InspectedMessage::new(page.session.frame()?, selected_message(page.overlay.as_ref())?)
 }

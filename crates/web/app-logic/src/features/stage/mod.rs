@@ -2,6 +2,7 @@
 
 mod actors;
 mod annotations;
+mod cargo;
 pub mod commands;
 mod description;
 mod geometry;
@@ -13,11 +14,11 @@ pub(crate) mod network;
 #[cfg(test)]
 mod partition_tests;
 mod playhead;
-pub mod ring;
+
 mod scene;
 mod selection;
 mod store;
-mod targets;
+pub(crate) mod targets;
 pub(crate) mod tool;
 mod traffic;
 
@@ -25,12 +26,12 @@ use std::collections::BTreeSet;
 
 use types::id::StoreId;
 
-use self::ring::Ring;
-use crate::{cluster::Cluster, features::map::StageMode};
+use crate::features::map::StageMode;
 
 pub use self::{
     actors::{Actor, ClientScene, SchedulerScene, Severity},
     annotations::{Annotations, Slot, Subjects, runs},
+    cargo::CargoLabel,
     geometry::{Point, Rect, Segment, path_data},
     inspection::{CheckedCell, InspectedMessage, MessageField},
     layout::Layout,
@@ -58,27 +59,11 @@ pub struct PartitionTool {
     pub aimed: Option<StoreId>,
 }
 
-/// The selection and the arrangement of the stores on the stage.
+/// The state of the stage's tools.
 #[derive(Debug, Clone, PartialEq, Default)]
 pub struct Stage {
-    /// The selected store, whose details the panels show.
-    pub selected: Option<StoreId>,
     /// The view that the user has chosen, if any. See [`StageMode::shown`].
     pub mode: Option<StageMode>,
     /// The active stage tool and its current selection.
     pub partition: PartitionTool,
-    /// The order of the stores in their ring.
-    pub ring: Ring,
-    /// The ring of the live run, while a recording is shown.
-    pub(crate) stashed_ring: Ring,
-}
-
-impl Stage {
-    /// The order of the stores on the ring, updated to match the displayed frame.
-    #[must_use]
-    pub fn ring_order(&self, cluster: Cluster<'_>) -> Ring {
-        let mut ring = self.ring.clone();
-        ring.sync(&cluster.stores());
-        ring
-    }
 }

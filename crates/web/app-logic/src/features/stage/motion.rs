@@ -13,6 +13,7 @@ use types::{
 
 use super::{
     annotations::Annotations,
+    cargo::{Cargo, CargoLabel},
     geometry::{Point, Rect, Segment},
     layout::Layout,
     playhead::Playhead,
@@ -75,6 +76,7 @@ pub struct Picture {
     pub flows: Vec<FlowLine>,
     pub dots: Vec<Dot>,
     pub rings: Vec<TimerRing>,
+    pub labels: Vec<CargoLabel>,
 }
 
 impl Picture {
@@ -87,6 +89,7 @@ impl Picture {
         dots.chain(flows)
             .chain(rings)
             .map(|point| Rect::around(point, 0.0, 0.0))
+            .chain(self.labels.iter().map(|label| label.rect))
             .reduce(Rect::union)
             .map_or_else(Rect::default, |rect| rect.grown(layout.store_radius + 5.0))
     }
@@ -123,6 +126,8 @@ pub struct Motion {
     flows: BTreeMap<Way, Flow>,
     losses: BTreeMap<Way, Loss>,
     timers: BTreeMap<StoreId, DisplayedTimer>,
+    /// The latest snapshot for each receiver. Its dot is drawn for longer than frames list it.
+    cargo: BTreeMap<StoreId, Cargo>,
     is_reduced: bool,
 }
 
@@ -139,6 +144,10 @@ impl Motion {
         self.advance(self.playhead.time(real_ms), real_ms);
         let previous = std::mem::replace(&mut self.newest, Rc::clone(traffic));
         self.is_reduced = is_reduced;
+        self.cargo.retain(|_, cargo| {
+            self.dots.values().any(|flight| cargo.is_carried_by(&flight.message))
+        });
+        self.cargo.extend(traffic.cargo.iter().map(|cargo| (cargo.to, cargo.clone())));
         self.flows.retain(|_, flow| traffic.is_running && flow.until_ms > real_ms);
         // A paused picture shows exactly the losses of its frame, however the user got there.
         if !traffic.is_running {
@@ -235,6 +244,7 @@ impl Motion {
         let time = self.playhead.time(real_ms);
         self.advance(time, real_ms);
         let losses = self.losses.values().filter_map(|loss| loss.dot(real_ms, layout, annotations));
+        let mut labels = Vec::new();
         let dots = self.dots.values().filter_map(|flight| {
             let message = &flight.message;
             let path = layout.message_path(message.from, message.to)?;
@@ -242,10 +252,18 @@ impl Motion {
             if self.is_reduced && self.newest.is_running && message.held.is_none() {
                 progress = flight.stop(path, annotations).min(0.5);
             }
-            (message.sent <= time).then(|| Dot {
-                is_minor: message.region != self.newest.region,
-                ..Dot::new(flight, path, progress)
-            })
+            if message.sent > time {
+                return None;
+            }
+            let is_minor = message.region != self.newest.region;
+            let dot = Dot { is_minor, ..Dot::new(flight, path, progress) };
+            if let Some(cargo) = self.cargo.get(&message.to)
+                && cargo.is_carried_by(message)
+                && !is_minor
+            {
+                labels.push(cargo.label(dot.center, layout));
+            }
+            Some(dot)
         });
         let actor_dots =
             self.actor_messages.iter().filter_map(|message| actor_dot(message, time, layout));
@@ -267,6 +285,7 @@ impl Motion {
             flows: flows.collect(),
             dots: losses.chain(dots).chain(actor_dots).collect(),
             rings: rings.collect(),
+            labels,
         }
     }
 
@@ -380,6 +399,20 @@ mod tests {
         assert!(start.x < middle.x && middle.x < end.x);
         assert_eq!(end, later);
         assert!(motion.is_animating(150.0) && !motion.is_animating(400.0));
+    }
+
+    #[test]
+    fn only_snapshot_message_carries_label() {
+        let mut frame = with_message(1_000);
+        let frames::MessageFrame { region, from, to, sent, .. } = frame.messages[0];
+        let (last, contents) = Default::default();
+        frame.snapshots = vec![frames::SnapshotFrame { region, from, to, last, contents, sent }];
+        for (kind, labels) in [(MessageKind::Heartbeat, 0), (MessageKind::Snapshot, 1)] {
+            frame.messages[0].kind = kind;
+            let mut motion = Motion::default();
+            push(&mut motion, &frame, 20, 0.0);
+            assert_eq!(picture(&mut motion, 0.0).labels.len(), labels);
+        }
     }
 
     #[test]

@@ -1,21 +1,22 @@
 //! Handles changes to network partitions and links. To create a partition, the user either selects
 //! the stores to cut off (the far side) or draws a line between the stores.
 
-use frames::action::Action;
+use frames::{
+    action::Action,
+    until::{Until, UntilEvent},
+};
+use protocol::Run;
 use types::id::StoreId;
 
 use crate::{
-    cluster::{
-        Cluster,
-        links::{LinkChange, Links},
-    },
+    Msg,
+    cluster::links::{LinkChange, Links},
     features::{
-        challenges::open_challenge,
-        operations::commands::network::block_links_action,
-        stage::{PartitionTool, Stage, Tool},
+        operations::commands::{network::block_links_action, voters::change_voters_action},
+        request::{Context, Request, Requests},
+        stage::{PartitionTool, Stage, Tool, targets::default_isolated_store},
     },
-    model::intent::Intent,
-    session::{Session, requests::Purpose},
+    run::{Session, queries::Purpose},
 };
 
 /// A user action on the network.
@@ -40,71 +41,103 @@ pub enum NetworkMsg {
     /// Toggles an override, such as latency or loss, on the given links. `None` removes all their
     /// overrides, so that the cluster settings apply.
     ChangeLinks(Links, Option<LinkChange>),
+    /// A click on a store while a tool is active.
+    UseTool(StoreId),
+    /// Makes the chosen stores the voters, and pauses in the joint configuration.
+    ChangeVoters,
+    /// A store may have left the cluster.
+    StoresChanged,
+    /// Another run is displayed.
+    Reset,
 }
 
 impl Stage {
-    pub(crate) fn update(&mut self, msg: NetworkMsg, session: &mut Session) -> Vec<Intent> {
+    pub(crate) fn update(&mut self, msg: NetworkMsg, context: &Context, requests: &mut Requests) {
+        let session = context.session;
+        let cluster = session.cluster();
         match msg {
             NetworkMsg::Isolate(store) => {
-                if let Some(groups) =
-                    session.cluster().split_partition_groups(|other| *other == store)
-                {
-                    return vec![Intent::Act(Action::Partition { groups })];
+                if let Some(groups) = cluster.split_partition_groups(|other| *other == store) {
+                    requests.push(Request::Act(Action::Partition { groups }));
                 }
             }
-            NetworkMsg::Heal if session.cluster().is_partitioned() => {
-                return vec![Intent::Act(Action::Heal)];
+            NetworkMsg::Heal if cluster.is_partitioned() => {
+                requests.push(Request::Act(Action::Heal))
             }
             NetworkMsg::Heal => {}
             NetworkMsg::SelectTool(tool) => {
-                session.overlay = None;
-                self.select_tool(session.cluster(), tool);
+                requests.close_overlay();
                 // In a challenge, healing in between would let a heartbeat spoil the plan.
-                self.partition.replaces = open_challenge(session).is_some();
-            }
-            NetworkMsg::Partition { one_way } => {
-                if self.partition.far_side.is_empty()
-                    && let Some(store) = self.default_isolated_store(session.cluster())
-                {
-                    self.partition.far_side.insert(store);
+                self.partition = PartitionTool {
+                    tool,
+                    replaces: session.is_challenge(),
+                    ..PartitionTool::default()
+                };
+                if tool == Tool::Voters {
+                    self.partition.voters = cluster.voting_stores().into_iter().collect();
                 }
-                return self.apply_partition(session.cluster(), one_way);
             }
+            NetworkMsg::Partition { one_way } => self.apply_partition(session, one_way, requests),
             NetworkMsg::ChooseSide(stores) => {
-                self.partition.far_side = stores.into_iter().collect();
+                self.partition.far_side = stores.into_iter().collect()
             }
             NetworkMsg::Aim(store) => self.partition.aimed = Some(store),
-
             NetworkMsg::ChangeLinks(links, change) => {
-                let actions = session.cluster().link_change_actions(links, change);
-                return actions
-                    .into_iter()
-                    .map(|action| Intent::Send(action, Purpose::Act))
-                    .collect();
+                for action in cluster.link_change_actions(links, change) {
+                    requests.push(Request::Send(action, Purpose::Act));
+                }
             }
+            NetworkMsg::UseTool(store) => self.use_tool_on(store, requests),
+            NetworkMsg::ChangeVoters => self.change_voters(session, requests),
+            NetworkMsg::StoresChanged => {
+                for chosen in [&mut self.partition.far_side, &mut self.partition.voters] {
+                    chosen.retain(|store| cluster.store(*store).is_some());
+                }
+            }
+            NetworkMsg::Reset => self.partition = PartitionTool::default(),
         }
-        Vec::new()
     }
 
-    /// Selects `tool` and discards the previous tool's state.
-    pub(crate) fn select_tool(&mut self, cluster: Cluster<'_>, tool: Tool) {
-        self.partition = PartitionTool { tool, ..PartitionTool::default() };
-        if tool == Tool::Voters {
-            self.partition.voters = cluster.voting_stores().into_iter().collect();
-        }
-    }
-
-    fn apply_partition(&mut self, cluster: Cluster<'_>, one_way: bool) -> Vec<Intent> {
-        let Some(groups) = self.partition_groups(cluster) else {
-            return Vec::new();
+    fn use_tool_on(&mut self, store: StoreId, requests: &mut Requests) {
+        let state = &mut self.partition;
+        let chosen = match state.tool {
+            Tool::Partition => &mut state.far_side,
+            Tool::Voters => &mut state.voters,
+            Tool::Select | Tool::Pick(_) => {
+                state.aimed = Some(store);
+                return requests.push(Msg::ApplyTool);
+            }
         };
-        let far = std::mem::take(&mut self.partition.far_side);
-        self.select_tool(cluster, Tool::Select);
-        let action = if one_way {
+        if !chosen.remove(&store) {
+            chosen.insert(store);
+        }
+    }
+
+    fn apply_partition(&mut self, session: &Session, one_way: bool, requests: &mut Requests) {
+        if self.partition.far_side.is_empty() {
+            self.partition.far_side.extend(default_isolated_store(session));
+        }
+        let cluster = session.cluster();
+        let Some(groups) = self.partition_groups(cluster) else {
+            return;
+        };
+        let far = std::mem::take(&mut self.partition).far_side;
+        requests.push(Request::Act(if one_way {
             block_links_action(cluster, |from, to| far.contains(&from) && !far.contains(&to))
         } else {
             Action::Partition { groups }
+        }));
+    }
+
+    fn change_voters(&mut self, session: &Session, requests: &mut Requests) {
+        let Ok(action) = change_voters_action(session, self) else {
+            return;
         };
-        vec![Intent::Act(action)]
+        self.partition = PartitionTool::default();
+        // The joint configuration lasts only until the next entry commits, which is too short to
+        // see. Request the pause first, because time can pass between the two messages.
+        let region = session.cluster().region().map(|region| region.id);
+        requests.push(Request::Run(Run::Until(Until { region, ..UntilEvent::Members.anywhere() })));
+        requests.push(Request::Act(action));
     }
 }

@@ -4,26 +4,24 @@ use frames::{Quorum, Tally};
 use types::id::StoreId;
 
 use crate::{
-    Model, Msg,
+    Model, Msg, Preferences,
     commands::{
         self, DisabledReason,
         shortcuts::{self, Focus, KeyPress},
     },
-    features::{
-        settings::appearance::{Lang, Theme},
-        stage::{Group, NetworkMsg, Tool},
-    },
+    features::stage::{Group, NetworkMsg, Tool},
     fixtures::frame,
-    session::{Phase, setup::Setup},
+    run::{Phase, setup::Setup},
+    testing::frame_mut,
     text::english,
 };
 
 fn partitioned_page(groups: &[&[u64]]) -> Model {
-    let mut model = Model::new(Setup::default(), Theme::Auto, Lang::En);
+    let mut model = Model::new(Setup::default(), Preferences::default());
     let mut frame = frame(1_000);
     frame.cut = store_groups(groups);
     model.session.phase = Phase::Open;
-    model.session.frame = Some(frame.into());
+    model.session.live.newest = Some(frame.into());
     model
 }
 
@@ -37,11 +35,7 @@ fn isolated_stores_stay_in_separate_groups() {
     let mut groups = Vec::new();
     for store in [5, 4, 3] {
         let mut model = partitioned_page(&[]);
-        model.session.frame = model.session.frame.map(|frame| {
-            let mut frame = (*frame).clone();
-            frame.cut.clone_from(&groups);
-            frame.into()
-        });
+        frame_mut(&mut model).cut.clone_from(&groups);
         let store = StoreId::new(store);
         groups = model
             .cluster()

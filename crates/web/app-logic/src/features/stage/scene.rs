@@ -12,12 +12,13 @@ use super::{
     traffic::Traffic,
 };
 use crate::{
-    Model, Overlay,
+    Overlay, Page,
     cluster::{
         log::{Slot, slot},
         voters::JointProgress,
     },
     features::checks::violation::{Mark, store_mark, violated_index},
+    run::{Capability, Session, history::ring::Ring},
     text::Message,
 };
 
@@ -106,34 +107,33 @@ pub struct JointScene {
 
 impl Scene {
     #[must_use]
-    pub fn new(model: &Model) -> Self {
-        let ring = model.stage.ring_order(model.cluster());
-        let Some(frame) = model.session.frame.as_deref() else {
+    pub fn new(page: &Page) -> Self {
+        let ring = ring_order(&page.session);
+        let Some(frame) = page.session.frame() else {
             let starting = |&id| StoreScene { id, ..StoreScene::default() };
             return Self { stores: ring.order().iter().map(starting).collect(), ..Self::default() };
         };
-        let stores = ring.order().iter().filter_map(|id| model.cluster().store(*id));
+        let stores = ring.order().iter().filter_map(|id| page.cluster().store(*id));
         // Automatic speed slows down for every message, unless a workload keeps it at real time.
         let is_always_slow = frame.pace.is_auto && frame.load.running.is_none();
-        let speed = if is_always_slow { 1 } else { model.session.speed() };
-        let has_client = model.session.external.is_none() || !frame.operations.is_empty();
-        let is_pinned =
-            model.appearance.details || model.session.overlay == Some(Overlay::SchedulerMenu);
+        let speed = if is_always_slow { 1 } else { page.session.speed() };
+        let has_client = page.session.can(Capability::Internals) || !frame.operations.is_empty();
+        let is_pinned = page.overlay == Some(Overlay::SchedulerMenu);
         Self {
-            stores: stores.map(|store| store_scene(model, frame, store)).collect(),
-            groups: Group::all(frame, model.cluster().active_partition()),
-            links: link_scenes(model),
-            joint: model.cluster().joint().map(|voters| JointScene {
+            stores: stores.map(|store| store_scene(page, frame, store)).collect(),
+            groups: Group::all(frame, page.cluster().active_partition()),
+            links: link_scenes(page),
+            joint: page.cluster().joint().map(|voters| JointScene {
                 voters: voters.clone(),
-                progress: model.cluster().joint_progress(),
+                progress: page.cluster().joint_progress(),
             }),
             client: has_client.then(|| ClientScene::new(frame)),
             scheduler: SchedulerScene::new(
                 frame,
-                model.cluster().is_scheduler_isolated(),
+                page.cluster().is_scheduler_isolated(),
                 is_pinned,
             ),
-            traffic: Rc::new(Traffic::new(frame, model.session.is_running(), speed)),
+            traffic: Rc::new(Traffic::new(frame, page.session.is_running(), speed)),
         }
     }
 
@@ -147,19 +147,19 @@ impl Scene {
     }
 }
 
-fn store_scene(model: &Model, frame: &Frame, store: &StoreFrame) -> StoreScene {
-    let mut scene = StoreScene::new(store, frame, &model.cluster().voters_seen_by(store));
-    if model.bugs.is_guessing(&model.session) {
+fn store_scene(page: &Page, frame: &Frame, store: &StoreFrame) -> StoreScene {
+    let mut scene = StoreScene::new(store, frame, &page.cluster().voters_seen_by(store));
+    if page.bugs.is_guessing(&page.session) {
         scene.notes.retain(|note| note.id != Note::BUG_ID);
     }
-    scene.mark = store_mark(model, store.id);
+    scene.mark = store_mark(page, store.id);
     if scene.mark == Some(Mark::Difference) {
         let text = Message::new("store-indexes")
             .with("last", store.last.index.to_string())
             .with("commit", store.commit.to_string());
         scene.notes.insert(0, Note::plain("store-indexes", text));
     }
-    if let Some(Slot::Entry(entry)) = violated_index(&model.session).map(|index| slot(store, index))
+    if let Some(Slot::Entry(entry)) = violated_index(&page.session).map(|index| slot(store, index))
     {
         let text = Message::new("store-entry")
             .with("index", entry.index.to_string())
@@ -167,9 +167,9 @@ fn store_scene(model: &Model, frame: &Frame, store: &StoreFrame) -> StoreScene {
         scene.notes.insert(0, Note::plain("store-entry", text));
     }
     // A voter whose disk was wiped still counts toward the quorum. Its successor has its place.
-    for voter in model.cluster().voting_stores() {
-        if model.cluster().store(voter).is_none()
-            && model.stage.ring_order(model.cluster()).successor_of(voter) == Some(store.id)
+    for voter in page.cluster().voting_stores() {
+        if page.cluster().store(voter).is_none()
+            && ring_order(&page.session).successor_of(voter) == Some(store.id)
         {
             let text = Message::new("store-gone-voter").with("store", voter.to_string());
             scene.notes.push(Note::warning("gone-voter", "wipe", text));
@@ -179,11 +179,11 @@ fn store_scene(model: &Model, frame: &Frame, store: &StoreFrame) -> StoreScene {
     scene
 }
 
-fn link_scenes(model: &Model) -> Vec<LinkScene> {
-    let default = LinkPlan::from_settings(&model.cluster().settings());
+fn link_scenes(page: &Page) -> Vec<LinkScene> {
+    let default = LinkPlan::from_settings(&page.cluster().settings());
     let state =
-        |way| (model.cluster().blocked_links().contains(&way), model.cluster().link_override(way));
-    let stores = model.cluster().stores();
+        |way| (page.cluster().blocked_links().contains(&way), page.cluster().link_override(way));
+    let stores = page.cluster().stores();
     let mut links = Vec::new();
     for &from in &stores {
         for &to in stores.iter().filter(|to| **to != from) {
@@ -223,4 +223,11 @@ fn describe_overrides(plan: LinkPlan, default: LinkPlan) -> Vec<Message> {
         ),
     ];
     properties.into_iter().filter_map(|(differs, text)| differs.then_some(text)).collect()
+}
+
+/// The order of the stores on the ring, for the displayed frame.
+fn ring_order(session: &Session) -> Ring {
+    let mut ring = session.history().ring.clone();
+    ring.sync(&session.cluster().stores());
+    ring
 }

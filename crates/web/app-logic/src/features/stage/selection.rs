@@ -5,9 +5,10 @@ use types::id::StoreId;
 
 use super::{Prompt, Scene, Subjects};
 use crate::{
-    Model,
+    Page,
     cluster::messages::MessageKey,
     features::{guide, side_panel::Tab, stage::message::selected_message},
+    run::Capability,
 };
 
 #[derive(Debug, Clone, PartialEq, Default)]
@@ -21,24 +22,24 @@ pub struct Selection {
 
 impl Selection {
     #[must_use]
-    pub fn new(model: &Model) -> Self {
-        let prompt = Prompt::new(model);
+    pub fn new(page: &Page) -> Self {
+        let prompt = Prompt::new(page);
         Self {
-            store: model.stage.selected.filter(|_| !is_following_guide(model)),
-            message: selected_message(&model.session),
+            store: page.session.selected().filter(|_| !is_following_guide(page)),
+            message: selected_message(page.overlay.as_ref()),
             can_edit_links: prompt.is_none()
-                && model.session.external.is_none()
-                && model.session.setup.options.allows(Permission::Messages),
+                && page.session.can(Capability::Internals)
+                && page.session.setup.options.allows(Permission::Messages),
             prompt,
         }
     }
 }
 
 /// The page selects the leader by itself. A newcomer would take that mark for part of Raft.
-fn is_following_guide(model: &Model) -> bool {
-    guide::is_shown(model)
-        && model.side_panel.tab.is_none_or(|tab| tab == Tab::Start)
-        && model.session.overlay.is_none()
+fn is_following_guide(page: &Page) -> bool {
+    guide::is_shown(page)
+        && page.side_panel.tab.is_none_or(|tab| tab == Tab::Start)
+        && page.overlay.is_none()
 }
 
 impl Subjects {

@@ -12,8 +12,8 @@ use types::{
 use super::actors::Severity;
 use crate::{
     cluster::{is_alive, store_state},
-    features::{bugs::injected_bugs, checks::violation::Mark, regions::region_color},
-    text::{Message, variants},
+    features::{checks::violation::Mark, regions::region_color},
+    text::{Message, injected_bugs, variants},
 };
 
 /// How a store is drawn.

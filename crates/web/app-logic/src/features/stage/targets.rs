@@ -5,48 +5,47 @@ use types::id::StoreId;
 use crate::{
     cluster::Cluster,
     features::{operations::commands::region::snapshot_action, stage::Stage},
+    run::Session,
 };
 
-impl Stage {
-    /// The store that the partition tool isolates if the user chooses none, or `None` if every
-    /// running store is already isolated.
-    #[must_use]
-    pub fn default_isolated_store(&self, cluster: Cluster<'_>) -> Option<StoreId> {
-        let can_isolate = |store| {
-            cluster.is_up(store) && cluster.split_partition_groups(|id| *id == store).is_some()
+/// The store that the partition tool isolates if the user chooses none, or `None` if every
+/// running store is already isolated.
+#[must_use]
+pub(crate) fn default_isolated_store(session: &Session) -> Option<StoreId> {
+    let cluster = session.cluster();
+    let can_isolate =
+        |store| cluster.is_up(store) && cluster.split_partition_groups(|id| *id == store).is_some();
+    Some(default_target(session, &can_isolate)).filter(|store| can_isolate(*store))
+}
+
+/// A follower that can receive a snapshot now.
+pub(crate) fn default_snapshot_receiver(session: &Session) -> StoreId {
+    let cluster = session.cluster();
+    let leader = cluster.region_leader().ok();
+    default_target(session, &|store| {
+        let is_cut_off = |group: &Vec<StoreId>| {
+            leader.is_some_and(|leader| group.contains(&leader) != group.contains(&store))
         };
-        Some(self.default_target(cluster, &can_isolate)).filter(|store| can_isolate(*store))
-    }
+        cluster.is_up(store)
+            && !cluster.active_partition().iter().any(is_cut_off)
+            && snapshot_action(cluster, store).is_ok()
+    })
+}
 
-    /// A follower that can receive a snapshot now.
-    pub(crate) fn default_snapshot_receiver(&self, cluster: Cluster<'_>) -> StoreId {
-        let leader = cluster.region_leader().ok();
-        self.default_target(cluster, &|store| {
-            let is_cut_off = |group: &Vec<StoreId>| {
-                leader.is_some_and(|leader| group.contains(&leader) != group.contains(&store))
-            };
-            cluster.is_up(store)
-                && !cluster.active_partition().iter().any(is_cut_off)
-                && snapshot_action(cluster, store).is_ok()
-        })
+/// The first store that `is_suitable` accepts: the selected one, the leader, or any other. If
+/// it accepts none, returns the first of them, so that the command can report its reason.
+pub(crate) fn default_target(session: &Session, is_suitable: &dyn Fn(StoreId) -> bool) -> StoreId {
+    let cluster = session.cluster();
+    let mut stores = cluster.stores();
+    let preferred = [cluster.region_leader().ok(), session.selected()];
+    for store in preferred.into_iter().flatten() {
+        stores.insert(0, store);
     }
+    let suitable = stores.iter().find(|store| is_suitable(**store));
+    *suitable.or(stores.first()).unwrap_or(&StoreId::ZERO)
+}
 
-    /// The first store that `is_suitable` accepts: the selected one, the leader, or any other. If
-    /// it accepts none, returns the first of them, so that the command can report its reason.
-    pub(crate) fn default_target(
-        &self,
-        cluster: Cluster<'_>,
-        is_suitable: &dyn Fn(StoreId) -> bool,
-    ) -> StoreId {
-        let mut stores = cluster.stores();
-        let preferred = [cluster.region_leader().ok(), self.selected];
-        for store in preferred.into_iter().flatten() {
-            stores.insert(0, store);
-        }
-        let suitable = stores.iter().find(|store| is_suitable(**store));
-        *suitable.or(stores.first()).unwrap_or(&StoreId::ZERO)
-    }
-
+impl Stage {
     /// The groups that the partition being drawn would create, or `None` if it separates no stores.
     #[must_use]
     pub fn partition_groups(&self, cluster: Cluster<'_>) -> Option<Vec<Vec<StoreId>>> {

@@ -4,10 +4,13 @@ use types::id::StoreId;
 
 use super::{NetworkMsg, scene::Group};
 use crate::{
-    Effect, Model, Msg,
+    Msg, Page,
     commands::{self, DisabledReason, StoreCommand},
-    features::{operations::commands::voters::change_voters_action, regions::RegionMsg},
-    model::update::dispatch,
+    features::{
+        map::StageMode,
+        operations::commands::voters::change_voters_action,
+        stage::targets::{default_isolated_store, default_snapshot_receiver, default_target},
+    },
     text::{Message, format::join_stores},
 };
 
@@ -65,12 +68,12 @@ pub struct Prompt {
 impl Prompt {
     /// Returns `None` if no tool is active.
     #[must_use]
-    pub fn new(model: &Model) -> Option<Self> {
-        match model.stage.partition.tool {
+    pub fn new(page: &Page) -> Option<Self> {
+        match page.stage.partition.tool {
             Tool::Select => None,
-            Tool::Partition => Self::partition(model),
-            Tool::Voters => Some(Self::voters(model)),
-            Tool::Pick(pick) => Some(Self::pick(model, pick)),
+            Tool::Partition => Self::partition(page),
+            Tool::Voters => Some(Self::voters(page)),
+            Tool::Pick(pick) => Some(Self::pick(page, pick)),
         }
     }
 
@@ -80,30 +83,33 @@ impl Prompt {
         self.refusals.iter().find(|(refused, _)| *refused == store).map(|(_, reason)| *reason)
     }
 
-    fn partition(model: &Model) -> Option<Self> {
-        let far_side = &model.stage.partition.far_side;
-        let isolated =
-            model.stage.default_isolated_store(model.cluster()).filter(|_| far_side.is_empty());
-        let groups = model.stage.partition_groups(model.cluster()).unwrap_or_default();
-        let replaces = model.stage.partition.replaces && model.cluster().is_partitioned();
+    fn partition(page: &Page) -> Option<Self> {
+        let far_side = &page.stage.partition.far_side;
+        let isolated = default_isolated_store(&page.session).filter(|_| far_side.is_empty());
+        let groups = page.stage.partition_groups(page.cluster()).unwrap_or_default();
+        let replaces = page.stage.partition.replaces && page.cluster().is_partitioned();
         Some(Self {
             tool: Tool::Partition,
-            hint: Message::new(if replaces { "partition-replace-hint" } else { "partition-hint" }),
+            hint: match StageMode::shown(page) {
+                _ if replaces => Message::new("partition-replace-hint"),
+                StageMode::Ring => Message::new("partition-hint"),
+                StageMode::Map => Message::new("partition-map-hint"),
+            },
             action: match isolated {
-                Some(store) => action_on(model, "prompt-isolate", store),
+                Some(store) => action_on(page, "prompt-isolate", store),
                 None => Message::new("partition-apply"),
             },
             problem: (groups.is_empty() && isolated.is_none())
                 .then_some(DisabledReason::SeparatesNothing),
             chosen: far_side.iter().copied().collect(),
-            preview: Group::all(model.session.frame.as_deref()?, &groups),
+            preview: Group::all(page.session.frame()?, &groups),
             refusals: Vec::new(),
         })
     }
 
-    fn voters(model: &Model) -> Self {
-        let old = model.cluster().voting_stores();
-        let new: Vec<StoreId> = model.stage.partition.voters.iter().copied().collect();
+    fn voters(page: &Page) -> Self {
+        let old = page.cluster().voting_stores();
+        let new: Vec<StoreId> = page.stage.partition.voters.iter().copied().collect();
         let joining: Vec<_> = new.iter().copied().filter(|store| !old.contains(store)).collect();
         let leaving: Vec<_> = old.iter().copied().filter(|store| !new.contains(store)).collect();
         let key = match (joining.is_empty(), leaving.is_empty()) {
@@ -118,15 +124,15 @@ impl Prompt {
                 .with("joins", join_stores(&joining, " "))
                 .with("leaves", join_stores(&leaving, " ")),
             action: Message::new("voters-apply"),
-            problem: change_voters_action(&model.session, &model.stage).err(),
+            problem: change_voters_action(&page.session, &page.stage).err(),
             chosen: new,
             preview: Vec::new(),
             refusals: Vec::new(),
         }
     }
 
-    fn pick(model: &Model, pick: Pick) -> Self {
-        let target = pick_target(model, pick);
+    fn pick(page: &Page, pick: Pick) -> Self {
+        let target = pick_target(page, pick);
         let (hint, action) = match pick {
             Pick::Crash => ("prompt-crash-hint", "prompt-crash"),
             Pick::Restart => ("prompt-restart-hint", "prompt-restart"),
@@ -136,15 +142,15 @@ impl Prompt {
         Self {
             tool: Tool::Pick(pick),
             hint: Message::new(hint),
-            action: action_on(model, action, target),
-            problem: refusal(model, pick, target),
+            action: action_on(page, action, target),
+            problem: refusal(page, pick, target),
             chosen: vec![target],
             preview: Vec::new(),
-            refusals: model
+            refusals: page
                 .cluster()
                 .stores()
                 .into_iter()
-                .filter_map(|store| Some((store, refusal(model, pick, store)?)))
+                .filter_map(|store| Some((store, refusal(page, pick, store)?)))
                 .collect(),
         }
     }
@@ -157,72 +163,51 @@ impl Prompt {
     }
 }
 
-fn action_on(model: &Model, key: &'static str, store: StoreId) -> Message {
-    let is_leader = model.cluster().leader().is_some_and(|leader| leader.id == store);
+fn action_on(page: &Page, key: &'static str, store: StoreId) -> Message {
+    let is_leader = page.cluster().leader().is_some_and(|leader| leader.id == store);
     let name = Message::new(if is_leader { "prompt-leader" } else { "prompt-store" });
     Message::new(key).with("store", name.with("store", store.to_string()))
 }
 
-fn refusal(model: &Model, pick: Pick, store: StoreId) -> Option<DisabledReason> {
+fn refusal(page: &Page, pick: Pick, store: StoreId) -> Option<DisabledReason> {
     // On the leader, the command would send the snapshot to another store.
-    if pick == Pick::Snapshot && model.cluster().leader().is_some_and(|leader| leader.id == store) {
+    if pick == Pick::Snapshot && page.cluster().leader().is_some_and(|leader| leader.id == store) {
         return Some(DisabledReason::IsLeader);
     }
-    pick.command().on(store).availability(model).err()
+    pick.command().on(store).availability(page).err()
 }
 
 /// The store at which the user aims or, by default, the leader or another eligible store.
-fn pick_target(model: &Model, pick: Pick) -> StoreId {
-    let leader = model.cluster().leader().map(|leader| leader.id);
-    model.stage.partition.aimed.unwrap_or_else(|| match (pick, leader) {
-        (Pick::Snapshot, _) => model.stage.default_snapshot_receiver(model.cluster()),
+fn pick_target(page: &Page, pick: Pick) -> StoreId {
+    let leader = page.cluster().leader().map(|leader| leader.id);
+    page.stage.partition.aimed.unwrap_or_else(|| match (pick, leader) {
+        (Pick::Snapshot, _) => default_snapshot_receiver(&page.session),
         (Pick::Crash, Some(leader)) => leader,
         // The outdated leader makes for the more interesting experiment.
-        (Pick::Write, _) => model
+        (Pick::Write, _) => page
             .cluster()
             .leaders()
             .min_by_key(|store| store.term)
             .map(|store| store.id)
             .unwrap_or_default(),
-        _ => model
-            .stage
-            .default_target(model.cluster(), &|store| refusal(model, pick, store).is_none()),
+        _ => default_target(&page.session, &|store| refusal(page, pick, store).is_none()),
     })
 }
 
-/// Does what the prompt's button says.
-pub(crate) fn apply_tool(model: &mut Model, real_ms: f64) -> Vec<Effect> {
-    let msg = match model.stage.partition.tool {
-        Tool::Select => return Vec::new(),
-        Tool::Partition => NetworkMsg::Partition { one_way: false }.into(),
-        Tool::Voters => RegionMsg::ChangeVoters.into(),
+/// The messages that do what the prompt's button says.
+pub(crate) fn apply_tool(page: &Page) -> Vec<Msg> {
+    match page.stage.partition.tool {
+        Tool::Select => Vec::new(),
+        Tool::Partition => vec![NetworkMsg::Partition { one_way: false }.into()],
+        Tool::Voters => vec![NetworkMsg::ChangeVoters.into()],
         Tool::Pick(pick) => {
-            let store = pick_target(model, pick);
-            if refusal(model, pick, store).is_some() {
+            let store = pick_target(page, pick);
+            if refusal(page, pick, store).is_some() {
                 return Vec::new();
             }
-            model.stage.select_tool(model.session.cluster(), Tool::Select);
-            Msg::Run(pick.command().on(store))
+            vec![NetworkMsg::SelectTool(Tool::Select).into(), Msg::Run(pick.command().on(store))]
         }
-    };
-    dispatch(model, msg, real_ms)
-}
-
-/// Handles a click on `store` while a tool is active.
-pub(crate) fn use_tool_on(model: &mut Model, store: StoreId, real_ms: f64) -> Vec<Effect> {
-    let state = &mut model.stage.partition;
-    let chosen = match state.tool {
-        Tool::Partition => &mut state.far_side,
-        Tool::Voters => &mut state.voters,
-        Tool::Select | Tool::Pick(_) => {
-            state.aimed = Some(store);
-            return apply_tool(model, real_ms);
-        }
-    };
-    if !chosen.remove(&store) {
-        chosen.insert(store);
     }
-    Vec::new()
 }
 
 #[cfg(test)]
@@ -232,6 +217,7 @@ mod tests {
 
     use super::*;
     use crate::{
+        Model,
         commands::{
             shortcuts::{Focus, KeyPress, msg_for_key},
             tests::{dispatch_actions, open_page},
@@ -246,7 +232,7 @@ mod tests {
 
     fn with_tool(tool: Tool) -> Model {
         let mut model = open_page(frame(1_000));
-        model.stage.select_tool(model.session.cluster(), tool);
+        dispatch_actions(&mut model, NetworkMsg::SelectTool(tool).into());
         model
     }
 

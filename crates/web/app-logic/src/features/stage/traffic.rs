@@ -8,7 +8,7 @@ use types::{
     time::VirtualTime,
 };
 
-use super::{actors::Actor, annotations::Annotations, geometry::Segment};
+use super::{actors::Actor, annotations::Annotations, cargo::Cargo, geometry::Segment};
 
 /// The symbol on a message.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -161,6 +161,7 @@ pub struct Traffic {
     pub flights: Vec<Flight>,
     pub actor_messages: Vec<ActorMessage>,
     pub timers: Vec<Timer>,
+    pub cargo: Vec<Cargo>,
 }
 
 impl Traffic {
@@ -194,6 +195,7 @@ impl Traffic {
             flights: arrived.chain(lost).chain(in_flight).collect(),
             actor_messages: actor_messages(frame).collect(),
             timers: timers.collect(),
+            cargo: Cargo::all(frame),
         }
     }
 

@@ -1,4 +1,4 @@
-//! *Step by step*: follows one operation through the stores, with the stage following along.
+//! *Step by step*: follows one operation through the stores. Its steps are the player's stages.
 
 mod course;
 mod crash;
@@ -17,71 +17,68 @@ use frames::{
     StoreFrame,
     steps::{Branch, Step, StepKind, Steps, Subject},
 };
-use protocol::{RequestId, lesson::Inside};
+use protocol::lesson::Inside;
 use types::id::{RegionId, StoreId};
 
-pub(crate) use self::text::{describe_step, title};
+use crate::run::Session;
+
+pub(crate) use self::text::describe_step;
 pub use self::{
     course::Counterpart,
     crash::{BranchView, CrashView, Outcome},
     list::ListedStep,
     text::{StepDetails, StoreContents},
     update::StepsMsg,
-    view::{Navigation, StepItem, StepsView},
+    view::StepsView,
 };
-use crate::session::Session;
 
 #[derive(Debug, Clone, PartialEq, Default)]
 pub struct Stepper {
     /// `None` while the *Steps* tab is closed.
-    pub(crate) open: Option<OpenSubject>,
+    open: Option<OpenSubject>,
 }
 
 /// The subject that the user is stepping through.
 #[derive(Debug, Clone, PartialEq)]
-pub(crate) struct OpenSubject {
+struct OpenSubject {
     subject: Subject,
     region: RegionId,
-    /// The pending request for the steps.
-    request: Option<RequestId>,
-    /// `None` until the replay worker responds.
+    /// `None` until the replay worker has returned the steps of a finished operation, or until the
+    /// page has stopped waiting for it to finish.
     steps: Option<Rc<Steps>>,
+    /// The steps that are the player's stages, in the same order.
+    listed: Vec<ListedStep>,
     /// The store whose steps are listed, or `None` for all stores.
     side: Option<StoreId>,
-    /// The index of the current step among all steps.
-    position: usize,
+    /// Whether the replication steps that all operations share are listed one by one.
+    is_unfolded: bool,
     /// The step to start at, if a lesson has opened the subject.
     focus: Option<Inside>,
     crash: Option<Crash>,
-    /// While the live run is adding steps: the real time of the next request, in milliseconds.
-    refresh_ms: Option<f64>,
+    /// The real time until which an unfinished operation may run, in milliseconds.
+    deadline_ms: f64,
+    /// The real time at which to ask for its steps again, in milliseconds.
+    retry_ms: Option<f64>,
 }
 
-/// *Crash here*, for the current step.
+/// *Crash here*.
 #[derive(Debug, Clone, PartialEq)]
-enum Crash {
-    Pending(RequestId),
-    Done(Rc<Branch>),
+struct Crash {
+    /// The index of the step among all steps.
+    position: usize,
+    /// `None` until the replay worker responds.
+    branch: Option<Rc<Branch>>,
 }
 
 impl Stepper {
-    #[must_use]
     pub const fn is_open(&self) -> bool {
         self.open.is_some()
     }
 
-    /// The current step, if the stage shows it.
-    pub(crate) fn shown_step(&self, session: &Session) -> Option<&Step> {
-        let step = self.open.as_ref()?.current()?;
-        let is_at_step = session.frame.as_ref()?.event == step.moment.event;
-        (session.past.is_some() && (is_at_step || session.is_seeking())).then_some(step)
-    }
-
     /// The step that began the transaction which `store` has in progress at the shown step.
     pub(crate) fn pending_write(&self, session: &Session, store: &StoreFrame) -> Option<&Step> {
-        self.shown_step(session)?;
         let open = self.open.as_ref()?;
-        let until_now = open.steps.as_ref()?.steps.get(..=open.position)?;
+        let until_now = open.steps.as_ref()?.steps.get(..=open.position(session)?)?;
         until_now.iter().rfind(|step| match &step.kind {
             StepKind::Write(batch) => {
                 step.store == Some(store.id) && store.writing == Some(batch.cycle)
@@ -92,23 +89,14 @@ impl Stepper {
 }
 
 impl OpenSubject {
-    fn current(&self) -> Option<&Step> {
-        self.steps.as_ref()?.steps.get(self.position)
+    /// The index of the player's current stage among the listed steps.
+    fn current(&self, session: &Session) -> Option<usize> {
+        let player = session.player().filter(|player| player.has_steps())?;
+        player.current_stage().filter(|index| *index < self.listed.len())
     }
 
-    /// The steps of the chosen side, with their indexes among all steps.
-    fn listed(&self) -> impl DoubleEndedIterator<Item = (usize, &Step)> {
-        self.steps
-            .iter()
-            .flat_map(|steps| steps.steps.iter().enumerate())
-            .filter(|(_, step)| list::is_on_side(step, self.side))
-    }
-
-    fn previous(&self) -> Option<usize> {
-        self.listed().map(|(nth, _)| nth).rfind(|nth| *nth < self.position)
-    }
-
-    fn next(&self) -> Option<usize> {
-        self.listed().map(|(nth, _)| nth).find(|nth| *nth > self.position)
+    /// The index of the current step among all steps.
+    fn position(&self, session: &Session) -> Option<usize> {
+        Some(self.listed[self.current(session)?].position)
     }
 }

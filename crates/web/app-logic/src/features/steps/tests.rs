@@ -18,11 +18,12 @@ use types::{
 
 use super::{course::JOBS, *};
 use crate::{
-    Effect, Event, Model,
+    Effect, Event, Model, Msg,
     commands::tests::open_page,
     features::{
         caption::Caption,
         lessons::tests::with_lesson_step,
+        playback::PlayerMsg,
         side_panel::{SidePanelView, Tab},
     },
     fixtures::frame,
@@ -61,7 +62,8 @@ fn put_steps() -> Steps {
 /// Handles `event`, and answers the replay jobs that follow from it. Returns those jobs.
 fn handle(page: &mut Model, event: Event, steps: &Steps) -> Vec<ReplayJob> {
     let mut jobs = Vec::new();
-    for effect in page.update(event, 0.0) {
+    let real_ms = page.real_ms;
+    for effect in page.update(event, real_ms) {
         let Effect::Send(message) = effect else { continue };
         let ToConductor::Replay { id, job } = *message else { continue };
         let mut result = ReplayResult::default();
@@ -79,7 +81,7 @@ fn handle(page: &mut Model, event: Event, steps: &Steps) -> Vec<ReplayJob> {
     jobs
 }
 
-fn send(page: &mut Model, msg: StepsMsg) -> Vec<ReplayJob> {
+fn send(page: &mut Model, msg: impl Into<Msg>) -> Vec<ReplayJob> {
     handle(page, Event::Msg(msg.into()), &put_steps())
 }
 
@@ -104,11 +106,11 @@ fn next_skips_other_stores_and_the_caption_follows() {
     assert_eq!(SidePanelView::new(&page, false).selected, Some(Tab::Steps));
     assert_eq!(listed_names(&page), ["requested", "proposed", "applied", "operation-ended"]);
     assert_eq!(caption_title(&page), "You sent put x = 1");
-    send(&mut page, StepsMsg::Next);
-    send(&mut page, StepsMsg::Next);
+    send(&mut page, PlayerMsg::Next);
+    send(&mut page, PlayerMsg::Next);
     assert_eq!(caption_title(&page), "S1 applies entry 0");
-    assert_eq!(page.session.frame.as_ref().map(|frame| frame.event.seq), Some(3));
-    send(&mut page, StepsMsg::Back);
+    assert_eq!(page.session.frame().map(|frame| frame.event.seq), Some(3));
+    send(&mut page, PlayerMsg::Back);
     assert_eq!(caption_title(&page), "S1 proposes entry 0 and keeps its callback");
 }
 
@@ -117,7 +119,7 @@ fn other_side_starts_at_that_stores_first_step() {
     let mut page = open_steps();
     send(&mut page, StepsMsg::Side(Some(S2)));
     assert_eq!(listed_names(&page), ["requested", "appended", "operation-ended"]);
-    assert_eq!(page.stage.selected, Some(S2));
+    assert_eq!(page.session.selected(), Some(S2));
     assert_eq!(caption_title(&page), "S2 receives entry 0");
 }
 
@@ -141,7 +143,7 @@ fn snapshot_starts_on_the_side_of_its_receiver() {
 fn only_a_stores_step_can_crash() {
     let mut page = open_steps();
     assert_eq!(send(&mut page, StepsMsg::CrashHere), []);
-    send(&mut page, StepsMsg::Next);
+    send(&mut page, PlayerMsg::Next);
     let jobs = send(&mut page, StepsMsg::CrashHere);
     assert!(matches!(jobs[..], [ReplayJob::CrashAt { point, .. }] if point.store == S1));
 }
@@ -159,7 +161,7 @@ fn write_is_pending_while_its_transaction_is_in_progress() {
         page.steps.pending_write(&page.session, &store).is_some()
     };
     assert!(!is_pending(&page, Some(cycle)));
-    send(&mut page, StepsMsg::Go(3));
+    send(&mut page, PlayerMsg::ShowStage(2));
     assert!(is_pending(&page, Some(cycle)));
     assert!(!is_pending(&page, None));
 }
@@ -167,9 +169,9 @@ fn write_is_pending_while_its_transaction_is_in_progress() {
 #[test]
 fn closing_returns_to_the_present() {
     let mut page = open_steps();
-    assert!(page.session.past.is_some());
+    assert!(page.session.player().is_some());
     send(&mut page, StepsMsg::Close);
-    assert!(page.session.past.is_none());
+    assert!(page.session.is_present());
     assert!(!SidePanelView::new(&page, false).tabs.contains(&Tab::Steps));
 }
 
@@ -183,10 +185,11 @@ fn unfinished_operation_keeps_running_until_it_is_complete() {
     let mut page = open_page(running(1_000));
     let unfinished = Steps { is_complete: false, ..put_steps() };
     handle(&mut page, Event::Msg(StepsMsg::Open(Subject::LatestAction).into()), &unfinished);
-    assert!(page.session.past.is_none());
+    assert!(page.session.is_present());
     let later = FromConductor::Frame(Box::new(running(2_000)));
+    page.real_ms = 1_000.0;
     handle(&mut page, Event::Conductor(Box::new(later)), &put_steps());
-    assert!(page.session.past.is_some());
+    assert!(page.session.player().is_some());
 }
 
 #[test]
@@ -197,20 +200,12 @@ fn lesson_shows_its_step_and_closes_it_afterward() {
     let view = page.lessons.open.as_deref().expect("a lesson is open").clone();
     let mut show = |view: LessonView| {
         handle(&mut page, Event::Lesson(FromLesson::Show(Box::new(view))), &put_steps());
-        (page.steps.open.as_ref().map(|open| open.position), page.session.past.is_some())
+        let position = page.steps.open.as_ref().and_then(|open| open.position(&page.session));
+        (position, page.session.player().is_some())
     };
     let inside = Inside { store: Some(S2), step: "appended".to_owned(), crash: false };
     assert_eq!(show(LessonView { step: 4, inside: Some(inside), ..view.clone() }), (Some(2), true));
     assert_eq!(show(LessonView { step: 5, ..view }), (None, false));
-}
-
-#[test]
-fn lesson_has_no_second_next_button() {
-    let mut page = open_steps();
-    let navigation = |page: &Model| StepsView::new(page, &english())?.navigation;
-    assert!(navigation(&page).is_some());
-    page.session.setup.lesson = Some("inside-write".to_owned());
-    assert_eq!(navigation(&page), None);
 }
 
 #[test]

@@ -1,225 +1,234 @@
-//! Requests the steps, and moves through them.
+//! Requests the steps, and hands them to the player.
 
 use std::rc::Rc;
 
 use frames::{
     action::Action,
-    steps::{StepKind, Steps, Subject},
+    steps::{Step, StepKind, Steps, Subject},
 };
-use protocol::{
-    Goal, OtherRun, ReplayError, ReplayJob, ReplayResult, RequestId, Run, ToConductor,
-    lesson::Inside,
-};
+use protocol::{OtherRun, ReplayError, ReplayJob, ReplayResult, Run, lesson::Inside};
 use types::{id::StoreId, store::AdminCommand};
 
-use super::{Crash, OpenSubject, Stepper};
+use super::{Crash, OpenSubject, Stepper, text::title};
 use crate::{
-    Effect,
-    features::side_panel::{SidePanelMsg, Tab},
-    model::intent::Intent,
-    session::{Session, notices::PageNotice, requests::Purpose},
+    features::{
+        playback::PlayerMsg,
+        request::{Context, Request, Requests},
+        side_panel::{SidePanelMsg, Tab},
+        steps::{describe_step, list::listed_steps},
+        why::WhyMsg,
+    },
+    run::{Capability, Session, Source, Stage, StageText, notices::PageNotice, queries::Purpose},
 };
 
 /// How often the steps of an unfinished operation are requested again, in real milliseconds.
-const REFRESH_INTERVAL_MS: f64 = 400.0;
+const RETRY_INTERVAL_MS: f64 = 400.0;
+
+/// How long the cluster may run to finish the operation, in real milliseconds.
+const MAX_WAIT_MS: f64 = 8_000.0;
 
 #[derive(Debug, Clone, PartialEq)]
 pub enum StepsMsg {
     Open(Subject),
-    /// Shows the step with this index among all steps.
-    Go(usize),
-    Back,
-    Next,
     /// Lists the steps of one store, or of all.
     Side(Option<StoreId>),
+    /// Lists the replication steps one by one.
+    Unfold,
     /// Crashes the current step's store in a branch.
     CrashHere,
-    /// Opens that branch as a recording.
+    /// Opens that branch in the player.
     WatchBranch,
-    /// Runs the live cluster, so that an unfinished operation takes more steps.
+    /// Runs the cluster, so that an unfinished operation takes more steps.
     RunFurther,
+    /// Restores the stages of a recording, or else returns to the present.
     Close,
+    /// Shows the step that a lesson's text is about, or closes the tab for `None`.
+    FollowLesson(Option<Inside>),
+    /// The replay worker has returned steps or a branch.
+    Answered(Box<Result<ReplayResult, ReplayError>>),
+    /// The replay worker will not answer.
+    JobsCanceled,
+    /// The cluster may have advanced.
+    Advanced,
+    /// The player has closed, or shows another run.
+    Reset,
 }
 
 impl Stepper {
-    pub(crate) fn update(&mut self, msg: StepsMsg, session: &mut Session) -> Vec<Intent> {
+    pub(crate) fn update(&mut self, msg: StepsMsg, context: &Context, requests: &mut Requests) {
+        let session = context.session;
         match (msg, &mut self.open) {
-            (StepsMsg::Open(subject), _) => self.open(session, subject, None),
-            (StepsMsg::Close, _) => self.close(session),
-            (_, None) => Vec::new(),
-            (StepsMsg::Go(nth), Some(open)) => open.go(Some(nth)),
-            (StepsMsg::Back, Some(open)) => open.go(open.previous()),
-            (StepsMsg::Next, Some(open)) => open.go(open.next()),
+            (StepsMsg::Open(_), _) if !session.can(Capability::Internals) => {}
+            (StepsMsg::Open(subject), _) => self.open(subject, None, context, requests),
+            (StepsMsg::FollowLesson(focus), _) => {
+                // The lesson decides when the cluster runs.
+                requests.push(Request::StayPaused);
+                match focus {
+                    Some(focus) => self.open(Subject::LatestAction, Some(focus), context, requests),
+                    None => requests.push(StepsMsg::Close),
+                }
+            }
+            (_, None) => {}
+            (StepsMsg::Close, _) => {
+                requests.push(StepsMsg::Reset);
+                requests.push(Request::CloseSteps);
+            }
+            (StepsMsg::Reset, _) => {
+                self.open = None;
+                requests.push(Request::Discard(Purpose::Steps));
+                requests.push(Request::Discard(Purpose::Crash));
+            }
             (StepsMsg::Side(side), Some(open)) => {
                 open.side = side;
-                let first = open.listed().find(|(_, step)| side.is_none() || step.store == side);
-                open.go(first.map(|(nth, _)| nth))
+                open.show(|_, step| side.is_none() || step.store == side, requests);
             }
-            (StepsMsg::CrashHere, Some(open)) => open.crash(session).into_iter().collect(),
-            (StepsMsg::WatchBranch, Some(open)) => match &open.crash {
-                Some(Crash::Done(branch)) => {
-                    vec![Intent::OpenRun(OtherRun::Recording(branch.recording.clone()))]
-                }
-                _ => Vec::new(),
-            },
+            (StepsMsg::Unfold, Some(open)) => {
+                // Continue with the first of the steps that were folded.
+                let previous = open.current(session).and_then(|index| index.checked_sub(1));
+                let previous = previous.map(|index| open.listed[index].position);
+                open.is_unfolded = true;
+                open.show(|position, _| Some(position) > previous, requests);
+            }
+            (StepsMsg::CrashHere, Some(open)) => open.crash(session, requests),
+            (StepsMsg::WatchBranch, Some(open)) => open.watch_branch(requests),
             (StepsMsg::RunFurther, Some(open)) => {
-                open.refresh_ms = Some(0.0);
-                vec![Intent::GoLive, Intent::Run(Run::Play)]
+                requests.push(PlayerMsg::GoLive);
+                requests.push(Request::Run(Run::Play));
+                requests.push(StepsMsg::Open(open.subject.clone()));
+            }
+            (StepsMsg::Answered(result), Some(open)) => match *result {
+                Ok(ReplayResult { steps: Some(steps), .. }) => {
+                    open.on_steps(*steps, context, requests)
+                }
+                Ok(ReplayResult { branch, .. }) => {
+                    if let Some(crash) = &mut open.crash {
+                        crash.branch = branch.map(Rc::from);
+                    }
+                }
+                Err(error) => {
+                    requests.push(StepsMsg::JobsCanceled);
+                    requests.push(Request::Notify(PageNotice::NoMoment(error)));
+                }
+            },
+            (StepsMsg::JobsCanceled, Some(open)) => {
+                open.crash.take_if(|crash| crash.branch.is_none());
+                self.open.take_if(|open| open.steps.is_none());
+            }
+            (StepsMsg::Advanced, Some(open)) => {
+                if open
+                    .retry_ms
+                    .take_if(|due| *due <= context.real_ms || !session.is_running())
+                    .is_some()
+                {
+                    open.request(session, requests);
+                }
             }
         }
     }
 
     fn open(
         &mut self,
-        session: &mut Session,
         subject: Subject,
         focus: Option<Inside>,
-    ) -> Vec<Intent> {
-        let Some(region) = session.cluster().region().map(|region| region.id) else {
-            return Vec::new();
+        context: &Context,
+        requests: &mut Requests,
+    ) {
+        let Some(region) = context.session.cluster().region() else {
+            return;
         };
         let open = self.open.insert(OpenSubject {
             subject,
-            region,
-            request: None,
+            region: region.id,
             steps: None,
+            listed: Vec::new(),
             side: None,
-            position: 0,
+            is_unfolded: false,
             focus,
             crash: None,
-            refresh_ms: None,
+            deadline_ms: context.real_ms + MAX_WAIT_MS,
+            retry_ms: None,
         });
-        vec![
-            Intent::Effect(open.request(session)),
-            Intent::Msg(SidePanelMsg::Open(Tab::Steps).into()),
-        ]
-    }
-
-    /// Closes the tab, and returns to the present unless a recording is shown.
-    fn close(&mut self, session: &Session) -> Vec<Intent> {
-        let leaves_past = self.open.take().is_some() && !session.shows_recording();
-        leaves_past.then_some(Intent::GoLive).into_iter().collect()
-    }
-
-    /// Shows the step that a lesson's text is about, or closes the tab for `None`.
-    pub(crate) fn follow_lesson(
-        &mut self,
-        session: &mut Session,
-        focus: Option<Inside>,
-    ) -> Vec<Intent> {
-        // The lesson decides when the cluster runs.
-        if let Some(past) = &mut session.past {
-            past.resumes = false;
-        }
-        match focus {
-            Some(focus) => self.open(session, Subject::LatestAction, Some(focus)),
-            None => self.close(session),
-        }
-    }
-
-    /// Requests the steps again while the live run is adding to them.
-    pub(crate) fn refresh(&mut self, session: &mut Session, real_ms: f64) -> Option<Effect> {
-        let open = self.open.as_mut().filter(|open| open.request.is_none())?;
-        open.refresh_ms.filter(|due| *due <= real_ms && session.is_running())?;
-        open.refresh_ms = Some(real_ms + REFRESH_INTERVAL_MS);
-        Some(open.request(session))
-    }
-
-    /// Forgets the requests that a terminated replay worker will not answer.
-    pub(crate) fn drop_pending_requests(&mut self) {
-        self.open.take_if(|open| open.steps.is_none());
-        if let Some(open) = &mut self.open {
-            open.request = None;
-            open.refresh_ms = None;
-            open.crash.take_if(|crash| matches!(crash, Crash::Pending(_)));
-        }
-    }
-
-    pub(crate) fn on_result(
-        &mut self,
-        session: &mut Session,
-        id: RequestId,
-        result: Result<ReplayResult, ReplayError>,
-    ) -> Vec<Intent> {
-        let is_awaited = |open: &&mut OpenSubject| {
-            open.request == Some(id) || open.crash == Some(Crash::Pending(id))
-        };
-        let Some(open) = self.open.as_mut().filter(is_awaited) else {
-            return Vec::new();
-        };
-        match result {
-            Ok(ReplayResult { steps: Some(steps), .. }) => return open.on_steps(session, *steps),
-            Ok(result) => open.crash = result.branch.map(|branch| Crash::Done(Rc::from(branch))),
-            Err(error) => {
-                self.drop_pending_requests();
-                session.notify(PageNotice::NoMoment(error));
-            }
-        }
-        Vec::new()
+        open.request(context.session, requests);
+        requests.push(WhyMsg::Close);
+        requests.push(SidePanelMsg::Open(Tab::Steps));
     }
 }
 
 impl OpenSubject {
-    fn request(&mut self, session: &mut Session) -> Effect {
-        let id = session.new_request(Purpose::Steps);
-        self.request = Some(id);
-        let subject = self.subject.clone();
-        let job =
-            ReplayJob::Steps { subject, region: self.region, is_live: session.past.is_none() };
-        Effect::send(ToConductor::Replay { id, job })
+    fn request(&self, session: &Session, requests: &mut Requests) {
+        let job = ReplayJob::Steps {
+            subject: self.subject.clone(),
+            region: self.region,
+            is_live: session.is_present(),
+        };
+        requests.push(Request::Job(Purpose::Steps, job));
     }
 
-    fn on_steps(&mut self, session: &mut Session, steps: Steps) -> Vec<Intent> {
-        self.request = None;
+    fn on_steps(&mut self, steps: Steps, context: &Context, requests: &mut Requests) {
         self.subject = steps.subject.clone();
-        let is_first_result = self.steps.is_none();
-        let is_growing = !steps.is_complete && session.past.is_none() && session.is_running();
-        if self.side.is_none() && self.steps.as_deref().and_then(main_store).is_none() {
-            self.side = main_store(&steps);
+        let is_growing =
+            !steps.is_complete && context.session.is_present() && context.session.is_running();
+        if is_growing && self.focus.is_none() && context.real_ms < self.deadline_ms {
+            self.retry_ms = Some(context.real_ms + RETRY_INTERVAL_MS);
+            return;
         }
-        let focus = self.focus.as_ref().and_then(|focus| focus.find(&steps.steps));
+        let focus = self.focus.take();
+        let first = focus.as_ref().and_then(|focus| focus.find(&steps.steps));
+        self.side = focus.as_ref().and_then(|focus| focus.store).or_else(|| main_store(&steps));
+        // A lesson may be about a step that is usually folded.
+        self.is_unfolded = first.is_some_and(|first| {
+            !listed_steps(&steps, self.side, false)
+                .iter()
+                .any(|step| step.position == first && step.folded == 0)
+        });
         self.steps = Some(Rc::new(steps));
-
-        if let Some((nth, inside)) = focus.zip(self.focus.take()) {
-            self.side = inside.store.or(self.side);
-            let mut intents = self.go(Some(nth));
-            if inside.crash {
-                intents.extend(self.crash(session));
-            }
-            intents
-        } else if is_growing {
-            self.refresh_ms.get_or_insert(0.0);
-            Vec::new()
-        } else {
-            // Stop at the current step once the operation that the user is watching has finished.
-            let was_following = self.refresh_ms.take().is_some();
-            self.go(Some(self.position).filter(|_| is_first_result || was_following))
+        self.show(|position, _| Some(position) >= first, requests);
+        if focus.is_some_and(|focus| focus.crash) {
+            requests.push(StepsMsg::CrashHere);
         }
     }
 
-    fn go(&mut self, nth: Option<usize>) -> Vec<Intent> {
-        let (Some(nth), Some(steps)) = (nth, &self.steps) else {
-            return Vec::new();
+    /// Gives the player the listed steps, starting at the first one that `is_start` accepts.
+    fn show(&mut self, is_start: impl Fn(usize, &Step) -> bool, requests: &mut Requests) {
+        let Some(steps) = &self.steps else {
+            return;
         };
-        let Some(step) = steps.steps.get(nth) else {
-            return Vec::new();
-        };
-        self.position = nth;
-        self.crash = None;
-        self.refresh_ms = None;
-
-        let seek = Intent::SeekInRegion(Goal::Step(step.moment), steps.region);
-        step.store.map(Intent::Select).into_iter().chain([seek]).collect()
+        self.listed = listed_steps(steps, self.side, self.is_unfolded);
+        let stages = self.listed.iter().map(|listed| {
+            let text = StageText::Step { title: listed.title.clone(), note: listed.note.clone() };
+            Stage::of_step(&steps.steps[listed.position], steps.region, text)
+        });
+        let start = self
+            .listed
+            .iter()
+            .position(|listed| is_start(listed.position, &steps.steps[listed.position]));
+        requests.push(Request::ShowSteps(stages.collect(), start.unwrap_or(0)));
     }
 
-    fn crash(&mut self, session: &mut Session) -> Option<Intent> {
-        let steps = self.steps.as_ref()?;
-        let point = steps.crash_point(self.position)?;
-        let id = session.new_request(Purpose::Steps);
-        self.crash = Some(Crash::Pending(id));
-        let job =
-            ReplayJob::CrashAt { point, subject: steps.subject.clone(), region: steps.region };
-        Some(Intent::Effect(Effect::send(ToConductor::Replay { id, job })))
+    fn crash(&mut self, session: &Session, requests: &mut Requests) {
+        let (Some(steps), Some(position)) = (&self.steps, self.position(session)) else {
+            return;
+        };
+        if let Some(point) = steps.crash_point(position) {
+            self.crash = Some(Crash { position, branch: None });
+            let job =
+                ReplayJob::CrashAt { point, subject: steps.subject.clone(), region: steps.region };
+            requests.push(Request::StopPlaying);
+            requests.push(Request::Job(Purpose::Crash, job));
+        }
+    }
+
+    fn watch_branch(&self, requests: &mut Requests) {
+        let (Some(steps), Some(Crash { branch: Some(branch), .. })) = (&self.steps, &self.crash)
+        else {
+            return;
+        };
+        let stages = branch.steps.iter().chain(&branch.ending).map(|step| {
+            let text = StageText::Step { title: title(step), note: describe_step(step).note };
+            Stage::of_step(step, steps.region, text)
+        });
+        let run = OtherRun::Recording(branch.recording.clone());
+        requests.push(Request::Open(run, Source::Crash(stages.collect())));
     }
 }
 

@@ -7,15 +7,13 @@ use frames::{
 };
 use types::id::StoreId;
 
-use super::{
-    Counterpart, Crash, CrashView, OpenSubject, StepDetails, list::listed_steps,
-    text::describe_step,
-};
+use super::{Counterpart, CrashView, OpenSubject, StepDetails, text::describe_step};
 use crate::{
-    Model,
+    Page,
     features::{
         glossary::{describe_entry, explain_entry},
         lessons::shows_lesson,
+        steps::ListedStep,
     },
     text::{Arg, Locale, Message, format::truncate, variants},
 };
@@ -28,84 +26,66 @@ pub struct StepsView {
     /// The stores that take steps.
     pub sides: Vec<StoreId>,
     pub side: Option<StoreId>,
-    pub items: Vec<StepItem>,
-    /// The index of the current step among all steps.
-    pub position: usize,
+    pub items: Vec<ListedStep>,
+    /// The index of the current step in `items`, or `None` after the user has sought elsewhere.
+    pub current: Option<usize>,
     pub details: StepDetails,
     pub counterpart: Option<Counterpart>,
     /// `None` if the step's store cannot be crashed.
     pub crash: Option<CrashView>,
-    /// `None` in a lesson, which has its own *Back* and *Next*.
-    pub navigation: Option<Navigation>,
+    /// Whether there are stages of a recording to return to.
+    pub can_close: bool,
     /// Remarks on the operation as a whole.
     pub remarks: Vec<String>,
     /// Whether the live cluster is paused before the operation's last step.
     pub can_run_further: bool,
 }
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Navigation {
-    pub can_go_back: bool,
-    pub can_go_on: bool,
-}
-
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct StepItem {
-    /// The index among all steps.
-    pub position: usize,
-    /// See [`StepKind::name`].
-    pub name: String,
-    pub title: Message,
-}
-
 impl StepsView {
     /// Returns `None` until the steps have arrived.
-    #[must_use]
-    pub fn new(model: &Model, locale: &Locale) -> Option<Self> {
-        let open = model.steps.open.as_ref()?;
+    pub fn new(page: &Page, locale: &Locale) -> Option<Self> {
+        let session = &page.session;
+        let open = page.steps.open.as_ref()?;
         let steps = open.steps.as_deref()?;
-        let step = open.current()?;
+        let current = open.current(session);
+        let position = open.position(session);
+        let is_folded = current.is_some_and(|index| open.listed[index].folded > 0);
+        let step = position.filter(|_| !is_folded).map(|position| &steps.steps[position]);
         let mut sides: Vec<StoreId> = steps.steps.iter().filter_map(|step| step.store).collect();
         sides.sort();
         sides.dedup();
-        let items = listed_steps(steps, open.side, true)
-            .into_iter()
-            .map(|step| StepItem { position: step.position, name: step.name, title: step.title })
-            .collect();
-        let is_live = !model.session.shows_recording() && !shows_lesson(model);
-        let is_following = open.refresh_ms.is_some() && model.session.is_running();
+        let is_last = current.is_some_and(|index| index + 1 == open.listed.len());
         Some(Self {
             heading: heading(&steps.subject),
             sides,
             side: open.side,
-            items,
-            position: open.position,
-            details: describe_step(step),
-            counterpart: Counterpart::of(step, steps, model.cluster().settings().preset),
-            crash: crash_view(model, open, steps),
-            navigation: (!shows_lesson(model)).then(|| Navigation {
-                can_go_back: open.previous().is_some(),
-                can_go_on: open.next().is_some(),
-            }),
-            remarks: remarks(model, locale, open, steps),
-            can_run_further: !steps.is_complete && is_live && !is_following,
+            items: open.listed.clone(),
+            current,
+            details: step.map(describe_step).unwrap_or_default(),
+            counterpart: step
+                .and_then(|step| Counterpart::of(step, steps, page.cluster().settings().preset)),
+            crash: step.and(position).and_then(|position| crash_view(page, open, position)),
+            can_close: session.shows_recording(),
+            remarks: remarks(page, locale, steps, is_last),
+            can_run_further: !steps.is_complete
+                && !session.shows_recording()
+                && !shows_lesson(page),
         })
     }
 }
 
-fn crash_view(model: &Model, open: &OpenSubject, steps: &Steps) -> Option<CrashView> {
-    // The branch could give away the solution of an exercise that forbids crashes.
-    if !model.session.setup.options.allows(Permission::Crash) {
+fn crash_view(page: &Page, open: &OpenSubject, position: usize) -> Option<CrashView> {
+    let setup = &page.session.setup;
+    // The branch could give away the solution of a challenge that forbids crashes.
+    if !setup.options.allows(Permission::Crash) {
         return None;
     }
-    let branch = match &open.crash {
-        Some(Crash::Done(branch)) => Some(&**branch),
-        _ => None,
-    };
+    let crash = open.crash.as_ref().filter(|crash| crash.position == position);
+    let branch = crash.and_then(|crash| crash.branch.as_deref());
     Some(CrashView {
-        is_pending: matches!(open.crash, Some(Crash::Pending(_))),
-        can_watch: !model.session.setup.embed && !shows_lesson(model),
-        ..CrashView::new(steps, open.position, branch)?
+        is_pending: crash.is_some() && branch.is_none(),
+        can_watch: !setup.embed && !shows_lesson(page),
+        ..CrashView::new(open.steps.as_deref()?, position, branch)?
     })
 }
 
@@ -122,17 +102,17 @@ fn heading(subject: &Subject) -> Arg {
     }
 }
 
-fn remarks(model: &Model, locale: &Locale, open: &OpenSubject, steps: &Steps) -> Vec<String> {
+fn remarks(page: &Page, locale: &Locale, steps: &Steps, is_last: bool) -> Vec<String> {
     let mut remarks = Vec::new();
     if steps.omitted > 0 {
         remarks.push(locale.tr("steps-omitted", [("count", steps.omitted.into())]));
     }
-    let cluster = model.cluster();
+    let cluster = page.cluster();
     let mut stores = cluster.frame.iter().flat_map(|frame| &frame.stores);
     if stores.any(|store| cluster.injected_bug(store).is_some()) {
         remarks.push(locale.t("steps-injected-bug"));
     }
-    if is_lost_in_recovery(model, steps) {
+    if is_lost_in_recovery(page, steps) {
         remarks.push(locale.t("why-lost"));
     }
     if !steps.is_complete {
@@ -143,17 +123,17 @@ fn remarks(model: &Model, locale: &Locale, open: &OpenSubject, steps: &Steps) ->
         StepKind::Proposed { at, .. } => Some((step.store?, at)),
         _ => None,
     });
-    if let Some((store, at)) = proposal.filter(|_| !steps.is_complete && open.next().is_none())
-        && let Some(entry) = explain_entry(model.cluster(), store, at.index)
+    if let Some((store, at)) = proposal.filter(|_| !steps.is_complete && is_last)
+        && let Some(entry) = explain_entry(page.cluster(), store, at.index)
         && entry.entry.term == at.term
     {
-        remarks.push(describe_entry(model, locale, &entry));
+        remarks.push(describe_entry(page, locale, &entry));
     }
     remarks
 }
 
-fn is_lost_in_recovery(model: &Model, steps: &Steps) -> bool {
-    let Some(frame) = model.session.live_frame() else {
+fn is_lost_in_recovery(page: &Page, steps: &Steps) -> bool {
+    let Some(frame) = page.session.newest_frame() else {
         return false;
     };
     frame.operations.iter().any(|operation| {

@@ -1,17 +1,29 @@
 //! The user's view of the space-time diagram: its zoom, scroll position and filter.
 
 use protocol::Goal;
+use types::time::VirtualTime;
 
 use super::{
     Diagram, DiagramSource,
     message_filter::MessageFilter,
     viewport::{Viewport, ViewportChange},
 };
-use crate::{Model, model::intent::Intent, session::Session};
+use crate::{
+    Page,
+    features::{
+        playback::PlayerMsg,
+        request::{Context, Requests},
+        timeline::viewport::TYPICAL_WIDTH,
+    },
+    run::Session,
+};
 
 /// The fixed speed whose scale the diagram uses while the speed is automatic, in thousandths of
 /// real time. The actual speed changes several times per second.
 const AUTO_SCALE_SPEED: u32 = 250;
+
+/// Runs that are shorter than this many microseconds need more than the usual zoom.
+const ZOOM_THRESHOLD_US: u64 = 600_000;
 
 #[derive(Debug, Clone, Copy, Default, PartialEq)]
 pub struct TimelineView {
@@ -24,53 +36,89 @@ pub struct TimelineView {
 pub enum TimelineMsg {
     Viewport(ViewportChange),
     Filter(Option<MessageFilter>),
+    /// The page has left the present, so the diagram stops scrolling.
+    Pin,
+    /// Scrolls to the displayed time.
+    Follow,
+    /// Fits the recording that has just opened.
+    FitRun,
+    /// Fits the period since the current leader was elected. Lessons run so slowly that the default
+    /// scale would show only the last few heartbeats.
+    FitTerm,
+    Reset,
 }
 
 impl TimelineView {
-    pub(crate) fn update(&mut self, msg: TimelineMsg, session: &Session) -> Vec<Intent> {
+    pub(crate) fn update(&mut self, msg: TimelineMsg, context: &Context, requests: &mut Requests) {
+        let session = context.session;
+        let now = session.frame().map(|frame| frame.now).unwrap_or_default();
+        let end = session.newest_frame().map_or(now, |frame| frame.now);
         match msg {
             TimelineMsg::Viewport(ViewportChange::Live) if session.shows_recording() => {
-                if let Some(end) = session.live_frame().map(|frame| frame.now) {
-                    self.viewport.set_right_edge(end);
-                    return vec![Intent::Seek(Goal::Time(end))];
-                }
+                self.viewport.set_right_edge(end);
+                requests.push(PlayerMsg::GoTo(Goal::Time(end)));
             }
-            TimelineMsg::Viewport(ViewportChange::Live) if session.past.is_some() => {
-                return vec![Intent::GoLive];
+            TimelineMsg::Viewport(ViewportChange::Live) if !session.is_present() => {
+                requests.push(PlayerMsg::GoLive)
             }
-            TimelineMsg::Viewport(change) => {
-                if let Some(now) = session.live_frame().map(|frame| frame.now) {
-                    let speed = scale_speed(session);
-                    self.viewport.apply(change, now, speed);
-                }
-            }
+            TimelineMsg::Viewport(change) => self.viewport.apply(change, end, scale_speed(session)),
             TimelineMsg::Filter(filter) => self.filter = filter,
+            TimelineMsg::Pin => self.viewport.pin_right_edge(end),
+            TimelineMsg::Follow => {
+                self.viewport.scroll_into_view(now, end, scale_speed(session), TYPICAL_WIDTH)
+            }
+            TimelineMsg::FitRun => self.fit_run(session, end),
+            TimelineMsg::FitTerm => {
+                if let (Some(frame), Some(leader)) = (session.frame(), session.cluster().leader())
+                    && let Some(begin) =
+                        session.history().timeline.last_elected_at(frame.region.id, leader.id)
+                {
+                    let length = now.since(begin);
+                    self.viewport.fit(length + length / 4, TYPICAL_WIDTH);
+                }
+            }
+            TimelineMsg::Reset => self.viewport = Viewport::default(),
         }
-        Vec::new()
+    }
+
+    fn fit_run(&mut self, session: &Session, end: VirtualTime) {
+        let Some(recording) = session.recording() else {
+            return;
+        };
+        let (edge, length) = match session.trace() {
+            Some(trace) => (trace.span().end.min(end), trace.length_us()),
+            None => (end, end.since(recording.begin)),
+        };
+        self.viewport.set_right_edge(edge);
+        if length < ZOOM_THRESHOLD_US {
+            self.viewport.zoom_in_to_fit(length, TYPICAL_WIDTH);
+        } else {
+            self.viewport.fit(length, TYPICAL_WIDTH);
+        }
     }
 }
 
 /// The speed that determines the diagram's default scale.
 pub(crate) fn scale_speed(session: &Session) -> u32 {
-    let has_workload = session.frame.as_ref().is_some_and(|frame| frame.load.running.is_some());
+    let has_workload = session.frame().is_some_and(|frame| frame.load.running.is_some());
     if session.is_auto_speed() && !has_workload { AUTO_SCALE_SPEED } else { session.speed() }
 }
 
 impl Diagram {
     /// Returns `None` until the first frame arrives.
     #[must_use]
-    pub fn of_displayed_run(model: &Model) -> Option<Self> {
+    pub fn of_displayed_run(page: &Page) -> Option<Self> {
         Some(Self::new(&DiagramSource {
-            frame: model.session.frame.as_deref()?,
-            history: &model.session.history,
-            viewport: model.timeline.viewport,
-            speed: scale_speed(&model.session),
-            end: model.session.past.as_ref().map(|past| past.live.now),
-            filter: model.timeline.filter,
-            key_moments: model.session.external.as_ref().map_or(&[], |run| &run.moments),
-            hides_bug: model.bugs.is_guessing(&model.session),
-            has_servers: model.session.external.is_some(),
-            is_overloaded: model.session.slowdown().is_some(),
+            frame: page.session.frame()?,
+            history: page.session.history(),
+            viewport: page.timeline.viewport,
+            speed: scale_speed(&page.session),
+            end: page.session.player().and(page.session.newest_frame()).map(|newest| newest.now),
+            filter: page.timeline.filter,
+            key_moments: page.session.trace().map_or(&[], |run| &run.moments),
+            hides_bug: page.bugs.is_guessing(&page.session),
+            has_servers: page.session.trace().is_some(),
+            is_overloaded: page.session.slowdown().is_some(),
         }))
     }
 }

@@ -11,7 +11,7 @@ use types::{
 
 use super::Why;
 use crate::{
-    Model,
+    Page,
     cluster::is_alive,
     features::{
         glossary::{describe_entry, explain_entry, is_replacement_committed},
@@ -52,12 +52,12 @@ pub struct Reason {
 impl WhyView {
     /// Returns `None` if no question is open.
     #[must_use]
-    pub fn new(model: &Model, locale: &Locale) -> Option<Self> {
-        let why = model.why.query.as_ref()?;
-        let frame = model.session.frame.as_deref()?;
+    pub fn new(page: &Page, locale: &Locale) -> Option<Self> {
+        let why = page.why.query.as_ref()?;
+        let frame = page.session.frame()?;
         let answer = why.reasons.as_ref().map(|items| Answer {
-            reasons: items.iter().map(|item| Reason::new(model, frame, locale, item)).collect(),
-            conclusion: conclusion(model, locale, why, items),
+            reasons: items.iter().map(|item| Reason::new(page, frame, locale, item)).collect(),
+            conclusion: conclusion(page, locale, why, items),
         });
         Some(Self {
             question: locale.translate(&question(frame, why)),
@@ -69,10 +69,10 @@ impl WhyView {
 }
 
 impl Reason {
-    fn new(model: &Model, frame: &Frame, locale: &Locale, item: &TimelineItem) -> Self {
+    fn new(page: &Page, frame: &Frame, locale: &Locale, item: &TimelineItem) -> Self {
         match item {
             TimelineItem::Fact(fact) => {
-                let event = facts::describe(fact, frame, &model.session.history.feed.peers);
+                let event = facts::describe(fact, frame, &page.session.history().feed.peers);
                 let parts = [Some(event), compared_logs(&fact.fact.body)];
                 Self {
                     actor: fact.store.to_string(),
@@ -82,7 +82,7 @@ impl Reason {
                 }
             }
             TimelineItem::Act { at, action, .. } => {
-                let is_scripted = model.session.shows_recording() || shows_lesson(model);
+                let is_scripted = page.session.shows_recording() || shows_lesson(page);
                 Self {
                     actor: locale.t(if is_scripted { "feed-someone" } else { "feed-you" }),
                     text: locale.translate(&variants::describe_action(action)),
@@ -152,8 +152,8 @@ fn question_about_store(topic: WhyTopic, store: &StoreFrame) -> &'static str {
     }
 }
 
-fn conclusion(model: &Model, locale: &Locale, why: &Why, items: &[TimelineItem]) -> Option<String> {
-    let frame = model.session.frame.as_deref()?;
+fn conclusion(page: &Page, locale: &Locale, why: &Why, items: &[TimelineItem]) -> Option<String> {
+    let frame = page.session.frame()?;
     let (store, index) = match why.topic {
         WhyTopic::Role(_) => return Some(locale.t(role_note(frame, why.store.as_ref()?)?)),
         WhyTopic::Entry(store, index) => (store, index),
@@ -162,7 +162,7 @@ fn conclusion(model: &Model, locale: &Locale, why: &Why, items: &[TimelineItem])
             let Some((store, at)) = items.iter().rev().find_map(proposal) else {
                 return Some(locale.t(missing_entry_note(frame, id)));
             };
-            match is_replacement_committed(model.cluster(), store, at) {
+            match is_replacement_committed(page.cluster(), store, at) {
                 Some(true) => return Some(locale.t("why-replaced")),
                 Some(false) => return Some(locale.t("why-overwritten")),
                 None => (store, at.index),
@@ -170,7 +170,7 @@ fn conclusion(model: &Model, locale: &Locale, why: &Why, items: &[TimelineItem])
         }
         _ => return None,
     };
-    Some(describe_entry(model, locale, &explain_entry(model.cluster(), store, index)?))
+    Some(describe_entry(page, locale, &explain_entry(page.cluster(), store, index)?))
 }
 
 fn role_note(frame: &Frame, store: &StoreFrame) -> Option<&'static str> {

@@ -3,22 +3,25 @@
 mod answer;
 
 use frames::{StoreFrame, TimelineItem, WhyTopic, steps::Subject};
-use protocol::{ReplayError, ReplayJob, RequestId, ToConductor};
+use protocol::{ReplayError, ReplayJob};
 
 use crate::{
-    Effect,
-    features::stage::Stage,
-    session::{Session, notices::PageNotice, requests::Purpose},
+    features::request::{Context, Request, Requests},
+    run::{Capability, Session, notices::PageNotice, queries::Purpose},
 };
 
 pub use self::answer::{Answer, Reason, WhyView};
 
-#[derive(Debug, Clone, Copy, PartialEq)]
+#[derive(Debug, Clone, PartialEq)]
 pub enum WhyMsg {
     /// Explains why the selected store has its role.
     AskAboutSelected,
     /// Sends a *Why?* query about this topic.
     Ask(WhyTopic),
+    /// The replay worker has found the causes.
+    Answered(Result<Vec<TimelineItem>, ReplayError>),
+    /// The replay worker will not answer.
+    JobsCanceled,
     Close,
 }
 
@@ -37,31 +40,37 @@ pub struct Why {
     pub(crate) subject: Option<Subject>,
     /// The causes, oldest first, or `None` until the replay worker responds.
     pub reasons: Option<Vec<TimelineItem>>,
-    pub(crate) request_id: RequestId,
 }
 
 impl WhyDialog {
-    pub(crate) fn update(
-        &mut self,
-        msg: WhyMsg,
-        session: &mut Session,
-        stage: &Stage,
-    ) -> Vec<Effect> {
-        match (msg, stage.selected) {
-            (WhyMsg::Ask(topic), _) => return self.ask(session, topic),
-            (WhyMsg::AskAboutSelected, Some(store)) => {
-                return self.ask(session, WhyTopic::Role(store));
+    pub(crate) fn update(&mut self, msg: WhyMsg, context: &Context, requests: &mut Requests) {
+        match msg {
+            WhyMsg::Ask(topic) => self.ask(topic, context.session, requests),
+            WhyMsg::AskAboutSelected => {
+                if let Some(store) = context.session.selected() {
+                    self.ask(WhyTopic::Role(store), context.session, requests);
+                }
             }
-            (WhyMsg::AskAboutSelected, None) => {}
-            (WhyMsg::Close, _) => self.query = None,
+            WhyMsg::Answered(Ok(reasons)) => {
+                if let Some(why) = &mut self.query {
+                    why.reasons = Some(reasons);
+                }
+            }
+            WhyMsg::Answered(Err(error)) => {
+                self.query = None;
+                requests.push(Request::Notify(PageNotice::NoMoment(error)));
+            }
+            WhyMsg::JobsCanceled => drop(self.query.take_if(|why| why.reasons.is_none())),
+            WhyMsg::Close => {
+                self.query = None;
+                requests.push(Request::Discard(Purpose::Why));
+            }
         }
-        Vec::new()
     }
 
-    /// Sends a *Why?* query.
-    fn ask(&mut self, session: &mut Session, topic: WhyTopic) -> Vec<Effect> {
-        let Some(region) = session.frame.as_ref().map(|frame| frame.region.id) else {
-            return Vec::new();
+    fn ask(&mut self, topic: WhyTopic, session: &Session, requests: &mut Requests) {
+        let Some(frame) = session.frame().filter(|_| session.can(Capability::Internals)) else {
+            return;
         };
         let store = match topic {
             WhyTopic::Role(store)
@@ -71,30 +80,14 @@ impl WhyDialog {
             | WhyTopic::Cut(store) => session.cluster().store(store).cloned(),
             WhyTopic::Operation(_) | WhyTopic::NoLeader => None,
         };
-        session.overlay = None;
-        let id = session.new_request(Purpose::Why);
-        let subject = session.frame.as_ref().and_then(|frame| topic.subject(frame));
-        self.query =
-            Some(Why { topic, store: store.map(Box::new), subject, reasons: None, request_id: id });
-        let job = ReplayJob::Why { topic, region, is_live: session.past.is_none() };
-        vec![Effect::send(ToConductor::Replay { id, job })]
-    }
-
-    pub(crate) fn on_result(
-        &mut self,
-        session: &mut Session,
-        id: RequestId,
-        result: Result<Vec<TimelineItem>, ReplayError>,
-    ) {
-        let Some(why) = self.query.as_mut().filter(|why| why.request_id == id) else {
-            return;
-        };
-        match result {
-            Ok(reasons) => why.reasons = Some(reasons),
-            Err(error) => {
-                self.query = None;
-                session.notify(PageNotice::NoMoment(error));
-            }
-        }
+        self.query = Some(Why {
+            topic,
+            store: store.map(Box::new),
+            subject: topic.subject(frame),
+            reasons: None,
+        });
+        let job = ReplayJob::Why { topic, region: frame.region.id, is_live: session.is_present() };
+        requests.close_overlay();
+        requests.push(Request::Job(Purpose::Why, job));
     }
 }

@@ -1,6 +1,6 @@
 //! The view state (layout, selection and shown moment) that is restored after a page reload.
 
-pub(crate) mod update;
+mod update;
 
 use std::collections::BTreeSet;
 
@@ -13,13 +13,10 @@ use types::{
     time::VirtualTime,
 };
 
-use crate::features::map::StageMode;
-
-pub use self::update::restore_view_state;
 use crate::{
     Model,
-    features::{guide, inspector::Section, side_panel::SidePanel},
-    session::{Session, speed::Speed},
+    features::{guide, inspector::Section, map::StageMode, side_panel::SidePanel},
+    run::speed::Speed,
 };
 
 /// The view state to restore after a reload. It is read from browser storage, so it is untrusted.
@@ -38,7 +35,7 @@ pub struct ViewState {
     pub(crate) now: VirtualTime,
     /// The displayed point in time, or `None` if the user was watching the running cluster.
     pub(crate) moment: Option<ShownMoment>,
-    pub(crate) exercise: Option<ExerciseRun>,
+    pub(crate) challenge: Option<ChallengeRun>,
 }
 
 /// The panels and tabs that are open.
@@ -46,7 +43,6 @@ pub struct ViewState {
 pub(crate) struct Layout {
     pub(crate) side_panel: SidePanel,
     pub(crate) sections: BTreeSet<Section>,
-    pub(crate) details: bool,
     pub(crate) stage: Option<StageMode>,
 }
 
@@ -68,39 +64,39 @@ pub(crate) struct ShownRecording {
     /// The hash of the run at its last frame, which identifies the recording.
     pub(crate) run_hash: u64,
     /// The playback speed that the user chose.
-    pub(crate) speed: Option<Speed>,
+    pub(crate) speed: Speed,
 }
 
-/// The saved run of an exercise. An exercise's disks are not persisted, so the page replays this
+/// The saved run of a challenge. a challenge's disks are not persisted, so the page replays this
 /// recording after a reload.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct ExerciseRun {
+pub(crate) struct ChallengeRun {
     pub(crate) recording: Vec<u8>,
     /// The outcome at the end of the recording: `Some(true)` if the goal was reached, `Some(false)`
     /// if it was missed, or `None` if undecided.
     pub(crate) is_reached: Option<bool>,
 }
 
-/// Tracks restoring the view state after a reload, and saving an exercise for the next reload.
+/// Tracks restoring the view state after a reload, and saving a challenge for the next reload.
 #[derive(Debug, Clone, PartialEq, Default)]
-pub struct Reload {
+pub(super) struct Reload {
     /// The view state to restore as soon as the cluster is ready.
     pub(crate) pending: Option<ViewState>,
     /// The moment to show as soon as its recording is open.
     pub(crate) moment: Option<ShownMoment>,
-    /// The newest saved run of the exercise.
-    pub(crate) exercise: Option<ExerciseRun>,
-    /// Whether the conductor's worker begins by replaying `exercise`.
-    pub(crate) replays_exercise: bool,
+    /// The newest saved run of the challenge.
+    pub(crate) challenge: Option<ChallengeRun>,
+    /// Whether the conductor's worker begins by replaying `challenge`.
+    pub(crate) replays_challenge: bool,
     /// Whether a cluster that was branched from a past state has finished replaying its history.
     pub(crate) is_replayed: bool,
-    /// The last request for the exercise's recording, or `None` if the user has acted since.
+    /// The last request for the challenge's recording, or `None` if the user has acted since.
     pub(crate) request: Option<SaveRequest>,
-    /// The outcome of the exercise when `request` was sent. See [`ExerciseRun::is_reached`].
+    /// The outcome of the challenge when `request` was sent. See [`ChallengeRun::is_reached`].
     pub(crate) is_reached: Option<bool>,
 }
 
-/// The state of an exercise when the page requested its recording.
+/// The state of a challenge when the page requested its recording.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub(crate) struct SaveRequest {
     pub(crate) moment: (EventId, VirtualTime),
@@ -113,10 +109,9 @@ impl Reload {
         self.pending.as_ref().is_some_and(|saved| saved.is_paused)
     }
 
-    /// The role with which the conductor's worker is started. See `Setup::worker_role`.
-    #[must_use]
-    pub fn worker_role(&self, session: &Session) -> &'static str {
-        if self.replays_exercise { "continued" } else { session.setup.worker_role() }
+    /// Makes the saved run of a challenge outdated.
+    pub(super) const fn on_action(&mut self) {
+        self.request = None;
     }
 }
 
@@ -134,49 +129,45 @@ impl ViewState {
     }
 }
 
-/// The view state to restore after a reload. Returns `None` for embeds, which always start as
-/// configured.
-#[must_use]
-pub fn view_state(model: &Model) -> Option<ViewState> {
-    if model.session.setup.embed || model.reload.pending.is_some() {
-        return model.reload.pending.clone();
+impl Model {
+    /// The view state to restore after a reload. Returns `None` for embeds, which always start as
+    /// configured.
+    pub fn view_state(&self) -> Option<ViewState> {
+        let session = &self.session;
+        if session.setup.embed || self.reload.pending.is_some() {
+            return self.reload.pending.clone();
+        }
+        let frame = session.frame()?;
+        let live = session.live.newest.as_ref()?;
+        let recording = match (session.player(), session.newest_frame()) {
+            (Some(player), Some(newest)) if session.shows_recording() => Some(ShownRecording {
+                scenario: session.built_in_scenario().map(str::to_owned),
+                run_hash: newest.run_hash,
+                speed: player.speed,
+            }),
+            _ => None,
+        };
+        // The past is restored, so the cluster must not run away from it.
+        let is_rewound = !session.is_present() && recording.is_none();
+        let is_paused = is_rewound || !session.resumes_at_home();
+        let has_moment = is_paused || recording.is_some();
+        let moment =
+            ShownMoment { event: frame.event, now: frame.now, region: frame.region.id, recording };
+        Some(ViewState {
+            layout: Layout {
+                side_panel: self.side_panel,
+                sections: self.inspector.sections.clone(),
+                stage: self.stage.mode,
+            },
+            selected: session.selected(),
+            is_presenting: self.presenter.on,
+            guide: self.guide.done.clone(),
+            is_paused,
+            speed: Speed::of(&live.pace),
+            region: live.region.id,
+            now: live.now,
+            moment: has_moment.then_some(moment),
+            challenge: self.reload.challenge.clone(),
+        })
     }
-    let frame = model.session.frame.as_ref()?;
-    let recording = model.session.past.as_ref().filter(|past| past.is_recording());
-    let live = match recording.and_then(|past| past.stashed.as_ref()) {
-        Some(stashed) => stashed.frame.as_ref()?,
-        None => model.session.live_frame()?,
-    };
-    let is_running = match recording {
-        Some(past) => past.resumes,
-        None => model.session.past.is_none() && live.pace.running,
-    };
-    let is_paused = !is_running && !model.lab.resumes_cluster;
-    let moment = ShownMoment {
-        event: frame.event,
-        now: frame.now,
-        region: frame.region.id,
-        recording: recording.map(|past| ShownRecording {
-            scenario: model.session.scenario.built_in.map(str::to_owned),
-            run_hash: past.live.run_hash,
-            speed: past.speed,
-        }),
-    };
-    Some(ViewState {
-        layout: Layout {
-            side_panel: model.side_panel,
-            sections: model.inspector.sections.clone(),
-            details: model.appearance.details,
-            stage: model.stage.mode,
-        },
-        selected: model.stage.selected,
-        is_presenting: model.presenter.on,
-        guide: model.guide.done.clone(),
-        is_paused,
-        speed: Speed::of(&live.pace),
-        region: live.region.id,
-        now: live.now,
-        moment: (is_paused || recording.is_some()).then_some(moment),
-        exercise: model.reload.exercise.clone(),
-    })
 }

@@ -19,7 +19,7 @@ use crate::{
 pub fn Comparison() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
-    let view = use_selector(|model| model.bugs.comparison.as_deref().map(ComparisonView::new));
+    let view = use_selector(|page| page.bugs.comparison.as_deref().map(ComparisonView::new));
     let Some(view) = &*view else {
         return Html::default();
     };

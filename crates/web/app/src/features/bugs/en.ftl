@@ -11,7 +11,7 @@ bugs-merge = Region merge
 
 guess-title = Quiz: which bug does this run have?
 guess-more = One of these bugs was injected into a simulated cluster.
-guess-wrong = Incorrect. That bug’s symptom: { $effect }
+guess-wrong = Incorrect. With that bug, you would see this: { $effect }
 guess-right = Correct.
 guess-back = Back to the causes
 
@@ -184,27 +184,6 @@ bug-unlimited-log-compacted = “no limit” treated as a limit
     .symptom = A snapshot is taken after every command.
 bug-split-at-start-key = split at the start of a region
     .symptom = A split leaves an empty region.
-
-step-crash = Crash { $store }
-step-restart = Restart { $store }
-step-crash-leader = Crash the leader
-step-isolate = Isolate { $store }
-step-heal = Heal the network
-step-write = Write 3 keys
-step-write-here = Write 6 keys on { $store }
-step-read-here = Read a key on { $store }
-step-compact = Compact the log
-step-lead = Make { $store } the leader
-step-campaign = Start an election on { $store }
-step-hold-vote = Have { $store } request only the leader's vote, and delay the reply
-step-remove = Remove the peer on { $store }
-step-remove-leader = Remove the leader’s peer
-step-remove-two = Remove both followers at once
-step-remove-and-isolate-leader = Remove the leader and drop its last message
-step-fill-disk = Fill the disk of { $store }
-step-free-disk = Free space on { $store }
-step-add = Add a peer on { $store }
-step-split = Split the region
 
 guide-label = Steps to reproduce the bug
 guide-place = Injected bug on { $store }

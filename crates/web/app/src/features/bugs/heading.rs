@@ -1,10 +1,8 @@
-//! The heading of a recorded run that demonstrates a bug.
-
-use std::rc::Rc;
+//! The controls of a recorded run that demonstrates a bug.
 
 use app_logic::{
-    Msg,
-    features::bugs::{BugMsg, ShownBug, affected_store, is_searching_schedule},
+    Msg, Overlay,
+    features::bugs::{BugMsg, DemoView, Quiz},
 };
 use yew::prelude::*;
 
@@ -14,87 +12,64 @@ use crate::{
     ui::{Button, Variant},
 };
 
-/// Describes the bug of the displayed run, or asks the user to guess it.
+/// The ways to vary the displayed bug demo, or its quiz. Renders nothing for any other run.
 #[function_component]
-pub fn BugHeading() -> Html {
-    let bug = use_selector(|model| {
-        model.bugs.shown_bug.clone().filter(|_| model.session.past.is_some()).map(Rc::new)
-    });
-    match &*bug {
-        None => Html::default(),
-        Some(bug) if bug.guesses.is_empty() => html! { <Description {bug} /> },
-        Some(bug) => html! { <Quiz {bug} /> },
-    }
-}
-
-#[derive(Properties, PartialEq)]
-struct BugProps {
-    bug: Rc<ShownBug>,
-}
-
-#[function_component]
-fn Description(BugProps { bug }: &BugProps) -> Html {
+pub fn BugControls() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
-    let store =
-        use_selector(|model| affected_store(&model.session, model.bugs.shown_bug.as_ref()?));
-    let has_violation = *use_selector(|model| model.session.violation.is_some());
-    let is_searching = *use_selector(|model| is_searching_schedule(&model.session));
+    let view = use_selector(DemoView::new);
+    let Some(view) = &*view else {
+        return Html::default();
+    };
+    if let Some(quiz) = view.quiz.clone().filter(|quiz| !quiz.guesses.is_empty()) {
+        return html! { <Guesses {quiz} /> };
+    }
     html! {
-        <div class="bug-demo" data-testid="shown-bug" data-has-bug={bug.has_bug.to_string()}
-            data-seed={bug.demo.seed.to_string()}>
-            <p class="bug-demo__text">
-                <b class="bug-demo__title">
-                    if bug.is_guessed {
-                        <span role="status">{ t.t("guess-right") }{ " " }</span>
-                    }
-                    <RichText text={bug.title.clone()} />
-                </b>
-                if bug.has_bug {
-                    if let Some(store) = *store {
-                        { t.tr("shown-bug-look", [("store", store.to_string().into())]) }{ " " }
-                    }
-                    <RichText text={bug.effect.clone()} />
-                } else {
-                    { t.t("shown-bug-is-off") }
-                }
-            </p>
-            <div class="bug-demo__actions">
-                <Button small=true test_id="bug-switch" onclick={dispatch.on(BugMsg::Switch)}>
-                    { t.t(if bug.has_bug { "shown-bug-off" } else { "shown-bug-on" }) }
-                </Button>
-                <Button small=true test_id="bug-compare" onclick={dispatch.on(BugMsg::Compare)}>
-                    { t.t("compare-open") }
-                </Button>
-                if bug.has_bug && has_violation {
-                    <Button small=true test_id="bug-schedule" disabled={is_searching}
+        <div class="bug-demo__actions" data-testid="shown-bug"
+             data-has-bug={view.has_bug.to_string()}
+             data-seed={view.demo.seed.map(|seed| seed.to_string())}>
+            if view.quiz.is_some() {
+                <b role="status">{ t.t("guess-right") }</b>
+            }
+            <Button small=true test_id="bug-switch" onclick={dispatch.on(BugMsg::Switch)}>
+                { t.t(if view.has_bug { "shown-bug-off" } else { "shown-bug-on" }) }
+            </Button>
+            <Button small=true test_id="bug-compare" onclick={dispatch.on(BugMsg::Compare)}>
+                { t.t("compare-open") }
+            </Button>
+            if view.has_bug && view.has_violation {
+                <Button small=true test_id="bug-schedule" disabled={view.is_searching}
                         onclick={dispatch.on(BugMsg::OtherSchedule)}>
-                        { t.t("shown-bug-schedule") }
-                    </Button>
-                }
-                <BackToCauses />
-            </div>
+                    { t.t("shown-bug-schedule") }
+                </Button>
+            }
+            <BackToCauses />
         </div>
     }
 }
 
+#[derive(Properties, PartialEq)]
+struct GuessesProps {
+    quiz: Quiz,
+}
+
 /// A wrong guess shows the symptom that the guessed bug would have had.
 #[function_component]
-fn Quiz(BugProps { bug }: &BugProps) -> Html {
+fn Guesses(GuessesProps { quiz }: &GuessesProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
-    let guesses = bug.guesses.iter().enumerate().map(|(position, guess)| {
+    let guesses = quiz.guesses.iter().enumerate().map(|(position, guess)| {
         html! {
             <li>
                 <button type="button" class="button button--small bug-demo__guess"
-                    data-testid="bug-guess" data-right={(guess.title == bug.title).to_string()}
+                    data-testid="bug-guess" data-right={(guess.bug == quiz.bug).to_string()}
                     aria-disabled={guess.is_wrong.to_string()}
                     onclick={dispatch.on(BugMsg::Guess(position))}>
                     <span><RichText text={guess.title.clone()} /></span>
                 </button>
                 <span class="bug-demo__verdict" role="status">
                     if guess.is_wrong {
-                        { t.tr("guess-wrong", [("effect", guess.effect.clone().into())]) }
+                        { t.tr("guess-wrong", [("effect", guess.sign.clone().into())]) }
                     }
                 </span>
             </li>
@@ -102,25 +77,23 @@ fn Quiz(BugProps { bug }: &BugProps) -> Html {
     });
     html! {
         <div class="bug-demo" data-testid="guesses">
-            <p class="bug-demo__text">
-                <b class="bug-demo__title">{ t.t("guess-title") }</b>{ t.t("guess-more") }
-            </p>
+            <p class="bug-demo__text">{ t.t("guess-more") }</p>
             <BackToCauses />
             <ul class="bug-demo__actions">{ for guesses }</ul>
         </div>
     }
 }
 
-/// Reopens *My test fails*, if the displayed run was opened from there.
+/// Reopens *My test fails*, if the user has been looking at the causes of a symptom.
 #[function_component]
 pub fn BackToCauses() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
-    let origin = use_selector(|model| model.bugs.opened_from.clone());
+    let has_causes = *use_selector(|page| page.finder.expanded_symptom().is_some());
     html! {
-        if let Some(dialog) = &*origin {
+        if has_causes {
             <Button small=true variant={Variant::Quiet} test_id="bug-back"
-                onclick={dispatch.on(Msg::Open(dialog.clone()))}>
+                onclick={dispatch.on(Msg::Open(Overlay::Finder))}>
                 { t.t("guess-back") }
             </Button>
         }

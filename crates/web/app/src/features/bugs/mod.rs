@@ -2,13 +2,12 @@
 //! with and without its bug.
 
 mod comparison;
-mod guide;
+
 mod heading;
 mod select;
 
 pub use self::{
     comparison::Comparison,
-    guide::BugGuide,
-    heading::{BackToCauses, BugHeading},
+    heading::{BackToCauses, BugControls},
     select::BugSelect,
 };

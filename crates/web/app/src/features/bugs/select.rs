@@ -1,6 +1,6 @@
 //! The bug that is injected into a store.
 
-use app_logic::{cluster::is_alive, features::bugs::injected_bugs, features::inspector::StoreMsg};
+use app_logic::{cluster::is_alive, features::inspector::StoreMsg, text::injected_bugs};
 use types::id::StoreId;
 use web_sys::HtmlSelectElement;
 use yew::prelude::*;
@@ -30,10 +30,9 @@ pub fn BugSelect(props: &BugSelectProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
     let id = props.store;
-    let injection = use_selector(move |model| {
-        let store =
-            model.cluster().store(id).filter(|_| !model.bugs.is_guessing(&model.session))?;
-        let bug = model.cluster().injected_bug(store).map(str::to_owned);
+    let injection = use_selector(move |page| {
+        let store = page.cluster().store(id).filter(|_| !page.bugs.is_guessing(&page.session))?;
+        let bug = page.cluster().injected_bug(store).map(str::to_owned);
         Some(Injection { is_pending: is_alive(&store.status) && bug != store.rules_in_force, bug })
     });
     let value = injection.as_ref().as_ref().and_then(|injection| injection.bug.clone());

@@ -11,7 +11,7 @@ bugs-merge = Region 合并
 
 guess-title = 小测验：这次运行有哪个缺陷？
 guess-more = 其中一个缺陷已注入一个模拟集群。
-guess-wrong = 不对。有那个缺陷时：{ $effect }
+guess-wrong = 不对。如果是那个 Bug，你会看到：{ $effect }
 guess-right = 答对了。
 guess-back = 回到原因列表
 
@@ -184,27 +184,6 @@ bug-unlimited-log-compacted = 把“不限”当成很小的上限
     .symptom = 每条命令之后都做快照。
 bug-split-at-start-key = 在 Region 的起点处分裂
     .symptom = 分裂留下一个空的 Region。
-
-step-crash = 让 { $store } 宕机
-step-restart = 重启 { $store }
-step-crash-leader = 让 Leader 宕机
-step-isolate = 隔离 { $store }
-step-heal = 恢复网络
-step-write = 写入 3 个键
-step-write-here = 在 { $store } 上写入 6 个键
-step-read-here = 在 { $store } 上读取一个键
-step-compact = 压缩日志
-step-lead = 让 { $store } 成为 Leader
-step-campaign = 在 { $store } 上发起选举
-step-hold-vote = 在 { $store } 上发起只有 Leader 能收到的选举，并拦截它的选票
-step-remove = 移除 { $store } 上的 Peer
-step-remove-leader = 移除 Leader 的 Peer
-step-remove-two = 同时移除两个 Follower
-step-remove-and-isolate-leader = 移除 Leader 并丢失它的最后一条消息
-step-fill-disk = 填满 { $store } 的磁盘
-step-free-disk = 在 { $store } 上腾出空间
-step-add = 在 { $store } 上添加 Peer
-step-split = 分裂 Region
 
 guide-label = 观察注入的缺陷的步骤
 guide-place = 缺陷已注入 { $store }

@@ -4,7 +4,7 @@ use app_logic::{
     Msg, commands,
     features::{
         caption::Offer,
-        playback::TimeMsg,
+        playback::PlayerMsg,
         side_panel::{SidePanelMsg, Tab},
     },
 };
@@ -51,7 +51,7 @@ pub(super) fn OfferButton(OfferButtonProps { offer }: &OfferButtonProps) -> Html
                     { t.t("banner-why") }
                 </Button>
                 <Button small=true test_id="banner-go-on"
-                    onclick={dispatch.on(TimeMsg::PlayOrPause)}>
+                    onclick={dispatch.on(PlayerMsg::PlayOrPause)}>
                     { t.t("verdict-go-on") }
                 </Button>
             </>

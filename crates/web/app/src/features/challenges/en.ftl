@@ -21,3 +21,4 @@ challenge-skipped = { $count ->
 }
 challenge-back = Back to your run
 challenge-next = Next challenge
+challenge-raw-goal = Goal: { $goal }

@@ -1,16 +1,16 @@
 //! The panel of a challenge: the missing rule, the goal, hints, and the result.
 
+mod goal;
 mod moves;
 mod outcome;
+
+pub use self::goal::Goal;
 
 use std::rc::Rc;
 
 use app_logic::{
     Msg, commands,
-    features::{
-        challenges::{ChallengeMsg, ChallengeState, ChallengeView},
-        playback::PastMsg,
-    },
+    features::challenges::{ChallengeMsg, ChallengeState, ChallengeView},
     text::localize,
 };
 use yew::prelude::*;
@@ -20,7 +20,7 @@ use self::{
     outcome::Outcome,
 };
 use crate::{
-    features::{lessons::RichText, playback::Goal},
+    features::lessons::{PageLink, RichText},
     hooks::{use_dispatch, use_selector, use_translation},
     ui::{Button, Icon, Variant},
 };
@@ -33,30 +33,25 @@ struct ViewProps {
 #[function_component]
 pub fn ChallengePanel() -> Html {
     let t = use_translation();
-    let view = use_selector(|model| ChallengeView::new(model).map(Rc::new));
-    let exit_url = use_selector(|model| model.session.setup.lesson_url(None));
+    let view = use_selector(|page| ChallengeView::new(page).map(Rc::new));
+
     let Some(view) = &*view else {
         return Html::default();
     };
-    let is_playing = view.state == ChallengeState::Playing;
+    let is_playing = matches!(view.state, ChallengeState::Playing | ChallengeState::Lost);
     html! {
         <section class="lesson" data-testid="challenge" aria-label={t.t("challenge-label")}>
             <header class="lesson__header">
                 <h2 class="lesson__title">{ localize(&t, &view.title) }</h2>
-                <div class="lesson__tools">
-                    <a class="button button--quiet button--icon" data-testid="challenge-leave"
-                        href={(*exit_url).clone()} title={t.t("challenge-leave")}
-                        aria-label={t.t("challenge-leave")}>
-                        <Icon name="x" />
-                    </a>
-                </div>
             </header>
             <div class="lesson__body" tabindex="0" role="group" data-scrolls=""
                 aria-label={t.t("challenge-label")}>
-                <p class="challenge__rule">
-                    <b>{ t.t("challenge-rule") }</b>{ " " }
-                    <RichText text={localize(&t, &view.rule)} />
-                </p>
+                if let Some(rule) = &view.rule {
+                    <p class="challenge__rule">
+                        <b>{ t.t("challenge-rule") }</b>{ " " }
+                        <RichText text={localize(&t, rule)} />
+                    </p>
+                }
                 if let Some(task) = view.task.as_ref().filter(|_| is_playing) {
                     <p><RichText text={localize(&t, task)} /></p>
                 }
@@ -108,14 +103,10 @@ fn Footer(ViewProps { view }: &ViewProps) -> Html {
     html! {
         <footer class="lesson__footer challenge__footer">
             if is_replaying {
-                <Button variant={Variant::Quiet} test_id="challenge-back"
-                    onclick={dispatch.on(PastMsg::GoLive)}>
-                    { t.t("challenge-back") }
-                </Button>
                 if let Some(url) = view.next_url.clone() {
-                    <a class="button button--primary" data-testid="challenge-next" href={url}>
+                    <PageLink class="button button--primary" test_id="challenge-next" {url}>
                         { t.t("challenge-next") }
-                    </a>
+                    </PageLink>
                 }
             } else {
                 <Button variant={Variant::Quiet} icon="reset" test_id="challenge-reset"

@@ -52,7 +52,7 @@ fn Candidate(&CandidateProps { store }: &CandidateProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
     let command = commands::CAMPAIGN.on(store);
-    let reason = *use_selector(move |model| command.availability(model).err());
+    let reason = *use_selector(move |page| command.availability(page).err());
     html! {
         <Button small=true test_id={format!("campaign-{store}")}
             disabled_reason={reason.map(|reason| AttrValue::from(t.t(reason.key())))}

@@ -8,7 +8,7 @@ use yew::prelude::*;
 
 use super::{Milestones, ViewProps};
 use crate::{
-    features::lessons::RichText,
+    features::lessons::{PageLink, RichText},
     hooks::{use_dispatch, use_reveal, use_translation},
     ui::{Button, Variant},
 };
@@ -18,19 +18,25 @@ pub(super) fn Outcome(ViewProps { view }: &ViewProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
     let result = use_reveal(Some(view.state));
+    let explanation = view.explanation.as_ref().map(|text| {
+        html! { <p><RichText text={localize(&t, text)} /></p> }
+    });
     let ChallengeState::Replaying { is_harmless, skipped_moves } = view.state else {
         return html! {
             <>
                 <Milestones {view} />
-                <p><RichText text={localize(&t, &view.explanation)} /></p>
-                <div ref={result}>
-                    <Button class="lesson__task" variant={Variant::Primary} icon="play"
-                        test_id="challenge-replay" onclick={dispatch.on(ChallengeMsg::Replay)}>
-                        { t.t("challenge-replay") }
-                    </Button>
-                </div>
+                { explanation }
+                // Without an injected bug, the cluster already is correct Raft.
+                if view.rule.is_some() {
+                    <div ref={result}>
+                        <Button class="lesson__task" variant={Variant::Primary} icon="play"
+                            test_id="challenge-replay" onclick={dispatch.on(ChallengeMsg::Replay)}>
+                            { t.t("challenge-replay") }
+                        </Button>
+                    </div>
+                }
                 if let Some(url) = view.next_url.clone() {
-                    <p><a href={url}>{ t.t("challenge-next") }</a></p>
+                    <p><PageLink {url}>{ t.t("challenge-next") }</PageLink></p>
                 }
             </>
         };
@@ -48,7 +54,7 @@ pub(super) fn Outcome(ViewProps { view }: &ViewProps) -> Html {
                     { t.tr("challenge-skipped", [("count", skipped_moves.into())]) }
                 </p>
             }
-            <p><RichText text={localize(&t, &view.explanation)} /></p>
+            { explanation }
         </>
     }
 }

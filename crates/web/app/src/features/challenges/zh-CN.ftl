@@ -18,3 +18,4 @@ challenge-harmful = 仍然达成了目标或未通过检查，所以原因不是
 challenge-skipped = 有 { $count } 步操作在这次运行中无法执行，已跳过。
 challenge-back = 回到你的运行
 challenge-next = 下一个挑战
+challenge-raw-goal = 目标：{ $goal }

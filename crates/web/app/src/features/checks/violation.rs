@@ -3,7 +3,7 @@
 use app_logic::{
     features::{
         checks::{Severity, Step, ViolationView},
-        playback::{PastMsg, TimeMsg},
+        playback::PlayerMsg,
     },
     text::format::format_seconds,
 };
@@ -38,7 +38,7 @@ pub(super) fn Violation() -> Html {
             }
             if let Some(event) = violation.hidden_event {
                 <Button variant={Variant::Primary} icon="step" test_id="verdict-show"
-                    onclick={dispatch.on(PastMsg::GoTo(Goal::Event(event)))}>
+                    onclick={dispatch.on(PlayerMsg::GoTo(Goal::Event(event)))}>
                     { t.t("verdict-show") }
                 </Button>
             }
@@ -48,7 +48,7 @@ pub(super) fn Violation() -> Html {
                 <p class="muted">{ t.t("verdict-stopped") }</p>
             }
             if violation.is_live && violation.is_paused {
-                <Button test_id="verdict-go-on" onclick={dispatch.on(TimeMsg::PlayOrPause)}>
+                <Button test_id="verdict-go-on" onclick={dispatch.on(PlayerMsg::PlayOrPause)}>
                     { t.t("verdict-go-on") }
                 </Button>
             }

@@ -20,10 +20,10 @@ use crate::{
 pub(super) fn Form() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
-    let error = use_selector(|model| model.client.error.clone());
-    let has_options = *use_selector(|model| model.client.has_options());
+    let error = use_selector(|page| page.client.error.clone());
+    let has_options = *use_selector(|page| page.client.has_options());
     // Many challenges are about reaching a certain store, so that option is not hidden there.
-    let is_challenge = *use_selector(|model| ChallengeView::new(model).is_some());
+    let is_challenge = *use_selector(|page| ChallengeView::new(page).is_some());
     let shows_more = use_state(|| has_options);
 
     let onsubmit = dispatch.callback(|event: SubmitEvent| {
@@ -97,7 +97,7 @@ struct FieldProps {
 fn TextInput(&FieldProps { field, test_id }: &FieldProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
-    let value = use_selector(move |model| model.client.text(field));
+    let value = use_selector(move |page| page.client.text(field));
     let label = t.t(field.label());
     // The model ignores some characters of the limit. Rendering again removes them from the field.
     let rerender = use_force_update();
@@ -128,8 +128,8 @@ fn TextInput(&FieldProps { field, test_id }: &FieldProps) -> Html {
 fn OptionSelect(&FieldProps { field, test_id }: &FieldProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
-    let value = use_selector(move |model| model.client.text(field));
-    let choices = use_selector(move |model| client::choices(field, &model.cluster().stores()));
+    let value = use_selector(move |page| page.client.text(field));
+    let choices = use_selector(move |page| client::choices(field, &page.cluster().stores()));
     let options: Vec<Choice> = choices
         .iter()
         .map(|choice| Choice {
@@ -159,7 +159,7 @@ struct SendButtonProps {
 fn SendButton(&SendButtonProps { kind, name, variant }: &SendButtonProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
-    let reason = *use_selector(move |model| client::disabled_reason(model, kind));
+    let reason = *use_selector(move |page| client::disabled_reason(page, kind));
     html! {
         <Button {variant} test_id={name} onclick={dispatch.on(ClientMsg::Submit(kind))}
             disabled_reason={reason.map(|key| AttrValue::from(t.t(key)))}>

@@ -10,7 +10,7 @@ pub use self::workload::ClientDialogs;
 use self::{form::Form, results::Results, workload::WorkloadStatus};
 
 #[function_component]
-pub fn ClientTab() -> Html {
+pub fn Client() -> Html {
     html! {
         <div class="client" data-testid="client">
             <Form />

@@ -25,7 +25,7 @@ const PARAMETER_LABELS: [&str; 5] = [
 
 #[function_component]
 pub fn ClientDialogs() -> Html {
-    let is_open = use_selector(|model| model.session.overlay == Some(Overlay::Workload));
+    let is_open = use_selector(|page| page.overlay == Some(Overlay::Workload));
     html! {
         if *is_open {
             <WorkloadDialog />
@@ -37,9 +37,8 @@ pub fn ClientDialogs() -> Html {
 fn WorkloadDialog() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
-    let is_running = use_selector(|model| model.cluster().has_workload());
-    let done =
-        *use_selector(|model| model.session.frame.as_ref().map_or(0, |frame| frame.load.done));
+    let is_running = use_selector(|page| page.cluster().has_workload());
+    let done = *use_selector(|page| page.session.frame().map_or(0, |frame| frame.load.done));
     html! {
         <Dialog title={t.t("workload-title")} onclose={dispatch.on(Msg::Close)}>
             <div class="workload-form">
@@ -77,7 +76,7 @@ fn Parameter(&ParameterProps { index }: &ParameterProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
     let parameter = &WORKLOAD_PARAMETERS[index];
-    let value = use_selector(move |model| parameter.get(model.client.workload));
+    let value = use_selector(move |page| parameter.get(page.client.workload));
     let name = PARAMETER_LABELS[index];
     let options: Vec<Choice> = parameter
         .choices

@@ -1,9 +1,6 @@
 //! A command as a button.
 
-use app_logic::{
-    Msg,
-    commands::{Command, DisabledReason},
-};
+use app_logic::{Msg, commands::Command};
 use yew::prelude::*;
 
 use crate::{
@@ -31,10 +28,10 @@ pub fn CommandButton(props: &CommandButtonProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
     let command = props.command;
-    let view = use_selector(move |model| command.view(model));
+    let view = use_selector(move |page| command.view(page));
 
     let reason = view.availability.as_ref().err();
-    if reason == Some(&DisabledReason::NotAllowed) {
+    if reason.is_some_and(|reason| reason.hides_command()) {
         return Html::default();
     }
     let label = t.t(view.label);

@@ -1,9 +1,6 @@
 //! A command as a menu item.
 
-use app_logic::{
-    Msg,
-    commands::{Command, DisabledReason},
-};
+use app_logic::{Msg, commands::Command};
 use types::id::StoreId;
 use yew::prelude::*;
 
@@ -29,13 +26,13 @@ pub fn CommandMenuItem(props: &CommandMenuItemProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
     let CommandMenuItemProps { command, hide_inapplicable, store } = *props;
-    let view = use_selector(move |model| {
-        (!hide_inapplicable || command.is_applicable(model)).then(|| command.view(model))
+    let view = use_selector(move |page| {
+        (!hide_inapplicable || command.is_applicable(page)).then(|| command.view(page))
     });
 
     let Some(view) = &*view else { return Html::default() };
     let reason = view.availability.as_ref().err();
-    if reason == Some(&DisabledReason::NotAllowed) {
+    if reason.is_some_and(|reason| reason.hides_command()) {
         return Html::default();
     }
     let test_id = match store {

@@ -1,6 +1,6 @@
 //! Buttons and menu items for the commands of `app_logic::commands`.
 //!
-//! They render nothing for a command that an embed does not allow.
+//! They render nothing for a command that the displayed run does not offer.
 
 mod button;
 mod menu_item;

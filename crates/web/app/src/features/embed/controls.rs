@@ -1,11 +1,17 @@
 use app_logic::{
-    features::embed::{FullPage, StagesView, Steps},
-    session::Phase,
+    Msg,
+    features::{
+        embed::{FullPage, StagesView, reset_figure},
+        playback::{PlayerMsg, TimeMsg},
+    },
 };
 use yew::prelude::*;
 
 use crate::{
-    features::playback::{Goal, PastActions, PlayButton, RunStatus, Slowdown, SpeedButton},
+    features::{
+        challenges::Goal,
+        playback::{PastActions, PlayButton, RunStatus, Slowdown, SpeedButton, StageButtons},
+    },
     hooks::{use_dispatch, use_selector, use_translation},
     platform::browser,
     ui::{Button, Icon, Variant},
@@ -25,13 +31,10 @@ pub(super) fn FigureControls(
 ) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
-    let is_open = *use_selector(|model| model.session.phase == Phase::Open);
-    let steps = use_selector(Steps::new);
-    let stages = use_selector(StagesView::new);
-    let position = (*stages).as_ref().map(|stages| {
-        let current = ("current", (stages.current + 1).into());
-        t.tr("figure-position", [current, ("count", stages.captions.len().into())])
-    });
+    let is_open = *use_selector(|page| page.session.is_open());
+    let reset = use_selector(reset_figure);
+    let has_stages = *use_selector(|page| page.session.stage_position().is_some());
+    let is_figure = *use_selector(|page| StagesView::new(page).is_some());
     let href = match &*use_selector(FullPage::new) {
         FullPage::Query(query) => query.clone(),
         FullPage::Run { recording } => browser::current_run_url(recording.as_deref()),
@@ -39,22 +42,20 @@ pub(super) fn FigureControls(
     html! {
         <footer class="figure-controls">
             <PlayButton labeled=true />
-            if has_steps {
+            if has_steps && has_stages {
+                <StageButtons />
+            } else if has_steps {
                 <Button test_id="past-back" disabled={!is_open}
-                    onclick={dispatch.on(steps.back.clone())}>
-                    { t.t("figure-back") }
+                    onclick={dispatch.on(PlayerMsg::GoTo(protocol::Goal::Back))}>
+                    { t.t("player-back") }
                 </Button>
                 <Button test_id="transport-step" disabled={!is_open}
-                    onclick={dispatch.on(steps.next.clone())}>
-                    { t.t("figure-next") }
+                    onclick={dispatch.on(TimeMsg::Step)}>
+                    { t.t("player-next") }
                 </Button>
             }
-            if let Some(position) = position {
-                <span class="figure-controls__position" data-testid="figure-position">
-                    { position }
-                </span>
-            } else {
-                <PastActions can_branch={has_speed} />
+            if !is_figure {
+                <PastActions />
             }
             <Goal />
             <Slowdown />
@@ -66,7 +67,7 @@ pub(super) fn FigureControls(
                 if has_steps {
                     <Button variant={Variant::Quiet} icon="restart" test_id="do-reset"
                         label={t.t("figure-reset")}
-                        onclick={dispatch.on(steps.reset.clone())}>
+                        onclick={dispatch.on(Msg::clone(&reset))}>
                         <span class="figure-controls__label">{ t.t("figure-reset") }</span>
                     </Button>
                 }

@@ -12,6 +12,7 @@ use self::{controls::FigureControls, stages::StageCaptions};
 use crate::{
     features::{
         caption::Caption,
+        data::DataTable,
         lessons::{LessonControls, LessonPanel},
         logs::Logs,
         operations::Toolbar,
@@ -30,8 +31,9 @@ use crate::{
 pub fn FigurePage() -> Html {
     let t = use_translation();
     let figure = use_selector(Figure::new);
-    let stages = use_selector(|model| StagesView::new(model).map(Rc::new));
-    let has_aside = figure.has_lesson || figure.has_logs || figure.has_side_panel;
+    let stages = use_selector(|page| StagesView::new(page).map(Rc::new));
+    let has_aside =
+        figure.has_lesson || figure.has_logs || figure.has_data || figure.has_side_panel;
     html! {
         <main class="figure">
             if let Some(title) = figure.title.clone() {
@@ -53,8 +55,15 @@ pub fn FigurePage() -> Html {
                         }
                         if figure.has_side_panel {
                             <div class="figure__side-panel"><SidePanel /></div>
-                        } else if figure.has_logs {
-                            <div class="figure__logs"><Logs compact=true heading=false /></div>
+                        } else {
+                            if figure.has_logs {
+                                <div class="figure__logs">
+                                    <Logs compact={!figure.has_data} heading=false />
+                                </div>
+                            }
+                            if figure.has_data {
+                                <div class="figure__data"><DataTable /></div>
+                            }
                         }
                     </div>
                 }

@@ -13,8 +13,8 @@ use crate::{
 pub(super) fn Filters() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
-    let filter = *use_selector(|model| model.events);
-    let stores = use_selector(|model| model.cluster().stores());
+    let filter = *use_selector(|page| page.events);
+    let stores = use_selector(|page| page.cluster().stores());
 
     let mut store_options = vec![Choice { value: "".into(), label: t.t("feed-all-stores").into() }];
     store_options.extend(stores.iter().map(|store| Choice {

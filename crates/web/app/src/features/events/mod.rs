@@ -5,7 +5,7 @@ mod filters;
 use app_logic::{
     features::{
         events::{Author, EventView},
-        playback::PastMsg,
+        playback::PlayerMsg,
     },
     text::format::format_seconds,
 };
@@ -25,7 +25,7 @@ pub fn EventsTab() -> Html {
     let limit = use_list_limit();
     let count = limit.get();
     // One extra event reveals whether there are more.
-    let events = use_selector(move |model| EventView::list(model, count + 1));
+    let events = use_selector(move |page| EventView::list(page, count + 1));
     html! {
         <div class="events">
             <Filters />
@@ -68,7 +68,7 @@ fn Line(LineProps { event }: &LineProps) -> Html {
             data-fact={event.fact} data-count={event.count.to_string()}>
             <button type="button" class="events__time mono" data-testid="feed-moment"
                 data-at={event.at.get().to_string()} title={t.t("feed-show")}
-                onclick={dispatch.on(PastMsg::GoTo(Goal::Time(event.at)))}>
+                onclick={dispatch.on(PlayerMsg::GoTo(Goal::Time(event.at)))}>
                 { format_seconds(event.at.get()) }
             </button>
             <span class={classes!("events__dot", event.term.map(term_class))} />

@@ -4,19 +4,16 @@ use std::rc::Rc;
 
 use app_logic::{
     features::{
-        bugs::injected_bugs,
-        finder::{DemoMsg, FinderMsg, resolve_target_store},
-        lessons::course::PlayTest,
-        playback::PastMsg,
+        bugs::has_demo, finder::FinderMsg, lessons::course::CourseMsg, playback::PlayerMsg,
     },
-    session::Phase,
+    text::injected_bugs,
 };
 use protocol::OtherRun;
 use symptoms::Cause;
 use yew::prelude::*;
 
 use crate::{
-    features::lessons::RichText,
+    features::lessons::{PageLink, RichText},
     hooks::{use_dispatch, use_selector, use_translation},
     ui::{Button, Icon, is_checked},
 };
@@ -35,8 +32,8 @@ pub(super) fn CauseItem(
 ) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
-    let is_expanded = *use_selector(|model| model.finder.cause) == Some(*position);
-    let is_ruled_out = use_selector(|model| model.finder.ruled_out.clone()).contains(&cause.id);
+    let is_expanded = *use_selector(|page| page.finder.cause) == Some(*position);
+    let is_ruled_out = use_selector(|page| page.finder.ruled_out.clone()).contains(&cause.id);
     let id = cause.id.clone();
     let rule_out =
         dispatch.callback(move |event: Event| FinderMsg::RuleOut(id.clone(), is_checked(&event)));
@@ -61,7 +58,7 @@ pub(super) fn CauseItem(
                 data-cause={cause.id.clone()} aria-expanded={is_expanded.to_string()}
                 onclick={dispatch.on(FinderMsg::Cause((!is_expanded).then_some(*position)))}>
                 <Icon class="finder__chevron" name="chevron" />
-                { t.t(if cause.demo.is_some() { "finder-fix-and-demo" } else { "finder-fix" }) }
+                { t.t(if has_demo(&cause.bug) { "finder-fix-and-demo" } else { "finder-fix" }) }
             </button>
             if is_expanded {
                 <Fix {cause} />
@@ -78,7 +75,7 @@ struct CauseProps {
 #[function_component]
 fn Fix(CauseProps { cause }: &CauseProps) -> Html {
     let t = use_translation();
-    let is_embed = *use_selector(|model| model.session.setup.embed);
+    let is_embed = *use_selector(|page| page.session.setup.embed);
     let code = cause.code.iter().map(|line| {
         let text = format!("{}\n", line.text);
         match line.mark {
@@ -109,67 +106,47 @@ fn Fix(CauseProps { cause }: &CauseProps) -> Html {
 fn DemoButtons(CauseProps { cause }: &CauseProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
-    let disabled = *use_selector(|model| model.session.phase != Phase::Open);
-    let is_waiting = *use_selector(|model| model.finder.waiting.is_some());
+    let disabled = *use_selector(|page| !page.session.is_open());
+
     let bug = cause.bug.clone();
-    let test = *use_selector(move |model| {
-        model.course.find_test_for_bug(&bug, model.finder.shown_course()?)
-    });
+    let test =
+        *use_selector(move |page| page.course.find_test_for_bug(&bug, page.finder.shown_course()?));
     let lesson = cause.lesson.clone();
-    let lesson_url = use_selector(move |model| model.session.setup.lesson_url(Some(&lesson)));
+    let lesson_url = use_selector(move |page| page.session.setup.lesson_url(Some(&lesson)));
     html! {
         <div class="finder__buttons">
-            if let Some(demo) = &cause.demo {
-                if !demo.is_fatal {
-                    <Button icon="play" test_id="finder-watch" {disabled}
+            if has_demo(&cause.bug) {
+                <Button icon="play" test_id="finder-watch" {disabled}
                         onclick={dispatch.on(FinderMsg::Watch)}>
-                        { t.t("finder-watch") }
-                    </Button>
-                }
-                <Button icon={if is_waiting { "hourglass" } else { "bolt" }} test_id="finder-show"
-                    onclick={dispatch.on(DemoMsg::Start)}>
-                    { t.t("finder-show") }
+                    { t.t("finder-watch") }
                 </Button>
             } else if let Some(nth) = test {
                 <Button icon="play" test_id="finder-test" {disabled}
-                    onclick={dispatch.on(PlayTest { nth, has_bug: true })}>
+                    onclick={dispatch.on(CourseMsg::Play { nth, has_bug: true })}>
                     { t.t("finder-watch") }
                 </Button>
             }
             if !cause.scenario.is_empty() {
                 <Button icon="play" test_id="finder-scenario" {disabled}
-                    onclick={dispatch.on(PastMsg::Open(OtherRun::BuiltIn(cause.scenario.clone())))}>
+                    onclick={dispatch.on(PlayerMsg::Open(OtherRun::BuiltIn(cause.scenario.clone())))}>
                     { t.t(&format!("scenario-{}", cause.scenario)) }
                 </Button>
             }
             if !cause.lesson.is_empty() {
-                <a class="button" data-testid="finder-lesson" href={(*lesson_url).clone()}>
+                <PageLink class="button" test_id="finder-lesson" url={(*lesson_url).clone()}>
                     <Icon name="lesson" />{ t.t("lesson-label") }
-                </a>
+                </PageLink>
             }
         </div>
     }
 }
 
-/// Says what the demo does to the user's cluster, or what it is waiting for.
+/// Says how to inject a bug that has no demo.
 #[function_component]
 fn DemoNote(CauseProps { cause }: &CauseProps) -> Html {
     let t = use_translation();
-    let obstacle = use_selector(|model| {
-        let (_, demo) = model.finder.waiting.as_ref()?;
-        resolve_target_store(model, demo.target).err()
-    });
     html! {
-        if let Some(demo) = &cause.demo {
-            <p class="muted" role="status">
-                <b>{ t.t("finder-show") }</b>{ " " }
-                if let Some(reason) = *obstacle {
-                    { t.tr("finder-waits", [("why", t.t(reason.key()).into())]) }
-                } else {
-                    { t.t(if demo.is_everywhere { "finder-shows-all" } else { "finder-shows" }) }
-                }
-            </p>
-        } else if injected_bugs::is_injectable(&cause.bug) {
+        if !has_demo(&cause.bug) && injected_bugs::is_injectable(&cause.bug) {
             <p class="muted">
                 { t.tr("finder-bug", [("bug", injected_bugs::title(&cause.bug).into())]) }
             </p>

@@ -19,7 +19,7 @@ use crate::{
 /// The dialog, while it is open.
 #[function_component]
 pub fn FinderDialog() -> Html {
-    let is_open = *use_selector(|model| model.session.overlay == Some(Overlay::Finder));
+    let is_open = *use_selector(|page| page.overlay == Some(Overlay::Finder));
     html! { if is_open { <Finder /> } }
 }
 
@@ -27,7 +27,7 @@ pub fn FinderDialog() -> Html {
 fn Finder() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
-    let finder = use_selector(|model| model.finder.clone());
+    let finder = use_selector(|page| page.finder.clone());
     let rows = finder.text.lines().count().clamp(2, 6);
     html! {
         <Dialog wide=true class="finder" test_id="finder" title={t.t("finder-title")}
@@ -61,7 +61,7 @@ fn Finder() -> Html {
 fn LabOffer() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
-    let is_embed = *use_selector(|model| model.session.setup.embed);
+    let is_embed = *use_selector(|page| page.session.setup.embed);
     html! {
         <footer class="finder__footer">
             <p class="finder__offer">{ t.t("finder-lab") }</p>

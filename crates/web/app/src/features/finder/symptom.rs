@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use app_logic::{features::finder::FinderMsg, session::Phase};
+use app_logic::features::finder::FinderMsg;
 use symptoms::{Answer, Found};
 use yew::prelude::*;
 
@@ -23,7 +23,7 @@ pub(super) struct SymptomsProps {
 #[function_component]
 pub(super) fn Symptoms(props: &SymptomsProps) -> Html {
     let t = use_translation();
-    let expanded = *use_selector(|model| model.finder.symptom);
+    let expanded = *use_selector(|page| page.finder.symptom);
     let items: Vec<_> = props
         .answer
         .found
@@ -94,10 +94,10 @@ struct ChecklistProps {
 fn Checklist(ChecklistProps { symptom }: &ChecklistProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
-    let has_quiz = *use_selector(|model| {
-        model.finder.demonstrable_causes().len() > 1 && !model.session.setup.embed
+    let has_quiz = *use_selector(|page| {
+        page.finder.demonstrable_causes().len() > 1 && !page.session.setup.embed
     });
-    let is_cluster_open = *use_selector(|model| model.session.phase == Phase::Open);
+    let is_cluster_open = *use_selector(|page| page.session.is_open());
     let has_alternatives = symptom.causes.len() > 1;
     html! {
         <div class="symptom__causes" data-testid="finder-found" data-symptom={symptom.id.clone()}>

@@ -76,9 +76,9 @@ fn Tooltip(TooltipProps { anchor, onclose }: &TooltipProps) -> Html {
     let t = use_translation();
     let explanation = use_selector({
         let anchor = anchor.clone();
-        move |model| {
+        move |page| {
             let topic = topic_of(&anchor).filter(|_| anchor.is_connected())?;
-            Explanation::new(model, &t, &topic)
+            Explanation::new(page, &t, &topic)
         }
     });
     let node = use_node_ref();

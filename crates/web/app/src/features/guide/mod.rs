@@ -1,8 +1,11 @@
-//! The *Start* tab: three steps for a first visit, which lead to the lessons.
+//! The *Start* tab: the steps of a first visit, which lead to the lessons.
 
 mod step;
 
-use app_logic::{Msg, commands, features::guide};
+use app_logic::{
+    Msg, commands,
+    features::guide::{self, GuideMsg},
+};
 use protocol::DiskKind;
 use yew::prelude::*;
 
@@ -17,7 +20,7 @@ pub fn Guide() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
     let steps = use_selector(guide::steps);
-    let about_cluster = use_selector(|model| match model.session.storage.disks.as_ref()? {
+    let about_cluster = use_selector(|page| match page.session.storage.disks.as_ref()? {
         DiskKind::IndexedDb => Some("guide-real"),
         DiskKind::Memory { .. } => Some("guide-real-memory"),
         DiskKind::Simulated => Some("guide-real-simulated"),
@@ -42,7 +45,7 @@ pub fn Guide() -> Html {
                     icon="lesson"
                     variant={if current.is_none() { Variant::Primary } else { Variant::Default }}
                     test_id="guide-lessons"
-                    onclick={dispatch.on(Msg::Run(commands::LESSONS.command()))}
+                    onclick={dispatch.on(Msg::Run(commands::LEARN.command()))}
                 >
                     { t.t("guide-lessons") }
                 </Button>
@@ -56,7 +59,7 @@ pub fn Guide() -> Html {
                 <Button
                     variant={Variant::Quiet}
                     test_id="guide-dismiss"
-                    onclick={dispatch.on(Msg::DismissGuide)}
+                    onclick={dispatch.on(Msg::Guide(GuideMsg::Dismiss))}
                 >
                     { t.t("guide-dismiss") }
                 </Button>

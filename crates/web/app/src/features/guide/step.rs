@@ -4,7 +4,7 @@ use app_logic::{features::guide::StepView, text::Message};
 use yew::prelude::*;
 
 use crate::{
-    hooks::{use_dispatch, use_translation},
+    hooks::{use_dispatch, use_reveal, use_translation},
     ui::Icon,
 };
 
@@ -19,6 +19,7 @@ pub(super) struct GuideStepProps {
 pub(super) fn GuideStep(GuideStepProps { view, number, is_current }: &GuideStepProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
+    let item = use_reveal(is_current.then_some(()));
 
     let hint = match &view.action {
         Ok(_) => t.t(view.step.hint()),
@@ -31,7 +32,7 @@ pub(super) fn GuideStep(GuideStepProps { view, number, is_current }: &GuideStepP
     );
 
     html! {
-        <li aria-current={is_current.then_some("step")}>
+        <li ref={item} aria-current={is_current.then_some("step")}>
             <button
                 type="button"
                 {class}

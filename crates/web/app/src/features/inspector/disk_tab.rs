@@ -27,7 +27,7 @@ fn Disk() -> Html {
     let t = use_translation();
     let limit = use_list_limit();
     let count = limit.get();
-    let disk = use_selector(move |model| DiskView::new(model, count));
+    let disk = use_selector(move |page| DiskView::new(page, count));
     let Some(disk) = &*disk else {
         return html! { <p class="muted">{ t.t("inspector-loading") }</p> };
     };

@@ -26,7 +26,7 @@ pub(super) fn LogList() -> Html {
     let dispatch = use_dispatch();
     let limit = use_list_limit();
     let count = limit.get();
-    let log = use_selector(move |model| LogTable::new(model, count));
+    let log = use_selector(move |page| LogTable::new(page, count));
     let Some(log) = &*log else {
         return html! { <Unavailable /> };
     };
@@ -100,7 +100,7 @@ pub(super) fn DataList() -> Html {
     let t = use_translation();
     let limit = use_list_limit();
     let count = limit.get();
-    let data = use_selector(move |model| DataTable::new(model, count));
+    let data = use_selector(move |page| DataTable::new(page, count));
     let Some(data) = &*data else {
         return html! { <Unavailable /> };
     };

@@ -21,8 +21,8 @@ pub(super) fn Collapsible(props: &CollapsibleProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
     let section = props.section;
-    let is_open = *use_selector(move |model| model.inspector.is_open(section));
-    let is_revealed = *use_selector(move |model| model.inspector.revealed == Some(section));
+    let is_open = *use_selector(move |page| page.inspector.is_open(section));
+    let is_revealed = *use_selector(move |page| page.inspector.revealed == Some(section));
     let node = use_node_ref();
     use_effect_with((node.clone(), is_revealed), |(node, is_revealed)| {
         if let Some(section) = node.cast::<HtmlElement>().filter(|_| *is_revealed) {

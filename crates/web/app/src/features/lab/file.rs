@@ -28,7 +28,7 @@ pub(super) fn ProgramButton(props: &ProgramButtonProps) -> Html {
 #[function_component]
 pub(super) fn ProgramStatus() -> Html {
     let t = use_translation();
-    let status = use_selector(|model| model.lab.view.file.clone());
+    let status = use_selector(|page| page.lab.view.file.clone());
     match &*status {
         None => Html::default(),
         Some(FileStatus::Opening(name)) => html! {

@@ -33,7 +33,7 @@ use crate::{
 #[function_component]
 pub fn LabPage() -> Html {
     let is_phone = use_is_phone();
-    let shows_cluster = *use_selector(|model| model.session.shows_external_run());
+    let shows_cluster = *use_selector(|page| page.session.trace().is_some());
     html! {
         <div class={classes!("lab", shows_cluster.then_some("lab--with-cluster"))}>
             <TopBar />
@@ -60,8 +60,8 @@ pub fn LabPage() -> Html {
 
 #[function_component]
 fn LabContent() -> Html {
-    let view = use_selector(|model| model.lab.view.clone());
-    let name = *use_selector(|model| model.lab.page_name());
+    let view = use_selector(|page| page.lab.view.clone());
+    let name = *use_selector(|page| page.lab.page_name());
 
     // Screen readers announce the new page when its heading receives the focus.
     let node = use_node_ref();

@@ -195,7 +195,7 @@ fn OutputPanel(props: &OutputPanelProps) -> Html {
 fn SavePanel() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
-    let with_output = *use_selector(|model| model.lab.saves_output);
+    let with_output = *use_selector(|page| page.lab.saves_output);
     html! {
         <section class="lab-panel">
             <div class="lab__actions">

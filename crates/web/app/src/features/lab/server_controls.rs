@@ -1,7 +1,7 @@
 //! Injects faults into the student's servers, and sends them commands.
 
 use app_logic::{
-    Model,
+    Page,
     commands::{self, Command},
     features::{checks::verdicts, lab::LabMsg},
 };
@@ -23,11 +23,11 @@ struct Controls {
 }
 
 impl Controls {
-    fn select(model: &Model) -> Option<Self> {
-        if !model.session.can_act_on_external_run() {
+    fn select(page: &Page) -> Option<Self> {
+        if !page.session.can_act() {
             return None;
         }
-        let has_regions = model.cluster().scheduler_status().is_some();
+        let has_regions = page.cluster().scheduler_status().is_some();
         let mut definitions = vec![&commands::ISOLATE, &commands::CRASH, &commands::START];
         if has_regions {
             definitions.extend([
@@ -36,16 +36,16 @@ impl Controls {
                 &commands::REMOVE_PEER,
             ]);
         }
-        let server = model.stage.selected;
+        let server = page.session.selected();
         let server_commands = definitions
             .into_iter()
             .filter_map(|definition| Some(definition.on(server?)))
-            .filter(|command| command.is_applicable(model))
+            .filter(|command| command.is_applicable(page))
             .collect();
         Some(Self {
             server,
             server_commands,
-            start_argument: (!has_regions).then(|| model.lab.command.clone()),
+            start_argument: (!has_regions).then(|| page.lab.command.clone()),
         })
     }
 }
@@ -55,7 +55,7 @@ pub(super) fn ServerControls() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
     let controls = use_selector(Controls::select);
-    let violation = use_selector(|model| model.session.violation.clone());
+    let violation = use_selector(|page| page.session.violation().cloned());
     let Some(controls) = &*controls else { return Html::default() };
     let onsubmit = dispatch.callback(|event: SubmitEvent| {
         event.prevent_default();

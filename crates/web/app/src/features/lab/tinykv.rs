@@ -70,7 +70,7 @@ struct ClientFormProps {
 fn ClientForm(props: &ClientFormProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
-    let form = use_selector(|model| model.lab.form.clone());
+    let form = use_selector(|page| page.lab.form.clone());
     let edit = |field| {
         dispatch.callback(move |event: InputEvent| LabMsg::Edit(field, field_value(&event)))
     };

@@ -8,7 +8,7 @@ use crate::{features::operations::Toolbar, hooks::use_selector};
 /// The toolbar, on request or at the last step of a lesson. A challenge always needs it.
 #[function_component]
 pub fn LessonControls() -> Html {
-    let is_shown = *use_selector(|model| model.lessons.shows_controls || shows_challenge(model));
+    let is_shown = *use_selector(|page| page.lessons.shows_controls || shows_challenge(page));
     html! {
         if is_shown {
             <div class="lesson-controls"><Toolbar horizontal=true /></div>

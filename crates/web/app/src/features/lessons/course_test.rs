@@ -1,19 +1,19 @@
 //! The steps of the open course test, and the bug that makes it fail.
 
 use app_logic::{
-    features::bugs::injected_bugs,
-    features::lessons::course::{PlayTest, TestStep, TestView},
-    features::playback::PastMsg,
-    text::localize,
+    features::{
+        lessons::course::{CourseMsg, TestStep, TestView},
+        playback::PlayerMsg,
+    },
+    text::{injected_bugs, localize},
 };
-use protocol::Goal;
 use yew::prelude::*;
 
 use super::rich_text::RichText;
 use crate::{
     features::bugs::BackToCauses,
     hooks::{use_dispatch, use_reveal, use_selector, use_translation},
-    ui::{Button, IconButton, Variant},
+    ui::{Button, Variant},
 };
 
 #[function_component]
@@ -24,18 +24,9 @@ pub(super) fn CourseTestPanel() -> Html {
     let Some(test) = &*test else {
         return Html::default();
     };
-    let start_of = |step: Option<usize>| test.steps.get(step?)?.start;
-    let previous = start_of(test.current.and_then(|step| step.checked_sub(1)));
-    let next = start_of(test.current.map(|step| step + 1));
-    let seek = |start: Option<_>| dispatch.on(PastMsg::GoTo(Goal::Time(start.unwrap_or_default())));
     html! {
         <section class="lesson" data-testid="course-test" data-name={test.name.clone()}
             data-has-bug={test.has_bug.to_string()} aria-label={t.t("course-title")}>
-            <header class="lesson__header">
-                <h2 class="lesson__title">{ &test.title }</h2>
-                <IconButton class="lesson__tools" test_id="course-leave" icon="x"
-                    label={t.t("past-close")} onclick={dispatch.on(PastMsg::GoLive)} />
-            </header>
             <div class="lesson__body" data-scrolls="" aria-busy={test.is_running.to_string()}>
                 <p>{ localize(&t, &test.checks) }</p>
                 if test.is_running {
@@ -53,28 +44,12 @@ pub(super) fn CourseTestPanel() -> Html {
                     <p><RichText text={injected_bugs::symptom(&t, bug)} /></p>
                     <Button variant={Variant::Primary} icon="play" test_id="course-switch"
                         disabled={test.is_running}
-                        onclick={dispatch.on(PlayTest { nth: test.nth, has_bug: !test.has_bug })}>
+                        onclick={dispatch.on(CourseMsg::Switch)}>
                         { t.t(if test.has_bug { "shown-bug-off" } else { "shown-bug-on" }) }
                     </Button>
                 }
                 <BackToCauses />
             </div>
-            <footer class="lesson__footer">
-                <Button variant={Variant::Quiet} test_id="course-back" disabled={previous.is_none()}
-                    onclick={seek(previous)}>
-                    { t.t("lesson-back") }
-                </Button>
-                if let Some(step) = test.current {
-                    <span class="muted" data-testid="course-caption"
-                        data-step={(step + 1).to_string()}>
-                        { t.tr("course-step",
-                            [("step", (step + 1).into()), ("steps", test.steps.len().into())]) }
-                    </span>
-                }
-                <Button test_id="course-next" disabled={next.is_none()} onclick={seek(next)}>
-                    { t.t("lesson-next") }
-                </Button>
-            </footer>
         </section>
     }
 }
@@ -98,8 +73,8 @@ fn StepItem(StepItemProps { step, number, is_current }: &StepItemProps) -> Html 
                 class={classes!("test-steps__step",
                     has_failed.then_some("test-steps__step--failed"))}
                 data-failed={has_failed.to_string()} aria-current={is_current.then_some("step")}
-                disabled={step.start.is_none()}
-                onclick={dispatch.on(PastMsg::GoTo(Goal::Time(step.start.unwrap_or_default())))}>
+                disabled={!step.is_reached}
+                onclick={dispatch.on(PlayerMsg::ShowStage(number - 1))}>
                 { localize(&t, &step.text) }
                 if let Some(message) = &step.failure {
                     <b class="test-steps__verdict">{ t.t("course-fails") }</b>

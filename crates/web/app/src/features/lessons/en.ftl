@@ -1,26 +1,13 @@
-exercise-goal = Goal: { $goal }
-exercise-leave = Exit exercise
 
-scenarios-title = Scenarios
-scenarios-bugs = Injected bugs
-scenarios-bugs-summary = Break one Raft rule and see what goes wrong.
 
 scenario-election = Election
 scenario-election-summary = The leader crashes, and a follower takes over.
-scenario-election-text = After the previous leader, S1, crashed, S3 timed out first and won the election with three of five votes.
-scenario-election-next = Press play: the others follow S3, and S1 rejoins as a follower.
 scenario-split-vote = Split vote
 scenario-split-vote-summary = Two candidates tie, so the term has no leader.
-scenario-split-vote-text = S2 and S4 started elections at the same time. Each has two of five votes, so this term has no leader.
-scenario-split-vote-next = Press play: after a random timeout, one store wins a later term.
 scenario-minority = Partition
 scenario-minority-summary = A leader without a majority cannot commit.
-scenario-minority-text = S1 leads a minority of two, so its write cannot commit. S4 leads the other three stores and has committed its write.
-scenario-minority-next = Press play: the network heals, and S1's entry is overwritten.
 scenario-longest-log = Longest log
 scenario-longest-log-summary = The longest log loses the election.
-scenario-longest-log-text = S2 has the longest log but cannot win. Its last entry is from an earlier term, so S4 and S5 refuse to vote for it.
-scenario-longest-log-next = Press play: S4 wins, and S2 drops its extra entries.
 scenario-figure-7 = Figure 7
 scenario-figure-7-summary = A new leader repairs six different logs.
 scenario-figure-8 = Figure 8
@@ -29,23 +16,10 @@ scenario-joint = Joint consensus
 scenario-joint-summary = Several voters change at once.
 scenario-snapshot = Snapshot
 scenario-snapshot-summary = A follower catches up after compaction.
-scenario-snapshot-text = The entries that S3 missed while it was down have been compacted, so the leader sends a snapshot.
-scenario-snapshot-next = Press play: S3 installs the snapshot, and its log continues from there.
 scenario-region-split = Region split
 scenario-region-split-summary = One Raft group becomes two.
-scenario-region-split-text = A region has split in two at key m. Each half has its own log and leader.
-scenario-region-split-next = Press play: each region gets a write.
 scenario-batching = Batching
 scenario-batching-summary = Many entries share one disk write.
-scenario-batching-text = Each disk write takes 50 ms, so a store completes at most 20 per second. At 10 operations per second, most writes contain one entry.
-scenario-batching-next = Press play: the rate rises to 2,000 per second.
-scenario-election-after = The others follow S3. S1 rejoins as a follower.
-scenario-split-vote-after = Each store waits for a random timeout. The first to start another election wins a later term.
-scenario-minority-after = The network heals. S1 sees the higher term and follows S4. Its entry is overwritten, so its write never takes effect.
-scenario-longest-log-after = S4 wins, and S2 drops its extra entries, which were never committed.
-scenario-snapshot-after = S3 installs the snapshot, and its log continues from there.
-scenario-region-split-after = Each region handles its write with its own leader and log.
-scenario-batching-after = Entries that arrive during a disk write share the next one. Each store still writes at most 20 times per second, but batch size and throughput grow.
 
 # Lessons
 lessons-title = Lessons
@@ -56,12 +30,8 @@ lessons-count = { $count ->
     [one] 1 lesson
    *[other] { $count } lessons
 }
-lessons-lecture = Present a lecture
-lessons-lecture-more = Scenarios in large type, for a projector and a remote
 lessons-gallery = Embed a figure
 lessons-gallery-more = Live figures of the Raft paper, with their HTML
-lessons-exercise = Try a sample exercise
-lessons-exercise-more = Students reach a goal, and submit their run as a link
 lessons-submissions = Check submissions
 lessons-submissions-more = Paste the students' links, and get a table of results
 lessons-guide = Read the guide for instructors
@@ -122,3 +92,13 @@ task-inject-bug = Inject the bug into { $stores }
 task-drop = Drop the messages from { $from } to { $to }
 task-release = Release the message from { $from } to { $to }
 task-other = Run “{ $line }”
+learn-title = Learn
+learn-figures = Figures
+debug-title = Debug my lab
+debug-finder = Paste the output of a failing test, and see its possible causes
+debug-lab-title = Your own Raft
+debug-lab = Run your Go lab over many schedules, and watch where it goes wrong
+debug-bugs = Bug demos
+debug-bugs-summary = Watch what goes wrong when one Raft rule is missing.
+lessons-challenge = Try a sample challenge
+lessons-challenge-more = Students reach a goal, and submit their run as a link

@@ -1,27 +1,32 @@
-//! Lessons, course tests, and the lists from which the user opens them and the scenarios.
+//! Lessons, course tests, and the dialogs *Learn* and *Debug my lab*.
 
+mod catalog;
 mod controls;
 mod course_test;
-mod lesson_list;
+mod debug;
+mod learn;
+mod page_link;
 mod panel;
 mod question;
 mod rich_text;
-mod scenario_list;
+
 mod tasks;
 
 use app_logic::Overlay;
 use yew::prelude::*;
 
-pub use self::{controls::LessonControls, panel::LessonPanel, rich_text::RichText};
-use self::{lesson_list::LessonList, scenario_list::ScenarioList};
+pub use self::{
+    controls::LessonControls, page_link::PageLink, panel::LessonPanel, rich_text::RichText,
+};
+use self::{debug::DebugMyLab, learn::Learn};
 use crate::hooks::use_selector;
 
-/// The list of lessons or of scenarios, while one of them is open.
+/// *Learn* or *Debug my lab*, while one of them is open.
 #[function_component]
 pub fn LessonDialogs() -> Html {
-    match *use_selector(|model| model.session.overlay.clone()) {
-        Some(Overlay::Lessons) => html! { <LessonList /> },
-        Some(Overlay::Scenarios) => html! { <ScenarioList /> },
+    match *use_selector(|page| page.overlay.clone()) {
+        Some(Overlay::Learn) => html! { <Learn /> },
+        Some(Overlay::Debug) => html! { <DebugMyLab /> },
         _ => Html::default(),
     }
 }

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use app_logic::{features::lessons::LessonMsg, text::localize};
+use app_logic::{features::lessons::LessonMsg, run::Source, text::localize};
 use protocol::lesson::{LessonView, Press, StepState, Text};
 use yew::prelude::*;
 
@@ -13,17 +13,19 @@ use super::{
     tasks::Tasks,
 };
 use crate::{
+    features::lessons::PageLink,
     hooks::{use_dispatch, use_selector, use_translation},
-    ui::{Button, Choice, Icon, Select, Variant},
+    ui::{Button, Choice, Select, Variant},
 };
 
 /// The open lesson or course test.
 #[function_component]
 pub fn LessonPanel() -> Html {
     let t = use_translation();
-    let is_course_test = *use_selector(|model| model.course.shown_test(&model.session).is_some());
-    let failure = use_selector(|model| model.lessons.failure.clone());
-    let lesson = use_selector(|model| model.lessons.open.clone());
+    let is_course_test =
+        *use_selector(|page| matches!(page.session.source(), Some(Source::CourseTest { .. })));
+    let failure = use_selector(|page| page.lessons.failure.clone());
+    let lesson = use_selector(|page| page.lessons.open.clone());
     if is_course_test {
         return html! { <CourseTestPanel /> };
     }
@@ -58,9 +60,9 @@ struct HeaderProps {
 fn Header(props: &HeaderProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
-    let is_embed = *use_selector(|model| model.session.setup.embed);
-    let exit_url = use_selector(|model| model.session.setup.lesson_url(None));
-    let shows_controls = *use_selector(|model| model.lessons.shows_controls);
+    let is_embed = *use_selector(|page| page.session.setup.embed);
+
+    let shows_controls = *use_selector(|page| page.lessons.shows_controls);
     html! {
         <header class="lesson__header">
             { props.children.clone() }
@@ -70,11 +72,6 @@ fn Header(props: &HeaderProps) -> Html {
                         pressed={shows_controls} onclick={dispatch.on(LessonMsg::ToggleControls)}>
                         { t.t("lesson-controls") }
                     </Button>
-                    <a class="button button--quiet button--icon" data-testid="lesson-leave"
-                        href={(*exit_url).clone()} title={t.t("lesson-leave")}
-                        aria-label={t.t("lesson-leave")}>
-                        <Icon name="x" />
-                    </a>
                 </div>
             }
         </header>
@@ -149,10 +146,10 @@ fn Ending(StepProps { view }: &StepProps) -> Html {
 fn Navigation(StepProps { view }: &StepProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
-    let next_lesson = use_selector(|model| {
-        let lesson = model.lessons.next_lesson(&model.session)?;
+    let next_lesson = use_selector(|page| {
+        let lesson = page.lessons.next_lesson(&page.session)?;
         Some(NextLesson {
-            url: model.session.setup.lesson_url_on_path(&lesson.id, model.session.setup.path),
+            url: page.session.setup.lesson_url_on_path(&lesson.id, page.session.setup.path),
             title: lesson.title.clone(),
         })
     });
@@ -184,10 +181,10 @@ fn Navigation(StepProps { view }: &StepProps) -> Html {
                     { t.t(if is_open { "lesson-skip" } else { "lesson-next" }) }
                 </Button>
             } else if let Some(lesson) = &*next_lesson {
-                <a class="button button--primary" data-testid="lesson-after"
-                    href={lesson.url.clone()} title={localize(&t, &lesson.title)}>
+                <PageLink class="button button--primary" test_id="lesson-after"
+                          url={lesson.url.clone()} title={localize(&t, &lesson.title)}>
                     { t.t("lesson-after") }
-                </a>
+                </PageLink>
             }
         </footer>
     }

@@ -3,7 +3,15 @@ log-not-committed = not known to be committed
 log-match = match
 log-next = next
 log-before = before
-log-compacted = Compacted up to { $index }; a snapshot replaces these entries
+log-discarded = { $index ->
+    [one] discarded: the data includes entry 1
+   *[other] discarded: the data includes entries 1 to { $index }
+}
+log-discarded-short = discarded
+log-installing = installing a snapshot as of entry { $index }
+log-installing-short = installing
+log-initial = a new region's log starts after index { $index }
+log-initial-short = start
 log-truncated = Compacted up to index { $index }, term { $term }.
 
 entry-normal = command
@@ -24,10 +32,8 @@ log-legend-dashed = dashed: not known to be committed
 log-options = Log options
 log-option-terms = Show only terms
 log-option-progress = Show the leader's match and next index
-log-snapshot = Snapshot
 log-show-earlier = Show earlier entries
 log-show-later = Show later entries
-log-cell-compacted = Replaced by a snapshot
 log-cell-omitted = An older entry. See Log entries in the Store tab.
 log-store-down = down
 log-no-replica = no replica of this region

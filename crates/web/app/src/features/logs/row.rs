@@ -33,11 +33,6 @@ pub(super) fn Row(props: &RowProps) -> Html {
                     onwhy={props.onwhy.clone()} />
             }
         }
-        Cell::Compacted => html! {
-            <span class="logs__cell logs__cell--compacted" title={t.t("log-cell-compacted")}>
-                <span class="visually-hidden">{ t.t("log-cell-compacted") }</span>
-            </span>
-        },
         Cell::Omitted => html! {
             <span class="logs__cell logs__cell--omitted" title={t.t("log-cell-omitted")}>
                 <span aria-hidden="true">{ "…" }</span>
@@ -46,6 +41,7 @@ pub(super) fn Row(props: &RowProps) -> Html {
         },
         Cell::Empty => html! { <span class="logs__cell" /> },
     };
+    let prefix_columns = row.prefix_columns(columns);
     let class =
         classes!("logs__row", (row.standing == Standing::Down).then_some("logs__row--down"));
     html! { <>
@@ -58,18 +54,6 @@ pub(super) fn Row(props: &RowProps) -> Html {
                     <span class="visually-hidden">{ t.t(label) }</span>
                 }
             </th>
-            if columns.has_snapshots {
-                <td class={checked_class(row.checked.is_some_and(|index| index <= row.compacted))}>
-                    if row.compacted > 0 {
-                        <span class="logs__cell logs__cell--compacted" data-testid="log-before"
-                            data-last={row.compacted.to_string()}
-                            title={t.tr("log-compacted",
-                                [("index", row.compacted.to_string().into())])}>
-                            { format!("≤{}", row.compacted) }
-                        </span>
-                    }
-                </td>
-            }
             if let Some(note) = row.note(columns) {
                 <td colspan={columns.count.to_string()}
                     class={checked_class(row.checked.is_some())}>
@@ -78,7 +62,13 @@ pub(super) fn Row(props: &RowProps) -> Html {
                     </span>
                 </td>
             } else {
-                for index in columns.indexes() {
+                if prefix_columns > 0 {
+                    <td colspan={prefix_columns.to_string()} class={checked_class(
+                        row.checked.is_some_and(|index| index <= row.compacted))}>
+                        <LogPrefix row={row.clone()} />
+                    </td>
+                }
+                for index in columns.indexes().filter(|index| *index > row.compacted) {
                     <td class={checked_class(row.checked == Some(index))}>{ cell(index) }</td>
                 }
             }
@@ -120,13 +110,31 @@ fn OverwrittenRow(OverwrittenRowProps { row, columns }: &OverwrittenRowProps) ->
                 <span class="visually-hidden">{ format!("{} ", row.store) }</span>
                 { t.t("log-overwritten") }
             </th>
-            if columns.has_snapshots {
-                <td />
-            }
             for index in columns.indexes() {
                 <td>{ cell(index) }</td>
             }
         </tr>
+    }
+}
+
+#[derive(Debug, Properties, PartialEq)]
+struct LogPrefixProps {
+    row: Rc<LogRow>,
+}
+
+/// The entries that the log no longer has. The stylesheet shows the text that fits.
+#[function_component]
+fn LogPrefix(LogPrefixProps { row }: &LogPrefixProps) -> Html {
+    let t = use_translation();
+    let text = row.prefix_text();
+    let long = t.translate(&text.long);
+    html! {
+        <span class="logs__cell logs__cell--compacted" data-testid="log-before"
+            data-last={row.compacted.to_string()} title={long.clone()}>
+            <span class="visually-hidden">{ &long }</span>
+            <span class="logs__prefix-long" aria-hidden="true">{ &long }</span>
+            <span class="logs__prefix-short" aria-hidden="true">{ t.translate(&text.short) }</span>
+        </span>
     }
 }
 

@@ -12,7 +12,7 @@ use super::row::Row;
 use crate::{
     features::glossary::Term,
     hooks::{use_element_size, use_translation},
-    ui::{Button, Icon, Variant},
+    ui::{Button, Variant},
 };
 
 /// With more stores than this, the rows are lower.
@@ -155,12 +155,6 @@ fn Head(HeadProps { logs, columns, shows_progress }: &HeadProps) -> Html {
         <thead>
             <tr>
                 <th scope="col" class="logs__corner">{ t.t("column-index") }</th>
-                if columns.has_snapshots {
-                    <th scope="col" class="logs__snapshot-heading" title={t.t("log-snapshot")}>
-                        <Icon name="snapshot" />
-                        <span class="visually-hidden">{ t.t("log-snapshot") }</span>
-                    </th>
-                }
                 for index in columns.indexes() {
                     <th scope="col" class={classes!(
                         "logs__index",
@@ -177,9 +171,7 @@ fn Head(HeadProps { logs, columns, shows_progress }: &HeadProps) -> Html {
             </tr>
             if is_waiting {
                 <tr class="logs__majorities" data-testid="log-lacks">
-                    <th scope="row" colspan={if columns.has_snapshots { "2" } else { "1" }}>
-                        { t.t("log-needs") }
-                    </th>
+                    <th scope="row">{ t.t("log-needs") }</th>
                     for index in columns.indexes() {
                         <td>{ logs.missing_majority(index).map(|key| t.t(key)) }</td>
                     }

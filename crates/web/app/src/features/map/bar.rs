@@ -17,7 +17,7 @@ use crate::{
 pub fn StageSwitch() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
-    let mode = use_selector(|model| StageMode::is_offered(model).then(|| StageMode::shown(model)));
+    let mode = use_selector(|page| StageMode::is_offered(page).then(|| StageMode::shown(page)));
     let Some(mode) = *mode else {
         return Html::default();
     };
@@ -40,8 +40,8 @@ pub fn MapBar() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
     let controls = use_selector(MapControls::new);
-    let add_store = use_selector(|model| commands::ADD_STORE.command().availability(model).err());
-    let is_menu_open = use_selector(|model| model.session.overlay == Some(Overlay::RegionMenu));
+    let add_store = use_selector(|page| commands::ADD_STORE.command().availability(page).err());
+    let is_menu_open = use_selector(|page| page.overlay == Some(Overlay::RegionMenu));
     let Some(controls) = &*controls else {
         return Html::default();
     };
@@ -84,7 +84,7 @@ fn PolicyButton(PolicyButtonProps { policy }: &PolicyButtonProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
     let command = policy.command;
-    let title = use_selector(move |model| command.view(model).label);
+    let title = use_selector(move |page| command.view(page).label);
     html! {
         <Button small=true pressed={policy.is_on} icon={policy.is_on.then_some("check")}
             title={t.t(*title)} test_id={format!("map-{}", command.id())}

@@ -9,7 +9,7 @@ map-replicas = { $count ->
         [one] { $count } replica
        *[other] { $count } replicas
     }
-map-empty = empty
+map-empty = no keys
 map-contents = { $count ->
         [one] { $count } key, { $size }
        *[other] { $count } keys, { $size }

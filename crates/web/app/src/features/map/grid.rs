@@ -46,21 +46,21 @@ pub fn RegionMap(RegionMapProps { onaction }: &RegionMapProps) -> Html {
     let viewport = use_node_ref();
     let size = use_element_size(&viewport);
     let is_touch = use_media_query("(pointer: coarse)");
-    let count = *use_selector(|model| model.cluster().frame.map_or(0, |it| it.regions.len()));
+    let count = *use_selector(|page| page.cluster().frame.map_or(0, |it| it.regions.len()));
     let sizes = ColumnSizes::new(size.width, count, is_touch);
     let detail = sizes.detail();
-    let grid = use_selector(move |model| {
-        model.cluster().frame.map(|frame| RegionGrid::new(frame, detail)).unwrap_or_default()
+    let grid = use_selector(move |page| {
+        page.cluster().frame.map(|frame| RegionGrid::new(frame, detail)).unwrap_or_default()
     });
     let is_interactive = onaction.is_some();
     let selection =
         use_selector(
-            move |model| {
-                if is_interactive { Selection::new(model) } else { Selection::default() }
+            move |page| {
+                if is_interactive { Selection::new(page) } else { Selection::default() }
             },
         );
     let has_scheduler =
-        *use_selector(|model| MapControls::new(model).is_some_and(|it| it.scheduler.is_some()));
+        *use_selector(|page| MapControls::new(page).is_some_and(|it| it.scheduler.is_some()));
     let cursor = use_state_eq(|| None);
     let tab_stop = grid.tab_stop(*cursor);
     use_effect_with((grid.shown_region(), sizes), {

@@ -22,8 +22,8 @@ pub struct PlacementMenuProps {
 pub fn PlacementMenu(&PlacementMenuProps { region, store }: &PlacementMenuProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
-    let shown = use_selector(|model| model.cluster().region().map(|shown| shown.id));
-    let moves = use_selector(move |model| ReplicaMove::all_to(model, store));
+    let shown = use_selector(|page| page.cluster().region().map(|shown| shown.id));
+    let moves = use_selector(move |page| ReplicaMove::all_to(page, store));
     // The commands act on the displayed region, which follows the click with the next frame.
     if *shown != Some(region) {
         return Html::default();

@@ -1,9 +1,9 @@
 //! The screen that covers the page when no cluster is available.
 
 use app_logic::{
-    Model, Msg, Overlay,
-    features::settings::ClusterMsg,
-    session::Phase,
+    Msg, Overlay, Page,
+    features::{notices::describe_setup_error, settings::LifecycleMsg},
+    run::Phase,
     text::{
         format::{MAX_MESSAGE_CHARS, elide_middle},
         variants,
@@ -36,11 +36,11 @@ impl Remedy {
 pub fn BlockingScreen() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
-    let phase = use_selector(|model| model.session.phase.clone());
-    let is_persisted = *use_selector(|model| model.session.is_cluster_persisted());
+    let phase = use_selector(|page| page.session.phase.clone());
+    let is_persisted = *use_selector(|page| page.session.is_cluster_persisted());
     let errors = {
         let t = t.clone();
-        use_selector(move |model| errors(&t, model))
+        use_selector(move |page| errors(&t, page))
     };
 
     // Focus the card instead of a button, which a user who is typing could press by accident.
@@ -86,22 +86,22 @@ pub fn BlockingScreen() -> Html {
 impl BlockingScreen {
     /// *Run your own Raft* works without a cluster, so only an invalid URL blocks it.
     #[must_use]
-    pub fn is_shown(model: &Model) -> bool {
-        model.session.phase == Phase::BadUrl
-            || (model.session.phase.is_blocked() && !model.session.setup.lab)
+    pub fn is_shown(page: &Page) -> bool {
+        page.session.phase == Phase::BadUrl
+            || (page.session.phase.is_blocked() && !page.session.shows_lab())
     }
 }
 
-fn errors(t: &Locale, model: &Model) -> Vec<String> {
-    match &model.session.phase {
+fn errors(t: &Locale, page: &Page) -> Vec<String> {
+    match &page.session.phase {
         Phase::Died(error) | Phase::NoWorker(error) => vec![error.clone()],
         Phase::CannotOpen(error) => vec![t.translate(&variants::describe_open_error(error))],
-        Phase::BadUrl => model
+        Phase::BadUrl => page
             .session
             .setup
             .errors
             .iter()
-            .map(|error| t.translate(&variants::describe_setup_error(error)))
+            .map(|error| t.translate(&describe_setup_error(error)))
             .collect(),
         _ => Vec::new(),
     }
@@ -109,20 +109,22 @@ fn errors(t: &Locale, model: &Model) -> Vec<String> {
 
 /// The remedies for `phase`, the best one first.
 fn remedies(phase: &Phase) -> Vec<Remedy> {
-    let restart = Remedy::new("restart", "blocked-restart", ClusterMsg::Restart);
-    let reload = Remedy::new("reload", "blocked-reload", ClusterMsg::Reload);
+    let restart = Remedy::new("restart", "blocked-restart", LifecycleMsg::Restart);
+    let reload = Remedy::new("reload", "blocked-reload", LifecycleMsg::Reload);
     let new_cluster = Remedy::new("blocked-new", "blocked-new", Msg::Open(Overlay::NewCluster));
-    let save_disks = Remedy::new("save-disks", "banner-save", ClusterMsg::SaveDisks);
+    let save_disks = Remedy::new("save-disks", "banner-save", LifecycleMsg::SaveDisks);
     let save_recording =
-        Remedy::new("save-recording", "menu-download-recording", ClusterMsg::SaveRecording);
+        Remedy::new("save-recording", "menu-download-recording", LifecycleMsg::SaveRecording);
     match phase {
         Phase::Booting | Phase::Opening | Phase::Open => Vec::new(),
         Phase::Elsewhere => {
-            vec![Remedy::new("take-over", "blocked-take-over", ClusterMsg::TakeOver)]
+            vec![Remedy::new("take-over", "blocked-take-over", LifecycleMsg::TakeOver)]
         }
-        Phase::TakenOver => vec![Remedy::new("restart", "blocked-take-back", ClusterMsg::Restart)],
+        Phase::TakenOver => {
+            vec![Remedy::new("restart", "blocked-take-back", LifecycleMsg::Restart)]
+        }
         Phase::BadUrl => {
-            vec![Remedy::new("plain-address", "blocked-plain", ClusterMsg::OpenPlainUrl)]
+            vec![Remedy::new("plain-address", "blocked-plain", LifecycleMsg::OpenPlainUrl)]
         }
         Phase::Died(_) => vec![restart],
         Phase::WrongBuild | Phase::NoWorker(_) | Phase::CannotOpen(OpenError::Newer { .. }) => {

@@ -5,15 +5,10 @@ mod notice;
 mod warnings;
 
 use app_logic::{
-    Model, Msg,
-    session::{
-        Phase,
-        notices::{PageNotice, ShownNotice},
-    },
-    text::{
-        format::{MAX_MESSAGE_CHARS, elide_middle},
-        variants,
-    },
+    Msg, Page,
+    features::notices::{describe_page_notice, describe_setup_error},
+    run::notices::{PageNotice, ShownNotice},
+    text::format::{MAX_MESSAGE_CHARS, elide_middle},
 };
 use i18n::Locale;
 use yew::prelude::*;
@@ -36,7 +31,7 @@ pub fn Notices() -> Html {
     let dispatch = use_dispatch();
     let notices = use_selector(open_notices);
     let is_cluster_shown =
-        *use_selector(|model| model.session.phase == Phase::Open && !model.session.setup.lab);
+        *use_selector(|page| page.session.is_open() && !page.session.shows_lab());
     use_console_errors();
 
     let notices = notices.iter().map(|ShownNotice { number, what }| {
@@ -62,10 +57,9 @@ pub fn Notices() -> Html {
 }
 
 /// The notices to show. The caption already says why the latest action failed.
-fn open_notices(model: &Model) -> Vec<ShownNotice> {
-    let in_caption = model.session.frame.as_ref().and_then(|frame| frame.latest_request());
-    model
-        .session
+fn open_notices(page: &Page) -> Vec<ShownNotice> {
+    let in_caption = page.session.frame().and_then(|frame| frame.latest_request());
+    page.session
         .notices
         .iter()
         .filter(|notice| !in_caption.is_some_and(|request| notice.what.is_failure_of(request.id)))
@@ -76,7 +70,7 @@ fn open_notices(model: &Model) -> Vec<ShownNotice> {
 /// Formats a notice.
 #[must_use]
 pub fn notice_text(t: &Locale, notice: &PageNotice) -> String {
-    let sentences = variants::describe_page_notice(notice);
+    let sentences = describe_page_notice(notice);
     sentences.iter().map(|sentence| t.translate(sentence)).collect::<Vec<_>>().join(" ")
 }
 
@@ -84,14 +78,14 @@ pub fn notice_text(t: &Locale, notice: &PageNotice) -> String {
 #[hook]
 fn use_console_errors() {
     let t = use_translation();
-    let errors = use_selector(move |model| {
-        if !model.session.setup.embed {
+    let errors = use_selector(move |page| {
+        if !page.session.setup.embed {
             return Vec::new();
         }
-        let url_errors = model.session.setup.errors.iter();
+        let url_errors = page.session.setup.errors.iter();
         url_errors
-            .map(|error| t.translate(&variants::describe_setup_error(error)))
-            .chain(model.session.notices.iter().map(|notice| notice_text(&t, &notice.what)))
+            .map(|error| t.translate(&describe_setup_error(error)))
+            .chain(page.session.notices.iter().map(|notice| notice_text(&t, &notice.what)))
             .collect()
     });
     let logged = use_mut_ref(Vec::new);

@@ -2,11 +2,11 @@
 
 use app_logic::{
     Msg, Overlay, commands,
-    features::settings::{
-        ClusterMsg, election_warning,
-        labels::{setting_label, value_label},
+    features::settings::{LifecycleMsg, election_warning},
+    text::{
+        settings::{setting_label, value_label},
+        variants,
     },
-    text::variants,
 };
 use protocol::{ClusterName, DiskKind, StorageUse};
 use yew::prelude::*;
@@ -35,8 +35,8 @@ pub(super) fn StorageWarning() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
     let usage =
-        use_selector(|model| model.session.storage.full.as_ref().map(|(usage, _)| usage.clone()));
-    let fallback_reason = use_selector(|model| match &model.session.storage.disks {
+        use_selector(|page| page.session.storage.full.as_ref().map(|(usage, _)| usage.clone()));
+    let fallback_reason = use_selector(|page| match &page.session.storage.disks {
         Some(DiskKind::Memory { reason }) => Some(reason.clone()),
         _ => None,
     });
@@ -57,11 +57,11 @@ pub(super) fn StorageWarning() -> Html {
                 if let Some(usage) = &*usage {
                     <DeleteButtons clusters={usage.others.clone()} />
                 }
-                <Button small=true test_id="banner-retry" onclick={dispatch.on(ClusterMsg::Reload)}>
+                <Button small=true test_id="banner-retry" onclick={dispatch.on(LifecycleMsg::Reload)}>
                     { t.t("banner-retry") }
                 </Button>
                 <Button small=true test_id="banner-save"
-                    onclick={dispatch.on(ClusterMsg::SaveDisks)}>
+                    onclick={dispatch.on(LifecycleMsg::SaveDisks)}>
                     { t.t("banner-save") }
                 </Button>
             </div>
@@ -83,21 +83,21 @@ struct DeleteButtonsProps {
 fn DeleteButtons(props: &DeleteButtonsProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
-    let chosen = use_selector(|model| model.session.storage.full.as_ref()?.1.clone());
+    let chosen = use_selector(|page| page.session.storage.full.as_ref()?.1.clone());
     html! {
         if let Some(cluster) = &*chosen {
             <Button small=true variant={Variant::Danger} test_id="banner-delete-yes"
-                onclick={dispatch.on(ClusterMsg::Delete)}>
+                onclick={dispatch.on(LifecycleMsg::Delete)}>
                 { t.tr("banner-delete-yes", [("cluster", cluster.as_str().into())]) }
             </Button>
             <Button small=true test_id="banner-delete-no"
-                onclick={dispatch.on(ClusterMsg::Choose(None))}>
+                onclick={dispatch.on(LifecycleMsg::Choose(None))}>
                 { t.t("cancel") }
             </Button>
         } else {
             for cluster in props.clusters.iter().take(MAX_OTHER_CLUSTERS) {
                 <Button small=true test_id="banner-delete"
-                    onclick={dispatch.on(ClusterMsg::Choose(Some(cluster.clone())))}>
+                    onclick={dispatch.on(LifecycleMsg::Choose(Some(cluster.clone())))}>
                     { t.tr("banner-delete", [("cluster", cluster.as_str().into())]) }
                 </Button>
             }
@@ -133,12 +133,12 @@ pub(super) fn SettingsWarning() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
     let is_name_taken =
-        *use_selector(|model| model.session.setup.is_new && model.session.storage.resumed);
+        *use_selector(|page| page.session.setup.is_new && page.session.storage.resumed);
     let differences = {
         let t = t.clone();
-        use_selector(move |model| {
+        use_selector(move |page| {
             let describe = |(spec, requested): (&types::settings::SettingSpec, u64)| {
-                let current = spec.get(&model.cluster().settings());
+                let current = spec.get(&page.cluster().settings());
                 let args = [
                     ("setting", setting_label(&t, spec.name).into()),
                     ("asked", value_label(&t, &spec.format(requested)).into()),
@@ -146,7 +146,7 @@ pub(super) fn SettingsWarning() -> Html {
                 ];
                 t.tr("banner-setting", args)
             };
-            model.session.ignored_settings().into_iter().map(describe).collect::<Vec<_>>()
+            page.session.ignored_settings().into_iter().map(describe).collect::<Vec<_>>()
         })
     };
     if differences.is_empty() && !is_name_taken {
@@ -154,7 +154,7 @@ pub(super) fn SettingsWarning() -> Html {
     }
     html! {
         <Notice icon="info" test_id="banner-settings"
-            onclose={dispatch.on(ClusterMsg::KeepSettings)}>
+            onclose={dispatch.on(LifecycleMsg::KeepSettings)}>
             <p>
                 <b>{ t.t("banner-settings") }</b>
                 if !differences.is_empty() {
@@ -167,11 +167,11 @@ pub(super) fn SettingsWarning() -> Html {
             <div class="notice__actions">
                 <CommandButton command={commands::RESET_TO_URL.command()} small=true />
                 <Button small=true test_id="banner-beside"
-                    onclick={dispatch.on(ClusterMsg::OpenAlternate)}>
+                    onclick={dispatch.on(LifecycleMsg::OpenAlternate)}>
                     { t.t("banner-beside") }
                 </Button>
                 <Button small=true test_id="banner-keep"
-                    onclick={dispatch.on(ClusterMsg::KeepSettings)}>
+                    onclick={dispatch.on(LifecycleMsg::KeepSettings)}>
                     { t.t("banner-keep") }
                 </Button>
             </div>

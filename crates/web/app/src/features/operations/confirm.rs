@@ -20,8 +20,8 @@ pub(super) struct ConfirmDialogProps {
 pub(super) fn ConfirmDialog(&ConfirmDialogProps { command }: &ConfirmDialogProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
-    let label = use_selector(move |model| command.view(model).label);
-    let prompt = use_selector(move |model| commands::confirmation_prompt(model, command));
+    let label = use_selector(move |page| command.view(page).label);
+    let prompt = use_selector(move |page| commands::confirmation_prompt(page, command));
 
     // An ellipsis marks a command that opens a dialog, which this one already has.
     let title = t.t(*label).trim_end_matches('…').to_owned();

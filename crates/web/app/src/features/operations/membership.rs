@@ -27,8 +27,9 @@ pub(super) fn MembershipMenu() -> Html {
             <p class="members__intro">{ t.t("members-intro") }</p>
             { for members.iter().map(|&member| html! { <MemberItem {member} /> }) }
             <MenuSeparator />
-            <CommandMenuItem command={commands::CHANGE_VOTERS.command()} />
-            <CommandMenuItem command={commands::ADD_STORE.command()} />
+            { for commands::MEMBERSHIP_MENU_COMMANDS.iter().map(|definition| html! {
+                <CommandMenuItem command={definition.command()} />
+            }) }
         </Menu>
     }
 }

@@ -18,7 +18,7 @@ use crate::{
 /// Renders the open menu or dialog, if it belongs to an operation.
 #[function_component]
 pub fn OperationDialogs() -> Html {
-    let overlay = use_selector(|model| model.session.overlay.clone());
+    let overlay = use_selector(|page| page.overlay.clone());
 
     match *overlay {
         Some(Overlay::MembershipMenu) => html! { <MembershipMenu /> },

@@ -11,7 +11,7 @@ use super::toolbar::MORE_ID;
 use crate::{
     features::commands::CommandMenuItem,
     hooks::{use_dispatch, use_selector, use_translation},
-    ui::{Menu, MenuGroup, MenuItem, MenuSeparator},
+    ui::{Menu, MenuGroup, MenuItem},
 };
 
 #[derive(Properties, PartialEq)]
@@ -24,13 +24,13 @@ pub(super) struct MoreMenuProps {
 pub(super) fn MoreMenu(MoreMenuProps { overflow }: &MoreMenuProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
-    let followers = use_selector(|model| {
-        let mut stores = model.cluster().voting_stores();
-        stores.retain(|store| commands::TRANSFER_LEADER.on(*store).is_applicable(model));
+    let followers = use_selector(|page| {
+        let mut stores = page.cluster().voting_stores();
+        stores.retain(|store| commands::TRANSFER_LEADER.on(*store).is_applicable(page));
         stores
     });
-    let is_partitioned = use_selector(|model| model.cluster().is_partitioned());
-    let has_scheduler = use_selector(|model| model.cluster().scheduler_status().is_some());
+    let is_partitioned = use_selector(|page| page.cluster().is_partitioned());
+    let has_scheduler = use_selector(|page| page.cluster().scheduler_status().is_some());
 
     let overflow = overflow.iter().map(|operation| {
         let reason = operation.action.as_ref().err();
@@ -66,8 +66,6 @@ pub(super) fn MoreMenu(MoreMenuProps { overflow }: &MoreMenuProps) -> Html {
                     <CommandItems commands={commands::SCHEDULER_COMMANDS} />
                 </MenuGroup>
             }
-            <MenuSeparator />
-            <CommandItems commands={commands::RUN_COMMANDS} />
         </Menu>
     }
 }

@@ -29,15 +29,15 @@ pub fn Toolbar(props: &ToolbarProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
     let operations = use_selector(Operation::all);
-    let is_more_open = use_selector(|model| model.session.overlay == Some(Overlay::MoreMenu));
-    let is_restricted = use_selector(|model| model.session.setup.options.allowed.is_some());
-    let is_recording = use_selector(|model| model.session.shows_recording());
+    let is_more_open = use_selector(|page| page.overlay == Some(Overlay::MoreMenu));
+    let is_restricted = use_selector(|page| page.session.setup.options.allowed.is_some());
+    let is_recording = use_selector(|page| page.session.shows_recording());
     let is_phone = use_is_phone();
     let is_horizontal = is_phone || props.horizontal;
     let node = use_node_ref();
     let size = use_element_size(&node);
 
-    // A recording is read-only, and a phone has no height to spare for disabled buttons.
+    // A phone has no height to spare for the toolbar beside a recording's heading and stages.
     let is_hidden = is_phone && *is_recording;
     let slots = if is_horizontal { size.width / BUTTON_WIDTH } else { size.height / BUTTON_HEIGHT };
     let capacity = if size.width > 0.0 { (slots as usize).saturating_sub(1) } else { usize::MAX };

@@ -1,4 +1,7 @@
-use app_logic::{commands, features::playback::PastMsg};
+use app_logic::{
+    commands,
+    features::{lessons::shows_lesson, playback::PlayerMsg},
+};
 use protocol::Goal;
 use yew::prelude::*;
 
@@ -7,7 +10,7 @@ use super::{
     scrubber::RunScrubber,
 };
 use crate::{
-    features::{commands::CommandMenuItem, timeline::Timeline},
+    features::{commands::CommandMenuItem, playback::StageButtons, timeline::Timeline},
     hooks::{use_dispatch, use_element_size, use_preference, use_selector, use_translation},
     ui::{Button, IconButton, MenuItem, Variant},
 };
@@ -22,10 +25,13 @@ pub fn PlaybackBar() -> Html {
     let dispatch = use_dispatch();
     let bar = use_node_ref();
     let is_wide = use_element_size(&bar).width >= MIN_WIDE_WIDTH;
-    let is_past = *use_selector(|model| model.session.past.is_some());
+    let is_past = *use_selector(|page| page.session.player().is_some());
+    // A lesson has its own *Back* and *Next*.
+    let has_stages =
+        *use_selector(|page| page.session.stage_position().is_some() && !shows_lesson(page));
     let (prefers_timeline, set_prefers_timeline) = use_preference("timeline", false);
     // A scenario about the load graphs opens the timeline without changing the preference.
-    let needs_timeline = *use_selector(|model| model.session.is_workload_scenario());
+    let needs_timeline = *use_selector(|page| page.session.needs_timeline());
     let choice = use_state(|| None);
     let is_expanded = choice.unwrap_or(prefers_timeline || needs_timeline);
     let toggle_timeline = Callback::from(move |_| {
@@ -40,28 +46,36 @@ pub fn PlaybackBar() -> Html {
         Callback::from(move |is_dragging| drags_from_present.set(is_dragging && !is_past))
     };
     let shows_past = is_past && !*drags_from_present;
-    let class = classes!("playback__bar", is_past.then_some("playback__bar--past"));
+    let class = classes!(
+        "playback__bar",
+        is_past.then_some("playback__bar--past"),
+        has_stages.then_some("playback__bar--stages")
+    );
 
     html! {
         <section class="playback" aria-label={t.t("transport-label")} data-testid="playback">
             <div ref={bar} {class}>
                 <PlayButton />
-                if shows_past {
-                    <IconButton icon="earlier" test_id="past-back"
-                        label={t.t("past-back")} onclick={dispatch.on(PastMsg::GoTo(Goal::Back))} />
+                if has_stages {
+                    <StageButtons />
+                } else {
+                    if shows_past {
+                        <IconButton icon="earlier" test_id="past-back" label={t.t("past-back")}
+                                    onclick={dispatch.on(PlayerMsg::GoTo(Goal::Back))} />
+                    }
+                    <StepButton />
                 }
-                <StepButton />
                 <RunScrubber {ondrag} />
                 <Clock />
                 <Slowdown />
                 if shows_past {
-                    <PastActions can_branch={is_wide} />
+                    <PastActions />
                 }
                 <SpeedButton compact={shows_past || !is_wide}>
+                    if is_past {
+                        <CommandMenuItem command={commands::CONTINUE_FROM_PAST.command()} />
+                    }
                     if !is_wide {
-                        if is_past {
-                            <CommandMenuItem command={commands::CONTINUE_FROM_PAST.command()} />
-                        }
                         <MenuItem test_id="timeline-toggle" checked={Some(is_expanded)}
                             onclick={toggle_timeline.clone()}>
                             { t.t("timeline-title") }

@@ -18,11 +18,17 @@ use crate::{
 #[function_component]
 pub fn Clock() -> Html {
     let t = use_translation();
-    let now_us =
-        *use_selector(|model| model.session.frame.as_ref().map_or(0, |frame| frame.now.get()));
+    let now_us = *use_selector(|page| page.session.frame().map_or(0, |frame| frame.now.get()));
+    // Tests compare positions by these, because several events can share a time.
+    let event = *use_selector(|page| page.session.frame().map(|frame| frame.event));
+    let run_hash = *use_selector(|page| page.session.frame().map(|frame| frame.run_hash));
     html! {
         <span class="clock" title={t.t("clock-virtual")}>
-            <span data-testid="clock">{ format_seconds(now_us) }</span>{ " s" }
+            <span data-testid="clock" data-event={event.map(|event| event.to_string())}
+                data-run-hash={run_hash.map(|hash| format!("{hash:016x}"))}>
+                { format_seconds(now_us) }
+            </span>
+            { " s" }
         </span>
     }
 }
@@ -44,7 +50,7 @@ pub fn RunStatus() -> Html {
 pub fn Slowdown() -> Html {
     let t = use_translation();
     let slowdown =
-        use_selector(|model| model.session.slowdown().map(|slow| (slow, model.session.speed())));
+        use_selector(|page| page.session.slowdown().map(|slow| (slow, page.session.speed())));
     let Some((slow, requested)) = *slowdown else {
         return Html::default();
     };

@@ -1,4 +1,4 @@
-use app_logic::{features::playback::PastMsg, text::format::format_seconds};
+use app_logic::{features::playback::PlayerMsg, text::format::format_seconds};
 use yew::prelude::*;
 
 use crate::{
@@ -13,10 +13,9 @@ pub(super) fn JobProgress() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
     // Playback seeks ten times a second, and is not something to wait for.
-    let job = use_selector(|model| {
-        model.session.pending_job().filter(|_| !model.session.is_playing_recording())
-    });
-    let replayed = use_selector(|model| model.session.requests.job_at);
+    let job =
+        use_selector(|page| page.session.pending_job().filter(|_| !page.session.is_playing()));
+    let replayed = use_selector(|page| page.session.queries.job_at);
     let Some(job) = *job else {
         return Html::default();
     };
@@ -29,7 +28,7 @@ pub(super) fn JobProgress() -> Html {
                 }
                 <progress aria-label={t.t("job-running")} />
             </p>
-            <Button small=true test_id="job-cancel" onclick={dispatch.on(PastMsg::Cancel)}>
+            <Button small=true test_id="job-cancel" onclick={dispatch.on(PlayerMsg::Cancel)}>
                 { t.t("job-cancel") }
             </Button>
         </div>

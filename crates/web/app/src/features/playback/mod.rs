@@ -2,38 +2,46 @@
 
 mod bar;
 mod clock;
+mod in_the_past;
 mod job;
 mod past;
 mod run_heading;
 mod scrubber;
 mod speed;
+mod stages;
 mod transport;
 mod until;
 
 use app_logic::Overlay;
 use yew::prelude::*;
 
+use self::in_the_past::InThePast;
+
 pub use self::{
     bar::PlaybackBar,
     clock::Clock,
     clock::{RunStatus, Slowdown},
     past::PastActions,
-    run_heading::{Chapters, Goal, RunHeading},
+    run_heading::RunHeading,
     speed::SpeedButton,
+    stages::StageButtons,
     transport::{PlayButton, StepButton},
 };
 use self::{job::JobProgress, until::UntilMenu};
 use crate::hooks::use_selector;
 
-/// The *Run until…* menu, and the progress of a long replay.
+/// The *Run until…* menu, the question about an action in the past, and the progress of a long
+/// replay.
 #[function_component]
 pub fn PlaybackDialogs() -> Html {
-    let is_until_open = use_selector(|model| model.session.overlay == Some(Overlay::UntilMenu));
+    let dialog = match &*use_selector(|page| page.overlay.clone()) {
+        Some(Overlay::UntilMenu) => html! { <UntilMenu /> },
+        Some(Overlay::InThePast(actions)) => html! { <InThePast actions={actions.clone()} /> },
+        _ => Html::default(),
+    };
     html! {
         <>
-            if *is_until_open {
-                <UntilMenu />
-            }
+            { dialog }
             <JobProgress />
         </>
     }

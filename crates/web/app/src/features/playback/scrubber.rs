@@ -1,5 +1,5 @@
 use app_logic::{
-    features::playback::{PastMsg, Scrubber, Segment},
+    features::playback::{PlayerMsg, Scrubber, Segment},
     text::{decimals::px, format::format_seconds},
 };
 use types::time::VirtualTime;
@@ -28,7 +28,7 @@ pub(super) fn RunScrubber(RunScrubberProps { ondrag }: &RunScrubberProps) -> Htm
     let dispatch = use_dispatch();
     let node = use_node_ref();
     let scrubber = use_selector(Scrubber::new);
-    let seek = dispatch.callback(PastMsg::Scrub);
+    let seek = dispatch.callback(PlayerMsg::Scrub);
 
     let onpointermove = {
         let (node, scrubber, seek) = (node.clone(), scrubber.clone(), seek.clone());

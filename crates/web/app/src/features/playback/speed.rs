@@ -1,7 +1,6 @@
 use app_logic::{
     Msg, Overlay,
     features::playback::{SPEEDS, TimeMsg},
-    session::Phase,
     text::format::format_speed,
 };
 use yew::prelude::*;
@@ -29,9 +28,9 @@ pub struct SpeedButtonProps {
 pub fn SpeedButton(SpeedButtonProps { compact, children }: &SpeedButtonProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
-    let is_open = *use_selector(|model| model.session.phase == Phase::Open);
+    let is_open = *use_selector(|page| page.session.is_open());
     let fixed_speed =
-        *use_selector(|model| (!model.session.is_auto_speed()).then(|| model.session.speed()));
+        *use_selector(|page| (!page.session.is_auto_speed()).then(|| page.session.speed()));
     let is_expanded = use_state(|| false);
     let toggle = {
         let is_expanded = is_expanded.clone();

@@ -1,6 +1,6 @@
 //! The buttons that start, pause and step virtual time.
 
-use app_logic::{features::playback::TimeMsg, session::Phase};
+use app_logic::features::playback::{PlayerMsg, TimeMsg};
 use yew::prelude::*;
 
 use crate::{
@@ -19,14 +19,14 @@ pub struct PlayButtonProps {
 pub fn PlayButton(&PlayButtonProps { labeled }: &PlayButtonProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
-    let is_open = *use_selector(|model| model.session.phase == Phase::Open);
-    let is_running = *use_selector(|model| model.session.is_running());
+    let is_open = *use_selector(|page| page.session.is_open());
+    let is_running = *use_selector(|page| page.session.is_running());
     let label = t.t(if is_running { "transport-pause" } else { "transport-play" });
     html! {
         <button type="button" class="button button--primary play-button" disabled={!is_open}
             title={format!("{label} (Space)")} aria-label={label.clone()}
             data-testid="transport-play"
-            data-running={is_running.to_string()} onclick={dispatch.on(TimeMsg::PlayOrPause)}>
+            data-running={is_running.to_string()} onclick={dispatch.on(PlayerMsg::PlayOrPause)}>
             <Icon name={if is_running { "pause" } else { "play" }} />
             <span class={if labeled { "play-button__label" } else { "visually-hidden" }}>
                 { label }
@@ -40,7 +40,7 @@ pub fn PlayButton(&PlayButtonProps { labeled }: &PlayButtonProps) -> Html {
 pub fn StepButton() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
-    let is_open = *use_selector(|model| model.session.phase == Phase::Open);
+    let is_open = *use_selector(|page| page.session.is_open());
     html! {
         <IconButton icon="step" label={t.t("transport-step")}
             test_id="transport-step" disabled={!is_open} onclick={dispatch.on(TimeMsg::Step)} />

@@ -50,11 +50,11 @@ pub(super) fn UntilMenu() -> Html {
 fn CustomEvent() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
-    let until = *use_selector(|model| model.playback.chosen_stop_condition(model.cluster()));
-    let events = *use_selector(|model| selectable_stop_events(&model.session));
-    let stores = use_selector(|model| model.cluster().stores());
-    let can_occur = *use_selector(move |model| {
-        model.session.past.is_some() || can_still_occur(&model.session, until)
+    let until = *use_selector(|page| page.playback.chosen_stop_condition(page.cluster()));
+    let events = *use_selector(|page| selectable_stop_events(&page.session));
+    let stores = use_selector(|page| page.cluster().stores());
+    let can_occur = *use_selector(move |page| {
+        page.session.player().is_some() || can_still_occur(&page.session, until)
     });
 
     let any_store = Choice { value: "".into(), label: t.t("until-any").into() };

@@ -1,13 +1,16 @@
 //! The presentation view: a large caption, the stage and the logs, for a projector.
 
-use app_logic::{Msg, features::presenter::PresenterMsg};
+use app_logic::{
+    Msg,
+    features::{playback::Heading, presenter::PresenterMsg},
+};
 use yew::prelude::*;
 
 use crate::{
     features::{
         caption::Caption,
         logs::Logs,
-        playback::{Chapters, Clock, PlayButton, RunStatus},
+        playback::{Clock, PlayButton, RunStatus},
         regions::RegionBar,
         stage::Stage,
         timeline::Timeline,
@@ -21,8 +24,10 @@ use crate::{
 pub fn PresenterPage() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
-    let is_loading = *use_selector(|model| model.session.is_opening_run());
-    let has_load = *use_selector(|model| !model.session.history.timeline.load_samples().is_empty());
+    let is_loading = *use_selector(|page| page.session.is_opening_run());
+    let has_load = *use_selector(|page| !page.session.history().timeline.load_samples().is_empty());
+    let heading = use_selector(Heading::new);
+    let title = (*heading).as_ref().map(|heading| t.format_arg(&heading.title));
     let present = |action| dispatch.on(Msg::Presenter(action));
     html! {
         <main class="presenter" data-testid="presenter" aria-busy={is_loading.to_string()}>
@@ -43,7 +48,7 @@ pub fn PresenterPage() -> Html {
                     label={t.t("present-previous")} onclick={present(PresenterMsg::Previous)} />
                 <IconButton icon="step" test_id="present-next"
                     label={t.t("present-next")} onclick={present(PresenterMsg::Next)} />
-                <div class="presenter__chapters"><Chapters /></div>
+                <p class="presenter__title">{ title }</p>
                 <Clock />
                 <RunStatus />
                 <IconButton icon="x" test_id="present-leave"

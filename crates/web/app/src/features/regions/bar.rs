@@ -41,7 +41,7 @@ fn RegionList() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
     let regions = use_selector(RegionSummary::for_bar);
-    let is_menu_open = use_selector(|model| model.session.overlay == Some(Overlay::RegionMenu));
+    let is_menu_open = use_selector(|page| page.overlay == Some(Overlay::RegionMenu));
     if regions.is_empty() {
         return Html::default();
     }

@@ -16,6 +16,12 @@ regions-merge = Merge these two regions
 split-intro = A region is a range of keys with its own Raft group. A split moves the upper part of the range to a new region.
 split-key-label = First key of the new region
 split-new-region = New region
+split-keys = Keys: { $keys }
+split-no-keys = No keys
+split-key-count = { $count ->
+    [one] 1 key
+   *[other] { $count } keys
+}
 
 region-all-keys = all keys
 region-here = { $region } on this store

@@ -18,9 +18,9 @@ pub fn RegionMenu() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
     let regions = use_selector(RegionSummary::all);
-    let size_limit = use_selector(|model| model.cluster().settings().region_max_bytes);
+    let size_limit = use_selector(|page| page.cluster().settings().region_max_bytes);
 
-    let commands = commands::REGION_COMMANDS
+    let commands = commands::REGION_MENU_COMMANDS
         .iter()
         .map(|definition| html! { <CommandMenuItem command={definition.command()} /> });
     let items = regions.iter().map(|summary| {

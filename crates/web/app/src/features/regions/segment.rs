@@ -25,7 +25,7 @@ pub(super) struct RegionSegmentProps {
 }
 
 /// An option of a list box cannot contain controls, so splitting and merging are for pointers
-/// here. The region menu offers both to the keyboard.
+/// here. The toolbar offers both to the keyboard.
 #[function_component]
 pub(super) fn RegionSegment(RegionSegmentProps { summary }: &RegionSegmentProps) -> Html {
     let t = use_translation();

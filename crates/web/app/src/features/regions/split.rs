@@ -4,7 +4,7 @@ use app_logic::{
     Msg,
     features::{
         operations::commands::region::split_action,
-        regions::{RegionMsg, describe_range},
+        regions::{RegionMsg, SplitPreview, describe_range},
     },
 };
 use types::store::Region;
@@ -20,13 +20,16 @@ use crate::{
 pub fn SplitDialog() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
-    let region = use_selector(|model| model.cluster().region().cloned());
-    let typed = use_selector(|model| model.regions.split_key.clone());
-    let key = use_selector(|model| model.regions.split_form_key(model.cluster()));
-    let error = use_selector(|model| {
-        split_action(model.cluster(), &model.regions.split_form_key(model.cluster())).err()
+    let region = use_selector(|page| page.cluster().region().cloned());
+    let typed = use_selector(|page| page.regions.split_key.clone());
+    let key = use_selector(|page| page.regions.split_form_key(page.cluster()));
+    let error = use_selector(|page| {
+        split_action(page.cluster(), &page.regions.split_form_key(page.cluster())).err()
     });
-    let can_halve = use_selector(|model| split_action(model.cluster(), "").is_ok());
+    let preview = use_selector(|page| {
+        SplitPreview::new(page.cluster().frame?, &page.regions.split_form_key(page.cluster()))
+    });
+    let can_halve = use_selector(|page| split_action(page.cluster(), "").is_ok());
     let Some(region) = &*region else {
         return Html::default();
     };
@@ -71,10 +74,20 @@ pub fn SplitDialog() -> Html {
                         <p class="split-form__part region-color-0">
                             <b>{ region.id.to_string() }</b>
                             { " " }{ t.translate(&describe_range(&left)) }
+                            if let Some(preview) = &*preview {
+                                <span class="split-form__keys" data-testid="split-left">
+                                    { t.translate(&preview.left) }
+                                </span>
+                            }
                         </p>
                         <p class="split-form__part region-color-1">
                             <b>{ t.t("split-new-region") }</b>
                             { " " }{ t.translate(&describe_range(&right)) }
+                            if let Some(preview) = &*preview {
+                                <span class="split-form__keys" data-testid="split-right">
+                                    { t.translate(&preview.right) }
+                                </span>
+                            }
                         </p>
                     </div>
                 }

@@ -16,6 +16,9 @@ regions-merge = 合并这两个 Region
 split-intro = Region 是一段键范围，拥有自己的 Raft 组。分裂会把范围的后一部分交给新的 Region。
 split-key-label = 新 Region 的第一个键
 split-new-region = 新 Region
+split-keys = 键：{ $keys }
+split-no-keys = 没有键
+split-key-count = { $count } 个键
 
 region-all-keys = 所有键
 region-here = 此节点上的 { $region }

@@ -20,7 +20,7 @@ use crate::{
 /// The dialog, while it is open.
 #[function_component]
 pub fn SearchDialog() -> Html {
-    let is_open = *use_selector(|model| model.session.overlay == Some(Overlay::Search));
+    let is_open = *use_selector(|page| page.overlay == Some(Overlay::Search));
     html! { if is_open { <Search /> } }
 }
 
@@ -28,12 +28,12 @@ pub fn SearchDialog() -> Html {
 fn Search() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
-    let query = use_selector(|model| model.search.text.clone());
+    let query = use_selector(|page| page.search.text.clone());
     let hits = use_selector({
         let t = t.clone();
-        move |model| search(model, &t)
+        move |page| search(page, &t)
     });
-    let is_waiting = *use_selector(|model| model.finder.is_query_pending());
+    let is_waiting = *use_selector(|page| page.finder.is_query_pending());
     let has_query = !query.trim().is_empty();
     // Nothing is highlighted until the user types or presses an arrow key, so that a stray Enter
     // does not change the cluster.

@@ -88,8 +88,8 @@ fn Field(FieldProps { field }: &FieldProps) -> Html {
 #[function_component]
 pub(super) fn Validation() -> Html {
     let t = use_translation();
-    match &*use_selector(|model| {
-        model.settings.form_settings(&model.session).map(|settings| settings.election_warning())
+    match &*use_selector(|page| {
+        page.settings.form_settings(&page.context()).map(|settings| settings.election_warning())
     }) {
         Ok(None) => Html::default(),
         Ok(Some(warning)) => html! {

@@ -22,10 +22,17 @@ use crate::{
 pub(super) fn SettingsMenu() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
-    let name = use_selector(|model| model.session.setup.cluster.as_str().to_owned());
-    let preset = *use_selector(|model| model.cluster().settings().preset);
+    let name = use_selector(|page| page.session.setup.cluster.as_str().to_owned());
+    let preset = *use_selector(|page| page.cluster().settings().preset);
     let is_simulated =
-        *use_selector(|model| model.session.storage.disks == Some(DiskKind::Simulated));
+        *use_selector(|page| page.session.storage.disks == Some(DiskKind::Simulated));
+    let [cluster, files, help] = commands::SETTINGS_MENU_SECTIONS.map(|section| {
+        section
+            .iter()
+            .filter(|definition| is_simulated || definition.id != commands::USE_REAL_DISKS.id)
+            .map(|definition| html! { <CommandMenuItem command={definition.command()} /> })
+            .collect::<Html>()
+    });
     html! {
         <Menu class="settings-menu" anchor="settings-button" label={t.t("settings-title")}
             onclose={dispatch.on(Msg::Close)}>
@@ -39,19 +46,12 @@ pub(super) fn SettingsMenu() -> Html {
                     { t.t(variants::preset_name(preset)) }
                 </span>
             </p>
-            <CommandMenuItem command={commands::CLUSTER_SETTINGS.command()} />
-            <CommandMenuItem command={commands::NEW_CLUSTER.command()} />
-            if is_simulated {
-                <CommandMenuItem command={commands::USE_REAL_DISKS.command()} />
-            }
-            <CommandMenuItem command={commands::RESET.command()} />
+            { cluster }
             <MenuSeparator />
             <OpenFile class="menu__item" />
-            <CommandMenuItem command={commands::SAVE_RECORDING.command()} />
-            <CommandMenuItem command={commands::SAVE_DISKS.command()} />
+            { files }
             <MenuSeparator />
-            <CommandMenuItem command={commands::OPEN_PRESENTER_VIEW.command()} />
-            <CommandMenuItem command={commands::SHORTCUTS.command()} />
+            { help }
             <a class="menu__item needs-docs" href="docs/" target="_blank" data-testid="docs">
                 <Icon name="lesson" />{ t.t("docs-link") }
             </a>
@@ -63,7 +63,7 @@ pub(super) fn SettingsMenu() -> Html {
 fn Appearance() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
-    let appearance = use_selector(|model| model.appearance.clone());
+    let appearance = use_selector(|page| page.appearance.clone());
     let languages: Vec<_> = Lang::ALL
         .into_iter()
         .map(|lang| Choice { value: lang.code().into(), label: lang.native_name().into() })

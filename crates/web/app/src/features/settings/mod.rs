@@ -21,7 +21,7 @@ use crate::hooks::use_selector;
 /// The settings menu or one of its dialogs, while it is open.
 #[function_component]
 pub fn SettingsDialogs() -> Html {
-    match *use_selector(|model| model.session.overlay.clone()) {
+    match *use_selector(|page| page.overlay.clone()) {
         Some(Overlay::SettingsMenu) => html! { <SettingsMenu /> },
         Some(Overlay::Settings) => html! { <ClusterSettings /> },
         Some(Overlay::NewCluster) => html! { <NewCluster /> },

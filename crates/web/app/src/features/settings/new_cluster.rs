@@ -17,10 +17,10 @@ use crate::{
 pub(super) fn NewCluster() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
-    let name = use_selector(|model| model.settings.new_name.clone());
-    let keeps_current = *use_selector(|model| model.settings.keeps_cluster);
-    let is_persisted = *use_selector(|model| model.session.is_cluster_persisted());
-    let obstacle = *use_selector(|model| model.settings.new_cluster_obstacle(&model.session));
+    let name = use_selector(|page| page.settings.new_name.clone());
+    let keeps_current = *use_selector(|page| page.settings.keeps_cluster);
+    let is_persisted = *use_selector(|page| page.session.is_cluster_persisted());
+    let obstacle = *use_selector(|page| page.settings.new_cluster_obstacle(&page.context()));
     let rename = dispatch.callback(|event: InputEvent| ClusterMsg::Name(field_value(&event)));
     html! {
         <Dialog class="settings" test_id="new-cluster" title={t.t("menu-new-cluster")}
@@ -64,7 +64,7 @@ fn edit(setting: &str, text: &str) -> ClusterMsg {
 fn Presets() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
-    let chosen = use_selector(|model| model.settings.setting_field_text(&model.session, "preset"));
+    let chosen = use_selector(|page| page.settings.setting_field_text(&page.context(), "preset"));
     let mut presets = Preset::ALL;
     presets.sort_by_key(|preset| *preset != Preset::Raft);
     html! {
@@ -87,9 +87,9 @@ fn Presets() -> Html {
 fn StoreCount() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
-    let chosen = use_selector(|model| model.settings.setting_field_text(&model.session, "stores"));
-    let tolerated_failures = *use_selector(|model| {
-        let settings = model.settings.form_settings(&model.session).ok()?;
+    let chosen = use_selector(|page| page.settings.setting_field_text(&page.context(), "stores"));
+    let tolerated_failures = *use_selector(|page| {
+        let settings = page.settings.form_settings(&page.context()).ok()?;
         Some(settings.replicas.min(settings.stores).saturating_sub(1) as usize / 2)
     });
     let options: Vec<_> = (3..=9)

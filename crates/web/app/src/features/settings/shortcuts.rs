@@ -18,7 +18,7 @@ pub(super) fn Shortcuts() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
     let shortcuts = use_selector(Shortcut::all);
-    let has_letters = *use_selector(|model| model.appearance.letters);
+    let has_letters = *use_selector(|page| page.appearance.letters);
     html! {
         <Dialog wide=true class="settings" test_id="shortcuts" title={t.t("shortcuts-title")}
             onclose={dispatch.on(Msg::Close)}>

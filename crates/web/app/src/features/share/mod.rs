@@ -16,7 +16,7 @@ use crate::{
 /// The dialog, while it is open.
 #[function_component]
 pub fn ShareDialog() -> Html {
-    let is_open = *use_selector(|model| model.session.overlay == Some(Overlay::Share));
+    let is_open = *use_selector(|page| page.overlay == Some(Overlay::Share));
     html! { if is_open { <Share /> } }
 }
 
@@ -24,7 +24,7 @@ pub fn ShareDialog() -> Html {
 fn Share() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
-    let is_submission = *use_selector(|model| model.session.can_submit());
+    let is_submission = *use_selector(|page| page.session.can_submit());
     let moment = use_selector(SharedMoment::new);
     let page_url = browser::permanent_url();
     let name = match &*moment {

@@ -2,19 +2,15 @@
 //! that open a sheet.
 
 mod resize_handle;
-mod statistics;
 
 use app_logic::features::side_panel::{SidePanelMsg, SidePanelView, Tab};
 use yew::prelude::*;
 
-use self::{
-    resize_handle::{DEFAULT_WIDTH, ResizeHandle},
-    statistics::RunStatistics,
-};
+use self::resize_handle::{DEFAULT_WIDTH, ResizeHandle};
 use crate::{
     features::{
         checks::ChecksPanel,
-        client::ClientTab,
+        data::{DataStrip, DataTab, PinnedData},
         events::EventsTab,
         guide::Guide,
         inspector::{DiskTab, StoreTab},
@@ -32,7 +28,7 @@ pub fn SidePanel() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
     let is_phone = use_is_phone();
-    let view = use_selector(move |model| SidePanelView::new(model, is_phone));
+    let view = use_selector(move |page| SidePanelView::new(page, is_phone));
     let panel = use_node_ref();
     let (width, set_width) = use_preference("side-panel-width", DEFAULT_WIDTH);
 
@@ -56,7 +52,14 @@ pub fn SidePanel() -> Html {
         <aside ref={panel.clone()} {class} data-testid="side-panel" aria-label={t.t("panels-label")}
             style={(width != DEFAULT_WIDTH).then(|| format!("--side-panel-width: {width}px"))}>
             if !view.is_sheet {
-                <div class="side-panel__logs"><Logs /></div>
+                <div class="side-panel__logs">
+                    <Logs />
+                    if view.selected == Some(Tab::Start) {
+                        <PinnedData />
+                    }
+                </div>
+            } else if is_phone && view.selected.is_none() {
+                <DataStrip />
             }
             <div class="side-panel__tabs">
                 <Tabs label={t.t("panels-label")} {tabs} {onselect} controls={CONTENT_ID}
@@ -67,7 +70,7 @@ pub fn SidePanel() -> Html {
                 }
             </div>
             if let Some(tab) = view.selected {
-                <TabContent {tab} shows_statistics={view.shows_statistics} />
+                <TabContent {tab}  />
             }
             if !view.is_sheet {
                 <ResizeHandle {panel} onresize={set_width} />
@@ -79,19 +82,18 @@ pub fn SidePanel() -> Html {
 #[derive(Debug, Properties, PartialEq)]
 struct TabContentProps {
     tab: Tab,
-    shows_statistics: bool,
 }
 
 /// The panel's only scroll area.
 #[function_component]
-fn TabContent(&TabContentProps { tab, shows_statistics }: &TabContentProps) -> Html {
+fn TabContent(&TabContentProps { tab }: &TabContentProps) -> Html {
     let t = use_translation();
     let content = match tab {
         Tab::Start => html! { <Guide /> },
         Tab::Logs => html! { <Logs /> },
         Tab::Store => html! { <StoreTab /> },
         Tab::Disk => html! { <DiskTab /> },
-        Tab::Client => html! { <ClientTab /> },
+        Tab::Data => html! { <DataTab /> },
         Tab::Events => html! { <EventsTab /> },
         Tab::Steps => html! { <StepsTab /> },
         Tab::Checks => html! { <ChecksPanel /> },
@@ -100,9 +102,6 @@ fn TabContent(&TabContentProps { tab, shows_statistics }: &TabContentProps) -> H
     html! {
         <div key={tab.name()} id={CONTENT_ID} class="side-panel__content" role="tabpanel"
             aria-label={t.t(tab.label())} data-scrolls="">
-            if shows_statistics {
-                <RunStatistics />
-            }
             { content }
         </div>
     }

@@ -41,7 +41,7 @@ pub(super) fn MotionCanvas(props: &MotionCanvasProps) -> Html {
     let canvas = use_node_ref();
     let animation = use_mut_ref(Animation::default);
     let is_reduced = use_reduced_motion();
-    let appearance = use_selector(|model| model.appearance.clone());
+    let appearance = use_selector(|page| page.appearance.clone());
     let is_dark = use_media_query("(prefers-color-scheme: dark)");
 
     {

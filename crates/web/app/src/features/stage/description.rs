@@ -10,7 +10,7 @@ use crate::hooks::{use_selector, use_translation};
 pub fn StageDescription() -> Html {
     let t = use_translation();
     let sentences =
-        use_selector(|model| model.session.frame.is_some().then(|| Scene::new(model).describe()));
+        use_selector(|page| page.session.frame().is_some().then(|| Scene::new(page).describe()));
     html! {
         if let Some(sentences) = &*sentences {
             <section class="stage-description" data-testid="describe">

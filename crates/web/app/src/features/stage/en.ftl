@@ -166,6 +166,7 @@ legend-refusal = Refusal
 legend-lost = Lost
 
 partition-replace-hint = Click the stores on one side of the new partition.
+partition-map-hint = Click the stores to cut off.
 partition-hint = Click stores, or drag a line between them.
 
 prompt-store = { $store }

@@ -56,7 +56,7 @@ pub(super) struct LinkMenuProps {
 pub(super) fn LinkMenu(&LinkMenuProps { links }: &LinkMenuProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
-    let stores = use_selector(|model| model.cluster().stores());
+    let stores = use_selector(|page| page.cluster().stores());
     // The menu stays in place when the user switches to other links.
     let anchor = use_state(|| match links {
         Links::One(store, _) | Links::Both(store, _) | Links::Of(store) => element_id(store),
@@ -100,11 +100,11 @@ struct PropertyRowProps {
 fn PropertyRow(&PropertyRowProps { links, property }: &PropertyRowProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
-    let applied = use_selector(move |model| {
+    let applied = use_selector(move |page| {
         property
             .values
             .into_iter()
-            .find(|value| model.cluster().is_link_change_applied(links, *value))
+            .find(|value| page.cluster().is_link_change_applied(links, *value))
     });
     html! {
         <div class="stage-menu__row" role="group" aria-label={t.t(property.label)}>

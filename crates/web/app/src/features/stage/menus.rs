@@ -1,11 +1,13 @@
 //! The menus of the things on the stage.
 
 use app_logic::{
-    Msg, Overlay, commands,
+    Msg, Overlay,
+    commands::{self, DisabledReason},
     features::{
         operations::commands::region::move_peer_action,
         stage::{Scene, StoreScene},
     },
+    run::Capability,
 };
 use frames::permission::Permission;
 use types::id::StoreId;
@@ -21,7 +23,7 @@ use crate::{
 /// The open menu of a store, a message, a link or the scheduler.
 #[function_component]
 pub fn StageDialogs() -> Html {
-    match *use_selector(|model| model.session.overlay.clone()) {
+    match *use_selector(|page| page.overlay.clone()) {
         Some(Overlay::StoreMenu(store)) => html! { <StoreMenu {store} /> },
         Some(Overlay::MessageMenu(message)) => html! { <MessageMenu {message} /> },
         Some(Overlay::LinkMenu(links)) => html! { <LinkMenu {links} /> },
@@ -42,15 +44,23 @@ struct StoreProps {
 fn StoreMenu(&StoreProps { store }: &StoreProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
-    let title = use_selector(move |model| {
-        Scene::new(model).stores.iter().find(|shown| shown.id == store).map(StoreScene::title_key)
+    let title = use_selector(move |page| {
+        Scene::new(page).stores.iter().find(|shown| shown.id == store).map(StoreScene::title_key)
     });
-    let region = use_selector(|model| model.cluster().region().map(|region| region.id));
-    let is_member = *use_selector(move |model| model.cluster().is_member(store));
-    let can_inject_bugs = *use_selector(|model| {
-        model.session.setup.options.allows(Permission::Bugs)
-            && !model.bugs.is_guessing(&model.session)
+    let region = use_selector(|page| page.cluster().region().map(|region| region.id));
+    let is_member = *use_selector(move |page| page.cluster().is_member(store));
+    let can_inject_bugs = *use_selector(|page| {
+        page.session.setup.options.allows(Permission::Bugs)
+            && page.session.can(Capability::Internals)
+            && !page.bugs.is_guessing(&page.session)
     });
+    let groups = use_selector(move |page| {
+        let is_offered = |command: &&'static commands::StoreCommand| {
+            !command.on(store).availability(page).is_err_and(DisabledReason::hides_command)
+        };
+        commands::STORE_GROUPS.map(|group| group.commands.iter().any(is_offered))
+    });
+    let groups = commands::STORE_GROUPS.iter().zip(*groups).filter(|(_, is_offered)| *is_offered);
     let peer_commands =
         if is_member { commands::PEER_COMMANDS } else { commands::NO_PEER_COMMANDS };
     let items = |commands: &[&'static commands::StoreCommand]| -> Html {
@@ -77,7 +87,7 @@ fn StoreMenu(&StoreProps { store }: &StoreProps) -> Html {
                 if is_member { <MoveReplica {store} /> }
             }
             <MenuSeparator />
-            { for commands::STORE_GROUPS.iter().map(|group| html! {
+            { for groups.map(|(group, _)| html! {
                 <MenuGroup label={t.t(group.label)} icon={group.icon}>
                     { items(group.commands) }
                 </MenuGroup>
@@ -97,12 +107,12 @@ fn MoveReplica(&StoreProps { store }: &StoreProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
     let command = commands::MOVE_PEER.on(store);
-    let moves = use_selector(move |model| {
+    let moves = use_selector(move |page| {
         let stores =
-            command.availability(model).map(|_| model.cluster().stores()).unwrap_or_default();
+            command.availability(page).map(|_| page.cluster().stores()).unwrap_or_default();
         stores
             .into_iter()
-            .filter_map(|to| Some((to, move_peer_action(model.cluster(), store, to).ok()?)))
+            .filter_map(|to| Some((to, move_peer_action(page.cluster(), store, to).ok()?)))
             .collect::<Vec<_>>()
     });
     if moves.is_empty() {

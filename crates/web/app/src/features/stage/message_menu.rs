@@ -23,8 +23,8 @@ pub(super) struct MessageMenuProps {
 pub(super) fn MessageMenu(&MessageMenuProps { message: key }: &MessageMenuProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
-    let inspected = use_selector(|model| inspected_message(&model.session));
-    let can_delay = *use_selector(move |model| DELAY.on(key).availability(model).is_ok());
+    let inspected = use_selector(|page| inspected_message(page));
+    let can_delay = *use_selector(move |page| DELAY.on(key).availability(page).is_ok());
     let onclose = dispatch.on(Msg::Close);
 
     // The animation lags behind the cluster, so a message can arrive just before it is clicked.

@@ -74,8 +74,8 @@ fn Ring(RingProps { onaction }: &RingProps) -> Html {
     let is_interactive = onaction.is_some();
     let selection =
         use_selector(
-            move |model| {
-                if is_interactive { Selection::new(model) } else { Selection::default() }
+            move |page| {
+                if is_interactive { Selection::new(page) } else { Selection::default() }
             },
         );
     html! { <StageView id="stage" {scene} {selection} onaction={onaction.clone()} /> }

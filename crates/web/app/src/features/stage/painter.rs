@@ -6,7 +6,9 @@ use std::{
     rc::Rc,
 };
 
-use app_logic::features::stage::{Dot, FlowLine, Glyph, Layout, Picture, Point, Rect, TimerRing};
+use app_logic::features::stage::{
+    CargoLabel, Dot, FlowLine, Glyph, Layout, Picture, Point, Rect, TimerRing,
+};
 use types::raft::Term;
 use wasm_bindgen::JsCast;
 use web_sys::{CanvasRenderingContext2d, HtmlCanvasElement, Path2d};
@@ -25,6 +27,8 @@ struct Palette {
     accent: String,
     danger: String,
     muted: String,
+    text: String,
+    mono_font: String,
 }
 
 impl Palette {
@@ -37,6 +41,8 @@ impl Palette {
             accent: color("--accent"),
             danger: color("--danger"),
             muted: color("--line-3"),
+            text: color("--text"),
+            mono_font: format!("12px {}", color("--font-mono")),
         })
     }
 
@@ -95,6 +101,28 @@ impl Painter {
         picture.flows.iter().for_each(|flow| self.paint_flow(flow, real_ms));
         picture.rings.iter().for_each(|ring| self.paint_ring(ring));
         picture.dots.iter().for_each(|dot| self.paint_dot(dot));
+        picture.labels.iter().for_each(|label| self.paint_label(label));
+    }
+
+    fn paint_label(&self, CargoLabel { rect, text }: &CargoLabel) {
+        let context = &self.context;
+        let center = rect.center();
+        let radius = rect.height / 2.0;
+        context.begin_path();
+        let _ = context.arc(rect.left + radius, center.y, radius, FRAC_PI_2, -FRAC_PI_2);
+        let _ = context.arc(rect.right() - radius, center.y, radius, -FRAC_PI_2, FRAC_PI_2);
+        context.close_path();
+        context.set_fill_style_str(&self.palette.surface);
+        context.fill();
+        context.set_stroke_style_str(&self.palette.accent);
+        context.set_line_width(1.0);
+        context.stroke();
+
+        context.set_font(&self.palette.mono_font);
+        context.set_text_align("center");
+        context.set_text_baseline("middle");
+        context.set_fill_style_str(&self.palette.text);
+        let _ = context.fill_text_with_max_width(text, center.x, center.y, rect.width - radius);
     }
 
     fn paint_ring(&self, ring: &TimerRing) {

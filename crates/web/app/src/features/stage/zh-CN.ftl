@@ -166,6 +166,7 @@ legend-refusal = 拒绝
 legend-lost = 丢失
 
 partition-replace-hint = 点击新分区其中一侧的节点。
+partition-map-hint = 点击要隔离的节点。
 partition-hint = 点击节点，或在节点之间划线。
 
 prompt-store = { $store }

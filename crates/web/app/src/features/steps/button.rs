@@ -1,6 +1,6 @@
 //! The button that opens the steps of an operation.
 
-use app_logic::features::steps::StepsMsg;
+use app_logic::{features::steps::StepsMsg, run::Capability};
 use frames::steps::Subject;
 use yew::prelude::*;
 
@@ -16,7 +16,7 @@ pub fn StepsButton(props: &StepsButtonProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
     // Only our own stores report their steps.
-    if *use_selector(|model| model.session.external.is_some()) {
+    if *use_selector(|page| !page.session.can(Capability::Internals)) {
         return Html::default();
     }
     html! {

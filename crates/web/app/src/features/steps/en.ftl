@@ -178,3 +178,4 @@ steps-memory-emptied = emptied by the crash
 steps-disk = Disk
 steps-disk-kept = survives the crash
 steps-disk-no-rows = No rows of this region
+steps-unfold = Show these { $count } steps

@@ -4,7 +4,10 @@ mod button;
 mod crash;
 mod details;
 
-use app_logic::features::steps::{StepItem, StepsMsg, StepsView};
+use app_logic::features::{
+    playback::PlayerMsg,
+    steps::{ListedStep, StepsMsg, StepsView},
+};
 use types::id::StoreId;
 use yew::prelude::*;
 
@@ -15,7 +18,7 @@ use self::{
 };
 use crate::{
     hooks::{use_dispatch, use_reveal, use_selector, use_translation},
-    ui::{ArrowKeyGroup, Button, Choice, IconButton, Select, Variant},
+    ui::{ArrowKeyGroup, Button, Choice, IconButton, Select},
 };
 
 #[function_component]
@@ -24,17 +27,22 @@ pub fn StepsTab() -> Html {
     let dispatch = use_dispatch();
     let view = {
         let t = t.clone();
-        use_selector(move |model| StepsView::new(model, &t))
+        use_selector(move |page| StepsView::new(page, &t))
     };
     let Some(view) = &*view else {
         return html! { <p class="muted">{ t.t("why-wait") }</p> };
     };
     let items = view.items.iter().enumerate().map(|(index, item)| {
         html! {
-            <Item key={item.position} item={item.clone()} number={index + 1}
-                current={view.position}>
-                if item.position == view.position {
+            <Item key={item.position} item={item.clone()} {index} current={view.current}>
+                if view.current == Some(index) {
                     <Details details={view.details.clone()} />
+                    if item.folded > 0 {
+                        <Button small=true test_id="steps-unfold"
+                                onclick={dispatch.on(StepsMsg::Unfold)}>
+                            { t.tr("steps-unfold", [("count", item.folded.into())]) }
+                        </Button>
+                    }
                     if let Some(counterpart) = view.counterpart {
                         <InTheCourse {counterpart} />
                     }
@@ -52,19 +60,10 @@ pub fn StepsTab() -> Html {
                 if view.sides.len() > 1 {
                     <SideSelect sides={view.sides.clone()} side={view.side} />
                 }
-                if let Some(navigation) = view.navigation {
-                    <Button small=true test_id="steps-back" onclick={dispatch.on(StepsMsg::Back)}
-                        disabled_reason={(!navigation.can_go_back).then(|| t.t("steps-at-first"))}>
-                        { t.t("lesson-back") }
-                    </Button>
-                    <Button small=true variant={Variant::Primary} test_id="steps-next"
-                        onclick={dispatch.on(StepsMsg::Next)}
-                        disabled_reason={(!navigation.can_go_on).then(|| t.t("steps-at-last"))}>
-                        { t.t("steps-next") }
-                    </Button>
+                if view.can_close {
+                    <IconButton small=true icon="x" label={t.t("steps-close")} test_id="steps-close"
+                                onclick={dispatch.on(StepsMsg::Close)} />
                 }
-                <IconButton small=true icon="x" label={t.t("steps-close")} test_id="steps-close"
-                    onclick={dispatch.on(StepsMsg::Close)} />
             </header>
             <ArrowKeyGroup><ol class="stepper__list">{ for items }</ol></ArrowKeyGroup>
             for remark in &view.remarks {
@@ -110,30 +109,30 @@ fn SideSelect(SideSelectProps { sides, side }: &SideSelectProps) -> Html {
 
 #[derive(Properties, PartialEq)]
 struct ItemProps {
-    item: StepItem,
-    number: usize,
-    /// The position of the current step.
-    current: usize,
+    item: ListedStep,
+    index: usize,
+    /// The index of the current step.
+    current: Option<usize>,
     children: Html,
 }
 
 #[function_component]
-fn Item(ItemProps { item, number, current, children }: &ItemProps) -> Html {
+fn Item(ItemProps { item, index, current, children }: &ItemProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
-    let is_current = item.position == *current;
+    let is_current = *current == Some(*index);
     let node = use_reveal(is_current.then_some(()));
     let class = classes!(
         "step",
         is_current.then_some("step--current"),
-        (item.position < *current).then_some("step--done"),
+        (Some(*index) < *current).then_some("step--done"),
     );
     html! {
         <li ref={node} {class} data-testid="operation-step" data-step={item.name.clone()}
             aria-current={is_current.then_some("step")}>
             <button type="button" class="step__title"
-                onclick={dispatch.on(StepsMsg::Go(item.position))}>
-                <span class="step__marker">{ number }</span>
+                onclick={dispatch.on(PlayerMsg::ShowStage(*index))}>
+                <span class="step__marker">{ index + 1 }</span>
                 { t.translate(&item.title) }
             </button>
             if is_current {

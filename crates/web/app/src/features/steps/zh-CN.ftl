@@ -178,3 +178,4 @@ steps-memory-emptied = 已被宕机清空
 steps-disk = 磁盘
 steps-disk-kept = 宕机后仍然保留
 steps-disk-no-rows = 没有这个 Region 的行
+steps-unfold = 展开这 { $count } 步

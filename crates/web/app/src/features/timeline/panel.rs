@@ -1,7 +1,7 @@
 use std::rc::Rc;
 
 use app_logic::features::{
-    playback::PastMsg,
+    playback::PlayerMsg,
     timeline::{
         Diagram, HEADER_HEIGHT, TimelineMsg, message_filter::MessageFilter,
         viewport::ViewportChange,
@@ -27,7 +27,7 @@ const DRAG_THRESHOLD: i32 = 3;
 #[function_component]
 pub fn Timeline() -> Html {
     let t = use_translation();
-    let diagram = use_selector(|model| Diagram::of_displayed_run(model).map(Rc::new));
+    let diagram = use_selector(|page| Diagram::of_displayed_run(page).map(Rc::new));
     html! {
         <section class="timeline" aria-label={t.t("timeline-title")}>
             <Tools />
@@ -42,10 +42,10 @@ pub fn Timeline() -> Html {
 fn Tools() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
-    let filter = *use_selector(|model| model.timeline.filter);
-    let is_default = *use_selector(|model| model.timeline.viewport.is_default());
-    let is_recording = *use_selector(|model| model.session.shows_recording());
-    let has_all_messages = *use_selector(|model| model.session.history.timeline.has_all_messages());
+    let filter = *use_selector(|page| page.timeline.filter);
+    let is_default = *use_selector(|page| page.timeline.viewport.is_default());
+    let is_recording = *use_selector(|page| page.session.shows_recording());
+    let has_all_messages = *use_selector(|page| page.session.history().timeline.has_all_messages());
     let all = Choice { value: "".into(), label: t.t("timeline-all-messages").into() };
     let options: Vec<Choice> =
         std::iter::once(all)
@@ -97,7 +97,7 @@ fn Viewport(ViewportProps { diagram }: &ViewportProps) -> Html {
     let seek = {
         let projection = diagram.projection.clone();
         dispatch.callback(move |pointer: Pointer| {
-            PastMsg::GoTo(Goal::Time(projection.time_before_edge(pointer.from_right)))
+            PlayerMsg::GoTo(Goal::Time(projection.time_before_edge(pointer.from_right)))
         })
     };
     let onpointerdown = {

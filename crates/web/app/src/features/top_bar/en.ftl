@@ -1,9 +1,5 @@
 brand-name = Raft Playground
 
-top-bar-lessons = Lessons
-
-top-bar-scenarios = Scenarios
-
-top-bar-lab = Your own Raft
-
 top-bar-menu = Menu
+home = Back to your cluster
+home-present = Back to the present

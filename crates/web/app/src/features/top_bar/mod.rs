@@ -5,8 +5,8 @@ mod navigation;
 use app_logic::{
     Msg,
     commands::{self, Command},
-    features::{lab::LabMsg, lessons::shows_lesson},
-    session::setup::DEFAULT_CLUSTER,
+    features::playback::PlayerMsg,
+    run::{Displayed, setup::DEFAULT_CLUSTER},
 };
 use yew::prelude::*;
 
@@ -24,24 +24,28 @@ pub fn TopBar() -> Html {
     let dispatch = use_dispatch();
     let is_phone = use_is_phone();
     let route = *use_selector(Route::of);
-    let can_share = *use_selector(|model| commands::SHARE.command().availability(model).is_ok());
+    let can_share = *use_selector(|page| commands::SHARE.command().availability(page).is_ok());
+    let is_away = *use_selector(|page| page.session.is_away());
+    // A lesson and a challenge restart from their own panels.
+    let shows_recording = *use_selector(|page| page.session.shows_recording());
+    let can_start_over = route == Route::Playground && !shows_recording;
     let run = |command: Command| dispatch.on(Msg::Run(command));
     html! {
-        <header class="top-bar">
-            if route == Route::Lab {
-                <Button variant={Variant::Quiet} icon="earlier" class="top-bar__brand"
-                    title={t.t("past-close")} test_id="lab-leave"
-                    onclick={dispatch.on(LabMsg::Leave)}>
-                    { t.t("brand-name") }
-                </Button>
-            } else {
-                <h1 class="top-bar__brand">{ t.t("brand-name") }</h1>
-                <ClusterName />
-                <Navigation />
-            }
+        <header class={classes!("top-bar", is_away.then_some("top-bar--away"))}>
+            <h1 class="top-bar__brand">{ t.t("brand-name") }</h1>
+            <ClusterName />
+            <Navigation />
+            <HomeButton />
             <div class="top-bar__actions">
                 if route != Route::Lab {
                     <CheckStatus />
+                }
+                if can_start_over {
+                    <Button variant={Variant::Quiet} icon="wipe" test_id="start-over"
+                            label={t.t("action-reset")} title={t.t("action-reset")}
+                            onclick={run(commands::RESET.command())}>
+                        <span class="top-bar__label">{ t.t("action-reset") }</span>
+                    </Button>
                 }
                 <IconButton icon="search" label={t.t("search-title")} id="search-button"
                     test_id="search-open" onclick={run(commands::SEARCH.command())} />
@@ -58,19 +62,39 @@ pub fn TopBar() -> Html {
     }
 }
 
-/// The name of the cluster, unless it is the default or was generated for a lesson or an exercise.
+/// The name of the cluster, unless it is the default or something else is displayed.
 #[function_component]
 fn ClusterName() -> Html {
-    let name = use_selector(|model| {
-        let name = model.session.setup.cluster.as_str();
-        let is_generated = shows_lesson(model) || model.session.setup.is_scenario_live();
-        (name != DEFAULT_CLUSTER && !is_generated).then(|| AttrValue::from(name.to_owned()))
+    let name = use_selector(|page| {
+        let name = page.session.setup.cluster.as_str();
+        let is_shown = !page.session.setup.is_sandbox() && !page.session.is_away();
+        (name != DEFAULT_CLUSTER && is_shown).then(|| AttrValue::from(name.to_owned()))
     });
     html! {
         if let Some(name) = &*name {
             <span class="badge top-bar__cluster" data-testid="cluster-name" title={name}>
                 { name }
             </span>
+        }
+    }
+}
+
+/// The one way back to the user's own cluster. It exists exactly while something else is displayed.
+#[function_component]
+fn HomeButton() -> Html {
+    let t = use_translation();
+    let dispatch = use_dispatch();
+    let is_away = *use_selector(|page| page.session.is_away());
+    let is_own_past = *use_selector(|page| {
+        matches!(page.session.displayed(), Displayed::Recorded(_))
+            && !page.session.shows_recording()
+    });
+    html! {
+        if is_away {
+            <Button variant={Variant::Primary} icon="earlier" class="top-bar__home" test_id="home"
+                    onclick={dispatch.on(PlayerMsg::GoHome)}>
+                { t.t(if is_own_past { "home-present" } else { "home" }) }
+            </Button>
         }
     }
 }

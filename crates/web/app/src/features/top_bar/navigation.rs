@@ -1,4 +1,4 @@
-//! The ways into the lessons, the scenarios and the lab. A phone shows them in a menu.
+//! *Learn* and *Debug my lab*. A phone shows them in a menu.
 
 use app_logic::{
     Msg,
@@ -18,10 +18,9 @@ struct Destination {
     command: &'static Definition,
 }
 
-static DESTINATIONS: [Destination; 3] = [
-    Destination { id: "lessons", label: "top-bar-lessons", command: &commands::LESSONS },
-    Destination { id: "scenarios", label: "top-bar-scenarios", command: &commands::SCENARIOS },
-    Destination { id: "lab", label: "top-bar-lab", command: &commands::LAB },
+static DESTINATIONS: [Destination; 2] = [
+    Destination { id: "learn", label: "learn-title", command: &commands::LEARN },
+    Destination { id: "debug", label: "debug-title", command: &commands::DEBUG },
 ];
 
 /// A phone has no room for the *Share* button either.

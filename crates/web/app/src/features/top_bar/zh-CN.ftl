@@ -1,9 +1,5 @@
 brand-name = Raft Playground
 
-top-bar-lessons = 教程
-
-top-bar-scenarios = 场景
-
-top-bar-lab = 你自己的 Raft
-
 top-bar-menu = 菜单
+home = 返回你的集群
+home-present = 回到现在

@@ -19,7 +19,7 @@ pub fn WhyDialog() -> Html {
     let dispatch = use_dispatch();
     let why = {
         let t = t.clone();
-        use_selector(move |model| WhyView::new(model, &t))
+        use_selector(move |page| WhyView::new(page, &t))
     };
     let node = use_focus_while(why.is_some());
     let Some(why) = &*why else {

@@ -12,11 +12,10 @@ use types::{
     time::VirtualTime,
 };
 
+use crate::run::history::History;
+
 pub use self::view::{ComparisonView, DifferingEvent, RunView};
-use crate::{
-    Model,
-    session::{Phase, setup::Setup},
-};
+use crate::{Page, run::Phase};
 
 /// The visible width of a timeline, in pixels.
 const TIMELINE_WIDTH: f64 = 480.0;
@@ -36,24 +35,23 @@ pub struct Comparison {
 pub struct ComparedRun {
     frames: Vec<Rc<Frame>>,
     /// The page state used to render this run.
-    pub model: Box<Model>,
+    pub page: Box<Page>,
 }
 
 impl Comparison {
     /// Creates a comparison positioned shortly after the first divergence, or at the end if the
     /// runs are identical.
-    pub(crate) fn new(compared: Compared, page: &Model) -> Self {
+    pub(crate) fn new(compared: Compared) -> Self {
         let Compared { runs, difference } = compared;
-        let mut comparison =
-            Self { runs: runs.map(|frames| ComparedRun::new(frames, page)), difference };
+        let mut comparison = Self { runs: runs.map(ComparedRun::new), difference };
         let (begin, end) = comparison.span();
         let (shown, length) = match &comparison.difference {
             Some(first) => (first.at.plus(MARGIN_US).min(end), 2 * MARGIN_US),
             None => (end, end.since(begin)),
         };
         for run in &mut comparison.runs {
-            run.model.timeline.viewport.pin_right_edge(shown);
-            run.model.timeline.viewport.zoom_in_to_fit(length, TIMELINE_WIDTH);
+            run.page.timeline.viewport.pin_right_edge(shown);
+            run.page.timeline.viewport.zoom_in_to_fit(length, TIMELINE_WIDTH);
         }
         comparison.seek_to(shown);
         comparison
@@ -70,7 +68,7 @@ impl Comparison {
     /// The time at which both runs are shown.
     #[must_use]
     pub fn now(&self) -> VirtualTime {
-        let frame = self.runs[0].model.session.frame.as_ref();
+        let frame = self.runs[0].page.session.frame();
         frame.map(|frame| frame.now).unwrap_or_default()
     }
 
@@ -78,15 +76,15 @@ impl Comparison {
     pub(crate) fn seek_to(&mut self, at: VirtualTime) {
         for run in &mut self.runs {
             let next = run.frames.partition_point(|frame| frame.now <= at);
-            run.model.session.frame = run.frames.get(next.saturating_sub(1)).cloned();
+            run.page.session.live.newest = run.frames.get(next.saturating_sub(1)).cloned();
         }
         let [first, second] = &self.runs;
-        let mut stores = first.model.cluster().stores();
+        let mut stores = first.page.cluster().stores();
         stores.retain(|store| {
             first.displayed_store_state(*store) != second.displayed_store_state(*store)
         });
         for run in &mut self.runs {
-            run.model.bugs.different_stores.clone_from(&stores);
+            run.page.bugs.different_stores.clone_from(&stores);
         }
     }
 }
@@ -97,30 +95,26 @@ impl ComparedRun {
         &self,
         store: StoreId,
     ) -> Option<(&ProcessStatus, Role, Term, LogPosition, LogIndex)> {
-        let store = self.model.cluster().store(store)?;
+        let store = self.page.cluster().store(store)?;
         Some((&store.status, store.role, store.term, store.last, store.commit))
     }
 
-    fn new(frames: Vec<Frame>, page: &Model) -> Self {
-        let mut model = Model::new(Setup::default(), page.appearance.theme, page.appearance.lang);
-        model.session.phase = Phase::Open;
-        let record = |mut frame: Frame| {
+    fn new(frames: Vec<Frame>) -> Self {
+        let mut page = Box::<Page>::default();
+        page.session.phase = Phase::Open;
+        page.session.live.history = History::of_frames(&frames, &[]);
+        let paused = |mut frame: Frame| {
             frame.pace.running = false;
-            model.session.history.feed.record(&frame);
-            model.session.history.timeline.record(&frame);
-            model.session.history.timeline.add_marks(&model.session.history.feed);
             Rc::new(frame)
         };
-        let frames = frames.into_iter().map(record).collect();
-        let model = Box::new(model);
-        Self { frames, model }
+        Self { frames: frames.into_iter().map(paused).collect(), page }
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{commands::tests::open_page, fixtures::frame};
+    use crate::fixtures::frame;
 
     #[test]
     fn differing_stores_are_marked_in_both_runs() {
@@ -130,10 +124,10 @@ mod tests {
             vec![frame(1_000), later]
         };
         let compared = Compared { runs: [replay_frames(7), replay_frames(6)], difference: None };
-        let mut comparison = Comparison::new(compared, &open_page(frame(1_000)));
+        let mut comparison = Comparison::new(compared);
         let different = |comparison: &Comparison| {
             let runs = comparison.runs.iter();
-            runs.map(|run| run.model.bugs.different_stores.clone()).collect::<Vec<_>>()
+            runs.map(|run| run.page.bugs.different_stores.clone()).collect::<Vec<_>>()
         };
         assert_eq!(different(&comparison), vec![vec![StoreId::new(2)]; 2]);
         comparison.seek_to(VirtualTime::new(1_000));

@@ -64,20 +64,20 @@ impl ComparisonView {
 
 impl RunView {
     fn new(run: &ComparedRun, fact: Option<&FactFrame>) -> Self {
-        let session = &run.model.session;
+        let session = &run.page.session;
         Self {
-            scene: Rc::new(Scene::new(&run.model)),
-            logs: Rc::new(LogsView::new(&run.model)),
-            diagram: session.frame.as_deref().map(|frame| {
+            scene: Rc::new(Scene::new(&run.page)),
+            logs: Rc::new(LogsView::new(&run.page)),
+            diagram: session.frame().map(Rc::as_ref).map(|frame| {
                 Rc::new(Diagram::new(&DiagramSource {
                     end: run.frames.last().map(|last| last.now),
-                    ..DiagramSource::new(frame, &session.history, run.model.timeline.viewport)
+                    ..DiagramSource::new(frame, session.history(), run.page.timeline.viewport)
                 }))
             }),
-            differing_event: fact.zip(session.frame.as_deref()).map(|(fact, frame)| {
+            differing_event: fact.zip(session.frame().map(Rc::as_ref)).map(|(fact, frame)| {
                 DifferingEvent {
                     store: fact.store,
-                    description: facts::describe(fact, frame, &session.history.feed.peers),
+                    description: facts::describe(fact, frame, &session.history().feed.peers),
                 }
             }),
         }

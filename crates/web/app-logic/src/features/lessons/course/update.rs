@@ -1,97 +1,117 @@
-//! Fetches and plays the course tests from TinyKV and MIT 6.824.
+//! Fetches and plays the course tests.
 
 use protocol::{OtherRun, course::CourseTest};
 
 use crate::{
-    Effect, Model, Overlay,
+    Effect, Msg, Overlay,
     features::{
-        lessons::course::{CourseTests, OpenTest},
-        search::Search,
+        lessons::course::CourseTests,
+        playback::PlayerMsg,
+        request::{Context, Request, Requests},
+        search::SearchMsg,
+        side_panel::SidePanelMsg,
     },
-    model::runs::open_run,
+    run::Source,
 };
 
 /// The files with course tests, in `scenarios/course/`.
 pub const FILES: [&str; 2] = ["tinykv.toml", "mit6824.toml"];
 
-/// A request to play a course test.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct PlayTest {
-    /// The index of the test in the list of course tests.
-    pub nth: usize,
-    /// Whether to inject the bug that the test is meant to catch.
-    pub has_bug: bool,
+#[derive(Debug, Clone, PartialEq)]
+pub enum CourseMsg {
+    /// Plays the test with this index, with or without the bug that it is meant to catch.
+    Play { nth: usize, has_bug: bool },
+    /// Plays the test with this name, or suggests similar ones if there is none.
+    PlayNamed(String),
+    /// Plays the displayed test again, with its bug toggled.
+    Switch,
+    /// Requests the list of tests, unless that has already happened.
+    Fetch,
+    /// The worker has parsed one file.
+    Loaded(Vec<CourseTest>),
+    /// The worker has failed or was stopped, so the missing files will not arrive.
+    Interrupted,
 }
 
 impl CourseTests {
-    /// Requests the list of course tests, unless it has already been requested.
-    pub(crate) fn fetch_tests(&mut self) -> Option<Effect> {
-        let is_requested = std::mem::replace(&mut self.is_requested, true);
-        (!is_requested).then_some(Effect::FetchTests)
+    pub(crate) fn update(&mut self, msg: CourseMsg, context: &Context, requests: &mut Requests) {
+        match msg {
+            CourseMsg::Play { nth, has_bug } => {
+                if let Some(test) = self.all.get(nth) {
+                    requests.push(SidePanelMsg::Close);
+                    requests.push(PlayerMsg::Open(OtherRun::Test {
+                        test: Box::new(test.clone()),
+                        has_bug,
+                    }));
+                }
+            }
+            CourseMsg::PlayNamed(name) => {
+                self.wanted = Some(name);
+                requests.push(CourseMsg::Fetch);
+                self.play_wanted(requests);
+            }
+            CourseMsg::Switch => {
+                if let Some(Source::CourseTest { test, has_bug, .. }) = context.session.source() {
+                    requests.push(PlayerMsg::Open(OtherRun::Test {
+                        test: test.clone(),
+                        has_bug: !has_bug,
+                    }));
+                }
+            }
+            CourseMsg::Fetch => {
+                if !std::mem::replace(&mut self.is_requested, true) {
+                    requests.push(Effect::FetchTests);
+                }
+            }
+            CourseMsg::Loaded(tests) => {
+                self.all.retain(|known| tests.first().is_none_or(|new| new.course != known.course));
+                self.all.extend(tests);
+                self.files += 1;
+                self.play_wanted(requests);
+            }
+            CourseMsg::Interrupted if self.files >= FILES.len() => {}
+            CourseMsg::Interrupted => {
+                // The list of tests shows why the wanted one cannot be played.
+                if self.wanted.is_some() {
+                    requests.push(Request::Overlay(Some(Overlay::Debug)));
+                }
+                *self = Self::default();
+            }
+        }
     }
-}
 
-pub(crate) fn on_tests_loaded(model: &mut Model, tests: Vec<CourseTest>) -> Vec<Effect> {
-    model.course.all.extend(tests);
-    model.course.files += 1;
-    play_test_from_url(model)
-}
-
-/// Plays the test named in the URL once the cluster and the test list are available. If no test
-/// has that name, opens the search dialog to suggest similar ones.
-pub(crate) fn play_test_from_url(model: &mut Model) -> Vec<Effect> {
-    let Some(name) = model.session.setup.test.clone().filter(|_| model.session.frame.is_some())
-    else {
-        return Vec::new();
-    };
-    let tests = &model.course.all;
-    let has_name = |test: &CourseTest| test.name == name;
-    let had_name = |test: &CourseTest| test.other_names.contains(&name);
-    let nth = tests.iter().position(has_name);
-    if let Some(nth) = nth.or_else(|| tests.iter().position(had_name)) {
-        model.session.setup.test = None;
-        let has_bug = false;
-        return play_test(model, PlayTest { nth, has_bug });
+    fn play_wanted(&mut self, requests: &mut Requests) {
+        let Some(name) = self.wanted.take() else {
+            return;
+        };
+        let current = self.all.iter().position(|test| test.name == name);
+        let renamed = self.all.iter().position(|test| test.other_names.contains(&name));
+        if let Some(nth) = current.or(renamed) {
+            requests.push(CourseMsg::Play { nth, has_bug: false });
+        } else if self.files >= FILES.len() {
+            requests.push(Msg::Open(Overlay::Search));
+            requests.push(SearchMsg::Type(name));
+        } else {
+            self.wanted = Some(name);
+        }
     }
-    if model.course.files == FILES.len() {
-        model.session.setup.test = None;
-        model.session.overlay = Some(Overlay::Search);
-        model.search = Search { text: name };
-    }
-    Vec::new()
-}
-
-pub(crate) fn play_test(model: &mut Model, PlayTest { nth, has_bug }: PlayTest) -> Vec<Effect> {
-    let Some(test) = model.course.all.get(nth).cloned().map(Box::new) else {
-        return Vec::new();
-    };
-    let effects = open_run(model, OtherRun::Test { test, has_bug });
-    if !effects.is_empty() {
-        model.side_panel.tab = None;
-        model.course.open = Some(OpenTest { nth, has_bug, run: None });
-    }
-    effects
 }
 
 #[cfg(test)]
 mod tests {
     use protocol::{
-        DiskKind, FromConductor, Goal, ReplayResult, ToConductor,
-        course::CourseRun,
+        FromConductor, ReplayResult, ToConductor,
+        course::{CourseRun, CourseStep},
         lesson::{FromLesson, Text},
     };
     use types::time::VirtualTime;
 
     use super::*;
     use crate::{
-        Event, Msg,
-        features::{
-            playback::PastMsg,
-            search::SearchMsg,
-            settings::appearance::{Lang, Theme},
-        },
+        Event, Model, Msg, Preferences,
+        features::{lessons::course::TestView, playback::PlayerMsg, search::SearchMsg},
         fixtures::frame,
-        session::{Phase, setup::Setup},
+        run::{Phase, setup::Setup},
     };
 
     fn course_test(name: &str) -> CourseTest {
@@ -102,14 +122,14 @@ mod tests {
             course: "TinyKV".to_owned(),
             checks: text(),
             settings: Vec::new(),
-            steps: Vec::new(),
+            steps: vec![CourseStep { text: text(), lines: Vec::new() }; 3],
             bug: None,
         }
     }
 
     fn page_with_url_test(url_test: Option<&str>) -> Model {
         let pairs = url_test.map(|name| ("test".to_owned(), name.to_owned()));
-        let mut model = Model::new(Setup::from_pairs(pairs), Theme::Auto, Lang::En);
+        let mut model = Model::new(Setup::from_pairs(pairs), Preferences::default());
         model.session.phase = Phase::Open;
         model
     }
@@ -139,13 +159,7 @@ mod tests {
     #[test]
     fn tests_are_fetched_if_url_names_one() {
         for url_test in [Some("TestBasic2B"), None] {
-            let mut model = page_with_url_test(url_test);
-            let opened = FromConductor::Opened {
-                cluster: model.session.setup.cluster.clone(),
-                resumed: false,
-                disks: DiskKind::IndexedDb,
-            };
-            let effects = model.update(Event::Conductor(Box::new(opened)), 0.0);
+            let effects = receive_frame(&mut page_with_url_test(url_test));
             assert_eq!(effects.contains(&Effect::FetchTests), url_test.is_some());
         }
     }
@@ -156,8 +170,6 @@ mod tests {
         assert_eq!(played_test(&receive_frame(&mut model)), None);
         let effects = receive_tests(&mut model, &["TestUnreliable2B", "TestBasic2B"]);
         assert_eq!(played_test(&effects), Some("TestBasic2B"));
-        let shown = model.course.shown_test(&model.session).map(|(_, test)| test.name.as_str());
-        assert_eq!(shown, Some("TestBasic2B"));
 
         // The lab number in a test's name varies between editions of the course.
         let mut model = page_with_url_test(Some("TestBasic3B"));
@@ -193,18 +205,17 @@ mod tests {
     }
 
     #[test]
-    fn failed_test_playback_starts_at_failing_step() {
+    fn failed_test_opens_at_its_failing_step() {
         let mut model = page_with_url_test(Some("TestBasic2B"));
         receive_frame(&mut model);
         let id = watch_request_id(&receive_tests(&mut model, &["TestBasic2B"]))
             .expect("test should start");
         model.update(failed_test_event(id), 0.0);
-        let next = model.session.past.as_ref().and_then(|past| past.next);
-        assert_eq!(next, Some(Goal::Time(VirtualTime::new(500_000))));
-        assert!(model.session.is_playing_recording());
-        let (open, _) = model.course.shown_test(&model.session).expect("test should stay open");
-        let failures = [open.failure_at(0), open.failure_at(1)];
-        assert_eq!(failures, [None, Some("request timeout")]);
+        let view = TestView::new(&model).expect("the test is open");
+        assert_eq!((view.name.as_str(), view.current), ("TestBasic2B", Some(1)));
+        assert!(!model.session.is_playing());
+        let failures: Vec<_> = view.steps.iter().map(|step| step.failure.as_deref()).collect();
+        assert_eq!(failures, [None, Some("request timeout"), None]);
     }
 
     #[test]
@@ -213,10 +224,10 @@ mod tests {
         receive_frame(&mut model);
         let id = watch_request_id(&receive_tests(&mut model, &["TestBasic2B"]))
             .expect("test should start");
-        model.update(Event::Msg(Msg::Past(PastMsg::GoLive)), 0.0);
-        assert!(model.course.shown_test(&model.session).is_none());
+        model.update(Event::Msg(Msg::Player(PlayerMsg::GoLive)), 0.0);
+
         model.update(failed_test_event(id), 0.0);
-        assert!(model.session.past.is_none());
+        assert!(model.session.is_present());
     }
 
     #[test]
@@ -224,9 +235,9 @@ mod tests {
         let mut model = page_with_url_test(Some("TestBasic"));
         receive_frame(&mut model);
         receive_tests(&mut model, &["TestBasic2B"]);
-        assert_eq!(model.session.overlay, None);
+        assert_eq!(model.overlay, None);
         receive_tests(&mut model, &["TestBasic3A"]);
-        assert_eq!(model.session.overlay, Some(Overlay::Search));
+        assert_eq!(model.overlay, Some(Overlay::Search));
         assert_eq!(model.search.text, "TestBasic");
     }
 

@@ -30,7 +30,7 @@ pub static SLOW_LINK: LinkCommand = LinkCommand {
     allowed_by: Some(Permission::Messages),
     icon: "hourglass",
     label: "link-slow",
-    ..Definition::new(|model, links| msg_for_link_change(model.cluster(), links, SLOW_LINK_LATENCY))
+    ..Definition::new(|page, links| msg_for_link_change(page.cluster(), links, SLOW_LINK_LATENCY))
 };
 
 /// Makes the links drop a fraction of their messages.
@@ -39,8 +39,8 @@ pub static LOSSY_LINK: LinkCommand = LinkCommand {
     allowed_by: Some(Permission::Messages),
     icon: "x",
     label: "link-lossy",
-    ..Definition::new(|model, links| {
-        msg_for_link_change(model.cluster(), links, LOSSY_LINK_LOSS_RATE)
+    ..Definition::new(|page, links| {
+        msg_for_link_change(page.cluster(), links, LOSSY_LINK_LOSS_RATE)
     })
 };
 
@@ -50,8 +50,8 @@ pub static ONE_WAY_LINK: LinkCommand = LinkCommand {
     allowed_by: Some(Permission::Partition),
     icon: "transfer",
     label: "link-one-way",
-    ..Definition::new(|model, links| {
-        let cluster = model.cluster();
+    ..Definition::new(|page, links| {
+        let cluster = page.cluster();
         let lost: Vec<Way> = match links {
             Links::One(from, to) | Links::Both(from, to) => vec![(to, from)],
             Links::Of(store) => {
@@ -75,8 +75,8 @@ pub static RESET_LINK: LinkCommand = LinkCommand {
     allowed_by: Some(Permission::Messages),
     icon: "heal",
     label: "link-usual",
-    ..Definition::new(|model, links| {
-        if model.cluster().link_change_actions(links, None).is_empty() {
+    ..Definition::new(|page, links| {
+        if page.cluster().link_change_actions(links, None).is_empty() {
             Err(DisabledReason::LinkUnchanged)
         } else {
             Ok(Msg::Network(NetworkMsg::ChangeLinks(links, None)))

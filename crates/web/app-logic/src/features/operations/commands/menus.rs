@@ -1,32 +1,37 @@
-//! The contents of the toolbar's *More* menu, and the prompt that confirms a command.
+//! The contents of the menus of operations, and the prompt that confirms a command.
 
 use crate::{
-    Model,
+    Page,
     commands::{
-        ADD_STORE, CHANGE_VOTERS, Command, DETAILS, Definition, MERGE, RECOVER, REGION_MENU, RESET,
-        SAVE_DISKS, SAVE_RECORDING, WORKLOAD,
+        ADD_STORE, CANCEL_OPERATOR, CHANGE_VOTERS, COMPACT, Command, Definition, MEMBERSHIP, MERGE,
+        RECOVER, REGION_MENU, RESET, SPLIT, WORKLOAD,
     },
-    features::operations::commands::recovery::quorum_warning,
-    text::{Message, reset_prompt_key},
+    features::{
+        client::situations::reset_prompt_key, operations::commands::recovery::quorum_warning,
+    },
+    text::Message,
 };
 
 /// The operations that have no button in the toolbar.
-pub static MORE_OPERATIONS: &[&Definition] =
-    &[&WORKLOAD, &ADD_STORE, &CHANGE_VOTERS, &MERGE, &REGION_MENU, &RECOVER];
+pub static MORE_OPERATIONS: &[&Definition] = &[&WORKLOAD, &MERGE, &REGION_MENU, &RECOVER];
 
-/// The commands for the run as a whole.
-pub static RUN_COMMANDS: &[&Definition] = &[&DETAILS, &SAVE_RECORDING, &SAVE_DISKS, &RESET];
+/// The commands below the list of stores in the membership menu.
+pub static MEMBERSHIP_MENU_COMMANDS: &[&Definition] = &[&CHANGE_VOTERS, &ADD_STORE];
+
+/// The commands above the list of regions in the region menu.
+pub static REGION_MENU_COMMANDS: &[&Definition] =
+    &[&MEMBERSHIP, &SPLIT, &COMPACT, &CANCEL_OPERATOR];
 
 /// Describes what confirming `command` destroys.
 #[must_use]
-pub fn confirmation_prompt(model: &Model, command: Command) -> Message {
-    if let Some(warning) = quorum_warning(&model.session, command) {
+pub fn confirmation_prompt(page: &Page, command: Command) -> Message {
+    if let Some(warning) = quorum_warning(&page.session, command) {
         return warning;
     }
     let key = if command == RESET.command() {
-        reset_prompt_key(&model.session)
+        reset_prompt_key(&page.session)
     } else {
-        command.view(model).question.unwrap_or_default()
+        command.view(page).question.unwrap_or_default()
     };
     let store = command.store().map(|store| store.to_string());
     Message::new(key).with("store", store.unwrap_or_default())

@@ -9,7 +9,7 @@ use types::{
 use crate::{
     Msg,
     commands::{Definition, DisabledReason, admin_action},
-    session::Session,
+    run::Session,
 };
 
 /// Merges the displayed region with its right neighbor, or with its left one if it is the last.
@@ -18,10 +18,10 @@ pub static MERGE: Definition = Definition {
     allowed_by: Some(Permission::Regions),
     icon: "merge",
     label: "region-merge",
-    ..Definition::new(|model, ()| {
-        let region = model.cluster().shown_region()?;
+    ..Definition::new(|page, ()| {
+        let region = page.cluster().shown_region()?;
         let boundary = if region.end.is_empty() { &region.start } else { &region.end };
-        merge_action(&model.session, boundary).map(Msg::Act)
+        merge_action(&page.session, boundary).map(Msg::Act)
     })
 };
 
@@ -34,7 +34,7 @@ pub static MERGE: Definition = Definition {
 ///
 /// Returns the reason if the merge is not possible now.
 pub fn merge_action(session: &Session, boundary: &[u8]) -> Result<Action, DisabledReason> {
-    let frame = session.frame.as_ref().ok_or(DisabledReason::NotOpen)?;
+    let frame = session.frame().ok_or(DisabledReason::NotOpen)?;
     let mut pairs = frame.regions.iter().zip(frame.regions.iter().skip(1));
     let (left, right) = pairs
         .find(|(_, right)| right.region.start == boundary)

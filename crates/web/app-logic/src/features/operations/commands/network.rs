@@ -8,6 +8,7 @@ use crate::{
     cluster::Cluster,
     commands::{Definition, DisabledReason, Group, LINK_MENU, StoreCommand, Toggled},
     features::stage::{NetworkMsg, Tool},
+    run::Capability,
 };
 
 /// The commands for a store's links.
@@ -20,12 +21,13 @@ pub static LINKS: Group = Group {
 /// Toggles the partition tool.
 pub static PARTITION: Definition = Definition {
     id: "partition",
+    capability: Some(Capability::Faults),
     allowed_by: Some(Permission::Partition),
     icon: "partition",
     label: "tool-partition",
     shortcut: "P",
-    ..Definition::new(|model, ()| {
-        let tool = match model.stage.partition.tool {
+    ..Definition::new(|page, ()| {
+        let tool = match page.stage.partition.tool {
             Tool::Partition => Tool::Select,
             Tool::Select | Tool::Voters | Tool::Pick(_) => Tool::Partition,
         };
@@ -36,12 +38,13 @@ pub static PARTITION: Definition = Definition {
 /// Removes every partition and unblocks every link.
 pub static HEAL: Definition = Definition {
     id: "heal",
+    capability: Some(Capability::Faults),
     allowed_by: Some(Permission::Partition),
     icon: "heal",
     label: "tool-heal",
     shortcut: "H",
-    ..Definition::new(|model, ()| {
-        if model.cluster().is_partitioned() {
+    ..Definition::new(|page, ()| {
+        if page.cluster().is_partitioned() {
             Ok(Msg::Network(NetworkMsg::Heal))
         } else {
             Err(DisabledReason::NoPartition)
@@ -56,28 +59,29 @@ pub static ISOLATE_SCHEDULER: Definition = Definition {
     icon: "partition",
     label: "action-cut-scheduler",
     toggled: Some(Toggled {
-        when: |model, ()| model.cluster().is_scheduler_isolated(),
+        when: |page, ()| page.cluster().is_scheduler_isolated(),
         id: "cut-scheduler",
         icon: "heal",
         label: "action-join-scheduler",
     }),
-    ..Definition::new(|model, ()| match model.cluster().scheduler_status() {
+    ..Definition::new(|page, ()| match page.cluster().scheduler_status() {
         None => Err(DisabledReason::NoScheduler),
-        Some(_) => Ok(Msg::Act(toggle_scheduler_links_action(model.cluster()))),
+        Some(_) => Ok(Msg::Act(toggle_scheduler_links_action(page.cluster()))),
     })
 };
 
 /// Isolates a store by blocking its links to all other stores.
 pub static ISOLATE: StoreCommand = StoreCommand {
     id: "isolate",
+    capability: Some(Capability::Faults),
     allowed_by: Some(Permission::Partition),
     icon: "partition",
     label: "action-isolate",
     shortcut: "X",
-    ..Definition::new(|model, store| {
-        match model.cluster().split_partition_groups(|other| *other == store) {
+    ..Definition::new(|page, store| {
+        match page.cluster().split_partition_groups(|other| *other == store) {
             Some(_) => Ok(Msg::Network(NetworkMsg::Isolate(store))),
-            None if model.cluster().stores().len() < 2 => Err(DisabledReason::LastStore),
+            None if page.cluster().stores().len() < 2 => Err(DisabledReason::LastStore),
             None => Err(DisabledReason::AlreadyIsolated),
         }
     })
@@ -86,22 +90,24 @@ pub static ISOLATE: StoreCommand = StoreCommand {
 /// Drops all outgoing messages of a store. Incoming messages are unaffected.
 pub static DROP_OUTGOING: StoreCommand = StoreCommand {
     id: "mute",
+    capability: Some(Capability::Faults),
     allowed_by: Some(Permission::Partition),
     icon: "mute",
     label: "action-mute",
-    ..Definition::new(|model, store| {
-        Ok(Msg::Act(block_links_action(model.cluster(), |from, _| from == store)))
+    ..Definition::new(|page, store| {
+        Ok(Msg::Act(block_links_action(page.cluster(), |from, _| from == store)))
     })
 };
 
 /// Drops all incoming messages of a store. Outgoing messages are unaffected.
 pub static DROP_INCOMING: StoreCommand = StoreCommand {
     id: "deafen",
+    capability: Some(Capability::Faults),
     allowed_by: Some(Permission::Partition),
     icon: "deaf",
     label: "action-deafen",
-    ..Definition::new(|model, store| {
-        Ok(Msg::Act(block_links_action(model.cluster(), |_, to| to == store)))
+    ..Definition::new(|page, store| {
+        Ok(Msg::Act(block_links_action(page.cluster(), |_, to| to == store)))
     })
 };
 

@@ -5,7 +5,7 @@ use frames::{action::Action, permission::Permission};
 use crate::{
     Msg,
     commands::{CORRUPT_ROW, Command, Definition, DisabledReason, REMOVE_STORE, WIPE},
-    session::Session,
+    run::Session,
     text::Message,
 };
 
@@ -19,9 +19,9 @@ pub static RECOVER: Definition = Definition {
     icon: "warn",
     label: "region-recover",
     question: Some("confirm-recover"),
-    ..Definition::new(|model, ()| {
-        let outage = model.cluster().outage().ok_or(DisabledReason::HasQuorum)?;
-        model.cluster().ensure_membership_can_change()?;
+    ..Definition::new(|page, ()| {
+        let outage = page.cluster().outage().ok_or(DisabledReason::HasQuorum)?;
+        page.cluster().ensure_membership_can_change()?;
         outage.survivor.ok_or(DisabledReason::NoSurvivor)?;
         Ok(Msg::Act(Action::Recover { region: outage.region }))
     })
@@ -33,8 +33,7 @@ pub fn quorum_warning(session: &Session, command: Command) -> Option<Message> {
     let destructive = [WIPE.id, CORRUPT_ROW.id, REMOVE_STORE.id];
     let store = command.store().filter(|_| destructive.contains(&command.id()))?;
     let regions: Vec<String> = session
-        .frame
-        .as_ref()?
+        .frame()?
         .recovery
         .critical
         .iter()

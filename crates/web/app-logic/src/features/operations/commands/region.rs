@@ -17,6 +17,8 @@ use crate::{
     Msg, Overlay,
     cluster::{Cluster, preconditions::peer_on},
     commands::{CANCEL_OPERATOR, CHANGE_VOTERS, Definition, DisabledReason, StoreCommand},
+    features::stage::targets::default_snapshot_receiver,
+    run::Capability,
 };
 
 /// The commands for the whole region.
@@ -40,9 +42,9 @@ pub static MEMBERSHIP: Definition = Definition {
     id: "membership",
     icon: "client",
     label: "region-membership",
-    ..Definition::new(|model, ()| {
+    ..Definition::new(|page, ()| {
         // The menu can also add a store, so either permission is enough.
-        let options = &model.session.setup.options;
+        let options = &page.session.setup.options;
         if options.allows(Permission::Regions) || options.allows(Permission::Stores) {
             Ok(Msg::Open(Overlay::MembershipMenu))
         } else {
@@ -54,11 +56,12 @@ pub static MEMBERSHIP: Definition = Definition {
 /// Opens the form that asks for a split key.
 pub static SPLIT: Definition = Definition {
     id: "split",
+    capability: Some(Capability::Regions),
     allowed_by: Some(Permission::Regions),
     icon: "split",
     label: "region-split",
     shortcut: "S",
-    ..Definition::new(|model, ()| match split_action(model.cluster(), "") {
+    ..Definition::new(|page, ()| match split_action(page.cluster(), "") {
         Ok(_) | Err(DisabledReason::NoKeys) => Ok(Msg::Open(Overlay::Split)),
         Err(reason) => Err(reason),
     })
@@ -67,13 +70,14 @@ pub static SPLIT: Definition = Definition {
 /// Compacts the log: removes every applied entry.
 pub static COMPACT: Definition = Definition {
     id: "compact",
+    capability: Some(Capability::Regions),
     allowed_by: Some(Permission::Regions),
     icon: "compact",
     label: "region-compact",
     shortcut: "C",
-    ..Definition::new(|model, ()| {
-        let region = model.cluster().shown_region()?.id;
-        let leader = model.cluster().region_leader()?;
+    ..Definition::new(|page, ()| {
+        let region = page.cluster().shown_region()?.id;
+        let leader = page.cluster().region_leader()?;
         let command = AdminCommand::CompactLog { keep: 0 };
         Ok(Msg::Act(admin_action(leader, region, command)))
     })
@@ -82,12 +86,13 @@ pub static COMPACT: Definition = Definition {
 /// Transfers leadership to the peer on a store.
 pub static TRANSFER_LEADER: StoreCommand = StoreCommand {
     id: "lead",
+    capability: Some(Capability::Regions),
     allowed_by: Some(Permission::Transfer),
     icon: "transfer",
     label: "region-lead",
     shortcut: "T",
-    ..Definition::new(|model, to| {
-        let cluster = model.cluster();
+    ..Definition::new(|page, to| {
+        let cluster = page.cluster();
         let region = cluster.shown_region()?;
         let peer = cluster.voter_on(region, to)?.id;
         cluster.ensure_not_paused(to)?;
@@ -112,8 +117,8 @@ pub static CAMPAIGN: StoreCommand = StoreCommand {
     icon: "bolt",
     label: "region-campaign",
     shortcut: "E",
-    ..Definition::new(|model, store| {
-        let cluster = model.cluster();
+    ..Definition::new(|page, store| {
+        let cluster = page.cluster();
         let region = cluster.shown_region()?;
         cluster.voter_on(region, store)?;
         cluster.ensure_not_paused(store)?;
@@ -132,10 +137,10 @@ pub static SEND_SNAPSHOT: StoreCommand = StoreCommand {
     allowed_by: Some(Permission::Regions),
     icon: "snapshot",
     label: "region-snapshot",
-    ..Definition::new(|model, store| {
-        let cluster = model.cluster();
+    ..Definition::new(|page, store| {
+        let cluster = page.cluster();
         let to = if cluster.region_leader() == Ok(store) {
-            model.stage.default_snapshot_receiver(cluster)
+            default_snapshot_receiver(&page.session)
         } else {
             store
         };
@@ -146,11 +151,12 @@ pub static SEND_SNAPSHOT: StoreCommand = StoreCommand {
 /// Adds a peer on a store.
 pub static ADD_PEER: StoreCommand = StoreCommand {
     id: "add-peer",
+    capability: Some(Capability::Regions),
     allowed_by: Some(Permission::Regions),
     icon: "plus",
     label: "region-add",
-    ..Definition::new(|model, store| {
-        let cluster = model.cluster();
+    ..Definition::new(|page, store| {
+        let cluster = page.cluster();
         let region = cluster.shown_region()?;
         cluster.ensure_can_add_peer(region, store)?;
         let settings = cluster.settings();
@@ -167,11 +173,12 @@ pub static ADD_PEER: StoreCommand = StoreCommand {
 /// Starts moving a peer by opening its store's menu, where the user picks the target store.
 pub static MOVE_PEER: StoreCommand = StoreCommand {
     id: "move-peer",
+    capability: Some(Capability::Regions),
     allowed_by: Some(Permission::Regions),
     icon: "move",
     label: "region-move-from",
-    ..Definition::new(|model, from| {
-        let cluster = model.cluster();
+    ..Definition::new(|page, from| {
+        let cluster = page.cluster();
         let mut moves = cluster
             .stores()
             .into_iter()
@@ -190,11 +197,12 @@ pub static MOVE_PEER: StoreCommand = StoreCommand {
 /// Removes the peer on a store.
 pub static REMOVE_PEER: StoreCommand = StoreCommand {
     id: "remove-peer",
+    capability: Some(Capability::Regions),
     allowed_by: Some(Permission::Regions),
     icon: "x",
     label: "region-remove",
-    ..Definition::new(|model, store| {
-        let cluster = model.cluster();
+    ..Definition::new(|page, store| {
+        let cluster = page.cluster();
         let region = cluster.shown_region()?;
         let peer = peer_on(region, store)?;
         if region.peers.len() < 2 {

@@ -23,7 +23,7 @@ use crate::{
         regions::RegionMsg,
     },
     fixtures::{frame, store},
-    session::notices::PageNotice,
+    run::notices::PageNotice,
 };
 
 const S1: StoreId = StoreId::new(1);
@@ -120,10 +120,10 @@ fn region_navigation_stops_at_ends() {
 #[test]
 fn selecting_region_closes_menu() {
     let mut model = open_page(frame_with_two_regions());
-    model.session.overlay = Some(Overlay::RegionMenu);
+    model.overlay = Some(Overlay::RegionMenu);
     let shown = dispatch(&mut model, Msg::Region(RegionMsg::Show(RegionId::new(1))));
     assert_eq!(shown, [ToConductor::Show(RegionId::new(1))]);
-    assert_eq!(model.session.overlay, None);
+    assert_eq!(model.overlay, None);
 }
 
 #[test]
@@ -323,7 +323,7 @@ fn empty_region_is_split_at_default_key() {
     let offer = commands::SPLIT.command().availability(&model);
     assert_eq!(offer, Ok(Msg::Open(Overlay::Split)));
     model.update(Event::Msg(Msg::Open(Overlay::Split)), 0.0);
-    assert_eq!(model.session.overlay, Some(Overlay::Split));
+    assert_eq!(model.overlay, Some(Overlay::Split));
     let (region, key) = (shown, Some(Bytes::from_static(b"t")));
     let request = OperatorRequest::Split { region, key };
     assert_eq!(
@@ -398,7 +398,7 @@ fn split_key_typed_before_render_is_kept() {
         matches!(&sent[..], [ToConductor::Act { action, .. }] if *action == expected),
         "{sent:?}"
     );
-    assert_eq!(model.session.overlay, None);
+    assert_eq!(model.overlay, None);
 }
 
 #[test]
@@ -408,9 +408,10 @@ fn wiped_store_keeps_diagram_position_and_stays_voter() {
     frame.stores.remove(1);
     frame.stores.push(store(6));
     model.update(Event::Conductor(Box::new(FromConductor::Frame(Box::new(frame)))), 0.0);
-    assert_eq!(model.stage.ring_order(model.cluster()).order(), [1, 6, 3, 4, 5].map(StoreId::new));
+    let ring = &model.session.history().ring;
+    assert_eq!(ring.order(), [1, 6, 3, 4, 5].map(StoreId::new));
     assert!(model.cluster().voting_stores().contains(&S2));
-    assert_eq!(model.stage.ring.successor_of(S2), Some(StoreId::new(6)));
+    assert_eq!(ring.successor_of(S2), Some(StoreId::new(6)));
 }
 
 #[test]

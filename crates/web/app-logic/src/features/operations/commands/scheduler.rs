@@ -4,7 +4,7 @@ use frames::{action::Action, permission::Permission};
 use types::{id::StoreId, scheduler::OperatorRequest, settings::Settings};
 
 use crate::{
-    Model, Msg,
+    Msg, Page,
     cluster::is_alive,
     commands::{Definition, DisabledReason, ISOLATE_SCHEDULER, StoreCommand, Toggled},
     features::{inspector::StoreMsg, settings::ClusterMsg},
@@ -24,12 +24,12 @@ pub static TOGGLE_SCHEDULER: Definition = Definition {
     icon: "power",
     label: "action-crash-scheduler",
     toggled: Some(Toggled {
-        when: |model, ()| !model.cluster().scheduler_status().is_some_and(is_alive),
+        when: |page, ()| !page.cluster().scheduler_status().is_some_and(is_alive),
         id: "scheduler-power",
         icon: "restart",
         label: "action-start-scheduler",
     }),
-    ..Definition::new(|model, ()| match model.cluster().scheduler_status() {
+    ..Definition::new(|page, ()| match page.cluster().scheduler_status() {
         None => Err(DisabledReason::NoScheduler),
         Some(_) => Ok(Msg::Store(StoreMsg::CrashOrStart(StoreId::SCHEDULER))),
     })
@@ -43,14 +43,14 @@ pub static BALANCE: Definition = Definition {
     label: "action-balance-on",
     shortcut: "B",
     toggled: Some(Toggled {
-        when: |model, ()| is_balancing(model),
+        when: |page, ()| is_balancing(page),
         id: "balance",
         icon: "balance",
         label: "action-balance-off",
     }),
-    ..Definition::new(|model, ()| {
-        model.cluster().ensure_scheduler_up()?;
-        let on = u64::from(!is_balancing(model));
+    ..Definition::new(|page, ()| {
+        page.cluster().ensure_scheduler_up()?;
+        let on = u64::from(!is_balancing(page));
         Ok(change_settings_msg([("balance_region", on), ("balance_leader", on)]))
     })
 };
@@ -65,14 +65,14 @@ pub static REPAIR: Definition = Definition {
     icon: "heal",
     label: "action-repair-on",
     toggled: Some(Toggled {
-        when: |model, ()| model.cluster().settings().repair,
+        when: |page, ()| page.cluster().settings().repair,
         id: "repair",
         icon: "heal",
         label: "action-repair-off",
     }),
-    ..Definition::new(|model, ()| {
-        model.cluster().ensure_scheduler_up()?;
-        let settings = model.cluster().settings();
+    ..Definition::new(|page, ()| {
+        page.cluster().ensure_scheduler_up()?;
+        let settings = page.cluster().settings();
         if settings.repair {
             return Ok(change_settings_msg([("repair", 0)]));
         }
@@ -90,9 +90,9 @@ pub static CANCEL_OPERATOR: Definition = Definition {
     allowed_by: Some(Permission::Regions),
     icon: "x",
     label: "region-cancel",
-    ..Definition::new(|model, ()| {
-        let region = model.cluster().region().ok_or(DisabledReason::NotOpen)?.id;
-        model.cluster().ensure_scheduler_up()?;
+    ..Definition::new(|page, ()| {
+        let region = page.cluster().region().ok_or(DisabledReason::NotOpen)?.id;
+        page.cluster().ensure_scheduler_up()?;
         Ok(operator_msg(OperatorRequest::Cancel { region }))
     })
 };
@@ -103,8 +103,8 @@ pub static DRAIN_STORE: StoreCommand = StoreCommand {
     allowed_by: Some(Permission::Regions),
     icon: "download",
     label: "action-empty",
-    ..Definition::new(|model, store| {
-        model.cluster().ensure_drainable(store)?;
+    ..Definition::new(|page, store| {
+        page.cluster().ensure_drainable(store)?;
         Ok(operator_msg(OperatorRequest::TakeOffline { store }))
     })
 };
@@ -115,14 +115,14 @@ pub static UNDRAIN_STORE: StoreCommand = StoreCommand {
     allowed_by: Some(Permission::Regions),
     icon: "check",
     label: "action-reuse",
-    ..Definition::new(|model, store| {
-        model.cluster().ensure_scheduler_up()?;
+    ..Definition::new(|page, store| {
+        page.cluster().ensure_scheduler_up()?;
         Ok(operator_msg(OperatorRequest::BringOnline { store }))
     })
 };
 
-fn is_balancing(model: &Model) -> bool {
-    let settings = model.cluster().settings();
+fn is_balancing(page: &Page) -> bool {
+    let settings = page.cluster().settings();
     settings.balance_region || settings.balance_leader
 }
 

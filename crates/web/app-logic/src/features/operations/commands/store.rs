@@ -8,14 +8,13 @@ use frames::{
 use types::{id::StoreId, time::ClockRate, view::CrashMoment};
 
 use crate::{
-    Model, Msg,
-    commands::{
-        DRAIN_STORE, Definition, DisabledReason, Group, ISOLATE, Needs, Toggled, UNDRAIN_STORE,
-    },
+    Msg, Page,
+    commands::{DRAIN_STORE, Definition, DisabledReason, Group, ISOLATE, Toggled, UNDRAIN_STORE},
     features::{
         inspector::{Section, StoreMsg},
         side_panel::Tab,
     },
+    run::Capability,
 };
 
 /// A command that targets a store.
@@ -56,13 +55,13 @@ pub static REMOVAL: Group = Group {
 /// Crashes a store by killing its process.
 pub static CRASH: StoreCommand = StoreCommand {
     id: "crash",
+    capability: Some(Capability::Faults),
     allowed_by: Some(Permission::Crash),
     icon: "power",
     label: "action-crash",
-    done: "done-crash",
     shortcut: "K",
-    ..Definition::new(|model, store| {
-        if model.cluster().is_down(store) {
+    ..Definition::new(|page, store| {
+        if page.cluster().is_down(store) {
             Err(DisabledReason::Down)
         } else {
             Ok(Msg::Act(Action::Crash { store }))
@@ -76,9 +75,7 @@ pub static CRASH_BEFORE_VOTE: StoreCommand = StoreCommand {
     allowed_by: Some(Permission::Crash),
     icon: "power",
     label: "action-crash-before-vote",
-    ..Definition::new(|model, store| {
-        schedule_crash_msg(model, store, Some(CrashMoment::BeforeVote))
-    })
+    ..Definition::new(|page, store| schedule_crash_msg(page, store, Some(CrashMoment::BeforeVote)))
 };
 
 /// Crashes a store after it persists new entries but before it learns that they are committed.
@@ -87,9 +84,7 @@ pub static CRASH_AFTER_APPEND: StoreCommand = StoreCommand {
     allowed_by: Some(Permission::Crash),
     icon: "power",
     label: "action-crash-after-append",
-    ..Definition::new(|model, store| {
-        schedule_crash_msg(model, store, Some(CrashMoment::AfterAppend))
-    })
+    ..Definition::new(|page, store| schedule_crash_msg(page, store, Some(CrashMoment::AfterAppend)))
 };
 
 /// Crashes a store halfway through installing a snapshot.
@@ -98,9 +93,7 @@ pub static CRASH_IN_SNAPSHOT: StoreCommand = StoreCommand {
     allowed_by: Some(Permission::Crash),
     icon: "power",
     label: "action-crash-in-snapshot",
-    ..Definition::new(|model, store| {
-        schedule_crash_msg(model, store, Some(CrashMoment::InSnapshot))
-    })
+    ..Definition::new(|page, store| schedule_crash_msg(page, store, Some(CrashMoment::InSnapshot)))
 };
 
 /// Cancels a scheduled crash.
@@ -109,19 +102,19 @@ pub static CANCEL_CRASH: StoreCommand = StoreCommand {
     allowed_by: Some(Permission::Crash),
     icon: "x",
     label: "action-cancel-crash",
-    ..Definition::new(|model, store| schedule_crash_msg(model, store, None))
+    ..Definition::new(|page, store| schedule_crash_msg(page, store, None))
 };
 
 /// Starts a store from its disk.
 pub static START: StoreCommand = StoreCommand {
     id: "start",
+    capability: Some(Capability::Faults),
     allowed_by: Some(Permission::Restart),
     icon: "restart",
     label: "action-start",
-    done: "done-start",
     shortcut: "R",
-    ..Definition::new(|model, store| {
-        model.cluster().ensure_down(store)?;
+    ..Definition::new(|page, store| {
+        page.cluster().ensure_down(store)?;
         Ok(Msg::Act(Action::Start { store }))
     })
 };
@@ -132,12 +125,11 @@ pub static PAUSE: StoreCommand = StoreCommand {
     allowed_by: Some(Permission::Pause),
     icon: "pause",
     label: "action-pause",
-    done: "done-pause",
     shortcut: "Z",
     toggled: Some(Toggled { when: is_paused, id: "pause", icon: "play", label: "action-resume" }),
-    ..Definition::new(|model, store| {
-        model.cluster().ensure_up(store)?;
-        Ok(Msg::Act(if is_paused(model, store) {
+    ..Definition::new(|page, store| {
+        page.cluster().ensure_up(store)?;
+        Ok(Msg::Act(if is_paused(page, store) {
             Action::Resume { store }
         } else {
             Action::Pause { store }
@@ -150,7 +142,6 @@ pub static SHOW_DISK: StoreCommand = StoreCommand {
     id: "inspect",
     icon: "read",
     label: "action-rows",
-    needs: Needs::OpenCluster,
     ..Definition::new(|_, store| Ok(Msg::Store(StoreMsg::Inspect(store, Tab::Disk))))
 };
 
@@ -175,8 +166,8 @@ pub static FILL_DISK: StoreCommand = StoreCommand {
         icon: "disk",
         label: "action-make-room",
     }),
-    ..Definition::new(|model, store| {
-        let full = !is_disk_full(model, store);
+    ..Definition::new(|page, store| {
+        let full = !is_disk_full(page, store);
         Ok(Msg::Act(Action::FillDisk { store, full }))
     })
 };
@@ -187,9 +178,8 @@ pub static STALL_DISK: StoreCommand = StoreCommand {
     allowed_by: Some(Permission::Disks),
     icon: "hourglass",
     label: "action-stall-disk",
-    done: "done-stall-disk",
-    ..Definition::new(|model, store| {
-        model.cluster().ensure_up(store)?;
+    ..Definition::new(|page, store| {
+        page.cluster().ensure_up(store)?;
         Ok(Msg::Act(Action::StallDisk { store }))
     })
 };
@@ -201,12 +191,12 @@ pub static SLOW_CLOCK: StoreCommand = StoreCommand {
     icon: "hourglass",
     label: "action-slow-clock",
     toggled: Some(Toggled {
-        when: |model, store| has_clock_rate(model, store, ClockRate::HALF),
+        when: |page, store| has_clock_rate(page, store, ClockRate::HALF),
         id: "slow-clock",
         icon: "hourglass",
         label: "action-true-clock",
     }),
-    ..Definition::new(|model, store| Ok(toggle_clock_rate_msg(model, store, ClockRate::HALF)))
+    ..Definition::new(|page, store| Ok(toggle_clock_rate_msg(page, store, ClockRate::HALF)))
 };
 
 /// Toggles a store's clock between double and normal speed.
@@ -216,12 +206,12 @@ pub static FAST_CLOCK: StoreCommand = StoreCommand {
     icon: "hourglass",
     label: "action-fast-clock",
     toggled: Some(Toggled {
-        when: |model, store| has_clock_rate(model, store, ClockRate::DOUBLE),
+        when: |page, store| has_clock_rate(page, store, ClockRate::DOUBLE),
         id: "fast-clock",
         icon: "hourglass",
         label: "action-true-clock",
     }),
-    ..Definition::new(|model, store| Ok(toggle_clock_rate_msg(model, store, ClockRate::DOUBLE)))
+    ..Definition::new(|page, store| Ok(toggle_clock_rate_msg(page, store, ClockRate::DOUBLE)))
 };
 
 /// Flips a bit in the disk row that holds a store's last log entry.
@@ -230,10 +220,9 @@ pub static CORRUPT_ROW: StoreCommand = StoreCommand {
     allowed_by: Some(Permission::Disks),
     icon: "bolt",
     label: "action-corrupt-row",
-    done: "done-corrupt-row",
-    ..Definition::new(|model, store| {
-        model.cluster().ensure_down(store)?;
-        let frame = model.cluster().store(store).ok_or(DisabledReason::NotOpen)?;
+    ..Definition::new(|page, store| {
+        page.cluster().ensure_down(store)?;
+        let frame = page.cluster().store(store).ok_or(DisabledReason::NotOpen)?;
         let nth = frame.last.index.get();
         Ok(Msg::Act(Action::CorruptRow { store, nth }))
     })
@@ -245,10 +234,9 @@ pub static WIPE: StoreCommand = StoreCommand {
     allowed_by: Some(Permission::Disks),
     icon: "wipe",
     label: "action-wipe",
-    done: "done-wipe",
     question: Some("confirm-wipe"),
-    ..Definition::new(|model, store| {
-        model.cluster().ensure_down(store)?;
+    ..Definition::new(|page, store| {
+        page.cluster().ensure_down(store)?;
         let identity = Identity::New;
         Ok(Msg::Act(Action::Wipe { store, identity }))
     })
@@ -260,16 +248,15 @@ pub static REMOVE_STORE: StoreCommand = StoreCommand {
     allowed_by: Some(Permission::Stores),
     icon: "x",
     label: "action-remove-store",
-    done: "done-remove-store",
     question: Some("confirm-remove-store"),
-    ..Definition::new(|model, store| {
-        let cluster = model.cluster();
+    ..Definition::new(|page, store| {
+        let cluster = page.cluster();
         if cluster.stores().len() < 2 {
             return Err(DisabledReason::LastStore);
         }
         // Check region membership rather than the peers that the store reports. A store that is
         // down may still have removed peers, and after a reload it has not reported any peers yet.
-        let mut regions = model.session.frame.iter().flat_map(|frame| &frame.regions);
+        let mut regions = page.session.frame().into_iter().flat_map(|frame| &frame.regions);
         if cluster.is_member(store) || regions.any(|entry| entry.region.peer_on(store).is_some()) {
             cluster.ensure_membership_can_change()?;
             return Err(DisabledReason::HoldsPeers);
@@ -279,11 +266,11 @@ pub static REMOVE_STORE: StoreCommand = StoreCommand {
 };
 
 fn schedule_crash_msg(
-    model: &Model,
+    page: &Page,
     store: StoreId,
     moment: Option<CrashMoment>,
 ) -> Result<Msg, DisabledReason> {
-    let planned = model.cluster().store(store).and_then(|store| store.crashes_at);
+    let planned = page.cluster().store(store).and_then(|store| store.crashes_at);
     match (planned == moment, moment) {
         (true, Some(_)) => Err(DisabledReason::CrashPlanned),
         (true, None) => Err(DisabledReason::NoCrashPlanned),
@@ -291,20 +278,20 @@ fn schedule_crash_msg(
     }
 }
 
-fn is_paused(model: &Model, store: StoreId) -> bool {
-    model.cluster().process_state(store) == Some(ProcessStatus::Paused)
+fn is_paused(page: &Page, store: StoreId) -> bool {
+    page.cluster().process_state(store) == Some(ProcessStatus::Paused)
 }
 
-fn is_disk_full(model: &Model, store: StoreId) -> bool {
-    model.cluster().store(store).is_some_and(|store| store.disk_full)
+fn is_disk_full(page: &Page, store: StoreId) -> bool {
+    page.cluster().store(store).is_some_and(|store| store.disk_full)
 }
 
-fn has_clock_rate(model: &Model, store: StoreId, rate: ClockRate) -> bool {
-    model.cluster().store(store).is_some_and(|store| store.clock_rate == rate)
+fn has_clock_rate(page: &Page, store: StoreId, rate: ClockRate) -> bool {
+    page.cluster().store(store).is_some_and(|store| store.clock_rate == rate)
 }
 
 /// Sets a store's clock to `rate`, or back to normal if it already has that rate.
-fn toggle_clock_rate_msg(model: &Model, store: StoreId, rate: ClockRate) -> Msg {
-    let rate = if has_clock_rate(model, store, rate) { ClockRate::NORMAL } else { rate };
+fn toggle_clock_rate_msg(page: &Page, store: StoreId, rate: ClockRate) -> Msg {
+    let rate = if has_clock_rate(page, store, rate) { ClockRate::NORMAL } else { rate };
     Msg::Act(Action::Drift { store, rate })
 }

@@ -11,7 +11,7 @@ use crate::{
         operations::commands::region::admin_action,
         stage::{NetworkMsg, Stage, Tool},
     },
-    session::Session,
+    run::Session,
 };
 
 /// Toggles the tool with which the user selects new voters for the displayed region.
@@ -21,11 +21,11 @@ pub static CHANGE_VOTERS: Definition = Definition {
     icon: "vote",
     label: "region-voters-change",
     shortcut: "J",
-    ..Definition::new(|model, ()| {
-        let tool = match model.stage.partition.tool {
+    ..Definition::new(|page, ()| {
+        let tool = match page.stage.partition.tool {
             Tool::Voters => Tool::Select,
             Tool::Select | Tool::Partition | Tool::Pick(_) => {
-                model.cluster().ensure_voters_can_change()?;
+                page.cluster().ensure_voters_can_change()?;
                 Tool::Voters
             }
         };
@@ -52,7 +52,7 @@ pub fn change_voters_action(session: &Session, stage: &Stage) -> Result<Action, 
         return Err(DisabledReason::NoQuorum);
     }
     // The region could neither complete nor revert a change to voters that cannot start.
-    let corrupt = session.frame.iter().flat_map(|frame| &frame.recovery.corrupt);
+    let corrupt = session.frame().into_iter().flat_map(|frame| &frame.recovery.corrupt);
     if 2 * corrupt.filter(|store| chosen.contains(store)).count() >= chosen.len() {
         return Err(DisabledReason::VotersGone);
     }

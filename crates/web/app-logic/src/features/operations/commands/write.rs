@@ -4,28 +4,30 @@ use frames::{action::Action, permission::Permission};
 use types::store::{Command, Region};
 
 use crate::{
-    Model, Msg,
+    Msg, Page,
     cluster::split_keys::default_split_key,
     commands::{Definition, DisabledReason, StoreCommand},
     features::stage::{NetworkMsg, Pick, Tool},
 };
 
-/// The keys that successive writes use.
-const KEYS: &str = "xyzabcdefghijklmnopqrstuvw";
+/// The keys that successive writes use. They are spread over the alphabet, so that a split divides
+/// them, and some repeat, so that the data stays smaller than the log.
+const KEYS: &str = "xamxtaepmcwhrkz";
 
 pub(crate) static CLIENT_COMMANDS: &[&Definition] = &[&WRITE];
 
-/// Puts `x = 1`, then `y = 2`, and so on. With several leaders, asks for one first.
+/// Puts `x = 1`, `a = 2` and `m = 3`, overwrites `x`, and so on. With several leaders, asks for one
+/// first.
 pub static WRITE: Definition = Definition {
     id: "write",
     allowed_by: Some(Permission::Client),
     icon: "append",
     label: "operation-write",
-    ..Definition::new(|model, ()| {
-        if model.cluster().leaders().count() > 1 {
+    ..Definition::new(|page, ()| {
+        if page.cluster().leaders().count() > 1 {
             return Ok(NetworkMsg::SelectTool(Tool::Pick(Pick::Write)).into());
         }
-        Ok(Msg::Act(Action::Submit { command: next_write(model)?, via: None }))
+        Ok(Msg::Act(Action::Submit { command: next_write(page)?, via: None }))
     })
 };
 
@@ -35,27 +37,27 @@ pub static WRITE_TO: StoreCommand = StoreCommand {
     allowed_by: Some(Permission::Client),
     icon: "append",
     label: "operation-write",
-    ..Definition::new(|model, store| {
-        if !model.cluster().leaders().any(|leader| leader.id == store) {
+    ..Definition::new(|page, store| {
+        if !page.cluster().leaders().any(|leader| leader.id == store) {
             return Err(DisabledReason::NotLeader);
         }
-        Ok(Msg::Act(Action::Submit { command: next_write(model)?, via: Some(store) }))
+        Ok(Msg::Act(Action::Submit { command: next_write(page)?, via: Some(store) }))
     })
 };
 
-fn next_write(model: &Model) -> Result<Command, DisabledReason> {
-    let number = next_number(model);
-    Ok(Command::put(key(model.cluster().shown_region()?, number), number.to_string()))
+fn next_write(page: &Page) -> Result<Command, DisabledReason> {
+    let number = next_number(page);
+    Ok(Command::put(key(page.cluster().shown_region()?, number), number.to_string()))
 }
 
 /// The number after the value of the latest put, or 1 if there is no such number.
-fn next_number(model: &Model) -> usize {
-    let pending = model.cluster().find_pending_action(|action| match action {
+fn next_number(page: &Page) -> usize {
+    let pending = page.cluster().find_pending_action(|action| match action {
         Action::Submit { command, .. } => number_in(command),
         _ => None,
     });
     let submitted = || {
-        let operations = &model.session.frame.as_ref()?.operations;
+        let operations = &page.session.frame()?.operations;
         operations.iter().rev().find_map(|operation| number_in(&operation.command))
     };
     pending.or_else(submitted).map_or(1, |number| usize::from(number) + 1)
@@ -78,4 +80,24 @@ fn key(region: &Region, number: usize) -> String {
             .unwrap_or_else(|| "x".to_owned());
     }
     keys[(number - 1) % keys.len()].clone()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::fixtures::frame;
+
+    #[test]
+    fn first_writes_spread_out_and_overwrite() {
+        let keys = [1, 2, 3, 4].map(|number| key(&frame(0).region, number));
+        assert_eq!(keys, ["x", "a", "m", "x"]);
+    }
+
+    #[test]
+    fn write_stays_in_displayed_region() {
+        for (start, end) in [("", "m"), ("m", ""), ("n", "o")] {
+            let region = Region { start: start.into(), end: end.into(), ..frame(0).region };
+            assert!((1..30).all(|number| region.contains(key(&region, number).as_bytes())));
+        }
+    }
 }

@@ -13,7 +13,7 @@ use types::{
 use super::{DiagramSource, Projection};
 use crate::{
     commands,
-    session::history::feed::{Line, What},
+    run::history::feed::{Line, What},
     text::{Message, facts, variants},
 };
 

@@ -5,7 +5,7 @@ use std::fmt::Write as _;
 use types::raft::MessageKind;
 
 use super::{DiagramSource, Projection};
-use crate::{session::history::flight::Flight, text::decimals::px};
+use crate::{run::history::flight::Flight, text::decimals::px};
 
 /// Below these scales, in pixels per second, the lines would merge into a solid area.
 const MIN_HEARTBEAT_SCALE: f64 = 120.0;

@@ -23,7 +23,7 @@ pub use self::{
 };
 use crate::{
     features::timeline::{message_filter::MessageFilter, viewport::Viewport},
-    session::history::History,
+    run::history::History,
 };
 
 /// The run that a [`Diagram`] shows, and how to show it.

@@ -6,7 +6,7 @@ use types::{
 };
 
 use super::{DiagramSource, Projection, Span};
-use crate::session::history::timeline::{ProcessState, RegionRole, Track};
+use crate::run::history::timeline::{ProcessState, RegionRole, Track};
 
 /// The history of one store.
 #[derive(Debug, Clone, PartialEq)]

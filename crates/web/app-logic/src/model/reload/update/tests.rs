@@ -1,4 +1,4 @@
-//! Tests for restoring the view state and exercises after a page reload.
+//! Tests for restoring the view state and challenges after a page reload.
 
 use frames::{Frame, action::Action};
 use protocol::{
@@ -14,52 +14,36 @@ use types::{
 
 use super::*;
 use crate::{
-    Event, Msg,
+    Effect, Event, Msg,
     commands::{
         self,
         tests::{dispatch_actions, open_page},
     },
-    features::{
-        guide,
-        inspector::Section,
-        lessons::tests::with_lesson_step,
-        settings::appearance::{Lang, Theme},
-        side_panel::Tab,
-    },
+    features::{guide, inspector::Section, lessons::tests::with_lesson_step, side_panel::Tab},
     fixtures::frame,
-    model::reload::{update::restore_view_state, view_state},
-    session::{setup::Setup, speed::Speed},
+    run::speed::Speed,
+    testing::{page_at_url, receive_hello, sent},
 };
 
 const S3: StoreId = StoreId::new(3);
-const EXERCISE_URL_PARAMS: [(&str, &str); 3] =
-    [("cluster", "exercise"), ("disks", "simulated"), ("scenario", "a.toml")];
+const CHALLENGE_URL: &str = "cluster=challenge&disks=simulated&scenario=a.toml";
 
-fn load_page(pairs: &[(&str, &str)], view: Option<ViewState>) -> Model {
-    let pairs = pairs.iter().map(|&(name, text)| (name.to_owned(), text.to_owned()));
-    let mut model = Model::new(Setup::from_pairs(pairs), Theme::Auto, Lang::En);
+fn load_page(query: &str, view: Option<ViewState>) -> Model {
+    let mut model = page_at_url(query);
     if let Some(view) = view {
-        restore_view_state(&mut model, ViewState::decode(&view.encode()).expect("a valid text"));
+        model.restore_view_state(ViewState::decode(&view.encode()).expect("a valid text"));
     }
     model
 }
 
-fn sent_messages(effects: Vec<Effect>) -> Vec<ToConductor> {
-    let message = |effect| match effect {
-        Effect::Send(message) => Some(*message),
-        _ => None,
-    };
-    effects.into_iter().filter_map(message).collect()
-}
-
 fn receive(model: &mut Model, message: FromConductor) -> Vec<ToConductor> {
-    sent_messages(model.update(Event::Conductor(Box::new(message)), 0.0))
+    sent(&model.update(Event::Conductor(Box::new(message)), 0.0))
 }
 
 /// Opens the cluster, and returns what the page sends up to its first frame.
 fn open_cluster(model: &mut Model, resumed: bool, first: Frame) -> Vec<ToConductor> {
     let (cluster, disks) = (model.session.setup.cluster.clone(), DiskKind::IndexedDb);
-    let mut messages = sent_messages(crate::model::lifecycle::open_cluster(model, false));
+    let mut messages = sent(&receive_hello(model));
     messages.extend(receive(model, FromConductor::Opened { cluster, resumed, disks }));
     messages.extend(receive(model, FromConductor::Frame(Box::new(first))));
     messages
@@ -90,7 +74,7 @@ fn find_replay_job(messages: &[ToConductor]) -> Option<(u32, &ReplayJob)> {
 fn reload_keeps_progress_through_the_guide() {
     let mut old = open_page(frame(1_000));
     old.guide.done.push(guide::Step::Write);
-    assert_eq!(load_page(&[], view_state(&old)).guide.done, [guide::Step::Write]);
+    assert_eq!(load_page("", old.view_state()).guide.done, [guide::Step::Write]);
 }
 
 #[test]
@@ -98,11 +82,11 @@ fn reload_restores_paused_moment_and_accepts_commands() {
     let mut before = paused_frame(5_000);
     (before.pace.requested_permille, before.region.id) = (100, RegionId::new(4));
     let mut old = open_page(before.clone());
-    old.stage.selected = Some(S3);
-    old.side_panel.open(Tab::Client);
+    old.session.selected = Some(S3);
+    old.side_panel.tab = Some(Tab::Data);
     old.inspector.sections.insert(Section::Log);
 
-    let mut model = load_page(&[], view_state(&old));
+    let mut model = load_page("", old.view_state());
     let messages = open_cluster(&mut model, true, first_frame_after_reload(5_000));
     assert!(matches!(messages[0], ToConductor::Open { is_paused: true, .. }));
     assert!(messages.contains(&ToConductor::Run(Run::Speed(100))));
@@ -111,7 +95,7 @@ fn reload_restores_paused_moment_and_accepts_commands() {
     let (id, go) = find_replay_job(&messages).expect("the page requests the moment");
     let to = Goal::Moment(ReplayMoment { event: before.event, now: Some(before.now) });
     assert_eq!(*go, ReplayJob::Go { to, region: before.region.id });
-    assert_eq!((model.stage.selected, model.side_panel.tab), (Some(S3), Some(Tab::Client)));
+    assert_eq!((model.session.selected(), model.side_panel.tab), (Some(S3), Some(Tab::Data)));
     assert!(model.inspector.is_open(Section::Log));
 
     let result = Ok(ReplayResult { frame: Some(Box::new(before)), ..ReplayResult::default() });
@@ -119,33 +103,36 @@ fn reload_restores_paused_moment_and_accepts_commands() {
     assert!(model.session.shows_state_before_reload());
     let crash = dispatch_actions(&mut model, Msg::Run(commands::CRASH.on(S3)));
     assert_eq!(crash, [Action::Crash { store: S3 }]);
-    assert!(model.session.past.is_none());
+    assert!(model.session.is_present());
 }
 
 #[test]
 fn saved_state_of_another_run_is_not_restored() {
-    let view = view_state(&open_page(paused_frame(5_000)));
+    let view = open_page(paused_frame(5_000)).view_state();
     let messages =
-        open_cluster(&mut load_page(&[], view.clone()), true, first_frame_after_reload(9_000_000));
+        open_cluster(&mut load_page("", view.clone()), true, first_frame_after_reload(9_000_000));
     assert_eq!(find_replay_job(&messages), None, "another tab has run the cluster");
-    let messages = open_cluster(&mut load_page(&[], view.clone()), false, frame(0));
+    let messages = open_cluster(&mut load_page("", view.clone()), false, frame(0));
     assert!(messages.contains(&ToConductor::Run(Run::Play)), "a new cluster should start running");
-    assert_eq!(view_state(&load_page(&[("embed", "1")], view)), None);
+    assert_eq!(load_page("embed=1", view).view_state(), None);
 }
 
 #[test]
 fn invalid_saved_state_is_rejected_or_clamped() {
-    let mut view = view_state(&open_page(paused_frame(5_000))).expect("a place");
+    let mut view = open_page(paused_frame(5_000)).view_state().expect("a place");
     let text = view.encode();
     for end in 0..text.len() {
         assert_eq!(ViewState::decode(&text[..end]), None);
     }
     (view.speed, view.selected) = (Speed::Fixed(u32::MAX), Some(StoreId::new(1 << 50)));
     view.moment.as_mut().expect("a moment").now = VirtualTime::new(1 << 50);
-    let mut model = load_page(&[], Some(view));
+    let mut model = load_page("", Some(view));
     let messages = open_cluster(&mut model, true, first_frame_after_reload(5_000));
     assert!(messages.contains(&ToConductor::Run(Run::Speed(10_000))));
-    assert_eq!((find_replay_job(&messages), model.stage.selected), (None, Some(StoreId::new(1))));
+    assert_eq!(
+        (find_replay_job(&messages), model.session.selected()),
+        (None, Some(StoreId::new(1)))
+    );
 }
 
 #[test]
@@ -158,28 +145,28 @@ fn lesson_step_is_kept_in_the_url() {
     assert!(effects.contains(&Effect::ReplaceUrl(url)), "{effects:?}");
 }
 
-fn open_exercise(view: Option<ViewState>) -> (Model, Vec<ToConductor>) {
-    let mut model = load_page(&EXERCISE_URL_PARAMS, view);
+fn open_challenge(view: Option<ViewState>) -> (Model, Vec<ToConductor>) {
+    let mut model = load_page(CHALLENGE_URL, view);
     model.session.startup.script = ScenarioScript::parse("before = ['campaign S1']");
     let messages = open_cluster(&mut model, false, paused_frame(5_000));
     (model, messages)
 }
 
-fn saved_state_of_solved_exercise() -> Option<ViewState> {
-    let (mut model, _) = open_exercise(None);
+fn saved_state_of_solved_challenge() -> Option<ViewState> {
+    let (mut model, _) = open_challenge(None);
     let messages = receive(&mut model, FromConductor::Scripted(Ok(false)));
     let (id, _) = find_replay_job(&messages).expect("the page requests the recording");
     let result = Ok(ReplayResult { link: vec![7], ..ReplayResult::default() });
     receive(&mut model, FromConductor::Replay { id, result });
-    let mut view = view_state(&model)?;
-    view.exercise.as_mut()?.is_reached = Some(true);
+    let mut view = model.view_state()?;
+    view.challenge.as_mut()?.is_reached = Some(true);
     Some(view)
 }
 
 #[test]
-fn exercise_continues_after_a_reload_until_it_is_reset() {
-    let (mut model, messages) = open_exercise(saved_state_of_solved_exercise());
-    assert_eq!(model.reload.worker_role(&model.session), "continued");
+fn challenge_continues_after_a_reload_until_it_is_reset() {
+    let (mut model, messages) = open_challenge(saved_state_of_solved_challenge());
+    assert_eq!(model.worker_role(), "continued");
     assert!(matches!(&messages[0], ToConductor::Open { recording: Some(run), .. } if *run == [7]));
     assert!(!messages.iter().any(|message| matches!(message, ToConductor::Script { .. })));
     receive(&mut model, FromConductor::Scripted(Ok(true)));
@@ -187,22 +174,16 @@ fn exercise_continues_after_a_reload_until_it_is_reset() {
 
     let effects = model.update(Event::Msg(Msg::Confirm(commands::RESET.command())), 0.0);
     assert_eq!(effects, [Effect::StartWorker]);
-    assert_eq!(
-        (model.reload.worker_role(&model.session), model.reload.exercise),
-        ("simulated", None)
-    );
+    assert_eq!((model.worker_role(), model.reload.challenge), ("simulated", None));
 }
 
 #[test]
-fn exercise_restarts_if_its_saved_run_is_damaged() {
+fn challenge_restarts_if_its_saved_run_is_damaged() {
     let refused =
         FromConductor::Scripted(Err(protocol::ScriptFailure::Replay("damaged".to_owned())));
     for event in [Event::Conductor(Box::new(refused)), Event::ConductorExited("panic".to_owned())] {
-        let (mut model, _) = open_exercise(saved_state_of_solved_exercise());
+        let (mut model, _) = open_challenge(saved_state_of_solved_challenge());
         assert_eq!(model.update(event, 0.0), [Effect::StartWorker]);
-        assert_eq!(
-            (model.reload.worker_role(&model.session), model.session.notices.len()),
-            ("simulated", 1)
-        );
+        assert_eq!((model.worker_role(), model.session.notices.len()), ("simulated", 1));
     }
 }

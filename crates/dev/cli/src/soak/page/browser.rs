@@ -1,0 +1,203 @@
+//! A native stand-in for the page's runtime. It performs the model's effects with the real lesson
+//! worker, symptom finder and replay jobs, and with the files in `www`.
+
+mod conductor;
+
+use std::{collections::VecDeque, fs, path::Path, sync::LazyLock};
+
+use app_logic::{
+    Effect, Event, Model, Msg, Preferences, features::lessons::course::COURSE_FILES,
+    run::setup::Setup,
+};
+use cluster::{Server, sim::Simulation};
+use protocol::{
+    ToConductor,
+    lesson::{FromLesson, ToLesson},
+};
+use symptoms::Library;
+use teach_worker::LessonWorker;
+use types::codec;
+
+use self::conductor::ConductorWorker;
+
+/// The real time between two frames, and between two steps of playback, in milliseconds.
+const STEP_MS: u64 = 100;
+
+static SYMPTOMS: LazyLock<Library> = LazyLock::new(|| Library::read().expect("valid symptoms"));
+
+pub(super) struct Browser {
+    pub(super) page: Model,
+    /// The URL for which the browser would have left the page.
+    pub(super) destination: Option<String>,
+    conductor: ConductorWorker,
+    parked: Option<ConductorWorker>,
+    lesson: LessonWorker,
+    /// Whether the lesson worker receives the conductor's messages.
+    is_lesson_connected: bool,
+    inputs: VecDeque<Input>,
+    is_playback_due: bool,
+    real_ms: u64,
+}
+
+enum Input {
+    Event(Event),
+    ToLesson(ToLesson),
+}
+
+impl Browser {
+    /// Loads the page.
+    pub(super) fn open(setup: Setup) -> Self {
+        let page = Model::new(setup, Preferences::default());
+        let mut browser = Self::new(page, ConductorWorker::default());
+        browser.handle(Event::Loaded);
+        browser
+    }
+
+    /// Continues with a page that shows `sim`, which is paused.
+    pub(super) fn attach(page: Model, sim: Simulation<Server>) -> Self {
+        Self::new(page, ConductorWorker::paused(sim))
+    }
+
+    /// Another browser with copies of the page and of its cluster, which must be displayed.
+    pub(super) fn fork(&self) -> Self {
+        Self { real_ms: self.real_ms, ..Self::new(self.page.clone(), self.conductor.fork()) }
+    }
+
+    fn new(page: Model, conductor: ConductorWorker) -> Self {
+        Self {
+            page,
+            destination: None,
+            conductor,
+            parked: None,
+            lesson: LessonWorker::default(),
+            is_lesson_connected: false,
+            inputs: VecDeque::new(),
+            is_playback_due: false,
+            real_ms: 0,
+        }
+    }
+
+    /// The cluster of the conductor that the page is connected to.
+    pub(super) fn sim(&self) -> &Simulation<Server> {
+        self.conductor.sim.as_ref().expect("a cluster is open")
+    }
+
+    pub(super) const fn is_cluster_running(&self) -> bool {
+        self.conductor.is_running
+    }
+
+    /// Sends a user input, and handles everything that it leads to without time passing.
+    pub(super) fn send(&mut self, msg: impl Into<Msg>) {
+        self.handle(Event::Msg(msg.into()));
+    }
+
+    /// Lets real time pass, also for a parked cluster.
+    pub(super) fn wait_ms(&mut self, ms: u64) {
+        for _ in 0..ms / STEP_MS {
+            self.real_ms += STEP_MS;
+            for conductor in self.parked.iter_mut().chain([&mut self.conductor]) {
+                conductor.wait_ms(STEP_MS);
+            }
+            if std::mem::take(&mut self.is_playback_due) {
+                self.inputs.push_back(Input::Event(Event::AdvancePlayback));
+            }
+            self.handle(Event::Refresh);
+        }
+    }
+
+    fn handle(&mut self, event: Event) {
+        self.inputs.push_back(Input::Event(event));
+        while let Some(input) = self.inputs.pop_front().or_else(|| self.receive()) {
+            match input {
+                Input::Event(event) => {
+                    for effect in self.page.update(event, self.real_ms as f64) {
+                        self.perform(effect);
+                    }
+                }
+                Input::ToLesson(message) => self.send_to_lesson(message),
+            }
+        }
+    }
+
+    fn receive(&mut self) -> Option<Input> {
+        let message = self.conductor.outbox.pop_front()?;
+        if self.is_lesson_connected {
+            self.inputs.push_back(Input::ToLesson(ToLesson::Conductor(codec::encode(&message))));
+        }
+        Some(Input::Event(Event::Conductor(Box::new(message))))
+    }
+
+    fn send_to_lesson(&mut self, message: ToLesson) {
+        for response in self.lesson.respond(message) {
+            match response {
+                FromLesson::Conductor(bytes) => {
+                    self.conductor.handle(codec::decode(&bytes).expect("a valid message"));
+                }
+                response => self.inputs.push_back(Input::Event(Event::Lesson(response))),
+            }
+        }
+    }
+
+    /// Ignores the effects on the browser itself, and the lab worker, which needs a student's code.
+    fn perform(&mut self, effect: Effect) {
+        match effect {
+            Effect::Send(message) => self.conductor.handle(*message),
+            Effect::StartWorker => self.conductor = ConductorWorker::start(),
+            Effect::StopWorker => self.conductor = ConductorWorker::default(),
+            Effect::ParkWorker(_) => self.parked = Some(std::mem::take(&mut self.conductor)),
+            Effect::UnparkWorker => self.conductor = self.parked.take().expect("one is parked"),
+            Effect::AdvancePlayback => self.is_playback_due = true,
+            Effect::Navigate(url) => self.destination = Some(url),
+            Effect::Finder(question) => {
+                self.inputs.push_back(Input::Event(Event::Finder(Ok(SYMPTOMS.answer(&question)))));
+            }
+            Effect::StopLessonWorker => {
+                self.lesson = LessonWorker::default();
+                self.is_lesson_connected = false;
+            }
+            Effect::Lesson(message) => {
+                if matches!(*message, ToLesson::Goal(_)) {
+                    self.connect_lesson();
+                }
+                self.inputs.push_back(Input::ToLesson(*message));
+            }
+            Effect::FetchLessons => {
+                let index = fetch("scenarios/index.toml");
+                self.inputs.push_back(Input::ToLesson(ToLesson::List(index)));
+            }
+            Effect::FetchTests => {
+                for name in COURSE_FILES {
+                    let file = format!("scenarios/course/{name}");
+                    let text = fetch(&file);
+                    self.inputs.push_back(Input::ToLesson(ToLesson::Tests { file, text }));
+                }
+            }
+            Effect::FetchLesson(id, step) => {
+                self.connect_lesson();
+                let file = format!("scenarios/lessons/{id}.toml");
+                let text = fetch(&file);
+                self.inputs.push_back(Input::ToLesson(ToLesson::Open { file, text, step }));
+            }
+            Effect::FetchFile(url) => {
+                let read = ToLesson::Read { text: Some(fetch(&url)), address: Some(url) };
+                self.inputs.push_back(Input::ToLesson(read));
+            }
+            _ => {}
+        }
+    }
+
+    fn connect_lesson(&mut self) {
+        if !std::mem::replace(&mut self.is_lesson_connected, true)
+            && let Some(frame) = self.page.session.frame()
+        {
+            // The worker needs a frame.
+            self.conductor.handle(ToConductor::Show(frame.region.id));
+        }
+    }
+}
+
+/// A missing file is empty, as in the page.
+fn fetch(url: &str) -> String {
+    let www = Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/../../../www"));
+    fs::read_to_string(www.join(url)).unwrap_or_default()
+}

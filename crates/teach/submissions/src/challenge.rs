@@ -1,0 +1,305 @@
+//! A challenge: the cluster state that students start from, the goal, and the actions that they
+//! may perform.
+
+use cluster::{
+    ExternalInput, MAX_INSTANT, RecordedInput, Recording, RecordingError, SavedCluster,
+    replay::{Continuation, Divergence},
+};
+use frames::{
+    action::Misuse,
+    permission::{self, Permission},
+};
+use mutants::RULE_REGISTRIES;
+use scenario::{
+    Changes, Goal, GoalError, Line, ReadError, Scenario, Script, ScriptError, ScriptStep,
+};
+use teach_types::{
+    link::decode_fragment,
+    submissions::{File, Task},
+};
+use types::{
+    id::RegionId,
+    settings::{SettingError, SettingSpec, Settings},
+    time::VirtualTime,
+};
+
+use crate::{attributes, host::Host};
+
+/// Attributes that affect neither the run nor its result.
+const DISPLAY_ATTRIBUTES: [&str; 21] = [
+    "caption", "class", "dir", "embed", "hidden", "id", "lang", "part", "paused", "role", "show",
+    "slot", "speed", "src", "style", "symptom", "tabindex", "text", "theme", "title", "until",
+];
+/// Name prefixes of attributes that affect neither the run nor its result.
+const DISPLAY_ATTRIBUTE_PREFIXES: [&str; 3] = ["aria_", "data_", "on"];
+
+/// An error that prevents submissions from being checked against a [`Task`].
+#[derive(Debug, thiserror::Error)]
+pub enum TaskError {
+    #[error("the challenge has no goal; add one, such as leads(S3)")]
+    NoGoal,
+    #[error("invalid goal: {0}")]
+    Goal(#[from] GoalError),
+    #[error("invalid allow = {0:?}; use {words}", words = permission::VALID_NAMES)]
+    Allow(String),
+    #[error("the challenge requires the file {0}; provide it as well")]
+    NeedsFile(String),
+    #[error("{name} = {value:?} is invalid")]
+    Attribute { name: String, value: String },
+    #[error("lesson links cannot be checked; use a scenario without `steps`")]
+    Lesson,
+    #[error("runs with real disks are not reproducible; remove disks=\"real\"")]
+    RealDisks,
+    #[error(transparent)]
+    Setting(#[from] SettingError),
+    #[error(transparent)]
+    File(#[from] ReadError),
+    #[error("cannot read the challenge's recording: {0}")]
+    Recording(#[from] RecordingError),
+    #[error("cannot replay the challenge's recording: {0}")]
+    Replay(#[from] Divergence),
+    /// A line of the setup script failed. `location` is a prefix such as `line 7: `.
+    #[error("failed to start the challenge: {location}{error}")]
+    Script { location: String, error: ScriptError },
+    /// The cluster rejected an action of the setup script.
+    #[error("failed to start the challenge: {location}{error}")]
+    Action { location: String, error: Misuse },
+}
+
+/// A challenge whose setup has already run. It can be reused to check any number of submissions.
+#[derive(Debug, Clone)]
+pub struct PreparedChallenge {
+    /// The source text of the goal.
+    pub goal_text: String,
+    /// The source text of the `allow` list of permitted actions, or `None` if everything is
+    /// allowed.
+    pub allow_text: Option<String>,
+    pub(crate) goal: Goal,
+    pub(crate) allowed: Option<Vec<Permission>>,
+    /// The cluster after the challenge's setup, which is the state that students start from.
+    pub(crate) host: Host,
+    /// The cluster before the challenge's setup.
+    pub(crate) saved: SavedCluster,
+    /// The actions and single-step commands recorded during the challenge's setup.
+    pub(crate) prepared: Vec<RecordedInput>,
+    /// The script that keeps running until the student acts.
+    pub(crate) sequel: Option<Script>,
+}
+
+/// The attributes of an embed that affect its run.
+#[derive(Default)]
+struct Embed {
+    settings: Vec<(String, String)>,
+    scenario: Option<String>,
+    recording: Option<String>,
+    link: Option<Vec<u8>>,
+    at: Option<VirtualTime>,
+    region: Option<RegionId>,
+    goal: Option<String>,
+    allow: Option<String>,
+}
+
+/// The source of a challenge's initial cluster state.
+enum Start {
+    New(Box<Settings>),
+    Scenario(Box<Scenario>),
+    Recorded(Recording),
+}
+
+impl PreparedChallenge {
+    /// Parses a task and runs the challenge's setup.
+    ///
+    /// # Errors
+    ///
+    /// Returns [`TaskError`] if the task is invalid or its setup fails.
+    pub fn open(task: &Task) -> Result<Self, TaskError> {
+        let embed = Embed::read(&task.embed)?;
+        let start = embed.resolve_start(task.file.as_ref())?;
+        let scenario = start.scenario();
+        let goal_text = non_empty(&task.goal)
+            .or(embed.goal)
+            .or_else(|| scenario?.goal.clone())
+            .ok_or(TaskError::NoGoal)?;
+        let goal = Goal::read(&goal_text)?;
+        let allow_text = non_empty(&task.allow).or(embed.allow).or_else(|| scenario?.allow.clone());
+        let allowed = allow_text.as_deref().map(parse_permissions).transpose()?;
+        let (mut host, sequel) = start.run_setup(embed.at)?;
+        if let Some(region) = embed.region {
+            host.conductor.select_region(region);
+        }
+        let mut recording = Recording::decode(&host.conductor.take_chunk())?;
+        let segment = recording.segments.remove(0);
+        host.conductor.stop_recording();
+        Ok(Self {
+            goal_text,
+            allow_text,
+            goal,
+            allowed,
+            host,
+            saved: segment.saved,
+            prepared: segment.inputs.into_iter().filter(is_manual_input).collect(),
+            sequel,
+        })
+    }
+}
+
+/// Returns whether the input is an action or a single-step command. These come from a user or a
+/// script, whereas all other inputs come from the host that runs the stores.
+pub(crate) const fn is_manual_input(recorded: &RecordedInput) -> bool {
+    matches!(recorded.input, ExternalInput::Act(_) | ExternalInput::Step)
+}
+
+fn non_empty(text: &str) -> Option<String> {
+    let text = text.trim();
+    (!text.is_empty()).then(|| text.to_owned())
+}
+
+fn parse_permissions(text: &str) -> Result<Vec<Permission>, TaskError> {
+    Permission::parse_list(text).ok_or_else(|| TaskError::Allow(text.to_owned()))
+}
+
+fn is_display_attribute(name: &str) -> bool {
+    let has_prefix = DISPLAY_ATTRIBUTE_PREFIXES.iter().any(|prefix| name.starts_with(prefix));
+    let is_setting = SettingSpec::by_name(name).is_ok();
+    DISPLAY_ATTRIBUTES.contains(&name) || (has_prefix && !is_setting)
+}
+
+impl Embed {
+    fn read(text: &str) -> Result<Self, TaskError> {
+        let mut embed = Self::default();
+        for (name, value) in attributes::parse_attributes(text) {
+            let invalid = || TaskError::Attribute {
+                name: name.clone(),
+                value: value.chars().take(80).collect(),
+            };
+            match name.as_str() {
+                "goal" => embed.goal = Some(value),
+                "allow" => embed.allow = Some(value),
+                "scenario" => embed.scenario = Some(value),
+                "recording" => embed.recording = Some(value),
+                "link" => {
+                    let run = value.find('#').and_then(|at| decode_fragment(&value[at..]));
+                    embed.link = Some(run.ok_or_else(invalid)?);
+                }
+                "at" => match Line::try_from(format!("run {value} s")) {
+                    Ok(Line::Run(us)) => embed.at = Some(VirtualTime::new(us)),
+                    _ => return Err(invalid()),
+                },
+                "region" => {
+                    embed.region = Some(RegionId::new(value.parse().map_err(|_| invalid())?));
+                }
+                "lesson" | "step" => return Err(TaskError::Lesson),
+                "disks" if value == "real" => return Err(TaskError::RealDisks),
+                "disks" => {}
+                name if is_display_attribute(name) => {}
+                _ => embed.settings.push((name, value)),
+            }
+        }
+        Ok(embed)
+    }
+
+    fn resolve_start(&self, file: Option<&File>) -> Result<Start, TaskError> {
+        let mut settings = teach_types::scenario::default_settings();
+        for (name, value) in &self.settings {
+            let spec = SettingSpec::by_name(name)?;
+            spec.set(&mut settings, spec.parse(value)?)?;
+        }
+        if let Some(file) = file {
+            return Start::from_file(file);
+        }
+        if let Some(run) = &self.link {
+            return Ok(Start::Recorded(Recording::decode_any(run)?));
+        }
+        match self.recording.as_ref().or(self.scenario.as_ref()) {
+            None => Ok(Start::New(Box::new(settings.validate()?))),
+            Some(name) => Scenario::built_in(name)
+                .map(|scenario| Start::Scenario(Box::new(scenario)))
+                .ok_or_else(|| TaskError::NeedsFile(name.clone())),
+        }
+    }
+}
+
+impl Start {
+    fn scenario(&self) -> Option<&Scenario> {
+        match self {
+            Self::Scenario(scenario) => Some(scenario),
+            Self::New(_) | Self::Recorded(_) => None,
+        }
+    }
+
+    fn from_file(file: &File) -> Result<Self, TaskError> {
+        // Detect the file type: a recording is binary and always contains a NUL byte, whereas a
+        // scenario is text and never does.
+        if file.bytes.contains(&0) {
+            return Ok(Self::Recorded(Recording::decode_any(&file.bytes)?));
+        }
+        let scenario = Scenario::read(&file.name, &String::from_utf8_lossy(&file.bytes))?;
+        if scenario.lesson.is_some() {
+            return Err(TaskError::Lesson);
+        }
+        Ok(Self::Scenario(Box::new(scenario)))
+    }
+
+    /// Returns the cluster in the student's starting state, and the remaining script.
+    fn run_setup(self, at: Option<VirtualTime>) -> Result<(Host, Option<Script>), TaskError> {
+        match self {
+            Self::New(settings) => Ok((Host::start(*settings), None)),
+            Self::Recorded(recording) => {
+                let run = Continuation::new(recording, RULE_REGISTRIES)?.advance(MAX_INSTANT)?;
+                Ok((Host::from_continued_run(run.finish()), None))
+            }
+            Self::Scenario(scenario) => {
+                let mut host = Host::start(scenario.settings(&Changes::new())?);
+                let sequel = run_scenario(&mut host, &scenario, at)?;
+                Ok((host, Some(sequel)))
+            }
+        }
+    }
+}
+
+/// Runs a scenario as an embed does (`worker/src/conductor/script.rs`): to the end of
+/// `before`, or to the time `at`. Returns the remaining script.
+fn run_scenario(
+    host: &mut Host,
+    scenario: &Scenario,
+    at: Option<VirtualTime>,
+) -> Result<Script, TaskError> {
+    let (before_numbers, after_numbers) = scenario.line_numbers.split_at(scenario.before.len());
+    let mut script = Script::new(scenario.before.clone()).with_line_numbers(before_numbers);
+    let mut after = Some(Script::continuation(scenario.sequel()).with_line_numbers(after_numbers));
+    loop {
+        let frame = host.frame();
+        let next_at = host.conductor.next_event_time();
+        let reached_target =
+            at.is_some_and(|at| frame.now >= at && next_at.is_none_or(|next| next > at));
+        let step = script
+            .next(&frame)
+            .map_err(|error| TaskError::Script { location: script.error_prefix(), error })?;
+        let until = match (step, at) {
+            (ScriptStep::Act(actions), _) => {
+                for action in actions {
+                    host.act(action).map_err(|error| TaskError::Action {
+                        location: script.error_prefix(),
+                        error,
+                    })?;
+                }
+                continue;
+            }
+            (ScriptStep::End, None) => break,
+            (ScriptStep::End, Some(at)) => match after.take() {
+                Some(after) => {
+                    script = after;
+                    continue;
+                }
+                None => at,
+            },
+            (ScriptStep::Advance(until), _) => at.map_or(until, |at| until.min(at)),
+        };
+        if reached_target {
+            break;
+        }
+        host.open_round(until);
+        host.close_round();
+    }
+    Ok(script.followed_by(after))
+}

@@ -1,0 +1,194 @@
+//! Why a command is disabled.
+
+use frames::WhyTopic;
+use types::id::StoreId;
+
+/// The reason for a disabled button or menu item, which the page shows beside it.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum DisabledReason {
+    /// No cluster is open yet.
+    NotOpen,
+    /// The user is viewing a past state, which is read-only.
+    InThePast,
+    /// The command requires a past state, but the user is viewing the present.
+    InThePresent,
+    /// The displayed kind of run never supports the command.
+    Unsupported,
+    /// The embed's `allow` parameter forbids the command.
+    NotAllowed,
+    /// The cluster has no scheduler.
+    NoScheduler,
+    /// The scheduler is down.
+    SchedulerDown,
+    /// The scheduler is loading its disk.
+    SchedulerStarting,
+    /// The scheduler is paused.
+    SchedulerPaused,
+    /// The network between the scheduler and the region's leader is blocked.
+    SchedulerCut,
+    /// The region has no leader.
+    NoLeader,
+    /// The leader cannot reach a quorum.
+    NoQuorum,
+    /// The region has its target number of replicas, so the scheduler would remove an extra one.
+    EnoughReplicas,
+    /// The store has no peer of the region.
+    NoPeer,
+    /// The store is a member of the region, but has not created its peer yet.
+    PeerPending,
+    /// The store already has a peer of the region.
+    HasPeer,
+    /// The store leads the region.
+    IsLeader,
+    NotLeader,
+    /// The peer is the only one in the region.
+    OnlyPeer,
+    /// The store's peer is a learner, which cannot vote.
+    Learner,
+    /// Removing this peer would leave too few running voters for a quorum.
+    TooFewLeft,
+    /// Like `TooFewLeft`, but the missing voters were wiped or removed and cannot be restarted.
+    VotersGone,
+    /// The region is in a joint configuration, so no other membership change can start yet.
+    Changing,
+    /// The selected stores are already the voters.
+    SameVoters,
+    /// No store is selected as a voter.
+    NoVoters,
+    /// The cluster's members cannot change.
+    FixedMembers,
+    /// The store is down.
+    Down,
+    /// The store is loading its disk.
+    Starting,
+    /// The store is paused.
+    Paused,
+    /// The store is running.
+    Up,
+    /// The network has no partition.
+    NoPartition,
+    /// Automatic replacement of lost replicas is turned off in the scheduler.
+    NoRepair,
+    /// No running store can take the replica.
+    NoTargetStore,
+    /// The stores chosen for a partition are whole groups already.
+    SeparatesNothing,
+    /// The store is already isolated.
+    AlreadyIsolated,
+    /// The cluster has the maximum number of stores.
+    TooManyStores,
+    /// The store is the only one in the cluster.
+    LastStore,
+    /// The user has not sent any request yet.
+    NoOperation,
+    /// The store still holds replicas.
+    HoldsPeers,
+    /// The cluster already uses real disks instead of simulated ones.
+    HasRealDisks,
+    /// This crash is already scheduled.
+    CrashPlanned,
+    /// No crash is scheduled.
+    NoCrashPlanned,
+    /// No workload is running.
+    NoWorkload,
+    /// The key is outside the region.
+    KeyOutside,
+    /// The region has no keys, so it cannot be split in half.
+    NoKeys,
+    /// There is no other region to merge with.
+    OnlyRegion,
+    /// The link already has the requested setting.
+    LinkUnchanged,
+    /// The message is no longer in flight.
+    Arrived,
+    /// The message is already held by the user.
+    AlreadyHeld,
+    /// The message is held by a clogged link, so it cannot be delivered individually.
+    Clogged,
+    /// The message was already duplicated, and both copies are still in flight.
+    AlreadyDuplicated,
+    /// Every region has a quorum of running stores.
+    HasQuorum,
+    /// No running store has the data of a region that lost its quorum.
+    NoSurvivor,
+}
+
+impl DisabledReason {
+    /// Whether the command is not offered at all, because nothing that the user does enables it.
+    pub const fn hides_command(self) -> bool {
+        matches!(self, Self::NotAllowed | Self::Unsupported)
+    }
+
+    /// Returns the topic in the *Why?* panel that explains how this state came about, or `None` if
+    /// there is no such topic. `store` is the command's target.
+    #[must_use]
+    pub fn why_topic(self, store: Option<StoreId>) -> Option<WhyTopic> {
+        match self {
+            Self::NoLeader => Some(WhyTopic::NoLeader),
+            Self::SchedulerDown | Self::SchedulerPaused => Some(WhyTopic::Role(StoreId::SCHEDULER)),
+            Self::Down | Self::Paused | Self::NoPeer | Self::IsLeader => store.map(WhyTopic::Role),
+            Self::AlreadyIsolated => store.map(WhyTopic::Cut),
+            _ => None,
+        }
+    }
+
+    /// The locale key of the text that describes this reason.
+    #[must_use]
+    pub const fn key(self) -> &'static str {
+        match self {
+            Self::NotOpen => "menu-not-open",
+            Self::InThePast => "why-in-the-past",
+            Self::InThePresent => "why-in-the-present",
+            Self::Unsupported => "misuse-own-servers",
+            Self::NotAllowed => "why-not-allowed",
+            Self::NoScheduler => "why-no-scheduler",
+            Self::SchedulerDown => "why-scheduler-down",
+            Self::SchedulerStarting => "why-scheduler-starting",
+            Self::SchedulerPaused => "why-scheduler-paused",
+            Self::SchedulerCut => "why-scheduler-cut",
+            Self::NoLeader => "why-no-leader",
+            Self::NoQuorum => "why-no-quorum",
+            Self::HasQuorum => "why-has-quorum",
+            Self::NoSurvivor => "why-no-survivor",
+            Self::EnoughReplicas => "why-enough-replicas",
+            Self::NoPeer => "why-no-peer",
+            Self::PeerPending => "why-peer-pending",
+            Self::HasPeer => "why-has-peer",
+            Self::IsLeader => "why-leads",
+            Self::NotLeader => "why-not-leader",
+            Self::OnlyPeer => "why-only-peer",
+            Self::Learner => "why-learner",
+            Self::TooFewLeft => "why-too-few-left",
+            Self::VotersGone => "why-voters-gone",
+            Self::Changing => "why-changing",
+            Self::SameVoters => "why-same-voters",
+            Self::NoVoters => "why-no-voters",
+            Self::FixedMembers => "why-fixed-members",
+            Self::Down => "menu-is-down",
+            Self::Starting => "why-starting",
+            Self::Paused => "why-paused",
+            Self::Up => "menu-is-up",
+            Self::NoPartition => "menu-no-partition",
+            Self::NoRepair => "why-no-repair",
+            Self::NoTargetStore => "why-nowhere-to-go",
+            Self::SeparatesNothing => "why-separates-nothing",
+            Self::AlreadyIsolated => "why-alone",
+            Self::TooManyStores => "why-too-many-stores",
+            Self::LastStore => "why-last-store",
+            Self::NoOperation => "why-no-operation",
+            Self::HoldsPeers => "why-holds-peers",
+            Self::HasRealDisks => "why-has-real-disks",
+            Self::CrashPlanned => "why-crash-planned",
+            Self::NoCrashPlanned => "why-no-crash-planned",
+            Self::NoWorkload => "why-no-workload",
+            Self::KeyOutside => "why-key-outside",
+            Self::NoKeys => "why-no-keys",
+            Self::OnlyRegion => "why-only-region",
+            Self::LinkUnchanged => "why-link-is-so",
+            Self::Arrived => "why-arrived",
+            Self::AlreadyHeld => "why-in-hand",
+            Self::Clogged => "why-clogged",
+            Self::AlreadyDuplicated => "why-doubled",
+        }
+    }
+}

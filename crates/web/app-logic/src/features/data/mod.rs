@@ -1,0 +1,196 @@
+//! The table of each replica's keys and values.
+
+#[cfg(test)]
+mod tests;
+
+use frames::{DataTable, Frame, ReplicaFrame, Standing, StoreFrame};
+use types::{data::DataSummary, id::StoreId};
+
+use crate::text::{
+    Arg, Message,
+    data::display_excerpt,
+    format::{column_family_prefix, display_bytes, format_size, group_digits},
+};
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct DataView {
+    pub columns: Vec<Column>,
+    /// One row for each store, as in the table of logs.
+    pub rows: Vec<Row>,
+    /// Says how many keys the region has, if they do not all fit.
+    pub window: Option<Message>,
+    /// Whether values change too often for a highlight to help.
+    pub is_busy: bool,
+    /// The position in `rows` of the replica that has applied the most.
+    newest: Option<usize>,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Column {
+    /// Names the column family, unless that is the default one.
+    pub prefix: String,
+    pub key: String,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Row {
+    pub store: StoreId,
+    /// Whether the row shows the store's disk instead of its memory.
+    pub is_down: bool,
+    pub applied: Option<u64>,
+    /// How many more entries the most advanced replica has applied.
+    pub behind: u64,
+    pub contents: Contents,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Contents {
+    Cells(Vec<Cell>),
+    /// Why the row has no cells.
+    Note(Message),
+}
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Cell {
+    /// `None` if the replica does not have the key.
+    pub value: Option<String>,
+    /// Whether the most advanced replica has another value.
+    pub differs: bool,
+}
+
+impl DataView {
+    /// Returns `None` if the frame's data is unknown.
+    #[must_use]
+    pub fn new(frame: &Frame) -> Option<Self> {
+        let table = frame.data.as_ref()?;
+        let newest = newest_replica(frame);
+        let is_window = table.has_earlier || table.has_later;
+        let totals = newest.and_then(|newest| newest.data.as_ref()).filter(|_| is_window);
+        let columns = table.keys.iter().map(|key| Column {
+            prefix: column_family_prefix(key.cf),
+            key: display_bytes(&key.key),
+        });
+        Some(Self {
+            columns: columns.collect(),
+            rows: frame.stores.iter().map(|store| Row::new(frame, table, store, newest)).collect(),
+            window: totals.map(|totals| describe_window(table, totals)),
+            is_busy: frame.load.running.is_some(),
+            newest: frame
+                .stores
+                .iter()
+                .position(|store| newest.is_some_and(|newest| newest.store == store.id)),
+        })
+    }
+
+    /// The row of the replica that has applied the most.
+    #[must_use]
+    pub fn newest_row(&self) -> Option<&Row> {
+        self.rows.get(self.newest?)
+    }
+
+    /// Names the running replicas that are behind.
+    #[must_use]
+    pub fn lag(&self) -> Option<Message> {
+        let behind: Vec<&Row> =
+            self.rows.iter().filter(|row| row.behind > 0 && !row.is_down).collect();
+        match behind[..] {
+            [] => None,
+            [row] => Some(
+                Message::new("data-behind")
+                    .with("store", row.store.to_string())
+                    .with("count", row.behind),
+            ),
+            _ => Some(Message::new("data-several-behind").with("stores", store_list(&behind))),
+        }
+    }
+
+    /// Names the stores whose rows show their disks.
+    #[must_use]
+    pub fn outage(&self) -> Option<Message> {
+        let down: Vec<&Row> = self.rows.iter().filter(|row| row.is_down).collect();
+        if down.is_empty() {
+            return None;
+        }
+        Some(Message::new("data-down").with("stores", store_list(&down)).with("count", down.len()))
+    }
+}
+
+/// Whether the table is worth its space: the displayed region has keys, or others may have them.
+#[must_use]
+pub fn has_data(frame: &Frame) -> bool {
+    frame.data.as_ref().is_some_and(|table| !table.keys.is_empty() || frame.regions.len() > 1)
+}
+
+fn store_list(rows: &[&Row]) -> Arg {
+    Arg::join("list-comma", rows.iter().map(|row| row.store.to_string()))
+}
+
+fn describe_window(table: &DataTable, totals: &DataSummary) -> Message {
+    Message::new("data-window")
+        .with("shown", table.keys.len().to_string())
+        .with("all", group_digits(totals.keys))
+        .with("size", format_size(totals.bytes))
+}
+
+/// The generation of a store's peer. Indexes of different generations cannot be compared.
+fn generation(frame: &Frame, store: StoreId) -> u64 {
+    frame.stores.iter().find(|found| found.id == store).map_or(0, |found| found.generation)
+}
+
+fn newest_replica(frame: &Frame) -> Option<&ReplicaFrame> {
+    frame.replicas().iter().rev().max_by_key(|replica| {
+        (generation(frame, replica.store), replica.applied, replica.role.is_some())
+    })
+}
+
+impl Row {
+    fn new(
+        frame: &Frame,
+        table: &DataTable,
+        store: &StoreFrame,
+        newest: Option<&ReplicaFrame>,
+    ) -> Self {
+        let values_on = |id| table.rows.iter().find(|row| row.store == id).map(|row| &row.values);
+        let replica = frame.replicas().iter().find(|replica| replica.store == store.id);
+        let (Some(replica), Some(values), Some(newest)) = (replica, values_on(store.id), newest)
+        else {
+            return Self::without_replica(frame, store);
+        };
+        let expected = values_on(newest.store).unwrap_or(values);
+        let cells = values.iter().zip(expected).map(|(value, expected)| Cell {
+            value: value.as_ref().map(display_excerpt),
+            differs: value != expected,
+        });
+        let is_comparable = store.generation == generation(frame, newest.store);
+        Self {
+            store: store.id,
+            is_down: replica.role.is_none(),
+            applied: Some(replica.applied.get()),
+            behind: if is_comparable { newest.applied.since(replica.applied) } else { 0 },
+            contents: if replica.standing == Standing::Uninitialized {
+                Contents::Note(Message::new("data-awaits-snapshot"))
+            } else if values.is_empty() {
+                Contents::Note(Message::new("data-no-keys"))
+            } else {
+                Contents::Cells(cells.collect())
+            },
+        }
+    }
+
+    fn without_replica(frame: &Frame, store: &StoreFrame) -> Self {
+        // A store that is down is missing from the replicas if its disk cannot be read.
+        let may_have_replica = store.peer.is_some() || frame.region.peer_on(store.id).is_some();
+        let note = if may_have_replica && !crate::cluster::is_alive(&store.status) {
+            Message::new("data-unknown")
+        } else {
+            Message::new("log-no-replica")
+        };
+        Self {
+            store: store.id,
+            is_down: false,
+            applied: None,
+            behind: 0,
+            contents: Contents::Note(note),
+        }
+    }
+}

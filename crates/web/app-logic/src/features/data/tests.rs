@@ -1,0 +1,56 @@
+use frames::ProcessStatus;
+
+use super::*;
+use crate::fixtures::{frame, frame_with_data};
+
+fn view(frame: &Frame) -> DataView {
+    DataView::new(frame).expect("the data is known")
+}
+
+#[test]
+fn unknown_data_is_not_an_empty_table() {
+    assert_eq!(DataView::new(&frame(0)), None);
+    let empty = frame_with_data(&[], &[(1, &[])]);
+    assert_eq!(view(&empty).rows[0].contents, Contents::Note(Message::new("data-no-keys")));
+    assert!(!has_data(&empty));
+}
+
+#[test]
+fn replica_behind_is_marked_where_it_differs() {
+    let view =
+        view(&frame_with_data(&["a", "m", "x"], &[(3, &["1", "", "2"]), (6, &["3", "4", "2"])]));
+    let cell = |value: Option<&str>, differs| Cell { value: value.map(str::to_owned), differs };
+    let cells = vec![cell(Some("1"), true), cell(None, true), cell(Some("2"), false)];
+    assert_eq!(view.rows[0].contents, Contents::Cells(cells));
+    assert_eq!(view.newest_row(), Some(&view.rows[1]));
+    let lag = Message::new("data-behind").with("store", "S1").with("count", 3_u64);
+    assert_eq!(view.lag(), Some(lag));
+}
+
+#[test]
+fn crashed_store_shows_its_disk_or_is_unknown() {
+    let mut frame = frame_with_data(&["x"], &[(2, &["1"]), (1, &[""])]);
+    frame.regions[0].replicas[1].role = None;
+    frame.stores[2].status = ProcessStatus::Crashed;
+    let view = view(&frame);
+    assert!(view.rows[1].is_down && view.outage().is_some());
+    assert_eq!(view.lag(), None);
+    assert_eq!(view.rows[2].contents, Contents::Note(Message::new("data-unknown")));
+    assert_eq!(view.rows[3].contents, Contents::Note(Message::new("log-no-replica")));
+}
+
+#[test]
+fn recovered_replica_is_not_behind_replaced_one() {
+    let mut frame = frame_with_data(&["x"], &[(90, &["1"]), (7, &["2"])]);
+    frame.stores[1].generation = 1;
+    let view = view(&frame);
+    assert_eq!((view.newest_row(), view.lag()), (Some(&view.rows[1]), None));
+}
+
+#[test]
+fn window_is_described_only_if_keys_are_hidden() {
+    let mut frame = frame_with_data(&["x"], &[(2, &["1"])]);
+    assert_eq!(view(&frame).window, None);
+    frame.data.as_mut().expect("no table").has_later = true;
+    assert!(view(&frame).window.is_some());
+}

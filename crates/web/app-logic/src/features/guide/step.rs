@@ -1,0 +1,159 @@
+//! The steps of the guide: what performs each, and how to tell that it has happened.
+
+use frames::{Frame, OperationState, ProcessStatus, RegionEventKind, action::Action};
+use serde::{Deserialize, Serialize};
+use types::{id::StoreId, raft::Role};
+
+use crate::{
+    Msg, Page,
+    commands::{
+        COMPACT, CRASH, DisabledReason, HEAL, PARTITION, REMOVE_PEER, SEND_SNAPSHOT, SPLIT, START,
+        WRITE,
+    },
+};
+
+/// The number of writes after which a split has keys for both sides.
+const WRITES_FOR_SPLIT: usize = 3;
+
+/// A step of the guide. The store that crashes early misses the later writes and their
+/// compaction, so it needs a snapshot.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Step {
+    Write,
+    Crash,
+    Partition,
+    Heal,
+    WriteMore,
+    Compact,
+    Snapshot,
+    Membership,
+    Split,
+}
+
+impl Step {
+    pub(super) const ALL: [Self; 9] = [
+        Self::Write,
+        Self::Crash,
+        Self::Partition,
+        Self::Heal,
+        Self::WriteMore,
+        Self::Compact,
+        Self::Snapshot,
+        Self::Membership,
+        Self::Split,
+    ];
+
+    /// The locale key of the instruction.
+    #[must_use]
+    pub const fn label(self) -> &'static str {
+        match self {
+            Self::Write => "guide-write",
+            Self::Crash => "guide-crash",
+            Self::Partition => "guide-partition",
+            Self::Heal => "guide-heal",
+            Self::WriteMore => "guide-write-more",
+            Self::Compact => "guide-compact",
+            Self::Snapshot => "guide-snapshot",
+            Self::Membership => "guide-membership",
+            Self::Split => "guide-split",
+        }
+    }
+
+    /// The locale key of what to watch for.
+    #[must_use]
+    pub const fn hint(self) -> &'static str {
+        match self {
+            Self::Write => "guide-write-hint",
+            Self::Crash => "guide-crash-hint",
+            Self::Partition => "guide-partition-hint",
+            Self::Heal => "guide-heal-hint",
+            Self::WriteMore => "guide-write-more-hint",
+            Self::Compact => "guide-compact-hint",
+            Self::Snapshot => "guide-snapshot-hint",
+            Self::Membership => "guide-membership-hint",
+            Self::Split => "guide-split-hint",
+        }
+    }
+
+    /// Whether the step has happened by the time of `frame`, which follows `previous`.
+    pub(super) fn has_happened(self, previous: &Frame, frame: &Frame) -> bool {
+        use RegionEventKind::{Compacted, MembersChanged, SnapshotInstalled, Split};
+
+        let mut events = frame.region_events.iter().map(|event| &event.kind);
+        match self {
+            Self::Write => count_writes(frame) > 0,
+            Self::Crash => previous.stores.iter().zip(&frame.stores).any(|(before, now)| {
+                let was_leader = before.role == Role::Leader && before.status != now.status;
+                was_leader && before.id == now.id && now.status == ProcessStatus::Crashed
+            }),
+            Self::Partition => frame.cut.len() > 1,
+            Self::Heal => previous.cut.len() > 1 && frame.cut.len() <= 1,
+            Self::WriteMore => count_writes(frame) >= WRITES_FOR_SPLIT,
+            Self::Compact => events.any(|kind| matches!(kind, Compacted { .. })),
+            Self::Snapshot => events.any(|kind| matches!(kind, SnapshotInstalled { .. })),
+            Self::Membership => events.any(|kind| *kind == MembersChanged),
+            Self::Split => events.any(|kind| *kind == Split),
+        }
+    }
+
+    pub(super) fn action(self, page: &Page) -> Result<Msg, DisabledReason> {
+        match self {
+            Self::Write | Self::WriteMore => WRITE.command().availability(page),
+            Self::Crash => CRASH.on(page.cluster().region_leader()?).availability(page),
+            Self::Partition => {
+                PARTITION.command().availability(page)?;
+                Ok(Msg::Act(cut_off_leader(page)?))
+            }
+            Self::Heal => HEAL.command().availability(page),
+            Self::Compact => COMPACT.command().availability(page),
+            Self::Snapshot => cause_snapshot(page),
+            Self::Membership => remove_follower(page),
+            Self::Split => SPLIT.command().availability(page),
+        }
+    }
+}
+
+fn count_writes(frame: &Frame) -> usize {
+    frame
+        .operations
+        .iter()
+        .filter(|operation| operation.command.is_write())
+        .filter(|operation| matches!(operation.state, OperationState::Done { .. }))
+        .count()
+}
+
+/// Restarts the member that is down. If the user has already done that, sends a snapshot instead.
+fn cause_snapshot(page: &Page) -> Result<Msg, DisabledReason> {
+    let cluster = page.cluster();
+    match cluster.voting_stores().into_iter().find(|store| cluster.is_down(*store)) {
+        Some(store) => START.on(store).availability(page),
+        None => SEND_SNAPSHOT.on(cluster.region_leader()?).availability(page),
+    }
+}
+
+fn remove_follower(page: &Page) -> Result<Msg, DisabledReason> {
+    let cluster = page.cluster();
+    let leader = cluster.region_leader()?;
+    let follower = cluster.voting_stores().into_iter().rfind(|store| *store != leader);
+    REMOVE_PEER.on(follower.ok_or(DisabledReason::OnlyPeer)?).availability(page)
+}
+
+/// Puts the leader into a minority, together with as many of the next stores on the ring as the
+/// other side can spare. One line then separates the sides.
+pub(super) fn cut_off_leader(page: &Page) -> Result<Action, DisabledReason> {
+    let cluster = page.cluster();
+    let leader = cluster.region_leader()?;
+    let mut stores = cluster.stores();
+    if stores.len() < 2 {
+        return Err(DisabledReason::LastStore);
+    }
+    stores.sort_by_key(|store| *store < leader);
+    let size = (1..stores.len().div_ceil(2)).rfind(|size| cluster.has_quorum(&stores[*size..]));
+    let (minority, majority) = stores.split_at(size.unwrap_or(1));
+    let sorted = |side: &[StoreId]| {
+        let mut side = side.to_vec();
+        side.sort();
+        side
+    };
+    Ok(Action::Partition { groups: vec![sorted(majority), sorted(minority)] })
+}

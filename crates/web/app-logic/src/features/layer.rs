@@ -1,0 +1,133 @@
+//! The order in which Escape closes the layers of the UI.
+
+use crate::{Page, features::stage::Tool};
+
+/// A UI layer that the Escape key closes.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Layer {
+    /// A dialog or menu. A click outside closes it, too.
+    Overlay,
+    /// An active stage tool: drawing a partition or selecting voters.
+    Tool,
+    /// The side-by-side comparison of two runs, which covers the layers below.
+    Comparison,
+    /// The answer to a *Why?* query.
+    Why,
+    /// The presentation view.
+    Presentation,
+    /// A pending job that will change the view, such as loading a run. Escape cancels it.
+    Job,
+    /// The view of a past state. Escape does not close a recording, because the user might not be
+    /// able to reopen it.
+    Past,
+}
+
+/// The layer that Escape closes next, if any.
+#[must_use]
+pub fn top_layer(page: &Page) -> Option<Layer> {
+    let is_comparing = page.bugs.comparison.is_some() && !page.presenter.on;
+    let topmost_first = [
+        (Layer::Overlay, page.overlay.is_some()),
+        (Layer::Tool, page.stage.partition.tool != Tool::Select),
+        (Layer::Comparison, is_comparing),
+        (Layer::Why, page.why.query.is_some()),
+        (Layer::Presentation, page.presenter.on),
+        (Layer::Job, page.session.has_pending_view_job()),
+        (Layer::Past, page.session.player().is_some() && !page.session.shows_recording()),
+    ];
+    topmost_first.into_iter().find_map(|(layer, is_open)| is_open.then_some(layer))
+}
+
+#[cfg(test)]
+mod tests {
+    use frames::WhyTopic;
+    use protocol::{Goal, OtherRun};
+    use types::{id::StoreId, time::VirtualTime};
+
+    use crate::{
+        Event, Model, Msg, Overlay,
+        commands::{
+            shortcuts::{Focus, KeyPress, msg_for_key},
+            tests::open_page,
+        },
+        features::{
+            playback::PlayerMsg,
+            presenter::PresenterMsg,
+            stage::{NetworkMsg, Tool},
+            why::WhyMsg,
+        },
+        fixtures::frame,
+    };
+
+    fn dispatch(model: &mut Model, msg: Msg) {
+        model.update(Event::Msg(msg), 0.0);
+    }
+
+    /// The names of the open layers, topmost first.
+    fn open_layers(model: &Model) -> Vec<&'static str> {
+        let all = [
+            ("dialog", model.overlay.is_some()),
+            ("partition", model.stage.partition.tool == Tool::Partition),
+            ("why", model.why.query.is_some()),
+            ("presentation", model.presenter.on),
+            ("run", model.session.is_opening_run()),
+            ("past", model.session.player().is_some()),
+        ];
+        let open = all.into_iter().filter(|(_, is_open)| *is_open);
+        open.map(|(name, _)| name).collect()
+    }
+
+    /// Creates a page state in which the named layers are open.
+    fn page_with_layers(names: &[&str]) -> Model {
+        let mut model = open_page(frame(9_000));
+        let names = names.iter().rev();
+        for name in names {
+            let msg = match *name {
+                "past" => Msg::Player(PlayerMsg::GoTo(Goal::Time(VirtualTime::new(4_000)))),
+                "run" => Msg::Player(PlayerMsg::Open(OtherRun::BuiltIn("election".to_owned()))),
+                "presentation" => Msg::Presenter(PresenterMsg::Enter),
+                "why" => Msg::Why(WhyMsg::Ask(WhyTopic::Role(StoreId::new(1)))),
+                "partition" => Msg::Network(NetworkMsg::SelectTool(Tool::Partition)),
+                "dialog" => Msg::Open(Overlay::Shortcuts),
+                _ => unreachable!("unknown layer {name}"),
+            };
+            dispatch(&mut model, msg);
+        }
+        model
+    }
+
+    #[test]
+    fn escape_closes_layers_top_down() {
+        let cases: [&[&str]; 4] = [
+            &["dialog", "partition", "why", "past"],
+            &["dialog", "why", "presentation", "past"],
+            &["why", "past"],
+            &["dialog", "run"],
+        ];
+        let mut failures = Vec::new();
+        for names in cases {
+            let mut model = page_with_layers(names);
+            for left in 0..=names.len() {
+                let now = open_layers(&model);
+                if now != names[left..] {
+                    failures.push(format!("{names:?}, Escape {left} times: {now:?} is left"));
+                    break;
+                }
+                let press = KeyPress {
+                    key: "Escape".to_owned(),
+                    modified: false,
+                    alt: false,
+                    held: false,
+                    focus: Focus::Page,
+                };
+                match msg_for_key(&press, &model) {
+                    Some(msg) => dispatch(&mut model, msg),
+                    None => {
+                        assert_eq!(now, [""; 0], "Escape should be handled while a layer is open");
+                    }
+                }
+            }
+        }
+        assert!(failures.is_empty(), "{failures:#?}");
+    }
+}

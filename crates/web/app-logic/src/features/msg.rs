@@ -1,0 +1,224 @@
+//! The messages of all features.
+
+use frames::action::Action;
+
+use crate::{
+    Overlay,
+    commands::Command,
+    features::{
+        bugs::BugMsg,
+        challenges::ChallengeMsg,
+        client::ClientMsg,
+        embed::HostMsg,
+        events::EventsMsg,
+        finder::FinderMsg,
+        guide::GuideMsg,
+        inspector::StoreMsg,
+        lab::LabMsg,
+        lessons::{LessonMsg, course::CourseMsg},
+        map::StageMode,
+        playback::{PlayerMsg, TimeMsg},
+        presenter::PresenterMsg,
+        regions::RegionMsg,
+        search::SearchMsg,
+        settings::{AppearanceMsg, ClusterMsg, LifecycleMsg},
+        share::ShareMsg,
+        side_panel::SidePanelMsg,
+        stage::{MessageMsg, NetworkMsg},
+        steps::StepsMsg,
+        timeline::TimelineMsg,
+        why::WhyMsg,
+    },
+};
+
+/// A user action, or news that the page passes on to a feature.
+#[derive(Debug, Clone, PartialEq)]
+pub enum Msg {
+    /// Runs a command, if it is still available.
+    Run(Command),
+    /// Runs a command on the currently selected store.
+    RunOnSelected(Command),
+    /// Runs a command that the user has confirmed.
+    Confirm(Command),
+    /// Sends an action to the cluster.
+    Act(Action),
+    /// Opens a dialog or menu, or closes it if it is open.
+    Open(Overlay),
+    /// Closes the topmost open [`Layer`](crate::page::layer::Layer).
+    Close,
+    /// Opens the URL with this query. A lesson or a challenge opens without a reload.
+    Navigate(String),
+    /// Follows or hides the guide for first-time visitors.
+    Guide(GuideMsg),
+    /// Closes the notice with this number.
+    DismissNotice(u64),
+    /// Applies the tool that is active on the stage to the chosen stores.
+    ApplyTool,
+    /// Controls virtual time: play, pause, step and speed.
+    Time(TimeMsg),
+    /// Seeks to a past moment or opens another run.
+    Player(PlayerMsg),
+    /// Zooms, scrolls or filters the space-time diagram.
+    Timeline(TimelineMsg),
+    /// Selects and inspects stores.
+    Store(StoreMsg),
+    /// Shows or splits regions.
+    Region(RegionMsg),
+    /// Switches between the ring and the region map.
+    Stage(StageMode),
+    /// Changes network partitions and links.
+    Network(NetworkMsg),
+    /// Selects or manipulates an in-flight message.
+    Message(MessageMsg),
+    /// Opens, resets or saves the cluster as a whole.
+    Lifecycle(LifecycleMsg),
+    /// Serves the page that embeds this one.
+    Host(HostMsg),
+    /// Edits or submits the client form.
+    Client(ClientMsg),
+    /// Edits the settings, or the form for a new cluster.
+    Cluster(ClusterMsg),
+    /// Opens or closes a tab of the side panel.
+    SidePanel(SidePanelMsg),
+    /// Asks a *Why?* question, or closes its answer.
+    Why(WhyMsg),
+    /// Steps through an operation inside the stores.
+    Steps(StepsMsg),
+    /// Filters the list of events.
+    Events(EventsMsg),
+    /// Changes the theme or the language.
+    Appearance(AppearanceMsg),
+    /// Varies or compares the run that demonstrates an injected bug.
+    Bug(BugMsg),
+
+    /// Shares or exports the displayed run.
+    Share(ShareMsg),
+    /// An action in the symptom finder.
+    Finder(FinderMsg),
+    /// An action in the lesson list or the open lesson.
+    Lesson(LessonMsg),
+    /// An action in the panel of a challenge.
+    Challenge(ChallengeMsg),
+    /// Loads or plays course tests.
+    Course(CourseMsg),
+    /// An action in *Run your own Raft*.
+    Lab(LabMsg),
+    /// An action in the search dialog.
+    Search(SearchMsg),
+    /// An action in the presenter view.
+    Presenter(PresenterMsg),
+}
+
+impl Msg {
+    /// Whether a run that is still loading must not replace the view after this message.
+    pub(crate) const fn cancels_view_jobs(&self) -> bool {
+        matches!(
+            self,
+            Self::Player(
+                PlayerMsg::GoTo(_)
+                    | PlayerMsg::Scrub(_)
+                    | PlayerMsg::Back
+                    | PlayerMsg::Next
+                    | PlayerMsg::ShowStage(_)
+                    | PlayerMsg::Copy(_)
+                    | PlayerMsg::OnRealDisks
+            ) | Self::Region(RegionMsg::Show(_) | RegionMsg::ShowAdjacent { .. })
+                | Self::Bug(BugMsg::Compare)
+                | Self::Why(WhyMsg::Ask(_) | WhyMsg::AskAboutSelected)
+                | Self::Steps(StepsMsg::Open(_))
+                | Self::Share(ShareMsg::CreateLink | ShareMsg::SaveScenario)
+        )
+    }
+
+    /// Whether the message requires the cluster view, so that the page must leave *Run your own Raft* first.
+    ///
+    /// Only the user's requests are listed. Components also send messages when they are unmounted or
+    /// resized, which opening the lab causes.
+    pub(crate) fn requires_cluster_view(&self) -> bool {
+        match self {
+            Self::Open(overlay) => matches!(
+                overlay,
+                Overlay::StoreMenu(..)
+                    | Overlay::MessageMenu(_)
+                    | Overlay::RegionMenu
+                    | Overlay::MembershipMenu
+                    | Overlay::SchedulerMenu
+                    | Overlay::UntilMenu
+            ),
+            // The cluster still sends frames behind the lab.
+            Self::Region(RegionMsg::Advanced(_)) => false,
+            Self::Act(_)
+            | Self::ApplyTool
+            | Self::Client(ClientMsg::Submit(_))
+            | Self::Cluster(
+                ClusterMsg::ApplySetting(..) | ClusterMsg::Set(_) | ClusterMsg::Start,
+            )
+            | Self::Lifecycle(
+                LifecycleMsg::Reset { .. } | LifecycleMsg::SaveRecording | LifecycleMsg::SaveDisks,
+            )
+            | Self::Message(_)
+            | Self::Network(
+                NetworkMsg::Isolate(_)
+                | NetworkMsg::Heal
+                | NetworkMsg::SelectTool(_)
+                | NetworkMsg::Partition { .. }
+                | NetworkMsg::ChangeLinks(..),
+            )
+            | Self::Player(PlayerMsg::GoTo(_) | PlayerMsg::Copy(_) | PlayerMsg::OnRealDisks)
+            | Self::Presenter(PresenterMsg::Enter)
+            | Self::Region(_)
+            | Self::Share(ShareMsg::CreateLink | ShareMsg::SaveScenario)
+            | Self::SidePanel(SidePanelMsg::Open(_))
+            | Self::Steps(StepsMsg::Open(_))
+            | Self::Store(
+                StoreMsg::Select(Some(_))
+                | StoreMsg::CrashOrStart(_)
+                | StoreMsg::InjectBugHere(_)
+                | StoreMsg::Inspect(..)
+                | StoreMsg::ShowSection(..),
+            )
+            | Self::Time(_)
+            | Self::Why(WhyMsg::Ask(_) | WhyMsg::AskAboutSelected) => true,
+            _ => false,
+        }
+    }
+}
+
+macro_rules! msg_from {
+    ($($family:ident: $type:ty;)*) => {
+        $(impl From<$type> for Msg {
+            fn from(msg: $type) -> Self {
+                Self::$family(msg)
+            }
+        })*
+    };
+}
+
+msg_from! {
+    Time: TimeMsg;
+    Player: PlayerMsg;
+    Guide: GuideMsg;
+    Lifecycle: LifecycleMsg;
+    Host: HostMsg;
+    Timeline: TimelineMsg;
+    Store: StoreMsg;
+    Region: RegionMsg;
+    Network: NetworkMsg;
+    Message: MessageMsg;
+    Client: ClientMsg;
+    Cluster: ClusterMsg;
+    SidePanel: SidePanelMsg;
+    Why: WhyMsg;
+    Steps: StepsMsg;
+    Events: EventsMsg;
+    Appearance: AppearanceMsg;
+    Bug: BugMsg;
+    Share: ShareMsg;
+    Presenter: PresenterMsg;
+    Finder: FinderMsg;
+    Lesson: LessonMsg;
+    Challenge: ChallengeMsg;
+    Course: CourseMsg;
+    Lab: LabMsg;
+    Search: SearchMsg;
+}

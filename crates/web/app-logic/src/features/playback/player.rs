@@ -1,0 +1,38 @@
+//! What the user can ask of the player. The model passes it on to the session.
+
+use frames::action::Action;
+use protocol::{Goal, OtherRun};
+use types::time::VirtualTime;
+
+#[derive(Debug, Clone, PartialEq)]
+pub enum PlayerMsg {
+    /// Starts or pauses whatever is displayed.
+    PlayOrPause,
+    /// Shows the previous stage.
+    Back,
+    /// Shows the next stage.
+    Next,
+    /// Shows the stage with this index.
+    ShowStage(usize),
+    /// Seeks to another point in the run.
+    GoTo(Goal),
+    /// Seeks to a time on the scrubber. The end of a live run is the present.
+    Scrub(VirtualTime),
+    /// Closes the player. In a sandbox or an embed, this shows the present of that cluster.
+    GoLive,
+    /// Returns to the user's own cluster, from anywhere.
+    GoHome,
+    /// Continues from the displayed moment in a copy, and performs these actions there.
+    Copy(Vec<Action>),
+    /// Starts a new cluster from copies of the stores' disks. Each store runs in its own worker.
+    OnRealDisks,
+    /// Opens another run.
+    Open(OtherRun),
+    /// Opens a scenario, a challenge or a lesson from the contents of its file.
+    OpenFile(String),
+    /// Cancels the jobs of the replay worker.
+    Cancel,
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,35 @@
+//! What the user can do with the cluster as a whole. The model carries it out.
+
+use protocol::ClusterName;
+use types::settings::Settings;
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum LifecycleMsg {
+    /// Wipes every disk and restarts the cluster.
+    Reset {
+        /// Whether to use the URL's settings instead of the current ones.
+        use_url_settings: bool,
+    },
+    /// Wipes every disk and restarts the cluster with these settings.
+    Replace(Box<Settings>),
+    /// Keeps a cluster even though its settings differ from the URL.
+    KeepSettings,
+    /// Opens another cluster with the URL's settings.
+    OpenAlternate,
+    /// Takes control of a cluster that is open in another browser tab.
+    TakeOver,
+    /// Restarts the conductor's worker.
+    Restart,
+    /// Reloads the page.
+    Reload,
+    /// Opens the cluster without the URL's settings.
+    OpenPlainUrl,
+    /// Selects a saved cluster for deletion, or clears the selection.
+    Choose(Option<ClusterName>),
+    /// Deletes the chosen cluster.
+    Delete,
+    /// Downloads the recording of the run as a file.
+    SaveRecording,
+    /// Downloads the disks of all stores as a file.
+    SaveDisks,
+}

@@ -1,0 +1,68 @@
+//! Tells the features what has happened to the session.
+
+use crate::{
+    Model, Overlay,
+    features::{
+        bugs::BugMsg,
+        challenges::ChallengeMsg,
+        client::ClientMsg,
+        inspector::StoreMsg,
+        lab::LabMsg,
+        lessons::{LessonMsg, course::CourseMsg},
+        share::ShareMsg,
+        side_panel::{SidePanelMsg, Tab},
+        stage::NetworkMsg,
+        steps::StepsMsg,
+        timeline::TimelineMsg,
+        why::WhyMsg,
+    },
+    model::Reload,
+    run::SessionChange,
+};
+
+impl Model {
+    pub(super) fn on_change(&mut self, change: SessionChange) {
+        match change {
+            SessionChange::Cluster => {
+                self.reload = Reload::default();
+                self.awaits_file = false;
+                self.page.overlay = None;
+                self.request(SidePanelMsg::Close);
+                self.request(LessonMsg::Reset);
+                self.request(ChallengeMsg::Reset);
+                self.request(CourseMsg::Interrupted);
+                self.request(ClientMsg::StoresChanged);
+            }
+            SessionChange::Run => {
+                self.request(BugMsg::RunChanged);
+                self.request(NetworkMsg::Reset);
+                self.request(WhyMsg::Close);
+                self.on_change(SessionChange::Live);
+            }
+            SessionChange::Live => {
+                self.page.overlay.take_if(|overlay| matches!(overlay, Overlay::InThePast(_)));
+                self.request(StepsMsg::Reset);
+                self.request(TimelineMsg::Reset);
+                self.request(StoreMsg::Invalidate);
+            }
+            SessionChange::Opened => {
+                self.request(TimelineMsg::FitRun);
+                self.restore_playback_position();
+            }
+            SessionChange::Rewound => self.request(TimelineMsg::Pin),
+            SessionChange::Position => {
+                self.request(TimelineMsg::Follow);
+                self.request(StoreMsg::Poll);
+            }
+            SessionChange::Panel(panel) => self
+                .requests
+                .extend(Tab::of_panel(panel).map(|tab| SidePanelMsg::Reveal(tab).into())),
+            SessionChange::JobsCanceled => {
+                self.request(ShareMsg::JobsCanceled);
+                self.request(StepsMsg::JobsCanceled);
+                self.request(WhyMsg::JobsCanceled);
+            }
+            SessionChange::Lab => self.request(LabMsg::Toggled),
+        }
+    }
+}

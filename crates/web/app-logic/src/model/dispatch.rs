@@ -1,0 +1,156 @@
+//! Routes each message to the feature that owns it.
+
+use crate::{
+    Model, Msg, Overlay, Page,
+    features::{
+        bugs::BugMsg,
+        finder::FinderMsg,
+        inspector::StoreMsg,
+        layer::{Layer, top_layer},
+        lessons::{LessonMsg, course::CourseMsg},
+        playback::PlayerMsg,
+        presenter::PresenterMsg,
+        regions::RegionMsg,
+        request::{Context, Request, Requests},
+        search::SearchMsg,
+        settings::ClusterMsg,
+        stage::{NetworkMsg, Tool, message::update_message, tool::apply_tool},
+        why::WhyMsg,
+    },
+    run::Source,
+};
+
+impl Model {
+    pub(super) fn dispatch(&mut self, msg: Msg) {
+        let session = &mut self.page.session;
+        // Leave whatever would hide or replace the result.
+        if msg.requires_cluster_view() && session.trace().is_none() {
+            session.leave_lab();
+        }
+        if msg.cancels_view_jobs() && session.has_pending_view_job() {
+            session.cancel_jobs();
+        }
+
+        let page = &mut self.page;
+        let context = &Context {
+            session: &page.session,
+            overlay: page.overlay.as_ref(),
+            lang: page.appearance.lang,
+            real_ms: page.real_ms,
+        };
+        let mut queue = Requests::default();
+        let requests = &mut queue;
+        match msg {
+            Msg::Store(StoreMsg::Select(Some(store)))
+                if page.stage.partition.tool != Tool::Select =>
+            {
+                requests.close_overlay();
+                requests.push(NetworkMsg::UseTool(store));
+            }
+            Msg::Appearance(msg) => page.appearance.update(msg, context, requests),
+            Msg::Bug(msg) => page.bugs.update(msg, context, requests),
+            Msg::Challenge(msg) => page.attempt.update(msg, context, requests),
+            Msg::Client(msg) => page.client.update(msg, context, requests),
+            Msg::Cluster(msg) => page.settings.update(msg, context, requests),
+            Msg::Course(msg) => page.course.update(msg, context, requests),
+            Msg::Events(msg) => page.events.update(msg, context, requests),
+            Msg::Finder(msg) => page.finder.update(msg, context, requests),
+            Msg::Guide(msg) => page.guide.update(msg, context, requests),
+            Msg::Host(msg) => page.host.update(msg, context, requests),
+            Msg::Lab(msg) => page.lab.update(msg, context, requests),
+            Msg::Lesson(msg) => page.lessons.update(msg, context, requests),
+            Msg::Message(msg) => update_message(msg, context, requests),
+            Msg::Network(msg) => page.stage.update(msg, context, requests),
+            Msg::Presenter(msg) => page.presenter.update(msg, context, requests),
+            Msg::Region(msg) => page.regions.update(msg, context, requests),
+            Msg::Search(msg) => page.search.update(msg, context, requests),
+            Msg::Share(msg) => page.share.update(msg, context, requests),
+            Msg::SidePanel(msg) => page.side_panel.update(msg, context, requests),
+            Msg::Stage(mode) => page.stage.mode = Some(mode),
+            Msg::Steps(msg) => page.steps.update(msg, context, requests),
+            Msg::Store(msg) => page.inspector.update(msg, context, requests),
+            Msg::Time(msg) => page.playback.update(msg, context, requests),
+            Msg::Timeline(msg) => page.timeline.update(msg, context, requests),
+            Msg::Why(msg) => page.why.update(msg, context, requests),
+
+            Msg::Run(command) => self.requests.extend(command.availability(page).map(Request::Msg)),
+            Msg::RunOnSelected(command) => self
+                .requests
+                .extend(page.session.selected().map(|store| Msg::Run(command.on(store)).into())),
+            Msg::Confirm(command) => {
+                page.overlay = None;
+                self.requests.extend(command.msg_after_confirmation(page).map(Request::Msg));
+            }
+            Msg::ApplyTool => self.requests.extend(apply_tool(page).into_iter().map(Request::Msg)),
+            Msg::Act(action) => requests.push(Request::Act(action)),
+            Msg::DismissNotice(number) => {
+                page.session.notices.retain(|notice| notice.number != number)
+            }
+            Msg::Open(overlay) => self.toggle_overlay(overlay),
+            Msg::Close => self.close_top_layer(),
+            Msg::Navigate(url) => self.navigate(url),
+            Msg::Player(msg) => self.control_player(msg),
+            Msg::Lifecycle(msg) => self.manage_cluster(msg),
+        }
+        self.requests.append(&mut queue.0);
+    }
+
+    fn toggle_overlay(&mut self, overlay: Overlay) {
+        if self.page.overlay.take().as_ref() == Some(&overlay) {
+            return;
+        }
+        match overlay {
+            Overlay::NewCluster | Overlay::Settings => self.request(ClusterMsg::Clear),
+            Overlay::Split => self.request(RegionMsg::Reset),
+            Overlay::Search => self.request(SearchMsg::Reset),
+            Overlay::Finder => self.request(FinderMsg::Refresh),
+            Overlay::Learn => self.request(LessonMsg::FetchIndex),
+            Overlay::Debug => self.request(CourseMsg::Fetch),
+            Overlay::StoreMenu(store) if self.stage.partition.tool == Tool::Select => {
+                self.page.session.selected = Some(store)
+            }
+            _ => {}
+        }
+        self.page.overlay = Some(overlay);
+    }
+
+    fn close_top_layer(&mut self) {
+        match top_layer(self) {
+            Some(Layer::Overlay) => self.page.overlay = None,
+            Some(Layer::Tool) => self.request(NetworkMsg::SelectTool(Tool::Select)),
+            Some(Layer::Comparison) => self.request(BugMsg::EndCompare),
+            Some(Layer::Why) => self.request(WhyMsg::Close),
+            Some(Layer::Presentation) => self.request(PresenterMsg::Leave),
+            Some(Layer::Job) => self.page.session.cancel_jobs(),
+            Some(Layer::Past) => self.page.session.go_live(),
+            None => {}
+        }
+    }
+
+    fn control_player(&mut self, msg: PlayerMsg) {
+        let Page { session, overlay, real_ms, .. } = &mut self.page;
+        if !matches!(msg, PlayerMsg::PlayOrPause | PlayerMsg::GoLive | PlayerMsg::Cancel)
+            && !matches!(overlay, Some(Overlay::MessageMenu(_)))
+        {
+            *overlay = None;
+        }
+        match msg {
+            PlayerMsg::PlayOrPause => session.play_or_pause(*real_ms),
+            PlayerMsg::Back => session.show_previous_stage(),
+            PlayerMsg::Next => session.show_next_stage(),
+            PlayerMsg::ShowStage(index) => session.show_stage(index),
+            PlayerMsg::GoTo(goal) => session.seek(goal, None),
+            PlayerMsg::Scrub(at) => session.scrub(at),
+            PlayerMsg::GoLive => session.go_live(),
+            PlayerMsg::GoHome => session.go_home(),
+            PlayerMsg::Copy(actions) => session.request_copy(actions),
+            PlayerMsg::OnRealDisks => session.request_real_disks(),
+            PlayerMsg::Open(run) => {
+                let source = Source::of(&run);
+                session.open_run(run, source);
+            }
+            PlayerMsg::OpenFile(text) => self.open_file(text),
+            PlayerMsg::Cancel => session.cancel_jobs(),
+        }
+    }
+}

@@ -1,0 +1,80 @@
+//! Carries out the requests of features.
+
+use crate::{
+    Model, Overlay, Page,
+    features::{inspector::StoreMsg, request::Request, why::WhyMsg},
+    run::{notices::PageNotice, queries::Purpose},
+};
+use frames::action::Action;
+
+impl Model {
+    pub(super) fn perform(&mut self, request: Request) {
+        let Page { session, overlay, real_ms, .. } = &mut self.page;
+        match request {
+            Request::Effect(effect) => session.effects.push(effect),
+            Request::Msg(msg) => self.dispatch(msg),
+            Request::Overlay(new) => *overlay = new,
+            Request::Notify(notice) => session.notify(notice),
+            Request::Act(action) => {
+                overlay.take_if(|open| !matches!(open, Overlay::InThePast(_)));
+                self.send_action(action, Purpose::Act);
+            }
+            Request::Send(action, purpose) => self.send_action(action, purpose),
+            Request::Run(run) => session.run(run),
+            Request::Query(purpose, query) => session.query(purpose, query),
+            Request::Job(purpose, job) => {
+                session.queries.discard(&purpose);
+                session.start_job(purpose, job);
+            }
+            Request::Discard(purpose) => session.queries.discard(&purpose),
+            Request::Select(store) => session.selected = store,
+            Request::ShowRegion(region) => {
+                session.show_region(region);
+                self.request(StoreMsg::Invalidate);
+            }
+            Request::Open(run, source) => session.open_run(run, source),
+            Request::ShowSteps(steps, index) => session.show_steps(steps, index),
+            Request::CloseSteps => session.close_steps(),
+            Request::StopPlaying => session.stop_playing(),
+            Request::StayPaused => session.set_resumes(false),
+            Request::EnterLab => session.enter_lab(),
+            Request::PlayKeyMoments => session.play_key_moments(*real_ms),
+            Request::SetVisible(is_visible) => session.set_visible(is_visible),
+            Request::HostLink(id, at) => session.request_host_link(id, at),
+            Request::UrlAppearance(lang, theme) => session.update_url_appearance(lang, theme),
+        }
+    }
+
+    /// Sends an action to the displayed cluster. In the past, asks the user where to perform it.
+    fn send_action(&mut self, action: Action, purpose: Purpose) {
+        let Page { session, overlay, .. } = &mut self.page;
+        if !session.is_open() || session.is_preparing_scenario() {
+            return;
+        }
+        if !session.allows(&action) {
+            return session.notify(PageNotice::NotAllowed);
+        }
+        if !session.can_act() {
+            session.stop_playing();
+            match overlay {
+                // One click can lead to several actions.
+                Some(Overlay::InThePast(actions)) => actions.push(action),
+                _ if session.trace().is_some() => {}
+                _ => *overlay = Some(Overlay::InThePast(vec![action])),
+            }
+            return;
+        }
+
+        // The disks must be read from the present, and before the action reaches them.
+        if session.trace().is_none() {
+            session.go_live();
+        }
+        if purpose == Purpose::Act {
+            self.request(WhyMsg::Close);
+        }
+        self.request(StoreMsg::BeforeAction(action.clone()));
+        self.drain_requests();
+        self.page.session.act(action, purpose);
+        self.reload.on_action();
+    }
+}

@@ -1,0 +1,105 @@
+//! Handles messages from the lesson worker and from the lab worker.
+
+use std::rc::Rc;
+
+use lab_protocol::FromLab;
+use protocol::{
+    FromConductor, Run,
+    lesson::{FromLesson, GoalResult, LessonView, StepState},
+};
+
+use crate::{
+    Effect, Model,
+    features::{
+        challenges::ChallengeMsg,
+        embed::HostMsg,
+        lab::LabMsg,
+        lessons::{LessonMsg, course::CourseMsg},
+    },
+    run::notices::PageNotice,
+};
+
+impl Model {
+    pub(super) fn on_lesson_message(&mut self, message: FromLesson) {
+        match message {
+            FromLesson::Show(view) => self.on_lesson_view(*view),
+            FromLesson::Index(index) => self.request(LessonMsg::Index(index)),
+            FromLesson::Tests(tests) => self.request(CourseMsg::Loaded(tests)),
+            FromLesson::Line { id, result } => self.request(HostMsg::Parsed(id, result)),
+            FromLesson::Progress(met_conditions) => {
+                self.request(ChallengeMsg::Progress(met_conditions))
+            }
+            FromLesson::Goal(GoalResult::Unreadable(reason)) => {
+                self.page.session.notify(PageNotice::Host(reason))
+            }
+            FromLesson::Goal(result) => self.on_goal_decided(result == GoalResult::Reached),
+            FromLesson::File(file) => self.on_file_loaded(*file),
+            FromLesson::Refused(reason) if self.awaits_file => self.reject_file(reason),
+            FromLesson::Refused(reason) => {
+                self.request(LessonMsg::Failed(reason));
+                self.request(CourseMsg::Interrupted);
+            }
+            // The runtime has already forwarded this to the conductor.
+            FromLesson::Conductor(_) => {}
+        }
+    }
+
+    fn on_lesson_view(&mut self, view: LessonView) {
+        let session = &mut self.page.session;
+        let requested = std::mem::replace(&mut session.setup.step, view.step);
+        if requested >= view.steps {
+            session.report_invalid_parameter("step", requested + 1, format!("1 … {}", view.steps));
+        }
+        if requested != view.step {
+            session.update_url();
+        }
+        session.startup.is_ready = view.state != StepState::Preparing;
+        self.request(LessonMsg::Show(Rc::new(view)));
+    }
+
+    fn on_goal_decided(&mut self, is_reached: bool) {
+        let session = &mut self.page.session;
+        session.startup.is_reached = Some(is_reached);
+        // The result stays on the stage. In an embed, the host page decides what happens next.
+        if !session.setup.embed {
+            session.run(Run::Pause);
+        }
+        self.request(HostMsg::Decided { is_reached });
+    }
+
+    pub(super) fn on_lab_replies(&mut self, replies: Vec<FromLab>) {
+        self.request(LabMsg::Replied);
+        for reply in replies {
+            match reply {
+                FromLab::View(view) => self.request(LabMsg::View(Rc::from(view))),
+                FromLab::Watch(watch, result) => {
+                    self.request(LabMsg::Staged(watch.run, watch.server));
+                    self.page.session.open_trace(watch, *result, self.page.real_ms);
+                }
+                FromLab::Conductor(response) => self.on_trace_response(*response),
+                FromLab::Close => self.request(LabMsg::Unstaged),
+                FromLab::Save { name, bytes } => self.request(Effect::Save { name, bytes }),
+                FromLab::Remember(choices) => self.request(Effect::StoreLabChoices(choices)),
+            }
+            self.drain_requests();
+        }
+    }
+
+    /// The lab worker answers in place of the conductor. One worker serves all runs, so a response
+    /// may belong to a run that is already closed.
+    fn on_trace_response(&mut self, response: FromConductor) {
+        let Some(first) = self.session.trace().map(|trace| trace.request_id) else {
+            return;
+        };
+        match response {
+            FromConductor::Replay { id, result } if id >= first => self.on_job_result(id, result),
+            FromConductor::Acted { id, result } if id >= first => {
+                if result.is_ok() {
+                    self.page.session.reload_trace();
+                }
+                self.on_action_result(id, result.map(drop));
+            }
+            _ => {}
+        }
+    }
+}

@@ -1,0 +1,105 @@
+//! Reports administrative requests that failed.
+
+use frames::{Frame, action::AdminOperation};
+use types::admin::AdminState;
+
+use crate::run::{Session, notices::PageNotice};
+
+/// Maximum age of a failure that is reported from the first frame of a run, in virtual
+/// microseconds. Older failures happened before the user opened the scenario or branch.
+const MAX_FAILURE_AGE_US: u64 = 1_000_000;
+
+impl Session {
+    /// Shows a notice for each failure that is new in `frame`. Removes the notice of a request that
+    /// completed after its timeout.
+    pub(crate) fn report_admin_results(&mut self, frame: &Frame) {
+        let previous =
+            self.live.newest.as_deref().filter(|last| last.event.segment == frame.event.segment);
+        let is_new = |operation: &&AdminOperation| match previous {
+            Some(previous) => !previous.admin.contains(operation),
+            None => frame.now.since(operation.updated_at) <= MAX_FAILURE_AGE_US,
+        };
+        let changed: Vec<_> = frame.admin.iter().filter(is_new).collect();
+        // The caption has shown the failure of the previous action, so its notice is no news.
+        if let Some(shown) =
+            previous.and_then(|last| last.latest_request()).map(|request| request.id)
+            && frame.latest_request().is_none_or(|request| request.id != shown)
+        {
+            self.notices.retain(|notice| !notice.what.is_failure_of(shown));
+        }
+        for AdminOperation { id, action, state, .. } in changed {
+            match *state {
+                AdminState::Pending => {}
+                AdminState::Failed(error) => {
+                    self.notify(PageNotice::AdminFailed(*id, action.clone(), error));
+                }
+                AdminState::Done => self.notices.retain(|notice| !notice.what.is_failure_of(*id)),
+            }
+        }
+    }
+
+    /// Removes the notices about blocked operators once the scheduler is able to run them.
+    pub(crate) fn clear_blocked_operator_notices(&mut self) {
+        if self.cluster().ensure_scheduler_can_act().is_ok() {
+            self.notices.retain(|notice| !matches!(notice.what, PageNotice::Waits(_)));
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use frames::action::Action;
+    use protocol::FromConductor;
+    use types::{
+        admin::{AdminError, AdminId},
+        id::RegionId,
+        scheduler::OperatorRequest,
+        time::VirtualTime,
+    };
+
+    use super::*;
+    use crate::{Event, Model, commands::tests::open_page, fixtures::frame};
+
+    fn frame_with_admin_request(now_us: u64, state: AdminState) -> Frame {
+        let (region, key) = (RegionId::new(1), None);
+        let request = OperatorRequest::Split { region, key };
+        let mut frame = frame(0);
+        frame.now = VirtualTime::new(now_us);
+        frame.admin.push(AdminOperation {
+            id: AdminId::new(1),
+            action: Action::Operator { request },
+            state,
+            updated_at: VirtualTime::ZERO,
+        });
+        frame
+    }
+
+    fn notice_count_after(page: &mut Model, state: AdminState) -> usize {
+        let frame = FromConductor::Frame(Box::new(frame_with_admin_request(0, state)));
+        page.update(Event::Conductor(Box::new(frame)), 0.0);
+        page.session.notices.len()
+    }
+
+    const TIMED_OUT: AdminState = AdminState::Failed(AdminError::TimedOut);
+
+    #[test]
+    fn failure_is_reported_once() {
+        let mut page = open_page(frame_with_admin_request(0, AdminState::Pending));
+        assert_eq!(notice_count_after(&mut page, TIMED_OUT), 1);
+        page.session.notices.clear();
+        assert_eq!(notice_count_after(&mut page, TIMED_OUT), 0);
+    }
+
+    #[test]
+    fn completion_after_timeout_removes_failure_notice() {
+        let mut page = open_page(frame_with_admin_request(0, TIMED_OUT));
+        assert_eq!(page.session.notices.len(), 1);
+        assert_eq!(notice_count_after(&mut page, AdminState::Done), 0);
+    }
+
+    #[test]
+    fn first_frame_ignores_old_failures() {
+        let page = open_page(frame_with_admin_request(2 * MAX_FAILURE_AGE_US, TIMED_OUT));
+        assert_eq!(page.session.notices.len(), 0);
+    }
+}

@@ -1,0 +1,108 @@
+//! The outputs of [`Model::update`](crate::Model::update).
+
+use i18n::Lang;
+use js_sys::Object;
+use lab_protocol::ToLab;
+use protocol::{ClusterName, RequestId, ToConductor, lesson::ToLesson};
+use symptoms::Question;
+
+use crate::run::{notices::PageNotice, theme::Theme};
+
+/// A side effect for the page to perform.
+#[derive(Debug, Clone, PartialEq)]
+pub enum Effect {
+    /// Send a message to the conductor.
+    Send(Box<ToConductor>),
+    /// Start the conductor's worker, terminating any previous one.
+    StartWorker,
+    /// Terminate the conductor's worker.
+    StopWorker,
+    /// Set the worker of this cluster aside, and hold back its messages.
+    ParkWorker(ClusterName),
+    /// Terminate the conductor's worker, and continue with the parked one.
+    UnparkWorker,
+    /// Terminate the lesson worker, so that it sends nothing more to a conductor.
+    StopLessonWorker,
+    /// Send a query to the symptom finder.
+    Finder(Question),
+    /// Send a request to the lab worker.
+    Lab(ToLab),
+    /// Pass this `File` to the lab worker.
+    LabFile(Object),
+    /// Schedule an `Event::LabTimeout` with this reply count, for when the lab worker's reply is
+    /// overdue.
+    StartLabTimer(u32),
+    /// Terminate the lab worker. The next request starts a new one.
+    StopLabWorker,
+    /// Export a part of the page as an image.
+    Picture(Picture),
+    /// Schedule an `Event::AdvancePlayback` for the next playback step.
+    AdvancePlayback,
+    /// Send a message to the lesson worker.
+    Lesson(Box<ToLesson>),
+    /// Fetch the list of lessons.
+    FetchLessons,
+    /// Fetch the course tests.
+    FetchTests,
+    /// Fetch the lesson with this id or URL, and start it at this step.
+    FetchLesson(String, usize),
+    /// Fetch the scenario with this id.
+    FetchScenario(&'static str),
+    /// Fetch a custom file from this URL for the lesson worker.
+    FetchFile(String),
+    /// Fetch the recording from this URL.
+    FetchRecording(String),
+    /// Send this message to the host page.
+    PostToHost(String),
+    /// Reject a request from the host page.
+    RejectHostRequest(RequestId, PageNotice),
+    /// Respond to the host page with a link that has this URL fragment.
+    SendLinkToHost(RequestId, String),
+    /// Reload the page.
+    Reload,
+    /// Navigate to a URL.
+    Navigate(String),
+    /// Add a history entry with this URL, without reloading.
+    PushUrl(String),
+    /// Save the text of a file in local storage, to be loaded as
+    /// [`LOCAL_FILE_URL`](crate::run::url::LOCAL_FILE_URL).
+    StoreFile(String),
+    /// Store the choice of tests in *Run your own Raft*.
+    StoreLabChoices(String),
+    /// Replace the page's URL without reloading.
+    ReplaceUrl(String),
+    /// Save a file.
+    Save {
+        /// The suggested file name.
+        name: String,
+        /// The file's content.
+        bytes: Vec<u8>,
+    },
+    /// Apply and persist the theme.
+    Theme(Theme),
+    /// Apply and persist the language.
+    Lang(Lang),
+    /// Persist whether single-character shortcuts are enabled.
+    Letters(bool),
+    /// Apply and persist projector mode.
+    Projector(bool),
+    /// Persist that the guide was dismissed.
+    DismissGuide,
+}
+
+impl Effect {
+    /// An effect that sends a message to the conductor.
+    #[must_use]
+    pub fn send(message: ToConductor) -> Self {
+        Self::Send(Box::new(message))
+    }
+}
+
+/// A request to export a part of the page as an image.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Picture {
+    /// The id of the DOM element to export.
+    pub part: &'static str,
+    /// The format: `svg` or `png`.
+    pub format: &'static str,
+}

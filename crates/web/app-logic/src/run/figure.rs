@@ -1,0 +1,59 @@
+//! The stages of an embedded figure. Its cluster runs each stage once, so that the reader can act
+//! on it at any time, and the player replays the stages that the cluster has already reached.
+
+use crate::run::{Session, StagePosition};
+use protocol::{Goal, ToConductor, figure::FigureStages};
+use std::ops::Range;
+use types::time::VirtualTime;
+
+impl Session {
+    /// `None` unless the cluster follows a figure's script. An action of the user cancels that.
+    pub(crate) fn figure_stages(&self) -> Option<&FigureStages> {
+        let stages = &self.startup.stages;
+        let is_figure = self.startup.follows_script && !stages.all.is_empty();
+        (is_figure && !self.shows_recording()).then_some(stages)
+    }
+
+    pub(super) fn figure_position(&self) -> Option<StagePosition> {
+        let stages = self.figure_stages()?;
+        let now = self.frame()?.now;
+        Some(StagePosition {
+            current: stages.index_at(now),
+            count: stages.all.len(),
+            has_previous: stages.time_before(now).is_some(),
+            has_next: stages.has_stage_after(now),
+        })
+    }
+
+    pub(super) fn show_previous_figure_stage(&mut self) {
+        if let (Some(stages), Some(frame)) = (self.figure_stages(), self.frame())
+            && let Some(time) = stages.time_before(frame.now)
+        {
+            self.stop_playing();
+            self.seek(Goal::Time(time), None);
+        }
+    }
+
+    pub(super) fn show_next_figure_stage(&mut self) {
+        let (Some(stages), Some(frame)) = (self.figure_stages(), self.frame()) else {
+            return;
+        };
+        if let Some(time) = stages.time_after(frame.now) {
+            self.stop_playing();
+            self.seek(Goal::Time(time), None);
+        } else if stages.has_stage_after(frame.now) {
+            self.set_resumes(false);
+            self.go_live();
+            self.send(ToConductor::SkipToStage);
+        }
+    }
+
+    /// The period up to the next stage, starting over after the last one. Returns `None` if the
+    /// cluster has yet to reach that stage.
+    pub(super) fn figure_period_to_replay(&self) -> Option<Range<VirtualTime>> {
+        let stages = self.figure_stages().filter(|_| !self.is_running())?;
+        let now = self.frame()?.now;
+        let start = if stages.has_stage_after(now) { now } else { *stages.times.first()? };
+        Some(start..stages.time_after(start)?)
+    }
+}

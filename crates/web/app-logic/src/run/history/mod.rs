@@ -1,0 +1,104 @@
+//! What the page accumulates from the frames of a run.
+
+pub mod feed;
+pub mod flight;
+mod headlines;
+pub mod ring;
+pub mod timeline;
+
+use std::collections::BTreeMap;
+
+use frames::{Frame, ProcessStatus, StoreFrame, TimelineItem, action::Action};
+use types::{id::StoreId, time::US_PER_MS};
+
+use self::{feed::Feed, timeline::Timeline};
+use crate::{
+    cluster::{pending::Lateness, stalls::Stalls},
+    run::history::ring::Ring,
+};
+
+/// The recent past of the shown run.
+#[derive(Debug, Clone, PartialEq, Default)]
+pub struct History {
+    /// The list of recent events.
+    pub feed: Feed,
+    /// The history of each store, as shown in the timeline.
+    pub timeline: Timeline,
+    /// Replicas that make no progress.
+    pub stalls: Stalls,
+    /// The order of the stores on the stage.
+    pub ring: Ring,
+    /// The stores whose workers have not responded in time.
+    pub(crate) late_stores: BTreeMap<StoreId, Lateness>,
+}
+
+impl History {
+    /// The history of a finished run, from frames that span it and from its actions.
+    pub(crate) fn of_frames(frames: &[Frame], actions: &[TimelineItem]) -> Self {
+        let mut history = Self::default();
+        let mut actions = actions.iter().peekable();
+        let mut blocked = Vec::new();
+        for frame in frames {
+            while let Some(TimelineItem::Act { at, action, .. }) = actions
+                .next_if(|next| matches!(next, TimelineItem::Act { at, .. } if *at <= frame.now))
+            {
+                history.feed.record_action(*at, action, &blocked);
+                if let Action::Block { ways } = action {
+                    blocked.clone_from(ways);
+                }
+            }
+            blocked.clone_from(&frame.blocked);
+            history.record_events(frame);
+        }
+        history
+    }
+
+    /// Adds what happened in a live cluster since the previous frame.
+    pub(crate) fn record(&mut self, frame: &Frame) {
+        self.record_events(frame);
+        self.stalls.record(frame);
+    }
+
+    pub(super) fn record_events(&mut self, frame: &Frame) {
+        self.feed.record(frame);
+        self.timeline.record(frame);
+        self.timeline.add_marks(&self.feed);
+        self.ring.sync(&frame.stores.iter().map(|store| store.id).collect::<Vec<_>>());
+    }
+
+    /// Starts a new history. The numbers of the feed's lines keep increasing.
+    pub(super) fn reset(&mut self) {
+        self.feed.reset();
+        *self = Self { feed: std::mem::take(&mut self.feed), ..Self::default() };
+    }
+
+    /// Tracks stores that lag behind virtual time. Brief lag is normal on a busy machine, so the
+    /// stage shows only persistent lag, and the feed reports only lag that exceeds the election
+    /// timeout.
+    pub(crate) fn track_late_stores(&mut self, frame: &Frame, real_ms: f64) {
+        let now = frame.now;
+        let settings = frame.settings;
+        let timeout = settings.election_ticks * settings.tick_ms * US_PER_MS;
+        let is_late = |store: &&StoreFrame| store.status == ProcessStatus::Late;
+        let late = || frame.stores.iter().filter(is_late).map(|store| store.id);
+        for store in late() {
+            self.late_stores.entry(store).or_insert(Lateness {
+                since: now,
+                since_real_ms: real_ms,
+                is_shown: false,
+                is_reported: false,
+            });
+        }
+        for (store, late) in &mut self.late_stores {
+            if !late.is_reported && now.since(late.since) >= timeout {
+                late.is_reported = true;
+                self.feed.record_unresponsive_store(late.since, *store);
+            }
+            late.is_shown = real_ms - late.since_real_ms >= STORE_LAG_THRESHOLD_MS;
+        }
+        self.late_stores.retain(|store, _| late().any(|late| late == *store));
+    }
+}
+
+/// How long a store must lag behind virtual time before it is shown as late, in real milliseconds.
+const STORE_LAG_THRESHOLD_MS: f64 = 1_000.0;

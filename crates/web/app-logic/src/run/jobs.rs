@@ -1,0 +1,69 @@
+//! The jobs of the replay worker. A job must not change the view after the user has moved on.
+
+use protocol::{ReplayJob, RequestId, ToConductor};
+
+use crate::run::{Session, SessionChange, queries::Purpose};
+
+impl Purpose {
+    /// Whether the request's result will replace the displayed run or time.
+    const fn changes_view(&self) -> bool {
+        matches!(self, Self::OpenRun | Self::Compare | Self::Schedule | Self::Moves)
+    }
+
+    /// Whether the request is a replay job that the user is waiting for.
+    const fn is_job(&self) -> bool {
+        let is_about_moment = matches!(
+            self,
+            Self::Moment
+                | Self::Why
+                | Self::Steps
+                | Self::Crash
+                | Self::Share
+                | Self::Scenario
+                | Self::Copy(_)
+        );
+        self.changes_view() || is_about_moment
+    }
+}
+
+impl Session {
+    pub(crate) fn start_job(&mut self, purpose: Purpose, job: ReplayJob) -> RequestId {
+        let id = self.queries.add(purpose);
+        self.send_to_displayed_run(ToConductor::Replay { id, job });
+        id
+    }
+
+    /// The request id of the most recent replay job that the user is waiting for.
+    pub fn pending_job(&self) -> Option<RequestId> {
+        self.queries.pending.iter().rfind(|(_, purpose)| purpose.is_job()).map(|(id, _)| *id)
+    }
+
+    /// Whether a pending replay job will replace the displayed run or time when it completes.
+    pub(crate) fn has_pending_view_job(&self) -> bool {
+        self.queries.pending.values().any(Purpose::changes_view)
+    }
+
+    /// Cancels all jobs. The page returns to the present if it was waiting for another position, or
+    /// if the replay worker has already dropped the displayed run for another one.
+    pub(crate) fn cancel_jobs(&mut self) {
+        let loses_position = self.is_seeking() || self.is_opening_run() && self.shows_recording();
+        self.terminate_replay_worker();
+        if loses_position {
+            self.go_live();
+        } else if let Some(goal) = self.displayed_position() {
+            // The new replay worker has no position yet.
+            self.queue_seek(goal, None);
+        }
+    }
+
+    pub(super) fn terminate_replay_worker(&mut self) {
+        self.send(ToConductor::EndReplay);
+        if self.is_opening_run() {
+            self.send(ToConductor::EndWatch);
+        }
+        self.opening = None;
+        self.queries.pending.retain(|_, purpose| !purpose.is_job());
+        self.queries.job_at = None;
+        self.changes.push(SessionChange::JobsCanceled);
+    }
+}

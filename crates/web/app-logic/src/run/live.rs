@@ -1,0 +1,65 @@
+//! Follows the cluster that the conductor runs, also while something else is displayed.
+
+use std::rc::Rc;
+
+use frames::Frame;
+
+use crate::{
+    Effect,
+    cluster::pending::Pending,
+    run::{Phase, Session, SessionChange},
+};
+
+impl Session {
+    pub(crate) fn on_live_frame(&mut self, frame: Frame, real_ms: f64) {
+        self.pending.drop_applied();
+        self.expire_pending_speed();
+        self.time.monitor.record(&frame, real_ms);
+        let is_other_run = self.live.newest.as_ref().is_some_and(|previous| {
+            previous.event.segment != frame.event.segment || previous.now > frame.now
+        });
+        if is_other_run {
+            if !self.shows_recording() {
+                self.replace_player(None);
+            }
+            self.clear_live_run();
+        }
+        self.validate_url_region(&frame);
+        self.notify_planned_crashes(&frame);
+        self.report_admin_results(&frame);
+        self.live.history.track_late_stores(&frame, real_ms);
+        self.live.history.record(&frame);
+        self.live.newest = Some(Rc::new(frame));
+        if self.phase == Phase::Opening {
+            self.phase = Phase::Open;
+        }
+        self.pause_behind_lab();
+        if self.is_present() {
+            self.clear_blocked_operator_notices();
+            self.ensure_selection();
+        }
+    }
+
+    /// Forgets the run so far, because the cluster starts over. The newest frame stays on screen
+    /// until the next one arrives.
+    pub(crate) fn clear_live_run(&mut self) {
+        self.live.history.reset();
+        self.live.violation = None;
+        self.pending = Pending::default();
+        if !self.shows_recording() {
+            self.changes.push(SessionChange::Run);
+        }
+    }
+
+    /// Replaces the conductor's worker. Whatever it was asked is lost.
+    pub(crate) fn restart_worker(&mut self) {
+        self.phase = Phase::Booting;
+        if self.trace().is_none() {
+            self.queries.pending.clear();
+            self.replace_player(None);
+            self.changes.push(SessionChange::Live);
+        }
+        self.pending = Pending::default();
+        self.effects.push(Effect::StartWorker);
+    }
+}

@@ -1,0 +1,291 @@
+//! The run that is displayed, the position in it, and the connection to the conductor.
+//!
+//! Features only read the [`Session`]. The model changes it on their request, and then collects the
+//! [`Effect`]s and the `SessionChange`s that result.
+
+use std::rc::Rc;
+
+use frames::{Frame, permission::Permission};
+use protocol::{DiskKind, ToConductor, figure::Panel};
+use types::{id::StoreId, verdict::Violation};
+
+use crate::{
+    Effect,
+    cluster::{Cluster, pending::Pending},
+    run::{
+        history::History,
+        notices::{PageNotice, ShownNotice},
+        queries::Queries,
+        setup::Setup,
+        time::TimeControl,
+    },
+};
+
+mod actions;
+mod admin;
+mod capability;
+pub(crate) mod effect;
+mod figure;
+pub mod history;
+mod jobs;
+mod live;
+pub mod notices;
+mod open;
+pub mod options;
+mod permission;
+mod phase;
+mod playback;
+mod player;
+pub mod queries;
+mod recording;
+mod sandbox;
+mod seek;
+pub mod setup;
+pub mod speed;
+mod stages;
+mod startup;
+pub mod theme;
+mod time;
+mod trace;
+pub mod url;
+
+pub(crate) use self::player::is_same_instant;
+pub use self::{
+    capability::Capability,
+    phase::{Phase, Storage},
+    player::Player,
+    recording::{Recording, Source},
+    sandbox::Sandbox,
+    stages::{Stage, StagePosition, StageText},
+    startup::Startup,
+    trace::{TracePlayer, TraceRun},
+};
+
+/// What the page shows. State that belongs to a mode lives in its variant, so leaving the mode
+/// drops it.
+#[derive(Debug, Clone, PartialEq, Default)]
+pub enum Displayed {
+    /// The user's own cluster, now.
+    #[default]
+    Live,
+    /// The past of the user's cluster, or another run, such as a figure or a shared run.
+    Recorded(Player),
+    /// A lesson, a challenge or a copy. It is a cluster of its own, in memory.
+    Sandbox(Sandbox),
+    /// *Run your own Raft*.
+    Trace(TracePlayer),
+}
+
+/// What is known about a run, up to its newest frame.
+#[derive(Debug, Clone, PartialEq, Default)]
+pub(crate) struct RunState {
+    /// `None` until the conductor has sent a frame.
+    pub(crate) newest: Option<Rc<Frame>>,
+    pub(crate) history: History,
+    /// The first invariant violation.
+    pub(crate) violation: Option<Rc<Violation>>,
+}
+
+/// Something that has happened to the session, and that features may have to follow.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum SessionChange {
+    /// The page has switched between the user's cluster and a sandbox.
+    Cluster,
+    /// Another run is displayed, or the cluster has started over.
+    Run,
+    /// A recording has been opened.
+    Opened,
+    /// The page has left the present.
+    Rewound,
+    /// The page has returned to the present.
+    Live,
+    /// A seek has completed.
+    Position,
+    /// The player has reached a stage that is about this panel.
+    Panel(Panel),
+    /// The replay worker has been terminated, so its jobs will not be answered.
+    JobsCanceled,
+    /// *Run your own Raft* has been opened or closed.
+    Lab,
+}
+
+/// The cluster that the conductor runs, and what the page displays instead of it or on top of it.
+#[derive(Debug, Clone, PartialEq, Default)]
+pub struct Session {
+    /// The parsed URL parameters.
+    pub setup: Setup,
+    /// The state of the connection to the conductor.
+    pub phase: Phase,
+    pub storage: Storage,
+    pub startup: Startup,
+    pub queries: Queries,
+    /// The notices that the user has not closed.
+    pub notices: Vec<ShownNotice>,
+    pub(crate) live: RunState,
+    pub(crate) displayed: Displayed,
+    pub(crate) selected: Option<StoreId>,
+    pub(crate) pending: Pending,
+    pub(crate) time: TimeControl,
+    /// The run that the replay worker is loading.
+    opening: Option<Source>,
+    next_notice: u64,
+    pub(crate) effects: Vec<Effect>,
+    pub(crate) changes: Vec<SessionChange>,
+}
+
+impl Session {
+    /// The session of a page that has just loaded.
+    pub fn new(setup: Setup) -> Self {
+        let displayed = if setup.lab {
+            Displayed::Trace(TracePlayer::default())
+        } else if setup.is_sandbox() {
+            Displayed::Sandbox(Sandbox::default())
+        } else {
+            Displayed::Live
+        };
+        let mut session =
+            Self { phase: Phase::initial(&setup), setup, displayed, ..Self::default() };
+        if !session.setup.ignored.is_empty() {
+            session.notify(PageNotice::Ignored(session.setup.ignored.clone()));
+        }
+        session
+    }
+
+    pub const fn displayed(&self) -> &Displayed {
+        &self.displayed
+    }
+
+    /// The player, unless the present of a cluster is displayed.
+    pub const fn player(&self) -> Option<&Player> {
+        match &self.displayed {
+            Displayed::Live => None,
+            Displayed::Recorded(player) => Some(player),
+            Displayed::Sandbox(Sandbox { player, .. })
+            | Displayed::Trace(TracePlayer { player, .. }) => player.as_ref(),
+        }
+    }
+
+    pub(crate) const fn player_mut(&mut self) -> Option<&mut Player> {
+        match &mut self.displayed {
+            Displayed::Live => None,
+            Displayed::Recorded(player) => Some(player),
+            Displayed::Sandbox(Sandbox { player, .. })
+            | Displayed::Trace(TracePlayer { player, .. }) => player.as_mut(),
+        }
+    }
+
+    /// Opens, replaces or closes the player, and returns the previous one.
+    pub(crate) fn replace_player(&mut self, new: Option<Player>) -> Option<Player> {
+        match &mut self.displayed {
+            Displayed::Sandbox(Sandbox { player, .. })
+            | Displayed::Trace(TracePlayer { player, .. }) => std::mem::replace(player, new),
+            displayed => {
+                match std::mem::replace(displayed, new.map_or(Displayed::Live, Displayed::Recorded))
+                {
+                    Displayed::Recorded(old) => Some(old),
+                    _ => None,
+                }
+            }
+        }
+    }
+
+    /// The run that is displayed instead of the cluster, if any.
+    pub fn recording(&self) -> Option<&Recording> {
+        self.player()?.recording.as_deref()
+    }
+
+    pub fn shows_recording(&self) -> bool {
+        self.recording().is_some()
+    }
+
+    /// Whether the displayed moment is the present of a cluster.
+    pub const fn is_present(&self) -> bool {
+        self.player().is_none()
+    }
+
+    /// Whether there is a run to display. A student's trace needs no conductor.
+    pub fn is_open(&self) -> bool {
+        self.phase == Phase::Open || self.trace().is_some()
+    }
+
+    fn displayed_run(&self) -> &RunState {
+        self.recording().map_or(&self.live, |recording| &recording.run)
+    }
+
+    /// The displayed frame, or `None` until the conductor has sent one.
+    pub fn frame(&self) -> Option<&Rc<Frame>> {
+        self.player().map(|player| &player.frame).or(self.live.newest.as_ref())
+    }
+
+    /// The last frame of the displayed run, also while an earlier one is displayed.
+    pub fn newest_frame(&self) -> Option<&Rc<Frame>> {
+        self.displayed_run().newest.as_ref()
+    }
+
+    pub fn history(&self) -> &History {
+        &self.displayed_run().history
+    }
+
+    /// The first invariant violation of the displayed run, if any.
+    pub fn violation(&self) -> Option<&Violation> {
+        self.displayed_run().violation.as_deref()
+    }
+
+    /// The store whose details the panels show.
+    pub const fn selected(&self) -> Option<StoreId> {
+        self.selected
+    }
+
+    fn select_leader(&mut self) {
+        self.selected = self.cluster().leader().map(|store| store.id);
+    }
+
+    /// Selects the leader, unless a store of the displayed cluster is selected.
+    fn ensure_selection(&mut self) {
+        if self.selected.is_none_or(|store| self.cluster().store(store).is_none()) {
+            self.select_leader();
+        }
+    }
+
+    /// The displayed cluster, including the actions that no frame shows yet.
+    pub fn cluster(&self) -> Cluster<'_> {
+        Cluster {
+            frame: self.frame().map(Rc::as_ref),
+            initial_settings: &self.setup.settings,
+            may_partition: self.setup.options.allows(Permission::Partition),
+            pending: &self.pending,
+            late_stores: &self.history().late_stores,
+        }
+    }
+
+    /// The invariant violation that caused the simulation to pause, if any.
+    pub fn pausing_violation(&self) -> Option<&Violation> {
+        let violation = self.violation()?;
+        let frame = self.frame()?;
+        let is_current = !frame.pace.running && frame.now <= violation.moment.at;
+        (is_current && self.is_open() && self.is_present()).then_some(violation)
+    }
+
+    /// The violation to display, if any. Returns `None` if the shown moment precedes the violation,
+    /// or if the live cluster has continued past it.
+    pub fn visible_violation(&self) -> Option<&Violation> {
+        let violation = self.violation()?;
+        let frame = self.frame()?;
+        let has_happened = frame.event >= violation.moment.event;
+        let is_shown = !self.is_present() || frame.now <= violation.moment.at;
+        (has_happened && is_shown).then_some(violation)
+    }
+
+    /// Whether the cluster is persisted in browser storage and therefore survives a reload.
+    #[must_use]
+    pub fn is_cluster_persisted(&self) -> bool {
+        match self.storage.disks {
+            Some(DiskKind::Memory { .. }) => false,
+            _ => !self.setup.is_simulated() || self.setup.cluster.is_branch(),
+        }
+    }
+
+    pub(crate) fn send(&mut self, message: ToConductor) {
+        self.effects.push(Effect::send(message));
+    }
+}

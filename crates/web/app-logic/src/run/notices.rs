@@ -1,0 +1,97 @@
+//! Notifications that stay until the user closes them.
+
+use frames::{
+    Frame,
+    action::{Action, Misuse},
+};
+use protocol::Notice;
+use types::{
+    admin::{AdminError, AdminId},
+    id::StoreId,
+    view::{CrashMoment, FactBody},
+};
+
+use crate::{
+    cluster::disabled_reason::DisabledReason,
+    run::{Session, setup::SetupError},
+};
+
+/// A notice that stays until the user closes it.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct ShownNotice {
+    /// The id of the notice, which does not change when other notices are closed.
+    pub number: u64,
+    pub what: PageNotice,
+}
+
+/// A notification for the user.
+#[derive(Debug, Clone, PartialEq, Eq, strum::IntoStaticStr)]
+pub enum PageNotice {
+    /// A notice from the conductor.
+    Notice(Notice),
+    /// An action was rejected.
+    Misuse(Misuse),
+    /// The scheduler received a request, but cannot act on it yet for this reason.
+    Waits(DisabledReason),
+    /// An administrative request failed.
+    AdminFailed(AdminId, Action, AdminError),
+    /// A store reached its scheduled crash point.
+    Crashed(StoreId, CrashMoment),
+    /// A message from a worker could not be decoded.
+    Unreadable(String),
+    /// A file could not be created.
+    NoFile(protocol::QueryError),
+    /// Unknown URL parameters.
+    Ignored(Vec<String>),
+
+    /// The recording is too large to fit in a share link.
+    TooLong,
+    /// A recording from a file cannot be shown.
+    NoRecording(protocol::ReplayError),
+    /// A past state could not be shown.
+    NoMoment(protocol::ReplayError),
+    /// The URL refers to something that the cluster or lesson does not have.
+    Value(SetupError),
+    /// A request from the host page was rejected for this reason.
+    Host(String),
+    /// A custom file is unusable for this reason.
+    File(String),
+    /// The `allow` parameter forbids the action.
+    NotAllowed,
+}
+
+impl PageNotice {
+    #[must_use]
+    pub fn is_failure_of(&self, request: AdminId) -> bool {
+        matches!(self, Self::AdminFailed(failed, ..) if *failed == request)
+    }
+}
+
+impl Session {
+    pub(crate) fn notify(&mut self, what: PageNotice) {
+        // A host page can send any number of bad requests, and their notices would cover the stage.
+        if matches!(what, PageNotice::Host(_)) {
+            self.notices.retain(|notice| !matches!(notice.what, PageNotice::Host(_)));
+        }
+        if self.notices.iter().any(|notice| notice.what == what) {
+            return;
+        }
+        let number = self.next_notice;
+        self.next_notice += 1;
+        self.notices.push(ShownNotice { number, what });
+        if self.notices.len() > MAX_NOTICES {
+            self.notices.remove(0);
+        }
+    }
+
+    pub(crate) fn notify_planned_crashes(&mut self, frame: &Frame) {
+        for fact in &frame.facts {
+            if let FactBody::Crashed(moment) = fact.fact.body {
+                self.notify(PageNotice::Crashed(fact.store, moment));
+            }
+        }
+    }
+}
+
+/// Maximum number of open notices.
+const MAX_NOTICES: usize = 4;

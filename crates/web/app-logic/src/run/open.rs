@@ -1,0 +1,129 @@
+//! Opens a recording, a scenario, a bug demo or a course test in the player.
+
+use frames::Frame;
+use protocol::{Goal, OtherRun, ReplayError, ReplayResult, ToConductor};
+
+use crate::run::{
+    Displayed, Phase, Player, Recording, Session, SessionChange, Source, notices::PageNotice,
+    queries::Purpose,
+};
+
+impl Session {
+    /// Whether another run is loading. The previous one is still displayed.
+    pub fn is_opening_run(&self) -> bool {
+        self.queries.is_pending(&Purpose::OpenRun)
+    }
+
+    /// Loads `run`. Unless it is derived from the displayed run, it opens on top of the user's own
+    /// cluster, so that there is never more than one way back.
+    pub(crate) fn open_run(&mut self, run: OtherRun, source: Source) {
+        if self.setup.embed {
+            // An embed has exactly one run.
+            return self.notify(PageNotice::NotAllowed);
+        }
+        if !source.is_derived()
+            && matches!(self.displayed, Displayed::Sandbox(_) | Displayed::Trace(_))
+        {
+            self.go_home();
+        }
+        if self.phase != Phase::Open || self.live.newest.is_none() {
+            self.setup.run = Some(run);
+            return;
+        }
+        if self.has_pending_view_job() {
+            self.go_live();
+        }
+        self.stop_playing();
+        if let Some(player) = self.player_mut() {
+            player.next_seek = None;
+        }
+        self.opening = Some(source);
+        let id = self.queries.add(Purpose::OpenRun);
+        self.send(ToConductor::Watch { id, run });
+    }
+
+    /// Displays the run that has loaded, or a notice if that failed.
+    pub(crate) fn on_run_opened(
+        &mut self,
+        result: Result<ReplayResult, ReplayError>,
+        real_ms: f64,
+    ) {
+        let Some(source) = self.opening.take() else {
+            return;
+        };
+        match result {
+            Ok(result) => self.show_recording(source, result, real_ms),
+            Err(error) => {
+                self.notify(PageNotice::NoRecording(error));
+                if !self.shows_recording() {
+                    self.send(ToConductor::EndWatch);
+                }
+                self.go_live();
+            }
+        }
+    }
+
+    /// Replaces the displayed bug demo with the other schedule that was found for it.
+    pub(crate) fn on_schedule_found(
+        &mut self,
+        result: Result<ReplayResult, ReplayError>,
+        real_ms: f64,
+    ) {
+        // The user may have closed the demo in the meantime.
+        if !matches!(self.source(), Some(Source::Bug { .. })) {
+            return;
+        }
+        match result {
+            Ok(mut result) => {
+                if let Some(demo) = result.demo.take() {
+                    self.show_recording(Source::Bug { demo, has_bug: true }, result, real_ms);
+                }
+            }
+            Err(error) => self.notify(PageNotice::NoMoment(error)),
+        }
+    }
+
+    /// Opens the player at the recording's moment of interest.
+    pub(super) fn show_recording(
+        &mut self,
+        source: Source,
+        mut result: ReplayResult,
+        real_ms: f64,
+    ) {
+        let opening_frame = result.frame.take();
+        let selection = self.recording().map_or(self.selected, |shown| shown.cluster_selection);
+        let Some(recording) = Recording::new(source, result, selection) else {
+            self.send(ToConductor::EndWatch);
+            return self.go_live();
+        };
+        let Some(newest) = recording.run.newest.clone() else {
+            return;
+        };
+        let index = recording.first_stage;
+        let stage = recording.stages.get(index).cloned();
+        let plays = matches!(recording.source, Source::WithoutBug(_));
+        let resumes = match self.replace_player(None) {
+            Some(previous) => previous.resumes,
+            None => self.pause_cluster(),
+        };
+        let frame = opening_frame.map_or_else(|| Frame::clone(&newest), |frame| *frame);
+        let shown = frame.now;
+        self.replace_player(Some(Player {
+            recording: Some(Box::new(recording)),
+            ..Player::new(newest, resumes)
+        }));
+        self.changes.extend([SessionChange::Run, SessionChange::Opened]);
+        self.show_frame(frame);
+        self.select_leader();
+
+        match (self.setup.options.at.take(), stage) {
+            (Some(at), _) => self.seek(Goal::Time(at), None),
+            (None, Some(stage)) if stage.at == shown => self.point_out_stage(index, &stage),
+            (None, Some(_)) => self.show_stage(index),
+            (None, None) => {}
+        }
+        if plays {
+            self.play(real_ms);
+        }
+    }
+}

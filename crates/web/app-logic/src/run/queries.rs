@@ -1,0 +1,101 @@
+//! Requests to the conductor whose results the page is waiting for.
+
+use std::collections::BTreeMap;
+
+use frames::action::Action;
+use protocol::{Query, ReplayJob, RequestId, ToConductor};
+use types::time::VirtualTime;
+
+use crate::run::Session;
+
+#[derive(Debug, Clone, PartialEq, Default)]
+pub struct Queries {
+    /// The requests that have not been answered, and their purposes.
+    pub(crate) pending: BTreeMap<RequestId, Purpose>,
+    /// The replay worker's progress in virtual time, if it has reported any.
+    pub job_at: Option<VirtualTime>,
+    pub(super) next_id: RequestId,
+}
+
+impl Queries {
+    /// Allocates a request id, and records the request's purpose.
+    pub(crate) fn add(&mut self, purpose: Purpose) -> RequestId {
+        let id = self.next_id;
+        // Test hooks use the upper half of the id range.
+        self.next_id = (id + 1) & 0x7fff_ffff;
+        self.pending.insert(id, purpose);
+        id
+    }
+
+    /// Whether a request with this purpose is waiting for its result.
+    pub fn is_pending(&self, purpose: &Purpose) -> bool {
+        self.pending.values().any(|other| other == purpose)
+    }
+
+    /// Stops waiting for the requests with this purpose, so that their results are ignored.
+    pub(crate) fn discard(&mut self, purpose: &Purpose) {
+        self.pending.retain(|_, other| other != purpose);
+    }
+}
+
+/// Why the page sent a query to the conductor.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Purpose {
+    /// To submit a command from the client form.
+    Submit,
+    /// To change the named setting from the settings form.
+    Setting(&'static str),
+    /// To perform any other action.
+    Act,
+    /// To refresh the inspector.
+    Inspect,
+    /// To read a store's rows before an action.
+    RowsBefore,
+    /// To fetch the recording and save it as a file.
+    Recording,
+    /// To fetch the disk contents and save them as a file.
+    Disks,
+    /// To show a past state of the cluster.
+    Moment,
+    /// To compare a run with an injected bug and the same run without it.
+    Compare,
+    /// To answer a *Why?* query.
+    Why,
+    /// To list the steps of an operation.
+    Steps,
+    /// To crash a store at one of the steps.
+    Crash,
+    /// To open a recording from a file.
+    OpenRun,
+    /// To reload the frames of a run after the user has changed it.
+    ReloadFrames,
+    /// To create a share link for the displayed time.
+    Share,
+    /// To save a challenge's run so that it survives a page reload.
+    Autosave,
+    /// To fetch the moves of a challenge, and replay them without its bug.
+    Moves,
+    /// To save a run as a scenario.
+    Scenario,
+    /// To find another sequence of events that triggers an injected bug.
+    Schedule,
+    /// To start a new cluster from the displayed moment, and to perform these actions on it.
+    Copy(Vec<Action>),
+    /// An action requested by the host page, with its request id.
+    HostAct(RequestId),
+    /// A link requested by the host page, with its request id.
+    HostLink(RequestId),
+}
+
+impl Session {
+    /// Sends `query` to the replay worker while the player is open, and to the cluster otherwise.
+    pub(crate) fn query(&mut self, purpose: Purpose, query: Query) {
+        // The cluster's recording includes its past.
+        if self.is_present() || query == Query::Recording && !self.shows_recording() {
+            let id = self.queries.add(purpose);
+            self.send(ToConductor::Query { id, query });
+        } else {
+            self.start_job(purpose, ReplayJob::Query(query));
+        }
+    }
+}

@@ -1,0 +1,140 @@
+//! A run that is displayed instead of the cluster, and where it comes from.
+
+use std::rc::Rc;
+
+use protocol::{
+    BUILT_IN_SCENARIOS, Demo, OtherRun, ReplayResult,
+    course::{CourseRun, CourseTest},
+    lesson::{CorrectRun, Text},
+};
+use types::{id::StoreId, time::VirtualTime};
+
+use crate::run::{RunState, Session, Stage, TraceRun, history::History};
+
+#[derive(Debug, Clone, PartialEq)]
+pub struct Recording {
+    pub source: Source,
+    /// The title that the run's author gave it.
+    pub title: Option<Text>,
+    pub(crate) begin: VirtualTime,
+    pub(crate) stages: Vec<Stage>,
+    /// The index of the stage at which the run opens.
+    pub(crate) first_stage: usize,
+    pub(crate) run: RunState,
+    /// The store that was selected in the cluster before the recording replaced it.
+    pub(super) cluster_selection: Option<StoreId>,
+}
+
+/// Where a recording comes from. That determines its stages, and nothing else about the player.
+#[derive(Debug, Clone, PartialEq)]
+pub enum Source {
+    /// A share link or a file.
+    Shared,
+    /// A scenario, with its ID if it is built in.
+    Scenario(Option<&'static str>),
+    /// The demo of an injected bug, or the same run on correct Raft.
+    Bug { demo: Box<Demo>, has_bug: bool },
+    CourseTest {
+        test: Box<CourseTest>,
+        has_bug: bool,
+        /// `None` until the test has run.
+        outcome: Option<Box<CourseRun>>,
+    },
+    /// The user's moves in a challenge on correct Raft, with their outcome once it is known.
+    WithoutBug(Option<Box<CorrectRun>>),
+    /// *Crash here*, with the stages of the crash and the restart.
+    Crash(Vec<Stage>),
+    /// A run of a student's own Raft.
+    Trace(TraceRun),
+}
+
+impl Source {
+    pub(crate) fn of(run: &OtherRun) -> Self {
+        match run {
+            OtherRun::Recording(_) => Self::Shared,
+            OtherRun::BuiltIn(id) => {
+                Self::Scenario(BUILT_IN_SCENARIOS.into_iter().find(|known| known == id))
+            }
+            OtherRun::Scenario(_) => Self::Scenario(None),
+            OtherRun::Bug { demo, has_bug } => Self::Bug { demo: demo.clone(), has_bug: *has_bug },
+            OtherRun::Test { test, has_bug } => {
+                Self::CourseTest { test: test.clone(), has_bug: *has_bug, outcome: None }
+            }
+            OtherRun::WithoutBug { .. } => Self::WithoutBug(None),
+        }
+    }
+
+    /// Whether the run is derived from the displayed one, so that it opens inside a sandbox.
+    pub(super) const fn is_derived(&self) -> bool {
+        matches!(self, Self::WithoutBug(_) | Self::Crash(_))
+    }
+}
+
+impl Recording {
+    /// Returns `None` if the result has no frames.
+    pub(crate) fn new(
+        mut source: Source,
+        mut result: ReplayResult,
+        cluster_selection: Option<StoreId>,
+    ) -> Option<Self> {
+        let begin = result.frames.first()?.now;
+        let history = History::of_frames(&result.frames, &result.happenings);
+        let newest = result.frames.pop()?;
+        let stages = match &mut source {
+            Source::Scenario(_) | Source::Bug { .. } => Stage::all_of_figure(&result.stages),
+            Source::CourseTest { test, outcome, .. } => {
+                *outcome = result.test;
+                Stage::all_of_test(test, outcome.as_deref()?, newest.now)
+            }
+            Source::Crash(stages) => std::mem::take(stages),
+            Source::WithoutBug(outcome) => {
+                *outcome = result.correct_run;
+                Stage::all_of_history(&history, newest.now)
+            }
+            Source::Shared => Stage::all_of_history(&history, newest.now),
+            Source::Trace(_) => Vec::new(),
+        };
+        let last_stage = stages.len().saturating_sub(1);
+        let first_stage = match &source {
+            // Users save a run right after the event that matters.
+            Source::Shared => last_stage,
+            Source::CourseTest { outcome: Some(run), .. } if run.failure.is_some() => last_stage,
+            _ => result.stages.first.min(last_stage),
+        };
+        let violation = result.violation.map(Rc::from);
+        let run = RunState { newest: Some(Rc::new(newest)), history, violation };
+        Some(Self {
+            source,
+            title: result.stages.title,
+            begin,
+            stages,
+            first_stage,
+            run,
+            cluster_selection,
+        })
+    }
+}
+
+impl Session {
+    /// The source of the displayed recording.
+    pub fn source(&self) -> Option<&Source> {
+        self.recording().map(|recording| &recording.source)
+    }
+
+    /// The ID of the displayed scenario, if it is built in.
+    pub fn built_in_scenario(&self) -> Option<&'static str> {
+        match self.source()? {
+            Source::Scenario(id) => *id,
+            _ => None,
+        }
+    }
+
+    /// The displayed time of a recording in seconds, or `None` where the recording opens anyway.
+    pub fn time_parameter(&self) -> Option<String> {
+        let recording = self.recording()?;
+        let now = self.frame()?.now;
+        let is_default =
+            recording.stages.get(recording.first_stage).is_some_and(|stage| stage.at == now);
+        (!is_default).then(|| format!("{}.{:06}", now.get() / 1_000_000, now.get() % 1_000_000))
+    }
+}

@@ -1,0 +1,47 @@
+//! How the cluster gets to the state that the URL asks for.
+
+use crate::run::Session;
+use frames::action::Action;
+use protocol::{
+    figure::FigureStages,
+    scenario::{ScenarioFile, ScenarioScript},
+};
+use std::rc::Rc;
+
+#[derive(Debug, Clone, PartialEq, Default)]
+pub struct Startup {
+    /// The custom file that `script` comes from.
+    pub file: Option<Rc<ScenarioFile>>,
+    /// The scenario named in the URL, or `None` until its file has loaded.
+    pub(crate) script: Option<ScenarioScript>,
+    /// Whether the cluster is still following `script`. An action of the user cancels it.
+    pub(crate) follows_script: bool,
+    /// The stages of `script`. A challenge has none.
+    pub(crate) stages: FigureStages,
+    /// What the user wanted to try in this copy. It is sent once the copy is ready.
+    pub(crate) actions: Vec<Action>,
+    /// Whether the cluster has reached the initial state given in the URL.
+    pub(crate) is_ready: bool,
+    /// `Some(true)` if the goal was reached, `Some(false)` if it was missed, or `None` while
+    /// undecided.
+    pub is_reached: Option<bool>,
+}
+
+impl Session {
+    /// Whether the user has a goal to reach.
+    pub const fn is_challenge(&self) -> bool {
+        self.setup.options.goal.is_some()
+    }
+
+    /// Whether the goal is reached and the present is shown, so that a share link is a valid
+    /// submission.
+    pub fn can_submit(&self) -> bool {
+        self.startup.is_reached == Some(true) && self.is_present()
+    }
+
+    /// Whether the cluster is still being prepared for its scenario. A step or an action now would
+    /// change the starting state.
+    pub(crate) const fn is_preparing_scenario(&self) -> bool {
+        self.startup.script.is_some() && self.setup.lesson.is_none() && !self.startup.is_ready
+    }
+}

@@ -1,0 +1,140 @@
+//! Starts and pauses virtual time, and sets its speed.
+
+use frames::until::Until;
+use protocol::{Run, ToConductor};
+
+use crate::run::{
+    Phase, Session,
+    speed::{Speed, SpeedMonitor},
+};
+
+/// What the page has asked of the cluster's clock.
+#[derive(Debug, Clone, PartialEq, Default)]
+pub(crate) struct TimeControl {
+    pending: PendingSpeed,
+    /// The event at which virtual time pauses next.
+    awaited: Option<Until>,
+    /// Whether the embed is out of view, or its tab is hidden.
+    is_hidden: bool,
+    /// What to request once the embed is visible again. A newer request replaces it.
+    pub(crate) deferred: Option<Run>,
+    /// Measures whether virtual time reaches the requested speed.
+    pub(super) monitor: SpeedMonitor,
+}
+
+/// The most recently requested speed, kept until a frame reflects it. The next frame may have been
+/// sent before the request arrived, so only the second frame is guaranteed to reflect it.
+#[derive(Debug, Clone, Copy, PartialEq, Default)]
+struct PendingSpeed {
+    running: Option<bool>,
+    speed: Option<Speed>,
+    is_next_frame_late: bool,
+}
+
+impl Session {
+    /// Whether the displayed time advances.
+    pub fn is_running(&self) -> bool {
+        match self.player() {
+            Some(player) if player.is_playback() => player.playing.is_some(),
+            Some(_) => false,
+            None => self.is_cluster_running(),
+        }
+    }
+
+    fn is_cluster_running(&self) -> bool {
+        let reported = self.live.newest.as_ref().is_some_and(|frame| frame.pace.running);
+        self.phase == Phase::Open && self.time.pending.running.unwrap_or(reported)
+    }
+
+    /// Pauses the cluster, and returns whether it was running.
+    pub(super) fn pause_cluster(&mut self) -> bool {
+        let was_running = self.is_cluster_running();
+        if was_running {
+            self.run(Run::Pause);
+        }
+        was_running
+    }
+
+    /// The speed that the user has chosen.
+    pub fn chosen_speed(&self) -> Speed {
+        match self.player() {
+            Some(player) if player.is_playback() => player.speed,
+            _ => {
+                let reported = self.live.newest.as_ref().map(|frame| Speed::of(&frame.pace));
+                self.time.pending.speed.or(reported).unwrap_or(Speed::Auto)
+            }
+        }
+    }
+
+    pub fn is_auto_speed(&self) -> bool {
+        self.chosen_speed() == Speed::Auto
+    }
+
+    /// The current rate, in thousandths of real time. At the automatic speed, it changes often.
+    pub fn speed(&self) -> u32 {
+        match self.player() {
+            Some(player) if player.is_playback() => player.permille(&player.frame.pace),
+            _ => self.frame().map_or(1_000, |frame| self.chosen_speed().permille(&frame.pace)),
+        }
+    }
+
+    /// Clears the pending speed on the second call after it was requested, because the first frame
+    /// may predate the request. Called once per frame, or once per frame interval while paused.
+    pub(crate) fn expire_pending_speed(&mut self) {
+        if !std::mem::take(&mut self.time.pending.is_next_frame_late) {
+            self.time.pending = PendingSpeed::default();
+        }
+    }
+
+    /// Controls the cluster's clock. A speed applies to the player instead, while that has its own.
+    pub(crate) fn run(&mut self, run: Run) {
+        if let Some(speed) = Speed::requested_by(run)
+            && let Some(player) = self.player_mut()
+        {
+            player.speed = speed;
+            if player.is_playback() {
+                return;
+            }
+        }
+        // The cluster stays paused behind the player.
+        let is_hidden_start =
+            !self.is_present() && matches!(run, Run::Play | Run::Until(_) | Run::Step);
+        if self.phase != Phase::Open || self.is_preparing_scenario() || is_hidden_start {
+            return;
+        }
+        let time = &mut self.time;
+        match run {
+            Run::Play | Run::Pause | Run::Until(_) => {
+                time.pending.running = Some(run != Run::Pause);
+                time.awaited = if let Run::Until(until) = run { Some(until) } else { None };
+                time.deferred = None;
+            }
+            Run::Speed(_) | Run::AutoSpeed => time.pending.speed = Speed::requested_by(run),
+            Run::Step => {}
+        }
+        time.pending.is_next_frame_late |= run != Run::Step;
+        self.send(ToConductor::Run(run));
+    }
+
+    /// Like `run`, but an embed that is out of view stays paused until it is visible.
+    pub(crate) fn run_when_visible(&mut self, run: Run) {
+        if self.time.is_hidden {
+            self.run(Run::Pause);
+            self.time.deferred = (run != Run::Pause).then_some(run);
+        } else {
+            self.run(run);
+        }
+    }
+
+    /// Pauses virtual time while an embed is not visible.
+    pub(crate) fn set_visible(&mut self, is_visible: bool) {
+        self.time.is_hidden = !is_visible;
+        if is_visible {
+            if let Some(run) = self.time.deferred.take() {
+                self.run(run);
+            }
+        } else if self.time.deferred.is_none() && self.is_present() && self.is_running() {
+            self.run_when_visible(self.time.awaited.map_or(Run::Play, Run::Until));
+        }
+    }
+}

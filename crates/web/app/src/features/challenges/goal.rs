@@ -1,0 +1,36 @@
+//! Whether the goal has been reached.
+
+use app_logic::features::share::ShareMsg;
+use yew::prelude::*;
+
+use crate::{
+    hooks::{use_dispatch, use_selector, use_translation},
+    ui::{Button, Icon, Variant},
+};
+
+/// The outcome of a challenge, and the button that submits it.
+#[function_component]
+pub fn Goal() -> Html {
+    let t = use_translation();
+    let dispatch = use_dispatch();
+    let outcome = *use_selector(|page| page.session.startup.is_reached);
+    let can_submit = *use_selector(|page| page.session.can_submit());
+    let Some(is_reached) = outcome else {
+        return Html::default();
+    };
+    html! {
+        <>
+            <b class={classes!("goal", is_reached.then_some("goal--reached"))} role="status"
+                data-testid="goal" data-reached={is_reached.to_string()}>
+                <Icon name={if is_reached { "check" } else { "x" }} />
+                { t.t(if is_reached { "goal-reached" } else { "goal-missed" }) }
+            </b>
+            if can_submit {
+                <Button small=true variant={Variant::Primary} test_id="share-submit"
+                    onclick={dispatch.on(ShareMsg::CreateLink)}>
+                    { t.t("goal-submit") }
+                </Button>
+            }
+        </>
+    }
+}

@@ -1,0 +1,19 @@
+data-label = Keys and values of each replica
+data-explained = Each store applies its log to its own copy of the data.
+data-behind = { $count ->
+    [one] { $store } is 1 entry behind.
+   *[other] { $store } is { $count } entries behind.
+}
+data-several-behind = { $stores } are behind.
+data-down = { $count ->
+    [one] { $stores } is down, so its row shows the data on its disk.
+   *[other] { $stores } are down, so their rows show the data on their disks.
+}
+data-window = Showing { $shown } of { $all } keys ({ $size })
+data-missing = none
+data-no-keys = no keys
+data-awaits-snapshot = empty: waiting for a snapshot
+data-unknown = unknown until the store starts
+data-from-disk = down; data on disk
+data-is-behind = behind:
+data-of-store = Data on { $store }

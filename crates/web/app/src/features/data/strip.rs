@@ -1,0 +1,52 @@
+//! The data in one line, for a phone, where the table is in a closed sheet.
+
+use app_logic::features::{
+    data::{Contents, DataView},
+    side_panel::{SidePanelMsg, Tab},
+};
+use yew::prelude::*;
+
+use crate::hooks::{use_dispatch, use_selector, use_translation};
+
+/// The pairs of the most advanced replica. A tap opens the table.
+#[function_component]
+pub fn DataStrip() -> Html {
+    let t = use_translation();
+    let dispatch = use_dispatch();
+    let view = use_selector(|page| DataView::new(page.cluster().frame?));
+    let Some(view) = &*view else {
+        return Html::default();
+    };
+    let newest = view.newest_row();
+    let pairs = match newest.map(|row| &row.contents) {
+        Some(Contents::Cells(cells)) => {
+            let pairs = view.columns.iter().zip(cells).filter_map(|(column, cell)| {
+                let text = format!("{}{}={}", column.prefix, column.key, cell.value.as_ref()?);
+                Some(html! {
+                    <span key={text.clone()} class="data__cell data__cell--value mono">
+                        { &text }
+                    </span>
+                })
+            });
+            pairs.collect()
+        }
+        Some(Contents::Note(note)) => t.translate(note).into(),
+        None => Html::default(),
+    };
+    html! {
+        <button type="button" class={classes!("data-strip", view.is_busy.then_some("data--busy"))}
+            data-testid="data-strip" onclick={dispatch.on(SidePanelMsg::Open(Tab::Data))}>
+            <span class="data-strip__label">
+                if let Some(row) = newest {
+                    { t.tr("data-of-store", [("store", row.store.to_string().into())]) }
+                } else {
+                    { t.t("tab-data") }
+                }
+            </span>
+            { pairs }
+            if view.window.is_some() {
+                { "…" }
+            }
+        </button>
+    }
+}

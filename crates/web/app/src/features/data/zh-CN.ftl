@@ -1,0 +1,13 @@
+data-label = 各副本的键与值
+data-explained = 每个节点把日志应用到自己的那份数据上。
+data-behind = { $store } 落后 { $count } 个条目。
+data-several-behind = { $stores } 落后。
+data-down = { $stores } 已停机，显示的是其磁盘上的数据。
+data-window = 共 { $all } 个键（{ $size }），显示其中 { $shown } 个
+data-missing = 无
+data-no-keys = 没有键
+data-awaits-snapshot = 空：正在等待快照
+data-unknown = 节点启动前未知
+data-from-disk = 已停机；磁盘上的数据
+data-is-behind = 落后：
+data-of-store = { $store } 的数据

@@ -1,0 +1,167 @@
+//! *Learn*: the lessons, the figures, the challenges and the tools for instructors.
+
+use app_logic::{
+    Msg,
+    features::{
+        challenges::{challenge_url, shows_challenge},
+        playback::PlayerMsg,
+    },
+    text::localize,
+};
+use protocol::{
+    BUILT_IN_SCENARIOS, OtherRun,
+    lesson::{self, Index, Path},
+};
+use yew::prelude::*;
+
+use super::catalog::{Entry, Opens, Section};
+use crate::{
+    hooks::{use_dispatch, use_selector, use_translation},
+    ui::{Dialog, Tab, Tabs},
+};
+
+const LESSONS_TAB: &str = "lessons";
+const FIGURES_TAB: &str = "figures";
+const CHALLENGES_TAB: &str = "challenges";
+const INSTRUCTORS_TAB: &str = "instructors";
+const PANEL_ID: &str = "lessons-panel";
+
+#[function_component]
+pub(super) fn Learn() -> Html {
+    let t = use_translation();
+    let dispatch = use_dispatch();
+    let index = use_selector(|page| page.lessons.index.clone());
+    let failure = use_selector(|page| page.lessons.failure.clone());
+    let is_in_challenge = *use_selector(shows_challenge);
+    let selected =
+        use_state(|| AttrValue::from(if is_in_challenge { CHALLENGES_TAB } else { LESSONS_TAB }));
+    let tabs = vec![
+        Tab { id: LESSONS_TAB.into(), label: t.t("lessons-title").into() },
+        Tab { id: FIGURES_TAB.into(), label: t.t("learn-figures").into() },
+        Tab { id: CHALLENGES_TAB.into(), label: t.t("lessons-challenges").into() },
+        Tab { id: INSTRUCTORS_TAB.into(), label: t.t("lessons-instructors").into() },
+    ];
+    let onselect = use_callback(selected.setter(), |id, selected| selected.set(id));
+
+    let content = match (selected.as_str(), &*index, &*failure) {
+        (INSTRUCTORS_TAB, ..) => html! { <InstructorLinks /> },
+        (FIGURES_TAB, ..) => html! { <Figures /> },
+        (CHALLENGES_TAB, Some(index), _) => html! { <Challenges index={index.clone()} /> },
+        (_, Some(index), _) => html! { <Lessons index={index.clone()} /> },
+        (_, None, Some(reason)) => html! {
+            <p class="lesson__error" role="alert">
+                { t.tr("lesson-failed", [("reason", reason.clone().into())]) }
+            </p>
+        },
+        (_, None, None) => html! { <p class="muted">{ t.t("lesson-loading") }</p> },
+    };
+    html! {
+        <Dialog wide=true class="catalog-dialog catalog-dialog--tabs" test_id="learn"
+            title={t.t("learn-title")} onclose={dispatch.on(Msg::Close)}>
+            <Tabs label={t.t("learn-title")} {tabs} selected={(*selected).clone()} {onselect}
+                controls={PANEL_ID} />
+            <div id={PANEL_ID} class="catalog-dialog__panel" role="tabpanel"
+                aria-labelledby={format!("tab-{}", *selected)}>
+                { content }
+            </div>
+        </Dialog>
+    }
+}
+
+#[derive(Properties, PartialEq)]
+struct IndexProps {
+    index: Index,
+}
+
+#[function_component]
+fn Lessons(IndexProps { index }: &IndexProps) -> Html {
+    let t = use_translation();
+    let setup = use_selector(|page| page.session.setup.clone());
+    let minutes = |minutes: u64| t.tr("lesson-minutes", [("minutes", minutes.to_string().into())]);
+    let lesson = |lesson: &lesson::Entry| {
+        html! {
+            <Entry opens={Opens::Url(setup.lesson_url(Some(&lesson.id)).into())}
+                test_id={format!("lesson-{}", lesson.id)}
+                title={localize(&t, &lesson.title)}
+                detail={localize(&t, &lesson.reading)} note={minutes(lesson.minutes)}
+                is_current={setup.lesson.as_ref() == Some(&lesson.id)} />
+        }
+    };
+    let path = |(position, path): (usize, &Path)| {
+        Some(html! {
+            <Entry opens={Opens::Url(setup.lesson_url_on_path(path.lessons.first()?, Some(position)).into())}
+                title={localize(&t, &path.audience)}
+                note={t.tr("lessons-count", [("count", path.lessons.len().into())])} />
+        })
+    };
+    html! {
+        <>
+            <Section title={t.t("lessons-paths")}>
+                { for index.paths.iter().enumerate().filter_map(path) }
+            </Section>
+            for chapter in &index.chapters {
+                <Section title={localize(&t, &chapter.title)}>
+                    { for chapter.lessons.iter().map(lesson) }
+                </Section>
+            }
+            <Section title={t.t("lab-title")}>
+                <Entry opens={Opens::Url(format!("{}&lab=lesson", setup.lesson_url(None)).into())}
+                    title={t.t("lessons-find")} detail={t.t("lessons-find-more")}
+                    note={minutes(5)} />
+            </Section>
+        </>
+    }
+}
+
+#[function_component]
+fn Challenges(IndexProps { index }: &IndexProps) -> Html {
+    let t = use_translation();
+    let setup = use_selector(|page| page.session.setup.clone());
+    html! {
+        <Section title={t.t("challenges-title")}>
+            for challenge in &index.challenges {
+                <Entry opens={Opens::Url(challenge_url(&setup, &challenge.id).into())}
+                    test_id={format!("challenge-{}", challenge.id)}
+                    title={localize(&t, &challenge.title)}
+                    note={t.tr("challenges-moves", [("count", challenge.moves.into())])} />
+            }
+        </Section>
+    }
+}
+
+#[function_component]
+fn InstructorLinks() -> Html {
+    let t = use_translation();
+    let link = |key: &'static str, href: &'static str| {
+        html! {
+            <Entry opens={Opens::Url(href.into())} test_id={key} title={t.t(key)} detail={t.t(&format!("{key}-more"))} />
+        }
+    };
+    html! {
+        <>
+            <ul class="catalog__list">
+                { link("lessons-gallery", "examples/gallery.html") }
+                { link("lessons-challenge", "?scenario=examples/week5.toml") }
+                { link("lessons-submissions", "?view=submissions") }
+            </ul>
+            <p class="needs-docs">
+                <a href="docs/guide/instructors.html" target="_blank">{ t.t("lessons-guide") }</a>
+            </p>
+        </>
+    }
+}
+
+#[function_component]
+fn Figures() -> Html {
+    let t = use_translation();
+    let open = |id: &str| Opens::Msg(PlayerMsg::Open(OtherRun::BuiltIn(id.to_owned())).into());
+    html! {
+        <ul class="catalog__list">
+            for id in BUILT_IN_SCENARIOS {
+                <Entry opens={open(id)} test_id={format!("scenario-{id}")}
+                       title={t.t(&format!("scenario-{id}"))}
+                       detail={t.t(&format!("scenario-{id}-summary"))} />
+            }
+        </ul>
+    }
+}

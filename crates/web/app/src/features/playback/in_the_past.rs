@@ -1,0 +1,50 @@
+//! What happens to an operation that the user clicks while the past is displayed.
+
+use app_logic::{
+    Msg,
+    features::playback::{PastKind, PastView, PlayerMsg},
+};
+use frames::action::Action;
+use yew::prelude::*;
+
+use crate::{
+    hooks::{use_dispatch, use_selector, use_translation},
+    ui::{Button, Dialog, Variant},
+};
+
+#[derive(Properties, PartialEq)]
+pub(super) struct InThePastProps {
+    pub(super) actions: Vec<Action>,
+}
+
+#[function_component]
+pub(super) fn InThePast(InThePastProps { actions }: &InThePastProps) -> Html {
+    let t = use_translation();
+    let dispatch = use_dispatch();
+    let Some(past) = *use_selector(PastView::new) else {
+        return Html::default();
+    };
+    let (title, leave) = match past.kind {
+        PastKind::Recording if past.has_own_present => {
+            (t.t("past-act-recording"), t.t("past-live"))
+        }
+        PastKind::Recording => (t.t("past-act-recording"), t.t("home")),
+        PastKind::Rewound | PastKind::BeforeReload => (t.t("past-act-title"), t.t("past-live")),
+    };
+    html! {
+        <Dialog {title} test_id="in-the-past" onclose={dispatch.on(Msg::Close)}>
+            <p>{ t.t(if past.can_copy { "past-act-copy" } else { "past-act-no-copy" }) }</p>
+            <div class="confirm__actions">
+                <Button test_id="past-act-live" onclick={dispatch.on(PlayerMsg::GoLive)}>
+                    { leave }
+                </Button>
+                if past.can_copy {
+                    <Button variant={Variant::Primary} autofocus=true test_id="past-act-copy"
+                            onclick={dispatch.on(PlayerMsg::Copy(actions.clone()))}>
+                        { t.t("past-act-try") }
+                    </Button>
+                }
+            </div>
+        </Dialog>
+    }
+}

@@ -1,0 +1,76 @@
+//! Keeps the keyboard focus on the page when a change of the model removes the focused control.
+
+use gloo_timers::callback::Timeout;
+use wasm_bindgen::JsCast;
+use web_sys::{Element, HtmlElement};
+use yew::prelude::*;
+
+use crate::{
+    hooks::{use_shared_model, use_window_event},
+    platform::browser,
+};
+
+/// The controls that can take the focus, best first. One of them exists in every mode.
+const FALLBACKS: [&str; 4] = ["player-next", "lesson-next", "transport-play", "settings-open"];
+
+/// Moves the focus to the control that replaces the focused one, or else to the player.
+///
+/// While the keyboard is in use, the component renders again for each change of the model.
+#[hook]
+pub fn use_focus_recovery() {
+    // The control that the keyboard has focused last.
+    let focused = use_mut_ref(|| None::<Element>);
+    use_window_event("focusin", {
+        let focused = focused.clone();
+        move |event| {
+            let target = event.target_dyn_into::<Element>();
+            focused.replace(target.filter(|target| matches(target, ":focus-visible")));
+        }
+    });
+    use_window_event("pointerdown", {
+        let focused = focused.clone();
+        move |_| drop(focused.take())
+    });
+
+    let shared = use_shared_model();
+    let trigger = use_force_update();
+    use_memo((), |()| {
+        let focused = focused.clone();
+        shared.subscribe(move || {
+            if focused.borrow().is_some() {
+                trigger.force_update();
+            }
+        })
+    });
+    use_effect(move || {
+        // Wait for the other effects, in which a dialog may return the focus.
+        let timeout = Timeout::new(0, move || {
+            let last = focused.borrow().clone();
+            if let Some(last) = last.filter(has_dropped_focus) {
+                let test_id = last.get_attribute("data-testid");
+                let _ = test_id.as_deref().into_iter().chain(FALLBACKS).any(focus);
+            }
+        });
+        move || drop(timeout)
+    });
+}
+
+/// Whether the focus was lost with `control`. The user may instead have left the page, and an embed
+/// must not take the focus from its host.
+fn has_dropped_focus(control: &Element) -> bool {
+    let is_gone = !control.is_connected() || matches(control, ":disabled, [inert] *");
+    is_gone && browser::focused_element().is_none() && browser::document().has_focus() == Ok(true)
+}
+
+fn matches(element: &Element, selector: &str) -> bool {
+    element.matches(selector).unwrap_or(false)
+}
+
+/// Focuses the control with this test ID, and returns whether that was possible.
+fn focus(test_id: &str) -> bool {
+    let found = browser::document().query_selector(&format!("[data-testid='{test_id}']"));
+    if let Ok(Some(control)) = found {
+        let _ = control.unchecked_into::<HtmlElement>().focus();
+    }
+    browser::focused_element().is_some()
+}

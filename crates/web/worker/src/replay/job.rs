@@ -1,0 +1,377 @@
+//! Runs the jobs of the replay worker. This needs no browser, so native tests use it too.
+
+use std::fmt::Display;
+
+use cluster::{
+    Recording, Server,
+    replay::{Divergence, Goal, Playback, SeekError, SegmentEnd},
+};
+use frames::Frame;
+use mutants::RULE_REGISTRIES;
+use protocol::{
+    Answer, Compared, Demo, Hashes, OtherRun, Query, QueryError, ReplayError, ReplayJob,
+    ReplayMoment, ReplayResult, StoreHash, course::CourseRun, lesson::CorrectRun,
+};
+use scenario::{Scenario, StagedRun, bug, challenge, course};
+use types::{time::VirtualTime, verdict::Violation};
+
+use crate::wire::JobRecording;
+
+/// Maximum number of frames in the overview of a recording.
+const MAX_OVERVIEW_FRAMES: u64 = 400;
+
+/// Receives the virtual time that a long job has reached.
+type OnProgress = fn(VirtualTime);
+
+/// Results from running a scenario, a bug demo or a course test.
+#[derive(Default)]
+struct Findings {
+    /// The bug demo that was opened.
+    demo: Option<Box<Demo>>,
+    /// The first invariant violation.
+    violation: Option<Box<Violation>>,
+    /// The result of a course test.
+    test: Option<Box<CourseRun>>,
+    /// The result of a challenge's moves without its bug.
+    correct_run: Option<Box<CorrectRun>>,
+    /// The position at which the player opens.
+    moment: Option<Goal>,
+    stages: protocol::figure::FigureStages,
+}
+
+impl Findings {
+    /// Keeps the stages of `run`, and returns its recording.
+    fn take_stages(&mut self, run: StagedRun) -> Recording {
+        self.moment = Some(run.start);
+        self.stages = run.stages;
+        run.recording
+    }
+}
+
+/// Brings `playback` up to date with the recording that the conductor sent along with a job.
+fn update_recording(
+    recording: &JobRecording,
+    playback: &mut Option<Playback<Server>>,
+) -> Result<(), ReplayError> {
+    match recording {
+        JobRecording::Known => {}
+        JobRecording::Other(bytes) => {
+            let recording = Recording::decode_any(bytes).map_err(unreadable)?;
+            *playback = Some(Playback::new(recording, RULE_REGISTRIES));
+        }
+        JobRecording::Continued { next, chunks } => {
+            let known =
+                playback.take().ok_or_else(|| unreadable("no recording is open to continue"))?;
+            *playback = Some(known.append_chunks(*next, chunks).map_err(unreadable)?);
+        }
+    }
+    Ok(())
+}
+
+/// Decodes or generates the recording of `run`.
+fn record_run(
+    run: &OtherRun,
+    found: &mut Findings,
+    on_progress: OnProgress,
+) -> Result<Recording, ReplayError> {
+    let scenario = match run {
+        OtherRun::Scenario(text) => Scenario::read("the file", text).map_err(prepare_error)?,
+        OtherRun::BuiltIn(id) => Scenario::built_in(id)
+            .ok_or_else(|| prepare_error(format!("unknown scenario {id:?}")))?,
+        OtherRun::Recording(bytes) => return Recording::decode_any(bytes).map_err(unreadable),
+        OtherRun::Bug { demo, has_bug } => return record_demo(demo, *has_bug, found),
+        OtherRun::Test { test, has_bug } => {
+            let result =
+                course::run_test(test, *has_bug, RULE_REGISTRIES).map_err(prepare_error)?;
+            found.violation = result.violation.map(Box::new);
+            found.test = Some(Box::new(result.run));
+            return Ok(result.recording);
+        }
+        OtherRun::WithoutBug { recording, goal } => {
+            let recording = Recording::decode_any(recording).map_err(unreadable)?;
+            let replay = challenge::replay_without_bug(&recording, goal, RULE_REGISTRIES)
+                .map_err(prepare_error)?;
+            found.moment = Some(replay.start);
+            found.correct_run = Some(Box::new(replay.outcome));
+            return Ok(replay.recording);
+        }
+    };
+    let run = scenario::run(&scenario, RULE_REGISTRIES, on_progress).map_err(prepare_error)?;
+    Ok(found.take_stages(run))
+}
+
+fn record_demo(demo: &Demo, has_bug: bool, found: &mut Findings) -> Result<Recording, ReplayError> {
+    let result = bug::run_demo(demo, has_bug, RULE_REGISTRIES).map_err(prepare_error)?;
+    found.demo = Some(Box::new(demo.clone()));
+    found.violation = result.violation.map(Box::new);
+    Ok(found.take_stages(result.run))
+}
+
+fn unreadable(reason: impl Display) -> ReplayError {
+    ReplayError::Recording { reason: reason.to_string() }
+}
+
+fn prepare_error(reason: impl Display) -> ReplayError {
+    let reason = reason.to_string().trim_end().to_owned();
+    ReplayError::Prepared { reason }
+}
+
+/// Runs `job` on `playback`, after loading or extending its recording.
+///
+/// # Errors
+///
+/// Fails if the run cannot be read or replayed, or does not have what the job asks for.
+pub fn run_job(
+    job: &ReplayJob,
+    recording: &JobRecording,
+    playback: &mut Option<Playback<Server>>,
+    on_progress: OnProgress,
+) -> Result<ReplayResult, ReplayError> {
+    update_recording(recording, playback)?;
+    let mut found = Findings::default();
+    let other_run = match job {
+        ReplayJob::Open(run) => Some(record_run(run, &mut found, on_progress)?),
+        ReplayJob::OtherSchedule { demo, invariant } => {
+            let demo = bug::find_alternative_schedule(demo, *invariant, RULE_REGISTRIES)
+                .ok_or(ReplayError::NoSchedule)?;
+            Some(record_demo(&demo, true, &mut found)?)
+        }
+        _ => None,
+    };
+    let playback = match other_run {
+        Some(recording) => playback.insert(Playback::new(recording, RULE_REGISTRIES)),
+        None => playback.as_mut().ok_or_else(|| unreadable("no recording is open"))?,
+    };
+
+    // Nothing waits for a background catch-up, so it reports no progress.
+    playback.set_progress_callback(match job {
+        ReplayJob::Follow => |_| {},
+        _ => on_progress,
+    });
+    let mut result = ReplayResult::default();
+    match *job {
+        ReplayJob::Replay(moment) => {
+            seek(playback, moment_to_seek_goal(moment))?;
+            let end = playback.hashes().ok_or_else(no_position_error)?;
+            result.hashes = Some(to_hashes(&end));
+            result.frame = playback.frame(None).map(Box::new);
+        }
+        ReplayJob::Go { to, region } => {
+            seek(playback, to_seek_goal(to))?;
+            result.frame = playback.frame(Some(region)).map(Box::new);
+        }
+        ReplayJob::Why { topic, region, is_live } => {
+            seek_to_end_if_live(playback, is_live)?;
+            result.happenings = playback.explain(topic, region).map_err(to_replay_error)?;
+        }
+        ReplayJob::Steps { ref subject, region, is_live } => {
+            seek_to_end_if_live(playback, is_live)?;
+            result.steps = Some(playback.steps(subject, region).map_err(to_replay_error)?.into());
+        }
+        ReplayJob::CrashAt { point, ref subject, region } => {
+            let branch = playback.crash_at(point, subject, region).map_err(to_replay_error)?;
+            result.branch = Some(branch.into());
+        }
+        ReplayJob::Share { is_live } | ReplayJob::Write { is_live } => {
+            seek_to_end_if_live(playback, is_live)?;
+            let excerpt = playback.recording_up_to_position().ok_or_else(no_position_error)?;
+            result.link = encode_for_sharing(job, &excerpt);
+        }
+        // The caller saves the new cluster.
+        ReplayJob::OnRealDisks { is_live, .. } => seek_to_end_if_live(playback, is_live)?,
+        ReplayJob::Branch { .. } => {}
+        ReplayJob::Follow => catch_up_with_recording(playback)?,
+        ReplayJob::Frames | ReplayJob::Open(_) | ReplayJob::OtherSchedule { .. } => {
+            return build_overview(playback, found, on_progress);
+        }
+        ReplayJob::Compare { ref demo } => {
+            result.compared = Some(compare_demo_runs(demo, on_progress)?.into())
+        }
+        ReplayJob::Query(query) => result.answer = Some(Box::new(answer_query(playback, query))),
+    }
+    Ok(result)
+}
+
+/// Returns the frames and user actions of the whole run. Also seeks to the position at which the
+/// player opens, if the run has one.
+fn build_overview(
+    playback: &mut Playback<Server>,
+    found: Findings,
+    on_progress: OnProgress,
+) -> Result<ReplayResult, ReplayError> {
+    let frames = sample_frames(playback, on_progress)?;
+    let mut frame = None;
+    if let Some(moment) = found.moment {
+        seek(playback, moment)?;
+        frame = playback.frame(None).map(Box::new);
+    }
+    Ok(ReplayResult {
+        frame,
+        stages: Box::new(found.stages),
+        demo: found.demo,
+        violation: found.violation,
+        test: found.test,
+        correct_run: found.correct_run,
+        frames,
+        happenings: playback.actions(),
+        ..ReplayResult::default()
+    })
+}
+
+/// Encodes a run for sharing, as a scenario file or as a link payload.
+fn encode_for_sharing(job: &ReplayJob, run: &Recording) -> Vec<u8> {
+    match job {
+        ReplayJob::Write { .. } => scenario::export_recording(run, RULE_REGISTRIES).into_bytes(),
+        _ => run.encode_link(),
+    }
+}
+
+const fn to_seek_goal(to: protocol::Goal) -> Goal {
+    match to {
+        protocol::Goal::Time(now)
+        | protocol::Goal::Toward(now)
+        | protocol::Goal::AfterStep(now, _) => Goal::Time(now),
+        protocol::Goal::Event(event) => Goal::Event { event, now: None },
+        protocol::Goal::Moment(moment) => moment_to_seek_goal(moment),
+        protocol::Goal::Step(moment) => Goal::Step(moment),
+        protocol::Goal::Back => Goal::Back,
+        protocol::Goal::Forward => Goal::Forward,
+        protocol::Goal::Search { until, is_later } => Goal::Search { until, is_later },
+    }
+}
+
+const fn moment_to_seek_goal(ReplayMoment { event, now }: ReplayMoment) -> Goal {
+    Goal::Event { event, now }
+}
+
+/// Seeks to the end of the recording if the job targets the live state.
+fn seek_to_end_if_live(playback: &mut Playback<Server>, is_live: bool) -> Result<(), ReplayError> {
+    if is_live {
+        seek(playback, Goal::End)?;
+    }
+    Ok(())
+}
+
+fn catch_up_with_recording(playback: &mut Playback<Server>) -> Result<(), ReplayError> {
+    seek(playback, Goal::End)?;
+    playback.discard_compared_hashes();
+    Ok(())
+}
+
+fn seek(playback: &mut Playback<Server>, goal: Goal) -> Result<(), ReplayError> {
+    playback.seek(goal).map_err(to_replay_error)
+}
+
+fn to_replay_error(error: SeekError) -> ReplayError {
+    match error {
+        SeekError::NoSuchEvent { event } => ReplayError::NoSuchEvent { event },
+        SeekError::NotFound { until, is_later } => ReplayError::NotFound { until, is_later },
+        SeekError::BranchTooLong => ReplayError::BranchTooLong,
+        SeekError::NoSuchSubject => ReplayError::NoSuchSubject,
+        SeekError::Diverged(Divergence::EngineMismatch { found, known, .. }) => {
+            ReplayError::OtherEngine { found, known }
+        }
+        SeekError::Diverged(divergence) => ReplayError::Diverged { reason: divergence.to_string() },
+    }
+}
+
+pub(super) fn no_position_error() -> ReplayError {
+    unreadable("no point in time was selected")
+}
+
+/// Samples a frame every 100 virtual milliseconds, or less often to stay near
+/// `MAX_OVERVIEW_FRAMES`.
+fn sample_frames(
+    playback: &mut Playback<Server>,
+    on_progress: OnProgress,
+) -> Result<Vec<Frame>, ReplayError> {
+    let (begin, end) = playback.span();
+    let interval = (end.since(begin) / MAX_OVERVIEW_FRAMES).max(100_000);
+    let mut frames = Vec::new();
+    let mut now = begin;
+    loop {
+        seek(playback, Goal::Time(now))?;
+        on_progress(now);
+        frames.extend(playback.frame(None));
+        if now >= end {
+            break;
+        }
+        now = now.plus(interval).min(end);
+    }
+    if !playback.matches_recording() {
+        return Err(ReplayError::Diverged { reason: "the run hash differs".to_owned() });
+    }
+    Ok(frames)
+}
+
+/// Runs a demo with and without its bug and finds the first difference.
+fn compare_demo_runs(demo: &Demo, on_progress: OnProgress) -> Result<Compared, ReplayError> {
+    let [with_bug, without] = bug::record_both(demo, RULE_REGISTRIES).map_err(prepare_error)?;
+    let with_bug = sample_frames(&mut Playback::new(with_bug, RULE_REGISTRIES), on_progress)?;
+    let without = sample_frames(&mut Playback::new(without, RULE_REGISTRIES), on_progress)?;
+    Ok(Compared {
+        difference: bug::first_difference(&with_bug, &without),
+        runs: [with_bug, without],
+    })
+}
+
+/// Answers a query as a live store or its database would.
+fn answer_query(playback: &Playback<Server>, query: Query) -> Result<Answer, QueryError> {
+    match query {
+        Query::Store(store) => {
+            let node = playback
+                .node(store)
+                .and_then(Server::store)
+                .ok_or(QueryError::Unresponsive { store })?;
+            Ok(Answer::Store(Box::new(node.view())))
+        }
+        Query::Rows(store) => {
+            let image = playback.disk(store).ok_or(QueryError::NoSuchStore { store })?;
+            Ok(Answer::Rows(scheduler::rows_view(store, image)))
+        }
+        Query::Hashes => {
+            let end = playback
+                .hashes()
+                .ok_or_else(|| QueryError::Disk { reason: no_position_error().to_string() })?;
+            Ok(Answer::Hashes(to_hashes(&end)))
+        }
+        Query::Recording => Ok(Answer::Recording(playback.encode_recording())),
+        Query::Disks => {
+            let saved = playback.saved_state_and_disks();
+            Ok(Answer::Disks(saved.map(|(_, disks)| disks).unwrap_or_default()))
+        }
+    }
+}
+
+fn to_hashes(end: &SegmentEnd) -> Hashes {
+    let stores = end.stores.iter().map(|store| StoreHash {
+        store: store.store,
+        incarnation: store.incarnation,
+        state: store.state,
+    });
+    Hashes {
+        event: end.event,
+        now: end.now,
+        run: end.run,
+        conductor: end.conductor,
+        stores: stores.collect(),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use types::ENGINE_VERSION;
+
+    use super::*;
+
+    #[test]
+    fn recording_of_other_engine_names_both_versions() {
+        let file = include_bytes!("../../../../../tests/fixtures/run.recording");
+        let mut recording = Recording::decode(file).expect("the fixture is a recording");
+        for segment in &mut recording.segments {
+            segment.engine_version = 7;
+        }
+        let result = seek(&mut Playback::new(recording, RULE_REGISTRIES), Goal::End);
+        assert_eq!(result, Err(ReplayError::OtherEngine { found: 7, known: ENGINE_VERSION }));
+    }
+}

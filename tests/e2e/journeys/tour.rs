@@ -1,0 +1,136 @@
+//! The README's tour and the guide both work, however fast or slowly the user clicks.
+
+use std::time::Duration;
+
+use anyhow::{Result, ensure};
+use frames::{Frame, ProcessStatus, RegionEventKind};
+use tests::harness::{Page, Selector, by, run_parallel};
+use types::{id::StoreId, raft::Role};
+
+/// Longer than the time in which the caption attributes events to an action.
+const LONG_PAUSE: Duration = Duration::from_secs(4);
+
+/// A user who clicks each button as soon as it is enabled, and then waits for `pause`.
+struct Visitor {
+    page: Page,
+    pause: Duration,
+}
+
+impl Visitor {
+    async fn click(&self, selector: &Selector) -> Result<()> {
+        self.page.click(selector).await?;
+        tokio::time::sleep(self.pause).await;
+        Ok(())
+    }
+
+    async fn click_operation(&self, id: &str) -> Result<()> {
+        self.click(&by("toolbar").inside(&format!("do-{id}"))).await
+    }
+
+    async fn wait_until(&self, what: &str, check: impl Fn(&Frame) -> bool) -> Result<()> {
+        self.page.wait_for_frame(what, |frame| check(frame).then_some(())).await
+    }
+
+    /// Waits until the stores agree on a leader, and returns the followers.
+    async fn wait_for_followers(&self) -> Result<Vec<StoreId>> {
+        let followers = |frame: &Frame| {
+            let leader = frame.stores.iter().find(|store| store.role == Role::Leader)?.id;
+            let others = frame.stores.iter().filter(|store| store.id != leader);
+            others.map(|store| (store.leader == Some(leader)).then_some(store.id)).collect()
+        };
+        self.page.wait_for_frame("all stores follow one leader", followers).await
+    }
+}
+
+fn has_installed_snapshot(frame: &Frame, store: StoreId) -> bool {
+    frame.region_events.iter().any(|event| {
+        event.store == store && matches!(event.kind, RegionEventKind::SnapshotInstalled { .. })
+    })
+}
+
+async fn follow_readme_tour(pause: Duration) -> Result<()> {
+    run_parallel(|fixture| async move {
+        let visitor = Visitor { page: fixture.live_page("&scheduler=on").await?, pause };
+        let page = &visitor.page;
+        let first = page.wait_for_leader().await?;
+        visitor.click_operation("write").await?;
+        page.find(&by("data-cell")).await?;
+
+        visitor.click_operation("partition").await?;
+        visitor.click(&by("partition-apply")).await?;
+        let is_replaced = |frame: &Frame| {
+            frame.stores.iter().any(|store| store.role == Role::Leader && store.term > first.term)
+        };
+        visitor.wait_until("the majority elects a leader", is_replaced).await?;
+        visitor.click_operation("heal").await?;
+
+        let crashed = visitor.wait_for_followers().await?[0];
+        visitor.click_operation("crash").await?;
+        visitor.click(&by("store").with("store", &crashed.get().to_string())).await?;
+        for operation in ["write", "write", "compact", "start"] {
+            visitor.click_operation(operation).await?;
+        }
+        let has_caught_up = |frame: &Frame| has_installed_snapshot(frame, crashed);
+        visitor.wait_until("the restarted store installs a snapshot", has_caught_up).await?;
+
+        let removed = visitor.wait_for_followers().await?[0];
+        visitor.click_operation("membership").await?;
+        visitor.click(&by(&format!("menu-remove-peer-{removed}"))).await?;
+        visitor.click_operation("split").await?;
+        visitor.click(&by("split-apply")).await?;
+        let is_done = |frame: &Frame| {
+            frame.regions.len() == 2
+                && frame.regions.iter().all(|entry| entry.region.peers.len() == 4)
+        };
+        visitor.wait_until("there are two regions with four peers", is_done).await?;
+
+        let frame = page.frame().await?;
+        ensure!(frame.regions[1].region.start == "m", "the split is not at the median key");
+        ensure!(frame.stores.iter().all(|store| store.status == ProcessStatus::Up));
+        for (key, value) in [("x", "1"), ("a", "2"), ("m", "3")] {
+            ensure!(page.get(key).await?.as_deref() == Some(value), "{key} is lost");
+        }
+        Ok(())
+    })
+    .await
+}
+
+#[tokio::test]
+async fn readme_tour_works_without_pauses() -> Result<()> {
+    follow_readme_tour(Duration::ZERO).await
+}
+
+#[tokio::test]
+#[ignore = "slow: waits after every click"]
+async fn readme_tour_works_with_long_pauses() -> Result<()> {
+    follow_readme_tour(LONG_PAUSE).await
+}
+
+#[tokio::test]
+async fn guide_leads_through_six_operations() -> Result<()> {
+    run_parallel(|fixture| async move {
+        let page = fixture.page("&scheduler=on&welcome=1").await?;
+        page.wait_for_leader().await?;
+        let steps: [&[&str]; 9] = [
+            &["guide-write"],
+            &["guide-crash"],
+            &["guide-partition"],
+            &["guide-heal"],
+            &["guide-write-more", "guide-write-more"],
+            &["guide-compact"],
+            &["guide-snapshot"],
+            &["guide-membership"],
+            &["guide-split", "split-apply"],
+        ];
+        for clicks in steps {
+            let step = by(clicks[0]);
+            page.wait_for_data(&step, "done", "false").await?;
+            for button in clicks {
+                page.click(&by(button)).await?;
+            }
+            page.wait_for_data(&step, "done", "true").await?;
+        }
+        page.find(&by("guide-finished")).await.map(drop)
+    })
+    .await
+}
