@@ -102,7 +102,7 @@ async fn split_and_removal_report_ranges_and_voters() {
     let request = OperatorRequest::Split { region, key };
     let text = perform(&mut page, Msg::Act(Action::Operator { request })).await;
     let new = page.frame().regions[1].region.id;
-    let expected = format!("R1 split into R1 and {new}. R1 has start to m, and {new}");
+    let expected = format!("R1 split into R1 and {new}. R1 keeps the keys before m");
     assert!(text.starts_with(&expected), "{text}");
     page.inspect(page.followers()[0], "raft").await;
     assert_eq!(changed_field(&page, "range"), "all keys → [\"\", m)");

@@ -2,6 +2,7 @@
 
 use app::features::glossary::{GlossaryTooltip, Term};
 use gloo_timers::future::TimeoutFuture;
+use i18n::key;
 use wasm_bindgen_test::wasm_bindgen_test;
 use yew::html;
 
@@ -17,7 +18,8 @@ async fn hover(page: &mut Page, selector: &str) {
 #[wasm_bindgen_test]
 async fn tooltip_is_hoverable_and_dismissible() {
     let mut page = Page::mount("").await;
-    page.set_view(html! { <><Term name="role-learner" /><hr /><GlossaryTooltip /></> }).await;
+    let name = key!("role-learner");
+    page.set_view(html! { <><Term {name} /><hr /><GlossaryTooltip /></> }).await;
     let tooltip = by("about");
 
     page.fire_event("[data-about]", "pointerover").await;

@@ -76,7 +76,7 @@ async fn cells_show_roles_and_keys_of_their_region() {
     let (page, right) = mount_map().await;
     let leader = page.frame().regions[1].leader.expect("the region has a leader");
     assert_eq!(page.data_attr(&cell(leader, right), "role"), "leader");
-    let description = page.find(&cell(leader, page.frame().region.id)).get_attribute("aria-label");
+    let description = page.find(&cell(leader, page.frame().region.id)).get_attribute("title");
     let description = description.expect("a cell has a label");
     assert!(description.contains("apple") && !description.contains("pear"), "{description}");
     assert_eq!(page.find_all(&(by("map-cell") + "[data-role='none']")).len(), 4);

@@ -265,7 +265,7 @@ mod chromium {
             page.click(&by("home")).await?;
             until("the default cluster opens", TIMEOUT, || async {
                 let url = page.session.driver.current_url().await?;
-                Ok((url.query() == Some("cluster=default&hooks=1")).then_some(()))
+                Ok((url.query() == Some("cluster=default&disks=simulated&hooks=1")).then_some(()))
             })
             .await
         })

@@ -123,9 +123,6 @@ async fn visit_all_states(
         page.click(&by(tab)).await?;
         visit(tab, "[data-testid=side-panel]").await?;
     }
-    page.click(&by("stage-mode-map")).await?;
-    visit("map", ".stage").await?;
-    page.click(&by("stage-mode-ring")).await?;
     page.click(&by("timeline-toggle")).await?;
     visit("timeline", "[data-testid=playback]").await?;
     page.click(&by("timeline-toggle")).await?;

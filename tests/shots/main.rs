@@ -167,7 +167,8 @@ async fn capture_animation() -> Result<()> {
         let page = &camera.page;
         page.wait_for_convergence().await?;
         let mut frames = Vec::new();
-        let follower = page.frame().await?.stores.into_iter().find(|it| it.role != Role::Leader);
+        let follower =
+            page.frame().await?.stores.into_iter().find(|store| store.role != Role::Leader);
         let follower = follower.context("no follower")?.id.get().to_string();
         let clicks = [
             (by("do-write"), 3),

@@ -63,20 +63,19 @@ impl Locale {
         )
     }
 
-    /// Formats the message `key`, which has no variables.
+    /// Formats a key that has no variables, or a message.
     #[must_use]
-    pub fn t(&self, key: &str) -> String {
+    pub fn t(&self, message: impl Into<Message>) -> String {
+        self.translate(&message.into())
+    }
+
+    /// Formats the message with a key that is derived from a name. See [`Message::computed`].
+    #[must_use]
+    pub fn lookup(&self, key: &str) -> String {
         self.format_message(key, &[])
     }
 
-    /// Formats the message `key` with `args`.
-    #[must_use]
-    pub fn tr<const N: usize>(&self, key: &str, args: [(&'static str, Arg); N]) -> String {
-        let args = args.map(|(name, arg)| (name.into(), arg));
-        self.format_message(key, &args)
-    }
-
-    /// Formats a message.
+    /// Formats a borrowed message.
     #[must_use]
     pub fn translate(&self, message: &Message) -> String {
         self.format_message(&message.key, &message.args)
@@ -195,13 +194,15 @@ named = { $store } leads, { $count ->
     .help = Help
 ";
 
+    fn sample(key: &str) -> Message {
+        Message::computed(key.to_owned())
+    }
+
     #[test]
     fn formats_variables_and_plurals() {
         let locale = Locale::parse(Lang::En, SAMPLE_LOCALE);
-        let format = |count| {
-            let args = [("store", "S1".into()), ("count", Arg::Number(count))];
-            locale.tr("named", args)
-        };
+        let format =
+            |count| locale.t(sample("named").with("store", "S1").with("count", Arg::Number(count)));
         assert_eq!(format(0), "S1 leads, nobody follows.");
         assert_eq!(format(1), "S1 leads, one store follows S1.");
         assert_eq!(format(12), "S1 leads, 12 stores follow.");
@@ -212,14 +213,14 @@ named = { $store } leads, { $count ->
     #[test]
     fn chinese_has_one_plural_form() {
         let locale = Locale::parse(Lang::Zh, SAMPLE_LOCALE);
-        let text = locale.tr("named", [("count", Arg::Number(1))]);
+        let text = locale.t(sample("named").with("count", Arg::Number(1)));
         assert_eq!(text, " leads, 1 stores follow.");
     }
 
     #[test]
     fn only_counts_have_thousands_separators() {
         let locale = Locale::parse(Lang::En, "value = ({ $value })");
-        let format = |value| locale.tr("value", [("value", value)]);
+        let format = |value| locale.t(sample("value").with("value", value));
         assert_eq!(format(Arg::Count(12_345)), "(12\u{2009}345)");
         assert_eq!(format(Arg::Number(12_345)), "(12345)");
         assert_eq!(format(Arg::Number(u64::MAX)), "(18446744073709551615)");
@@ -228,8 +229,8 @@ named = { $store } leads, { $count ->
     #[test]
     fn added_source_overrides_earlier_messages() {
         let locale = Locale::parse(Lang::En, "a = One\nb = Two").with_source("b = Three");
-        assert_eq!(locale.t("a"), "One");
-        assert_eq!(locale.t("b"), "Three");
+        assert_eq!(locale.lookup("a"), "One");
+        assert_eq!(locale.lookup("b"), "Three");
     }
 
     #[test]

@@ -4,6 +4,8 @@ use std::borrow::Cow;
 
 use serde::{Deserialize, Serialize};
 
+use crate::Key;
+
 /// The key of a Fluent message, and the values of its variables.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Message {
@@ -16,15 +18,28 @@ pub struct Message {
 impl Message {
     /// A message without arguments.
     #[must_use]
-    pub fn new(key: impl Into<Cow<'static, str>>) -> Self {
+    pub fn new(key: Key) -> Self {
+        Self { key: key.as_str().into(), args: Vec::new() }
+    }
+
+    /// A message whose key is derived from a name, such as a setting's. The compiler cannot check
+    /// such a key, so a test should go through all names.
+    #[must_use]
+    pub fn computed(key: String) -> Self {
         Self { key: key.into(), args: Vec::new() }
     }
 
-    /// Sets the variable `name`.
+    /// Sets the variable `name`. Prefer [`message!`](crate::message!), which checks the name.
     #[must_use]
     pub fn with(mut self, name: &'static str, value: impl Into<Arg>) -> Self {
         self.args.push((name.into(), value.into()));
         self
+    }
+}
+
+impl From<Key> for Message {
+    fn from(key: Key) -> Self {
+        Self::new(key)
     }
 }
 
@@ -45,7 +60,7 @@ pub enum Arg {
 impl Arg {
     /// Joins `items` into a localized list. The message `key` defines how to join two items, for
     /// example `{ $head }, { $tail }`.
-    pub fn join<T: Into<Self>>(key: &'static str, items: impl IntoIterator<Item = T>) -> Self {
+    pub fn join<T: Into<Self>>(key: Key, items: impl IntoIterator<Item = T>) -> Self {
         items
             .into_iter()
             .map(Into::into)

@@ -31,17 +31,16 @@ async fn ask_about_newest_operation(page: &Page) -> Result<()> {
 }
 
 #[tokio::test]
-async fn page_explains_finished_and_pending_writes() -> Result<()> {
+async fn only_a_pending_write_offers_why() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.page("&stores=3&replicas=3").await?;
         let leader = page.wait_for_leader().await?.id;
         page.put("color", "red").await?;
         page.click(&by("tab-data")).await?;
-        ask_about_newest_operation(&page).await?;
-        let name = leader.to_string();
-        wait_for_explanation(&page, &["sent put color = red", &name, "entry is committed."])
-            .await?;
-        page.click(&by("why-close")).await?;
+        page.click(&by("operation-details")).await?;
+        page.find(&by("operation").inside("steps-open")).await?;
+        ensure!(!page.is_visible(&by("operation").inside("why-this")).await?);
+
         let others = page.frame().await?.stores;
         for store in others.iter().filter(|store| store.id != leader) {
             page.crash(store.id).await?;

@@ -102,6 +102,7 @@ async fn bug_link_opens_before_violation_and_finds_more_schedules() -> Result<()
             Ok((seed > first).then_some(()))
         })
         .await?;
+        page.click(&by("tab-checks")).await?;
         let card = by("verdict").with("kind", "invariant");
         page.find(&card).await?;
         page.click(&by("home")).await?;
@@ -118,6 +119,7 @@ async fn bug_panel_seeks_to_violation_and_marks_store() -> Result<()> {
         page.wait_for_data(&by("past"), "moving", "false").await?;
         let marked = by("store").with("mark", "violation");
         ensure!(!page.is_visible(&marked).await?, "a store is marked before the violation");
+        page.click(&by("tab-checks")).await?;
         page.click(&by("verdict-show")).await?;
         page.find(&marked).await?;
         ensure!(!page.is_visible(&by("verdict-show")).await?, "the button remains");

@@ -144,7 +144,7 @@ fn distinct_submission_line(index: u64) -> Result<String> {
 /// Commands that make a store panic, which terminates the worker that checks the run.
 const PANICKING_COMMANDS: &str =
     "'run 100 ms', 'inject next_index_underflow into S1 S3 S4 S5', 'crash S2',
-    'put a = 1', 'op(1) = done', 'restart S2', 'put b = 2', 'stopped(S2)'";
+    'put a = 1', 'op(1) = done', 'restart S2', 'put b = 2', 'stopped(S1)'";
 
 /// Returns the CSV line for a student who runs the commands in `lines`.
 fn submission_line(index: u64, lines: &str) -> Result<String> {

@@ -22,6 +22,7 @@ async fn finder_loads_on_demand_and_plays_bug_demo() -> Result<()> {
         page.click(&by("finder-cause").with("cause", "snapshot-keeps-log")).await?;
         page.click(&by("finder-watch")).await?;
         page.wait_for_data(&by("past"), "moving", "false").await?;
+        page.click(&by("tab-checks")).await?;
         let card = by("verdict").with("kind", "invariant");
         page.find(&card).await?;
         page.wait_for_data(&by("check-invariants"), "state", "broken").await?;

@@ -7,6 +7,8 @@ use frames::{Frame, ProcessStatus, RegionEventKind};
 use tests::harness::{Page, Selector, by, run_parallel};
 use types::{id::StoreId, raft::Role};
 
+use crate::screens::audit_page;
+
 /// Longer than the time in which the caption attributes events to an action.
 const LONG_PAUSE: Duration = Duration::from_secs(4);
 
@@ -130,7 +132,12 @@ async fn guide_leads_through_six_operations() -> Result<()> {
             }
             page.wait_for_data(&step, "done", "true").await?;
         }
-        page.find(&by("guide-finished")).await.map(drop)
+        page.find(&by("guide-finished")).await?;
+
+        page.pause().await?;
+        audit_page(&page, fixture.kind, "ring with two regions").await?;
+        page.click(&by("stage-mode-map")).await?;
+        audit_page(&page, fixture.kind, "region map").await
     })
     .await
 }

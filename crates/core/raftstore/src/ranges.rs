@@ -35,8 +35,9 @@ impl Ranges {
         }
     }
 
-    /// Fails if a removed range was not in the map (TinyKV: "meta corruption detected"). An injected
-    /// bug causes this, and a real panic would abort every store in the WebAssembly instance.
+    /// Fails if a removed range was not in the map (TinyKV: "meta corruption detected"). An
+    /// injected bug causes this, and a real panic would abort every store in the WebAssembly
+    /// instance.
     pub(crate) fn check(&self) -> Result<(), Stop> {
         match self.missing {
             Some(id) => Err(Stop::Panic { message: format!("range map out of sync for {id}") }),

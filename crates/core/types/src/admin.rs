@@ -11,7 +11,7 @@ use crate::{
 };
 
 number! {
-    /// Identifies an [`AdminOperation`]. Unique within one execution of a cluster.
+    /// Identifies an administrative request. Unique within one execution of a cluster.
     AdminId, "admin "
 }
 

@@ -1,19 +1,21 @@
 //! Causes of failed runs and their user-facing descriptions.
 
-use i18n::{Arg, Message};
+use i18n::{Arg, Key, Message, key, message};
 use serde::{Deserialize, Serialize};
 use trace_check::{Code, Moment, Stall, TraceViolation};
 
-use crate::go_output::{AWAITS_VOTES_STATE, Crash, HOLDS_LOCK_STATE, Waiting};
-use crate::{BrokenRule, TesterCheck, Topic};
+use crate::{
+    BrokenRule, TesterCheck, Topic,
+    go_output::{AWAITS_VOTES_STATE, Crash, HOLDS_LOCK_STATE, Waiting},
+};
 
 /// Panics that happen far from their cause, each with the key of its explanation. The first is
 /// TinyKV's check of its disk after a restart, and the second is `labrpc` calling a handler.
-const EXPLAINED_PANICS: [(&str, &str); 2] = [
-    ("unexpected raft log index", "failure-short-log-detail"),
-    (WRONG_RPC_ARGS_PANIC, "failure-rpc-type-detail"),
+const EXPLAINED_PANICS: [(&str, Key); 2] = [
+    ("unexpected raft log index", key!("failure-short-log-detail")),
+    (WRONG_RPC_ARGS_PANIC, key!("failure-rpc-type-detail")),
 ];
-const VERBATIM_KEY: &str = "text-verbatim";
+const VERBATIM_KEY: Key = key!("text-verbatim");
 /// Precedes the type of the arguments that an RPC handler cannot accept.
 const WRONG_RPC_ARGS_PANIC: &str = "reflect: Call using ";
 
@@ -69,25 +71,25 @@ impl Cause {
             Self::Standstill(standstill) => return standstill.summary(),
             Self::Contract(broken) => return broken.summary(),
             Self::UnitTest(topic) => return topic.title(),
-            Self::Crash(crash) if crash.is_network_error() => "failure-network",
-            Self::Crash(Crash::Panic { code: None, .. }) => "failure-panic",
-            Self::Crash(Crash::Panic { .. }) => "failure-server-panic",
-            Self::Crash(Crash::OutOfMemory(_)) | Self::MemoryLimit => "failure-out-of-memory",
+            Self::Crash(crash) if crash.is_network_error() => key!("failure-network"),
+            Self::Crash(Crash::Panic { code: None, .. }) => key!("failure-panic"),
+            Self::Crash(Crash::Panic { .. }) => key!("failure-server-panic"),
+            Self::Crash(Crash::OutOfMemory(_)) | Self::MemoryLimit => key!("failure-out-of-memory"),
             Self::Crash(Crash::Timeout(waiting)) if waiting.iter().any(Waiting::waits_for_lock) => {
-                "failure-deadlock"
+                key!("failure-deadlock")
             }
-            Self::Crash(Crash::Timeout(_)) => "failure-timeout",
-            Self::Crash(Crash::EpochRejected) => "failure-conf-ver",
-            Self::Crash(Crash::Fatal(_)) => "failure-fatal",
+            Self::Crash(Crash::Timeout(_)) => key!("failure-timeout"),
+            Self::Crash(Crash::EpochRejected) => key!("failure-conf-ver"),
+            Self::Crash(Crash::Fatal(_)) => key!("failure-fatal"),
             Self::TesterCheck(check) => check.key(),
-            Self::Blocked(_) => "failure-blocked",
-            Self::Flood(_) => "failure-flood",
-            Self::StackOverflow(_) => "failure-recursion",
-            Self::Hang => "failure-infinite-loop",
-            Self::Failed => "failure-test",
-            Self::OutputLimit => "failure-output",
-            Self::DataRace(_) => "failure-race",
-            Self::UnexportedField(_) => "failure-unexported",
+            Self::Blocked(_) => key!("failure-blocked"),
+            Self::Flood(_) => key!("failure-flood"),
+            Self::StackOverflow(_) => key!("failure-recursion"),
+            Self::Hang => key!("failure-infinite-loop"),
+            Self::Failed => key!("failure-test"),
+            Self::OutputLimit => key!("failure-output"),
+            Self::DataRace(_) => key!("failure-race"),
+            Self::UnexportedField(_) => key!("failure-unexported"),
         };
         Message::new(key)
     }
@@ -97,12 +99,12 @@ impl Cause {
         let Some(code) = self.code().filter(|code| code.line > 0) else {
             return self.kind();
         };
-        Message::new("failure-at").with("failure", self.kind()).with("place", code.place())
+        message!("failure-at", failure = self.kind(), place = code.place())
     }
 
     /// A note for another bug, which follows this one in some runs.
     pub(crate) fn follows_note(&self) -> Message {
-        Message::new("failure-follows").with("failure", self.summary_with_line())
+        message!("failure-follows", failure = self.summary_with_line())
     }
 
     /// What happened in this run: `S3 votes twice in term 1`.
@@ -118,44 +120,47 @@ impl Cause {
     /// Additional detail, or an empty message if the title is sufficient.
     #[must_use]
     pub fn detail(&self) -> Message {
-        let verbatim = |text: &str| Message::new(VERBATIM_KEY).with("text", text);
+        let verbatim = |text: &str| message!(VERBATIM_KEY, text);
         match self {
             Self::Rule(broken) => broken.advice(),
             Self::Standstill(standstill) => standstill.detail(),
             Self::Contract(broken) => broken.detail(),
             Self::Crash(crash) if crash.is_network_error() => {
-                Message::new("failure-network-detail")
+                message!("failure-network-detail")
             }
             Self::Crash(Crash::Panic { message, .. }) => {
                 let explanation = EXPLAINED_PANICS.iter().find(|(text, _)| message.contains(text));
                 match explanation {
-                    Some(&(_, key)) => Message::new(key).with("panic", message.as_str()),
+                    Some(&(_, key)) => message!(key, panic = message.as_str()),
                     None => verbatim(message),
                 }
             }
             Self::Crash(Crash::Timeout(waiting)) if waiting.is_empty() => {
-                Message::new("failure-timeout-detail")
+                message!("failure-timeout-detail")
             }
             Self::Crash(Crash::Timeout(waiting)) | Self::Blocked(waiting) => {
                 let goroutine = |blocked: &Waiting| {
-                    Message::new("goroutine-at")
-                        .with("place", blocked.code.place())
-                        .with("goroutine", blocked.title())
+                    message!(
+                        "goroutine-at",
+                        place = blocked.code.place(),
+                        goroutine = blocked.title()
+                    )
                 };
-                let goroutines = Arg::join("text-clauses", waiting.iter().take(3).map(goroutine));
-                Message::new("failure-goroutines").with("goroutines", goroutines)
+                let goroutines =
+                    Arg::join(key!("text-clauses"), waiting.iter().take(3).map(goroutine));
+                message!("failure-goroutines", goroutines)
             }
             Self::Crash(Crash::OutOfMemory(_)) | Self::MemoryLimit => {
-                Message::new("failure-out-of-memory-detail")
+                message!("failure-out-of-memory-detail")
             }
-            Self::StackOverflow(_) => Message::new("failure-recursion-detail"),
-            Self::Hang => Message::new("failure-infinite-loop-detail"),
-            Self::Crash(Crash::EpochRejected) => Message::new("failure-conf-ver-detail"),
-            Self::Crash(Crash::Fatal(_)) => Message::new("failure-fatal-detail"),
-            Self::Flood(call) => Message::new("failure-flood-detail").with("call", call.as_str()),
-            Self::OutputLimit => Message::new("failure-output-detail"),
-            Self::DataRace(_) => Message::new("failure-race-detail"),
-            Self::UnexportedField(_) => Message::new("failure-unexported-detail"),
+            Self::StackOverflow(_) => message!("failure-recursion-detail"),
+            Self::Hang => message!("failure-infinite-loop-detail"),
+            Self::Crash(Crash::EpochRejected) => message!("failure-conf-ver-detail"),
+            Self::Crash(Crash::Fatal(_)) => message!("failure-fatal-detail"),
+            Self::Flood(call) => message!("failure-flood-detail", call = call.as_str()),
+            Self::OutputLimit => message!("failure-output-detail"),
+            Self::DataRace(_) => message!("failure-race-detail"),
+            Self::UnexportedField(_) => message!("failure-unexported-detail"),
             Self::Failed | Self::UnitTest(_) | Self::TesterCheck(_) => verbatim(""),
         }
     }
@@ -163,7 +168,8 @@ impl Cause {
     /// Whether [`Self::detail`] only repeats Go's panic message.
     #[must_use]
     pub fn is_unexplained_panic(&self) -> bool {
-        matches!(self, Self::Crash(Crash::Panic { .. })) && self.detail().key == VERBATIM_KEY
+        matches!(self, Self::Crash(Crash::Panic { .. }))
+            && self.detail().key == VERBATIM_KEY.as_str()
     }
 
     /// The line of the student's code that caused the failure, if known.
@@ -246,22 +252,22 @@ impl Waiting {
     #[must_use]
     pub fn title(&self) -> Message {
         let key = if self.waits_for_lock() {
-            "goroutine-lock"
+            key!("goroutine-lock")
         } else if self.waits_to_send() {
-            "goroutine-send"
+            key!("goroutine-send")
         } else {
             match self.state.as_str() {
-                HOLDS_LOCK_STATE => "goroutine-holds-lock",
-                AWAITS_VOTES_STATE => "goroutine-votes",
-                "chan receive" => "goroutine-receive",
-                "select" => "goroutine-select",
-                "sleep" => "goroutine-sleep",
-                "sync.Cond.Wait" => "goroutine-cond",
-                "sync.WaitGroup.Wait" => "goroutine-wait-group",
-                _ => "goroutine-running",
+                HOLDS_LOCK_STATE => key!("goroutine-holds-lock"),
+                AWAITS_VOTES_STATE => key!("goroutine-votes"),
+                "chan receive" => key!("goroutine-receive"),
+                "select" => key!("goroutine-select"),
+                "sleep" => key!("goroutine-sleep"),
+                "sync.Cond.Wait" => key!("goroutine-cond"),
+                "sync.WaitGroup.Wait" => key!("goroutine-wait-group"),
+                _ => key!("goroutine-running"),
             }
         };
-        Message::new(key).with("function", self.code.function.as_str())
+        message!(key, function = self.code.function.as_str())
     }
 }
 

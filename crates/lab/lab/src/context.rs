@@ -1,7 +1,7 @@
 //! The details of a failure besides its cause: where it became visible, and what preceded and
 //! followed it.
 
-use i18n::Message;
+use i18n::{Message, key, message};
 use serde::{Deserialize, Serialize};
 use trace_check::{Code, TraceViolation};
 
@@ -57,17 +57,17 @@ impl FailureContext {
     #[must_use]
     pub fn fallback_location(&self, cause: &Cause) -> Option<(&Code, Message)> {
         let (key, code) = match self.fallback.as_ref().filter(|_| cause.code().is_none())? {
-            Fallback::Sender(code) => ("location-sender", code),
-            Fallback::Tester(code) => ("location-tester", code),
+            Fallback::Sender(code) => (key!("location-sender"), code),
+            Fallback::Tester(code) => (key!("location-tester"), code),
         };
-        Some((code, Message::new(key).with("function", code.function.as_str())))
+        Some((code, message!(key, function = code.function.as_str())))
     }
 
     /// Describes each consequence in one sentence.
     pub fn describe_consequences(&self) -> impl Iterator<Item = Message> {
-        self.consequences.iter().map(|cause| {
-            Message::new("failure-followed-by").with("failure", cause.summary_with_line())
-        })
+        self.consequences
+            .iter()
+            .map(|cause| message!("failure-followed-by", failure = cause.summary_with_line()))
     }
 
     /// Whether `cause` is one of the consequences.

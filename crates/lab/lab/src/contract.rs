@@ -1,6 +1,6 @@
 //! The rules that raftkit's `contract` package checks on each call in TinyKV's unit tests.
 
-use i18n::Message;
+use i18n::{Message, message};
 use serde::{Deserialize, Serialize};
 use trace_check::Code;
 
@@ -38,12 +38,10 @@ impl BrokenRule {
     }
 
     pub(crate) fn summary(&self) -> Message {
-        Message::new(format!("contract-{}", self.name))
+        Message::computed(format!("contract-{}", self.name))
     }
 
     pub(crate) fn detail(&self) -> Message {
-        Message::new("failure-call-detail")
-            .with("call", self.call.as_str())
-            .with("advice", self.topic.advice())
+        message!("failure-call-detail", call = self.call.as_str(), advice = self.topic.advice())
     }
 }

@@ -3,7 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use i18n::{Message, format::format_seconds};
+use i18n::{Message, format::format_seconds, key, message};
 use serde::{Deserialize, Serialize};
 use trace::{Applied, DelayKind, Line, ShardEvent, Timed, store_of};
 use trace_check::{Moment, TraceViolation, group_name};
@@ -37,9 +37,7 @@ impl PrecedingEvent {
     /// Describes the event, and how long before the failure it happened.
     #[must_use]
     pub fn describe(&self) -> Message {
-        Message::new("before-failure")
-            .with("time", format_seconds(self.lead_us))
-            .with("event", self.text.clone())
+        message!("before-failure", time = format_seconds(self.lead_us), event = self.text.clone())
     }
 }
 
@@ -83,11 +81,11 @@ impl LeadUp {
             Line::Start { server, .. } => {
                 self.applied.remove(&peer(server));
                 if !self.started.insert(peer(server)) {
-                    self.add(timed, server, EventKind::Restart, Message::new("story-restart"));
+                    self.add(timed, server, EventKind::Restart, message!("story-restart"));
                 }
             }
             Line::Snapshot { server, index } => {
-                let text = Message::new("before-snapshot-taken").with("index", index);
+                let text = message!("before-snapshot-taken", index);
                 self.add(timed, server, EventKind::Snapshot, text);
             }
             Line::Applied { server, message: Applied::Command { index, .. }, .. } => {
@@ -98,24 +96,22 @@ impl LeadUp {
                     && let Some(applied) = self.applied.insert(peer(server), index)
                     && index < applied
                 {
-                    let text = Message::new("before-stale-snapshot")
-                        .with("index", index)
-                        .with("applied", applied);
+                    let text = message!("before-stale-snapshot", index, applied);
                     self.add(timed, server, EventKind::StaleSnapshot, text);
                 } else {
-                    let text = Message::new("before-snapshot-delivered");
+                    let text = message!("before-snapshot-delivered");
                     self.add(timed, server, EventKind::Snapshot, text);
                 }
             }
             Line::Request(ref request) if request.call == "MsgSnapshot" => {
-                let text = Message::new("before-snapshot-sent");
+                let text = message!("before-snapshot-sent");
                 self.add(timed, request.to, EventKind::Snapshot, text);
             }
             Line::Delay { server, kind } => {
                 let (kind, key) = match kind {
-                    DelayKind::Apply => (EventKind::ApplyDelay, "before-apply-delay"),
-                    DelayKind::Reply => (EventKind::ReplyDelay, "before-reply-delay"),
-                    DelayKind::Request => (EventKind::RequestDelay, "before-request-delay"),
+                    DelayKind::Apply => (EventKind::ApplyDelay, key!("before-apply-delay")),
+                    DelayKind::Reply => (EventKind::ReplyDelay, key!("before-reply-delay")),
+                    DelayKind::Request => (EventKind::RequestDelay, key!("before-request-delay")),
                 };
                 self.add(timed, server, kind, Message::new(key));
             }
@@ -125,10 +121,9 @@ impl LeadUp {
 
     fn add(&mut self, timed: &Timed<'_>, server: u32, kind: EventKind, text: Message) {
         let Timed { us, group, .. } = *timed;
-        let mut text = text.with("server", format!("S{}", store_of(server)));
+        let mut text = message!(text, server = format!("S{}", store_of(server)));
         if group > 0 && !self.is_tinykv {
-            text =
-                Message::new("rule-in-group").with("group", group_name(group)).with("title", text);
+            text = message!("rule-in-group", group = group_name(group), title = text);
         }
         self.events.push(RecordedEvent { kind, us, peer: Peer { group, server }, text });
     }
@@ -171,7 +166,7 @@ impl LeadUp {
             }
         }
         if let (Some(rollback), Cause::Crash(_)) = (rollback, cause) {
-            let text = Message::new("before-rollback").with("title", rollback.title());
+            let text = message!("before-rollback", title = rollback.title());
             keep(EventKind::Rollback, rollback.end_us(), text);
         }
         let mut events: Vec<PrecedingEvent> = latest.into_values().collect();

@@ -1,9 +1,8 @@
 //! Orders the bugs of a search, and relates them to each other.
 
-use i18n::Message;
+use i18n::{Message, key, message};
 
-use crate::part::TestOrder;
-use crate::{Bug, BugTest, Program, Schedule};
+use crate::{Bug, BugTest, Program, Schedule, part::TestOrder};
 
 impl Bug {
     /// Whether the bug has failed one of the course's tests as written.
@@ -18,14 +17,17 @@ impl Bug {
     pub fn observations(&self, all: &[Self], program: &Program) -> Vec<Message> {
         let Schedule { test, number } = self.shrunk.as_ref().map_or(self.first, |run| run.schedule);
         let lead_up = self.context.lead_up.iter().map(|event| {
-            Message::new("before-example")
-                .with("test", program.test_name(test).unwrap_or_default())
-                .with("number", number.to_string())
-                .with("event", event.describe())
+            message!(
+                "before-example",
+                test = program.test_name(test).unwrap_or_default(),
+                number = number.to_string(),
+                event = event.describe()
+            )
         });
         let follows =
             all.iter().find(|other| other.precedes(self)).map(|bug| bug.cause.follows_note());
-        let scope = if self.fails_as_written() { "scope-as-written" } else { "scope-extra" };
+        let scope =
+            if self.fails_as_written() { key!("scope-as-written") } else { key!("scope-extra") };
         lead_up
             .chain(follows)
             .chain(self.context.describe_consequences())

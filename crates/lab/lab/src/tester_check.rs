@@ -1,6 +1,7 @@
 //! The checks of the courses' testers that correspond to no rule of Raft, such as resource limits.
 //! The tester's message is the only evidence for them.
 
+use i18n::{Key, key};
 use serde::{Deserialize, Serialize};
 
 use crate::Program;
@@ -58,17 +59,17 @@ impl TesterCheck {
     }
 
     /// The key of the title.
-    pub(crate) const fn key(self) -> &'static str {
+    pub(crate) const fn key(self) -> Key {
         match self {
-            Self::Rpcs => "tester-rpcs",
-            Self::Bytes => "tester-bytes",
-            Self::LogSize => "tester-log-size",
-            Self::Latency => "tester-latency",
-            Self::Snapshot => "tester-snapshot",
-            Self::StartIndex => "tester-start-index",
-            Self::Compaction => "tester-compaction",
-            Self::Membership => "tester-membership",
-            Self::Split => "tester-split",
+            Self::Rpcs => key!("tester-rpcs"),
+            Self::Bytes => key!("tester-bytes"),
+            Self::LogSize => key!("tester-log-size"),
+            Self::Latency => key!("tester-latency"),
+            Self::Snapshot => key!("tester-snapshot"),
+            Self::StartIndex => key!("tester-start-index"),
+            Self::Compaction => key!("tester-compaction"),
+            Self::Membership => key!("tester-membership"),
+            Self::Split => key!("tester-split"),
         }
     }
 }

@@ -1,7 +1,7 @@
 //! Groups TinyKV's unit tests by the part of Raft that they test. If a test fails without
 //! breaking a rule of `contract.rs`, its name is the only evidence.
 
-use i18n::Message;
+use i18n::{Key, Message, key, message};
 use serde::{Deserialize, Serialize};
 use strum::EnumString;
 
@@ -73,32 +73,32 @@ impl Topic {
     }
 
     /// The key of the topic's name.
-    const fn key(self) -> &'static str {
+    const fn key(self) -> Key {
         match self {
-            Self::Terms => "topic-terms",
-            Self::Timer => "topic-timer",
-            Self::Campaigns => "topic-campaigns",
-            Self::Votes => "topic-votes",
-            Self::Heartbeats => "topic-heartbeats",
-            Self::Appends => "topic-appends",
-            Self::Replication => "topic-replication",
-            Self::Commits => "topic-commits",
-            Self::Ready => "topic-ready",
-            Self::Snapshots => "topic-snapshots",
-            Self::Membership => "topic-membership",
-            Self::Transfer => "topic-transfer",
-            Self::Restart => "topic-restart",
-            Self::Log => "topic-log",
+            Self::Terms => key!("topic-terms"),
+            Self::Timer => key!("topic-timer"),
+            Self::Campaigns => key!("topic-campaigns"),
+            Self::Votes => key!("topic-votes"),
+            Self::Heartbeats => key!("topic-heartbeats"),
+            Self::Appends => key!("topic-appends"),
+            Self::Replication => key!("topic-replication"),
+            Self::Commits => key!("topic-commits"),
+            Self::Ready => key!("topic-ready"),
+            Self::Snapshots => key!("topic-snapshots"),
+            Self::Membership => key!("topic-membership"),
+            Self::Transfer => key!("topic-transfer"),
+            Self::Restart => key!("topic-restart"),
+            Self::Log => key!("topic-log"),
         }
     }
 
     /// Says that a test of this topic fails.
     pub(crate) fn title(self) -> Message {
-        Message::new("failure-unit-test").with("topic", Message::new(self.key()))
+        message!("failure-unit-test", topic = Message::new(self.key()))
     }
 
     /// The rules that the tests of this topic check.
     pub(crate) fn advice(self) -> Message {
-        Message::new(format!("{}-advice", self.key()))
+        Message::computed(format!("{}-advice", self.key()))
     }
 }

@@ -1,6 +1,6 @@
 //! Verdicts for runs, tests and groups of tests, shared by the page and `check-raft`.
 
-use i18n::Message;
+use i18n::{Message, key};
 use serde::{Deserialize, Serialize};
 
 use crate::{RunResult, SearchProgress, TestCount};
@@ -46,10 +46,10 @@ impl InconclusiveReason {
     #[must_use]
     pub fn describe(self) -> Message {
         Message::new(match self {
-            Self::Skipped => "doubt-skipped",
-            Self::KitPanic => "doubt-kit-panic",
-            Self::Delays => "doubt-delays",
-            Self::SandboxLimit => "doubt-sandbox-limit",
+            Self::Skipped => key!("doubt-skipped"),
+            Self::KitPanic => key!("doubt-kit-panic"),
+            Self::Delays => key!("doubt-delays"),
+            Self::SandboxLimit => key!("doubt-sandbox-limit"),
         })
     }
 }

@@ -3,12 +3,10 @@
 //! `linearizability` has already proved that no ordering of the requests is valid. A more specific
 //! explanation is given only if a few requests prove it by themselves.
 
-use i18n::Message;
+use i18n::{Key, Message, key, message};
 use memchr::memmem;
 use serde::{Deserialize, Serialize};
 use trace::Call;
-
-use crate::text::message;
 
 use crate::outcome::{Event, Moment, TraceViolation, ViolationKind};
 use crate::request::{ClientRequest, Instant, RequestOutcome};
@@ -326,16 +324,16 @@ fn format_value(text: &[u8]) -> String {
 impl InvalidResponse {
     pub(crate) fn title(&self) -> Message {
         let text = match self.flaw {
-            Flaw::MissesPut if self.call == Call::Scan => "rule-client-scan-misses",
-            Flaw::MissesPut => "rule-client-misses-put",
-            Flaw::MissesAppend => "rule-client-misses-append",
-            Flaw::MissesRead => "rule-client-misses-read",
-            Flaw::AppendedTwice => "rule-client-appended-twice",
-            Flaw::Unwritten => "rule-client-unwritten",
-            Flaw::RefusedPut => "rule-client-rejected-put",
-            Flaw::TwoPuts => "rule-client-two-puts",
-            Flaw::PutFits => "rule-client-valid-put-rejected",
-            Flaw::NoOrder => "rule-client-not-linearizable",
+            Flaw::MissesPut if self.call == Call::Scan => key!("rule-client-scan-misses"),
+            Flaw::MissesPut => key!("rule-client-misses-put"),
+            Flaw::MissesAppend => key!("rule-client-misses-append"),
+            Flaw::MissesRead => key!("rule-client-misses-read"),
+            Flaw::AppendedTwice => key!("rule-client-appended-twice"),
+            Flaw::Unwritten => key!("rule-client-unwritten"),
+            Flaw::RefusedPut => key!("rule-client-rejected-put"),
+            Flaw::TwoPuts => key!("rule-client-two-puts"),
+            Flaw::PutFits => key!("rule-client-valid-put-rejected"),
+            Flaw::NoOrder => key!("rule-client-not-linearizable"),
         };
         message!(
             text,
@@ -348,15 +346,17 @@ impl InvalidResponse {
     }
 
     /// Returns the key of a summary that is the same for all responses with this flaw.
-    pub(crate) const fn summary_key(&self) -> &'static str {
+    pub(crate) const fn summary_key(&self) -> Key {
         match self.flaw {
-            Flaw::MissesPut | Flaw::MissesAppend | Flaw::MissesRead => "summary-client-misses",
-            Flaw::AppendedTwice => "summary-client-twice",
-            Flaw::Unwritten => "summary-client-unwritten",
-            Flaw::RefusedPut => "summary-client-rejected",
-            Flaw::TwoPuts => "summary-client-two-puts",
-            Flaw::PutFits => "summary-client-valid-put-rejected",
-            Flaw::NoOrder => "summary-client-not-linearizable",
+            Flaw::MissesPut | Flaw::MissesAppend | Flaw::MissesRead => {
+                key!("summary-client-misses")
+            }
+            Flaw::AppendedTwice => key!("summary-client-twice"),
+            Flaw::Unwritten => key!("summary-client-unwritten"),
+            Flaw::RefusedPut => key!("summary-client-rejected"),
+            Flaw::TwoPuts => key!("summary-client-two-puts"),
+            Flaw::PutFits => key!("summary-client-valid-put-rejected"),
+            Flaw::NoOrder => key!("summary-client-not-linearizable"),
         }
     }
 }
@@ -365,16 +365,16 @@ impl Exchange {
     /// Describes the client's request or response.
     pub(crate) fn title(&self, client: u32) -> Message {
         let text = match (self.call, self.state) {
-            (Call::Get, Phase::Asks) => "event-client-requests",
-            (Call::Get, _) if self.text.is_empty() => "event-client-reads-nothing",
-            (Call::Get, _) => "event-client-reads",
-            (Call::Delete, _) => "event-client-deletes",
-            (Call::Scan, _) => "event-client-scan-lacks",
-            (_, Phase::Refused) => "event-client-is-rejected",
-            (Call::Put, Phase::Asks) => "event-client-puts",
-            (Call::Put, _) => "event-client-has-put",
-            (Call::Append, Phase::Asks) => "event-client-appends",
-            (Call::Append, _) => "event-client-has-appended",
+            (Call::Get, Phase::Asks) => key!("event-client-requests"),
+            (Call::Get, _) if self.text.is_empty() => key!("event-client-reads-nothing"),
+            (Call::Get, _) => key!("event-client-reads"),
+            (Call::Delete, _) => key!("event-client-deletes"),
+            (Call::Scan, _) => key!("event-client-scan-lacks"),
+            (_, Phase::Refused) => key!("event-client-is-rejected"),
+            (Call::Put, Phase::Asks) => key!("event-client-puts"),
+            (Call::Put, _) => key!("event-client-has-put"),
+            (Call::Append, Phase::Asks) => key!("event-client-appends"),
+            (Call::Append, _) => key!("event-client-has-appended"),
         };
         message!(
             text,

@@ -1,9 +1,7 @@
 //! Builds the localizable messages that describe trace events and stalls.
 
-use i18n::{Arg, Message};
+use i18n::{Arg, Key, Message, key, message};
 use trace::Kind;
-
-use crate::text::message;
 
 use crate::outcome::{Cause, Event, Moment, Stall, StallKind, server_name};
 
@@ -67,7 +65,7 @@ impl Moment {
             Event::Client(ref exchange) => return exchange.title(id),
             Event::Shard(step) => return step.title(id),
         };
-        message.with("server", server_name(id))
+        message!(message, server = server_name(id))
     }
 }
 
@@ -75,11 +73,11 @@ impl Cause {
     /// Describes the message that triggered an event, such as a heartbeat from S0.
     fn title(self) -> Arg {
         let key = match self.kind {
-            Kind::Vote => "trigger-vote-request",
-            Kind::Append if self.is_empty => "trigger-heartbeat",
-            Kind::Append => "trigger-append",
-            Kind::Snapshot => "trigger-snapshot",
-            Kind::Other => "trigger-message",
+            Kind::Vote => key!("trigger-vote-request"),
+            Kind::Append if self.is_empty => key!("trigger-heartbeat"),
+            Kind::Append => key!("trigger-append"),
+            Kind::Snapshot => key!("trigger-snapshot"),
+            Kind::Other => key!("trigger-message"),
         };
         message!(key, from = server_name(self.from)).into()
     }
@@ -90,19 +88,19 @@ impl Stall {
     #[must_use]
     pub fn summary(&self) -> Message {
         Message::new(match &self.kind {
-            StallKind::NoCandidate => "summary-stall-no-candidate",
-            StallKind::VotersNeverCampaign { .. } => "summary-stall-voters-never-campaign",
-            StallKind::NoWinner { .. } => "summary-stall-no-winner",
-            StallKind::WinnerInactive { .. } => "summary-stall-winner-inactive",
-            StallKind::LeadersChange { .. } => "summary-stall-leaders-change",
-            StallKind::LeaderRefused { .. } => "summary-stall-leader-rejected",
-            StallKind::NoResponses { .. } => "summary-stall-no-responses",
-            StallKind::NothingCommitted { .. } => "summary-stall-nothing-committed",
-            StallKind::NotApplied { .. } => "summary-stall-not-applied",
-            StallKind::WorkerWaits { .. } => "summary-stall-worker-blocked",
+            StallKind::NoCandidate => key!("summary-stall-no-candidate"),
+            StallKind::VotersNeverCampaign { .. } => key!("summary-stall-voters-never-campaign"),
+            StallKind::NoWinner { .. } => key!("summary-stall-no-winner"),
+            StallKind::WinnerInactive { .. } => key!("summary-stall-winner-inactive"),
+            StallKind::LeadersChange { .. } => key!("summary-stall-leaders-change"),
+            StallKind::LeaderRefused { .. } => key!("summary-stall-leader-rejected"),
+            StallKind::NoResponses { .. } => key!("summary-stall-no-responses"),
+            StallKind::NothingCommitted { .. } => key!("summary-stall-nothing-committed"),
+            StallKind::NotApplied { .. } => key!("summary-stall-not-applied"),
+            StallKind::WorkerWaits { .. } => key!("summary-stall-worker-blocked"),
             StallKind::Unserved(outage) => outage.summary_key(),
-            StallKind::Lagging(_) => "summary-stall-lagging",
-            StallKind::NeedsRemoved { .. } => "summary-stall-needs-removed",
+            StallKind::Lagging(_) => key!("summary-stall-lagging"),
+            StallKind::NeedsRemoved { .. } => key!("summary-stall-needs-removed"),
         })
     }
 
@@ -138,28 +136,35 @@ impl Stall {
     /// rejected.
     #[must_use]
     pub fn detail(&self) -> Message {
-        let with_servers = |key: &'static str, ids: &[u32]| {
-            let servers = Arg::join("text-list", ids.iter().copied().map(server_name));
+        let with_servers = |key: Key, ids: &[u32]| {
+            let servers = Arg::join(key!("text-list"), ids.iter().copied().map(server_name));
             message!(key, servers, count = ids.len())
         };
         match self.kind {
             StallKind::NoCandidate => message!("stall-no-candidate"),
             StallKind::VotersNeverCampaign { candidate, times, ref voters } => {
-                with_servers("stall-voters-never-campaign", voters)
-                    .with("candidate", server_name(candidate))
-                    .with("times", times)
+                message!(
+                    with_servers(key!("stall-voters-never-campaign"), voters),
+                    candidate = server_name(candidate),
+                    times
+                )
             }
             StallKind::NoWinner { ref by, terms } => {
-                with_servers("stall-no-winner", by).with("terms", terms)
+                message!(with_servers(key!("stall-no-winner"), by), terms)
             }
             StallKind::LeadersChange { .. } => message!("stall-leaders-detail"),
-            StallKind::LeaderRefused { ref by, previous, times, .. } => match previous {
-                Some(index) => {
-                    with_servers("stall-same-previous", by).with("previous", index.to_string())
-                }
-                None => with_servers("stall-same-entries", by),
-            }
-            .with("times", times),
+            StallKind::LeaderRefused { ref by, previous, times, .. } => message!(
+                match previous {
+                    Some(index) => {
+                        message!(
+                            with_servers(key!("stall-same-previous"), by),
+                            previous = index.to_string()
+                        )
+                    }
+                    None => with_servers(key!("stall-same-entries"), by),
+                },
+                times
+            ),
             StallKind::NoResponses { leader } => {
                 message!("stall-no-responses", leader = server_name(leader))
             }
@@ -167,7 +172,7 @@ impl Stall {
                 if by.is_empty() {
                     message!("stall-commit-stays", commit)
                 } else {
-                    with_servers("stall-accepted-only", by).with("commit", commit)
+                    message!(with_servers(key!("stall-accepted-only"), by), commit)
                 }
             }
             StallKind::NotApplied { applied, commit, .. } => {
@@ -194,12 +199,12 @@ impl Stall {
 
 /// Returns the message key that describes a blocked worker, based on its goroutine state and the
 /// TinyKV function that it called.
-fn blocked_worker_message_key(state: &str, calls: &str) -> &'static str {
+fn blocked_worker_message_key(state: &str, calls: &str) -> Key {
     match (calls, state) {
-        ("Done", "chan send") => "stall-done-twice",
-        (_, "chan send") => "stall-channel-send",
-        (_, "chan receive") => "stall-channel-receive",
-        _ if state.contains("Lock") || state.starts_with("semacquire") => "stall-lock",
-        _ => "stall-waits",
+        ("Done", "chan send") => key!("stall-done-twice"),
+        (_, "chan send") => key!("stall-channel-send"),
+        (_, "chan receive") => key!("stall-channel-receive"),
+        _ if state.contains("Lock") || state.starts_with("semacquire") => key!("stall-lock"),
+        _ => key!("stall-waits"),
     }
 }

@@ -4,10 +4,8 @@
 //! Many solutions that work have such a deviation, so it is never a failure in itself. It is
 //! reported only as the likely cause of a failure that follows it. `conformance.rs` detects them.
 
-use i18n::Message;
+use i18n::{Message, message};
 use serde::{Deserialize, Serialize};
-
-use crate::text::message;
 
 /// A deviation by one server. If several could explain a failure, the first variant is reported.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -108,7 +106,7 @@ impl Deviation {
 
     /// Returns a summary of this kind of deviation, and advice on fixing it.
     pub(crate) fn summary_and_advice(self) -> (Message, Message) {
-        let message = |suffix| Message::new(format!("{}-{suffix}", self.title().key));
+        let message = |suffix| Message::computed(format!("{}-{suffix}", self.title().key));
         (message("summary"), message("advice"))
     }
 }

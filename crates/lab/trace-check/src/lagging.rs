@@ -1,9 +1,7 @@
 //! Finds lagging TinyKV followers that prevent the leader from committing its next entry.
 
-use i18n::{Arg, Message};
+use i18n::{Arg, Message, key, message};
 use serde::{Deserialize, Serialize};
-
-use crate::text::message;
 
 use crate::cluster::Cluster;
 use crate::outcome::server_name;
@@ -63,7 +61,7 @@ impl Lagging {
                 Lag::LogEnds(0) => message!("stall-lagging-no-snapshot"),
                 Lag::LogEnds(last) => message!("stall-lagging-log-ends", last),
             };
-            message.with("store", server_name(id))
+            message!(message, store = server_name(id))
         };
         let advice = if self.followers.iter().any(|(_, lag)| *lag == Lag::NoPeer) {
             message!("advice-create-peer")
@@ -71,6 +69,6 @@ impl Lagging {
             message!("advice-catch-up")
         };
         let sentences = self.followers.iter().map(follower).chain([advice]);
-        message!("text-verbatim", text = Arg::join("text-sentences", sentences))
+        message!("text-verbatim", text = Arg::join(key!("text-sentences"), sentences))
     }
 }

@@ -3,11 +3,9 @@
 
 use std::collections::BTreeMap;
 
-use i18n::Message;
+use i18n::{Key, Message, key, message};
 use serde::{Deserialize, Serialize};
 use trace::{Unserved, store_of};
-
-use crate::text::message;
 
 use crate::cluster::Cluster;
 use crate::outcome::{Stall, StallKind, server_name};
@@ -78,18 +76,21 @@ impl Outages {
 
 impl Outage {
     /// Returns the message key of a generic summary of this kind of outage.
-    pub(crate) const fn summary_key(&self) -> &'static str {
+    pub(crate) const fn summary_key(&self) -> Key {
         if self.error.is_empty() {
-            "summary-stall-store-unresponsive"
+            key!("summary-stall-store-unresponsive")
         } else {
-            "summary-stall-store-rejects"
+            key!("summary-stall-store-rejects")
         }
     }
 
     /// Describes the outage.
     pub(crate) fn title(&self) -> Message {
-        let key =
-            if self.error.is_empty() { "stall-store-unresponsive" } else { "stall-store-rejects" };
+        let key = if self.error.is_empty() {
+            key!("stall-store-unresponsive")
+        } else {
+            key!("stall-store-rejects")
+        };
         message!(key, store = server_name(self.store), region = self.region.to_string())
     }
 
@@ -105,6 +106,6 @@ impl Outage {
             }
             (true, None) => message!("stall-store-no-responses"),
         };
-        detail.with("store", server_name(self.store)).with("times", self.times.to_string())
+        message!(detail, store = server_name(self.store), times = self.times.to_string())
     }
 }

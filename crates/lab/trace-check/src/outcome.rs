@@ -1,20 +1,20 @@
 //! The outcome of a run as structured data. Messages are localized when they are displayed.
 
-use i18n::Message;
+use i18n::{Message, key, message};
 use serde::{Deserialize, Serialize};
 use trace::{Code, Kind, ResponseFlaw, WaitingWorker, store_of};
 use types::verdict::Invariant;
 
-use crate::anomaly::{Anomaly, UNKNOWN_CAUSE, tinykv_advice};
-use crate::text::message;
-
-use crate::answers::{Exchange, InvalidResponse};
-use crate::deviation::Deviation;
-use crate::lagging::Lagging;
-use crate::outages::Outage;
-use crate::outline::Outline;
-use crate::shards::{ShardStep, ShardViolation, group_name};
-use crate::stores::StoreViolation;
+use crate::{
+    anomaly::{Anomaly, UNKNOWN_CAUSE, tinykv_advice},
+    answers::{Exchange, InvalidResponse},
+    deviation::Deviation,
+    lagging::Lagging,
+    outages::Outage,
+    outline::Outline,
+    shards::{ShardStep, ShardViolation, group_name},
+    stores::StoreViolation,
+};
 
 /// The result of checking a run.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -92,26 +92,27 @@ impl TraceViolation {
             ViolationKind::Answer(response) => return response.title(),
             ViolationKind::Shard(violation) => return violation.title(),
             ViolationKind::Deviation(deviation, (server, other)) => {
-                return deviation
-                    .title()
-                    .with("server", server_name(*server))
-                    .with("other", server_name(*other));
+                return message!(
+                    deviation.title(),
+                    server = server_name(*server),
+                    other = server_name(*other)
+                );
             }
         };
         let mut title = anomaly.title(|id| server_name(id as u32));
         match anomaly {
             Anomaly::TermBeginsTwice { .. } if servers.0 == servers.1 => {
-                title.key = "rule-term-twice-in-log".into();
+                title.key = key!("rule-term-twice-in-log").as_str().into();
             }
             // Use a message without the new index, because a traced 0 may stand for a negative
             // index.
             Anomaly::CommitDecreased { to: 0, .. } => {
-                title.key = "rule-commit-decreased-to-none".into();
+                title.key = key!("rule-commit-decreased-to-none").as_str().into();
             }
             _ => {}
         }
         let title =
-            title.with("server", server_name(servers.0)).with("other", server_name(servers.1));
+            message!(title, server = server_name(servers.0), other = server_name(servers.1));
         match self.group() {
             Some(group) => message!("rule-in-group", group = group_name(group), title),
             None => title,
@@ -243,15 +244,15 @@ impl TraceViolation {
             // The leader counted the replicas correctly, but a follower removed an entry that it
             // had accepted.
             (Anomaly::CommittedByFew { .. }, Some(Event::Loses { .. })) => {
-                "advice-truncate-conflicts"
+                key!("advice-truncate-conflicts")
             }
             // The server never cleared its first vote, so it granted the second without checking.
-            (Anomaly::VotedTwice { .. }, Some(Event::Votes { .. })) => "advice-check-vote",
+            (Anomaly::VotedTwice { .. }, Some(Event::Votes { .. })) => key!("advice-check-vote"),
             (Anomaly::LeadsOnOthersVotes { .. }, Some(Event::Votes { .. })) => {
-                "advice-vote-for-self"
+                key!("advice-vote-for-self")
             }
             (Anomaly::AppliedAgain { .. }, Some(Event::LowersCommit { .. })) => {
-                "advice-take-larger"
+                key!("advice-take-larger")
             }
             _ => default_advice,
         };

@@ -7,12 +7,10 @@
 
 use std::collections::BTreeMap;
 
-use i18n::Message;
+use i18n::{Key, Message, key, message};
 use serde::{Deserialize, Serialize};
 use trace::{CONTROLLER_GROUP, Code, Line, ShardEvent};
 use types::verdict::Invariant;
-
-use crate::text::message;
 
 use crate::outcome::{Event, Moment, TraceViolation, ViolationKind};
 
@@ -60,10 +58,10 @@ impl ShardViolation {
         }
     }
 
-    pub(crate) const fn summary_key(self) -> &'static str {
+    pub(crate) const fn summary_key(self) -> Key {
         match self {
-            Self::ConfigsDiffer { .. } => "summary-configs-differ",
-            Self::TwoOwners { .. } => "summary-two-owners",
+            Self::ConfigsDiffer { .. } => key!("summary-configs-differ"),
+            Self::TwoOwners { .. } => key!("summary-two-owners"),
         }
     }
 

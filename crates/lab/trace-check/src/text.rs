@@ -2,16 +2,6 @@
 
 use i18n::{Lang, Locale};
 
-/// Builds a [`i18n::Message`]: `message!("key", term, to = name(to))` sets `$term` and `$to`.
-macro_rules! message {
-    (@value $name:ident) => { $name };
-    (@value $name:ident $value:expr) => { $value };
-    ($key:expr $(, $name:ident $(= $value:expr)?)* $(,)?) => {
-        i18n::Message::new($key)$(.with(stringify!($name), message!(@value $name $($value)?)))*
-    };
-}
-pub(crate) use message;
-
 /// Returns the checker's translations, which are embedded in native binaries. The web app fetches
 /// them instead.
 #[must_use]

@@ -3,7 +3,7 @@
 use std::collections::VecDeque;
 
 use frames::MessageFrame;
-use serde::{Deserialize, Serialize};
+use serde::{Deserialize, Serialize, Serializer};
 use types::{
     admin::AdminId,
     event::OutputId,
@@ -36,8 +36,15 @@ pub(crate) struct Key {
 /// A message in flight between two stores.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub(crate) struct Flight {
+    #[serde(serialize_with = "serialize_without_fields")]
     pub(crate) frame: MessageFrame,
     pub(crate) message: StoreMessage,
+}
+
+/// The state hash omits the fields that the page displays, because they only repeat the message.
+fn serialize_without_fields<S: Serializer>(frame: &MessageFrame, to: S) -> Result<S::Ok, S::Error> {
+    let MessageFrame { id, region, kind, term, detail, sent, due, duplicate, held, .. } = frame;
+    (id, frame.from, frame.to, region, kind, term, detail, sent, due, duplicate, held).serialize(to)
 }
 
 /// Identifies a message in flight. Both copies of a duplicated message share an ID, so the flag

@@ -41,7 +41,7 @@ pub enum Action {
     },
     /// Changes a setting of the running cluster.
     Set {
-        /// The setting's name in the [settings table](crate::settings::TABLE).
+        /// The setting's name in the [settings table](types::settings::TABLE).
         name: String,
         value: u64,
     },

@@ -1,5 +1,5 @@
-//! A tool for scenario authors: runs scenarios, prints the state after each step or stage, and reports
-//! errors.
+//! A tool for scenario authors: runs scenarios, prints the state after each step or stage, and
+//! reports errors.
 //!
 //! `cargo run -p scenario --example try -- www/scenarios/lessons/majority-quorum.toml`
 

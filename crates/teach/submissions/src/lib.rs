@@ -1,8 +1,8 @@
 //! Checks the links that students submit (`docs/guide/submissions.md`).
 //!
 //! Links are untrusted, so the checker reads only their actions, single-step commands and timing.
-//! It replays these on the instructor's own [`PreparedChallenge`] and verifies that they are allowed and
-//! reach the goal.
+//! It replays these on the instructor's own [`PreparedChallenge`] and verifies that they are
+//! allowed and reach the goal.
 //!
 //! * [`parse_submission_list`] finds names and links in a pasted table.
 //! * [`PreparedChallenge::check`] gives the [`LinkVerdict`] of one link.

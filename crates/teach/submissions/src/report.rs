@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 
 use frames::permission::PERMISSIONS;
-use i18n::{Arg, Lang, Locale, Message};
+use i18n::{Arg, Lang, Locale, Message, key, message};
 use teach_types::submissions::{Report, Row, Status};
 use types::{ENGINE_VERSION, time::VirtualTime};
 
@@ -33,7 +33,7 @@ pub fn load_locale(lang: Lang) -> Locale {
 pub fn build_pending_row(submission: &Submission, locale: &Locale) -> Row {
     Row {
         name: submission.name.clone(),
-        verdict: locale.t("submissions-waiting"),
+        verdict: locale.t(key!("submissions-waiting")),
         ..Row::default()
     }
 }
@@ -42,17 +42,19 @@ pub fn build_pending_row(submission: &Submission, locale: &Locale) -> Row {
 pub fn build_result_row(submission: &Submission, outcome: &LinkVerdict, locale: &Locale) -> Row {
     let (status, verdict, messages) = match outcome {
         LinkVerdict::Played(played) if played.ending == Ending::Reached => {
-            (Status::Reached, "submissions-reached", played.messages())
+            (Status::Reached, key!("submissions-reached"), played.messages())
         }
-        LinkVerdict::Played(played) => (Status::Missed, "submissions-missed", played.messages()),
+        LinkVerdict::Played(played) => {
+            (Status::Missed, key!("submissions-missed"), played.messages())
+        }
         LinkVerdict::Refused(reason) => {
-            (Status::Refused, "submissions-refused", vec![reason.message()])
+            (Status::Refused, key!("submissions-refused"), vec![reason.message()])
         }
         LinkVerdict::Unchecked(Unchecked::NoLink) if submission.name.is_empty() => {
             return Row { status: Status::Empty, ..Row::default() };
         }
         LinkVerdict::Unchecked(reason) => {
-            (Status::Unchecked, "submissions-unchecked", vec![reason.message()])
+            (Status::Unchecked, key!("submissions-unchecked"), vec![reason.message()])
         }
     };
     let details = messages
@@ -93,7 +95,10 @@ pub fn build_report(challenge: &PreparedChallenge, mut rows: Vec<Row>, locale: &
     Report {
         summary: locale.translate(&summarize(&rows)),
         goal: challenge.goal_text.clone(),
-        allow: challenge.allow_text.clone().unwrap_or_else(|| locale.t("submissions-everything")),
+        allow: challenge
+            .allow_text
+            .clone()
+            .unwrap_or_else(|| locale.t(key!("submissions-everything"))),
         rows,
         table,
     }
@@ -104,32 +109,36 @@ fn summarize(rows: &[Row]) -> Message {
     let waiting = count(Status::Waiting);
     let unchecked = count(Status::Unchecked);
     let message = if waiting > 0 {
-        Message::new("submissions-progress").with("done", rows.len() - waiting)
+        message!("submissions-progress", done = rows.len() - waiting)
     } else if unchecked > 0 {
-        Message::new("submissions-summary-unchecked").with("unchecked", unchecked)
+        message!("submissions-summary-unchecked", unchecked)
     } else {
-        Message::new("submissions-summary")
+        message!("submissions-summary")
     };
-    message
-        .with("reached", count(Status::Reached))
-        .with("total", rows.len() - count(Status::Empty))
-        .with("lines", rows.len())
+    message!(
+        message,
+        reached = count(Status::Reached),
+        total = rows.len() - count(Status::Empty),
+        lines = rows.len()
+    )
 }
 
 impl Played {
     fn messages(&self) -> Vec<Message> {
         let mut messages = Vec::from_iter(self.failure_message());
         messages.extend(self.leaders.iter().map(|leader| {
-            Message::new("submissions-leader")
-                .with("store", leader.store.to_string())
-                .with("term", leader.term.get())
+            message!(
+                "submissions-leader",
+                store = leader.store.to_string(),
+                term = leader.term.get()
+            )
         }));
         if self.leaders.is_empty() {
-            messages.push(Message::new("submissions-no-leader"));
+            messages.push(message!("submissions-no-leader"));
         }
         messages.push(self.actions_message());
         if self.injects_bug {
-            messages.push(Message::new("submissions-bug"));
+            messages.push(message!("submissions-bug"));
         }
         messages
     }
@@ -138,22 +147,22 @@ impl Played {
     fn failure_message(&self) -> Option<Message> {
         let (key, conditions) = match &self.ending {
             Ending::Reached => return None,
-            Ending::Violated(conditions) => ("submissions-broke", conditions),
-            Ending::Unmet(conditions) => ("submissions-lacks", conditions),
+            Ending::Violated(conditions) => (key!("submissions-broke"), conditions),
+            Ending::Unmet(conditions) => (key!("submissions-lacks"), conditions),
         };
-        Some(
-            Message::new(key)
-                .with("at", format_seconds(self.at))
-                .with("conditions", join_items(conditions.clone())),
-        )
+        Some(message!(
+            key,
+            at = format_seconds(self.at),
+            conditions = join_items(conditions.clone())
+        ))
     }
 
     fn actions_message(&self) -> Message {
         let count = self.actions.len();
         let key = match count {
-            0 => "submissions-no-actions",
-            1..=MAX_ACTIONS_SHOWN => "submissions-actions",
-            _ => "submissions-last-actions",
+            0 => key!("submissions-no-actions"),
+            1..=MAX_ACTIONS_SHOWN => key!("submissions-actions"),
+            _ => key!("submissions-last-actions"),
         };
         let shown = self
             .actions
@@ -161,27 +170,31 @@ impl Played {
             .skip(count.saturating_sub(MAX_ACTIONS_SHOWN))
             .map(|action| truncate_action(action))
             .collect();
-        Message::new(key).with("actions", join_items(shown)).with("count", count)
+        message!(key, actions = join_items(shown), count)
     }
 }
 
 impl Refusal {
     fn message(&self) -> Message {
         match self {
-            Self::Setting { name, found, wanted } => Message::new("submissions-setting")
-                .with("name", *name)
-                .with("found", found.as_str())
-                .with("wanted", wanted.as_str()),
-            Self::OtherStart => Message::new("submissions-other-start"),
-            Self::EndsEarly => Message::new("submissions-ends-early"),
+            Self::Setting { name, found, wanted } => message!(
+                "submissions-setting",
+                name = *name,
+                found = found.as_str(),
+                wanted = wanted.as_str()
+            ),
+            Self::OtherStart => message!("submissions-other-start"),
+            Self::EndsEarly => message!("submissions-ends-early"),
             Self::Forbidden { at, action, permission } => {
                 let word = PERMISSIONS.iter().find(|(_, other)| other == permission);
-                Message::new("submissions-forbidden")
-                    .with("at", format_seconds(*at))
-                    .with("action", truncate_action(action))
-                    .with("permission", word.map_or("", |(word, _)| word))
+                message!(
+                    "submissions-forbidden",
+                    at = format_seconds(*at),
+                    action = truncate_action(action),
+                    permission = word.map_or("", |(word, _)| word)
+                )
             }
-            Self::OtherRun => Message::new("submissions-other-run"),
+            Self::OtherRun => message!("submissions-other-run"),
         }
     }
 }
@@ -189,14 +202,16 @@ impl Refusal {
 impl Unchecked {
     fn message(&self) -> Message {
         match self {
-            Self::NoLink => Message::new("submissions-no-link"),
-            Self::SeveralLinks => Message::new("submissions-several-links"),
-            Self::Damaged(length) => Message::new("submissions-damaged").with("length", *length),
-            Self::OtherEngine(found) => Message::new("submissions-other-engine")
-                .with("found", u64::from(*found))
-                .with("current", u64::from(ENGINE_VERSION)),
-            Self::TooLong => Message::new("submissions-too-long"),
-            Self::Failed => Message::new("submissions-panicked"),
+            Self::NoLink => message!("submissions-no-link"),
+            Self::SeveralLinks => message!("submissions-several-links"),
+            Self::Damaged(length) => message!("submissions-damaged", length = *length),
+            Self::OtherEngine(found) => message!(
+                "submissions-other-engine",
+                found = u64::from(*found),
+                current = u64::from(ENGINE_VERSION)
+            ),
+            Self::TooLong => message!("submissions-too-long"),
+            Self::Failed => message!("submissions-panicked"),
         }
     }
 }
@@ -206,11 +221,11 @@ impl TaskError {
     #[must_use]
     pub fn message(&self) -> Message {
         match self {
-            Self::NoGoal => Message::new("submissions-no-goal"),
+            Self::NoGoal => message!("submissions-no-goal"),
             Self::NeedsFile(name) => {
-                Message::new("submissions-needs-file").with("file", name.as_str())
+                message!("submissions-needs-file", file = name.as_str())
             }
-            other => Message::new("submissions-invalid").with("reason", other.to_string()),
+            other => message!("submissions-invalid", reason = other.to_string()),
         }
     }
 }
@@ -229,12 +244,11 @@ fn truncate_action(action: &str) -> String {
 }
 
 fn join_items(items: Vec<String>) -> Arg {
-    Arg::join("submissions-join-items", items)
+    Arg::join(key!("submissions-join-items"), items)
 }
 
 fn join_sentences(head: String, tail: String, locale: &Locale) -> String {
-    let args = [("head", head.into()), ("tail", tail.into())];
-    locale.tr("submissions-join-sentences", args)
+    locale.t(message!("submissions-join-sentences", head, tail))
 }
 
 /// Marks rows with the same fingerprint as duplicates. Every such row is marked, including the
@@ -250,22 +264,26 @@ fn mark_duplicates(rows: &mut [Row], locale: &Locale) {
         for &index in group {
             let other = if index == group[0] { group[1] } else { group[0] };
             let name = match rows[other].name.as_str() {
-                "" => locale.translate(&Message::new("submissions-row").with("number", other + 1)),
+                "" => locale.t(message!("submissions-row", number = other + 1)),
                 name => name.to_owned(),
             };
             let note = match group.len() - 2 {
-                0 => Message::new("submissions-duplicate"),
-                more => Message::new("submissions-duplicates").with("more", more),
+                0 => message!("submissions-duplicate"),
+                more => message!("submissions-duplicates", more),
             };
-            rows[index].duplicate = locale.translate(&note.with("name", name));
+            rows[index].duplicate = locale.t(message!(note, name));
         }
     }
 }
 
 /// Formats the rows as tab-separated values with a header line.
 fn format_tsv(rows: &[Row], locale: &Locale) -> String {
-    let header =
-        ["submissions-name", "submissions-goal", "submissions-at-seconds", "submissions-details"];
+    let header = [
+        key!("submissions-name"),
+        key!("submissions-goal"),
+        key!("submissions-at-seconds"),
+        key!("submissions-details"),
+    ];
     let mut table = header.map(|key| locale.t(key)).join("\t") + "\n";
     for row in rows {
         let details = join_sentences(row.details.clone(), row.duplicate.clone(), locale);

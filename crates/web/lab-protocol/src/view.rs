@@ -3,6 +3,7 @@
 use std::borrow::Cow;
 
 use frames::action::Action;
+use i18n::{Key, key};
 use serde::{Deserialize, Serialize};
 
 use crate::Command;
@@ -372,7 +373,7 @@ pub struct Output {
 #[derive(Debug)]
 pub struct ExampleStep {
     /// The locale key of the step's description.
-    pub title: &'static str,
+    pub title: Key,
     pub at: &'static str,
     pub line: u32,
     pub function: &'static str,
@@ -380,7 +381,7 @@ pub struct ExampleStep {
 }
 
 const FIRST_VOTE_STEP: ExampleStep = ExampleStep {
-    title: "example-first",
+    title: key!("example-first"),
     at: "0.419",
     line: 138,
     function: "RequestVote",
@@ -390,11 +391,11 @@ const FIRST_VOTE_STEP: ExampleStep = ExampleStep {
 pub const EXAMPLE_STEPS: [ExampleStep; 3] = [
     FIRST_VOTE_STEP,
     ExampleStep {
-        title: "example-clear",
+        title: key!("example-clear"),
         at: "0.441",
         line: 111,
         function: "becomeFollower",
         code: "rf.votedFor = -1",
     },
-    ExampleStep { title: "example-second", at: "0.641", ..FIRST_VOTE_STEP },
+    ExampleStep { title: key!("example-second"), at: "0.641", ..FIRST_VOTE_STEP },
 ];

@@ -5,7 +5,7 @@ mod groups;
 
 use std::{cell::RefCell, rc::Rc};
 
-use i18n::{Lang, Locale};
+use i18n::{Lang, Locale, key, message};
 use lab::{
     Bug, BugTest, Cause, Crash, FailureContext, Length, Program, Refusal, RunResult, SavedRun,
     Schedule, SourceFiles, TestCount,
@@ -185,7 +185,7 @@ fn bug_cards_link_causes_and_consequences() {
         panic!("expected the test results")
     };
     let text = |text: &view::Text| {
-        let message = i18n::Message::new("text-verbatim").with("text", text.clone());
+        let message = message!("text-verbatim", text = text.clone());
         english_locale().translate(&message)
     };
     let related = |nth: usize| text(&tests.bugs[nth].related[0]);
@@ -469,7 +469,7 @@ fn start_page_description_matches_example_run() {
     worker.open_example();
     let card = worker.take_run_views().remove(0).card;
     let locale = english_locale();
-    assert_eq!(locale.format_arg(&card.title), locale.t("example-title"));
+    assert_eq!(locale.format_arg(&card.title), locale.t(key!("example-title")));
     assert_eq!(card.steps.len(), view::EXAMPLE_STEPS.len());
     for (step, described) in card.steps.iter().zip(view::EXAMPLE_STEPS) {
         assert_eq!(locale.format_arg(&step.title), locale.t(described.title));

@@ -30,7 +30,7 @@ pub struct LessonWorker {
 pub(crate) fn run() {
     let mut worker = LessonWorker::default();
     PAGE.serve(move |message| {
-        worker.respond(message).iter().for_each(|response| PAGE.send(response))
+        worker.respond(message).iter().for_each(|response| PAGE.send(response));
     });
 }
 

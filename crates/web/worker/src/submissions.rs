@@ -5,7 +5,7 @@
 use std::{cell::RefCell, rc::Rc};
 
 use gloo_timers::callback::Timeout;
-use i18n::{Lang, Locale};
+use i18n::{Lang, Locale, key};
 use port::{Client, Server};
 use protocol::submissions::{Job, JobError, Response, Row, Task};
 use serde::{Deserialize, Serialize};
@@ -92,7 +92,7 @@ impl Coordinator {
             .map_err(|error| JobError::Challenge(locale.translate(&error.message())))?;
         let list = submissions::parse_submission_list(&list);
         if list.iter().all(|submission| submission.runs.is_empty()) {
-            return Err(JobError::NoLinks(locale.t("submissions-no-links")));
+            return Err(JobError::NoLinks(locale.t(key!("submissions-no-links"))));
         }
         let waiting = |submission| report::build_pending_row(submission, &locale);
         Ok(Self {

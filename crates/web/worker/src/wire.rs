@@ -2,9 +2,17 @@
 
 use bytes::Bytes;
 use cluster::{HistoryEvent, Report, StoreRequest};
-use protocol::{ClusterName, FromConductor, ReplayError, ReplayJob, ReplayResult, RequestId, Demo};
+use protocol::{ClusterName, Demo, FromConductor, ReplayError, ReplayJob, ReplayResult, RequestId};
 use serde::{Deserialize, Serialize};
-use types::{codec, disk::DiskImage, id::{Cycle, Incarnation, StoreId}, io::Stop, time::VirtualTime, verdict::HistoryCheck, view::StoreView};
+use types::{
+    codec,
+    disk::DiskImage,
+    id::{Cycle, Incarnation, StoreId},
+    io::Stop,
+    time::VirtualTime,
+    verdict::HistoryCheck,
+    view::StoreView,
+};
 
 /// A query ID that matches a response to its request.
 pub type Question = u32;
@@ -52,6 +60,7 @@ pub enum JobRecording {
 }
 
 /// A message from the conductor to the replay worker.
+#[allow(clippy::large_enum_variant, reason = "a message is encoded at once")]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum ToReplay {
     /// A job on a recording, answered by [`FromReplay::Done`].

@@ -1,7 +1,7 @@
 //! Prints the results of `check-raft` as text or JSON.
 
 use anyhow::Result;
-use i18n::{Locale, Message, format::format_seconds};
+use i18n::{Locale, Message, format::format_seconds, key, message};
 use lab::{
     Bug, BugTest, InconclusiveReason, Program, RunResult, Schedule, Search, SearchProgress, Story,
     TestCount, Verdict,
@@ -70,10 +70,10 @@ struct BugSummary {
 
 fn verdict_label(verdict: Verdict, locale: &Locale) -> String {
     locale.t(match verdict {
-        Verdict::Passed => "cli-passed",
-        Verdict::Failed => "cli-failed",
-        Verdict::Inconclusive => "cli-inconclusive",
-        Verdict::NotRun => "cli-not-run",
+        Verdict::Passed => key!("cli-passed"),
+        Verdict::Failed => key!("cli-failed"),
+        Verdict::Inconclusive => key!("cli-inconclusive"),
+        Verdict::NotRun => key!("cli-not-run"),
     })
 }
 
@@ -130,16 +130,18 @@ pub(super) fn print_results(
         print_bug(bug, progress, program, locale);
     }
     print_table(program, progress, locale);
-    let totals = [("runs", u64::from(progress.runs).into()), ("bugs", progress.bugs.len().into())];
-    println!("{}", locale.tr("cli-runs", totals));
+    println!(
+        "{}",
+        locale.t(message!("cli-runs", runs = u64::from(progress.runs), bugs = progress.bugs.len()))
+    );
     if let Some(verdict) = progress.course_verdict() {
         let verdict = verdict_label(verdict, locale);
-        println!("{}", locale.tr("cli-course", [("verdict", verdict.into())]));
+        println!("{}", locale.t(message!("cli-course", verdict)));
     }
     let extra = progress.bugs.iter().filter(|bug| !bug.fails_as_written()).count();
-    println!("{}", locale.tr("cli-extra", [("count", extra.into())]));
+    println!("{}", locale.t(message!("cli-extra", count = extra)));
     if program.is_tinykv() {
-        println!("{}", locale.t("cli-tinykv-untested"));
+        println!("{}", locale.t(key!("cli-tinykv-untested")));
     }
     Ok(())
 }
@@ -185,7 +187,7 @@ fn print_table(program: &Program, progress: &SearchProgress, locale: &Locale) {
     }
     let total = |verdict| counted(progress.count(verdict), verdict);
     let totals = [Passed, Failed, Inconclusive, NotRun].map(total).join(", ");
-    println!("\n{}", locale.tr("cli-totals", [("totals", totals.into())]));
+    println!("\n{}", locale.t(message!("cli-totals", totals)));
 }
 
 /// Prints a bug, followed by an empty line. The details are those of its shrunk run, if it has one.
@@ -232,8 +234,7 @@ fn print_location(code: &Code, label: &str, program: &Program, locale: &Locale) 
         None => println!("  {}", join_place(code, label)),
     }
     if !code.callers.is_empty() {
-        let lines = [("lines", code.callers.join(", ").into())];
-        println!("  {}", locale.tr("cli-called-from", lines));
+        println!("  {}", locale.t(message!("cli-called-from", lines = code.callers.join(", "))));
     }
 }
 
@@ -255,12 +256,14 @@ fn print_test(test: &BugTest, progress: &SearchProgress, program: &Program, loca
     let all = progress.tests.get(usize::from(test.test)).map_or(0, |count| count.runs());
     let schedules: Vec<String> =
         test.schedules.iter().take(MAX_SCHEDULES_SHOWN).map(u32::to_string).collect();
-    let summary = Message::new("cli-test-runs")
-        .with("test", program.test_name(test.test).unwrap_or_default())
-        .with("count", u64::from(test.runs))
-        .with("all", u64::from(all))
-        .with("written", u64::from(test.failed_as_written))
-        .with("schedules", schedules.join(", "));
+    let summary = message!(
+        "cli-test-runs",
+        test = program.test_name(test.test).unwrap_or_default(),
+        count = u64::from(test.runs),
+        all = u64::from(all),
+        written = u64::from(test.failed_as_written),
+        schedules = schedules.join(", ")
+    );
     println!("  {}", locale.translate(&summary));
     print_reason(test.reason.as_deref());
 }

@@ -1,7 +1,7 @@
 //! Describes the steps of a generated run.
 
 use frames::action::Action;
-use i18n::{Arg, Message, format::format_seconds};
+use i18n::{Arg, Message, format::format_seconds, key, message};
 use serde::{Deserialize, Serialize};
 use types::{id::StoreId, scheduler::OperatorRequest, store::Command};
 
@@ -34,15 +34,15 @@ impl Story {
     #[must_use]
     pub fn title(&self) -> Message {
         let title = match self.plan.shrunk_from {
-            Some(before) => Message::new("story-shrunk").with("before", before),
-            None => Message::new("story-full"),
+            Some(before) => message!("story-shrunk", before),
+            None => message!("story-full"),
         };
-        title.with("servers", u64::from(self.plan.servers)).with("count", self.steps().count())
+        message!(title, servers = u64::from(self.plan.servers), count = self.steps().count())
     }
 
     /// Describes each step, with its time in microseconds.
     pub fn steps(&self) -> impl Iterator<Item = (u64, Message)> {
-        let recovery = self.recovery_us.map(|us| (us, Message::new("story-recovery")));
+        let recovery = self.recovery_us.map(|us| (us, message!("story-recovery")));
         let mut all: Vec<(u64, Message)> = self
             .steps
             .iter()
@@ -57,10 +57,7 @@ impl Story {
     /// The steps as numbered lines of text.
     pub fn lines(&self) -> impl Iterator<Item = Message> {
         (1..).zip(self.steps()).map(|(number, (us, step))| {
-            Message::new("story-line")
-                .with("number", Arg::Number(number))
-                .with("time", format_seconds(us))
-                .with("step", step)
+            message!("story-line", number = Arg::Number(number), time = format_seconds(us), step)
         })
     }
 }
@@ -71,24 +68,24 @@ fn text(bytes: &[u8]) -> String {
 
 /// Returns `None` for an action that plans do not contain, which only a corrupt file can have.
 fn describe(action: &Action) -> Option<Message> {
-    let about = |key, server: &StoreId| Message::new(key).with("server", server.to_string());
+    let about = |key, server: &StoreId| message!(key, server = server.to_string());
     Some(match action {
-        Action::Crash { store } => about("story-crash", store),
-        Action::Start { store } => about("story-restart", store),
-        Action::Heal => Message::new("story-heal"),
+        Action::Crash { store } => about(key!("story-crash"), store),
+        Action::Start { store } => about(key!("story-restart"), store),
+        Action::Heal => message!("story-heal"),
         Action::Partition { groups } => {
             let groups: Vec<String> = groups
                 .iter()
                 .map(|group| group.iter().map(StoreId::to_string).collect::<Vec<_>>().join(" "))
                 .collect();
-            Message::new("story-partition").with("groups", groups.join(" | "))
+            message!("story-partition", groups = groups.join(" | "))
         }
         Action::Block { ways } => {
             let links: Vec<String> = ways
                 .iter()
                 .map(|(from, to): &(StoreId, StoreId)| format!("{from} → {to}"))
                 .collect();
-            Message::new("story-block").with("links", links.join(", "))
+            message!("story-block", links = links.join(", "))
         }
         Action::Set { name, value } => describe_setting(name, *value)?,
         Action::Submit { command, via } => {
@@ -102,50 +99,52 @@ fn describe(action: &Action) -> Option<Message> {
                 _ => return None,
             };
             let request = match via {
-                Some(server) => about("story-request-stale", server),
-                None => Message::new("story-request"),
+                Some(server) => about(key!("story-request-stale"), server),
+                None => message!("story-request"),
             };
-            request.with("call", call)
+            message!(request, call)
         }
         Action::Admin { request, .. } => {
-            Message::new("story-compact").with("region", Arg::Number(request.region.get()))
+            message!("story-compact", region = Arg::Number(request.region.get()))
         }
         Action::Operator { request } => {
             let message = match request {
-                OperatorRequest::AddPeer { store, .. } => about("story-add-peer", store),
-                OperatorRequest::RemovePeer { store, .. } => about("story-remove-peer", store),
-                OperatorRequest::TransferLeader { to, .. } => about("story-transfer", to),
+                OperatorRequest::AddPeer { store, .. } => about(key!("story-add-peer"), store),
+                OperatorRequest::RemovePeer { store, .. } => {
+                    about(key!("story-remove-peer"), store)
+                }
+                OperatorRequest::TransferLeader { to, .. } => about(key!("story-transfer"), to),
                 OperatorRequest::Split { key, .. } => {
-                    return Some(Message::new("story-split").with("key", text(key.as_ref()?)));
+                    return Some(message!("story-split", key = text(key.as_ref()?)));
                 }
                 _ => return None,
             };
-            message.with("region", Arg::Number(request.region()?.get()))
+            message!(message, region = Arg::Number(request.region()?.get()))
         }
         _ => return None,
     })
 }
 
 fn describe_setting(name: &str, value: u64) -> Option<Message> {
-    let counted = |key, count| Message::new(key).with("count", Arg::Count(count));
+    let counted = |key, count| message!(key, count = Arg::Count(count));
     Some(match (name, value) {
-        ("loss_permille", 0) => Message::new("story-loss-ends"),
-        ("loss_permille", _) => Message::new("story-loss"),
-        ("duplicate_permille", 0) => Message::new("story-lost-replies-end"),
-        ("duplicate_permille", _) => counted("story-lost-replies", value.div_ceil(10)),
-        ("reorder_permille", 0) => Message::new("story-late-replies-end"),
-        ("reorder_permille", _) => Message::new("story-late-replies"),
-        ("latency_ms_max", _) => counted("story-latency", value),
+        ("loss_permille", 0) => message!("story-loss-ends"),
+        ("loss_permille", _) => message!("story-loss"),
+        ("duplicate_permille", 0) => message!("story-lost-replies-end"),
+        ("duplicate_permille", _) => counted(key!("story-lost-replies"), value.div_ceil(10)),
+        ("reorder_permille", 0) => message!("story-late-replies-end"),
+        ("reorder_permille", _) => message!("story-late-replies"),
+        ("latency_ms_max", _) => counted(key!("story-latency"), value),
         (LOST_SERVER, _) => {
-            Message::new("story-lost").with("server", StoreId::new(value).to_string())
+            message!("story-lost", server = StoreId::new(value).to_string())
         }
-        (DROPPED_KIND, 0) => Message::new("story-drop-ends"),
-        (DROPPED_KIND, COMMITS) => Message::new("story-drop-commits"),
+        (DROPPED_KIND, 0) => message!("story-drop-ends"),
+        (DROPPED_KIND, COMMITS) => message!("story-drop-commits"),
         (DROPPED_KIND, _) => {
             let (_, kind) = MESSAGE_KINDS.iter().find(|(number, _)| *number == value)?;
-            Message::new("story-drop").with("kind", *kind)
+            message!("story-drop", kind = *kind)
         }
-        (SNAPSHOT_INTERVAL, _) => counted("story-snapshots", value),
+        (SNAPSHOT_INTERVAL, _) => counted(key!("story-snapshots"), value),
         _ => return None,
     })
 }

@@ -1,31 +1,30 @@
 //! The messages that describe an [`Anomaly`].
 
-use i18n::Message;
+use i18n::{Key, Message, key, message};
 
 use super::Anomaly;
-use crate::text::message;
 
 /// Replaces the advice if the trace shows only the effect of a mistake, such as two servers that
 /// disagree or a wrong response to a client.
-pub(crate) const UNKNOWN_CAUSE: &str = "advice-unknown-cause";
+pub(crate) const UNKNOWN_CAUSE: Key = key!("advice-unknown-cause");
 
 /// Returns the key of the advice that replaces `advice` in TinyKV. Its Raft has no locks,
 /// goroutines or RPC replies, and the store persists its state.
-pub(crate) fn tinykv_advice(advice: &'static str) -> &'static str {
-    match advice {
-        "advice-count-votes" => "advice-tinykv-count-votes",
-        "advice-keep-vote" => "advice-tinykv-keep-vote",
-        "advice-check-vote" => "advice-tinykv-check-vote",
-        "advice-step-down" => "advice-tinykv-step-down",
-        "advice-check-role" => "advice-tinykv-check-role",
-        "advice-copy-entries" => "advice-tinykv-copy-entries",
-        "advice-drop-stale-term" => "advice-tinykv-drop-stale-term",
-        "advice-skip-stale-snapshot" => "advice-tinykv-skip-stale-snapshot",
-        "advice-restore-term" | "advice-restore-vote" => "advice-tinykv-restore-hard-state",
-        "advice-restore-log" => "advice-tinykv-restore-log",
-        "advice-restore-applied" => "advice-store-start-at-applied",
-        "advice-save-first" | "advice-save-and-restore" => "advice-save-ready",
-        "advice-apply-once" | "advice-snapshot-in-order" => "advice-store-apply-once",
+pub(crate) fn tinykv_advice(advice: Key) -> Key {
+    match advice.as_str() {
+        "advice-count-votes" => key!("advice-tinykv-count-votes"),
+        "advice-keep-vote" => key!("advice-tinykv-keep-vote"),
+        "advice-check-vote" => key!("advice-tinykv-check-vote"),
+        "advice-step-down" => key!("advice-tinykv-step-down"),
+        "advice-check-role" => key!("advice-tinykv-check-role"),
+        "advice-copy-entries" => key!("advice-tinykv-copy-entries"),
+        "advice-drop-stale-term" => key!("advice-tinykv-drop-stale-term"),
+        "advice-skip-stale-snapshot" => key!("advice-tinykv-skip-stale-snapshot"),
+        "advice-restore-term" | "advice-restore-vote" => key!("advice-tinykv-restore-hard-state"),
+        "advice-restore-log" => key!("advice-tinykv-restore-log"),
+        "advice-restore-applied" => key!("advice-store-start-at-applied"),
+        "advice-save-first" | "advice-save-and-restore" => key!("advice-save-ready"),
+        "advice-apply-once" | "advice-snapshot-in-order" => key!("advice-store-apply-once"),
         _ => advice,
     }
 }
@@ -103,65 +102,100 @@ impl Anomaly {
 
     /// Returns two message keys: a generic summary of this kind of violation, and the rule that it
     /// breaks.
-    pub(crate) const fn summary_keys(self) -> (&'static str, &'static str) {
+    #[expect(clippy::too_many_lines, reason = "a table with one row for each anomaly")]
+    pub(crate) const fn summary_keys(self) -> (Key, Key) {
         match self {
-            Self::TwoLeaders { .. } => ("summary-two-leaders", UNKNOWN_CAUSE),
-            Self::VotedTwice { .. } => ("summary-voted-twice", "advice-keep-vote"),
+            Self::TwoLeaders { .. } => (key!("summary-two-leaders"), UNKNOWN_CAUSE),
+            Self::VotedTwice { .. } => (key!("summary-voted-twice"), key!("advice-keep-vote")),
             Self::LeadsOnOthersVotes { .. } => {
-                ("summary-leader-voted-for-other", "advice-count-votes")
+                (key!("summary-leader-voted-for-other"), key!("advice-count-votes"))
             }
-            Self::LeadsWithoutVotes { .. } => ("summary-too-few-votes", "advice-count-votes"),
+            Self::LeadsWithoutVotes { .. } => {
+                (key!("summary-too-few-votes"), key!("advice-count-votes"))
+            }
             Self::LeadsWithoutRegion { .. } => {
-                ("summary-without-region", "advice-only-members-campaign")
+                (key!("summary-without-region"), key!("advice-only-members-campaign"))
             }
-            Self::StaysLeader { .. } => ("summary-stays-leader", "advice-step-down"),
+            Self::StaysLeader { .. } => (key!("summary-stays-leader"), key!("advice-step-down")),
             Self::SendsWithoutLeading { .. } => {
-                ("summary-sends-without-leading", "advice-check-role")
+                (key!("summary-sends-without-leading"), key!("advice-check-role"))
             }
-            Self::SentNewerEntry { .. } => ("summary-sent-newer", "advice-copy-entries"),
-            Self::VotedForOlderLog { .. } => ("summary-older-log", "advice-compare-logs"),
-            Self::LeaderLacksCommitted { .. } => ("summary-lacks-committed", UNKNOWN_CAUSE),
+            Self::SentNewerEntry { .. } => {
+                (key!("summary-sent-newer"), key!("advice-copy-entries"))
+            }
+            Self::VotedForOlderLog { .. } => {
+                (key!("summary-older-log"), key!("advice-compare-logs"))
+            }
+            Self::LeaderLacksCommitted { .. } => (key!("summary-lacks-committed"), UNKNOWN_CAUSE),
             Self::LeaderChangedLog { .. } => {
-                ("summary-leader-changed-log", "advice-leader-appends")
+                (key!("summary-leader-changed-log"), key!("advice-leader-appends"))
             }
-            Self::TermBeginsTwice { .. } => ("summary-term-begins-twice", UNKNOWN_CAUSE),
-            Self::CommittedTwice { .. } => ("summary-committed-twice", UNKNOWN_CAUSE),
+            Self::TermBeginsTwice { .. } => (key!("summary-term-begins-twice"), UNKNOWN_CAUSE),
+            Self::CommittedTwice { .. } => (key!("summary-committed-twice"), UNKNOWN_CAUSE),
             Self::CommittedReplaced { .. }
             | Self::CommittedLost { .. }
             | Self::OthersCommittedLost { .. } => {
-                ("summary-committed-lost", "advice-truncate-conflicts")
+                (key!("summary-committed-lost"), key!("advice-truncate-conflicts"))
             }
             Self::CommittedByFew { .. } | Self::CommittedAfterOldAnswer { .. } => {
-                ("summary-commit-without-quorum", "advice-count-copies")
+                (key!("summary-commit-without-quorum"), key!("advice-count-copies"))
             }
-            Self::OutdatedAnswer { .. } => ("summary-stale-response", "advice-count-new-responds"),
-            Self::TimerRestarted { .. } => ("summary-timer-restarted", "advice-restart-for-votes"),
+            Self::OutdatedAnswer { .. } => {
+                (key!("summary-stale-response"), key!("advice-count-new-responds"))
+            }
+            Self::TimerRestarted { .. } => {
+                (key!("summary-timer-restarted"), key!("advice-restart-for-votes"))
+            }
             Self::OldTermCommitted { .. } => {
-                ("summary-commit-in-old-term", "advice-count-own-term")
+                (key!("summary-commit-in-old-term"), key!("advice-count-own-term"))
             }
-            Self::TermDecreased { .. } => ("summary-term-decreased", "advice-drop-stale-term"),
-            Self::OldSnapshot { .. } => ("summary-stale-snapshot", "advice-skip-stale-snapshot"),
-            Self::CommitDecreased { .. } => ("summary-commit-decreased", "advice-take-larger"),
-            Self::CommitBeyondLog { .. } => ("summary-beyond-log", "advice-commit-proved"),
-            Self::AppliedBeyondCommit { .. } => ("summary-applied-early", "advice-apply-committed"),
-            Self::VoteUnsaved { .. } => ("summary-vote-unsaved", "advice-save-first"),
-            Self::EntryUnsaved { .. } => ("summary-entry-unsaved", "advice-save-first"),
-            Self::TermNotSaved { .. } => ("summary-term-not-saved", "advice-save-and-restore"),
-            Self::TermNotRestored { .. } => ("summary-term-not-restored", "advice-restore-term"),
-            Self::VoteNotSaved { .. } => ("summary-vote-not-saved", "advice-save-and-restore"),
-            Self::VoteNotRestored { .. } => ("summary-vote-not-restored", "advice-restore-vote"),
-            Self::EntryNotSaved { .. } => ("summary-entry-not-saved", "advice-save-and-restore"),
-            Self::EntryNotRestored { .. } => ("summary-entry-not-restored", "advice-restore-log"),
-            Self::AppliedNotRestored { .. } => ("summary-applied-reset", "advice-restore-applied"),
-            Self::AppliedAgain { .. } => ("summary-applied-again", "advice-apply-once"),
-            Self::AppliedGap { .. } => ("summary-applied-gap", "advice-apply-once"),
+            Self::TermDecreased { .. } => {
+                (key!("summary-term-decreased"), key!("advice-drop-stale-term"))
+            }
+            Self::OldSnapshot { .. } => {
+                (key!("summary-stale-snapshot"), key!("advice-skip-stale-snapshot"))
+            }
+            Self::CommitDecreased { .. } => {
+                (key!("summary-commit-decreased"), key!("advice-take-larger"))
+            }
+            Self::CommitBeyondLog { .. } => {
+                (key!("summary-beyond-log"), key!("advice-commit-proved"))
+            }
+            Self::AppliedBeyondCommit { .. } => {
+                (key!("summary-applied-early"), key!("advice-apply-committed"))
+            }
+            Self::VoteUnsaved { .. } => (key!("summary-vote-unsaved"), key!("advice-save-first")),
+            Self::EntryUnsaved { .. } => (key!("summary-entry-unsaved"), key!("advice-save-first")),
+            Self::TermNotSaved { .. } => {
+                (key!("summary-term-not-saved"), key!("advice-save-and-restore"))
+            }
+            Self::TermNotRestored { .. } => {
+                (key!("summary-term-not-restored"), key!("advice-restore-term"))
+            }
+            Self::VoteNotSaved { .. } => {
+                (key!("summary-vote-not-saved"), key!("advice-save-and-restore"))
+            }
+            Self::VoteNotRestored { .. } => {
+                (key!("summary-vote-not-restored"), key!("advice-restore-vote"))
+            }
+            Self::EntryNotSaved { .. } => {
+                (key!("summary-entry-not-saved"), key!("advice-save-and-restore"))
+            }
+            Self::EntryNotRestored { .. } => {
+                (key!("summary-entry-not-restored"), key!("advice-restore-log"))
+            }
+            Self::AppliedNotRestored { .. } => {
+                (key!("summary-applied-reset"), key!("advice-restore-applied"))
+            }
+            Self::AppliedAgain { .. } => (key!("summary-applied-again"), key!("advice-apply-once")),
+            Self::AppliedGap { .. } => (key!("summary-applied-gap"), key!("advice-apply-once")),
             Self::AppliedAfterSnapshot { .. } => {
-                ("summary-applied-after-snapshot", "advice-apply-snapshot")
+                (key!("summary-applied-after-snapshot"), key!("advice-apply-snapshot"))
             }
             Self::AppliedBeforeSnapshot { .. } => {
-                ("summary-applied-before-snapshot", "advice-snapshot-in-order")
+                (key!("summary-applied-before-snapshot"), key!("advice-snapshot-in-order"))
             }
-            Self::CommandsDiffer { .. } => ("summary-commands-mismatch", UNKNOWN_CAUSE),
+            Self::CommandsDiffer { .. } => (key!("summary-commands-mismatch"), UNKNOWN_CAUSE),
             Self::Store(violation) => violation.summary_keys(),
         }
     }
@@ -180,7 +214,7 @@ mod tests {
         let keys = file.lines().filter_map(|line| line.split(" = ").next());
         let locale = locale(Lang::En);
         for key in keys.filter(|key| key.starts_with(concat!("advice", "-"))) {
-            let text = locale.t(tinykv_advice(key));
+            let text = locale.t(tinykv_advice(Key::unchecked(key)));
             let words = [" lock", "critical section", "goroutine"];
             assert!(!words.iter().any(|word| text.contains(word)), "{text}");
         }

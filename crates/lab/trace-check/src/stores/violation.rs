@@ -1,12 +1,11 @@
 //! Violations of TinyKV store invariants.
 
-use i18n::Message;
+use i18n::{Key, Message, key, message};
 use serde::{Deserialize, Serialize};
 use trace::ResponseFlaw;
 use types::verdict::Invariant;
 
 use crate::anomaly::UNKNOWN_CAUSE;
-use crate::text::message;
 
 /// A violation of a store invariant.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
@@ -109,14 +108,14 @@ impl StoreViolation {
             Self::Skipped { index } => message!("rule-store-skipped", index),
             Self::RemovedApplies => message!("rule-store-removed"),
             Self::DataDiffer { index, keys } => {
-                message!("rule-store-other-data", index, keys = keys.0, other_keys = keys.1)
+                message!(key!("rule-store-other-data"), index, keys = keys.0, other_keys = keys.1)
             }
             Self::AppliedAgain { index } => message!("rule-store-again", index),
             Self::StrayKey { region } => {
                 message!("rule-store-key-outside-region", region = id(region))
             }
             Self::EpochsDiffer { index, epochs } => message!(
-                "rule-store-other-epoch",
+                key!("rule-store-other-epoch"),
                 index,
                 version = epochs[0].0,
                 conf = epochs[0].1,
@@ -143,52 +142,72 @@ impl StoreViolation {
 
     /// Returns the message keys for a generic summary of this kind of violation and for advice on
     /// fixing it.
-    pub(crate) const fn summary_keys(self) -> (&'static str, &'static str) {
+    pub(crate) const fn summary_keys(self) -> (Key, Key) {
         match self {
-            Self::RegionsOverlap { .. } => ("summary-store-overlap", "advice-store-no-overlap"),
-            Self::RegionsDiffer { .. } => ("summary-store-mismatch", UNKNOWN_CAUSE),
-            Self::EpochDecreased { .. } => ("summary-store-epoch", "advice-store-keep-epoch"),
-            Self::AppliedEarly { .. } => ("summary-store-early", "advice-store-apply-committed"),
-            Self::IndexDecreased { .. } => ("summary-store-index", "advice-store-apply-once"),
-            Self::OldSnapshot { .. } => ("summary-stale-snapshot", "advice-skip-stale-snapshot"),
-            Self::DataAfterIndex { .. } => {
-                ("summary-store-late-data", "advice-store-save-together")
+            Self::RegionsOverlap { .. } => {
+                (key!("summary-store-overlap"), key!("advice-store-no-overlap"))
             }
-            Self::Skipped { .. } => ("summary-applied-gap", "advice-store-advance"),
-            Self::RemovedApplies => ("summary-store-removed", "advice-store-stop-removed"),
-            Self::DataDiffer { .. } => ("summary-store-other-data", UNKNOWN_CAUSE),
-            Self::AppliedAgain { .. } => ("summary-store-again", "advice-store-start-at-applied"),
-            Self::StrayKey { .. } => ("summary-store-key-outside-region", "advice-store-check-key"),
-            Self::EpochsDiffer { .. } => ("summary-store-other-epoch", UNKNOWN_CAUSE),
+            Self::RegionsDiffer { .. } => (key!("summary-store-mismatch"), UNKNOWN_CAUSE),
+            Self::EpochDecreased { .. } => {
+                (key!("summary-store-epoch"), key!("advice-store-keep-epoch"))
+            }
+            Self::AppliedEarly { .. } => {
+                (key!("summary-store-early"), key!("advice-store-apply-committed"))
+            }
+            Self::IndexDecreased { .. } => {
+                (key!("summary-store-index"), key!("advice-store-apply-once"))
+            }
+            Self::OldSnapshot { .. } => {
+                (key!("summary-stale-snapshot"), key!("advice-skip-stale-snapshot"))
+            }
+            Self::DataAfterIndex { .. } => {
+                (key!("summary-store-late-data"), key!("advice-store-save-together"))
+            }
+            Self::Skipped { .. } => (key!("summary-applied-gap"), key!("advice-store-advance")),
+            Self::RemovedApplies => {
+                (key!("summary-store-removed"), key!("advice-store-stop-removed"))
+            }
+            Self::DataDiffer { .. } => (key!("summary-store-other-data"), UNKNOWN_CAUSE),
+            Self::AppliedAgain { .. } => {
+                (key!("summary-store-again"), key!("advice-store-start-at-applied"))
+            }
+            Self::StrayKey { .. } => {
+                (key!("summary-store-key-outside-region"), key!("advice-store-check-key"))
+            }
+            Self::EpochsDiffer { .. } => (key!("summary-store-other-epoch"), UNKNOWN_CAUSE),
             Self::Responds(ResponseFlaw::Second) => {
-                ("summary-store-twice", "advice-store-respond-once")
+                (key!("summary-store-twice"), key!("advice-store-respond-once"))
             }
             Self::Responds(ResponseFlaw::NoHeader) => {
-                ("summary-store-incomplete", "advice-store-set-header")
+                (key!("summary-store-incomplete"), key!("advice-store-set-header"))
             }
             Self::Responds(ResponseFlaw::OtherResults) => {
-                ("summary-store-other-results", "advice-store-match-proposal")
+                (key!("summary-store-other-results"), key!("advice-store-match-proposal"))
             }
             Self::Responds(ResponseFlaw::NoTxn) => {
-                ("summary-store-incomplete", "advice-store-set-txn")
+                (key!("summary-store-incomplete"), key!("advice-store-set-txn"))
             }
             Self::EpochWithoutChange { .. } => {
-                ("summary-store-no-change", "advice-store-skip-repeated")
+                (key!("summary-store-no-change"), key!("advice-store-skip-repeated"))
             }
             Self::PeersShareStore { .. } => {
-                ("summary-store-two-peers", "advice-store-skip-repeated")
+                (key!("summary-store-two-peers"), key!("advice-store-skip-repeated"))
             }
-            Self::EmptyRegion { .. } => ("summary-store-empty", "advice-store-check-split"),
-            Self::LogBeforeSnapshot { .. } => ("summary-store-stale-log", "advice-store-set-last"),
+            Self::EmptyRegion { .. } => {
+                (key!("summary-store-empty"), key!("advice-store-check-split"))
+            }
+            Self::LogBeforeSnapshot { .. } => {
+                (key!("summary-store-stale-log"), key!("advice-store-set-last"))
+            }
             Self::MembersDiffer { source, .. } => match source {
                 MembersSource::Start => {
-                    ("summary-store-other-members", "advice-store-members-of-disk")
+                    (key!("summary-store-other-members"), key!("advice-store-members-of-disk"))
                 }
                 MembersSource::Snapshot => {
-                    ("summary-store-other-members", "advice-store-members-of-snapshot")
+                    (key!("summary-store-other-members"), key!("advice-store-members-of-snapshot"))
                 }
                 MembersSource::Change => {
-                    ("summary-store-other-members", "advice-store-change-both")
+                    (key!("summary-store-other-members"), key!("advice-store-change-both"))
                 }
             },
         }
@@ -197,47 +216,49 @@ impl StoreViolation {
     /// Describes the first or second of the two conflicting events. The message has the same
     /// arguments as [`Self::title`].
     pub(crate) fn event_title(self, is_first: bool) -> Message {
-        let key = self.event_message_key(is_first).into();
+        let key = self.event_message_key(is_first).as_str().into();
         Message { key, ..self.title() }
     }
 
-    const fn event_message_key(self, is_first: bool) -> &'static str {
+    const fn event_message_key(self, is_first: bool) -> Key {
         match (self, is_first) {
-            (Self::RegionsOverlap { .. }, true) => "event-store-owns-other",
-            (Self::RegionsOverlap { .. }, false) => "event-store-owns",
-            (Self::RegionsDiffer { .. }, _) => "event-store-saves-region",
-            (Self::EpochDecreased { .. }, true) => "event-store-has-epoch",
-            (Self::EpochDecreased { .. }, false) => "event-store-has-stale-epoch",
+            (Self::RegionsOverlap { .. }, true) => key!("event-store-owns-other"),
+            (Self::RegionsOverlap { .. }, false) => key!("event-store-owns"),
+            (Self::RegionsDiffer { .. }, _) => key!("event-store-saves-region"),
+            (Self::EpochDecreased { .. }, true) => key!("event-store-has-epoch"),
+            (Self::EpochDecreased { .. }, false) => key!("event-store-has-stale-epoch"),
             (Self::AppliedEarly { .. } | Self::LogBeforeSnapshot { .. }, _) => {
-                "event-store-saves-index"
+                key!("event-store-saves-index")
             }
             (Self::IndexDecreased { .. } | Self::OldSnapshot { .. }, true) => {
-                "event-store-saves-index"
+                key!("event-store-saves-index")
             }
             (Self::IndexDecreased { .. } | Self::OldSnapshot { .. }, false) => {
-                "event-store-saves-stale-index"
+                key!("event-store-saves-stale-index")
             }
             (Self::DataAfterIndex { .. } | Self::AppliedAgain { .. }, true) => {
-                "event-store-saves-index"
+                key!("event-store-saves-index")
             }
             (Self::DataAfterIndex { .. } | Self::AppliedAgain { .. }, false) => {
-                "event-store-saves-data"
+                key!("event-store-saves-data")
             }
-            (Self::Skipped { .. }, _) => "rule-store-skipped",
-            (Self::RemovedApplies, true) => "event-store-is-removed",
-            (Self::RemovedApplies, false) => "event-store-still-saves",
-            (Self::DataDiffer { .. }, true) => "event-store-holds",
-            (Self::DataDiffer { .. }, false) => "event-store-holds-others",
-            (Self::StrayKey { .. }, _) => "event-store-saves-data",
-            (Self::EpochsDiffer { .. }, true) => "event-store-is-in-epoch",
-            (Self::EpochsDiffer { .. }, false) => "event-store-is-in-other-epoch",
-            (Self::Responds(ResponseFlaw::Second), false) => "event-store-responds-again",
-            (Self::Responds(_), _) => "event-store-responds",
-            (Self::EpochWithoutChange { .. }, true) => "event-store-saves-region",
-            (Self::EpochWithoutChange { .. }, false) => "event-store-saves-same-peers",
-            (Self::PeersShareStore { .. } | Self::EmptyRegion { .. }, _) => "event-store-owns",
-            (Self::MembersDiffer { .. }, true) => "event-store-has-peers",
-            (Self::MembersDiffer { .. }, false) => "event-store-counts-peers",
+            (Self::Skipped { .. }, _) => key!("rule-store-skipped"),
+            (Self::RemovedApplies, true) => key!("event-store-is-removed"),
+            (Self::RemovedApplies, false) => key!("event-store-still-saves"),
+            (Self::DataDiffer { .. }, true) => key!("event-store-holds"),
+            (Self::DataDiffer { .. }, false) => key!("event-store-holds-others"),
+            (Self::StrayKey { .. }, _) => key!("event-store-saves-data"),
+            (Self::EpochsDiffer { .. }, true) => key!("event-store-is-in-epoch"),
+            (Self::EpochsDiffer { .. }, false) => key!("event-store-is-in-other-epoch"),
+            (Self::Responds(ResponseFlaw::Second), false) => key!("event-store-responds-again"),
+            (Self::Responds(_), _) => key!("event-store-responds"),
+            (Self::EpochWithoutChange { .. }, true) => key!("event-store-saves-region"),
+            (Self::EpochWithoutChange { .. }, false) => key!("event-store-saves-same-peers"),
+            (Self::PeersShareStore { .. } | Self::EmptyRegion { .. }, _) => {
+                key!("event-store-owns")
+            }
+            (Self::MembersDiffer { .. }, true) => key!("event-store-has-peers"),
+            (Self::MembersDiffer { .. }, false) => key!("event-store-counts-peers"),
         }
     }
 }

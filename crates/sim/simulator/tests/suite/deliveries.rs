@@ -35,7 +35,8 @@ fn accepted_append_names_previous_entry() {
     sim.run_ms(3_000);
     let last = peer(&sim, leader).last;
     submit(&mut sim, put("x", "1"), None);
-    let append = wait_for_decision(&mut sim, MessageKind::Append, |it| it == Decision::Accepted);
+    let append =
+        wait_for_decision(&mut sim, MessageKind::Append, |decision| decision == Decision::Accepted);
     let fields = append.message.fields;
     assert_eq!((fields.log_index, fields.log_term), (Some(last.index), Some(last.term)));
     assert_eq!(fields.leader_commit, Some(last.index));

@@ -13,6 +13,7 @@ pub(crate) mod tests;
 use std::fmt;
 
 use frames::{action::Action, permission::Permission};
+use i18n::Key;
 use types::id::StoreId;
 
 use crate::{
@@ -44,11 +45,11 @@ pub struct Definition<T = ()> {
     /// The name of the command's icon.
     pub icon: &'static str,
     /// The locale key of the command's label.
-    pub label: &'static str,
+    pub label: Key,
     /// The shortcut key in uppercase, using the browser's key name. Empty if there is none.
     pub shortcut: &'static str,
     /// The locale key of the confirmation prompt, for destructive commands.
-    pub question: Option<&'static str>,
+    pub question: Option<Key>,
     /// The alternate label and icon, if the command is a toggle.
     pub toggled: Option<Toggled<T>>,
     /// The permission that an embed needs, or `None` if the command does not change the cluster.
@@ -71,7 +72,7 @@ pub struct Toggled<T> {
     /// The name of the command's icon.
     pub icon: &'static str,
     /// The locale key of the command's label.
-    pub label: &'static str,
+    pub label: Key,
 }
 
 /// Store commands grouped under one menu heading.
@@ -79,7 +80,7 @@ pub struct Group {
     /// The name of the heading's icon.
     pub icon: &'static str,
     /// The locale key of the heading.
-    pub label: &'static str,
+    pub label: Key,
     /// The commands, in order.
     pub commands: &'static [&'static StoreCommand],
 }
@@ -117,7 +118,7 @@ impl<T> Definition<T> {
         Self {
             id: "",
             icon: "",
-            label: "",
+            label: Key::unchecked(""),
             shortcut: "",
             question: None,
             toggled: None,
@@ -282,11 +283,11 @@ pub struct CommandView {
     /// The name of the command's icon.
     pub icon: &'static str,
     /// The locale key of the command's label.
-    pub label: &'static str,
+    pub label: Key,
     /// The shortcut key in uppercase. Empty if there is none.
     pub shortcut: &'static str,
     /// The locale key of the confirmation prompt, if any.
-    pub question: Option<&'static str>,
+    pub question: Option<Key>,
     /// What a click does, or why the command is disabled.
     pub availability: Result<Msg, DisabledReason>,
 }

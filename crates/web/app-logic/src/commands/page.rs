@@ -1,6 +1,7 @@
 //! Commands for the page itself: panels, dialogs, tools and themes.
 
 use frames::{permission::Permission, steps::Subject};
+use i18n::key;
 
 use crate::{
     Msg, Overlay, Page,
@@ -36,7 +37,7 @@ pub(crate) static NON_MENU_COMMANDS: &[&Definition] = &[
 pub static STEPS: Definition = Definition {
     id: "steps",
     icon: "step",
-    label: "steps-command",
+    label: key!("steps-command"),
     ..Definition::new(|page, ()| {
         let has_subject = page
             .session
@@ -57,7 +58,7 @@ pub static STEPS: Definition = Definition {
 pub static FIND_SYMPTOM: Definition = Definition {
     id: "finder",
     icon: "warn",
-    label: "finder-title",
+    label: key!("finder-title"),
     shortcut: "W",
     needs: Needs::Nothing,
     ..Definition::new(|_, ()| Ok(Msg::Open(Overlay::Finder)))
@@ -67,7 +68,7 @@ pub static FIND_SYMPTOM: Definition = Definition {
 pub static LAB: Definition = Definition {
     id: "lab",
     icon: "play",
-    label: "lab-title",
+    label: key!("lab-title"),
     needs: Needs::Nothing,
     ..Definition::new(|page, ()| {
         if page.session.setup.embed {
@@ -82,7 +83,7 @@ pub static LAB: Definition = Definition {
 pub static LEARN: Definition = Definition {
     id: "learn",
     icon: "lesson",
-    label: "learn-title",
+    label: key!("learn-title"),
     needs: Needs::Nothing,
     ..Definition::new(|page, ()| open_outside_embed(page, Overlay::Learn))
 };
@@ -91,7 +92,7 @@ pub static LEARN: Definition = Definition {
 pub static DEBUG: Definition = Definition {
     id: "debug",
     icon: "warn",
-    label: "debug-title",
+    label: key!("debug-title"),
     needs: Needs::Nothing,
     ..Definition::new(|page, ()| open_outside_embed(page, Overlay::Debug))
 };
@@ -101,7 +102,7 @@ pub static OPEN_PRESENTER_VIEW: Definition = Definition {
     id: "present",
     capability: None,
     icon: "read",
-    label: "key-present",
+    label: key!("key-present"),
     shortcut: "F",
     ..Definition::new(|_, ()| Ok(Msg::Presenter(PresenterMsg::Enter)))
 };
@@ -110,7 +111,7 @@ pub static OPEN_PRESENTER_VIEW: Definition = Definition {
 pub static CLIENT: Definition = Definition {
     id: "client",
     icon: "client",
-    label: "command-client",
+    label: key!("command-client"),
     needs: Needs::Nothing,
     ..Definition::new(|_, ()| Ok(Msg::SidePanel(SidePanelMsg::Open(Tab::Data))))
 };
@@ -119,7 +120,7 @@ pub static CLIENT: Definition = Definition {
 pub static EVENTS: Definition = Definition {
     id: "events",
     icon: "read",
-    label: "command-events",
+    label: key!("command-events"),
     needs: Needs::Nothing,
     ..Definition::new(|_, ()| Ok(Msg::SidePanel(SidePanelMsg::Open(Tab::Events))))
 };
@@ -129,7 +130,7 @@ pub static REGION_MENU: Definition = Definition {
     id: "region-menu",
     capability: None,
     icon: "cluster",
-    label: "command-region-menu",
+    label: key!("command-region-menu"),
     shortcut: "G",
     ..Definition::new(|page, ()| match page.session.frame() {
         Some(_) => Ok(Msg::Open(Overlay::RegionMenu)),
@@ -141,18 +142,18 @@ pub static REGION_MENU: Definition = Definition {
 pub static SELECT: Definition = Definition {
     id: "select",
     icon: "cursor",
-    label: "tool-select",
+    label: key!("tool-select"),
     shortcut: "V",
     needs: Needs::Nothing,
     ..Definition::new(|_, ()| Ok(Msg::Network(NetworkMsg::SelectTool(Tool::Select))))
 };
 
-/// Opens the settings menu. An exercise cannot forbid it, because it has the theme and the
+/// Opens the settings menu. A challenge cannot forbid it, because it has the theme and the
 /// language.
 pub static SETTINGS: Definition = Definition {
     id: "settings",
     icon: "settings",
-    label: "settings-title",
+    label: key!("settings-title"),
     needs: Needs::Nothing,
     ..Definition::new(|page, ()| {
         let setup = &page.session.setup;
@@ -168,7 +169,7 @@ pub static CLUSTER_SETTINGS: Definition = Definition {
     id: "cluster-settings",
     allowed_by: Some(Permission::Settings),
     icon: "settings",
-    label: "settings-cluster-title",
+    label: key!("settings-cluster-title"),
     needs: Needs::Nothing,
     ..Definition::new(|_, ()| Ok(Msg::Open(Overlay::Settings)))
 };
@@ -177,7 +178,7 @@ pub static CLUSTER_SETTINGS: Definition = Definition {
 pub static SEARCH: Definition = Definition {
     id: "search",
     icon: "search",
-    label: "search-title",
+    label: key!("search-title"),
     shortcut: "/",
     needs: Needs::Nothing,
     ..Definition::new(|_, ()| Ok(Msg::Open(Overlay::Search)))
@@ -187,7 +188,7 @@ pub static SEARCH: Definition = Definition {
 pub static SHORTCUTS: Definition = Definition {
     id: "shortcuts",
     icon: "help",
-    label: "shortcuts-title",
+    label: key!("shortcuts-title"),
     shortcut: "?",
     needs: Needs::Nothing,
     ..Definition::new(|_, ()| Ok(Msg::Open(Overlay::Shortcuts)))
@@ -197,7 +198,7 @@ pub static SHORTCUTS: Definition = Definition {
 pub static THEME: Definition = Definition {
     id: "theme",
     icon: "auto",
-    label: "command-theme",
+    label: key!("command-theme"),
     needs: Needs::Nothing,
     ..Definition::new(|_, ()| Ok(Msg::Appearance(AppearanceMsg::NextTheme)))
 };

@@ -44,7 +44,7 @@ pub enum Msg {
     Act(Action),
     /// Opens a dialog or menu, or closes it if it is open.
     Open(Overlay),
-    /// Closes the topmost open [`Layer`](crate::page::layer::Layer).
+    /// Closes the topmost open [`Layer`](super::layer::Layer).
     Close,
     /// Opens the URL with this query. A lesson or a challenge opens without a reload.
     Navigate(String),
@@ -130,10 +130,11 @@ impl Msg {
         )
     }
 
-    /// Whether the message requires the cluster view, so that the page must leave *Run your own Raft* first.
+    /// Whether the message requires the cluster view, so that the page must leave *Run your own
+    /// Raft* first.
     ///
-    /// Only the user's requests are listed. Components also send messages when they are unmounted or
-    /// resized, which opening the lab causes.
+    /// Only the user's requests are listed. Components also send messages when they are unmounted
+    /// or resized, which opening the lab causes.
     pub(crate) fn requires_cluster_view(&self) -> bool {
         match self {
             Self::Open(overlay) => matches!(

@@ -1,5 +1,6 @@
 //! The texts of notices, and of errors in the URL.
 
+use i18n::{Key, key, message};
 use protocol::ReplayError;
 use types::view::CrashMoment;
 
@@ -23,28 +24,30 @@ pub fn describe_page_notice(notice: &PageNotice) -> Vec<Message> {
             return admin::describe_failure(action, *error);
         }
         PageNotice::NoFile(error) => {
-            return vec![Message::new("notice-no-file"), describe_query_error(error)];
+            return vec![message!("notice-no-file"), describe_query_error(error)];
         }
         PageNotice::Misuse(error) => describe_misuse(error),
-        PageNotice::Waits(why) => Message::new("notice-waits").with("why", Message::new(why.key())),
-        PageNotice::Unreadable(reason) => with_reason("notice-unreadable", reason),
-        PageNotice::NotAllowed => Message::new("notice-not-allowed"),
+        PageNotice::Waits(why) => message!("notice-waits", why = Message::new(why.key())),
+        PageNotice::Unreadable(reason) => with_reason(key!("notice-unreadable"), reason),
+        PageNotice::NotAllowed => message!("notice-not-allowed"),
         PageNotice::Crashed(store, moment) => store_message(crash_notice_key(*moment), *store),
-        PageNotice::TooLong => Message::new("notice-too-long"),
-        PageNotice::NoRecording(error) => with_reason("notice-no-recording", &error.to_string()),
-        PageNotice::NoMoment(ReplayError::NoSchedule) => Message::new("notice-no-schedule"),
-        PageNotice::NoMoment(ReplayError::NoSuchSubject) => Message::new("steps-not-recorded"),
-        PageNotice::NoMoment(ReplayError::BranchTooLong) => Message::new("steps-branch-too-long"),
-        PageNotice::NoMoment(ReplayError::NotFound { .. }) => Message::new("notice-not-found"),
-        PageNotice::NoMoment(ReplayError::Unsaved { reason }) => {
-            with_reason("notice-unsaved", reason)
+        PageNotice::TooLong => message!("notice-too-long"),
+        PageNotice::NoRecording(error) => {
+            with_reason(key!("notice-no-recording"), &error.to_string())
         }
-        PageNotice::NoMoment(error) => with_reason("notice-no-moment", &error.to_string()),
-        PageNotice::Host(reason) => with_reason("notice-host", reason),
-        PageNotice::File(reason) => with_reason("notice-file", reason),
+        PageNotice::NoMoment(ReplayError::NoSchedule) => message!("notice-no-schedule"),
+        PageNotice::NoMoment(ReplayError::NoSuchSubject) => message!("steps-not-recorded"),
+        PageNotice::NoMoment(ReplayError::BranchTooLong) => message!("steps-branch-too-long"),
+        PageNotice::NoMoment(ReplayError::NotFound { .. }) => message!("notice-not-found"),
+        PageNotice::NoMoment(ReplayError::Unsaved { reason }) => {
+            with_reason(key!("notice-unsaved"), reason)
+        }
+        PageNotice::NoMoment(error) => with_reason(key!("notice-no-moment"), &error.to_string()),
+        PageNotice::Host(reason) => with_reason(key!("notice-host"), reason),
+        PageNotice::File(reason) => with_reason(key!("notice-file"), reason),
         PageNotice::Value(error) => describe_setup_error(error),
         PageNotice::Ignored(names) => {
-            Message::new("notice-ignored").with("names", names.join(", "))
+            message!("notice-ignored", names = names.join(", "))
         }
     };
     vec![sentence]
@@ -54,27 +57,29 @@ pub fn describe_page_notice(notice: &PageNotice) -> Vec<Message> {
 #[must_use]
 pub fn describe_setup_error(error: &SetupError) -> Message {
     match error {
-        SetupError::Cluster(text) => Message::new("setup-bad-cluster").with("text", text.clone()),
+        SetupError::Cluster(text) => message!("setup-bad-cluster", text = text.clone()),
         SetupError::Setting(error) => describe_setting_error(error),
         SetupError::Misspelled { name, meant } => {
-            Message::new("setup-misspelt").with("name", name.clone()).with("meant", *meant)
+            message!("setup-misspelt", name = name.clone(), meant = *meant)
         }
-        SetupError::Choice { name, text, choices } => Message::new("setup-bad-choice")
-            .with("name", name.clone())
-            .with("text", text.clone())
-            .with("choices", choices.clone()),
-        SetupError::Duplicate(name) => Message::new("setup-twice").with("name", name.clone()),
+        SetupError::Choice { name, text, choices } => message!(
+            "setup-bad-choice",
+            name = name.clone(),
+            text = text.clone(),
+            choices = choices.clone()
+        ),
+        SetupError::Duplicate(name) => message!("setup-twice", name = name.clone()),
         SetupError::Requires(name, needed) => {
-            Message::new("setup-without").with("name", *name).with("needed", *needed)
+            message!("setup-without", name = *name, needed = *needed)
         }
-        SetupError::NotEmbedded(name) => Message::new("setup-not-embedded").with("name", *name),
+        SetupError::NotEmbedded(name) => message!("setup-not-embedded", name = *name),
     }
 }
 
-const fn crash_notice_key(moment: CrashMoment) -> &'static str {
+const fn crash_notice_key(moment: CrashMoment) -> Key {
     match moment {
-        CrashMoment::BeforeVote => "notice-crashed-vote",
-        CrashMoment::AfterAppend => "notice-crashed-append",
-        CrashMoment::InSnapshot => "notice-crashed-snapshot",
+        CrashMoment::BeforeVote => key!("notice-crashed-vote"),
+        CrashMoment::AfterAppend => key!("notice-crashed-append"),
+        CrashMoment::InSnapshot => key!("notice-crashed-snapshot"),
     }
 }

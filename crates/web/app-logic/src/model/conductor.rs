@@ -44,10 +44,10 @@ impl Model {
                 session.effects.push(Effect::StopWorker);
             }
             FromConductor::Opened { cluster, disks, resumed } => {
-                self.on_opened(cluster, disks, resumed)
+                self.on_opened(cluster, disks, resumed);
             }
             FromConductor::StorageFull(usage) => {
-                session.storage.full = usage.map(|usage| (usage, None))
+                session.storage.full = usage.map(|usage| (usage, None));
             }
             FromConductor::OpenElsewhere => {
                 if session.setup.advance_embed_slot() || session.setup.give_up_saved_cluster() {
@@ -65,7 +65,7 @@ impl Model {
             FromConductor::Answer { id, result } => self.on_query_result(id, result),
             FromConductor::Replay { id, result } => self.on_job_result(id, result),
             FromConductor::ReplayAt(now) => {
-                session.queries.job_at = session.pending_job().map(|_| now)
+                session.queries.job_at = session.pending_job().map(|_| now);
             }
             FromConductor::Violated(violation) => {
                 session.live.violation = Some(Rc::from(violation));
@@ -84,7 +84,7 @@ impl Model {
             FromConductor::Scripted(result) => self.on_script_finished(result.map(drop)),
             FromConductor::StageReached(at) => session.startup.stages.times.push(at),
             FromConductor::Notice(Notice::CannotOpen(error)) => {
-                session.phase = Phase::CannotOpen(error)
+                session.phase = Phase::CannotOpen(error);
             }
             FromConductor::Notice(notice) => session.notify(PageNotice::Notice(notice)),
         }
@@ -133,7 +133,7 @@ impl Model {
         }
         match (purpose, result) {
             (Some(Purpose::HostAct(request)), result) => {
-                self.request(HostMsg::Acted(request, result))
+                self.request(HostMsg::Acted(request, result));
             }
             (Some(Purpose::Submit), Err(misuse)) => self.request(ClientMsg::Rejected(misuse)),
             (Some(Purpose::Setting(name)), Err(_)) => self.request(ClusterMsg::Rejected(name)),
@@ -146,14 +146,14 @@ impl Model {
         match (session.queries.pending.remove(&id), result) {
             (Some(Purpose::Inspect), result) => self.request(StoreMsg::Answered(Box::new(result))),
             (Some(Purpose::RowsBefore), Ok(Answer::Rows(rows))) => {
-                self.request(StoreMsg::RowsBefore(rows))
+                self.request(StoreMsg::RowsBefore(rows));
             }
             (Some(Purpose::Recording), Ok(Answer::Recording(bytes))) => self.save("raftrec", bytes),
             (Some(Purpose::Disks), Ok(Answer::Disks(disks))) => {
-                self.save("raftdisks", export::encode(&disks))
+                self.save("raftdisks", export::encode(&disks));
             }
             (Some(Purpose::Recording | Purpose::Disks), Err(error)) => {
-                session.notify(PageNotice::NoFile(error))
+                session.notify(PageNotice::NoFile(error));
             }
             _ => {}
         }
@@ -177,23 +177,23 @@ impl Model {
             (Purpose::OpenRun, result) => session.on_run_opened(result, *real_ms),
             (Purpose::Schedule, result) => session.on_schedule_found(result, *real_ms),
             (Purpose::Share, result) => {
-                self.request(ShareMsg::Encoded(result.map(|result| result.link)))
+                self.request(ShareMsg::Encoded(result.map(|result| result.link)));
             }
             (Purpose::HostLink(request), result) => {
-                self.request(HostMsg::Encoded(request, result.map(|result| result.link)))
+                self.request(HostMsg::Encoded(request, result.map(|result| result.link)));
             }
             (Purpose::Why, result) => {
-                self.request(WhyMsg::Answered(result.map(|result| result.happenings)))
+                self.request(WhyMsg::Answered(result.map(|result| result.happenings)));
             }
             (Purpose::Steps | Purpose::Crash, result) => {
-                self.request(StepsMsg::Answered(Box::new(result)))
+                self.request(StepsMsg::Answered(Box::new(result)));
             }
             (
                 Purpose::Compare | Purpose::Copy(_) | Purpose::Scenario | Purpose::Moves,
                 Err(error),
             ) => session.notify(PageNotice::NoMoment(error)),
             (Purpose::Compare, Ok(ReplayResult { compared: Some(runs), .. })) => {
-                self.request(BugMsg::Compared(runs))
+                self.request(BugMsg::Compared(runs));
             }
             (Purpose::Copy(actions), Ok(result)) => self.open_copy(result, actions),
             (Purpose::Scenario, Ok(result)) => self.save("toml", result.link),

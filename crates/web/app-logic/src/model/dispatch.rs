@@ -84,7 +84,7 @@ impl Model {
             Msg::ApplyTool => self.requests.extend(apply_tool(page).into_iter().map(Request::Msg)),
             Msg::Act(action) => requests.push(Request::Act(action)),
             Msg::DismissNotice(number) => {
-                page.session.notices.retain(|notice| notice.number != number)
+                page.session.notices.retain(|notice| notice.number != number);
             }
             Msg::Open(overlay) => self.toggle_overlay(overlay),
             Msg::Close => self.close_top_layer(),
@@ -107,7 +107,7 @@ impl Model {
             Overlay::Learn => self.request(LessonMsg::FetchIndex),
             Overlay::Debug => self.request(CourseMsg::Fetch),
             Overlay::StoreMenu(store) if self.stage.partition.tool == Tool::Select => {
-                self.page.session.selected = Some(store)
+                self.page.session.selected = Some(store);
             }
             _ => {}
         }

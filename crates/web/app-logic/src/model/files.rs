@@ -179,7 +179,7 @@ impl Model {
         let is_continued = session.setup.continues_recording();
         match result {
             Ok(recording) if is_continued => {
-                session.setup.run = Some(OtherRun::Recording(recording))
+                session.setup.run = Some(OtherRun::Recording(recording));
             }
             Ok(recording) => {
                 session.queries.discard(&Purpose::OpenRun);

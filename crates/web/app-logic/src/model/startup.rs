@@ -82,7 +82,7 @@ impl Model {
                 return self.abandon_challenge(error.to_string());
             }
             Err(error) if session.setup.continues_recording() => {
-                self.abandon_recording(error.to_string())
+                self.abandon_recording(error.to_string());
             }
             Err(error) => {
                 // The goal depends on the rest of the script.
@@ -102,7 +102,8 @@ impl Model {
         self.requests.extend(actions.into_iter().map(Request::Act));
     }
 
-    /// Applies the region, speed, goal and pause state from the URL, and marks the cluster as ready.
+    /// Applies the region, speed, goal and pause state from the URL, and marks the cluster as
+    /// ready.
     fn apply_url_options(&mut self) {
         let options = self.reload.start_options(&self.session);
         let starts_paused = self.starts_paused();

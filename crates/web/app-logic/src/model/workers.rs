@@ -27,10 +27,10 @@ impl Model {
             FromLesson::Tests(tests) => self.request(CourseMsg::Loaded(tests)),
             FromLesson::Line { id, result } => self.request(HostMsg::Parsed(id, result)),
             FromLesson::Progress(met_conditions) => {
-                self.request(ChallengeMsg::Progress(met_conditions))
+                self.request(ChallengeMsg::Progress(met_conditions));
             }
             FromLesson::Goal(GoalResult::Unreadable(reason)) => {
-                self.page.session.notify(PageNotice::Host(reason))
+                self.page.session.notify(PageNotice::Host(reason));
             }
             FromLesson::Goal(result) => self.on_goal_decided(result == GoalResult::Reached),
             FromLesson::File(file) => self.on_file_loaded(*file),

@@ -20,7 +20,8 @@ pub struct Queries {
 impl Queries {
     /// Allocates a request id, and records the request's purpose.
     pub(crate) fn add(&mut self, purpose: Purpose) -> RequestId {
-        let id = self.next_id;
+        // The conductor uses 0 for a job of its own, and drops the result.
+        let id = self.next_id.max(1);
         // Test hooks use the upper half of the id range.
         self.next_id = (id + 1) & 0x7fff_ffff;
         self.pending.insert(id, purpose);
@@ -96,6 +97,21 @@ impl Session {
             self.send(ToConductor::Query { id, query });
         } else {
             self.start_job(purpose, ReplayJob::Query(query));
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn request_ids_skip_zero_and_the_range_of_test_hooks() {
+        for next_id in [0, 0x7fff_ffff] {
+            let mut queries = Queries { next_id, ..Queries::default() };
+            for _ in 0..2 {
+                assert!((1..0x8000_0000).contains(&queries.add(Purpose::Why)));
+            }
         }
     }
 }

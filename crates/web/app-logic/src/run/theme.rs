@@ -1,5 +1,7 @@
 //! The color theme.
 
+use i18n::{Key, key};
+
 /// The color theme.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, strum::IntoStaticStr)]
 #[strum(serialize_all = "kebab-case")]
@@ -18,11 +20,11 @@ impl Theme {
 
     /// The key of the theme's label.
     #[must_use]
-    pub const fn label_key(self) -> &'static str {
+    pub const fn label_key(self) -> Key {
         match self {
-            Self::Auto => "theme-auto",
-            Self::Light => "theme-light",
-            Self::Dark => "theme-dark",
+            Self::Auto => key!("theme-auto"),
+            Self::Light => key!("theme-light"),
+            Self::Dark => key!("theme-dark"),
         }
     }
 

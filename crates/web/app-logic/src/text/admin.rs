@@ -1,6 +1,7 @@
 //! The text of administrative requests and of their errors.
 
 use frames::action::Action;
+use i18n::{key, message};
 use types::{
     admin::AdminError,
     id::{RegionId, StoreId},
@@ -17,76 +18,87 @@ use crate::text::{
 /// Describes an admin command sent to a peer.
 pub(crate) fn describe_admin_command(command: &AdminCommand, store: StoreId) -> Message {
     match command {
-        AdminCommand::TransferLeader { .. } => store_message("done-transfer", store),
+        AdminCommand::TransferLeader { .. } => store_message(key!("done-transfer"), store),
         AdminCommand::ChangePeers { .. } | AdminCommand::ChangeJointly(_) => {
-            store_message("done-change-peers", store)
+            store_message(key!("done-change-peers"), store)
         }
         AdminCommand::CompactLog { keep } => {
-            store_message("done-compact", store).with("keep", *keep as usize)
+            message!(store_message(key!("done-compact"), store), keep = *keep as usize)
         }
-        AdminCommand::Recover(_) => store_message("done-force-config", store),
-        AdminCommand::Campaign => store_message("done-campaign", store),
-        AdminCommand::ForgetLeader => store_message("done-forget-leader", store),
+        AdminCommand::Recover(_) => store_message(key!("done-force-config"), store),
+        AdminCommand::Campaign => store_message(key!("done-campaign"), store),
+        AdminCommand::ForgetLeader => store_message(key!("done-forget-leader"), store),
         AdminCommand::Step(step) => self::describe_operator_step(step, store),
         AdminCommand::AddVoter { store: on } => {
-            store_message("done-add-voter", store).with("on", on.to_string())
+            message!(store_message(key!("done-add-voter"), store), on = on.to_string())
         }
         AdminCommand::ChangeVoters { voters } => {
-            store_message("done-change-voters", store).with("voters", join_stores(voters, ", "))
+            message!(
+                store_message(key!("done-change-voters"), store),
+                voters = join_stores(voters, ", ")
+            )
         }
         AdminCommand::Split { key, .. } => {
-            store_message("done-split", store).with("key", display_bytes(key))
+            message!(store_message(key!("done-split"), store), key = display_bytes(key))
         }
-        AdminCommand::SendSnapshot { .. } => store_message("done-send-snapshot", store),
+        AdminCommand::SendSnapshot { .. } => store_message(key!("done-send-snapshot"), store),
     }
 }
 
 /// Describes a request sent to the scheduler.
 pub(crate) fn describe_operator_request(request: &OperatorRequest) -> Message {
-    let about = |key, region: &RegionId| Message::new(key).with("region", region.to_string());
+    let about = |key, region: &RegionId| message!(key, region = region.to_string());
     let on = |key, region: &RegionId, store: &StoreId| {
-        about(key, region).with("store", store.to_string())
+        message!(about(key, region), store = store.to_string())
     };
     match request {
-        OperatorRequest::AddPeer { region, store } => on("done-operator-add", region, store),
-        OperatorRequest::RemovePeer { region, store } => on("done-operator-remove", region, store),
+        OperatorRequest::AddPeer { region, store } => on(key!("done-operator-add"), region, store),
+        OperatorRequest::RemovePeer { region, store } => {
+            on(key!("done-operator-remove"), region, store)
+        }
         OperatorRequest::MovePeer { region, from, to } => {
-            on("done-operator-move", region, to).with("from", from.to_string())
+            message!(on(key!("done-operator-move"), region, to), from = from.to_string())
         }
-        OperatorRequest::TransferLeader { region, to } => on("done-operator-transfer", region, to),
+        OperatorRequest::TransferLeader { region, to } => {
+            on(key!("done-operator-transfer"), region, to)
+        }
         OperatorRequest::Split { region, key: Some(key) } => {
-            about("done-operator-split", region).with("key", display_bytes(key))
+            message!(about(key!("done-operator-split"), region), key = display_bytes(key))
         }
-        OperatorRequest::Split { region, key: None } => about("done-operator-split-halves", region),
+        OperatorRequest::Split { region, key: None } => {
+            about(key!("done-operator-split-halves"), region)
+        }
         OperatorRequest::Merge { region, target } => {
-            about("done-operator-merge", region).with("target", target.to_string())
+            message!(about(key!("done-operator-merge"), region), target = target.to_string())
         }
-        OperatorRequest::Cancel { region } => about("done-operator-cancel", region),
-        OperatorRequest::TakeOffline { store } => store_message("done-operator-offline", *store),
-        OperatorRequest::BringOnline { store } => store_message("done-operator-online", *store),
+        OperatorRequest::Cancel { region } => about(key!("done-operator-cancel"), region),
+        OperatorRequest::TakeOffline { store } => {
+            store_message(key!("done-operator-offline"), *store)
+        }
+        OperatorRequest::BringOnline { store } => {
+            store_message(key!("done-operator-online"), *store)
+        }
     }
 }
 
 /// Describes an operator step sent to a peer.
 fn describe_operator_step(step: &OperatorStep, store: StoreId) -> Message {
     let about = |key, peer: &PeerMeta| {
-        store_message(key, store)
-            .with("peer", peer.id.to_string())
-            .with("on", peer.store.to_string())
+        message!(store_message(key, store), peer = peer.id.to_string(), on = peer.store.to_string())
     };
     match step {
         OperatorStep::AddPeer { peer } | OperatorStep::AddLearner { peer } => {
-            about("done-add-peer", peer)
+            about(key!("done-add-peer"), peer)
         }
-        OperatorStep::PromoteLearner { peer } => about("done-promote-peer", peer),
-        OperatorStep::RemovePeer { peer } => about("done-remove-peer", peer),
-        OperatorStep::TransferLeader { .. } => store_message("done-transfer", store),
+        OperatorStep::PromoteLearner { peer } => about(key!("done-promote-peer"), peer),
+        OperatorStep::RemovePeer { peer } => about(key!("done-remove-peer"), peer),
+        OperatorStep::TransferLeader { .. } => store_message(key!("done-transfer"), store),
         OperatorStep::Split { key: Some(key) } => {
-            store_message("done-split", store).with("key", display_bytes(key))
+            message!(store_message(key!("done-split"), store), key = display_bytes(key))
         }
-        OperatorStep::Split { key: None } => store_message("done-split-halves", store),
+        OperatorStep::Split { key: None } => store_message(key!("done-split-halves"), store),
         OperatorStep::Merge { target } => {
-            store_message("done-merge", store).with("target", target.to_string())
+            message!(store_message(key!("done-merge"), store), target = target.to_string())
         }
     }
 }
@@ -94,50 +106,52 @@ fn describe_operator_step(step: &OperatorStep, store: StoreId) -> Message {
 /// The notice for a failed request: what was requested, and why it failed.
 pub(crate) fn describe_failure(action: &Action, error: AdminError) -> Vec<Message> {
     let outcome = if error.may_take_effect() {
-        Message::new("admin-unconfirmed")
+        message!("admin-unconfirmed")
     } else {
-        Message::new("admin-rejected")
+        message!("admin-rejected")
     };
     let request = variants::describe_action(action);
-    vec![outcome.with("request", request), describe_error(error)]
+    vec![message!(outcome, request), describe_error(error)]
 }
 
 pub(crate) fn describe_error(error: AdminError) -> Message {
     match error {
-        AdminError::StoreDown(store) => store_message("admin-store-down", store),
-        AdminError::SchedulerUnavailable => Message::new("admin-scheduler-unavailable"),
-        AdminError::SchedulerNotReady => Message::new("admin-scheduler-not-ready"),
-        AdminError::NoPeer(store) => store_message("admin-no-peer", store),
-        AdminError::HasPeer(store) => store_message("admin-has-peer", store),
-        AdminError::NotLeader(store) => store_message("admin-not-leader", store),
-        AdminError::NoLeader => Message::new("admin-no-leader"),
-        AdminError::NotVoter => Message::new("admin-not-voter"),
-        AdminError::NoChange => Message::new("admin-no-change"),
-        AdminError::ChangeInProgress => Message::new("admin-change-in-progress"),
-        AdminError::TransferInProgress => Message::new("admin-transfer-in-progress"),
-        AdminError::Busy => Message::new("admin-busy"),
-        AdminError::UnsafeChange | AdminError::UnsafeStep => Message::new("admin-unsafe-change"),
-        AdminError::PeerDown(store) => store_message("admin-peer-down", store),
-        AdminError::TransferredFirst(store) => store_message("admin-transferred-first", store),
-        AdminError::NoSuccessor => Message::new("admin-no-successor"),
-        AdminError::BadSplitKey => Message::new("admin-bad-split-key"),
-        AdminError::TooFewKeys => Message::new("admin-too-few-keys"),
-        AdminError::NothingToCompact => Message::new("admin-nothing-to-compact"),
-        AdminError::SurvivorChanged(store) => store_message("admin-survivor-changed", store),
-        AdminError::QuorumRestored => Message::new("admin-quorum-restored"),
-        AdminError::Superseded => Message::new("admin-superseded"),
-        AdminError::Expired => Message::new("admin-expired"),
-        AdminError::NoOperator => Message::new("admin-no-operator"),
-        AdminError::Unsupported => Message::new("admin-unsupported"),
-        AdminError::RegionChanged => Message::new("admin-region-changed"),
-        AdminError::TargetUnreachable => Message::new("admin-target-unreachable"),
-        AdminError::Canceled => Message::new("admin-canceled"),
-        AdminError::Interrupted => Message::new("admin-interrupted"),
-        AdminError::TimedOut => Message::new("admin-timed-out"),
-        AdminError::NotAdjacent => Message::new("admin-not-adjacent"),
-        AdminError::NotAligned => Message::new("admin-not-aligned"),
-        AdminError::MergeInProgress => Message::new("admin-merge-in-progress"),
-        AdminError::ReplicaBehind(store) => store_message("admin-replica-behind", store),
-        AdminError::MergeRolledBack => Message::new("admin-merge-rolled-back"),
+        AdminError::StoreDown(store) => store_message(key!("admin-store-down"), store),
+        AdminError::SchedulerUnavailable => message!("admin-scheduler-unavailable"),
+        AdminError::SchedulerNotReady => message!("admin-scheduler-not-ready"),
+        AdminError::NoPeer(store) => store_message(key!("admin-no-peer"), store),
+        AdminError::HasPeer(store) => store_message(key!("admin-has-peer"), store),
+        AdminError::NotLeader(store) => store_message(key!("admin-not-leader"), store),
+        AdminError::NoLeader => message!("admin-no-leader"),
+        AdminError::NotVoter => message!("admin-not-voter"),
+        AdminError::NoChange => message!("admin-no-change"),
+        AdminError::ChangeInProgress => message!("admin-change-in-progress"),
+        AdminError::TransferInProgress => message!("admin-transfer-in-progress"),
+        AdminError::Busy => message!("admin-busy"),
+        AdminError::UnsafeChange | AdminError::UnsafeStep => message!("admin-unsafe-change"),
+        AdminError::PeerDown(store) => store_message(key!("admin-peer-down"), store),
+        AdminError::TransferredFirst(store) => {
+            store_message(key!("admin-transferred-first"), store)
+        }
+        AdminError::NoSuccessor => message!("admin-no-successor"),
+        AdminError::BadSplitKey => message!("admin-bad-split-key"),
+        AdminError::TooFewKeys => message!("admin-too-few-keys"),
+        AdminError::NothingToCompact => message!("admin-nothing-to-compact"),
+        AdminError::SurvivorChanged(store) => store_message(key!("admin-survivor-changed"), store),
+        AdminError::QuorumRestored => message!("admin-quorum-restored"),
+        AdminError::Superseded => message!("admin-superseded"),
+        AdminError::Expired => message!("admin-expired"),
+        AdminError::NoOperator => message!("admin-no-operator"),
+        AdminError::Unsupported => message!("admin-unsupported"),
+        AdminError::RegionChanged => message!("admin-region-changed"),
+        AdminError::TargetUnreachable => message!("admin-target-unreachable"),
+        AdminError::Canceled => message!("admin-canceled"),
+        AdminError::Interrupted => message!("admin-interrupted"),
+        AdminError::TimedOut => message!("admin-timed-out"),
+        AdminError::NotAdjacent => message!("admin-not-adjacent"),
+        AdminError::NotAligned => message!("admin-not-aligned"),
+        AdminError::MergeInProgress => message!("admin-merge-in-progress"),
+        AdminError::ReplicaBehind(store) => store_message(key!("admin-replica-behind"), store),
+        AdminError::MergeRolledBack => message!("admin-merge-rolled-back"),
     }
 }

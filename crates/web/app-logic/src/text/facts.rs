@@ -1,6 +1,7 @@
 //! Localized descriptions of facts, the events that stores report.
 
 use frames::{FactFrame, Frame};
+use i18n::{Key, key, message};
 use types::{
     id::PeerId,
     raft::{
@@ -71,105 +72,119 @@ pub(crate) fn peer_name(peers: &[PeerMeta], peer: PeerId) -> String {
 /// Describes a fact, omitting the store's name.
 fn describe_body(body: &FactBody, peers: &[PeerMeta], tick_us: u64) -> Message {
     match body {
-        FactBody::Started { incarnation, hard_state, entries, .. } => Message::new("fact-started")
-            .with("incarnation", incarnation.get().to_string())
-            .with("term", hard_state.term.get().to_string())
-            .with("entries", entries.len()),
+        FactBody::Started { incarnation, hard_state, entries, .. } => message!(
+            "fact-started",
+            incarnation = incarnation.get().to_string(),
+            term = hard_state.term.get().to_string(),
+            entries = entries.len()
+        ),
         FactBody::Raft(fact) => describe_raft_fact(fact, peers, tick_us),
-        FactBody::Applied { to, .. } => Message::new("fact-applied").with("index", to.to_string()),
-        FactBody::Flushed { to } => Message::new("fact-flushed").with("index", to.to_string()),
+        FactBody::Applied { to, .. } => message!("fact-applied", index = to.to_string()),
+        FactBody::Flushed { to } => message!("fact-flushed", index = to.to_string()),
         FactBody::Proposed { at, .. } => {
-            Message::new("fact-proposed").with("index", at.index.to_string())
+            message!("fact-proposed", index = at.index.to_string())
         }
-        FactBody::TimerReset { .. } => Message::new("fact-timer-reset"),
-        FactBody::TimerStopped => Message::new("fact-timer-stopped"),
+        FactBody::TimerReset { .. } => message!("fact-timer-reset"),
+        FactBody::TimerStopped => message!("fact-timer-stopped"),
         FactBody::RegionChanged { region, by, .. } => describe_region_change(region, *by),
-        FactBody::Ready(_) | FactBody::Data(_) => Message::new("fact-ready"),
+        FactBody::Ready(_) | FactBody::Data(_) => message!("fact-ready"),
         FactBody::AppliedWithoutEffect { at } => {
-            Message::new("fact-no-effect").with("index", at.index.to_string())
+            message!("fact-no-effect", index = at.index.to_string())
         }
-        FactBody::Recovering(_) => Message::new("fact-recovering"),
-        FactBody::PeerRemoved { .. } => Message::new("fact-peer-removed"),
+        FactBody::Recovering(_) => message!("fact-recovering"),
+        FactBody::PeerRemoved { .. } => message!("fact-peer-removed"),
         FactBody::Merged { target } => {
-            Message::new("fact-merged").with("target", target.to_string())
+            message!("fact-merged", target = target.to_string())
         }
         FactBody::Crashed(moment) => Message::new(match moment {
-            CrashMoment::BeforeVote => "fact-crashed-vote",
-            CrashMoment::AfterAppend => "fact-crashed-append",
-            CrashMoment::InSnapshot => "fact-crashed-snapshot",
+            CrashMoment::BeforeVote => key!("fact-crashed-vote"),
+            CrashMoment::AfterAppend => key!("fact-crashed-append"),
+            CrashMoment::InSnapshot => key!("fact-crashed-snapshot"),
         }),
-        FactBody::RulesChanged { name: None } => Message::new("fact-bug-removed"),
+        FactBody::RulesChanged { name: None } => message!("fact-bug-removed"),
         FactBody::RulesChanged { name: Some(name) } => {
-            Message::new("fact-bug-injected").with("rule", injected_bugs::title(name))
+            message!("fact-bug-injected", rule = injected_bugs::title(name))
         }
     }
 }
 
 fn describe_region_change(region: &Region, by: RegionChange) -> Message {
     let key = match by {
-        RegionChange::Split => "fact-region-split",
-        RegionChange::Membership => "fact-region-membership",
-        RegionChange::Snapshot => "fact-region-snapshot",
-        RegionChange::PrepareMerge => "fact-region-prepare-merge",
-        RegionChange::CommitMerge => "fact-region-commit-merge",
-        RegionChange::RollbackMerge => "fact-region-rollback-merge",
-        RegionChange::Recovery => "fact-region-recovery",
+        RegionChange::Split => key!("fact-region-split"),
+        RegionChange::Membership => key!("fact-region-membership"),
+        RegionChange::Snapshot => key!("fact-region-snapshot"),
+        RegionChange::PrepareMerge => key!("fact-region-prepare-merge"),
+        RegionChange::CommitMerge => key!("fact-region-commit-merge"),
+        RegionChange::RollbackMerge => key!("fact-region-rollback-merge"),
+        RegionChange::Recovery => key!("fact-region-recovery"),
     };
     let stores: Vec<_> = region.peers.iter().map(|peer| peer.store).collect();
     let (start, end) = display_bounds(&region.start, &region.end);
-    Message::new(key)
-        .with("region", region.id.to_string())
-        .with("start", start)
-        .with("end", end)
-        .with("epoch", region.epoch.to_string())
-        .with("stores", join_stores(&stores, ", "))
+    message!(
+        key,
+        region = region.id.to_string(),
+        start,
+        end,
+        epoch = region.epoch.to_string(),
+        stores = join_stores(&stores, ", ")
+    )
 }
 
 fn describe_raft_fact(fact: &RaftFact, peers: &[PeerMeta], tick_us: u64) -> Message {
-    let about = |key, peer: &PeerId| Message::new(key).with("store", peer_name(peers, *peer));
-    let at = |key: &'static str, index| with_index(Message::new(key), index);
-    let about_at = |key: &'static str, peer: &PeerId, index| with_index(about(key, peer), index);
+    let about = |key, peer: &PeerId| message!(key, store = peer_name(peers, *peer));
+    let at = |key: Key, index| with_index(Message::new(key), index);
+    let about_at = |key: Key, peer: &PeerId, index| with_index(about(key, peer), index);
     match fact {
-        RaftFact::TermChanged { to, .. } => with_term(Message::new("fact-term-changed"), *to),
+        RaftFact::TermChanged { to, .. } => with_term(message!("fact-term-changed"), *to),
         RaftFact::RoleChanged { role, leader, term, reason } => {
             let leader = leader.map(|peer| peer_name(peers, peer));
             with_term(describe_role_change(*role, leader, *reason, tick_us), *term)
         }
         RaftFact::VoteDecided { candidate, term, verdict, candidate_last, own_last, pre_vote } => {
-            with_term(describe_vote(verdict, *pre_vote, peers), *term)
-                .with("candidate", peer_name(peers, *candidate))
-                .with("theirs", candidate_last.to_string())
-                .with("own", own_last.to_string())
+            message!(
+                with_term(describe_vote(verdict, *pre_vote, peers), *term),
+                candidate = peer_name(peers, *candidate),
+                theirs = candidate_last.to_string(),
+                own = own_last.to_string()
+            )
         }
         RaftFact::VoteCounted { voter, granted, yes, needed, joint, pre_vote, .. } => {
-            describe_vote_count(*granted, *pre_vote, *joint)
-                .with("voter", peer_name(peers, *voter))
-                .with("yes", yes.to_string())
-                .with("needed", needed.to_string())
+            message!(
+                describe_vote_count(*granted, *pre_vote, *joint),
+                voter = peer_name(peers, *voter),
+                yes = yes.to_string(),
+                needed = needed.to_string()
+            )
         }
         RaftFact::Appended { entries, .. } => {
-            Message::new("fact-appended").with("range", format_index_range(entries))
+            message!("fact-appended", range = format_index_range(entries))
         }
-        RaftFact::ConflictsDeleted { from } => at("fact-conflicts-deleted", *from),
-        RaftFact::Durable { to } => at("fact-durable", *to),
+        RaftFact::ConflictsDeleted { from } => at(key!("fact-conflicts-deleted"), *from),
+        RaftFact::Durable { to } => at(key!("fact-durable"), *to),
         RaftFact::Committed { to, evidence, .. } => {
             with_index(describe_commit(*to, evidence, peers), *to)
         }
-        RaftFact::Progressed { peer, matched, next, kind } => about(progress_key(*kind), peer)
-            .with("match", matched.to_string())
-            .with("next", next.to_string()),
+        RaftFact::Progressed { peer, matched, next, kind } => {
+            message!(
+                about(progress_key(*kind), peer),
+                matched = matched.to_string(),
+                next = next.to_string()
+            )
+        }
         RaftFact::ConfChanged { conf_state } => describe_members(conf_state, peers),
-        RaftFact::SnapshotSent { to, last } => about_at("fact-snapshot-sent", to, last.index),
-        RaftFact::SnapshotRestored { last, .. } => at("fact-snapshot-restored", last.index),
-        RaftFact::Compacted { to } => at("fact-compacted", to.index),
-        RaftFact::TransferStarted { to } => about("fact-transfer-started", to),
+        RaftFact::SnapshotSent { to, last } => about_at(key!("fact-snapshot-sent"), to, last.index),
+        RaftFact::SnapshotRestored { last, .. } => at(key!("fact-snapshot-restored"), last.index),
+        RaftFact::Compacted { to } => at(key!("fact-compacted"), to.index),
+        RaftFact::TransferStarted { to } => about(key!("fact-transfer-started"), to),
         RaftFact::TransferEnded { to, end } => about(transfer_end_key(*end), to),
-        RaftFact::ReadAsked { from, commit, .. } => about_at("fact-read-asked", from, *commit),
+        RaftFact::ReadAsked { from, commit, .. } => {
+            about_at(key!("fact-read-asked"), from, *commit)
+        }
         RaftFact::ReadConfirmed { from, index, evidence, .. } => {
-            with_index(describe_read(evidence), *index).with("store", peer_name(peers, *from))
+            message!(with_index(describe_read(evidence), *index), store = peer_name(peers, *from))
         }
         RaftFact::AppendRefused { leader, reason } => {
-            describe_append_refusal(reason).with("store", peer_name(peers, *leader))
+            message!(describe_append_refusal(reason), store = peer_name(peers, *leader))
         }
     }
 }
@@ -177,22 +192,24 @@ fn describe_raft_fact(fact: &RaftFact, peers: &[PeerMeta], tick_us: u64) -> Mess
 fn describe_append_refusal(reason: &AppendRefusal) -> Message {
     match reason {
         AppendRefusal::StaleTerm { term, own } => {
-            with_term(Message::new("fact-append-stale-term"), *term)
-                .with("newer", own.get().to_string())
+            message!(
+                with_term(message!("fact-append-stale-term"), *term),
+                newer = own.get().to_string()
+            )
         }
-        AppendRefusal::Mismatch { prev, own } => Message::new("fact-append-mismatch")
-            .with("theirs", prev.to_string())
-            .with("own", own.to_string()),
+        AppendRefusal::Mismatch { prev, own } => {
+            message!("fact-append-mismatch", theirs = prev.to_string(), own = own.to_string())
+        }
     }
 }
 
 pub(crate) fn with_term(sentence: Message, term: Term) -> Message {
-    sentence.with("term", term.get().to_string())
+    message!(sentence, term = term.get().to_string())
 }
 
 /// Sets the `index` argument of a localized message.
 fn with_index(sentence: Message, index: LogIndex) -> Message {
-    sentence.with("index", index.to_string())
+    message!(sentence, index = index.to_string())
 }
 
 fn format_index_range(entries: &[EntryBrief]) -> String {
@@ -210,84 +227,90 @@ fn describe_role_change(
     tick_us: u64,
 ) -> Message {
     let key = match (role, reason) {
-        (Role::Leader, _) => "fact-leads",
-        (Role::PreCandidate, RoleReason::ElectionTimeout { .. }) => "fact-asks-first",
-        (Role::PreCandidate, _) => "fact-asks-first-asked",
-        (Role::Candidate, RoleReason::ElectionTimeout { .. }) => "fact-campaigns",
-        (Role::Candidate, RoleReason::PreVoteWon) => "fact-campaigns-pre-vote-won",
-        (Role::Candidate, RoleReason::LeaderTransfer) => "fact-campaigns-transfer",
-        (Role::Candidate, _) => "fact-campaigns-asked",
-        (Role::Follower, RoleReason::Started) => "fact-follows-start",
-        (Role::Follower, RoleReason::Lost) => "fact-follows-lost",
-        (Role::Follower, RoleReason::QuorumLost) => "fact-follows-quorum-lost",
-        (Role::Follower, RoleReason::ChangeLearned) => "fact-follows-change-learned",
-        (Role::Follower, RoleReason::Removed) => "fact-follows-removed",
-        (Role::Follower, RoleReason::LeaderForgotten) => "fact-follows-forgotten",
-        (Role::Follower, RoleReason::HigherTerm) if leader.is_none() => "fact-follows-higher-term",
-        (Role::Follower, _) if leader.is_some() => "fact-follows",
-        (Role::Follower, _) => "fact-follows-nobody",
+        (Role::Leader, _) => key!("fact-leads"),
+        (Role::PreCandidate, RoleReason::ElectionTimeout { .. }) => key!("fact-asks-first"),
+        (Role::PreCandidate, _) => key!("fact-asks-first-asked"),
+        (Role::Candidate, RoleReason::ElectionTimeout { .. }) => key!("fact-campaigns"),
+        (Role::Candidate, RoleReason::PreVoteWon) => key!("fact-campaigns-pre-vote-won"),
+        (Role::Candidate, RoleReason::LeaderTransfer) => key!("fact-campaigns-transfer"),
+        (Role::Candidate, _) => key!("fact-campaigns-asked"),
+        (Role::Follower, RoleReason::Started) => key!("fact-follows-start"),
+        (Role::Follower, RoleReason::Lost) => key!("fact-follows-lost"),
+        (Role::Follower, RoleReason::QuorumLost) => key!("fact-follows-quorum-lost"),
+        (Role::Follower, RoleReason::ChangeLearned) => key!("fact-follows-change-learned"),
+        (Role::Follower, RoleReason::Removed) => key!("fact-follows-removed"),
+        (Role::Follower, RoleReason::LeaderForgotten) => key!("fact-follows-forgotten"),
+        (Role::Follower, RoleReason::HigherTerm) if leader.is_none() => {
+            key!("fact-follows-higher-term")
+        }
+        (Role::Follower, _) if leader.is_some() => key!("fact-follows"),
+        (Role::Follower, _) => key!("fact-follows-nobody"),
     };
     let timeout_ms = match reason {
         RoleReason::ElectionTimeout { ticks } => u64::from(ticks) * tick_us / US_PER_MS,
         _ => 0,
     };
-    Message::new(key).with("leader", leader.unwrap_or_default()).with("ms", timeout_ms.to_string())
+    message!(key, leader = leader.unwrap_or_default(), ms = timeout_ms.to_string())
 }
 
 fn describe_vote(verdict: &VoteVerdict, pre_vote: bool, peers: &[PeerMeta]) -> Message {
-    let other = |key, peer: &PeerId| Message::new(key).with("other", peer_name(peers, *peer));
+    let other = |key, peer: &PeerId| message!(key, other = peer_name(peers, *peer));
     match (verdict, pre_vote) {
-        (VoteVerdict::Granted, false) => Message::new("fact-vote-granted"),
-        (VoteVerdict::Granted, true) => Message::new("fact-pre-vote-granted"),
-        (VoteVerdict::AlreadyVoted { vote }, false) => other("fact-vote-already", vote),
-        (VoteVerdict::AlreadyVoted { vote }, true) => other("fact-pre-vote-already", vote),
-        (VoteVerdict::HasLeader { leader }, false) => other("fact-vote-has-leader", leader),
-        (VoteVerdict::HasLeader { leader }, true) => other("fact-pre-vote-has-leader", leader),
-        (VoteVerdict::LogBehind, false) => Message::new("fact-vote-log-behind"),
-        (VoteVerdict::LogBehind, true) => Message::new("fact-pre-vote-log-behind"),
+        (VoteVerdict::Granted, false) => message!("fact-vote-granted"),
+        (VoteVerdict::Granted, true) => message!("fact-pre-vote-granted"),
+        (VoteVerdict::AlreadyVoted { vote }, false) => other(key!("fact-vote-already"), vote),
+        (VoteVerdict::AlreadyVoted { vote }, true) => other(key!("fact-pre-vote-already"), vote),
+        (VoteVerdict::HasLeader { leader }, false) => other(key!("fact-vote-has-leader"), leader),
+        (VoteVerdict::HasLeader { leader }, true) => {
+            other(key!("fact-pre-vote-has-leader"), leader)
+        }
+        (VoteVerdict::LogBehind, false) => message!("fact-vote-log-behind"),
+        (VoteVerdict::LogBehind, true) => message!("fact-pre-vote-log-behind"),
         (VoteVerdict::StaleTerm { own }, _) => {
-            Message::new("fact-vote-stale-term").with("newer", own.get().to_string())
+            message!("fact-vote-stale-term", newer = own.get().to_string())
         }
         (VoteVerdict::LeaderActive { leader }, _) => match leader {
-            Some(leader) => other("fact-vote-leader-lives", leader),
-            None => Message::new("fact-vote-just-started"),
+            Some(leader) => other(key!("fact-vote-leader-lives"), leader),
+            None => message!("fact-vote-just-started"),
         },
     }
 }
 
 fn describe_vote_count(granted: bool, pre_vote: bool, joint: Option<JointCount>) -> Message {
     match (granted, pre_vote, joint) {
-        (true, false, Some(joint)) => message_with_joint_counts("fact-vote-counted-joint", joint),
-        (true, true, Some(joint)) => {
-            message_with_joint_counts("fact-pre-vote-counted-joint", joint)
+        (true, false, Some(joint)) => {
+            message_with_joint_counts(key!("fact-vote-counted-joint"), joint)
         }
-        (true, false, None) => Message::new("fact-vote-counted-yes"),
-        (true, true, None) => Message::new("fact-pre-vote-counted-yes"),
-        (false, false, _) => Message::new("fact-vote-counted-no"),
-        (false, true, _) => Message::new("fact-pre-vote-counted-no"),
+        (true, true, Some(joint)) => {
+            message_with_joint_counts(key!("fact-pre-vote-counted-joint"), joint)
+        }
+        (true, false, None) => message!("fact-vote-counted-yes"),
+        (true, true, None) => message!("fact-pre-vote-counted-yes"),
+        (false, false, _) => message!("fact-vote-counted-no"),
+        (false, true, _) => message!("fact-pre-vote-counted-no"),
     }
 }
 
-fn message_with_joint_counts(key: &'static str, JointCount { old, new }: JointCount) -> Message {
+fn message_with_joint_counts(key: Key, JointCount { old, new }: JointCount) -> Message {
     let add = |sentence: Message, (name, count): (_, u32)| sentence.with(name, count.to_string());
     let counts = [("old", old.0), ("allold", old.1), ("new", new.0), ("allnew", new.1)];
     counts.into_iter().fold(Message::new(key), add)
 }
 
-const fn progress_key(kind: ProgressKind) -> &'static str {
+const fn progress_key(kind: ProgressKind) -> Key {
     match kind {
-        ProgressKind::Probe => "fact-progressed-probe",
-        ProgressKind::Replicate => "fact-progressed",
-        ProgressKind::Snapshot => "fact-progressed-snapshot",
+        ProgressKind::Probe => key!("fact-progressed-probe"),
+        ProgressKind::Replicate => key!("fact-progressed"),
+        ProgressKind::Snapshot => key!("fact-progressed-snapshot"),
     }
 }
 
-const fn transfer_end_key(end: TransferEnd) -> &'static str {
+const fn transfer_end_key(end: TransferEnd) -> Key {
     match end {
-        TransferEnd::Deposed => "fact-transfer-deposed",
-        TransferEnd::TimedOut => "fact-transfer-timed-out",
-        TransferEnd::Canceled => "fact-transfer-cancelled",
-        TransferEnd::Removed => "fact-transfer-removed",
+        TransferEnd::Deposed => key!("fact-transfer-deposed"),
+        TransferEnd::TimedOut => key!("fact-transfer-timed-out"),
+        TransferEnd::Canceled => key!("fact-transfer-cancelled"),
+        TransferEnd::Removed => key!("fact-transfer-removed"),
     }
 }
 
@@ -296,25 +319,22 @@ const fn transfer_end_key(end: TransferEnd) -> &'static str {
 fn describe_read(evidence: &ReadEvidence) -> Message {
     match evidence {
         ReadEvidence::Round { needed, answered } => message_with_voter_count(
-            "fact-read-confirmed-round",
+            key!("fact-read-confirmed-round"),
             answered.iter().map(|(_, round)| round >= needed),
         ),
         ReadEvidence::Lease { now_us, until_us } if now_us < until_us => {
-            Message::new("fact-read-confirmed-lease")
+            message!("fact-read-confirmed-lease")
         }
-        ReadEvidence::Lease { .. } => Message::new("fact-read-confirmed-no-lease"),
+        ReadEvidence::Lease { .. } => message!("fact-read-confirmed-no-lease"),
     }
 }
 
 /// Builds the localized message `key` with two arguments: how many items of `voters` are `true`,
 /// and the total number of items.
-fn message_with_voter_count(
-    key: &'static str,
-    voters: impl ExactSizeIterator<Item = bool>,
-) -> Message {
+fn message_with_voter_count(key: Key, voters: impl ExactSizeIterator<Item = bool>) -> Message {
     let all = voters.len().to_string();
     let count = voters.filter(|is_met| *is_met).count();
-    Message::new(key).with("count", count.to_string()).with("voters", all)
+    message!(key, count = count.to_string(), voters = all)
 }
 
 /// Describes the current membership of the Raft group.
@@ -324,14 +344,16 @@ fn describe_members(conf_state: &ConfState, peers: &[PeerMeta]) -> Message {
         names.join(" ")
     };
     let key = match (conf_state.is_joint(), conf_state.learners.is_empty()) {
-        (true, _) => "fact-conf-changed-joint",
-        (false, true) => "fact-conf-changed",
-        (false, false) => "fact-conf-changed-learners",
+        (true, _) => key!("fact-conf-changed-joint"),
+        (false, true) => key!("fact-conf-changed"),
+        (false, false) => key!("fact-conf-changed-learners"),
     };
-    Message::new(key)
-        .with("voters", list(&conf_state.voters))
-        .with("learners", list(&conf_state.learners))
-        .with("outgoing", list(&conf_state.outgoing))
+    message!(
+        key,
+        voters = list(&conf_state.voters),
+        learners = list(&conf_state.learners),
+        outgoing = list(&conf_state.outgoing)
+    )
 }
 
 /// Describes the evidence for a commit. An injected bug may commit without a quorum, or beyond the
@@ -339,20 +361,20 @@ fn describe_members(conf_state: &ConfState, peers: &[PeerMeta]) -> Message {
 fn describe_commit(to: LogIndex, evidence: &CommitEvidence, peers: &[PeerMeta]) -> Message {
     match evidence {
         CommitEvidence::Quorum { joint: Some(joint), .. } => {
-            message_with_joint_counts("fact-committed-joint", *joint)
+            message_with_joint_counts(key!("fact-committed-joint"), *joint)
         }
         CommitEvidence::Quorum { matched, .. } => message_with_voter_count(
-            "fact-committed-quorum",
+            key!("fact-committed-quorum"),
             matched.iter().map(|(_, matched)| *matched >= to),
         ),
         CommitEvidence::Leader { leader_commit, .. } if to > *leader_commit => {
-            Message::new("fact-committed-beyond").with("commit", leader_commit.to_string())
+            message!("fact-committed-beyond", commit = leader_commit.to_string())
         }
-        CommitEvidence::Leader { .. } => Message::new("fact-committed-leader"),
+        CommitEvidence::Leader { .. } => message!("fact-committed-leader"),
         CommitEvidence::Vote { from, .. } => {
-            Message::new("fact-committed-vote").with("store", peer_name(peers, *from))
+            message!("fact-committed-vote", store = peer_name(peers, *from))
         }
-        CommitEvidence::Restart => Message::new("fact-committed-restart"),
+        CommitEvidence::Restart => message!("fact-committed-restart"),
     }
 }
 

@@ -1,12 +1,14 @@
 //! Localized text for injectable bugs. Bug names are stable, and a test checks that each bug has a
 //! text.
 
+use i18n::{Key, key};
+
 use crate::text::{Locale, Message};
 
 /// The bugs grouped by chapter. Each item holds the heading's locale key and the bug names.
-pub const CHAPTERS: [(&str, &[&str]); 6] = [
+pub const CHAPTERS: [(Key, &[&str]); 6] = [
     (
-        "bugs-election",
+        key!("bugs-election"),
         &[
             "stale_requests_ignored",
             "vote_cleared_in_same_term",
@@ -25,7 +27,7 @@ pub const CHAPTERS: [(&str, &[&str]); 6] = [
         ],
     ),
     (
-        "bugs-replication",
+        key!("bugs-replication"),
         &[
             "append_after_step_down",
             "next_index_starts_at_zero",
@@ -49,7 +51,7 @@ pub const CHAPTERS: [(&str, &[&str]); 6] = [
         ],
     ),
     (
-        "bugs-membership",
+        key!("bugs-membership"),
         &[
             "learners_counted_in_quorum",
             "concurrent_conf_changes",
@@ -59,7 +61,7 @@ pub const CHAPTERS: [(&str, &[&str]); 6] = [
         ],
     ),
     (
-        "bugs-reads",
+        key!("bugs-reads"),
         &[
             "read_before_first_commit",
             "read_confirmed_by_stale_heartbeat",
@@ -69,7 +71,7 @@ pub const CHAPTERS: [(&str, &[&str]); 6] = [
         ],
     ),
     (
-        "bugs-persistence",
+        key!("bugs-persistence"),
         &[
             "vote_before_persist",
             "request_vote_before_persist",
@@ -81,7 +83,7 @@ pub const CHAPTERS: [(&str, &[&str]); 6] = [
         ],
     ),
     (
-        "bugs-merge",
+        key!("bugs-merge"),
         &[
             "merge_source_keeps_serving",
             "merge_without_catching_up",
@@ -105,7 +107,7 @@ fn bug_key(name: &str) -> String {
 /// The title of an injected bug.
 #[must_use]
 pub fn title(name: &str) -> Message {
-    Message::new(bug_key(name))
+    Message::computed(bug_key(name))
 }
 
 /// Describes the effect of an injected bug in one sentence.

@@ -1,6 +1,6 @@
 //! The names of settings and of their values.
 
-use i18n::Locale;
+use i18n::{Locale, message};
 use types::settings::SettingSpec;
 
 use crate::text::{Arg, Message};
@@ -20,28 +20,26 @@ pub fn value_label(t: &Locale, value: &str) -> String {
 /// Says that the user has changed a setting, in the words of the settings dialog.
 pub(crate) fn describe_change(name: &str, value: u64) -> Message {
     let Ok(spec) = SettingSpec::by_name(name) else {
-        return Message::new("done-set").with("setting", name).with("value", value);
+        return message!("done-set", setting = name, value);
     };
     let value = format!("{} {}", spec.format(value), spec.unit());
-    Message::new("done-set")
-        .with("setting", setting_name(name))
-        .with("value", value_name(value.trim_end()))
+    message!("done-set", setting = setting_name(name), value = value_name(value.trim_end()))
 }
 
 fn setting_name(name: &str) -> Message {
-    Message::new(format!("settings-{}", name.replace('_', "-")))
+    Message::computed(format!("settings-{}", name.replace('_', "-")))
 }
 
 fn value_name(value: &str) -> Arg {
     let choice = match value {
-        "off" => Message::new("choice-off"),
-        "on" => Message::new("choice-on"),
-        "preset" => Message::new("choice-preset"),
-        "log" => Message::new("choice-log"),
-        "read_index" => Message::new("choice-read-index"),
-        "lease" => Message::new("choice-lease"),
-        "uniform" => Message::new("choice-uniform"),
-        "long-tail" => Message::new("choice-long-tail"),
+        "off" => message!("choice-off"),
+        "on" => message!("choice-on"),
+        "preset" => message!("choice-preset"),
+        "log" => message!("choice-log"),
+        "read_index" => message!("choice-read-index"),
+        "lease" => message!("choice-lease"),
+        "uniform" => message!("choice-uniform"),
+        "long-tail" => message!("choice-long-tail"),
         other => return other.into(),
     };
     choice.into()

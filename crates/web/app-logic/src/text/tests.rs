@@ -2,6 +2,7 @@
 
 use std::{collections::BTreeSet, fs, path::Path, sync::LazyLock};
 
+use i18n::{Key, key, message};
 use types::{
     id::StoreId,
     raft::{MessageKind, Role},
@@ -101,7 +102,7 @@ fn explained_terms() -> BTreeSet<String> {
         .into_iter()
         .filter(|key| key.starts_with("field-") && key != "field-ticks");
     let roles = [Role::Follower, Role::PreCandidate, Role::Candidate, Role::Leader]
-        .map(|role| variants::role_key(role).to_owned());
+        .map(|role| variants::role_key(role).to_string());
     let settings = types::settings::TABLE
         .iter()
         .map(|spec| format!("settings-{}", spec.name.replace('_', "-")));
@@ -133,51 +134,6 @@ fn no_key_is_defined_twice() {
         .filter(|key| !seen.insert(*key))
         .collect();
     assert_eq!(repeated, Vec::<&str>::new());
-}
-
-/// The locale keys in the sources: string literals passed directly to a translation call.
-fn collect_used_keys(dir: &Path, found: &mut BTreeSet<String>) {
-    for entry in fs::read_dir(dir).expect("source directory should exist") {
-        let path = entry.expect("readable directory entry").path();
-        if path.is_dir() {
-            collect_used_keys(&path, found);
-            continue;
-        }
-        let text = fs::read_to_string(&path).expect("a readable source");
-        let text = text.replace(char::is_whitespace, "");
-        for start in [
-            ".t(\"",
-            ".tr(\"",
-            "Message::new(\"",
-            "named(\"",
-            "store_message(\"",
-            "with_reason(\"",
-            "\"field-",
-            "\"fact-",
-        ] {
-            for (at, _) in text.match_indices(start) {
-                let quote = start.find('"').expect("each start opens a literal");
-                let rest = &text[at + quote + 1..];
-                let key = rest.split('"').next().unwrap_or_default();
-                found.insert(key.to_owned());
-            }
-        }
-    }
-}
-
-#[test]
-fn every_used_key_is_defined() {
-    let mut found = BTreeSet::new();
-    for dir in SOURCE_DIRS {
-        collect_used_keys(Path::new(dir), &mut found);
-    }
-    found.retain(|key| key.contains('-') && !key.ends_with('-') && !key.contains('{'));
-    let mut known = message_keys(&EN);
-    known.extend(message_keys(include_str!("../../../../../www/locales/submissions.en.ftl")));
-    known.extend(message_keys(include_str!("../../../../../www/locales/checker.en.ftl")));
-    let missing: Vec<_> = found.difference(&known).collect();
-    assert_eq!(missing, Vec::<&String>::new());
-    assert!(found.len() > 100, "only {} keys were found", found.len());
 }
 
 /// The beginnings of the keys that the code builds from a name.
@@ -242,7 +198,7 @@ fn every_setting_has_a_name_and_an_explanation() {
 
 #[test]
 fn every_injected_bug_has_name_and_symptom() {
-    let bugs_of = |chapter: &(&str, &'static [&'static str])| chapter.1;
+    let bugs_of = |chapter: &(Key, &'static [&'static str])| chapter.1;
     let rules = injected_bugs::CHAPTERS.iter().flat_map(bugs_of);
     let named: BTreeSet<String> =
         rules.map(|name| format!("bug-{}", name.replace('_', "-"))).collect();
@@ -274,11 +230,11 @@ fn read_sources(dir: &Path, text: &mut String) {
 #[test]
 fn count_of_one_uses_singular_form() {
     let texts = english();
-    let format = |key, count| texts.tr(key, [("count", Arg::Count(count))]);
-    assert_eq!(format("history-behind", 1), "Checking 1 event");
-    assert_eq!(format("checks-hold", 1), "Held in 1 check since the page was loaded");
+    let format = |key, count| texts.t(message!(key, count = Arg::Count(count)));
+    assert_eq!(format(key!("history-behind"), 1), "Checking 1 event");
+    assert_eq!(format(key!("checks-hold"), 1), "Held in 1 check since the page was loaded");
     assert_eq!(
-        format("checks-hold", 3_296),
+        format(key!("checks-hold"), 3_296),
         "Held in 3\u{2009}296 checks since the page was loaded"
     );
 }

@@ -5,6 +5,7 @@ use frames::{
     Held, HoldReason, OperationState, PendingIo, ProcessStatus,
     action::{Action, MessageAction, Misuse},
 };
+use i18n::{Key, key, message};
 use protocol::{DiskKind, Notice, OpenError, QueryError};
 use types::{
     event::OutputId,
@@ -25,7 +26,8 @@ use crate::text::{
 
 /// The part of a locale key after its first hyphen.
 #[must_use]
-pub fn strip_key_prefix(key: &'static str) -> &'static str {
+pub fn strip_key_prefix(key: Key) -> &'static str {
+    let key = key.as_str();
     key.split_once('-').map_or(key, |(_, name)| name)
 }
 
@@ -37,12 +39,12 @@ pub fn role_name(role: Role) -> &'static str {
 
 /// The locale key of a role.
 #[must_use]
-pub const fn role_key(role: Role) -> &'static str {
+pub const fn role_key(role: Role) -> Key {
     match role {
-        Role::Follower => "role-follower",
-        Role::PreCandidate => "role-pre-candidate",
-        Role::Candidate => "role-candidate",
-        Role::Leader => "role-leader",
+        Role::Follower => key!("role-follower"),
+        Role::PreCandidate => key!("role-pre-candidate"),
+        Role::Candidate => key!("role-candidate"),
+        Role::Leader => key!("role-leader"),
     }
 }
 
@@ -54,42 +56,42 @@ pub fn process_state_name(status: &ProcessStatus) -> &'static str {
 
 /// The locale key of a store's process state.
 #[must_use]
-pub const fn process_state_key(status: &ProcessStatus) -> &'static str {
+pub const fn process_state_key(status: &ProcessStatus) -> Key {
     match status {
-        ProcessStatus::Starting => "process-starting",
-        ProcessStatus::Up => "process-up",
-        ProcessStatus::Late => "process-late",
-        ProcessStatus::Paused => "process-paused",
-        ProcessStatus::Crashed => "process-crashed",
-        ProcessStatus::Stopped(_) => "process-stopped",
+        ProcessStatus::Starting => key!("process-starting"),
+        ProcessStatus::Up => key!("process-up"),
+        ProcessStatus::Late => key!("process-late"),
+        ProcessStatus::Paused => key!("process-paused"),
+        ProcessStatus::Crashed => key!("process-crashed"),
+        ProcessStatus::Stopped(_) => key!("process-stopped"),
     }
 }
 
 /// The locale key of a kind of message.
 #[must_use]
-pub const fn message_key(kind: MessageKind) -> &'static str {
+pub const fn message_key(kind: MessageKind) -> Key {
     match kind {
-        MessageKind::PreVote => "message-pre-vote",
-        MessageKind::PreVoteResponse => "message-pre-vote-response",
-        MessageKind::RequestVote => "message-request-vote",
-        MessageKind::RequestVoteResponse => "message-request-vote-response",
-        MessageKind::Append => "message-append",
-        MessageKind::AppendResponse => "message-append-response",
-        MessageKind::Heartbeat => "message-heartbeat",
-        MessageKind::HeartbeatResponse => "message-heartbeat-response",
-        MessageKind::Snapshot => "message-snapshot",
-        MessageKind::TimeoutNow => "message-timeout-now",
-        MessageKind::TransferLeader => "message-transfer-leader",
-        MessageKind::ReadIndex => "message-read-index",
-        MessageKind::ReadIndexResponse => "message-read-index-response",
-        MessageKind::Tombstone => "message-tombstone",
-        MessageKind::ChunkRequest => "message-chunk-request",
-        MessageKind::Chunk => "message-chunk",
-        MessageKind::ChunkRefused => "message-chunk-refused",
-        MessageKind::HibernateRequest => "message-hibernate-request",
-        MessageKind::HibernateResponse => "message-hibernate-response",
-        MessageKind::WakeUp => "message-wake-up",
-        MessageKind::Merge => "message-merge",
+        MessageKind::PreVote => key!("message-pre-vote"),
+        MessageKind::PreVoteResponse => key!("message-pre-vote-response"),
+        MessageKind::RequestVote => key!("message-request-vote"),
+        MessageKind::RequestVoteResponse => key!("message-request-vote-response"),
+        MessageKind::Append => key!("message-append"),
+        MessageKind::AppendResponse => key!("message-append-response"),
+        MessageKind::Heartbeat => key!("message-heartbeat"),
+        MessageKind::HeartbeatResponse => key!("message-heartbeat-response"),
+        MessageKind::Snapshot => key!("message-snapshot"),
+        MessageKind::TimeoutNow => key!("message-timeout-now"),
+        MessageKind::TransferLeader => key!("message-transfer-leader"),
+        MessageKind::ReadIndex => key!("message-read-index"),
+        MessageKind::ReadIndexResponse => key!("message-read-index-response"),
+        MessageKind::Tombstone => key!("message-tombstone"),
+        MessageKind::ChunkRequest => key!("message-chunk-request"),
+        MessageKind::Chunk => key!("message-chunk"),
+        MessageKind::ChunkRefused => key!("message-chunk-refused"),
+        MessageKind::HibernateRequest => key!("message-hibernate-request"),
+        MessageKind::HibernateResponse => key!("message-hibernate-response"),
+        MessageKind::WakeUp => key!("message-wake-up"),
+        MessageKind::Merge => key!("message-merge"),
     }
 }
 
@@ -101,35 +103,35 @@ pub fn snapshot_state_name(state: SnapshotState) -> &'static str {
 
 /// The locale key of a peer's snapshot state.
 #[must_use]
-pub const fn snapshot_state_key(state: SnapshotState) -> &'static str {
+pub const fn snapshot_state_key(state: SnapshotState) -> Key {
     match state {
-        SnapshotState::Idle => "snapshot-idle",
-        SnapshotState::Generating => "snapshot-generating",
-        SnapshotState::Sending { .. } => "snapshot-sending",
-        SnapshotState::Receiving { .. } => "snapshot-receiving",
-        SnapshotState::Applying { .. } => "snapshot-applying",
+        SnapshotState::Idle => key!("snapshot-idle"),
+        SnapshotState::Generating => key!("snapshot-generating"),
+        SnapshotState::Sending { .. } => key!("snapshot-sending"),
+        SnapshotState::Receiving { .. } => key!("snapshot-receiving"),
+        SnapshotState::Applying { .. } => key!("snapshot-applying"),
     }
 }
 
 /// The untranslated identifier of a settings preset.
 #[must_use]
-pub const fn preset_name(preset: Preset) -> &'static str {
+pub const fn preset_name(preset: Preset) -> Key {
     match preset {
-        Preset::TinyKv => "preset-name-tinykv",
-        Preset::Mit6824 => "preset-name-mit6824",
-        Preset::Etcd => "preset-name-etcd",
-        Preset::Raft => "preset-name-raft",
+        Preset::TinyKv => key!("preset-name-tinykv"),
+        Preset::Mit6824 => key!("preset-name-mit6824"),
+        Preset::Etcd => key!("preset-name-etcd"),
+        Preset::Raft => key!("preset-name-raft"),
     }
 }
 
 /// The locale key of a sentence that describes a preset.
 #[must_use]
-pub const fn preset_key(preset: Preset) -> &'static str {
+pub const fn preset_key(preset: Preset) -> Key {
     match preset {
-        Preset::TinyKv => "preset-tinykv",
-        Preset::Mit6824 => "preset-mit6824",
-        Preset::Etcd => "preset-etcd",
-        Preset::Raft => "preset-raft",
+        Preset::TinyKv => key!("preset-tinykv"),
+        Preset::Mit6824 => key!("preset-mit6824"),
+        Preset::Etcd => key!("preset-etcd"),
+        Preset::Raft => key!("preset-raft"),
     }
 }
 
@@ -146,11 +148,11 @@ pub fn hold_reason_name(held: Option<Held>) -> &'static str {
 
 /// The locale key of a log entry kind, shown for entries that carry no command.
 #[must_use]
-pub const fn entry_kind_key(kind: EntryKind) -> &'static str {
+pub const fn entry_kind_key(kind: EntryKind) -> Key {
     match kind {
-        EntryKind::Normal => "entry-normal",
-        EntryKind::NoOp => "entry-no-op",
-        EntryKind::ConfChange => "entry-conf-change",
+        EntryKind::Normal => key!("entry-normal"),
+        EntryKind::NoOp => key!("entry-no-op"),
+        EntryKind::ConfChange => key!("entry-conf-change"),
     }
 }
 
@@ -162,13 +164,13 @@ pub fn operation_state_name(state: &OperationState) -> &'static str {
 
 /// The locale key of an operation's state.
 #[must_use]
-pub const fn operation_state_key(state: &OperationState) -> &'static str {
+pub const fn operation_state_key(state: &OperationState) -> Key {
     match state {
-        OperationState::Open => "operation-open",
-        OperationState::Done { .. } => "operation-done",
-        OperationState::Failed { .. } => "operation-failed",
-        OperationState::Unknown { .. } => "operation-unknown",
-        OperationState::NeverSent { .. } => "operation-never-sent",
+        OperationState::Open => key!("operation-open"),
+        OperationState::Done { .. } => key!("operation-done"),
+        OperationState::Failed { .. } => key!("operation-failed"),
+        OperationState::Unknown { .. } => key!("operation-unknown"),
+        OperationState::NeverSent { .. } => key!("operation-never-sent"),
     }
 }
 
@@ -176,81 +178,89 @@ pub const fn operation_state_key(state: &OperationState) -> &'static str {
 #[must_use]
 pub fn describe_pending_io(blocker: PendingIo) -> Message {
     match blocker {
-        PendingIo::Output { store } => store_message("held-answer", store),
-        PendingIo::Disk { store, .. } => store_message("held-disk", store),
-        PendingIo::Load { store } => store_message("held-load", store),
+        PendingIo::Output { store } => store_message(key!("held-answer"), store),
+        PendingIo::Disk { store, .. } => store_message(key!("held-disk"), store),
+        PendingIo::Load { store } => store_message(key!("held-load"), store),
     }
 }
 
-pub(crate) fn store_message(key: &'static str, store: StoreId) -> Message {
+pub(crate) fn store_message(key: Key, store: StoreId) -> Message {
     let name = match store {
-        StoreId::SCHEDULER => Arg::Message(Message::new("scheduler-name")),
+        StoreId::SCHEDULER => Arg::Message(message!("scheduler-name")),
         store => store.to_string().into(),
     };
-    Message::new(key).with("store", name)
+    message!(key, store = name)
 }
 
 /// Describes why an action was rejected.
 #[must_use]
 pub fn describe_misuse(misuse: &Misuse) -> Message {
     match misuse {
-        Misuse::NoSuchStore { store } => store_message("misuse-no-such-store", *store),
-        Misuse::NotRunning { store } => store_message("misuse-not-running", *store),
-        Misuse::AlreadyRunning { store } => store_message("misuse-already-running", *store),
-        Misuse::NotDown { store } => store_message("misuse-not-down", *store),
-        Misuse::AlreadyPaused { store } => store_message("misuse-already-paused", *store),
-        Misuse::NotPaused { store } => store_message("misuse-not-paused", *store),
-        Misuse::BadRate => Message::new("misuse-bad-rate"),
-        Misuse::NoScheduler => Message::new("misuse-no-scheduler"),
-        Misuse::NoIdLeft => Message::new("misuse-no-id-left"),
+        Misuse::NoSuchStore { store } => store_message(key!("misuse-no-such-store"), *store),
+        Misuse::NotRunning { store } => store_message(key!("misuse-not-running"), *store),
+        Misuse::AlreadyRunning { store } => store_message(key!("misuse-already-running"), *store),
+        Misuse::NotDown { store } => store_message(key!("misuse-not-down"), *store),
+        Misuse::AlreadyPaused { store } => store_message(key!("misuse-already-paused"), *store),
+        Misuse::NotPaused { store } => store_message(key!("misuse-not-paused"), *store),
+        Misuse::BadRate => message!("misuse-bad-rate"),
+        Misuse::NoScheduler => message!("misuse-no-scheduler"),
+        Misuse::NoIdLeft => message!("misuse-no-id-left"),
         Misuse::TooManyStores { limit } => {
-            Message::new("misuse-too-many-stores").with("limit", limit.to_string())
+            message!("misuse-too-many-stores", limit = limit.to_string())
         }
-        Misuse::LastStore { store } => store_message("misuse-last-store", *store),
+        Misuse::LastStore { store } => store_message(key!("misuse-last-store"), *store),
         Misuse::NoSuchRules { name } => {
-            Message::new("misuse-no-such-bug").with("rule", name.clone())
+            message!("misuse-no-such-bug", rule = name.clone())
         }
-        Misuse::BadGroups => Message::new("misuse-bad-groups"),
-        Misuse::TooLong { bytes, limit } => Message::new("misuse-too-long")
-            .with("bytes", bytes.to_string())
-            .with("limit", limit.to_string()),
-        Misuse::BadBatch { changes, limit } => Message::new("misuse-bad-batch")
-            .with("changes", changes.to_string())
-            .with("limit", limit.to_string()),
-        Misuse::BatchTooLong { bytes, limit } => Message::new("misuse-batch-too-long")
-            .with("bytes", bytes.to_string())
-            .with("limit", limit.to_string()),
-        Misuse::EmptyKey => Message::new("misuse-empty-key"),
-        Misuse::NoSuchLink { store } => store_message("misuse-no-such-link", *store),
-        Misuse::NoSuchMessage { id } => describe_message_misuse("misuse-no-such-message", *id),
-        Misuse::MessageHeld { id } => describe_message_misuse("misuse-message-held", *id),
-        Misuse::MessageNotHeld { id } => describe_message_misuse("misuse-message-not-held", *id),
-        Misuse::MessageDoubled { id } => describe_message_misuse("misuse-message-doubled", *id),
-        Misuse::BadDelay { ms, limit } => Message::new("misuse-bad-delay")
-            .with("ms", ms.to_string())
-            .with("limit", limit.to_string()),
-        Misuse::BadWorkload { name, min, max } => Message::new("misuse-bad-workload")
-            .with("name", name.clone())
-            .with("min", min.to_string())
-            .with("max", max.to_string()),
+        Misuse::BadGroups => message!("misuse-bad-groups"),
+        Misuse::TooLong { bytes, limit } => {
+            message!("misuse-too-long", bytes = bytes.to_string(), limit = limit.to_string())
+        }
+        Misuse::BadBatch { changes, limit } => {
+            message!("misuse-bad-batch", changes = changes.to_string(), limit = limit.to_string())
+        }
+        Misuse::BatchTooLong { bytes, limit } => {
+            message!("misuse-batch-too-long", bytes = bytes.to_string(), limit = limit.to_string())
+        }
+        Misuse::EmptyKey => message!("misuse-empty-key"),
+        Misuse::NoSuchLink { store } => store_message(key!("misuse-no-such-link"), *store),
+        Misuse::NoSuchMessage { id } => {
+            describe_message_misuse(key!("misuse-no-such-message"), *id)
+        }
+        Misuse::MessageHeld { id } => describe_message_misuse(key!("misuse-message-held"), *id),
+        Misuse::MessageNotHeld { id } => {
+            describe_message_misuse(key!("misuse-message-not-held"), *id)
+        }
+        Misuse::MessageDoubled { id } => {
+            describe_message_misuse(key!("misuse-message-doubled"), *id)
+        }
+        Misuse::BadDelay { ms, limit } => {
+            message!("misuse-bad-delay", ms = ms.to_string(), limit = limit.to_string())
+        }
+        Misuse::BadWorkload { name, min, max } => message!(
+            "misuse-bad-workload",
+            name = name.clone(),
+            min = min.to_string(),
+            max = max.to_string()
+        ),
         Misuse::Setting(error) => describe_setting_error(error),
-        Misuse::OwnServers => Message::new("misuse-own-servers"),
-        Misuse::RunEnded => Message::new("misuse-run-ended"),
-        Misuse::FixedMembership => Message::new("misuse-fixed-membership"),
-        Misuse::HasQuorum { region } => region_message("misuse-has-quorum", *region),
-        Misuse::NoSurvivor { region } => region_message("misuse-no-survivor", *region),
-        Misuse::Recovering { region } => region_message("misuse-recovering", *region),
-        Misuse::NamesNewIds => Message::new("misuse-names-new-ids"),
-        Misuse::BadVoters => Message::new("misuse-bad-voters"),
+        Misuse::OwnServers => message!("misuse-own-servers"),
+        Misuse::RunEnded => message!("misuse-run-ended"),
+        Misuse::FixedMembership => message!("misuse-fixed-membership"),
+        Misuse::HasQuorum { region } => region_message(key!("misuse-has-quorum"), *region),
+        Misuse::NoSurvivor { region } => region_message(key!("misuse-no-survivor"), *region),
+        Misuse::Recovering { region } => region_message(key!("misuse-recovering"), *region),
+        Misuse::NamesNewIds => message!("misuse-names-new-ids"),
+        Misuse::BadVoters => message!("misuse-bad-voters"),
         Misuse::UnderLease { name } => {
-            Message::new("misuse-under-lease").with("setting", name.clone())
+            message!("misuse-under-lease", setting = name.clone())
         }
-        Misuse::NotLive { name } => Message::new("misuse-not-live").with("setting", name.clone()),
+        Misuse::NotLive { name } => message!("misuse-not-live", setting = name.clone()),
     }
 }
 
-fn describe_message_misuse(key: &'static str, id: OutputId) -> Message {
-    Message::new(key).with("message", id.to_string())
+fn describe_message_misuse(key: Key, id: OutputId) -> Message {
+    message!(key, message = id.to_string())
 }
 
 /// Describes an invalid setting.
@@ -258,27 +268,31 @@ fn describe_message_misuse(key: &'static str, id: OutputId) -> Message {
 pub fn describe_setting_error(error: &SettingError) -> Message {
     match error {
         SettingError::Unknown { name } => {
-            Message::new("setting-error-unknown").with("setting", name.clone())
+            message!("setting-error-unknown", setting = name.clone())
         }
-        SettingError::NotANumber { name, text } => Message::new("setting-error-not-a-number")
-            .with("setting", name.clone())
-            .with("text", text.clone()),
+        SettingError::NotANumber { name, text } => {
+            message!("setting-error-not-a-number", setting = name.clone(), text = text.clone())
+        }
         SettingError::NoSuchChoice { name, text, choices } => {
-            Message::new("setting-error-no-such-choice")
-                .with("setting", name.clone())
-                .with("text", text.clone())
-                .with("choices", choices.clone())
+            message!(
+                "setting-error-no-such-choice",
+                setting = name.clone(),
+                text = text.clone(),
+                choices = choices.clone()
+            )
         }
         SettingError::OutOfRange { name, value, min, max } => {
-            Message::new("setting-error-out-of-range")
-                .with("setting", name.clone())
-                .with("value", value.to_string())
-                .with("min", min.to_string())
-                .with("max", max.to_string())
+            message!(
+                "setting-error-out-of-range",
+                setting = name.clone(),
+                value = value.to_string(),
+                min = min.to_string(),
+                max = max.to_string()
+            )
         }
-        SettingError::Order { smaller, larger } => Message::new("setting-error-order")
-            .with("smaller", smaller.clone())
-            .with("larger", larger.clone()),
+        SettingError::Order { smaller, larger } => {
+            message!("setting-error-order", smaller = smaller.clone(), larger = larger.clone())
+        }
     }
 }
 
@@ -286,14 +300,16 @@ pub fn describe_setting_error(error: &SettingError) -> Message {
 #[must_use]
 pub fn describe_election_warning(warning: ElectionWarning) -> Message {
     match warning {
-        ElectionWarning::TooSlow { vote_ms, timeout_ms } => Message::new("election-too-slow")
-            .with("vote", vote_ms.to_string())
-            .with("timeout", timeout_ms.to_string()),
+        ElectionWarning::TooSlow { vote_ms, timeout_ms } => message!(
+            "election-too-slow",
+            vote = vote_ms.to_string(),
+            timeout = timeout_ms.to_string()
+        ),
         ElectionWarning::TooLossy { loss_permille } => {
-            Message::new("election-too-lossy").with("loss", loss_permille.to_string())
+            message!("election-too-lossy", loss = loss_permille.to_string())
         }
         ElectionWarning::TimeoutTooLong { timeout_ms } => {
-            Message::new("election-timeout-too-long").with("timeout", timeout_ms.to_string())
+            message!("election-timeout-too-long", timeout = timeout_ms.to_string())
         }
     }
 }
@@ -303,32 +319,36 @@ pub fn describe_election_warning(warning: ElectionWarning) -> Message {
 pub fn describe_reply_error(error: &ReplyError) -> Message {
     match error {
         ReplyError::NotLeader { leader, .. } => match leader {
-            Some(peer) => store_message("reply-not-leader-hint", peer.store),
-            None => Message::new("reply-not-leader"),
+            Some(peer) => store_message(key!("reply-not-leader-hint"), peer.store),
+            None => message!("reply-not-leader"),
         },
-        ReplyError::EpochNotMatch { .. } => Message::new("reply-epoch-not-match"),
-        ReplyError::KeyNotInRegion { region } => region_message("reply-key-not-in-region", *region),
-        ReplyError::RegionNotFound { region } => region_message("reply-region-not-found", *region),
+        ReplyError::EpochNotMatch { .. } => message!("reply-epoch-not-match"),
+        ReplyError::KeyNotInRegion { region } => {
+            region_message(key!("reply-key-not-in-region"), *region)
+        }
+        ReplyError::RegionNotFound { region } => {
+            region_message(key!("reply-region-not-found"), *region)
+        }
         ReplyError::StaleCommand { term } => {
-            Message::new("reply-stale-command").with("term", term.get().to_string())
+            message!("reply-stale-command", term = term.get().to_string())
         }
         ReplyError::ServerIsBusy { reason } => match reason {
-            BusyReason::DirtyData => Message::new("reply-busy-dirty-data"),
-            BusyReason::Uncommitted => Message::new("reply-busy-uncommitted"),
-            BusyReason::Merging => Message::new("reply-busy-merging"),
+            BusyReason::DirtyData => message!("reply-busy-dirty-data"),
+            BusyReason::Uncommitted => message!("reply-busy-uncommitted"),
+            BusyReason::Merging => message!("reply-busy-merging"),
         },
-        ReplyError::Undetermined { region } => region_message("reply-undetermined", *region),
+        ReplyError::Undetermined { region } => region_message(key!("reply-undetermined"), *region),
         ReplyError::SessionAhead { seq } => {
-            Message::new("reply-session-ahead").with("seq", seq.to_string())
+            message!("reply-session-ahead", seq = seq.to_string())
         }
         ReplyError::ReplicaNotReady { reason } => Message::new(match reason {
-            NotReady::AwaitingSnapshot => "reply-awaiting-snapshot",
-            NotReady::NoReadIndex => "reply-no-read-index",
-            NotReady::Lagging => "reply-lagging",
+            NotReady::AwaitingSnapshot => key!("reply-awaiting-snapshot"),
+            NotReady::NoReadIndex => key!("reply-no-read-index"),
+            NotReady::Lagging => key!("reply-lagging"),
         }),
-        ReplyError::ValueTooLong { bytes, limit } => Message::new("reply-value-too-long")
-            .with("bytes", bytes.to_string())
-            .with("limit", limit.to_string()),
+        ReplyError::ValueTooLong { bytes, limit } => {
+            message!("reply-value-too-long", bytes = bytes.to_string(), limit = limit.to_string())
+        }
     }
 }
 
@@ -336,29 +356,38 @@ pub fn describe_reply_error(error: &ReplyError) -> Message {
 #[must_use]
 pub fn describe_stop_reason(stop: &Stop) -> Message {
     match stop {
-        Stop::CorruptRow { table, reason } => Message::new("stop-corrupt-row")
-            .with("table", table.name())
-            .with("reason", reason.clone()),
-        Stop::InconsistentDisk { region, reason } => {
-            region_message("stop-inconsistent-disk", *region).with("reason", reason.clone())
+        Stop::CorruptRow { table, reason } => {
+            message!("stop-corrupt-row", table = table.name(), reason = reason.clone())
         }
-        Stop::NewerDisk { found, known } => Message::new("stop-newer-disk")
-            .with("found", found.to_string())
-            .with("known", known.to_string()),
-        Stop::ForeignDisk { found, expected } => Message::new("stop-foreign-disk")
-            .with("found", found.to_string())
-            .with("expected", expected.to_string()),
+        Stop::InconsistentDisk { region, reason } => {
+            message!(
+                region_message(key!("stop-inconsistent-disk"), *region),
+                reason = reason.clone()
+            )
+        }
+        Stop::NewerDisk { found, known } => {
+            message!("stop-newer-disk", found = found.to_string(), known = known.to_string())
+        }
+        Stop::ForeignDisk { found, expected } => message!(
+            "stop-foreign-disk",
+            found = found.to_string(),
+            expected = expected.to_string()
+        ),
         Stop::CommittedOverwritten { region, index, term } => {
-            region_message("stop-committed-overwritten", *region)
-                .with("index", index.to_string())
-                .with("term", term.get().to_string())
+            message!(
+                region_message(key!("stop-committed-overwritten"), *region),
+                index = index.to_string(),
+                term = term.get().to_string()
+            )
         }
         Stop::EntriesSkipped { region, expected, found } => {
-            region_message("stop-entries-skipped", *region)
-                .with("expected", expected.to_string())
-                .with("found", found.to_string())
+            message!(
+                region_message(key!("stop-entries-skipped"), *region),
+                expected = expected.to_string(),
+                found = found.to_string()
+            )
         }
-        Stop::Panic { message } => Message::new("stop-panic").with("message", message.clone()),
+        Stop::Panic { message } => message!("stop-panic", message = message.clone()),
     }
 }
 
@@ -366,9 +395,9 @@ pub fn describe_stop_reason(stop: &Stop) -> Message {
 #[must_use]
 pub fn describe_query_error(error: &QueryError) -> Message {
     match error {
-        QueryError::NoSuchStore { store } => store_message("query-no-such-store", *store),
-        QueryError::Unresponsive { store } => store_message("query-silent", *store),
-        QueryError::Disk { reason } => with_reason("query-disk", reason),
+        QueryError::NoSuchStore { store } => store_message(key!("query-no-such-store"), *store),
+        QueryError::Unresponsive { store } => store_message(key!("query-silent"), *store),
+        QueryError::Disk { reason } => with_reason(key!("query-disk"), reason),
     }
 }
 
@@ -377,10 +406,10 @@ pub fn describe_query_error(error: &QueryError) -> Message {
 pub fn describe_open_error(error: &OpenError) -> Message {
     match error {
         OpenError::Settings(error) => describe_setting_error(error),
-        OpenError::Newer { reason } => with_reason("open-newer", reason),
-        OpenError::Older { reason } => with_reason("open-older", reason),
-        OpenError::Corrupt { reason } => with_reason("open-corrupt", reason),
-        OpenError::Browser { reason } => with_reason("open-browser", reason),
+        OpenError::Newer { reason } => with_reason(key!("open-newer"), reason),
+        OpenError::Older { reason } => with_reason(key!("open-older"), reason),
+        OpenError::Corrupt { reason } => with_reason(key!("open-corrupt"), reason),
+        OpenError::Browser { reason } => with_reason(key!("open-browser"), reason),
     }
 }
 
@@ -389,21 +418,24 @@ pub(crate) fn describe_notice(notice: &Notice) -> Vec<Message> {
     match notice {
         Notice::CannotOpen(error) => vec![describe_open_error(error)],
         Notice::DiskRefused { store, reason } => {
-            vec![store_message("notice-disk-refused", *store).with("reason", reason.clone())]
+            vec![message!(
+                store_message(key!("notice-disk-refused"), *store),
+                reason = reason.clone()
+            )]
         }
-        Notice::Unsaved { reason } => vec![with_reason("notice-unsaved", reason)],
+        Notice::Unsaved { reason } => vec![with_reason(key!("notice-unsaved"), reason)],
         Notice::SavedByOtherEngine { engine } => {
-            vec![Message::new("notice-other-engine").with("engine", u64::from(*engine))]
+            vec![message!("notice-other-engine", engine = u64::from(*engine))]
         }
         Notice::StoreStopped { store, stop } => {
-            vec![store_message("notice-store-stopped", *store), describe_stop_reason(stop)]
+            vec![store_message(key!("notice-store-stopped"), *store), describe_stop_reason(stop)]
         }
-        Notice::Refused { reason } => vec![with_reason("notice-refused", reason)],
+        Notice::Refused { reason } => vec![with_reason(key!("notice-refused"), reason)],
     }
 }
 
-pub(crate) fn with_reason(key: &'static str, reason: &str) -> Message {
-    Message::new(key).with("reason", reason)
+pub(crate) fn with_reason(key: Key, reason: &str) -> Message {
+    message!(key, reason)
 }
 
 /// The untranslated identifier of the disks' storage backend.
@@ -422,57 +454,61 @@ pub fn describe_action(action: &Action) -> Message {
     match action {
         Action::Partition { groups } => {
             let groups: Vec<String> = groups.iter().map(|group| join_stores(group, " ")).collect();
-            Message::new("done-partition").with("groups", groups.join(" | "))
+            message!("done-partition", groups = groups.join(" | "))
         }
-        Action::Heal => Message::new("done-heal"),
+        Action::Heal => message!("done-heal"),
         Action::Operator { request } => admin::describe_operator_request(request),
         Action::Submit { command, .. } => {
-            Message::new("done-submit").with("command", command_text(command))
+            message!("done-submit", command = command_text(command))
         }
         Action::Set { name, value } => settings::describe_change(name, *value),
         Action::Block { ways: blocked } => describe_link_change(blocked, &[]),
         Action::Admin { store, request } => admin::describe_admin_command(&request.command, *store),
-        Action::Link { from, to, plan } => Message::new(match plan {
-            None => "done-link-usual",
-            Some(plan) if plan.clogged => "done-link-clogged",
-            Some(_) => "done-link",
-        })
-        .with("way", format!("{from} → {to}")),
+        Action::Link { from, to, plan } => message!(
+            match plan {
+                None => key!("done-link-usual"),
+                Some(plan) if plan.clogged => key!("done-link-clogged"),
+                Some(_) => key!("done-link"),
+            },
+            way = format!("{from} → {to}")
+        ),
         Action::Message { id, action, .. } => describe_message_action(*action, *id),
-        Action::Resume { store } => store_message("done-resume", *store),
-        Action::Drift { store, rate } => store_message("done-drift", *store)
-            .with("ahead", rate.numer.to_string())
-            .with("of", rate.denom.to_string()),
-        Action::FillDisk { store, full: true } => store_message("done-fill-disk", *store),
-        Action::FillDisk { store, full: false } => store_message("done-make-room", *store),
+        Action::Resume { store } => store_message(key!("done-resume"), *store),
+        Action::Drift { store, rate } => message!(
+            store_message(key!("done-drift"), *store),
+            ahead = rate.numer.to_string(),
+            of = rate.denom.to_string()
+        ),
+        Action::FillDisk { store, full: true } => store_message(key!("done-fill-disk"), *store),
+        Action::FillDisk { store, full: false } => store_message(key!("done-make-room"), *store),
         Action::CrashAt { store, moment } => store_message(planned_crash_key(*moment), *store),
-        Action::Workload(None) => Message::new("done-stop-workload"),
+        Action::Workload(None) => message!("done-stop-workload"),
         Action::Workload(Some(workload)) => {
-            Message::new("done-start-workload").with("rate", workload.per_second.to_string())
+            message!("done-start-workload", rate = workload.per_second.to_string())
         }
-        Action::AddStore => Message::new("done-add-store"),
-        Action::Recover { region } => region_message("done-recover", *region),
-        Action::ForgetRoutes => Message::new("done-forget-routes"),
-        Action::Rule { store, name: None } => store_message("done-rule-correct", *store),
+        Action::AddStore => message!("done-add-store"),
+        Action::Recover { region } => region_message(key!("done-recover"), *region),
+        Action::ForgetRoutes => message!("done-forget-routes"),
+        Action::Rule { store, name: None } => store_message(key!("done-rule-correct"), *store),
         Action::Rule { store, name: Some(name) } => {
-            store_message("done-rule", *store).with("rule", injected_bugs::title(name))
+            message!(store_message(key!("done-rule"), *store), rule = injected_bugs::title(name))
         }
-        Action::Crash { store } => store_message("done-crash", *store),
-        Action::Start { store } => store_message("done-start", *store),
-        Action::Pause { store } => store_message("done-pause", *store),
-        Action::StallDisk { store } => store_message("done-stall-disk", *store),
-        Action::CorruptRow { store, .. } => store_message("done-corrupt-row", *store),
-        Action::Wipe { store, .. } => store_message("done-wipe", *store),
-        Action::RemoveStore { store } => store_message("done-remove-store", *store),
+        Action::Crash { store } => store_message(key!("done-crash"), *store),
+        Action::Start { store } => store_message(key!("done-start"), *store),
+        Action::Pause { store } => store_message(key!("done-pause"), *store),
+        Action::StallDisk { store } => store_message(key!("done-stall-disk"), *store),
+        Action::CorruptRow { store, .. } => store_message(key!("done-corrupt-row"), *store),
+        Action::Wipe { store, .. } => store_message(key!("done-wipe"), *store),
+        Action::RemoveStore { store } => store_message(key!("done-remove-store"), *store),
     }
 }
 
-const fn planned_crash_key(moment: Option<CrashMoment>) -> &'static str {
+const fn planned_crash_key(moment: Option<CrashMoment>) -> Key {
     match moment {
-        Some(CrashMoment::BeforeVote) => "done-crash-before-vote",
-        Some(CrashMoment::AfterAppend) => "done-crash-after-append",
-        Some(CrashMoment::InSnapshot) => "done-crash-in-snapshot",
-        None => "done-cancel-crash",
+        Some(CrashMoment::BeforeVote) => key!("done-crash-before-vote"),
+        Some(CrashMoment::AfterAppend) => key!("done-crash-after-append"),
+        Some(CrashMoment::InSnapshot) => key!("done-crash-in-snapshot"),
+        None => key!("done-cancel-crash"),
     }
 }
 
@@ -484,8 +520,8 @@ pub fn describe_link_change(blocked: &[Way], unblocked: &[Way]) -> Message {
         !ways.is_empty() && ways.iter().all(has_scheduler)
     };
     match blocked {
-        [] if are_scheduler_links(unblocked) => Message::new("done-join-scheduler"),
-        blocked if are_scheduler_links(blocked) => Message::new("done-cut-scheduler"),
+        [] if are_scheduler_links(unblocked) => message!("done-join-scheduler"),
+        blocked if are_scheduler_links(blocked) => message!("done-cut-scheduler"),
         blocked => describe_student_cluster_links(blocked),
     }
 }
@@ -497,8 +533,8 @@ pub fn describe_student_cluster_links(blocked: &[Way]) -> Message {
     let way = |(from, to): &Way| format!("{from} → {to}");
     let ways: Vec<String> = blocked.iter().map(way).collect();
     match blocked {
-        [] => Message::new("done-unblock"),
-        _ => Message::new("done-block").with("ways", ways.join(", ")),
+        [] => message!("done-unblock"),
+        _ => message!("done-block", ways = ways.join(", ")),
     }
 }
 
@@ -517,15 +553,15 @@ pub fn describe_student_cluster_action(action: &Action) -> Message {
 /// Describes a user action on a message.
 fn describe_message_action(action: MessageAction, id: OutputId) -> Message {
     let sentence = match action {
-        MessageAction::Hold => Message::new("done-message-hold"),
-        MessageAction::Release => Message::new("done-message-release"),
-        MessageAction::Drop => Message::new("done-message-drop"),
+        MessageAction::Hold => message!("done-message-hold"),
+        MessageAction::Release => message!("done-message-release"),
+        MessageAction::Drop => message!("done-message-drop"),
         MessageAction::Delay { ms } => {
-            Message::new("done-message-delay").with("ms", ms.to_string())
+            message!("done-message-delay", ms = ms.to_string())
         }
-        MessageAction::Double => Message::new("done-message-double"),
+        MessageAction::Double => message!("done-message-double"),
     };
-    sentence.with("message", id.to_string())
+    message!(sentence, message = id.to_string())
 }
 
 /// Formats a command in a language-independent notation.
@@ -566,6 +602,6 @@ fn format_change(Change { cf, key, value }: &Change) -> String {
     }
 }
 
-pub(crate) fn region_message(key: &'static str, region: RegionId) -> Message {
-    Message::new(key).with("region", region.to_string())
+pub(crate) fn region_message(key: Key, region: RegionId) -> Message {
+    message!(key, region = region.to_string())
 }

@@ -1,5 +1,6 @@
 //! The default page.
 
+use i18n::key;
 use yew::prelude::*;
 
 use super::cluster_area::ClusterArea;
@@ -14,7 +15,7 @@ pub fn PlaygroundPage() -> Html {
     html! {
         <div class="playground">
             <TopBar />
-            <section class="playground__toolbar" aria-label={t.t("tools-label")}>
+            <section class="playground__toolbar" aria-label={t.t(key!("tools-label"))}>
                 <Toolbar />
             </section>
             <ClusterArea />

@@ -1,5 +1,6 @@
 //! A button that copies text to the clipboard.
 
+use i18n::key;
 use yew::{platform::spawn_local, prelude::*};
 
 use super::{Button, Variant};
@@ -37,9 +38,9 @@ pub fn CopyButton(props: &CopyButtonProps) -> Html {
         });
     });
     let (icon, label) = match attempt.as_ref().filter(|attempt| attempt.text == props.text) {
-        Some(Attempt { is_copied: true, .. }) => ("check", t.t("copied").into()),
-        Some(Attempt { is_copied: false, .. }) => ("warn", t.t("copy-blocked").into()),
-        None => ("double", props.label.clone().unwrap_or_else(|| t.t("copy").into())),
+        Some(Attempt { is_copied: true, .. }) => ("check", t.t(key!("copied")).into()),
+        Some(Attempt { is_copied: false, .. }) => ("warn", t.t(key!("copy-blocked")).into()),
+        None => ("double", props.label.clone().unwrap_or_else(|| t.t(key!("copy")).into())),
     };
     html! {
         <Button variant={props.variant} small={props.small} test_id={&props.test_id} {icon}

@@ -1,5 +1,6 @@
 //! Modal dialogs.
 
+use i18n::key;
 use web_sys::{Element, HtmlDialogElement};
 use yew::prelude::*;
 
@@ -32,7 +33,7 @@ pub fn Dialog(props: &DialogProps) -> Html {
             onmousedown={modal.onmousedown} onclick={modal.onclick}>
             <div class="dialog__header">
                 <h2 class="dialog__title">{ &props.title }</h2>
-                <IconButton icon="x" label={t.t("close")} test_id="dialog-close"
+                <IconButton icon="x" label={t.t(key!("close"))} test_id="dialog-close"
                     onclick={props.onclose.reform(|_| ())} />
             </div>
             <div class="dialog__body">{ props.children.clone() }</div>

@@ -1,5 +1,6 @@
 //! Long lists that grow on request, so that they need no scroll area of their own.
 
+use i18n::key;
 use yew::prelude::*;
 
 use super::Button;
@@ -45,7 +46,7 @@ pub fn ShowMore(ShowMoreProps { limit, total }: &ShowMoreProps) -> Html {
     html! {
         if *total > limit.get() {
             <div>
-                <Button small=true test_id="show-more" {onclick}>{ t.t("show-more") }</Button>
+                <Button small=true test_id="show-more" {onclick}>{ t.t(key!("show-more")) }</Button>
             </div>
         }
     }

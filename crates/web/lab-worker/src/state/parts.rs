@@ -1,5 +1,6 @@
 //! Groups tests into lab parts by name.
 
+use i18n::{Key, key};
 use lab::{Program, part_name, part_suffix};
 
 /// The tests of one part of the lab.
@@ -8,7 +9,7 @@ pub(crate) struct Part {
     /// The part's name, for example `3A`. Empty for tests that belong to no part.
     pub name: String,
     /// The locale key of the part's title, if known.
-    pub title: Option<&'static str>,
+    pub title: Option<Key>,
     /// Indexes of the part's tests in the program.
     pub tests: Vec<usize>,
 }
@@ -42,15 +43,19 @@ pub(crate) fn group_tests_by_part(program: &Program) -> Vec<Part> {
     }
     parts.sort_by_key(|part| part.name.is_empty());
     if let Some(added) = added {
-        parts.push(Part { name: "+".to_owned(), title: Some("part-beyond"), tests: vec![added] });
+        parts.push(Part {
+            name: "+".to_owned(),
+            title: Some(key!("part-beyond")),
+            tests: vec![added],
+        });
     }
     parts
 }
 
 /// The locale key of the title of the part with this name, if the part is known.
-fn title_key(program: &Program, name: &str) -> Option<&'static str> {
+fn title_key(program: &Program, name: &str) -> Option<Key> {
     let Some(letter) = name.chars().last() else {
-        return Some("part-other");
+        return Some(key!("part-other"));
     };
     if program.is_tinykv() {
         return project_title_key(name);
@@ -58,25 +63,25 @@ fn title_key(program: &Program, name: &str) -> Option<&'static str> {
     let find_test = |prefix| program.tests.iter().find(|test| test.starts_with(prefix));
     if find_test(FIRST_RAFT_TEST).is_none() {
         let is_snapshot_part = part_name(find_test(SNAPSHOT_TEST)?) == name;
-        return Some(if is_snapshot_part { "part-snapshots" } else { "part-service" });
+        return Some(if is_snapshot_part { key!("part-snapshots") } else { key!("part-service") });
     }
     match letter {
-        'A' => Some("part-election"),
-        'B' => Some("part-log"),
-        'C' => Some("part-persistence"),
-        'D' => Some("part-snapshots"),
+        'A' => Some(key!("part-election")),
+        'B' => Some(key!("part-log")),
+        'C' => Some(key!("part-persistence")),
+        'D' => Some(key!("part-snapshots")),
         _ => None,
     }
 }
 
 /// The locale key of a TinyKV project's title.
-fn project_title_key(name: &str) -> Option<&'static str> {
+fn project_title_key(name: &str) -> Option<Key> {
     match name {
-        "2A" => Some("project-raft"),
-        "2B" => Some("project-store"),
-        "2C" => Some("part-snapshots"),
-        "3A" => Some("project-members"),
-        "3B" => Some("project-regions"),
+        "2A" => Some(key!("project-raft")),
+        "2B" => Some(key!("project-store")),
+        "2C" => Some(key!("part-snapshots")),
+        "3A" => Some(key!("project-members")),
+        "3B" => Some(key!("project-regions")),
         _ => None,
     }
 }
@@ -98,7 +103,7 @@ mod tests {
             tests: tests.iter().map(|test| (*test).to_owned()).collect(),
             ..Program::default()
         };
-        let part = |part: Part| (part.name, part.title, part.tests);
+        let part = |part: Part| (part.name, part.title.map(Key::as_str), part.tests);
         group_tests_by_part(&program).into_iter().map(part).collect()
     }
 

@@ -4,12 +4,13 @@ use frames::action::Action;
 use i18n::{
     Arg,
     format::{display_bytes, format_seconds, truncate},
+    key, message,
 };
 use lab::{DiskRow, MAX_COMMAND_LEN, Operation, OperationEnd, OperationOutcome, Program};
 use lab_protocol::view::{self, Client, Panel, Text};
 use types::store::Command;
 
-use super::{server_name, t, tr};
+use super::{server_name, t};
 use crate::{rows::format_value, state::ShownRun};
 
 /// Maximum operations listed, and maximum characters shown per result.
@@ -61,20 +62,20 @@ fn panic_line(shown: &ShownRun, now: u64) -> Option<String> {
 fn operation_view(operation: &Operation, now: u64) -> view::Operation {
     let end = operation.end.as_ref().filter(|end| end.us <= now);
     let (state, key) = match end.map(|end| end.outcome) {
-        None => ("open", "stores-open"),
-        Some(OperationOutcome::Done) => ("done", "stores-done"),
-        Some(OperationOutcome::Unknown) => ("unknown", "stores-unknown"),
-        Some(_) => ("failed", "stores-failed"),
+        None => ("open", key!("stores-open")),
+        Some(OperationOutcome::Done) => ("done", key!("stores-done")),
+        Some(OperationOutcome::Unknown) => ("unknown", key!("stores-unknown")),
+        Some(_) => ("failed", key!("stores-failed")),
     };
     let mut details: Vec<Text> = vec![format!("{} s", format_seconds(operation.started_us)).into()];
     let sent = operation.attempts.partition_point(|(us, _)| *us <= now);
     if let Some((_, store)) = operation.attempts[..sent].last() {
-        let store = server_name(*store).into();
-        details.push(tr("stores-sent", [("store", store), ("count", sent.into())]));
+        let store = server_name(*store);
+        details.push(t(message!("stores-sent", store, count = sent)));
     }
     details.push(match end {
         Some(end) => format!("{} ms", end.us.saturating_sub(operation.started_us) / 1_000).into(),
-        None => t("stores-needs-time"),
+        None => t(key!("stores-needs-time")),
     });
     view::Operation {
         action: operation.action.clone(),
@@ -82,7 +83,7 @@ fn operation_view(operation: &Operation, now: u64) -> view::Operation {
         state_label: t(key),
         result: end.and_then(|end| format_result(&operation.action, end)),
         has_value: end.is_some_and(|end| !end.rows.is_empty()),
-        details: Arg::join("pair-dot", details),
+        details: Arg::join(key!("pair-dot"), details),
     }
 }
 
@@ -96,7 +97,7 @@ fn format_result(action: &Action, end: &OperationEnd) -> Option<Text> {
     let clipped = |text: &str| Text::from(truncate(text, MAX_RESULT_CHARS));
     let rows = |show: fn(&DiskRow) -> String| {
         if end.rows.is_empty() {
-            t("stores-no-value")
+            t(key!("stores-no-value"))
         } else {
             clipped(&end.rows.iter().map(show).collect::<Vec<_>>().join(", "))
         }
@@ -107,14 +108,16 @@ fn format_result(action: &Action, end: &OperationEnd) -> Option<Text> {
             rows(|row| format!("{} = {}", display_bytes(&row.key), format_value(row)))
         }
         (OperationOutcome::Done, _) => return None,
-        (OperationOutcome::Refused, _) => tr("stores-refused", [("error", clipped(&end.error))]),
-        (OperationOutcome::Unknown, Some(_)) => t("stores-no-reply"),
-        (OperationOutcome::Unknown, None) => t("stores-no-effect"),
-        (OperationOutcome::Malformed, _) => t("stores-malformed"),
-        (OperationOutcome::NoPeer, _) => t("stores-no-peer"),
-        (OperationOutcome::Down, _) => t("stores-down"),
-        (OperationOutcome::NoLeader, _) => t("stores-no-leader"),
-        (OperationOutcome::NoKeys, _) => t("stores-no-keys"),
-        (OperationOutcome::NoEntries, _) => t("stores-no-entries"),
+        (OperationOutcome::Refused, _) => {
+            t(message!("stores-refused", error = clipped(&end.error)))
+        }
+        (OperationOutcome::Unknown, Some(_)) => t(key!("stores-no-reply")),
+        (OperationOutcome::Unknown, None) => t(key!("stores-no-effect")),
+        (OperationOutcome::Malformed, _) => t(key!("stores-malformed")),
+        (OperationOutcome::NoPeer, _) => t(key!("stores-no-peer")),
+        (OperationOutcome::Down, _) => t(key!("stores-down")),
+        (OperationOutcome::NoLeader, _) => t(key!("stores-no-leader")),
+        (OperationOutcome::NoKeys, _) => t(key!("stores-no-keys")),
+        (OperationOutcome::NoEntries, _) => t(key!("stores-no-entries")),
     })
 }

@@ -1,10 +1,10 @@
 //! The panel that shows the database rows of the selected TinyKV store.
 
-use i18n::format::format_seconds;
+use i18n::{format::format_seconds, message};
 use lab::DiskRow;
 use lab_protocol::view::{self, Disk, MAX_DISK_ROWS, Panel};
 
-use super::{server_name, tr};
+use super::{server_name, t};
 use crate::{
     rows::{RowKind, decode},
     state::ShownRun,
@@ -16,11 +16,10 @@ type Row<'a> = (&'a DiskRow, bool);
 pub(super) fn disk_panel(shown: &ShownRun) -> Option<Panel> {
     let (store, now) = shown.server.zip(shown.stage_us)?;
     let rows = shown.disks.rows_at(store, now)?;
-    let title = [("store", server_name(store).into()), ("time", format_seconds(now).into())];
     let first = (shown.first_row as usize).min(rows.len().saturating_sub(MAX_DISK_ROWS));
     Some(Panel::Disk(Disk {
         store,
-        title: tr("stores-disk", title),
+        title: t(message!("stores-disk", store = server_name(store), time = format_seconds(now))),
         states: state_rows(&rows),
         count: rows.len() as u32,
         first: first as u32,

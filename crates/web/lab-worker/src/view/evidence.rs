@@ -1,13 +1,13 @@
 //! Builds the evidence shown for an explanation step: what a server received, changed, persisted
 //! and sent.
 
-use i18n::{Arg, format::format_seconds};
+use i18n::{Arg, Key, format::format_seconds, key, message};
 use lab_protocol::view::{self, Fact, Span, Text};
 use trace_check::{
     Applied, Change, Effect, Evidence, SavedDifference, Subject, TermRuns, TracedMessage,
 };
 
-use super::{server_name, t, tr};
+use super::{server_name, t};
 
 /// A server's log is shown as its entries from at most this many recent terms. The entries in a
 /// message are shown with one more term.
@@ -35,26 +35,26 @@ fn build_facts(evidence: &Evidence, us: u64) -> Vec<Fact> {
         }
     };
     if let Some(message) = &evidence.received {
-        let spans = message_spans(message, "fact-from", us);
-        add("fact-gets", &[Subject::Received], spans);
+        let spans = message_spans(message, key!("fact-from"), us);
+        add(key!("fact-gets"), &[Subject::Received], spans);
     }
     let new_role = |(led, leads)| Span::Role(role_label(led), role_label(leads));
     let changes =
         evidence.leads.map(new_role).into_iter().chain(evidence.changes.iter().map(change_span));
     let subjects = [Subject::Change, Subject::VoteAndLog, Subject::Role];
-    add("fact-changes", &subjects, changes.collect());
-    add("fact-log", &[Subject::Log, Subject::VoteAndLog], log_spans(evidence));
-    add("fact-saved", &[], evidence.saved.iter().map(persisted_span).collect());
+    add(key!("fact-changes"), &subjects, changes.collect());
+    add(key!("fact-log"), &[Subject::Log, Subject::VoteAndLog], log_spans(evidence));
+    add(key!("fact-saved"), &[], evidence.saved.iter().map(persisted_span).collect());
     let subjects = [Subject::Effect];
     match &evidence.effect {
         Some(Effect::Applies(all, nth)) => {
-            add("fact-applies", &subjects, apply_msg_spans(all, *nth));
+            add(key!("fact-applies"), &subjects, apply_msg_spans(all, *nth));
         }
-        Some(effect) => add("fact-does", &subjects, vec![Span::Plain(effect_label(effect))]),
+        Some(effect) => add(key!("fact-does"), &subjects, vec![Span::Plain(effect_label(effect))]),
         None => {}
     }
     if let Some(message) = &evidence.sent {
-        add("fact-sends", &[Subject::Sent], message_spans(message, "fact-to", us));
+        add(key!("fact-sends"), &[Subject::Sent], message_spans(message, key!("fact-to"), us));
     }
     facts
 }
@@ -74,14 +74,14 @@ fn log_spans(evidence: &Evidence) -> Vec<Span> {
 }
 
 /// Prefixes `text` with the label that has the locale key `key`.
-fn with_label_prefix(key: &'static str, text: Text) -> Text {
-    Arg::join("pair-space", [t(key), text])
+fn with_label_prefix(key: Key, text: Text) -> Text {
+    Arg::join(key!("pair-space"), [t(key), text])
 }
 
 /// Returns a short summary of the step's main fact.
 fn main_fact_label(evidence: &Evidence) -> Option<Text> {
     let name = |message: &TracedMessage| {
-        if message.is_response { t("fact-answer") } else { message.call.as_str().into() }
+        if message.is_response { t(key!("fact-answer")) } else { message.call.as_str().into() }
     };
     Some(match evidence.subject {
         Subject::Change | Subject::VoteAndLog => {
@@ -89,8 +89,8 @@ fn main_fact_label(evidence: &Evidence) -> Option<Text> {
             format!("{} {} → {}", change.name, change.from, change.to).into()
         }
         Subject::Role => match evidence.leads? {
-            (_, true) => t("fact-wins"),
-            (_, false) => t("fact-steps-down"),
+            (_, true) => t(key!("fact-wins")),
+            (_, false) => t(key!("fact-steps-down")),
         },
         Subject::Log => {
             let last = evidence.log.as_ref()?.last();
@@ -98,17 +98,19 @@ fn main_fact_label(evidence: &Evidence) -> Option<Text> {
                 Some(old) => format!("{} → {last}", old.last()),
                 None => last.to_string(),
             };
-            with_label_prefix("fact-last", text.into())
+            with_label_prefix(key!("fact-last"), text.into())
         }
-        Subject::Received => with_label_prefix("fact-gets", name(evidence.received.as_ref()?)),
-        Subject::Sent => with_label_prefix("fact-sends", name(evidence.sent.as_ref()?)),
+        Subject::Received => {
+            with_label_prefix(key!("fact-gets"), name(evidence.received.as_ref()?))
+        }
+        Subject::Sent => with_label_prefix(key!("fact-sends"), name(evidence.sent.as_ref()?)),
         Subject::Effect => effect_label(evidence.effect.as_ref()?),
     })
 }
 
 /// Returns the label for a role. The trace reports only whether a server is the leader.
 fn role_label(leads: bool) -> Text {
-    if leads { t("fact-leader") } else { t("fact-no-leader") }
+    if leads { t(key!("fact-leader")) } else { t(key!("fact-no-leader")) }
 }
 
 fn field_span(name: &str, old: Option<&str>, value: &str, is_persisted: bool) -> Span {
@@ -130,20 +132,20 @@ pub(super) fn persisted_span(difference: &SavedDifference) -> Span {
 }
 
 /// Builds the spans for a message and its fields. `direction` is the locale key of the heading.
-fn message_spans(message: &TracedMessage, direction: &'static str, now_us: u64) -> Vec<Span> {
+fn message_spans(message: &TracedMessage, direction: Key, now_us: u64) -> Vec<Span> {
     let mut name = Text::from(message.call.as_str());
     if message.is_response {
-        name = tr("fact-answer-to", [("call", name)]);
+        name = t(message!("fact-answer-to", call = name));
     }
-    let server = server_name(message.other).into();
-    let heading = tr(direction, [("message", name), ("server", server)]);
+    let server = server_name(message.other);
+    let heading = t(message!(direction, message = name, server));
     let mut spans = vec![Span::Strong(heading)];
-    let time = |key, us| Span::Plain(tr(key, [("time", format_seconds(us).into())]));
+    let time = |key, us| Span::Plain(t(message!(key, time = format_seconds(us))));
     if now_us.saturating_sub(message.requested_us) >= LATE_MESSAGE_US {
-        spans.push(time("fact-asked", message.requested_us));
+        spans.push(time(key!("fact-asked"), message.requested_us));
     }
     let responded = message.responded_us.filter(|us| format_seconds(*us) != format_seconds(now_us));
-    spans.extend(responded.map(|us| time("fact-left", us)));
+    spans.extend(responded.map(|us| time(key!("fact-left"), us)));
     spans.extend(message.fields.iter().map(|(name, value)| field_span(name, None, value, false)));
     spans.extend(message.entries.iter().map(|log| entries_span(log, MAX_TERMS_SHOWN + 1)));
     spans
@@ -157,7 +159,7 @@ fn entries_span(log: &TermRuns, terms: usize) -> Span {
     } else if log.snapshot > 0 {
         Some(snapshot_label(Some(log.snapshot)))
     } else {
-        log.runs.is_empty().then(|| t("fact-no-entries"))
+        log.runs.is_empty().then(|| t(key!("fact-no-entries")))
     };
     let range = |&(first, last, term): &(u64, u64, u64)| {
         if first == last { (first.to_string(), term) } else { (format!("{first}–{last}"), term) }
@@ -167,13 +169,13 @@ fn entries_span(log: &TermRuns, terms: usize) -> Span {
 
 fn snapshot_label(index: Option<u64>) -> Text {
     let index = index.map_or_else(|| "?".into(), Arg::Number);
-    tr("fact-snapshot", [("index", index)])
+    t(message!("fact-snapshot", index))
 }
 
 fn apply_msg_label(message: Option<&Applied>) -> Text {
     match message {
         Some(Applied::Command { index, .. }) => {
-            tr("fact-entry", [("index", index.to_string().into())])
+            t(message!("fact-entry", index = index.to_string()))
         }
         Some(Applied::Snapshot { index }) => snapshot_label(*index),
         Some(Applied::Other) | None => "".into(),
@@ -184,13 +186,13 @@ fn apply_msg_label(message: Option<&Applied>) -> Text {
 fn apply_msg_spans(all: &[Applied], now: usize) -> Vec<Span> {
     let group = |key, messages: Option<&[Applied]>| {
         let messages = messages.filter(|messages| !messages.is_empty())?;
-        let names = Arg::join("pair-comma", messages.iter().map(Some).map(apply_msg_label));
-        Some(Span::Plain(tr(key, [("messages", names)])))
+        let names = Arg::join(key!("pair-comma"), messages.iter().map(Some).map(apply_msg_label));
+        Some(Span::Plain(t(message!(key, messages = names))))
     };
     let spans = [
         Some(Span::Strong(apply_msg_label(all.get(now)))),
-        group("fact-earlier", all.get(..now)),
-        group("fact-next", all.get(now + 1..)),
+        group(key!("fact-earlier"), all.get(..now)),
+        group(key!("fact-next"), all.get(now + 1..)),
     ];
     spans.into_iter().flatten().collect()
 }
@@ -198,22 +200,22 @@ fn apply_msg_spans(all: &[Applied], now: usize) -> Vec<Span> {
 fn effect_label(effect: &Effect) -> Text {
     let number = |number: &u64| Arg::Number(*number);
     match effect {
-        Effect::Starts => t("fact-starts"),
-        Effect::RestartsTimer => t("fact-timer"),
-        Effect::HasNotSaved => t("fact-not-saved"),
+        Effect::Starts => t(key!("fact-starts")),
+        Effect::RestartsTimer => t(key!("fact-timer")),
+        Effect::HasNotSaved => t(key!("fact-not-saved")),
         Effect::Counts(server, index) => {
-            let server = server_name(*server).into();
-            tr("fact-counts", [("server", server), ("index", number(index))])
+            let server = server_name(*server);
+            t(message!("fact-counts", server, index = number(index)))
         }
         Effect::Applies(all, nth) => {
-            with_label_prefix("fact-applies", apply_msg_label(all.get(*nth)))
+            with_label_prefix(key!("fact-applies"), apply_msg_label(all.get(*nth)))
         }
         Effect::Writes(Some(index), rows) => {
-            tr("fact-writes", [("index", number(index)), ("rows", number(rows))])
+            t(message!("fact-writes", index = number(index), rows = number(rows)))
         }
-        Effect::Writes(None, rows) => tr("fact-writes-rows", [("rows", number(rows))]),
+        Effect::Writes(None, rows) => t(message!("fact-writes-rows", rows = number(rows))),
         Effect::SavesRegion(conf, version) => {
-            tr("fact-region", [("conf", number(conf)), ("version", number(version))])
+            t(message!("fact-region", conf = number(conf), version = number(version)))
         }
     }
 }

@@ -2,11 +2,12 @@
 
 use std::collections::BTreeSet;
 
+use i18n::{key, message};
 use lab::Program;
 use lab_protocol::view::{Panel, Step, Text};
 use trace_check::{Fault, TestAction};
 
-use super::{new_step, quote_source, server_name, t, tr};
+use super::{new_step, quote_source, server_name, t};
 use crate::state::ShownRun;
 
 /// Maximum number of faults shown.
@@ -25,14 +26,14 @@ pub(super) fn faults_panel(shown: &ShownRun, program: &Program) -> Option<Panel>
 
 fn describe_fault(fault: &Fault) -> Text {
     let (key, servers_text) = match fault {
-        Fault::Crash(servers) => ("fault-crash", format_servers(servers.iter().copied())),
-        Fault::Restart(servers) => ("fault-restart", format_servers(servers.iter().copied())),
-        Fault::Cut(links) => ("fault-cut", format_links(links)),
-        Fault::Heal(links) => ("fault-heal", format_links(links)),
-        Fault::Unreliable(true) => return t("fault-unreliable"),
-        Fault::Unreliable(false) => return t("fault-reliable"),
+        Fault::Crash(servers) => (key!("fault-crash"), format_servers(servers.iter().copied())),
+        Fault::Restart(servers) => (key!("fault-restart"), format_servers(servers.iter().copied())),
+        Fault::Cut(links) => (key!("fault-cut"), format_links(links)),
+        Fault::Heal(links) => (key!("fault-heal"), format_links(links)),
+        Fault::Unreliable(true) => return t(key!("fault-unreliable")),
+        Fault::Unreliable(false) => return t(key!("fault-reliable")),
     };
-    tr(key, [("servers", servers_text.into())])
+    t(message!(key, servers = servers_text))
 }
 
 fn format_servers(servers: impl Iterator<Item = u32>) -> String {

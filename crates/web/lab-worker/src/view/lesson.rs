@@ -1,5 +1,6 @@
 //! The source listing for the lesson *Find the line*, and the feedback on the user's guess.
 
+use i18n::key;
 use lab::Program;
 use lab_protocol::{
     Command,
@@ -27,16 +28,17 @@ pub(super) fn source_listing_panel(program: &Program, lesson: &Lesson) -> Panel 
 
 fn guess_feedback(program: &Program, lesson: &Lesson, guess: Guess) -> view::Guess {
     let (style, title, more) = match guess {
-        Guess::Found => (("found", "check"), "find-found", "find-found-more"),
-        Guess::Near => (("near", "info"), "find-near", "find-near-more"),
-        Guess::Missed => (("missed", "info"), "find-missed", "find-missed-more"),
+        Guess::Found => (("found", "check"), key!("find-found"), key!("find-found-more")),
+        Guess::Near => (("near", "info"), key!("find-near"), key!("find-near-more")),
+        Guess::Missed => (("missed", "info"), key!("find-missed"), key!("find-missed-more")),
     };
     let is_found = guess == Guess::Found;
     let button = if is_found {
-        Some(new_button("lab-lesson-done", "play", t("start-title"), Command::Back))
+        Some(new_button("lab-lesson-done", "play", t(key!("start-title")), Command::Back))
     } else if lesson.guesses.len() >= GUESSES_BEFORE_REVEAL {
-        lesson::buggy_line(program)
-            .map(|line| new_button("lab-answer", "help", t("find-answer"), Command::Guess(line)))
+        lesson::buggy_line(program).map(|line| {
+            new_button("lab-answer", "help", t(key!("find-answer")), Command::Guess(line))
+        })
     } else {
         None
     };

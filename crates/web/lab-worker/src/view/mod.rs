@@ -11,7 +11,7 @@ mod selection;
 mod server;
 mod story;
 
-use i18n::{Arg, Message, format::truncate};
+use i18n::{Arg, Message, format::truncate, key, message};
 use lab::{Program, ReadRunError, Refusal};
 use lab_protocol::{
     Command,
@@ -42,55 +42,54 @@ pub(crate) fn view(state: &State) -> View {
 
 fn kit_status(kit: &Kit) -> Option<FileStatus> {
     Some(match kit {
-        Kit::Connecting => FileStatus::Waiting(t("kit-connecting")),
-        Kit::Building => FileStatus::Waiting(t("kit-building")),
-        Kit::Disconnected => FileStatus::Failed(t("kit-offline"), t("kit-offline-more")),
+        Kit::Connecting => FileStatus::Waiting(t(key!("kit-connecting"))),
+        Kit::Building => FileStatus::Waiting(t(key!("kit-building"))),
+        Kit::Disconnected => {
+            FileStatus::Failed(t(key!("kit-offline")), t(key!("kit-offline-more")))
+        }
         Kit::Failed(output) => {
             // The page formats the text between backquotes as code.
             let output = truncate(output, MAX_BUILD_OUTPUT_CHARS).replace('`', "'");
-            FileStatus::Failed(t("kit-failed"), format!("`{output}`").into())
+            FileStatus::Failed(t(key!("kit-failed")), format!("`{output}`").into())
         }
         Kit::Ready => return None,
     })
 }
 
 fn failure_status(failure: &Failure) -> FileStatus {
-    let with_file = |key, file: &String| tr(key, [("file", file.as_str().into())]);
+    let with_file = |key, file: &String| t(message!(key, file = file.as_str()));
     let (title, advice) = match failure {
         Failure::Refused(file, refusal) => match refusal {
-            Refusal::NoModule => (with_file("refused-no-module", file), t("refused-steps")),
-            Refusal::NoKit => (with_file("refused-no-kit", file), t("refused-steps")),
-            Refusal::OtherKit => (with_file("refused-other-kit", file), t("refused-again")),
+            Refusal::NoModule => {
+                (with_file(key!("refused-no-module"), file), t(key!("refused-steps")))
+            }
+            Refusal::NoKit => (with_file(key!("refused-no-kit"), file), t(key!("refused-steps"))),
+            Refusal::OtherKit => {
+                (with_file(key!("refused-other-kit"), file), t(key!("refused-again")))
+            }
             Refusal::Forbidden(name) => (
-                with_file("refused-forbidden", file),
-                tr("refused-import", [("name", name.as_str().into())]),
+                with_file(key!("refused-forbidden"), file),
+                t(message!("refused-import", name = name.as_str())),
             ),
         },
         Failure::BadRun(file, unreadable) => {
             let advice = match unreadable {
-                ReadRunError::OtherVersion => "bad-run-version",
-                ReadRunError::Corrupt => "bad-run-damaged",
+                ReadRunError::OtherVersion => key!("bad-run-version"),
+                ReadRunError::Corrupt => key!("bad-run-damaged"),
             };
-            (with_file("bad-run", file), t(advice))
+            (with_file(key!("bad-run"), file), t(advice))
         }
-        Failure::NoKit => (t("kit-missing"), t("kit-missing-more")),
+        Failure::NoKit => (t(key!("kit-missing")), t(key!("kit-missing-more"))),
         Failure::NoWorker(reason) => {
-            (t("no-worker"), tr("no-worker-more", [("reason", reason.as_str().into())]))
+            (t(key!("no-worker")), t(message!("no-worker-more", reason = reason.as_str())))
         }
     };
     FileStatus::Failed(title, advice)
 }
 
-/// Returns the translatable text with the locale key `key`.
-fn t(key: &'static str) -> Text {
-    Message::new(key).into()
-}
-
-/// Returns the translatable text with the locale key `key` and the named arguments `args`.
-fn tr<const N: usize>(key: &'static str, args: [(&'static str, Arg); N]) -> Text {
-    args.into_iter()
-        .fold(Message::new(key), |message: Message, (name, value)| message.with(name, value))
-        .into()
+/// Converts a key or a message to translatable text.
+fn t(message: impl Into<Message>) -> Text {
+    message.into().into()
 }
 
 fn count_arg(count: u32) -> Arg {

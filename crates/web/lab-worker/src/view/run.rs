@@ -1,6 +1,6 @@
 //! The view of one run: the first failure, the responsible source lines, and the program's output.
 
-use i18n::{Arg, Message};
+use i18n::{Arg, Message, key, message};
 use lab::{Cause, Crash, Program, RunResult};
 use lab_protocol::{
     Command,
@@ -12,7 +12,7 @@ use trace_check::group_name;
 use super::{
     client::client_panel, count_arg, disk::disk_panel, evidence, faults::faults_panel,
     lesson::source_listing_panel, new_button, new_step, quote_source, search, server,
-    story::story_panel, t, tr,
+    story::story_panel, t,
 };
 use crate::{
     groups::ShardedRun,
@@ -110,7 +110,7 @@ fn add_group_controls(card: &mut Card, sharded: &ShardedRun) {
     let name = |group| Text::from(group_name(group));
     let shown_name = name(sharded.shown);
     card.label = Some(match card.label.take() {
-        Some(test) => Arg::join("pair-dot", [test, shown_name]),
+        Some(test) => Arg::join(key!("pair-dot"), [test, shown_name]),
         None => shown_name,
     });
     for &group in sharded.groups.iter().filter(|group| **group != sharded.shown) {
@@ -121,7 +121,7 @@ fn add_group_controls(card: &mut Card, sharded: &ShardedRun) {
             Command::ShowGroup(group),
         ));
     }
-    card.notes.push(t("run-one-group"));
+    card.notes.push(t(key!("run-one-group")));
     if sharded.shown != sharded.initial {
         for step in &mut card.steps {
             step.server = None;
@@ -130,17 +130,13 @@ fn add_group_controls(card: &mut Card, sharded: &ShardedRun) {
 }
 
 fn test_card(state: &State, shown: &ShownRun, program: &Program) -> Card {
-    let name = [
-        ("test", state.test_name().unwrap_or_default().into()),
-        ("number", Arg::Number(shown.schedule.number.into())),
-    ];
     let cause = shown.cause.as_ref();
     let (title, tone) = match (cause, &shown.result) {
         (Some(cause @ Cause::Standstill(_)), _) => (cause.title().into(), Some("is-still")),
         (Some(cause), _) => (cause.title().into(), None),
-        (None, Some(result)) if result.has_passed => (t("run-passed"), Some("is-live")),
-        (None, Some(_)) => (t("run-plain"), Some("is-live")),
-        (None, None) => (t("run-again"), None),
+        (None, Some(result)) if result.has_passed => (t(key!("run-passed")), Some("is-live")),
+        (None, Some(_)) => (t(key!("run-plain")), Some("is-live")),
+        (None, None) => (t(key!("run-again")), None),
     };
     let mut steps = explanation_steps(shown, Some(program));
     let mut notes: Vec<Text> = Vec::new();
@@ -149,14 +145,17 @@ fn test_card(state: &State, shown: &ShownRun, program: &Program) -> Card {
             && let Some((code, label)) = context.fallback_location(cause)
         {
             let quote = quote_source(program, code, label, CONTEXT_LINES);
-            steps.push(Step { quote: Some(quote), ..new_step(t("run-related-code"), None, None) });
+            steps.push(Step {
+                quote: Some(quote),
+                ..new_step(t(key!("run-related-code")), None, None)
+            });
         }
         notes.extend(context.lead_up.iter().map(|event| Text::from(event.describe())));
         notes.extend(context.describe_consequences().map(Text::from));
     }
     let is_staged = shown.stage_us.is_some();
     if is_staged && !shown.schedule.has_delays() && shown.story().is_none() {
-        notes.push(t("run-no-time"));
+        notes.push(t(key!("run-no-time")));
     }
     let last_us = steps.iter().rev().find_map(|step| step.us);
     let advice = match cause {
@@ -180,7 +179,15 @@ fn test_card(state: &State, shown: &ShownRun, program: &Program) -> Card {
         advice,
         steps,
         notes,
-        ..new_card(tone, Some(tr("run-of", name)), title)
+        ..new_card(
+            tone,
+            Some(t(message!(
+                "run-of",
+                test = state.test_name().unwrap_or_default(),
+                number = Arg::Number(shown.schedule.number.into())
+            ))),
+            title,
+        )
     }
 }
 
@@ -218,22 +225,27 @@ pub(super) fn function_label(code: &Code) -> Text {
     if code.callers.is_empty() {
         return name;
     }
-    let callers = tr("run-called", [("lines", code.callers.join(", ").into())]);
-    Arg::join("pair-comma", [name, callers])
+    let callers = t(message!("run-called", lines = code.callers.join(", ")));
+    Arg::join(key!("pair-comma"), [name, callers])
 }
 
 fn run_navigation_buttons(state: &State) -> Vec<Button> {
     let shorter = state.shorter_run().map(|(length, schedule)| {
-        let length = [
-            ("time", format_short_duration(length.ms).into()),
-            ("count", count_arg(length.faults)),
-        ];
         let show = Command::Show(schedule_id(schedule));
-        new_button("lab-shorter", "earlier", tr("run-shorter", length), show)
+        new_button(
+            "lab-shorter",
+            "earlier",
+            t(message!(
+                "run-shorter",
+                time = format_short_duration(length.ms),
+                count = count_arg(length.faults)
+            )),
+            show,
+        )
     });
     let next = state
         .next_failed_run()
-        .map(|_| new_button("lab-next", "chevron", t("run-next"), Command::Next));
+        .map(|_| new_button("lab-next", "chevron", t(key!("run-next")), Command::Next));
     shorter.into_iter().chain(next).collect()
 }
 
@@ -242,21 +254,24 @@ fn run_navigation_buttons(state: &State) -> Vec<Button> {
 fn describe_test_outcome(shown: &ShownRun, last_us: Option<u64>) -> Option<Remark> {
     let result = shown.result.as_ref()?;
     if result.has_passed {
-        return shown.cause.is_some().then(|| Remark { text: Some(t("run-passes")), output: None });
+        return shown
+            .cause
+            .is_some()
+            .then(|| Remark { text: Some(t(key!("run-passes"))), output: None });
     }
     let text = match last_us {
         Some(us) => {
             let later_ms = result.virtual_ms.saturating_sub(us / 1_000);
-            tr("run-stops", [("time", format_short_duration(later_ms).into())])
+            t(message!("run-stops", time = format_short_duration(later_ms)))
         }
-        None => t("run-fails"),
+        None => t(key!("run-fails")),
     };
     Some(Remark { text: Some(text), output: Some(result.reason.clone()?) })
 }
 
 fn format_short_duration(ms: u64) -> Message {
     match ms {
-        0..2_000 => Message::new("time-ms").with("count", Arg::Count(ms)),
+        0..2_000 => message!("time-ms", count = Arg::Count(ms)),
         _ => search::format_duration(ms),
     }
 }
@@ -274,9 +289,9 @@ fn output_panel(shown: &ShownRun, us: Option<u64>) -> Panel {
 /// Builds the view of an interactive session without a test.
 fn session_view(build: &Build, shown: &ShownRun) -> Run {
     let (title, more) = if build.program.is_tinykv() {
-        ("stores-title", "stores-title-more")
+        (key!("stores-title"), key!("stores-title-more"))
     } else {
-        ("hand-title", "hand-title-more")
+        (key!("hand-title"), key!("hand-title-more"))
     };
     let card = Card {
         ending: Some(Remark { text: Some(t(more)), output: None }),
@@ -297,13 +312,16 @@ fn session_view(build: &Build, shown: &ShownRun) -> Run {
 /// Builds the view of the lesson *Find the line*. It omits the source excerpts that would reveal
 /// the answer.
 fn lesson_view(shown: &ShownRun, program: &Program, lesson: &Lesson) -> Run {
-    let title =
-        shown.cause.as_ref().map(|cause| cause.title().into()).unwrap_or_else(|| t("run-plain"));
+    let title = shown
+        .cause
+        .as_ref()
+        .map(|cause| cause.title().into())
+        .unwrap_or_else(|| t(key!("run-plain")));
     let card = Card {
         can_play: true,
-        advice: Some(t("find-task")),
+        advice: Some(t(key!("find-task"))),
         steps: explanation_steps(shown, None),
-        ..new_card(None, Some(t("find-label")), title)
+        ..new_card(None, Some(t(key!("find-label"))), title)
     };
     let panels = vec![Some(source_listing_panel(program, lesson)), faults_panel(shown, program)];
     base_run_view(RunKind::Lesson, shown, card, panels)

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use i18n::{Arg, Message};
+use i18n::{Arg, Message, key, message};
 use lab::{
     Bug, BugStatus, BugTest, Cause, Crash, InconclusiveReason, SearchProgress, TestCount, Verdict,
     Waiting,
@@ -15,7 +15,7 @@ use trace::Code;
 
 use super::{
     count_arg, new_button, new_status, quote_source, run::function_label,
-    selection::selection_view, t, tr,
+    selection::selection_view, t,
 };
 use crate::{
     state::{Build, Part, Search, State, group_tests_by_part, schedule_id, short_test_name},
@@ -33,13 +33,11 @@ const SKIPPED_STYLE: (&str, &str) = ("skipped", "minus");
 pub(super) fn tests_view(state: &State, build: &Build) -> Tests {
     let (search, program) = (&build.search, &build.program);
     let progress = &search.progress;
-    let files_note = program.is_tinykv().then(|| t("tinykv-files"));
-    let file =
-        [("file", build.file.name.as_str().into()), ("time", build.file.time.as_str().into())];
+    let files_note = program.is_tinykv().then(|| t(key!("tinykv-files")));
     Tests {
         title: search_title(search).into(),
         subtitle: (progress.virtual_ms > 0)
-            .then(|| tr("tests-time", [("time", format_duration(progress.virtual_ms).into())])),
+            .then(|| t(message!("tests-time", time = format_duration(progress.virtual_ms)))),
         progress: (progress.runs, progress.planned),
         time_left: describe_remaining_time(search),
         control: search_control_button(search),
@@ -47,11 +45,15 @@ pub(super) fn tests_view(state: &State, build: &Build) -> Tests {
         selection: selection_view(state, program),
         earlier: changes_since_last_build(progress),
         bugs: progress.bugs.iter().map(|bug| bug_view(state, build, bug)).collect(),
-        heading: tr("all-tests", [("count", program.tests.len().into())]),
+        heading: t(message!("all-tests", count = program.tests.len())),
         notes: files_note.into_iter().chain(inconclusive_notes(build)).collect(),
         parts: group_tests_by_part(program).iter().map(|part| part_view(build, part)).collect(),
         can_start_servers: program.is_interactive,
-        file: tr("file-built", file),
+        file: t(message!(
+            "file-built",
+            file = build.file.name.as_str(),
+            time = build.file.time.as_str()
+        )),
     }
 }
 
@@ -64,8 +66,8 @@ fn inconclusive_notes(build: &Build) -> impl Iterator<Item = Text> {
         }
     }
     tests.into_iter().map(|(reason, names)| {
-        let names = Arg::join("pair-comma", names);
-        tr("inconclusive-runs", [("tests", names), ("reason", reason.describe().into())])
+        let names = Arg::join(key!("pair-comma"), names);
+        t(message!("inconclusive-runs", tests = names, reason = reason.describe()))
     })
 }
 
@@ -73,35 +75,35 @@ fn inconclusive_notes(build: &Build) -> impl Iterator<Item = Text> {
 pub(crate) fn format_duration(ms: u64) -> Message {
     let seconds = ms.div_ceil(1_000);
     let (key, count) = match seconds {
-        0..120 => ("time-seconds", seconds),
-        120..7_200 => ("time-minutes", (seconds + 30) / 60),
-        _ => ("time-hours", (seconds + 1_800) / 3_600),
+        0..120 => (key!("time-seconds"), seconds),
+        120..7_200 => (key!("time-minutes"), (seconds + 30) / 60),
+        _ => (key!("time-hours"), (seconds + 1_800) / 3_600),
     };
-    Message::new(key).with("count", Arg::Count(count))
+    message!(key, count = Arg::Count(count))
 }
 
 /// Summarizes the state of the search in one sentence.
 pub(crate) fn search_title(search: &Search) -> Message {
     let progress = &search.progress;
-    let counted = |key, count: usize| Message::new(key).with("count", count);
+    let counted = |key, count: usize| message!(key, count);
     if !progress.bugs.is_empty() {
-        return counted("tests-bugs", progress.bugs.len());
+        return counted(key!("tests-bugs"), progress.bugs.len());
     }
     if !progress.skipped.is_empty() && progress.selected_tests().next().is_none() {
-        return Message::new("tests-all-skipped");
+        return message!("tests-all-skipped");
     }
     let not_run = progress.count(Verdict::NotRun);
     match progress.verdict() {
         Verdict::Inconclusive => {
-            counted("tests-inconclusive", progress.count(Verdict::Inconclusive))
+            counted(key!("tests-inconclusive"), progress.count(Verdict::Inconclusive))
         }
         Verdict::Passed if search.is_done() => {
             let passed = progress.tests.iter().map(|test| u64::from(test.passed));
-            Message::new("tests-none").with("count", Arg::Count(passed.sum()))
+            message!("tests-none", count = Arg::Count(passed.sum()))
         }
-        _ if not_run > 0 && !search.is_running => counted("tests-not-run", not_run),
-        _ if search.has_run_all_tests() => Message::new("tests-none-yet"),
-        _ => Message::new("tests-first"),
+        _ if not_run > 0 && !search.is_running => counted(key!("tests-not-run"), not_run),
+        _ if search.has_run_all_tests() => message!("tests-none-yet"),
+        _ => message!("tests-first"),
     }
 }
 
@@ -110,11 +112,11 @@ pub(super) fn describe_remaining_time(search: &Search) -> Text {
     if search.is_done() {
         "".into()
     } else if !search.is_running {
-        t("tests-stopped")
+        t(key!("tests-stopped"))
     } else if search.progress.is_shortening {
-        t("tests-shorter")
+        t(key!("tests-shorter"))
     } else if let Some(ms) = search.remaining_ms() {
-        tr("tests-left", [("time", format_duration(ms).into())])
+        t(message!("tests-left", time = format_duration(ms)))
     } else {
         "".into()
     }
@@ -122,12 +124,12 @@ pub(super) fn describe_remaining_time(search: &Search) -> Text {
 
 fn search_control_button(search: &Search) -> Button {
     if search.is_running {
-        new_button("lab-stop", "pause", t("tests-stop"), Command::Stop)
+        new_button("lab-stop", "pause", t(key!("tests-stop")), Command::Stop)
     } else if search.is_done() {
-        let label = tr("tests-more", [("count", count_arg(EXTRA_RUNS))]);
+        let label = t(message!("tests-more", count = count_arg(EXTRA_RUNS)));
         new_button("lab-more", "play", label, Command::More)
     } else {
-        new_button("lab-go-on", "play", t("tests-go-on"), Command::Resume)
+        new_button("lab-go-on", "play", t(key!("tests-go-on")), Command::Resume)
     }
 }
 
@@ -136,32 +138,31 @@ fn changes_since_last_build(progress: &SearchProgress) -> Vec<Status> {
     let name = |cause: &Cause, code: Option<&Code>| match code {
         Some(code) => {
             let place = code.known_place().unwrap_or_else(|| code.function.clone());
-            Arg::join("pair-dot", [Text::from(cause.kind()), place.into()])
+            Arg::join(key!("pair-dot"), [Text::from(cause.kind()), place.into()])
         }
         None => cause.kind().into(),
     };
     let old = progress.earlier.iter().flatten().map(|bug| {
-        let of_all =
-            |key, count: usize| tr(key, [("count", count.into()), ("all", bug.runs().into())]);
+        let of_all = |key, count: usize| t(message!(key, count, all = bug.runs()));
         let waiting = ("open", "hourglass");
         let unclear = ("inconclusive", "help");
         let (style, summary) = match progress.status(bug) {
-            BugStatus::Failing(0) => (("stays", "x"), t("earlier-elsewhere")),
-            BugStatus::Failing(runs) => (("stays", "x"), of_all("earlier-stays", runs)),
-            BugStatus::Pending(runs) => (waiting, of_all("earlier-open", runs)),
-            BugStatus::Hidden(runs) => (unclear, of_all("earlier-hidden", runs)),
-            BugStatus::Skipped(runs) => (SKIPPED_STYLE, of_all("earlier-skipped", runs)),
-            BugStatus::Inconclusive(runs) => (unclear, of_all("earlier-inconclusive", runs)),
+            BugStatus::Failing(0) => (("stays", "x"), t(key!("earlier-elsewhere"))),
+            BugStatus::Failing(runs) => (("stays", "x"), of_all(key!("earlier-stays"), runs)),
+            BugStatus::Pending(runs) => (waiting, of_all(key!("earlier-open"), runs)),
+            BugStatus::Hidden(runs) => (unclear, of_all(key!("earlier-hidden"), runs)),
+            BugStatus::Skipped(runs) => (SKIPPED_STYLE, of_all(key!("earlier-skipped"), runs)),
+            BugStatus::Inconclusive(runs) => (unclear, of_all(key!("earlier-inconclusive"), runs)),
             BugStatus::Fixed(runs) if runs < bug.runs() => {
-                (("gone", "check"), of_all("earlier-gone-mostly", runs))
+                (("gone", "check"), of_all(key!("earlier-gone-mostly"), runs))
             }
-            BugStatus::Fixed(runs) => (("gone", "check"), of_all("earlier-gone", runs)),
+            BugStatus::Fixed(runs) => (("gone", "check"), of_all(key!("earlier-gone"), runs)),
         };
         new_status(style, name(&bug.cause, bug.code.as_ref()), summary)
     });
     let new = progress.new_bugs().map(|bug| {
         let name = name(&bug.cause, bug.cause.code());
-        new_status(("new", "plus"), name, t("earlier-new"))
+        new_status(("new", "plus"), name, t(key!("earlier-new")))
     });
     old.chain(new).collect()
 }
@@ -169,13 +170,13 @@ fn changes_since_last_build(progress: &SearchProgress) -> Vec<Status> {
 /// Returns the visible items of a collapsible list, and a button to expand it if any are hidden.
 fn visible_items<'a, T>(state: &State, fold: Fold, items: &'a [T]) -> (&'a [T], Option<Button>) {
     let (limit, key) = match fold {
-        Fold::Tests(_) => (MAX_TESTS_SHOWN, "more-tests"),
-        Fold::Schedules(..) => (MAX_SCHEDULES_SHOWN, "more-schedules"),
+        Fold::Tests(_) => (MAX_TESTS_SHOWN, key!("more-tests")),
+        Fold::Schedules(..) => (MAX_SCHEDULES_SHOWN, key!("more-schedules")),
     };
     if items.len() <= limit || state.unfolded.contains(&fold) {
         return (items, None);
     }
-    let label = tr(key, [("count", (items.len() - limit).into())]);
+    let label = t(message!(key, count = items.len() - limit));
     let more = new_button("lab-unfold", "", label, Command::Unfold(fold));
     (&items[..limit], Some(more))
 }
@@ -223,16 +224,11 @@ fn bug_test_view(state: &State, build: &Build, bug: &Bug, bug_test: &BugTest) ->
     let all = run_counts_for_test(build, index);
     let has_other_outcomes = all.passed + all.broken == 0 && all.runs() > bug_test.runs;
     let (key, runs) = match (bug_test.runs.saturating_sub(bug_test.passed), bug_test.passed) {
-        (failed, _) if has_other_outcomes => ("bug-never-passes", failed),
-        (failed, 0) => ("bug-fails", failed),
-        (0, passed) => ("bug-breaks", passed),
-        (failed, _) => ("bug-both", failed),
+        (failed, _) if has_other_outcomes => (key!("bug-never-passes"), failed),
+        (failed, 0) => (key!("bug-fails"), failed),
+        (0, passed) => (key!("bug-breaks"), passed),
+        (failed, _) => (key!("bug-both"), failed),
     };
-    let counts = [
-        ("count", count_arg(runs)),
-        ("all", count_arg(all.runs())),
-        ("passed", count_arg(bug_test.passed)),
-    ];
     let is_repeated = bug
         .tests
         .iter()
@@ -240,7 +236,7 @@ fn bug_test_view(state: &State, build: &Build, bug: &Bug, bug_test: &BugTest) ->
         .any(|other| other.reason == bug_test.reason);
     let reason = bug_test.reason.clone().filter(|_| !is_repeated).map(|reason| Remark {
         // A different bug may have made the test fail after a violation.
-        text: matches!(bug.cause, Cause::Rule(_)).then(|| t("bug-later")),
+        text: matches!(bug.cause, Cause::Rule(_)).then(|| t(key!("bug-later"))),
         output: Some(reason),
     });
     let fold = Fold::Schedules(schedule_id(bug.first), bug_test.test);
@@ -248,7 +244,12 @@ fn bug_test_view(state: &State, build: &Build, bug: &Bug, bug_test: &BugTest) ->
     view::BugTest {
         test: bug_test.test,
         name: build.program.tests.get(index).cloned().unwrap_or_default(),
-        summary: tr(key, counts),
+        summary: t(message!(
+            key,
+            count = count_arg(runs),
+            all = count_arg(all.runs()),
+            passed = count_arg(bug_test.passed)
+        )),
         reason,
         schedules: schedules.to_vec(),
         more,
@@ -281,17 +282,17 @@ fn part_view(build: &Build, part: &Part) -> view::Part {
 fn part_status(part: &Part, verdict: Verdict, matching: usize) -> Status {
     let name = part.name.as_str().into();
     if matching == 0 {
-        return new_status(SKIPPED_STYLE, name, t("test-skipped"));
+        return new_status(SKIPPED_STYLE, name, t(key!("test-skipped")));
     }
     let all = part.tests.len();
     let key = match verdict {
-        Verdict::Passed if matching < all => "part-passes-partly",
-        Verdict::Passed => "part-passes",
-        Verdict::NotRun => "part-not-run",
-        Verdict::Inconclusive => "part-inconclusive",
-        Verdict::Failed => "part-fails",
+        Verdict::Passed if matching < all => key!("part-passes-partly"),
+        Verdict::Passed => key!("part-passes"),
+        Verdict::NotRun => key!("part-not-run"),
+        Verdict::Inconclusive => key!("part-inconclusive"),
+        Verdict::Failed => key!("part-fails"),
     };
-    let summary = tr(key, [("count", matching.into()), ("all", all.into())]);
+    let summary = t(message!(key, count = matching, all));
     new_status(verdict_style(verdict), name, summary)
 }
 
@@ -309,20 +310,20 @@ const fn verdict_style(verdict: Verdict) -> (&'static str, &'static str) {
 fn test_view(name: &str, runs: Option<TestCount>) -> view::Test {
     let name = short_test_name(name).into();
     let Some(runs) = runs else {
-        let status = new_status(SKIPPED_STYLE, name, t("test-skipped"));
+        let status = new_status(SKIPPED_STYLE, name, t(key!("test-skipped")));
         return view::Test { status, icon_suffices: false, passed: 0 };
     };
-    let counted = |key, runs| tr(key, [("count", count_arg(runs))]);
+    let counted = |key, runs| t(message!(key, count = count_arg(runs)));
     let verdict = runs.verdict();
     let summary = match verdict {
-        Verdict::NotRun => t("test-waits"),
-        Verdict::Inconclusive => t("test-inconclusive"),
+        Verdict::NotRun => t(key!("test-waits")),
+        Verdict::Inconclusive => t(key!("test-inconclusive")),
         Verdict::Passed if runs.inconclusive > 0 => {
-            counted("test-passes-partly", runs.inconclusive)
+            counted(key!("test-passes-partly"), runs.inconclusive)
         }
-        Verdict::Passed => t("test-passes"),
-        Verdict::Failed if runs.failed == 0 => counted("test-breaks", runs.broken),
-        Verdict::Failed => counted("test-fails", runs.failed),
+        Verdict::Passed => t(key!("test-passes")),
+        Verdict::Failed if runs.failed == 0 => counted(key!("test-breaks"), runs.broken),
+        Verdict::Failed => counted(key!("test-fails"), runs.failed),
     };
     view::Test {
         status: new_status(verdict_style(verdict), name, summary),

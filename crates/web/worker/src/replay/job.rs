@@ -185,7 +185,7 @@ pub fn run_job(
             return build_overview(playback, found, on_progress);
         }
         ReplayJob::Compare { ref demo } => {
-            result.compared = Some(compare_demo_runs(demo, on_progress)?.into())
+            result.compared = Some(compare_demo_runs(demo, on_progress)?.into());
         }
         ReplayJob::Query(query) => result.answer = Some(Box::new(answer_query(playback, query))),
     }

@@ -275,7 +275,10 @@ impl Tracer {
 
     /// Whether `store` is waiting for one of the request's snapshots, or is installing it.
     fn awaits_snapshot(&self, store: StoreId) -> bool {
-        let is_offered = |step: &Step| matches!(step.kind, StepKind::SnapshotGenerated { to, .. } if to == store);
+        let is_offered = |step: &Step| match step.kind {
+            StepKind::SnapshotGenerated { to, .. } => to == store,
+            _ => false,
+        };
         // A restarted store usually catches up from the log, whose entries are other operations.
         let is_needed =
             !matches!(self.request, Request::Restart(_)) || self.steps.iter().any(is_offered);

@@ -65,7 +65,7 @@ impl Bugs {
                 ));
             }
             (BugMsg::Compared(runs), Some(Source::Bug { .. })) => {
-                self.comparison = Some(Box::new(Comparison::new(*runs)))
+                self.comparison = Some(Box::new(Comparison::new(*runs)));
             }
             (BugMsg::OtherSchedule, Some(Source::Bug { demo, .. })) => {
                 if let Some(violation) = session.violation()

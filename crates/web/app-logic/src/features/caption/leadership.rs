@@ -1,6 +1,7 @@
 //! Who leads the shown region, judged by each store's own state and by the network.
 
 use frames::{Frame, Members, ProcessStatus, StoreFrame, WhyTopic};
+use i18n::{Key, key, message};
 use types::{id::StoreId, raft::Role};
 
 use super::{Caption, store_message};
@@ -58,27 +59,30 @@ impl<'a> Leadership<'a> {
         match self {
             Self::Leader(leader) => {
                 let term = leader.term.get();
-                Caption::new(store_message("caption-leader", leader.id))
-                    .detail(Message::new("caption-elected").with("term", term))
-                    .detail(Quorum::new(frame, leader).message("caption-write-rule"))
+                Caption::new(store_message(key!("caption-leader"), leader.id))
+                    .detail(message!("caption-elected", term))
+                    .detail(Quorum::new(frame, leader).message(key!("caption-write-rule")))
                     .why(WhyTopic::Role(leader.id))
             }
             Self::Candidate(candidate) => describe_candidate(frame, candidate),
             Self::Waiting if is_new_cluster(frame) => {
-                Caption::new(Message::new("caption-no-leader-yet"))
-                    .detail(Message::new("caption-timers"))
+                Caption::new(message!("caption-no-leader-yet")).detail(message!("caption-timers"))
             }
             // If links fail in one direction only, the followers may still follow that leader.
             Self::Waiting if has_leader && frame.cut.is_empty() => {
-                Caption::new(Message::new("caption-leader-blocked")).why(WhyTopic::NoLeader)
+                Caption::new(message!("caption-leader-blocked")).why(WhyTopic::NoLeader)
             }
             Self::Waiting => {
-                let title = if has_leader { "caption-leader-cut-off" } else { "caption-no-leader" };
+                let title = if has_leader {
+                    key!("caption-leader-cut-off")
+                } else {
+                    key!("caption-no-leader")
+                };
                 Caption::new(Message::new(title))
-                    .detail(Message::new("caption-timers"))
+                    .detail(message!("caption-timers"))
                     .why(WhyTopic::NoLeader)
             }
-            Self::Starting => Caption::new(Message::new("caption-starting")),
+            Self::Starting => Caption::new(message!("caption-starting")),
             Self::NoQuorum => describe_lost_quorum(frame),
         }
     }
@@ -90,11 +94,11 @@ impl<'a> Leadership<'a> {
             .filter(|store| store.role == Role::Leader && Some(store.id) != leader)
             .map(|store| {
                 let key = if reaches_quorum(frame, store) {
-                    "caption-other-leader"
+                    key!("caption-other-leader")
                 } else {
-                    "caption-stale-leader"
+                    key!("caption-stale-leader")
                 };
-                store_message(key, store.id).with("term", store.term.get())
+                message!(store_message(key, store.id), term = store.term.get())
             })
             .collect()
     }
@@ -140,28 +144,29 @@ impl Quorum {
     }
 
     /// The message `key` with the argument `quorum`, such as "3 of the 5 stores".
-    pub(super) fn message(&self, key: &'static str) -> Message {
+    pub(super) fn message(&self, key: Key) -> Message {
         let quorum = if self.is_joint() {
-            Message::new("caption-both-majorities").into()
+            message!("caption-both-majorities").into()
         } else {
             self.fraction(self.members.voters.len() / 2 + 1)
         };
-        Message::new(key).with("quorum", quorum)
+        message!(key, quorum)
     }
 
     fn fraction(&self, count: usize) -> Arg {
-        let key = if self.includes_all_stores { "caption-of-stores" } else { "caption-of-voters" };
-        Message::new(key).with("count", count).with("total", self.members.voters.len()).into()
+        let key = if self.includes_all_stores {
+            key!("caption-of-stores")
+        } else {
+            key!("caption-of-voters")
+        };
+        message!(key, count, total = self.members.voters.len()).into()
     }
 
     /// Says how many voters are running, or returns `None` if all are.
     pub(super) fn describe_running(&self, frame: &Frame) -> Option<Message> {
         let running = self.count(|voter| find_store(frame, voter).is_some_and(is_running));
-        (running < self.members.voters.len()).then(|| {
-            Message::new("caption-running")
-                .with("count", running)
-                .with("running", self.fraction(running))
-        })
+        (running < self.members.voters.len())
+            .then(|| message!("caption-running", count = running, running = self.fraction(running)))
     }
 }
 
@@ -178,7 +183,7 @@ pub(super) fn describe_later_term(frame: &Frame, leader: &StoreFrame) -> Option<
         let is_member = frame.region.peer_on(store.id).is_some();
         is_member && store.term > leader.term && are_connected(frame, leader.id, store.id)
     })?;
-    Some(store_message("caption-later-term", store.id))
+    Some(store_message(key!("caption-later-term"), store.id))
 }
 
 pub(super) fn find_store(frame: &Frame, id: StoreId) -> Option<&StoreFrame> {
@@ -225,14 +230,15 @@ fn granted_votes(candidate: &StoreFrame) -> usize {
 pub(super) fn describe_candidate(frame: &Frame, candidate: &StoreFrame) -> Caption {
     let quorum = Quorum::new(frame, candidate);
     let caption = if candidate.role == Role::PreCandidate {
-        Caption::new(store_message("caption-pre-candidate", candidate.id))
-            .detail(quorum.message("caption-pre-votes-needed"))
+        Caption::new(store_message(key!("caption-pre-candidate"), candidate.id))
+            .detail(quorum.message(key!("caption-pre-votes-needed")))
     } else {
         let votes = granted_votes(candidate);
-        let needed = quorum.message("caption-votes-needed").with("term", candidate.term.get());
-        Caption::new(store_message("caption-candidate", candidate.id))
+        let needed =
+            message!(quorum.message(key!("caption-votes-needed")), term = candidate.term.get());
+        Caption::new(store_message(key!("caption-candidate"), candidate.id))
             .detail(needed)
-            .details((votes > 0).then(|| Message::new("caption-votes").with("count", votes)))
+            .details((votes > 0).then(|| message!("caption-votes", count = votes)))
     };
     caption.why(WhyTopic::Role(candidate.id))
 }
@@ -242,12 +248,12 @@ fn describe_lost_quorum(frame: &Frame) -> Caption {
     let is_quorum_running =
         quorum.is_reached(|voter| find_store(frame, voter).is_some_and(is_running));
     let reason = if is_quorum_running {
-        Some(Message::new("caption-disconnected"))
+        Some(message!("caption-disconnected"))
     } else {
         quorum.describe_running(frame)
     };
-    Caption::new(Message::new("caption-no-quorum"))
+    Caption::new(message!("caption-no-quorum"))
         .details(reason)
-        .detail(quorum.message("caption-quorum-rule"))
+        .detail(quorum.message(key!("caption-quorum-rule")))
         .warning()
 }

@@ -1,5 +1,7 @@
 //! Chooses between the caption of the displayed frame and the texts that replace it.
 
+use i18n::message;
+
 use super::{Caption, Offer, Tone};
 use crate::{
     Page,
@@ -14,7 +16,7 @@ impl Caption {
     pub fn narrate(page: &Page) -> Self {
         let session = &page.session;
         let Some(frame) = session.frame() else {
-            return Self::new(Message::new("caption-starting"));
+            return Self::new(message!("caption-starting"));
         };
         if let Some(violation) = session.pausing_violation()
             && !page.bugs.is_guessing(session)
@@ -23,8 +25,8 @@ impl Caption {
             return Self {
                 tone: Tone::Danger,
                 offer: Some(Offer::Violation),
-                ..Self::new(Message::new("banner-stopped").with("name", name))
-                    .detail(Message::new("banner-stopped-more"))
+                ..Self::new(message!("banner-stopped", name))
+                    .detail(message!("banner-stopped-more"))
             };
         }
         // A demo's captions would give away the answer to the quiz.
@@ -42,9 +44,9 @@ impl Caption {
             let task = session.startup.file.as_ref().and_then(|file| file.caption.as_ref());
             caption.details = vec![match task {
                 Some(task) => {
-                    Message::new("caption-authored").with("text", page.appearance.text(task))
+                    message!("caption-authored", text = page.appearance.text(task))
                 }
-                None => Message::new("challenge-raw-goal").with("goal", goal),
+                None => message!("challenge-raw-goal", goal),
             }];
         }
         // Lessons and challenges crash majorities on purpose, and ask what happens next.
@@ -66,7 +68,7 @@ impl Caption {
             Some(label) => format!("({label}) {}", first.trim_end()),
             None => first.trim_end().to_owned(),
         };
-        let sentence = |text: &str| Message::new("caption-authored").with("text", text);
+        let sentence = |text: &str| message!("caption-authored", text);
         Self::new(sentence(&title)).details((!rest.is_empty()).then(|| sentence(rest)))
     }
 }

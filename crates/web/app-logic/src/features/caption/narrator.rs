@@ -1,6 +1,7 @@
 //! Chooses the most important thing to say about a frame.
 
 use frames::{Frame, StoreFrame, WhyTopic, action::Action};
+use i18n::{key, message};
 use types::{raft::LogIndex, view::FIRST_TERM};
 
 use super::{
@@ -88,7 +89,7 @@ impl Narrator<'_> {
     fn describe_pending(&self, report: Report<'_>) -> Caption {
         let mut caption = report.describe_progress(self.leadership);
         caption.details.splice(0..0, self.describe_missing_leader());
-        caption.details((!self.is_running).then(|| Message::new("caption-paused")))
+        caption.details((!self.is_running).then(|| message!("caption-paused")))
     }
 
     /// Describes a merge or a joint configuration that is in progress.
@@ -98,16 +99,20 @@ impl Narrator<'_> {
             self.frame.regions.iter().skip_while(|entry| entry.region.id != self.frame.region.id);
         let shown = regions.next()?;
         if shown.is_frozen {
-            let title = Message::new("caption-frozen")
-                .with("region", shown.region.id.to_string())
-                .with("target", regions.next()?.region.id.to_string());
-            return Some(Caption::new(title).detail(Message::new("caption-prepare-entry")));
+            let title = message!(
+                "caption-frozen",
+                region = shown.region.id.to_string(),
+                target = regions.next()?.region.id.to_string()
+            );
+            return Some(Caption::new(title).detail(message!("caption-prepare-entry")));
         }
         let joint = shown.joint.as_ref()?;
-        let rule = Message::new("caption-joint-rule")
-            .with("old", join_stores(&joint.old, ", "))
-            .with("new", join_stores(&joint.new, ", "));
-        Some(Caption::new(Message::new("caption-joint")).detail(rule))
+        let rule = message!(
+            "caption-joint-rule",
+            old = join_stores(&joint.old, ", "),
+            new = join_stores(&joint.new, ", ")
+        );
+        Some(Caption::new(message!("caption-joint")).detail(rule))
     }
 
     fn describe_write(&self, report: Report<'_>) -> Caption {
@@ -166,7 +171,7 @@ impl Narrator<'_> {
             return caption;
         }
         caption
-            .detail(store_message("caption-same-leader", leader.id))
+            .detail(store_message(key!("caption-same-leader"), leader.id))
             .details(describe_later_term(self.frame, leader))
             .details(other_leaders)
             .details(self.describe_running(leader))
@@ -183,15 +188,15 @@ impl Narrator<'_> {
         };
         if let Some(workload) = self.frame.load.running {
             let rate = workload.per_second as usize;
-            let caption = Caption::new(store_message("caption-workload", leader.id))
+            let caption = Caption::new(store_message(key!("caption-workload"), leader.id))
                 .details(other_leaders)
-                .detail(Message::new("caption-workload-rate").with("rate", rate));
+                .detail(message!("caption-workload-rate", rate));
             return self.name_region(caption);
         }
         let notes = other_leaders
             .into_iter()
             .chain(self.describe_running(leader))
-            .chain(has_fresh_log(leader).then(|| Message::new("caption-initial-log")));
+            .chain(has_fresh_log(leader).then(|| message!("caption-initial-log")));
         caption.details.splice(1..1, notes);
         self.name_region(caption)
     }
@@ -200,7 +205,7 @@ impl Narrator<'_> {
     fn describe_running(&self, leader: &StoreFrame) -> Vec<Message> {
         match Quorum::new(self.frame, leader).describe_running(self.frame) {
             Some(running) if self.frame.cut.is_empty() => {
-                vec![running, Message::new("caption-still-quorum")]
+                vec![running, message!("caption-still-quorum")]
             }
             _ => Vec::new(),
         }
@@ -219,9 +224,11 @@ impl Narrator<'_> {
         if self.frame.regions.len() < 2 {
             return caption;
         }
-        let title = Message::new("caption-in-region")
-            .with("region", self.frame.region.id.to_string())
-            .with("title", caption.title);
+        let title = message!(
+            "caption-in-region",
+            region = self.frame.region.id.to_string(),
+            title = caption.title
+        );
         Caption { title, ..caption }
     }
 }

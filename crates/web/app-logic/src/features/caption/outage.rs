@@ -1,6 +1,7 @@
 //! Lost quorums, and the way to get them back.
 
 use frames::{Frame, ProcessStatus, recovery::Outage};
+use i18n::{key, message};
 use types::id::StoreId;
 
 use super::{
@@ -29,7 +30,7 @@ pub(super) fn add_outage(
         let is_in_title = is_shown_stuck && outage.region == frame.region.id;
         let mut sentences = describe(outage, is_in_title);
         if outages.len() > 1 {
-            sentences.push(Message::new("outage-others").with("count", outages.len() - 1));
+            sentences.push(message!("outage-others", count = outages.len() - 1));
         }
         caption.details.splice(0..0, sentences);
     }
@@ -44,15 +45,18 @@ pub(super) fn add_outage(
 }
 
 fn describe(outage: &Outage, is_in_title: bool) -> Vec<Message> {
-    let about = |key| Message::new(key).with("region", outage.region.to_string());
+    let about = |key| message!(key, region = outage.region.to_string());
     if !outage.is_permanent {
-        return Vec::from_iter((!is_in_title).then(|| about("outage-temporary")));
+        return Vec::from_iter((!is_in_title).then(|| about(key!("outage-temporary"))));
     }
     let way_out = match outage.survivor {
-        Some(_) => Message::new("outage-recovery"),
-        None => about("misuse-no-survivor"),
+        Some(_) => message!("outage-recovery"),
+        None => about(key!("misuse-no-survivor")),
     };
-    vec![about("outage-permanent").with("stores", join_stores(&outage.missing, ", ")), way_out]
+    vec![
+        message!(about(key!("outage-permanent")), stores = join_stores(&outage.missing, ", ")),
+        way_out,
+    ]
 }
 
 fn restartable_store(frame: &Frame, outage: &Outage) -> Option<StoreId> {

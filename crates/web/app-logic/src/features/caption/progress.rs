@@ -1,6 +1,7 @@
 //! The phases of an administrative request that is in progress.
 
 use frames::{EntrySummary, OperationState, SchedulerCommandKind, StoreFrame, action::Action};
+use i18n::{key, message};
 use types::{
     id::StoreId,
     raft::LogIndex,
@@ -24,7 +25,7 @@ impl Report<'_> {
         let caption = self.describe_goal();
         if let Some(transfer) = snapshot::describe_transfer(self.frame) {
             if self.snapshot_receiver().is_some() {
-                return caption.detail(Message::new("caption-snapshot-under-way"));
+                return caption.detail(message!("caption-snapshot-under-way"));
             }
             return caption.detail(transfer.title).details(transfer.details);
         }
@@ -39,40 +40,47 @@ impl Report<'_> {
     }
 
     fn describe_goal(self) -> Caption {
-        let on = |key, store: StoreId| self.message(key).with("store", store.to_string());
-        let merging = |target: String| self.message("caption-merging").with("target", target);
+        let on = |key, store: StoreId| message!(self.message(key), store = store.to_string());
+        let merging = |target: String| message!(self.message(key!("caption-merging")), target);
         let title = match self.action() {
             Action::Admin { store, request } => match &request.command {
-                AdminCommand::CompactLog { .. } => store_message("caption-compacting", *store),
+                AdminCommand::CompactLog { .. } => {
+                    store_message(key!("caption-compacting"), *store)
+                }
                 AdminCommand::SendSnapshot { .. } => {
                     let receiver = self.snapshot_receiver().unwrap_or_default();
                     snapshot::describe_sending(*store, receiver)
                 }
-                AdminCommand::AddVoter { store } => on("caption-joining", *store),
+                AdminCommand::AddVoter { store } => on(key!("caption-joining"), *store),
                 AdminCommand::ChangeVoters { voters } => {
-                    self.message("caption-changing-voters").with("new", join_stores(voters, " "))
+                    message!(
+                        self.message(key!("caption-changing-voters")),
+                        new = join_stores(voters, " ")
+                    )
                 }
                 AdminCommand::Step(OperatorStep::RemovePeer { peer }) => {
-                    on("caption-leaving", peer.store)
+                    on(key!("caption-leaving"), peer.store)
                 }
-                AdminCommand::Step(OperatorStep::Split { .. }) => self.message("caption-splitting"),
+                AdminCommand::Step(OperatorStep::Split { .. }) => {
+                    self.message(key!("caption-splitting"))
+                }
                 AdminCommand::Step(OperatorStep::Merge { target }) => merging(target.to_string()),
                 _ => return self.describe_request(),
             },
             Action::Operator { request } => match request {
-                OperatorRequest::AddPeer { store, .. } => on("caption-joining", *store),
-                OperatorRequest::RemovePeer { store, .. } => on("caption-leaving", *store),
+                OperatorRequest::AddPeer { store, .. } => on(key!("caption-joining"), *store),
+                OperatorRequest::RemovePeer { store, .. } => on(key!("caption-leaving"), *store),
                 OperatorRequest::MovePeer { from, to, .. } => {
-                    on("caption-scheduler-moving", *to).with("from", from.to_string())
+                    message!(on(key!("caption-scheduler-moving"), *to), from = from.to_string())
                 }
                 OperatorRequest::TransferLeader { to, .. } => {
-                    on("caption-scheduler-transferring", *to)
+                    on(key!("caption-scheduler-transferring"), *to)
                 }
-                OperatorRequest::Split { .. } => self.message("caption-splitting"),
+                OperatorRequest::Split { .. } => self.message(key!("caption-splitting")),
                 OperatorRequest::Merge { target, .. } => merging(target.to_string()),
                 _ => return self.describe_request(),
             },
-            Action::Recover { .. } => self.message("caption-recovering"),
+            Action::Recover { .. } => self.message(key!("caption-recovering")),
             _ => return self.describe_request(),
         };
         Caption::new(title)
@@ -104,13 +112,13 @@ impl Report<'_> {
             find_store(self.frame, voter).is_some_and(|store| store.has_persisted(leader, index))
         });
         let entry = match self.snapshot_receiver() {
-            Some(receiver) => store_message("caption-snapshot-no-op", receiver),
-            None => Message::new("caption-request-entry").with("index", index.get()),
+            Some(receiver) => store_message(key!("caption-snapshot-no-op"), receiver),
+            None => message!("caption-request-entry", index = index.get()),
         };
         vec![
             entry,
-            quorum.message("caption-write-needs"),
-            Message::new("caption-write-saved").with("count", saved),
+            quorum.message(key!("caption-write-needs")),
+            message!("caption-write-saved", count = saved),
         ]
     }
 
@@ -135,16 +143,16 @@ impl Report<'_> {
         match self.action() {
             Action::Admin { store, request } => match request.command {
                 AdminCommand::CompactLog { .. } if has_open_write => {
-                    Message::new("caption-compact-after-write")
+                    message!("caption-compact-after-write")
                 }
-                AdminCommand::SendSnapshot { .. } => Message::new("caption-snapshot-preparing"),
-                AdminCommand::TransferLeader { .. } => Message::new("caption-transfer-rule"),
-                _ if has_changed => Message::new("caption-request-applying"),
-                _ => store_message("caption-request-at-store", *store),
+                AdminCommand::SendSnapshot { .. } => message!("caption-snapshot-preparing"),
+                AdminCommand::TransferLeader { .. } => message!("caption-transfer-rule"),
+                _ if has_changed => message!("caption-request-applying"),
+                _ => store_message(key!("caption-request-at-store"), *store),
             },
-            Action::Recover { .. } => Message::new("caption-recovery-rule"),
-            _ if has_changed => Message::new("caption-request-reporting"),
-            _ => Message::new("caption-request-at-scheduler"),
+            Action::Recover { .. } => message!("caption-recovery-rule"),
+            _ if has_changed => message!("caption-request-reporting"),
+            _ => message!("caption-request-at-scheduler"),
         }
     }
 }

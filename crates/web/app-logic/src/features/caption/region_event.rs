@@ -4,6 +4,7 @@ use frames::{
     EntrySummary, Frame, OperationState, OverwrittenEntry, RegionEvent, RegionEventKind,
     SchedulerCommandKind, WhyTopic,
 };
+use i18n::{key, message};
 use types::id::StoreId;
 
 use super::{Caption, NEWS_US, report::Report, snapshot, store_message};
@@ -34,14 +35,15 @@ pub(super) fn describe_loss(frame: &Frame, report: Option<Report<'_>>) -> Option
     let index = lost.position.index.get();
     let title = match &lost.summary {
         Some(summary) => {
-            store_message("caption-entry-lost", event.store).with("entry", name(summary))
+            message!(store_message(key!("caption-entry-lost"), event.store), entry = name(summary))
         }
-        None => store_message("caption-overwritten", event.store).with("index", index),
+        None => message!(store_message(key!("caption-overwritten"), event.store), index),
     };
     let is_correct_raft = frame.stores.iter().all(|store| store.rules.is_none());
-    let cause = if is_correct_raft { "caption-loss-uncommitted" } else { "caption-loss" };
+    let cause =
+        if is_correct_raft { key!("caption-loss-uncommitted") } else { key!("caption-loss") };
     let caption = Caption::new(title)
-        .detail(Message::new(cause).with("index", index))
+        .detail(message!(cause, index))
         .details(describe_client(frame, lost))
         .why(WhyTopic::Role(event.store));
     Some(caption.warning())
@@ -60,9 +62,9 @@ fn describe_client(frame: &Frame, lost: &OverwrittenEntry) -> Option<Message> {
     let id = logged().find(|logged| logged.at == lost.position)?.operation;
     let is_retried = logged().any(|logged| logged.operation == id && logged.at != lost.position);
     match frame.operations.iter().find(|operation| operation.id == id)?.state {
-        OperationState::Done { .. } if is_retried => Some(Message::new("caption-loss-retried")),
+        OperationState::Done { .. } if is_retried => Some(message!("caption-loss-retried")),
         OperationState::Done { .. } => None,
-        _ => Some(Message::new("caption-loss-unconfirmed")),
+        _ => Some(message!("caption-loss-unconfirmed")),
     }
 }
 
@@ -78,7 +80,7 @@ pub(super) fn describe_latest(frame: &Frame, report: Option<Report<'_>>) -> Opti
 }
 
 fn describe(event: &RegionEvent, frame: &Frame) -> Option<Caption> {
-    let about = |key| store_message(key, event.store).with("region", event.region.to_string());
+    let about = |key| message!(store_message(key, event.store), region = event.region.to_string());
     Some(match event.kind {
         RegionEventKind::PeerDestroyed if frame.region.peer_on(event.store).is_none() => {
             let was_commanded = frame.scheduler_commands.iter().any(|command| {
@@ -86,24 +88,28 @@ fn describe(event: &RegionEvent, frame: &Frame) -> Option<Caption> {
                     && (command.store, command.region) == (event.store, event.region)
                     && event.at.since(command.last_sent) < NEWS_US
             });
-            let title =
-                if was_commanded { "caption-scheduler-destroyed" } else { "caption-destroyed" };
+            let title = if was_commanded {
+                key!("caption-scheduler-destroyed")
+            } else {
+                key!("caption-destroyed")
+            };
             Caption::new(about(title))
-                .detail(about("caption-not-member"))
+                .detail(about(key!("caption-not-member")))
                 .why(WhyTopic::Role(event.store))
         }
         RegionEventKind::MembersChanged => {
             let mut stores: Vec<StoreId> =
                 frame.region.peers.iter().map(|peer| peer.store).collect();
             stores.sort();
-            let members = about("caption-members").with("stores", join_stores(&stores, ", "));
-            Caption::new(about("caption-members-changed")).detail(members)
+            let members =
+                message!(about(key!("caption-members")), stores = join_stores(&stores, ", "));
+            Caption::new(about(key!("caption-members-changed"))).detail(members)
         }
-        RegionEventKind::Split => Caption::new(about("caption-was-split"))
-            .detail(Message::new("caption-independent-regions")),
-        RegionEventKind::Merged => Caption::new(about("caption-took-over")),
-        RegionEventKind::MergeRolledBack => Caption::new(about("caption-rolled-back"))
-            .detail(Message::new("caption-rollback-entry")),
-        _ => return snapshot::describe_installed(event),
+        RegionEventKind::Split => Caption::new(about(key!("caption-was-split")))
+            .detail(message!("caption-independent-regions")),
+        RegionEventKind::Merged => Caption::new(about(key!("caption-took-over"))),
+        RegionEventKind::MergeRolledBack => Caption::new(about(key!("caption-rolled-back")))
+            .detail(message!("caption-rollback-entry")),
+        _ => return snapshot::describe_installed(event, frame),
     })
 }

@@ -4,6 +4,7 @@ use frames::{
     ActionReport, BeforeAction, EFFECT_WINDOW_US, Frame, RegionEvent, RegionEventKind, RegionFrame,
     StoreFrame, action::Action, steps::Subject,
 };
+use i18n::{Key, key, message};
 use types::{
     admin::AdminState,
     id::{RegionId, StoreId},
@@ -120,8 +121,8 @@ impl<'a> Report<'a> {
         action.has_steps().then(|| Subject::Action { action: action.clone(), near, repeats: 0 })
     }
 
-    pub(super) fn message(self, key: &'static str) -> Message {
-        Message::new(key).with("region", self.latest.region.to_string())
+    pub(super) fn message(self, key: Key) -> Message {
+        message!(key, region = self.latest.region.to_string())
     }
 
     pub(super) fn describe_failure(self) -> Option<Caption> {
@@ -130,7 +131,7 @@ impl<'a> Report<'a> {
             return None;
         };
         let sentences = describe_failure(&request.action, error).into_iter().rev();
-        Some(Caption::new(Message::new("caption-failed")).details(sentences).warning())
+        Some(Caption::new(message!("caption-failed")).details(sentences).warning())
     }
 
     /// The store that the action has asked to start an election, while it waits for votes.
@@ -149,8 +150,9 @@ impl<'a> Report<'a> {
         let is_new = self
             .events()
             .any(|event| event.kind == RegionEventKind::Elected && event.store == leader.id);
-        is_new
-            .then(|| store_message("caption-new-leader", leader.id).with("term", leader.term.get()))
+        is_new.then(|| {
+            message!(store_message(key!("caption-new-leader"), leader.id), term = leader.term.get())
+        })
     }
 
     /// What else has changed since the action. A workload or an earlier action may be the cause.
@@ -162,9 +164,9 @@ impl<'a> Report<'a> {
                 return None;
             };
             let index = entries.first()?.position.index.get();
-            Some(store_message("caption-overwritten", event.store).with("index", index))
+            Some(message!(store_message(key!("caption-overwritten"), event.store), index))
         }));
-        match self.events().find_map(snapshot::describe_installed) {
+        match self.events().find_map(|event| snapshot::describe_installed(event, self.frame)) {
             Some(_) if self.snapshot_receiver().is_some() => {}
             Some(installed) => sentences.push(installed.title),
             None => sentences.extend(self.describe_catch_up()),
@@ -176,9 +178,11 @@ impl<'a> Report<'a> {
     pub(super) fn describe_other_regions(self) -> Vec<Message> {
         let mut sentences = Vec::new();
         if let [first, ..] = self.latest.other_elections[..] {
-            let elected = Message::new("caption-other-elections")
-                .with("region", first.to_string())
-                .with("count", self.latest.other_elections.len());
+            let elected = message!(
+                "caption-other-elections",
+                region = first.to_string(),
+                count = self.latest.other_elections.len()
+            );
             sentences.push(elected);
         }
         if let Action::Crash { store } = self.action() {
@@ -187,7 +191,7 @@ impl<'a> Report<'a> {
             };
             let count = self.frame.regions.iter().filter(is_orphaned).count();
             if count > 0 {
-                sentences.push(Message::new("caption-other-leaders-lost").with("count", count));
+                sentences.push(message!("caption-other-leaders-lost", count));
             }
         }
         sentences
@@ -201,7 +205,7 @@ impl<'a> Report<'a> {
         let before = self.before().peer_on(store)?;
         let now = self.peer_on(store)?;
         let has_dashed_entries = now.commit < before.commit.min(now.last.index);
-        has_dashed_entries.then(|| store_message("caption-commit-lost", store))
+        has_dashed_entries.then(|| store_message(key!("caption-commit-lost"), store))
     }
 
     /// Whether a membership change has compacted the first entry.
@@ -218,7 +222,7 @@ impl<'a> Report<'a> {
                     .peer_on(before.store)
                     .is_some_and(|now| now.role == Role::Follower && is_running(now))
         })?;
-        Some(store_message("caption-deposed", deposed.store))
+        Some(store_message(key!("caption-deposed"), deposed.store))
     }
 
     /// After a fault was repaired, names the store that lagged most among those that caught up.
@@ -240,7 +244,7 @@ impl<'a> Report<'a> {
             .filter(|old| is_reconnected(old.store) && old.commit < ahead.commit)
             .filter(|old| self.peer_on(old.store).is_some_and(|now| now.commit >= ahead.commit))
             .min_by_key(|old| old.commit)?;
-        let caught_up = store_message("caption-caught-up", lagging.store);
-        Some(caught_up.with("from", lagging.commit.get()).with("to", ahead.commit.get()))
+        let caught_up = store_message(key!("caption-caught-up"), lagging.store);
+        Some(message!(caught_up, from = lagging.commit.get(), to = ahead.commit.get()))
     }
 }

@@ -4,6 +4,7 @@ use frames::{
     ProcessStatus, RegionEventKind,
     action::{Action, MessageAction},
 };
+use i18n::{format::display_bytes, key, message};
 use types::{
     admin::AdminState,
     id::{PeerId, RegionId, StoreId},
@@ -32,8 +33,8 @@ impl Report<'_> {
     pub(super) fn describe_action(self) -> Caption {
         match self.action() {
             Action::Crash { store } if *store != StoreId::SCHEDULER => {
-                Caption::new(store_message("caption-crashed", *store))
-                    .detail(Message::new("caption-lost-memory"))
+                Caption::new(store_message(key!("caption-crashed"), *store))
+                    .detail(message!("caption-lost-memory"))
             }
             Action::Start { store } if *store != StoreId::SCHEDULER => {
                 self.describe_restart(*store)
@@ -41,17 +42,17 @@ impl Report<'_> {
             Action::Partition { groups } => {
                 let groups: Vec<String> =
                     groups.iter().map(|group| join_stores(group, " ")).collect();
-                Caption::new(Message::new("caption-partitioned").with("groups", groups.join(" | ")))
+                Caption::new(message!("caption-partitioned", groups = groups.join(" | ")))
             }
-            Action::Heal => Caption::new(Message::new("caption-healed")),
-            Action::AddStore => Caption::new(Message::new("caption-store-added"))
-                .detail(Message::new("caption-store-not-member")),
+            Action::Heal => Caption::new(message!("caption-healed")),
+            Action::AddStore => Caption::new(message!("caption-store-added"))
+                .detail(message!("caption-store-not-member")),
             Action::Message { action, .. } => Caption::new(match action {
-                MessageAction::Hold => Message::new("caption-message-held"),
-                MessageAction::Release => Message::new("caption-message-released"),
-                MessageAction::Drop => Message::new("caption-message-dropped"),
-                MessageAction::Delay { .. } => Message::new("caption-message-delayed"),
-                MessageAction::Double => Message::new("caption-message-doubled"),
+                MessageAction::Hold => message!("caption-message-held"),
+                MessageAction::Release => message!("caption-message-released"),
+                MessageAction::Drop => message!("caption-message-dropped"),
+                MessageAction::Delay { .. } => message!("caption-message-delayed"),
+                MessageAction::Double => message!("caption-message-doubled"),
             }),
             Action::Set { name, value } if name.starts_with("balance_") => {
                 self.describe_balancing(*value != 0)
@@ -61,13 +62,13 @@ impl Report<'_> {
     }
 
     pub(super) fn describe_request(self) -> Caption {
-        Caption::new(Message::new("caption-action").with("what", describe_action(self.action())))
+        Caption::new(message!("caption-action", what = describe_action(self.action())))
     }
 
     fn describe_restart(self, store: StoreId) -> Caption {
         match find_store(self.frame, store) {
             Some(found) if is_running(found) => {
-                Caption::new(store_message("caption-restarted", store))
+                Caption::new(store_message(key!("caption-restarted"), store))
             }
             Some(found) if found.status == ProcessStatus::Starting => {
                 let is_compacting = self.frame.admin.iter().any(|listed| {
@@ -75,8 +76,8 @@ impl Report<'_> {
                         && matches!(&listed.action, Action::Admin { request, .. }
                             if matches!(request.command, AdminCommand::CompactLog { .. }))
                 });
-                Caption::new(store_message("caption-restarting", store))
-                    .details(is_compacting.then(|| Message::new("caption-compacting-meanwhile")))
+                Caption::new(store_message(key!("caption-restarting"), store))
+                    .details(is_compacting.then(|| message!("caption-compacting-meanwhile")))
             }
             _ => self.describe_request(),
         }
@@ -85,11 +86,11 @@ impl Report<'_> {
     fn describe_balancing(self, is_switched_on: bool) -> Caption {
         let settings = &self.frame.settings;
         if !settings.balance_region && !settings.balance_leader {
-            Caption::new(Message::new("caption-balancing-off"))
+            Caption::new(message!("caption-balancing-off"))
         } else if is_switched_on {
-            Caption::new(Message::new("caption-balancing-on"))
-                .details(settings.balance_region.then(|| Message::new("caption-balances-replicas")))
-                .details(settings.balance_leader.then(|| Message::new("caption-balances-leaders")))
+            Caption::new(message!("caption-balancing-on"))
+                .details(settings.balance_region.then(|| message!("caption-balances-replicas")))
+                .details(settings.balance_leader.then(|| message!("caption-balances-leaders")))
         } else {
             self.describe_request()
         }
@@ -115,8 +116,8 @@ impl Report<'_> {
                 _ => None,
             },
             Action::Recover { .. } => {
-                let caption = Caption::new(self.message("caption-recovered"))
-                    .detail(Message::new("caption-recovery-report"));
+                let caption = Caption::new(self.message(key!("caption-recovered")))
+                    .detail(message!("caption-recovery-report"));
                 Some(caption.details(self.describe_voters()?.details))
             }
             _ => None,
@@ -125,7 +126,7 @@ impl Report<'_> {
 
     /// Describes a snapshot that a store has needed since the action.
     pub(super) fn describe_installed_snapshot(self) -> Option<Caption> {
-        self.events().find_map(snapshot::describe_installed)
+        self.events().find_map(|event| snapshot::describe_installed(event, self.frame))
     }
 
     /// The store to which the action sends a snapshot, if it does.
@@ -147,11 +148,13 @@ impl Report<'_> {
         let lagging = self.frame.region.peers.iter().find_map(|peer| {
             self.peer_on(peer.store).filter(|follower| follower.last.index < index)
         });
-        let caption =
-            Caption::new(store_message("caption-compacted", store).with("index", index.get()))
-                .detail(Message::new("caption-discarded"))
-                .details(lagging.map(|store| store_message("caption-needs-snapshot", store.id)))
-                .detail(Message::new("caption-compact-entry"));
+        let caption = Caption::new(message!(
+            store_message(key!("caption-compacted"), store),
+            index = index.get()
+        ))
+        .detail(message!("caption-discarded"))
+        .detail(message!("caption-compact-entry"))
+        .details(lagging.map(|store| store_message(key!("caption-needs-snapshot"), store.id)));
         Some(caption)
     }
 
@@ -160,11 +163,11 @@ impl Report<'_> {
         let installed = self
             .events()
             .filter(|event| event.store == receiver)
-            .find_map(snapshot::describe_installed)?;
+            .find_map(|event| snapshot::describe_installed(event, self.frame))?;
         let caption = Caption::new(installed.title)
-            .detail(Message::new("caption-snapshot-replaced"))
-            .detail(Message::new("caption-snapshot-no-op-done"))
-            .detail(Message::new("caption-snapshot-usual"));
+            .detail(message!("caption-snapshot-replaced"))
+            .detail(message!("caption-snapshot-no-op-done"))
+            .detail(message!("caption-snapshot-usual"));
         Some(caption)
     }
 
@@ -172,26 +175,27 @@ impl Report<'_> {
         let left = &self.region()?.region;
         let right =
             self.frame.regions.iter().find(|entry| left.is_left_neighbor_of(&entry.region))?;
-        let about = |key| self.message(key).with("new", right.region.id.to_string());
-        let ranges = about("caption-split-ranges")
-            .with("left", describe_range(left))
-            .with("right", describe_range(&right.region));
+        let about = |key| message!(self.message(key), new = right.region.id.to_string());
+        let ranges =
+            message!(about(key!("caption-split-ranges")), key = display_bytes(&right.region.start));
         let election = match right.leader {
-            Some(leader) => about("caption-split-leader").with("store", leader.to_string()),
-            None => about("caption-split-electing"),
+            Some(leader) => {
+                message!(about(key!("caption-split-leader")), store = leader.to_string())
+            }
+            None => about(key!("caption-split-electing")),
         };
-        let caption = Caption::new(about("caption-split"))
+        let caption = Caption::new(about(key!("caption-split")))
             .detail(ranges)
             .detail(election)
-            .detail(Message::new("caption-initial-log"));
+            .detail(message!("caption-initial-log"));
         Some(caption)
     }
 
     fn describe_merge(self, target: RegionId) -> Option<Caption> {
         let merged = &self.frame.regions.iter().find(|entry| entry.region.id == target)?.region;
-        let about = |key| self.message(key).with("target", target.to_string());
-        let range = about("caption-merged-range").with("range", describe_range(merged));
-        Some(Caption::new(about("caption-merged")).detail(range))
+        let about = |key| message!(self.message(key), target = target.to_string());
+        let range = message!(about(key!("caption-merged-range")), range = describe_range(merged));
+        Some(Caption::new(about(key!("caption-merged"))).detail(range))
     }
 
     fn describe_voters(self) -> Option<Caption> {
@@ -202,20 +206,22 @@ impl Report<'_> {
         let removed: Vec<_> = old.iter().filter(|store| !new.contains(store)).collect();
         let title = match (&added[..], &removed[..]) {
             ([], []) => return None,
-            ([store], []) => store_message("caption-voter-added", **store),
-            ([], [store]) => store_message("caption-voter-removed", **store),
-            ([to], [from]) => self
-                .message("caption-replica-moved")
-                .with("from", from.to_string())
-                .with("to", to.to_string()),
-            _ => self.message("caption-members-changed"),
+            ([store], []) => store_message(key!("caption-voter-added"), **store),
+            ([], [store]) => store_message(key!("caption-voter-removed"), **store),
+            ([to], [from]) => message!(
+                self.message(key!("caption-replica-moved")),
+                from = from.to_string(),
+                to = to.to_string()
+            ),
+            _ => self.message(key!("caption-members-changed")),
         };
-        let change = self
-            .message("caption-voters")
-            .with("new", join_stores(&new, " "))
-            .with("quorum", new.len() / 2 + 1);
+        let change = message!(
+            self.message(key!("caption-voters")),
+            new = join_stores(&new, " "),
+            quorum = new.len() / 2 + 1
+        );
         let compaction =
-            self.has_compacted_first_entry().then(|| Message::new("caption-first-entry-compacted"));
+            self.has_compacted_first_entry().then(|| message!("caption-first-entry-compacted"));
         Some(Caption::new(title).detail(change).details(compaction))
     }
 }

@@ -1,6 +1,7 @@
 //! The replicas and leaders that the scheduler moves by itself.
 
 use frames::{Frame, RegionFrame, SchedulerCommand, SchedulerCommandKind};
+use i18n::{Key, key, message};
 use types::{id::StoreId, scheduler::OperatorStep};
 
 use super::{
@@ -26,15 +27,19 @@ pub(super) fn describe(frame: &Frame, report: Option<Report<'_>>) -> Option<Capt
 
 /// Says what the scheduler has asked `leader` to do for a request of the user.
 pub(super) fn describe_step(step: &OperatorStep, leader: StoreId) -> Message {
-    let about = |key, store| store_message(key, store).with("leader", leader.to_string());
+    let about = |key, store| message!(store_message(key, store), leader = leader.to_string());
     match step {
-        OperatorStep::AddPeer { peer } => about("caption-step-add", peer.store),
-        OperatorStep::AddLearner { peer } => store_message("caption-step-learner", peer.store),
-        OperatorStep::PromoteLearner { peer } => store_message("caption-step-promote", peer.store),
-        OperatorStep::RemovePeer { peer } => about("caption-step-remove", peer.store),
-        OperatorStep::TransferLeader { to } => about("caption-step-transfer", to.store),
-        OperatorStep::Split { .. } => store_message("caption-step-split", leader),
-        OperatorStep::Merge { .. } => store_message("caption-step-merge", leader),
+        OperatorStep::AddPeer { peer } => about(key!("caption-step-add"), peer.store),
+        OperatorStep::AddLearner { peer } => {
+            store_message(key!("caption-step-learner"), peer.store)
+        }
+        OperatorStep::PromoteLearner { peer } => {
+            store_message(key!("caption-step-promote"), peer.store)
+        }
+        OperatorStep::RemovePeer { peer } => about(key!("caption-step-remove"), peer.store),
+        OperatorStep::TransferLeader { to } => about(key!("caption-step-transfer"), to.store),
+        OperatorStep::Split { .. } => store_message(key!("caption-step-split"), leader),
+        OperatorStep::Merge { .. } => store_message(key!("caption-step-merge"), leader),
     }
 }
 
@@ -65,17 +70,17 @@ impl Move<'_> {
             OperatorStep::RemovePeer { peer } => self.describe_removal(peer.store)?,
             // A leader hands over before its own replica is removed.
             OperatorStep::TransferLeader { .. } if self.has_extra_replica() => {
-                Caption::new(self.on("caption-scheduler-moving-to", self.destination()?))
+                Caption::new(self.on(key!("caption-scheduler-moving-to"), self.destination()?))
             }
             OperatorStep::TransferLeader { to } if self.region.leader == Some(to.store) => {
-                Caption::new(self.on("caption-scheduler-transferred", to.store))
+                Caption::new(self.on(key!("caption-scheduler-transferred"), to.store))
             }
             OperatorStep::TransferLeader { to } if is_outstanding => {
-                Caption::new(self.on("caption-scheduler-transferring", to.store))
+                Caption::new(self.on(key!("caption-scheduler-transferring"), to.store))
             }
             _ => return None,
         };
-        Some(caption.details(progress).detail(Message::new("caption-scheduler-role")))
+        Some(caption.details(progress).detail(message!("caption-scheduler-role")))
     }
 
     fn describe_addition(self, store: StoreId) -> Option<Caption> {
@@ -86,16 +91,17 @@ impl Move<'_> {
         let replicas = self.region.region.peers.len() as u64 + u64::from(!is_member);
         let is_voter = voters(&self.region.region, &self.region.learners).contains(&store);
         let title = if replicas > self.frame.settings.scheduler_options().max_replicas {
-            self.on("caption-scheduler-moving-to", store)
+            self.on(key!("caption-scheduler-moving-to"), store)
         } else if is_voter {
-            self.on("caption-scheduler-added", store)
+            self.on(key!("caption-scheduler-added"), store)
         } else {
-            self.on("caption-scheduler-adding", store)
+            self.on(key!("caption-scheduler-adding"), store)
         };
         let is_catching_up = is_member && !is_voter && !self.frame.is_outstanding(self.command);
         Some(
-            Caption::new(title)
-                .details(is_catching_up.then(|| store_message("caption-step-learner", store))),
+            Caption::new(title).details(
+                is_catching_up.then(|| store_message(key!("caption-step-learner"), store)),
+            ),
         )
     }
 
@@ -105,19 +111,28 @@ impl Move<'_> {
             return None;
         }
         let Some(to) = self.destination() else {
-            let key =
-                if is_done { "caption-scheduler-removed" } else { "caption-scheduler-removing" };
+            let key = if is_done {
+                key!("caption-scheduler-removed")
+            } else {
+                key!("caption-scheduler-removing")
+            };
             return Some(Caption::new(self.on(key, from)));
         };
-        let key = if is_done { "caption-scheduler-moved" } else { "caption-scheduler-moving" };
+        let key = if is_done {
+            key!("caption-scheduler-moved")
+        } else {
+            key!("caption-scheduler-moving")
+        };
         let count = |store| find_store(self.frame, store).map(|store| store.regions);
         let counts = count(from).zip(count(to)).map(|(from_count, to_count)| {
-            store_message("caption-replica-counts", to)
-                .with("count", to_count)
-                .with("from", from.to_string())
-                .with("others", from_count)
+            message!(
+                store_message(key!("caption-replica-counts"), to),
+                count = to_count,
+                from = from.to_string(),
+                others = from_count
+            )
         });
-        Some(Caption::new(self.on(key, to).with("from", from.to_string())).details(counts))
+        Some(Caption::new(message!(self.on(key, to), from = from.to_string())).details(counts))
     }
 
     fn has_extra_replica(self) -> bool {
@@ -141,7 +156,7 @@ impl Move<'_> {
         }
     }
 
-    fn on(self, key: &'static str, store: StoreId) -> Message {
-        store_message(key, store).with("region", self.command.region.to_string())
+    fn on(self, key: Key, store: StoreId) -> Message {
+        message!(store_message(key, store), region = self.command.region.to_string())
     }
 }

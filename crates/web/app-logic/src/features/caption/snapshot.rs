@@ -1,6 +1,7 @@
 //! Snapshots, and why they are needed.
 
 use frames::{Frame, RegionEvent, RegionEventKind, SnapshotNeed};
+use i18n::{key, message};
 use types::{id::StoreId, raft::MessageKind};
 
 use super::{
@@ -33,31 +34,45 @@ pub(super) fn describe_transfer(frame: &Frame) -> Option<Caption> {
     };
     let caption = Caption::new(describe_sending(leader.id, receiver.id))
         .details(need.map(|need| describe_need(need, receiver.id)))
-        .detail(Message::new("caption-snapshot-contents"));
+        .detail(message!("caption-snapshot-contents"));
     Some(caption)
 }
 
 pub(super) fn describe_sending(leader: StoreId, receiver: StoreId) -> Message {
-    store_message("caption-snapshot-sending", receiver).with("leader", leader.to_string())
+    message!(store_message(key!("caption-snapshot-sending"), receiver), leader = leader.to_string())
 }
 
 /// Returns `None` unless `event` is the installation of a snapshot.
-pub(super) fn describe_installed(event: &RegionEvent) -> Option<Caption> {
+pub(super) fn describe_installed(event: &RegionEvent, frame: &Frame) -> Option<Caption> {
     let RegionEventKind::SnapshotInstalled { index, need } = event.kind else {
         return None;
     };
-    let caption =
-        Caption::new(store_message("caption-installed", event.store).with("index", index.get()))
-            .details(need.map(|need| describe_need(need, event.store)))
-            .detail(Message::new("caption-snapshot-replaced"));
+    let reason = need.map(|need| describe_need(need, event.store));
+    // Raft accepts a snapshot before the store has replaced its data.
+    if find_store(frame, event.store).is_some_and(|store| {
+        is_running(store) && store.truncated.index == index && store.applied < index
+    }) {
+        return Some(
+            Caption::new(store_message(key!("caption-installing"), event.store)).details(reason),
+        );
+    }
+    let caption = Caption::new(message!(
+        store_message(key!("caption-installed"), event.store),
+        index = index.get()
+    ))
+    .details(reason)
+    .detail(message!("caption-snapshot-replaced"));
     Some(caption)
 }
 
 fn describe_need(need: SnapshotNeed, receiver: StoreId) -> Message {
     match need {
-        SnapshotNeed::NewReplica => Message::new("caption-snapshot-for-new"),
+        SnapshotNeed::NewReplica => message!("caption-snapshot-for-new"),
         SnapshotNeed::Compacted(index) => {
-            store_message("caption-snapshot-for-compacted", receiver).with("index", index.get())
+            message!(
+                store_message(key!("caption-snapshot-for-compacted"), receiver),
+                index = index.get()
+            )
         }
     }
 }

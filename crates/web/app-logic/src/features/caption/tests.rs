@@ -6,6 +6,7 @@ use frames::{
     action::{Action, AdminOperation},
     recovery::Outage,
 };
+use i18n::message;
 use types::{
     admin::{AdminError, AdminId, AdminState},
     id::{OperationId, RegionId, StoreId},
@@ -18,7 +19,7 @@ use types::{
 use super::{Caption, Offer};
 use crate::{
     fixtures::{frame, frame_with_data},
-    text::{Message, english},
+    text::english,
 };
 
 fn stores(ids: &[u64]) -> Vec<StoreId> {
@@ -231,10 +232,7 @@ fn recovery_names_the_remaining_voters() {
     frame.latest_action.as_mut().expect("an action").action =
         Action::Recover { region: frame.region.id };
     frame.regions[0].region.peers.truncate(1);
-    let voters = Message::new("caption-voters")
-        .with("region", "R1")
-        .with("new", "S1")
-        .with("quorum", 1_usize);
+    let voters = message!("caption-voters", new = "S1", quorum = 1_usize);
     assert!(narrate(&frame).contains(&english().translate(&voters)), "{}", narrate(&frame));
 }
 

@@ -1,6 +1,7 @@
 //! Follows a write from the client to the logs of a quorum and back.
 
 use frames::{Frame, OperationFrame, OperationState, StoreFrame};
+use i18n::{Key, key, message};
 use types::{
     raft::{LogPosition, Role},
     store::{ColumnFamily, Command, CommandResult},
@@ -43,7 +44,7 @@ impl<'a> Write<'a> {
 
     /// A sentence for a caption that is about something else.
     pub(super) fn describe_waiting(self) -> Option<Message> {
-        self.is_open().then(|| self.message("caption-write-waiting"))
+        self.is_open().then(|| self.message(key!("caption-write-waiting")))
     }
 
     /// Returns `None` while the write only waits for a leader, which is then the bigger news.
@@ -51,29 +52,33 @@ impl<'a> Write<'a> {
         Some(match &self.operation.state {
             OperationState::Open => self.describe_progress(leadership)?,
             OperationState::Done { .. } if self.frame.is_lost(self.operation.id) => {
-                Caption::new(self.message("caption-write-lost"))
-                    .detail(Message::new("caption-recovery-report"))
+                Caption::new(self.message(key!("caption-write-lost")))
+                    .detail(message!("caption-recovery-report"))
                     .warning()
             }
             OperationState::Done {
                 result: CommandResult::CompareAndSet { swapped: false, .. },
                 ..
-            } => Caption::new(self.message("caption-write-failed"))
-                .detail(Message::new("caption-write-not-swapped"))
+            } => Caption::new(self.message(key!("caption-write-failed")))
+                .detail(message!("caption-write-not-swapped"))
                 .warning(),
             OperationState::Done { .. } => self.describe_commit(),
             OperationState::Failed { error, .. } => {
                 let reason = describe_reply_error(error);
-                Caption::new(self.message("caption-write-failed"))
-                    .detail(Message::new("caption-write-error").with("reason", reason))
+                Caption::new(self.message(key!("caption-write-failed")))
+                    .detail(message!("caption-write-error", reason))
                     .warning()
             }
-            OperationState::Unknown { .. } => Caption::new(self.message("caption-write-unknown"))
-                .detail(Message::new("caption-write-may-commit"))
-                .warning(),
-            OperationState::NeverSent { .. } => Caption::new(self.message("caption-write-failed"))
-                .detail(Message::new("caption-write-gave-up"))
-                .warning(),
+            OperationState::Unknown { .. } => {
+                Caption::new(self.message(key!("caption-write-unknown")))
+                    .detail(message!("caption-write-may-commit"))
+                    .warning()
+            }
+            OperationState::NeverSent { .. } => {
+                Caption::new(self.message(key!("caption-write-failed")))
+                    .detail(message!("caption-write-gave-up"))
+                    .warning()
+            }
         })
     }
 
@@ -82,15 +87,17 @@ impl<'a> Write<'a> {
             leadership.leader()?;
             let asked = self.operation.asked.and_then(|id| find_store(self.frame, id));
             let detail = match asked.filter(|store| !is_running(store)) {
-                Some(store) => store_message("caption-write-to-stopped", store.id),
-                None => Message::new("caption-write-to-leader"),
+                Some(store) => store_message(key!("caption-write-to-stopped"), store.id),
+                None => message!("caption-write-to-leader"),
             };
-            return Some(Caption::new(self.message("caption-write-sending")).detail(detail));
+            return Some(Caption::new(self.message(key!("caption-write-sending"))).detail(detail));
         };
-        let by_proposer = |key| store_message(key, proposer.id).with("write", self.text());
+        let by_proposer = |key| message!(store_message(key, proposer.id), write = self.text());
         if proposer.commit >= entry.index {
-            let detail = Message::new("caption-write-replying");
-            return Some(Caption::new(by_proposer("caption-write-committed-by")).detail(detail));
+            let detail = message!("caption-write-replying");
+            return Some(
+                Caption::new(by_proposer(key!("caption-write-committed-by"))).detail(detail),
+            );
         }
 
         let quorum = Quorum::new(self.frame, proposer);
@@ -98,27 +105,28 @@ impl<'a> Write<'a> {
             find_store(self.frame, voter)
                 .is_some_and(|store| store.has_persisted(proposer, entry.index))
         };
-        let progress = if quorum.is_reached(has_saved) {
-            store_message("caption-write-acknowledging", proposer.id)
-        } else {
-            Message::new("caption-write-saved")
-        }
-        .with("count", quorum.count(has_saved));
+        let progress = message!(
+            if quorum.is_reached(has_saved) {
+                store_message(key!("caption-write-acknowledging"), proposer.id)
+            } else {
+                message!("caption-write-saved")
+            },
+            count = quorum.count(has_saved)
+        );
         let caption = if reaches_quorum(self.frame, proposer) {
-            Caption::new(by_proposer("caption-write-replicating"))
+            Caption::new(by_proposer(key!("caption-write-replicating")))
         } else {
-            Caption::new(by_proposer("caption-write-stuck")).warning()
+            Caption::new(by_proposer(key!("caption-write-stuck"))).warning()
         };
-        Some(caption.detail(quorum.message("caption-write-needs")).detail(progress))
+        Some(caption.detail(quorum.message(key!("caption-write-needs"))).detail(progress))
     }
 
     fn describe_commit(self) -> Caption {
-        let position = self
-            .entry()
-            .map(|entry| Message::new("caption-write-index").with("index", entry.index.get()));
+        let position =
+            self.entry().map(|entry| message!("caption-write-index", index = entry.index.get()));
         let is_correct_raft = self.frame.stores.iter().all(|store| store.rules.is_none());
-        Caption::new(self.message("caption-write-committed"))
-            .details(is_correct_raft.then(|| Message::new("caption-write-durable")))
+        Caption::new(self.message(key!("caption-write-committed")))
+            .details(is_correct_raft.then(|| message!("caption-write-durable")))
             .details(position)
     }
 
@@ -135,8 +143,8 @@ impl<'a> Write<'a> {
         peers(self.frame).find(|store| store.role == Role::Leader && store.term == term)
     }
 
-    fn message(self, key: &'static str) -> Message {
-        Message::new(key).with("write", self.text())
+    fn message(self, key: Key) -> Message {
+        message!(key, write = self.text())
     }
 
     /// The command, without the name of a plain put or a compare-and-set: `x = 1`, `x = 1 → 2`.

@@ -44,7 +44,7 @@ impl Attempt {
             ChallengeMsg::Hint => self.hints += 1,
             ChallengeMsg::Replay if context.session.shows_recording() => {}
             ChallengeMsg::Replay => {
-                requests.push(Request::Job(Purpose::Moves, ReplayJob::Share { is_live: true }))
+                requests.push(Request::Job(Purpose::Moves, ReplayJob::Share { is_live: true }));
             }
             ChallengeMsg::Recorded(recording) => {
                 let goal = context.session.setup.options.goal.clone().unwrap_or_default();

@@ -5,6 +5,7 @@ use frames::{
     action::Identity,
     recovery::{RecoveryReport, Writes},
 };
+use i18n::{Key, key, message};
 use types::{
     id::{OperationId, StoreId},
     store::Command,
@@ -54,34 +55,34 @@ impl RecoveryView {
         let regions: Vec<String> =
             report.regions.iter().map(|region| region.id.to_string()).collect();
         let about_stores = |key, stores: &[StoreId]| {
-            (!stores.is_empty())
-                .then(|| Message::new(key).with("stores", join_stores(stores, ", ")))
+            (!stores.is_empty()).then(|| message!(key, stores = join_stores(stores, ", ")))
         };
         let notes = [
-            (!report.is_exact).then(|| Message::new("recovery-inexact")),
-            about_stores("recovery-stale", &report.stale),
-            about_stores("recovery-tombstoned", &report.tombstoned),
+            (!report.is_exact).then(|| message!("recovery-inexact")),
+            about_stores(key!("recovery-stale"), &report.stale),
+            about_stores(key!("recovery-tombstoned"), &report.tombstoned),
         ];
         Self {
-            title: about_store("recovery-done", report.survivor)
-                .with("regions", regions.join(", ")),
-            split_brain: report.rival.map(|store| about_store("recovery-split-brain", store)),
-            lost: WriteList::new("recovery-lost", &report.lost),
-            committed: WriteList::new("recovery-committed", &report.committed),
+            title: message!(
+                about_store(key!("recovery-done"), report.survivor),
+                regions = regions.join(", ")
+            ),
+            split_brain: report.rival.map(|store| about_store(key!("recovery-split-brain"), store)),
+            lost: WriteList::new(key!("recovery-lost"), &report.lost),
+            committed: WriteList::new(key!("recovery-committed"), &report.committed),
             notes: notes.into_iter().flatten().collect(),
         }
     }
 }
 
 impl WriteList {
-    fn new(title: &'static str, writes: &Writes) -> Self {
+    fn new(title: Key, writes: &Writes) -> Self {
         let omitted = writes.count.saturating_sub(writes.listed.len() as u64);
         Self {
-            title: Message::new(title).with("count", Arg::Count(writes.count)),
+            title: message!(title, count = Arg::Count(writes.count)),
             commands: writes.listed.iter().map(|write| short_text(&write.command)).collect(),
-            omitted: (omitted > 0 && !writes.listed.is_empty()).then(|| {
-                Message::new("recovery-writes-omitted").with("count", Arg::Count(omitted))
-            }),
+            omitted: (omitted > 0 && !writes.listed.is_empty())
+                .then(|| message!("recovery-writes-omitted", count = Arg::Count(omitted))),
         }
     }
 
@@ -91,7 +92,7 @@ impl WriteList {
         let lost: &[OperationId] = &frame.damage.lost_operations;
         let is_complete = frame.recovery.reports.iter().all(|report| report.is_exact);
         (!lost.is_empty() && !is_complete).then(|| Self {
-            title: Message::new("checks-your-lost-writes"),
+            title: message!("checks-your-lost-writes"),
             commands: frame
                 .operations
                 .iter()
@@ -107,21 +108,30 @@ impl IncidentView {
     pub(super) fn new(incident: &Incident) -> Self {
         let text = match &incident.kind {
             IncidentKind::Wipe { store, identity: Identity::Kept } => {
-                about_store("incident-wipe-kept", *store)
+                about_store(key!("incident-wipe-kept"), *store)
             }
             IncidentKind::Wipe { store, identity: Identity::New } => {
-                about_store("incident-wipe", *store)
+                about_store(key!("incident-wipe"), *store)
             }
             IncidentKind::BugInjected { store, name } => {
-                about_store("incident-bug", *store).with("rule", injected_bugs::title(name))
+                message!(
+                    about_store(key!("incident-bug"), *store),
+                    rule = injected_bugs::title(name)
+                )
             }
             IncidentKind::Violation { invariant, store } => {
-                about_store("incident-violation", *store)
-                    .with("name", Message::new(invariant_key(*invariant)))
+                message!(
+                    about_store(key!("incident-violation"), *store),
+                    name = Message::new(invariant_key(*invariant))
+                )
             }
             IncidentKind::NotLinearizable { key, cause } => {
-                let text = if cause.is_some() { "incident-stale-read" } else { "incident-history" };
-                Message::new(text).with("key", display_bytes(key))
+                let text = if cause.is_some() {
+                    key!("incident-stale-read")
+                } else {
+                    key!("incident-history")
+                };
+                message!(text, key = display_bytes(key))
             }
         };
         let is_violation = matches!(
@@ -132,8 +142,8 @@ impl IncidentView {
     }
 }
 
-fn about_store(key: &'static str, store: StoreId) -> Message {
-    Message::new(key).with("store", store.to_string())
+fn about_store(key: Key, store: StoreId) -> Message {
+    message!(key, store = store.to_string())
 }
 
 fn short_text(command: &Command) -> String {
@@ -161,11 +171,11 @@ mod tests {
         let lost = Writes { count: 30, listed: vec![request] };
         let rival = Some(StoreId::new(2));
         let view = RecoveryView::new(&RecoveryReport { lost, rival, ..RecoveryReport::default() });
-        let count = |key, count| Message::new(key).with("count", Arg::Count(count));
-        assert_eq!(view.lost.title, count("recovery-lost", 30));
+        let count = |key, count| message!(key, count = Arg::Count(count));
+        assert_eq!(view.lost.title, count(key!("recovery-lost"), 30));
         assert_eq!(view.lost.commands, ["put k = v"]);
-        assert_eq!(view.lost.omitted, Some(count("recovery-writes-omitted", 29)));
+        assert_eq!(view.lost.omitted, Some(count(key!("recovery-writes-omitted"), 29)));
         assert!(view.split_brain.is_some());
-        assert_eq!(view.notes, [Message::new("recovery-inexact")]);
+        assert_eq!(view.notes, [message!("recovery-inexact")]);
     }
 }

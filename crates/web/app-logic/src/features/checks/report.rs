@@ -1,6 +1,7 @@
 //! The *Checks* tab as plain data.
 
 use frames::{Frame, Incident, IncidentKind};
+use i18n::{Key, key, message};
 use types::{
     event::EventId,
     id::StoreId,
@@ -50,13 +51,13 @@ pub struct Report {
 pub struct Coverage {
     pub invariants: Message,
     pub history: Message,
-    pub history_note: &'static str,
+    pub history_note: Key,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ViolationView {
     /// The locale key of the invariant.
-    pub name: &'static str,
+    pub name: Key,
     pub at: VirtualTime,
     /// The event to seek to, unless it is shown already.
     pub hidden_event: Option<EventId>,
@@ -84,7 +85,7 @@ pub struct Step {
 pub struct Field {
     pub id: &'static str,
     /// The locale key of the field's name.
-    pub label: &'static str,
+    pub label: Key,
     pub value: String,
 }
 
@@ -148,34 +149,41 @@ impl Coverage {
     pub fn new(page: &Page) -> Option<Self> {
         let frame = checked_frame(page).filter(|_| !page.session.shows_recording())?;
         let checks = &frame.checks;
-        let key = if checks.broken.is_some() { "checks-stopped" } else { "checks-hold" };
+        let key =
+            if checks.broken.is_some() { key!("checks-stopped") } else { key!("checks-hold") };
         Some(Self {
-            invariants: Message::new(key).with("count", Arg::Count(checks.checked)),
+            invariants: message!(key, count = Arg::Count(checks.checked)),
             history: describe_history(&checks.history, !frame.recovery.reports.is_empty()),
             history_note: match checks.history.verdict {
-                HistoryVerdict::Undecided { .. } => "history-undecided-explained",
-                HistoryVerdict::Unchecked => "history-unwatched-explained",
-                HistoryVerdict::Linearizable | HistoryVerdict::Broken(_) => "history-explained",
+                HistoryVerdict::Undecided { .. } => key!("history-undecided-explained"),
+                HistoryVerdict::Unchecked => key!("history-unwatched-explained"),
+                HistoryVerdict::Linearizable | HistoryVerdict::Broken(_) => {
+                    key!("history-explained")
+                }
             },
         })
     }
 }
 
 fn describe_history(check: &HistoryCheck, is_recovered: bool) -> Message {
-    let count = |key, count| Message::new(key).with("count", Arg::Count(count));
+    let count = |key, count| message!(key, count = Arg::Count(count));
     match &check.verdict {
         HistoryVerdict::Linearizable if check.attributed.is_some() => {
-            Message::new("history-attributed")
+            message!("history-attributed")
         }
-        HistoryVerdict::Linearizable if check.behind > 0 => count("history-behind", check.behind),
-        HistoryVerdict::Linearizable if check.checked == 0 => Message::new("history-none"),
-        HistoryVerdict::Linearizable if is_recovered => count("history-recovered", check.checked),
-        HistoryVerdict::Linearizable => count("history-yes", check.checked),
+        HistoryVerdict::Linearizable if check.behind > 0 => {
+            count(key!("history-behind"), check.behind)
+        }
+        HistoryVerdict::Linearizable if check.checked == 0 => message!("history-none"),
+        HistoryVerdict::Linearizable if is_recovered => {
+            count(key!("history-recovered"), check.checked)
+        }
+        HistoryVerdict::Linearizable => count(key!("history-yes"), check.checked),
         HistoryVerdict::Undecided { cf, key } => {
-            Message::new("history-undecided").with("key", display_key(*cf, key))
+            message!("history-undecided", key = display_key(*cf, key))
         }
-        HistoryVerdict::Broken(_) => Message::new("history-no"),
-        HistoryVerdict::Unchecked => Message::new("history-unwatched"),
+        HistoryVerdict::Broken(_) => message!("history-no"),
+        HistoryVerdict::Unchecked => message!("history-unwatched"),
     }
 }
 
@@ -200,18 +208,22 @@ impl ViolationView {
                 other_leader_in_violation_term(&page.session),
             ),
             injected_bug: store.and_then(|store| store.rules_in_force.as_ref()).map(|name| {
-                Message::new("verdict-culprit")
-                    .with("store", violation.store.to_string())
-                    .with("rule", injected_bugs::title(name))
+                message!(
+                    "verdict-culprit",
+                    store = violation.store.to_string(),
+                    rule = injected_bugs::title(name)
+                )
             }),
             causes: causes(page, frame, violation),
             is_live: page.session.is_present(),
             is_paused: !page.session.is_running(),
             fields: violation_fields(violation),
             trace: trace.iter().map(|step| Step::of_trace(step, frame)).collect(),
-            trace_note: Message::new("verdict-steps-shown")
-                .with("shown", trace.len().to_string())
-                .with("all", violation.trace.len().to_string()),
+            trace_note: message!(
+                "verdict-steps-shown",
+                shown = trace.len().to_string(),
+                all = violation.trace.len().to_string()
+            ),
         })
     }
 }
@@ -236,8 +248,8 @@ fn causes(page: &Page, frame: &Frame, violation: &Violation) -> Vec<Step> {
 fn author_name(author: Author) -> Arg {
     match author {
         Author::Store(store) | Author::LateStore(store) => store_name(store),
-        Author::User => Message::new("feed-you").into(),
-        Author::Script | Author::Page => Message::new("feed-someone").into(),
+        Author::User => message!("feed-you").into(),
+        Author::Script | Author::Page => message!("feed-someone").into(),
     }
 }
 
@@ -248,12 +260,16 @@ fn store_name(store: StoreId) -> Arg {
 fn violation_fields(violation: &Violation) -> Vec<Field> {
     let label = violation.invariant.label();
     vec![
-        Field { id: "invariant", label: "verdict-invariant", value: label },
-        Field { id: "store", label: "verdict-who", value: violation.store.to_string() },
-        Field { id: "region", label: "verdict-region", value: violation.region.to_string() },
-        Field { id: "term", label: "verdict-term", value: violation.term.get().to_string() },
-        Field { id: "index", label: "verdict-index", value: violation.index.to_string() },
-        Field { id: "event", label: "verdict-event", value: violation.moment.event.to_string() },
+        Field { id: "invariant", label: key!("verdict-invariant"), value: label },
+        Field { id: "store", label: key!("verdict-who"), value: violation.store.to_string() },
+        Field { id: "region", label: key!("verdict-region"), value: violation.region.to_string() },
+        Field { id: "term", label: key!("verdict-term"), value: violation.term.get().to_string() },
+        Field { id: "index", label: key!("verdict-index"), value: violation.index.to_string() },
+        Field {
+            id: "event",
+            label: key!("verdict-event"),
+            value: violation.moment.event.to_string(),
+        },
     ]
 }
 
@@ -274,8 +290,8 @@ impl WitnessView {
         Self {
             is_requested: cause.is_some(),
             fields: vec![
-                Field { id: "key", label: "verdict-key", value: key },
-                Field { id: "client", label: "verdict-client", value: client },
+                Field { id: "key", label: key!("verdict-key"), value: key },
+                Field { id: "client", label: key!("verdict-client"), value: client },
             ],
             operation: verdicts::format_operation(&witness.operation),
             order: witness.prefix.iter().map(verdicts::format_operation).collect(),
@@ -287,16 +303,18 @@ impl WitnessView {
 impl StallView {
     fn new(stall: &Stall, now: VirtualTime) -> Self {
         let (need, key) = match stall.need {
-            Need::Peer => ("peer", "progress-peer"),
-            Need::Snapshot if stall.snapshots > 0 => ("snapshot", "progress-snapshot-sent"),
-            Need::Snapshot => ("snapshot", "progress-snapshot"),
-            Need::Entries => ("entries", "progress-entries"),
+            Need::Peer => ("peer", key!("progress-peer")),
+            Need::Snapshot if stall.snapshots > 0 => ("snapshot", key!("progress-snapshot-sent")),
+            Need::Snapshot => ("snapshot", key!("progress-snapshot")),
+            Need::Entries => ("entries", key!("progress-entries")),
         };
-        let text = Message::new(key)
-            .with("region", stall.region.to_string())
-            .with("store", stall.store.to_string())
-            .with("seconds", group_digits(now.since(stall.since) / 1_000_000))
-            .with("snapshots", Arg::Count(stall.snapshots.into()));
+        let text = message!(
+            key,
+            region = stall.region.to_string(),
+            store = stall.store.to_string(),
+            seconds = group_digits(now.since(stall.since) / 1_000_000),
+            snapshots = Arg::Count(stall.snapshots.into())
+        );
         Self { need, text }
     }
 }

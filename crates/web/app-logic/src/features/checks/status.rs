@@ -1,6 +1,7 @@
 //! The one-line result of all checks. It never says that they pass without naming an exception.
 
 use frames::{Frame, IncidentKind};
+use i18n::{key, message};
 use types::verdict::{HistoryVerdict, Invariant};
 
 use super::{checked_frame, verdicts};
@@ -44,7 +45,7 @@ impl Status {
         } else if let Some(label) = exception_label(page, frame) {
             (Severity::Exception, label)
         } else {
-            (Severity::Pass, Message::new("checks-pass"))
+            (Severity::Pass, message!("checks-pass"))
         };
         let invariants = match broken {
             Some(_) => "broken",
@@ -64,9 +65,10 @@ fn violation_label(frame: &Frame, broken: Option<Invariant>) -> Option<Message> 
     });
     let is_history_broken = matches!(frame.checks.history.verdict, HistoryVerdict::Broken(_));
     Some(match broken.or(is_history_broken.then_some(Invariant::Linearizable)).or(earlier)? {
-        Invariant::Linearizable => Message::new("history-no"),
-        invariant => Message::new("checks-broken")
-            .with("name", Message::new(verdicts::invariant_key(invariant))),
+        Invariant::Linearizable => message!("history-no"),
+        invariant => {
+            message!("checks-broken", name = Message::new(verdicts::invariant_key(invariant)))
+        }
     })
 }
 
@@ -82,27 +84,27 @@ fn damage_label(frame: &Frame) -> Option<Message> {
     let is_recovered =
         !reports.is_empty() || frame.regions.iter().any(|shown| shown.region.epoch.generation > 0);
     if reports.iter().any(|report| report.rival.is_some()) {
-        Some(Message::new("checks-split-brain"))
+        Some(message!("checks-split-brain"))
     } else if lost > 0 {
-        Some(Message::new("checks-lost").with("count", Arg::Count(lost)))
+        Some(message!("checks-lost", count = Arg::Count(lost)))
     } else if is_recovered {
-        Some(Message::new("checks-recovered"))
+        Some(message!("checks-recovered"))
     } else {
-        has_stale_read.then(|| Message::new("checks-stale-read"))
+        has_stale_read.then(|| message!("checks-stale-read"))
     }
 }
 
 /// What limits the meaning of checks that pass.
 fn exception_label(page: &Page, frame: &Frame) -> Option<Message> {
     if let Some(stall) = page.session.history().stalls.longest_stall(frame.now) {
-        return Some(Message::new("progress-none").with("store", stall.store.to_string()));
+        return Some(message!("progress-none", store = stall.store.to_string()));
     }
     let key = match frame.checks.history.verdict {
-        HistoryVerdict::Unchecked => "history-unwatched",
-        HistoryVerdict::Undecided { .. } => "checks-undecided",
-        _ if frame.stores.iter().any(|store| store.rules.is_some()) => "checks-pass-with-bug",
+        HistoryVerdict::Unchecked => key!("history-unwatched"),
+        HistoryVerdict::Undecided { .. } => key!("checks-undecided"),
+        _ if frame.stores.iter().any(|store| store.rules.is_some()) => key!("checks-pass-with-bug"),
         _ if has_incident(frame, |kind| matches!(kind, IncidentKind::Wipe { .. })) => {
-            "checks-pass-with-wipe"
+            key!("checks-pass-with-wipe")
         }
         _ => return None,
     };
@@ -139,7 +141,7 @@ mod tests {
 
     #[test]
     fn undamaged_cluster_passes() {
-        assert_eq!(status_after(|_| ()), (Severity::Pass, Message::new("checks-pass")));
+        assert_eq!(status_after(|_| ()), (Severity::Pass, message!("checks-pass")));
     }
 
     #[test]
@@ -148,7 +150,7 @@ mod tests {
             frame.recovery.reports.push(RecoveryReport::default());
             frame.damage.lost_operations.push(OperationId::new(1));
         });
-        let expected = Message::new("checks-lost").with("count", Arg::Count(1));
+        let expected = message!("checks-lost", count = Arg::Count(1));
         assert_eq!((severity, label), (Severity::Exception, expected));
     }
 

@@ -1,6 +1,7 @@
 //! Localized descriptions of checker results. Every match is exhaustive, so that a new variant
 //! without a description fails to compile.
 
+use i18n::{Key, key, message};
 use types::{
     id::{PeerId, RegionId, StoreId},
     raft::{LogIndex, LogPosition, Role},
@@ -13,40 +14,40 @@ use crate::text::{Arg, Message, facts, format::display_bytes, variants};
 /// The locale key of an invariant's name. The Fluent attribute `rule` of that key defines the
 /// invariant.
 #[must_use]
-pub const fn invariant_key(invariant: Invariant) -> &'static str {
+pub const fn invariant_key(invariant: Invariant) -> Key {
     match invariant {
-        Invariant::ElectionSafety => "invariant-election-safety",
-        Invariant::LeaderAppendOnly => "invariant-leader-append-only",
-        Invariant::LogMatching => "invariant-log-matching",
-        Invariant::LeaderCompleteness => "invariant-leader-completeness",
-        Invariant::StateMachineSafety => "invariant-state-machine-safety",
-        Invariant::CommittedOnQuorum => "invariant-committed-on-quorum",
-        Invariant::CommittedImmutable => "invariant-committed-immutable",
-        Invariant::Monotonic => "invariant-monotonic",
-        Invariant::OneVotePerTerm => "invariant-one-vote-per-term",
-        Invariant::Order => "invariant-order",
-        Invariant::CurrentTermCommit => "invariant-current-term-commit",
-        Invariant::PersistBeforePromise => "invariant-persist-before-promise",
-        Invariant::Membership => "invariant-membership",
-        Invariant::ReadSafety => "invariant-read-safety",
-        Invariant::Progress => "invariant-progress",
-        Invariant::Linearizable => "invariant-linearizable",
-        Invariant::Liveness => "invariant-liveness",
-        Invariant::DisjointRanges => "invariant-ranges-apart",
-        Invariant::EpochConsistency => "invariant-epoch-names-shape",
-        Invariant::SplitCoverage => "invariant-split-tiles",
-        Invariant::RemovalPermanent => "invariant-gone-for-good",
-        Invariant::KeyCoverage => "invariant-keys-tiled",
-        Invariant::ServedInRange => "invariant-served-in-range",
-        Invariant::EpochChecked => "invariant-epoch-checked",
-        Invariant::StaleSplit => "invariant-split-too-late",
-        Invariant::AtomicSnapshot => "invariant-install-whole",
-        Invariant::DataInRange => "invariant-data-in-range",
-        Invariant::PeerCleanup => "invariant-leavers-gone",
-        Invariant::MonotonicRoutes => "invariant-routes-forward",
-        Invariant::AtomicBatch => "invariant-batch-whole",
-        Invariant::DataPreserved => "invariant-pairs-conserved",
-        Invariant::MergeSafety => "invariant-merge-safety",
+        Invariant::ElectionSafety => key!("invariant-election-safety"),
+        Invariant::LeaderAppendOnly => key!("invariant-leader-append-only"),
+        Invariant::LogMatching => key!("invariant-log-matching"),
+        Invariant::LeaderCompleteness => key!("invariant-leader-completeness"),
+        Invariant::StateMachineSafety => key!("invariant-state-machine-safety"),
+        Invariant::CommittedOnQuorum => key!("invariant-committed-on-quorum"),
+        Invariant::CommittedImmutable => key!("invariant-committed-immutable"),
+        Invariant::Monotonic => key!("invariant-monotonic"),
+        Invariant::OneVotePerTerm => key!("invariant-one-vote-per-term"),
+        Invariant::Order => key!("invariant-order"),
+        Invariant::CurrentTermCommit => key!("invariant-current-term-commit"),
+        Invariant::PersistBeforePromise => key!("invariant-persist-before-promise"),
+        Invariant::Membership => key!("invariant-membership"),
+        Invariant::ReadSafety => key!("invariant-read-safety"),
+        Invariant::Progress => key!("invariant-progress"),
+        Invariant::Linearizable => key!("invariant-linearizable"),
+        Invariant::Liveness => key!("invariant-liveness"),
+        Invariant::DisjointRanges => key!("invariant-ranges-apart"),
+        Invariant::EpochConsistency => key!("invariant-epoch-names-shape"),
+        Invariant::SplitCoverage => key!("invariant-split-tiles"),
+        Invariant::RemovalPermanent => key!("invariant-gone-for-good"),
+        Invariant::KeyCoverage => key!("invariant-keys-tiled"),
+        Invariant::ServedInRange => key!("invariant-served-in-range"),
+        Invariant::EpochChecked => key!("invariant-epoch-checked"),
+        Invariant::StaleSplit => key!("invariant-split-too-late"),
+        Invariant::AtomicSnapshot => key!("invariant-install-whole"),
+        Invariant::DataInRange => key!("invariant-data-in-range"),
+        Invariant::PeerCleanup => key!("invariant-leavers-gone"),
+        Invariant::MonotonicRoutes => key!("invariant-routes-forward"),
+        Invariant::AtomicBatch => key!("invariant-batch-whole"),
+        Invariant::DataPreserved => key!("invariant-pairs-conserved"),
+        Invariant::MergeSafety => key!("invariant-merge-safety"),
     }
 }
 
@@ -61,33 +62,35 @@ pub fn describe_violation(
     let with_index = violation.index > LogIndex::ZERO;
     let minority = holders.filter(|(holders, voters)| *holders <= voters / 2);
     let key = match violation.invariant {
-        Invariant::ElectionSafety if other.is_some() => "broke-two-leaders",
-        Invariant::ElectionSafety => "broke-leader",
-        Invariant::OneVotePerTerm => "broke-vote",
-        Invariant::PersistBeforePromise => "broke-promise",
-        Invariant::LeaderAppendOnly if with_index => "broke-own-log",
-        Invariant::LogMatching if with_index => "broke-log",
-        Invariant::LeaderCompleteness if with_index => "broke-lacks",
-        Invariant::StateMachineSafety if with_index => "broke-data",
-        Invariant::CommittedOnQuorum if minority.is_some() => "broke-quorum",
-        Invariant::CommittedOnQuorum if with_index => "broke-early",
-        Invariant::CommittedImmutable if with_index => "broke-committed",
-        Invariant::CurrentTermCommit if with_index => "broke-old-term",
-        Invariant::Monotonic if with_index => "broke-monotonic",
-        _ if with_index => "broke-at-entry",
+        Invariant::ElectionSafety if other.is_some() => key!("broke-two-leaders"),
+        Invariant::ElectionSafety => key!("broke-leader"),
+        Invariant::OneVotePerTerm => key!("broke-vote"),
+        Invariant::PersistBeforePromise => key!("broke-promise"),
+        Invariant::LeaderAppendOnly if with_index => key!("broke-own-log"),
+        Invariant::LogMatching if with_index => key!("broke-log"),
+        Invariant::LeaderCompleteness if with_index => key!("broke-lacks"),
+        Invariant::StateMachineSafety if with_index => key!("broke-data"),
+        Invariant::CommittedOnQuorum if minority.is_some() => key!("broke-quorum"),
+        Invariant::CommittedOnQuorum if with_index => key!("broke-early"),
+        Invariant::CommittedImmutable if with_index => key!("broke-committed"),
+        Invariant::CurrentTermCommit if with_index => key!("broke-old-term"),
+        Invariant::Monotonic if with_index => key!("broke-monotonic"),
+        _ if with_index => key!("broke-at-entry"),
         // A check of a reply does not know its region.
-        _ if violation.region == RegionId::ZERO => "broke-rule",
-        _ => "broke-in-region",
+        _ if violation.region == RegionId::ZERO => key!("broke-rule"),
+        _ => key!("broke-in-region"),
     };
     let (holders, voters) = minority.unwrap_or_default();
     let other = other.map(|other| other.to_string());
-    facts::with_term(Message::new(key), violation.term)
-        .with("store", violation.store.to_string())
-        .with("other", other.unwrap_or_default())
-        .with("index", violation.index.to_string())
-        .with("region", violation.region.to_string())
-        .with("holders", holders)
-        .with("voters", voters.to_string())
+    message!(
+        facts::with_term(Message::new(key), violation.term),
+        store = violation.store.to_string(),
+        other = other.unwrap_or_default(),
+        index = violation.index.to_string(),
+        region = violation.region.to_string(),
+        holders,
+        voters = voters.to_string()
+    )
 }
 
 /// The untranslated identifier of a linearizability verdict.
@@ -133,58 +136,69 @@ fn format_command_result(result: &types::store::CommandResult) -> String {
 #[must_use]
 pub fn describe_trace_event(seen: &TraceEvent, region: &Region) -> Message {
     let name = |peer: &PeerId| facts::peer_name(&region.peers, *peer);
-    let with_peer = |key, peer: &PeerId| Message::new(key).with("store", name(peer));
-    let with_index = |key, index: String| Message::new(key).with("index", index);
+    let with_peer = |key, peer: &PeerId| message!(key, store = name(peer));
+    let with_index = |key, index: String| message!(key, index);
     match seen {
         TraceEvent::Started(term, last) => {
-            facts::with_term(with_index("seen-started", format_position(*last)), *term)
+            facts::with_term(with_index(key!("seen-started"), format_position(*last)), *term)
         }
-        TraceEvent::Down => Message::new("seen-down"),
-        TraceEvent::Term(term) => facts::with_term(Message::new("fact-term-changed"), *term),
+        TraceEvent::Down => message!("seen-down"),
+        TraceEvent::Term(term) => facts::with_term(message!("fact-term-changed"), *term),
         TraceEvent::Role(role, term) => facts::with_term(Message::new(role_key(*role)), *term),
-        TraceEvent::Voted(peer, term) => facts::with_term(with_peer("seen-voted", peer), *term),
-        TraceEvent::Refused(peer, term) => facts::with_term(with_peer("seen-refused", peer), *term),
-        TraceEvent::Counted(peer, true) => with_peer("seen-counted-yes", peer),
-        TraceEvent::Counted(peer, false) => with_peer("seen-counted-no", peer),
-        TraceEvent::Appended(last) => with_index("seen-appended", format_position(*last)),
-        TraceEvent::ConflictsDeleted(from) => {
-            with_index("fact-conflicts-deleted", from.to_string())
+        TraceEvent::Voted(peer, term) => {
+            facts::with_term(with_peer(key!("seen-voted"), peer), *term)
         }
-        TraceEvent::Durable(to) => with_index("fact-durable", to.to_string()),
-        TraceEvent::Committed(to) => with_index("seen-committed", to.to_string()),
-        TraceEvent::Applied(to) => with_index("fact-applied", to.to_string()),
-        TraceEvent::Flushed(to) => with_index("fact-flushed", to.to_string()),
-        TraceEvent::Progressed(peer, matched, next) => with_peer("fact-progressed", peer)
-            .with("match", matched.to_string())
-            .with("next", next.to_string()),
+        TraceEvent::Refused(peer, term) => {
+            facts::with_term(with_peer(key!("seen-refused"), peer), *term)
+        }
+        TraceEvent::Counted(peer, true) => with_peer(key!("seen-counted-yes"), peer),
+        TraceEvent::Counted(peer, false) => with_peer(key!("seen-counted-no"), peer),
+        TraceEvent::Appended(last) => with_index(key!("seen-appended"), format_position(*last)),
+        TraceEvent::ConflictsDeleted(from) => {
+            with_index(key!("fact-conflicts-deleted"), from.to_string())
+        }
+        TraceEvent::Durable(to) => with_index(key!("fact-durable"), to.to_string()),
+        TraceEvent::Committed(to) => with_index(key!("seen-committed"), to.to_string()),
+        TraceEvent::Applied(to) => with_index(key!("fact-applied"), to.to_string()),
+        TraceEvent::Flushed(to) => with_index(key!("fact-flushed"), to.to_string()),
+        TraceEvent::Progressed(peer, matched, next) => {
+            message!(
+                with_peer(key!("fact-progressed"), peer),
+                matched = matched.to_string(),
+                next = next.to_string()
+            )
+        }
         TraceEvent::Membership(voters, is_joint) => {
-            let key = if *is_joint { "seen-membership-joint" } else { "seen-membership" };
-            Message::new(key).with("voters", Arg::Count(u64::from(*voters)))
+            let key =
+                if *is_joint { key!("seen-membership-joint") } else { key!("seen-membership") };
+            message!(key, voters = Arg::Count(u64::from(*voters)))
         }
         TraceEvent::SnapshotMade(peer, last) => {
-            with_peer("fact-snapshot-sent", peer).with("index", format_position(*last))
+            message!(with_peer(key!("fact-snapshot-sent"), peer), index = format_position(*last))
         }
         TraceEvent::SnapshotRestored(last) => {
-            with_index("fact-snapshot-restored", format_position(*last))
+            with_index(key!("fact-snapshot-restored"), format_position(*last))
         }
-        TraceEvent::Compacted(to) => with_index("fact-compacted", format_position(*to)),
-        TraceEvent::TransferStarted(peer) => with_peer("fact-transfer-started", peer),
-        TraceEvent::TransferEnded(peer) => with_peer("seen-transfer-ended", peer),
-        TraceEvent::ReadAsked(peer, _) => with_peer("seen-read-asked", peer),
+        TraceEvent::Compacted(to) => with_index(key!("fact-compacted"), format_position(*to)),
+        TraceEvent::TransferStarted(peer) => with_peer(key!("fact-transfer-started"), peer),
+        TraceEvent::TransferEnded(peer) => with_peer(key!("seen-transfer-ended"), peer),
+        TraceEvent::ReadAsked(peer, _) => with_peer(key!("seen-read-asked"), peer),
         TraceEvent::ReadConfirmed(peer, _, index) => {
-            with_peer("seen-read-confirmed", peer).with("index", index.to_string())
+            message!(with_peer(key!("seen-read-confirmed"), peer), index = index.to_string())
         }
         TraceEvent::Disk(term, vote, last) => {
-            let term = term.map(|term| facts::with_term(Message::new("seen-disk-term"), term));
-            let vote = vote.as_ref().map(|peer| with_peer("seen-disk-vote", peer));
-            let last = last.map(|last| with_index("seen-disk-log", last.to_string()));
+            let term = term.map(|term| facts::with_term(message!("seen-disk-term"), term));
+            let vote = vote.as_ref().map(|peer| with_peer(key!("seen-disk-vote"), peer));
+            let last = last.map(|last| with_index(key!("seen-disk-log"), last.to_string()));
             let parts = [term, vote, last].into_iter().flatten();
-            Message::new("seen-disk").with("what", Arg::join("list-comma", parts))
+            message!("seen-disk", what = Arg::join(key!("list-comma"), parts))
         }
         TraceEvent::Sent(kind, to, term, index) => {
-            facts::with_term(with_peer("seen-sent", to), *term)
-                .with("kind", Message::new(variants::message_key(*kind)))
-                .with("index", index.to_string())
+            message!(
+                facts::with_term(with_peer(key!("seen-sent"), to), *term),
+                kind = Message::new(variants::message_key(*kind)),
+                index = index.to_string()
+            )
         }
     }
 }
@@ -193,12 +207,12 @@ fn format_position(at: LogPosition) -> String {
     format!("{} ({})", at.index, at.term)
 }
 
-const fn role_key(role: Role) -> &'static str {
+const fn role_key(role: Role) -> Key {
     match role {
-        Role::Leader => "fact-leads",
-        Role::Candidate => "seen-candidate",
-        Role::PreCandidate => "seen-pre-candidate",
-        Role::Follower => "seen-follower",
+        Role::Leader => key!("fact-leads"),
+        Role::Candidate => key!("seen-candidate"),
+        Role::PreCandidate => key!("seen-pre-candidate"),
+        Role::Follower => key!("seen-follower"),
     }
 }
 

@@ -1,6 +1,7 @@
 //! Commands for the background read and write workload.
 
 use frames::{action::Action, permission::Permission};
+use i18n::key;
 
 use crate::{
     Msg, Overlay,
@@ -15,7 +16,7 @@ pub static WORKLOAD: Definition = Definition {
     id: "workload",
     allowed_by: Some(Permission::Client),
     icon: "client",
-    label: "action-workload",
+    label: key!("action-workload"),
     ..Definition::new(|_, ()| Ok(Msg::Open(Overlay::Workload)))
 };
 
@@ -24,7 +25,7 @@ pub static START_WORKLOAD: Definition = Definition {
     id: "start-workload",
     allowed_by: Some(Permission::Client),
     icon: "play",
-    label: "action-start-workload",
+    label: key!("action-start-workload"),
     ..Definition::new(|page, ()| Ok(Msg::Act(Action::Workload(Some(page.client.workload)))))
 };
 
@@ -33,7 +34,7 @@ pub static STOP_WORKLOAD: Definition = Definition {
     id: "stop-workload",
     allowed_by: Some(Permission::Client),
     icon: "pause",
-    label: "action-stop-workload",
+    label: key!("action-stop-workload"),
     ..Definition::new(|page, ()| {
         if page.cluster().has_workload() {
             Ok(Msg::Act(Action::Workload(None)))

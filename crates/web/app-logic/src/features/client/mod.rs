@@ -11,6 +11,7 @@ use frames::{
     action::{Action, Misuse},
     workload::Workload,
 };
+use i18n::{Key, key};
 use types::{
     id::StoreId,
     replica_read::Consistency,
@@ -85,16 +86,16 @@ pub enum Field {
 impl Field {
     /// The locale key of the field's name.
     #[must_use]
-    pub const fn label(self) -> &'static str {
+    pub const fn label(self) -> Key {
         match self {
-            Self::Key => "client-key-hint",
-            Self::Value => "client-value-hint",
-            Self::Expected => "client-expected-hint",
-            Self::End => "client-end-hint",
-            Self::Limit => "client-limit-hint",
-            Self::Family => "client-family",
-            Self::Via => "client-via",
-            Self::Replica => "client-replica",
+            Self::Key => key!("client-key-hint"),
+            Self::Value => key!("client-value-hint"),
+            Self::Expected => key!("client-expected-hint"),
+            Self::End => key!("client-end-hint"),
+            Self::Limit => key!("client-limit-hint"),
+            Self::Family => key!("client-family"),
+            Self::Via => key!("client-via"),
+            Self::Replica => key!("client-replica"),
         }
     }
 

@@ -2,6 +2,7 @@
 
 use bytes::Bytes;
 use frames::{Frame, OperationFrame, OperationState, steps::Subject};
+use i18n::{key, message};
 use types::{id::OperationId, store::CommandResult};
 
 use super::command_name;
@@ -57,7 +58,7 @@ impl OperationView {
     fn new(page: &Page, frame: &Frame, operation: &OperationFrame) -> Self {
         let is_lost = frame.is_lost(operation.id);
         let (outcome, status) = match &operation.state {
-            _ if is_lost => (Outcome::Failed, Message::new("result-lost").into()),
+            _ if is_lost => (Outcome::Failed, message!("result-lost").into()),
             OperationState::Open => {
                 (Outcome::Waiting, describe_wait(page, frame, operation).into())
             }
@@ -66,10 +67,10 @@ impl OperationView {
                 (Outcome::Failed, variants::describe_reply_error(error).into())
             }
             OperationState::Unknown { .. } => {
-                (Outcome::Uncertain, Message::new("operation-unknown-explained").into())
+                (Outcome::Uncertain, message!("operation-unknown-explained").into())
             }
             OperationState::NeverSent { .. } => {
-                (Outcome::Failed, Message::new("operation-never-sent-explained").into())
+                (Outcome::Failed, message!("operation-never-sent-explained").into())
             }
         };
         Self {
@@ -90,13 +91,14 @@ fn describe_wait(page: &Page, frame: &Frame, operation: &OperationFrame) -> Mess
     let frozen = frame.regions.iter().find(|entry| entry.is_frozen && entry.region.contains(key));
     match (frozen, operation.asked) {
         (Some(entry), _) if operation.sendings > 1 => {
-            Message::new("result-merging").with("region", entry.region.id.to_string())
+            message!("result-merging", region = entry.region.id.to_string())
         }
         (_, Some(store)) if operation.sendings <= 1 && page.session.is_running() => {
-            Message::new("result-waiting").with("store", store.to_string())
+            message!("result-waiting", store = store.to_string())
         }
-        _ => operation_detail(&page.session, operation)
-            .unwrap_or_else(|| Message::new("operation-open")),
+        _ => {
+            operation_detail(&page.session, operation).unwrap_or_else(|| message!("operation-open"))
+        }
     }
 }
 
@@ -105,18 +107,18 @@ fn describe_result(
     operation: &OperationFrame,
     result: &CommandResult,
 ) -> (Outcome, Arg) {
-    let nothing = Arg::from(Message::new("operation-nothing-there"));
+    let nothing = Arg::from(message!("operation-nothing-there"));
     match result {
         CommandResult::Put
         | CommandResult::Delete
         | CommandResult::Append
         | CommandResult::Batch => (Outcome::Succeeded, describe_commit(frame, operation).into()),
         CommandResult::CompareAndSet { swapped: true, .. } => {
-            (Outcome::Succeeded, Message::new("operation-swapped").into())
+            (Outcome::Succeeded, message!("operation-swapped").into())
         }
         CommandResult::CompareAndSet { found, .. } => {
             let value = found.as_ref().map_or(nothing, |value| display_bytes(value).into());
-            (Outcome::Failed, Message::new("operation-not-swapped").with("value", value).into())
+            (Outcome::Failed, message!("operation-not-swapped", value).into())
         }
         CommandResult::Get { value: Some(value) } => (Outcome::Value, display_bytes(value).into()),
         CommandResult::Scan { pairs } if !pairs.is_empty() => {
@@ -131,12 +133,14 @@ fn describe_result(
 fn describe_commit(frame: &Frame, operation: &OperationFrame) -> Message {
     let mut entries = frame.logged.iter().filter(|logged| logged.operation == operation.id);
     let (Some(entry), None) = (entries.next(), entries.next()) else {
-        return Message::new("log-committed");
+        return message!("log-committed");
     };
     let is_obvious = frame.regions.len() <= 1 && entry.region == frame.region.id;
-    Message::new(if is_obvious { "result-committed" } else { "result-committed-in" })
-        .with("index", entry.at.index.to_string())
-        .with("region", entry.region.to_string())
+    message!(
+        if is_obvious { key!("result-committed") } else { key!("result-committed-in") },
+        index = entry.at.index.to_string(),
+        region = entry.region.to_string()
+    )
 }
 
 fn format_pairs(pairs: &[(Bytes, Bytes)]) -> String {
@@ -149,7 +153,7 @@ fn format_pairs(pairs: &[(Bytes, Bytes)]) -> String {
 
 fn details(page: &Page, operation: &OperationFrame) -> Vec<Arg> {
     let submitted = format_seconds(operation.submitted.get());
-    let mut details = vec![Message::new("result-started").with("seconds", submitted).into()];
+    let mut details = vec![message!("result-started", seconds = submitted).into()];
     details.extend(operation_detail(&page.session, operation).map(Arg::from));
     if let OperationState::Done { at, .. } | OperationState::Failed { at, .. } = &operation.state {
         details.push(format!("{} ms", at.since(operation.submitted) / 1_000).into());

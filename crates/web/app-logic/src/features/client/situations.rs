@@ -1,6 +1,7 @@
 //! Selects UI strings whose wording depends on the current state.
 
 use frames::{OperationFrame, OperationState};
+use i18n::{Key, key, message};
 use types::replica_read::{Consistency, ServedBy};
 
 use crate::{
@@ -14,22 +15,22 @@ use crate::{
 pub fn operation_detail(session: &Session, operation: &OperationFrame) -> Option<Message> {
     let is_open = |other: &OperationFrame| other.state == OperationState::Open;
     if is_open(operation) && !session.is_running() {
-        return Some(Message::new("operation-paused"));
+        return Some(message!("operation-paused"));
     }
     if let Some(store) = operation.asked {
         let key = match operation.sendings {
-            0 | 1 => "operation-asked",
-            _ => "operation-asked-often",
+            0 | 1 => key!("operation-asked"),
+            _ => key!("operation-asked-often"),
         };
-        let sentence = Message::new(key).with("store", store.to_string());
-        return Some(sentence.with("times", operation.sendings.to_string()));
+        let sentence = message!(key, store = store.to_string());
+        return Some(message!(sentence, times = operation.sendings.to_string()));
     }
     let mut all = session.frame().into_iter().flat_map(|frame| &frame.operations);
     let is_queued = session.cluster().settings().has_sessions()
         && all.any(|other| other.id < operation.id && is_open(other));
     match operation.state {
-        OperationState::Open if is_queued => Some(Message::new("operation-queued")),
-        OperationState::Open => Some(Message::new("operation-looks-for-leader")),
+        OperationState::Open if is_queued => Some(message!("operation-queued")),
+        OperationState::Open => Some(message!("operation-looks-for-leader")),
         _ => None,
     }
 }
@@ -42,32 +43,32 @@ pub fn operation_cost(session: &Session, operation: &OperationFrame) -> Option<M
         return None;
     }
     let is_stale = operation.command.consistency() == Some(Consistency::Stale);
-    let mut key = is_stale.then_some("served-by-stale-read");
+    let mut key = is_stale.then_some(key!("served-by-stale-read"));
     let mut messages = 0;
     let costs = session.frame()?.costs.iter();
     for cost in costs.filter(|cost| cost.operation == operation.id) {
         messages += u64::from(cost.messages);
         key = Some(match cost.served_by {
-            ServedBy::Log => "served-by-log",
-            ServedBy::ReadIndex => "served-by-read-index",
-            ServedBy::Lease => "served-by-lease",
-            ServedBy::FollowerRead => "served-by-follower-read",
+            ServedBy::Log => key!("served-by-log"),
+            ServedBy::ReadIndex => key!("served-by-read-index"),
+            ServedBy::Lease => key!("served-by-lease"),
+            ServedBy::FollowerRead => key!("served-by-follower-read"),
         });
     }
-    let cost = Message::new("operation-cost").with("how", Message::new(key?));
-    Some(cost.with("count", Arg::Count(messages)))
+    let cost = message!("operation-cost", how = Message::new(key?));
+    Some(message!(cost, count = Arg::Count(messages)))
 }
 
 /// The locale key of the reset confirmation prompt. The wording depends on the state that the
 /// cluster would be reset to.
 #[must_use]
-pub fn reset_prompt_key(session: &Session) -> &'static str {
+pub fn reset_prompt_key(session: &Session) -> Key {
     if session.setup.lesson.is_some() {
-        "confirm-reset-step"
+        key!("confirm-reset-step")
     } else if session.startup.script.is_some() || session.setup.continues_recording() {
-        "confirm-reset-scenario"
+        key!("confirm-reset-scenario")
     } else {
-        "confirm-reset"
+        key!("confirm-reset")
     }
 }
 
@@ -109,7 +110,7 @@ mod tests {
         let queued = make_operation(2, OperationState::Open, 0);
         frame.operations = vec![make_operation(1, OperationState::Open, 1), queued.clone()];
         let detail = operation_detail(&open_page(frame).session, &queued);
-        assert_eq!(detail, Some(Message::new("operation-queued")));
+        assert_eq!(detail, Some(message!("operation-queued")));
     }
 
     #[test]
@@ -134,7 +135,7 @@ mod tests {
     }
 
     #[test]
-    fn reset_prompt_mentions_scenario_in_exercise() {
+    fn reset_prompt_mentions_scenario_in_challenge() {
         let mut model = open_page(frame(1_000));
         assert_eq!(reset_prompt_key(&model.session), "confirm-reset");
         model.session.startup.script =

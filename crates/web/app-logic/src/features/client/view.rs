@@ -1,6 +1,7 @@
 //! What the client form offers, and what the workload achieves.
 
 use frames::{permission::Permission, workload::SAMPLE_INTERVAL_US};
+use i18n::{Key, key, message};
 use types::{id::StoreId, replica_read::Consistency, store::ColumnFamily};
 
 use super::{CommandKind, Field, replica_option};
@@ -26,7 +27,7 @@ pub fn choices(field: Field, stores: &[StoreId]) -> Vec<Choice> {
             .map(|family| Choice { value: family.name().to_owned(), label: family.name().into() })
             .into(),
         Field::Via => {
-            let mut choices = vec![default("client-via-leader")];
+            let mut choices = vec![default(key!("client-via-leader"))];
             choices.extend(stores.iter().map(|store| Choice {
                 value: store.get().to_string(),
                 label: store.to_string().into(),
@@ -34,12 +35,12 @@ pub fn choices(field: Field, stores: &[StoreId]) -> Vec<Choice> {
             choices
         }
         Field::Replica => {
-            let mut choices = vec![default("client-leader-read")];
-            let keys = ["client-follower-read", "client-stale-read"];
+            let mut choices = vec![default(key!("client-leader-read"))];
+            let keys = [key!("client-follower-read"), key!("client-stale-read")];
             for (consistency, key) in Consistency::ALL.into_iter().zip(keys) {
                 choices.extend(stores.iter().map(|store| Choice {
                     value: replica_option(Some((*store, consistency))),
-                    label: Message::new(key).with("store", store.to_string()).into(),
+                    label: message!(key, store = store.to_string()).into(),
                 }));
             }
             choices
@@ -50,13 +51,13 @@ pub fn choices(field: Field, stores: &[StoreId]) -> Vec<Choice> {
 
 /// The locale key of the reason why the form cannot send a command of this kind.
 #[must_use]
-pub fn disabled_reason(page: &Page, kind: CommandKind) -> Option<&'static str> {
+pub fn disabled_reason(page: &Page, kind: CommandKind) -> Option<Key> {
     if !page.session.is_open() {
-        Some("client-not-open")
+        Some(key!("client-not-open"))
     } else if !page.session.setup.options.allows(Permission::Client) {
-        Some("client-not-allowed")
+        Some(key!("client-not-allowed"))
     } else if !page.client.supports(kind) {
-        Some("client-default-family-only")
+        Some(key!("client-default-family-only"))
     } else {
         None
     }
@@ -79,8 +80,9 @@ pub fn workload_statistics(page: &Page) -> Vec<inspector::Field> {
         format!("{} / {} ms", sample.p50_us / 1_000, sample.p99_us / 1_000)
     };
     vec![
-        inspector::Field::new("workload-acknowledged", load.done).shown_as(group_digits(load.done)),
-        inspector::Field::new("workload-throughput", rate).shown_as(group_digits(rate)),
-        inspector::Field::new("workload-latency", latency),
+        inspector::Field::new(key!("workload-acknowledged"), load.done)
+            .shown_as(group_digits(load.done)),
+        inspector::Field::new(key!("workload-throughput"), rate).shown_as(group_digits(rate)),
+        inspector::Field::new(key!("workload-latency"), latency),
     ]
 }

@@ -4,7 +4,11 @@
 mod tests;
 
 use frames::{DataTable, Frame, ReplicaFrame, Standing, StoreFrame};
-use types::{data::DataSummary, id::StoreId};
+use i18n::{key, message};
+use types::{
+    data::DataSummary,
+    id::{RegionId, StoreId},
+};
 
 use crate::text::{
     Arg, Message,
@@ -14,6 +18,8 @@ use crate::text::{
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct DataView {
+    /// The displayed region, if there are others, whose keys the table does not show.
+    pub region: Option<RegionId>,
     pub columns: Vec<Column>,
     /// One row for each store, as in the table of logs.
     pub rows: Vec<Row>,
@@ -71,6 +77,7 @@ impl DataView {
             key: display_bytes(&key.key),
         });
         Some(Self {
+            region: (frame.regions.len() > 1).then_some(frame.region.id),
             columns: columns.collect(),
             rows: frame.stores.iter().map(|store| Row::new(frame, table, store, newest)).collect(),
             window: totals.map(|totals| describe_window(table, totals)),
@@ -95,12 +102,10 @@ impl DataView {
             self.rows.iter().filter(|row| row.behind > 0 && !row.is_down).collect();
         match behind[..] {
             [] => None,
-            [row] => Some(
-                Message::new("data-behind")
-                    .with("store", row.store.to_string())
-                    .with("count", row.behind),
-            ),
-            _ => Some(Message::new("data-several-behind").with("stores", store_list(&behind))),
+            [row] => {
+                Some(message!("data-behind", store = row.store.to_string(), count = row.behind))
+            }
+            _ => Some(message!("data-several-behind", stores = store_list(&behind))),
         }
     }
 
@@ -111,7 +116,7 @@ impl DataView {
         if down.is_empty() {
             return None;
         }
-        Some(Message::new("data-down").with("stores", store_list(&down)).with("count", down.len()))
+        Some(message!("data-down", stores = store_list(&down), count = down.len()))
     }
 }
 
@@ -122,14 +127,16 @@ pub fn has_data(frame: &Frame) -> bool {
 }
 
 fn store_list(rows: &[&Row]) -> Arg {
-    Arg::join("list-comma", rows.iter().map(|row| row.store.to_string()))
+    Arg::join(key!("list-comma"), rows.iter().map(|row| row.store.to_string()))
 }
 
 fn describe_window(table: &DataTable, totals: &DataSummary) -> Message {
-    Message::new("data-window")
-        .with("shown", table.keys.len().to_string())
-        .with("all", group_digits(totals.keys))
-        .with("size", format_size(totals.bytes))
+    message!(
+        "data-window",
+        shown = table.keys.len().to_string(),
+        all = group_digits(totals.keys),
+        size = format_size(totals.bytes)
+    )
 }
 
 /// The generation of a store's peer. Indexes of different generations cannot be compared.
@@ -168,9 +175,9 @@ impl Row {
             applied: Some(replica.applied.get()),
             behind: if is_comparable { newest.applied.since(replica.applied) } else { 0 },
             contents: if replica.standing == Standing::Uninitialized {
-                Contents::Note(Message::new("data-awaits-snapshot"))
+                Contents::Note(message!("data-awaits-snapshot"))
             } else if values.is_empty() {
-                Contents::Note(Message::new("data-no-keys"))
+                Contents::Note(message!("data-no-keys"))
             } else {
                 Contents::Cells(cells.collect())
             },
@@ -181,9 +188,9 @@ impl Row {
         // A store that is down is missing from the replicas if its disk cannot be read.
         let may_have_replica = store.peer.is_some() || frame.region.peer_on(store.id).is_some();
         let note = if may_have_replica && !crate::cluster::is_alive(&store.status) {
-            Message::new("data-unknown")
+            message!("data-unknown")
         } else {
-            Message::new("log-no-replica")
+            message!("log-no-replica")
         };
         Self {
             store: store.id,

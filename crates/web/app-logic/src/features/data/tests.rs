@@ -1,4 +1,5 @@
 use frames::ProcessStatus;
+use i18n::message;
 
 use super::*;
 use crate::fixtures::{frame, frame_with_data};
@@ -11,7 +12,7 @@ fn view(frame: &Frame) -> DataView {
 fn unknown_data_is_not_an_empty_table() {
     assert_eq!(DataView::new(&frame(0)), None);
     let empty = frame_with_data(&[], &[(1, &[])]);
-    assert_eq!(view(&empty).rows[0].contents, Contents::Note(Message::new("data-no-keys")));
+    assert_eq!(view(&empty).rows[0].contents, Contents::Note(message!("data-no-keys")));
     assert!(!has_data(&empty));
 }
 
@@ -23,7 +24,7 @@ fn replica_behind_is_marked_where_it_differs() {
     let cells = vec![cell(Some("1"), true), cell(None, true), cell(Some("2"), false)];
     assert_eq!(view.rows[0].contents, Contents::Cells(cells));
     assert_eq!(view.newest_row(), Some(&view.rows[1]));
-    let lag = Message::new("data-behind").with("store", "S1").with("count", 3_u64);
+    let lag = message!("data-behind", store = "S1", count = 3_u64);
     assert_eq!(view.lag(), Some(lag));
 }
 
@@ -35,8 +36,8 @@ fn crashed_store_shows_its_disk_or_is_unknown() {
     let view = view(&frame);
     assert!(view.rows[1].is_down && view.outage().is_some());
     assert_eq!(view.lag(), None);
-    assert_eq!(view.rows[2].contents, Contents::Note(Message::new("data-unknown")));
-    assert_eq!(view.rows[3].contents, Contents::Note(Message::new("log-no-replica")));
+    assert_eq!(view.rows[2].contents, Contents::Note(message!("data-unknown")));
+    assert_eq!(view.rows[3].contents, Contents::Note(message!("log-no-replica")));
 }
 
 #[test]

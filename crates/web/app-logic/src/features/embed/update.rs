@@ -73,7 +73,7 @@ impl Host {
                     Ok(Some(link)) => Effect::SendLinkToHost(id, link),
                     Ok(None) => Effect::RejectHostRequest(id, PageNotice::TooLong),
                     Err(error) => Effect::RejectHostRequest(id, PageNotice::NoMoment(error)),
-                })
+                });
             }
             HostMsg::Sync => self.report_ready(session, requests),
             HostMsg::Advanced => {
@@ -85,7 +85,7 @@ impl Host {
                 }
             }
             HostMsg::Decided { is_reached } => {
-                requests.push(event("goal", &json!({ "reached": is_reached })))
+                requests.push(event("goal", &json!({ "reached": is_reached })));
             }
             HostMsg::LessonPreparing => self.step = None,
             HostMsg::LessonStep { step, steps } => {
@@ -120,10 +120,10 @@ impl Host {
         match (self.limiter.acquire(context.real_ms), request) {
             (Ok(()), Ok(request)) => execute(request, context.session, requests),
             (Ok(()), Err(Rejection { id: Some(id), reason })) => {
-                reject(id, &reason.to_string(), requests)
+                reject(id, &reason.to_string(), requests);
             }
             (Ok(()), Err(Rejection { id: None, reason })) => {
-                requests.push(Request::Notify(PageNotice::Host(reason.to_string())))
+                requests.push(Request::Notify(PageNotice::Host(reason.to_string())));
             }
             (Err(is_first), request) => {
                 if is_first {
@@ -147,10 +147,10 @@ fn execute(
     match command {
         HostCommand::InView(is_visible) => requests.push(Request::SetVisible(is_visible)),
         _ if !session.is_open() || !session.startup.is_ready || session.frame().is_none() => {
-            reject(id, "the cluster is not ready", requests)
+            reject(id, "the cluster is not ready", requests);
         }
         HostCommand::State => {
-            requests.push(Effect::PostToHost(host::response(id, state_json(session))))
+            requests.push(Effect::PostToHost(host::response(id, state_json(session))));
         }
         HostCommand::Link(at) => requests.push(Request::HostLink(id, at)),
         HostCommand::Line(line) => {
@@ -322,9 +322,10 @@ mod tests {
             let mut model = page_at_url("embed=1&recording=a&goal=leads(S1)");
             assert_eq!(receive_hello(&mut model), [Effect::FetchRecording("a".to_owned())]);
             let opened = sent(&model.update(Event::Recording(Ok(vec![7])), 0.0));
-            assert!(
-                matches!(&opened[..], [ToConductor::Open { recording: Some(run), .. }] if *run == [7])
-            );
+            let [ToConductor::Open { recording: Some(run), .. }] = &opened[..] else {
+                panic!("{opened:?}");
+            };
+            assert_eq!(*run, [7]);
             assert_eq!(receive_opened(&mut model), []);
             let is_replayed = result.is_ok();
             let effects = receive(&mut model, FromConductor::Scripted(result));
@@ -339,7 +340,10 @@ mod tests {
     fn embed_is_ready_after_first_frame() {
         let mut model = page_at_url("embed=1");
         let reports = |effects: Vec<Effect>| {
-            let is_ready = |effect: &&Effect| matches!(effect, Effect::PostToHost(event) if event.contains("\"ready\""));
+            let is_ready = |effect: &&Effect| match effect {
+                Effect::PostToHost(event) => event.contains("\"ready\""),
+                _ => false,
+            };
             effects.iter().filter(is_ready).count()
         };
         assert_eq!(reports(receive_opened(&mut model)), 0);

@@ -1,6 +1,7 @@
 //! The lines of the *Events* tab as plain data.
 
 use frames::{FactFrame, Frame, WhyTopic, action::Action, steps::Subject};
+use i18n::message;
 use types::{
     id::{RegionId, StoreId},
     raft::{RaftFact, Role, Term},
@@ -90,9 +91,9 @@ impl EventView {
             What::Links { blocked, unblocked } => {
                 (actor, variants::describe_link_change(blocked, unblocked))
             }
-            What::Late(store) => (Author::LateStore(*store), Message::new("feed-late")),
+            What::Late(store) => (Author::LateStore(*store), message!("feed-late")),
             What::Skipped(count) => {
-                (Author::Page, Message::new("feed-skipped").with("count", Arg::Count(*count)))
+                (Author::Page, message!("feed-skipped", count = Arg::Count(*count)))
             }
         };
         let fact = match &line.what {
@@ -147,13 +148,12 @@ fn describe_repeats(text: Message, last: &FactFrame, repeats: &Repeats) -> Messa
     let is_campaign =
         matches!(body, FactBody::Raft(RaftFact::RoleChanged { role: Role::Candidate, .. }));
     match facts::term(&repeats.first.fact.body).zip(facts::term(body)) {
-        Some((from, to)) if is_campaign => Message::new("feed-campaigned")
-            .with("count", count)
-            .with("from", from.get().to_string())
-            .with("to", to.get().to_string()),
-        _ => Message::new("feed-repeated")
-            .with("words", text)
-            .with("count", count)
-            .with("until", format_seconds(last.at.get())),
+        Some((from, to)) if is_campaign => message!(
+            "feed-campaigned",
+            count,
+            from = from.get().to_string(),
+            to = to.get().to_string()
+        ),
+        _ => message!("feed-repeated", words = text, count, until = format_seconds(last.at.get())),
     }
 }

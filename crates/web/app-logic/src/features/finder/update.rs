@@ -50,10 +50,10 @@ impl Finder {
                 requests.push(self.query(context.lang));
             }
             FinderMsg::Course(course) => {
-                requests.push(self.filter(Some(course), None, context.lang))
+                requests.push(self.filter(Some(course), None, context.lang));
             }
             FinderMsg::Test(test) => {
-                requests.push(self.filter(self.shown_course(), Some(test), context.lang))
+                requests.push(self.filter(self.shown_course(), Some(test), context.lang));
             }
             FinderMsg::Browse => {
                 self.text.clear();

@@ -1,5 +1,6 @@
 //! The text of an explanation.
 
+use i18n::{key, message};
 use types::{id::StoreId, raft::Term};
 
 use super::{CommitStatus, EntryExplanation, Topic};
@@ -39,7 +40,7 @@ impl Explanation {
         let key = format!("{TERM_PREFIX}{term}");
         locale
             .has_message(&key)
-            .then(|| Self { text: locale.t(&key), source: locale.attribute(&key, "source") })
+            .then(|| Self { text: locale.lookup(&key), source: locale.attribute(&key, "source") })
     }
 }
 
@@ -54,48 +55,56 @@ pub(crate) fn terms(locale: &Locale) -> impl Iterator<Item = &str> {
 /// Says how many voters hold an entry, and whether it is committed or what it still needs.
 #[must_use]
 pub fn describe_entry(page: &Page, locale: &Locale, entry: &EntryExplanation) -> String {
-    let holders = match entry.joint {
-        None => Message::new("about-entry")
-            .with("holders", entry.holders.to_string())
-            .with("voters", page.cluster().voter_count().to_string()),
-        Some([(old, old_voters), (new, new_voters)]) => Message::new("about-entry-joint")
-            .with("old", old.to_string())
-            .with("ofold", old_voters.to_string())
-            .with("new", new.to_string())
-            .with("ofnew", new_voters.to_string()),
-    }
-    .with("index", entry.entry.index.to_string())
-    .with("term", entry.entry.term.get().to_string());
+    let holders = message!(
+        match entry.joint {
+            None => message!(
+                "about-entry",
+                holders = entry.holders.to_string(),
+                voters = page.cluster().voter_count().to_string()
+            ),
+            Some([(old, old_voters), (new, new_voters)]) => message!(
+                "about-entry-joint",
+                old = old.to_string(),
+                ofold = old_voters.to_string(),
+                new = new.to_string(),
+                ofnew = new_voters.to_string()
+            ),
+        },
+        index = entry.entry.index.to_string(),
+        term = entry.entry.term.get().to_string()
+    );
     let status = describe_status(entry, page.cluster().quorum());
     format!("{} {}", locale.translate(&holders), locale.translate(&status))
 }
 
 fn describe_status(entry: &EntryExplanation, quorum: usize) -> Message {
     let about_leader = |key, store: StoreId, term: Term| {
-        Message::new(key).with("store", store.to_string()).with("term", term.get().to_string())
+        message!(key, store = store.to_string(), term = term.get().to_string())
     };
     match entry.status {
-        CommitStatus::Committed => Message::new("about-entry-committed"),
-        CommitStatus::CommittedElsewhere => Message::new("about-entry-unheard"),
-        CommitStatus::NoLeader => Message::new("about-entry-no-leader"),
+        CommitStatus::Committed => message!("about-entry-committed"),
+        CommitStatus::CommittedElsewhere => message!("about-entry-unheard"),
+        CommitStatus::NoLeader => message!("about-entry-no-leader"),
         CommitStatus::Contradicted(store, term) => {
-            about_leader("about-entry-contradicted", store, term)
+            about_leader(key!("about-entry-contradicted"), store, term)
         }
         CommitStatus::EarlierTerm(store, term) => {
-            about_leader("about-entry-earlier-term", store, term)
+            about_leader(key!("about-entry-earlier-term"), store, term)
         }
         CommitStatus::EarlierTermNoQuorum(store, term) => {
-            about_leader("about-entry-few-disks", store, term)
+            about_leader(key!("about-entry-few-disks"), store, term)
         }
         CommitStatus::AwaitingDisks if entry.joint.is_some() => {
-            Message::new("about-entry-needs-both")
+            message!("about-entry-needs-both")
         }
         CommitStatus::AwaitingDisks => {
-            Message::new("about-entry-needs-disks").with("quorum", quorum.to_string())
+            message!("about-entry-needs-disks", quorum = quorum.to_string())
         }
-        CommitStatus::AwaitingReplies(store) => Message::new("about-entry-needs-answers")
-            .with("store", store.to_string())
-            .with("quorum", quorum.to_string()),
+        CommitStatus::AwaitingReplies(store) => message!(
+            "about-entry-needs-answers",
+            store = store.to_string(),
+            quorum = quorum.to_string()
+        ),
     }
 }
 

@@ -1,6 +1,7 @@
 //! The steps of the guide: what performs each, and how to tell that it has happened.
 
 use frames::{Frame, OperationState, ProcessStatus, RegionEventKind, action::Action};
+use i18n::{Key, key};
 use serde::{Deserialize, Serialize};
 use types::{id::StoreId, raft::Role};
 
@@ -45,33 +46,33 @@ impl Step {
 
     /// The locale key of the instruction.
     #[must_use]
-    pub const fn label(self) -> &'static str {
+    pub const fn label(self) -> Key {
         match self {
-            Self::Write => "guide-write",
-            Self::Crash => "guide-crash",
-            Self::Partition => "guide-partition",
-            Self::Heal => "guide-heal",
-            Self::WriteMore => "guide-write-more",
-            Self::Compact => "guide-compact",
-            Self::Snapshot => "guide-snapshot",
-            Self::Membership => "guide-membership",
-            Self::Split => "guide-split",
+            Self::Write => key!("guide-write"),
+            Self::Crash => key!("guide-crash"),
+            Self::Partition => key!("guide-partition"),
+            Self::Heal => key!("guide-heal"),
+            Self::WriteMore => key!("guide-write-more"),
+            Self::Compact => key!("guide-compact"),
+            Self::Snapshot => key!("guide-snapshot"),
+            Self::Membership => key!("guide-membership"),
+            Self::Split => key!("guide-split"),
         }
     }
 
     /// The locale key of what to watch for.
     #[must_use]
-    pub const fn hint(self) -> &'static str {
+    pub const fn hint(self) -> Key {
         match self {
-            Self::Write => "guide-write-hint",
-            Self::Crash => "guide-crash-hint",
-            Self::Partition => "guide-partition-hint",
-            Self::Heal => "guide-heal-hint",
-            Self::WriteMore => "guide-write-more-hint",
-            Self::Compact => "guide-compact-hint",
-            Self::Snapshot => "guide-snapshot-hint",
-            Self::Membership => "guide-membership-hint",
-            Self::Split => "guide-split-hint",
+            Self::Write => key!("guide-write-hint"),
+            Self::Crash => key!("guide-crash-hint"),
+            Self::Partition => key!("guide-partition-hint"),
+            Self::Heal => key!("guide-heal-hint"),
+            Self::WriteMore => key!("guide-write-more-hint"),
+            Self::Compact => key!("guide-compact-hint"),
+            Self::Snapshot => key!("guide-snapshot-hint"),
+            Self::Membership => key!("guide-membership-hint"),
+            Self::Split => key!("guide-split-hint"),
         }
     }
 

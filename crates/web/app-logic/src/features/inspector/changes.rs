@@ -84,7 +84,7 @@ pub(super) fn store_before_action(page: &Page, store: &StoreFrame) -> Option<Sto
     })
 }
 
-/// Like [`store_before_action`], but also rebuilds the `peer` that the store has reported.
+/// The state of the `peer` that a store has reported, as it was before the latest action.
 #[must_use]
 pub fn peer_before_action(
     page: &Page,

@@ -1,5 +1,6 @@
 //! The commands that the *Store* tab offers.
 
+use i18n::message;
 use types::id::StoreId;
 
 use super::selected_store;
@@ -52,11 +53,11 @@ impl StoreCommandGroups {
 
         let mut groups = vec![
             CommandGroup {
-                heading: Message::new("inspector-store").with("store", store.to_string()),
+                heading: message!("inspector-store", store = store.to_string()),
                 commands: faults,
             },
             CommandGroup {
-                heading: Message::new("inspector-region").with("region", region.id.to_string()),
+                heading: message!("inspector-region", region = region.id.to_string()),
                 commands: operations,
             },
         ];

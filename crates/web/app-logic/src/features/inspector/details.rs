@@ -1,6 +1,7 @@
 //! The fields of the sections *Raft details* and *Process*.
 
 use frames::StoreFrame;
+use i18n::{Key, key, message};
 use types::{
     id::StoreId,
     raft::{LogPosition, Role},
@@ -36,7 +37,7 @@ pub fn raft_details(page: &Page) -> Vec<FieldGroup> {
 }
 
 fn peer_groups(page: &Page, store: &StoreFrame, peer: &PeerView) -> Vec<FieldGroup> {
-    let region = Message::new("inspector-region").with("region", peer.region.id.to_string());
+    let region = message!("inspector-region", region = peer.region.id.to_string());
     vec![
         FieldGroup { heading: None, fields: raft_fields(store, peer) },
         FieldGroup { heading: Some(region), fields: region_fields(page, store, peer) },
@@ -46,11 +47,11 @@ fn peer_groups(page: &Page, store: &StoreFrame, peer: &PeerView) -> Vec<FieldGro
 fn raft_fields(store: &StoreFrame, peer: &PeerView) -> Vec<Field> {
     let mut fields = if is_alive(&store.status) { volatile_fields(peer) } else { Vec::new() };
     fields.extend([
-        position_field("field-last", peer.last),
-        Field::new("field-persisted", peer.persisted),
-        position_field("field-truncated", peer.truncated),
-        Field::new("field-flushed", peer.flushed),
-        Field::new("field-peer", peer.peer.get()),
+        position_field(key!("field-last"), peer.last),
+        Field::new(key!("field-persisted"), peer.persisted),
+        position_field(key!("field-truncated"), peer.truncated),
+        Field::new(key!("field-flushed"), peer.flushed),
+        Field::new(key!("field-peer"), peer.peer.get()),
         snapshot_field(peer.snapshot),
     ]);
     fields
@@ -60,17 +61,15 @@ fn raft_fields(store: &StoreFrame, peer: &PeerView) -> Vec<Field> {
 fn volatile_fields(peer: &PeerView) -> Vec<Field> {
     let leader = peer.leader.and_then(|id| peer.region.peer(id)).map(|leader| leader.store);
     let (timer, (elapsed, timeout)) = if peer.role == Role::Leader {
-        ("field-heartbeat", peer.heartbeat)
+        (key!("field-heartbeat"), peer.heartbeat)
     } else {
-        ("field-election", peer.election)
+        (key!("field-election"), peer.election)
     };
-    let ticks = Message::new("field-ticks")
-        .with("elapsed", elapsed.to_string())
-        .with("ticks", timeout.to_string());
+    let ticks = message!("field-ticks", elapsed = elapsed.to_string(), ticks = timeout.to_string());
     vec![
-        Field::new("field-role", variants::role_name(peer.role))
+        Field::new(key!("field-role"), variants::role_name(peer.role))
             .shown_as(Message::new(variants::role_key(peer.role))),
-        Field::optional("field-leader", leader),
+        Field::optional(key!("field-leader"), leader),
         Field::new(timer, elapsed).shown_as(ticks).wide(),
     ]
 }
@@ -88,36 +87,38 @@ fn region_fields(page: &Page, store: &StoreFrame, peer: &PeerView) -> Vec<Field>
     let joint = store_state::joint(store);
 
     let mut fields = vec![
-        Field::new("field-range", format_range(region)).shown_as(describe_range(region)).wide(),
-        stores_field("field-voters", joint.map_or(&all_voters, |joint| &joint.new)),
+        Field::new(key!("field-range"), format_range(region))
+            .shown_as(describe_range(region))
+            .wide(),
+        stores_field(key!("field-voters"), joint.map_or(&all_voters, |joint| &joint.new)),
     ];
     if let Some(joint) = joint {
-        fields.push(stores_field("field-outgoing", &joint.old));
+        fields.push(stores_field(key!("field-outgoing"), &joint.old));
     }
     if !learners.is_empty() {
-        fields.push(stores_field("field-learners", &learners));
+        fields.push(stores_field(key!("field-learners"), &learners));
     }
-    fields.push(Field::new("field-conf-ver", region.epoch.conf_ver));
-    fields.push(Field::new("field-version", region.epoch.version));
+    fields.push(Field::new(key!("field-conf-ver"), region.epoch.conf_ver));
+    fields.push(Field::new(key!("field-version"), region.epoch.version));
     if region.epoch.generation > 0 {
-        fields.push(Field::new("field-generation", region.epoch.generation));
+        fields.push(Field::new(key!("field-generation"), region.epoch.generation));
     }
     fields
 }
 
 pub(super) fn describe_range(region: &Region) -> Arg {
     if region.start.is_empty() && region.end.is_empty() {
-        Message::new("inspector-all-keys").into()
+        message!("inspector-all-keys").into()
     } else {
         format_range(region).into()
     }
 }
 
-fn stores_field(label: &'static str, stores: &[StoreId]) -> Field {
+fn stores_field(label: Key, stores: &[StoreId]) -> Field {
     Field::new(label, join_stores(stores, " ")).wide()
 }
 
-fn position_field(label: &'static str, position: LogPosition) -> Field {
+fn position_field(label: Key, position: LogPosition) -> Field {
     let text = format!("{} t{}", position.index, position.term.get());
     Field::new(label, position.index).shown_as(text)
 }
@@ -129,12 +130,14 @@ fn snapshot_field(state: SnapshotState) -> Field {
         SnapshotState::Receiving { got, of, .. } => (got.into(), of.into()),
         SnapshotState::Applying { moved, of, .. } => (moved, of),
     };
-    let text = Message::new(variants::snapshot_state_key(state))
-        .with("done", done.to_string())
-        .with("of", total.to_string());
+    let text = message!(
+        variants::snapshot_state_key(state),
+        done = done.to_string(),
+        of = total.to_string()
+    );
     Field {
         is_wide: state != SnapshotState::Idle,
-        ..Field::new("field-snapshot", variants::snapshot_state_name(state)).shown_as(text)
+        ..Field::new(key!("field-snapshot"), variants::snapshot_state_name(state)).shown_as(text)
     }
 }
 
@@ -147,14 +150,14 @@ pub fn process_details(page: &Page) -> Vec<FieldGroup> {
     let status = page.cluster().process_state(store.id).unwrap_or_else(|| store.status.clone());
     let tick_ms = page.cluster().settings().tick_ms;
     let mut fields = vec![
-        Field::new("field-process", variants::process_state_name(&status))
+        Field::new(key!("field-process"), variants::process_state_name(&status))
             .shown_as(Message::new(variants::process_state_key(&status))),
-        Field::new("field-incarnation", store.incarnation),
-        Field::new("field-tick", tick_ms).shown_as(format!("{tick_ms} ms")),
+        Field::new(key!("field-incarnation"), store.incarnation),
+        Field::new(key!("field-tick"), tick_ms).shown_as(format!("{tick_ms} ms")),
     ];
     if let Some(view) = selected_view(page) {
         fields.push(
-            Field::new("field-now", view.now)
+            Field::new(key!("field-now"), view.now)
                 .shown_as(format!("{} s", format_seconds(view.now.get()))),
         );
     }

@@ -1,6 +1,7 @@
 //! The content of the *Disk* tab.
 
 use frames::{StoreFrame, steps};
+use i18n::{Key, key, message};
 use protocol::{DiskKind, storage};
 use types::{
     disk::{Field as RowField, RowKey},
@@ -109,11 +110,11 @@ pub enum ChangeKind {
 impl ChangeKind {
     /// The locale key of the name.
     #[must_use]
-    pub const fn label(self) -> &'static str {
+    pub const fn label(self) -> Key {
         match self {
-            Self::Deleted => "row-deleted",
-            Self::Added => "row-added",
-            Self::Changed => "row-changed",
+            Self::Deleted => key!("row-deleted"),
+            Self::Added => key!("row-added"),
+            Self::Changed => key!("row-changed"),
         }
     }
 }
@@ -169,12 +170,12 @@ fn database_name(page: &Page, store: &StoreFrame) -> Option<String> {
 fn disk_fields(store: &StoreFrame, disk: &RowsView) -> Vec<Field> {
     let mut fields = Vec::new();
     if store.peer.is_some() {
-        fields.push(Field { id: "last", ..Field::new("field-last-on-disk", store.durable) });
-        fields.push(Field::new("field-flushed", store.flushed));
+        fields.push(Field { id: "last", ..Field::new(key!("field-last-on-disk"), store.durable) });
+        fields.push(Field::new(key!("field-flushed"), store.flushed));
     }
-    fields.push(Field::new("field-rows", listed_rows(disk).count()));
+    fields.push(Field::new(key!("field-rows"), listed_rows(disk).count()));
     if is_alive(&store.status) {
-        fields.push(Field::new("field-transactions", store.writes_per_second));
+        fields.push(Field::new(key!("field-transactions"), store.writes_per_second));
     }
     fields
 }
@@ -229,8 +230,7 @@ impl DiskChanges {
             let listed = changes.iter().take(MAX_LISTED_CHANGES);
             rows.extend(listed.filter_map(|change| ChangedRow::new(kind, *change)));
             if changes.len() > MAX_LISTED_CHANGES {
-                let more =
-                    Message::new("rows-more").with("count", changes.len() - MAX_LISTED_CHANGES);
+                let more = message!("rows-more", count = changes.len() - MAX_LISTED_CHANGES);
                 rows.push(ChangedRow {
                     kind: Some(kind),
                     meaning: more.into(),
@@ -239,10 +239,7 @@ impl DiskChanges {
             }
         }
         let [deleted, added, changed] = changes.counts();
-        let counts = Message::new("rows-counts")
-            .with("deleted", deleted)
-            .with("added", added)
-            .with("changed", changed);
+        let counts = message!("rows-counts", deleted, added, changed);
         (!rows.is_empty()).then_some(Self { counts, rows })
     }
 }

@@ -3,6 +3,7 @@
 use std::fmt::Display;
 
 use frames::WhyTopic;
+use i18n::{Key, message};
 
 use crate::text::{Arg, Message, variants};
 
@@ -11,7 +12,7 @@ pub struct Field {
     /// The label's key without its prefix.
     pub id: &'static str,
     /// The locale key of the name.
-    pub label: &'static str,
+    pub label: Key,
     /// The value in a form that does not depend on the language.
     pub value: String,
     pub text: Arg,
@@ -30,7 +31,7 @@ pub struct FieldGroup {
 }
 
 impl Field {
-    pub(crate) fn new(label: &'static str, value: impl Display) -> Self {
+    pub(crate) fn new(label: Key, value: impl Display) -> Self {
         Self {
             id: variants::strip_key_prefix(label),
             label,
@@ -43,10 +44,10 @@ impl Field {
     }
 
     /// A field whose value may be missing, which is shown as "none".
-    pub(super) fn optional(label: &'static str, value: Option<impl Display>) -> Self {
+    pub(super) fn optional(label: Key, value: Option<impl Display>) -> Self {
         match value {
             Some(value) => Self::new(label, value),
-            None => Self::new(label, "").shown_as(Message::new("nobody")),
+            None => Self::new(label, "").shown_as(message!("nobody")),
         }
     }
 

@@ -14,6 +14,7 @@ pub(crate) mod update;
 use std::collections::BTreeSet;
 
 use frames::{ProcessStatus, StoreFrame, action::Action};
+use i18n::{Key, key, message};
 use protocol::{Query, QueryError};
 use serde::{Deserialize, Serialize};
 use strum::IntoStaticStr;
@@ -69,14 +70,14 @@ impl Section {
 
     /// The locale key of the heading.
     #[must_use]
-    pub const fn label(self) -> &'static str {
+    pub const fn label(self) -> Key {
         match self {
-            Self::Raft => "section-raft",
-            Self::Log => "section-log",
-            Self::Data => "section-data",
-            Self::Regions => "section-regions",
-            Self::Process => "section-process",
-            Self::Commands => "section-commands",
+            Self::Raft => key!("section-raft"),
+            Self::Log => key!("section-log"),
+            Self::Data => key!("section-data"),
+            Self::Regions => key!("section-regions"),
+            Self::Process => key!("section-process"),
+            Self::Commands => key!("section-commands"),
         }
     }
 }
@@ -184,15 +185,15 @@ fn selected_peer(page: &Page) -> Option<&PeerView> {
 pub fn unavailable_reason(page: &Page) -> Message {
     match selected_store(page).zip(page.cluster().region()) {
         Some((store, _)) if store.status == ProcessStatus::Starting => {
-            Message::new("inspector-loading")
+            message!("inspector-loading")
         }
         Some((store, _)) if !is_alive(&store.status) || page.inspector.error.is_some() => {
-            Message::new("inspector-unavailable")
+            message!("inspector-unavailable")
         }
         Some((store, region)) if store.peer.is_none() => {
-            Message::new("inspector-no-peer").with("region", region.id.to_string())
+            message!("inspector-no-peer", region = region.id.to_string())
         }
-        _ => Message::new("inspector-loading"),
+        _ => message!("inspector-loading"),
     }
 }
 

@@ -1,6 +1,7 @@
 //! The top of the *Store* tab. It comes from the frame, so it needs no query and never lags.
 
 use frames::{ProcessStatus, StoreFrame, WhyTopic};
+use i18n::{Key, key, message};
 use protocol::DiskKind;
 use types::{
     id::StoreId,
@@ -20,7 +21,7 @@ pub struct StoreHeader {
     pub store: StoreId,
     pub badges: Vec<Badge>,
     /// The locale key of the question about the store's role, such as "Why leader?".
-    pub question: &'static str,
+    pub question: Key,
     pub stop_reason: Option<Message>,
     pub query_error: Option<Message>,
     /// Whether the values are the last known ones, because the store is down or does not respond.
@@ -31,7 +32,7 @@ pub struct StoreHeader {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Badge {
     pub icon: Option<&'static str>,
-    pub label: &'static str,
+    pub label: Key,
     pub explanation: Message,
 }
 
@@ -56,24 +57,25 @@ impl StoreHeader {
 }
 
 fn badges(page: &Page, store: &StoreFrame) -> Vec<Badge> {
-    let badge = |icon, label, explanation: &'static str| Badge {
+    let badge = |icon, label, explanation: Key| Badge {
         icon,
         label,
-        explanation: Message::new(explanation).with("store", store.id.to_string()),
+        explanation: message!(explanation, store = store.id.to_string()),
     };
-    let worker = badge(None, "badge-worker", "badge-worker-explained");
-    let memory = badge(Some("memory"), "badge-memory", "badge-memory-explained");
+    let worker = badge(None, key!("badge-worker"), key!("badge-worker-explained"));
+    let memory = badge(Some("memory"), key!("badge-memory"), key!("badge-memory-explained"));
     let (process, disk) = match &page.session.storage.disks {
         _ if page.session.shows_recording() => {
-            return vec![badge(None, "badge-recording", "badge-recording-explained")];
+            return vec![badge(None, key!("badge-recording"), key!("badge-recording-explained"))];
         }
         None => return Vec::new(),
-        Some(DiskKind::IndexedDb) => {
-            (worker, badge(Some("disk"), "badge-indexeddb", "badge-indexeddb-explained"))
-        }
+        Some(DiskKind::IndexedDb) => (
+            worker,
+            badge(Some("disk"), key!("badge-indexeddb"), key!("badge-indexeddb-explained")),
+        ),
         Some(DiskKind::Memory { .. }) => (worker, memory),
         Some(DiskKind::Simulated) => {
-            (badge(None, "badge-simulated", "badge-simulated-explained"), memory)
+            (badge(None, key!("badge-simulated"), key!("badge-simulated-explained")), memory)
         }
     };
     if is_alive(&store.status) {
@@ -84,13 +86,13 @@ fn badges(page: &Page, store: &StoreFrame) -> Vec<Badge> {
     }
 }
 
-fn question(store: &StoreFrame) -> &'static str {
+fn question(store: &StoreFrame) -> Key {
     match store.role {
-        _ if !is_alive(&store.status) || store.peer.is_none() => "why-ask",
-        _ if store_state::is_learner(store) => "why-ask",
-        Role::Leader => "inspector-why-leader",
-        Role::Follower => "inspector-why-follower",
-        Role::Candidate | Role::PreCandidate => "inspector-why-candidate",
+        _ if !is_alive(&store.status) || store.peer.is_none() => key!("why-ask"),
+        _ if store_state::is_learner(store) => key!("why-ask"),
+        Role::Leader => key!("inspector-why-leader"),
+        Role::Follower => key!("inspector-why-follower"),
+        Role::Candidate | Role::PreCandidate => key!("inspector-why-candidate"),
     }
 }
 
@@ -146,17 +148,17 @@ impl StoreSummary {
 fn summary_fields(store: &StoreFrame) -> Vec<Field> {
     let vote = Field {
         value: store.vote.map(|vote| vote.get().to_string()).unwrap_or_default(),
-        ..Field::optional("field-vote", store.vote)
+        ..Field::optional(key!("field-vote"), store.vote)
     };
     let mut fields = vec![
-        Field::new("field-term", store.term.get()).explained_by(WhyTopic::Vote(store.id)),
+        Field::new(key!("field-term"), store.term.get()).explained_by(WhyTopic::Vote(store.id)),
         vote.explained_by(WhyTopic::Vote(store.id)),
-        Field::new("field-commit", store.commit)
+        Field::new(key!("field-commit"), store.commit)
             .explained_by(WhyTopic::Entry(store.id, store.commit)),
-        Field::new("field-applied", store.applied),
+        Field::new(key!("field-applied"), store.applied),
     ];
     if store.is_frozen {
-        fields.push(Field::new("field-merge", "frozen").shown_as(Message::new("merge-frozen")));
+        fields.push(Field::new(key!("field-merge"), "frozen").shown_as(message!("merge-frozen")));
     }
     fields
 }
@@ -172,8 +174,8 @@ fn followers(page: &Page, leader: &StoreFrame) -> PeerList {
     stores.retain(|store| *store != leader.id);
     PeerList {
         kind: PeerListKind::Followers,
-        heading: Message::new("heading-followers"),
-        quorum: describe_quorum(page, leader, "progress-quorum"),
+        heading: message!("heading-followers"),
+        quorum: describe_quorum(page, leader, key!("progress-quorum")),
         peers: stores.into_iter().map(|store| follower_status(page, leader, store)).collect(),
     }
 }
@@ -183,11 +185,13 @@ fn follower_status(page: &Page, leader: &StoreFrame, store: StoreId) -> PeerStat
     let matched = progress.map_or(LogIndex::ZERO, |(_, matched, _)| *matched);
     let silence_us = page.cluster().silence_us(leader, store);
     let status = match silence_us {
-        Some(us) => Message::new("progress-silent")
-            .with("seconds", format!("{}.{}", us / 1_000_000, us / 100_000 % 10)),
+        Some(us) => message!(
+            "progress-silent",
+            seconds = format!("{}.{}", us / 1_000_000, us / 100_000 % 10)
+        ),
         // A new leader starts with 0 for every follower.
-        None if matched == LogIndex::ZERO => Message::new("progress-unknown"),
-        None => Message::new("progress-match").with("index", matched.to_string()),
+        None if matched == LogIndex::ZERO => message!("progress-unknown"),
+        None => message!("progress-match", index = matched.to_string()),
     };
     PeerStatus { store, status, matched: Some(matched), is_warning: silence_us.is_some() }
 }
@@ -195,20 +199,20 @@ fn follower_status(page: &Page, leader: &StoreFrame, store: StoreId) -> PeerStat
 fn votes(page: &Page, candidate: &StoreFrame) -> PeerList {
     let is_pre_vote = candidate.role == Role::PreCandidate;
     let heading = if is_pre_vote {
-        Message::new("heading-pre-votes").with("term", candidate.term.next().get().to_string())
+        message!("heading-pre-votes", term = candidate.term.next().get().to_string())
     } else {
-        Message::new("heading-votes").with("term", candidate.term.get().to_string())
+        message!("heading-votes", term = candidate.term.get().to_string())
     };
     let vote_status = |store: StoreId| {
         let vote = candidate.votes.iter().find(|(voter, _)| *voter == store);
         let is_granted = vote.map(|(_, is_granted)| *is_granted);
         let key = match is_granted {
-            _ if store == candidate.id => "vote-self",
-            Some(true) if is_pre_vote => "vote-would-grant",
-            Some(false) if is_pre_vote => "vote-would-refuse",
-            Some(true) => "vote-granted",
-            Some(false) => "vote-refused",
-            None => "vote-silent",
+            _ if store == candidate.id => key!("vote-self"),
+            Some(true) if is_pre_vote => key!("vote-would-grant"),
+            Some(false) if is_pre_vote => key!("vote-would-refuse"),
+            Some(true) => key!("vote-granted"),
+            Some(false) => key!("vote-refused"),
+            None => key!("vote-silent"),
         };
         let is_warning = is_granted == Some(false);
         PeerStatus { store, status: Message::new(key), matched: None, is_warning }
@@ -216,17 +220,15 @@ fn votes(page: &Page, candidate: &StoreFrame) -> PeerList {
     PeerList {
         kind: PeerListKind::Votes,
         heading,
-        quorum: describe_quorum(page, candidate, "votes-needed"),
+        quorum: describe_quorum(page, candidate, key!("votes-needed")),
         peers: page.cluster().voters_seen_by(candidate).into_iter().map(vote_status).collect(),
     }
 }
 
-fn describe_quorum(page: &Page, store: &StoreFrame, key: &'static str) -> Message {
+fn describe_quorum(page: &Page, store: &StoreFrame, key: Key) -> Message {
     if store_state::joint(store).is_some() {
-        return Message::new("joint-majorities");
+        return message!("joint-majorities");
     }
     let voters = page.cluster().voters_seen_by(store).len();
-    Message::new(key)
-        .with("quorum", (voters / 2 + 1).to_string())
-        .with("voters", voters.to_string())
+    message!(key, quorum = (voters / 2 + 1).to_string(), voters = voters.to_string())
 }

@@ -1,6 +1,7 @@
 //! The tables of the *Store* tab: log entries, keys and values, and regions.
 
 use frames::StoreFrame;
+use i18n::{Key, message};
 use types::{
     id::{RegionId, StoreId},
     raft::{LogIndex, LogPosition, Role, Term},
@@ -80,18 +81,20 @@ fn describe_entry(store: &StoreFrame, view: &LogEntryView) -> Arg {
             return truncate(&variants::command_text(&request.command), MAX_TEXT_CHARS).into();
         }
         Some(Proposal::CompactLog { to }) => {
-            Message::new("entry-compact").with("index", to.index.to_string())
+            message!("entry-compact", index = to.index.to_string())
         }
-        Some(Proposal::Split(split)) => Message::new("entry-split")
-            .with("key", truncate(&display_bytes(&split.key), MAX_TEXT_CHARS))
-            .with("region", split.new_region.to_string()),
+        Some(Proposal::Split(split)) => message!(
+            "entry-split",
+            key = truncate(&display_bytes(&split.key), MAX_TEXT_CHARS),
+            region = split.new_region.to_string()
+        ),
         Some(Proposal::PrepareMerge(merge)) => {
-            Message::new("entry-prepare-merge").with("region", merge.target.id.to_string())
+            message!("entry-prepare-merge", region = merge.target.id.to_string())
         }
         Some(Proposal::CommitMerge(merge)) => {
-            Message::new("entry-commit-merge").with("region", merge.source.id.to_string())
+            message!("entry-commit-merge", region = merge.source.id.to_string())
         }
-        Some(Proposal::RollbackMerge { .. }) => Message::new("entry-rollback-merge"),
+        Some(Proposal::RollbackMerge { .. }) => message!("entry-rollback-merge"),
         None => {
             // The frame says which member changes, but may already have another entry here.
             let is_in_frame = store
@@ -156,13 +159,11 @@ impl DataTable {
             })
             .collect();
         let note = if pairs.is_empty() {
-            Message::new("data-empty")
+            message!("data-empty")
         } else if peer.data_len > pairs.len() as u64 {
-            Message::new("data-more")
-                .with("shown", pairs.len().to_string())
-                .with("all", peer.data_len.to_string())
+            message!("data-more", shown = pairs.len().to_string(), all = peer.data_len.to_string())
         } else {
-            Message::new("data-note").with("index", peer.applied.to_string())
+            message!("data-note", index = peer.applied.to_string())
         };
         Some(Self { pairs, total: peer.data.len(), note })
     }
@@ -179,7 +180,7 @@ pub struct Replica {
     pub region: RegionId,
     pub range: Arg,
     /// The locale key of the role, or of the process state while the store is down.
-    pub role: &'static str,
+    pub role: Key,
     pub term: Term,
     pub applied: LogIndex,
 }
@@ -203,9 +204,11 @@ impl RegionTable {
             applied: peer.applied,
         });
         Some(Self {
-            counts: Message::new("regions-led")
-                .with("regions", peers.len().to_string())
-                .with("leads", led.to_string()),
+            counts: message!(
+                "regions-led",
+                regions = peers.len().to_string(),
+                leads = led.to_string()
+            ),
             replicas: replicas.collect(),
         })
     }

@@ -85,7 +85,7 @@ impl Inspector {
                 self.poll(context, requests);
             }
             StoreMsg::CrashOrStart(store) if session.cluster().is_down(store) => {
-                requests.push(Request::Act(Action::Start { store }))
+                requests.push(Request::Act(Action::Start { store }));
             }
             StoreMsg::CrashOrStart(store) => requests.push(Request::Act(Action::Crash { store })),
             StoreMsg::InjectBugHere(name) => {
@@ -153,7 +153,7 @@ impl Inspector {
             Err(QueryError::Unresponsive { store })
                 if session.cluster().is_up(store) && self.missed_queries < MAX_MISSED_QUERIES =>
             {
-                self.missed_queries += 1
+                self.missed_queries += 1;
             }
             Err(error) => {
                 self.error = Some(error);

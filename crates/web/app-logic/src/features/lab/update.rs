@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use frames::action::Action;
-use i18n::Message;
+use i18n::message;
 use js_sys::Object;
 use lab_protocol::{
     Command, StageRequest, ToLab,
@@ -194,8 +194,8 @@ impl Lab {
     }
 
     fn on_failure(&mut self, reason: String, session: &Session, requests: &mut Requests) {
-        let advice = Message::new("no-worker-more").with("reason", reason.as_str());
-        let failure = FileStatus::Failed(Message::new("no-worker").into(), advice.into());
+        let advice = message!("no-worker-more", reason = reason.as_str());
+        let failure = FileStatus::Failed(message!("no-worker").into(), advice.into());
         let has_started = !matches!(self.view.page, Page::Start);
         if has_started {
             requests.push(Request::Notify(PageNotice::NoRecording(ReplayError::Ended { reason })));

@@ -1,5 +1,6 @@
 //! The buttons for the tasks of a lesson's step.
 
+use i18n::{key, message};
 use protocol::lesson::{LessonView, Task};
 use types::{id::StoreId, store::Command};
 
@@ -64,43 +65,42 @@ const fn icon(task: &Task) -> &'static str {
 }
 
 fn label(task: &Task) -> Message {
-    let about =
-        |key, stores: &[StoreId]| Message::new(key).with("stores", join_stores(stores, ", "));
+    let about = |key, stores: &[StoreId]| message!(key, stores = join_stores(stores, ", "));
     let link = |key, from: &StoreId, to: &StoreId| {
-        Message::new(key).with("from", from.to_string()).with("to", to.to_string())
+        message!(key, from = from.to_string(), to = to.to_string())
     };
     match task {
-        Task::Crash(stores) => about("task-crash", stores),
-        Task::Restart(stores) => about("task-restart", stores),
-        Task::Campaign(store) => about("task-campaign", &[*store]),
+        Task::Crash(stores) => about(key!("task-crash"), stores),
+        Task::Restart(stores) => about(key!("task-restart"), stores),
+        Task::Campaign(store) => about(key!("task-campaign"), &[*store]),
         Task::Partition(groups) => {
             let groups: Vec<_> = groups.iter().map(|group| join_stores(group, " ")).collect();
-            Message::new("task-partition").with("groups", groups.join(" | "))
+            message!("task-partition", groups = groups.join(" | "))
         }
-        Task::Heal => Message::new("task-heal"),
-        Task::FreeDisk(store) => about("task-free-disk", &[*store]),
+        Task::Heal => message!("task-heal"),
+        Task::FreeDisk(store) => about(key!("task-free-disk"), &[*store]),
         Task::Submit { command, via } => request_label(command, via),
-        Task::AddPeer(store) => about("task-add-peer", &[*store]),
-        Task::RemovePeer(store) => about("task-remove-peer", &[*store]),
-        Task::ChangeVoters(stores) => about("task-change-voters", stores),
-        Task::AddStore => Message::new("task-add-store"),
-        Task::Balance => Message::new("task-balance"),
-        Task::Merge => Message::new("task-merge"),
-        Task::Recover => Message::new("task-recover"),
-        Task::InjectBug(store) => about("task-inject-bug", &[*store]),
-        Task::Drop { from, to } => link("task-drop", from, to),
-        Task::Release { from, to } => link("task-release", from, to),
-        Task::Other(line) => Message::new("task-other").with("line", line.clone()),
+        Task::AddPeer(store) => about(key!("task-add-peer"), &[*store]),
+        Task::RemovePeer(store) => about(key!("task-remove-peer"), &[*store]),
+        Task::ChangeVoters(stores) => about(key!("task-change-voters"), stores),
+        Task::AddStore => message!("task-add-store"),
+        Task::Balance => message!("task-balance"),
+        Task::Merge => message!("task-merge"),
+        Task::Recover => message!("task-recover"),
+        Task::InjectBug(store) => about(key!("task-inject-bug"), &[*store]),
+        Task::Drop { from, to } => link(key!("task-drop"), from, to),
+        Task::Release { from, to } => link(key!("task-release"), from, to),
+        Task::Other(line) => message!("task-other", line = line.clone()),
     }
 }
 
 fn request_label(command: &Command, via: &[StoreId]) -> Message {
     let message = match via {
-        [] => Message::new("task-send"),
-        [store] => Message::new("task-send-to").with("store", store.to_string()),
-        _ => Message::new("task-send-to-leader"),
+        [] => message!("task-send"),
+        [store] => message!("task-send-to", store = store.to_string()),
+        _ => message!("task-send-to-leader"),
     };
-    message.with("request", command_text(command))
+    message!(message, request = command_text(command))
 }
 
 #[cfg(test)]

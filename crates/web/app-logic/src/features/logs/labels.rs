@@ -1,6 +1,7 @@
 //! The names of commands in the table of logs.
 
 use frames::EntrySummary;
+use i18n::{key, message};
 use types::raft::EntryKind;
 
 use crate::text::{Arg, Message};
@@ -38,20 +39,18 @@ pub(super) fn short(summary: &EntrySummary) -> Arg {
         EntrySummary::Get { key } => format!("get {key}").into(),
         EntrySummary::Scan { .. } => "scan".into(),
         EntrySummary::Batch { .. } => "batch".into(),
-        EntrySummary::Split { key, .. } => {
-            Message::new("cell-split").with("key", key.as_str()).into()
-        }
-        EntrySummary::Compact { .. } => word("cell-compact"),
+        EntrySummary::Split { key, .. } => message!("cell-split", key = key.as_str()).into(),
+        EntrySummary::Compact { .. } => word(key!("cell-compact")),
         EntrySummary::AddVoter(store) | EntrySummary::AddLearner(store) => {
             format!("+{store}").into()
         }
         EntrySummary::Remove(store) => format!("−{store}").into(),
-        EntrySummary::EnterJoint => word("cell-enter-joint"),
-        EntrySummary::LeaveJoint => word("cell-leave-joint"),
-        EntrySummary::ConfChange => word("cell-conf-change"),
-        EntrySummary::PrepareMerge { .. } => word("cell-prepare-merge"),
-        EntrySummary::CommitMerge { .. } => word("cell-commit-merge"),
-        EntrySummary::RollbackMerge => word("cell-rollback-merge"),
+        EntrySummary::EnterJoint => word(key!("cell-enter-joint")),
+        EntrySummary::LeaveJoint => word(key!("cell-leave-joint")),
+        EntrySummary::ConfChange => word(key!("cell-conf-change")),
+        EntrySummary::PrepareMerge { .. } => word(key!("cell-prepare-merge")),
+        EntrySummary::CommitMerge { .. } => word(key!("cell-commit-merge")),
+        EntrySummary::RollbackMerge => word(key!("cell-rollback-merge")),
     }
 }
 
@@ -67,30 +66,30 @@ pub(crate) fn full(summary: &EntrySummary) -> Arg {
         EntrySummary::Get { .. } | EntrySummary::Scan { .. } | EntrySummary::Batch { .. } => {
             return short(summary);
         }
-        EntrySummary::NoOp => Message::new("entry-no-op"),
-        EntrySummary::Split { key, new_region } => Message::new("entry-split")
-            .with("key", key.as_str())
-            .with("region", new_region.to_string()),
-        EntrySummary::Compact { to } => Message::new("entry-compact").with("index", to.to_string()),
+        EntrySummary::NoOp => message!("entry-no-op"),
+        EntrySummary::Split { key, new_region } => {
+            message!("entry-split", key = key.as_str(), region = new_region.to_string())
+        }
+        EntrySummary::Compact { to } => message!("entry-compact", index = to.to_string()),
         EntrySummary::AddVoter(store) => {
-            Message::new("entry-add-voter").with("store", store.to_string())
+            message!("entry-add-voter", store = store.to_string())
         }
         EntrySummary::AddLearner(store) => {
-            Message::new("entry-add-learner").with("store", store.to_string())
+            message!("entry-add-learner", store = store.to_string())
         }
         EntrySummary::Remove(store) => {
-            Message::new("entry-remove").with("store", store.to_string())
+            message!("entry-remove", store = store.to_string())
         }
-        EntrySummary::EnterJoint => Message::new("entry-enter-joint"),
-        EntrySummary::LeaveJoint => Message::new("entry-leave-joint"),
-        EntrySummary::ConfChange => Message::new("entry-conf-change"),
+        EntrySummary::EnterJoint => message!("entry-enter-joint"),
+        EntrySummary::LeaveJoint => message!("entry-leave-joint"),
+        EntrySummary::ConfChange => message!("entry-conf-change"),
         EntrySummary::PrepareMerge { target } => {
-            Message::new("entry-prepare-merge").with("region", target.to_string())
+            message!("entry-prepare-merge", region = target.to_string())
         }
         EntrySummary::CommitMerge { source } => {
-            Message::new("entry-commit-merge").with("region", source.to_string())
+            message!("entry-commit-merge", region = source.to_string())
         }
-        EntrySummary::RollbackMerge => Message::new("entry-rollback-merge"),
+        EntrySummary::RollbackMerge => message!("entry-rollback-merge"),
     };
     message.into()
 }

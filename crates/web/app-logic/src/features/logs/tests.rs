@@ -1,11 +1,12 @@
 use frames::{Frame, MAX_FRAME_ENTRIES};
+use i18n::message;
 use types::{
     id::StoreId,
     raft::{EntryBrief, EntryKind, LogIndex, LogPosition, Term},
 };
 
 use super::*;
-use crate::{fixtures, text::Message};
+use crate::fixtures;
 
 /// Room for five commands.
 const SPACE: Space = Space { width: 390.0, terms_only: false, has_progress: false };
@@ -71,7 +72,7 @@ fn store_far_behind_says_where_its_log_ends() {
     let logs = logs(&[&[1; 100], &[1; 3]]);
     let columns = logs.columns(SPACE, None);
     assert_eq!(logs.rows[0].note(&columns), None);
-    assert_eq!(logs.rows[1].note(&columns), Some(Message::new("log-ends-at").with("index", "3")));
+    assert_eq!(logs.rows[1].note(&columns), Some(message!("log-ends-at", index = "3")));
     assert_eq!(logs.rows[0].cell(3), Cell::Omitted);
     assert_eq!(logs.rows[1].cell(4), Cell::Empty);
 }

@@ -3,6 +3,7 @@
 use std::rc::Rc;
 
 use frames::{EntrySummary, Frame, OverwrittenEntry, ProcessStatus, StoreFrame};
+use i18n::{Key, key, message};
 use types::{
     id::{RegionId, StoreId},
     raft::{EntryBrief, LogIndex, LogPosition, Role, Term},
@@ -32,7 +33,7 @@ pub struct LogsView {
 struct MissingMajority {
     index: u64,
     /// The locale key of the voters' name.
-    voters: &'static str,
+    voters: Key,
 }
 
 /// One store's log, according to that store.
@@ -135,9 +136,9 @@ impl LogsView {
         logs.missing_majorities = leader_entries
             .filter_map(|entry| {
                 let voters = match page.cluster().missing_majorities(entry.index)? {
-                    (true, true) => "log-needs-both",
-                    (true, false) => "log-needs-old",
-                    (false, true) => "log-needs-new",
+                    (true, true) => key!("log-needs-both"),
+                    (true, false) => key!("log-needs-old"),
+                    (false, true) => key!("log-needs-new"),
                     (false, false) => return None,
                 };
                 Some(MissingMajority { index: entry.index.get(), voters })
@@ -176,7 +177,7 @@ impl LogsView {
 
     /// The locale key of the voters whose majority the entry at `index` still lacks.
     #[must_use]
-    pub fn missing_majority(&self, index: u64) -> Option<&'static str> {
+    pub fn missing_majority(&self, index: u64) -> Option<Key> {
         let missing = self.missing_majorities.iter().find(|missing| missing.index == index)?;
         Some(missing.voters)
     }
@@ -273,18 +274,13 @@ impl LogRow {
     pub fn prefix_text(&self) -> PrefixText {
         let index = self.compacted;
         let (long, short) = match self.prefix {
-            Prefix::Discarded => (
-                Message::new("log-discarded").with("index", index),
-                Message::new("log-discarded-short"),
-            ),
-            Prefix::Installing => (
-                Message::new("log-installing").with("index", index),
-                Message::new("log-installing-short"),
-            ),
-            Prefix::Initial => (
-                Message::new("log-initial").with("index", index),
-                Message::new("log-initial-short"),
-            ),
+            Prefix::Discarded => {
+                (message!("log-discarded", index), message!("log-discarded-short"))
+            }
+            Prefix::Installing => {
+                (message!("log-installing", index), message!("log-installing-short"))
+            }
+            Prefix::Initial => (message!("log-initial", index), message!("log-initial-short")),
         };
         PrefixText { long, short }
     }
@@ -303,10 +299,10 @@ impl LogRow {
     #[must_use]
     pub fn note(&self, columns: &Columns) -> Option<Message> {
         if self.standing == Standing::NoReplica {
-            return Some(Message::new("log-no-replica"));
+            return Some(message!("log-no-replica"));
         }
         let is_behind = (1..columns.first).contains(&self.last);
-        is_behind.then(|| Message::new("log-ends-at").with("index", self.last.to_string()))
+        is_behind.then(|| message!("log-ends-at", index = self.last.to_string()))
     }
 }
 
@@ -344,18 +340,21 @@ impl LogEntry {
     #[must_use]
     pub fn description(&self) -> Message {
         let mut parts: Vec<Arg> = self.summary.iter().map(labels::full).collect();
-        let status = if self.is_committed { "log-committed" } else { "log-not-committed" };
+        let status =
+            if self.is_committed { key!("log-committed") } else { key!("log-not-committed") };
         parts.push(Message::new(status).into());
         if !self.is_durable {
-            parts.push(Message::new("log-entry-unsaved").into());
+            parts.push(message!("log-entry-unsaved").into());
         }
         if self.is_conflicting {
-            parts.push(Message::new("log-entry-conflicting").into());
+            parts.push(message!("log-entry-conflicting").into());
         }
-        Message::new("log-entry")
-            .with("store", self.store.to_string())
-            .with("index", self.index.to_string())
-            .with("term", self.term.get().to_string())
-            .with("details", Arg::join("log-entry-list", parts))
+        message!(
+            "log-entry",
+            store = self.store.to_string(),
+            index = self.index.to_string(),
+            term = self.term.get().to_string(),
+            details = Arg::join(key!("log-entry-list"), parts)
+        )
     }
 }

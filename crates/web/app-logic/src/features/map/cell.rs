@@ -1,6 +1,7 @@
 //! One store's replica of one region, according to that store.
 
 use frames::{Frame, RegionFrame, ReplicaFrame, Standing, action::Action};
+use i18n::{key, message};
 use types::{
     admin::AdminState,
     data::DataSummary,
@@ -130,18 +131,22 @@ impl MapCell {
                 parts.extend(replica.note.map(|note| note.name().into()));
                 parts.extend(replica.data.as_ref().map(describe_contents));
             }
-            None => parts.push(Message::new("role-none").into()),
+            None => parts.push(message!("role-none").into()),
         }
         if let Some(Transfer::Receiving { from, contents, .. }) = &self.transfer {
-            let snapshot = Message::new("map-snapshot")
-                .with("store", from.to_string())
-                .with("contents", describe_contents(contents));
+            let snapshot = message!(
+                "map-snapshot",
+                store = from.to_string(),
+                contents = describe_contents(contents)
+            );
             parts.push(snapshot.into());
         }
-        Message::new("map-cell")
-            .with("region", self.region.to_string())
-            .with("store", store.to_string())
-            .with("details", Arg::join("map-list", parts))
+        message!(
+            "map-cell",
+            region = self.region.to_string(),
+            store = store.to_string(),
+            details = Arg::join(key!("map-list"), parts)
+        )
     }
 }
 
@@ -149,14 +154,11 @@ impl MapCell {
 #[must_use]
 pub fn describe_contents(data: &DataSummary) -> Arg {
     if data.keys == 0 {
-        Message::new("map-empty").into()
+        message!("map-empty").into()
     } else if 2 * data.first.len() as u64 >= data.keys {
         display_summary(data, MAX_CONTENTS_CHARS).into()
     } else {
-        Message::new("map-contents")
-            .with("count", data.keys)
-            .with("size", format_size(data.bytes))
-            .into()
+        message!("map-contents", count = data.keys, size = format_size(data.bytes)).into()
     }
 }
 
@@ -188,13 +190,13 @@ impl ReplicaRole {
     #[must_use]
     pub fn name(self) -> Message {
         match self {
-            Self::Leader => Message::new("role-leader"),
-            Self::Follower => Message::new("role-follower"),
-            Self::Candidate => Message::new("role-candidate"),
-            Self::Learner => Message::new("role-learner"),
-            Self::Pending => Message::new("map-pending"),
-            Self::OnDisk => Message::new("map-on-disk"),
-            Self::Missing => Message::new("map-missing"),
+            Self::Leader => message!("role-leader"),
+            Self::Follower => message!("role-follower"),
+            Self::Candidate => message!("role-candidate"),
+            Self::Learner => message!("role-learner"),
+            Self::Pending => message!("map-pending"),
+            Self::OnDisk => message!("map-on-disk"),
+            Self::Missing => message!("map-missing"),
         }
     }
 
@@ -216,10 +218,10 @@ impl CellNote {
     #[must_use]
     pub fn name(self) -> Message {
         match self {
-            Self::CutOff => Message::new("map-cut-off"),
-            Self::Joining => Message::new("map-joining"),
-            Self::Leaving => Message::new("map-leaving"),
-            Self::Removed => Message::new("map-removed"),
+            Self::CutOff => message!("map-cut-off"),
+            Self::Joining => message!("map-joining"),
+            Self::Leaving => message!("map-leaving"),
+            Self::Removed => message!("map-removed"),
         }
     }
 }

@@ -1,6 +1,7 @@
 //! The controls for placing replicas.
 
 use frames::action::Action;
+use i18n::message;
 use types::id::StoreId;
 
 use super::is_quiet_figure;
@@ -49,8 +50,8 @@ impl MapControls {
             disabled: command.availability(page).err(),
         };
         let mut policies = vec![
-            policy(BALANCE.command(), Message::new("map-balance"), is_balancing),
-            policy(REPAIR.command(), Message::new("map-repair"), settings.repair),
+            policy(BALANCE.command(), message!("map-balance"), is_balancing),
+            policy(REPAIR.command(), message!("map-repair"), settings.repair),
         ];
         policies.retain(|policy| {
             !matches!(

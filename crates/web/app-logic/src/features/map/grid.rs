@@ -3,6 +3,7 @@
 use std::rc::Rc;
 
 use frames::{Frame, ProcessStatus, RegionFrame, StoreFrame};
+use i18n::message;
 use types::id::{RegionId, StoreId};
 
 use super::{CellDetail, MapCell, ReplicaRole};
@@ -70,7 +71,8 @@ impl RegionGrid {
     #[must_use]
     pub fn roles(&self) -> Vec<ReplicaRole> {
         use ReplicaRole::{Candidate, Follower, Leader, Learner, Missing, OnDisk, Pending};
-        let replicas = || self.rows.iter().flat_map(|row| &row.cells).flat_map(|it| &it.replica);
+        let replicas =
+            || self.rows.iter().flat_map(|row| &row.cells).flat_map(|cell| &cell.replica);
         [Leader, Follower, Candidate, Learner, Pending, OnDisk, Missing]
             .into_iter()
             .filter(|role| replicas().any(|replica| replica.role == *role))
@@ -119,9 +121,9 @@ impl MapRow {
         if self.status != ProcessStatus::Up {
             Message::new(crate::text::variants::process_state_key(&self.status))
         } else if self.has_blocked_links {
-            Message::new("map-blocked")
+            message!("map-blocked")
         } else {
-            Message::new("map-replicas").with("count", self.replicas)
+            message!("map-replicas", count = self.replicas)
         }
     }
 }

@@ -194,7 +194,7 @@ fn empty_cell_offers_to_move_each_replica_there() {
     let to = StoreId::new(5);
     let menu = Msg::Open(Overlay::PlacementMenu { region: R1, store: to });
     assert_eq!(grid.activate(at(5, R1), &Selection::new(&model)), [menu]);
-    let moves: Vec<_> = ReplicaMove::all_to(&model, to).into_iter().map(|it| it.action).collect();
+    let moves: Vec<_> = ReplicaMove::all_to(&model, to).into_iter().map(|one| one.action).collect();
     let action =
         |from| Ok(Action::Operator { request: OperatorRequest::MovePeer { region: R1, from, to } });
     assert_eq!(moves, stores(&[1, 2, 3]).into_iter().map(action).collect::<Vec<_>>());

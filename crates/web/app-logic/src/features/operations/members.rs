@@ -1,5 +1,6 @@
 //! The rows of the membership menu.
 
+use i18n::{Key, key};
 use types::id::StoreId;
 
 use crate::{
@@ -21,13 +22,13 @@ pub enum Membership {
 impl Membership {
     /// The locale key of the name.
     #[must_use]
-    pub const fn key(self) -> &'static str {
+    pub const fn key(self) -> Key {
         match self {
-            Self::Leader => "members-leader",
-            Self::Voter => "members-voter",
-            Self::Outgoing => "members-outgoing",
-            Self::Learner => "members-learner",
-            Self::None => "members-none",
+            Self::Leader => key!("members-leader"),
+            Self::Voter => key!("members-voter"),
+            Self::Outgoing => key!("members-outgoing"),
+            Self::Learner => key!("members-learner"),
+            Self::None => key!("members-none"),
         }
     }
 }

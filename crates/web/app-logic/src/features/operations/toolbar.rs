@@ -1,5 +1,6 @@
 //! The buttons of the toolbar.
 
+use i18n::{Key, key};
 use types::id::StoreId;
 
 use crate::{
@@ -15,7 +16,7 @@ pub struct Operation {
     pub id: &'static str,
     pub icon: &'static str,
     /// The locale key of the label.
-    pub label: &'static str,
+    pub label: Key,
     /// Whether the operation is asking for its target.
     pub is_active: bool,
     /// Whether the operation undoes a fault that is in effect.
@@ -64,17 +65,17 @@ impl Operation {
 
     /// The locale key of a sentence that explains the label.
     #[must_use]
-    pub fn hint(&self) -> &'static str {
+    pub fn hint(&self) -> Key {
         match self.id {
-            "write" => "operation-write-hint",
-            "partition" => "operation-partition-hint",
-            "heal" => "operation-heal-hint",
-            "crash" => "operation-crash-hint",
-            "start" => "operation-start-hint",
-            "snapshot" => "operation-snapshot-hint",
-            "compact" => "operation-compact-hint",
-            "membership" => "operation-membership-hint",
-            "split" => "operation-split-hint",
+            "write" => key!("operation-write-hint"),
+            "partition" => key!("operation-partition-hint"),
+            "heal" => key!("operation-heal-hint"),
+            "crash" => key!("operation-crash-hint"),
+            "start" => key!("operation-start-hint"),
+            "snapshot" => key!("operation-snapshot-hint"),
+            "compact" => key!("operation-compact-hint"),
+            "membership" => key!("operation-membership-hint"),
+            "split" => key!("operation-split-hint"),
             _ => self.label,
         }
     }

@@ -1,6 +1,7 @@
 //! Commands that control virtual time and navigate the cluster's history.
 
 use frames::until::UntilEvent;
+use i18n::key;
 use protocol::Goal;
 
 use crate::{
@@ -21,7 +22,7 @@ macro_rules! until {
         &[$(&Definition {
             id: $id,
             icon: $icon,
-            label: $id,
+            label: key!($id),
             capability: None,
             ..Definition::new(|_, ()| Ok(Msg::Time(TimeMsg::$msg(UntilEvent::$until.anywhere()))))
         },)*]
@@ -54,13 +55,13 @@ pub static PLAY: Definition = Definition {
     id: "play",
     capability: None,
     icon: "play",
-    label: "transport-play",
+    label: key!("transport-play"),
     shortcut: "Space",
     toggled: Some(Toggled {
         when: |page, ()| page.session.is_running(),
         id: "play",
         icon: "pause",
-        label: "transport-pause",
+        label: key!("transport-pause"),
     }),
     ..Definition::new(|_, ()| Ok(Msg::Player(PlayerMsg::PlayOrPause)))
 };
@@ -70,7 +71,7 @@ pub static STEP: Definition = Definition {
     id: "step",
     capability: None,
     icon: "step",
-    label: "transport-step",
+    label: key!("transport-step"),
     shortcut: ".",
     ..Definition::new(|_, ()| Ok(Msg::Time(TimeMsg::Step)))
 };
@@ -80,7 +81,7 @@ pub static STEP_BACK: Definition = Definition {
     id: "step-back",
     capability: None,
     icon: "earlier",
-    label: "past-back",
+    label: key!("past-back"),
     shortcut: ",",
     ..Definition::new(|_, ()| Ok(Msg::Player(PlayerMsg::GoTo(Goal::Back))))
 };
@@ -90,7 +91,7 @@ pub static SLOWER: Definition = Definition {
     id: "slower",
     capability: None,
     icon: "minus",
-    label: "command-slower",
+    label: key!("command-slower"),
     shortcut: "[",
     ..Definition::new(|_, ()| Ok(Msg::Time(TimeMsg::Slower)))
 };
@@ -100,7 +101,7 @@ pub static FASTER: Definition = Definition {
     id: "faster",
     capability: None,
     icon: "plus",
-    label: "command-faster",
+    label: key!("command-faster"),
     shortcut: "]",
     ..Definition::new(|_, ()| Ok(Msg::Time(TimeMsg::Faster)))
 };
@@ -109,7 +110,7 @@ pub static FASTER: Definition = Definition {
 pub static WHY: Definition = Definition {
     id: "why",
     icon: "help",
-    label: "why-label",
+    label: key!("why-label"),
     shortcut: "Y",
     ..Definition::new(|_, ()| Ok(Msg::Why(WhyMsg::AskAboutSelected)))
 };
@@ -118,6 +119,6 @@ pub static WHY: Definition = Definition {
 pub static SHARE: Definition = Definition {
     id: "share",
     icon: "transfer",
-    label: "share-title",
+    label: key!("share-title"),
     ..Definition::new(|_, ()| Ok(Msg::Share(ShareMsg::CreateLink)))
 };

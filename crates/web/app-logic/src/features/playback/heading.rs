@@ -1,10 +1,8 @@
 //! The heading that says what is displayed instead of the user's cluster.
 
-use crate::{
-    Page,
-    run::Source,
-    text::{Arg, Message},
-};
+use i18n::{Key, key, message};
+
+use crate::{Page, run::Source, text::Arg};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, strum::IntoStaticStr)]
 #[strum(serialize_all = "kebab-case")]
@@ -26,13 +24,13 @@ pub struct Heading {
 
 impl RunKind {
     /// The locale key of the name.
-    pub const fn label(self) -> &'static str {
+    pub const fn label(self) -> Key {
         match self {
-            Self::Figure => "run-kind-figure",
-            Self::BugDemo => "run-kind-bug-demo",
-            Self::CourseTest => "run-kind-course-test",
-            Self::Recording => "run-kind-recording",
-            Self::Copy => "run-kind-copy",
+            Self::Figure => key!("run-kind-figure"),
+            Self::BugDemo => key!("run-kind-bug-demo"),
+            Self::CourseTest => key!("run-kind-course-test"),
+            Self::Recording => key!("run-kind-recording"),
+            Self::Copy => key!("run-kind-copy"),
         }
     }
 }
@@ -43,19 +41,19 @@ impl Heading {
         let Some(recording) = page.session.recording() else {
             let is_copy = page.session.setup.cluster.is_branch();
             return is_copy
-                .then(|| Self { kind: RunKind::Copy, title: Message::new("run-copy").into() });
+                .then(|| Self { kind: RunKind::Copy, title: message!("run-copy").into() });
         };
         let authored =
             || recording.title.as_ref().map_or("", |title| page.appearance.text(title)).into();
         let (kind, title) = match &recording.source {
             Source::Scenario(_) => (RunKind::Figure, authored()),
             Source::Bug { .. } if page.bugs.is_guessing(&page.session) => {
-                (RunKind::BugDemo, Message::new("guess-title").into())
+                (RunKind::BugDemo, message!("guess-title").into())
             }
             Source::Bug { .. } => (RunKind::BugDemo, authored()),
             Source::CourseTest { test, .. } => (RunKind::CourseTest, test.title().into()),
-            Source::Shared => (RunKind::Recording, Message::new("run-shared").into()),
-            Source::Crash(_) => (RunKind::Recording, Message::new("run-crash").into()),
+            Source::Shared => (RunKind::Recording, message!("run-shared").into()),
+            Source::Crash(_) => (RunKind::Recording, message!("run-crash").into()),
             Source::WithoutBug(_) | Source::Trace(_) => return None,
         };
         Some(Self { kind, title })

@@ -4,6 +4,7 @@ use frames::{
     StoreFrame,
     until::{Until, UntilEvent},
 };
+use i18n::{Key, key};
 use types::raft::{LogIndex, MessageKind, Term};
 
 use crate::{cluster::Cluster, features::playback::Playback, run::Session};
@@ -27,7 +28,7 @@ impl Playback {
 /// The events that the user can choose as a stop condition, with their translation keys. The
 /// term and index events default to one more than the highest term and commit index.
 #[must_use]
-pub fn selectable_stop_events(session: &Session) -> [(&'static str, UntilEvent); 8] {
+pub fn selectable_stop_events(session: &Session) -> [(Key, UntilEvent); 8] {
     let highest = |field: fn(&StoreFrame) -> u64| {
         session
             .frame()
@@ -40,14 +41,14 @@ pub fn selectable_stop_events(session: &Session) -> [(&'static str, UntilEvent);
     let term = Term::new(highest(|store| store.term.get()) + 1);
     let index = LogIndex::new(highest(|store| store.commit.get()) + 1);
     [
-        ("until-event-leader", UntilEvent::Leader),
-        ("until-event-vote", UntilEvent::AnyVote),
-        ("until-event-term", UntilEvent::Term(term)),
-        ("until-event-index", UntilEvent::Index(index)),
-        ("until-event-sent", UntilEvent::Sent(MessageKind::Append)),
-        ("until-event-received", UntilEvent::Received(MessageKind::Append)),
-        ("until-event-operation", UntilEvent::Operation),
-        ("until-event-violation", UntilEvent::Violation),
+        (key!("until-event-leader"), UntilEvent::Leader),
+        (key!("until-event-vote"), UntilEvent::AnyVote),
+        (key!("until-event-term"), UntilEvent::Term(term)),
+        (key!("until-event-index"), UntilEvent::Index(index)),
+        (key!("until-event-sent"), UntilEvent::Sent(MessageKind::Append)),
+        (key!("until-event-received"), UntilEvent::Received(MessageKind::Append)),
+        (key!("until-event-operation"), UntilEvent::Operation),
+        (key!("until-event-violation"), UntilEvent::Violation),
     ]
 }
 
@@ -84,7 +85,7 @@ mod tests {
         let behind = now.stores[2].id;
         let model = open_page(now);
         let next = selectable_stop_events(&model.session);
-        assert!(next.contains(&("until-event-term", UntilEvent::Term(Term::new(8)))));
+        assert!(next.contains(&(key!("until-event-term"), UntilEvent::Term(Term::new(8)))));
         let reached = UntilEvent::Term(Term::new(7)).anywhere();
         let at = |store: StoreId| Until { store: Some(store), ..reached };
         assert!(!can_still_occur(&model.session, reached));

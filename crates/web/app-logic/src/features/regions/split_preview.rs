@@ -1,6 +1,7 @@
 //! Which of the stored keys each side of a split would get.
 
 use frames::Frame;
+use i18n::{key, message};
 
 use crate::text::{
     Arg, Message,
@@ -24,7 +25,7 @@ impl SplitPreview {
         let table = frame.data.as_ref()?;
         if table.has_earlier || table.has_later {
             let median = table.median.as_ref().filter(|median| median.key == key)?;
-            let count = |count: u64| Message::new("split-key-count").with("count", count);
+            let count = |count: u64| message!("split-key-count", count);
             return Some(Self { left: count(median.left), right: count(median.right) });
         }
         let side = |is_left: bool| {
@@ -35,9 +36,9 @@ impl SplitPreview {
                 .map(|stored| truncate(&display_key(stored.cf, &stored.key), MAX_KEY_CHARS))
                 .collect();
             if keys.is_empty() {
-                Message::new("split-no-keys")
+                message!("split-no-keys")
             } else {
-                Message::new("split-keys").with("keys", Arg::join("list-comma", keys))
+                message!("split-keys", keys = Arg::join(key!("list-comma"), keys))
             }
         };
         Some(Self { left: side(true), right: side(false) })
@@ -55,12 +56,12 @@ mod tests {
     fn preview_lists_keys_of_both_sides() {
         let frame = frame_with_data(&["a", "m", "x"], &[(4, &["2", "3", "1"])]);
         let keys = |keys: &[&str]| {
-            Message::new("split-keys").with("keys", Arg::join("list-comma", keys.iter().copied()))
+            message!("split-keys", keys = Arg::join(key!("list-comma"), keys.iter().copied()))
         };
         let preview = SplitPreview { left: keys(&["a"]), right: keys(&["m", "x"]) };
         assert_eq!(SplitPreview::new(&frame, "m"), Some(preview));
         let right = SplitPreview::new(&frame, "y").map(|preview| preview.right);
-        assert_eq!(right, Some(Message::new("split-no-keys")));
+        assert_eq!(right, Some(message!("split-no-keys")));
     }
 
     #[test]

@@ -1,6 +1,7 @@
 //! What the region bar and the region menu show about each region.
 
 use frames::{Frame, RegionFrame, action::Action};
+use i18n::{key, message};
 use types::{
     id::{RegionId, StoreId},
     store::Region,
@@ -33,7 +34,8 @@ impl RegionStatus {
     pub fn of(frame: &Frame, entry: &RegionFrame) -> Self {
         let is_divided =
             !frame.cut.is_empty() && !frame.cut.iter().any(|side| frame.has_quorum(entry, side));
-        let has_outage = frame.recovery.outages.iter().any(|it| it.region == entry.region.id);
+        let has_outage =
+            frame.recovery.outages.iter().any(|outage| outage.region == entry.region.id);
         let leader = frame.stores.iter().find(|store| Some(store.id) == entry.leader);
         match leader {
             _ if has_outage || is_divided => Self::NoQuorum,
@@ -47,10 +49,10 @@ impl RegionStatus {
     #[must_use]
     pub fn describe(self) -> Message {
         match self {
-            Self::Led(store) => Message::new("regions-leader").with("store", store.to_string()),
-            Self::NoLeader => Message::new("regions-no-leader"),
-            Self::NoQuorum => Message::new("regions-no-quorum"),
-            Self::Frozen => Message::new("regions-frozen"),
+            Self::Led(store) => message!("regions-leader", store = store.to_string()),
+            Self::NoLeader => message!("regions-no-leader"),
+            Self::NoQuorum => message!("regions-no-quorum"),
+            Self::Frozen => message!("regions-frozen"),
         }
     }
 }
@@ -138,11 +140,11 @@ pub fn region_color(frame: &Frame, region: RegionId) -> usize {
 #[must_use]
 pub fn describe_range(region: &Region) -> Message {
     let key = match (region.start.is_empty(), region.end.is_empty()) {
-        (true, true) => "region-all-keys",
-        (true, false) => "regions-range-first",
-        (false, true) => "regions-range-last",
-        (false, false) => "regions-range",
+        (true, true) => key!("region-all-keys"),
+        (true, false) => key!("regions-range-first"),
+        (false, true) => key!("regions-range-last"),
+        (false, false) => key!("regions-range"),
     };
     let (start, end) = truncated_bounds(region);
-    Message::new(key).with("start", start).with("end", end)
+    message!(key, start, end)
 }

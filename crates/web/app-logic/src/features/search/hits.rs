@@ -2,6 +2,7 @@
 
 use std::collections::HashSet;
 
+use i18n::{Key, key};
 use protocol::{BUILT_IN_SCENARIOS, OtherRun};
 use symptoms::MatchQuality;
 
@@ -25,10 +26,10 @@ const MAX_SYMPTOMS: usize = 4;
 const MAX_TERMS: usize = 3;
 
 /// A search result.
-#[derive(Debug, Clone, PartialEq, Default)]
+#[derive(Debug, Clone, PartialEq)]
 pub struct Hit {
     /// The key of the heading above the result. The results of a group are adjacent.
-    pub group: &'static str,
+    pub group: Key,
     pub id: String,
     pub icon: &'static str,
     pub title: String,
@@ -38,6 +39,13 @@ pub struct Hit {
     pub shortcut: &'static str,
     /// What opening the result does, or `None` if it cannot be opened.
     pub msg: Option<Msg>,
+}
+
+impl Hit {
+    fn in_group(group: Key) -> Self {
+        let (id, title, detail) = (String::new(), String::new(), String::new());
+        Self { group, id, icon: "", title, detail, shortcut: "", msg: None }
+    }
 }
 
 /// The results for the current query. Without a query, these are the most common commands.
@@ -116,7 +124,7 @@ impl Query<'_> {
         // Shortcuts act on the selected store.
         let has_shortcut = store.is_none() || store == self.page.session.selected();
         let mut hit = Hit {
-            group: "search-commands",
+            group: key!("search-commands"),
             id: view.id.to_owned(),
             icon: view.icon,
             title: self.locale.t(view.label).trim_end_matches('…').to_owned(),
@@ -128,7 +136,7 @@ impl Query<'_> {
             hit.detail = format!("{} {}", hit.detail, self.locale.t(reason.key()));
             hit.msg = reason.why_topic(store).map(|topic| WhyMsg::Ask(topic).into());
             if hit.msg.is_some() {
-                hit.detail = format!("{}. {}", hit.detail, self.locale.t("why-ask"));
+                hit.detail = format!("{}. {}", hit.detail, self.locale.t(key!("why-ask")));
             }
         }
         hit
@@ -138,12 +146,11 @@ impl Query<'_> {
         BUILT_IN_SCENARIOS
             .into_iter()
             .map(|id| Hit {
-                group: "scenarios-title",
                 id: format!("scenario-{id}"),
                 icon: "play",
-                title: self.locale.t(&format!("scenario-{id}")),
+                title: self.locale.lookup(&format!("scenario-{id}")),
                 msg: Some(PlayerMsg::Open(OtherRun::BuiltIn(id.to_owned())).into()),
-                ..Hit::default()
+                ..Hit::in_group(key!("learn-figures"))
             })
             .filter(|hit| self.matches(&hit.title))
     }
@@ -153,13 +160,12 @@ impl Query<'_> {
             .lessons
             .all()
             .map(|lesson| Hit {
-                group: "lessons-title",
                 id: format!("lesson-{}", lesson.id),
                 icon: "lesson",
                 title: localize(self.locale, &lesson.title),
                 detail: localize(self.locale, &lesson.reading),
                 msg: Some(Msg::Navigate(self.page.session.setup.lesson_url(Some(&lesson.id)))),
-                ..Hit::default()
+                ..Hit::in_group(key!("lessons-title"))
             })
             .filter(|hit| self.matches(&format!("{} {}", hit.title, hit.detail)))
     }
@@ -174,13 +180,12 @@ impl Query<'_> {
                 self.matches(&format!("{} {}", test.name, test.other_names.join(" ")))
             })
             .map(|(nth, test)| Hit {
-                group: "course-title",
                 id: test.name.clone(),
                 icon: "play",
                 title: test.title(),
                 detail: test.course.clone(),
                 msg: Some(CourseMsg::Play { nth, has_bug: false }.into()),
-                ..Hit::default()
+                ..Hit::in_group(key!("course-title"))
             })
     }
 
@@ -191,7 +196,7 @@ impl Query<'_> {
         else {
             return Vec::new();
         };
-        let template = Hit { group: "finder-title", icon: "warn", ..Hit::default() };
+        let template = Hit { icon: "warn", ..Hit::in_group(key!("finder-title")) };
         match answer.course {
             Some(course) if answer.outcome >= MatchQuality::Keywords => answer
                 .found
@@ -209,7 +214,7 @@ impl Query<'_> {
             _ if answer.other_courses.is_empty() => Vec::new(),
             _ => vec![Hit {
                 id: "lookup".to_owned(),
-                title: self.locale.t("search-lookup"),
+                title: self.locale.t(key!("search-lookup")),
                 msg: Some(SearchMsg::Lookup(self.text.to_owned()).into()),
                 ..template
             }],
@@ -218,18 +223,17 @@ impl Query<'_> {
 
     /// The explanations that a pointer gets from tooltips.
     fn terms(&self) -> impl Iterator<Item = Hit> {
-        glossary::terms(self.locale).filter(|key| self.matches(&self.locale.t(key))).filter_map(
-            |key| {
+        glossary::terms(self.locale)
+            .filter(|key| self.matches(&self.locale.lookup(key)))
+            .filter_map(|key| {
                 Some(Hit {
-                    group: "search-glossary",
                     id: format!("term-{key}"),
                     icon: "info",
-                    title: self.locale.t(key),
+                    title: self.locale.lookup(key),
                     detail: Explanation::of_term(self.locale, key)?.text,
-                    ..Hit::default()
+                    ..Hit::in_group(key!("search-glossary"))
                 })
-            },
-        )
+            })
     }
 }
 

@@ -4,6 +4,7 @@ use frames::{
     action::{Action, MAX_STORES},
     permission::Permission,
 };
+use i18n::key;
 use protocol::DiskKind;
 
 use crate::{
@@ -45,7 +46,7 @@ pub static ADD_STORE: Definition = Definition {
     id: "add-store",
     allowed_by: Some(Permission::Stores),
     icon: "plus",
-    label: "action-add-store",
+    label: key!("action-add-store"),
     shortcut: "A",
     ..Definition::new(|page, ()| {
         if page.cluster().stores().len() as u64 >= MAX_STORES {
@@ -60,8 +61,8 @@ pub static ADD_STORE: Definition = Definition {
 pub static RESET: Definition = Definition {
     id: "reset",
     icon: "reset",
-    label: "action-reset",
-    question: Some("confirm-reset"),
+    label: key!("action-reset"),
+    question: Some(key!("confirm-reset")),
     ..Definition::new(|page, ()| {
         if page.session.shows_recording() {
             Err(DisabledReason::InThePast)
@@ -76,8 +77,8 @@ pub static RESET: Definition = Definition {
 pub static RESET_TO_URL: Definition = Definition {
     id: "reset-as-asked",
     icon: "reset",
-    label: "action-reset-as-asked",
-    question: Some("confirm-reset-as-asked"),
+    label: key!("action-reset-as-asked"),
+    question: Some(key!("confirm-reset-as-asked")),
     ..Definition::new(|_, ()| Ok(Msg::Lifecycle(LifecycleMsg::Reset { use_url_settings: true })))
 };
 
@@ -86,7 +87,7 @@ pub static NEW_CLUSTER: Definition = Definition {
     id: "new-cluster",
     allowed_by: Some(Permission::Settings),
     icon: "cluster",
-    label: "menu-new-cluster",
+    label: key!("menu-new-cluster"),
     needs: Needs::Nothing,
     ..Definition::new(|_, ()| Ok(Msg::Open(Overlay::NewCluster)))
 };
@@ -95,7 +96,7 @@ pub static NEW_CLUSTER: Definition = Definition {
 pub static CONTINUE_FROM_PAST: Definition = Definition {
     id: "continue",
     icon: "move",
-    label: "past-branch",
+    label: key!("past-branch"),
     capability: Some(Capability::Copy),
     ..Definition::new(|page, ()| {
         if page.session.is_present() {
@@ -111,8 +112,8 @@ pub static CONTINUE_FROM_PAST: Definition = Definition {
 pub static USE_REAL_DISKS: Definition = Definition {
     id: "real-disks",
     icon: "disk",
-    label: "action-real-disks",
-    question: Some("confirm-real-disks"),
+    label: key!("action-real-disks"),
+    question: Some(key!("confirm-real-disks")),
     ..Definition::new(|page, ()| match page.session.storage.disks {
         Some(DiskKind::Simulated) => Ok(Msg::Player(PlayerMsg::OnRealDisks)),
         _ => Err(DisabledReason::HasRealDisks),
@@ -123,7 +124,7 @@ pub static USE_REAL_DISKS: Definition = Definition {
 pub static SAVE_RECORDING: Definition = Definition {
     id: "recording",
     icon: "download",
-    label: "menu-download-recording",
+    label: key!("menu-download-recording"),
     ..Definition::new(|_, ()| Ok(Msg::Lifecycle(LifecycleMsg::SaveRecording)))
 };
 
@@ -131,6 +132,6 @@ pub static SAVE_RECORDING: Definition = Definition {
 pub static SAVE_DISKS: Definition = Definition {
     id: "disks",
     icon: "disk",
-    label: "menu-download-disks",
+    label: key!("menu-download-disks"),
     ..Definition::new(|_, ()| Ok(Msg::Lifecycle(LifecycleMsg::SaveDisks)))
 };

@@ -1,6 +1,6 @@
 //! The fields that a settings form shows.
 
-use i18n::group_digits;
+use i18n::{Key, group_digits, key, message};
 use types::settings::{Scope, SettingSpec, Settings};
 
 use super::setting_groups::GROUPS;
@@ -14,7 +14,7 @@ use crate::{
 pub struct GroupView {
     pub name: &'static str,
     /// The key of the title.
-    pub title: &'static str,
+    pub title: Key,
     /// The most important values, which are visible while the group is collapsed.
     pub summary: Message,
     pub fields: Vec<FieldView>,
@@ -79,10 +79,10 @@ impl FieldView {
     pub fn unit_label(&self, locale: &Locale) -> String {
         match self.unit {
             "" | "ms" => self.unit.to_owned(),
-            "ticks" => locale.t("unit-ticks"),
-            "bytes" => locale.t("unit-bytes"),
-            "entries" => locale.t("unit-entries"),
-            "bytes/ms" => locale.t("unit-bytes-per-ms"),
+            "ticks" => locale.t(key!("unit-ticks")),
+            "bytes" => locale.t(key!("unit-bytes")),
+            "entries" => locale.t(key!("unit-entries")),
+            "bytes/ms" => locale.t(key!("unit-bytes-per-ms")),
             _ => "‰".to_owned(),
         }
     }
@@ -107,31 +107,36 @@ fn value_in_force(page: &Page, spec: &SettingSpec) -> Option<String> {
 /// A short summary of a group's values.
 fn group_summary(group: &str, settings: Settings) -> Message {
     let range = |key, min: u64, max: u64| {
-        let sentence = Message::new(key).with("min", group_digits(min));
-        sentence.with("max", group_digits(max))
+        let sentence = message!(key, min = group_digits(min));
+        message!(sentence, max = group_digits(max))
     };
     let count = |count: u64| Arg::Count(count);
     match group {
-        "network" => range("group-network-holds", settings.latency_ms_min, settings.latency_ms_max)
-            .with("loss", count(settings.loss_permille)),
-        "disks" => range("group-disks-holds", settings.disk_ms_min, settings.disk_ms_max),
+        "network" => message!(
+            range(key!("group-network-holds"), settings.latency_ms_min, settings.latency_ms_max),
+            loss = count(settings.loss_permille)
+        ),
+        "disks" => range(key!("group-disks-holds"), settings.disk_ms_min, settings.disk_ms_max),
         "elections" => {
             let least = settings.election_ticks * settings.tick_ms;
-            range("group-elections-holds", least, 2 * least)
+            range(key!("group-elections-holds"), least, 2 * least)
         }
-        "log" if settings.dialect().own_compaction => Message::new("group-log-holds-own")
-            .with("bytes", group_digits(settings.max_raft_state_bytes)),
-        "log" if settings.log_gc_entries == 0 => Message::new("group-log-never"),
+        "log" if settings.dialect().own_compaction => {
+            message!("group-log-holds-own", bytes = group_digits(settings.max_raft_state_bytes))
+        }
+        "log" if settings.log_gc_entries == 0 => message!("group-log-never"),
         "log" => {
-            Message::new("group-log-holds").with("entries", group_digits(settings.log_gc_entries))
+            message!("group-log-holds", entries = group_digits(settings.log_gc_entries))
         }
         "regions" if settings.replicas >= settings.stores => {
-            Message::new("group-regions-everywhere")
+            message!("group-regions-everywhere")
         }
-        "regions" => Message::new("group-regions-holds").with("replicas", count(settings.replicas)),
-        "clients" => Message::new("group-clients-holds")
-            .with("seconds", decimals(settings.client_timeout_ms as f64 / 1e3, 3)),
-        _ => Message::new("group-run-holds").with("seed", group_digits(settings.seed)),
+        "regions" => message!("group-regions-holds", replicas = count(settings.replicas)),
+        "clients" => message!(
+            "group-clients-holds",
+            seconds = decimals(settings.client_timeout_ms as f64 / 1e3, 3)
+        ),
+        _ => message!("group-run-holds", seed = group_digits(settings.seed)),
     }
 }
 

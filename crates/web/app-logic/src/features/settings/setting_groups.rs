@@ -1,12 +1,14 @@
 //! Defines how the settings are grouped in forms.
 
+use i18n::{Key, key};
+
 /// A group of settings.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Group {
     /// The group's name, used in the `data-group` attribute.
     pub name: &'static str,
     /// The locale key of the group's title.
-    pub title: &'static str,
+    pub title: Key,
     /// The names of the group's settings, in display order.
     pub settings: &'static [&'static str],
 }
@@ -15,7 +17,7 @@ pub struct Group {
 pub const GROUPS: [Group; 7] = [
     Group {
         name: "network",
-        title: "group-network",
+        title: key!("group-network"),
         settings: &[
             "latency_ms_min",
             "latency_ms_max",
@@ -26,10 +28,10 @@ pub const GROUPS: [Group; 7] = [
             "bytes_per_ms",
         ],
     },
-    Group { name: "disks", title: "group-disks", settings: &["disk_ms_min", "disk_ms_max"] },
+    Group { name: "disks", title: key!("group-disks"), settings: &["disk_ms_min", "disk_ms_max"] },
     Group {
         name: "elections",
-        title: "group-elections",
+        title: key!("group-elections"),
         settings: &[
             "election_ticks",
             "heartbeat_ticks",
@@ -43,7 +45,7 @@ pub const GROUPS: [Group; 7] = [
     },
     Group {
         name: "log",
-        title: "group-log",
+        title: key!("group-log"),
         settings: &[
             "log_gc_entries",
             "own_compaction",
@@ -54,7 +56,7 @@ pub const GROUPS: [Group; 7] = [
     },
     Group {
         name: "regions",
-        title: "group-regions",
+        title: key!("group-regions"),
         settings: &[
             "replicas",
             "scheduler",
@@ -76,10 +78,10 @@ pub const GROUPS: [Group; 7] = [
     },
     Group {
         name: "clients",
-        title: "group-clients",
+        title: key!("group-clients"),
         settings: &["client_timeout_ms", "read_mode", "sessions"],
     },
-    Group { name: "run", title: "group-run", settings: &["seed"] },
+    Group { name: "run", title: key!("group-run"), settings: &["seed"] },
 ];
 
 #[cfg(test)]
@@ -97,7 +99,7 @@ mod tests {
         };
         format!(
             "| `{name}` | {} | {} | {} | {} |\n",
-            locale.t(&format!("settings-{}", name.replace('_', "-"))),
+            locale.lookup(&format!("settings-{}", name.replace('_', "-"))),
             values.trim_end(),
             spec.format(spec.get(&Settings::default())),
             if spec.scope == Scope::Live { "yes" } else { "no" },

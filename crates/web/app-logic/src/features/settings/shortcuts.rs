@@ -1,26 +1,28 @@
 //! The rows of the list of keyboard shortcuts.
 
+use i18n::{Key, key};
+
 use crate::{Page, commands::all_commands};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Shortcut {
     pub keys: &'static str,
     /// The key of the description.
-    pub label: &'static str,
+    pub label: Key,
 }
 
 /// The keys that do not run a command.
 const OTHER_KEYS: [Shortcut; 10] = [
-    Shortcut { keys: "← →", label: "key-present-steps" },
-    Shortcut { keys: "1 … 9", label: "key-pick" },
-    Shortcut { keys: "Alt ← →", label: "key-region" },
-    Shortcut { keys: "Enter", label: "key-partition" },
-    Shortcut { keys: "N", label: "key-message" },
-    Shortcut { keys: "Enter", label: "key-message-deliver" },
-    Shortcut { keys: "D", label: "key-message-double" },
-    Shortcut { keys: "Del", label: "key-message-drop" },
-    Shortcut { keys: "End", label: "key-live" },
-    Shortcut { keys: "Esc", label: "key-close" },
+    Shortcut { keys: "← →", label: key!("key-present-steps") },
+    Shortcut { keys: "1 … 9", label: key!("key-pick") },
+    Shortcut { keys: "Alt ← →", label: key!("key-region") },
+    Shortcut { keys: "Enter", label: key!("key-partition") },
+    Shortcut { keys: "N", label: key!("key-message") },
+    Shortcut { keys: "Enter", label: key!("key-message-deliver") },
+    Shortcut { keys: "D", label: key!("key-message-double") },
+    Shortcut { keys: "Del", label: key!("key-message-drop") },
+    Shortcut { keys: "End", label: key!("key-live") },
+    Shortcut { keys: "Esc", label: key!("key-close") },
 ];
 
 impl Shortcut {

@@ -1,6 +1,7 @@
 //! Handles settings and the cluster lifecycle: forms, the URL and starting clusters.
 
 use frames::{action::Action, permission::Permission};
+use i18n::{Key, key};
 use protocol::ClusterName;
 use types::settings::{ElectionWarning, SettingError, Settings};
 
@@ -11,12 +12,7 @@ use crate::{
         request::{Context, Request, Requests},
         settings::{LifecycleMsg, SettingsDialog},
     },
-    run::{
-        Phase,
-        notices::PageNotice,
-        queries::Purpose,
-        setup::{self},
-    },
+    run::{Phase, notices::PageNotice, queries::Purpose, setup},
 };
 
 /// A user action in the form of the settings or of a new cluster.
@@ -46,14 +42,14 @@ pub enum ClusterMsg {
 impl SettingsDialog {
     /// The key of the reason why the form cannot start its cluster, if there is one.
     #[must_use]
-    pub fn new_cluster_obstacle(&self, context: &Context) -> Option<&'static str> {
+    pub fn new_cluster_obstacle(&self, context: &Context) -> Option<Key> {
         if self.form_settings(context).is_err() {
-            Some("settings-invalid")
+            Some(key!("settings-invalid"))
         } else if self.keeps_cluster {
-            self.new_cluster_name().is_none().then_some("settings-invalid-name")
+            self.new_cluster_name().is_none().then_some(key!("settings-invalid-name"))
         } else {
             let can_wipe = matches!(context.session.phase, Phase::Open | Phase::CannotOpen(_));
-            (!can_wipe).then_some("menu-not-open")
+            (!can_wipe).then_some(key!("menu-not-open"))
         }
     }
 

@@ -49,7 +49,7 @@ impl Share {
                 }
             }
             ShareMsg::SaveScenario => {
-                requests.push(Request::Job(Purpose::Scenario, ReplayJob::Write { is_live }))
+                requests.push(Request::Job(Purpose::Scenario, ReplayJob::Write { is_live }));
             }
             ShareMsg::Picture(picture) => requests.push(Effect::Picture(picture)),
             // The user may have closed the dialog, or opened another one.

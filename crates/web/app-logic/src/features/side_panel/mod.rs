@@ -2,6 +2,7 @@
 
 mod view;
 
+use i18n::{Key, key};
 use protocol::figure::Panel;
 use serde::{Deserialize, Serialize};
 
@@ -93,16 +94,16 @@ impl Tab {
 
     /// The locale key of the tab's name.
     #[must_use]
-    pub const fn label(self) -> &'static str {
+    pub const fn label(self) -> Key {
         match self {
-            Self::Start => "tab-start",
-            Self::Logs => "tab-logs",
-            Self::Store => "tab-store",
-            Self::Disk => "tab-disk",
-            Self::Data => "tab-data",
-            Self::Events => "tab-events",
-            Self::Steps => "tab-steps",
-            Self::Checks => "tab-checks",
+            Self::Start => key!("tab-start"),
+            Self::Logs => key!("tab-logs"),
+            Self::Store => key!("tab-store"),
+            Self::Disk => key!("tab-disk"),
+            Self::Data => key!("tab-data"),
+            Self::Events => key!("tab-events"),
+            Self::Steps => key!("tab-steps"),
+            Self::Checks => key!("tab-checks"),
         }
     }
 }

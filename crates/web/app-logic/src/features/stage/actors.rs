@@ -4,6 +4,7 @@ use frames::{
     Frame, OperationFrame, OperationState, ProcessStatus, SchedulerCommand, SchedulerCommandKind,
     action::Action,
 };
+use i18n::{key, message};
 use types::{id::StoreId, scheduler::OperatorStep, store::CommandResult};
 
 use crate::text::{Message, format::display_bytes, variants};
@@ -38,13 +39,13 @@ impl ClientScene {
     pub fn new(frame: &Frame) -> Self {
         let pending = frame.operations.iter().find(|one| one.state == OperationState::Open);
         if pending.is_none() && frame.load.running.is_some() {
-            return Self { status: Some(Message::new("client-workload-runs")), ..Self::default() };
+            return Self { status: Some(message!("client-workload-runs")), ..Self::default() };
         }
         let Some(operation) = pending.or_else(|| recent_operation(frame)) else {
             return Self::default();
         };
         let (status, severity) = if frame.is_lost(operation.id) {
-            (Message::new("client-write-lost"), Severity::Danger)
+            (message!("client-write-lost"), Severity::Danger)
         } else {
             describe_operation(operation)
         };
@@ -71,25 +72,23 @@ fn describe_operation(operation: &OperationFrame) -> (Message, Severity) {
     let state = Message::new(variants::operation_state_key(&operation.state));
     match (&operation.state, operation.asked) {
         (OperationState::Open, Some(store)) => {
-            (Message::new("client-waits-for").with("store", store.to_string()), Severity::Normal)
+            (message!("client-waits-for", store = store.to_string()), Severity::Normal)
         }
-        (OperationState::Open, None) => {
-            (Message::new("operation-looks-for-leader"), Severity::Normal)
-        }
+        (OperationState::Open, None) => (message!("operation-looks-for-leader"), Severity::Normal),
         (OperationState::Done { result, .. }, _) => match result {
             CommandResult::Get { value: Some(value) } => {
-                (Message::new("client-read").with("value", display_bytes(value)), Severity::Normal)
+                (message!("client-read", value = display_bytes(value)), Severity::Normal)
             }
             CommandResult::Get { value: None } => {
-                (Message::new("operation-nothing-there"), Severity::Normal)
+                (message!("operation-nothing-there"), Severity::Normal)
             }
             CommandResult::CompareAndSet { swapped: false, .. } => {
-                (Message::new("client-not-swapped"), Severity::Warning)
+                (message!("client-not-swapped"), Severity::Warning)
             }
             _ => (state, Severity::Normal),
         },
         (OperationState::Unknown { .. }, _) => {
-            (Message::new("client-outcome-unknown"), Severity::Warning)
+            (message!("client-outcome-unknown"), Severity::Warning)
         }
         (OperationState::Failed { .. } | OperationState::NeverSent { .. }, _) => {
             (state, Severity::Danger)
@@ -125,8 +124,8 @@ impl SchedulerScene {
         let (status, severity) = match command {
             Some(command) => (describe_command(command), Severity::Normal),
             None if is_faulty => (process_status, Severity::Danger),
-            None if is_isolated => (Message::new("scheduler-cut"), Severity::Warning),
-            None if is_balancing => (Message::new("scheduler-balances"), Severity::Normal),
+            None if is_isolated => (message!("scheduler-cut"), Severity::Warning),
+            None if is_balancing => (message!("scheduler-balances"), Severity::Normal),
             None if is_pinned => (process_status, Severity::Normal),
             None => return None,
         };
@@ -137,17 +136,17 @@ impl SchedulerScene {
 
 fn describe_command(command: &SchedulerCommand) -> Message {
     let (key, store) = match &command.kind {
-        SchedulerCommandKind::DestroyReplica => ("scheduler-step-destroy", command.store),
+        SchedulerCommandKind::DestroyReplica => (key!("scheduler-step-destroy"), command.store),
         SchedulerCommandKind::Step { step, .. } => match step {
             OperatorStep::AddPeer { peer } | OperatorStep::AddLearner { peer } => {
-                ("scheduler-step-add", peer.store)
+                (key!("scheduler-step-add"), peer.store)
             }
-            OperatorStep::PromoteLearner { peer } => ("scheduler-step-promote", peer.store),
-            OperatorStep::RemovePeer { peer } => ("scheduler-step-remove", peer.store),
-            OperatorStep::TransferLeader { to } => ("scheduler-step-transfer", to.store),
-            OperatorStep::Split { .. } => ("scheduler-step-split", command.store),
-            OperatorStep::Merge { .. } => ("scheduler-step-merge", command.store),
+            OperatorStep::PromoteLearner { peer } => (key!("scheduler-step-promote"), peer.store),
+            OperatorStep::RemovePeer { peer } => (key!("scheduler-step-remove"), peer.store),
+            OperatorStep::TransferLeader { to } => (key!("scheduler-step-transfer"), to.store),
+            OperatorStep::Split { .. } => (key!("scheduler-step-split"), command.store),
+            OperatorStep::Merge { .. } => (key!("scheduler-step-merge"), command.store),
         },
     };
-    Message::new(key).with("store", store.to_string()).with("region", command.region.to_string())
+    message!(key, store = store.to_string(), region = command.region.to_string())
 }

@@ -5,6 +5,7 @@ use frames::{
     action::{Action, MessageAction},
     permission::Permission,
 };
+use i18n::key;
 
 use crate::{
     Msg,
@@ -44,13 +45,13 @@ pub static DELIVER: MessageCommand = MessageCommand {
     capability: Some(Capability::Faults),
     allowed_by: Some(Permission::Messages),
     icon: "deliver",
-    label: "action-deliver",
+    label: key!("action-deliver"),
     shortcut: "Enter",
     toggled: Some(Toggled {
         when: |page, message| page.cluster().is_held_by_user(message),
         id: "release",
         icon: "play",
-        label: "action-release",
+        label: key!("action-release"),
     }),
     ..Definition::new(|page, message| {
         msg_for_message_operation(&page.session, message, Handling::Deliver)
@@ -63,7 +64,7 @@ pub static HOLD: MessageCommand = MessageCommand {
     capability: Some(Capability::Faults),
     allowed_by: Some(Permission::Messages),
     icon: "pause",
-    label: "action-hold",
+    label: key!("action-hold"),
     ..Definition::new(|page, message| {
         msg_for_message_operation(&page.session, message, Handling::Hold)
     })
@@ -76,7 +77,7 @@ pub static DELAY: MessageCommand = MessageCommand {
     capability: Some(Capability::Faults),
     allowed_by: Some(Permission::Messages),
     icon: "hourglass",
-    label: "action-delay",
+    label: key!("action-delay"),
     ..Definition::new(|page, message| {
         msg_for_message_operation(&page.session, message, Handling::Delay(DELAYS_MS[0]))
     })
@@ -87,7 +88,7 @@ pub static DUPLICATE: MessageCommand = MessageCommand {
     id: "double",
     allowed_by: Some(Permission::Messages),
     icon: "double",
-    label: "action-double",
+    label: key!("action-double"),
     shortcut: "D",
     ..Definition::new(|page, message| {
         msg_for_message_operation(&page.session, message, Handling::Duplicate)
@@ -100,7 +101,7 @@ pub static DROP: MessageCommand = MessageCommand {
     capability: Some(Capability::Faults),
     allowed_by: Some(Permission::Messages),
     icon: "x",
-    label: "action-drop",
+    label: key!("action-drop"),
     shortcut: "Del",
     ..Definition::new(|page, message| {
         msg_for_message_operation(&page.session, message, Handling::Drop)

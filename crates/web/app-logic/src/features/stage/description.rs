@@ -1,5 +1,7 @@
 //! The stage in words, for those who cannot see it.
 
+use i18n::{Key, key, message};
+
 use super::{Scene, Shape, StoreScene};
 use crate::text::{Message, format::join_stores};
 
@@ -8,29 +10,33 @@ impl Scene {
     #[must_use]
     pub fn describe(&self) -> Vec<Message> {
         let leader = match self.leader() {
-            Some(leader) => about("describe-leader", leader),
-            None => Message::new("describe-no-leader"),
+            Some(leader) => about(key!("describe-leader"), leader),
+            None => message!("describe-no-leader"),
         };
         let sides = self.groups.iter().map(|group| {
-            Message::new("describe-side")
-                .with("stores", join_stores(&group.stores, ", "))
-                .with("label", group.label())
+            message!(
+                "describe-side",
+                stores = join_stores(&group.stores, ", "),
+                label = group.label()
+            )
         });
         let stores = self.stores.iter().map(describe_store);
         std::iter::once(leader).chain(sides).chain(stores).collect()
     }
 }
 
-fn about(key: &'static str, store: &StoreScene) -> Message {
-    Message::new(key).with("store", store.id.to_string()).with("term", store.term.get())
+fn about(key: Key, store: &StoreScene) -> Message {
+    message!(key, store = store.id.to_string(), term = store.term.get())
 }
 
 fn describe_store(store: &StoreScene) -> Message {
     let has_log = !matches!(store.shape, Shape::Down | Shape::Empty);
-    about(if has_log { "describe-replica" } else { "describe-store" }, store)
-        .with("role", Message::new(store.title_key()))
-        .with("last", store.last.get())
-        .with("commit", store.commit.get())
+    message!(
+        about(if has_log { key!("describe-replica") } else { key!("describe-store") }, store),
+        role = Message::new(store.title_key()),
+        last = store.last.get(),
+        commit = store.commit.get()
+    )
 }
 
 #[cfg(test)]

@@ -2,6 +2,7 @@
 //! why the receiver accepted or rejected it.
 
 use frames::{Decision, DeliveredMessage, Frame, LossReason, MessageDetail, MessageFrame};
+use i18n::message;
 use types::{
     id::StoreId,
     raft::{LogIndex, LogPosition, MessageKind},
@@ -62,9 +63,7 @@ impl InspectedMessage {
             (Some(lost), _) => Some(describe_loss(lost.reason, message.to)),
             (None, Some(decision)) => Some(describe_decision(frame, request, decision)),
             (None, None) if in_flight.is_some() => describe_check(message),
-            (None, None) => {
-                Some(Message::new("message-received").with("store", message.to.to_string()))
-            }
+            (None, None) => Some(message!("message-received", store = message.to.to_string())),
         };
         Some(Self {
             message: message.clone(),
@@ -161,23 +160,23 @@ const fn is_acceptance(decision: Decision) -> bool {
 /// The rule that applies to a message in flight.
 fn describe_check(message: &MessageFrame) -> Option<Message> {
     let text = match (message.kind, message.fields.log_index) {
-        (MessageKind::RequestVote | MessageKind::PreVote, _) => Message::new("message-check-vote"),
-        (MessageKind::Snapshot, _) => Message::new("message-check-snapshot"),
+        (MessageKind::RequestVote | MessageKind::PreVote, _) => message!("message-check-vote"),
+        (MessageKind::Snapshot, _) => message!("message-check-snapshot"),
         (MessageKind::Append | MessageKind::Heartbeat, Some(index)) if index > LogIndex::ZERO => {
-            Message::new("message-check-append")
+            message!("message-check-append")
         }
-        (MessageKind::Append | MessageKind::Heartbeat, _) => Message::new("message-check-term"),
+        (MessageKind::Append | MessageKind::Heartbeat, _) => message!("message-check-term"),
         _ => return None,
     };
-    Some(text.with("store", message.to.to_string()))
+    Some(message!(text, store = message.to.to_string()))
 }
 
 fn describe_loss(reason: LossReason, receiver: StoreId) -> Message {
     match reason {
-        LossReason::Cut => Message::new("message-lost-cut"),
-        LossReason::Down => Message::new("message-lost-down").with("store", receiver.to_string()),
-        LossReason::Random | LossReason::Full => Message::new("message-lost-network"),
-        LossReason::User => Message::new("message-lost-user"),
+        LossReason::Cut => message!("message-lost-cut"),
+        LossReason::Down => message!("message-lost-down", store = receiver.to_string()),
+        LossReason::Random | LossReason::Full => message!("message-lost-network"),
+        LossReason::User => message!("message-lost-user"),
     }
 }
 
@@ -191,50 +190,58 @@ fn describe_decision(frame: &Frame, request: &MessageFrame, decision: Decision) 
         frame.stores.iter().any(|store| store.id == request.to && store.rules_in_force.is_some());
     let text = match decision {
         Decision::Accepted | Decision::VoteGranted { .. } if has_bug => {
-            Message::new("message-accepted")
+            message!("message-accepted")
         }
         Decision::Accepted if asked.index == LogIndex::ZERO => {
-            Message::new("message-accepted-term")
+            message!("message-accepted-term")
         }
-        Decision::Accepted => Message::new("message-accepted-match").with("entry", entry(asked)),
+        Decision::Accepted => message!("message-accepted-match", entry = entry(asked)),
         Decision::Overwrote { from } => {
-            Message::new("message-overwrote").with("index", from.to_string())
+            message!("message-overwrote", index = from.to_string())
         }
         Decision::SnapshotInstalled => {
-            Message::new("message-installed").with("index", asked.index.to_string())
+            message!("message-installed", index = asked.index.to_string())
         }
-        Decision::StaleTerm { own } => Message::new("message-stale-term")
-            .with("term", request.term.get().to_string())
-            .with("own", own.get().to_string()),
-        Decision::Mismatch { own } if own.index == asked.index => Message::new("message-conflict")
-            .with("index", asked.index.to_string())
-            .with("term", asked.term.get().to_string())
-            .with("own", own.term.get().to_string()),
-        Decision::Mismatch { own } => Message::new("message-missing")
-            .with("index", asked.index.to_string())
-            .with("last", own.index.to_string()),
+        Decision::StaleTerm { own } => message!(
+            "message-stale-term",
+            term = request.term.get().to_string(),
+            own = own.get().to_string()
+        ),
+        Decision::Mismatch { own } if own.index == asked.index => message!(
+            "message-conflict",
+            index = asked.index.to_string(),
+            term = asked.term.get().to_string(),
+            own = own.term.get().to_string()
+        ),
+        Decision::Mismatch { own } => message!(
+            "message-missing",
+            index = asked.index.to_string(),
+            last = own.index.to_string()
+        ),
         Decision::VoteGranted { own_last } => {
-            Message::new("message-granted").with("entry", entry(asked)).with("own", entry(own_last))
+            message!("message-granted", entry = entry(asked), own = entry(own_last))
         }
-        Decision::LogBehind { own_last } => Message::new("message-log-behind")
-            .with("entry", entry(asked))
-            .with("own", entry(own_last)),
+        Decision::LogBehind { own_last } => {
+            message!("message-log-behind", entry = entry(asked), own = entry(own_last))
+        }
         Decision::AlreadyVoted { vote: Some(vote) } => {
-            Message::new("message-voted-for").with("vote", vote.to_string())
+            message!("message-voted-for", vote = vote.to_string())
         }
-        Decision::AlreadyVoted { vote: None } => Message::new("message-voted"),
-        Decision::LeaderActive => Message::new("message-leader-active"),
+        Decision::AlreadyVoted { vote: None } => message!("message-voted"),
+        Decision::LeaderActive => message!("message-leader-active"),
     };
-    text.with("store", request.to.to_string())
+    message!(text, store = request.to.to_string())
 }
 
 fn entry(position: LogPosition) -> Message {
     if position.index == LogIndex::ZERO {
-        return Message::new("message-empty-log");
+        return message!("message-empty-log");
     }
-    Message::new("message-position")
-        .with("index", position.index.to_string())
-        .with("term", position.term.get().to_string())
+    message!(
+        "message-position",
+        index = position.index.to_string(),
+        term = position.term.get().to_string()
+    )
 }
 
 #[cfg(test)]

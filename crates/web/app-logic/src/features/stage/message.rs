@@ -37,7 +37,7 @@ pub(crate) fn update_message(msg: MessageMsg, context: &Context, requests: &mut 
     match msg {
         MessageMsg::Select(message) => select_message(Some(message), context, requests),
         MessageMsg::SelectAdjacent { next } => {
-            select_message(adjacent_message(context, next), context, requests)
+            select_message(adjacent_message(context, next), context, requests);
         }
         MessageMsg::Handle(message, handling) => {
             let actions = message_actions(context.session, message, handling).unwrap_or_default();

@@ -62,7 +62,7 @@ impl Stage {
                 }
             }
             NetworkMsg::Heal if cluster.is_partitioned() => {
-                requests.push(Request::Act(Action::Heal))
+                requests.push(Request::Act(Action::Heal));
             }
             NetworkMsg::Heal => {}
             NetworkMsg::SelectTool(tool) => {
@@ -79,7 +79,7 @@ impl Stage {
             }
             NetworkMsg::Partition { one_way } => self.apply_partition(session, one_way, requests),
             NetworkMsg::ChooseSide(stores) => {
-                self.partition.far_side = stores.into_iter().collect()
+                self.partition.far_side = stores.into_iter().collect();
             }
             NetworkMsg::Aim(store) => self.partition.aimed = Some(store),
             NetworkMsg::ChangeLinks(links, change) => {

@@ -4,6 +4,7 @@
 use std::{cmp::Reverse, rc::Rc};
 
 use frames::{Frame, Quorum, StoreFrame, Tally};
+use i18n::{key, message};
 use types::{id::StoreId, joint::JointVoters, link::LinkPlan};
 
 use super::{
@@ -43,9 +44,9 @@ impl Group {
     #[must_use]
     pub fn verdict(&self) -> Message {
         Message::new(match (self.quorum.is_reached(), self.quorum.is_superseded) {
-            (true, false) => "side-quorum",
-            (true, true) => "side-old-quorum",
-            (false, _) => "side-no-quorum",
+            (true, false) => key!("side-quorum"),
+            (true, true) => key!("side-old-quorum"),
+            (false, _) => key!("side-no-quorum"),
         })
     }
 
@@ -56,14 +57,18 @@ impl Group {
         let voters = self.quorum.voters;
         let label = match self.quorum.outgoing {
             Some(old) => {
-                Message::new("side-joint").with("old", ratio(old)).with("new", ratio(voters))
+                message!("side-joint", old = ratio(old), new = ratio(voters))
             }
             None => {
-                let key = if self.counts_every_store() { "side-count" } else { "side-count-up" };
-                Message::new(key).with("votes", voters.running).with("voters", voters.total)
+                let key = if self.counts_every_store() {
+                    key!("side-count")
+                } else {
+                    key!("side-count-up")
+                };
+                message!(key, votes = voters.running, voters = voters.total)
             }
         };
-        label.with("verdict", self.verdict())
+        message!(label, verdict = self.verdict())
     }
 
     /// Whether the count is simply the size of the group: all its stores are up and vote, in a
@@ -154,16 +159,20 @@ fn store_scene(page: &Page, frame: &Frame, store: &StoreFrame) -> StoreScene {
     }
     scene.mark = store_mark(page, store.id);
     if scene.mark == Some(Mark::Difference) {
-        let text = Message::new("store-indexes")
-            .with("last", store.last.index.to_string())
-            .with("commit", store.commit.to_string());
+        let text = message!(
+            "store-indexes",
+            last = store.last.index.to_string(),
+            commit = store.commit.to_string()
+        );
         scene.notes.insert(0, Note::plain("store-indexes", text));
     }
     if let Some(Slot::Entry(entry)) = violated_index(&page.session).map(|index| slot(store, index))
     {
-        let text = Message::new("store-entry")
-            .with("index", entry.index.to_string())
-            .with("term", entry.term.get().to_string());
+        let text = message!(
+            "store-entry",
+            index = entry.index.to_string(),
+            term = entry.term.get().to_string()
+        );
         scene.notes.insert(0, Note::plain("store-entry", text));
     }
     // A voter whose disk was wiped still counts toward the quorum. Its successor has its place.
@@ -171,7 +180,7 @@ fn store_scene(page: &Page, frame: &Frame, store: &StoreFrame) -> StoreScene {
         if page.cluster().store(voter).is_none()
             && ring_order(&page.session).successor_of(voter) == Some(store.id)
         {
-            let text = Message::new("store-gone-voter").with("store", voter.to_string());
+            let text = message!("store-gone-voter", store = voter.to_string());
             scene.notes.push(Note::warning("gone-voter", "wipe", text));
         }
     }
@@ -207,19 +216,19 @@ fn describe_overrides(plan: LinkPlan, default: LinkPlan) -> Vec<Message> {
     };
     let percent = |permille: u64| format!("{} %", permille as f64 / 10.0);
     let properties = [
-        (plan.clogged, Message::new("link-clogged")),
-        (latency(plan) != latency(default), Message::new("link-ms").with("ms", latency(plan))),
+        (plan.clogged, message!("link-clogged")),
+        (latency(plan) != latency(default), message!("link-ms", ms = latency(plan))),
         (
             plan.loss_permille != default.loss_permille,
-            Message::new("link-lost").with("share", percent(plan.loss_permille)),
+            message!("link-lost", share = percent(plan.loss_permille)),
         ),
         (
             plan.reorder_permille != default.reorder_permille,
-            Message::new("link-disordered").with("share", percent(plan.reorder_permille)),
+            message!("link-disordered", share = percent(plan.reorder_permille)),
         ),
         (
             plan.bytes_per_ms != default.bytes_per_ms,
-            Message::new("link-rate").with("rate", plan.bytes_per_ms.to_string()),
+            message!("link-rate", rate = plan.bytes_per_ms.to_string()),
         ),
     ];
     properties.into_iter().filter_map(|(differs, text)| differs.then_some(text)).collect()

@@ -3,6 +3,7 @@
 use std::cmp::Ordering;
 
 use frames::{Frame, ProcessStatus, RegionFrame, StoreFrame};
+use i18n::{Key, key, message};
 use types::{
     id::{RegionId, StoreId},
     raft::{LogIndex, Role, Term},
@@ -126,7 +127,7 @@ impl StoreScene {
             notes.extend(replica_notes(store, frame));
         }
         if let Some(Votes { granted, voters }) = votes {
-            let text = Message::new("store-votes").with("granted", granted).with("voters", voters);
+            let text = message!("store-votes", granted, voters);
             notes.insert(0, Note::plain("votes", text));
         }
         Self {
@@ -152,15 +153,15 @@ impl StoreScene {
 
     /// The locale key of the store's role, or of its process state if it is not running.
     #[must_use]
-    pub const fn title_key(&self) -> &'static str {
+    pub const fn title_key(&self) -> Key {
         match self.shape {
-            Shape::Leader => "role-leader",
-            Shape::Follower => "role-follower",
-            Shape::PreCandidate => "role-pre-candidate",
-            Shape::Candidate => "role-candidate",
-            Shape::Learner => "role-learner",
-            Shape::Empty if self.chips.is_empty() => "role-none",
-            Shape::Empty => "role-elsewhere",
+            Shape::Leader => key!("role-leader"),
+            Shape::Follower => key!("role-follower"),
+            Shape::PreCandidate => key!("role-pre-candidate"),
+            Shape::Candidate => key!("role-candidate"),
+            Shape::Learner => key!("role-learner"),
+            Shape::Empty if self.chips.is_empty() => key!("role-none"),
+            Shape::Empty => key!("role-elsewhere"),
             Shape::Down => variants::process_state_key(&self.status),
         }
     }
@@ -189,24 +190,24 @@ fn fault_notes(store: &StoreFrame) -> Vec<Note> {
         ProcessStatus::Starting | ProcessStatus::Up | ProcessStatus::Crashed => None,
     });
     if store.disk_full {
-        notes.push(Note::danger("disk-full", "disk", Message::new("store-disk-full")));
+        notes.push(Note::danger("disk-full", "disk", message!("store-disk-full")));
     }
     if let Some(moment) = store.crashes_at {
         let key = match moment {
-            CrashMoment::BeforeVote => "store-crash-vote",
-            CrashMoment::AfterAppend => "store-crash-append",
-            CrashMoment::InSnapshot => "store-crash-snapshot",
+            CrashMoment::BeforeVote => key!("store-crash-vote"),
+            CrashMoment::AfterAppend => key!("store-crash-append"),
+            CrashMoment::InSnapshot => key!("store-crash-snapshot"),
         };
         notes.push(Note::warning("will-crash", "power", Message::new(key)));
     }
     let clock = match store.clock_rate.numer.cmp(&store.clock_rate.denom) {
-        Ordering::Less => Some("store-slow-clock"),
+        Ordering::Less => Some(key!("store-slow-clock")),
         Ordering::Equal => None,
-        Ordering::Greater => Some("store-fast-clock"),
+        Ordering::Greater => Some(key!("store-fast-clock")),
     };
     notes.extend(clock.map(|key| Note::warning("clock", "hourglass", Message::new(key))));
     if let Some(name) = store.rules_in_force.as_ref().filter(|_| is_alive(&store.status)) {
-        let text = Message::new("store-bug").with("rule", injected_bugs::title(name));
+        let text = message!("store-bug", rule = injected_bugs::title(name));
         notes.push(Note::danger(Note::BUG_ID, "bolt", text));
     }
     notes
@@ -215,17 +216,17 @@ fn fault_notes(store: &StoreFrame) -> Vec<Note> {
 fn replica_notes(store: &StoreFrame, frame: &Frame) -> Vec<Note> {
     let mut notes = Vec::new();
     if store.peer.is_some() && store.generation < frame.region.epoch.generation {
-        notes.push(Note::danger("superseded", "warn", Message::new("store-superseded")));
+        notes.push(Note::danger("superseded", "warn", message!("store-superseded")));
     }
     if store.is_frozen {
-        notes.push(Note::warning("frozen", "merge", Message::new("store-frozen")));
+        notes.push(Note::warning("frozen", "merge", message!("store-frozen")));
     }
     if let Some(joint) = store_state::joint(store) {
         let text = |key| Message::new(key);
         notes.extend(match (joint.old.contains(&store.id), joint.new.contains(&store.id)) {
-            (true, false) => Some(Note::warning("voter-of", "minus", text("store-outgoing"))),
-            (false, true) => Some(Note::warning("voter-of", "plus", text("store-incoming"))),
-            (true, true) => Some(Note::plain("voter-of", text("store-old-and-new"))),
+            (true, false) => Some(Note::warning("voter-of", "minus", text(key!("store-outgoing")))),
+            (false, true) => Some(Note::warning("voter-of", "plus", text(key!("store-incoming")))),
+            (true, true) => Some(Note::plain("voter-of", text(key!("store-old-and-new")))),
             (false, false) => None,
         });
     }

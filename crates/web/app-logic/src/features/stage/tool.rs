@@ -1,5 +1,6 @@
 //! Tools: operations that ask for their target on the stage before they run.
 
+use i18n::{Key, key, message};
 use types::id::StoreId;
 
 use super::{NetworkMsg, scene::Group};
@@ -91,13 +92,13 @@ impl Prompt {
         Some(Self {
             tool: Tool::Partition,
             hint: match StageMode::shown(page) {
-                _ if replaces => Message::new("partition-replace-hint"),
-                StageMode::Ring => Message::new("partition-hint"),
-                StageMode::Map => Message::new("partition-map-hint"),
+                _ if replaces => message!("partition-replace-hint"),
+                StageMode::Ring => message!("partition-hint"),
+                StageMode::Map => message!("partition-map-hint"),
             },
             action: match isolated {
-                Some(store) => action_on(page, "prompt-isolate", store),
-                None => Message::new("partition-apply"),
+                Some(store) => action_on(page, key!("prompt-isolate"), store),
+                None => message!("partition-apply"),
             },
             problem: (groups.is_empty() && isolated.is_none())
                 .then_some(DisabledReason::SeparatesNothing),
@@ -113,17 +114,19 @@ impl Prompt {
         let joining: Vec<_> = new.iter().copied().filter(|store| !old.contains(store)).collect();
         let leaving: Vec<_> = old.iter().copied().filter(|store| !new.contains(store)).collect();
         let key = match (joining.is_empty(), leaving.is_empty()) {
-            (true, true) => "voters-hint",
-            (false, true) => "voters-in",
-            (true, false) => "voters-out",
-            (false, false) => "voters-in-and-out",
+            (true, true) => key!("voters-hint"),
+            (false, true) => key!("voters-in"),
+            (true, false) => key!("voters-out"),
+            (false, false) => key!("voters-in-and-out"),
         };
         Self {
             tool: Tool::Voters,
-            hint: Message::new(key)
-                .with("joins", join_stores(&joining, " "))
-                .with("leaves", join_stores(&leaving, " ")),
-            action: Message::new("voters-apply"),
+            hint: message!(
+                key,
+                joins = join_stores(&joining, " "),
+                leaves = join_stores(&leaving, " ")
+            ),
+            action: message!("voters-apply"),
             problem: change_voters_action(&page.session, &page.stage).err(),
             chosen: new,
             preview: Vec::new(),
@@ -134,10 +137,10 @@ impl Prompt {
     fn pick(page: &Page, pick: Pick) -> Self {
         let target = pick_target(page, pick);
         let (hint, action) = match pick {
-            Pick::Crash => ("prompt-crash-hint", "prompt-crash"),
-            Pick::Restart => ("prompt-restart-hint", "prompt-restart"),
-            Pick::Snapshot => ("prompt-snapshot-hint", "prompt-snapshot"),
-            Pick::Write => ("prompt-write-hint", "prompt-write"),
+            Pick::Crash => (key!("prompt-crash-hint"), key!("prompt-crash")),
+            Pick::Restart => (key!("prompt-restart-hint"), key!("prompt-restart")),
+            Pick::Snapshot => (key!("prompt-snapshot-hint"), key!("prompt-snapshot")),
+            Pick::Write => (key!("prompt-write-hint"), key!("prompt-write")),
         };
         Self {
             tool: Tool::Pick(pick),
@@ -163,10 +166,10 @@ impl Prompt {
     }
 }
 
-fn action_on(page: &Page, key: &'static str, store: StoreId) -> Message {
+fn action_on(page: &Page, key: Key, store: StoreId) -> Message {
     let is_leader = page.cluster().leader().is_some_and(|leader| leader.id == store);
-    let name = Message::new(if is_leader { "prompt-leader" } else { "prompt-store" });
-    Message::new(key).with("store", name.with("store", store.to_string()))
+    let name = Message::new(if is_leader { key!("prompt-leader") } else { key!("prompt-store") });
+    message!(key, store = message!(name, store = store.to_string()))
 }
 
 fn refusal(page: &Page, pick: Pick, store: StoreId) -> Option<DisabledReason> {

@@ -1,6 +1,7 @@
 //! The messages and election timers of one frame.
 
 use frames::{Frame, LossReason, LostMessage, MessageDetail, MessageFrame, ProcessStatus};
+use i18n::{Key, key};
 use types::{
     event::EventId,
     id::{RegionId, StoreId},
@@ -66,16 +67,16 @@ impl Glyph {
 
     /// The locale key of the glyph's entry in the legend.
     #[must_use]
-    pub const fn key(self) -> &'static str {
+    pub const fn key(self) -> Key {
         match self {
-            Self::Heartbeat => "message-heartbeat",
-            Self::Append => "message-append",
-            Self::Vote => "message-request-vote",
-            Self::Snapshot => "message-snapshot",
-            Self::Other => "legend-other",
-            Self::Accepted | Self::Reply => "legend-reply",
-            Self::Refused => "legend-refusal",
-            Self::Lost => "legend-lost",
+            Self::Heartbeat => key!("message-heartbeat"),
+            Self::Append => key!("message-append"),
+            Self::Vote => key!("message-request-vote"),
+            Self::Snapshot => key!("message-snapshot"),
+            Self::Other => key!("legend-other"),
+            Self::Accepted | Self::Reply => key!("legend-reply"),
+            Self::Refused => key!("legend-refusal"),
+            Self::Lost => key!("legend-lost"),
         }
     }
 }

@@ -7,6 +7,7 @@ use frames::{
         Branch, CrashPoint, EntryFate, EntryProgress, Step, StepKind, Steps, Subject, WritePurpose,
     },
 };
+use i18n::message;
 use types::{id::StoreId, store::AdminCommand};
 
 use super::text::{StoreContents, note, title};
@@ -56,11 +57,11 @@ impl BranchView {
         if let Some(ending) = &branch.ending {
             let mut reasons: Vec<Message> = snapshot.into_iter().collect();
             reasons.extend(ending_reason(steps, point, branch, ending));
-            let verdict = Message::new("steps-sentence").with("text", title(ending));
+            let verdict = message!("steps-sentence", text = title(ending));
             outcomes.push(Outcome { verdict, reasons });
         } else if outcomes.is_empty() {
             let store = point.store.to_string();
-            let verdict = Message::new("steps-fate-restarts").with("store", store);
+            let verdict = message!("steps-fate-restarts", store);
             outcomes.push(Outcome { verdict, reasons: snapshot.into_iter().collect() });
         }
         for outcome in outcomes.iter_mut().filter(|outcome| outcome.reasons.is_empty()) {
@@ -88,16 +89,15 @@ fn entry_outcome(steps: &Steps, point: CrashPoint, branch: &Branch) -> Option<Ou
     if !steps.steps.iter().any(|step| matches!(step.kind, StepKind::Proposed { .. })) {
         return None;
     }
-    let what =
-        if is_write { Message::new("steps-the-write") } else { Message::new("steps-the-entry") };
+    let what = if is_write { message!("steps-the-write") } else { message!("steps-the-entry") };
     let verdict = match branch.fate {
         EntryFate::Applied { proposed_at } if proposed_at > point.moment.at => {
-            Message::new("steps-fate-later").with("what", what)
+            message!("steps-fate-later", what)
         }
-        EntryFate::Applied { .. } => Message::new("steps-fate-applied").with("what", what),
-        EntryFate::AppliedWithoutEffect => Message::new("steps-fate-no-effect").with("what", what),
-        EntryFate::Undecided => Message::new("steps-fate-undecided").with("what", what),
-        EntryFate::Lost => Message::new("steps-fate-lost").with("what", what),
+        EntryFate::Applied { .. } => message!("steps-fate-applied", what),
+        EntryFate::AppliedWithoutEffect => message!("steps-fate-no-effect", what),
+        EntryFate::Undecided => message!("steps-fate-undecided", what),
+        EntryFate::Lost => message!("steps-fate-lost", what),
     };
     let progress = steps.entry_progress(point);
     let reasons =
@@ -108,17 +108,17 @@ fn entry_outcome(steps: &Steps, point: CrashPoint, branch: &Branch) -> Option<Ou
 fn describe_progress(progress: &EntryProgress, crashed: StoreId) -> Message {
     let store = crashed.to_string();
     match progress {
-        EntryProgress::NotProposed => Message::new("steps-because-not-proposed"),
-        EntryProgress::InMemory => Message::new("steps-because-in-memory").with("store", store),
-        EntryProgress::OnDisk => Message::new("steps-because-on-disk").with("store", store),
-        EntryProgress::Sent(to) => Message::new("steps-because-sent")
-            .with("store", store)
-            .with("to", join_stores(to, ", ")),
-        EntryProgress::Copied(on) => {
-            Message::new("steps-because-copied").with("stores", join_stores(on, ", "))
+        EntryProgress::NotProposed => message!("steps-because-not-proposed"),
+        EntryProgress::InMemory => message!("steps-because-in-memory", store),
+        EntryProgress::OnDisk => message!("steps-because-on-disk", store),
+        EntryProgress::Sent(to) => {
+            message!("steps-because-sent", store, to = join_stores(to, ", "))
         }
-        EntryProgress::Overwritten => Message::new("steps-because-overwritten"),
-        EntryProgress::Committed => Message::new("steps-because-committed"),
+        EntryProgress::Copied(on) => {
+            message!("steps-because-copied", stores = join_stores(on, ", "))
+        }
+        EntryProgress::Overwritten => message!("steps-because-overwritten"),
+        EntryProgress::Committed => message!("steps-because-committed"),
     }
 }
 
@@ -132,11 +132,9 @@ fn what_follows(progress: &EntryProgress, branch: &Branch) -> Option<Message> {
             EntryFate::Lost,
             _,
         ) => None,
-        (_, EntryFate::Lost, _) => Some(Message::new("steps-then-replaced")),
-        (_, EntryFate::Undecided, _) => Some(Message::new("steps-then-no-quorum")),
-        (_, _, leader) => {
-            Some(Message::new("steps-then-committed").with("store", leader?.to_string()))
-        }
+        (_, EntryFate::Lost, _) => Some(message!("steps-then-replaced")),
+        (_, EntryFate::Undecided, _) => Some(message!("steps-then-no-quorum")),
+        (_, _, leader) => Some(message!("steps-then-committed", store = leader?.to_string())),
     }
 }
 
@@ -154,11 +152,11 @@ fn snapshot_progress(steps: &Steps, point: CrashPoint) -> Option<Message> {
     };
     let store = receiver.to_string();
     Some(if has_saved(WritePurpose::Clear) {
-        Message::new("steps-because-snapshot-saved").with("store", store)
+        message!("steps-because-snapshot-saved", store)
     } else if has_saved(WritePurpose::Chunks) {
-        Message::new("steps-because-chunks-saved").with("store", store)
+        message!("steps-because-chunks-saved", store)
     } else {
-        Message::new("steps-because-snapshot-unsaved").with("store", store)
+        message!("steps-because-snapshot-unsaved", store)
     })
 }
 
@@ -177,16 +175,16 @@ fn ending_reason(
         OperationState::Done { .. } => {
             if let Some(response) = steps.taken_by(point.moment).find(is_response) {
                 let store = response.store?.to_string();
-                return Some(Message::new("steps-because-responded").with("store", store));
+                return Some(message!("steps-because-responded", store));
             }
             let store = branch.steps.iter().find(is_response)?.store?.to_string();
-            Some(Message::new("steps-then-responds").with("store", store))
+            Some(message!("steps-then-responds", store))
         }
         OperationState::Open | OperationState::Unknown { .. } if holds_request(steps, point) => {
-            Some(Message::new("steps-because-callback").with("store", point.store.to_string()))
+            Some(message!("steps-because-callback", store = point.store.to_string()))
         }
         OperationState::Open | OperationState::NeverSent { .. } => {
-            Some(Message::new("steps-then-no-response"))
+            Some(message!("steps-then-no-response"))
         }
         OperationState::Failed { .. } | OperationState::Unknown { .. } => note(&ending.kind),
     }
@@ -207,9 +205,9 @@ fn holds_request(steps: &Steps, point: CrashPoint) -> bool {
 fn continues_without(crashed: StoreId, branch: &Branch) -> Message {
     let redoes = branch.steps.iter().any(|step| matches!(step.kind, StepKind::Applied { .. }));
     if redoes {
-        Message::new("steps-then-applies").with("store", crashed.to_string())
+        message!("steps-then-applies", store = crashed.to_string())
     } else {
-        Message::new("steps-because-disk-survives").with("store", crashed.to_string())
+        message!("steps-because-disk-survives", store = crashed.to_string())
     }
 }
 

@@ -4,6 +4,7 @@ use frames::{
     EntrySummary,
     steps::{Step, StepKind, Steps, Subject, WritePurpose},
 };
+use i18n::message;
 use types::{id::StoreId, raft::LogPosition};
 
 use super::text::{note, title};
@@ -117,15 +118,15 @@ impl Fold {
         let commit = self.positions.iter().copied().find(is_commit);
         let index = self.entry.index.get();
         let title = match commit {
-            Some(_) => Message::new("steps-replicated").with("index", index),
-            None => Message::new("steps-replicating").with("index", index),
+            Some(_) => message!("steps-replicated", index),
+            None => message!("steps-replicating", index),
         };
         let folded = self.positions.len();
         Some(ListedStep {
             position: commit.unwrap_or(last),
             name: "replicated".to_owned(),
             title,
-            note: Some(Message::new("steps-replicated-note").with("count", folded)),
+            note: Some(message!("steps-replicated-note", count = folded)),
             folded,
         })
     }

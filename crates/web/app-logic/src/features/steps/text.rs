@@ -4,6 +4,7 @@ use frames::{
     EntrySummary, MessageDetail, OperationState,
     steps::{CrashLoss, SentMessage, Step, StepKind, WritePurpose},
 };
+use i18n::{Key, key, message};
 use types::{
     admin::AdminState,
     id::PeerId,
@@ -60,66 +61,80 @@ impl StoreContents {
 pub(crate) fn title(step: &Step) -> Message {
     let actor: Arg = match step.store {
         Some(store) => store.to_string().into(),
-        None => Message::new("steps-scheduler").into(),
+        None => message!("steps-scheduler").into(),
     };
-    let say = |key| Message::new(key).with("store", actor.clone());
-    let about_entry = |key, at: &LogPosition| say(key).with("index", at.index.get());
+    let say = |key| message!(key, store = actor.clone());
+    let about_entry = |key, at: &LogPosition| message!(say(key), index = at.index.get());
     match &step.kind {
         StepKind::Requested(action) => {
-            Message::new("steps-requested").with("what", variants::describe_action(action))
+            message!("steps-requested", what = variants::describe_action(action))
         }
-        StepKind::Accepted => say("steps-accepted"),
-        StepKind::AskedForIds => say("steps-asked-for-ids"),
+        StepKind::Accepted => say(key!("steps-accepted")),
+        StepKind::AskedForIds => say(key!("steps-asked-for-ids")),
         StepKind::Proposed { at, has_callback: true, .. } => {
-            about_entry("steps-proposed-callback", at)
+            about_entry(key!("steps-proposed-callback"), at)
         }
-        StepKind::Proposed { at, .. } => about_entry("steps-proposed", at),
-        StepKind::Appended { at } => about_entry("steps-appended", at),
+        StepKind::Proposed { at, .. } => about_entry(key!("steps-proposed"), at),
+        StepKind::Appended { at } => about_entry(key!("steps-appended"), at),
         StepKind::Ready(ready) => say(ready_keys(ready).0),
         StepKind::Sent { messages, .. } => {
             let mut receivers: Vec<_> = messages.iter().map(|message| message.to).collect();
             receivers.dedup();
-            say(sent_keys(messages).0).with("to", join_stores(&receivers, ", "))
+            message!(say(sent_keys(messages).0), to = join_stores(&receivers, ", "))
         }
         StepKind::Write(batch) => say(write_keys(batch.purpose).0),
-        StepKind::Durable { .. } => say("steps-durable"),
-        StepKind::Acknowledged { by, .. } => say("steps-acknowledged").with("by", by.to_string()),
-        StepKind::Committed { at, quorum } if quorum.is_empty() => about_entry("steps-learned", at),
-        StepKind::Committed { at, .. } => about_entry("steps-committed", at),
-        StepKind::Applied { at } => about_entry("steps-applied", at),
-        StepKind::Overwritten { at } => about_entry("steps-overwritten", at),
-        StepKind::ReadConfirmed { .. } => say("steps-read-confirmed"),
-        StepKind::Responded(Ok(_)) => say("steps-responded"),
+        StepKind::Durable { .. } => say(key!("steps-durable")),
+        StepKind::Acknowledged { by, .. } => {
+            message!(say(key!("steps-acknowledged")), by = by.to_string())
+        }
+        StepKind::Committed { at, quorum } if quorum.is_empty() => {
+            about_entry(key!("steps-learned"), at)
+        }
+        StepKind::Committed { at, .. } => about_entry(key!("steps-committed"), at),
+        StepKind::Applied { at } => about_entry(key!("steps-applied"), at),
+        StepKind::Overwritten { at } => about_entry(key!("steps-overwritten"), at),
+        StepKind::ReadConfirmed { .. } => say(key!("steps-read-confirmed")),
+        StepKind::Responded(Ok(_)) => say(key!("steps-responded")),
         StepKind::Responded(Err(error)) => {
-            say("steps-rejected").with("reason", variants::describe_reply_error(error))
+            message!(say(key!("steps-rejected")), reason = variants::describe_reply_error(error))
         }
-        StepKind::SnapshotGenerated { to, .. } => say("steps-generated").with("to", to.to_string()),
-        StepKind::Compacted { to } => about_entry("steps-compacted", to),
+        StepKind::SnapshotGenerated { to, .. } => {
+            message!(say(key!("steps-generated")), to = to.to_string())
+        }
+        StepKind::Compacted { to } => about_entry(key!("steps-compacted"), to),
         StepKind::RegionChanged { region, by } => {
-            say(region_keys(*by).0).with("region", region.id.to_string())
+            message!(say(region_keys(*by).0), region = region.id.to_string())
         }
-        StepKind::PeerCreated { region } => say("steps-created").with("region", region.to_string()),
+        StepKind::PeerCreated { region } => {
+            message!(say(key!("steps-created")), region = region.to_string())
+        }
         StepKind::PeerDestroyed { region } => {
-            say("steps-destroyed").with("region", region.to_string())
+            message!(say(key!("steps-destroyed")), region = region.to_string())
         }
         StepKind::Elected { region, term } => {
-            say("steps-elected").with("region", region.to_string()).with("term", term.get())
+            message!(say(key!("steps-elected")), region = region.to_string(), term = term.get())
         }
-        StepKind::Crashed(_) => say("steps-crashed"),
-        StepKind::Started(_) => say("steps-started"),
-        StepKind::OperationEnded(state) => Message::new(match state {
-            OperationState::Open => "steps-client-waiting",
-            OperationState::Done { .. } => "steps-client-done",
-            OperationState::Failed { .. } => "steps-client-failed",
-            OperationState::Unknown { .. } => "steps-client-unknown",
-            OperationState::NeverSent { .. } => "steps-client-gave-up",
-        }),
+        StepKind::Crashed(_) => say(key!("steps-crashed")),
+        StepKind::Started(_) => say(key!("steps-started")),
+        StepKind::OperationEnded(state) => Message::new(operation_end_key(state)),
         StepKind::RequestEnded(state) => Message::new(match state {
-            AdminState::Pending => "steps-request-pending",
-            AdminState::Done => "steps-request-done",
-            AdminState::Failed(error) if error.may_take_effect() => "steps-request-unconfirmed",
-            AdminState::Failed(_) => "steps-request-failed",
+            AdminState::Pending => key!("steps-request-pending"),
+            AdminState::Done => key!("steps-request-done"),
+            AdminState::Failed(error) if error.may_take_effect() => {
+                key!("steps-request-unconfirmed")
+            }
+            AdminState::Failed(_) => key!("steps-request-failed"),
         }),
+    }
+}
+
+const fn operation_end_key(state: &OperationState) -> Key {
+    match state {
+        OperationState::Open => key!("steps-client-waiting"),
+        OperationState::Done { .. } => key!("steps-client-done"),
+        OperationState::Failed { .. } => key!("steps-client-failed"),
+        OperationState::Unknown { .. } => key!("steps-client-unknown"),
+        OperationState::NeverSent { .. } => key!("steps-client-gave-up"),
     }
 }
 
@@ -141,96 +156,110 @@ pub(crate) fn describe_step(step: &Step) -> StepDetails {
 pub(super) fn note(kind: &StepKind) -> Option<Message> {
     Some(Message::new(match kind {
         StepKind::Requested(_) | StepKind::Accepted | StepKind::Elected { .. } => return None,
-        StepKind::AskedForIds => "steps-asked-for-ids-note",
-        StepKind::Proposed { has_callback: true, .. } => "steps-proposed-callback-note",
-        StepKind::Proposed { command: Some(EntrySummary::NoOp), .. } => "steps-proposed-no-op-note",
-        StepKind::Proposed { .. } => "steps-proposed-note",
-        StepKind::Appended { .. } => "steps-appended-note",
+        StepKind::AskedForIds => key!("steps-asked-for-ids-note"),
+        StepKind::Proposed { has_callback: true, .. } => key!("steps-proposed-callback-note"),
+        StepKind::Proposed { command: Some(EntrySummary::NoOp), .. } => {
+            key!("steps-proposed-no-op-note")
+        }
+        StepKind::Proposed { .. } => key!("steps-proposed-note"),
+        StepKind::Appended { .. } => key!("steps-appended-note"),
         StepKind::Ready(ready) => ready_keys(ready).1,
         StepKind::Sent { messages, waited_for_disk } => match sent_keys(messages) {
             (_, Some(note)) => note,
-            _ if *waited_for_disk => "steps-sent-waited-note",
+            _ if *waited_for_disk => key!("steps-sent-waited-note"),
             _ => return None,
         },
         StepKind::Write(batch) => write_keys(batch.purpose).1,
-        StepKind::Durable { purpose: WritePurpose::Log } => "steps-durable-log-note",
-        StepKind::Durable { .. } => "steps-durable-note",
-        StepKind::Acknowledged { .. } => "steps-acknowledged-note",
-        StepKind::Committed { quorum, .. } if quorum.is_empty() => "steps-learned-note",
-        StepKind::Committed { .. } => "steps-committed-note",
-        StepKind::Applied { .. } => "steps-applied-note",
-        StepKind::Overwritten { .. } => "steps-overwritten-note",
-        StepKind::ReadConfirmed { .. } => "steps-read-confirmed-note",
-        StepKind::Responded(Err(ReplyError::StaleCommand { .. })) => "steps-stale-note",
-        StepKind::Responded(Err(ReplyError::EpochNotMatch { .. })) => "steps-epoch-note",
+        StepKind::Durable { purpose: WritePurpose::Log } => key!("steps-durable-log-note"),
+        StepKind::Durable { .. } => key!("steps-durable-note"),
+        StepKind::Acknowledged { .. } => key!("steps-acknowledged-note"),
+        StepKind::Committed { quorum, .. } if quorum.is_empty() => key!("steps-learned-note"),
+        StepKind::Committed { .. } => key!("steps-committed-note"),
+        StepKind::Applied { .. } => key!("steps-applied-note"),
+        StepKind::Overwritten { .. } => key!("steps-overwritten-note"),
+        StepKind::ReadConfirmed { .. } => key!("steps-read-confirmed-note"),
+        StepKind::Responded(Err(ReplyError::StaleCommand { .. })) => key!("steps-stale-note"),
+        StepKind::Responded(Err(ReplyError::EpochNotMatch { .. })) => key!("steps-epoch-note"),
         StepKind::Responded(_) => return None,
-        StepKind::SnapshotGenerated { .. } => "steps-generated-note",
-        StepKind::Compacted { .. } => "steps-compacted-note",
+        StepKind::SnapshotGenerated { .. } => key!("steps-generated-note"),
+        StepKind::Compacted { .. } => key!("steps-compacted-note"),
         StepKind::RegionChanged { by, .. } => region_keys(*by).1,
-        StepKind::PeerCreated { .. } => "steps-created-note",
-        StepKind::PeerDestroyed { .. } => "steps-destroyed-note",
-        StepKind::Crashed(loss) if loss.was_writing => "steps-crashed-writing-note",
-        StepKind::Crashed(_) => "steps-crashed-note",
-        StepKind::Started(_) => "steps-started-note",
+        StepKind::PeerCreated { .. } => key!("steps-created-note"),
+        StepKind::PeerDestroyed { .. } => key!("steps-destroyed-note"),
+        StepKind::Crashed(loss) if loss.was_writing => key!("steps-crashed-writing-note"),
+        StepKind::Crashed(_) => key!("steps-crashed-note"),
+        StepKind::Started(_) => key!("steps-started-note"),
         StepKind::OperationEnded(OperationState::Failed { error, .. }) => {
             let reason = variants::describe_reply_error(error);
-            return Some(Message::new("caption-write-error").with("reason", reason));
+            return Some(message!("caption-write-error", reason));
         }
-        StepKind::OperationEnded(OperationState::Unknown { .. }) => "steps-client-unknown-note",
+        StepKind::OperationEnded(OperationState::Unknown { .. }) => {
+            key!("steps-client-unknown-note")
+        }
         StepKind::RequestEnded(AdminState::Failed(error)) => return Some(describe_error(*error)),
         StepKind::OperationEnded(_) | StepKind::RequestEnded(_) => return None,
     }))
 }
 
 /// The keys of the title and the note.
-fn ready_keys(ready: &ReadyReport) -> (&'static str, &'static str) {
+fn ready_keys(ready: &ReadyReport) -> (Key, Key) {
     if ready.snapshot.is_some() {
-        ("steps-ready-snapshot", "steps-ready-snapshot-note")
+        (key!("steps-ready-snapshot"), key!("steps-ready-snapshot-note"))
     } else if ready.entries.is_empty() {
-        ("steps-ready-apply", "steps-ready-apply-note")
+        (key!("steps-ready-apply"), key!("steps-ready-apply-note"))
     } else if ready.committed.is_empty() {
-        ("steps-ready-save", "steps-ready-note")
+        (key!("steps-ready-save"), key!("steps-ready-note"))
     } else {
-        ("steps-ready-both", "steps-ready-note")
+        (key!("steps-ready-both"), key!("steps-ready-note"))
     }
 }
 
-fn sent_keys(messages: &[SentMessage]) -> (&'static str, Option<&'static str>) {
+fn sent_keys(messages: &[SentMessage]) -> (Key, Option<Key>) {
     let has = |kind| messages.iter().any(|message| message.kind == kind);
     if has(MessageKind::Append) {
-        ("steps-sent-entries", Some("steps-sent-entries-note"))
+        (key!("steps-sent-entries"), Some(key!("steps-sent-entries-note")))
     } else if has(MessageKind::ChunkRequest) {
-        ("steps-sent-request", Some("steps-sent-request-note"))
+        (key!("steps-sent-request"), Some(key!("steps-sent-request-note")))
     } else if messages.iter().any(is_transfer) {
-        ("steps-sent-chunk", None)
+        (key!("steps-sent-chunk"), None)
     } else {
-        ("steps-sent-response", None)
+        (key!("steps-sent-response"), None)
     }
 }
 
-const fn write_keys(purpose: WritePurpose) -> (&'static str, &'static str) {
+const fn write_keys(purpose: WritePurpose) -> (Key, Key) {
     match purpose {
-        WritePurpose::Log => ("steps-write-log", "steps-write-log-note"),
-        WritePurpose::Vote => ("steps-write-vote", "steps-write-vote-note"),
-        WritePurpose::Apply => ("steps-write-apply", "steps-write-apply-note"),
-        WritePurpose::Compaction => ("steps-write-compaction", "steps-write-compaction-note"),
-        WritePurpose::Region => ("steps-write-region", "steps-write-region-note"),
-        WritePurpose::Destroy => ("steps-write-destroy", "steps-write-destroy-note"),
-        WritePurpose::Chunks => ("steps-write-chunks", "steps-write-chunks-note"),
-        WritePurpose::Clear => ("steps-write-clear", "steps-write-clear-note"),
-        WritePurpose::Install => ("steps-write-install", "steps-write-install-note"),
+        WritePurpose::Log => (key!("steps-write-log"), key!("steps-write-log-note")),
+        WritePurpose::Vote => (key!("steps-write-vote"), key!("steps-write-vote-note")),
+        WritePurpose::Apply => (key!("steps-write-apply"), key!("steps-write-apply-note")),
+        WritePurpose::Compaction => {
+            (key!("steps-write-compaction"), key!("steps-write-compaction-note"))
+        }
+        WritePurpose::Region => (key!("steps-write-region"), key!("steps-write-region-note")),
+        WritePurpose::Destroy => (key!("steps-write-destroy"), key!("steps-write-destroy-note")),
+        WritePurpose::Chunks => (key!("steps-write-chunks"), key!("steps-write-chunks-note")),
+        WritePurpose::Clear => (key!("steps-write-clear"), key!("steps-write-clear-note")),
+        WritePurpose::Install => (key!("steps-write-install"), key!("steps-write-install-note")),
     }
 }
 
-const fn region_keys(by: RegionChange) -> (&'static str, &'static str) {
+const fn region_keys(by: RegionChange) -> (Key, Key) {
     match by {
-        RegionChange::Split => ("steps-region-split", "steps-region-split-note"),
-        RegionChange::Membership => ("steps-region-members", "steps-region-members-note"),
-        RegionChange::Snapshot => ("steps-region-snapshot", "steps-region-snapshot-note"),
-        RegionChange::PrepareMerge => ("steps-region-frozen", "steps-region-epoch-note"),
-        RegionChange::CommitMerge => ("steps-region-merged", "steps-region-epoch-note"),
-        RegionChange::RollbackMerge => ("steps-region-unfrozen", "steps-region-epoch-note"),
-        RegionChange::Recovery => ("steps-region-recovered", "steps-region-epoch-note"),
+        RegionChange::Split => (key!("steps-region-split"), key!("steps-region-split-note")),
+        RegionChange::Membership => {
+            (key!("steps-region-members"), key!("steps-region-members-note"))
+        }
+        RegionChange::Snapshot => {
+            (key!("steps-region-snapshot"), key!("steps-region-snapshot-note"))
+        }
+        RegionChange::PrepareMerge => {
+            (key!("steps-region-frozen"), key!("steps-region-epoch-note"))
+        }
+        RegionChange::CommitMerge => (key!("steps-region-merged"), key!("steps-region-epoch-note")),
+        RegionChange::RollbackMerge => {
+            (key!("steps-region-unfrozen"), key!("steps-region-epoch-note"))
+        }
+        RegionChange::Recovery => (key!("steps-region-recovered"), key!("steps-region-epoch-note")),
     }
 }
 

@@ -98,7 +98,7 @@ impl Stepper {
             }
             (StepsMsg::Answered(result), Some(open)) => match *result {
                 Ok(ReplayResult { steps: Some(steps), .. }) => {
-                    open.on_steps(*steps, context, requests)
+                    open.on_steps(*steps, context, requests);
                 }
                 Ok(ReplayResult { branch, .. }) => {
                     if let Some(crash) = &mut open.crash {

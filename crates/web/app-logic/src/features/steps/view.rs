@@ -5,6 +5,7 @@ use frames::{
     permission::Permission,
     steps::{StepKind, Steps, Subject},
 };
+use i18n::{key, message};
 use types::id::StoreId;
 
 use super::{Counterpart, CrashView, OpenSubject, StepDetails, text::describe_step};
@@ -15,7 +16,7 @@ use crate::{
         lessons::shows_lesson,
         steps::ListedStep,
     },
-    text::{Arg, Locale, Message, format::truncate, variants},
+    text::{Arg, Locale, format::truncate, variants},
 };
 
 const MAX_COMMAND_CHARS: usize = 40;
@@ -94,29 +95,28 @@ fn heading(subject: &Subject) -> Arg {
         Subject::Action { action: Action::Submit { command, .. }, .. } => {
             truncate(&variants::command_text(command), MAX_COMMAND_CHARS).into()
         }
-        Subject::Entry { at, .. } => Message::new("steps-entry")
-            .with("index", at.index.get())
-            .with("term", at.term.get())
-            .into(),
-        Subject::Action { .. } | Subject::LatestAction => Message::new("steps-title").into(),
+        Subject::Entry { at, .. } => {
+            message!("steps-entry", index = at.index.get(), term = at.term.get()).into()
+        }
+        Subject::Action { .. } | Subject::LatestAction => message!("steps-title").into(),
     }
 }
 
 fn remarks(page: &Page, locale: &Locale, steps: &Steps, is_last: bool) -> Vec<String> {
     let mut remarks = Vec::new();
     if steps.omitted > 0 {
-        remarks.push(locale.tr("steps-omitted", [("count", steps.omitted.into())]));
+        remarks.push(locale.t(message!("steps-omitted", count = steps.omitted)));
     }
     let cluster = page.cluster();
     let mut stores = cluster.frame.iter().flat_map(|frame| &frame.stores);
     if stores.any(|store| cluster.injected_bug(store).is_some()) {
-        remarks.push(locale.t("steps-injected-bug"));
+        remarks.push(locale.t(key!("steps-injected-bug")));
     }
     if is_lost_in_recovery(page, steps) {
-        remarks.push(locale.t("why-lost"));
+        remarks.push(locale.t(key!("why-lost")));
     }
     if !steps.is_complete {
-        remarks.push(locale.t("steps-incomplete"));
+        remarks.push(locale.t(key!("steps-incomplete")));
     }
     // Say what an unfinished entry is waiting for.
     let proposal = steps.steps.iter().rev().find_map(|step| match step.kind {

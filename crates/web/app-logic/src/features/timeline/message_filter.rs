@@ -1,5 +1,6 @@
 //! The types of messages by which the timeline can be filtered.
 
+use i18n::Key;
 use types::raft::MessageKind;
 
 /// A type of request, together with its replies.
@@ -26,7 +27,7 @@ impl MessageFilter {
 
     /// The locale key of the filter's name.
     #[must_use]
-    pub fn key(self) -> &'static str {
+    pub fn key(self) -> Key {
         crate::text::variants::message_key(self.0[0])
     }
 

@@ -59,13 +59,13 @@ impl TimelineView {
                 requests.push(PlayerMsg::GoTo(Goal::Time(end)));
             }
             TimelineMsg::Viewport(ViewportChange::Live) if !session.is_present() => {
-                requests.push(PlayerMsg::GoLive)
+                requests.push(PlayerMsg::GoLive);
             }
             TimelineMsg::Viewport(change) => self.viewport.apply(change, end, scale_speed(session)),
             TimelineMsg::Filter(filter) => self.filter = filter,
             TimelineMsg::Pin => self.viewport.pin_right_edge(end),
             TimelineMsg::Follow => {
-                self.viewport.scroll_into_view(now, end, scale_speed(session), TYPICAL_WIDTH)
+                self.viewport.scroll_into_view(now, end, scale_speed(session), TYPICAL_WIDTH);
             }
             TimelineMsg::FitRun => self.fit_run(session, end),
             TimelineMsg::FitTerm => {

@@ -1,6 +1,7 @@
 //! The question and the answer of a *Why?* query, as text.
 
 use frames::{Frame, ProcessStatus, StoreFrame, TimelineItem, WhyTopic, steps::Subject};
+use i18n::{Key, key, message};
 use protocol::Goal;
 use types::{
     id::{OperationId, StoreId},
@@ -84,7 +85,11 @@ impl Reason {
             TimelineItem::Act { at, action, .. } => {
                 let is_scripted = page.session.shows_recording() || shows_lesson(page);
                 Self {
-                    actor: locale.t(if is_scripted { "feed-someone" } else { "feed-you" }),
+                    actor: locale.t(if is_scripted {
+                        key!("feed-someone")
+                    } else {
+                        key!("feed-you")
+                    }),
                     text: locale.translate(&variants::describe_action(action)),
                     at: *at,
                     goal: Goal::Time(*at),
@@ -105,8 +110,8 @@ fn compared_logs(body: &FactBody) -> Option<Message> {
     else {
         return None;
     };
-    let message = Message::new("why-logs").with("theirs", candidate_last.to_string());
-    Some(message.with("own", own_last.to_string()))
+    let message = message!("why-logs", theirs = candidate_last.to_string());
+    Some(message!(message, own = own_last.to_string()))
 }
 
 fn question(frame: &Frame, why: &Why) -> Message {
@@ -115,40 +120,44 @@ fn question(frame: &Frame, why: &Why) -> Message {
         (WhyTopic::Operation(id), _) => {
             let operation = frame.operations.iter().find(|operation| operation.id == id);
             let command = operation.map(|operation| variants::command_text(&operation.command));
-            Message::new("why-operation")
-                .with("command", truncate(&command.unwrap_or_default(), MAX_COMMAND_CHARS))
+            message!(
+                "why-operation",
+                command = truncate(&command.unwrap_or_default(), MAX_COMMAND_CHARS)
+            )
         }
-        (WhyTopic::NoLeader, _) => Message::new("why-nobody-leads").with("region", region),
-        (_, None) => Message::new("why-label"),
+        (WhyTopic::NoLeader, _) => message!("why-nobody-leads", region),
+        (_, None) => message!("why-label"),
         (topic, Some(store)) => {
             let index = match topic {
                 WhyTopic::Entry(_, index) => index,
                 _ => LogIndex::ZERO,
             };
-            Message::new(question_about_store(topic, store))
-                .with("store", store.id.to_string())
-                .with("term", store.term.get().to_string())
-                .with("index", index.to_string())
-                .with("region", region)
-                .with("candidate", store.vote.map(|vote| vote.to_string()).unwrap_or_default())
+            message!(
+                question_about_store(topic, store),
+                store = store.id.to_string(),
+                term = store.term.get().to_string(),
+                index = index.to_string(),
+                region,
+                candidate = store.vote.map(|vote| vote.to_string()).unwrap_or_default()
+            )
         }
     }
 }
 
-fn question_about_store(topic: WhyTopic, store: &StoreFrame) -> &'static str {
+fn question_about_store(topic: WhyTopic, store: &StoreFrame) -> Key {
     match (topic, store.role) {
-        (WhyTopic::Report(..), _) => "why-report",
-        (WhyTopic::Cut(_), _) => "why-cut",
-        (WhyTopic::Vote(_), _) if store.vote.is_some() => "why-vote",
-        (WhyTopic::Vote(_), _) => "why-no-vote",
-        (WhyTopic::Entry(_, index), _) if index <= store.commit => "why-committed",
-        (WhyTopic::Entry(..), _) => "why-not-committed",
-        _ if !is_alive(&store.status) => "why-down",
-        _ if store.status == ProcessStatus::Paused => "why-store-paused",
-        _ if store.peer.is_none() => "why-no-replica",
-        (_, Role::Leader) => "why-leader",
-        (_, Role::Candidate | Role::PreCandidate) => "why-candidate",
-        (_, Role::Follower) => "why-follower",
+        (WhyTopic::Report(..), _) => key!("why-report"),
+        (WhyTopic::Cut(_), _) => key!("why-cut"),
+        (WhyTopic::Vote(_), _) if store.vote.is_some() => key!("why-vote"),
+        (WhyTopic::Vote(_), _) => key!("why-no-vote"),
+        (WhyTopic::Entry(_, index), _) if index <= store.commit => key!("why-committed"),
+        (WhyTopic::Entry(..), _) => key!("why-not-committed"),
+        _ if !is_alive(&store.status) => key!("why-down"),
+        _ if store.status == ProcessStatus::Paused => key!("why-store-paused"),
+        _ if store.peer.is_none() => key!("why-no-replica"),
+        (_, Role::Leader) => key!("why-leader"),
+        (_, Role::Candidate | Role::PreCandidate) => key!("why-candidate"),
+        (_, Role::Follower) => key!("why-follower"),
     }
 }
 
@@ -157,14 +166,14 @@ fn conclusion(page: &Page, locale: &Locale, why: &Why, items: &[TimelineItem]) -
     let (store, index) = match why.topic {
         WhyTopic::Role(_) => return Some(locale.t(role_note(frame, why.store.as_ref()?)?)),
         WhyTopic::Entry(store, index) => (store, index),
-        WhyTopic::Operation(id) if frame.is_lost(id) => return Some(locale.t("why-lost")),
+        WhyTopic::Operation(id) if frame.is_lost(id) => return Some(locale.t(key!("why-lost"))),
         WhyTopic::Operation(id) => {
             let Some((store, at)) = items.iter().rev().find_map(proposal) else {
                 return Some(locale.t(missing_entry_note(frame, id)));
             };
             match is_replacement_committed(page.cluster(), store, at) {
-                Some(true) => return Some(locale.t("why-replaced")),
-                Some(false) => return Some(locale.t("why-overwritten")),
+                Some(true) => return Some(locale.t(key!("why-replaced"))),
+                Some(false) => return Some(locale.t(key!("why-overwritten"))),
                 None => (store, at.index),
             }
         }
@@ -173,24 +182,24 @@ fn conclusion(page: &Page, locale: &Locale, why: &Why, items: &[TimelineItem]) -
     Some(describe_entry(page, locale, &explain_entry(page.cluster(), store, index)?))
 }
 
-fn role_note(frame: &Frame, store: &StoreFrame) -> Option<&'static str> {
+fn role_note(frame: &Frame, store: &StoreFrame) -> Option<Key> {
     match store.peer {
         _ if !is_alive(&store.status) => None,
-        None if frame.region.peer_on(store.id).is_some() => Some("why-replica-comes"),
-        None => Some("why-no-member"),
+        None if frame.region.peer_on(store.id).is_some() => Some(key!("why-replica-comes")),
+        None => Some(key!("why-no-member")),
         Some(_) => {
             let starts_late = !frame.settings.dialect().empty_log_at_start;
-            (starts_late && store.term == FIRST_TERM).then_some("why-first-term")
+            (starts_late && store.term == FIRST_TERM).then_some(key!("why-first-term"))
         }
     }
 }
 
-fn missing_entry_note(frame: &Frame, id: OperationId) -> &'static str {
+fn missing_entry_note(frame: &Frame, id: OperationId) -> Key {
     let needs_no_entry = frame
         .operations
         .iter()
         .any(|operation| operation.id == id && operation.command.consistency().is_some());
-    if needs_no_entry { "why-read-outside-log" } else { "why-not-taken" }
+    if needs_no_entry { key!("why-read-outside-log") } else { key!("why-not-taken") }
 }
 
 /// The leader that appended the entry, and its position, if `item` is a proposal.

@@ -6,6 +6,7 @@ use std::{
 };
 
 use frames::{FactFrame, Frame, action::Action};
+use i18n::{Key, key};
 use types::{
     id::{PeerId, RegionId, StoreId},
     raft::{CommitEvidence, RaftFact, Role, VoteVerdict},
@@ -74,12 +75,12 @@ impl Kind {
 
     /// The locale key of the category's name.
     #[must_use]
-    pub const fn label(self) -> &'static str {
+    pub const fn label(self) -> Key {
         match self {
-            Self::User => "feed-kind-yours",
-            Self::Elections => "feed-kind-elections",
-            Self::Log => "feed-kind-log",
-            Self::Members => "feed-kind-members",
+            Self::User => key!("feed-kind-yours"),
+            Self::Elections => key!("feed-kind-elections"),
+            Self::Log => key!("feed-kind-log"),
+            Self::Members => key!("feed-kind-members"),
         }
     }
 }

@@ -4,7 +4,7 @@ use app_logic::features::bugs::{
     BugMsg,
     comparison::{ComparisonView, RunView},
 };
-use i18n::format::format_seconds;
+use i18n::{format::format_seconds, key, message};
 use types::time::{US_PER_MS, VirtualTime};
 use yew::prelude::*;
 
@@ -30,28 +30,29 @@ pub fn Comparison() -> Html {
         BugMsg::CompareAt(VirtualTime::new(milliseconds * US_PER_MS))
     });
     html! {
-        <section class="comparison" data-testid="compare" aria-label={t.t("compare-title")}>
+        <section class="comparison" data-testid="compare" aria-label={t.t(key!("compare-title"))}>
             <header class="comparison__header">
                 <h2 class="comparison__title" data-testid="compare-difference">
                     if let Some(time) = view.first_difference {
-                        { t.tr("compare-first", [("at", format_seconds(time.get()).into())]) }
+                        { t.t(message!("compare-first", at = format_seconds(time.get()))) }
                     } else {
-                        { t.t("compare-same") }
+                        { t.t(key!("compare-same")) }
                     }
                 </h2>
                 <Button icon="x" test_id="compare-close" onclick={dispatch.on(BugMsg::EndCompare)}>
-                    { t.t("close") }
+                    { t.t(key!("close")) }
                 </Button>
             </header>
             <div class="comparison__runs">
-                <ComparedRun title={t.t("compare-bug")} run={view.with_bug.clone()}
+                <ComparedRun title={t.t(key!("compare-bug"))} run={view.with_bug.clone()}
                     difference={view.first_difference} />
-                <ComparedRun title={t.t("compare-correct")} run={view.correct.clone()}
+                <ComparedRun title={t.t(key!("compare-correct"))} run={view.correct.clone()}
                     difference={view.first_difference} />
             </div>
             <div class="comparison__slider">
                 <span class="mono">{ &now }</span>
-                <input type="range" data-testid="compare-time" aria-label={t.t("compare-time")}
+                <input type="range" data-testid="compare-time"
+                    aria-label={t.t(key!("compare-time"))}
                     min={milliseconds(view.start)} max={milliseconds(view.end)} step="100"
                     value={milliseconds(view.now)} aria-valuetext={now} oninput={seek} />
             </div>
@@ -76,14 +77,14 @@ fn ComparedRun(ComparedRunProps { title, run, difference }: &ComparedRunProps) -
                 if let Some(event) = &run.differing_event {
                     <b>{ event.store.to_string() }</b>{ " " }{ t.translate(&event.description) }
                 } else if difference.is_some() {
-                    { t.t("compare-nothing") }
+                    { t.t(key!("compare-nothing")) }
                 }
             </p>
             <div class="compared-run__stage"><StageView scene={&run.scene} /></div>
             <LogsTable logs={&run.logs} compact=true heading=false />
             if let Some(diagram) = &run.diagram {
                 <details class="compared-run__timeline">
-                    <summary>{ t.t("compare-timeline") }</summary>
+                    <summary>{ t.t(key!("compare-timeline")) }</summary>
                     <SpaceTimeDiagram {diagram} highlight={*difference} />
                 </details>
             }

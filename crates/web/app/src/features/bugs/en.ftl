@@ -184,8 +184,3 @@ bug-unlimited-log-compacted = “no limit” treated as a limit
     .symptom = A snapshot is taken after every command.
 bug-split-at-start-key = split at the start of a region
     .symptom = A split leaves an empty region.
-
-guide-label = Steps to reproduce the bug
-guide-place = Injected bug on { $store }
-guide-everywhere = Injected bug on every store
-guide-remove = Remove the bug

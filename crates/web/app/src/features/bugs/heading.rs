@@ -4,6 +4,7 @@ use app_logic::{
     Msg, Overlay,
     features::bugs::{BugMsg, DemoView, Quiz},
 };
+use i18n::{key, message};
 use yew::prelude::*;
 
 use crate::{
@@ -29,18 +30,18 @@ pub fn BugControls() -> Html {
              data-has-bug={view.has_bug.to_string()}
              data-seed={view.demo.seed.map(|seed| seed.to_string())}>
             if view.quiz.is_some() {
-                <b role="status">{ t.t("guess-right") }</b>
+                <b role="status">{ t.t(key!("guess-right")) }</b>
             }
             <Button small=true test_id="bug-switch" onclick={dispatch.on(BugMsg::Switch)}>
-                { t.t(if view.has_bug { "shown-bug-off" } else { "shown-bug-on" }) }
+                { t.t(if view.has_bug { key!("shown-bug-off") } else { key!("shown-bug-on") }) }
             </Button>
             <Button small=true test_id="bug-compare" onclick={dispatch.on(BugMsg::Compare)}>
-                { t.t("compare-open") }
+                { t.t(key!("compare-open")) }
             </Button>
             if view.has_bug && view.has_violation {
                 <Button small=true test_id="bug-schedule" disabled={view.is_searching}
                         onclick={dispatch.on(BugMsg::OtherSchedule)}>
-                    { t.t("shown-bug-schedule") }
+                    { t.t(key!("shown-bug-schedule")) }
                 </Button>
             }
             <BackToCauses />
@@ -69,7 +70,7 @@ fn Guesses(GuessesProps { quiz }: &GuessesProps) -> Html {
                 </button>
                 <span class="bug-demo__verdict" role="status">
                     if guess.is_wrong {
-                        { t.tr("guess-wrong", [("effect", guess.sign.clone().into())]) }
+                        { t.t(message!("guess-wrong", effect = guess.sign.clone())) }
                     }
                 </span>
             </li>
@@ -77,7 +78,7 @@ fn Guesses(GuessesProps { quiz }: &GuessesProps) -> Html {
     });
     html! {
         <div class="bug-demo" data-testid="guesses">
-            <p class="bug-demo__text">{ t.t("guess-more") }</p>
+            <p class="bug-demo__text">{ t.t(key!("guess-more")) }</p>
             <BackToCauses />
             <ul class="bug-demo__actions">{ for guesses }</ul>
         </div>
@@ -94,7 +95,7 @@ pub fn BackToCauses() -> Html {
         if has_causes {
             <Button small=true variant={Variant::Quiet} test_id="bug-back"
                 onclick={dispatch.on(Msg::Open(Overlay::Finder))}>
-                { t.t("guess-back") }
+                { t.t(key!("guess-back")) }
             </Button>
         }
     }

@@ -1,6 +1,7 @@
 //! The bug that is injected into a store.
 
 use app_logic::{cluster::is_alive, features::inspector::StoreMsg, text::injected_bugs};
+use i18n::key;
 use types::id::StoreId;
 use web_sys::HtmlSelectElement;
 use yew::prelude::*;
@@ -55,12 +56,12 @@ pub fn BugSelect(props: &BugSelectProps) -> Html {
     html! {
         <div class="bug-select">
             <label class="bug-select__label">
-                { t.t("bugs-label") }
+                { t.t(key!("bugs-label")) }
                 <select class="field bug-select__field" ref={select} data-testid={&props.test_id}
                     data-value={value.unwrap_or_default()} {onchange}>
-                    <option value="">{ t.t("bugs-correct") }</option>
+                    <option value="">{ t.t(key!("bugs-correct")) }</option>
                     { for injected_bugs::CHAPTERS.iter().map(|(heading, bugs)| html! {
-                        <optgroup label={t.t(heading)}>
+                        <optgroup label={t.t(*heading)}>
                             { for bugs.iter().map(|bug| html! {
                                 <option value={*bug} title={injected_bugs::symptom(&t, bug)}>
                                     { t.translate(&injected_bugs::title(bug)) }
@@ -74,10 +75,10 @@ pub fn BugSelect(props: &BugSelectProps) -> Html {
                 if let Some(bug) = &injection.bug {
                     { injected_bugs::symptom(&t, bug) }
                 } else {
-                    { t.t("bugs-explained") }
+                    { t.t(key!("bugs-explained")) }
                 }
                 if injection.is_pending {
-                    { " " }<b>{ t.t("bugs-waiting") }</b>
+                    { " " }<b>{ t.t(key!("bugs-waiting")) }</b>
                 }
             </p>
         </div>

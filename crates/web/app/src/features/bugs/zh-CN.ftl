@@ -184,8 +184,3 @@ bug-unlimited-log-compacted = 把“不限”当成很小的上限
     .symptom = 每条命令之后都做快照。
 bug-split-at-start-key = 在 Region 的起点处分裂
     .symptom = 分裂留下一个空的 Region。
-
-guide-label = 观察注入的缺陷的步骤
-guide-place = 缺陷已注入 { $store }
-guide-everywhere = 缺陷已注入每个节点
-guide-remove = 移除缺陷

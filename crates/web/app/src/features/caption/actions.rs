@@ -8,6 +8,7 @@ use app_logic::{
         side_panel::{SidePanelMsg, Tab},
     },
 };
+use i18n::{key, message};
 use yew::prelude::*;
 
 use crate::{
@@ -32,13 +33,13 @@ pub(super) fn OfferButton(OfferButtonProps { offer }: &OfferButtonProps) -> Html
         Offer::Restart(store) => html! {
             <Button small=true icon="restart" test_id="caption-restart"
                 onclick={dispatch.on(Msg::Run(commands::START.on(*store)))}>
-                { t.tr("prompt-restart", [("store", store.to_string().into())]) }
+                { t.t(message!("prompt-restart", store = store.to_string())) }
             </Button>
         },
         Offer::Heal => html! {
             <Button small=true icon="heal" test_id="caption-heal"
                 onclick={dispatch.on(Msg::Run(commands::HEAL.command()))}>
-                { t.t("caption-heal") }
+                { t.t(key!("caption-heal")) }
             </Button>
         },
         Offer::Violation => html! {
@@ -48,11 +49,11 @@ pub(super) fn OfferButton(OfferButtonProps { offer }: &OfferButtonProps) -> Html
                     test_id="banner-why"
                     onclick={dispatch.on(SidePanelMsg::Open(Tab::Checks))}
                 >
-                    { t.t("banner-why") }
+                    { t.t(key!("banner-why")) }
                 </Button>
                 <Button small=true test_id="banner-go-on"
                     onclick={dispatch.on(PlayerMsg::PlayOrPause)}>
-                    { t.t("verdict-go-on") }
+                    { t.t(key!("verdict-go-on")) }
                 </Button>
             </>
         },

@@ -126,7 +126,7 @@ caption-snapshot-for-compacted = { $store } was behind, and the leader had compa
 
 ## Results of actions
 
-caption-action = You { $what }.
+caption-action = Latest action: { $what }.
 caption-paused = Press play to continue.
 caption-failed = The request did not succeed.
 caption-crashed = { $store } crashed.
@@ -143,11 +143,11 @@ caption-balancing-on = Balancing is on.
 caption-balancing-off = Balancing is off.
 caption-balances-replicas = The scheduler moves replicas from full stores to emptier ones.
 caption-balances-leaders = The leaders are spread over the stores.
-caption-message-held = You held a message.
-caption-message-released = You released a message.
-caption-message-dropped = You dropped a message.
-caption-message-delayed = You delayed a message.
-caption-message-doubled = You duplicated a message.
+caption-message-held = A message is being held.
+caption-message-released = A message was released.
+caption-message-dropped = A message was dropped.
+caption-message-delayed = A message was delayed.
+caption-message-doubled = A message was duplicated.
 caption-other-elections = { $count ->
         [one] { $region } elected a new leader.
        *[other] { $count } other regions elected new leaders.
@@ -182,7 +182,7 @@ caption-recovery-report = The checks panel lists the consequences.
 ## Regions
 
 caption-split = { $region } split into { $region } and { $new }.
-caption-split-ranges = { $region } has { $left }, and { $new } has { $right }.
+caption-split-ranges = { $region } keeps the keys before { $key }, and { $new } gets the rest.
 caption-split-leader = { $store } leads { $new }.
 caption-split-electing = { $new } is electing a leader.
 caption-was-split = The key range of { $region } comes from a split.
@@ -217,14 +217,12 @@ caption-replica-counts = { $others ->
 caption-scheduler-role = The scheduler balances the stores and replaces lost replicas.
 caption-authored = { $text }
 
-
 shown-bug-off = Same run without the bug
 shown-bug-on = Same run with the bug
 shown-bug-schedule = Find another schedule
-shown-bug-look = Look at { $store }.
-shown-bug-is-off = The same steps without the bug.
 
 outage-permanent = { $region } cannot recover by itself, because the data on { $stores } is gone.
 outage-temporary = { $region } has no quorum.
 outage-recovery = Unsafe recovery is under More.
 outage-others = Other regions without a quorum: { $count }.
+caption-installing = { $store } is installing a snapshot.

@@ -3,6 +3,7 @@
 mod actions;
 
 use app_logic::features::caption;
+use i18n::key;
 use yew::prelude::*;
 
 use self::actions::OfferButton;
@@ -57,7 +58,8 @@ pub fn Caption(&CaptionProps { compact }: &CaptionProps) -> Html {
     );
 
     html! {
-        <section {class} data-testid="caption" data-tone={tone} aria-label={t.t("caption-label")}>
+        <section {class} data-testid="caption" data-tone={tone}
+            aria-label={t.t(key!("caption-label"))}>
             <div class="caption__card" style={format!("--actions-width: {}px", actions.width)}>
                 <div class="caption__window" ref={window_ref}>
                     <div ref={text_ref} role="status" data-testid="report-announcement">
@@ -83,7 +85,11 @@ pub fn Caption(&CaptionProps { compact }: &CaptionProps) -> Html {
                     class="caption__toggle"
                     small=true
                     icon="chevron"
-                    label={t.t(if *is_expanded { "caption-collapse" } else { "caption-expand" })}
+                    label={t.t(if *is_expanded {
+                        key!("caption-collapse")
+                    } else {
+                        key!("caption-expand")
+                    })}
                     expanded={Some(*is_expanded)}
                     test_id="caption-toggle"
                     onclick={toggle}

@@ -118,7 +118,7 @@ caption-snapshot-for-compacted = { $store } 落后了，而 Leader 已把日志�
 
 ## Results of actions
 
-caption-action = 你{ $what }。
+caption-action = 最近的操作：{ $what }。
 caption-paused = 按播放继续。
 caption-failed = 请求未成功。
 caption-crashed = { $store } 宕机了。
@@ -135,11 +135,11 @@ caption-balancing-on = 均衡已开启。
 caption-balancing-off = 均衡已关闭。
 caption-balances-replicas = 调度器会把副本从较满的节点移到较空的节点。
 caption-balances-leaders = Leader 会被分散到各个节点。
-caption-message-held = 你扣留了一条消息。
-caption-message-released = 你放行了一条消息。
-caption-message-dropped = 你丢弃了一条消息。
-caption-message-delayed = 你延迟了一条消息。
-caption-message-doubled = 你复制了一条消息。
+caption-message-held = 一条消息被扣留。
+caption-message-released = 一条消息被放行。
+caption-message-dropped = 一条消息被丢弃。
+caption-message-delayed = 一条消息被延迟。
+caption-message-doubled = 一条消息被复制。
 caption-other-elections = { $count ->
         [1] { $region } 选出了新 Leader。
        *[other] 另有 { $count } 个 Region 选出了新 Leader。
@@ -171,7 +171,7 @@ caption-recovery-report = 检查面板列出了后果。
 ## Regions
 
 caption-split = { $region } 分裂为 { $region } 和 { $new }。
-caption-split-ranges = { $region }：{ $left }；{ $new }：{ $right }。
+caption-split-ranges = { $region } 保留 { $key } 之前的键，其余的归 { $new }。
 caption-split-leader = { $store } 是 { $new } 的 Leader。
 caption-split-electing = { $new } 正在选举 Leader。
 caption-was-split = { $region } 的键范围刚由分裂产生。
@@ -203,14 +203,12 @@ caption-replica-counts = { $from } 有 { $others } 个副本，{ $store } 有 { 
 caption-scheduler-role = 调度器负责均衡各节点并补齐丢失的副本。
 caption-authored = { $text }
 
-
 shown-bug-off = 同样的步骤，去掉缺陷
 shown-bug-on = 同样的步骤，带上缺陷
 shown-bug-schedule = 换一种时序再找一次
-shown-bug-look = 看 { $store }。
-shown-bug-is-off = 同样的步骤，没有缺陷。
 
 outage-permanent = { $stores } 上的数据已丢失，{ $region } 无法自行恢复。
 outage-temporary = { $region } 没有多数派。
 outage-recovery = 有损恢复位于“更多”菜单中。
 outage-others = 其他没有多数派的 Region：{ $count } 个。
+caption-installing = { $store } 正在安装快照。

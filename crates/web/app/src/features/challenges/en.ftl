@@ -2,7 +2,6 @@ challenges-title = Break a Raft that lacks one rule
 challenges-moves = { $count } moves
 
 challenge-label = Challenge
-challenge-leave = Exit challenge
 challenge-rule = Missing rule:
 challenge-goal = Goal
 challenge-met = Met
@@ -19,6 +18,5 @@ challenge-skipped = { $count ->
     [one] One move was not possible in this run and was skipped.
    *[other] { $count } moves were not possible in this run and were skipped.
 }
-challenge-back = Back to your run
 challenge-next = Next challenge
 challenge-raw-goal = Goal: { $goal }

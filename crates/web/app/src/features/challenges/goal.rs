@@ -1,6 +1,7 @@
 //! Whether the goal has been reached.
 
 use app_logic::features::share::ShareMsg;
+use i18n::key;
 use yew::prelude::*;
 
 use crate::{
@@ -23,12 +24,12 @@ pub fn Goal() -> Html {
             <b class={classes!("goal", is_reached.then_some("goal--reached"))} role="status"
                 data-testid="goal" data-reached={is_reached.to_string()}>
                 <Icon name={if is_reached { "check" } else { "x" }} />
-                { t.t(if is_reached { "goal-reached" } else { "goal-missed" }) }
+                { t.t(if is_reached { key!("goal-reached") } else { key!("goal-missed") }) }
             </b>
             if can_submit {
                 <Button small=true variant={Variant::Primary} test_id="share-submit"
                     onclick={dispatch.on(ShareMsg::CreateLink)}>
-                    { t.t("goal-submit") }
+                    { t.t(key!("goal-submit")) }
                 </Button>
             }
         </>

@@ -13,6 +13,7 @@ use app_logic::{
     features::challenges::{ChallengeMsg, ChallengeState, ChallengeView},
     text::localize,
 };
+use i18n::{key, message};
 use yew::prelude::*;
 
 use self::{
@@ -40,15 +41,15 @@ pub fn ChallengePanel() -> Html {
     };
     let is_playing = matches!(view.state, ChallengeState::Playing | ChallengeState::Lost);
     html! {
-        <section class="lesson" data-testid="challenge" aria-label={t.t("challenge-label")}>
+        <section class="lesson" data-testid="challenge" aria-label={t.t(key!("challenge-label"))}>
             <header class="lesson__header">
                 <h2 class="lesson__title">{ localize(&t, &view.title) }</h2>
             </header>
             <div class="lesson__body" tabindex="0" role="group" data-scrolls=""
-                aria-label={t.t("challenge-label")}>
+                aria-label={t.t(key!("challenge-label"))}>
                 if let Some(rule) = &view.rule {
                     <p class="challenge__rule">
-                        <b>{ t.t("challenge-rule") }</b>{ " " }
+                        <b>{ t.t(key!("challenge-rule")) }</b>{ " " }
                         <RichText text={localize(&t, rule)} />
                     </p>
                 }
@@ -75,7 +76,7 @@ pub fn ChallengePanel() -> Html {
 fn Milestones(ViewProps { view }: &ViewProps) -> Html {
     let t = use_translation();
     let milestones = view.milestones.iter().map(|milestone| {
-        let label = if milestone.is_met { "challenge-met" } else { "challenge-unmet" };
+        let label = if milestone.is_met { key!("challenge-met") } else { key!("challenge-unmet") };
         html! {
             <li class={classes!("milestone", milestone.is_met.then_some("milestone--met"))}
                 data-testid="milestone" data-met={milestone.is_met.to_string()}>
@@ -89,7 +90,8 @@ fn Milestones(ViewProps { view }: &ViewProps) -> Html {
         }
     });
     html! {
-        <ul class="challenge__milestones" aria-label={t.t("challenge-goal")} aria-live="polite">
+        <ul class="challenge__milestones" aria-label={t.t(key!("challenge-goal"))}
+            aria-live="polite">
             { for milestones }
         </ul>
     }
@@ -105,19 +107,19 @@ fn Footer(ViewProps { view }: &ViewProps) -> Html {
             if is_replaying {
                 if let Some(url) = view.next_url.clone() {
                     <PageLink class="button button--primary" test_id="challenge-next" {url}>
-                        { t.t("challenge-next") }
+                        { t.t(key!("challenge-next")) }
                     </PageLink>
                 }
             } else {
                 <Button variant={Variant::Quiet} icon="reset" test_id="challenge-reset"
                     onclick={dispatch.on(Msg::Confirm(commands::RESET.command()))}>
-                    { t.t("challenge-reset") }
+                    { t.t(key!("challenge-reset")) }
                 </Button>
                 <Goal />
             }
             if view.state == ChallengeState::Playing && view.hints_left > 0 {
                 <Button test_id="challenge-hint" onclick={dispatch.on(ChallengeMsg::Hint)}>
-                    { t.tr("challenge-hint", [("left", view.hints_left.into())]) }
+                    { t.t(message!("challenge-hint", left = view.hints_left)) }
                 </Button>
             }
         </footer>

@@ -1,6 +1,7 @@
 //! Help with the next move: hints, and the buttons that play the clock.
 
 use app_logic::{Msg, commands, text::localize};
+use i18n::{key, message};
 use types::id::StoreId;
 use yew::prelude::*;
 
@@ -20,7 +21,7 @@ pub(super) fn Hints(ViewProps { view }: &ViewProps) -> Html {
         let node = if number == count { latest.clone() } else { NodeRef::default() };
         html! {
             <p ref={node} data-testid="hint">
-                <b>{ t.tr("challenge-hint-number", [("number", number.into())]) }</b>{ " " }
+                <b>{ t.t(message!("challenge-hint-number", number)) }</b>{ " " }
                 <RichText text={localize(&t, hint)} />
             </p>
         }
@@ -34,8 +35,9 @@ pub(super) fn Elections(ViewProps { view }: &ViewProps) -> Html {
     let t = use_translation();
     html! {
         if !view.candidates.is_empty() {
-            <div class="challenge__elections" role="group" aria-label={t.t("challenge-elections")}>
-                <span class="challenge__prompt">{ t.t("challenge-elections") }</span>
+            <div class="challenge__elections" role="group"
+                aria-label={t.t(key!("challenge-elections"))}>
+                <span class="challenge__prompt">{ t.t(key!("challenge-elections")) }</span>
                 { for view.candidates.iter().map(|&store| html! { <Candidate {store} /> }) }
             </div>
         }

@@ -4,6 +4,7 @@ use app_logic::{
     features::challenges::{ChallengeMsg, ChallengeState},
     text::localize,
 };
+use i18n::{key, message};
 use yew::prelude::*;
 
 use super::{Milestones, ViewProps};
@@ -31,12 +32,12 @@ pub(super) fn Outcome(ViewProps { view }: &ViewProps) -> Html {
                     <div ref={result}>
                         <Button class="lesson__task" variant={Variant::Primary} icon="play"
                             test_id="challenge-replay" onclick={dispatch.on(ChallengeMsg::Replay)}>
-                            { t.t("challenge-replay") }
+                            { t.t(key!("challenge-replay")) }
                         </Button>
                     </div>
                 }
                 if let Some(url) = view.next_url.clone() {
-                    <p><PageLink {url}>{ t.t("challenge-next") }</PageLink></p>
+                    <p><PageLink {url}>{ t.t(key!("challenge-next")) }</PageLink></p>
                 }
             </>
         };
@@ -45,13 +46,17 @@ pub(super) fn Outcome(ViewProps { view }: &ViewProps) -> Html {
         <>
             <p ref={result} role="status" data-testid="challenge-verdict"
                 data-harmless={is_harmless.to_string()}>
-                <b>{ t.t("challenge-correct") }</b>{ " " }
-                { t.t(if is_harmless { "challenge-harmless" } else { "challenge-harmful" }) }
+                <b>{ t.t(key!("challenge-correct")) }</b>{ " " }
+                { t.t(if is_harmless {
+                    key!("challenge-harmless")
+                } else {
+                    key!("challenge-harmful")
+                }) }
             </p>
             <Milestones {view} />
             if skipped_moves > 0 {
                 <p class="muted">
-                    { t.tr("challenge-skipped", [("count", skipped_moves.into())]) }
+                    { t.t(message!("challenge-skipped", count = skipped_moves)) }
                 </p>
             }
             { explanation }

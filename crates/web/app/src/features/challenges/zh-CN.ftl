@@ -2,7 +2,6 @@ challenges-title = 攻破缺少一条规则的 Raft
 challenges-moves = { $count } 步
 
 challenge-label = 挑战
-challenge-leave = 退出挑战
 challenge-rule = 缺少的规则：
 challenge-goal = 目标
 challenge-met = 已满足
@@ -16,6 +15,5 @@ challenge-correct = 同样的操作，规则已恢复。
 challenge-harmless = 检查全部通过，运行结束时目标没有达成：
 challenge-harmful = 仍然达成了目标或未通过检查，所以原因不是缺少这条规则：
 challenge-skipped = 有 { $count } 步操作在这次运行中无法执行，已跳过。
-challenge-back = 回到你的运行
 challenge-next = 下一个挑战
 challenge-raw-goal = 目标：{ $goal }

@@ -1,6 +1,7 @@
 //! Unsafe recoveries and other destructive actions.
 
 use app_logic::features::checks::{IncidentView, RecoveryView, Severity, WriteList};
+use i18n::key;
 use protocol::Goal;
 use yew::prelude::*;
 
@@ -18,7 +19,7 @@ pub(super) fn Recovery(RecoveryProps { recovery }: &RecoveryProps) -> Html {
     let notes = recovery.notes.iter().map(|note| t.translate(note));
     html! {
         <Finding severity={Severity::Exception} title={t.translate(&recovery.title)}
-            subtitle={t.t("verdict-requested")} test_id="recovery-report">
+            subtitle={t.t(key!("verdict-requested"))} test_id="recovery-report">
             if let Some(split_brain) = &recovery.split_brain {
                 <p class="finding__highlight">{ t.translate(split_brain) }</p>
             }
@@ -69,7 +70,7 @@ pub(super) fn Incidents(IncidentsProps { incidents }: &IncidentsProps) -> Html {
         }
     });
     html! {
-        <Finding {severity} title={t.t("checks-incidents")} test_id="incidents">
+        <Finding {severity} title={t.t(key!("checks-incidents"))} test_id="incidents">
             <ol class="causes">{ for causes }</ol>
         </Finding>
     }

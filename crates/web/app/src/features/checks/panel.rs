@@ -1,6 +1,7 @@
 //! The *Checks* tab.
 
 use app_logic::features::checks::{Coverage, Report, Severity};
+use i18n::key;
 use yew::prelude::*;
 
 use super::{
@@ -23,7 +24,7 @@ pub fn ChecksPanel() -> Html {
                 <Witness {witness} />
             }
             if let Some(stall) = &report.stall {
-                <Finding severity={Severity::Exception} title={t.t("checks-stalled")}>
+                <Finding severity={Severity::Exception} title={t.t(key!("checks-stalled"))}>
                     <p data-testid="check-progress" data-state={stall.need}>
                         { t.translate(&stall.text) }
                     </p>
@@ -49,14 +50,14 @@ fn Totals() -> Html {
     let t = use_translation();
     let coverage = use_selector(Coverage::new);
     let Some(coverage) = &*coverage else {
-        return html! { <p class="muted">{ t.t("checks-recording") }</p> };
+        return html! { <p class="muted">{ t.t(key!("checks-recording")) }</p> };
     };
     html! {
         <dl class="checks__totals">
-            <dt>{ t.t("checks-invariants") }</dt>
+            <dt>{ t.t(key!("checks-invariants")) }</dt>
             <dd data-testid="invariants-total">{ t.translate(&coverage.invariants) }</dd>
-            <dd class="muted">{ t.t("checks-explained") }</dd>
-            <dt>{ t.t("checks-history") }</dt>
+            <dd class="muted">{ t.t(key!("checks-explained")) }</dd>
+            <dt>{ t.t(key!("checks-history")) }</dt>
             <dd data-testid="history-total">{ t.translate(&coverage.history) }</dd>
             <dd class="muted">{ t.t(coverage.history_note) }</dd>
         </dl>

@@ -7,6 +7,7 @@ use app_logic::{
     },
     text::format::format_seconds,
 };
+use i18n::{key, message};
 use protocol::Goal;
 use yew::prelude::*;
 
@@ -25,13 +26,13 @@ pub(super) fn Violation() -> Html {
     let Some(violation) = &*violation else {
         return Html::default();
     };
-    let subtitle = t.tr("verdict-at", [("at", format_seconds(violation.at.get()).into())]);
+    let subtitle = t.t(message!("verdict-at", at = format_seconds(violation.at.get())));
     html! {
         <Finding severity={Severity::Violation} title={t.t(violation.name)} {subtitle}
             test_id="verdict" kind="invariant">
             <p data-testid="verdict-happened">{ t.translate(&violation.summary) }</p>
-            if let Some(rule) = t.attribute(violation.name, "rule") {
-                <p class="muted">{ t.tr("verdict-rule", [("rule", rule.into())]) }</p>
+            if let Some(rule) = t.attribute(violation.name.as_str(), "rule") {
+                <p class="muted">{ t.t(message!("verdict-rule", rule)) }</p>
             }
             if let Some(bug) = &violation.injected_bug {
                 <p class="finding__highlight">{ t.translate(bug) }</p>
@@ -39,21 +40,21 @@ pub(super) fn Violation() -> Html {
             if let Some(event) = violation.hidden_event {
                 <Button variant={Variant::Primary} icon="step" test_id="verdict-show"
                     onclick={dispatch.on(PlayerMsg::GoTo(Goal::Event(event)))}>
-                    { t.t("verdict-show") }
+                    { t.t(key!("verdict-show")) }
                 </Button>
             }
-            <h4 class="finding__heading">{ t.t("verdict-steps") }</h4>
+            <h4 class="finding__heading">{ t.t(key!("verdict-steps")) }</h4>
             <Steps steps={violation.causes.clone()} test_id="verdict-steps" />
             if violation.is_live {
-                <p class="muted">{ t.t("verdict-stopped") }</p>
+                <p class="muted">{ t.t(key!("verdict-stopped")) }</p>
             }
             if violation.is_live && violation.is_paused {
                 <Button test_id="verdict-go-on" onclick={dispatch.on(PlayerMsg::PlayOrPause)}>
-                    { t.t("verdict-go-on") }
+                    { t.t(key!("verdict-go-on")) }
                 </Button>
             }
             <details class="finding__details" data-testid="verdict-details">
-                <summary>{ t.t("verdict-details") }</summary>
+                <summary>{ t.t(key!("verdict-details")) }</summary>
                 <Fields fields={violation.fields.clone()} />
                 <p class="muted">{ t.translate(&violation.trace_note) }</p>
                 <Steps steps={violation.trace.clone()} test_id="verdict-trace" />

@@ -4,6 +4,7 @@ use app_logic::{
     features::checks::{Severity, WitnessView},
     text::Arg,
 };
+use i18n::{key, message};
 use yew::prelude::*;
 
 use super::finding::{Fields, Finding};
@@ -19,24 +20,25 @@ pub(super) struct WitnessProps {
 pub(super) fn Witness(WitnessProps { witness }: &WitnessProps) -> Html {
     let t = use_translation();
     let (severity, kind, name, subtitle) = if witness.is_requested {
-        (Severity::Exception, "attributed", "cause-stale-read", "verdict-requested")
+        (Severity::Exception, "attributed", key!("cause-stale-read"), key!("verdict-requested"))
     } else {
-        (Severity::Violation, "history", "invariant-linearizable", "verdict-history")
+        (Severity::Violation, "history", key!("invariant-linearizable"), key!("verdict-history"))
     };
     html! {
         <Finding {severity} {kind} title={t.t(name)} subtitle={t.t(subtitle)} test_id="verdict">
-            <p>{ t.attribute(name, "rule") }</p>
+            <p>{ t.attribute(name.as_str(), "rule") }</p>
             <Fields fields={witness.fields.clone()} />
-            <h4 class="finding__heading">{ t.t("verdict-order") }</h4>
+            <h4 class="finding__heading">{ t.t(key!("verdict-order")) }</h4>
             <ol class="finding__commands">
                 if witness.earlier > 0 {
                     <li class="muted">
-                        { t.tr("verdict-order-earlier", [("count", Arg::Count(witness.earlier))]) }
+                        { t.t(message!("verdict-order-earlier",
+                            count = Arg::Count(witness.earlier))) }
                     </li>
                 }
                 { for witness.order.iter().map(|operation| html! { <li>{ operation }</li> }) }
             </ol>
-            <h4 class="finding__heading">{ t.t("verdict-not-placed") }</h4>
+            <h4 class="finding__heading">{ t.t(key!("verdict-not-placed")) }</h4>
             <p class="finding__highlight mono" data-testid="verdict-operation">
                 { &witness.operation }
             </p>

@@ -8,6 +8,7 @@ use app_logic::{
     },
     text::variants,
 };
+use i18n::{Key, key};
 use yew::prelude::*;
 
 use crate::{
@@ -35,15 +36,17 @@ pub(super) fn Form() -> Html {
         move |_| shows_more.set(!*shows_more)
     };
     html! {
-        <form class="client__form" autocomplete="off" aria-label={t.t("client-title")} {onsubmit}>
+        <form class="client__form" autocomplete="off" aria-label={t.t(key!("client-title"))}
+            {onsubmit}>
             <div class="client__row">
                 <TextInput field={Field::Key} test_id="client-key" />
                 <TextInput field={Field::Value} test_id="client-value" />
-                <SendButton kind={CommandKind::Put} name="client-put" variant={Variant::Primary} />
-                <SendButton kind={CommandKind::Get} name="client-get" />
+                <SendButton kind={CommandKind::Put} name={key!("client-put")}
+                    variant={Variant::Primary} />
+                <SendButton kind={CommandKind::Get} name={key!("client-get")} />
                 <Button variant={Variant::Quiet} test_id="client-more" expanded={*shows_more}
                     onclick={toggle_more}>
-                    { t.t("client-more") }
+                    { t.t(key!("client-more")) }
                 </Button>
             </div>
             if *shows_more || is_challenge {
@@ -52,7 +55,7 @@ pub(super) fn Form() -> Html {
             if *shows_more {
                 <MoreCommands />
             } else if has_options && !is_challenge {
-                <p class="muted">{ t.t("client-options-active") }</p>
+                <p class="muted">{ t.t(key!("client-options-active")) }</p>
             }
             if let Some(misuse) = &*error {
                 <p class="client__error" role="alert" data-testid="client-error">
@@ -68,18 +71,19 @@ fn MoreCommands() -> Html {
     html! {
         <div class="client__more">
             <div class="client__row">
-                <SendButton kind={CommandKind::Delete} name="client-delete" />
-                <SendButton kind={CommandKind::Append} name="client-append" />
+                <SendButton kind={CommandKind::Delete} name={key!("client-delete")} />
+                <SendButton kind={CommandKind::Append} name={key!("client-append")} />
                 <CommandButton command={commands::WORKLOAD.command()} />
             </div>
             <div class="client__row">
                 <TextInput field={Field::Expected} test_id="client-expected" />
-                <SendButton kind={CommandKind::CompareAndSet} name="client-compare-and-set" />
+                <SendButton kind={CommandKind::CompareAndSet}
+                    name={key!("client-compare-and-set")} />
             </div>
             <div class="client__row">
                 <TextInput field={Field::End} test_id="client-end" />
                 <TextInput field={Field::Limit} test_id="client-limit" />
-                <SendButton kind={CommandKind::Scan} name="client-scan" />
+                <SendButton kind={CommandKind::Scan} name={key!("client-scan")} />
             </div>
             <OptionSelect field={Field::Replica} test_id="client-replica" />
             <OptionSelect field={Field::Family} test_id="client-family" />
@@ -150,7 +154,7 @@ fn OptionSelect(&FieldProps { field, test_id }: &FieldProps) -> Html {
 struct SendButtonProps {
     kind: CommandKind,
     /// The test ID, which is also the key of the label.
-    name: &'static str,
+    name: Key,
     #[prop_or(Variant::Default)]
     variant: Variant,
 }
@@ -161,7 +165,7 @@ fn SendButton(&SendButtonProps { kind, name, variant }: &SendButtonProps) -> Htm
     let dispatch = use_dispatch();
     let reason = *use_selector(move |page| client::disabled_reason(page, kind));
     html! {
-        <Button {variant} test_id={name} onclick={dispatch.on(ClientMsg::Submit(kind))}
+        <Button {variant} test_id={name.as_str()} onclick={dispatch.on(ClientMsg::Submit(kind))}
             disabled_reason={reason.map(|key| AttrValue::from(t.t(key)))}>
             { t.t(name) }
         </Button>

@@ -5,6 +5,7 @@ use app_logic::{
     text::format::find_duplicate_append,
 };
 use frames::WhyTopic;
+use i18n::{key, message};
 use yew::prelude::*;
 
 use crate::{
@@ -18,7 +19,7 @@ pub(super) fn Results() -> Html {
     let t = use_translation();
     let operations = use_selector(OperationView::list);
     let Some(latest) = operations.first() else {
-        return html! { <p class="muted">{ t.t("operations-empty") }</p> };
+        return html! { <p class="muted">{ t.t(key!("operations-empty")) }</p> };
     };
     html! {
         <ArrowKeyGroup>
@@ -27,7 +28,7 @@ pub(super) fn Results() -> Html {
                     { format!("{}: {}", latest.command, t.format_arg(&latest.status)) }
                 }
             </p>
-            <ul class="results" aria-label={t.t("operations-label")}>
+            <ul class="results" aria-label={t.t(key!("operations-label"))}>
                 for operation in operations.iter() {
                     <Operation key={operation.id.get()} operation={operation.clone()} />
                 }
@@ -68,7 +69,7 @@ fn Operation(OperationProps { operation }: &OperationProps) -> Html {
                         (operation.outcome != Outcome::Waiting).then_some("operation-result")
                     }>
                     if let Some(part) = find_duplicate_append(&status).filter(|_| is_value) {
-                        <mark>{ t.tr("operation-twice", [("part", part.into())]) }</mark>{ " " }
+                        <mark>{ t.t(message!("operation-twice", part)) }</mark>{ " " }
                     }
                     { &status }
                 </span>
@@ -76,7 +77,10 @@ fn Operation(OperationProps { operation }: &OperationProps) -> Html {
             if *is_expanded {
                 <p class="results__details">
                     { details.join(" · ") }{ " " }
-                    <WhyButton topic={WhyTopic::Operation(operation.id)} />{ " " }
+                    // The steps say everything about an operation that has succeeded.
+                    if operation.state != "done" {
+                        <WhyButton topic={WhyTopic::Operation(operation.id)} />{ " " }
+                    }
                     <StepsButton subject={operation.subject.clone()} />
                 </p>
             }

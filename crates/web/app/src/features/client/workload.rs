@@ -6,6 +6,7 @@ use app_logic::{
     text::Arg,
 };
 use frames::workload::WORKLOAD_PARAMETERS;
+use i18n::{Key, key, message};
 use yew::prelude::*;
 
 use crate::{
@@ -15,12 +16,12 @@ use crate::{
 };
 
 /// The locale keys of the names of [`WORKLOAD_PARAMETERS`].
-const PARAMETER_LABELS: [&str; 5] = [
-    "workload-per-second",
-    "workload-write-percent",
-    "workload-keys",
-    "workload-value-bytes",
-    "workload-clients",
+const PARAMETER_LABELS: [Key; 5] = [
+    key!("workload-per-second"),
+    key!("workload-write-percent"),
+    key!("workload-keys"),
+    key!("workload-value-bytes"),
+    key!("workload-clients"),
 ];
 
 #[function_component]
@@ -40,23 +41,23 @@ fn WorkloadDialog() -> Html {
     let is_running = use_selector(|page| page.cluster().has_workload());
     let done = *use_selector(|page| page.session.frame().map_or(0, |frame| frame.load.done));
     html! {
-        <Dialog title={t.t("workload-title")} onclose={dispatch.on(Msg::Close)}>
+        <Dialog title={t.t(key!("workload-title"))} onclose={dispatch.on(Msg::Close)}>
             <div class="workload-form">
-                <p>{ t.t("workload-explained") }</p>
+                <p>{ t.t(key!("workload-explained")) }</p>
                 for index in 0..WORKLOAD_PARAMETERS.len() {
                     <Parameter {index} />
                 }
                 <div class="client__row">
                     <Button variant={Variant::Primary} test_id="workload-start"
                         onclick={dispatch.on(Msg::Run(commands::START_WORKLOAD.command()))}>
-                        { t.t("action-start-workload") }
+                        { t.t(key!("action-start-workload")) }
                     </Button>
                     if *is_running {
                         <CommandButton command={commands::STOP_WORKLOAD.command()} />
                     }
                     if done > 0 {
                         <span class="muted">
-                            { t.tr("workload-done", [("count", Arg::Count(done))]) }
+                            { t.t(message!("workload-done", count = Arg::Count(done))) }
                         </span>
                     }
                 </div>
@@ -86,7 +87,7 @@ fn Parameter(&ParameterProps { index }: &ParameterProps) -> Html {
     html! {
         <label class="client__option">
             { t.t(name) }
-            <Select label={t.t(name)} test_id={name} {options} value={value.to_string()}
+            <Select label={t.t(name)} test_id={name.as_str()} {options} value={value.to_string()}
                 onchange={dispatch.callback(move |text| ClientMsg::EditWorkload(index, text))} />
         </label>
     }
@@ -101,12 +102,13 @@ pub(super) fn WorkloadStatus() -> Html {
         if !statistics.is_empty() {
             <section class="workload-status">
                 <header class="client__row">
-                    <h3 class="workload-status__title">{ t.t("workload-title") }</h3>
+                    <h3 class="workload-status__title">{ t.t(key!("workload-title")) }</h3>
                     <CommandButton command={commands::STOP_WORKLOAD.command()} small=true />
                 </header>
                 <dl class="fields">
                     for statistic in statistics.iter() {
-                        <div class="fields__item fields__item--wide" data-testid={statistic.label}
+                        <div class="fields__item fields__item--wide"
+                            data-testid={statistic.label.as_str()}
                             data-value={statistic.value.clone()}>
                             <dt>{ t.t(statistic.label) }</dt>
                             <dd class="mono">{ t.format_arg(&statistic.text) }</dd>

@@ -17,3 +17,5 @@ data-unknown = unknown until the store starts
 data-from-disk = down; data on disk
 data-is-behind = behind:
 data-of-store = Data on { $store }
+data-of-replica = { $region } on { $store }
+data-one-region = These are the keys of { $region }. Choose another region to see its keys.

@@ -4,6 +4,7 @@ mod strip;
 mod table;
 
 use app_logic::features::data::{DataView, has_data};
+use i18n::{key, message};
 use yew::prelude::*;
 
 pub use self::{strip::DataStrip, table::DataTable};
@@ -40,17 +41,19 @@ fn Explanation() -> Html {
     let t = use_translation();
     let notes = use_selector(|page| {
         let view = DataView::new(page.cluster().frame?)?;
-        Some([view.outage(), view.lag()])
+        let scope =
+            view.region.map(|region| message!("data-one-region", region = region.to_string()));
+        Some([view.outage().or(scope), view.lag()])
     });
-    let Some([outage, lag]) = &*notes else {
+    let Some([note, lag]) = &*notes else {
         return Html::default();
     };
     html! {
         <p class="data-explanation" data-testid="data-explanation">
-            if let Some(outage) = outage {
-                { t.translate(outage) }
+            if let Some(note) = note {
+                { t.translate(note) }
             } else {
-                { t.t("data-explained") }
+                { t.t(key!("data-explained")) }
             }
             if let Some(lag) = lag {
                 { " " }<span class="data-explanation__lag">{ t.translate(lag) }</span>

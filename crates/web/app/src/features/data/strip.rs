@@ -4,6 +4,7 @@ use app_logic::features::{
     data::{Contents, DataView},
     side_panel::{SidePanelMsg, Tab},
 };
+use i18n::message;
 use yew::prelude::*;
 
 use crate::hooks::{use_dispatch, use_selector, use_translation};
@@ -33,15 +34,18 @@ pub fn DataStrip() -> Html {
         Some(Contents::Note(note)) => t.translate(note).into(),
         None => Html::default(),
     };
+    let label = match (newest.map(|row| row.store.to_string()), view.region) {
+        (Some(store), Some(region)) => {
+            message!("data-of-replica", store, region = region.to_string())
+        }
+        (Some(store), None) => message!("data-of-store", store),
+        (None, _) => message!("tab-data"),
+    };
     html! {
         <button type="button" class={classes!("data-strip", view.is_busy.then_some("data--busy"))}
             data-testid="data-strip" onclick={dispatch.on(SidePanelMsg::Open(Tab::Data))}>
             <span class="data-strip__label">
-                if let Some(row) = newest {
-                    { t.tr("data-of-store", [("store", row.store.to_string().into())]) }
-                } else {
-                    { t.t("tab-data") }
-                }
+                { t.t(label) }
             </span>
             { pairs }
             if view.window.is_some() {

@@ -1,6 +1,7 @@
 //! The table with a row for each store and a column for each key.
 
 use app_logic::features::data::{Cell, Contents, DataView, Row};
+use i18n::key;
 use yew::prelude::*;
 
 use crate::{
@@ -25,13 +26,19 @@ pub fn DataTable() -> Html {
         view.is_busy.then_some("data--busy"),
     );
     html! {
-        <table {class} data-testid="data" aria-label={t.t("data-label")}>
+        <table {class} data-testid="data" aria-label={t.t(key!("data-label"))}>
             if let Some(window) = &view.window {
                 <caption data-testid="data-window">{ t.translate(window) }</caption>
             }
             <thead>
                 <tr>
-                    <th scope="col" class="data__corner">{ t.t("column-key") }</th>
+                    <th scope="col" class="data__corner">
+                        if let Some(region) = view.region {
+                            { region.to_string() }
+                        } else {
+                            { t.t(key!("column-key")) }
+                        }
+                    </th>
                     for column in &view.columns {
                         <th scope="col" class="data__key mono" data-testid="data-key"
                             title={format!("{}{}", column.prefix, column.key)}>
@@ -44,7 +51,7 @@ pub fn DataTable() -> Html {
                     if view.columns.is_empty() {
                         <td />
                     }
-                    <th scope="col" class="data__applied">{ t.t("column-applied") }</th>
+                    <th scope="col" class="data__applied">{ t.t(key!("column-applied")) }</th>
                 </tr>
             </thead>
             <tbody>
@@ -89,14 +96,14 @@ fn StoreRow(StoreRowProps { row, columns }: &StoreRowProps) -> Html {
                 { row.store.to_string() }
                 if row.is_down {
                     <Icon name="power" />
-                    <span class="visually-hidden">{ t.t("data-from-disk") }</span>
+                    <span class="visually-hidden">{ t.t(key!("data-from-disk")) }</span>
                 }
             </th>
             { contents }
             <td class="data__applied">
                 if row.behind > 0 {
                     <Icon name="hourglass" />
-                    <span class="visually-hidden">{ t.t("data-is-behind") }</span>
+                    <span class="visually-hidden">{ t.t(key!("data-is-behind")) }</span>
                 }
                 { row.applied }
             </td>
@@ -117,7 +124,7 @@ fn Value(ValueProps { cell }: &ValueProps) -> Html {
         if cell.value.is_some() { "data__cell--value mono" } else { "data__cell--missing" },
         cell.differs.then_some("data__cell--differs"),
     );
-    let text = cell.value.clone().unwrap_or_else(|| t.t("data-missing"));
+    let text = cell.value.clone().unwrap_or_else(|| t.t(key!("data-missing")));
     // A new value has a new key, which replaces the element and so restarts its highlight.
     html! {
         <td>

@@ -11,3 +11,5 @@ data-unknown = 节点启动前未知
 data-from-disk = 已停机；磁盘上的数据
 data-is-behind = 落后：
 data-of-store = { $store } 的数据
+data-of-replica = { $store } 上的 { $region }
+data-one-region = 这些是 { $region } 的键。选择其他 Region 可查看它的键。

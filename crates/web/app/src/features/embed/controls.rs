@@ -5,6 +5,7 @@ use app_logic::{
         playback::{PlayerMsg, TimeMsg},
     },
 };
+use i18n::key;
 use yew::prelude::*;
 
 use crate::{
@@ -47,11 +48,11 @@ pub(super) fn FigureControls(
             } else if has_steps {
                 <Button test_id="past-back" disabled={!is_open}
                     onclick={dispatch.on(PlayerMsg::GoTo(protocol::Goal::Back))}>
-                    { t.t("player-back") }
+                    { t.t(key!("player-back")) }
                 </Button>
                 <Button test_id="transport-step" disabled={!is_open}
                     onclick={dispatch.on(TimeMsg::Step)}>
-                    { t.t("player-next") }
+                    { t.t(key!("player-next")) }
                 </Button>
             }
             if !is_figure {
@@ -66,16 +67,17 @@ pub(super) fn FigureControls(
                 }
                 if has_steps {
                     <Button variant={Variant::Quiet} icon="restart" test_id="do-reset"
-                        label={t.t("figure-reset")}
+                        label={t.t(key!("figure-reset"))}
                         onclick={dispatch.on(Msg::clone(&reset))}>
-                        <span class="figure-controls__label">{ t.t("figure-reset") }</span>
+                        <span class="figure-controls__label">{ t.t(key!("figure-reset")) }</span>
                     </Button>
                 }
                 <a class="button button--quiet" {href} target="_blank" rel="noopener"
-                    aria-label={t.t("figure-explore")} title={t.t("figure-explore-more")}
+                    aria-label={t.t(key!("figure-explore"))}
+                    title={t.t(key!("figure-explore-more"))}
                     data-testid="open-full">
                     <Icon name="full" />
-                    <span class="figure-controls__label">{ t.t("figure-explore") }</span>
+                    <span class="figure-controls__label">{ t.t(key!("figure-explore")) }</span>
                 </a>
             </div>
         </footer>

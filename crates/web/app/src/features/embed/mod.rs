@@ -6,6 +6,7 @@ mod stages;
 use std::rc::Rc;
 
 use app_logic::features::embed::{Figure, StagesView};
+use i18n::key;
 use yew::prelude::*;
 
 use self::{controls::FigureControls, stages::StageCaptions};
@@ -39,7 +40,7 @@ pub fn FigurePage() -> Html {
             if let Some(title) = figure.title.clone() {
                 <h1 class="figure__title" data-testid="figure-title">{ title }</h1>
             } else {
-                <h1 class="visually-hidden">{ t.t("brand-name") }</h1>
+                <h1 class="visually-hidden">{ t.t(key!("brand-name")) }</h1>
             }
             <RegionBar />
             <div class="figure__body">

@@ -9,6 +9,7 @@ use app_logic::{
     },
     text::format::format_seconds,
 };
+use i18n::key;
 use protocol::Goal;
 use yew::prelude::*;
 
@@ -30,10 +31,11 @@ pub fn EventsTab() -> Html {
         <div class="events">
             <Filters />
             if events.is_empty() {
-                <p class="muted">{ t.t("feed-empty") }</p>
+                <p class="muted">{ t.t(key!("feed-empty")) }</p>
             } else {
                 <ArrowKeyGroup>
-                    <ol class="events__list" data-testid="feed" aria-label={t.t("feed-title")}>
+                    <ol class="events__list" data-testid="feed"
+                        aria-label={t.t(key!("feed-title"))}>
                         for event in events.iter().take(count) {
                             <Line key={event.number} event={event.clone()} />
                         }
@@ -57,8 +59,8 @@ fn Line(LineProps { event }: &LineProps) -> Html {
     let (test_id, store, name) = match event.author {
         Author::Store(store) => (Some("fact"), Some(store), store.to_string()),
         Author::LateStore(store) => (Some("late"), Some(store), store.to_string()),
-        Author::User => (Some("your-action"), None, t.t("feed-you")),
-        Author::Script => (Some("your-action"), None, t.t("feed-someone")),
+        Author::User => (Some("your-action"), None, t.t(key!("feed-you"))),
+        Author::Script => (Some("your-action"), None, t.t(key!("feed-someone"))),
         Author::Page => (None, None, String::new()),
     };
     let is_action = matches!(event.author, Author::User | Author::Script);
@@ -67,7 +69,7 @@ fn Line(LineProps { event }: &LineProps) -> Html {
             data-testid={test_id} data-store={store.map(|store| store.get().to_string())}
             data-fact={event.fact} data-count={event.count.to_string()}>
             <button type="button" class="events__time mono" data-testid="feed-moment"
-                data-at={event.at.get().to_string()} title={t.t("feed-show")}
+                data-at={event.at.get().to_string()} title={t.t(key!("feed-show"))}
                 onclick={dispatch.on(PlayerMsg::GoTo(Goal::Time(event.at)))}>
                 { format_seconds(event.at.get()) }
             </button>

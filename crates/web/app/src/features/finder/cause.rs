@@ -8,6 +8,7 @@ use app_logic::{
     },
     text::injected_bugs,
 };
+use i18n::{key, message};
 use protocol::OtherRun;
 use symptoms::Cause;
 use yew::prelude::*;
@@ -47,10 +48,10 @@ pub(super) fn CauseItem(
             </label>
             <dl class="cause__facts">
                 if *has_alternatives {
-                    <dt class="muted">{ t.t("finder-sign") }</dt>
+                    <dt class="muted">{ t.t(key!("finder-sign")) }</dt>
                     <dd>{ &cause.sign }</dd>
                 }
-                <dt class="muted">{ t.t("finder-check") }</dt>
+                <dt class="muted">{ t.t(key!("finder-check")) }</dt>
                 <dd><RichText text={cause.check.clone()} /></dd>
             </dl>
             <button type="button" class="finder__disclosure cause__toggle"
@@ -58,7 +59,11 @@ pub(super) fn CauseItem(
                 data-cause={cause.id.clone()} aria-expanded={is_expanded.to_string()}
                 onclick={dispatch.on(FinderMsg::Cause((!is_expanded).then_some(*position)))}>
                 <Icon class="finder__chevron" name="chevron" />
-                { t.t(if has_demo(&cause.bug) { "finder-fix-and-demo" } else { "finder-fix" }) }
+                { t.t(if has_demo(&cause.bug) {
+                    key!("finder-fix-and-demo")
+                } else {
+                    key!("finder-fix")
+                }) }
             </button>
             if is_expanded {
                 <Fix {cause} />
@@ -88,7 +93,8 @@ fn Fix(CauseProps { cause }: &CauseProps) -> Html {
         <div class="cause__fix" data-testid="finder-details" data-cause={cause.id.clone()}>
             <p><RichText text={cause.fix.clone()} /></p>
             if !cause.code.is_empty() {
-                <pre class="cause__code" tabindex="0" role="group" aria-label={t.t("finder-code")}>
+                <pre class="cause__code" tabindex="0" role="group"
+                    aria-label={t.t(key!("finder-code"))}>
                     <code>{ for code }</code>
                 </pre>
             }
@@ -118,23 +124,24 @@ fn DemoButtons(CauseProps { cause }: &CauseProps) -> Html {
             if has_demo(&cause.bug) {
                 <Button icon="play" test_id="finder-watch" {disabled}
                         onclick={dispatch.on(FinderMsg::Watch)}>
-                    { t.t("finder-watch") }
+                    { t.t(key!("finder-watch")) }
                 </Button>
             } else if let Some(nth) = test {
                 <Button icon="play" test_id="finder-test" {disabled}
                     onclick={dispatch.on(CourseMsg::Play { nth, has_bug: true })}>
-                    { t.t("finder-watch") }
+                    { t.t(key!("finder-watch")) }
                 </Button>
             }
             if !cause.scenario.is_empty() {
                 <Button icon="play" test_id="finder-scenario" {disabled}
-                    onclick={dispatch.on(PlayerMsg::Open(OtherRun::BuiltIn(cause.scenario.clone())))}>
-                    { t.t(&format!("scenario-{}", cause.scenario)) }
+                    onclick={dispatch.on(
+                        PlayerMsg::Open(OtherRun::BuiltIn(cause.scenario.clone())))}>
+                    { t.lookup(&format!("scenario-{}", cause.scenario)) }
                 </Button>
             }
             if !cause.lesson.is_empty() {
                 <PageLink class="button" test_id="finder-lesson" url={(*lesson_url).clone()}>
-                    <Icon name="lesson" />{ t.t("lesson-label") }
+                    <Icon name="lesson" />{ t.t(key!("lesson-label")) }
                 </PageLink>
             }
         </div>
@@ -148,7 +155,7 @@ fn DemoNote(CauseProps { cause }: &CauseProps) -> Html {
     html! {
         if !has_demo(&cause.bug) && injected_bugs::is_injectable(&cause.bug) {
             <p class="muted">
-                { t.tr("finder-bug", [("bug", injected_bugs::title(&cause.bug).into())]) }
+                { t.t(message!("finder-bug", bug = injected_bugs::title(&cause.bug))) }
             </p>
         }
     }

@@ -29,8 +29,3 @@ finder-lab = To find the cause in your own code, run the lab’s tests here and 
 finder-bug = You can inject this bug from a store’s menu: “{ $bug }”.
 finder-code = Example fix
 finder-watch = Show me
-finder-show = Try it yourself
-finder-shows = injects this bug into a store and lists the steps to trigger it.
-finder-shows-all = injects this bug into every store and lists the steps to trigger it.
-finder-waits = is not available yet: { $why }.
-

@@ -3,6 +3,7 @@
 use std::rc::Rc;
 
 use app_logic::features::finder::FinderMsg;
+use i18n::{key, message};
 use symptoms::{Answer, Course, MatchQuality};
 use yew::prelude::*;
 
@@ -40,25 +41,25 @@ pub(super) fn Filters(AnswerProps { answer }: &AnswerProps) -> Html {
     });
     html! {
         <div class="finder__filters">
-            <div class="finder__buttons" role="group" aria-label={t.t("finder-course")}>
+            <div class="finder__buttons" role="group" aria-label={t.t(key!("finder-course"))}>
                 { for courses }
             </div>
             if !answer.tests.is_empty() {
                 <label class="finder__test">
-                    { t.t("finder-test") }
+                    { t.t(key!("finder-test")) }
                     <select class="field finder__tests" data-testid="finder-tests"
                         data-value={answer.test.clone()}
                         onchange={dispatch.callback(|event: Event|
                             FinderMsg::Test(field_value(&event)))}>
                         <option value="" selected={answer.test.is_empty()}>
-                            { t.t("finder-all-tests") }
+                            { t.t(key!("finder-all-tests")) }
                         </option>
                         { for tests }
                     </select>
                 </label>
             } else if answer.outcome >= MatchQuality::Keywords {
                 <Button test_id="finder-browse" onclick={dispatch.on(FinderMsg::Browse)}>
-                    { t.t("finder-browse") }
+                    { t.t(key!("finder-browse")) }
                 </Button>
             }
         </div>
@@ -70,20 +71,20 @@ pub(super) fn Filters(AnswerProps { answer }: &AnswerProps) -> Html {
 pub(super) fn MatchStatus(AnswerProps { answer }: &AnswerProps) -> Html {
     let t = use_translation();
     let next = match (answer.course, answer.outcome) {
-        (None, MatchQuality::Empty | MatchQuality::NoMatch) => "finder-select-course",
-        (None, _) => "finder-several-courses",
-        (Some(_), MatchQuality::Empty | MatchQuality::NoMatch) => "finder-select-symptom",
-        (Some(_), MatchQuality::Keywords) => "finder-keywords",
-        (Some(_), MatchQuality::Match) => "finder-matched",
+        (None, MatchQuality::Empty | MatchQuality::NoMatch) => key!("finder-select-course"),
+        (None, _) => key!("finder-several-courses"),
+        (Some(_), MatchQuality::Empty | MatchQuality::NoMatch) => key!("finder-select-symptom"),
+        (Some(_), MatchQuality::Keywords) => key!("finder-keywords"),
+        (Some(_), MatchQuality::Match) => key!("finder-matched"),
     };
     let others: Vec<_> = answer.other_courses.iter().map(|course| course.name()).collect();
     html! {
         <p role="status">
             if matches!(answer.outcome, MatchQuality::NoMatch | MatchQuality::Keywords) {
-                <b data-testid="finder-none">{ t.t("finder-none") }</b>{ " " }
+                <b data-testid="finder-none">{ t.t(key!("finder-none")) }</b>{ " " }
             }
             if answer.course.is_some() && !others.is_empty() {
-                { t.tr("finder-other-course", [("courses", others.join("; ").into())]) }{ " " }
+                { t.t(message!("finder-other-course", courses = others.join("; "))) }{ " " }
             }
             { t.t(next) }
         </p>

@@ -5,6 +5,7 @@ mod filters;
 mod symptom;
 
 use app_logic::{Msg, Overlay, commands, features::finder::FinderMsg};
+use i18n::{key, message};
 use yew::prelude::*;
 
 use self::{
@@ -30,18 +31,18 @@ fn Finder() -> Html {
     let finder = use_selector(|page| page.finder.clone());
     let rows = finder.text.lines().count().clamp(2, 6);
     html! {
-        <Dialog wide=true class="finder" test_id="finder" title={t.t("finder-title")}
+        <Dialog wide=true class="finder" test_id="finder" title={t.t(key!("finder-title"))}
             onclose={dispatch.on(Msg::Close)}>
-            <p class="muted">{ t.t("finder-explained") }</p>
+            <p class="muted">{ t.t(key!("finder-explained")) }</p>
             <textarea class="field finder__query" data-testid="finder-text" autofocus=true
                 rows={rows.to_string()} spellcheck="false" autocapitalize="off"
-                aria-label={t.t("finder-label")} placeholder={t.t("finder-hint")}
+                aria-label={t.t(key!("finder-label"))} placeholder={t.t(key!("finder-hint"))}
                 value={finder.text.clone()}
                 oninput={dispatch.callback(|event: InputEvent|
                     FinderMsg::Query(field_value(&event)))} />
             if let Some(reason) = &finder.failure {
                 <p class="finder__error" role="alert" data-testid="finder-failure">
-                    { t.tr("finder-failed", [("reason", reason.clone().into())]) }
+                    { t.t(message!("finder-failed", reason = reason.clone())) }
                 </p>
             } else if let Some(answer) = &finder.answer {
                 <Filters {answer} />
@@ -49,7 +50,7 @@ fn Finder() -> Html {
                 <Symptoms {answer} have_error_line=true />
                 <Symptoms {answer} have_error_line=false />
             } else {
-                <p class="muted" role="status">{ t.t("finder-loading") }</p>
+                <p class="muted" role="status">{ t.t(key!("finder-loading")) }</p>
             }
             <LabOffer />
         </Dialog>
@@ -64,16 +65,16 @@ fn LabOffer() -> Html {
     let is_embed = *use_selector(|page| page.session.setup.embed);
     html! {
         <footer class="finder__footer">
-            <p class="finder__offer">{ t.t("finder-lab") }</p>
+            <p class="finder__offer">{ t.t(key!("finder-lab")) }</p>
             if is_embed {
                 <a class="button" data-testid="finder-lab" target="_blank" rel="noopener"
                     href={format!("?lab=1&lang={}", t.lang.tag())}>
-                    <Icon name="full" />{ t.t("lab-title") }
+                    <Icon name="full" />{ t.t(key!("lab-title")) }
                 </a>
             } else {
                 <Button icon="play" test_id="finder-lab"
                     onclick={dispatch.on(Msg::Run(commands::LAB.command()))}>
-                    { t.t("lab-title") }
+                    { t.t(key!("lab-title")) }
                 </Button>
             }
         </footer>

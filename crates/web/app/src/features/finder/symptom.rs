@@ -3,6 +3,7 @@
 use std::rc::Rc;
 
 use app_logic::features::finder::FinderMsg;
+use i18n::key;
 use symptoms::{Answer, Found};
 use yew::prelude::*;
 
@@ -38,7 +39,11 @@ pub(super) fn Symptoms(props: &SymptomsProps) -> Html {
     html! {
         if !items.is_empty() {
             <h3 class="finder__heading">
-                { t.t(if props.have_error_line { "finder-lines" } else { "finder-behaviors" }) }
+                { t.t(if props.have_error_line {
+                    key!("finder-lines")
+                } else {
+                    key!("finder-behaviors")
+                }) }
             </h3>
             <ul class="finder__symptoms">{ for items }</ul>
         }
@@ -101,10 +106,12 @@ fn Checklist(ChecklistProps { symptom }: &ChecklistProps) -> Html {
     let has_alternatives = symptom.causes.len() > 1;
     html! {
         <div class="symptom__causes" data-testid="finder-found" data-symptom={symptom.id.clone()}>
-            <h4>{ t.t("finder-causes") }</h4>
-            <p class="muted">{ t.t("finder-causes-note") }</p>
+            <h4>{ t.t(key!("finder-causes")) }</h4>
+            <p class="muted">{ t.t(key!("finder-causes-note")) }</p>
             if has_alternatives && !symptom.ask.is_empty() {
-                <p><b>{ t.t("finder-ask") }</b>{ " " }<RichText text={symptom.ask.clone()} /></p>
+                <p>
+                    <b>{ t.t(key!("finder-ask")) }</b>{ " " }<RichText text={symptom.ask.clone()} />
+                </p>
             }
             <ul>
                 { for symptom.causes.iter().enumerate().map(|(position, cause)| html! {
@@ -115,7 +122,7 @@ fn Checklist(ChecklistProps { symptom }: &ChecklistProps) -> Html {
                 if has_quiz {
                     <Button small=true test_id="finder-guess" disabled={!is_cluster_open}
                         onclick={dispatch.on(FinderMsg::Guess)}>
-                        { t.t("finder-guess") }
+                        { t.t(key!("finder-guess")) }
                     </Button>
                 }
                 if !symptom.seen_in.is_empty() {

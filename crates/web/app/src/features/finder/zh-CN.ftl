@@ -29,8 +29,3 @@ finder-lab = 要在自己的代码中找到原因，可在此运行实验的测�
 finder-bug = 可以在节点菜单中注入这个缺陷：“{ $bug }”。
 finder-code = 修复代码
 finder-watch = 演示
-finder-show = 自己试试
-finder-shows = 会在一个节点上注入此缺陷，并列出观察其后果的步骤。
-finder-shows-all = 会在每个节点上注入此缺陷，并列出观察其后果的步骤。
-finder-waits = 需要等待：{ $why }。
-

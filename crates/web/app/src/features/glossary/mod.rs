@@ -3,6 +3,7 @@
 
 mod tooltip;
 
+use i18n::Key;
 use yew::prelude::*;
 
 pub use self::tooltip::GlossaryTooltip;
@@ -11,7 +12,7 @@ use crate::hooks::use_translation;
 #[derive(Properties, PartialEq)]
 pub struct TermProps {
     /// The key of the term's message.
-    pub name: AttrValue,
+    pub name: Key,
     /// The text to show instead of that message.
     #[prop_or_default]
     pub children: Children,
@@ -22,9 +23,9 @@ pub struct TermProps {
 pub fn Term(props: &TermProps) -> Html {
     let t = use_translation();
     html! {
-        <span class="glossary-term" data-about={&props.name}>
+        <span class="glossary-term" data-about={props.name.as_str()}>
             if props.children.is_empty() {
-                { t.t(&props.name) }
+                { t.t(props.name) }
             } else {
                 { props.children.clone() }
             }

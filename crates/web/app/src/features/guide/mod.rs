@@ -6,6 +6,7 @@ use app_logic::{
     Msg, commands,
     features::guide::{self, GuideMsg},
 };
+use i18n::key;
 use protocol::DiskKind;
 use yew::prelude::*;
 
@@ -21,9 +22,9 @@ pub fn Guide() -> Html {
     let dispatch = use_dispatch();
     let steps = use_selector(guide::steps);
     let about_cluster = use_selector(|page| match page.session.storage.disks.as_ref()? {
-        DiskKind::IndexedDb => Some("guide-real"),
-        DiskKind::Memory { .. } => Some("guide-real-memory"),
-        DiskKind::Simulated => Some("guide-real-simulated"),
+        DiskKind::IndexedDb => Some(key!("guide-real")),
+        DiskKind::Memory { .. } => Some(key!("guide-real-memory")),
+        DiskKind::Simulated => Some(key!("guide-real-simulated")),
     });
 
     let current = steps.iter().position(|step| !step.is_done);
@@ -35,10 +36,10 @@ pub fn Guide() -> Html {
     });
 
     html! {
-        <section class="guide" data-testid="guide" aria-label={t.t("guide-first-steps")}>
+        <section class="guide" data-testid="guide" aria-label={t.t(key!("guide-first-steps"))}>
             <ol class="guide__steps">{ for items }</ol>
             if current.is_none() {
-                <p data-testid="guide-finished">{ t.t("guide-finished") }</p>
+                <p data-testid="guide-finished">{ t.t(key!("guide-finished")) }</p>
             }
             <div class="guide__links" ref={links}>
                 <Button
@@ -47,21 +48,21 @@ pub fn Guide() -> Html {
                     test_id="guide-lessons"
                     onclick={dispatch.on(Msg::Run(commands::LEARN.command()))}
                 >
-                    { t.t("guide-lessons") }
+                    { t.t(key!("guide-lessons")) }
                 </Button>
                 <Button
                     icon="play"
                     test_id="guide-lab"
                     onclick={dispatch.on(Msg::Run(commands::LAB.command()))}
                 >
-                    { t.t("guide-lab") }
+                    { t.t(key!("guide-lab")) }
                 </Button>
                 <Button
                     variant={Variant::Quiet}
                     test_id="guide-dismiss"
                     onclick={dispatch.on(Msg::Guide(GuideMsg::Dismiss))}
                 >
-                    { t.t("guide-dismiss") }
+                    { t.t(key!("guide-dismiss")) }
                 </Button>
             </div>
             if let Some(key) = *about_cluster {

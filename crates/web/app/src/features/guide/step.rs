@@ -1,6 +1,7 @@
 //! A step of the guide, which is also the button that performs it.
 
 use app_logic::{features::guide::StepView, text::Message};
+use i18n::{key, message};
 use yew::prelude::*;
 
 use crate::{
@@ -23,7 +24,7 @@ pub(super) fn GuideStep(GuideStepProps { view, number, is_current }: &GuideStepP
 
     let hint = match &view.action {
         Ok(_) => t.t(view.step.hint()),
-        Err(reason) => t.tr("guide-unavailable", [("reason", Message::new(reason.key()).into())]),
+        Err(reason) => t.t(message!("guide-unavailable", reason = Message::new(reason.key()))),
     };
     let class = classes!(
         "guide-step",
@@ -36,7 +37,7 @@ pub(super) fn GuideStep(GuideStepProps { view, number, is_current }: &GuideStepP
             <button
                 type="button"
                 {class}
-                data-testid={view.step.label()}
+                data-testid={view.step.label().as_str()}
                 data-done={view.is_done.to_string()}
                 aria-disabled={view.action.is_err().to_string()}
                 onclick={view.action.clone().ok().map(|msg| dispatch.on(msg))}
@@ -44,7 +45,7 @@ pub(super) fn GuideStep(GuideStepProps { view, number, is_current }: &GuideStepP
                 <span class="guide-step__marker">
                     if view.is_done {
                         <Icon name="check" />
-                        <span class="visually-hidden">{ t.t("guide-done") }</span>
+                        <span class="visually-hidden">{ t.t(key!("guide-done")) }</span>
                     } else {
                         { number }
                     }

@@ -17,7 +17,7 @@ pub fn ChangedRows(ChangedRowsProps { rows }: &ChangedRowsProps) -> Html {
         <ul class="disk-changes">
             for row in rows {
                 <li class={row.kind.map(change_class)}
-                    data-testid={row.kind.map(ChangeKind::label)}>
+                    data-testid={row.kind.map(|kind| kind.label().as_str())}>
                     if let Some(kind) = row.kind {
                         <span class="disk-changes__kind">{ t.t(kind.label()) }</span>
                     }

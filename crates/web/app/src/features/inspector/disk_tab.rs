@@ -4,6 +4,7 @@ use app_logic::features::{
     inspector::{DiskChanges, DiskRow, DiskView, SavedState},
     side_panel::Tab,
 };
+use i18n::{key, message};
 use yew::prelude::*;
 
 use super::{
@@ -29,17 +30,17 @@ fn Disk() -> Html {
     let count = limit.get();
     let disk = use_selector(move |page| DiskView::new(page, count));
     let Some(disk) = &*disk else {
-        return html! { <p class="muted">{ t.t("inspector-loading") }</p> };
+        return html! { <p class="muted">{ t.t(key!("inspector-loading")) }</p> };
     };
     html! {
         <>
             if let Some(pending) = &disk.pending {
                 <h3 class="inspector__heading" data-testid="pending-write">
-                    { t.t("heading-pending") }<small>{ t.t("pending-note") }</small>
+                    { t.t(key!("heading-pending")) }<small>{ t.t(key!("pending-note")) }</small>
                 </h3>
                 <ChangedRows rows={pending.rows.clone()} />
                 if pending.omitted_rows > 0 {
-                    <p>{ t.tr("steps-more-rows", [("count", pending.omitted_rows.into())]) }</p>
+                    <p>{ t.t(message!("steps-more-rows", count = pending.omitted_rows)) }</p>
                 }
             }
             for state in &disk.states {
@@ -47,7 +48,7 @@ fn Disk() -> Html {
             }
             if !disk.log.is_empty() {
                 <h3 class="inspector__heading">
-                    { t.t("heading-log-rows") }<small class="mono">{ "raft_log" }</small>
+                    { t.t(key!("heading-log-rows")) }<small class="mono">{ "raft_log" }</small>
                 </h3>
                 <ul class="disk-changes" data-testid="log-rows">
                     for row in &disk.log {
@@ -61,24 +62,24 @@ fn Disk() -> Html {
             if let Some(changes) = &disk.changes {
                 <Changes changes={changes.clone()} />
             }
-            <h3 class="inspector__heading">{ t.t("heading-database") }</h3>
+            <h3 class="inspector__heading">{ t.t(key!("heading-database")) }</h3>
             <p class="muted" data-testid="database">
                 if let Some(name) = &disk.database {
-                    <RichText text={t.tr("disk-database", [("name", name.as_str().into())])} />
+                    <RichText text={t.t(message!("disk-database", name = name.as_str()))} />
                 } else {
-                    { t.t("disk-no-database") }
+                    { t.t(key!("disk-no-database")) }
                 }
             </p>
             <Fields fields={disk.fields.clone()} />
             <h3 class="inspector__heading">
-                { t.t("heading-rows") }<small>{ t.t("rows-note") }</small>
+                { t.t(key!("heading-rows")) }<small>{ t.t(key!("rows-note")) }</small>
             </h3>
             <table class="inspector__table" data-testid="row-list"
                 data-count={disk.total.to_string()}>
                 <thead><tr>
-                    <th scope="col"><Term name="column-meaning" /></th>
-                    <th scope="col"><Term name="column-key" /></th>
-                    <th scope="col"><Term name="column-bytes" /></th>
+                    <th scope="col"><Term name={key!("column-meaning")} /></th>
+                    <th scope="col"><Term name={key!("column-key")} /></th>
+                    <th scope="col"><Term name={key!("column-bytes")} /></th>
                 </tr></thead>
                 <tbody>
                     for row in &disk.rows {
@@ -103,7 +104,7 @@ fn Changes(ChangesProps { changes }: &ChangesProps) -> Html {
     html! {
         <>
             <h3 class="inspector__heading">
-                { t.t("heading-changes") }<small>{ t.translate(&changes.counts) }</small>
+                { t.t(key!("heading-changes")) }<small>{ t.translate(&changes.counts) }</small>
             </h3>
             <ChangedRows rows={changes.rows.clone()} />
         </>

@@ -1,6 +1,7 @@
 //! Lists of names and values.
 
 use app_logic::features::{inspector::Field, why::WhyMsg};
+use i18n::key;
 use yew::prelude::*;
 
 use crate::{
@@ -47,7 +48,7 @@ fn FieldItem(FieldItemProps { field }: &FieldItemProps) -> Html {
                     <del>{ t.format_arg(previous) }</del>{ " → " }
                 }
                 if let Some(topic) = field.why {
-                    <button type="button" class="fields__why" title={t.t("why-ask")}
+                    <button type="button" class="fields__why" title={t.t(key!("why-ask"))}
                         data-testid={format!("why-{}", field.id)}
                         onclick={dispatch.on(WhyMsg::Ask(topic))}>
                         { text }

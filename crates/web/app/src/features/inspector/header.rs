@@ -5,6 +5,7 @@ use app_logic::features::{
     side_panel::{SidePanelMsg, Tab},
     why::WhyMsg,
 };
+use i18n::key;
 use yew::prelude::*;
 
 use crate::{
@@ -31,10 +32,10 @@ pub(super) fn Inspector(props: &InspectorProps) -> Html {
         move || dispatch.send(StoreMsg::Watch(None))
     });
     let Some(header) = &*header else {
-        return html! { <p class="muted">{ t.t("inspector-empty") }</p> };
+        return html! { <p class="muted">{ t.t(key!("inspector-empty")) }</p> };
     };
     html! {
-        <section class="inspector" data-testid="inspector" aria-label={t.t("inspector-label")}
+        <section class="inspector" data-testid="inspector" aria-label={t.t(key!("inspector-label"))}
             data-store={header.store.get().to_string()}>
             <header class="inspector__header">
                 <h2 class="inspector__name">{ header.store.to_string() }</h2>
@@ -61,10 +62,10 @@ pub(super) fn Inspector(props: &InspectorProps) -> Html {
             }
             if header.is_stale && props.tab == Tab::Store {
                 <p class="inspector__note" data-testid="inspector-left">
-                    { t.t("inspector-last-said") }
+                    { t.t(key!("inspector-last-said")) }
                     <Button small=true test_id="inspector-rows"
                         onclick={dispatch.on(SidePanelMsg::Open(Tab::Disk))}>
-                        { t.t("action-rows") }
+                        { t.t(key!("action-rows")) }
                     </Button>
                 </p>
             }

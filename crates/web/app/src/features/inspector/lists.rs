@@ -6,6 +6,7 @@ use app_logic::features::{
     why::WhyMsg,
 };
 use frames::WhyTopic;
+use i18n::{Key, key, message};
 use yew::prelude::*;
 
 use super::section::Unavailable;
@@ -16,8 +17,13 @@ use crate::{
 };
 
 /// The locale keys of the headings in the table of regions.
-const REGION_COLUMNS: [&str; 5] =
-    ["column-region", "field-range", "field-role", "field-term", "column-applied"];
+const REGION_COLUMNS: [Key; 5] = [
+    key!("column-region"),
+    key!("field-range"),
+    key!("field-role"),
+    key!("field-term"),
+    key!("column-applied"),
+];
 
 /// The entries of the log with their commands, newest first.
 #[function_component]
@@ -36,10 +42,10 @@ pub(super) fn LogList() -> Html {
                 <table class="inspector__table" data-testid="log-list"
                     data-count={log.total.to_string()}>
                     <thead><tr>
-                        <th scope="col"><Term name="column-index" /></th>
-                        <th scope="col"><Term name="column-term" /></th>
-                        <th scope="col"><Term name="column-entry" /></th>
-                        <th scope="col"><Term name="column-held" /></th>
+                        <th scope="col"><Term name={key!("column-index")} /></th>
+                        <th scope="col"><Term name={key!("column-term")} /></th>
+                        <th scope="col"><Term name={key!("column-entry")} /></th>
+                        <th scope="col"><Term name={key!("column-held")} /></th>
                     </tr></thead>
                     <tbody>
                         for entry in &log.entries {
@@ -52,7 +58,7 @@ pub(super) fn LogList() -> Html {
                                         data-testid="why-entry" data-about="entry"
                                         data-store={log.store.get().to_string()}
                                         data-index={entry.index.to_string()}
-                                        title={t.t("why-ask")}
+                                        title={t.t(key!("why-ask"))}
                                         onclick={dispatch.on(WhyMsg::Ask(
                                             WhyTopic::Entry(log.store, entry.index)))}>
                                         <Copies replication={entry.replication} />
@@ -67,10 +73,8 @@ pub(super) fn LogList() -> Html {
             if log.truncated.index.get() > 0 {
                 <p class="muted" data-testid="log-truncated"
                     data-index={log.truncated.index.to_string()}>
-                    { t.tr("log-truncated", [
-                        ("index", log.truncated.index.to_string().into()),
-                        ("term", log.truncated.term.get().to_string().into()),
-                    ]) }
+                    { t.t(message!("log-truncated", index = log.truncated.index.to_string(),
+                        term = log.truncated.term.get().to_string())) }
                 </p>
             }
         </>
@@ -87,10 +91,11 @@ fn Copies(props: &CopiesProps) -> Html {
     let t = use_translation();
     match props.replication {
         Replication::Committed => html! {
-            <><Icon name="check" /><span class="visually-hidden">{ t.t("log-committed") }</span></>
+            <><Icon name="check" /><span
+                class="visually-hidden">{ t.t(key!("log-committed")) }</span></>
         },
         Replication::Counted { copies, voters } => format!("{copies}/{voters}").into(),
-        Replication::Unknown => t.t("log-not-committed").into(),
+        Replication::Unknown => t.t(key!("log-not-committed")).into(),
     }
 }
 
@@ -110,8 +115,8 @@ pub(super) fn DataList() -> Html {
                 <table class="inspector__table" data-testid="pair-list"
                     data-count={data.total.to_string()}>
                     <thead><tr>
-                        <th scope="col"><Term name="column-key" /></th>
-                        <th scope="col"><Term name="column-value" /></th>
+                        <th scope="col"><Term name={key!("column-key")} /></th>
+                        <th scope="col"><Term name={key!("column-value")} /></th>
                     </tr></thead>
                     <tbody>
                         for pair in &data.pairs {

@@ -1,6 +1,6 @@
 //! One bug on the results page.
 
-use i18n::Arg;
+use i18n::{Arg, key, message};
 use lab_protocol::{
     Command,
     view::{Bug, BugTest},
@@ -33,7 +33,7 @@ pub(super) fn BugCard(props: &BugCardProps) -> Html {
             <div class="bug-card__header">
                 <h2 class="lab__heading">{ t.format_arg(&bug.title) }</h2>
                 <Button {variant} icon="play" test_id="lab-watch" onclick={dispatch.on(bug.watch)}>
-                    { t.t("bug-watch") }
+                    { t.t(key!("bug-watch")) }
                 </Button>
             </div>
             for quote in &bug.quotes {
@@ -67,9 +67,10 @@ fn FailingTest(props: &FailingTestProps) -> Html {
     let dispatch = use_dispatch();
     let BugTest { test, name, summary, reason, schedules, more } = &props.test;
     let schedules = schedules.iter().map(|&number| {
-        let args = [("number", Arg::Number(number.into())), ("test", name.clone().into())];
         html! {
-            <Button small=true class="mono" label={t.tr("schedule-label", args)}
+            <Button small=true class="mono"
+                label={t.t(message!("schedule-label", number = Arg::Number(number.into()),
+                    test = name.clone()))}
                 test_id="lab-schedule" onclick={dispatch.on(Command::Show((*test, number)))}>
                 { format!("#{number}") }
             </Button>

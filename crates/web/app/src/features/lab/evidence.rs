@@ -1,6 +1,6 @@
 //! The state of a server that proves what happened in a step.
 
-use i18n::Arg;
+use i18n::{Arg, key, message};
 use lab_protocol::view::{Evidence, Span};
 use types::raft::Term;
 use yew::prelude::*;
@@ -21,7 +21,7 @@ pub(super) fn StepEvidence(props: &StepEvidenceProps) -> Html {
             <p class="evidence__values">
                 if let Some((term, role)) = role {
                     <span class={term_chip(*term)}>
-                        { t.tr("fact-term", [("term", Arg::Number(*term))]) }
+                        { t.t(message!("fact-term", term = Arg::Number(*term))) }
                     </span>
                     <span>{ role.as_ref().map(|role| t.format_arg(role)) }</span>
                 }
@@ -55,7 +55,7 @@ pub(super) fn UnsavedState(props: &UnsavedStateProps) -> Html {
         <ul>
             for (server, spans) in &props.servers {
                 <li class="evidence__values" data-testid="lab-saved">
-                    <b>{ format!("S{server}") }</b>{ t.t("fact-saved") }
+                    <b>{ format!("S{server}") }</b>{ t.t(key!("fact-saved")) }
                     <Values spans={spans.clone()} />
                 </li>
             }

@@ -1,6 +1,7 @@
 //! Opens a student's program.
 
 use app_logic::features::lab::LabMsg;
+use i18n::message;
 use lab_protocol::view::FileStatus;
 use web_sys::File;
 use yew::prelude::*;
@@ -32,7 +33,7 @@ pub(super) fn ProgramStatus() -> Html {
     match &*status {
         None => Html::default(),
         Some(FileStatus::Opening(name)) => html! {
-            <Busy text={t.tr("start-opening", [("file", name.clone().into())])} />
+            <Busy text={t.t(message!("start-opening", file = name.clone()))} />
         },
         Some(FileStatus::Waiting(text)) => html! { <Busy text={t.format_arg(text)} /> },
         Some(FileStatus::Failed(title, advice)) => html! {

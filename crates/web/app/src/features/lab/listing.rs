@@ -1,5 +1,6 @@
 //! The lesson's source code. The user clicks the line that they think has the bug.
 
+use i18n::key;
 use lab_protocol::{
     Command,
     view::{Guess, Listing},
@@ -24,7 +25,7 @@ pub(super) fn ListingPanel(props: &ListingPanelProps) -> Html {
     let Listing { functions, guess } = &props.listing;
     html! {
         <section class="lab-panel">
-            <h2 class="lab__subheading">{ t.t("find-choose") }</h2>
+            <h2 class="lab__subheading">{ t.t(key!("find-choose")) }</h2>
             for lines in functions {
                 <div class="source">
                     for line in lines {

@@ -6,6 +6,7 @@ use app_logic::{
     features::lab::LabMsg,
     text::format::{format_seconds, truncate},
 };
+use i18n::{key, message};
 use lab_protocol::{
     Command,
     view::{Fields, Output, Panel, Story},
@@ -63,14 +64,16 @@ pub(super) fn DetailPanel(props: &DetailPanelProps) -> Html {
         Panel::Story(story) => html! { <StoryPanel {story} /> },
         Panel::Faults(steps) => html! {
             <section class="lab-panel" data-testid="lab-faults">
-                <h2 class="lab__subheading">{ t.t("faults-title") }</h2>
+                <h2 class="lab__subheading">{ t.t(key!("faults-title")) }</h2>
                 <Steps {steps} />
             </section>
         },
         Panel::Reload => html! {
             <section class="lab-panel">
-                <p><b>{ t.t("fixed") }</b>{ " " }<RichText text={t.t("fixed-more")} /></p>
-                <ProgramButton label={t.t("load")} />
+                <p>
+                    <b>{ t.t(key!("fixed")) }</b>{ " " }<RichText text={t.t(key!("fixed-more"))} />
+                </p>
+                <ProgramButton label={t.t(key!("load"))} />
             </section>
         },
     }
@@ -91,7 +94,8 @@ fn StoryPanel(props: &StoryPanelProps) -> Html {
         <section class="lab-panel" data-testid="lab-story">
             <h2 class="lab__subheading">{ t.format_arg(&story.title) }</h2>
             <Steps steps={story.steps.clone()} test_id="lab-story-step" />
-            <CopyButton small=true test_id="lab-story-copy" label={t.t("story-copy")} {text} />
+            <CopyButton small=true test_id="lab-story-copy" label={t.t(key!("story-copy"))}
+                {text} />
         </section>
     }
 }
@@ -110,16 +114,16 @@ fn FieldsPanel(props: &FieldsPanelProps) -> Html {
     html! {
         <section class="lab-panel" data-testid="lab-fields" data-server={server.to_string()}>
             <h2 class="lab__subheading">
-                { t.tr("fields-title", [("server", format!("S{server}").into())]) }
+                { t.t(message!("fields-title", server = format!("S{server}"))) }
             </h2>
             <table class="lab-panel__table">
                 <thead class="visually-hidden">
                     <tr>
                         for column in [
-                            "fields-name",
-                            "fields-value",
-                            "fields-line",
-                            "fields-since",
+                            key!("fields-name"),
+                            key!("fields-value"),
+                            key!("fields-line"),
+                            key!("fields-since"),
                         ] {
                             <th scope="col">{ t.t(column) }</th>
                         }
@@ -140,7 +144,7 @@ fn FieldsPanel(props: &FieldsPanelProps) -> Html {
             </table>
             if !entries.is_empty() {
                 <ol class="lab-panel__entries" data-testid="lab-entries"
-                    aria-label={t.t("fields-entries")}>
+                    aria-label={t.t(key!("fields-entries"))}>
                     for (position, command) in entries {
                         <li title={command.clone()}>
                             <span>{ position }</span><b>{ truncate(command, MAX_COMMAND_CHARS) }</b>
@@ -163,8 +167,8 @@ fn OutputPanel(props: &OutputPanelProps) -> Html {
     let t = use_translation();
     let Output { us: now_us, lines } = &props.output;
     let title = match now_us {
-        Some(us) => t.tr("output-at", [("time", format_seconds(*us).into())]),
-        None => t.t("output-title"),
+        Some(us) => t.t(message!("output-at", time = format_seconds(*us))),
+        None => t.t(key!("output-title")),
     };
     let line_class = |us: &u64| match us.cmp(now_us.as_ref()?) {
         Ordering::Less => None,
@@ -175,8 +179,8 @@ fn OutputPanel(props: &OutputPanelProps) -> Html {
         <section class="lab-panel" data-testid="lab-output">
             <h2 class="lab__subheading">{ title }</h2>
             { match lines.as_deref() {
-                None => html! { <Busy text={t.t("run-again")} /> },
-                Some([]) => html! { <p class="lab__text">{ t.t("output-none") }</p> },
+                None => html! { <Busy text={t.t(key!("run-again"))} /> },
+                Some([]) => html! { <p class="lab__text">{ t.t(key!("output-none")) }</p> },
                 Some(lines) => html! {
                     <ol class="lab-panel__output">
                         for (us, text) in lines {
@@ -201,17 +205,17 @@ fn SavePanel() -> Html {
             <div class="lab__actions">
                 <Button icon="download" test_id="lab-save"
                     onclick={dispatch.on(Command::Save { with_output })}>
-                    { t.t("save") }
+                    { t.t(key!("save")) }
                 </Button>
                 <label>
                     <input type="checkbox" data-testid="lab-save-output" checked={with_output}
                         onchange={dispatch.callback(|event| {
                             LabMsg::SaveOutput(is_checked(&event))
                         })} />
-                    { " " }{ t.t("save-output") }
+                    { " " }{ t.t(key!("save-output")) }
                 </label>
             </div>
-            <p class="lab__remark">{ t.t("save-more") }</p>
+            <p class="lab__remark">{ t.t(key!("save-more")) }</p>
         </section>
     }
 }

@@ -1,6 +1,7 @@
 //! One run: a card with the steps that lead to the bug, and panels with details.
 
 use app_logic::features::lab::LabMsg;
+use i18n::key;
 use lab_protocol::{
     Command,
     view::{Card, Run, RunKind},
@@ -29,7 +30,7 @@ pub(super) fn RunPage(props: &RunPageProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
     let run = &props.run;
-    let back = if run.kind == RunKind::Lesson { "start-title" } else { "run-back" };
+    let back = if run.kind == RunKind::Lesson { key!("start-title") } else { key!("run-back") };
     html! {
         <>
             <div class="lab__actions">
@@ -75,7 +76,7 @@ fn RunCard(props: &RunCardProps) -> Html {
     };
     html! {
         <section class="lab__card run-card" data-testid={test_id}
-            aria-label={(props.kind == RunKind::Test).then(|| t.t("run-card-label"))}>
+            aria-label={(props.kind == RunKind::Test).then(|| t.t(key!("run-card-label")))}>
             <div class={classes!("run-card__header", card.tone.as_ref().map(ToString::to_string))}>
                 <Paragraph class="lab__text" text={card.label.clone()} />
                 <h1 class="lab__heading" tabindex="-1">{ t.format_arg(&card.title) }</h1>
@@ -87,7 +88,7 @@ fn RunCard(props: &RunCardProps) -> Html {
                 if card.can_play {
                     <Button variant={Variant::Primary} icon="play" test_id="lab-play"
                         onclick={dispatch.on(LabMsg::Play)}>
-                        { t.t("bug-watch") }
+                        { t.t(key!("bug-watch")) }
                     </Button>
                 }
                 for button in &card.buttons {
@@ -95,7 +96,7 @@ fn RunCard(props: &RunCardProps) -> Html {
                 }
             </div>
             if card.is_taken_over {
-                <Note icon="info" test_id="lab-by-hand">{ t.t("hand-since") }</Note>
+                <Note icon="info" test_id="lab-by-hand">{ t.t(key!("hand-since")) }</Note>
             }
             <Paragraph text={card.advice.clone()} />
             if !card.steps.is_empty() {

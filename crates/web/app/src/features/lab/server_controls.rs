@@ -5,6 +5,7 @@ use app_logic::{
     commands::{self, Command},
     features::{checks::verdicts, lab::LabMsg},
 };
+use i18n::{key, message};
 use types::id::StoreId;
 use yew::prelude::*;
 
@@ -63,7 +64,8 @@ pub(super) fn ServerControls() -> Html {
     });
     let oninput = dispatch.callback(|event: InputEvent| LabMsg::TypeCommand(field_value(&event)));
     html! {
-        <section class="server-controls" data-testid="lab-hand" aria-label={t.t("lab-hand-label")}>
+        <section class="server-controls" data-testid="lab-hand"
+            aria-label={t.t(key!("lab-hand-label"))}>
             if let Some(server) = controls.server {
                 <div class="lab__actions">
                     <b>{ server.to_string() }</b>
@@ -76,7 +78,8 @@ pub(super) fn ServerControls() -> Html {
                 if let Some(argument) = &controls.start_argument {
                     <input type="text" class="field server-controls__argument"
                         data-testid="lab-command"
-                        aria-label={t.t("lab-hand-command")} spellcheck="false" maxlength="100"
+                        aria-label={t.t(key!("lab-hand-command"))} spellcheck="false"
+                        maxlength="100"
                         value={argument.clone()} {oninput} />
                     <Button small=true submit=true icon="play" test_id="lab-command-send">
                         { format!("Start({argument})") }
@@ -90,10 +93,8 @@ pub(super) fn ServerControls() -> Html {
             if let Some(violation) = &*violation {
                 <p class="server-controls__violation" role="alert" data-testid="lab-broken">
                     <Icon name="warn" />
-                    { t.tr("lab-hand-broken", [
-                        ("store", violation.store.to_string().into()),
-                        ("rule", t.t(verdicts::invariant_key(violation.invariant)).into()),
-                    ]) }
+                    { t.t(message!("lab-hand-broken", store = violation.store.to_string(),
+                        rule = t.t(verdicts::invariant_key(violation.invariant)))) }
                 </p>
             }
         </section>

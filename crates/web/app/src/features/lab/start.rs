@@ -1,6 +1,7 @@
 //! The start page: how to build a program, and an example of a bug that the lab finds.
 
 use app_logic::{commands, features::lab::BUILD_COMMAND};
+use i18n::{Key, key};
 use lab_protocol::{
     Command,
     view::{EXAMPLE_STEPS, ExampleStep, Quote, SourceLine},
@@ -22,7 +23,7 @@ use crate::{
 struct BuildError {
     on_windows: &'static str,
     elsewhere: &'static str,
-    help: &'static str,
+    help: Key,
 }
 
 const OLD_GO_ERROR: &str = "raftkit needs Go 1.24 or newer, and this is go1.21.6";
@@ -32,15 +33,15 @@ const BUILD_ERRORS: [BuildError; 4] = [
     BuildError {
         on_windows: "'go' is not recognized",
         elsewhere: "go: command not found",
-        help: "help-no-go",
+        help: key!("help-no-go"),
     },
-    BuildError { on_windows: OLD_GO_ERROR, elsewhere: OLD_GO_ERROR, help: "help-old-go" },
+    BuildError { on_windows: OLD_GO_ERROR, elsewhere: OLD_GO_ERROR, help: key!("help-old-go") },
     BuildError {
         on_windows: r"raft\raft.go:214:5: undefined: rf.resetTimer",
         elsewhere: "raft/raft.go:214:5: undefined: rf.resetTimer",
-        help: "help-compile",
+        help: key!("help-compile"),
     },
-    BuildError { on_windows: NO_RAFT_ERROR, elsewhere: NO_RAFT_ERROR, help: "help-folder" },
+    BuildError { on_windows: NO_RAFT_ERROR, elsewhere: NO_RAFT_ERROR, help: key!("help-folder") },
 ];
 
 #[function_component]
@@ -49,10 +50,10 @@ pub(super) fn StartPage() -> Html {
     html! {
         <>
             <header>
-                <h1 class="lab__title" tabindex="-1">{ t.t("start-title") }</h1>
-                <p class="lab__text">{ t.t("start-intro") }</p>
+                <h1 class="lab__title" tabindex="-1">{ t.t(key!("start-title")) }</h1>
+                <p class="lab__text">{ t.t(key!("start-intro")) }</p>
                 <p class="lab__text">
-                    { t.t("start-failing") }{ " " }
+                    { t.t(key!("start-failing")) }{ " " }
                     <CommandButton small=true command={commands::FIND_SYMPTOM.command()} />
                 </p>
             </header>
@@ -71,31 +72,31 @@ fn SetupSteps() -> Html {
     html! {
         <ol class="lab__card setup">
             <li class="setup__step">
-                <h2 class="setup__title"><RichText text={t.t("start-save")} /></h2>
+                <h2 class="setup__title"><RichText text={t.t(key!("start-save"))} /></h2>
                 <Button variant={Variant::Primary} icon="download" test_id="lab-kit"
                     onclick={dispatch.on(Command::DownloadKit)}>
-                    { t.t("start-download") }
+                    { t.t(key!("start-download")) }
                 </Button>
             </li>
             <li class="setup__step">
-                <h2 class="setup__title"><RichText text={t.t("start-run")} /></h2>
+                <h2 class="setup__title"><RichText text={t.t(key!("start-run"))} /></h2>
                 <div class="setup__command">
                     <code>{ BUILD_COMMAND }</code>
                     <CopyButton small=true test_id="lab-copy" text={BUILD_COMMAND} />
                 </div>
-                for hint in ["start-run-more", "start-run-tinykv"] {
+                for hint in [key!("start-run-more"), key!("start-run-tinykv")] {
                     <p class="lab__text"><RichText text={t.t(hint)} /></p>
                 }
             </li>
             <li class="setup__step">
-                <h2 class="setup__title"><RichText text={t.t("start-bring")} /></h2>
-                <p class="lab__text"><RichText text={t.t("start-bring-more")} /></p>
+                <h2 class="setup__title"><RichText text={t.t(key!("start-bring"))} /></h2>
+                <p class="lab__text"><RichText text={t.t(key!("start-bring-more"))} /></p>
                 <ProgramStatus />
                 <div class="setup__drop-zone">
-                    <ProgramButton label={t.t("start-choose")} />
-                    { t.t("start-drop") }
+                    <ProgramButton label={t.t(key!("start-choose"))} />
+                    { t.t(key!("start-drop")) }
                 </div>
-                <p class="lab__text">{ t.t("start-private") }</p>
+                <p class="lab__text">{ t.t(key!("start-private")) }</p>
             </li>
         </ol>
     }
@@ -108,13 +109,13 @@ fn BuildErrors() -> Html {
         browser::window().navigator().platform().is_ok_and(|name| name.starts_with("Win"));
     html! {
         <details class="build-errors" data-testid="lab-help">
-            <summary>{ t.t("help-title") }</summary>
+            <summary>{ t.t(key!("help-title")) }</summary>
             <dl>
                 for BuildError { on_windows, elsewhere, help } in BUILD_ERRORS {
                     <dt><code>{ if is_windows { on_windows } else { elsewhere } }</code></dt>
                     <dd>
                         <b>{ t.t(help) }</b>{ " " }
-                        <RichText text={t.t(&format!("{help}-more"))} />{ " " }
+                        <RichText text={t.lookup(&format!("{help}-more"))} />{ " " }
                         if help == "help-no-go" {
                             <a href="https://go.dev/dl/" target="_blank" rel="noopener">
                                 { "go.dev/dl" }
@@ -132,9 +133,9 @@ fn Example() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
     html! {
-        <aside class="lab__card lab-example" aria-label={t.t("example-label")}>
-            <p class="lab__remark">{ t.t("example-label") }</p>
-            <h2 class="lab__heading">{ t.t("example-title") }</h2>
+        <aside class="lab__card lab-example" aria-label={t.t(key!("example-label"))}>
+            <p class="lab__remark">{ t.t(key!("example-label")) }</p>
+            <h2 class="lab__heading">{ t.t(key!("example-title")) }</h2>
             <ol class="steps">
                 for step in &EXAMPLE_STEPS {
                     <li class={classes!(
@@ -148,14 +149,14 @@ fn Example() -> Html {
                     </li>
                 }
             </ol>
-            <p class="lab__remark">{ t.t("run-passes") }</p>
+            <p class="lab__remark">{ t.t(key!("run-passes")) }</p>
             <div class="lab__actions">
                 <Button icon="play" test_id="lab-example" onclick={dispatch.on(Command::Example)}>
-                    { t.t("bug-watch") }
+                    { t.t(key!("bug-watch")) }
                 </Button>
                 <Button icon="lesson" test_id="lab-lesson-open"
                     onclick={dispatch.on(Command::Lesson)}>
-                    { t.t("find-label") }
+                    { t.t(key!("find-label")) }
                 </Button>
             </div>
         </aside>

@@ -1,6 +1,7 @@
 //! A list of moments of a run. A click on one shows it on the stage.
 
 use app_logic::{features::lab::LabMsg, text::format::format_seconds};
+use i18n::message;
 use lab_protocol::view::Step;
 use yew::prelude::*;
 
@@ -32,7 +33,7 @@ pub(super) fn Steps(props: &StepsProps) -> Html {
                 if let Some(us) = step.us {
                     <button type="button" class="steps__header" data-testid={&props.test_id}
                         aria-current={step.is_selected.then_some("true")}
-                        title={t.tr("moment-label", [("time", format_seconds(us).into())])}
+                        title={t.t(message!("moment-label", time = format_seconds(us)))}
                         onclick={dispatch.on(LabMsg::Seek(us, step.server))}>
                         <b>{ t.format_arg(&step.title) }</b><time>{ format_seconds(us) }</time>
                     </button>

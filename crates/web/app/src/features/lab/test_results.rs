@@ -1,6 +1,6 @@
 //! The results page: the progress of the search, the bugs that it has found, and all tests.
 
-use i18n::{Arg, group_digits};
+use i18n::{Arg, group_digits, key, message};
 use lab_protocol::{
     Command,
     view::{Part, Selection, Status, Tests},
@@ -29,8 +29,11 @@ pub(super) fn TestResults(props: &TestResultsProps) -> Html {
     let has_restarted = *use_selector(|model| model.lab.has_restarted);
     let tests = &props.tests;
     let (done, all) = tests.progress;
-    let progress = t
-        .tr("tests-progress", [("done", Arg::Count(done.into())), ("all", Arg::Count(all.into()))]);
+    let progress = t.t(message!(
+        "tests-progress",
+        done = Arg::Count(done.into()),
+        all = Arg::Count(all.into())
+    ));
     html! {
         <>
             <header class="results__header">
@@ -42,7 +45,7 @@ pub(super) fn TestResults(props: &TestResultsProps) -> Html {
                 </div>
                 <div class="results__progress">
                     <progress max={all.to_string()} value={done.to_string()}
-                        aria-label={t.t("tests-label")} />
+                        aria-label={t.t(key!("tests-label"))} />
                     <b data-testid="lab-runs">{ progress }</b>
                     <span>{ t.format_arg(&tests.time_left) }</span>
                 </div>
@@ -51,11 +54,11 @@ pub(super) fn TestResults(props: &TestResultsProps) -> Html {
             <TestSelection selection={tests.selection.clone()} />
             <ProgramStatus />
             if has_restarted {
-                <Note icon="warn">{ t.t("worker-restarted") }</Note>
+                <Note icon="warn">{ t.t(key!("worker-restarted")) }</Note>
             }
             if tests.is_memory_full {
                 <Note icon="memory">
-                    <b>{ t.t("memory-full") }</b>{ " " }{ t.t("memory-full-more") }
+                    <b>{ t.t(key!("memory-full")) }</b>{ " " }{ t.t(key!("memory-full-more")) }
                 </Note>
             }
             if !tests.earlier.is_empty() {
@@ -69,7 +72,7 @@ pub(super) fn TestResults(props: &TestResultsProps) -> Html {
             <section>
                 <h2 class="lab__subheading">
                     { t.format_arg(&tests.heading) }{ " " }
-                    <span class="lab__remark">{ t.t("all-tests-more") }</span>
+                    <span class="lab__remark">{ t.t(key!("all-tests-more")) }</span>
                 </h2>
                 for note in &tests.notes {
                     <Paragraph class="lab__text" text={note.clone()} />
@@ -84,10 +87,10 @@ pub(super) fn TestResults(props: &TestResultsProps) -> Html {
                 if tests.can_start_servers {
                     <Button icon="play" test_id="lab-servers"
                         onclick={dispatch.on(Command::StartServers)}>
-                        { t.t("hand-open") }
+                        { t.t(key!("hand-open")) }
                     </Button>
                 }
-                <ProgramButton label={t.t("load")} />
+                <ProgramButton label={t.t(key!("load"))} />
                 <span class="lab__remark">{ t.format_arg(&tests.file) }</span>
             </footer>
         </>
@@ -116,7 +119,8 @@ fn TestSelection(props: &TestSelectionProps) -> Html {
     let onchange = dispatch.callback(|index: String| Command::Select(index.parse().unwrap_or(0)));
     html! {
         <div class="lab__actions">
-            <Select label={t.t("select-label")} test_id="lab-select" value={selected.to_string()}
+            <Select label={t.t(key!("select-label"))} test_id="lab-select"
+                value={selected.to_string()}
                 {options} {onchange} />
             for note in notes {
                 <Paragraph class="lab__text" text={note.clone()} />
@@ -136,7 +140,7 @@ fn EarlierBugs(props: &EarlierBugsProps) -> Html {
     let t = use_translation();
     html! {
         <section class="lab__card">
-            <h2 class="lab__subheading">{ t.t("earlier-title") }</h2>
+            <h2 class="lab__subheading">{ t.t(key!("earlier-title")) }</h2>
             <ul>
                 for bug in &props.bugs {
                     <li class="verdict" data-testid="lab-earlier" data-fate={bug.state.to_string()}>

@@ -11,7 +11,7 @@ use app_logic::{
     },
 };
 use frames::action::Action;
-use i18n::Arg;
+use i18n::{Arg, key, message};
 use lab_protocol::{
     Command,
     view::{Client, Disk, DiskRow, MAX_DISK_ROWS, Operation},
@@ -44,13 +44,14 @@ pub(super) fn ClientPanel(props: &ClientPanelProps) -> Html {
         <section class="lab-panel" data-testid="lab-client">
             if let Some(line) = &client.panic {
                 <p class="lab__note lab__note--error" role="alert" data-testid="lab-ended">
-                    <span>{ t.t("stores-ended") }{ " " }<code>{ line }</code></span>
+                    <span>{ t.t(key!("stores-ended")) }{ " " }<code>{ line }</code></span>
                 </p>
             }
-            <h2 class="lab__subheading">{ t.t("stores-client") }</h2>
+            <h2 class="lab__subheading">{ t.t(key!("stores-client")) }</h2>
             <ClientForm stores={client.stores.clone()} max_length={client.max_input_len} />
             if !client.operations.is_empty() {
-                <ul class="lab-panel__list" tabindex="0" aria-label={t.t("stores-operations")}>
+                <ul class="lab-panel__list" tabindex="0"
+                    aria-label={t.t(key!("stores-operations"))}>
                     for operation in &client.operations {
                         <OperationRow operation={operation.clone()} />
                     }
@@ -78,35 +79,35 @@ fn ClientForm(props: &ClientFormProps) -> Html {
         event.prevent_default();
         LabMsg::Submit(CommandKind::Put)
     });
-    let leader = Choice { value: "".into(), label: t.t("stores-via-leader").into() };
+    let leader = Choice { value: "".into(), label: t.t(key!("stores-via-leader")).into() };
     let stores = props.stores.iter().map(|store| Choice {
         value: store.to_string().into(),
-        label: t.tr("stores-via-store", [("store", format!("S{store}").into())]).into(),
+        label: t.t(message!("stores-via-store", store = format!("S{store}"))).into(),
     });
     let options: Vec<Choice> = [leader].into_iter().chain(stores).collect();
     html! {
         <form class="lab__actions" autocomplete="off" {onsubmit}>
             <input type="text" class="field lab-panel__input" data-testid="lab-key"
-                placeholder={t.t("stores-key")} aria-label={t.t("stores-key")}
+                placeholder={t.t(key!("stores-key"))} aria-label={t.t(key!("stores-key"))}
                 spellcheck="false" autocapitalize="off" maxlength={props.max_length.to_string()}
                 value={form.key.clone()} oninput={edit(Field::Key)} />
             <input type="text" class="field lab-panel__input" data-testid="lab-value"
-                placeholder={t.t("stores-value")} aria-label={t.t("stores-value")}
+                placeholder={t.t(key!("stores-value"))} aria-label={t.t(key!("stores-value"))}
                 spellcheck="false" autocapitalize="off" maxlength={props.max_length.to_string()}
                 value={form.value.clone()} oninput={edit(Field::Value)} />
             <Button variant={Variant::Primary} submit=true test_id="lab-put">
-                { t.t("stores-put") }
+                { t.t(key!("stores-put")) }
             </Button>
             <Button test_id="lab-get" onclick={dispatch.on(LabMsg::Submit(CommandKind::Get))}>
-                { t.t("stores-get") }
+                { t.t(key!("stores-get")) }
             </Button>
             <Button test_id="lab-delete" onclick={dispatch.on(LabMsg::Submit(CommandKind::Delete))}>
-                { t.t("stores-delete") }
+                { t.t(key!("stores-delete")) }
             </Button>
             <Button test_id="lab-scan" onclick={dispatch.on(LabMsg::Submit(CommandKind::Scan))}>
-                { t.t("stores-scan") }
+                { t.t(key!("stores-scan")) }
             </Button>
-            <Select label={t.t("stores-via")} test_id="lab-via" {options}
+            <Select label={t.t(key!("stores-via"))} test_id="lab-via" {options}
                 value={form.via.map(|store| store.get().to_string()).unwrap_or_default()}
                 onchange={dispatch.callback(|store| LabMsg::Edit(Field::Via, store))} />
         </form>
@@ -191,13 +192,14 @@ pub(super) fn DiskPanel(props: &DiskPanelProps) -> Html {
                 </dl>
             }
             <h3 class="lab__remark">
-                { t.t("stores-rows") }{ " · " }
-                { t.tr("stores-rows-count", [("count", Arg::Count(disk.count.into()))]) }
+                { t.t(key!("stores-rows")) }{ " · " }
+                { t.t(message!("stores-rows-count", count = Arg::Count(disk.count.into()))) }
             </h3>
             <div class="lab-panel__list" data-testid="lab-rows" role="table" tabindex="0" {onscroll}
-                aria-label={t.t("stores-rows")} aria-rowcount={count.to_string()}>
+                aria-label={t.t(key!("stores-rows"))} aria-rowcount={count.to_string()}>
                 <div class="lab-panel__row muted" role="row">
-                    for column in ["stores-key", "stores-bytes", "stores-meaning"] {
+                    for column in [key!("stores-key"), key!("stores-bytes"),
+                        key!("stores-meaning")] {
                         <span role="columnheader">{ t.t(column) }</span>
                     }
                 </div>

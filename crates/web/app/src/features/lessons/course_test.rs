@@ -7,6 +7,7 @@ use app_logic::{
     },
     text::{injected_bugs, localize},
 };
+use i18n::key;
 use yew::prelude::*;
 
 use super::rich_text::RichText;
@@ -26,11 +27,11 @@ pub(super) fn CourseTestPanel() -> Html {
     };
     html! {
         <section class="lesson" data-testid="course-test" data-name={test.name.clone()}
-            data-has-bug={test.has_bug.to_string()} aria-label={t.t("course-title")}>
+            data-has-bug={test.has_bug.to_string()} aria-label={t.t(key!("course-title"))}>
             <div class="lesson__body" data-scrolls="" aria-busy={test.is_running.to_string()}>
                 <p>{ localize(&t, &test.checks) }</p>
                 if test.is_running {
-                    <p class="muted">{ t.t("course-running") }</p>
+                    <p class="muted">{ t.t(key!("course-running")) }</p>
                 }
                 <ol class="test-steps">
                     { for test.steps.iter().enumerate().map(|(position, step)| html! {
@@ -39,13 +40,17 @@ pub(super) fn CourseTestPanel() -> Html {
                     }) }
                 </ol>
                 if let Some(bug) = &test.bug {
-                    <h3 class="lesson__heading">{ t.t("course-bug") }</h3>
+                    <h3 class="lesson__heading">{ t.t(key!("course-bug")) }</h3>
                     <p><b>{ t.translate(&injected_bugs::title(bug)) }</b></p>
                     <p><RichText text={injected_bugs::symptom(&t, bug)} /></p>
                     <Button variant={Variant::Primary} icon="play" test_id="course-switch"
                         disabled={test.is_running}
                         onclick={dispatch.on(CourseMsg::Switch)}>
-                        { t.t(if test.has_bug { "shown-bug-off" } else { "shown-bug-on" }) }
+                        { t.t(if test.has_bug {
+                            key!("shown-bug-off")
+                        } else {
+                            key!("shown-bug-on")
+                        }) }
                     </Button>
                 }
                 <BackToCauses />
@@ -77,7 +82,7 @@ fn StepItem(StepItemProps { step, number, is_current }: &StepItemProps) -> Html 
                 onclick={dispatch.on(PlayerMsg::ShowStage(number - 1))}>
                 { localize(&t, &step.text) }
                 if let Some(message) = &step.failure {
-                    <b class="test-steps__verdict">{ t.t("course-fails") }</b>
+                    <b class="test-steps__verdict">{ t.t(key!("course-fails")) }</b>
                     <FailureMessage message={message.clone()} />
                 }
             </button>

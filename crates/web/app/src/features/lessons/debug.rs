@@ -9,6 +9,7 @@ use app_logic::{
     },
     text::injected_bugs,
 };
+use i18n::key;
 use yew::prelude::*;
 
 use super::catalog::{Entry, Opens, Section};
@@ -23,13 +24,13 @@ pub(super) fn DebugMyLab() -> Html {
     let dispatch = use_dispatch();
     let run = |command: &'static Definition| Opens::Msg(Msg::Run(command.command()));
     html! {
-        <Dialog wide=true class="catalog-dialog" test_id="debug" title={t.t("debug-title")}
+        <Dialog wide=true class="catalog-dialog" test_id="debug" title={t.t(key!("debug-title"))}
                 onclose={dispatch.on(Msg::Close)}>
             <ul class="catalog__list">
                 <Entry opens={run(&commands::FIND_SYMPTOM)} test_id="finder-open"
-                       title={t.t("finder-title")} detail={t.t("debug-finder")} />
+                       title={t.t(key!("finder-title"))} detail={t.t(key!("debug-finder"))} />
                 <Entry opens={run(&commands::LAB)} test_id="lab-open"
-                       title={t.t("debug-lab-title")} detail={t.t("debug-lab")} />
+                       title={t.t(key!("debug-lab-title"))} detail={t.t(key!("debug-lab"))} />
             </ul>
             <CourseTests />
             <BugDemos />
@@ -47,8 +48,8 @@ fn CourseTests() -> Html {
     html! {
         <details class="catalog__more" data-testid="course-tests">
             <summary class="catalog__summary">
-                <b>{ t.t("course-title") }</b>{ " " }
-                <span class="muted">{ t.t("course-summary") }</span>
+                <b>{ t.t(key!("course-title")) }</b>{ " " }
+                <span class="muted">{ t.t(key!("course-summary")) }</span>
             </summary>
             for course in numbered.chunk_by(|(_, left), (_, right)| left.course == right.course) {
                 <Section title={course[0].1.course.clone()}>
@@ -73,7 +74,7 @@ fn BugDemos() -> Html {
         let bugs: Vec<_> = bugs.iter().filter(|bug| has_demo(bug)).collect();
         html! {
             if !bugs.is_empty() {
-                <Section title={t.t(heading)}>
+                <Section title={t.t(*heading)}>
                     for bug in bugs {
                         <Entry opens={Opens::Msg(open_demo(bug))} test_id={format!("bug-{bug}")}
                                title={t.translate(&injected_bugs::title(bug))} />
@@ -85,8 +86,8 @@ fn BugDemos() -> Html {
     html! {
         <details class="catalog__more" data-testid="injected-bugs">
             <summary class="catalog__summary">
-                <b>{ t.t("debug-bugs") }</b>{ " " }
-                <span class="muted">{ t.t("debug-bugs-summary") }</span>
+                <b>{ t.t(key!("debug-bugs")) }</b>{ " " }
+                <span class="muted">{ t.t(key!("debug-bugs-summary")) }</span>
             </summary>
             { for chapters }
         </details>

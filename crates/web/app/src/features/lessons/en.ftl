@@ -39,7 +39,6 @@ lessons-find = Find the line
 lessons-find-more = Locate a one-line bug in Go Raft code
 
 lesson-label = Lesson
-lesson-leave = Exit lesson
 lesson-loading = Loading lesson
 lesson-failed = This lesson cannot be shown: { $reason }
 lesson-minutes = { $minutes } min

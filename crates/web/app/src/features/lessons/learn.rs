@@ -8,6 +8,7 @@ use app_logic::{
     },
     text::localize,
 };
+use i18n::{Key, key, message};
 use protocol::{
     BUILT_IN_SCENARIOS, OtherRun,
     lesson::{self, Index, Path},
@@ -36,10 +37,10 @@ pub(super) fn Learn() -> Html {
     let selected =
         use_state(|| AttrValue::from(if is_in_challenge { CHALLENGES_TAB } else { LESSONS_TAB }));
     let tabs = vec![
-        Tab { id: LESSONS_TAB.into(), label: t.t("lessons-title").into() },
-        Tab { id: FIGURES_TAB.into(), label: t.t("learn-figures").into() },
-        Tab { id: CHALLENGES_TAB.into(), label: t.t("lessons-challenges").into() },
-        Tab { id: INSTRUCTORS_TAB.into(), label: t.t("lessons-instructors").into() },
+        Tab { id: LESSONS_TAB.into(), label: t.t(key!("lessons-title")).into() },
+        Tab { id: FIGURES_TAB.into(), label: t.t(key!("learn-figures")).into() },
+        Tab { id: CHALLENGES_TAB.into(), label: t.t(key!("lessons-challenges")).into() },
+        Tab { id: INSTRUCTORS_TAB.into(), label: t.t(key!("lessons-instructors")).into() },
     ];
     let onselect = use_callback(selected.setter(), |id, selected| selected.set(id));
 
@@ -50,15 +51,15 @@ pub(super) fn Learn() -> Html {
         (_, Some(index), _) => html! { <Lessons index={index.clone()} /> },
         (_, None, Some(reason)) => html! {
             <p class="lesson__error" role="alert">
-                { t.tr("lesson-failed", [("reason", reason.clone().into())]) }
+                { t.t(message!("lesson-failed", reason = reason.clone())) }
             </p>
         },
-        (_, None, None) => html! { <p class="muted">{ t.t("lesson-loading") }</p> },
+        (_, None, None) => html! { <p class="muted">{ t.t(key!("lesson-loading")) }</p> },
     };
     html! {
         <Dialog wide=true class="catalog-dialog catalog-dialog--tabs" test_id="learn"
-            title={t.t("learn-title")} onclose={dispatch.on(Msg::Close)}>
-            <Tabs label={t.t("learn-title")} {tabs} selected={(*selected).clone()} {onselect}
+            title={t.t(key!("learn-title"))} onclose={dispatch.on(Msg::Close)}>
+            <Tabs label={t.t(key!("learn-title"))} {tabs} selected={(*selected).clone()} {onselect}
                 controls={PANEL_ID} />
             <div id={PANEL_ID} class="catalog-dialog__panel" role="tabpanel"
                 aria-labelledby={format!("tab-{}", *selected)}>
@@ -77,7 +78,7 @@ struct IndexProps {
 fn Lessons(IndexProps { index }: &IndexProps) -> Html {
     let t = use_translation();
     let setup = use_selector(|page| page.session.setup.clone());
-    let minutes = |minutes: u64| t.tr("lesson-minutes", [("minutes", minutes.to_string().into())]);
+    let minutes = |minutes: u64| t.t(message!("lesson-minutes", minutes = minutes.to_string()));
     let lesson = |lesson: &lesson::Entry| {
         html! {
             <Entry opens={Opens::Url(setup.lesson_url(Some(&lesson.id)).into())}
@@ -89,14 +90,16 @@ fn Lessons(IndexProps { index }: &IndexProps) -> Html {
     };
     let path = |(position, path): (usize, &Path)| {
         Some(html! {
-            <Entry opens={Opens::Url(setup.lesson_url_on_path(path.lessons.first()?, Some(position)).into())}
+            <Entry
+                opens={Opens::Url(setup.lesson_url_on_path(path.lessons.first()?,
+                    Some(position)).into())}
                 title={localize(&t, &path.audience)}
-                note={t.tr("lessons-count", [("count", path.lessons.len().into())])} />
+                note={t.t(message!("lessons-count", count = path.lessons.len()))} />
         })
     };
     html! {
         <>
-            <Section title={t.t("lessons-paths")}>
+            <Section title={t.t(key!("lessons-paths"))}>
                 { for index.paths.iter().enumerate().filter_map(path) }
             </Section>
             for chapter in &index.chapters {
@@ -104,9 +107,9 @@ fn Lessons(IndexProps { index }: &IndexProps) -> Html {
                     { for chapter.lessons.iter().map(lesson) }
                 </Section>
             }
-            <Section title={t.t("lab-title")}>
+            <Section title={t.t(key!("lab-title"))}>
                 <Entry opens={Opens::Url(format!("{}&lab=lesson", setup.lesson_url(None)).into())}
-                    title={t.t("lessons-find")} detail={t.t("lessons-find-more")}
+                    title={t.t(key!("lessons-find"))} detail={t.t(key!("lessons-find-more"))}
                     note={minutes(5)} />
             </Section>
         </>
@@ -118,12 +121,12 @@ fn Challenges(IndexProps { index }: &IndexProps) -> Html {
     let t = use_translation();
     let setup = use_selector(|page| page.session.setup.clone());
     html! {
-        <Section title={t.t("challenges-title")}>
+        <Section title={t.t(key!("challenges-title"))}>
             for challenge in &index.challenges {
                 <Entry opens={Opens::Url(challenge_url(&setup, &challenge.id).into())}
                     test_id={format!("challenge-{}", challenge.id)}
                     title={localize(&t, &challenge.title)}
-                    note={t.tr("challenges-moves", [("count", challenge.moves.into())])} />
+                    note={t.t(message!("challenges-moves", count = challenge.moves))} />
             }
         </Section>
     }
@@ -132,20 +135,23 @@ fn Challenges(IndexProps { index }: &IndexProps) -> Html {
 #[function_component]
 fn InstructorLinks() -> Html {
     let t = use_translation();
-    let link = |key: &'static str, href: &'static str| {
+    let link = |key: Key, href: &'static str| {
         html! {
-            <Entry opens={Opens::Url(href.into())} test_id={key} title={t.t(key)} detail={t.t(&format!("{key}-more"))} />
+            <Entry opens={Opens::Url(href.into())} test_id={key.as_str()} title={t.t(key)}
+                detail={t.lookup(&format!("{key}-more"))} />
         }
     };
     html! {
         <>
             <ul class="catalog__list">
-                { link("lessons-gallery", "examples/gallery.html") }
-                { link("lessons-challenge", "?scenario=examples/week5.toml") }
-                { link("lessons-submissions", "?view=submissions") }
+                { link(key!("lessons-gallery"), "examples/gallery.html") }
+                { link(key!("lessons-challenge"), "?scenario=examples/week5.toml") }
+                { link(key!("lessons-submissions"), "?view=submissions") }
             </ul>
             <p class="needs-docs">
-                <a href="docs/guide/instructors.html" target="_blank">{ t.t("lessons-guide") }</a>
+                <a href="docs/guide/instructors.html" target="_blank">
+                    { t.t(key!("lessons-guide")) }
+                </a>
             </p>
         </>
     }
@@ -159,8 +165,8 @@ fn Figures() -> Html {
         <ul class="catalog__list">
             for id in BUILT_IN_SCENARIOS {
                 <Entry opens={open(id)} test_id={format!("scenario-{id}")}
-                       title={t.t(&format!("scenario-{id}"))}
-                       detail={t.t(&format!("scenario-{id}-summary"))} />
+                       title={t.lookup(&format!("scenario-{id}"))}
+                       detail={t.lookup(&format!("scenario-{id}-summary"))} />
             }
         </ul>
     }

@@ -3,6 +3,7 @@
 use std::rc::Rc;
 
 use app_logic::{features::lessons::LessonMsg, run::Source, text::localize};
+use i18n::{key, message};
 use protocol::lesson::{LessonView, Press, StepState, Text};
 use yew::prelude::*;
 
@@ -30,11 +31,11 @@ pub fn LessonPanel() -> Html {
         return html! { <CourseTestPanel /> };
     }
     html! {
-        <section class="lesson" data-testid="lesson" aria-label={t.t("lesson-label")}>
+        <section class="lesson" data-testid="lesson" aria-label={t.t(key!("lesson-label"))}>
             if let Some(reason) = &*failure {
                 <Header />
                 <p class="lesson__body lesson__error" role="alert" data-testid="lesson-failure">
-                    { t.tr("lesson-failed", [("reason", reason.clone().into())]) }
+                    { t.t(message!("lesson-failed", reason = reason.clone())) }
                 </p>
             } else if let Some(view) = &*lesson {
                 <Header>
@@ -44,7 +45,7 @@ pub fn LessonPanel() -> Html {
                 <Navigation {view} />
             } else {
                 <Header />
-                <p class="lesson__body muted">{ t.t("lesson-loading") }</p>
+                <p class="lesson__body muted">{ t.t(key!("lesson-loading")) }</p>
             }
         </section>
     }
@@ -70,7 +71,7 @@ fn Header(props: &HeaderProps) -> Html {
                 <div class="lesson__tools">
                     <Button small=true variant={Variant::Quiet} test_id="lesson-controls"
                         pressed={shows_controls} onclick={dispatch.on(LessonMsg::ToggleControls)}>
-                        { t.t("lesson-controls") }
+                        { t.t(key!("lesson-controls")) }
                     </Button>
                 </div>
             }
@@ -101,13 +102,13 @@ fn Step(StepProps { view }: &StepProps) -> Html {
     html! {
         <>
             <div class="lesson__body" ref={body} tabindex="0" role="group" data-testid="lesson-step"
-                aria-label={t.tr("lesson-step", [("step", (view.step + 1).into())])}
+                aria-label={t.t(message!("lesson-step", step = view.step + 1))}
                 data-scrolls="" aria-live="polite" aria-busy={is_preparing.to_string()}
                 data-step={view.step.to_string()} data-state={state}>
                 // The text describes the cluster at the start of the step, so it waits for that.
                 if is_preparing {
                     <p class="muted">
-                        { t.tr("lesson-preparing", [("step", (view.step + 1).into())]) }
+                        { t.t(message!("lesson-preparing", step = view.step + 1)) }
                     </p>
                 } else {
                     <Paragraphs text={localize(&t, &view.text)} />
@@ -132,7 +133,7 @@ fn Ending(StepProps { view }: &StepProps) -> Html {
     let t = use_translation();
     html! {
         <>
-            <h3 class="lesson__heading">{ t.t("lesson-alone") }</h3>
+            <h3 class="lesson__heading">{ t.t(key!("lesson-alone")) }</h3>
             <Paragraphs text={localize(&t, &view.lesson.follow_up)} />
             <p class="muted">
                 <RichText text={localize(&t, &view.lesson.reading)} />
@@ -156,9 +157,7 @@ fn Navigation(StepProps { view }: &StepProps) -> Html {
     let steps: Vec<_> = (0..view.steps)
         .map(|step| Choice {
             value: step.to_string().into(),
-            label: t
-                .tr("course-step", [("step", (step + 1).into()), ("steps", view.steps.into())])
-                .into(),
+            label: t.t(message!("course-step", step = step + 1, steps = view.steps)).into(),
         })
         .collect();
     let go = |step| LessonMsg::Press(Press::Go(step));
@@ -168,9 +167,9 @@ fn Navigation(StepProps { view }: &StepProps) -> Html {
         <footer class="lesson__footer">
             <Button variant={Variant::Quiet} test_id="lesson-back" disabled={view.step == 0}
                 onclick={dispatch.on(go(view.step.saturating_sub(1)))}>
-                { t.t("lesson-back") }
+                { t.t(key!("lesson-back")) }
             </Button>
-            <Select class="lesson__counter" test_id="lesson-steps" label={t.t("lesson-steps")}
+            <Select class="lesson__counter" test_id="lesson-steps" label={t.t(key!("lesson-steps"))}
                 options={steps} value={view.step.to_string()}
                 onchange={dispatch.callback(move |step: String| go(step.parse().unwrap_or(0)))} />
             if view.step + 1 < view.steps {
@@ -178,12 +177,12 @@ fn Navigation(StepProps { view }: &StepProps) -> Html {
                     variant={if is_open || is_unanswered { Variant::Quiet }
                         else { Variant::Primary }}
                     onclick={dispatch.on(LessonMsg::Press(Press::Next))}>
-                    { t.t(if is_open { "lesson-skip" } else { "lesson-next" }) }
+                    { t.t(if is_open { key!("lesson-skip") } else { key!("lesson-next") }) }
                 </Button>
             } else if let Some(lesson) = &*next_lesson {
                 <PageLink class="button button--primary" test_id="lesson-after"
                           url={lesson.url.clone()} title={localize(&t, &lesson.title)}>
-                    { t.t("lesson-after") }
+                    { t.t(key!("lesson-after")) }
                 </PageLink>
             }
         </footer>

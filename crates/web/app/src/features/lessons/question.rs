@@ -1,6 +1,7 @@
 //! The question of a step, and the reader's prediction.
 
 use app_logic::{features::lessons::LessonMsg, text::localize};
+use i18n::key;
 use protocol::lesson::{Answer, Press};
 use yew::prelude::*;
 
@@ -34,7 +35,7 @@ pub(super) fn Question(StepProps { view }: &StepProps) -> Html {
                 }
                 <span>
                     if is_chosen {
-                        <b>{ t.t("lesson-your-answer") }</b>{ " " }
+                        <b>{ t.t(key!("lesson-your-answer")) }</b>{ " " }
                     }
                     <RichText text={localize(&t, &answer.text)} />
                 </span>
@@ -43,7 +44,7 @@ pub(super) fn Question(StepProps { view }: &StepProps) -> Html {
     });
     html! {
         <>
-            <div class="lesson__answers" role="group" aria-label={t.t("lesson-predict")}>
+            <div class="lesson__answers" role="group" aria-label={t.t(key!("lesson-predict"))}>
                 { for answers }
             </div>
             if let Some(answer) = chosen {
@@ -69,7 +70,7 @@ pub(super) fn Prediction(PredictionProps { answer }: &PredictionProps) -> Html {
             data-testid="lesson-prediction">
             <Mark is_correct={answer.correct} />
             <span>
-                <b>{ t.t("lesson-prediction") }</b>{ " " }
+                <b>{ t.t(key!("lesson-prediction")) }</b>{ " " }
                 <RichText text={localize(&t, &answer.text)} />
             </span>
         </p>
@@ -90,7 +91,11 @@ fn Mark(props: &MarkProps) -> Html {
     let t = use_translation();
     html! {
         <span class="answer__mark" role="img"
-            aria-label={t.t(if props.is_correct { "lesson-right" } else { "lesson-wrong" })}>
+            aria-label={t.t(if props.is_correct {
+                key!("lesson-right")
+            } else {
+                key!("lesson-wrong")
+            })}>
             <Icon name={if props.is_correct { "check" } else { "x" }} />
         </span>
     }

@@ -1,6 +1,7 @@
 //! The buttons for what a step asks the reader to do.
 
 use app_logic::features::lessons::{LessonMsg, TaskButton, TaskState};
+use i18n::key;
 use protocol::lesson::{Press, StepState};
 use yew::prelude::*;
 
@@ -21,9 +22,9 @@ pub(super) fn Tasks(StepProps { view }: &StepProps) -> Html {
     let press = |press| dispatch.on(LessonMsg::Press(press));
     let tasks = TaskButton::all(view).into_iter().enumerate().map(|(nth, task)| {
         let (variant, reason) = match task.state {
-            TaskState::Done => (Variant::Quiet, Some("lesson-task-done")),
+            TaskState::Done => (Variant::Quiet, Some(key!("lesson-task-done"))),
             TaskState::Ready => (Variant::Primary, None),
-            TaskState::Waiting => (Variant::Default, Some("lesson-task-waiting")),
+            TaskState::Waiting => (Variant::Default, Some(key!("lesson-task-waiting"))),
         };
         let class = classes!("lesson__task", reason.map(|_| "lesson__task--disabled"));
         html! {
@@ -36,24 +37,24 @@ pub(super) fn Tasks(StepProps { view }: &StepProps) -> Html {
         }
     });
     html! {
-        <div class="lesson__tasks" role="group" aria-label={t.t("lesson-tasks")}>
+        <div class="lesson__tasks" role="group" aria-label={t.t(key!("lesson-tasks"))}>
             { for tasks }
             if view.tasks.is_empty() {
                 <Button test_id="lesson-do" variant={Variant::Primary} icon="play"
                     disabled={is_scripted} onclick={press(Press::DoIt)}>
-                    { t.t("lesson-play") }
+                    { t.t(key!("lesson-play")) }
                 </Button>
             } else {
                 <Button test_id="lesson-do" variant={Variant::Quiet} disabled={is_scripted}
                     onclick={press(Press::DoIt)}>
-                    { t.t("lesson-do") }
+                    { t.t(key!("lesson-do")) }
                 </Button>
             }
             if is_late {
                 <p class="lesson__late" role="status">
-                    { t.t("lesson-late") }
+                    { t.t(key!("lesson-late")) }
                     <Button small=true test_id="lesson-again" onclick={press(Press::Go(view.step))}>
-                        { t.t("lesson-again") }
+                        { t.t(key!("lesson-again")) }
                     </Button>
                 </p>
             }

@@ -36,7 +36,6 @@ lessons-find = 找出那一行
 lessons-find-more = 找出 Go 版 Raft 中的一行缺陷
 
 lesson-label = 教程
-lesson-leave = 离开教程
 lesson-loading = 正在加载教程
 lesson-failed = 无法显示这一课：{ $reason }
 lesson-minutes = { $minutes } 分钟

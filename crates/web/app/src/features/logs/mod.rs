@@ -3,8 +3,12 @@
 mod row;
 mod table;
 
-use app_logic::features::{logs::LogsView, why::WhyMsg};
+use app_logic::{
+    features::{logs::LogsView, why::WhyMsg},
+    run::Capability,
+};
 use frames::WhyTopic;
+use i18n::key;
 use yew::prelude::*;
 
 use crate::{
@@ -34,6 +38,7 @@ pub fn Logs(&LogsProps { compact, heading }: &LogsProps) -> Html {
     let is_menu_open = use_state(|| false);
     let terms_only = use_state(|| false);
     let shows_progress = use_state(|| false);
+    let can_ask = *use_selector(|page| page.session.can(Capability::Internals));
     let onwhy = use_callback((), move |topic: WhyTopic, ()| {
         dispatch.send(WhyMsg::Ask(topic));
     });
@@ -51,20 +56,21 @@ pub fn Logs(&LogsProps { compact, heading }: &LogsProps) -> Html {
         move |()| is_menu_open.set(false)
     };
     html! {
-        <LogsTable id="logs" {logs} {onwhy} compact={compact || *terms_only}
+        <LogsTable id="logs" {logs} onwhy={can_ask.then_some(onwhy)}
+            compact={compact || *terms_only}
             heading={heading && !compact} shows_progress={*shows_progress}>
-            <IconButton id={OPTIONS_BUTTON_ID} icon="chevron" label={t.t("log-options")}
+            <IconButton id={OPTIONS_BUTTON_ID} icon="chevron" label={t.t(key!("log-options"))}
                 small=true test_id="logs-options"
                 expanded={*is_menu_open} onclick={toggle(&is_menu_open)} />
             if *is_menu_open {
-                <Menu label={t.t("log-options")} anchor={OPTIONS_BUTTON_ID} {onclose}>
+                <Menu label={t.t(key!("log-options"))} anchor={OPTIONS_BUTTON_ID} {onclose}>
                     <MenuItem test_id="logs-terms-only" checked={*terms_only}
                         onclick={toggle(&terms_only)}>
-                        { t.t("log-option-terms") }
+                        { t.t(key!("log-option-terms")) }
                     </MenuItem>
                     <MenuItem test_id="logs-progress" checked={*shows_progress}
                         onclick={toggle(&shows_progress)}>
-                        { t.t("log-option-progress") }
+                        { t.t(key!("log-option-progress")) }
                     </MenuItem>
                 </Menu>
             }

@@ -4,6 +4,7 @@ use std::rc::Rc;
 
 use app_logic::features::logs::{Cell, Columns, Direction, EntryId, LogEntry, LogRow, Standing};
 use frames::WhyTopic;
+use i18n::{Key, key};
 use types::raft::LogIndex;
 use yew::prelude::*;
 
@@ -34,9 +35,9 @@ pub(super) fn Row(props: &RowProps) -> Html {
             }
         }
         Cell::Omitted => html! {
-            <span class="logs__cell logs__cell--omitted" title={t.t("log-cell-omitted")}>
+            <span class="logs__cell logs__cell--omitted" title={t.t(key!("log-cell-omitted"))}>
                 <span aria-hidden="true">{ "…" }</span>
-                <span class="visually-hidden">{ t.t("log-cell-omitted") }</span>
+                <span class="visually-hidden">{ t.t(key!("log-cell-omitted")) }</span>
             </span>
         },
         Cell::Empty => html! { <span class="logs__cell" /> },
@@ -108,7 +109,7 @@ fn OverwrittenRow(OverwrittenRowProps { row, columns }: &OverwrittenRowProps) ->
         <tr>
             <th scope="row" class="logs__store logs__store--overwritten">
                 <span class="visually-hidden">{ format!("{} ", row.store) }</span>
-                { t.t("log-overwritten") }
+                { t.t(key!("log-overwritten")) }
             </th>
             for index in columns.indexes() {
                 <td>{ cell(index) }</td>
@@ -144,10 +145,10 @@ fn checked_class(is_checked: bool) -> Option<&'static str> {
 }
 
 /// The icon beside a store's name, and the key of its text.
-const fn standing_mark(standing: Standing) -> Option<(&'static str, &'static str)> {
+const fn standing_mark(standing: Standing) -> Option<(&'static str, Key)> {
     match standing {
-        Standing::Leader => Some(("crown", "role-leader")),
-        Standing::Down => Some(("power", "log-store-down")),
+        Standing::Leader => Some(("crown", key!("role-leader"))),
+        Standing::Down => Some(("power", key!("log-store-down"))),
         Standing::Replica | Standing::NoReplica | Standing::Starting => None,
     }
 }

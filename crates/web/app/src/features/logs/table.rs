@@ -4,6 +4,7 @@ use std::rc::Rc;
 
 use app_logic::features::logs::{Columns, Direction, EntryId, LogsView, Space};
 use frames::WhyTopic;
+use i18n::{key, message};
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement};
 use yew::prelude::*;
@@ -67,8 +68,8 @@ pub fn LogsTable(props: &LogsTableProps) -> Html {
     let onscroll = Callback::from(move |first| scrolled_to.set(first));
 
     let title = match logs.region {
-        Some(region) => t.tr("log-title-of", [("region", region.to_string().into())]),
-        None => t.t("log-heading"),
+        Some(region) => t.t(message!("log-title-of", region = region.to_string())),
+        None => t.t(key!("log-heading")),
     };
     let class = classes!(
         "logs",
@@ -83,12 +84,14 @@ pub fn LogsTable(props: &LogsTableProps) -> Html {
                     <span class="logs__legend">
                         if logs.shows_conflict(&columns) {
                             <span class="logs__legend-conflict">
-                                { t.t("log-legend-conflict") }
+                                { t.t(key!("log-legend-conflict")) }
                             </span>
                         } else if !columns.is_paged() && !columns.terms_only {
-                            <span class="logs__legend-cells">{ t.t("log-legend-cells") }</span>
+                            <span class="logs__legend-cells">
+                                { t.t(key!("log-legend-cells")) }
+                            </span>
                         }
-                        { t.t("log-legend-dashed") }
+                        { t.t(key!("log-legend-dashed")) }
                     </span>
                     <Pager {columns} onscroll={onscroll.clone()} />
                     { props.children.clone() }
@@ -154,7 +157,7 @@ fn Head(HeadProps { logs, columns, shows_progress }: &HeadProps) -> Html {
     html! {
         <thead>
             <tr>
-                <th scope="col" class="logs__corner">{ t.t("column-index") }</th>
+                <th scope="col" class="logs__corner">{ t.t(key!("column-index")) }</th>
                 for index in columns.indexes() {
                     <th scope="col" class={classes!(
                         "logs__index",
@@ -165,13 +168,13 @@ fn Head(HeadProps { logs, columns, shows_progress }: &HeadProps) -> Html {
                 }
                 if *shows_progress {
                     <th scope="col" class="logs__progress-heading">
-                        <Term name="log-match" />{ " / " }<Term name="log-next" />
+                        <Term name={key!("log-match")} />{ " / " }<Term name={key!("log-next")} />
                     </th>
                 }
             </tr>
             if is_waiting {
                 <tr class="logs__majorities" data-testid="log-lacks">
-                    <th scope="row">{ t.t("log-needs") }</th>
+                    <th scope="row">{ t.t(key!("log-needs")) }</th>
                     for index in columns.indexes() {
                         <td>{ logs.missing_majority(index).map(|key| t.t(key)) }</td>
                     }
@@ -196,12 +199,12 @@ fn Pager(PagerProps { columns, onscroll }: &PagerProps) -> Html {
     html! {
         if columns.is_paged() {
             <span class="logs__pager">
-                <Button icon="earlier" label={t.t("log-show-earlier")} test_id="logs-earlier"
-                    title={t.t("log-show-earlier")} class="button--icon" small=true
+                <Button icon="earlier" label={t.t(key!("log-show-earlier"))} test_id="logs-earlier"
+                    title={t.t(key!("log-show-earlier"))} class="button--icon" small=true
                     variant={Variant::Quiet} tabindex="-1" disabled={!columns.has_earlier()}
                     onclick={onscroll.reform(move |_| columns.earlier_page())} />
-                <Button icon="earlier" label={t.t("log-show-later")} test_id="logs-later"
-                    title={t.t("log-show-later")} class="button--icon logs__later" small=true
+                <Button icon="earlier" label={t.t(key!("log-show-later"))} test_id="logs-later"
+                    title={t.t(key!("log-show-later"))} class="button--icon logs__later" small=true
                     variant={Variant::Quiet} tabindex="-1" disabled={!columns.has_later()}
                     onclick={onscroll.reform(move |_| columns.later_page())} />
             </span>

@@ -4,6 +4,7 @@ use app_logic::{
     Msg, Overlay, commands,
     features::map::{MapControls, SchedulerPolicy, StageMode},
 };
+use i18n::{key, message};
 use yew::prelude::*;
 
 use crate::{
@@ -22,14 +23,15 @@ pub fn StageSwitch() -> Html {
         return Html::default();
     };
     let options = vec![
-        Choice { value: "ring".into(), label: t.t("map-switch-ring").into() },
-        Choice { value: "map".into(), label: t.t("map-switch-map").into() },
+        Choice { value: "ring".into(), label: t.t(key!("map-switch-ring")).into() },
+        Choice { value: "map".into(), label: t.t(key!("map-switch-map")).into() },
     ];
     let onchange = dispatch.callback(|value: String| {
         Msg::Stage(if value == "map" { StageMode::Map } else { StageMode::Ring })
     });
     html! {
-        <Segmented class="stage-switch" label={t.t("map-switch")} test_id="stage-mode" {options}
+        <Segmented class="stage-switch" label={t.t(key!("map-switch"))} test_id="stage-mode"
+            {options}
             value={if mode == StageMode::Map { "map" } else { "ring" }} {onchange} />
     }
 }
@@ -48,11 +50,12 @@ pub fn MapBar() -> Html {
     html! {
         <div class="map-bar">
             if *add_store != Some(commands::DisabledReason::NotAllowed) {
-                <Button icon="plus" small=true test_id="map-add-store" label={t.t("map-add-store")}
+                <Button icon="plus" small=true test_id="map-add-store"
+                    label={t.t(key!("map-add-store"))}
                     disabled_reason={add_store.map(|reason| t.t(reason.key()))}
                     onclick={dispatch.on(Msg::Run(commands::ADD_STORE.command()))}>
-                    <span class="map-bar__long">{ t.t("map-add-store") }</span>
-                    <span class="map-bar__short">{ t.t("map-store") }</span>
+                    <span class="map-bar__long">{ t.t(key!("map-add-store")) }</span>
+                    <span class="map-bar__short">{ t.t(key!("map-store")) }</span>
                 </Button>
             }
             for policy in &controls.policies {
@@ -63,11 +66,11 @@ pub fn MapBar() -> Html {
                     class="map-bar__scheduler" test_id="map-scheduler"
                     onclick={dispatch.on(Msg::Open(Overlay::SchedulerMenu))}>
                     <span class={severity_class(scheduler.severity)}>
-                        { t.tr("map-scheduler", [("status", scheduler.status.clone().into())]) }
+                        { t.t(message!("map-scheduler", status = scheduler.status.clone())) }
                     </span>
                 </Button>
             }
-            <IconButton id="region-menu" icon="more" label={t.t("regions-menu")}
+            <IconButton id="region-menu" icon="more" label={t.t(key!("regions-menu"))}
                 class="map-bar__menu" expanded={Some(*is_menu_open)} test_id="region-menu"
                 onclick={dispatch.on(Msg::Open(Overlay::RegionMenu))} />
         </div>

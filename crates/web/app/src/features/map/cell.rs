@@ -35,7 +35,7 @@ pub(super) fn ReplicaCell(props: &ReplicaCellProps) -> Html {
     html! {
         <div role="gridcell" {class} id={cell.is_shown.then(|| element_id(*store))}
             tabindex={if props.is_tab_stop { "0" } else { "-1" }}
-            aria-label={description.clone()} title={description} data-testid="map-cell"
+            title={description} data-testid="map-cell"
             data-store={store.get().to_string()} data-region={cell.region.get().to_string()}
             data-detail={<&str>::from(cell.detail)}
             data-role={replica.map_or("none", |replica| replica.role.into())}

@@ -4,6 +4,7 @@ use app_logic::{
     features::map::{CellDetail, ReplicaRole},
     text::Arg,
 };
+use i18n::{key, message};
 use types::id::RegionId;
 use yew::prelude::*;
 
@@ -27,13 +28,13 @@ pub(super) fn MapLegend(props: &MapLegendProps) -> Html {
     let MapLegendProps { detail, roles, without_quorum, can_move } = props;
     let t = use_translation();
     let outage = if without_quorum.len() > MAX_NAMED_REGIONS {
-        t.tr("map-outage-count", [("count", without_quorum.len().into())])
+        t.t(message!("map-outage-count", count = without_quorum.len()))
     } else {
         let names = without_quorum.iter().map(ToString::to_string);
-        t.tr("map-outage", [("regions", Arg::join("map-list", names))])
+        t.t(message!("map-outage", regions = Arg::join(key!("map-list"), names)))
     };
     html! {
-        <ul class="map-legend" aria-label={t.t("legend-title")}>
+        <ul class="map-legend" aria-label={t.t(key!("legend-title"))}>
             if !without_quorum.is_empty() {
                 <li class="map-legend__outage" data-testid="map-outage">
                     <Icon name="warn" />{ outage }
@@ -53,10 +54,10 @@ pub(super) fn MapLegend(props: &MapLegendProps) -> Html {
                 }
             }
             if *detail == CellDetail::Count {
-                <li>{ t.t("map-legend-count") }</li>
+                <li>{ t.t(key!("map-legend-count")) }</li>
             }
             if *can_move {
-                <li>{ t.t("map-legend-move") }</li>
+                <li>{ t.t(key!("map-legend-move")) }</li>
             }
         </ul>
     }

@@ -10,6 +10,7 @@ use app_logic::{
         stage::{Rect, Selection},
     },
 };
+use i18n::key;
 use types::id::{RegionId, StoreId};
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement};
@@ -46,7 +47,7 @@ pub fn RegionMap(RegionMapProps { onaction }: &RegionMapProps) -> Html {
     let viewport = use_node_ref();
     let size = use_element_size(&viewport);
     let is_touch = use_media_query("(pointer: coarse)");
-    let count = *use_selector(|page| page.cluster().frame.map_or(0, |it| it.regions.len()));
+    let count = *use_selector(|page| page.cluster().frame.map_or(0, |frame| frame.regions.len()));
     let sizes = ColumnSizes::new(size.width, count, is_touch);
     let detail = sizes.detail();
     let grid = use_selector(move |page| {
@@ -59,8 +60,9 @@ pub fn RegionMap(RegionMapProps { onaction }: &RegionMapProps) -> Html {
                 if is_interactive { Selection::new(page) } else { Selection::default() }
             },
         );
-    let has_scheduler =
-        *use_selector(|page| MapControls::new(page).is_some_and(|it| it.scheduler.is_some()));
+    let has_scheduler = *use_selector(|page| {
+        MapControls::new(page).is_some_and(|controls| controls.scheduler.is_some())
+    });
     let cursor = use_state_eq(|| None);
     let tab_stop = grid.tab_stop(*cursor);
     use_effect_with((grid.shown_region(), sizes), {
@@ -78,7 +80,7 @@ pub fn RegionMap(RegionMapProps { onaction }: &RegionMapProps) -> Html {
     let prompt = selection.prompt.as_ref();
     let preview = prompt.map(|prompt| &prompt.preview).filter(|sides| !sides.is_empty());
     let side = |index: usize| match preview {
-        Some(sides) => sides.iter().position(|it| it.stores.contains(&grid.rows[index].store)),
+        Some(sides) => sides.iter().position(|side| side.stores.contains(&grid.rows[index].store)),
         None => grid.rows[index].side,
     };
     let rows = grid.rows.iter().enumerate().map(|(index, row)| {
@@ -93,13 +95,14 @@ pub fn RegionMap(RegionMapProps { onaction }: &RegionMapProps) -> Html {
                 tab_stop={(tab_stop.store == Some(row.store)).then_some(tab_stop)} />
         }
     });
-    let has_empty_cell = grid.rows.iter().flat_map(|row| &row.cells).any(|it| it.replica.is_none());
+    let has_empty_cell =
+        grid.rows.iter().flat_map(|row| &row.cells).any(|cell| cell.replica.is_none());
 
     html! {
         <section id="stage" class={classes!("map", size_class(size, grid.rows.len()))}
-            aria-label={t.t("stage-label")} data-testid="map">
+            aria-label={t.t(key!("stage-label"))} data-testid="map">
             <div ref={viewport} class="map__viewport">
-                <div role="grid" class="map__grid" aria-label={t.t("map-label")}
+                <div role="grid" class="map__grid" aria-label={t.t(key!("map-label"))}
                     aria-multiselectable="true" style={column_template(&grid, &sizes)}
                     onclick={input.listener(Input::on_click)}
                     oncontextmenu={input.listener(Input::on_context_menu)}
@@ -136,7 +139,8 @@ fn size_class(size: Size, rows: usize) -> Option<&'static str> {
 }
 
 fn column_template(grid: &RegionGrid, sizes: &ColumnSizes) -> String {
-    let widths = grid.columns.iter().map(|it| if it.is_shown { sizes.shown } else { sizes.others });
+    let widths =
+        grid.columns.iter().map(|column| if column.is_shown { sizes.shown } else { sizes.others });
     let tracks: Vec<String> =
         std::iter::once(sizes.stores).chain(widths).map(|width| format!("{width}px")).collect();
     format!("--columns:{};--stores-width:{}px", tracks.join(" "), sizes.stores)

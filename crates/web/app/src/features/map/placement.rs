@@ -1,6 +1,7 @@
 //! The menu of an empty cell.
 
 use app_logic::{Msg, commands, features::map::ReplicaMove};
+use i18n::message;
 use types::id::{RegionId, StoreId};
 use yew::prelude::*;
 
@@ -28,17 +29,15 @@ pub fn PlacementMenu(&PlacementMenuProps { region, store }: &PlacementMenuProps)
     if *shown != Some(region) {
         return Html::default();
     }
-    let title = t.tr(
-        "map-no-replica",
-        [("region", region.to_string().into()), ("store", store.to_string().into())],
-    );
+    let title =
+        t.t(message!("map-no-replica", region = region.to_string(), store = store.to_string()));
     let items = moves.iter().map(|ReplicaMove { from, action }| {
         let onclick = action.clone().map(|action| dispatch.on(Msg::Act(action)));
         html! {
             <MenuItem icon="move" test_id={format!("menu-move-from-{}", from.get())}
                 disabled_reason={action.as_ref().err().map(|reason| t.t(reason.key()))}
                 onclick={onclick.unwrap_or_default()}>
-                { t.tr("map-move-here", [("store", from.to_string().into())]) }
+                { t.t(message!("map-move-here", store = from.to_string())) }
             </MenuItem>
         }
     });

@@ -10,6 +10,7 @@ use app_logic::{
         regions::RegionStatus,
     },
 };
+use i18n::{key, message};
 use types::id::RegionId;
 use yew::prelude::*;
 
@@ -31,7 +32,7 @@ pub(super) fn HeaderRow(HeaderRowProps { columns, tab_stop }: &HeaderRowProps) -
     let t = use_translation();
     html! {
         <div role="row" class="map__row map__row--header">
-            <div role="columnheader" class="map__corner">{ t.t("map-keys") }</div>
+            <div role="columnheader" class="map__corner">{ t.t(key!("map-keys")) }</div>
             for column in columns.iter() {
                 <RegionHeader key={column.region.get()} column={column.clone()}
                     is_tab_stop={*tab_stop == Some(column.region)} />
@@ -119,7 +120,7 @@ pub(super) fn StoreRow(props: &StoreRowProps) -> Html {
                     <b>{ row.store.to_string() }</b>
                     if let Some(side) = row.side.and_then(|side| ('A'..='Z').nth(side)) {
                         <span class="map__side" data-testid="map-side"
-                            title={t.tr("map-side", [("side", side.to_string().into())])}>
+                            title={t.t(message!("map-side", side = side.to_string()))}>
                             { side }
                         </span>
                     }

@@ -9,7 +9,7 @@ use app_logic::{
         variants,
     },
 };
-use i18n::Locale;
+use i18n::{Key, Locale, key};
 use protocol::OpenError;
 use web_sys::HtmlElement;
 use yew::prelude::*;
@@ -22,12 +22,12 @@ use crate::{
 /// A way out of the blocking screen.
 struct Remedy {
     id: &'static str,
-    label: &'static str,
+    label: Key,
     msg: Msg,
 }
 
 impl Remedy {
-    fn new(id: &'static str, label: &'static str, msg: impl Into<Msg>) -> Self {
+    fn new(id: &'static str, label: Key, msg: impl Into<Msg>) -> Self {
         Self { id, label, msg: msg.into() }
     }
 }
@@ -53,14 +53,14 @@ pub fn BlockingScreen() -> Html {
 
     let title = format!("blocked-{}", phase.name());
     let text = match *phase {
-        Phase::Died(_) if !is_persisted => t.t("blocked-died-unsaved"),
-        _ => t.t(&format!("{title}-text")),
+        Phase::Died(_) if !is_persisted => t.t(key!("blocked-died-unsaved")),
+        _ => t.lookup(&format!("{title}-text")),
     };
     html! {
         <div class="blocking-screen" data-testid="blocking-screen" data-phase={phase.name()}>
             <section ref={card} class="blocking-screen__card" role="alertdialog" tabindex="-1"
                 aria-labelledby="blocking-title">
-                <h1 id="blocking-title" class="blocking-screen__title">{ t.t(&title) }</h1>
+                <h1 id="blocking-title" class="blocking-screen__title">{ t.lookup(&title) }</h1>
                 <p>{ text }</p>
                 if !errors.is_empty() {
                     <ul class="blocking-screen__errors" data-testid="blocked-message">
@@ -109,22 +109,23 @@ fn errors(t: &Locale, page: &Page) -> Vec<String> {
 
 /// The remedies for `phase`, the best one first.
 fn remedies(phase: &Phase) -> Vec<Remedy> {
-    let restart = Remedy::new("restart", "blocked-restart", LifecycleMsg::Restart);
-    let reload = Remedy::new("reload", "blocked-reload", LifecycleMsg::Reload);
-    let new_cluster = Remedy::new("blocked-new", "blocked-new", Msg::Open(Overlay::NewCluster));
-    let save_disks = Remedy::new("save-disks", "banner-save", LifecycleMsg::SaveDisks);
+    let restart = Remedy::new("restart", key!("blocked-restart"), LifecycleMsg::Restart);
+    let reload = Remedy::new("reload", key!("blocked-reload"), LifecycleMsg::Reload);
+    let new_cluster =
+        Remedy::new("blocked-new", key!("blocked-new"), Msg::Open(Overlay::NewCluster));
+    let save_disks = Remedy::new("save-disks", key!("banner-save"), LifecycleMsg::SaveDisks);
     let save_recording =
-        Remedy::new("save-recording", "menu-download-recording", LifecycleMsg::SaveRecording);
+        Remedy::new("save-recording", key!("menu-download-recording"), LifecycleMsg::SaveRecording);
     match phase {
         Phase::Booting | Phase::Opening | Phase::Open => Vec::new(),
         Phase::Elsewhere => {
-            vec![Remedy::new("take-over", "blocked-take-over", LifecycleMsg::TakeOver)]
+            vec![Remedy::new("take-over", key!("blocked-take-over"), LifecycleMsg::TakeOver)]
         }
         Phase::TakenOver => {
-            vec![Remedy::new("restart", "blocked-take-back", LifecycleMsg::Restart)]
+            vec![Remedy::new("restart", key!("blocked-take-back"), LifecycleMsg::Restart)]
         }
         Phase::BadUrl => {
-            vec![Remedy::new("plain-address", "blocked-plain", LifecycleMsg::OpenPlainUrl)]
+            vec![Remedy::new("plain-address", key!("blocked-plain"), LifecycleMsg::OpenPlainUrl)]
         }
         Phase::Died(_) => vec![restart],
         Phase::WrongBuild | Phase::NoWorker(_) | Phase::CannotOpen(OpenError::Newer { .. }) => {

@@ -43,7 +43,6 @@ notice-refused = The engine could not read a message from this page: { $reason }
 notice-waits = The scheduler is waiting: { $why }.
 notice-unreadable = This page could not read a message from the engine: { $reason }
 notice-not-allowed = This page does not allow that action.
-notice-in-the-past = The past is read-only. Use “Continue from here” to branch from this moment.
 notice-other-engine = This is a new cluster. The one that you saved with engine { $engine } is still in this browser, but only a release with that engine can open it.
 notice-no-recording = This run cannot be shown: { $reason }.
 notice-not-found = No matching event in this part of the run.

@@ -1,5 +1,6 @@
 //! The frame of one notice.
 
+use i18n::key;
 use yew::prelude::*;
 
 use crate::{
@@ -28,7 +29,7 @@ pub(super) fn Notice(props: &NoticeProps) -> Html {
             data-notice={&props.kind}>
             <Icon name={&props.icon} class="notice__icon" />
             <div class="notice__body">{ props.children.clone() }</div>
-            <IconButton icon="x" label={t.t("close")} small=true test_id="notice-close"
+            <IconButton icon="x" label={t.t(key!("close"))} small=true test_id="notice-close"
                 onclick={&props.onclose} />
         </div>
     }

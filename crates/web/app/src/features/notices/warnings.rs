@@ -8,6 +8,7 @@ use app_logic::{
         variants,
     },
 };
+use i18n::{key, message};
 use protocol::{ClusterName, DiskKind, StorageUse};
 use yew::prelude::*;
 
@@ -45,9 +46,11 @@ pub(super) fn StorageWarning() -> Html {
     let (title, text, detail) = match (&*usage, &*fallback_reason) {
         _ if is_dismissed => return Html::default(),
         (None, None) => return Html::default(),
-        (Some(usage), None) => ("banner-full", "banner-full-real", megabytes(usage)),
-        (Some(usage), Some(_)) => ("banner-full", "banner-full-memory", megabytes(usage)),
-        (None, Some(reason)) => ("banner-memory", "banner-memory-more", reason.clone()),
+        (Some(usage), None) => (key!("banner-full"), key!("banner-full-real"), megabytes(usage)),
+        (Some(usage), Some(_)) => {
+            (key!("banner-full"), key!("banner-full-memory"), megabytes(usage))
+        }
+        (None, Some(reason)) => (key!("banner-memory"), key!("banner-memory-more"), reason.clone()),
     };
     html! {
         <Notice icon="memory" test_id="banner-memory" {onclose}>
@@ -57,12 +60,13 @@ pub(super) fn StorageWarning() -> Html {
                 if let Some(usage) = &*usage {
                     <DeleteButtons clusters={usage.others.clone()} />
                 }
-                <Button small=true test_id="banner-retry" onclick={dispatch.on(LifecycleMsg::Reload)}>
-                    { t.t("banner-retry") }
+                <Button small=true test_id="banner-retry"
+                    onclick={dispatch.on(LifecycleMsg::Reload)}>
+                    { t.t(key!("banner-retry")) }
                 </Button>
                 <Button small=true test_id="banner-save"
                     onclick={dispatch.on(LifecycleMsg::SaveDisks)}>
-                    { t.t("banner-save") }
+                    { t.t(key!("banner-save")) }
                 </Button>
             </div>
         </Notice>
@@ -88,17 +92,17 @@ fn DeleteButtons(props: &DeleteButtonsProps) -> Html {
         if let Some(cluster) = &*chosen {
             <Button small=true variant={Variant::Danger} test_id="banner-delete-yes"
                 onclick={dispatch.on(LifecycleMsg::Delete)}>
-                { t.tr("banner-delete-yes", [("cluster", cluster.as_str().into())]) }
+                { t.t(message!("banner-delete-yes", cluster = cluster.as_str())) }
             </Button>
             <Button small=true test_id="banner-delete-no"
                 onclick={dispatch.on(LifecycleMsg::Choose(None))}>
-                { t.t("cancel") }
+                { t.t(key!("cancel")) }
             </Button>
         } else {
             for cluster in props.clusters.iter().take(MAX_OTHER_CLUSTERS) {
                 <Button small=true test_id="banner-delete"
                     onclick={dispatch.on(LifecycleMsg::Choose(Some(cluster.clone())))}>
-                    { t.tr("banner-delete", [("cluster", cluster.as_str().into())]) }
+                    { t.t(message!("banner-delete", cluster = cluster.as_str())) }
                 </Button>
             }
         }
@@ -119,7 +123,7 @@ pub(super) fn ElectionWarning() -> Html {
                 <div class="notice__actions">
                     <Button small=true test_id="banner-change"
                         onclick={dispatch.on(Msg::Open(Overlay::NewCluster))}>
-                        { t.t("banner-change") }
+                        { t.t(key!("banner-change")) }
                     </Button>
                 </div>
             </Notice>
@@ -139,12 +143,12 @@ pub(super) fn SettingsWarning() -> Html {
         use_selector(move |page| {
             let describe = |(spec, requested): (&types::settings::SettingSpec, u64)| {
                 let current = spec.get(&page.cluster().settings());
-                let args = [
-                    ("setting", setting_label(&t, spec.name).into()),
-                    ("asked", value_label(&t, &spec.format(requested)).into()),
-                    ("now", value_label(&t, &spec.format(current)).into()),
-                ];
-                t.tr("banner-setting", args)
+                t.t(message!(
+                    "banner-setting",
+                    setting = setting_label(&t, spec.name),
+                    asked = value_label(&t, &spec.format(requested)),
+                    now = value_label(&t, &spec.format(current))
+                ))
             };
             page.session.ignored_settings().into_iter().map(describe).collect::<Vec<_>>()
         })
@@ -156,9 +160,9 @@ pub(super) fn SettingsWarning() -> Html {
         <Notice icon="info" test_id="banner-settings"
             onclose={dispatch.on(LifecycleMsg::KeepSettings)}>
             <p>
-                <b>{ t.t("banner-settings") }</b>
+                <b>{ t.t(key!("banner-settings")) }</b>
                 if !differences.is_empty() {
-                    { " " }{ t.t("banner-settings-more") }
+                    { " " }{ t.t(key!("banner-settings-more")) }
                 }
             </p>
             <p class="notice__detail" data-testid="banner-differences">
@@ -168,11 +172,11 @@ pub(super) fn SettingsWarning() -> Html {
                 <CommandButton command={commands::RESET_TO_URL.command()} small=true />
                 <Button small=true test_id="banner-beside"
                     onclick={dispatch.on(LifecycleMsg::OpenAlternate)}>
-                    { t.t("banner-beside") }
+                    { t.t(key!("banner-beside")) }
                 </Button>
                 <Button small=true test_id="banner-keep"
                     onclick={dispatch.on(LifecycleMsg::KeepSettings)}>
-                    { t.t("banner-keep") }
+                    { t.t(key!("banner-keep")) }
                 </Button>
             </div>
         </Notice>

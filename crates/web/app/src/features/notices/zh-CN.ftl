@@ -43,7 +43,6 @@ notice-refused = 引擎无法读取本页的消息：{ $reason }
 notice-waits = 调度器需要等待：{ $why }。
 notice-unreadable = 本页无法读取引擎的消息：{ $reason }
 notice-not-allowed = 本页面不允许此操作。
-notice-in-the-past = 过去无法更改。“从这里继续”会用这一刻创建集群。
 notice-other-engine = 这是一个新集群。你用引擎 { $engine } 保存的集群仍在此浏览器中，但只有使用该引擎的版本才能打开。
 notice-no-recording = 无法显示这次运行：{ $reason }。
 notice-not-found = 这段运行中没有发生过。

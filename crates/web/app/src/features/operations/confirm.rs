@@ -4,6 +4,7 @@ use app_logic::{
     Msg,
     commands::{self, Command},
 };
+use i18n::key;
 use yew::prelude::*;
 
 use crate::{
@@ -32,7 +33,7 @@ pub(super) fn ConfirmDialog(&ConfirmDialogProps { command }: &ConfirmDialogProps
             <p>{ t.translate(&prompt) }</p>
             <div class="confirm__actions">
                 <Button autofocus=true test_id="confirm-no" onclick={dispatch.on(Msg::Close)}>
-                    { t.t("confirm-cancel") }
+                    { t.t(key!("confirm-cancel")) }
                 </Button>
                 <Button
                     variant={if keeps_data { Variant::Primary } else { Variant::Danger }}

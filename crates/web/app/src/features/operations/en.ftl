@@ -1,6 +1,5 @@
 operation-write = Write
 operations-more = More
-operations-transfer = Transfer leadership
 members-intro = Members keep a copy of the data and vote. The change itself goes through the log.
 members-add = Add { $store }
 members-remove = Remove { $store }
@@ -74,7 +73,6 @@ action-delay = Delay
 action-double = Duplicate
 action-drop = Drop
 
-
 operations-label = Operations, newest first
 operations-empty = No operations yet. Put a key, then get it.
 
@@ -84,8 +82,6 @@ snapshot-sending = sending; chunks: { $of }, receivers: { $done }
 snapshot-receiving = receiving: { $done } of { $of } chunks
 snapshot-applying = applying: { $done } of { $of } keys
 
-command-details = Show scheduler and counters
-command-fewer-details = Hide scheduler and counters
 command-region-menu = Region menu
 command-theme = Change theme
 command-slower = Slower

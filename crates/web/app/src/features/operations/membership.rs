@@ -4,6 +4,7 @@ use app_logic::{
     Msg, commands,
     features::operations::{Member, Membership},
 };
+use i18n::{key, message};
 use yew::prelude::*;
 
 use crate::{
@@ -24,7 +25,7 @@ pub(super) fn MembershipMenu() -> Html {
             anchor="tool-membership"
             onclose={dispatch.on(Msg::Close)}
         >
-            <p class="members__intro">{ t.t("members-intro") }</p>
+            <p class="members__intro">{ t.t(key!("members-intro")) }</p>
             { for members.iter().map(|&member| html! { <MemberItem {member} /> }) }
             <MenuSeparator />
             { for commands::MEMBERSHIP_MENU_COMMANDS.iter().map(|definition| html! {
@@ -46,7 +47,7 @@ fn MemberItem(&MemberItemProps { member }: &MemberItemProps) -> Html {
 
     let is_member = member.membership != Membership::None;
     let is_leader = member.membership == Membership::Leader;
-    let label = if is_member { "members-remove" } else { "members-add" };
+    let label = if is_member { key!("members-remove") } else { key!("members-add") };
 
     html! {
         <MenuItem
@@ -55,7 +56,7 @@ fn MemberItem(&MemberItemProps { member }: &MemberItemProps) -> Html {
             test_id={format!("menu-{}-{}", member.command.id(), member.store)}
             onclick={dispatch.on(Msg::Run(member.command))}
         >
-            { t.tr(label, [("store", member.store.to_string().into())]) }
+            { t.t(message!(label, store = member.store.to_string())) }
             <span class={classes!("members__role", is_leader.then_some("members__role--leader"))}>
                 if is_leader {
                     <Icon name="crown" />

@@ -5,6 +5,7 @@ use app_logic::{
     commands::{self, Definition},
     features::operations::Operation,
 };
+use i18n::key;
 use yew::prelude::*;
 
 use super::toolbar::MORE_ID;
@@ -24,11 +25,6 @@ pub(super) struct MoreMenuProps {
 pub(super) fn MoreMenu(MoreMenuProps { overflow }: &MoreMenuProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
-    let followers = use_selector(|page| {
-        let mut stores = page.cluster().voting_stores();
-        stores.retain(|store| commands::TRANSFER_LEADER.on(*store).is_applicable(page));
-        stores
-    });
     let is_partitioned = use_selector(|page| page.cluster().is_partitioned());
     let has_scheduler = use_selector(|page| page.cluster().scheduler_status().is_some());
 
@@ -45,24 +41,17 @@ pub(super) fn MoreMenu(MoreMenuProps { overflow }: &MoreMenuProps) -> Html {
             </MenuItem>
         }
     });
-    let transfers = followers.iter().map(|&store| {
-        html! { <CommandMenuItem command={commands::TRANSFER_LEADER.on(store)} {store} /> }
-    });
 
     html! {
-        <Menu label={t.t("operations-more")} anchor={MORE_ID} onclose={dispatch.on(Msg::Close)}>
+        <Menu label={t.t(key!("operations-more"))} anchor={MORE_ID}
+            onclose={dispatch.on(Msg::Close)}>
             { for overflow }
             if *is_partitioned {
                 <CommandMenuItem command={commands::PARTITION.command()} />
             }
             <CommandItems commands={commands::MORE_OPERATIONS} />
-            if !followers.is_empty() {
-                <MenuGroup icon="transfer" label={t.t("operations-transfer")}>
-                    { for transfers }
-                </MenuGroup>
-            }
             if *has_scheduler {
-                <MenuGroup icon="balance" label={t.t("scheduler-title")}>
+                <MenuGroup icon="balance" label={t.t(key!("scheduler-title"))}>
                     <CommandItems commands={commands::SCHEDULER_COMMANDS} />
                 </MenuGroup>
             }

@@ -1,6 +1,7 @@
 //! *Write*, the six operations, and *More*.
 
 use app_logic::{Msg, Overlay, features::operations::Operation};
+use i18n::key;
 use yew::prelude::*;
 
 use super::more::MoreMenu;
@@ -56,7 +57,7 @@ pub fn Toolbar(props: &ToolbarProps) -> Html {
                 class={classes!("toolbar", is_horizontal.then_some("toolbar--horizontal"))}
                 hidden={is_hidden}
                 role="toolbar"
-                aria-label={t.t("tools-label")}
+                aria-label={t.t(key!("tools-label"))}
                 aria-orientation={if is_horizontal { "horizontal" } else { "vertical" }}
                 data-testid="toolbar"
             >
@@ -73,7 +74,7 @@ pub fn Toolbar(props: &ToolbarProps) -> Html {
                             test_id="more-menu"
                             onclick={dispatch.on(Msg::Open(Overlay::MoreMenu))}
                         >
-                            { t.t("operations-more") }
+                            { t.t(key!("operations-more")) }
                         </Button>
                     }
                 </ArrowKeyGroup>

@@ -1,6 +1,5 @@
 operation-write = 写入
 operations-more = 更多
-operations-transfer = 转移 Leader
 members-intro = 成员保存数据的副本并参与投票。成员变更本身也要写入日志。
 members-add = 添加 { $store }
 members-remove = 移除 { $store }
@@ -74,7 +73,6 @@ action-delay = 推迟
 action-double = 复制
 action-drop = 丢弃
 
-
 operations-label = 操作，最新的在前
 operations-empty = 还没有操作。先写入一个键，再读取它。
 
@@ -84,8 +82,6 @@ snapshot-sending = 发送中；分块：{ $of }，接收方：{ $done }
 snapshot-receiving = 接收中：{ $done }/{ $of } 个分块
 snapshot-applying = 应用中：{ $done }/{ $of } 个键
 
-command-details = 显示调度器和计数
-command-fewer-details = 隐藏调度器和计数
 command-region-menu = Region 菜单
 command-theme = 切换主题
 command-slower = 放慢

@@ -2,6 +2,7 @@ use app_logic::{
     commands,
     features::{lessons::shows_lesson, playback::PlayerMsg},
 };
+use i18n::key;
 use protocol::Goal;
 use yew::prelude::*;
 
@@ -53,14 +54,15 @@ pub fn PlaybackBar() -> Html {
     );
 
     html! {
-        <section class="playback" aria-label={t.t("transport-label")} data-testid="playback">
+        <section class="playback" aria-label={t.t(key!("transport-label"))} data-testid="playback">
             <div ref={bar} {class}>
                 <PlayButton />
                 if has_stages {
                     <StageButtons />
                 } else {
                     if shows_past {
-                        <IconButton icon="earlier" test_id="past-back" label={t.t("past-back")}
+                        <IconButton icon="earlier" test_id="past-back"
+                            label={t.t(key!("past-back"))}
                                     onclick={dispatch.on(PlayerMsg::GoTo(Goal::Back))} />
                     }
                     <StepButton />
@@ -78,7 +80,7 @@ pub fn PlaybackBar() -> Html {
                     if !is_wide {
                         <MenuItem test_id="timeline-toggle" checked={Some(is_expanded)}
                             onclick={toggle_timeline.clone()}>
-                            { t.t("timeline-title") }
+                            { t.t(key!("timeline-title")) }
                         </MenuItem>
                     }
                 </SpeedButton>
@@ -86,7 +88,7 @@ pub fn PlaybackBar() -> Html {
                     <Button class="playback__expand" variant={Variant::Quiet} icon="chevron"
                         test_id="timeline-toggle" expanded={Some(is_expanded)}
                         onclick={toggle_timeline}>
-                        { t.t("timeline-title") }
+                        { t.t(key!("timeline-title")) }
                     </Button>
                 }
                 <RunStatus />

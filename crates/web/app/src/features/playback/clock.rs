@@ -7,6 +7,7 @@ use app_logic::{
         variants::describe_pending_io,
     },
 };
+use i18n::{key, message};
 use yew::prelude::*;
 
 use crate::{
@@ -23,7 +24,7 @@ pub fn Clock() -> Html {
     let event = *use_selector(|page| page.session.frame().map(|frame| frame.event));
     let run_hash = *use_selector(|page| page.session.frame().map(|frame| frame.run_hash));
     html! {
-        <span class="clock" title={t.t("clock-virtual")}>
+        <span class="clock" title={t.t(key!("clock-virtual"))}>
             <span data-testid="clock" data-event={event.map(|event| event.to_string())}
                 data-run-hash={run_hash.map(|hash| format!("{hash:016x}"))}>
                 { format_seconds(now_us) }
@@ -40,7 +41,7 @@ pub fn RunStatus() -> Html {
     let status = use_selector(playback::RunStatus::new).name();
     html! {
         <span class="visually-hidden" role="status" data-testid="live-pill" data-state={status}>
-            { t.t(&format!("run-status-{status}")) }
+            { t.lookup(&format!("run-status-{status}")) }
         </span>
     }
 }
@@ -57,12 +58,9 @@ pub fn Slowdown() -> Html {
     let reached = format_measured_speed(slow.permille);
     let text = match slow.held_by {
         Some(io) => t.translate(&describe_pending_io(io)),
-        None => t.tr("slow", [("reached", reached.clone().into())]),
+        None => t.t(message!("slow", reached = reached.clone())),
     };
-    let title = t.tr(
-        "slow-explained",
-        [("reached", reached.into()), ("asked", format_speed(requested).into())],
-    );
+    let title = t.t(message!("slow-explained", reached, asked = format_speed(requested)));
     html! {
         <span class="slowdown" data-testid="slow" {title}><Icon name="warn" />{ text }</span>
     }

@@ -64,7 +64,7 @@ job-running = Replaying the run…
 job-at = { $at } s replayed.
 job-cancel = Cancel
 
-# The heading of a recording or an exercise
+# The heading of a recording or a copy
 run-label = What this run shows
 goal-reached = Goal reached
 goal-missed = Goal missed

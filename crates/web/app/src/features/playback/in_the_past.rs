@@ -5,6 +5,7 @@ use app_logic::{
     features::playback::{PastKind, PastView, PlayerMsg},
 };
 use frames::action::Action;
+use i18n::key;
 use yew::prelude::*;
 
 use crate::{
@@ -26,14 +27,22 @@ pub(super) fn InThePast(InThePastProps { actions }: &InThePastProps) -> Html {
     };
     let (title, leave) = match past.kind {
         PastKind::Recording if past.has_own_present => {
-            (t.t("past-act-recording"), t.t("past-live"))
+            (t.t(key!("past-act-recording")), t.t(key!("past-live")))
         }
-        PastKind::Recording => (t.t("past-act-recording"), t.t("home")),
-        PastKind::Rewound | PastKind::BeforeReload => (t.t("past-act-title"), t.t("past-live")),
+        PastKind::Recording => (t.t(key!("past-act-recording")), t.t(key!("home"))),
+        PastKind::Rewound | PastKind::BeforeReload => {
+            (t.t(key!("past-act-title")), t.t(key!("past-live")))
+        }
     };
     html! {
         <Dialog {title} test_id="in-the-past" onclose={dispatch.on(Msg::Close)}>
-            <p>{ t.t(if past.can_copy { "past-act-copy" } else { "past-act-no-copy" }) }</p>
+            <p>
+                { t.t(if past.can_copy {
+                    key!("past-act-copy")
+                } else {
+                    key!("past-act-no-copy")
+                }) }
+            </p>
             <div class="confirm__actions">
                 <Button test_id="past-act-live" onclick={dispatch.on(PlayerMsg::GoLive)}>
                     { leave }
@@ -41,7 +50,7 @@ pub(super) fn InThePast(InThePastProps { actions }: &InThePastProps) -> Html {
                 if past.can_copy {
                     <Button variant={Variant::Primary} autofocus=true test_id="past-act-copy"
                             onclick={dispatch.on(PlayerMsg::Copy(actions.clone()))}>
-                        { t.t("past-act-try") }
+                        { t.t(key!("past-act-try")) }
                     </Button>
                 }
             </div>

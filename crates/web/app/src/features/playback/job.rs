@@ -1,4 +1,5 @@
 use app_logic::{features::playback::PlayerMsg, text::format::format_seconds};
+use i18n::{key, message};
 use yew::prelude::*;
 
 use crate::{
@@ -22,14 +23,14 @@ pub(super) fn JobProgress() -> Html {
     html! {
         <div key={job.to_string()} class="job" role="status" data-testid="job">
             <p class="job__text">
-                { t.t("job-running") }
+                { t.t(key!("job-running")) }
                 if let Some(at) = *replayed {
-                    { " " }{ t.tr("job-at", [("at", format_seconds(at.get()).into())]) }
+                    { " " }{ t.t(message!("job-at", at = format_seconds(at.get()))) }
                 }
-                <progress aria-label={t.t("job-running")} />
+                <progress aria-label={t.t(key!("job-running"))} />
             </p>
             <Button small=true test_id="job-cancel" onclick={dispatch.on(PlayerMsg::Cancel)}>
-                { t.t("job-cancel") }
+                { t.t(key!("job-cancel")) }
             </Button>
         </div>
     }

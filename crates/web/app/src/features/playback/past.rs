@@ -2,6 +2,7 @@ use app_logic::{
     features::playback::{PastKind, PastView, PlayerMsg},
     text::format::format_seconds,
 };
+use i18n::{key, message};
 use yew::prelude::*;
 
 use crate::{
@@ -9,8 +10,8 @@ use crate::{
     ui::Button,
 };
 
-/// Says that the past is displayed. In a sandbox or an embed, it also leads back to the present. The
-/// way back to the user's own cluster is in the top bar.
+/// Says that the past is displayed. In a sandbox or an embed, it also leads back to the present.
+/// The way back to the user's own cluster is in the top bar.
 #[function_component]
 pub fn PastActions() -> Html {
     let t = use_translation();
@@ -18,24 +19,24 @@ pub fn PastActions() -> Html {
     let Some(past) = *use_selector(PastView::new) else {
         return Html::default();
     };
-    let seconds = [("seconds", format_seconds(past.before_end_us).into())];
+    let seconds = format_seconds(past.before_end_us);
     let description = match past.kind {
-        PastKind::Rewound => t.tr("past-title", seconds),
-        PastKind::BeforeReload => t.t("past-reload"),
-        PastKind::Recording => t.tr("past-recording", seconds),
+        PastKind::Rewound => t.t(message!("past-title", seconds)),
+        PastKind::BeforeReload => t.t(key!("past-reload")),
+        PastKind::Recording => t.t(message!("past-recording", seconds)),
     };
     html! {
         <div class="past-actions" role="group" aria-label={description.clone()} data-testid="past"
             data-now={past.now.get().to_string()} data-moving={past.is_seeking.to_string()}>
             if past.kind == PastKind::BeforeReload {
-                <span class="past-actions__note" title={t.t("past-reload-note")}>
+                <span class="past-actions__note" title={t.t(key!("past-reload-note"))}>
                     { description.clone() }
                 </span>
             }
             if past.has_own_present {
                 <Button small=true class="past-actions__live" test_id="past-live"
                     title={description} onclick={dispatch.on(PlayerMsg::GoLive)}>
-                    { t.t("past-live") }
+                    { t.t(key!("past-live")) }
                 </Button>
             }
         </div>

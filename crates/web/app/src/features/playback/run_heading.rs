@@ -1,6 +1,7 @@
 //! The line above the caption that names a recording or a copy.
 
 use app_logic::features::playback::Heading;
+use i18n::key;
 use yew::prelude::*;
 
 use crate::{
@@ -19,7 +20,7 @@ pub fn RunHeading() -> Html {
     let kind: &str = heading.kind.into();
     let title = t.format_arg(&heading.title);
     html! {
-        <section class="run-heading" aria-label={t.t("run-label")} data-testid="run-heading"
+        <section class="run-heading" aria-label={t.t(key!("run-label"))} data-testid="run-heading"
                  data-kind={kind}>
             <p class="run-heading__title" title={title.clone()}>
                 <span class="badge run-heading__kind">{ t.t(heading.kind.label()) }</span>

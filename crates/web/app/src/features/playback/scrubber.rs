@@ -2,6 +2,7 @@ use app_logic::{
     features::playback::{PlayerMsg, Scrubber, Segment},
     text::{decimals::px, format::format_seconds},
 };
+use i18n::{key, message};
 use types::time::VirtualTime;
 use web_sys::Element;
 use yew::prelude::*;
@@ -62,13 +63,11 @@ pub(super) fn RunScrubber(RunScrubberProps { ondrag }: &RunScrubberProps) -> Htm
     };
     let seconds = |at: VirtualTime| format_seconds(at.get());
     let left = |at: VirtualTime| format!("left: {}%", px(100.0 * scrubber.position(at)));
-    let value_text = t.tr(
-        "scrubber-value",
-        [("now", seconds(scrubber.now).into()), ("end", seconds(scrubber.end).into())],
-    );
+    let value_text =
+        t.t(message!("scrubber-value", now = seconds(scrubber.now), end = seconds(scrubber.end)));
     html! {
         <div ref={node} class="scrubber" role="slider" tabindex="0" data-testid="scrubber"
-            aria-label={t.t("scrubber-label")} aria-valuetext={value_text}
+            aria-label={t.t(key!("scrubber-label"))} aria-valuetext={value_text}
             aria-valuemin={seconds(scrubber.begin)} aria-valuemax={seconds(scrubber.end)}
             aria-valuenow={seconds(scrubber.now)} {onpointerdown} {onpointermove} {onkeydown}
             onlostpointercapture={ondrag.reform(|_| false)}>
@@ -79,7 +78,7 @@ pub(super) fn RunScrubber(RunScrubberProps { ondrag }: &RunScrubberProps) -> Htm
                         px(100.0 - 100.0 * scrubber.position(end)))}>
                     if let Some(term) = term {
                         <span class="scrubber__term">
-                            { t.tr("scrubber-term", [("term", term.get().to_string().into())]) }
+                            { t.t(message!("scrubber-term", term = term.get().to_string())) }
                         </span>
                     }
                 </span>

@@ -3,6 +3,7 @@ use app_logic::{
     features::playback::{SPEEDS, TimeMsg},
     text::format::format_speed,
 };
+use i18n::key;
 use yew::prelude::*;
 
 use crate::{
@@ -40,28 +41,30 @@ pub fn SpeedButton(SpeedButtonProps { compact, children }: &SpeedButtonProps) ->
         let is_expanded = is_expanded.clone();
         Callback::from(move |()| is_expanded.set(false))
     };
-    let speed = fixed_speed.map_or_else(|| t.t("speed-auto"), format_speed);
+    let speed = fixed_speed.map_or_else(|| t.t(key!("speed-auto")), format_speed);
     html! {
         <>
             <Button id={BUTTON_ID} variant={Variant::Quiet} test_id="speed-menu" disabled={!is_open}
                 expanded={Some(*is_expanded)} onclick={toggle}>
-                <span class={compact.then_some("visually-hidden")}>{ t.t("speed-prefix") }</span>
+                <span class={compact.then_some("visually-hidden")}>
+                    { t.t(key!("speed-prefix")) }
+                </span>
                 { speed }
             </Button>
             if *is_expanded {
-                <Menu label={t.t("speed-label")} anchor={BUTTON_ID} onclose={close.clone()}>
+                <Menu label={t.t(key!("speed-label"))} anchor={BUTTON_ID} onclose={close.clone()}>
                     // Choosing any item closes the menu.
                     <div onclick={close.reform(|_| ())}>
                         <MenuItem test_id="speed-auto" checked={Some(fixed_speed.is_none())}
                             onclick={dispatch.on(TimeMsg::AutoSpeed)}>
-                            { t.t("speed-auto-item") }
+                            { t.t(key!("speed-auto-item")) }
                         </MenuItem>
                         for permille in SPEEDS {
                             <MenuItem test_id={format!("speed-{permille}")}
                                 checked={Some(fixed_speed == Some(permille))}
                                 onclick={dispatch.on(TimeMsg::Speed(permille))}>
                                 if permille == 1_000 {
-                                    { t.t("speed-real-time") }
+                                    { t.t(key!("speed-real-time")) }
                                 } else {
                                     { format_speed(permille) }
                                 }
@@ -70,7 +73,7 @@ pub fn SpeedButton(SpeedButtonProps { compact, children }: &SpeedButtonProps) ->
                         <MenuSeparator />
                         <MenuItem test_id="until-menu" icon="hourglass"
                             onclick={dispatch.on(Msg::Open(Overlay::UntilMenu))}>
-                            { t.t("until-menu") }
+                            { t.t(key!("until-menu")) }
                         </MenuItem>
                         { children.clone() }
                     </div>

@@ -1,6 +1,7 @@
 //! *Back* and *Next*, for every run that has stages.
 
 use app_logic::features::playback::PlayerMsg;
+use i18n::{key, message};
 use yew::prelude::*;
 
 use crate::{
@@ -16,23 +17,23 @@ pub fn StageButtons() -> Html {
         return Html::default();
     };
     let number = position.current.map(|index| index + 1);
-    let text = number.map(|number| {
-        t.tr("player-position", [("current", number.into()), ("count", position.count.into())])
-    });
+    let text = number
+        .map(|number| t.t(message!("player-position", current = number, count = position.count)));
     // The buttons stay focusable at either end, so that the keyboard does not lose its place.
     html! {
-        <div class="stage-buttons" role="group" aria-label={t.t("player-stages")}>
+        <div class="stage-buttons" role="group" aria-label={t.t(key!("player-stages"))}>
             <Button test_id="player-back" onclick={dispatch.on(PlayerMsg::Back)}
-                    disabled_reason={(!position.has_previous).then(|| t.t("player-at-first"))}>
-                { t.t("player-back") }
+                    disabled_reason={(!position.has_previous)
+                        .then(|| t.t(key!("player-at-first")))}>
+                { t.t(key!("player-back")) }
             </Button>
             <span class="stage-buttons__position" data-testid="player-position"
                   data-stage={number.map(|number| number.to_string())}>
                 { text }
             </span>
             <Button test_id="player-next" onclick={dispatch.on(PlayerMsg::Next)}
-                    disabled_reason={(!position.has_next).then(|| t.t("player-at-last"))}>
-                { t.t("player-next") }
+                    disabled_reason={(!position.has_next).then(|| t.t(key!("player-at-last")))}>
+                { t.t(key!("player-next")) }
             </Button>
         </div>
     }

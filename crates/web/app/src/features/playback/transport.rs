@@ -1,6 +1,7 @@
 //! The buttons that start, pause and step virtual time.
 
 use app_logic::features::playback::{PlayerMsg, TimeMsg};
+use i18n::key;
 use yew::prelude::*;
 
 use crate::{
@@ -21,7 +22,7 @@ pub fn PlayButton(&PlayButtonProps { labeled }: &PlayButtonProps) -> Html {
     let dispatch = use_dispatch();
     let is_open = *use_selector(|page| page.session.is_open());
     let is_running = *use_selector(|page| page.session.is_running());
-    let label = t.t(if is_running { "transport-pause" } else { "transport-play" });
+    let label = t.t(if is_running { key!("transport-pause") } else { key!("transport-play") });
     html! {
         <button type="button" class="button button--primary play-button" disabled={!is_open}
             title={format!("{label} (Space)")} aria-label={label.clone()}
@@ -42,7 +43,7 @@ pub fn StepButton() -> Html {
     let dispatch = use_dispatch();
     let is_open = *use_selector(|page| page.session.is_open());
     html! {
-        <IconButton icon="step" label={t.t("transport-step")}
+        <IconButton icon="step" label={t.t(key!("transport-step"))}
             test_id="transport-step" disabled={!is_open} onclick={dispatch.on(TimeMsg::Step)} />
     }
 }

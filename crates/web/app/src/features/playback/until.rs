@@ -11,6 +11,7 @@ use app_logic::{
     text::variants::message_key,
 };
 use frames::until::{Until, UntilEvent};
+use i18n::key;
 use types::{
     id::StoreId,
     raft::{LogIndex, MessageKind, Term},
@@ -29,12 +30,12 @@ pub(super) fn UntilMenu() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
     html! {
-        <Menu label={t.t("until-menu")} anchor={BUTTON_ID}
+        <Menu label={t.t(key!("until-menu"))} anchor={BUTTON_ID}
             onclose={dispatch.on(Msg::Close)}>
             for definition in commands::RUN_UNTIL {
                 <CommandMenuItem command={definition.command()} />
             }
-            <MenuGroup label={t.t("until-back")} icon="earlier">
+            <MenuGroup label={t.t(key!("until-back"))} icon="earlier">
                 for definition in commands::SEEK_BACK_TO {
                     <CommandMenuItem command={definition.command()} />
                 }
@@ -57,7 +58,7 @@ fn CustomEvent() -> Html {
         page.session.player().is_some() || can_still_occur(&page.session, until)
     });
 
-    let any_store = Choice { value: "".into(), label: t.t("until-any").into() };
+    let any_store = Choice { value: "".into(), label: t.t(key!("until-any")).into() };
     let store_choices: Vec<Choice> = std::iter::once(any_store)
         .chain(stores.iter().map(|store| Choice {
             value: store.get().to_string().into(),
@@ -68,32 +69,36 @@ fn CustomEvent() -> Html {
         TimeMsg::ChooseUntil(Until { store: value.parse().ok().map(StoreId::new), ..until })
     });
     let event_choices: Vec<Choice> =
-        events.map(|(key, _)| Choice { value: key.into(), label: t.t(key).into() }).into();
+        events.map(|(key, _)| Choice { value: key.as_str().into(), label: t.t(key).into() }).into();
     let event_key = events
         .iter()
         .find(|(_, event)| discriminant(event) == discriminant(&until.event))
-        .map_or("", |(key, _)| *key);
+        .map_or(events[0].0, |(key, _)| *key);
     let set_event = dispatch.callback(move |event| TimeMsg::ChooseUntil(Until { event, ..until }));
     let choose_event = set_event.reform(move |value: String| {
-        events.iter().find(|(key, _)| *key == value).map_or(until.event, |(_, event)| *event)
+        events
+            .iter()
+            .find(|(key, _)| key.as_str() == value)
+            .map_or(until.event, |(_, event)| *event)
     });
     html! {
         <div class="until-form">
-            <Select test_id="until-store" label={t.t("until-store")} options={store_choices}
+            <Select test_id="until-store" label={t.t(key!("until-store"))} options={store_choices}
                 value={until.store.map(|store| store.get().to_string()).unwrap_or_default()}
                 onchange={choose_store} />
-            <Select test_id="until-event" label={t.t("until-event")} options={event_choices}
-                value={event_key} onchange={choose_event} />
+            <Select test_id="until-event" label={t.t(key!("until-event"))} options={event_choices}
+                value={event_key.as_str()} onchange={choose_event} />
             <EventArgument label={t.t(event_key)} event={until.event} onchange={set_event} />
             <div class="until-form__actions">
                 <Button small=true icon="earlier" test_id="until-last"
                     onclick={dispatch.on(TimeMsg::Last(until))}>
-                    { t.t("until-last") }
+                    { t.t(key!("until-last")) }
                 </Button>
                 <Button small=true icon="play" test_id="until-next"
-                    disabled_reason={(!can_occur).then(|| AttrValue::from(t.t("until-reached")))}
+                    disabled_reason={(!can_occur)
+                        .then(|| AttrValue::from(t.t(key!("until-reached"))))}
                     onclick={dispatch.on(TimeMsg::Until(until))}>
-                    { t.t("until-next") }
+                    { t.t(key!("until-next")) }
                 </Button>
             </div>
         </div>

@@ -64,7 +64,7 @@ job-running = 正在重放运行过程…
 job-at = 已完成 { $at } 秒。
 job-cancel = 取消
 
-# The heading of a recording or an exercise
+# The heading of a recording or a copy
 run-label = 这次运行展示什么
 goal-reached = 已达成目标
 goal-missed = 未达成目标

@@ -4,6 +4,7 @@ use app_logic::{
     Msg,
     features::{playback::Heading, presenter::PresenterMsg},
 };
+use i18n::key;
 use yew::prelude::*;
 
 use crate::{
@@ -31,7 +32,7 @@ pub fn PresenterPage() -> Html {
     let present = |action| dispatch.on(Msg::Presenter(action));
     html! {
         <main class="presenter" data-testid="presenter" aria-busy={is_loading.to_string()}>
-            <h1 class="visually-hidden">{ t.t("brand-name") }</h1>
+            <h1 class="visually-hidden">{ t.t(key!("brand-name")) }</h1>
             <div class="presenter__caption" data-testid="headline"><Caption /></div>
             <div class="presenter__regions"><RegionBar /></div>
             <div class="presenter__stage"><Stage /></div>
@@ -45,14 +46,15 @@ pub fn PresenterPage() -> Html {
             <footer class="presenter__controls">
                 <PlayButton />
                 <IconButton icon="earlier" test_id="present-previous"
-                    label={t.t("present-previous")} onclick={present(PresenterMsg::Previous)} />
+                    label={t.t(key!("present-previous"))}
+                    onclick={present(PresenterMsg::Previous)} />
                 <IconButton icon="step" test_id="present-next"
-                    label={t.t("present-next")} onclick={present(PresenterMsg::Next)} />
+                    label={t.t(key!("present-next"))} onclick={present(PresenterMsg::Next)} />
                 <p class="presenter__title">{ title }</p>
                 <Clock />
                 <RunStatus />
                 <IconButton icon="x" test_id="present-leave"
-                    label={t.t("present-leave")} onclick={present(PresenterMsg::Leave)} />
+                    label={t.t(key!("present-leave"))} onclick={present(PresenterMsg::Leave)} />
             </footer>
         </main>
     }

@@ -7,6 +7,7 @@ use app_logic::{
         regions::{RegionMsg, RegionSummary},
     },
 };
+use i18n::key;
 use yew::prelude::*;
 
 use super::segment::{RegionSegment, element_id};
@@ -71,7 +72,7 @@ fn RegionList() -> Html {
                 )}
                 role="listbox"
                 tabindex="0"
-                aria-label={t.t("regions-label")}
+                aria-label={t.t(key!("regions-label"))}
                 aria-orientation="horizontal"
                 aria-activedescendant={shown.map(|summary| element_id(summary.region.id))}
                 data-testid="region-list"
@@ -82,7 +83,7 @@ fn RegionList() -> Html {
             <IconButton
                 id="region-menu"
                 icon="more"
-                label={t.t("regions-menu")}
+                label={t.t(key!("regions-menu"))}
                 expanded={Some(*is_menu_open)}
                 test_id="region-menu"
                 onclick={dispatch.on(Msg::Open(Overlay::RegionMenu))}

@@ -5,6 +5,7 @@ use app_logic::{
     features::regions::{RegionMsg, RegionSummary, describe_range},
     text::format::format_size,
 };
+use i18n::{key, message};
 use yew::prelude::*;
 
 use crate::{
@@ -36,7 +37,7 @@ pub fn RegionMenu() -> Html {
                 { " " }{ t.translate(&describe_range(region)) }
                 <span class="region-menu__facts">
                     { t.translate(&summary.status.describe()) }{ " · " }
-                    { t.tr("regions-epoch", [("epoch", region.epoch.to_string().into())]) }
+                    { t.t(message!("regions-epoch", epoch = region.epoch.to_string())) }
                     if let Some(size) = summary.size {
                         { " · " }{ format_size(size) }
                     }
@@ -47,7 +48,7 @@ pub fn RegionMenu() -> Html {
 
     html! {
         <Menu
-            label={t.t("regions-menu")}
+            label={t.t(key!("regions-menu"))}
             anchor={if regions.len() > 1 { "region-menu" } else { "tool-more" }}
             onclose={dispatch.on(Msg::Close)}
         >
@@ -56,7 +57,7 @@ pub fn RegionMenu() -> Html {
             { for items }
             if *size_limit > 0 {
                 <p class="region-menu__note">
-                    { t.tr("regions-size-limit", [("size", format_size(*size_limit).into())]) }
+                    { t.t(message!("regions-size-limit", size = format_size(*size_limit))) }
                 </p>
             }
         </Menu>

@@ -5,7 +5,7 @@ use app_logic::{
     features::regions::{RegionMsg, RegionSummary, describe_range},
     text::format::{format_size, join_stores},
 };
-use i18n::format::display_bytes;
+use i18n::{format::display_bytes, key, message};
 use types::id::RegionId;
 use yew::prelude::*;
 
@@ -35,15 +35,13 @@ pub(super) fn RegionSegment(RegionSegmentProps { summary }: &RegionSegmentProps)
     let range = t.translate(&describe_range(region));
     let status = t.translate(&summary.status.describe());
     let learners = join_stores(&summary.learners, " ");
-    let description = t.tr(
+    let description = t.t(message!(
         "regions-description",
-        [
-            ("region", region.id.to_string().into()),
-            ("range", range.clone().into()),
-            ("status", status.clone().into()),
-            ("epoch", region.epoch.to_string().into()),
-        ],
-    );
+        region = region.id.to_string(),
+        range = range.clone(),
+        status = status.clone(),
+        epoch = region.epoch.to_string()
+    ));
     let merge = summary.merge.clone().map(|action| {
         dispatch.callback(move |event: MouseEvent| {
             event.stop_propagation();
@@ -73,12 +71,12 @@ pub(super) fn RegionSegment(RegionSegmentProps { summary }: &RegionSegmentProps)
                 <b>{ region.id.to_string() }</b>
                 <span class="region__range">{ range }</span>
                 <span class="region__facts">
-                    { t.tr("regions-epoch", [("epoch", region.epoch.to_string().into())]) }
+                    { t.t(message!("regions-epoch", epoch = region.epoch.to_string())) }
                     if let Some(size) = summary.size.filter(|size| *size > 0) {
                         { " · " }{ format_size(size) }
                     }
                     if !learners.is_empty() {
-                        { " · " }{ t.tr("regions-learners", [("stores", learners.into())]) }
+                        { " · " }{ t.t(message!("regions-learners", stores = learners)) }
                     }
                 </span>
                 <span class="region__status">{ status }</span>
@@ -89,7 +87,7 @@ pub(super) fn RegionSegment(RegionSegmentProps { summary }: &RegionSegmentProps)
             if let Some(onclick) = merge {
                 <span
                     class="region__merge"
-                    title={t.t("regions-merge")}
+                    title={t.t(key!("regions-merge"))}
                     data-testid="merge-boundary"
                     {onclick}
                 >
@@ -119,7 +117,7 @@ fn SplitPoints(SplitPointsProps { keys }: &SplitPointsProps) -> Html {
             <span
                 class="region__split-point"
                 data-key={key.clone()}
-                data-label={t.tr("regions-split-at", [("key", key.clone().into())])}
+                data-label={t.t(message!("regions-split-at", key = key.clone()))}
                 onclick={move |event| _ = onclick.emit(event)}
             />
         }

@@ -7,6 +7,7 @@ use app_logic::{
         regions::{RegionMsg, SplitPreview, describe_range},
     },
 };
+use i18n::{key, message};
 use types::store::Region;
 use yew::prelude::*;
 
@@ -45,14 +46,14 @@ pub fn SplitDialog() -> Html {
 
     html! {
         <Dialog
-            title={t.tr("split-title", [("region", region.id.to_string().into())])}
+            title={t.t(message!("split-title", region = region.id.to_string()))}
             test_id="split"
             onclose={dispatch.on(Msg::Close)}
         >
             <form class="split-form" autocomplete="off" {onsubmit}>
-                <p>{ t.t("split-intro") }</p>
+                <p>{ t.t(key!("split-intro")) }</p>
                 <label class="split-form__key">
-                    { t.t("split-key-label") }
+                    { t.t(key!("split-key-label")) }
                     <input
                         class="field"
                         type="text"
@@ -81,7 +82,7 @@ pub fn SplitDialog() -> Html {
                             }
                         </p>
                         <p class="split-form__part region-color-1">
-                            <b>{ t.t("split-new-region") }</b>
+                            <b>{ t.t(key!("split-new-region")) }</b>
                             { " " }{ t.translate(&describe_range(&right)) }
                             if let Some(preview) = &*preview {
                                 <span class="split-form__keys" data-testid="split-right">
@@ -97,7 +98,7 @@ pub fn SplitDialog() -> Html {
                             test_id="split-half"
                             onclick={dispatch.on(RegionMsg::SplitAt(String::new()))}
                         >
-                            { t.t("split-half") }
+                            { t.t(key!("split-half")) }
                         </Button>
                     }
                     <Button
@@ -106,7 +107,7 @@ pub fn SplitDialog() -> Html {
                         disabled={error.is_some()}
                         test_id="split-apply"
                     >
-                        { t.t("split-apply") }
+                        { t.t(key!("split-apply")) }
                     </Button>
                 </div>
             </form>

@@ -6,6 +6,7 @@ use app_logic::{
     Msg, Overlay,
     features::search::{SearchMsg, search},
 };
+use i18n::key;
 use wasm_bindgen::JsCast;
 use web_sys::DataTransfer;
 use yew::prelude::*;
@@ -104,20 +105,25 @@ fn Search() -> Html {
             }
         });
     html! {
-        <Dialog class="search" test_id="search" title={t.t("search-title")}
+        <Dialog class="search" test_id="search" title={t.t(key!("search-title"))}
             onclose={dispatch.on(Msg::Close)}>
             <input type="text" class="field search__query" data-testid="search-text" autofocus=true
                 spellcheck="false" autocapitalize="off" autocomplete="off" role="combobox"
                 aria-expanded="true" aria-controls="search-results" aria-autocomplete="list"
-                aria-activedescendant={highlighted.map(result_id)} aria-label={t.t("search-hint")}
-                placeholder={t.t("search-hint")} value={(*query).clone()}
+                aria-activedescendant={highlighted.map(result_id)}
+                aria-label={t.t(key!("search-hint"))}
+                placeholder={t.t(key!("search-hint"))} value={(*query).clone()}
                 {oninput} {onkeydown} {onpaste} />
             <div id="search-results" class="search__results" role="listbox" tabindex="-1"
-                aria-label={t.t("search-title")}>
+                aria-label={t.t(key!("search-title"))}>
                 { for groups }
             </div>
             <p class="muted" role="status">
-                { t.t(if hits.is_empty() && !is_waiting { "search-none" } else { "search-paste" }) }
+                { t.t(if hits.is_empty() && !is_waiting {
+                    key!("search-none")
+                } else {
+                    key!("search-paste")
+                }) }
             </p>
         </Dialog>
     }

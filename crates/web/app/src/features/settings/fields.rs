@@ -1,14 +1,13 @@
 //! The fields of the settings forms, in collapsed groups.
 
 use app_logic::{
-    features::settings::ClusterMsg,
-    features::settings::{FieldView, GroupView},
+    features::settings::{ClusterMsg, FieldView, GroupView},
     text::variants,
 };
+use i18n::message;
 use yew::prelude::*;
 
 use crate::{
-    features::glossary::Term,
     hooks::{use_dispatch, use_selector, use_translation},
     ui::{Choice, Icon, Select, field_value},
 };
@@ -62,11 +61,13 @@ fn Field(FieldProps { field }: &FieldProps) -> Html {
     html! {
         <div class="setting">
             <div>
-                <label for={id.clone()}><Term name={key.clone()} /></label>
+                <label for={id.clone()}>
+                    <span class="glossary-term" data-about={key.clone()}>{ t.lookup(&key) }</span>
+                </label>
                 if let Some(value) = &field.in_force {
                     <p class="setting__in-force" data-testid="in-force" data-setting={name}>
-                        { t.tr("settings-in-force",
-                            [("value", field.option_label(&t, value).into())]) }
+                        { t.t(message!("settings-in-force", value = field.option_label(&t,
+                            value))) }
                     </p>
                 }
                 <p class="setting__help">{ t.attribute(&key, "help") }</p>
@@ -77,7 +78,7 @@ fn Field(FieldProps { field }: &FieldProps) -> Html {
                     onchange={apply.reform(|event: Event| field_value(&event))} />
                 <span class="setting__help">{ field.unit_label(&t) }</span>
             } else {
-                <Select class="setting__choice" id={id.clone()} test_id={id} label={t.t(&key)}
+                <Select class="setting__choice" id={id.clone()} test_id={id} label={t.lookup(&key)}
                     {options} value={field.text.clone()} onchange={apply} />
             }
         </div>

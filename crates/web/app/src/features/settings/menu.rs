@@ -8,6 +8,7 @@ use app_logic::{
     },
     text::variants,
 };
+use i18n::key;
 use protocol::DiskKind;
 use yew::prelude::*;
 
@@ -34,12 +35,12 @@ pub(super) fn SettingsMenu() -> Html {
             .collect::<Html>()
     });
     html! {
-        <Menu class="settings-menu" anchor="settings-button" label={t.t("settings-title")}
+        <Menu class="settings-menu" anchor="settings-button" label={t.t(key!("settings-title"))}
             onclose={dispatch.on(Msg::Close)}>
             <Appearance />
             <MenuSeparator />
             <p class="settings-menu__cluster">
-                { t.t("settings-cluster") }
+                { t.t(key!("settings-cluster")) }
                 <span class="mono" data-testid="cluster-name">{ name.as_str() }</span>
                 <span class="badge" data-testid="preset" data-value={preset.name()}
                     title={t.t(variants::preset_key(preset))}>
@@ -53,7 +54,7 @@ pub(super) fn SettingsMenu() -> Html {
             <MenuSeparator />
             { help }
             <a class="menu__item needs-docs" href="docs/" target="_blank" data-testid="docs">
-                <Icon name="lesson" />{ t.t("docs-link") }
+                <Icon name="lesson" />{ t.t(key!("docs-link")) }
             </a>
         </Menu>
     }
@@ -81,13 +82,13 @@ fn Appearance() -> Html {
         .callback(|name: String| AppearanceMsg::Theme(Theme::from_name(&name).unwrap_or_default()));
     html! {
         <div class="settings-menu__appearance">
-            <span>{ t.t("language-label") }</span>
-            <Segmented test_id="lang" label={t.t("language-label")} options={languages}
+            <span>{ t.t(key!("language-label")) }</span>
+            <Segmented test_id="lang" label={t.t(key!("language-label"))} options={languages}
                 value={appearance.lang.code()} onchange={set_language} />
-            <span>{ t.t("theme-label") }</span>
-            <Segmented test_id="theme" label={t.t("theme-label")} options={themes}
+            <span>{ t.t(key!("theme-label")) }</span>
+            <Segmented test_id="theme" label={t.t(key!("theme-label"))} options={themes}
                 value={appearance.theme.name()} onchange={set_theme} />
-            <Checkbox test_id="projector" label={t.t("settings-projector")}
+            <Checkbox test_id="projector" label={t.t(key!("settings-projector"))}
                 checked={appearance.projector}
                 onchange={dispatch.callback(AppearanceMsg::Projector)} />
         </div>

@@ -1,6 +1,7 @@
 //! The form for a new cluster: a preset and a number of stores, with the other settings collapsed.
 
 use app_logic::{Msg, features::settings::ClusterMsg, text::variants};
+use i18n::{key, message};
 use types::raft::Preset;
 use yew::prelude::*;
 
@@ -23,16 +24,16 @@ pub(super) fn NewCluster() -> Html {
     let obstacle = *use_selector(|page| page.settings.new_cluster_obstacle(&page.context()));
     let rename = dispatch.callback(|event: InputEvent| ClusterMsg::Name(field_value(&event)));
     html! {
-        <Dialog class="settings" test_id="new-cluster" title={t.t("menu-new-cluster")}
+        <Dialog class="settings" test_id="new-cluster" title={t.t(key!("menu-new-cluster"))}
             onclose={dispatch.on(Msg::Close)}>
             <Presets />
             <StoreCount />
-            <h3 class="settings__heading">{ t.t("dialog-more") }</h3>
+            <h3 class="settings__heading">{ t.t(key!("dialog-more")) }</h3>
             <SettingGroups />
             <label class="setting">
                 <span>
-                    { t.t("dialog-name") }
-                    <span class="setting__help">{ t.t("dialog-name-help") }</span>
+                    { t.t(key!("dialog-name")) }
+                    <span class="setting__help">{ t.t(key!("dialog-name-help")) }</span>
                 </span>
                 <input type="text" class="field setting__choice" data-testid="other-cluster"
                     spellcheck="false" autocapitalize="off" placeholder="cluster-…"
@@ -41,15 +42,23 @@ pub(super) fn NewCluster() -> Html {
             <footer class="settings__footer">
                 <Validation />
                 <Checkbox test_id="keep-cluster" checked={keeps_current}
-                    label={t.t(if is_persisted { "dialog-keep" } else { "dialog-separate" })}
+                    label={t.t(if is_persisted {
+                        key!("dialog-keep")
+                    } else {
+                        key!("dialog-separate")
+                    })}
                     onchange={dispatch.callback(ClusterMsg::KeepCurrent)} />
                 <Button test_id="dialog-cancel" onclick={dispatch.on(Msg::Close)}>
-                    { t.t("settings-cancel") }
+                    { t.t(key!("settings-cancel")) }
                 </Button>
                 <Button icon="play" test_id="dialog-apply" onclick={dispatch.on(ClusterMsg::Start)}
                     variant={if keeps_current { Variant::Primary } else { Variant::Danger }}
                     disabled_reason={obstacle.map(|key| AttrValue::from(t.t(key)))}>
-                    { t.t(if keeps_current { "dialog-start" } else { "dialog-wipe-and-start" }) }
+                    { t.t(if keeps_current {
+                        key!("dialog-start")
+                    } else {
+                        key!("dialog-wipe-and-start")
+                    }) }
                 </Button>
             </footer>
         </Dialog>
@@ -69,7 +78,7 @@ fn Presets() -> Html {
     presets.sort_by_key(|preset| *preset != Preset::Raft);
     html! {
         <fieldset class="presets" data-testid="presets" data-value={(*chosen).clone()}>
-            <legend class="settings__heading">{ t.t("settings-preset") }</legend>
+            <legend class="settings__heading">{ t.t(key!("settings-preset")) }</legend>
             { for presets.into_iter().map(|preset| html! {
                 <label class="presets__preset">
                     <input type="radio" name="preset" checked={*chosen == preset.name()}
@@ -100,14 +109,14 @@ fn StoreCount() -> Html {
         .collect();
     html! {
         <>
-            <h3 class="settings__heading">{ t.t("settings-stores") }</h3>
+            <h3 class="settings__heading">{ t.t(key!("settings-stores")) }</h3>
             <div class="settings__stores">
-                <Segmented test_id="stores" label={t.t("settings-stores")} {options}
+                <Segmented test_id="stores" label={t.t(key!("settings-stores"))} {options}
                     value={(*chosen).clone()}
                     onchange={dispatch.callback(|count: String| edit("stores", &count))} />
                 if let Some(count) = tolerated_failures {
                     <span class="muted">
-                        { t.tr("dialog-stores-down", [("down", count.into())]) }
+                        { t.t(message!("dialog-stores-down", down = count)) }
                     </span>
                 }
             </div>

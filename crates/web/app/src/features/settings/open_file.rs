@@ -1,6 +1,7 @@
 //! Opens a recording, a scenario or a program from the user's computer.
 
 use app_logic::Msg;
+use i18n::key;
 use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
 
@@ -28,7 +29,7 @@ pub fn OpenFile(props: &OpenFileProps) -> Html {
     });
     html! {
         <FileButton class={props.class.clone()} test_id="open-file" {onchoose}>
-            { t.t("open-file-title") }
+            { t.t(key!("open-file-title")) }
         </FileButton>
     }
 }

@@ -4,6 +4,7 @@ use app_logic::{
     Msg,
     features::settings::{AppearanceMsg, Shortcut},
 };
+use i18n::key;
 use yew::prelude::*;
 
 use super::checkbox::Checkbox;
@@ -20,9 +21,9 @@ pub(super) fn Shortcuts() -> Html {
     let shortcuts = use_selector(Shortcut::all);
     let has_letters = *use_selector(|page| page.appearance.letters);
     html! {
-        <Dialog wide=true class="settings" test_id="shortcuts" title={t.t("shortcuts-title")}
+        <Dialog wide=true class="settings" test_id="shortcuts" title={t.t(key!("shortcuts-title"))}
             onclose={dispatch.on(Msg::Close)}>
-            <Checkbox test_id="letters" label={t.t("key-letters")} checked={has_letters}
+            <Checkbox test_id="letters" label={t.t(key!("key-letters"))} checked={has_letters}
                 onchange={dispatch.callback(AppearanceMsg::Letters)} />
             <dl class="shortcuts">
                 { for shortcuts.iter().map(|shortcut| html! {
@@ -32,7 +33,7 @@ pub(super) fn Shortcuts() -> Html {
                     </div>
                 }) }
             </dl>
-            <p class="muted">{ t.t("key-mouse") }</p>
+            <p class="muted">{ t.t(key!("key-mouse")) }</p>
             <StageDescription />
         </Dialog>
     }

@@ -4,6 +4,7 @@
 mod resize_handle;
 
 use app_logic::features::side_panel::{SidePanelMsg, SidePanelView, Tab};
+use i18n::key;
 use yew::prelude::*;
 
 use self::resize_handle::{DEFAULT_WIDTH, ResizeHandle};
@@ -49,7 +50,8 @@ pub fn SidePanel() -> Html {
         if view.is_sheet { "side-panel--sheet" } else { "side-panel--column" },
     );
     html! {
-        <aside ref={panel.clone()} {class} data-testid="side-panel" aria-label={t.t("panels-label")}
+        <aside ref={panel.clone()} {class} data-testid="side-panel"
+            aria-label={t.t(key!("panels-label"))}
             style={(width != DEFAULT_WIDTH).then(|| format!("--side-panel-width: {width}px"))}>
             if !view.is_sheet {
                 <div class="side-panel__logs">
@@ -62,10 +64,10 @@ pub fn SidePanel() -> Html {
                 <DataStrip />
             }
             <div class="side-panel__tabs">
-                <Tabs label={t.t("panels-label")} {tabs} {onselect} controls={CONTENT_ID}
+                <Tabs label={t.t(key!("panels-label"))} {tabs} {onselect} controls={CONTENT_ID}
                     selected={view.selected.map(|tab| AttrValue::from(tab.name()))} />
                 if view.is_sheet && view.selected.is_some() {
-                    <IconButton icon="x" label={t.t("panel-close")}
+                    <IconButton icon="x" label={t.t(key!("panel-close"))}
                         test_id="sheet-close" onclick={dispatch.on(SidePanelMsg::Close)} />
                 }
             </div>

@@ -1,5 +1,6 @@
 //! The draggable left edge of the side panel.
 
+use i18n::key;
 use web_sys::Element;
 use yew::prelude::*;
 
@@ -60,7 +61,7 @@ pub(super) fn ResizeHandle(ResizeHandleProps { panel, onresize }: &ResizeHandleP
     };
     html! {
         <div class="side-panel__handle" data-testid="side-panel-handle" role="separator"
-            tabindex="0" aria-orientation="vertical" aria-label={t.t("panel-resize")}
+            tabindex="0" aria-orientation="vertical" aria-label={t.t(key!("panel-resize"))}
             aria-valuemin={MIN_WIDTH.to_string()} aria-valuemax={MAX_WIDTH.to_string()}
             aria-valuenow={width.round().to_string()} {onpointerdown} {onpointermove}
             ondblclick={onresize.reform(|_| DEFAULT_WIDTH)} {onkeydown} />

@@ -7,6 +7,7 @@ use app_logic::{
     features::stage::{Actor, ClientScene, Layout, SchedulerScene, path_data},
     text::variants,
 };
+use i18n::key;
 use yew::prelude::*;
 
 use super::store::severity_class;
@@ -45,10 +46,10 @@ pub(super) fn Actors(props: &ActorsProps) -> Html {
             </svg>
             if let Some(client) = client {
                 <div class={class.clone()} style={layout.client.style()} data-testid="stage-client"
-                    role="group" aria-label={t.t("stage-client")}>
+                    role="group" aria-label={t.t(key!("stage-client"))}>
                     <Icon name="client" class="actor__icon" />
                     <span class="actor__title" title={client.operation.clone()}>
-                        { client.operation.clone().unwrap_or_else(|| t.t("stage-client")) }
+                        { client.operation.clone().unwrap_or_else(|| t.t(key!("stage-client"))) }
                     </span>
                     if let Some(status) = &client.status {
                         <span class={classes!("actor__status", severity_class(client.severity))}>
@@ -66,7 +67,7 @@ pub(super) fn Actors(props: &ActorsProps) -> Html {
                     data-cut={scheduler.is_isolated.to_string()}
                     onclick={onaction.reform(|_| Msg::Open(Overlay::SchedulerMenu))}>
                     <Icon name="balance" class="actor__icon" />
-                    <span class="actor__title">{ t.t("scheduler-title") }</span>
+                    <span class="actor__title">{ t.t(key!("scheduler-title")) }</span>
                     <span class={classes!("actor__status", severity_class(scheduler.severity))}>
                         { t.translate(&scheduler.status) }
                     </span>

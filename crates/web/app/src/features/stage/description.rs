@@ -1,6 +1,7 @@
 //! The stage in words.
 
 use app_logic::features::stage::Scene;
+use i18n::key;
 use yew::prelude::*;
 
 use crate::hooks::{use_selector, use_translation};
@@ -14,7 +15,7 @@ pub fn StageDescription() -> Html {
     html! {
         if let Some(sentences) = &*sentences {
             <section class="stage-description" data-testid="describe">
-                <h3>{ t.t("describe-title") }</h3>
+                <h3>{ t.t(key!("describe-title")) }</h3>
                 for sentence in sentences {
                     <p>{ t.translate(sentence) }</p>
                 }

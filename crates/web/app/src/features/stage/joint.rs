@@ -5,6 +5,7 @@ use app_logic::{
     features::stage::{JointScene, Slot},
     text::format::join_stores,
 };
+use i18n::{Key, key, message};
 use types::id::StoreId;
 use yew::prelude::*;
 
@@ -22,12 +23,12 @@ pub(super) fn JointPanel(props: &JointPanelProps) -> Html {
     let JointScene { voters, progress } = &props.joint;
     let title = match progress.as_ref().map(|progress| progress.of) {
         Some(JointSubject::Entry(index)) => {
-            t.tr("joint-entry-on", [("index", index.to_string().into())])
+            t.t(message!("joint-entry-on", index = index.to_string()))
         }
         Some(JointSubject::Election(store)) => {
-            t.tr("joint-votes-for", [("store", store.to_string().into())])
+            t.t(message!("joint-votes-for", store = store.to_string()))
         }
-        None => t.t("joint-consensus"),
+        None => t.t(key!("joint-consensus")),
     };
     let idle = |stores: &[StoreId]| VoterSet {
         voters: stores.iter().map(|store| (*store, false)).collect(),
@@ -43,8 +44,8 @@ pub(super) fn JointPanel(props: &JointPanelProps) -> Html {
             style={props.slot.rect.style()} data-testid="joint"
             data-old={join_stores(&voters.old, " ")} data-new={join_stores(&voters.new, " ")}>
             <span class="joint__title" data-about="joint-consensus">{ title }</span>
-            <VoterRow name="joint-old" set={old} {has_progress} {is_short} />
-            <VoterRow name="joint-new" set={new} {has_progress} {is_short} />
+            <VoterRow name={key!("joint-old")} set={old} {has_progress} {is_short} />
+            <VoterRow name={key!("joint-new")} set={new} {has_progress} {is_short} />
         </div>
     }
 }
@@ -52,7 +53,7 @@ pub(super) fn JointPanel(props: &JointPanelProps) -> Html {
 #[derive(Properties, PartialEq)]
 struct VoterRowProps {
     /// The locale key of the set's name.
-    name: &'static str,
+    name: Key,
     set: VoterSet,
     has_progress: bool,
     is_short: bool,
@@ -65,7 +66,7 @@ fn VoterRow(props: &VoterRowProps) -> Html {
     let voters = set.voters.iter().map(|&(store, counts)| {
         html! {
             <span class={classes!("joint__voter", counts.then_some("joint__voter--counted"))}
-                data-testid="joint-pip" data-set={props.name}
+                data-testid="joint-pip" data-set={props.name.as_str()}
                 data-store={store.get().to_string()} data-holds={counts.to_string()}>
                 { store.get() }
             </span>
@@ -74,8 +75,8 @@ fn VoterRow(props: &VoterRowProps) -> Html {
     let missing = set.missing_for_majority();
     let verdict = match missing {
         _ if props.is_short => format!("{}/{}", set.count(), set.voters.len()),
-        0 => t.t("joint-enough"),
-        _ => t.tr("joint-missing", [("count", missing.into())]),
+        0 => t.t(key!("joint-enough")),
+        _ => t.t(message!("joint-missing", count = missing)),
     };
     html! {
         <>

@@ -1,6 +1,7 @@
 use std::{collections::BTreeSet, rc::Rc};
 
 use app_logic::features::stage::{Fate, Glyph, Rect, Traffic};
+use i18n::key;
 use yew::prelude::*;
 
 use crate::hooks::use_translation;
@@ -26,13 +27,13 @@ pub(super) fn Legend(props: &LegendProps) -> Html {
     }
     let glyphs = seen.borrow().clone();
     html! {
-        <ul class="legend" style={props.rect.style()} aria-label={t.t("legend-title")}>
+        <ul class="legend" style={props.rect.style()} aria-label={t.t(key!("legend-title"))}>
             if !props.traffic.timers.is_empty() {
                 <li class="legend__item">
                     <svg class="legend__symbol" viewBox="-4 -4 24 24" aria-hidden="true">
                         <path class="legend__timer" d="M8-1a9 9 0 1 1-9 9" />
                     </svg>
-                    { t.t("legend-timer") }
+                    { t.t(key!("legend-timer")) }
                 </li>
             }
             { for glyphs.into_iter().map(|glyph| html! { <LegendItem {glyph} /> }) }
@@ -54,7 +55,7 @@ fn LegendItem(&LegendItemProps { glyph }: &LegendItemProps) -> Html {
         (glyph == Glyph::Lost).then_some("stage__danger"),
     );
     html! {
-        <li class="legend__item" data-about={glyph.key()}>
+        <li class="legend__item" data-about={glyph.key().as_str()}>
             <svg {class} viewBox="-4 -4 24 24" aria-hidden="true">
                 <circle cx="8" cy="8" r="11" />
                 <path d={glyph.path_data()} />

@@ -7,6 +7,7 @@ use app_logic::{
     features::stage::NetworkMsg,
     text::Locale,
 };
+use i18n::{Key, key, message};
 use types::id::StoreId;
 use yew::prelude::*;
 
@@ -20,7 +21,7 @@ use crate::{
 /// A property of a link, and the values that the menu offers for it.
 #[derive(Clone, Copy, PartialEq)]
 struct Property {
-    label: &'static str,
+    label: Key,
     icon: &'static str,
     values: [LinkChange; 3],
 }
@@ -29,18 +30,18 @@ const PROPERTIES: [Property; 4] = {
     use LinkChange::{Bandwidth, Latency, Loss, Reorder};
     [
         Property {
-            label: "link-latency",
+            label: key!("link-latency"),
             icon: "hourglass",
             values: [Latency(50), Latency(200), Latency(1_000)],
         },
-        Property { label: "link-loss", icon: "x", values: [Loss(100), Loss(300), Loss(600)] },
+        Property { label: key!("link-loss"), icon: "x", values: [Loss(100), Loss(300), Loss(600)] },
         Property {
-            label: "link-reorder",
+            label: key!("link-reorder"),
             icon: "balance",
             values: [Reorder(100), Reorder(300), Reorder(600)],
         },
         Property {
-            label: "link-bandwidth",
+            label: key!("link-bandwidth"),
             icon: "full",
             values: [Bandwidth(100), Bandwidth(10), Bandwidth(1)],
         },
@@ -62,10 +63,10 @@ pub(super) fn LinkMenu(&LinkMenuProps { links }: &LinkMenuProps) -> Html {
         Links::One(store, _) | Links::Both(store, _) | Links::Of(store) => element_id(store),
     });
     html! {
-        <Menu label={t.t("links-title")} anchor={(*anchor).clone()}
+        <Menu label={t.t(key!("links-title"))} anchor={(*anchor).clone()}
             onclose={dispatch.on(Msg::Close)}>
             <p class="stage-menu__heading">
-                <b data-about="links-title">{ t.t("links-title") }</b>
+                <b data-about="links-title">{ t.t(key!("links-title")) }</b>
             </p>
             <div class="stage-menu__choices">
                 { for related(links, &stores).into_iter().map(|other| html! {
@@ -141,7 +142,7 @@ fn describe(links: Links, locale: &Locale) -> String {
     match links {
         Links::One(from, to) => format!("{from} → {to}"),
         Links::Both(one, other) => format!("{one} ⇄ {other}"),
-        Links::Of(store) => locale.tr("links-of", [("store", store.to_string().into())]),
+        Links::Of(store) => locale.t(message!("links-of", store = store.to_string())),
     }
 }
 

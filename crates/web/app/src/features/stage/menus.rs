@@ -10,6 +10,7 @@ use app_logic::{
     run::Capability,
 };
 use frames::permission::Permission;
+use i18n::{key, message};
 use types::id::StoreId;
 use yew::prelude::*;
 
@@ -81,7 +82,7 @@ fn StoreMenu(&StoreProps { store }: &StoreProps) -> Html {
             if let Some(region) = *region {
                 <MenuSeparator />
                 <p class="stage-menu__text">
-                    { t.tr("region-here", [("region", region.to_string().into())]) }
+                    { t.t(message!("region-here", region = region.to_string())) }
                 </p>
                 { items(peer_commands) }
                 if is_member { <MoveReplica {store} /> }
@@ -93,7 +94,7 @@ fn StoreMenu(&StoreProps { store }: &StoreProps) -> Html {
                 </MenuGroup>
             }) }
             if can_inject_bugs {
-                <MenuGroup label={t.t("bugs-label")} icon="shield">
+                <MenuGroup label={t.t(key!("bugs-label"))} icon="shield">
                     <BugSelect {store} test_id="menu-rules" />
                 </MenuGroup>
             }
@@ -119,7 +120,7 @@ fn MoveReplica(&StoreProps { store }: &StoreProps) -> Html {
         return html! { <CommandMenuItem {command} /> };
     }
     html! {
-        <MenuGroup label={t.t("region-move")} icon={commands::MOVE_PEER.icon}
+        <MenuGroup label={t.t(key!("region-move"))} icon={commands::MOVE_PEER.icon}
             test_id="menu-move-peer">
             { for moves.iter().map(|(to, action)| html! {
                 <MenuItem test_id={format!("menu-move-peer-{}", to.get())}
@@ -136,9 +137,9 @@ fn SchedulerMenu() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
     html! {
-        <Menu label={t.t("scheduler-title")} anchor={SCHEDULER_ID}
+        <Menu label={t.t(key!("scheduler-title"))} anchor={SCHEDULER_ID}
             onclose={dispatch.on(Msg::Close)}>
-            <p class="stage-menu__heading"><b>{ t.t("scheduler-title") }</b></p>
+            <p class="stage-menu__heading"><b>{ t.t(key!("scheduler-title")) }</b></p>
             { for commands::SCHEDULER_COMMANDS.iter().map(|one| html! {
                 <CommandMenuItem command={one.command()} />
             }) }

@@ -5,6 +5,7 @@ use app_logic::{
     features::stage::{MessageMsg, inspected_message},
     text::{format::format_seconds, variants},
 };
+use i18n::{key, message};
 use yew::prelude::*;
 
 use super::{messages::element_id, store};
@@ -23,30 +24,26 @@ pub(super) struct MessageMenuProps {
 pub(super) fn MessageMenu(&MessageMenuProps { message: key }: &MessageMenuProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
-    let inspected = use_selector(|page| inspected_message(page));
+    let inspected = use_selector(inspected_message);
     let can_delay = *use_selector(move |page| DELAY.on(key).availability(page).is_ok());
     let onclose = dispatch.on(Msg::Close);
 
     // The animation lags behind the cluster, so a message can arrive just before it is clicked.
     let Some(inspected) = &*inspected else {
         return html! {
-            <Menu label={t.t("stage-messages")} anchor="stage" {onclose}>
-                <p class="stage-menu__text">{ t.t("why-arrived") }</p>
+            <Menu label={t.t(key!("stage-messages"))} anchor="stage" {onclose}>
+                <p class="stage-menu__text">{ t.t(key!("why-arrived")) }</p>
             </Menu>
         };
     };
     let message = &inspected.message;
     let name = t.t(variants::message_key(message.kind));
-    let times = [
-        ("sent", format_seconds(message.sent.get()).into()),
-        ("due", format_seconds(message.due.get()).into()),
-    ];
     let anchor =
         if inspected.is_in_flight { element_id(key) } else { store::element_id(message.to) };
     html! {
         <Menu label={name.clone()} {anchor} {onclose}>
             <p class="stage-menu__heading">
-                <b data-about={variants::message_key(message.kind)}>{ name }</b>
+                <b data-about={variants::message_key(message.kind).as_str()}>{ name }</b>
                 <span>{ format!("{} → {}", message.from, message.to) }</span>
             </p>
             <dl class="message-fields" data-testid="message-fields">
@@ -60,7 +57,10 @@ pub(super) fn MessageMenu(&MessageMenuProps { message: key }: &MessageMenuProps)
                 { inspected.explanation.as_ref().map(|text| t.translate(text)) }
             </p>
             if inspected.is_in_flight {
-                <p class="stage-menu__text">{ t.tr("message-times", times) }</p>
+                <p class="stage-menu__text">
+                    { t.t(message!("message-times", sent = format_seconds(message.sent.get()),
+                        due = format_seconds(message.due.get()))) }
+                </p>
                 { for commands::MESSAGE_COMMANDS.iter().map(|command| html! {
                     if command.id == DELAY.id && can_delay {
                         <DelayButtons message={key} />
@@ -71,7 +71,7 @@ pub(super) fn MessageMenu(&MessageMenuProps { message: key }: &MessageMenuProps)
             } else if let Some(reply) = inspected.reply {
                 <MenuItem icon="deliver" test_id="menu-reply"
                     onclick={dispatch.on(MessageMsg::Select(reply))}>
-                    { t.t("message-show-reply") }
+                    { t.t(key!("message-show-reply")) }
                 </MenuItem>
             }
         </Menu>

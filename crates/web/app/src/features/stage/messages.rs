@@ -8,6 +8,7 @@ use app_logic::{
     features::stage::{Annotations, Layout, MessageMsg, Rect, Traffic},
     text::variants,
 };
+use i18n::key;
 use yew::prelude::*;
 
 use crate::{hooks::use_translation, ui::focus::move_with_arrows};
@@ -70,7 +71,7 @@ pub(super) fn RestingMessages(props: &RestingMessagesProps) -> Html {
         }
     };
     html! {
-        <div ref={group} role="toolbar" aria-label={t.t("stage-messages")} {onkeydown}>
+        <div ref={group} role="toolbar" aria-label={t.t(key!("stage-messages"))} {onkeydown}>
             { for buttons }
         </div>
     }

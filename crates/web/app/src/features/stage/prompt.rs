@@ -2,6 +2,7 @@ use app_logic::{
     Msg,
     features::stage::{NetworkMsg, Prompt, Rect, Tool},
 };
+use i18n::key;
 use wasm_bindgen::JsCast;
 use web_sys::HtmlElement;
 use yew::prelude::*;
@@ -58,14 +59,14 @@ pub fn ToolPrompt(props: &ToolPromptProps) -> Html {
                 </Button>
                 if prompt.tool == Tool::Partition {
                     <Button small=true test_id="partition-one-way" disabled_reason={problem.clone()}
-                        title={t.t("partition-one-way-explained")}
+                        title={t.t(key!("partition-one-way-explained"))}
                         onclick={cut_one_way}>
-                        { t.t("partition-one-way") }
+                        { t.t(key!("partition-one-way")) }
                     </Button>
                 }
                 <Button small=true variant={Variant::Quiet} test_id={format!("{name}-cancel")}
                     onclick={onaction.reform(|_| NetworkMsg::SelectTool(Tool::Select).into())}>
-                    { t.t("partition-cancel") }
+                    { t.t(key!("partition-cancel")) }
                 </Button>
             </div>
         </div>

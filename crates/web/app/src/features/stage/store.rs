@@ -10,6 +10,7 @@ use app_logic::{
     },
     text::{Locale, variants},
 };
+use i18n::{key, message};
 use types::id::StoreId;
 use yew::prelude::*;
 
@@ -96,15 +97,15 @@ pub(super) fn Stores(props: &StoresProps) -> Html {
 
     html! {
         <>
-            <div ref={group} role="toolbar" aria-label={t.t("stage-stores")} {onkeydown}>
+            <div ref={group} role="toolbar" aria-label={t.t(key!("stage-stores"))} {onkeydown}>
                 { for buttons }
             </div>
             <div aria-hidden="true">{ for labels }</div>
             if let Some((store, rect)) = selection.store.zip(props.menu_button) {
                 <button type="button" class="stage__menu-button" data-testid="store-menu"
                     style={rect.style()} aria-haspopup="dialog"
-                    aria-label={t.tr("store-menu", [("store", store.to_string().into())])}
-                    title={t.tr("store-menu", [("store", store.to_string().into())])}
+                    aria-label={t.t(message!("store-menu", store = store.to_string()))}
+                    title={t.t(message!("store-menu", store = store.to_string()))}
                     onclick={onaction.reform(move |event| open_menu(store, &event))}>
                     <svg viewBox="0 0 16 16" aria-hidden="true">
                         <path d="M3 8h0M8 8h0M13 8h0" />
@@ -148,7 +149,7 @@ fn StoreButton(props: &StoreButtonProps) -> Html {
             Mark::Difference => "store--different",
         }),
     );
-    let term = t.tr("store-term", [("term", store.term.get().to_string().into())]);
+    let term = t.t(message!("store-term", term = store.term.get().to_string()));
     let detail = match store.shape {
         Shape::Down => Some(t.t(store.title_key())),
         Shape::Empty => None,
@@ -210,8 +211,7 @@ fn describe(store: &StoreScene, refusal: Option<DisabledReason>, locale: &Locale
     parts.extend(store.notes.iter().map(|note| locale.translate(&note.text)));
     if !store.chips.is_empty() {
         let leads = store.chips.iter().filter(|chip| chip.is_leader).count();
-        let counts = [("count", store.chips.len().into()), ("leads", leads.into())];
-        parts.push(locale.tr("store-regions", counts));
+        parts.push(locale.t(message!("store-regions", count = store.chips.len(), leads)));
     }
     parts.extend(refusal.map(|reason| locale.t(reason.key())));
     parts.join(" · ")
@@ -265,7 +265,7 @@ fn StoreLabel(props: &StoreLabelProps) -> Html {
     );
     html! {
         <div {class} style={props.rect.style()} data-store={store.id.get().to_string()}>
-            <span class="stage__label store-label__role" data-about={store.title_key()}>
+            <span class="stage__label store-label__role" data-about={store.title_key().as_str()}>
                 { t.t(store.title_key()) }
             </span>
             if let Some(note) = store.notes.first() {

@@ -5,6 +5,7 @@ use app_logic::{
     features::stage::{Annotations, Layout, Scene, Selection, Subjects, Tool},
     text::Locale,
 };
+use i18n::{key, message};
 use types::id::StoreId;
 use yew::prelude::*;
 
@@ -61,7 +62,7 @@ pub fn StageView(props: &StageViewProps) -> Html {
     let has_prompt = selection.prompt.is_some();
 
     html! {
-        <section ref={&root} id={&props.id} aria-label={t.t("stage-label")}
+        <section ref={&root} id={&props.id} aria-label={t.t(key!("stage-label"))}
             role={props.id.is_none().then_some("group")}
             class={classes!("stage", is_small.then_some("stage--small"))}
             style={format!("--store-radius:{}px", layout.store_radius)}>
@@ -107,17 +108,15 @@ pub fn StageView(props: &StageViewProps) -> Html {
 /// Summarizes the scene for screen readers.
 fn describe(scene: &Scene, locale: &Locale) -> String {
     let leader = match scene.leader() {
-        Some(leader) => locale.tr(
+        Some(leader) => locale.t(message!(
             "stage-leader",
-            [
-                ("store", leader.id.to_string().into()),
-                ("term", leader.term.get().to_string().into()),
-            ],
-        ),
-        None => locale.t("stage-no-leader"),
+            store = leader.id.to_string(),
+            term = leader.term.get().to_string()
+        )),
+        None => locale.t(key!("stage-no-leader")),
     };
     match scene.groups.len() {
         0 => leader,
-        groups => format!("{leader} {}", locale.tr("stage-cut", [("groups", groups.into())])),
+        groups => format!("{leader} {}", locale.t(message!("stage-cut", groups))),
     }
 }

@@ -2,6 +2,7 @@
 
 use app_logic::{features::steps::StepsMsg, run::Capability};
 use frames::steps::Subject;
+use i18n::key;
 use yew::prelude::*;
 
 use crate::hooks::{use_dispatch, use_selector, use_translation};
@@ -22,7 +23,7 @@ pub fn StepsButton(props: &StepsButtonProps) -> Html {
     html! {
         <button type="button" class="why-button" data-testid="steps-open"
             onclick={dispatch.on(StepsMsg::Open(props.subject.clone()))}>
-            { t.t("steps-title") }
+            { t.t(key!("steps-title")) }
         </button>
     }
 }

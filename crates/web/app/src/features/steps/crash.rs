@@ -1,6 +1,7 @@
 //! *Crash here*, and what survives the crash.
 
 use app_logic::features::steps::{CrashView, StepsMsg};
+use i18n::{key, message};
 use yew::prelude::*;
 
 use super::details::MemoryAndDisk;
@@ -20,16 +21,15 @@ pub(super) fn CrashHere(CrashHereProps { crash }: &CrashHereProps) -> Html {
     let dispatch = use_dispatch();
     let result = use_reveal(crash.branch.is_some().then_some(()));
 
-    let store = [("store", crash.store.to_string().into())];
     html! {
         <div class="crash-here" ref={result}>
             <Button small=true icon="power" test_id="steps-crash"
                 onclick={dispatch.on(StepsMsg::CrashHere)}>
-                { t.tr("steps-crash", store.clone()) }
+                { t.t(message!("steps-crash", store = crash.store.to_string())) }
             </Button>
             <div role="status">
                 if crash.is_pending {
-                    <p>{ t.t("steps-crash-wait") }</p>
+                    <p>{ t.t(key!("steps-crash-wait")) }</p>
                 } else if let Some(branch) = &crash.branch {
                     <div class="crash-here__verdict" data-testid="steps-verdict">
                         for outcome in &branch.outcomes {
@@ -47,7 +47,9 @@ pub(super) fn CrashHere(CrashHereProps { crash }: &CrashHereProps) -> Html {
                 if let Some(contents) = &branch.contents {
                     <MemoryAndDisk contents={contents.clone()} />
                 }
-                <p class="step__note">{ t.tr("steps-branch", store) }</p>
+                <p class="step__note">
+                    { t.t(message!("steps-branch", store = crash.store.to_string())) }
+                </p>
                 <ol class="crash-here__later" data-testid="steps-later">
                     for title in &branch.later {
                         <li>{ t.translate(title) }</li>
@@ -56,7 +58,7 @@ pub(super) fn CrashHere(CrashHereProps { crash }: &CrashHereProps) -> Html {
                 if crash.can_watch {
                     <Button small=true icon="play" test_id="steps-watch"
                         onclick={dispatch.on(StepsMsg::WatchBranch)}>
-                        { t.t("steps-watch") }
+                        { t.t(key!("steps-watch")) }
                     </Button>
                 }
             }

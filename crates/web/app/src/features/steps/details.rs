@@ -4,6 +4,7 @@ use app_logic::{
     features::steps::{Counterpart, StepDetails, StoreContents},
     text::Arg,
 };
+use i18n::{key, message};
 use yew::prelude::*;
 
 use crate::{
@@ -31,7 +32,7 @@ pub(super) fn Details(DetailsProps { details }: &DetailsProps) -> Html {
                 <ChangedRows rows={details.rows.clone()} />
             }
             if details.omitted_rows > 0 {
-                <p>{ t.tr("steps-more-rows", [("count", details.omitted_rows.into())]) }</p>
+                <p>{ t.t(message!("steps-more-rows", count = details.omitted_rows)) }</p>
             }
             if let Some(contents) = &details.contents {
                 <MemoryAndDisk contents={contents.clone()} />
@@ -71,7 +72,8 @@ pub(super) fn MemoryAndDisk(MemoryAndDiskProps { contents }: &MemoryAndDiskProps
             if let Some(lost) = &contents.lost {
                 <div class="store-box store-box--emptied" data-testid="step-memory">
                     <p class="store-box__name">
-                        <b>{ t.t("steps-memory") }</b>{ " " }{ t.t("steps-memory-emptied") }
+                        <b>{ t.t(key!("steps-memory")) }</b>{ " " }
+                        { t.t(key!("steps-memory-emptied")) }
                     </p>
                     if !lost.is_empty() {
                         <del><Fields fields={lost.clone()} /></del>
@@ -80,10 +82,10 @@ pub(super) fn MemoryAndDisk(MemoryAndDiskProps { contents }: &MemoryAndDiskProps
             }
             <div class="store-box" data-testid="step-disk">
                 <p class="store-box__name">
-                    <b>{ t.t("steps-disk") }</b>{ " " }{ t.t("steps-disk-kept") }
+                    <b>{ t.t(key!("steps-disk")) }</b>{ " " }{ t.t(key!("steps-disk-kept")) }
                 </p>
                 if contents.disk.is_empty() {
-                    <p class="muted">{ t.t("steps-disk-no-rows") }</p>
+                    <p class="muted">{ t.t(key!("steps-disk-no-rows")) }</p>
                 } else {
                     <ChangedRows rows={contents.disk.clone()} />
                 }
@@ -100,15 +102,15 @@ pub(super) struct InTheCourseProps {
 #[function_component]
 pub(super) fn InTheCourse(&InTheCourseProps { counterpart }: &InTheCourseProps) -> Html {
     let t = use_translation();
-    let course = ("course", counterpart.course.into());
+    let course = counterpart.course;
     let in_course = match counterpart.function {
-        Some(function) => t.tr("steps-in-course", [course, ("function", function.into())]),
-        None => t.tr("steps-not-in-course", [course]),
+        Some(function) => t.t(message!("steps-in-course", course, function)),
+        None => t.t(message!("steps-not-in-course", course)),
     };
     html! {
         <p class="step__course" data-testid="step-course">
             <RichText text={in_course} /><br />
-            <RichText text={t.tr("steps-in-source", [("file", counterpart.source.into())])} />
+            <RichText text={t.t(message!("steps-in-source", file = counterpart.source))} />
         </p>
     }
 }

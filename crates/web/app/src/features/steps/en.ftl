@@ -4,10 +4,7 @@ steps-command = Step through the latest operation
 steps-entry = Entry { $index }, term { $term }
 steps-side = Store whose steps are listed
 steps-all = All
-steps-next = Next
 steps-close = Close the steps
-steps-at-first = This is the first step.
-steps-at-last = This is the last step.
 steps-run = Run further
 steps-incomplete = The run ends before the stores are done with this operation.
 steps-injected-bug = This cluster has an injected bug. The values are real, but the notes describe a correct store.
@@ -23,10 +20,10 @@ why-no-operation = write a value first
 ## Crash here
 
 steps-crash = Crash { $store } here
-steps-crash-wait = Running the branch…
+steps-crash-wait = Trying the crash in a copy…
 steps-branch = In a copy of the run, { $store } crashes after this step, and loses any transaction in progress. Then:
-steps-watch = Watch this branch
-steps-branch-too-long = This run is too long for a branch. Reset the cluster, and repeat the operation.
+steps-watch = Watch this copy
+steps-branch-too-long = This run is too long to copy. Start over, and repeat the operation.
 steps-the-write = The write
 steps-the-entry = The entry
 steps-fate-applied = { $what } survives.

@@ -8,6 +8,7 @@ use app_logic::features::{
     playback::PlayerMsg,
     steps::{ListedStep, StepsMsg, StepsView},
 };
+use i18n::{key, message};
 use types::id::StoreId;
 use yew::prelude::*;
 
@@ -30,7 +31,7 @@ pub fn StepsTab() -> Html {
         use_selector(move |page| StepsView::new(page, &t))
     };
     let Some(view) = &*view else {
-        return html! { <p class="muted">{ t.t("why-wait") }</p> };
+        return html! { <p class="muted">{ t.t(key!("why-wait")) }</p> };
     };
     let items = view.items.iter().enumerate().map(|(index, item)| {
         html! {
@@ -40,7 +41,7 @@ pub fn StepsTab() -> Html {
                     if item.folded > 0 {
                         <Button small=true test_id="steps-unfold"
                                 onclick={dispatch.on(StepsMsg::Unfold)}>
-                            { t.tr("steps-unfold", [("count", item.folded.into())]) }
+                            { t.t(message!("steps-unfold", count = item.folded)) }
                         </Button>
                     }
                     if let Some(counterpart) = view.counterpart {
@@ -54,14 +55,15 @@ pub fn StepsTab() -> Html {
         }
     });
     html! {
-        <section class="stepper" data-testid="steps" aria-label={t.t("steps-title")}>
+        <section class="stepper" data-testid="steps" aria-label={t.t(key!("steps-title"))}>
             <header class="stepper__header" data-sticks="">
                 <h2 class="stepper__heading">{ t.format_arg(&view.heading) }</h2>
                 if view.sides.len() > 1 {
                     <SideSelect sides={view.sides.clone()} side={view.side} />
                 }
                 if view.can_close {
-                    <IconButton small=true icon="x" label={t.t("steps-close")} test_id="steps-close"
+                    <IconButton small=true icon="x" label={t.t(key!("steps-close"))}
+                        test_id="steps-close"
                                 onclick={dispatch.on(StepsMsg::Close)} />
                 }
             </header>
@@ -72,7 +74,7 @@ pub fn StepsTab() -> Html {
             if view.can_run_further {
                 <Button small=true icon="play" test_id="steps-run"
                     onclick={dispatch.on(StepsMsg::RunFurther)}>
-                    { t.t("steps-run") }
+                    { t.t(key!("steps-run")) }
                 </Button>
             }
         </section>
@@ -90,7 +92,7 @@ struct SideSelectProps {
 fn SideSelect(SideSelectProps { sides, side }: &SideSelectProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
-    let all = Choice { value: AttrValue::default(), label: t.t("steps-all").into() };
+    let all = Choice { value: AttrValue::default(), label: t.t(key!("steps-all")).into() };
     let stores = sides
         .iter()
         .map(|store| Choice { value: store.to_string().into(), label: store.to_string().into() });
@@ -101,7 +103,8 @@ fn SideSelect(SideSelectProps { sides, side }: &SideSelectProps) -> Html {
         }
     });
     html! {
-        <Select class="stepper__side" test_id="steps-side" label={t.t("steps-side")} {onchange}
+        <Select class="stepper__side" test_id="steps-side" label={t.t(key!("steps-side"))}
+            {onchange}
             options={stores.chain([all]).collect::<Vec<_>>()}
             value={side.map(|store| store.to_string()).unwrap_or_default()} />
     }

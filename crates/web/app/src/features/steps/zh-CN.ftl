@@ -4,10 +4,7 @@ steps-command = 分步查看最近的操作
 steps-entry = 日志 { $index }，任期 { $term }
 steps-side = 显示哪个节点的步骤
 steps-all = 全部
-steps-next = 下一步
 steps-close = 关闭分步查看
-steps-at-first = 这是第一步。
-steps-at-last = 这是最后一步。
 steps-run = 继续运行
 steps-incomplete = 运行到此为止，节点还没有处理完这个操作。
 steps-injected-bug = 这个集群注入了 bug。数值是真实的，但说明描述的是正确的节点。
@@ -23,10 +20,10 @@ why-no-operation = 请先写入一个值
 ## Crash here
 
 steps-crash = 在此让 { $store } 宕机
-steps-crash-wait = 正在运行分支…
+steps-crash-wait = 正在复制的集群中尝试宕机…
 steps-branch = 在运行的副本中，{ $store } 在这一步之后宕机，进行中的事务随之丢失。随后：
-steps-watch = 观看这个分支
-steps-branch-too-long = 这次运行太长，无法创建分支。请重置集群后重新执行该操作。
+steps-watch = 观看复制的集群
+steps-branch-too-long = 这次运行太长，无法复制。请重新开始后再执行该操作。
 steps-the-write = 这次写入
 steps-the-entry = 这条日志
 steps-fate-applied = { $what }保留了下来。

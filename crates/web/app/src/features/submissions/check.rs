@@ -2,6 +2,7 @@
 
 use std::rc::Rc;
 
+use i18n::key;
 use protocol::{
     WorkerError,
     submissions::{Job, Report, Response},
@@ -42,9 +43,9 @@ pub(super) fn use_check() -> Check {
             progress.set(match response {
                 Ok(Ok(report)) => Progress::Reported(Rc::new(report)),
                 Ok(Err(error)) => Progress::Failed(error.to_string().into()),
-                Err(reason) => {
-                    Progress::Failed(format!("{} ({reason})", t.t("submissions-failed")).into())
-                }
+                Err(reason) => Progress::Failed(
+                    format!("{} ({reason})", t.t(key!("submissions-failed"))).into(),
+                ),
             });
         })
     };

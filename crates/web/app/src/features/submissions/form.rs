@@ -1,7 +1,8 @@
-//! The form for the list of submissions and the exercise.
+//! The form for the list of submissions and the challenge.
 
 use std::rc::Rc;
 
+use i18n::key;
 use protocol::submissions::{self, Job, Task};
 use wasm_bindgen::prelude::wasm_bindgen;
 use web_sys::{File, HtmlElement};
@@ -30,7 +31,7 @@ struct Form {
     embed: String,
     goal: String,
     allow: String,
-    exercise: Option<submissions::File>,
+    challenge: Option<submissions::File>,
     /// Why the latest file could not be read.
     file_error: Option<AttrValue>,
 }
@@ -41,7 +42,7 @@ enum Edit {
     Embed(String),
     Goal(String),
     Allow(String),
-    Exercise(Option<submissions::File>),
+    Challenge(Option<submissions::File>),
     UnreadableFile(String),
 }
 
@@ -57,21 +58,21 @@ impl Reducible for Form {
             Edit::Embed(text) => form.embed = text,
             Edit::Goal(text) => form.goal = text,
             Edit::Allow(text) => form.allow = text,
-            Edit::Exercise(file) => form.exercise = file,
+            Edit::Challenge(file) => form.challenge = file,
             Edit::UnreadableFile(error) => form.file_error = Some(error.into()),
         }
         Rc::new(form)
     }
 }
 
-/// Reads an exercise if the file has the extension of one, and a list of submissions otherwise.
+/// Reads a challenge if the file has the extension of one, and a list of submissions otherwise.
 async fn read_file(file: File, legacy_encoding: &str) -> Edit {
     let name = file.name();
-    let is_exercise =
+    let is_challenge =
         [".toml", ".raftrec"].iter().any(|suffix| name.to_lowercase().ends_with(suffix));
     let edit = files::read_bytes(&file).await.map(|bytes| {
-        if is_exercise {
-            return Edit::Exercise(Some(submissions::File { name, bytes }));
+        if is_challenge {
+            return Edit::Challenge(Some(submissions::File { name, bytes }));
         }
         // Spreadsheets export UTF-8, UTF-16, or the legacy encoding of their locale.
         let encoding = match bytes.as_slice() {
@@ -105,7 +106,7 @@ pub(super) fn SubmissionsForm(props: &SubmissionsFormProps) -> Html {
     let onfile = {
         let (form, t) = (form.dispatcher(), t.clone());
         props.onfile.reform(move |file| {
-            let (form, encoding) = (form.clone(), t.t("submissions-legacy-encoding"));
+            let (form, encoding) = (form.clone(), t.t(key!("submissions-legacy-encoding")));
             spawn_local(async move { form.dispatch(read_file(file, &encoding).await) });
         })
     };
@@ -117,14 +118,14 @@ pub(super) fn SubmissionsForm(props: &SubmissionsFormProps) -> Html {
     }));
     let onremove = {
         let form = form.dispatcher();
-        Callback::from(move |_| form.dispatch(Edit::Exercise(None)))
+        Callback::from(move |_| form.dispatch(Edit::Challenge(None)))
     };
     let onsubmit = {
         let (form, lang) = (form.clone(), t.lang);
         props.oncheck.reform(move |event: SubmitEvent| {
             event.prevent_default();
-            let Form { list, embed, goal, allow, exercise, .. } = Form::clone(&form);
-            Job { task: Task { embed, file: exercise, goal, allow }, list, lang }
+            let Form { list, embed, goal, allow, challenge, .. } = Form::clone(&form);
+            Job { task: Task { embed, file: challenge, goal, allow }, list, lang }
         })
     };
 
@@ -135,47 +136,56 @@ pub(super) fn SubmissionsForm(props: &SubmissionsFormProps) -> Html {
     html! {
         <section class="submissions__intro" hidden={props.is_hidden}>
             <h1 ref={heading} class="submissions__title" tabindex="-1">
-                { t.t("submissions-title") }
+                { t.t(key!("submissions-title")) }
             </h1>
-            <p class="submissions__help">{ t.t("submissions-intro") }</p>
+            <p class="submissions__help">{ t.t(key!("submissions-intro")) }</p>
             <form class="submissions__form" autocomplete="off" {onsubmit}>
                 <label class="submissions__field">
-                    { t.t("submissions-list") }
+                    { t.t(key!("submissions-list")) }
                     <textarea id="list" class="field mono" data-testid="list" rows="7" wrap="off"
                         spellcheck="false" aria-describedby="list-help" value={form.list.clone()}
-                        placeholder={t.t("submissions-list-example")} oninput={edit(Edit::List)} />
+                        placeholder={t.t(key!("submissions-list-example"))}
+                        oninput={edit(Edit::List)} />
                 </label>
-                <p id="list-help" class="submissions__help">{ t.t("submissions-list-help") }</p>
+                <p id="list-help" class="submissions__help">
+                    { t.t(key!("submissions-list-help")) }
+                </p>
                 <div class="submissions__row">
                     <TextField id="embed" help="embed-help" value={form.embed.clone()}
-                        placeholder={t.t("submissions-embed-example")}
+                        placeholder={t.t(key!("submissions-embed-example"))}
                         oninput={edit(Edit::Embed)} />
                     <FileButton accept=".toml,.raftrec" test_id="file" onchoose={onfile}>
-                        { t.t("submissions-choose") }
+                        { t.t(key!("submissions-choose")) }
                     </FileButton>
                 </div>
-                if let Some(file) = &form.exercise {
+                if let Some(file) = &form.challenge {
                     <div class="submissions__row">
                         <code data-testid="file-name">{ &file.name }</code>
                         <Button small=true icon="x" test_id="remove" onclick={onremove}>
-                            { t.t("submissions-remove") }
+                            { t.t(key!("submissions-remove")) }
                         </Button>
                     </div>
                 }
-                <p id="embed-help" class="submissions__help">{ t.t("submissions-embed-help") }</p>
+                <p id="embed-help" class="submissions__help">
+                    { t.t(key!("submissions-embed-help")) }
+                </p>
                 <div class="submissions__row">
                     <TextField id="goal" help="goal-help" value={form.goal.clone()}
-                        placeholder={t.t("submissions-inherited")} oninput={edit(Edit::Goal)} />
+                        placeholder={t.t(key!("submissions-inherited"))}
+                        oninput={edit(Edit::Goal)} />
                     <TextField id="allow" help="goal-help" value={form.allow.clone()}
-                        placeholder={t.t("submissions-inherited")} oninput={edit(Edit::Allow)} />
+                        placeholder={t.t(key!("submissions-inherited"))}
+                        oninput={edit(Edit::Allow)} />
                 </div>
-                <p id="goal-help" class="submissions__help">{ t.t("submissions-goal-help") }</p>
+                <p id="goal-help" class="submissions__help">
+                    { t.t(key!("submissions-goal-help")) }
+                </p>
                 if let Some(error) = form.file_error.as_ref().or(props.error.as_ref()) {
                     <p class="submissions__error" role="alert" data-testid="error">{ error }</p>
                 }
                 <Button variant={Variant::Primary} submit=true icon="play" test_id="check"
                     disabled={props.is_running}>
-                    { t.t("submissions-check") }
+                    { t.t(key!("submissions-check")) }
                 </Button>
             </form>
         </section>
@@ -198,7 +208,7 @@ fn TextField(props: &TextFieldProps) -> Html {
     let t = use_translation();
     html! {
         <label class="submissions__field">
-            { t.t(&format!("submissions-{}", props.id)) }
+            { t.lookup(&format!("submissions-{}", props.id)) }
             <input id={props.id} class="field mono" data-testid={props.id} spellcheck="false"
                 aria-describedby={props.help} placeholder={&props.placeholder} value={&props.value}
                 oninput={&props.oninput} />

@@ -6,6 +6,7 @@ mod check;
 mod form;
 mod results;
 
+use i18n::key;
 use yew::prelude::*;
 
 use self::{
@@ -19,13 +20,15 @@ use crate::{hooks::use_translation, platform::browser};
 pub fn SubmissionsPage() -> Html {
     let t = use_translation();
     let Check { report, error, is_running, start, reset } = use_check();
-    use_effect_with(t.t("submissions-title"), |title| browser::document().set_title(title));
+    use_effect_with(t.t(key!("submissions-title")), |title| browser::document().set_title(title));
 
     let has_results = !report.rows.is_empty();
     html! {
         <div class="submissions" data-testid="submissions">
             <header class="top-bar">
-                <a class="top-bar__brand submissions__home" href="./">{ t.t("brand-name") }</a>
+                <a class="top-bar__brand submissions__home" href="./">
+                    { t.t(key!("brand-name")) }
+                </a>
             </header>
             <main class="submissions__content">
                 // The form stays mounted, so that it keeps its input.

@@ -2,6 +2,7 @@
 
 use std::rc::Rc;
 
+use i18n::key;
 use protocol::submissions::{Report, Row, Status};
 use web_sys::{HtmlElement, UrlSearchParams};
 use yew::{platform::spawn_local, prelude::*};
@@ -33,7 +34,7 @@ pub(super) fn Results(props: &ResultsProps) -> Html {
         })
     };
     let copy_status = copied.map(|is_copied| {
-        t.t(if is_copied { "submissions-copied" } else { "submissions-copy-manually" })
+        t.t(if is_copied { key!("submissions-copied") } else { key!("submissions-copy-manually") })
     });
 
     let heading = use_node_ref();
@@ -49,12 +50,12 @@ pub(super) fn Results(props: &ResultsProps) -> Html {
                         tabindex="-1">
                         { &report.summary }
                     </h1>
-                    <p class="submissions__help">{ t.t("submissions-privacy") }</p>
+                    <p class="submissions__help">{ t.t(key!("submissions-privacy")) }</p>
                 </div>
                 <span id="copy-status" role="status">{ copy_status }</span>
                 <Button variant={Variant::Primary} icon="double" test_id="copy" disabled={!is_done}
                     onclick={oncopy}>
-                    { t.t("submissions-copy") }
+                    { t.t(key!("submissions-copy")) }
                 </Button>
             </div>
             if *copied == Some(false) {
@@ -63,25 +64,26 @@ pub(super) fn Results(props: &ResultsProps) -> Html {
             }
             <div class="submissions__row submissions__row--centered">
                 <dl class="submissions__task">
-                    <dt>{ t.t("submissions-goal") }</dt><dd class="mono">{ &report.goal }</dd>
-                    <dt>{ t.t("submissions-allow") }</dt><dd class="mono">{ &report.allow }</dd>
+                    <dt>{ t.t(key!("submissions-goal")) }</dt><dd class="mono">{ &report.goal }</dd>
+                    <dt>{ t.t(key!("submissions-allow")) }</dt><dd
+                        class="mono">{ &report.allow }</dd>
                 </dl>
                 <Button small=true icon="settings" test_id="change"
                     onclick={props.onedit.reform(|_| ())}>
-                    { t.t("submissions-change") }
+                    { t.t(key!("submissions-change")) }
                 </Button>
                 <Button small=true icon="plus" test_id="add" onclick={props.onedit.reform(|_| ())}>
-                    { t.t("submissions-add") }
+                    { t.t(key!("submissions-add")) }
                 </Button>
             </div>
             <table class="submissions__table">
                 <thead>
                     <tr>
                         for column in [
-                            "submissions-name",
-                            "submissions-goal",
-                            "submissions-at",
-                            "submissions-details",
+                            key!("submissions-name"),
+                            key!("submissions-goal"),
+                            key!("submissions-at"),
+                            key!("submissions-details"),
                         ] {
                             <th scope="col">{ t.t(column) }</th>
                         }
@@ -130,7 +132,7 @@ fn ResultRow(props: &ResultRowProps) -> Html {
                 if let Some(run) = &row.run {
                     <a class="button button--small" data-testid="open" target="_blank"
                         rel="noopener" href={playground_url() + run}>
-                        { t.t("submissions-open") }
+                        { t.t(key!("submissions-open")) }
                     </a>
                 }
             </td>

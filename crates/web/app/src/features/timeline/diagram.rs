@@ -4,6 +4,7 @@ use app_logic::{
     features::timeline::{Diagram, HEADER_HEIGHT, ROW_HEIGHT},
     text::{decimals::px, format::format_seconds},
 };
+use i18n::key;
 use types::time::VirtualTime;
 use yew::prelude::*;
 
@@ -48,7 +49,7 @@ pub fn SpaceTimeDiagram(
                 }
             </div>
             <svg class="diagram__plot" height={px(height)} role="img"
-                aria-label={t.t("timeline-aria")}>
+                aria-label={t.t(key!("timeline-aria"))}>
                 <g class="diagram__origin">
                     <g key={coordinates} class="diagram__content"
                         style={format!("transform: translateX({}px)", px(-edge.round()))}>

@@ -1,6 +1,7 @@
 //! The graphs of a workload, below the rows of the diagram.
 
 use app_logic::features::timeline::{LoadGraphs, LoadLimit};
+use i18n::key;
 use yew::prelude::*;
 
 use crate::hooks::use_translation;
@@ -27,29 +28,29 @@ pub(super) fn LoadBars(LoadProps { graphs }: &LoadProps) -> Html {
 pub(super) fn LoadLabels(LoadProps { graphs }: &LoadProps) -> Html {
     let t = use_translation();
     let limit = graphs.limit.map(|limit| match limit {
-        LoadLimit::Overloaded => t.t("load-overloaded"),
-        LoadLimit::Backpressure => t.t("load-backpressure"),
+        LoadLimit::Overloaded => t.t(key!("load-overloaded")),
+        LoadLimit::Backpressure => t.t(key!("load-backpressure")),
     });
     html! {
         <div class="load-labels" style={format!("--graph: {}px", LoadGraphs::GRAPH_HEIGHT)}>
             <p>
-                { t.t("load-rate-name") }
-                <Value test_id="load-rate" title={t.t("load-rate")}
+                { t.t(key!("load-rate-name")) }
+                <Value test_id="load-rate" title={t.t(key!("load-rate"))}
                     value={graphs.rate.current} unit="/s" />
                 if let Some(limit) = limit {
                     <span class="load-labels__limit">{ limit }</span>
                 }
             </p>
             <p>
-                { t.t("load-latency-name") }
-                <Value test_id="load-p99" title={t.t("load-p99")}
+                { t.t(key!("load-latency-name")) }
+                <Value test_id="load-p99" title={t.t(key!("load-p99"))}
                     value={graphs.p99_ms.current} unit=" ms" />
-                <Value test_id="load-p50" title={t.t("load-p50")}
+                <Value test_id="load-p50" title={t.t(key!("load-p50"))}
                     value={graphs.p50_ms.current} unit=" ms" />
             </p>
             <p>
-                { t.t("load-batch-name") }
-                <Value test_id="load-batch" title={t.t("load-batch")}
+                { t.t(key!("load-batch-name")) }
+                <Value test_id="load-batch" title={t.t(key!("load-batch"))}
                     value={graphs.batch_size.current} unit="" />
             </p>
         </div>

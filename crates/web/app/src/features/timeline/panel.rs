@@ -7,6 +7,7 @@ use app_logic::features::{
         viewport::ViewportChange,
     },
 };
+use i18n::key;
 use protocol::Goal;
 use web_sys::HtmlElement;
 use yew::prelude::*;
@@ -29,7 +30,7 @@ pub fn Timeline() -> Html {
     let t = use_translation();
     let diagram = use_selector(|page| Diagram::of_displayed_run(page).map(Rc::new));
     html! {
-        <section class="timeline" aria-label={t.t("timeline-title")}>
+        <section class="timeline" aria-label={t.t(key!("timeline-title"))}>
             <Tools />
             if let Some(diagram) = (*diagram).clone() {
                 <Viewport {diagram} />
@@ -46,36 +47,38 @@ fn Tools() -> Html {
     let is_default = *use_selector(|page| page.timeline.viewport.is_default());
     let is_recording = *use_selector(|page| page.session.shows_recording());
     let has_all_messages = *use_selector(|page| page.session.history().timeline.has_all_messages());
-    let all = Choice { value: "".into(), label: t.t("timeline-all-messages").into() };
-    let options: Vec<Choice> =
-        std::iter::once(all)
-            .chain(MessageFilter::ALL.map(|filter| Choice {
-                value: filter.key().into(),
-                label: t.t(filter.key()).into(),
-            }))
-            .collect();
+    let all = Choice { value: "".into(), label: t.t(key!("timeline-all-messages")).into() };
+    let options: Vec<Choice> = std::iter::once(all)
+        .chain(MessageFilter::ALL.map(|filter| Choice {
+            value: filter.key().as_str().into(),
+            label: t.t(filter.key()).into(),
+        }))
+        .collect();
     let onchange = dispatch.callback(|key: String| {
-        TimelineMsg::Filter(MessageFilter::ALL.into_iter().find(|filter| filter.key() == key))
+        TimelineMsg::Filter(
+            MessageFilter::ALL.into_iter().find(|filter| filter.key().as_str() == key),
+        )
     });
     let change = |change| dispatch.on(TimelineMsg::Viewport(change));
     html! {
         <div class="timeline__tools">
             <Select class="timeline__filter" test_id="timeline-filter" {options} {onchange}
-                label={t.t("timeline-filter")} value={filter.map_or("", MessageFilter::key)} />
+                label={t.t(key!("timeline-filter"))}
+                value={filter.map_or("", |filter| filter.key().as_str())} />
             <span class="timeline__note">
                 if !has_all_messages {
-                    { t.t("timeline-too-fast") }
+                    { t.t(key!("timeline-too-fast")) }
                 }
             </span>
-            <IconButton icon="earlier" label={t.t("timeline-back")}
+            <IconButton icon="earlier" label={t.t(key!("timeline-back"))}
                 test_id="timeline-back" onclick={change(ViewportChange::Back(BUTTON_SCROLL))} />
-            <IconButton icon="minus" label={t.t("timeline-smaller")}
+            <IconButton icon="minus" label={t.t(key!("timeline-smaller"))}
                 test_id="timeline-smaller" onclick={change(ViewportChange::Zoom(0.5, 0.0))} />
-            <IconButton icon="plus" label={t.t("timeline-larger")}
+            <IconButton icon="plus" label={t.t(key!("timeline-larger"))}
                 test_id="timeline-larger" onclick={change(ViewportChange::Zoom(2.0, 0.0))} />
             <Button variant={Variant::Quiet} test_id="timeline-live" disabled={is_default}
                 onclick={change(ViewportChange::Live)}>
-                { t.t(if is_recording { "timeline-end" } else { "timeline-live" }) }
+                { t.t(if is_recording { key!("timeline-end") } else { key!("timeline-live") }) }
             </Button>
         </div>
     }
@@ -139,7 +142,8 @@ fn Viewport(ViewportProps { diagram }: &ViewportProps) -> Html {
     };
     html! {
         <div ref={node} class="timeline__viewport" role="group" tabindex="0" data-testid="timeline"
-            data-scale={diagram.projection.scale.to_string()} aria-label={t.t("timeline-view")}
+            data-scale={diagram.projection.scale.to_string()}
+            aria-label={t.t(key!("timeline-view"))}
             {onpointerdown} {onpointermove} {onclick} {onwheel} {onkeydown}>
             <div id="timeline"><SpaceTimeDiagram diagram={diagram.clone()} /></div>
         </div>

@@ -39,7 +39,7 @@ fn PictureButton(&PictureButtonProps { picture }: &PictureButtonProps) -> Html {
     html! {
         <Button small=true icon="download" test_id={format!("picture-{part}-{format}")}
             onclick={dispatch.on(ShareMsg::Picture(picture))}>
-            { format!("{}, {}", t.t(&format!("picture-{part}")), format.to_ascii_uppercase()) }
+            { format!("{}, {}", t.lookup(&format!("picture-{part}")), format.to_ascii_uppercase()) }
         </Button>
     }
 }

@@ -4,6 +4,7 @@ use app_logic::{
     features::timeline::{Axis, Bar, BarKind, LeaderBand, Mark, MessageLayer, NumberedMoment, Row},
     text::decimals::px,
 };
+use i18n::{Message, message};
 use yew::prelude::*;
 
 use crate::{features::term_class, hooks::use_translation};
@@ -36,10 +37,11 @@ pub(super) struct LeaderProps {
 #[function_component]
 pub(super) fn Leader(LeaderProps { band }: &LeaderProps) -> Html {
     let t = use_translation();
-    let description = t.tr(
+    let description = t.t(message!(
         "timeline-leads",
-        [("term", band.term.get().to_string().into()), ("store", band.store.to_string().into())],
-    );
+        term = band.term.get().to_string(),
+        store = band.store.to_string()
+    ));
     let label = match band.label_span.width() {
         140.0.. => description.clone(),
         32.0.. => band.store.to_string(),
@@ -98,7 +100,8 @@ fn StateBar(StateBarProps { bar, y }: &StateBarProps) -> Html {
             data-state={bar.kind.name()} x={px(bar.span.left)} y={px(y - thickness / 2.0)}
             width={px(bar.span.width().max(1.0))} height={px(thickness)}>
             <title>
-                { t.tr(&format!("timeline-bar-{}", bar.kind.name()), [("term", term.into())]) }
+                { t.t(message!(Message::computed(format!("timeline-bar-{}", bar.kind.name())),
+                    term)) }
             </title>
         </rect>
     }

@@ -8,6 +8,7 @@ use app_logic::{
     features::playback::PlayerMsg,
     run::{Displayed, setup::DEFAULT_CLUSTER},
 };
+use i18n::key;
 use yew::prelude::*;
 
 use self::navigation::Navigation;
@@ -28,11 +29,15 @@ pub fn TopBar() -> Html {
     let is_away = *use_selector(|page| page.session.is_away());
     // A lesson and a challenge restart from their own panels.
     let shows_recording = *use_selector(|page| page.session.shows_recording());
-    let can_start_over = route == Route::Playground && !shows_recording;
+    // On a phone, the way home takes the place of the name and of *Start over*.
+    let has_room = !(is_phone && is_away);
+    let can_start_over = route == Route::Playground && !shows_recording && has_room;
     let run = |command: Command| dispatch.on(Msg::Run(command));
     html! {
-        <header class={classes!("top-bar", is_away.then_some("top-bar--away"))}>
-            <h1 class="top-bar__brand">{ t.t("brand-name") }</h1>
+        <header class="top-bar">
+            <h1 class={if has_room { "top-bar__brand" } else { "visually-hidden" }}>
+                { t.t(key!("brand-name")) }
+            </h1>
             <ClusterName />
             <Navigation />
             <HomeButton />
@@ -42,20 +47,20 @@ pub fn TopBar() -> Html {
                 }
                 if can_start_over {
                     <Button variant={Variant::Quiet} icon="wipe" test_id="start-over"
-                            label={t.t("action-reset")} title={t.t("action-reset")}
+                            label={t.t(key!("action-reset"))} title={t.t(key!("action-reset"))}
                             onclick={run(commands::RESET.command())}>
-                        <span class="top-bar__label">{ t.t("action-reset") }</span>
+                        <span class="top-bar__label">{ t.t(key!("action-reset")) }</span>
                     </Button>
                 }
-                <IconButton icon="search" label={t.t("search-title")} id="search-button"
+                <IconButton icon="search" label={t.t(key!("search-title"))} id="search-button"
                     test_id="search-open" onclick={run(commands::SEARCH.command())} />
                 if route != Route::Lab && !is_phone {
                     <Button id="share-button" test_id="share-open" disabled={!can_share}
                         onclick={run(commands::SHARE.command())}>
-                        { t.t("share-open") }
+                        { t.t(key!("share-open")) }
                     </Button>
                 }
-                <IconButton icon="settings" label={t.t("settings-title")} id="settings-button"
+                <IconButton icon="settings" label={t.t(key!("settings-title"))} id="settings-button"
                     test_id="settings-open" onclick={run(commands::SETTINGS.command())} />
             </div>
         </header>
@@ -93,7 +98,7 @@ fn HomeButton() -> Html {
         if is_away {
             <Button variant={Variant::Primary} icon="earlier" class="top-bar__home" test_id="home"
                     onclick={dispatch.on(PlayerMsg::GoHome)}>
-                { t.t(if is_own_past { "home-present" } else { "home" }) }
+                { t.t(if is_own_past { key!("home-present") } else { key!("home") }) }
             </Button>
         }
     }

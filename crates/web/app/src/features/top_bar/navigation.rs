@@ -4,6 +4,7 @@ use app_logic::{
     Msg,
     commands::{self, Definition},
 };
+use i18n::{Key, key};
 use yew::prelude::*;
 
 use crate::{
@@ -14,18 +15,18 @@ use crate::{
 struct Destination {
     /// The start of the element ID and of the test ID.
     id: &'static str,
-    label: &'static str,
+    label: Key,
     command: &'static Definition,
 }
 
 static DESTINATIONS: [Destination; 2] = [
-    Destination { id: "learn", label: "learn-title", command: &commands::LEARN },
-    Destination { id: "debug", label: "debug-title", command: &commands::DEBUG },
+    Destination { id: "learn", label: key!("learn-title"), command: &commands::LEARN },
+    Destination { id: "debug", label: key!("debug-title"), command: &commands::DEBUG },
 ];
 
 /// A phone has no room for the *Share* button either.
 static SHARE: Destination =
-    Destination { id: "share", label: "share-open", command: &commands::SHARE };
+    Destination { id: "share", label: key!("share-open"), command: &commands::SHARE };
 
 #[function_component]
 pub(super) fn Navigation() -> Html {
@@ -36,12 +37,12 @@ pub(super) fn Navigation() -> Html {
         return html! { <NavigationMenu /> };
     }
     html! {
-        <nav class="top-bar__navigation" aria-label={t.t("top-bar-menu")}>
+        <nav class="top-bar__navigation" aria-label={t.t(key!("top-bar-menu"))}>
             for Destination { id, label, command } in &DESTINATIONS {
                 <Button variant={Variant::Quiet} id={format!("{id}-button")}
                     test_id={format!("{id}-open")}
                     onclick={dispatch.on(Msg::Run(command.command()))}>
-                    { t.t(label) }
+                    { t.t(*label) }
                 </Button>
             }
         </nav>
@@ -65,18 +66,18 @@ fn NavigationMenu() -> Html {
         });
         html! {
             <MenuItem icon={command.icon} test_id={format!("{id}-open")} {onclick}>
-                { t.t(label) }
+                { t.t(*label) }
             </MenuItem>
         }
     });
     html! {
-        <nav class="top-bar__navigation" aria-label={t.t("top-bar-menu")}>
+        <nav class="top-bar__navigation" aria-label={t.t(key!("top-bar-menu"))}>
             <Button variant={Variant::Quiet} test_id="navigation-menu" expanded={*is_open}
                 onclick={set_open.reform(|_| true)}>
-                { t.t("top-bar-menu") }
+                { t.t(key!("top-bar-menu")) }
             </Button>
             if *is_open {
-                <Menu label={t.t("top-bar-menu")} onclose={set_open.reform(|()| false)}>
+                <Menu label={t.t(key!("top-bar-menu"))} onclose={set_open.reform(|()| false)}>
                     { for items }
                 </Menu>
             }

@@ -1,6 +1,7 @@
 //! One event in a chain of events.
 
 use app_logic::{features::playback::PlayerMsg, text::format::format_seconds};
+use i18n::key;
 use protocol::Goal;
 use types::time::VirtualTime;
 use yew::prelude::*;
@@ -31,7 +32,7 @@ pub fn Cause(props: &CauseProps) -> Html {
                 }
                 { &props.text }
             </span>
-            <button type="button" class="causes__time" title={t.t("why-go")}
+            <button type="button" class="causes__time" title={t.t(key!("why-go"))}
                 data-testid="cause-time" onclick={dispatch.on(PlayerMsg::GoTo(props.goal))}>
                 { format_seconds(props.at.get()) }{ " s" }
             </button>

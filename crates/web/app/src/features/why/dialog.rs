@@ -1,6 +1,7 @@
 //! The answer to a *Why?* query.
 
 use app_logic::features::why::{Answer, WhyMsg, WhyView};
+use i18n::key;
 use web_sys::HtmlElement;
 use yew::prelude::*;
 
@@ -30,14 +31,14 @@ pub fn WhyDialog() -> Html {
             data-testid="why" data-store={why.store.map(|store| store.get().to_string())}>
             <div class="why__header">
                 <h2 id="why-question" class="why__question">{ &why.question }</h2>
-                <IconButton icon="x" label={t.t("close")} test_id="why-close"
+                <IconButton icon="x" label={t.t(key!("close"))} test_id="why-close"
                     onclick={dispatch.on(WhyMsg::Close)} />
             </div>
             <div class="why__body" aria-live="polite">
                 if let Some(answer) = why.answer.clone() {
                     <Reasons {answer} />
                 } else {
-                    <p class="muted">{ t.t("why-wait") }</p>
+                    <p class="muted">{ t.t(key!("why-wait")) }</p>
                 }
                 if let Some(subject) = why.subject.clone() {
                     <StepsButton {subject} />
@@ -56,7 +57,7 @@ struct ReasonsProps {
 fn Reasons(ReasonsProps { answer }: &ReasonsProps) -> Html {
     let t = use_translation();
     if answer.reasons.is_empty() && answer.conclusion.is_none() {
-        return html! { <p class="muted">{ t.t("why-nothing") }</p> };
+        return html! { <p class="muted">{ t.t(key!("why-nothing")) }</p> };
     }
     let causes = answer.reasons.iter().cloned().map(|reason| {
         html! {
@@ -70,7 +71,7 @@ fn Reasons(ReasonsProps { answer }: &ReasonsProps) -> Html {
                 <p class="why__conclusion">{ conclusion }</p>
             }
             if !answer.reasons.is_empty() {
-                <p class="why__note">{ t.t("why-note") }</p>
+                <p class="why__note">{ t.t(key!("why-note")) }</p>
             }
         </div>
     }

@@ -5,6 +5,7 @@ mod dialog;
 
 use app_logic::features::why::WhyMsg;
 use frames::WhyTopic;
+use i18n::key;
 use yew::prelude::*;
 
 use crate::hooks::{use_dispatch, use_translation};
@@ -23,7 +24,7 @@ pub fn WhyButton(props: &WhyButtonProps) -> Html {
     html! {
         <button type="button" class="why-button" data-testid="why-this"
             aria-haspopup="dialog" onclick={dispatch.on(WhyMsg::Ask(props.topic))}>
-            { t.t("why-ask") }
+            { t.t(key!("why-ask")) }
         </button>
     }
 }

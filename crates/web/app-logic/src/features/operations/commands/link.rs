@@ -2,6 +2,7 @@
 //! directions, or all links of a store.
 
 use frames::{action::Action, permission::Permission};
+use i18n::key;
 
 use crate::{
     Msg, Overlay,
@@ -29,7 +30,7 @@ pub static SLOW_LINK: LinkCommand = LinkCommand {
     id: "slow-link",
     allowed_by: Some(Permission::Messages),
     icon: "hourglass",
-    label: "link-slow",
+    label: key!("link-slow"),
     ..Definition::new(|page, links| msg_for_link_change(page.cluster(), links, SLOW_LINK_LATENCY))
 };
 
@@ -38,7 +39,7 @@ pub static LOSSY_LINK: LinkCommand = LinkCommand {
     id: "lossy-link",
     allowed_by: Some(Permission::Messages),
     icon: "x",
-    label: "link-lossy",
+    label: key!("link-lossy"),
     ..Definition::new(|page, links| {
         msg_for_link_change(page.cluster(), links, LOSSY_LINK_LOSS_RATE)
     })
@@ -49,7 +50,7 @@ pub static ONE_WAY_LINK: LinkCommand = LinkCommand {
     id: "one-way",
     allowed_by: Some(Permission::Partition),
     icon: "transfer",
-    label: "link-one-way",
+    label: key!("link-one-way"),
     ..Definition::new(|page, links| {
         let cluster = page.cluster();
         let lost: Vec<Way> = match links {
@@ -74,7 +75,7 @@ pub static RESET_LINK: LinkCommand = LinkCommand {
     id: "usual-link",
     allowed_by: Some(Permission::Messages),
     icon: "heal",
-    label: "link-usual",
+    label: key!("link-usual"),
     ..Definition::new(|page, links| {
         if page.cluster().link_change_actions(links, None).is_empty() {
             Err(DisabledReason::LinkUnchanged)
@@ -89,7 +90,7 @@ pub static LINK_MENU: StoreCommand = StoreCommand {
     id: "links",
     allowed_by: Some(Permission::Messages),
     icon: "settings",
-    label: "action-links",
+    label: key!("action-links"),
     ..Definition::new(|_, store| Ok(Msg::Open(Overlay::LinkMenu(Links::Of(store)))))
 };
 

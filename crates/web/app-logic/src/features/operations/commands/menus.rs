@@ -1,5 +1,7 @@
 //! The contents of the menus of operations, and the prompt that confirms a command.
 
+use i18n::message;
+
 use crate::{
     Page,
     commands::{
@@ -31,8 +33,9 @@ pub fn confirmation_prompt(page: &Page, command: Command) -> Message {
     let key = if command == RESET.command() {
         reset_prompt_key(&page.session)
     } else {
-        command.view(page).question.unwrap_or_default()
+        let view = command.view(page);
+        view.question.unwrap_or(view.label)
     };
     let store = command.store().map(|store| store.to_string());
-    Message::new(key).with("store", store.unwrap_or_default())
+    message!(key, store = store.unwrap_or_default())
 }

@@ -1,6 +1,7 @@
 //! The command that merges two adjacent regions.
 
 use frames::{action::Action, permission::Permission};
+use i18n::key;
 use types::{
     scheduler::{OperatorRequest, OperatorStep},
     store::AdminCommand,
@@ -17,7 +18,7 @@ pub static MERGE: Definition = Definition {
     id: "merge",
     allowed_by: Some(Permission::Regions),
     icon: "merge",
-    label: "region-merge",
+    label: key!("region-merge"),
     ..Definition::new(|page, ()| {
         let region = page.cluster().shown_region()?;
         let boundary = if region.end.is_empty() { &region.start } else { &region.end };

@@ -1,6 +1,7 @@
 //! Network commands: partitions and blocked links.
 
 use frames::{action::Action, permission::Permission};
+use i18n::key;
 use types::id::StoreId;
 
 use crate::{
@@ -14,7 +15,7 @@ use crate::{
 /// The commands for a store's links.
 pub static LINKS: Group = Group {
     icon: "partition",
-    label: "group-links",
+    label: key!("group-links"),
     commands: &[&LINK_MENU, &DROP_OUTGOING, &DROP_INCOMING],
 };
 
@@ -24,7 +25,7 @@ pub static PARTITION: Definition = Definition {
     capability: Some(Capability::Faults),
     allowed_by: Some(Permission::Partition),
     icon: "partition",
-    label: "tool-partition",
+    label: key!("tool-partition"),
     shortcut: "P",
     ..Definition::new(|page, ()| {
         let tool = match page.stage.partition.tool {
@@ -41,7 +42,7 @@ pub static HEAL: Definition = Definition {
     capability: Some(Capability::Faults),
     allowed_by: Some(Permission::Partition),
     icon: "heal",
-    label: "tool-heal",
+    label: key!("tool-heal"),
     shortcut: "H",
     ..Definition::new(|page, ()| {
         if page.cluster().is_partitioned() {
@@ -57,12 +58,12 @@ pub static ISOLATE_SCHEDULER: Definition = Definition {
     id: "cut-scheduler",
     allowed_by: Some(Permission::Partition),
     icon: "partition",
-    label: "action-cut-scheduler",
+    label: key!("action-cut-scheduler"),
     toggled: Some(Toggled {
         when: |page, ()| page.cluster().is_scheduler_isolated(),
         id: "cut-scheduler",
         icon: "heal",
-        label: "action-join-scheduler",
+        label: key!("action-join-scheduler"),
     }),
     ..Definition::new(|page, ()| match page.cluster().scheduler_status() {
         None => Err(DisabledReason::NoScheduler),
@@ -76,7 +77,7 @@ pub static ISOLATE: StoreCommand = StoreCommand {
     capability: Some(Capability::Faults),
     allowed_by: Some(Permission::Partition),
     icon: "partition",
-    label: "action-isolate",
+    label: key!("action-isolate"),
     shortcut: "X",
     ..Definition::new(|page, store| {
         match page.cluster().split_partition_groups(|other| *other == store) {
@@ -93,7 +94,7 @@ pub static DROP_OUTGOING: StoreCommand = StoreCommand {
     capability: Some(Capability::Faults),
     allowed_by: Some(Permission::Partition),
     icon: "mute",
-    label: "action-mute",
+    label: key!("action-mute"),
     ..Definition::new(|page, store| {
         Ok(Msg::Act(block_links_action(page.cluster(), |from, _| from == store)))
     })
@@ -105,7 +106,7 @@ pub static DROP_INCOMING: StoreCommand = StoreCommand {
     capability: Some(Capability::Faults),
     allowed_by: Some(Permission::Partition),
     icon: "deaf",
-    label: "action-deafen",
+    label: key!("action-deafen"),
     ..Definition::new(|page, store| {
         Ok(Msg::Act(block_links_action(page.cluster(), |_, to| to == store)))
     })

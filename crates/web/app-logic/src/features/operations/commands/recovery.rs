@@ -1,6 +1,7 @@
 //! Unsafe recovery, and the warning before an action makes it necessary.
 
 use frames::{action::Action, permission::Permission};
+use i18n::{Key, key, message};
 
 use crate::{
     Msg,
@@ -10,15 +11,15 @@ use crate::{
 };
 
 /// The locale key of the prompt for a command that destroys a quorum permanently.
-pub(crate) const QUORUM_WARNING: &str = "confirm-quorum-loss";
+pub(crate) const QUORUM_WARNING: Key = key!("confirm-quorum-loss");
 
 /// Forces a new configuration on a region that has lost its quorum.
 pub static RECOVER: Definition = Definition {
     id: "recover",
     allowed_by: Some(Permission::Regions),
     icon: "warn",
-    label: "region-recover",
-    question: Some("confirm-recover"),
+    label: key!("region-recover"),
+    question: Some(key!("confirm-recover")),
     ..Definition::new(|page, ()| {
         let outage = page.cluster().outage().ok_or(DisabledReason::HasQuorum)?;
         page.cluster().ensure_membership_can_change()?;
@@ -40,8 +41,8 @@ pub fn quorum_warning(session: &Session, command: Command) -> Option<Message> {
         .filter(|(holder, _)| *holder == store)
         .map(|(_, region)| region.to_string())
         .collect();
-    let warning = Message::new(QUORUM_WARNING).with("store", store.to_string());
-    (!regions.is_empty()).then(|| warning.with("regions", regions.join(", ")))
+    let warning = message!(QUORUM_WARNING, store = store.to_string());
+    (!regions.is_empty()).then(|| message!(warning, regions = regions.join(", ")))
 }
 
 #[cfg(test)]

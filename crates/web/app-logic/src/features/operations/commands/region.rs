@@ -6,6 +6,7 @@
 
 use bytes::Bytes;
 use frames::{action::Action, permission::Permission};
+use i18n::key;
 use types::{
     id::{RegionId, StoreId},
     raft::Role,
@@ -41,7 +42,7 @@ pub static NO_PEER_COMMANDS: &[&StoreCommand] = &[&ADD_PEER];
 pub static MEMBERSHIP: Definition = Definition {
     id: "membership",
     icon: "client",
-    label: "region-membership",
+    label: key!("region-membership"),
     ..Definition::new(|page, ()| {
         // The menu can also add a store, so either permission is enough.
         let options = &page.session.setup.options;
@@ -59,7 +60,7 @@ pub static SPLIT: Definition = Definition {
     capability: Some(Capability::Regions),
     allowed_by: Some(Permission::Regions),
     icon: "split",
-    label: "region-split",
+    label: key!("region-split"),
     shortcut: "S",
     ..Definition::new(|page, ()| match split_action(page.cluster(), "") {
         Ok(_) | Err(DisabledReason::NoKeys) => Ok(Msg::Open(Overlay::Split)),
@@ -73,7 +74,7 @@ pub static COMPACT: Definition = Definition {
     capability: Some(Capability::Regions),
     allowed_by: Some(Permission::Regions),
     icon: "compact",
-    label: "region-compact",
+    label: key!("region-compact"),
     shortcut: "C",
     ..Definition::new(|page, ()| {
         let region = page.cluster().shown_region()?.id;
@@ -89,7 +90,7 @@ pub static TRANSFER_LEADER: StoreCommand = StoreCommand {
     capability: Some(Capability::Regions),
     allowed_by: Some(Permission::Transfer),
     icon: "transfer",
-    label: "region-lead",
+    label: key!("region-lead"),
     shortcut: "T",
     ..Definition::new(|page, to| {
         let cluster = page.cluster();
@@ -115,7 +116,7 @@ pub static CAMPAIGN: StoreCommand = StoreCommand {
     id: "campaign",
     allowed_by: Some(Permission::Campaign),
     icon: "bolt",
-    label: "region-campaign",
+    label: key!("region-campaign"),
     shortcut: "E",
     ..Definition::new(|page, store| {
         let cluster = page.cluster();
@@ -136,7 +137,7 @@ pub static SEND_SNAPSHOT: StoreCommand = StoreCommand {
     id: "snapshot",
     allowed_by: Some(Permission::Regions),
     icon: "snapshot",
-    label: "region-snapshot",
+    label: key!("region-snapshot"),
     ..Definition::new(|page, store| {
         let cluster = page.cluster();
         let to = if cluster.region_leader() == Ok(store) {
@@ -154,7 +155,7 @@ pub static ADD_PEER: StoreCommand = StoreCommand {
     capability: Some(Capability::Regions),
     allowed_by: Some(Permission::Regions),
     icon: "plus",
-    label: "region-add",
+    label: key!("region-add"),
     ..Definition::new(|page, store| {
         let cluster = page.cluster();
         let region = cluster.shown_region()?;
@@ -176,7 +177,7 @@ pub static MOVE_PEER: StoreCommand = StoreCommand {
     capability: Some(Capability::Regions),
     allowed_by: Some(Permission::Regions),
     icon: "move",
-    label: "region-move-from",
+    label: key!("region-move-from"),
     ..Definition::new(|page, from| {
         let cluster = page.cluster();
         let mut moves = cluster
@@ -200,7 +201,7 @@ pub static REMOVE_PEER: StoreCommand = StoreCommand {
     capability: Some(Capability::Regions),
     allowed_by: Some(Permission::Regions),
     icon: "x",
-    label: "region-remove",
+    label: key!("region-remove"),
     ..Definition::new(|page, store| {
         let cluster = page.cluster();
         let region = cluster.shown_region()?;

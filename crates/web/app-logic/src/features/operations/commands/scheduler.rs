@@ -1,6 +1,7 @@
 //! Commands for the scheduler, which moves replicas and leaders.
 
 use frames::{action::Action, permission::Permission};
+use i18n::key;
 use types::{id::StoreId, scheduler::OperatorRequest, settings::Settings};
 
 use crate::{
@@ -22,12 +23,12 @@ pub static TOGGLE_SCHEDULER: Definition = Definition {
     id: "scheduler-power",
     allowed_by: Some(Permission::Crash),
     icon: "power",
-    label: "action-crash-scheduler",
+    label: key!("action-crash-scheduler"),
     toggled: Some(Toggled {
         when: |page, ()| !page.cluster().scheduler_status().is_some_and(is_alive),
         id: "scheduler-power",
         icon: "restart",
-        label: "action-start-scheduler",
+        label: key!("action-start-scheduler"),
     }),
     ..Definition::new(|page, ()| match page.cluster().scheduler_status() {
         None => Err(DisabledReason::NoScheduler),
@@ -40,13 +41,13 @@ pub static BALANCE: Definition = Definition {
     id: "balance",
     allowed_by: Some(Permission::Settings),
     icon: "balance",
-    label: "action-balance-on",
+    label: key!("action-balance-on"),
     shortcut: "B",
     toggled: Some(Toggled {
         when: |page, ()| is_balancing(page),
         id: "balance",
         icon: "balance",
-        label: "action-balance-off",
+        label: key!("action-balance-off"),
     }),
     ..Definition::new(|page, ()| {
         page.cluster().ensure_scheduler_up()?;
@@ -63,12 +64,12 @@ pub static REPAIR: Definition = Definition {
     id: "repair",
     allowed_by: Some(Permission::Settings),
     icon: "heal",
-    label: "action-repair-on",
+    label: key!("action-repair-on"),
     toggled: Some(Toggled {
         when: |page, ()| page.cluster().settings().repair,
         id: "repair",
         icon: "heal",
-        label: "action-repair-off",
+        label: key!("action-repair-off"),
     }),
     ..Definition::new(|page, ()| {
         page.cluster().ensure_scheduler_up()?;
@@ -89,7 +90,7 @@ pub static CANCEL_OPERATOR: Definition = Definition {
     id: "cancel",
     allowed_by: Some(Permission::Regions),
     icon: "x",
-    label: "region-cancel",
+    label: key!("region-cancel"),
     ..Definition::new(|page, ()| {
         let region = page.cluster().region().ok_or(DisabledReason::NotOpen)?.id;
         page.cluster().ensure_scheduler_up()?;
@@ -102,7 +103,7 @@ pub static DRAIN_STORE: StoreCommand = StoreCommand {
     id: "empty",
     allowed_by: Some(Permission::Regions),
     icon: "download",
-    label: "action-empty",
+    label: key!("action-empty"),
     ..Definition::new(|page, store| {
         page.cluster().ensure_drainable(store)?;
         Ok(operator_msg(OperatorRequest::TakeOffline { store }))
@@ -114,7 +115,7 @@ pub static UNDRAIN_STORE: StoreCommand = StoreCommand {
     id: "reuse",
     allowed_by: Some(Permission::Regions),
     icon: "check",
-    label: "action-reuse",
+    label: key!("action-reuse"),
     ..Definition::new(|page, store| {
         page.cluster().ensure_scheduler_up()?;
         Ok(operator_msg(OperatorRequest::BringOnline { store }))

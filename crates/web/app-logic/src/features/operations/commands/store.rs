@@ -5,6 +5,7 @@ use frames::{
     action::{Action, Identity},
     permission::Permission,
 };
+use i18n::key;
 use types::{id::StoreId, time::ClockRate, view::CrashMoment};
 
 use crate::{
@@ -31,24 +32,24 @@ pub(crate) static COMMANDS_WITH_ARGUMENT: &[&StoreCommand] =
 /// The commands that schedule a crash at a critical point.
 pub static SCHEDULED_CRASHES: Group = Group {
     icon: "power",
-    label: "group-crash-later",
+    label: key!("group-crash-later"),
     commands: &[&CRASH_BEFORE_VOTE, &CRASH_AFTER_APPEND, &CRASH_IN_SNAPSHOT, &CANCEL_CRASH],
 };
 /// The commands for a store's disk.
 pub static DISK: Group = Group {
     icon: "disk",
-    label: "group-disk",
+    label: key!("group-disk"),
     commands: &[&SHOW_DISK, &FILL_DISK, &STALL_DISK, &CORRUPT_ROW, &WIPE],
 };
 
 /// The commands for a store's clock.
 pub static CLOCK: Group =
-    Group { icon: "hourglass", label: "group-clock", commands: &[&SLOW_CLOCK, &FAST_CLOCK] };
+    Group { icon: "hourglass", label: key!("group-clock"), commands: &[&SLOW_CLOCK, &FAST_CLOCK] };
 
 /// The commands that take a store out of the cluster.
 pub static REMOVAL: Group = Group {
     icon: "power",
-    label: "group-machine",
+    label: key!("group-machine"),
     commands: &[&DRAIN_STORE, &UNDRAIN_STORE, &REMOVE_STORE],
 };
 
@@ -58,7 +59,7 @@ pub static CRASH: StoreCommand = StoreCommand {
     capability: Some(Capability::Faults),
     allowed_by: Some(Permission::Crash),
     icon: "power",
-    label: "action-crash",
+    label: key!("action-crash"),
     shortcut: "K",
     ..Definition::new(|page, store| {
         if page.cluster().is_down(store) {
@@ -74,7 +75,7 @@ pub static CRASH_BEFORE_VOTE: StoreCommand = StoreCommand {
     id: "crash-before-vote",
     allowed_by: Some(Permission::Crash),
     icon: "power",
-    label: "action-crash-before-vote",
+    label: key!("action-crash-before-vote"),
     ..Definition::new(|page, store| schedule_crash_msg(page, store, Some(CrashMoment::BeforeVote)))
 };
 
@@ -83,7 +84,7 @@ pub static CRASH_AFTER_APPEND: StoreCommand = StoreCommand {
     id: "crash-after-append",
     allowed_by: Some(Permission::Crash),
     icon: "power",
-    label: "action-crash-after-append",
+    label: key!("action-crash-after-append"),
     ..Definition::new(|page, store| schedule_crash_msg(page, store, Some(CrashMoment::AfterAppend)))
 };
 
@@ -92,7 +93,7 @@ pub static CRASH_IN_SNAPSHOT: StoreCommand = StoreCommand {
     id: "crash-in-snapshot",
     allowed_by: Some(Permission::Crash),
     icon: "power",
-    label: "action-crash-in-snapshot",
+    label: key!("action-crash-in-snapshot"),
     ..Definition::new(|page, store| schedule_crash_msg(page, store, Some(CrashMoment::InSnapshot)))
 };
 
@@ -101,7 +102,7 @@ pub static CANCEL_CRASH: StoreCommand = StoreCommand {
     id: "cancel-crash",
     allowed_by: Some(Permission::Crash),
     icon: "x",
-    label: "action-cancel-crash",
+    label: key!("action-cancel-crash"),
     ..Definition::new(|page, store| schedule_crash_msg(page, store, None))
 };
 
@@ -111,7 +112,7 @@ pub static START: StoreCommand = StoreCommand {
     capability: Some(Capability::Faults),
     allowed_by: Some(Permission::Restart),
     icon: "restart",
-    label: "action-start",
+    label: key!("action-start"),
     shortcut: "R",
     ..Definition::new(|page, store| {
         page.cluster().ensure_down(store)?;
@@ -124,9 +125,14 @@ pub static PAUSE: StoreCommand = StoreCommand {
     id: "pause",
     allowed_by: Some(Permission::Pause),
     icon: "pause",
-    label: "action-pause",
+    label: key!("action-pause"),
     shortcut: "Z",
-    toggled: Some(Toggled { when: is_paused, id: "pause", icon: "play", label: "action-resume" }),
+    toggled: Some(Toggled {
+        when: is_paused,
+        id: "pause",
+        icon: "play",
+        label: key!("action-resume"),
+    }),
     ..Definition::new(|page, store| {
         page.cluster().ensure_up(store)?;
         Ok(Msg::Act(if is_paused(page, store) {
@@ -141,7 +147,7 @@ pub static PAUSE: StoreCommand = StoreCommand {
 pub static SHOW_DISK: StoreCommand = StoreCommand {
     id: "inspect",
     icon: "read",
-    label: "action-rows",
+    label: key!("action-rows"),
     ..Definition::new(|_, store| Ok(Msg::Store(StoreMsg::Inspect(store, Tab::Disk))))
 };
 
@@ -150,7 +156,7 @@ pub static INJECT_BUG: StoreCommand = StoreCommand {
     id: "inject-bug",
     allowed_by: Some(Permission::Bugs),
     icon: "shield",
-    label: "action-inject-bug",
+    label: key!("action-inject-bug"),
     ..Definition::new(|_, store| Ok(Msg::Store(StoreMsg::ShowSection(store, Section::Commands))))
 };
 
@@ -159,12 +165,12 @@ pub static FILL_DISK: StoreCommand = StoreCommand {
     id: "fill-disk",
     allowed_by: Some(Permission::Disks),
     icon: "disk",
-    label: "action-fill-disk",
+    label: key!("action-fill-disk"),
     toggled: Some(Toggled {
         when: is_disk_full,
         id: "fill-disk",
         icon: "disk",
-        label: "action-make-room",
+        label: key!("action-make-room"),
     }),
     ..Definition::new(|page, store| {
         let full = !is_disk_full(page, store);
@@ -177,7 +183,7 @@ pub static STALL_DISK: StoreCommand = StoreCommand {
     id: "stall-disk",
     allowed_by: Some(Permission::Disks),
     icon: "hourglass",
-    label: "action-stall-disk",
+    label: key!("action-stall-disk"),
     ..Definition::new(|page, store| {
         page.cluster().ensure_up(store)?;
         Ok(Msg::Act(Action::StallDisk { store }))
@@ -189,12 +195,12 @@ pub static SLOW_CLOCK: StoreCommand = StoreCommand {
     id: "slow-clock",
     allowed_by: Some(Permission::Settings),
     icon: "hourglass",
-    label: "action-slow-clock",
+    label: key!("action-slow-clock"),
     toggled: Some(Toggled {
         when: |page, store| has_clock_rate(page, store, ClockRate::HALF),
         id: "slow-clock",
         icon: "hourglass",
-        label: "action-true-clock",
+        label: key!("action-true-clock"),
     }),
     ..Definition::new(|page, store| Ok(toggle_clock_rate_msg(page, store, ClockRate::HALF)))
 };
@@ -204,12 +210,12 @@ pub static FAST_CLOCK: StoreCommand = StoreCommand {
     id: "fast-clock",
     allowed_by: Some(Permission::Settings),
     icon: "hourglass",
-    label: "action-fast-clock",
+    label: key!("action-fast-clock"),
     toggled: Some(Toggled {
         when: |page, store| has_clock_rate(page, store, ClockRate::DOUBLE),
         id: "fast-clock",
         icon: "hourglass",
-        label: "action-true-clock",
+        label: key!("action-true-clock"),
     }),
     ..Definition::new(|page, store| Ok(toggle_clock_rate_msg(page, store, ClockRate::DOUBLE)))
 };
@@ -219,7 +225,7 @@ pub static CORRUPT_ROW: StoreCommand = StoreCommand {
     id: "corrupt-row",
     allowed_by: Some(Permission::Disks),
     icon: "bolt",
-    label: "action-corrupt-row",
+    label: key!("action-corrupt-row"),
     ..Definition::new(|page, store| {
         page.cluster().ensure_down(store)?;
         let frame = page.cluster().store(store).ok_or(DisabledReason::NotOpen)?;
@@ -233,8 +239,8 @@ pub static WIPE: StoreCommand = StoreCommand {
     id: "wipe",
     allowed_by: Some(Permission::Disks),
     icon: "wipe",
-    label: "action-wipe",
-    question: Some("confirm-wipe"),
+    label: key!("action-wipe"),
+    question: Some(key!("confirm-wipe")),
     ..Definition::new(|page, store| {
         page.cluster().ensure_down(store)?;
         let identity = Identity::New;
@@ -247,8 +253,8 @@ pub static REMOVE_STORE: StoreCommand = StoreCommand {
     id: "remove-store",
     allowed_by: Some(Permission::Stores),
     icon: "x",
-    label: "action-remove-store",
-    question: Some("confirm-remove-store"),
+    label: key!("action-remove-store"),
+    question: Some(key!("confirm-remove-store")),
     ..Definition::new(|page, store| {
         let cluster = page.cluster();
         if cluster.stores().len() < 2 {

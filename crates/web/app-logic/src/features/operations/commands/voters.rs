@@ -2,6 +2,7 @@
 //! voters in the cluster diagram.
 
 use frames::{action::Action, permission::Permission};
+use i18n::key;
 use types::{id::StoreId, store::AdminCommand};
 
 use crate::{
@@ -19,7 +20,7 @@ pub static CHANGE_VOTERS: Definition = Definition {
     id: "voters",
     allowed_by: Some(Permission::Regions),
     icon: "vote",
-    label: "region-voters-change",
+    label: key!("region-voters-change"),
     shortcut: "J",
     ..Definition::new(|page, ()| {
         let tool = match page.stage.partition.tool {

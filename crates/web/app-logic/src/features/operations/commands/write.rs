@@ -1,6 +1,7 @@
 //! The command that writes a value with one click.
 
 use frames::{action::Action, permission::Permission};
+use i18n::key;
 use types::store::{Command, Region};
 
 use crate::{
@@ -22,7 +23,7 @@ pub static WRITE: Definition = Definition {
     id: "write",
     allowed_by: Some(Permission::Client),
     icon: "append",
-    label: "operation-write",
+    label: key!("operation-write"),
     ..Definition::new(|page, ()| {
         if page.cluster().leaders().count() > 1 {
             return Ok(NetworkMsg::SelectTool(Tool::Pick(Pick::Write)).into());
@@ -36,7 +37,7 @@ pub static WRITE_TO: StoreCommand = StoreCommand {
     id: "write-to",
     allowed_by: Some(Permission::Client),
     icon: "append",
-    label: "operation-write",
+    label: key!("operation-write"),
     ..Definition::new(|page, store| {
         if !page.cluster().leaders().any(|leader| leader.id == store) {
             return Err(DisabledReason::NotLeader);

@@ -1,0 +1,117 @@
+//! The keys and variables of all English texts. Tests compare the other languages with them.
+
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    fs,
+};
+
+use fluent_syntax::{
+    ast::{Entry, Expression, InlineExpression, Pattern, PatternElement},
+    parser,
+};
+
+/// The Fluent files, relative to the workspace.
+const FILES: [&str; 2] = ["crates/web/app/src/**/en.ftl", "www/locales/*.en.ftl"];
+
+#[derive(Default)]
+pub(crate) struct Catalog(BTreeMap<String, Definition>);
+
+struct Definition {
+    file: String,
+    variables: BTreeSet<String>,
+}
+
+impl Catalog {
+    pub(crate) fn read() -> Self {
+        let workspace = glob::Pattern::escape(concat!(env!("CARGO_MANIFEST_DIR"), "/../../.."));
+        let mut catalog = Self::default();
+        for pattern in FILES {
+            for path in glob::glob(&format!("{workspace}/{pattern}")).expect("a valid pattern") {
+                let path = path.expect("a readable directory");
+                let text = fs::read_to_string(&path).expect("a readable file");
+                catalog.add(&path.to_string_lossy(), &text);
+            }
+        }
+        catalog
+    }
+
+    /// Skips malformed messages, so that using one is an error.
+    fn add(&mut self, file: &str, text: &str) {
+        let (Ok(resource) | Err((resource, _))) = parser::parse(text);
+        for entry in &resource.body {
+            if let Entry::Message(message) = entry {
+                let variables = message.value.iter().flat_map(variables_in_pattern).collect();
+                let definition = Definition { file: file.to_owned(), variables };
+                self.0.insert(message.id.name.to_owned(), definition);
+            }
+        }
+    }
+
+    /// Returns the file that defines `key`, or what is wrong with the key or the variables.
+    pub(crate) fn check<'a>(
+        &self,
+        key: Option<&str>,
+        variables: impl IntoIterator<Item = &'a str>,
+    ) -> Result<Option<&str>, String> {
+        let mut variables = variables.into_iter();
+        let Some(key) = key else {
+            let is_known = |name| self.0.values().any(|known| known.variables.contains(name));
+            return match variables.find(|name| !is_known(*name)) {
+                Some(name) => Err(format!("no English text has the variable `${name}`")),
+                None => Ok(None),
+            };
+        };
+        let definition = self.0.get(key).ok_or_else(|| format!("no `en.ftl` defines `{key}`"))?;
+        match variables.find(|name| !definition.variables.contains(*name)) {
+            Some(name) => Err(format!("the text `{key}` has no variable `${name}`")),
+            None => Ok(Some(&definition.file)),
+        }
+    }
+}
+
+fn variables_in_pattern(pattern: &Pattern<&str>) -> Vec<String> {
+    let variables = |element: &PatternElement<&str>| match element {
+        PatternElement::Placeable { expression } => variables_in_expression(expression),
+        PatternElement::TextElement { .. } => Vec::new(),
+    };
+    pattern.elements.iter().flat_map(variables).collect()
+}
+
+fn variables_in_expression(expression: &Expression<&str>) -> Vec<String> {
+    let (inline, variants) = match expression {
+        Expression::Inline(inline) => (inline, &[][..]),
+        Expression::Select { selector, variants } => (selector, variants.as_slice()),
+    };
+    let mut names: Vec<String> =
+        variants.iter().flat_map(|variant| variables_in_pattern(&variant.value)).collect();
+    if let InlineExpression::VariableReference { id } = inline {
+        names.push(id.name.to_owned());
+    }
+    names
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const TEXTS: &str = "\
+plain = Nothing to fill in
+follow = { $count ->
+    [one] One store follows
+   *[other] They follow { $leader }
+}
+";
+
+    #[test]
+    fn misspelled_keys_and_variables_are_errors() {
+        let mut catalog = Catalog::default();
+        catalog.add("en.ftl", TEXTS);
+        assert_eq!(catalog.check(Some("follow"), ["count", "leader"]), Ok(Some("en.ftl")));
+        assert_eq!(catalog.check(None, ["leader"]), Ok(None));
+
+        assert!(catalog.check(Some("folow"), []).is_err());
+        assert!(catalog.check(Some("follow"), ["leeder"]).is_err());
+        assert!(catalog.check(Some("plain"), ["leader"]).is_err());
+        assert!(catalog.check(None, ["leeder"]).is_err());
+    }
+}
