@@ -45,7 +45,7 @@
     var simulated = query.has("disks") ? query.get("disks") === "simulated" : embed;
     var role = simulated ? "simulated" : "conductor";
     var recorded = query.has("recording") || location.hash.indexOf("#run=") === 0;
-    if (!embed && /^branch-\d+$/.test(query.get("cluster"))) role = "continued";
+    if (!embed && /^copy-\d+$/.test(query.get("cluster"))) role = "continued";
     if (embed && recorded) role = "continued";
     if (query.has("lesson")) role = "simulated";
     var worker = new Worker("./worker.js", { type: "module", name: role });

@@ -51,7 +51,7 @@ impl FakeConductor {
         match message {
             ToConductor::Open { cluster, settings, is_paused, .. } => {
                 *self = Self::new(settings, is_paused);
-                self.is_continuing = cluster.is_branch();
+                self.is_continuing = cluster.is_copy();
                 return Some(FromConductor::Opened {
                     cluster,
                     resumed: false,

@@ -5,7 +5,7 @@ use cluster::{
     replay::{Goal, Playback},
 };
 use mutants::RULE_REGISTRIES;
-use protocol::{BRANCH_PREFIX, ClusterName, OtherRun, ReplayJob, ReplayMoment, ReplayResult};
+use protocol::{COPY_PREFIX, ClusterName, OtherRun, ReplayJob, ReplayMoment, ReplayResult};
 use scenario::{Scenario, bug, course};
 
 #[derive(Default)]
@@ -72,8 +72,8 @@ impl FakeReplay {
                 playback.seek(goal).expect("no such moment");
                 result.frame = playback.frame(Some(region)).map(Box::new);
             }
-            ReplayJob::Branch { .. } => {
-                let name = ClusterName::try_from(format!("{BRANCH_PREFIX}-1"));
+            ReplayJob::Copy { .. } => {
+                let name = ClusterName::try_from(format!("{COPY_PREFIX}-1"));
                 result.cluster = Some(name.expect("the name is valid").into());
             }
             _ => return None,

@@ -77,8 +77,8 @@ async fn current_url(page: &Page) -> Option<String> {
     page.eval("return location.href", &[]).await.ok()
 }
 
-/// Branches a new cluster from the current playback position, and returns the cluster's URL.
-pub(crate) async fn create_branch(page: &Page) -> Result<String> {
+/// Continues in a copy from the current playback position, and returns the cluster's URL.
+pub(crate) async fn create_copy(page: &Page) -> Result<String> {
     let before: String = page.eval("return location.href", &[]).await?;
     page.find(&by("past")).await?;
     page.click(&by("speed-menu")).await?;
@@ -108,7 +108,7 @@ async fn share_link_in_second_tab_leaves_cluster_in_first() -> Result<()> {
 }
 
 #[tokio::test]
-async fn branch_keeps_leader_term_and_log_across_reload() -> Result<()> {
+async fn copy_keeps_leader_term_and_log_across_reload() -> Result<()> {
     run_parallel(|fixture| async move {
         let params = format!("&stores=3{LONG_TIMEOUTS}");
         let page = fixture.live_page(&params).await?;
@@ -117,7 +117,7 @@ async fn branch_keeps_leader_term_and_log_across_reload() -> Result<()> {
         page.put("left", "2").await?;
         press(&page, ",").await?;
         page.wait_for_data(&by("past"), "moving", "false").await?;
-        let branch_url = create_branch(&page).await?;
+        let copy_url = create_copy(&page).await?;
         for key in ["after", "later"] {
             page.wait_until_open().await?;
             page.put(key, "3").await?;
@@ -125,7 +125,7 @@ async fn branch_keeps_leader_term_and_log_across_reload() -> Result<()> {
             let identity = |store: &StoreFrame| (store.id, store.term, store.incarnation);
             ensure!(identity(&current) == identity(&leader), "{current:?}");
             wait_until_saved(&page, page.frame().await?.now).await?;
-            page.session.driver.goto(branch_url.as_str()).await?;
+            page.session.driver.goto(copy_url.as_str()).await?;
         }
         page.wait_until_open().await?;
         for key in ["before", "after", "later"] {
@@ -241,27 +241,27 @@ mod nightly {
 
     #[tokio::test]
     #[ignore = "slow: repeats another test with more cases"]
-    async fn branches_created_in_two_tabs_get_separate_clusters() -> Result<()> {
+    async fn copies_created_in_two_tabs_get_separate_clusters() -> Result<()> {
         run_parallel(|fixture| async move {
             let first = fixture.live_page("&scenario=election").await?;
             let driver = &first.session.driver;
             let first_window = driver.window().await?;
             first.find(&by("past")).await?;
-            // Open the second tab before the first tab creates its branch.
+            // Open the second tab before the first tab creates its copy.
             let scenario_url = first.url.replace("cluster=c", "cluster=d");
             let second = open_tab(&first, &scenario_url).await?;
             second.find(&by("past")).await?;
             let second_window = driver.window().await?;
             driver.switch_to_window(first_window.clone()).await?;
-            let first_url = create_branch(&first).await?;
+            let first_url = create_copy(&first).await?;
             first.wait_until_open().await?;
             first.wait_for_leader().await?;
             first.put("kept", "1").await?;
             wait_until_saved(&first, first.frame().await?.now).await?;
             driver.switch_to_window(second_window.clone()).await?;
-            let second_url = create_branch(&second).await?;
+            let second_url = create_copy(&second).await?;
             driver.switch_to_window(first_window).await?;
-            // Reopening the branch replays its recording, which must restore the write.
+            // Reopening the copy replays its recording, which must restore the write.
             driver.goto(first_url.as_str()).await?;
             first.wait_until_open().await?;
             first.wait_for_leader().await?;

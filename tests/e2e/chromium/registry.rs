@@ -1,4 +1,4 @@
-//! Tests the commands for voters, crashes, network links, clocks, workloads and branches by running
+//! Tests the commands for voters, crashes, network links, clocks, workloads and copies by running
 //! them from the search dialog. Covers a cluster on real disks, an embed, and touch input.
 
 use anyhow::{Result, ensure};
@@ -123,8 +123,8 @@ async fn remove_follower(page: &Page) -> Result<()> {
     page.wait_for_frame("the store has left", has_left).await
 }
 
-/// Steps back one event, branches a new cluster from there, and checks that it keeps the data.
-async fn branch_from_past(page: &Page) -> Result<()> {
+/// Steps back one event, continues in a copy from there, and checks that it keeps the data.
+async fn copy_from_past(page: &Page) -> Result<()> {
     page.pause().await?;
     run_command(page, STEP_BACK.command()).await?;
     page.wait_for_data(&by("past"), "moving", "false").await?;
@@ -137,7 +137,7 @@ async fn branch_from_past(page: &Page) -> Result<()> {
 }
 
 /// Runs every command, and checks that the recording can be exported as a scenario, replayed and
-/// branched.
+/// copied.
 async fn check_all_commands(page: &Page, is_live: bool) -> Result<()> {
     page.put("key", "1").await?;
     remove_follower(page).await?;
@@ -162,7 +162,7 @@ async fn check_all_commands(page: &Page, is_live: bool) -> Result<()> {
     let mut playback = Playback::<Server>::new(recording, RULE_REGISTRIES);
     playback.seek(Goal::Time(playback.span().1))?;
     ensure!(playback.matches_recording(), "the replay diverged");
-    branch_from_past(page).await
+    copy_from_past(page).await
 }
 
 #[tokio::test]
@@ -198,9 +198,9 @@ async fn commands_work_by_touch_on_phone() -> Result<()> {
         run_command(STEP_BACK.command()).await?;
         page.wait_for_data(&by("past"), "moving", "false").await?;
         run_command(CONTINUE_FROM_PAST.command()).await?;
-        until("a branch is open", TIMEOUT, || async {
+        until("a copy is open", TIMEOUT, || async {
             let url = page.session.driver.current_url().await?;
-            Ok(url.as_str().contains("cluster=branch-").then_some(()))
+            Ok(url.as_str().contains("cluster=copy-").then_some(()))
         })
         .await?;
         resize_window(page, (1440, 900)).await

@@ -4,7 +4,7 @@ use anyhow::{Context, Result, ensure};
 use frames::ProcessStatus;
 use tests::harness::{TIMEOUT, by, run_parallel, until};
 
-use crate::clusters::create_branch;
+use crate::clusters::create_copy;
 
 #[tokio::test]
 async fn share_link_opens_at_same_event() -> Result<()> {
@@ -43,8 +43,8 @@ async fn share_link_opens_at_same_event() -> Result<()> {
         student.wait_for_data(&by("clock"), "event", &moment.event.to_string()).await?;
         let hash = format!("{:016x}", moment.run);
         student.wait_for_data(&by("clock"), "runHash", &hash).await?;
-        // Branching continues the run from the shared position as a new cluster.
-        create_branch(&student).await?;
+        // A copy continues the run from the shared position as a new cluster.
+        create_copy(&student).await?;
         student.wait_until_open().await?;
         let frame = student
             .wait_for_frame("the run continues", |frame| {

@@ -62,18 +62,18 @@ impl ClusterName {
         &self.0
     }
 
-    /// Whether the cluster was branched from another run. A branch is simulated in a single worker
+    /// Whether the cluster is a copy of another run. A copy is simulated in a single worker
     /// and persisted as a recording instead of disks. `early.js` has the same check.
     #[must_use]
-    pub fn is_branch(&self) -> bool {
-        self.0.split_once('-').is_some_and(|(prefix, number)| {
-            prefix == BRANCH_PREFIX && number.parse::<u32>().is_ok()
-        })
+    pub fn is_copy(&self) -> bool {
+        self.0
+            .split_once('-')
+            .is_some_and(|(prefix, number)| prefix == COPY_PREFIX && number.parse::<u32>().is_ok())
     }
 }
 
-/// The prefix of branch names: `branch-2`, `branch-3`, …
-pub const BRANCH_PREFIX: &str = "branch";
+/// The prefix of the names of copies: `copy-2`, `copy-3`, …
+pub const COPY_PREFIX: &str = "copy";
 
 impl TryFrom<String> for ClusterName {
     type Error = InvalidClusterName;
@@ -253,10 +253,10 @@ pub enum ReplayJob {
         /// Whether to use the live state instead of the current replay position.
         is_live: bool,
     },
-    /// Saves the run as a [branch](ClusterName::is_branch) that ends at the current replay
+    /// Saves the run as a [copy](ClusterName::is_copy) that ends at the current replay
     /// position.
-    Branch {
-        /// Actions to execute at the branch point.
+    Copy {
+        /// Actions to execute first in the copy.
         actions: Vec<Action>,
     },
     /// Creates a share link to the live state or to the current replay position.
@@ -374,7 +374,7 @@ pub struct ReplayResult {
     pub test: Option<Box<CourseRun>>,
     /// For [`OtherRun::WithoutBug`]: the outcome.
     pub correct_run: Option<Box<lesson::CorrectRun>>,
-    /// For [`ReplayJob::OnRealDisks`] and [`ReplayJob::Branch`]: the name of the new cluster.
+    /// For [`ReplayJob::OnRealDisks`] and [`ReplayJob::Copy`]: the name of the new cluster.
     pub cluster: Option<Box<ClusterName>>,
     /// For [`ReplayJob::Share`]: the link payload, which [`ToConductor::Watch`] accepts. For
     /// [`ReplayJob::Write`]: the text of the scenario file.

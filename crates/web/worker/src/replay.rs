@@ -7,7 +7,7 @@ use std::cell::Cell;
 
 use cluster::{HistoryChecker, HistoryEvent, Server, replay::Playback};
 use js_sys::{ArrayBuffer, WebAssembly::Memory};
-use protocol::{BRANCH_PREFIX, ClusterName, ReplayError, ReplayJob, ReplayResult};
+use protocol::{COPY_PREFIX, ClusterName, ReplayError, ReplayJob, ReplayResult};
 use types::{codec, time::VirtualTime};
 use wasm_bindgen::JsCast;
 use wasm_bindgen_futures::spawn_local;
@@ -130,11 +130,11 @@ fn build_cluster_to_save(
                 NewCluster { stem, saved, disks, recording: None }
             })
         }
-        ReplayJob::Branch { actions } => run
+        ReplayJob::Copy { actions } => run
             .recording_up_to_position()
             .zip(run.saved_state_and_disks())
             .map(|(run, (saved, _))| NewCluster {
-                stem: ClusterName::try_from(BRANCH_PREFIX.to_owned()).expect("a valid name"),
+                stem: ClusterName::try_from(COPY_PREFIX.to_owned()).expect("a valid name"),
                 saved,
                 disks: Vec::new(),
                 recording: Some(run.append_actions(actions).encode()),

@@ -116,7 +116,7 @@ pub(crate) struct NewCluster {
     pub(crate) stem: ClusterName,
     pub(crate) saved: SavedCluster,
     pub(crate) disks: Vec<(StoreId, DiskImage)>,
-    /// The recording so far. Set only for a branch, which has no disks.
+    /// The recording so far. Set only for a copy, which has no disks.
     pub(crate) recording: Option<Vec<u8>>,
 }
 

@@ -73,7 +73,7 @@ fn copy(model: &mut Model) -> Vec<Effect> {
     let rewind = dispatch(model, PlayerMsg::GoTo(Goal::Time(VirtualTime::new(400))));
     finish_seek(model, rewind.clone());
     let request = dispatch(model, PlayerMsg::Copy(vec![Action::Crash { store: S4 }]));
-    let name = ClusterName::try_from("branch-1".to_owned()).expect("a valid name");
+    let name = ClusterName::try_from("copy-1".to_owned()).expect("a valid name");
     let result = ReplayResult { cluster: Some(Box::new(name)), ..ReplayResult::default() };
     let effects = answer(model, &request, result);
     [rewind, start_sandbox(model, effects)].concat()

@@ -62,7 +62,7 @@ impl Model {
 
     /// Starts the cluster after its script, or the recording that it continues, has finished.
     pub(super) fn on_script_finished(&mut self, result: Result<(), ScriptFailure>) {
-        if self.session.setup.cluster.is_branch() {
+        if self.session.setup.cluster.is_copy() {
             self.reload.is_replayed = true;
             if !self.reload.was_paused() {
                 self.page.session.run(Run::Play);

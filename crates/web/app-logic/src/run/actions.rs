@@ -83,7 +83,7 @@ impl Session {
         let job = if self.setup.embed {
             ReplayJob::Share { is_live: false }
         } else {
-            ReplayJob::Branch { actions: changes }
+            ReplayJob::Copy { actions: changes }
         };
         self.start_job(Purpose::Copy(actions), job);
     }

@@ -6,7 +6,7 @@ use types::admin::AdminState;
 use crate::run::{Session, notices::PageNotice};
 
 /// Maximum age of a failure that is reported from the first frame of a run, in virtual
-/// microseconds. Older failures happened before the user opened the scenario or branch.
+/// microseconds. Older failures happened before the user opened the scenario or copy.
 const MAX_FAILURE_AGE_US: u64 = 1_000_000;
 
 impl Session {

@@ -281,7 +281,7 @@ impl Session {
     pub fn is_cluster_persisted(&self) -> bool {
         match self.storage.disks {
             Some(DiskKind::Memory { .. }) => false,
-            _ => !self.setup.is_simulated() || self.setup.cluster.is_branch(),
+            _ => !self.setup.is_simulated() || self.setup.cluster.is_copy(),
         }
     }
 

@@ -215,7 +215,7 @@ impl Setup {
         }
     }
 
-    /// The name prefix for new clusters that are branched from a past state on this page.
+    /// The name prefix for new clusters that are copied from a past state on this page.
     #[must_use]
     pub fn cluster_name_prefix(&self) -> ClusterName {
         let stem = if self.embed { EMBED_PREFIX } else { "cluster" };
@@ -232,10 +232,10 @@ impl Setup {
     }
 
     /// Whether the whole cluster runs in one worker with in-memory disks. This applies to lessons,
-    /// branches, and embeds that do not request real disks. Must match `early.js`.
+    /// copies, and embeds that do not request real disks. Must match `early.js`.
     #[must_use]
     pub fn is_simulated(&self) -> bool {
-        self.lesson.is_some() || self.cluster.is_branch() || self.simulated.unwrap_or(self.embed)
+        self.lesson.is_some() || self.cluster.is_copy() || self.simulated.unwrap_or(self.embed)
     }
 
     /// Whether the live cluster resumes from the recording in the URL instead of playing it back.
@@ -251,8 +251,8 @@ impl Setup {
     /// `conductor`.
     #[must_use]
     pub fn worker_role(&self) -> &'static str {
-        let is_branch = self.cluster.is_branch() && self.lesson.is_none();
-        match (self.continues_recording() || is_branch, self.is_simulated()) {
+        let is_copy = self.cluster.is_copy() && self.lesson.is_none();
+        match (self.continues_recording() || is_copy, self.is_simulated()) {
             (true, _) => "continued",
             (false, true) => "simulated",
             (false, false) => "conductor",
@@ -394,12 +394,12 @@ impl Setup {
             || options.recording.is_some()
             || self.test.is_some()
             || self.bug.is_some();
-        let is_saved = !self.is_simulated() || self.cluster.is_branch();
+        let is_saved = !self.is_simulated() || self.cluster.is_copy();
         if !opens_other_run || !is_saved {
             return false;
         }
         self.simulated = Some(true);
-        if self.cluster.is_branch() {
+        if self.cluster.is_copy() {
             self.cluster = Self::default().cluster;
         }
         true

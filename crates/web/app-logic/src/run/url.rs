@@ -171,8 +171,7 @@ impl Setup {
 
     /// Whether the URL names a lesson, a challenge or a copy instead of a cluster of the user.
     pub fn is_sandbox(&self) -> bool {
-        !self.embed
-            && (self.lesson.is_some() || self.is_scenario_live() || self.cluster.is_branch())
+        !self.embed && (self.lesson.is_some() || self.is_scenario_live() || self.cluster.is_copy())
     }
 
     /// The URL that opens the challenge in `file`.

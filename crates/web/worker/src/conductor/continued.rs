@@ -1,7 +1,7 @@
 //! Resumes a cluster from a recording. The recording is replayed to its end, and the live cluster
 //! inherits the leader, timers, logs and in-flight messages.
 //!
-//! This is used by embeds with a recording, and each time a branch is opened. It is a separate
+//! This is used by embeds with a recording, and each time a copy is opened. It is a separate
 //! module because few pages need it.
 
 use std::rc::Rc;
@@ -131,7 +131,7 @@ impl Live {
         live
     }
 
-    /// Rewrites a branch's saved recording, because the replay changed its chunk boundaries.
+    /// Rewrites a copy's saved recording, because the replay changed its chunk boundaries.
     async fn replace_recording(&mut self) -> Result<(), DiskError> {
         let Some(db) = self.handle.writable_db().cloned() else {
             return Ok(());

@@ -147,7 +147,7 @@ impl ConductorWorker {
         };
         match saved {
             Ok(Some(saved)) if handle.disks == DiskKind::Simulated => {
-                self.open_branch(handle, saved.settings).await;
+                self.open_copy(handle, saved.settings).await;
             }
             Ok(Some(saved)) => {
                 let conductor = Conductor::resume(saved);
@@ -179,13 +179,13 @@ impl ConductorWorker {
         }
     }
 
-    /// Resumes a branch from its recording.
-    async fn open_branch(self: &Rc<Self>, handle: Rc<ClusterHandle>, settings: Settings) {
+    /// Resumes a copy from its recording.
+    async fn open_copy(self: &Rc<Self>, handle: Rc<ClusterHandle>, settings: Settings) {
         let (Some(resume), Some(db)) = (self.resume, handle.db.clone()) else {
-            unreachable!("a branch requires a database and resume support");
+            unreachable!("a copy requires a database and resume support");
         };
         match db.load_recording(&[]).await {
-            // The branch's tab was closed before anything was recorded, so start a new cluster.
+            // The copy's tab was closed before anything was recorded, so start a new cluster.
             Ok(run) if run.is_empty() => self.create_cluster(handle, settings).await,
             Ok(run) => resume(Rc::clone(self), handle, run.into(), settings),
             Err(error) => self.report_open_failure(handle, error.into()),
@@ -297,12 +297,12 @@ impl ConductorWorker {
         take_over: bool,
     ) -> Result<ClusterHandle, ClaimError> {
         let disks = self.default_disk_kind();
-        let is_branch = cluster.is_branch() && self.resume.is_some();
-        if disks == DiskKind::Simulated && !is_branch {
+        let is_copy = cluster.is_copy() && self.resume.is_some();
+        if disks == DiskKind::Simulated && !is_copy {
             return Ok(ClusterHandle::without_db(cluster, disks));
         }
         let unsaved_handle = |error: DiskError| {
-            let disks = if is_branch { DiskKind::Simulated } else { memory_fallback(&error) };
+            let disks = if is_copy { DiskKind::Simulated } else { memory_fallback(&error) };
             ClusterHandle::without_db(cluster, disks)
         };
         let (name, lock) = match self.lock_cluster(cluster, take_over).await {

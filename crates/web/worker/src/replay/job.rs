@@ -179,7 +179,7 @@ pub fn run_job(
         }
         // The caller saves the new cluster.
         ReplayJob::OnRealDisks { is_live, .. } => seek_to_end_if_live(playback, is_live)?,
-        ReplayJob::Branch { .. } => {}
+        ReplayJob::Copy { .. } => {}
         ReplayJob::Follow => catch_up_with_recording(playback)?,
         ReplayJob::Frames | ReplayJob::Open(_) | ReplayJob::OtherSchedule { .. } => {
             return build_overview(playback, found, on_progress);

@@ -39,7 +39,7 @@ impl Heading {
     /// Returns `None` for the user's own cluster, and for runs whose own panel names them.
     pub fn new(page: &Page) -> Option<Self> {
         let Some(recording) = page.session.recording() else {
-            let is_copy = page.session.setup.cluster.is_branch();
+            let is_copy = page.session.setup.cluster.is_copy();
             return is_copy
                 .then(|| Self { kind: RunKind::Copy, title: message!("run-copy").into() });
         };

@@ -96,7 +96,7 @@ pub static NEW_CLUSTER: Definition = Definition {
 pub static CONTINUE_FROM_PAST: Definition = Definition {
     id: "continue",
     icon: "move",
-    label: key!("past-branch"),
+    label: key!("past-copy"),
     capability: Some(Capability::Copy),
     ..Definition::new(|page, ()| {
         if page.session.is_present() {

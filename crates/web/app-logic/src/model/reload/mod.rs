@@ -88,7 +88,7 @@ pub(super) struct Reload {
     pub(crate) challenge: Option<ChallengeRun>,
     /// Whether the conductor's worker begins by replaying `challenge`.
     pub(crate) replays_challenge: bool,
-    /// Whether a cluster that was branched from a past state has finished replaying its history.
+    /// Whether a cluster that was copied from a past state has finished replaying its history.
     pub(crate) is_replayed: bool,
     /// The last request for the challenge's recording, or `None` if the user has acted since.
     pub(crate) request: Option<SaveRequest>,

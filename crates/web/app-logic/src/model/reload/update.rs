@@ -22,7 +22,7 @@ impl Reload {
             return options;
         };
         options.speed = Some(saved.speed.clamped());
-        if session.storage.resumed || self.replays_challenge || session.setup.cluster.is_branch() {
+        if session.storage.resumed || self.replays_challenge || session.setup.cluster.is_copy() {
             options.is_paused = saved.is_paused;
             options.until = None;
             options.region = Some(saved.region);
@@ -85,7 +85,7 @@ impl Model {
     /// Restores the selection and the shown moment once the cluster is ready.
     pub(in crate::model) fn finish_restore(&mut self) {
         let Page { session, presenter, .. } = &mut self.page;
-        let is_replayed = self.reload.is_replayed || !session.setup.cluster.is_branch();
+        let is_replayed = self.reload.is_replayed || !session.setup.cluster.is_copy();
         let is_ready = session.phase == Phase::Open && session.startup.is_ready && is_replayed;
         let Some(frame) = session.live.newest.clone().filter(|_| is_ready) else {
             return;

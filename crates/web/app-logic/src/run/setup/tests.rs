@@ -217,7 +217,7 @@ fn settings_round_trip_through_url() {
 
 #[test]
 fn share_link_leaves_a_cluster_that_is_open_elsewhere_alone() {
-    for cluster in ["default", "branch-2"] {
+    for cluster in ["default", "copy-2"] {
         let mut setup = parse_query(&format!("cluster={cluster}"));
         assert!(!setup.give_up_saved_cluster());
         setup.run = Some(protocol::OtherRun::Recording(vec![1]));

@@ -58,7 +58,7 @@ past-reload-note = The stores restart from their disks when you continue.
 past-recording = Recording, { $seconds } s before its end
 past-back = Previous event
 past-live = Go live
-past-branch = Continue in a copy
+past-copy = Continue in a copy
 
 job-running = Replaying the run…
 job-at = { $at } s replayed.

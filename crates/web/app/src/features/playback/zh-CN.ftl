@@ -58,7 +58,7 @@ past-reload-note = 继续时，节点会从磁盘重启。
 past-recording = 录制，距结尾 { $seconds } 秒
 past-back = 后退一个事件
 past-live = 回到实时
-past-branch = 在拷贝中继续
+past-copy = 在拷贝中继续
 
 job-running = 正在重放运行过程…
 job-at = 已完成 { $at } 秒。

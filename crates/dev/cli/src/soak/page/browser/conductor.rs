@@ -60,7 +60,7 @@ impl ConductorWorker {
     pub(super) fn handle(&mut self, message: ToConductor) {
         match message {
             ToConductor::Open { cluster, settings, is_paused, .. } => {
-                let is_copy = cluster.is_branch();
+                let is_copy = cluster.is_copy();
                 self.name = Some(cluster);
                 self.create_cluster(settings, is_paused);
                 // Only a browser can save a copy, so a new cluster takes its place.
@@ -172,8 +172,8 @@ impl ConductorWorker {
             }
         }
         let mut result = worker::run_job(job, &recording, &mut self.playback, |_| {})?;
-        if matches!(job, ReplayJob::Branch { .. }) {
-            let name = ClusterName::try_from("branch-2".to_owned()).expect("a valid name");
+        if matches!(job, ReplayJob::Copy { .. }) {
+            let name = ClusterName::try_from("copy-2".to_owned()).expect("a valid name");
             result.cluster = Some(Box::new(name));
         }
         Ok(result)

@@ -290,7 +290,7 @@ fn escape_does_not_close_recording() {
 }
 
 #[test]
-fn branch_from_scenario_restores_default_timeouts() {
+fn copy_from_scenario_restores_default_timeouts() {
     let mut model = page_with_scenario();
     let defaults = model.cluster().settings();
     let settings = &mut frame_mut(&mut model).settings;
