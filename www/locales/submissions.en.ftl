@@ -8,8 +8,8 @@ submissions-list = Names and links
 submissions-list-example = Group 01, https://…
 submissions-list-help = One submission per line. Paste from a spreadsheet, or drop a CSV file.
 submissions-embed = Challenge
-submissions-embed-example = <raft-playground scenario="figure-8" …>
-submissions-embed-help = Choose the scenario file, or paste the embed code from your course page. Each link is replayed from its initial state.
+submissions-embed-example = https://…?scenario=…
+submissions-embed-help = Paste the URL or the embed code that you gave your students, or choose the scenario file.
 submissions-choose = Choose file
 submissions-remove = Remove
 submissions-goal = Goal
@@ -57,6 +57,7 @@ submissions-join-items = { $head }; { $tail }
 submissions-join-sentences = { $head } { $tail }
 submissions-broke = Violated at { $at } s: { $conditions }.
 submissions-lacks = The run ends at { $at } s without satisfying { $conditions }.
+submissions-not-caused = The goal holds at { $at } s, but not because of the missing rule.
 submissions-leader = { $store } is the leader in term { $term }.
 submissions-no-leader = There is no leader.
 submissions-no-actions = No actions.

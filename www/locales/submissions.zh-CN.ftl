@@ -8,8 +8,8 @@ submissions-list = 姓名和链接
 submissions-list-example = 第 1 组, https://…
 submissions-list-help = 每行一份，可直接从表格复制，也可以拖入 CSV 文件。
 submissions-embed = 挑战
-submissions-embed-example = <raft-playground scenario="figure-8" …>
-submissions-embed-help = 选择挑战的场景文件，或粘贴课程网页里的元素。每个链接都从这个起点重新运行。
+submissions-embed-example = https://…?scenario=…
+submissions-embed-help = 粘贴发给学生的网址或嵌入代码，或选择场景文件。
 submissions-choose = 选择文件
 submissions-remove = 移除
 submissions-goal = 目标
@@ -57,6 +57,7 @@ submissions-join-items = { $head }；{ $tail }
 submissions-join-sentences = { $head }{ $tail }
 submissions-broke = 在 { $at } 秒，这个条件不再成立：{ $conditions }。
 submissions-lacks = 运行在 { $at } 秒结束，仍未满足 { $conditions }。
+submissions-not-caused = 目标在 { $at } 秒时成立，但原因不是缺少的那条规则。
 submissions-leader = { $store } 是任期 { $term } 的 Leader。
 submissions-no-leader = 没有 Leader。
 submissions-no-actions = 没有操作。

@@ -1,4 +1,4 @@
-//! Finds the built-in scenarios and bug demos in `www/scenarios`, and lists them in `OUT_DIR`.
+//! Finds the built-in scenarios, bug demos and challenges, and lists them in `OUT_DIR`.
 
 use std::{env, error::Error, fs, path::Path};
 
@@ -20,6 +20,8 @@ fn main() -> Result<(), Box<dyn Error>> {
     fs::write(out.join("built_in.rs"), list(&scenarios, "BUILT_IN_SCENARIOS", "BUILT_IN_FILES"))?;
     let demos = read_scenarios(&directory.join("bugs"))?;
     fs::write(out.join("bug_demos.rs"), list(&demos, "BUG_DEMOS", "BUG_DEMO_FILES"))?;
+    let challenges = read_scenarios(&directory.join("challenges"))?;
+    fs::write(out.join("challenges.rs"), list(&challenges, "CHALLENGES", "CHALLENGE_FILES"))?;
     Ok(())
 }
 

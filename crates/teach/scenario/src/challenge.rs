@@ -1,11 +1,14 @@
-//! Replays the moves of a challenge on correct Raft, and verifies a challenge's stored solution.
+//! Decides whether moves win a challenge, by also replaying them on correct Raft.
 
-use cluster::{ExternalInput, Recording, RuleRegistries, replay};
+use cluster::{ExternalInput, Recording, RuleRegistries, Segment};
 use frames::{Frame, action::Action, permission::Permission};
-use teach_types::{challenge::CorrectRun, lesson::GoalResult};
-use types::{time::US_PER_MS, verdict::HistoryVerdict};
+use teach_types::{
+    challenge::{ChallengeVerdict, CorrectRun, Damage, RuleMoment},
+    lesson::GoalResult,
+};
+use types::time::{US_PER_MS, VirtualTime};
 
-use crate::{Changes, Goal, GoalError, Line, Run, RunError, Scenario, Section};
+use crate::{Changes, Goal, GoalError, Host, Line, Run, RunError, Scenario, Section};
 
 /// The virtual time after each move of a stored solution, in microseconds. A solution that
 /// survives these pauses does not depend on the user's reflexes.
@@ -29,71 +32,137 @@ pub enum ChallengeError {
     NeedlessMove(String),
     #[error("the solution does not reach {0:?}")]
     Unsolved(Vec<String>),
-    #[error("the solution reaches the goal without a violation; make the goal require one")]
-    NoViolation,
-    #[error("the solution also reaches the goal, or causes a violation, without the bug")]
-    WinsWithoutBug,
+    #[error("the solution violates nothing, or also reaches the goal without the bug")]
+    NotCausedByBug,
 }
 
 /// The user's moves on a cluster without injected bugs.
 #[derive(Debug)]
 pub struct CorrectReplay {
     pub recording: Recording,
-    /// The position at which the user's moves begin.
-    pub start: replay::Goal,
     pub outcome: CorrectRun,
 }
 
-/// Repeats the actions of `recording` at the same virtual times, but injects no bug.
-///
-/// # Errors
-///
-/// Returns [`ChallengeError`] if `goal` is invalid or the recording has no injected bug.
-pub fn replay_without_bug(
-    recording: &Recording,
-    goal: &str,
-    rule_registries: RuleRegistries,
-) -> Result<CorrectReplay, ChallengeError> {
-    let mut goal = Goal::read(goal)?;
-    let segment = recording.segments.last().ok_or(ChallengeError::NoBug)?;
-    let mut run = Run::new(segment.saved.settings, rule_registries);
-    let mut start = None;
-    let mut skipped_moves = 0;
-    for recorded in &segment.inputs {
-        let ExternalInput::Act(action) = &recorded.input else {
-            continue;
-        };
-        if recorded.at.now > run.sim_mut().conductor().now() {
-            run.sim_mut().run_until(recorded.at.now);
-        }
-        let action = match *action {
-            Action::Rule { store, .. } => {
-                let Frame { event, now, .. } = run.frame();
-                start = Some(replay::Goal::Event { event, now: Some(now) });
-                // The action stays, so that both runs have the same events until the bug matters.
-                Action::Rule { store, name: None }
-            }
-            _ => action.clone(),
-        };
-        if run.sim_mut().act(action).is_err() {
-            skipped_moves += 1;
-        }
-    }
-    run.sim_mut().run_until(segment.end.now.plus(AFTERMATH_US));
-    let frame = run.frame();
-    Ok(CorrectReplay {
-        recording: run.recording()?,
-        start: start.ok_or(ChallengeError::NoBug)?,
-        outcome: CorrectRun {
-            met_conditions: goal.met_conditions(&frame),
-            passes_checks: !has_violation(&frame),
-            skipped_moves,
-        },
-    })
+/// Whether any store has an injected bug.
+#[must_use]
+pub fn has_bug(frame: &Frame) -> bool {
+    frame.stores.iter().any(|store| store.rules.is_some())
 }
 
-/// Verifies that the stored solution uses only permitted moves and wins. If the challenge removes a
-/// rule, the solution must also cause a violation, and fail without the bug. Calls `on_section_end`
+/// A user's moves in a challenge with an injected bug.
+#[derive(Debug, Clone, Copy)]
+pub struct Moves<'a> {
+    /// The run, including the challenge's setup.
+    pub segment: &'a Segment,
+    /// The end of the setup.
+    pub start: VirtualTime,
+    /// Later moves are ignored.
+    pub end: VirtualTime,
+    /// The goal, without any progress.
+    pub goal: &'a Goal,
+    pub rule_registries: RuleRegistries,
+}
+
+impl Moves<'_> {
+    /// Judges moves that have reached the goal with `damage`.
+    #[must_use]
+    pub fn judge(self, damage: Option<Damage>) -> ChallengeVerdict {
+        if damage.is_none() || self.repeat(false).result == Some(GoalResult::Reached) {
+            return ChallengeVerdict::NotCausedByBug;
+        }
+        ChallengeVerdict::Won(damage)
+    }
+
+    /// Repeats the moves on correct Raft, and finds where that first makes a difference.
+    ///
+    /// # Errors
+    ///
+    /// Returns [`RunError`] if the run cannot be recorded.
+    pub fn replay_without_bug(self) -> Result<CorrectReplay, RunError> {
+        let mut correct = self.repeat(false);
+        let recording = Recording::decode(&correct.host.conductor.take_chunk())?;
+        let with_bug = Recording::decode(&self.repeat(true).host.conductor.take_chunk())?;
+        let mut outputs = recording.segments[0].outputs.iter().zip(&with_bug.segments[0].outputs);
+        let rule_moment = outputs.find(|(own, other)| own != other).and_then(|(output, _)| {
+            let round = correct.rounds.iter().find(|round| round.last_seq >= output.seq)?;
+            Some(RuleMoment { at: round.at, store: output.store })
+        });
+        let frame = correct.host.frame();
+        let outcome = CorrectRun {
+            start: self.start,
+            rule_moment,
+            reaches_goal: correct.result == Some(GoalResult::Reached),
+            met_conditions: correct.goal.met_conditions(&frame),
+            passes_checks: correct.goal.damage(&frame).is_none(),
+            skipped_moves: correct.skipped_moves,
+        };
+        Ok(CorrectReplay { recording, outcome })
+    }
+
+    /// Repeats all actions at the same virtual times on a new cluster.
+    fn repeat(self, has_bug: bool) -> Repetition {
+        let mut run = Repetition {
+            host: Host::start(self.segment.saved.settings, self.rule_registries),
+            start: self.start,
+            goal: self.goal.clone(),
+            result: None,
+            rounds: Vec::new(),
+            skipped_moves: 0,
+        };
+        for recorded in self.segment.inputs.iter().take_while(|input| input.at.now <= self.end) {
+            let action = match &recorded.input {
+                // The action stays, so that both runs have the same events until the bug matters.
+                ExternalInput::Act(Action::Rule { store, .. }) if !has_bug => {
+                    Action::Rule { store: *store, name: None }
+                }
+                ExternalInput::Act(action) => action.clone(),
+                _ => continue,
+            };
+            if recorded.at.now > run.host.conductor.now() {
+                run.run_until(recorded.at.now);
+            }
+            run.skipped_moves += usize::from(run.host.act(action).is_err());
+            run.evaluate_goal();
+        }
+        run.run_until(if has_bug { self.end } else { self.end.plus(AFTERMATH_US) });
+        run
+    }
+}
+
+struct Repetition {
+    host: Host,
+    start: VirtualTime,
+    goal: Goal,
+    /// The first result of the goal after `start`.
+    result: Option<GoalResult>,
+    rounds: Vec<RoundEnd>,
+    skipped_moves: usize,
+}
+
+struct RoundEnd {
+    last_seq: u64,
+    at: VirtualTime,
+}
+
+impl Repetition {
+    fn run_until(&mut self, until: VirtualTime) {
+        while self.host.open_round(until) {
+            self.host.close_round();
+            let conductor = &self.host.conductor;
+            self.rounds.push(RoundEnd { last_seq: conductor.event().seq, at: conductor.now() });
+            self.evaluate_goal();
+        }
+        self.evaluate_goal();
+    }
+
+    fn evaluate_goal(&mut self) {
+        if self.result.is_none() && self.host.conductor.now() > self.start {
+            self.result = self.goal.evaluate(&self.host.frame());
+        }
+    }
+}
+
+/// Verifies that the stored solution uses only permitted moves and wins. Calls `on_section_end`
 /// with the state after the setup and after each move.
 pub(crate) fn check_solution(
     scenario: &Scenario,
@@ -107,7 +176,8 @@ pub(crate) fn check_solution(
     let settings = scenario.settings(&Changes::new()).map_err(RunError::from)?;
     let mut run = Run::new(settings, rule_registries);
     scenario.before.iter().try_for_each(|line| run.execute(line))?;
-    on_section_end(Section::Before, run.frame());
+    let start = run.frame();
+    on_section_end(Section::Before, start.clone());
     for (number, line) in (1..).zip(&scenario.solution) {
         let frame = run.frame();
         if goal.evaluate(&frame) == Some(GoalResult::Reached) {
@@ -127,20 +197,19 @@ pub(crate) fn check_solution(
     if goal.evaluate(&frame) != Some(GoalResult::Reached) {
         return Err(ChallengeError::Unsolved(goal.unmet_conditions(&frame)));
     }
-    if !has_rule {
-        return Ok(());
+    if !has_bug(&start) {
+        return if has_rule { Err(ChallengeError::NoBug) } else { Ok(()) };
     }
-    if !has_violation(&frame) {
-        return Err(ChallengeError::NoViolation);
+    let moves = Moves {
+        segment: &run.recording()?.segments[0],
+        start: start.now,
+        end: frame.now,
+        goal: &Goal::read(goal_text)?,
+        rule_registries,
+    };
+    if moves.judge(goal.damage(&frame)).is_won() {
+        Ok(())
+    } else {
+        Err(ChallengeError::NotCausedByBug)
     }
-    let correct = replay_without_bug(&run.recording()?, goal_text, rule_registries)?.outcome;
-    if !correct.passes_checks || correct.met_conditions.len() == goal.condition_count() {
-        return Err(ChallengeError::WinsWithoutBug);
-    }
-    Ok(())
-}
-
-const fn has_violation(frame: &Frame) -> bool {
-    frame.checks.broken.is_some()
-        || matches!(frame.checks.history.verdict, HistoryVerdict::Broken(_))
 }

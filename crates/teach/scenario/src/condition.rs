@@ -1,10 +1,11 @@
 //! Conditions on the cluster state, such as `disks(2@1) = S1 S2`.
 //!
-//! A condition depends only on a [`Frame`], including its virtual time, so native tests and the web
-//! UI evaluate it identically.
+//! A condition depends only on [`Frame`]s, including their virtual time, so native tests and the
+//! web UI evaluate it identically.
 
 mod parse;
 mod predicate;
+mod safety;
 
 use frames::Frame;
 use serde::{Deserialize, Deserializer};
@@ -15,7 +16,7 @@ use types::{
 };
 
 pub(crate) use self::predicate::is_leading;
-use self::{parse::parse_condition, predicate::Predicate};
+use self::{parse::parse_condition, predicate::Predicate, safety::SafetyRecord};
 use crate::parse::{SyntaxError, deserialize_line};
 
 /// Timeout for a condition without a `within` clause, in virtual milliseconds.
@@ -52,7 +53,11 @@ impl Condition {
     /// Returns whether the condition tests for an invariant violation.
     #[must_use]
     pub fn is_violation_check(&self) -> bool {
-        self.predicates().any(|predicate| matches!(predicate, Predicate::Violated(_)))
+        self.needs_record() || self.predicates().any(|predicate| matches!(predicate, Predicate::Violated(_)))
+    }
+
+    fn needs_record(&self) -> bool {
+        self.predicates().any(|predicate| matches!(predicate, Predicate::LostEntry | Predicate::TwoLeaders))
     }
 
     /// Returns whether the condition depends on the linearizability checker.
@@ -71,9 +76,17 @@ impl Condition {
     /// Returns whether the condition holds in `frame`, ignoring any `for` duration.
     #[must_use]
     pub fn holds(&self, frame: &Frame) -> bool {
+        self.observe(frame, &mut SafetyRecord::default())
+    }
+
+    /// Like [`Self::holds`], with the `record` of the earlier frames.
+    fn observe(&self, frame: &Frame, record: &mut SafetyRecord) -> bool {
+        if self.needs_record() {
+            record.observe(frame);
+        }
         self.alternatives
             .iter()
-            .any(|operands| operands.iter().all(|predicate| predicate.holds(frame)))
+            .any(|operands| operands.iter().all(|predicate| predicate.holds(frame, record)))
     }
 
     const fn hold_us(&self) -> u64 {
@@ -96,6 +109,7 @@ pub fn max_timeout_us(conditions: &[Condition]) -> u64 {
 pub struct ConditionTracker {
     /// For each condition, when it became true, or `None` if it does not hold.
     since: Vec<Option<VirtualTime>>,
+    pub(crate) record: SafetyRecord,
 }
 
 impl ConditionTracker {
@@ -109,7 +123,7 @@ impl ConditionTracker {
         self.since.resize(conditions.len(), None);
         let mut unsatisfied = Vec::new();
         for (condition, since) in conditions.iter().zip(&mut self.since) {
-            *since = condition.holds(frame).then(|| since.unwrap_or(frame.now));
+            *since = condition.observe(frame, &mut self.record).then(|| since.unwrap_or(frame.now));
             if since.is_none_or(|since| frame.now.since(since) < condition.hold_us()) {
                 unsatisfied.push(condition);
             }

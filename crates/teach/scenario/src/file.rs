@@ -462,7 +462,7 @@ impl Scenario {
         if !challenge.progress.is_empty() && goal.condition_count() != challenge.progress.len() {
             return Err(FileProblem::ChallengeProgress);
         }
-        // The replay without the bug takes every action after the last injection as a move.
+        // Only the missing rule and the user may cause the damage.
         let allowed = self.allow.as_deref().and_then(Permission::parse_list);
         let may_inject = allowed.is_none_or(|allowed| allowed.contains(&Permission::Bugs));
         if challenge.rule.is_some() && (may_inject || self.stages.len() > 1) {

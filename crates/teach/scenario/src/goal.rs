@@ -1,8 +1,8 @@
 //! Challenge goals, such as `leads(S3) or leads(S4); always up(S1 S2)`.
 
 use frames::Frame;
-use teach_types::lesson::GoalResult;
-use types::{id::StoreId, time::VirtualTime};
+use teach_types::{challenge::Damage, lesson::GoalResult};
+use types::{id::StoreId, time::VirtualTime, verdict::HistoryVerdict};
 
 use crate::{Condition, ConditionTracker, SyntaxError};
 
@@ -87,6 +87,20 @@ impl Goal {
         let is_reached = self.tracker.all_satisfied(&self.reached, frame);
         let is_kept = self.always.iter().all(|always| always.has_held);
         (is_reached && is_kept).then_some(GoalResult::Reached)
+    }
+
+    /// Returns the damage that the goal names, or else the failed check. Returns `None` if all
+    /// checks pass in `frame`, which must be the latest frame.
+    #[must_use]
+    pub fn damage(&self, frame: &Frame) -> Option<Damage> {
+        let failed_check = if matches!(frame.checks.history.verdict, HistoryVerdict::Broken(_)) {
+            Damage::WrongResult
+        } else {
+            let broken = frame.checks.broken?;
+            Damage::Invariant { invariant: broken.invariant, store: broken.store }
+        };
+        let record = &self.tracker.record;
+        Some(record.two_leaders.or(record.lost_entry).unwrap_or(failed_check))
     }
 
     /// Returns the earliest time after `now` at which a timed condition, such as

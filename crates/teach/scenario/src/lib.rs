@@ -7,7 +7,7 @@
 //! * [`Run`] executes a script in the simulator, and [`Script`] on the page's cluster.
 //! * [`LessonFile`] provides the scripts that take a reader through the steps of a lesson.
 //! * [`check()`] verifies that a scenario reaches its goals.
-//! * [`challenge`] replays a user's moves without the injected bug.
+//! * [`challenge`] decides whether the injected bug caused a user's win.
 //! * [`course`] runs the tests of TinyKV and MIT 6.824, and [`bug`] demonstrates injected bugs.
 
 pub mod bug;
@@ -15,9 +15,10 @@ pub mod challenge;
 mod check;
 mod condition;
 pub mod course;
-mod export;
 mod file;
+mod format;
 mod goal;
+mod host;
 mod hosted;
 mod instruction;
 mod lesson;
@@ -27,9 +28,10 @@ mod script;
 
 pub use check::{CheckError, Section, check};
 pub use condition::{Condition, ConditionTracker, DEFAULT_TIMEOUT_MS, max_timeout_us};
-pub use export::{action_to_line, export_recording};
 pub use file::{Changes, FileProblem, LessonStep, ReadError, Scenario};
+pub use format::action_to_line;
 pub use goal::{Goal, GoalError};
+pub use host::Host;
 pub use hosted::parse_hosted_file;
 pub use instruction::{Instruction, Line};
 pub use lesson::LessonFile;

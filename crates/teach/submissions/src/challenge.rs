@@ -11,10 +11,13 @@ use frames::{
 };
 use mutants::RULE_REGISTRIES;
 use scenario::{
-    Changes, Goal, GoalError, Line, ReadError, Scenario, Script, ScriptError, ScriptStep,
+    Changes, Goal, GoalError, Host, Line, ReadError, Scenario, Script, ScriptError, ScriptStep,
 };
 use teach_types::{
+    assignment::Assignment,
+    challenge::built_in_file,
     link::decode_fragment,
+    shared_figure::LinkPayload,
     submissions::{File, Task},
 };
 use types::{
@@ -22,8 +25,6 @@ use types::{
     settings::{SettingError, SettingSpec, Settings},
     time::VirtualTime,
 };
-
-use crate::{attributes, host::Host};
 
 /// Attributes that affect neither the run nor its result.
 const DISPLAY_ATTRIBUTES: [&str; 21] = [
@@ -75,6 +76,8 @@ pub struct PreparedChallenge {
     /// allowed.
     pub allow_text: Option<String>,
     pub(crate) goal: Goal,
+    /// Whether the setup injects a bug, which must then be the cause of a win.
+    pub(crate) has_bug: bool,
     pub(crate) allowed: Option<Vec<Permission>>,
     /// The cluster after the challenge's setup, which is the state that students start from.
     pub(crate) host: Host,
@@ -134,6 +137,7 @@ impl PreparedChallenge {
             goal_text,
             allow_text,
             goal,
+            has_bug: scenario::challenge::has_bug(&host.frame()),
             allowed,
             host,
             saved: segment.saved,
@@ -167,7 +171,8 @@ fn is_display_attribute(name: &str) -> bool {
 impl Embed {
     fn read(text: &str) -> Result<Self, TaskError> {
         let mut embed = Self::default();
-        for (name, value) in attributes::parse_attributes(text) {
+        let Assignment { parameters, base } = Assignment::parse(text);
+        for (name, value) in parameters {
             let invalid = || TaskError::Attribute {
                 name: name.clone(),
                 value: value.chars().take(80).collect(),
@@ -179,7 +184,7 @@ impl Embed {
                 "recording" => embed.recording = Some(value),
                 "link" => {
                     let run = value.find('#').and_then(|at| decode_fragment(&value[at..]));
-                    embed.link = Some(run.ok_or_else(invalid)?);
+                    embed.link = Some(LinkPayload::decode(&run.ok_or_else(invalid)?).recording);
                 }
                 "at" => match Line::try_from(format!("run {value} s")) {
                     Ok(Line::Run(us)) => embed.at = Some(VirtualTime::new(us)),
@@ -192,6 +197,8 @@ impl Embed {
                 "disks" if value == "real" => return Err(TaskError::RealDisks),
                 "disks" => {}
                 name if is_display_attribute(name) => {}
+                // The page and course systems add parameters of their own to a URL.
+                name if base.is_some() && SettingSpec::by_name(name).is_err() => {}
                 _ => embed.settings.push((name, value)),
             }
         }
@@ -209,6 +216,11 @@ impl Embed {
         }
         if let Some(run) = &self.link {
             return Ok(Start::Recorded(Recording::decode_any(run)?));
+        }
+        if let Some(address) = &self.scenario
+            && let Some(text) = built_in_file(address)
+        {
+            return Ok(Start::Scenario(Box::new(Scenario::read(address, text)?)));
         }
         match self.recording.as_ref().or(self.scenario.as_ref()) {
             None => Ok(Start::New(Box::new(settings.validate()?))),
@@ -243,13 +255,13 @@ impl Start {
     /// Returns the cluster in the student's starting state, and the remaining script.
     fn run_setup(self, at: Option<VirtualTime>) -> Result<(Host, Option<Script>), TaskError> {
         match self {
-            Self::New(settings) => Ok((Host::start(*settings), None)),
+            Self::New(settings) => Ok((Host::start(*settings, RULE_REGISTRIES), None)),
             Self::Recorded(recording) => {
                 let run = Continuation::new(recording, RULE_REGISTRIES)?.advance(MAX_INSTANT)?;
-                Ok((Host::from_continued_run(run.finish()), None))
+                Ok((Host::from_continued_run(run.finish(), RULE_REGISTRIES), None))
             }
             Self::Scenario(scenario) => {
-                let mut host = Host::start(scenario.settings(&Changes::new())?);
+                let mut host = Host::start(scenario.settings(&Changes::new())?, RULE_REGISTRIES);
                 let sequel = run_scenario(&mut host, &scenario, at)?;
                 Ok((host, Some(sequel)))
             }

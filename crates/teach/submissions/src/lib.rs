@@ -2,7 +2,7 @@
 //!
 //! Links are untrusted, so the checker reads only their actions, single-step commands and timing.
 //! It replays these on the instructor's own [`PreparedChallenge`] and verifies that they are
-//! allowed and reach the goal.
+//! allowed and reach the goal. The page judges its own run in the same way.
 //!
 //! * [`parse_submission_list`] finds names and links in a pasted table.
 //! * [`PreparedChallenge::check`] gives the [`LinkVerdict`] of one link.
@@ -11,9 +11,7 @@
 //! This crate does not read the clock or spawn threads. Its callers, the web UI and
 //! `cargo xtask check-links`, handle timeouts and parallelism.
 
-mod attributes;
 mod challenge;
-mod host;
 mod list;
 mod play;
 pub mod report;

@@ -5,7 +5,8 @@
 
 use cluster::{ExternalInput, Position, RecordedInput, Recording, Segment};
 use frames::{Frame, ProcessStatus, action::Action, permission::Permission};
-use scenario::{Goal, Script, ScriptStep};
+use mutants::RULE_REGISTRIES;
+use scenario::{Goal, Host, Script, ScriptStep, challenge::Moves};
 use teach_types::{
     lesson::GoalResult,
     link::{MAX_LENGTH, PREFIX, decode_fragment},
@@ -19,7 +20,7 @@ use types::{
 
 use crate::{
     Ending, Leader, LinkVerdict, Played, PreparedChallenge, Refusal, Submission, Unchecked,
-    challenge::is_manual_input, host::Host,
+    challenge::is_manual_input,
 };
 
 /// Maximum number of events in a run. Longer runs are not checked. Five idle stores take over an
@@ -51,7 +52,19 @@ impl PreparedChallenge {
         }
     }
 
-    fn replay_segment(
+    /// The moves of a run of this challenge, up to the time `end`.
+    #[must_use]
+    pub fn moves<'a>(&'a self, segment: &'a Segment, end: VirtualTime) -> Moves<'a> {
+        let start = self.host.conductor.now();
+        Moves { segment, start, end, goal: &self.goal, rule_registries: RULE_REGISTRIES }
+    }
+
+    /// Like [`Self::check`], for a run that is already decoded.
+    ///
+    /// # Errors
+    ///
+    /// Fails if `segment` is not a run of this challenge, or if the check is overdue.
+    pub fn replay_segment(
         &self,
         segment: &Segment,
         is_overdue: &dyn Fn() -> bool,
@@ -80,7 +93,16 @@ impl PreparedChallenge {
         if player.host.conductor.run_hash() != segment.end.run_hash {
             return Err(REPLAY_MISMATCH);
         }
-        Ok(player.finish())
+        let mut played = player.finish();
+        let damage = played.damage.take();
+        if self.has_bug && played.ending == Ending::Reached {
+            if self.moves(segment, played.at).judge(damage).is_won() {
+                played.damage = damage;
+            } else {
+                played.ending = Ending::NotCausedByBug;
+            }
+        }
+        Ok(played)
     }
 
     /// Returns the inputs that follow the challenge's setup. Fails if the segment's settings or
@@ -341,7 +363,7 @@ impl Player<'_> {
         })
     }
 
-    fn summarize_run(&self, ending: Ending, frame: &Frame) -> Played {
+    fn summarize_run(&mut self, ending: Ending, frame: &Frame) -> Played {
         let leaders = frame
             .stores
             .iter()
@@ -359,6 +381,8 @@ impl Player<'_> {
             fingerprint: codec::hash_of(&inputs),
             injects_bug,
             leaders,
+            damage: self.goal.damage(frame),
+            met_conditions: self.goal.met_conditions(frame),
         }
     }
 }

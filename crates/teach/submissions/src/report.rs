@@ -147,6 +147,9 @@ impl Played {
     fn failure_message(&self) -> Option<Message> {
         let (key, conditions) = match &self.ending {
             Ending::Reached => return None,
+            Ending::NotCausedByBug => {
+                return Some(message!("submissions-not-caused", at = format_seconds(self.at)));
+            }
             Ending::Violated(conditions) => (key!("submissions-broke"), conditions),
             Ending::Unmet(conditions) => (key!("submissions-lacks"), conditions),
         };

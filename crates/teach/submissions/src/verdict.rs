@@ -1,6 +1,7 @@
 //! The result of checking one link.
 
 use frames::permission::Permission;
+use teach_types::challenge::{ChallengeVerdict, Damage, Judgment};
 use types::{id::StoreId, raft::Term, time::VirtualTime};
 
 /// The result of checking one submitted link.
@@ -30,6 +31,22 @@ pub struct Played {
     pub injects_bug: bool,
     /// The running leaders at time `at`.
     pub leaders: Vec<Leader>,
+    /// What the challenge's bug has broken, if the student has won.
+    pub damage: Option<Damage>,
+    /// The 0-based positions of the goal's conditions that are satisfied at time `at`.
+    pub met_conditions: Vec<usize>,
+}
+
+impl From<Played> for Judgment {
+    fn from(played: Played) -> Self {
+        let verdict = match played.ending {
+            Ending::Reached => Some(ChallengeVerdict::Won(played.damage)),
+            Ending::NotCausedByBug => Some(ChallengeVerdict::NotCausedByBug),
+            Ending::Violated(_) => Some(ChallengeVerdict::Missed),
+            Ending::Unmet(_) => None,
+        };
+        Self { verdict, met_conditions: played.met_conditions }
+    }
 }
 
 /// A store that is the leader of a term.
@@ -43,6 +60,8 @@ pub struct Leader {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Ending {
     Reached,
+    /// See [`ChallengeVerdict::NotCausedByBug`].
+    NotCausedByBug,
     /// These `always` conditions stopped holding.
     Violated(Vec<String>),
     /// These conditions were still unmet when the run ended.

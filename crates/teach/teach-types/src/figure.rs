@@ -48,6 +48,8 @@ pub enum Panel {
     Events,
     Checks,
     Timeline,
+    /// The region map, in place of the ring.
+    Map,
 }
 
 /// The stages of a scenario, and the times of those that its run has reached.

@@ -2,6 +2,7 @@
 //!
 //! The page displays these types, so this crate must not depend on the engine.
 
+pub mod assignment;
 pub mod challenge;
 pub mod course;
 pub mod demo;
@@ -9,4 +10,5 @@ pub mod figure;
 pub mod lesson;
 pub mod link;
 pub mod scenario;
+pub mod shared_figure;
 pub mod submissions;

@@ -3,10 +3,9 @@
 use serde::{Deserialize, Serialize};
 
 /// A challenge as the instructor specifies it. Empty strings mean "not set".
-#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Task {
-    /// The HTML of the `<raft-playground>` element on the course page, or only its attributes. The
-    /// attributes take precedence over the values in `file`.
+    /// The text of an [`Assignment`](crate::assignment::Assignment). It overrides `file`.
     pub embed: String,
     /// The scenario or recording that the challenge starts from.
     pub file: Option<File>,

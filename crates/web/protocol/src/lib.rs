@@ -21,10 +21,11 @@ use frames::{
 use serde::{Deserialize, Serialize};
 
 pub use teach_types::{
-    course,
+    assignment, challenge, course,
     demo::{BUG_DEMOS, Demo, Difference},
     figure, link,
     scenario::{self, BUILT_IN_SCENARIOS},
+    shared_figure,
 };
 use types::{
     disk::DiskImage,
@@ -222,8 +223,8 @@ pub enum OtherRun {
     WithoutBug {
         /// The user's run, as a link payload.
         recording: Vec<u8>,
-        /// The challenge's goal.
-        goal: String,
+        /// The challenge.
+        task: Box<submissions::Task>,
     },
 }
 
@@ -264,8 +265,13 @@ pub enum ReplayJob {
         /// Whether to use the live state instead of the current replay position.
         is_live: bool,
     },
-    /// Exports the run as a scenario, up to the live state or the current replay position.
-    Write {
+    /// Checks the run as a submission for this challenge. The replay position is unchanged.
+    Judge(Box<submissions::Task>),
+    /// Creates a share link to the moment before the last action.
+    Undo,
+    /// Like [`ReplayJob::Share`], but also returns the actions, a frame before them, and a frame
+    /// with the result of each.
+    Figure {
         /// Whether to use the live state instead of the current replay position.
         is_live: bool,
     },
@@ -372,12 +378,13 @@ pub struct ReplayResult {
     pub demo: Option<Box<Demo>>,
     /// For [`OtherRun::Test`]: the outcome.
     pub test: Option<Box<CourseRun>>,
+    /// For [`ReplayJob::Judge`]: the outcome.
+    pub judgment: Option<Box<challenge::Judgment>>,
     /// For [`OtherRun::WithoutBug`]: the outcome.
     pub correct_run: Option<Box<lesson::CorrectRun>>,
     /// For [`ReplayJob::OnRealDisks`] and [`ReplayJob::Copy`]: the name of the new cluster.
     pub cluster: Option<Box<ClusterName>>,
-    /// For [`ReplayJob::Share`]: the link payload, which [`ToConductor::Watch`] accepts. For
-    /// [`ReplayJob::Write`]: the text of the scenario file.
+    /// For [`ReplayJob::Share`]: the link payload, which [`ToConductor::Watch`] accepts.
     pub link: Vec<u8>,
     /// For [`ReplayJob::Frames`]: the frames, oldest first.
     pub frames: Vec<Frame>,
@@ -461,6 +468,9 @@ pub enum ReplayError {
         /// The browser's error.
         reason: String,
     },
+    /// The submission checker would not accept the run.
+    #[error("the run does not match the challenge, which may have changed; start over")]
+    OtherChallenge,
     /// No other schedule was found on which the same invariant is violated.
     #[error("no other schedule was found")]
     NoSchedule,

@@ -80,6 +80,8 @@ fn parse_predicate(text: &str) -> Result<Predicate, ParseError> {
         }
         "joint" => Predicate::Joint(parse_region(inner)?),
         "split-vote" => Predicate::SplitVote,
+        "lost-entry" => Predicate::LostEntry,
+        "two-leaders" => Predicate::TwoLeaders,
         "connected" => Predicate::Connected,
         "same-logs" => Predicate::SameLogs,
         _ => return parse_comparison(name, inner, rest),

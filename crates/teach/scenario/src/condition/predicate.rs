@@ -14,6 +14,7 @@ use types::{
     verdict::{HistoryVerdict, Invariant},
 };
 
+use super::safety::SafetyRecord;
 use crate::parse::{Bound, Comparison};
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -71,6 +72,10 @@ pub(super) enum Predicate {
     Writes(StoreId),
     /// One of these invariants was violated.
     Violated(Vec<Invariant>),
+    /// A leader has lacked an entry that was committed in an earlier term.
+    LostEntry,
+    /// Two stores have led the same term.
+    TwoLeaders,
 }
 
 /// A constraint on a set of stores, such as `>= S1 S2`.
@@ -167,11 +172,13 @@ impl Predicate {
             | Self::Version(..)
             | Self::ConfVer(..)
             | Self::Held(_)
+            | Self::LostEntry
+            | Self::TwoLeaders
             | Self::Violated(_) => Vec::new(),
         }
     }
 
-    pub(super) fn holds(&self, frame: &Frame) -> bool {
+    pub(super) fn holds(&self, frame: &Frame, record: &SafetyRecord) -> bool {
         match self {
             Self::Leads { stores, term } => leaders(frame)
                 .filter(|leader| stores.contains(&leader.id))
@@ -226,6 +233,8 @@ impl Predicate {
             Self::Writes(store) => {
                 find_store(frame, *store).is_some_and(|store| store.writing.is_some())
             }
+            Self::LostEntry => record.lost_entry.is_some(),
+            Self::TwoLeaders => record.two_leaders.is_some(),
             Self::Violated(invariants) => {
                 invariants.iter().any(|invariant| is_violated(frame, *invariant))
             }

@@ -1,5 +1,8 @@
 //! Runs the jobs of the replay worker. This needs no browser, so native tests use it too.
 
+mod challenge;
+mod figure;
+
 use std::fmt::Display;
 
 use cluster::{
@@ -10,9 +13,9 @@ use frames::Frame;
 use mutants::RULE_REGISTRIES;
 use protocol::{
     Answer, Compared, Demo, Hashes, OtherRun, Query, QueryError, ReplayError, ReplayJob,
-    ReplayMoment, ReplayResult, StoreHash, course::CourseRun, lesson::CorrectRun,
+    ReplayMoment, ReplayResult, StoreHash, course::CourseRun, lesson::CorrectRun, shared_figure::LinkPayload,
 };
-use scenario::{Scenario, StagedRun, bug, challenge, course};
+use scenario::{Scenario, StagedRun, bug, course};
 use types::{time::VirtualTime, verdict::Violation};
 
 use crate::wire::JobRecording;
@@ -78,7 +81,14 @@ fn record_run(
         OtherRun::Scenario(text) => Scenario::read("the file", text).map_err(prepare_error)?,
         OtherRun::BuiltIn(id) => Scenario::built_in(id)
             .ok_or_else(|| prepare_error(format!("unknown scenario {id:?}")))?,
-        OtherRun::Recording(bytes) => return Recording::decode_any(bytes).map_err(unreadable),
+        OtherRun::Recording(bytes) => {
+            let payload = LinkPayload::decode(bytes);
+            if let Some(figure) = payload.figure {
+                found.stages = figure.to_stages();
+                found.moment = found.stages.times.first().copied().map(Goal::Time);
+            }
+            return Recording::decode_any(&payload.recording).map_err(unreadable);
+        }
         OtherRun::Bug { demo, has_bug } => return record_demo(demo, *has_bug, found),
         OtherRun::Test { test, has_bug } => {
             let result =
@@ -87,11 +97,9 @@ fn record_run(
             found.test = Some(Box::new(result.run));
             return Ok(result.recording);
         }
-        OtherRun::WithoutBug { recording, goal } => {
-            let recording = Recording::decode_any(recording).map_err(unreadable)?;
-            let replay = challenge::replay_without_bug(&recording, goal, RULE_REGISTRIES)
-                .map_err(prepare_error)?;
-            found.moment = Some(replay.start);
+        OtherRun::WithoutBug { recording, task } => {
+            let replay = challenge::replay_without_bug(recording, task)?;
+            found.moment = replay.outcome.rule_moment.map(|moment| Goal::Time(moment.at));
             found.correct_run = Some(Box::new(replay.outcome));
             return Ok(replay.recording);
         }
@@ -172,11 +180,14 @@ pub fn run_job(
             let branch = playback.crash_at(point, subject, region).map_err(to_replay_error)?;
             result.branch = Some(branch.into());
         }
-        ReplayJob::Share { is_live } | ReplayJob::Write { is_live } => {
+        ReplayJob::Share { is_live } => {
             seek_to_end_if_live(playback, is_live)?;
             let excerpt = playback.recording_up_to_position().ok_or_else(no_position_error)?;
-            result.link = encode_for_sharing(job, &excerpt);
+            result.link = excerpt.encode_link();
         }
+        ReplayJob::Figure { is_live } => return figure::draft(playback, is_live),
+        ReplayJob::Judge(ref task) => return challenge::judge(playback, task),
+        ReplayJob::Undo => result.link = challenge::undo(playback)?.encode_link(),
         // The caller saves the new cluster.
         ReplayJob::OnRealDisks { is_live, .. } => seek_to_end_if_live(playback, is_live)?,
         ReplayJob::Copy { .. } => {}
@@ -216,14 +227,6 @@ fn build_overview(
         happenings: playback.actions(),
         ..ReplayResult::default()
     })
-}
-
-/// Encodes a run for sharing, as a scenario file or as a link payload.
-fn encode_for_sharing(job: &ReplayJob, run: &Recording) -> Vec<u8> {
-    match job {
-        ReplayJob::Write { .. } => scenario::export_recording(run, RULE_REGISTRIES).into_bytes(),
-        _ => run.encode_link(),
-    }
 }
 
 const fn to_seek_goal(to: protocol::Goal) -> Goal {

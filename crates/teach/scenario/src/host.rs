@@ -1,46 +1,48 @@
-//! The cluster that a submission is replayed on. It uses the same [`MemoryHost`] as an embed, so
-//! the same actions give the same run.
+//! The cluster that a user's moves are replayed on. It uses the same [`MemoryHost`] as an embed,
+//! so the same actions give the same run.
 
 use cluster::{
-    ClusterConfig, Conductor, HistoryChecker, MemoryHost, Server, check_injected_bug_supported,
+    ClusterConfig, Conductor, HistoryChecker, MemoryHost, RuleRegistries, Server, check_injected_bug_supported,
     replay::Continued,
 };
 use frames::{
     Frame,
     action::{Action, Misuse},
 };
-use mutants::RULE_REGISTRIES;
 use types::{settings::Settings, time::VirtualTime};
 
 /// A cluster with its stores and disks.
 #[derive(Debug, Clone)]
-pub(crate) struct Host {
-    pub(crate) conductor: Conductor,
+pub struct Host {
+    pub conductor: Conductor,
     stores: MemoryHost<Server>,
     checker: HistoryChecker,
+    rule_registries: RuleRegistries,
 }
 
 impl Host {
     /// Creates a new cluster and starts its stores.
-    pub(crate) fn start(settings: Settings) -> Self {
+    #[must_use]
+    pub fn start(settings: Settings, rule_registries: RuleRegistries) -> Self {
         let mut conductor = Conductor::create(ClusterConfig { settings, workload: None });
         conductor.enable_invariant_checks();
         conductor.enable_ui_client_history();
-        Self::new(conductor, MemoryHost::new(RULE_REGISTRIES))
+        Self::new(conductor, MemoryHost::new(rule_registries), rule_registries)
     }
 
     /// Creates a host that continues from the end of the instructor's recorded run.
-    pub(crate) fn from_continued_run(run: Continued<Server>) -> Self {
-        Self::new(run.conductor, run.host)
+    #[must_use]
+    pub fn from_continued_run(run: Continued<Server>, rule_registries: RuleRegistries) -> Self {
+        Self::new(run.conductor, run.host, rule_registries)
     }
 
-    fn new(mut conductor: Conductor, mut stores: MemoryHost<Server>) -> Self {
+    fn new(mut conductor: Conductor, mut stores: MemoryHost<Server>, rule_registries: RuleRegistries) -> Self {
         stores.settle(&mut conductor);
-        Self { checker: HistoryChecker::new(conductor.event().segment == 1), conductor, stores }
+        Self { checker: HistoryChecker::new(conductor.event().segment == 1), conductor, stores, rule_registries }
     }
 
     /// Returns the current frame, including the linearizability verdict.
-    pub(crate) fn frame(&mut self) -> Frame {
+    pub fn frame(&mut self) -> Frame {
         for event in self.conductor.take_history().events {
             self.checker.observe(&event);
         }
@@ -49,8 +51,13 @@ impl Host {
         frame
     }
 
-    pub(crate) fn act(&mut self, action: Action) -> Result<(), Misuse> {
-        check_injected_bug_supported::<Server>(&RULE_REGISTRIES, &action)?;
+    /// Executes an action.
+    ///
+    /// # Errors
+    ///
+    /// Returns [`Misuse`] if the cluster rejects it.
+    pub fn act(&mut self, action: Action) -> Result<(), Misuse> {
+        check_injected_bug_supported::<Server>(&self.rule_registries, &action)?;
         self.conductor.act(action)?;
         self.stores.settle(&mut self.conductor);
         Ok(())
@@ -58,17 +65,17 @@ impl Host {
 
     /// Starts the next round of events that is due by `until`. If no event is due, advances the
     /// clock to `until` and returns `false`.
-    pub(crate) fn open_round(&mut self, until: VirtualTime) -> bool {
+    pub fn open_round(&mut self, until: VirtualTime) -> bool {
         self.stores.open_round(&mut self.conductor, |conductor| conductor.next(until))
     }
 
     /// Starts a round that contains only the next event. Returns `false` if no event is pending.
-    pub(crate) fn open_single_event_round(&mut self) -> bool {
+    pub fn open_single_event_round(&mut self) -> bool {
         self.stores.open_round(&mut self.conductor, Conductor::step_one)
     }
 
     /// Ends the current round of events by delivering all pending store responses to the conductor.
-    pub(crate) fn close_round(&mut self) {
+    pub fn close_round(&mut self) {
         self.stores.close_round(&mut self.conductor);
     }
 }

@@ -1,159 +1,18 @@
-//! Exports a recorded run as a scenario file that an author can edit.
-//!
-//! The run is replayed while the lines are generated. A line is emitted only if parsing it yields
-//! exactly the recorded actions.
+//! Formats an action as a line of a script.
 
-use cluster::{ExternalInput, Recording, RuleRegistries, SavedCluster, Segment};
 use frames::{
     Frame,
     action::{Action, MessageAction},
     workload::{WORKLOAD_PARAMETERS, Workload},
 };
-use toml_writer::{ToTomlValue, TomlStringBuilder};
 use types::{
     id::StoreId,
     link::LinkPlan,
     scheduler::{OperatorRequest, OperatorStep},
-    settings::{Settings, TABLE},
     store::{AdminCommand, AdminRequest, Command, Region},
-    time::VirtualTime,
 };
 
-use crate::{
-    Line, Run,
-    instruction::{LINK_SETTINGS, STORE_VERBS},
-};
-
-/// The header of every exported file.
-const HEADER: &str = r#"# For the format, see docs/reference/scenarios.md.
-# To turn this file into a challenge, uncomment and edit these lines:
-# title = "Week 5"
-# caption = "Make S2 or S3 the leader."
-# goal = "leads(S2) or leads(S3)"
-# allow = "crash restart partition"
-"#;
-
-/// A recorded action, and its time relative to the start of the segment.
-struct TimedAction<'a> {
-    at: VirtualTime,
-    action: &'a Action,
-}
-
-/// Exports the recording's last segment as a scenario. Actions that the scenario language cannot
-/// express are written as comments.
-///
-/// # Panics
-///
-/// Panics if the recording's settings are invalid. Decoded recordings always have valid settings.
-#[must_use]
-pub fn export_recording(recording: &Recording, rule_registries: RuleRegistries) -> String {
-    let mut text = String::from(HEADER);
-    let Some(segment) = recording.segments.last() else {
-        return text;
-    };
-    let settings = segment.saved.settings;
-    if segment.saved != SavedCluster::fresh(settings, None) {
-        text.push_str(
-            "# A scenario starts with a new cluster, but this run resumed a saved one.\n\
-             # To get the same run, start a new cluster in the page and record again.\n",
-        );
-    }
-    write_settings(&mut text, settings);
-    let mut run = Run::new(settings, rule_registries);
-    write_script(&mut text, segment, &mut run);
-    if run.sim_mut().conductor().run_hash() != segment.end.run_hash {
-        text.push_str(
-            "# This run differs from the recorded one, for example because a store was late.\n\
-             # Replace the fixed delays with conditions such as leads(S1).\n",
-        );
-    }
-    text
-}
-
-/// Writes the `before` script, and performs the recorded actions on `run`.
-fn write_script(text: &mut String, segment: &Segment, run: &mut Run) {
-    let since_start = |now: VirtualTime| VirtualTime::new(now.since(segment.saved.now));
-    let actions: Vec<TimedAction<'_>> = segment
-        .inputs
-        .iter()
-        .filter_map(|recorded| match &recorded.input {
-            ExternalInput::Act(action) => {
-                Some(TimedAction { at: since_start(recorded.at.now), action })
-            }
-            _ => None,
-        })
-        .collect();
-    text.push_str("before = [\n");
-    let mut remaining = &actions[..];
-    while let Some(first) = remaining.first() {
-        emit_run_until(text, run, first.at);
-        let count = if let Some((line, count)) = find_reproducing_line(remaining, &run.frame()) {
-            push_line(text, &line);
-            count
-        } else {
-            let description = describe_unsupported(first.action);
-            text.push_str(&format!("  # Not supported in scenarios: {description}\n"));
-            1
-        };
-        let (written, rest) = remaining.split_at(count);
-        for timed in written {
-            // The action may be rejected if this run has diverged from the recording.
-            drop(run.sim_mut().act(timed.action.clone()));
-        }
-        remaining = rest;
-    }
-    emit_run_until(text, run, since_start(segment.end.now));
-    text.push_str("]\n");
-}
-
-/// Writes the settings that differ from the defaults.
-fn write_settings(text: &mut String, settings: Settings) {
-    for spec in TABLE {
-        let value = spec.get(&settings);
-        if value != spec.get(&Settings::default()) {
-            let value = match spec.option_names() {
-                [] => value.to_string(),
-                _ => toml_string(&spec.format(value)),
-            };
-            text.push_str(&format!("settings.{} = {value}\n", spec.name));
-        }
-    }
-}
-
-/// Advances the run to `until` and emits the corresponding `run` line.
-fn emit_run_until(text: &mut String, run: &mut Run, until: VirtualTime) {
-    let us = until.since(run.sim_mut().conductor().now());
-    if us == 0 {
-        return;
-    }
-    push_line(text, &Line::Run(us).text());
-    run.sim_mut().run_until(until);
-}
-
-fn push_line(text: &mut String, line: &str) {
-    text.push_str(&format!("  {},\n", toml_string(line)));
-}
-
-/// Formats `line` as a TOML string.
-fn toml_string(line: &str) -> String {
-    TomlStringBuilder::new(line).as_basic().to_toml_value()
-}
-
-/// Returns a line that reproduces a prefix of `actions`, and the length of that prefix.
-fn find_reproducing_line(actions: &[TimedAction<'_>], frame: &Frame) -> Option<(String, usize)> {
-    let first = actions.first()?;
-    let Ok(Line::Do(instruction)) = Line::try_from(format_action(first.action, frame)?) else {
-        return None;
-    };
-    let resolved = instruction.actions(frame);
-    let recorded = actions
-        .iter()
-        .take_while(|timed| timed.at == first.at)
-        .take(resolved.len())
-        .map(|timed| timed.action);
-    let is_reproduced = !resolved.is_empty() && recorded.eq(&resolved);
-    is_reproduced.then_some((instruction.text, resolved.len()))
-}
+use crate::instruction::{LINK_SETTINGS, STORE_VERBS};
 
 /// Formats an action as a scenario line. If the scenario language cannot express the action,
 /// returns only its name and target store.
@@ -316,21 +175,4 @@ fn format_admin(request: &AdminRequest, store: StoreId, region: &Region) -> Opti
         }
         _ => return None,
     })
-}
-
-/// Describes an action that has no scenario syntax.
-const fn describe_unsupported(action: &Action) -> &'static str {
-    match action {
-        Action::RemoveStore { .. } => "a store was removed",
-        Action::Wipe { .. } => "a disk was wiped",
-        Action::CorruptRow { .. } => "a row was corrupted on a disk",
-        Action::Drift { .. } => "a clock's speed was changed",
-        Action::Link { .. } => "a link's settings were changed",
-        Action::Message { .. } => "an action on an individual message",
-        Action::Submit { .. } => "an unsupported client operation",
-        Action::Admin { .. } | Action::Operator { .. } => {
-            "an uncommon command, or one for another region"
-        }
-        _ => "another action",
-    }
 }

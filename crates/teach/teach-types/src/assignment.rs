@@ -1,0 +1,105 @@
+//! Parses what an instructor has given to students: a URL, an iframe or an embed element.
+
+use crate::challenge::{CHALLENGES, file_address};
+
+const OPENING_TAG: &str = "<raft-playground";
+const HTML_ENTITIES: [(&str, &str); 4] =
+    [("&lt;", "<"), ("&gt;", ">"), ("&quot;", "\""), ("&amp;", "&")];
+
+/// The parameters with which students open a challenge.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Assignment {
+    /// Names and values, as in an embed's URL. The run in a URL's fragment is the value of `link`.
+    pub parameters: Vec<(String, String)>,
+    /// The URL of the playground's directory, or `None` for an element.
+    pub base: Option<String>,
+}
+
+impl Assignment {
+    /// Accepts a URL, an `<iframe>`, a `<raft-playground>`, or attributes such as `stores=3`.
+    #[must_use]
+    pub fn parse(text: &str) -> Self {
+        let text = text.trim();
+        if ["https://", "http://", "?"].iter().any(|prefix| text.starts_with(prefix)) {
+            return Self::of_url(&unescape(text));
+        }
+        if let Some((_, rest)) = text.split_once("<iframe")
+            && let Some((_, url)) = parse_attributes(rest).iter().find(|(name, _)| name == "src")
+        {
+            return Self::of_url(url);
+        }
+        let attributes = text.split_once(OPENING_TAG).map_or(text, |(_, rest)| rest);
+        Self { parameters: parse_attributes(attributes), base: None }
+    }
+
+    fn of_url(url: &str) -> Self {
+        let (address, _) = url.split_once('#').unwrap_or((url, ""));
+        let (path, query) = address.split_once('?').unwrap_or((address, ""));
+        let (directory, file) = path.split_at(path.rfind('/').map_or(0, |slash| slash + 1));
+        let mut parameters: Vec<_> = form_urlencoded::parse(query.as_bytes()).into_owned().collect();
+        if file.contains(".toml") {
+            parameters = vec![("scenario".to_owned(), address.to_owned())];
+        }
+        if url.contains(crate::link::PREFIX) {
+            parameters.push(("link".to_owned(), url.to_owned()));
+        }
+        Self { parameters, base: Some(directory.to_owned()) }
+    }
+
+    /// The URL of the scenario file, unless that is built in or relative to an unknown page.
+    #[must_use]
+    pub fn file_url(&self) -> Option<String> {
+        let (_, address) = self.parameters.iter().rfind(|(name, _)| name == "scenario")?;
+        let is_built_in = CHALLENGES.iter().any(|id| file_address(id) == *address);
+        if is_built_in || !address.contains(".toml") {
+            return None;
+        }
+        if address.contains("://") {
+            return Some(address.clone());
+        }
+        let base = self.base.as_ref()?;
+        if address.starts_with('/') {
+            let origin: Vec<&str> = base.split('/').take(3).collect();
+            return Some(origin.join("/") + address);
+        }
+        Some(format!("{base}{address}"))
+    }
+}
+
+/// Parses attributes up to the end of their tag. Hyphens in names become underscores.
+fn parse_attributes(mut rest: &str) -> Vec<(String, String)> {
+    let mut attributes = Vec::new();
+    loop {
+        rest = rest.trim_start_matches(|ch: char| ch.is_whitespace() || ch == '/');
+        if rest.is_empty() || rest.starts_with('>') {
+            return attributes;
+        }
+        let (name, after) = split_word(rest, "=>");
+        let (value, after) = match after.trim_start().strip_prefix('=') {
+            Some(after) => split_value(after.trim_start()),
+            None => ("", after),
+        };
+        rest = after;
+        attributes.push((name.to_lowercase().replace('-', "_"), unescape(value)));
+    }
+}
+
+fn unescape(value: &str) -> String {
+    HTML_ENTITIES.iter().fold(value.to_owned(), |text, (entity, ch)| text.replace(entity, ch))
+}
+
+/// Splits `text` before the first whitespace or character in `ends`.
+fn split_word<'a>(text: &'a str, ends: &str) -> (&'a str, &'a str) {
+    let end = text.find(|ch: char| ch.is_whitespace() || ends.contains(ch));
+    text.split_at(end.unwrap_or(text.len()))
+}
+
+/// Splits `text` into its leading, possibly quoted, value and the rest.
+fn split_value(text: &str) -> (&str, &str) {
+    for quote in ['"', '\''] {
+        if let Some(rest) = text.strip_prefix(quote) {
+            return rest.split_once(quote).unwrap_or((rest, ""));
+        }
+    }
+    split_word(text, ">")
+}

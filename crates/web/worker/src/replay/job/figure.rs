@@ -1,0 +1,42 @@
+//! Divides a run into the stages of a figure.
+
+use cluster::{
+    Server,
+    replay::{Goal, Playback},
+};
+use frames::TimelineItem;
+use mutants::RULE_REGISTRIES;
+use protocol::{ReplayError, ReplayResult, shared_figure::MAX_STAGES};
+
+use super::{no_position_error, seek, seek_to_end_if_live};
+
+/// A stage ends just before the next action, so it shows the result that the author waited for.
+pub(super) fn draft(playback: &mut Playback<Server>, is_live: bool) -> Result<ReplayResult, ReplayError> {
+    seek_to_end_if_live(playback, is_live)?;
+    let recording = playback.recording_up_to_position().ok_or_else(no_position_error)?;
+    let link = recording.encode_link();
+    let mut excerpt = Playback::new(recording, RULE_REGISTRIES);
+    let (begin, end) = excerpt.span();
+    let happenings = excerpt.actions();
+
+    let mut times = Vec::new();
+    for happening in &happenings {
+        if let TimelineItem::Act { at, .. } = happening
+            && *at > begin
+        {
+            times.push(at.prev());
+        }
+    }
+    if times.is_empty() {
+        times.push(begin);
+    }
+    times.push(end);
+    times.dedup();
+
+    let mut frames = Vec::new();
+    for at in &times[times.len().saturating_sub(MAX_STAGES)..] {
+        seek(&mut excerpt, Goal::Time(*at))?;
+        frames.extend(excerpt.frame(None));
+    }
+    Ok(ReplayResult { link, frames, happenings, ..ReplayResult::default() })
+}
