@@ -50,6 +50,17 @@
     return edge;
   }
 
+  // Stops a download that exceeds the playground's limits. The frame then reports the size.
+  async function readBounded({ body, url }) {
+    let remaining = url.includes(".toml") ? 1e6 : 100e6;
+    const transform = (chunk, controller) => {
+      controller.enqueue(chunk);
+      remaining -= chunk.length;
+      if (remaining < 0) controller.terminate();
+    };
+    return new Response(body.pipeThrough(new TransformStream({ transform }))).blob();
+  }
+
   class RaftPlayground extends HTMLElement {
     static observedAttributes = [...PARAMETERS, "link", "src"];
 
@@ -237,7 +248,7 @@
       const isNamed = address && [...this.attributes].map(fileUrl).includes(address);
       port.postMessage("fetching");
       const response = isNamed ? await fetch(address).catch(() => null) : null;
-      port.postMessage(response?.ok ? await response.blob().catch(() => null) : null);
+      port.postMessage(response?.ok ? await readBounded(response).catch(() => null) : null);
     }
 
     // Dispatches a key that the embed did not handle on this page, so that a presentation remote

@@ -132,7 +132,7 @@ mod chromium {
             page.session.driver.goto(page.url.as_str()).await?;
             page.wait_for_phase("bad-url").await?;
             let text = page.text(&by("blocked-message")).await?;
-            for name in ["embed", "theme", "lang"] {
+            for name in ["embed", "theme"] {
                 ensure!(text.contains(name), "{name} is not named in {text:?}");
             }
             ensure!(text.contains("<img src=x"), "the value is not shown as text: {text:?}");

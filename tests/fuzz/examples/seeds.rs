@@ -35,8 +35,7 @@ fn main() -> Result<(), Box<dyn Error>> {
         }
         let recording = run.recording()?;
         write("recording", name, &recording.encode())?;
-        let fragment = protocol::link::encode_fragment(&recording.encode_link());
-        write("share_link", name, fragment.as_bytes())?;
+        write("share_link", name, &recording.encode_link())?;
     }
     for lesson in fs::read_dir(root.join("../../www/scenarios/lessons"))? {
         let lesson = lesson?;

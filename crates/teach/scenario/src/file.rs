@@ -11,6 +11,7 @@ use teach_types::{
     challenge::Challenge,
     figure::{FigureStage, ensure_first_stage, join_scripts},
     lesson::{Answer, Inside, Lesson, Text},
+    scenario::MAX_FILE_BYTES,
 };
 use toml::Spanned;
 use types::{
@@ -353,6 +354,10 @@ impl Scenario {
     ///
     /// Returns a [`ReadError`] with the file name and line number if the file is invalid.
     pub fn read(file: &str, text: &str) -> Result<Self, ReadError> {
+        if text.len() > MAX_FILE_BYTES {
+            let problem = FileProblem::TooLarge { max_kb: MAX_FILE_BYTES / 1_024 };
+            return Err(ReadError::at(file, text, 0, problem));
+        }
         let to_read_error = |error| ReadError::from_toml_error(file, text, error);
         let mut scenario: Self = toml::from_str(text).map_err(to_read_error)?;
         let SpannedScripts { before, stages } = toml::from_str(text).map_err(to_read_error)?;

@@ -6,10 +6,8 @@ use teach_types::{
     scenario::{ScenarioFile, ScenarioScript},
 };
 
-use crate::{Changes, FileProblem, Line, ReadError, Scenario};
+use crate::{Changes, Line, ReadError, Scenario};
 
-/// Maximum file size, in bytes.
-const MAX_FILE_BYTES: usize = 256 * 1_024;
 /// Display name for a file without a URL.
 const DEFAULT_FILE_NAME: &str = "the file";
 
@@ -28,10 +26,6 @@ pub fn parse_hosted_file(
         let address = address.unwrap_or(DEFAULT_FILE_NAME).to_owned();
         return Err(ReadError::NotLoaded { address });
     };
-    if text.len() > MAX_FILE_BYTES {
-        let problem = FileProblem::TooLarge { max_kb: MAX_FILE_BYTES / 1_024 };
-        return Err(ReadError::at(name, text, MAX_FILE_BYTES, problem));
-    }
     let scenario = Scenario::read(name, text)?;
     let title = scenario
         .title
@@ -69,7 +63,7 @@ fn file_name(address: &str) -> &str {
 
 #[cfg(test)]
 mod tests {
-    use teach_types::{challenge::Challenge, figure::FigureStage};
+    use teach_types::{challenge::Challenge, figure::FigureStage, scenario::MAX_FILE_BYTES};
 
     use super::*;
 

@@ -178,7 +178,7 @@ impl Embed {
                 "scenario" => embed.scenario = Some(value),
                 "recording" => embed.recording = Some(value),
                 "link" => {
-                    let run = value.find('#').and_then(|at| decode_fragment(&value[at..]));
+                    let run = value.find('#').and_then(|at| decode_fragment(&value[at..])?.ok());
                     embed.link = Some(run.ok_or_else(invalid)?);
                 }
                 "at" => match Line::try_from(format!("run {value} s")) {

@@ -142,7 +142,7 @@ fn decode_segment(submission: &Submission) -> Result<Segment, LinkVerdict> {
         _ => return Err(LinkVerdict::Unchecked(Unchecked::SeveralLinks)),
     };
     let damaged = |_| LinkVerdict::Unchecked(Unchecked::Damaged(fragment.len() - PREFIX.len()));
-    let bytes = decode_fragment(fragment).unwrap_or_default();
+    let bytes = decode_fragment(fragment).and_then(Result::ok).unwrap_or_default();
     let chunks = Recording::decompress_link(&bytes, MAX_UNPACKED_BYTES).map_err(damaged)?;
     if let Some(engine) = Recording::engine_version(&chunks)
         && engine != ENGINE_VERSION

@@ -15,6 +15,9 @@ use crate::{
     lesson::Text,
 };
 
+/// Maximum size of a scenario, challenge or lesson file, in bytes.
+pub const MAX_FILE_BYTES: usize = 256 * 1_024;
+
 include!(concat!(env!("OUT_DIR"), "/built_in.rs"));
 
 /// Default settings for a cluster without a scenario. URL parameters can override them.

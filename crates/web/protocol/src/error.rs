@@ -26,6 +26,9 @@ pub enum ScriptFailure {
     /// script's interpreter, so it receives only the message.
     #[error("{0}")]
     Line(String),
+    /// The user did not want to wait for the script.
+    #[error("the script was canceled")]
+    Canceled,
     /// The recording that the cluster continues could not be replayed.
     #[error("{0}")]
     Replay(String),
@@ -34,8 +37,8 @@ pub enum ScriptFailure {
 /// Why the recording that a URL names could not be loaded.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum FetchError {
-    /// The server has no such file, or the file has another format.
-    #[error("not a recording file")]
+    /// The server has no such file, or the file has another format or is too large.
+    #[error("not a recording file, or too large")]
     NotARecording,
     /// The request failed with this message from the browser.
     #[error("{0}")]

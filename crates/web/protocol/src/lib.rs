@@ -169,6 +169,8 @@ pub enum ToConductor {
     },
     /// Switches the replay worker back to this cluster.
     EndWatch,
+    /// Ends a script that is fast-forwarding, with [`ScriptFailure::Canceled`].
+    CancelScript,
     /// Deletes another cluster from this browser, unless it is open. Answered by
     /// [`FromConductor::StorageFull`].
     Delete(ClusterName),
@@ -683,6 +685,8 @@ pub enum FromConductor {
     Scripted(Result<bool, ScriptFailure>),
     /// The script has reached the figure's next stage at this time.
     StageReached(VirtualTime),
+    /// The progress of a script that has been fast-forwarding for a while, or `None` when it stops.
+    ScriptAt(Option<VirtualTime>),
     /// A notice to show to the user.
     Notice(Notice),
     /// The conductor panicked because of an internal bug and sends no further messages. The disks

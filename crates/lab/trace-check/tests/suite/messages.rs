@@ -1,4 +1,4 @@
-//! Tests that the message keys in the checkers' code match the Fluent files.
+//! Tests the keys of the checkers' Fluent files that the compiler cannot check.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
@@ -6,38 +6,17 @@ use std::path::{Path, PathBuf};
 
 use i18n::Lang;
 
-/// Paths of the source code that creates messages, relative to the repository root.
-const SOURCE_PATHS: [&str; 11] = [
-    "crates/lab/trace-check/src",
-    "crates/lab/lab/src/cause.rs",
-    "crates/lab/lab/src/context.rs",
-    "crates/lab/lab/src/contract.rs",
-    "crates/lab/lab/src/generated/story.rs",
-    "crates/lab/lab/src/lead_up.rs",
-    "crates/lab/lab/src/ranking.rs",
-    "crates/lab/lab/src/tester_check.rs",
-    "crates/lab/lab/src/topic.rs",
-    "crates/lab/lab/src/verdict.rs",
-    "crates/dev/cli/src/check_raft/report.rs",
-];
-
 fn repo_path(path: &str) -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("../../..").join(path)
 }
 
-/// Returns the contents of a file, or the concatenated contents of all files in a directory.
-fn read_recursively(path: &Path) -> String {
-    match fs::read_dir(path) {
-        Ok(entries) => entries
-            .map(|entry| read_recursively(&entry.expect("failed to read directory entry").path()))
-            .collect(),
-        Err(_) => fs::read_to_string(path).expect("failed to read file"),
-    }
+fn read_file(path: &Path) -> String {
+    fs::read_to_string(path).expect("failed to read file")
 }
 
 /// Returns the variable names that each Fluent message uses, keyed by message key.
 fn message_variables(lang: Lang) -> BTreeMap<String, BTreeSet<String>> {
-    let file = read_recursively(&repo_path(&format!("www/locales/checker.{}.ftl", lang.tag())));
+    let file = read_file(&repo_path(&format!("www/locales/checker.{}.ftl", lang.tag())));
     // Continuation lines start with a space or a closing brace.
     let file = file.replace("\n ", " ").replace("\n}", "}");
     let name = |rest: &str| rest.split(' ').next().map(str::to_owned);
@@ -49,7 +28,7 @@ fn message_variables(lang: Lang) -> BTreeMap<String, BTreeSet<String>> {
 
 /// The message keys of the rules in raftkit's `contract` package.
 fn contract_keys() -> Vec<String> {
-    let read = |name| read_recursively(&repo_path("crates/lab/raftkit/contract").join(name));
+    let read = |name| read_file(&repo_path("crates/lab/raftkit/contract").join(name));
     let code = ["contract.go", "rules.go"].map(read).concat();
     let literals = code.split("(\"").filter_map(|rest| rest.split('"').next());
     let names = literals.filter(|literal| literal.contains('-') && !literal.contains(' '));
@@ -64,27 +43,27 @@ fn all_languages_have_the_same_keys_and_variables() {
 }
 
 #[test]
-fn keys_in_the_code_match_the_fluent_file() {
+fn contract_rules_match_the_fluent_file() {
+    let keys = message_variables(Lang::En).into_keys();
+    let defined: BTreeSet<String> = keys.filter(|key| key.starts_with("contract-")).collect();
+    assert_eq!(defined, BTreeSet::from_iter(contract_keys()));
+}
+
+/// The code derives these keys from that of the title.
+#[test]
+fn deviations_and_topics_have_advice() {
     let defined = message_variables(Lang::En);
-    let defined: BTreeSet<&str> = defined.keys().map(String::as_str).collect();
-    let prefixes: BTreeSet<_> = defined.iter().filter_map(|key| key.split('-').next()).collect();
-    let code = SOURCE_PATHS.map(|path| read_recursively(&repo_path(path))).concat();
-    let is_key = |literal: &&str| {
-        literal
-            .split_once('-')
-            .is_some_and(|(prefix, _)| prefixes.contains(prefix) && prefix != "contract")
-    };
-    let derived_keys = |key: &str| match key.split('-').next() {
-        Some("deviation") => vec![format!("{key}-summary"), format!("{key}-advice")],
-        Some("topic") => vec![format!("{key}-advice")],
-        _ => Vec::new(),
-    };
-    let literals = || code.split('"').filter(is_key);
-    let derived = literals().flat_map(derived_keys).chain(contract_keys());
-    let derived: Vec<String> = derived.collect();
-    let used: BTreeSet<&str> = literals().chain(derived.iter().map(String::as_str)).collect();
-    let unmatched: Vec<_> = used.symmetric_difference(&defined).collect();
-    assert!(unmatched.is_empty(), "{unmatched:?}");
+    let is_title = |key: &&String| !key.ends_with("-summary") && !key.ends_with("-advice");
+    for title in defined.keys().filter(is_title) {
+        let suffixes: &[&str] = match title.split('-').next() {
+            Some("deviation") => &["summary", "advice"],
+            Some("topic") => &["advice"],
+            _ => &[],
+        };
+        for suffix in suffixes {
+            assert!(defined.contains_key(&format!("{title}-{suffix}")), "{title}-{suffix}");
+        }
+    }
 }
 
 /// The page formats code in advice, but shows titles verbatim.
@@ -92,7 +71,7 @@ fn keys_in_the_code_match_the_fluent_file() {
 fn titles_have_no_backticks() {
     for lang in Lang::ALL {
         let path = format!("www/locales/checker.{}.ftl", lang.tag());
-        let file = read_recursively(&repo_path(&path));
+        let file = read_file(&repo_path(&path));
         for (key, text) in file.lines().filter_map(|line| line.split_once(" = ")) {
             let prefix = key.split('-').next();
             let is_title = matches!(prefix, Some("contract" | "deviation" | "rule" | "tester"));

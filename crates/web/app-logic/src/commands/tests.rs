@@ -373,6 +373,15 @@ fn command_ids_and_shortcuts_are_unique() {
 }
 
 #[test]
+fn every_command_has_a_label() {
+    let model = open_page(frame_with_scheduler());
+    let locale = english();
+    for command in all_commands(&[S1]) {
+        assert!(locale.has_message(&command.view(&model).label.to_string()), "{command:?}");
+    }
+}
+
+#[test]
 fn store_commands_are_searchable_and_have_text_and_permission() {
     let mut frame = frame_with_scheduler();
     frame.stores[1].status = ProcessStatus::Crashed;

@@ -29,6 +29,7 @@ use crate::{
         timeline::TimelineMsg,
         why::WhyMsg,
     },
+    run::notices::PageNotice,
 };
 
 /// A user action, or news that the page passes on to a feature.
@@ -50,6 +51,8 @@ pub enum Msg {
     Navigate(String),
     /// Follows or hides the guide for first-time visitors.
     Guide(GuideMsg),
+    /// Shows a notice.
+    Notify(Box<PageNotice>),
     /// Closes the notice with this number.
     DismissNotice(u64),
     /// Applies the tool that is active on the stage to the chosen stores.

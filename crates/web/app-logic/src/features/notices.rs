@@ -1,7 +1,7 @@
 //! The texts of notices, and of errors in the URL.
 
 use i18n::{Key, key, message};
-use protocol::ReplayError;
+use protocol::{ReplayError, link::LinkError};
 use types::view::CrashMoment;
 
 use crate::{
@@ -45,10 +45,10 @@ pub fn describe_page_notice(notice: &PageNotice) -> Vec<Message> {
         PageNotice::NoMoment(error) => with_reason(key!("notice-no-moment"), &error.to_string()),
         PageNotice::Host(reason) => with_reason(key!("notice-host"), reason),
         PageNotice::File(reason) => with_reason(key!("notice-file"), reason),
-        PageNotice::Value(error) => describe_setup_error(error),
-        PageNotice::Ignored(names) => {
-            message!("notice-ignored", names = names.join(", "))
+        PageNotice::FileTooLarge { max_mb } => {
+            message!("notice-file-too-large", limit = max_mb.to_string())
         }
+        PageNotice::Value(error) => describe_setup_error(error),
     };
     vec![sentence]
 }
@@ -68,6 +68,8 @@ pub fn describe_setup_error(error: &SetupError) -> Message {
             text = text.clone(),
             choices = choices.clone()
         ),
+        SetupError::Link(LinkError::Truncated) => message!("setup-link-truncated"),
+        SetupError::Link(LinkError::Corrupt) => message!("setup-link-corrupt"),
         SetupError::Duplicate(name) => message!("setup-twice", name = name.clone()),
         SetupError::Requires(name, needed) => {
             message!("setup-without", name = *name, needed = *needed)

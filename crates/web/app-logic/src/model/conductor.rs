@@ -82,6 +82,7 @@ impl Model {
             // During a lesson, the lesson worker handles the script's result.
             FromConductor::Scripted(_) if session.setup.lesson.is_some() => {}
             FromConductor::Scripted(result) => self.on_script_finished(result.map(drop)),
+            FromConductor::ScriptAt(at) => session.on_script_progress(at),
             FromConductor::StageReached(at) => session.startup.stages.times.push(at),
             FromConductor::Notice(Notice::CannotOpen(error)) => {
                 session.phase = Phase::CannotOpen(error);

@@ -83,6 +83,7 @@ impl Model {
             }
             Msg::ApplyTool => self.requests.extend(apply_tool(page).into_iter().map(Request::Msg)),
             Msg::Act(action) => requests.push(Request::Act(action)),
+            Msg::Notify(notice) => page.session.notify(*notice),
             Msg::DismissNotice(number) => {
                 page.session.notices.retain(|notice| notice.number != number);
             }

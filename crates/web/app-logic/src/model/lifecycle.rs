@@ -172,6 +172,7 @@ impl Model {
         let session = &mut self.page.session;
         session.phase = Phase::Open;
         session.storage = Storage { disks: Some(disks), resumed, full: None };
+        session.on_script_progress(None);
         session.clear_live_run();
         self.request(ChallengeMsg::Progress(Vec::new()));
         if self.session.setup.lesson.is_some() {

@@ -1,6 +1,7 @@
 //! The jobs of the replay worker. A job must not change the view after the user has moved on.
 
 use protocol::{ReplayJob, RequestId, ToConductor};
+use types::time::VirtualTime;
 
 use crate::run::{Session, SessionChange, queries::Purpose};
 
@@ -10,7 +11,7 @@ impl Purpose {
         matches!(self, Self::OpenRun | Self::Compare | Self::Schedule | Self::Moves)
     }
 
-    /// Whether the request is a replay job that the user is waiting for.
+    /// Whether the request is a job that the user is waiting for.
     const fn is_job(&self) -> bool {
         let is_about_moment = matches!(
             self,
@@ -22,7 +23,7 @@ impl Purpose {
                 | Self::Scenario
                 | Self::Copy(_)
         );
-        self.changes_view() || is_about_moment
+        self.changes_view() || is_about_moment || matches!(self, Self::Script)
     }
 }
 
@@ -43,9 +44,22 @@ impl Session {
         self.queries.pending.values().any(Purpose::changes_view)
     }
 
+    /// Shows the progress of a script that takes long, or hides it for `None`.
+    pub(crate) fn on_script_progress(&mut self, at: Option<VirtualTime>) {
+        self.queries.job_at = at;
+        if at.is_none() {
+            self.queries.discard(&Purpose::Script);
+        } else if !self.queries.is_pending(&Purpose::Script) {
+            self.queries.add(Purpose::Script);
+        }
+    }
+
     /// Cancels all jobs. The page returns to the present if it was waiting for another position, or
     /// if the replay worker has already dropped the displayed run for another one.
     pub(crate) fn cancel_jobs(&mut self) {
+        if self.queries.is_pending(&Purpose::Script) {
+            self.send(ToConductor::CancelScript);
+        }
         let loses_position = self.is_seeking() || self.is_opening_run() && self.shows_recording();
         self.terminate_replay_worker();
         if loses_position {

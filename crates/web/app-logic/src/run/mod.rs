@@ -145,8 +145,10 @@ impl Session {
         };
         let mut session =
             Self { phase: Phase::initial(&setup), setup, displayed, ..Self::default() };
-        if !session.setup.ignored.is_empty() {
-            session.notify(PageNotice::Ignored(session.setup.ignored.clone()));
+        if session.phase != Phase::BadUrl {
+            for error in std::mem::take(&mut session.setup.errors) {
+                session.notify(PageNotice::Value(error));
+            }
         }
         session
     }

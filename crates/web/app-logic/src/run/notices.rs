@@ -41,21 +41,20 @@ pub enum PageNotice {
     Unreadable(String),
     /// A file could not be created.
     NoFile(protocol::QueryError),
-    /// Unknown URL parameters.
-    Ignored(Vec<String>),
-
     /// The recording is too large to fit in a share link.
     TooLong,
     /// A recording from a file cannot be shown.
     NoRecording(protocol::ReplayError),
     /// A past state could not be shown.
     NoMoment(protocol::ReplayError),
-    /// The URL refers to something that the cluster or lesson does not have.
+    /// A part of the URL is invalid, and was ignored.
     Value(SetupError),
     /// A request from the host page was rejected for this reason.
     Host(String),
     /// A custom file is unusable for this reason.
     File(String),
+    /// A file was not read because of its size.
+    FileTooLarge { max_mb: u32 },
     /// The `allow` parameter forbids the action.
     NotAllowed,
 }

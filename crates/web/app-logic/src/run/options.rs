@@ -311,7 +311,6 @@ mod tests {
     #[test]
     fn listed_parameters_are_recognized() {
         let setup = parse(&PARAMETERS.map(|name| (name, "?")));
-        assert_eq!(setup.ignored, Vec::<String>::new());
         let is_unknown = |error: &&SetupError| !matches!(error, SetupError::Choice { .. });
         assert_eq!(setup.errors.iter().find(is_unknown), None);
     }

@@ -2,7 +2,7 @@
 
 use protocol::{ClusterName, DiskKind, OpenError, StorageUse};
 
-use crate::run::setup::Setup;
+use crate::run::setup::{Setup, SetupError};
 
 /// The state of the connection between page and conductor.
 #[derive(Debug, Clone, PartialEq, Eq, Default, strum::IntoStaticStr)]
@@ -33,7 +33,7 @@ pub enum Phase {
 impl Phase {
     /// The phase in which the page starts.
     pub(super) fn initial(setup: &Setup) -> Self {
-        if setup.errors.is_empty() { Self::Booting } else { Self::BadUrl }
+        if setup.errors.iter().any(SetupError::is_fatal) { Self::BadUrl } else { Self::Booting }
     }
 
     /// Whether the page cannot open a cluster until the user intervenes.

@@ -68,6 +68,8 @@ pub enum Purpose {
     Crash,
     /// To open a recording from a file.
     OpenRun,
+    /// To fast-forward through a script.
+    Script,
     /// To reload the frames of a run after the user has changed it.
     ReloadFrames,
     /// To create a share link for the displayed time.

@@ -1,8 +1,13 @@
 //! Parses and builds the page's URL parameters.
 
+mod query;
+
 use i18n::Lang;
 pub use protocol::scenario::default_settings;
-use protocol::{ClusterName, InvalidClusterName, NEW_CLUSTER, OtherRun};
+use protocol::{
+    ClusterName, InvalidClusterName, NEW_CLUSTER, OtherRun,
+    link::{LinkError, decode_fragment},
+};
 use types::settings::{SettingError, SettingSpec, Settings, TABLE};
 
 use crate::{
@@ -67,8 +72,6 @@ pub struct Setup {
     pub submissions: bool,
     /// Whether *Run your own Raft* starts with its lesson.
     pub lab_lesson: bool,
-    /// Unknown parameters that are ignored because they do not look like a typo of a known one.
-    pub ignored: Vec<String>,
     /// Errors found in the URL.
     pub errors: Vec<SetupError>,
 }
@@ -100,6 +103,26 @@ pub enum SetupError {
     Requires(&'static str, &'static str),
     /// The parameter is not supported in embeds, because it would open a second run.
     NotEmbedded(&'static str),
+    /// The run in the fragment cannot be read.
+    Link(LinkError),
+}
+
+/// Parameters whose names other sites use too, and that the page can do without.
+const COMMON_PARAMETERS: [&str; 10] =
+    ["at", "lang", "new", "path", "region", "step", "text", "theme", "title", "welcome"];
+
+impl SetupError {
+    /// Whether the page would open the wrong cluster if it ignored the error. Course systems add
+    /// parameters of their own to links, which must not block the page.
+    pub fn is_fatal(&self) -> bool {
+        match self {
+            Self::Misspelled { .. } | Self::Link(_) => false,
+            Self::Choice { name, .. } | Self::Duplicate(name) => {
+                !COMMON_PARAMETERS.contains(&name.as_str())
+            }
+            Self::Cluster(_) | Self::Setting(_) | Self::Requires(..) | Self::NotEmbedded(_) => true,
+        }
+    }
 }
 
 impl Default for Setup {
@@ -145,15 +168,26 @@ impl Setup {
             lab: false,
             submissions: false,
             lab_lesson: false,
-            ignored: Vec::new(),
             errors: Vec::new(),
         }
     }
 
     /// Parses the query of a URL, with or without its `?`.
     pub fn from_query(query: &str) -> Self {
-        let query = query.strip_prefix('?').unwrap_or(query);
-        Self::from_pairs(form_urlencoded::parse(query.as_bytes()).into_owned())
+        Self::from_pairs(query::parse(query))
+    }
+
+    /// Takes the run from the URL's fragment, if it is that of a share link.
+    pub fn read_fragment(&mut self, fragment: &str) {
+        match decode_fragment(fragment) {
+            Some(Ok(run)) => self.run = Some(OtherRun::Recording(run)),
+            Some(Err(error)) => {
+                // The goal is about that run.
+                self.options.goal = None;
+                self.errors.push(SetupError::Link(error));
+            }
+            None => {}
+        }
     }
 
     /// Parses the URL's query parameters.
@@ -189,7 +223,8 @@ impl Setup {
                 "take_over" => setup.take_over = setup.parse_flag(&name, &text),
                 "welcome" => setup.welcome = Some(setup.parse_flag(&name, &text)),
                 "hooks" => setup.hooks = setup.parse_flag(&name, &text),
-                "lang" => setup.lang = setup.parse(&name, &text, Lang::from_tag, "en, zh"),
+                // Course systems pass on their own language, which the page may not have.
+                "lang" => setup.lang = Lang::from_tag(&text).or(setup.lang),
                 _ if setup.parse_option(&name, &text) => {}
                 _ => setup.parse_setting(&mut settings, &name, &text),
             }
@@ -280,7 +315,7 @@ impl Setup {
                 self.errors.push(SetupError::Misspelled { name, meant });
             }
             // Ignores parameters that other sites and their trackers add to links.
-            (Err(_), None) => self.ignored.push(truncate(name, 40)),
+            (Err(_), None) => {}
         }
     }
 
@@ -491,7 +526,13 @@ pub(crate) fn closest_parameter(name: &str) -> Option<&'static str> {
         TABLE.iter().map(|spec| spec.name).chain(PAGE_PARAMETERS).chain(options::PARAMETERS);
     let distances = known.map(|known| (strsim::osa_distance(&plain, known), known));
     let (count, known) = distances.min_by_key(|(count, _)| *count)?;
-    (count <= known.len() / 3).then_some(known)
+    // Other sites' parameters often resemble a short name, such as `sessionid` and `sessions`.
+    let tolerance = match known.len() {
+        0..4 => 0,
+        4..12 => 1,
+        length => length / 3,
+    };
+    (count <= tolerance).then_some(known)
 }
 
 /// The name of the setting for the number of replicas per region.

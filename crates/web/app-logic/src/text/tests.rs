@@ -137,17 +137,10 @@ fn no_key_is_defined_twice() {
 }
 
 /// The beginnings of the keys that the code builds from a name.
-const COMPUTED_KEY_PREFIXES: [&str; 8] = [
-    "blocked-",
-    "bug-",
-    "glossary-",
-    "picture-",
-    "run-status-",
-    "scenario-",
-    "settings-",
-    "timeline-bar-",
-];
+const COMPUTED_KEY_PREFIXES: [&str; 5] =
+    ["blocked-", "bug-", "glossary-", "scenario-", "settings-"];
 
+/// Finds leftover texts. Misspelled keys are found by `key!` and `message!`.
 #[test]
 fn every_key_is_used_somewhere_in_the_sources() {
     let mut text = String::new();

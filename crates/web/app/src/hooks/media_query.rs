@@ -10,9 +10,10 @@ const PHONE_QUERY: &str = "(max-width: 760px)";
 
 /// Returns whether `query` matches, and renders the component again when that changes.
 #[hook]
-pub fn use_media_query(query: &'static str) -> bool {
+pub fn use_media_query(query: &str) -> bool {
     let trigger = use_force_update();
-    let list = use_memo(query, |query| browser::window().match_media(query).ok().flatten());
+    let list =
+        use_memo(query.to_owned(), |query| browser::window().match_media(query).ok().flatten());
     use_effect_with(Option::clone(&list), move |list| {
         let listener = list
             .as_ref()
@@ -32,4 +33,12 @@ pub fn use_is_phone() -> bool {
 #[hook]
 pub fn use_reduced_motion() -> bool {
     use_media_query("(prefers-reduced-motion: reduce)")
+}
+
+/// Returns the device pixel ratio, which changes when the window moves to another screen.
+#[hook]
+pub fn use_pixel_ratio() -> f64 {
+    let ratio = browser::window().device_pixel_ratio();
+    use_media_query(&format!("(resolution: {ratio}dppx)"));
+    ratio
 }

@@ -16,7 +16,7 @@ pub use self::{
     dropped_files::{use_dropped_files, use_file_drop},
     element_size::{Size, use_element_size},
     focus_recovery::use_focus_recovery,
-    media_query::{use_is_phone, use_media_query, use_reduced_motion},
+    media_query::{use_is_phone, use_media_query, use_pixel_ratio, use_reduced_motion},
     model::{Dispatch, use_dispatch, use_selector, use_shared_model},
     preference::use_preference,
     reveal::use_reveal,

@@ -15,7 +15,7 @@ pub fn use_shortcuts() {
     let dispatch = use_dispatch();
     use_window_event("keydown", move |event| {
         let Some(event) = event.dyn_ref::<KeyboardEvent>() else { return };
-        if event.default_prevented() || event.is_composing() {
+        if event.default_prevented() || browser::is_composing(event) {
             return;
         }
         if let Some(msg) = shared.read(|model| shortcuts::msg_for_key(&key_press(event), model)) {

@@ -5,7 +5,7 @@ pub use gloo_utils::{document, window};
 use js_sys::{Object, Reflect};
 use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::JsFuture;
-use web_sys::{HtmlElement, Url};
+use web_sys::{HtmlElement, KeyboardEvent, Url};
 
 /// Real milliseconds since the page was loaded.
 #[must_use]
@@ -18,6 +18,14 @@ pub fn now_ms() -> f64 {
 pub fn focused_element() -> Option<HtmlElement> {
     let element: HtmlElement = document().active_element()?.dyn_into().ok()?;
     (element.tag_name() != "BODY").then_some(element)
+}
+
+/// Whether a key press belongs to an input method editor. Safari ends the composition before it
+/// sends the key that ended it, so only the key code identifies that one.
+#[must_use]
+pub fn is_composing(event: &KeyboardEvent) -> bool {
+    const IME_KEY_CODE: u32 = 229;
+    event.is_composing() || event.key_code() == IME_KEY_CODE
 }
 
 /// Reads a property of a JavaScript object. Returns `undefined` if it cannot be read.

@@ -3,19 +3,25 @@
 use app_logic::{
     Msg,
     features::{lab::LabMsg, playback::PlayerMsg},
+    run::notices::PageNotice,
 };
 use gloo_timers::callback::Timeout;
 use js_sys::{Array, Promise, Uint8Array};
-use protocol::OtherRun;
+use protocol::{OtherRun, scenario::MAX_FILE_BYTES};
 use wasm_bindgen::prelude::*;
 use wasm_bindgen_futures::JsFuture;
 use web_sys::{Blob, Event, File, FileList, HtmlAnchorElement, HtmlInputElement, Response, Url};
 use yew::TargetCast;
 
-use super::browser;
+use super::{browser, stream};
 
-/// Maximum size of a recording, in bytes.
-const MAX_RECORDING_BYTES: f64 = 64e6;
+/// Maximum size of any file that the page opens, in megabytes. `www/embed.js` has the same limit.
+pub const MAX_MEGABYTES: u32 = 100;
+const MAX_BYTES: usize = MAX_MEGABYTES as usize * 1_000_000;
+
+/// How much of a text file is read: enough for the parser to reject it as too large, even after a
+/// byte order mark is removed.
+const MAX_TEXT_BYTES: usize = MAX_FILE_BYTES + 4;
 
 /// The bytes at the start of a recording file.
 const RECORDING_MAGIC: &[u8] = b"RPrc";
@@ -30,19 +36,20 @@ extern "C" {
     fn fetch_file(url: &str) -> Promise;
 }
 
-/// Fetches a URL relative to the page. Returns `None` if the response has an error status.
-async fn fetch(url: &str) -> Result<Option<Blob>, JsValue> {
+/// Fetches a URL relative to the page, and stops once it has more than `limit` bytes. Returns
+/// `None` if the response has an error status.
+async fn fetch(url: &str, limit: usize) -> Result<Option<Blob>, JsValue> {
     let response = JsFuture::from(fetch_file(&browser::resolve_url(url)?)).await?;
     let response: Response = response.unchecked_into();
     if !response.ok() {
         return Ok(None);
     }
-    Ok(Some(JsFuture::from(response.blob()?).await?.unchecked_into()))
+    stream::read_body(&response, limit).await.map(Some)
 }
 
 /// Fetches a text file relative to the page. Returns `None` on failure.
 pub async fn fetch_text(url: &str) -> Option<String> {
-    read_text(&fetch(url).await.ok()??).await
+    read_text(&fetch(url, MAX_TEXT_BYTES).await.ok()??).await
 }
 
 /// Fetches a recording, possibly from another origin. Returns `None` if the URL has no recording.
@@ -51,8 +58,14 @@ pub async fn fetch_text(url: &str) -> Option<String> {
 ///
 /// Returns the browser's error if the request fails.
 pub async fn fetch_recording(url: &str) -> Result<Option<Vec<u8>>, port::Error> {
-    let Some(file) = fetch(url).await? else { return Ok(None) };
+    let Some(file) = fetch(url, MAX_BYTES).await? else { return Ok(None) };
     Ok(read_recording(&file).await?)
+}
+
+/// Whether `file` exceeds [`MAX_MEGABYTES`], and must not be read.
+#[must_use]
+pub fn is_too_large(file: &Blob) -> bool {
+    file.size() > MAX_BYTES as f64
 }
 
 /// Reads a whole file.
@@ -66,13 +79,14 @@ pub async fn read_bytes(file: &Blob) -> Result<Vec<u8>, JsValue> {
 }
 
 async fn read_text(file: &Blob) -> Option<String> {
-    JsFuture::from(file.text()).await.ok()?.as_string()
+    let start = file.slice_with_f64_and_f64(0.0, MAX_TEXT_BYTES as f64).ok()?;
+    JsFuture::from(start.text()).await.ok()?.as_string()
 }
 
 /// Returns `None` if `file` has another format or is too large.
 async fn read_recording(file: &Blob) -> Result<Option<Vec<u8>>, JsValue> {
     let start = file.slice_with_f64_and_f64(0.0, RECORDING_MAGIC.len() as f64)?;
-    if file.size() > MAX_RECORDING_BYTES || read_bytes(&start).await? != RECORDING_MAGIC {
+    if is_too_large(file) || read_bytes(&start).await? != RECORDING_MAGIC {
         return Ok(None);
     }
     read_bytes(file).await.map(Some)
@@ -88,6 +102,15 @@ pub async fn open(file: File) -> Msg {
         && let Some(scenario) = read_text(&file).await
     {
         return PlayerMsg::OpenFile(scenario).into();
+    }
+    open_in_lab(file)
+}
+
+/// Returns the message that passes `file` to the lab worker, unless it is too large.
+#[must_use]
+pub fn open_in_lab(file: File) -> Msg {
+    if is_too_large(&file) {
+        return Msg::Notify(Box::new(PageNotice::FileTooLarge { max_mb: MAX_MEGABYTES }));
     }
     LabMsg::Open(Some(file.into())).into()
 }

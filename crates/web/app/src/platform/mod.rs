@@ -3,3 +3,4 @@
 pub mod browser;
 pub mod files;
 pub mod storage;
+mod stream;

@@ -7,7 +7,6 @@ use app_logic::{
     run::setup::Setup,
 };
 use i18n::Lang;
-use protocol::OtherRun;
 
 use super::view_state;
 use crate::platform::{browser, storage};
@@ -69,8 +68,6 @@ pub fn initial_model() -> Model {
 fn parse_url() -> Setup {
     let location = browser::window().location();
     let mut setup = Setup::from_query(&location.search().unwrap_or_default());
-    if let Some(run) = protocol::link::decode_fragment(&location.hash().unwrap_or_default()) {
-        setup.run = Some(OtherRun::Recording(run));
-    }
+    setup.read_fragment(&location.hash().unwrap_or_default());
     setup
 }

@@ -91,7 +91,10 @@ pub(super) fn use_modal(onclose: &Callback<()>) -> Modal {
         let onclose = onclose.clone();
         Callback::from(move |event: KeyboardEvent| {
             // While an input method is composing, Escape only cancels the composition.
-            if event.key() == "Escape" && !event.default_prevented() && !event.is_composing() {
+            if event.key() == "Escape"
+                && !event.default_prevented()
+                && !browser::is_composing(&event)
+            {
                 event.prevent_default();
                 onclose.emit(());
             }

@@ -35,6 +35,7 @@ use super::{
     queries::PendingQueries,
     replay_worker::ReplayWorker,
     script::{ScriptPoll, Scripts},
+    script_progress::ScriptProgress,
     send_notice,
 };
 use crate::wire::{FromReplay, FromStore, Open, StoreDisk, ToReplay, ToStore};
@@ -109,6 +110,7 @@ pub(super) struct Live {
     /// Whether the stores run in this worker.
     pub(super) is_simulated: bool,
     pub(super) scripts: Scripts,
+    script_progress: ScriptProgress,
     /// Events recorded while a script was running and not yet sent to the page.
     pub(super) facts: Vec<FactFrame>,
     pub(super) arrived: Vec<MessageFrame>,
@@ -169,6 +171,7 @@ impl Live {
             next_batch_us: 0,
             is_simulated,
             scripts: Scripts::default(),
+            script_progress: ScriptProgress::default(),
             facts: Vec::new(),
             arrived: Vec::new(),
             is_busy: false,
@@ -204,6 +207,7 @@ impl Live {
             ToConductor::Script { lines, sequel, line_numbers, at, stages } => {
                 self.begin_script(lines, sequel, &line_numbers, at, stages);
             }
+            ToConductor::CancelScript => self.cancel_fast_forward(),
             ToConductor::SkipToStage => self.skip_to_stage(),
             ToConductor::Show(region) => {
                 self.conductor.select_region(region);
@@ -426,6 +430,11 @@ impl Live {
             // make the run depend on real time in a way that the recording does not capture.
             let can_yield = self.is_simulated && !self.conductor.is_round_open();
             self.is_busy = can_yield && port::real_us() >= real_us + YIELD_INTERVAL_US;
+        }
+        if self.scripts.is_preparing {
+            self.script_progress.report_if_due(self.conductor.now(), real_us);
+        } else {
+            self.script_progress.finish();
         }
         self.send_frame_if_due(real_us, FRAME_INTERVAL_US);
         self.set_wakeup_timer(real_us);

@@ -23,6 +23,7 @@ mod open;
 mod queries;
 mod replay_worker;
 mod script;
+mod script_progress;
 mod worker_pool;
 
 pub(crate) use cluster_db::{Chunk, ClusterDb};

@@ -142,6 +142,13 @@ impl Live {
         }
     }
 
+    /// Gives up a script that is fast-forwarding. The cluster stays where the script has got to.
+    pub(super) fn cancel_fast_forward(&mut self) {
+        if self.scripts.is_preparing {
+            self.end_script(Err(ScriptFailure::Canceled));
+        }
+    }
+
     /// Pauses the cluster, unless it is fast-forwarding to a time.
     fn pause_at_stage(&mut self) {
         if !self.scripts.is_preparing || self.scripts.at.is_none() {

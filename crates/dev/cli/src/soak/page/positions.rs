@@ -92,7 +92,7 @@ fn check_link(browser: &mut Browser, live: &Screen) -> Result<()> {
     rewind_to(browser, live);
     browser.send(ShareMsg::CreateLink);
     let link = browser.page.share.link.as_deref().and_then(decode_fragment);
-    let link = link.with_context(|| format!("no link: {:?}", browser.page.session.notices))?;
+    let link = link.with_context(|| format!("no link: {:?}", browser.page.session.notices))??;
     browser.send(Msg::Close);
 
     let mut other =

@@ -43,8 +43,10 @@ impl Heading {
             return is_copy
                 .then(|| Self { kind: RunKind::Copy, title: message!("run-copy").into() });
         };
-        let authored =
-            || recording.title.as_ref().map_or("", |title| page.appearance.text(title)).into();
+        let authored = || match &recording.title {
+            Some(title) => page.appearance.text(title).into(),
+            None => message!("run-untitled").into(),
+        };
         let (kind, title) = match &recording.source {
             Source::Scenario(_) => (RunKind::Figure, authored()),
             Source::Bug { .. } if page.bugs.is_guessing(&page.session) => {

@@ -191,11 +191,16 @@ fn invalid_url_fallback_keeps_cluster_and_page_options() {
 }
 
 #[test]
-fn tracking_parameter_is_ignored_with_notice() {
-    let mut model = page_at_url("utm_source=mail&stores=3");
+fn parameters_of_other_sites_do_not_block_page() {
+    let mut model = page_at_url("utm_source=mail&sessionid=1&lang=de&stores=3.");
     assert_eq!(model.update(Event::Loaded, 0.0), [Effect::StartWorker]);
-    let ignored = PageNotice::Ignored(vec!["utm_source".to_owned()]);
-    assert_eq!(model.session.notices.first().map(|notice| &notice.what), Some(&ignored));
+    assert_eq!(model.session.notices, []);
+
+    for query in ["session=abc", "theme=boost", "path=/course/7", "embed=1&lang=en&lang=de"] {
+        let mut model = page_at_url(query);
+        assert_eq!(model.update(Event::Loaded, 0.0), [Effect::StartWorker], "{query}");
+        assert!(matches!(model.session.notices[0].what, PageNotice::Value(_)), "{query}");
+    }
 }
 
 #[test]

@@ -50,16 +50,23 @@ impl Cargo {
             && message.sent >= self.sent
     }
 
-    /// Places the label beside `dot`. It stays on the side that faces the middle of the stage from
-    /// the receiver, so it does not jump or cover the receiver.
+    /// Places the label next to `dot`, so that it does not jump or cover the two stores.
     pub(super) fn label(&self, dot: Point, layout: &Layout) -> CargoLabel {
         // Most characters outside ASCII are twice as wide.
         let chars: f64 = self.text.chars().map(|ch| if ch.is_ascii() { 1.0 } else { 2.0 }).sum();
         let width = chars * CHAR_WIDTH + 2.0 * PADDING;
-        let distance = layout.message_radius() + 4.0 + width / 2.0;
-        let middle = layout.bounds.center().x;
-        let is_left = layout.center_of(self.to).is_some_and(|receiver| receiver.x > middle);
-        let center = dot.offset(if is_left { -distance } else { distance }, 0.0);
+        let gap = layout.message_radius() + 4.0;
+        let middle = layout.bounds.center();
+        let sender = layout.center_of(self.from).unwrap_or(dot);
+        let receiver = layout.center_of(self.to).unwrap_or(dot);
+        let center = if (receiver.x - sender.x).abs() > (receiver.y - sender.y).abs() {
+            // The label leads the dot at first, and trails it in the end.
+            let halfway = sender.lerp(receiver, 0.5);
+            let lead = (halfway.x - dot.x).clamp(-width / 2.0, width / 2.0);
+            dot.offset(lead, (gap + HEIGHT / 2.0).copysign(middle.y - halfway.y))
+        } else {
+            dot.offset((gap + width / 2.0).copysign(middle.x - receiver.x), 0.0)
+        };
         CargoLabel { rect: Rect::around(center, width, HEIGHT), text: self.text.clone() }
     }
 }

@@ -46,8 +46,8 @@ fn unknown_parameter_is_ignored_unless_misspelled() {
     let setup =
         parse_query("utm_source=mail&fbclid=x&gclid=1&ref=moodle&id=4&v=2&source=a&stores=3");
     assert_eq!(setup.errors, []);
-    let ignored = ["utm_source", "fbclid", "gclid", "ref", "id", "v", "source"];
-    assert_eq!((setup.ignored, setup.settings.stores), (ignored.map(String::from).into(), 3));
+    assert_eq!(setup.settings.stores, 3);
+    assert_eq!(parse_query("sessionid=1&lang=de").errors, []);
     for (typo, meant) in [
         ("stroes", "stores"),
         ("store", "stores"),
@@ -62,7 +62,7 @@ fn unknown_parameter_is_ignored_unless_misspelled() {
         assert_eq!(setup.errors, [SetupError::Misspelled { name, meant }]);
     }
     let long = parse_query(&format!("{}=1", "stores".repeat(10_000)));
-    assert_eq!((long.errors.len(), long.ignored.len()), (0, 1));
+    assert_eq!(long.errors, []);
 }
 
 #[test]
@@ -126,7 +126,7 @@ fn invalid_values_are_reported_and_truncated() {
             other => panic!("{other:?}"),
         })
         .collect();
-    assert_eq!(names, ["embed", "hooks", "lang", "theme"]);
+    assert_eq!(names, ["embed", "hooks", "theme"]);
     let setup = parse_query(&format!("embed={}", "x".repeat(10_000)));
     assert!(matches!(
         &setup.errors[..],

@@ -224,5 +224,8 @@ shown-bug-schedule = Find another schedule
 outage-permanent = { $region } cannot recover by itself, because the data on { $stores } is gone.
 outage-temporary = { $region } has no quorum.
 outage-recovery = Unsafe recovery is under More.
-outage-others = Other regions without a quorum: { $count }.
+outage-others = { $count ->
+        [one] One other region has no quorum either.
+       *[other] { $count } other regions have no quorum either.
+    }
 caption-installing = { $store } is installing a snapshot.

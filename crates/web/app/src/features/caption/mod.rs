@@ -2,7 +2,7 @@
 
 mod actions;
 
-use app_logic::features::caption;
+use app_logic::features::caption::{self, Offer};
 use i18n::key;
 use yew::prelude::*;
 
@@ -41,16 +41,19 @@ pub fn Caption(&CaptionProps { compact }: &CaptionProps) -> Html {
     let sentence = t.translate(&caption.title);
     let title = sentence.trim_end_matches(['.', '。']);
     let details: Vec<String> = caption.details.iter().map(|detail| t.translate(detail)).collect();
+    let has_repair = matches!(caption.offer, Some(Offer::Restart(_) | Offer::Heal));
+    let button_width = if has_repair { actions.width } else { 0.0 };
     let fitting = if *is_tall {
         details.len()
     } else {
-        caption::TextArea { width: window.width }.fitting_details(title, &details)
+        caption::TextArea { width: window.width, button_width }.fitting_details(title, &details)
     };
     let (shown, folded) = details.split_at(if *is_expanded { details.len() } else { fitting });
     let tone: &str = caption.tone.into();
     let class = classes!(
         "caption",
         compact.then_some("caption--compact"),
+        has_repair.then_some("caption--repair"),
         is_tall.then_some("caption--tall"),
         is_expanded.then_some("caption--expanded"),
         (fitting < details.len()).then_some("caption--folded"),

@@ -210,5 +210,5 @@ shown-bug-schedule = 换一种时序再找一次
 outage-permanent = { $stores } 上的数据已丢失，{ $region } 无法自行恢复。
 outage-temporary = { $region } 没有多数派。
 outage-recovery = 有损恢复位于“更多”菜单中。
-outage-others = 其他没有多数派的 Region：{ $count } 个。
+outage-others = 另有 { $count } 个 Region 也没有多数派。
 caption-installing = { $store } 正在安装快照。

@@ -14,6 +14,7 @@ use yew::prelude::*;
 use crate::{
     features::commands::CommandButton,
     hooks::{use_dispatch, use_selector, use_translation},
+    platform::browser,
     ui::{self, Button, Choice, Select, Variant},
 };
 
@@ -113,7 +114,7 @@ fn TextInput(&FieldProps { field, test_id }: &FieldProps) -> Html {
     });
     let onkeydown = move |event: KeyboardEvent| {
         // During IME composition, Enter confirms the composed text.
-        if event.key() != "Enter" || event.is_composing() {
+        if event.key() != "Enter" || browser::is_composing(&event) {
             return;
         }
         event.prevent_default();

@@ -1,15 +1,14 @@
 //! Opens a student's program.
 
-use app_logic::features::lab::LabMsg;
 use i18n::message;
 use lab_protocol::view::FileStatus;
-use web_sys::File;
 use yew::prelude::*;
 
 use super::controls::Busy;
 use crate::{
     features::lessons::RichText,
     hooks::{use_dispatch, use_selector, use_translation},
+    platform::files,
     ui::{FileButton, Icon},
 };
 
@@ -21,7 +20,7 @@ pub(super) struct ProgramButtonProps {
 #[function_component]
 pub(super) fn ProgramButton(props: &ProgramButtonProps) -> Html {
     let dispatch = use_dispatch();
-    let onchoose = dispatch.callback(|file: File| LabMsg::Open(Some(file.into())));
+    let onchoose = dispatch.callback(files::open_in_lab);
     html! { <FileButton test_id="lab-file" {onchoose}>{ &props.label }</FileButton> }
 }
 

@@ -19,11 +19,12 @@ use crate::{
     ui::{Button, CopyButton, Variant},
 };
 
-/// A common build error, and the key of its help text.
+/// A common build error, and the keys of its help text.
 struct BuildError {
     on_windows: &'static str,
     elsewhere: &'static str,
     help: Key,
+    details: Key,
 }
 
 const OLD_GO_ERROR: &str = "raftkit needs Go 1.24 or newer, and this is go1.21.6";
@@ -34,14 +35,26 @@ const BUILD_ERRORS: [BuildError; 4] = [
         on_windows: "'go' is not recognized",
         elsewhere: "go: command not found",
         help: key!("help-no-go"),
+        details: key!("help-no-go-more"),
     },
-    BuildError { on_windows: OLD_GO_ERROR, elsewhere: OLD_GO_ERROR, help: key!("help-old-go") },
+    BuildError {
+        on_windows: OLD_GO_ERROR,
+        elsewhere: OLD_GO_ERROR,
+        help: key!("help-old-go"),
+        details: key!("help-old-go-more"),
+    },
     BuildError {
         on_windows: r"raft\raft.go:214:5: undefined: rf.resetTimer",
         elsewhere: "raft/raft.go:214:5: undefined: rf.resetTimer",
         help: key!("help-compile"),
+        details: key!("help-compile-more"),
     },
-    BuildError { on_windows: NO_RAFT_ERROR, elsewhere: NO_RAFT_ERROR, help: key!("help-folder") },
+    BuildError {
+        on_windows: NO_RAFT_ERROR,
+        elsewhere: NO_RAFT_ERROR,
+        help: key!("help-folder"),
+        details: key!("help-folder-more"),
+    },
 ];
 
 #[function_component]
@@ -111,11 +124,11 @@ fn BuildErrors() -> Html {
         <details class="build-errors" data-testid="lab-help">
             <summary>{ t.t(key!("help-title")) }</summary>
             <dl>
-                for BuildError { on_windows, elsewhere, help } in BUILD_ERRORS {
+                for BuildError { on_windows, elsewhere, help, details } in BUILD_ERRORS {
                     <dt><code>{ if is_windows { on_windows } else { elsewhere } }</code></dt>
                     <dd>
                         <b>{ t.t(help) }</b>{ " " }
-                        <RichText text={t.lookup(&format!("{help}-more"))} />{ " " }
+                        <RichText text={t.t(details)} />{ " " }
                         if help == "help-no-go" {
                             <a href="https://go.dev/dl/" target="_blank" rel="noopener">
                                 { "go.dev/dl" }

@@ -48,7 +48,7 @@ notice-no-recording = This run cannot be shown: { $reason }.
 notice-not-found = No matching event in this part of the run.
 notice-host = The host page sent an invalid request: { $reason }
 notice-file = The file cannot be used: { $reason }
-notice-ignored = These URL parameters were ignored: { $names }.
+notice-file-too-large = This file is too large. Choose one of at most { $limit } MB.
 notice-too-long = This run is too long for a link. Download its recording instead.
 notice-disk-refused = A disk write on { $store } failed and will be retried: { $reason }
 notice-unsaved = This cluster cannot be saved now: { $reason }
@@ -97,6 +97,8 @@ misuse-bad-workload = Workload { $name } must be { $min } to { $max }.
 
 setup-bad-cluster = “{ $text }” is not a valid cluster name. Use 1 to 64 characters: a–z, 0–9 and -.
 setup-bad-choice = Invalid value “{ $text }” for { $name }. Valid values: { $choices }.
+setup-link-truncated = This link is truncated, so its run cannot be shown. Copy the whole link, or ask the sender for the recording as a file.
+setup-link-corrupt = Part of this link has changed, so its run cannot be shown. Copy it again, or ask the sender for the recording as a file.
 setup-twice = Duplicate parameter “{ $name }”.
 setup-without = “{ $name }” requires “{ $needed }”.
 setup-not-embedded = “{ $name }” does not work in an embed. Open the run in the playground and use its “Share” link.

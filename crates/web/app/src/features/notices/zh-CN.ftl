@@ -48,7 +48,7 @@ notice-no-recording = 无法显示这次运行：{ $reason }。
 notice-not-found = 这段运行中没有发生过。
 notice-host = 宿主页面发送了无效请求：{ $reason }
 notice-file = 无法使用此文件：{ $reason }
-notice-ignored = 网址中的这些参数没有作用：{ $names }。
+notice-file-too-large = 文件过大。请选择不超过 { $limit } MB 的文件。
 notice-too-long = 这次运行太长，无法放进链接。请改为下载录制。
 notice-disk-refused = 写入 { $store } 的磁盘失败，正在重试：{ $reason }
 notice-unsaved = 此集群目前无法保存：{ $reason }
@@ -97,6 +97,8 @@ misuse-bad-workload = 负载的 { $name } 应在 { $min } 到 { $max } 之间。
 
 setup-bad-cluster = “{ $text }”不是有效的集群名。请用 1 到 64 个 a–z、0–9 和 -。
 setup-bad-choice = { $name } 没有“{ $text }”这个值。可用的有：{ $choices }。
+setup-link-truncated = 链接已被截断，无法显示其中的运行。请复制完整的链接，或请发送者提供录制文件。
+setup-link-corrupt = 链接的部分内容已被改动，无法显示其中的运行。请重新复制，或请发送者提供录制文件。
 setup-twice = “{ $name }”出现了两次。
 setup-without = “{ $name }”需要“{ $needed }”。
 setup-not-embedded = “{ $name }”不能用于嵌入页面。请在 Playground 中打开该运行，并使用其“分享”链接。

@@ -38,10 +38,18 @@ pub fn Clock() -> Html {
 #[function_component]
 pub fn RunStatus() -> Html {
     let t = use_translation();
-    let status = use_selector(playback::RunStatus::new).name();
+    let status = *use_selector(playback::RunStatus::new);
+    let label = match status {
+        playback::RunStatus::Live => key!("run-status-live"),
+        playback::RunStatus::Replay => key!("run-status-replay"),
+        playback::RunStatus::Paused => key!("run-status-paused"),
+        playback::RunStatus::Loading => key!("run-status-loading"),
+        playback::RunStatus::Stopped => key!("run-status-stopped"),
+    };
     html! {
-        <span class="visually-hidden" role="status" data-testid="live-pill" data-state={status}>
-            { t.lookup(&format!("run-status-{status}")) }
+        <span class="visually-hidden" role="status" data-testid="live-pill"
+            data-state={status.name()}>
+            { t.t(label) }
         </span>
     }
 }

@@ -86,5 +86,6 @@ run-kind-course-test = Course test
 run-kind-recording = Recording
 run-kind-copy = Copy
 run-copy = Nothing that you do here affects your own cluster
+run-untitled = Untitled scenario
 run-shared = A shared or saved run
 run-crash = What happens after the crash

@@ -86,5 +86,6 @@ run-kind-course-test = 课程测试
 run-kind-recording = 记录
 run-kind-copy = 拷贝
 run-copy = 这里的操作不会影响你自己的集群
+run-untitled = 未命名的场景
 run-shared = 分享或保存的运行
 run-crash = 宕机之后会发生什么

@@ -59,7 +59,7 @@ fn Search() -> Html {
         let (hits, activate) = (hits.clone(), activate.clone());
         move |event: KeyboardEvent| {
             // An input method uses these keys while it composes a character.
-            if event.is_composing() || hits.is_empty() {
+            if browser::is_composing(&event) || hits.is_empty() {
                 return;
             }
             let last = hits.len() - 1;

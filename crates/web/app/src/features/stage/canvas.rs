@@ -19,7 +19,7 @@ use yew::prelude::*;
 
 use super::{painter::Painter, partition_line::pointer_position};
 use crate::{
-    hooks::{use_media_query, use_reduced_motion, use_selector},
+    hooks::{use_media_query, use_pixel_ratio, use_reduced_motion, use_selector},
     platform::browser::now_ms,
 };
 
@@ -43,10 +43,12 @@ pub(super) fn MotionCanvas(props: &MotionCanvasProps) -> Html {
     let is_reduced = use_reduced_motion();
     let appearance = use_selector(|page| page.appearance.clone());
     let is_dark = use_media_query("(prefers-color-scheme: dark)");
+    let pixel_ratio = use_pixel_ratio();
 
     {
         let (canvas, animation) = (canvas.clone(), animation.clone());
-        use_effect_with((props.layout.clone(), appearance, is_dark), move |(layout, ..)| {
+        let inputs = (props.layout.clone(), appearance, is_dark, pixel_ratio);
+        use_effect_with(inputs, move |(layout, ..)| {
             let canvas = canvas.cast::<HtmlCanvasElement>();
             animation.borrow_mut().painter = canvas.and_then(|canvas| Painter::new(canvas, layout));
             draw(&animation);

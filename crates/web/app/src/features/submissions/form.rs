@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use i18n::key;
+use i18n::{Locale, key, message};
 use protocol::submissions::{self, Job, Task};
 use wasm_bindgen::prelude::wasm_bindgen;
 use web_sys::{File, HtmlElement};
@@ -66,7 +66,12 @@ impl Reducible for Form {
 }
 
 /// Reads a challenge if the file has the extension of one, and a list of submissions otherwise.
-async fn read_file(file: File, legacy_encoding: &str) -> Edit {
+async fn read_file(file: File, t: &Locale) -> Edit {
+    if files::is_too_large(&file) {
+        let limit = files::MAX_MEGABYTES.to_string();
+        return Edit::UnreadableFile(t.t(message!("notice-file-too-large", limit)));
+    }
+    let legacy_encoding = t.t(key!("submissions-legacy-encoding"));
     let name = file.name();
     let is_challenge =
         [".toml", ".raftrec"].iter().any(|suffix| name.to_lowercase().ends_with(suffix));
@@ -78,7 +83,7 @@ async fn read_file(file: File, legacy_encoding: &str) -> Edit {
         let encoding = match bytes.as_slice() {
             [0xff, 0xfe, ..] => "utf-16le",
             bytes if str::from_utf8(bytes).is_ok() => "utf-8",
-            _ => legacy_encoding,
+            _ => &legacy_encoding,
         };
         Edit::AppendToList(TextDecoder::new(encoding).decode(&bytes))
     });
@@ -106,8 +111,8 @@ pub(super) fn SubmissionsForm(props: &SubmissionsFormProps) -> Html {
     let onfile = {
         let (form, t) = (form.dispatcher(), t.clone());
         props.onfile.reform(move |file| {
-            let (form, encoding) = (form.clone(), t.t(key!("submissions-legacy-encoding")));
-            spawn_local(async move { form.dispatch(read_file(file, &encoding).await) });
+            let (form, t) = (form.clone(), t.clone());
+            spawn_local(async move { form.dispatch(read_file(file, &t).await) });
         })
     };
     let ondrop = onfile.clone();

@@ -1,4 +1,5 @@
 use app_logic::features::share::{Picture, ShareMsg};
+use i18n::{Key, key};
 use yew::prelude::*;
 
 use crate::{
@@ -8,18 +9,22 @@ use crate::{
 };
 
 /// The IDs of the elements that can be exported.
-const PARTS: [&str; 3] = ["stage", "logs", "timeline"];
+const PARTS: [(&str, Key); 3] = [
+    ("stage", key!("picture-stage")),
+    ("logs", key!("picture-logs")),
+    ("timeline", key!("picture-timeline")),
+];
 
 /// Buttons that download the parts of the page that are open, as pictures for slides.
 #[function_component]
 pub fn PictureButtons() -> Html {
-    let parts = PARTS.into_iter().filter(|part| document().get_element_by_id(part).is_some());
+    let parts = PARTS.into_iter().filter(|(part, _)| document().get_element_by_id(part).is_some());
     html! {
         <div class="picture-buttons">
-            for part in parts {
+            for (part, label) in parts {
                 <div class="picture-buttons__part">
-                    <PictureButton picture={Picture { part, format: "svg" }} />
-                    <PictureButton picture={Picture { part, format: "png" }} />
+                    <PictureButton picture={Picture { part, format: "svg" }} {label} />
+                    <PictureButton picture={Picture { part, format: "png" }} {label} />
                 </div>
             }
         </div>
@@ -29,17 +34,18 @@ pub fn PictureButtons() -> Html {
 #[derive(Properties, PartialEq)]
 struct PictureButtonProps {
     picture: Picture,
+    label: Key,
 }
 
 #[function_component]
-fn PictureButton(&PictureButtonProps { picture }: &PictureButtonProps) -> Html {
+fn PictureButton(&PictureButtonProps { picture, label }: &PictureButtonProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
     let Picture { part, format } = picture;
     html! {
         <Button small=true icon="download" test_id={format!("picture-{part}-{format}")}
             onclick={dispatch.on(ShareMsg::Picture(picture))}>
-            { format!("{}, {}", t.lookup(&format!("picture-{part}")), format.to_ascii_uppercase()) }
+            { format!("{}, {}", t.t(label), format.to_ascii_uppercase()) }
         </Button>
     }
 }

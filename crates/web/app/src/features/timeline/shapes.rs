@@ -4,7 +4,7 @@ use app_logic::{
     features::timeline::{Axis, Bar, BarKind, LeaderBand, Mark, MessageLayer, NumberedMoment, Row},
     text::decimals::px,
 };
-use i18n::{Message, message};
+use i18n::message;
 use yew::prelude::*;
 
 use crate::{features::term_class, hooks::use_translation};
@@ -99,10 +99,7 @@ fn StateBar(StateBarProps { bar, y }: &StateBarProps) -> Html {
         <rect class={classes!("state-bar", modifier, bar.term.map(term_class))}
             data-state={bar.kind.name()} x={px(bar.span.left)} y={px(y - thickness / 2.0)}
             width={px(bar.span.width().max(1.0))} height={px(thickness)}>
-            <title>
-                { t.t(message!(Message::computed(format!("timeline-bar-{}", bar.kind.name())),
-                    term)) }
-            </title>
+            <title>{ t.t(message!(bar.kind.label(), term)) }</title>
         </rect>
     }
 }

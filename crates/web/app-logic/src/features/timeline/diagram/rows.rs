@@ -1,5 +1,6 @@
 //! The roles and process states of the stores over time.
 
+use i18n::{Key, key};
 use types::{
     id::StoreId,
     raft::{Role, Term},
@@ -44,7 +45,24 @@ pub enum BarKind {
 }
 
 impl BarKind {
-    /// The identifier used in locale keys.
+    /// The locale key of the description, which may use `$term`.
+    #[must_use]
+    pub const fn label(self) -> Key {
+        match self {
+            Self::Leader => key!("timeline-bar-leader"),
+            Self::Candidate => key!("timeline-bar-candidate"),
+            Self::PreCandidate => key!("timeline-bar-pre-candidate"),
+            Self::Follower => key!("timeline-bar-follower"),
+            Self::Learner => key!("timeline-bar-learner"),
+            Self::Absent => key!("timeline-bar-absent"),
+            Self::Unknown => key!("timeline-bar-unknown"),
+            Self::Paused => key!("timeline-bar-paused"),
+            Self::Starting => key!("timeline-bar-starting"),
+            Self::Down => key!("timeline-bar-down"),
+        }
+    }
+
+    /// The identifier in `data-state`.
     #[must_use]
     pub fn name(self) -> &'static str {
         self.into()
