@@ -1,4 +1,4 @@
-//! Tests of URLs that contain cluster settings.
+//! Tests of URLs that contain cluster settings, and of links that other applications have changed.
 
 use anyhow::{Result, ensure};
 use frames::Frame;
@@ -27,6 +27,31 @@ async fn url_with_different_settings_offers_to_reset_cluster() -> Result<()> {
         page.wait_for_leader().await?;
         ensure!(page.get("apple").await?.is_none(), "the old data survived the reset");
         ensure!(!page.is_visible(&by("banner-settings")).await?);
+        Ok(())
+    })
+    .await
+}
+
+#[tokio::test]
+async fn share_link_survives_other_applications() -> Result<()> {
+    run_parallel(|fixture| async move {
+        let page = fixture.page("").await?;
+        page.wait_for_leader().await?;
+        page.click(&by("share-open")).await?;
+        let link = page.find(&by("share-link")).await?.value().await?.unwrap_or_default();
+        let run = link.find("#run=").map_or("", |start| &link[start..]);
+
+        let driver = &page.session.driver;
+        for (query, suffix) in [("&sessionid=1", "。"), ("&lang=de", "?from=timeline")] {
+            driver.goto(format!("{}{query}{run}{suffix}", page.url)).await?;
+            page.find(&by("past")).await?;
+            ensure!(!page.is_visible(&by("notice")).await?, "{query} or {suffix} has a notice");
+        }
+        for query in ["", "&embed=1"] {
+            driver.goto(format!("{}{query}{}", page.url, &run[..run.len() / 2])).await?;
+            wait_for_text(&page, "notice", "This link is truncated").await?;
+            page.wait_for_leader().await?;
+        }
         Ok(())
     })
     .await

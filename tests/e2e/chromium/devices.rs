@@ -1,0 +1,72 @@
+//! Tests of screens and input methods other than the developer's.
+
+use anyhow::{Result, ensure};
+use serde_json::{Value, json};
+use tests::harness::{Fixture, Options, Page, SIMULATED_DISKS, TIMEOUT, by, run_parallel, until};
+
+/// Opens the page in a browser of its own, because emulated settings would outlive the test.
+async fn open_page(fixture: &Fixture) -> Result<Page> {
+    let session = fixture.browser(&Options { dark: true, ..Options::default() }).await?;
+    let page = Page::new(session, &fixture.page_url(SIMULATED_DISKS));
+    page.open().await?;
+    page.wait_for_leader().await?;
+    page.pause().await?;
+    Ok(page)
+}
+
+#[tokio::test]
+async fn scrubber_is_visible_in_forced_colors() -> Result<()> {
+    run_parallel(|fixture| async move {
+        let page = open_page(&fixture).await?;
+        let media = json!({ "features": [{ "name": "forced-colors", "value": "active" }] });
+        page.session.driver.cdp().send_raw("Emulation.setEmulatedMedia", media).await?;
+        let script = "return ['body', '.scrubber__thumb'].map(
+            (selector) => getComputedStyle(document.querySelector(selector)).backgroundColor)";
+        let [background, thumb]: [String; 2] = page.eval(script, &[]).await?;
+        ensure!(thumb != background, "the thumb has the page's color, {background}");
+        Ok(())
+    })
+    .await
+}
+
+#[tokio::test]
+async fn canvas_follows_pixel_ratio() -> Result<()> {
+    run_parallel(|fixture| async move {
+        let page = open_page(&fixture).await?;
+        let script = "const canvas = document.querySelector('canvas');
+            return Math.round(canvas.width / canvas.clientWidth)";
+        for ratio in [2, 3, 1_u32] {
+            let screen =
+                json!({ "width": 1280, "height": 640, "deviceScaleFactor": ratio, "mobile": false });
+            let cdp = page.session.driver.cdp();
+            cdp.send_raw("Emulation.setDeviceMetricsOverride", screen).await?;
+            until(format!("the canvas has a ratio of {ratio}"), TIMEOUT, || async {
+                Ok((page.eval::<u32>(script, &[]).await? == ratio).then_some(()))
+            })
+            .await?;
+        }
+        Ok(())
+    })
+    .await
+}
+
+#[tokio::test]
+async fn keys_that_end_a_composition_do_nothing() -> Result<()> {
+    run_parallel(|fixture| async move {
+        let page = fixture.page("").await?;
+        page.wait_for_leader().await?;
+        page.click(&by("search-open")).await?;
+        page.fill(&by("search-text"), "crash S1").await?;
+        page.find(&by("search-hit")).await?;
+        let press = "const init = { key: a[0], keyCode: a[1], bubbles: true, cancelable: true };
+            document.activeElement.dispatchEvent(new KeyboardEvent('keydown', init));
+            await new Promise(requestAnimationFrame);";
+        for key in ["Enter", "Escape"] {
+            page.eval_async::<Value>(press, &[json!(key), json!(229)]).await?;
+            ensure!(page.is_visible(&by("search")).await?, "{key} closed the search");
+        }
+        page.eval_async::<Value>(press, &[json!("Enter"), json!(13)]).await?;
+        page.wait_until_hidden(&by("search")).await
+    })
+    .await
+}
