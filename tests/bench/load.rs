@@ -21,13 +21,13 @@ use crate::{
 /// Writes per second at which CPU usage is compared with the floor. Every build accepts this rate.
 const MODERATE_RATE: u32 = 200;
 /// Writes per second under full load.
-const FULL_RATE: u32 = 5_000;
+pub(crate) const FULL_RATE: u32 = 5_000;
 /// Time for a new browser to finish its startup work, which would count as CPU usage.
 const BROWSER_WARM_UP: Duration = Duration::from_secs(5);
 /// Time to reach a steady state before each measurement.
-const WARM_UP: Duration = Duration::from_secs(3);
+pub(crate) const WARM_UP: Duration = Duration::from_secs(3);
 /// The default duration of a measurement.
-const WINDOW: Duration = Duration::from_secs(8);
+pub(crate) const WINDOW: Duration = Duration::from_secs(8);
 /// The duration of a measurement at [`MODERATE_RATE`] or of the floor. It is long because IndexedDB
 /// does background work in bursts.
 const LONG_WINDOW: Duration = Duration::from_secs(20);
@@ -211,8 +211,12 @@ async fn stop_and_check(page: &Page) -> Result<bool> {
 
 /// Clicks with the mouse for `window`, and returns the 95th percentile of the time to the next
 /// paint.
-async fn measure_clicks(page: &Page, case: &str, window: Duration) -> Result<Measurement> {
-    let selectors = CLICKED_BUTTONS.map(|id| by(id).to_string());
+pub(crate) async fn click_latency(
+    page: &Page,
+    buttons: [&str; 2],
+    window: Duration,
+) -> Result<f64> {
+    let selectors = buttons.map(|id| by(id).to_string());
     let centers: Vec<[i64; 2]> = page.eval_async(OBSERVE_CLICKS, &[json!(selectors)]).await?;
     let started = Instant::now();
     let mut count = 0;
@@ -227,8 +231,21 @@ async fn measure_clicks(page: &Page, case: &str, window: Duration) -> Result<Mea
     let latencies: Vec<f64> = page.eval_async(GET_CLICK_LATENCIES, &[]).await?;
     let hits = latencies.len();
     ensure!(hits == count, "only {hits} of {count} clicks hit a button");
-    let name = format!("{case}, click to paint");
-    Ok(Measurement::new(&name, percentile_95(latencies), "ms, p95"))
+    Ok(percentile_95(latencies))
+}
+
+async fn measure_clicks(page: &Page, case: &str, window: Duration) -> Result<Measurement> {
+    let latency = click_latency(page, CLICKED_BUTTONS, window).await?;
+    Ok(Measurement::new(&format!("{case}, click to paint"), latency, "ms, p95"))
+}
+
+/// Splits the workload's 1,000 keys evenly. `regions` must be a divisor of 1,000.
+pub(crate) async fn split_into(page: &Page, regions: u32) -> Result<()> {
+    until(format!("the cluster has {regions} regions"), SLOW_TIMEOUT, || async {
+        let count: u32 = page.eval_async(SPLIT_REGIONS, &[json!(regions)]).await?;
+        Ok((count >= regions).then_some(()))
+    })
+    .await
 }
 
 /// A workload at [`FULL_RATE`].
@@ -322,11 +339,7 @@ async fn measure_scale() -> Result<()> {
         let page = open_cluster(&fixture, &browser, 9).await?;
         let mut figures = Vec::new();
         for (case, regions) in [("1 region", 1), ("10 regions", 10), ("100 regions", 100_u32)] {
-            until(format!("the cluster has {case}"), SLOW_TIMEOUT, || async {
-                let count: u32 = page.eval_async(SPLIT_REGIONS, &[json!(regions)]).await?;
-                Ok((count >= regions).then_some(()))
-            })
-            .await?;
+            split_into(&page, regions).await?;
             sleep(WARM_UP).await;
             let case = format!("9 stores, {case}");
             let sample = Sample::take(&page, GET_COUNTERS, WINDOW).await?;

@@ -9,6 +9,7 @@ mod slow_link;
 mod startup;
 mod steps;
 mod transfer;
+mod views;
 
 use anyhow::{Context, Result};
 use serde_json::{Value, json};

@@ -87,7 +87,7 @@ pub(crate) struct Figures {
     /// Measure the existing build. To measure a build in another directory, set `E2E_DIST`.
     #[arg(long)]
     no_build: bool,
-    /// Also measure the load time of the build in this directory, and print the ratio.
+    /// Also measure `startup` and `views` on the build in this directory, and print the ratios.
     #[arg(long, value_name = "DIR")]
     baseline: Option<PathBuf>,
     /// Only check that the first visit in the last test run downloaded at most 2 MB of gzip.
