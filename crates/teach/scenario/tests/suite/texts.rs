@@ -268,5 +268,5 @@ fn symptom_doc_links_are_valid() {
             assert!(step.is_some_and(|step| (1..=steps).contains(&step)), "{link}");
         }
     }
-    assert_eq!(count, 11);
+    assert_eq!(count, 10);
 }
