@@ -10,6 +10,8 @@
   } catch (error) {
     // Storage can be blocked in an iframe. In that case, ignore the saved theme.
   }
+  // Keep in sync with `initial_model`.
+  if (query.get("embed") === "1") savedTheme = "light";
   root.dataset.theme = query.get("theme") || savedTheme || "auto";
 
   function fail(reason) {

@@ -61,6 +61,16 @@
     return new Response(body.pipeThrough(new TransformStream({ transform }))).blob();
   }
 
+  /** Whether the text around `element` is light. Unlike a background, its color is inherited. */
+  function isOnDarkPage(element) {
+    // A canvas converts any CSS color to RGB.
+    const context = document.createElement("canvas").getContext("2d");
+    context.fillStyle = getComputedStyle(element).color;
+    context.fillRect(0, 0, 1, 1);
+    const [red, green, blue] = context.getImageData(0, 0, 1, 1).data;
+    return (red + green + blue) / 3 > 140;
+  }
+
   class RaftPlayground extends HTMLElement {
     static observedAttributes = [...PARAMETERS, "link", "src"];
 
@@ -120,6 +130,9 @@
       // Let the playground report the invalid link.
       if (link !== null && !hash && !searchParams?.size) url.searchParams.set("link", link);
       url.searchParams.set("embed", "1");
+      if (!url.searchParams.has("theme") && isOnDarkPage(this)) {
+        url.searchParams.set("theme", "dark");
+      }
       for (const { name, value } of this.attributes) {
         const text = fileUrl({ name, value }) ?? (name === "paused" ? value || "1" : value);
         if (!OWN_ATTRIBUTES.test(name)) url.searchParams.set(name.replaceAll("-", "_"), text);

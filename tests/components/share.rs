@@ -10,7 +10,7 @@ use crate::page::{Page, by};
 const RUN: &[u8] = b"abc";
 
 #[wasm_bindgen_test]
-async fn link_and_embed_appear_once_the_run_is_encoded() {
+async fn link_appears_once_the_run_is_encoded() {
     let mut page = Page::with_leader("").await;
     page.click(&by("share-open")).await;
     assert!(page.has_element(&by("share")) && !page.has_element(&by("share-link")));
@@ -18,8 +18,6 @@ async fn link_and_embed_appear_once_the_run_is_encoded() {
     page.dispatch(ShareMsg::Encoded(Ok(RUN.to_vec()))).await;
     let (link, fragment) = (page.input_value(&by("share-link")), encode_fragment(RUN));
     assert!(link.starts_with("http") && link.ends_with(&format!("/{fragment}")), "{link}");
-    assert!(page.input_value(&by("share-html")).contains(&format!(r#"link="{link}""#)));
-    assert!(page.input_value(&by("share-iframe")).contains(&format!("?embed=1{fragment}")));
 }
 
 #[wasm_bindgen_test]

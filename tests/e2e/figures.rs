@@ -126,3 +126,30 @@ async fn element_runs_when_script_is_inlined() -> Result<()> {
     })
     .await
 }
+
+#[tokio::test]
+async fn narrow_iframe_shows_caption_and_terms_in_theme_of_its_page() -> Result<()> {
+    const IS_UNCOVERED: &str = "(element) => {
+        const { left, bottom } = element.getBoundingClientRect();
+        return element.contains(document.elementFromPoint(left + 2, bottom - 2));
+    }";
+    run_parallel(|fixture| async move {
+        let (page, iframe) = copy_from_gallery(&fixture, "iframe").await?;
+        let script = fixture.server.url("/embed.js");
+        let body = format!(
+            "<div style='width: 358px'>{iframe}</div><script src='{script}'></script>\
+             <raft-playground hidden style='display: none; color: #eee'></raft-playground>"
+        );
+        let _site = open_course_page(&fixture, &page, &body).await?;
+        let address = "document.querySelector('raft-playground').address";
+        wait_until_true(&page, &format!("{address}.includes('theme=dark')")).await?;
+        page.session.driver.enter_frame(0).await?;
+        wait_for_stage(&page, 'a', "1").await?;
+        wait_until_true(&page, "document.documentElement.dataset.theme === 'light'").await?;
+        wait_until_true(&page, "document.querySelector('.store__detail').checkVisibility()")
+            .await?;
+        let parts = "[...document.querySelectorAll('.stage-captions, .logs__table')]";
+        wait_until_true(&page, &format!("{parts}.every({IS_UNCOVERED})")).await
+    })
+    .await
+}

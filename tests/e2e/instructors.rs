@@ -9,9 +9,7 @@ use tests::harness::{
     Fixture, Hosting, Kind, Options, Page, Server, TIMEOUT, by, run_parallel, until,
 };
 
-use crate::{
-    chromium::scenarios::open_scenario, recording::wait_for_download, rows::press, screens,
-};
+use crate::{chromium::scenarios::open_scenario, rows::press, screens};
 
 pub(crate) const INSTRUCTOR_GUIDE: &str = include_str!("../../docs/guide/instructors.md");
 const PLACEHOLDER_PLAYGROUND_URL: &str = "https://your.host/playground/";
@@ -156,6 +154,89 @@ async fn challenge_works_on_host_without_cors() -> Result<()> {
     .await
 }
 
+/// Waits for a text field, and returns its value.
+async fn field_value(page: &Page, id: &str) -> Result<String> {
+    page.find(&by(id)).await?.value().await?.context("not a text field")
+}
+
+#[tokio::test]
+async fn embedded_challenge_survives_undo_and_back() -> Result<()> {
+    run_parallel(|fixture| async move {
+        let file = include_str!("../../www/scenarios/challenges/second-vote.toml");
+        let html = guide_snippets("html")[1].replace("week5", "vote");
+        let files = [("vote.toml", file), ("other.html", "<title>Other</title>")];
+        let site = serve_course_page(&fixture, &html, &files).await?;
+        let page = open_url(&fixture, &site.url("/course.html")).await?;
+        for line in ["partition S1 | S2 S3", "crash S2"] {
+            send_command(&page, line).await?;
+        }
+        enter_embed(&page).await?;
+        let voter = by("store").with("store", "2");
+        page.wait_for_data(&voter, "status", "crashed").await?;
+        page.click(&by("challenge-undo")).await?;
+        page.wait_for_data(&voter, "status", "up").await?;
+
+        let driver = &page.session.driver;
+        driver.goto(site.url("/other.html")).await?;
+        driver.back().await?;
+        enter_embed(&page).await?;
+        page.wait_for_data(&by("transport-play"), "running", "true").await?;
+        // This wins only if the partition is kept and the crash is not.
+        page.click(&by("campaign-S3")).await?;
+        wait_for_text(&page, "[data-testid=caption]", "S1 and S3 both won term 1").await?;
+        page.click(&by("challenge-replay")).await?;
+        wait_for_text(&page, "[data-testid=caption]", "rule first changes what S2 does").await?;
+        page.click(&by("past-live")).await?;
+        page.click(&by("share-submit")).await?;
+        let link = field_value(&page, "share-link").await?;
+
+        driver.goto(snippet_url(&fixture, 1)).await?;
+        page.paste(&by("list"), &format!("Ada, {link}")).await?;
+        // With `./`, this is not the address of a built-in challenge, so the page downloads it.
+        let assignment = fixture.server.url("/?scenario=./scenarios/challenges/second-vote.toml");
+        page.paste(&by("embed"), &assignment).await?;
+        page.click(&by("check")).await?;
+        wait_for_text(&page, "body", "1 of 1 reached the goal").await
+    })
+    .await
+}
+
+#[tokio::test]
+async fn own_run_becomes_figure_in_link_and_embed() -> Result<()> {
+    run_parallel(|fixture| async move {
+        let page = fixture.page("").await?;
+        let leader = page.wait_for_leader().await?.id;
+        page.crash(leader).await?;
+        let store = by("store").with("store", &leader.get().to_string());
+        page.wait_for_data(&store, "status", "crashed").await?;
+        page.pause().await?;
+        page.click(&by("share-open")).await?;
+        // The button moves when the link appears above it.
+        page.find(&by("share-link")).await?;
+        page.click(&by("share-figure")).await?;
+        page.fill(&by("share-caption").with("stage", "0"), "All is <b>well</b>").await?;
+        screens::audit_page(&page, fixture.kind, "the figure editor").await?;
+        let link = field_value(&page, "share-figure-link").await?;
+        let site =
+            serve_course_page(&fixture, &field_value(&page, "share-html").await?, &[]).await?;
+
+        let caption = "[data-testid=stage-caption], [data-testid=caption]";
+        for (url, is_embed) in [(site.url("/course.html"), true), (link, false)] {
+            page.session.driver.goto(url).await?;
+            if is_embed {
+                enter_embed(&page).await?;
+            }
+            wait_for_text(&page, caption, "All is <b>well</b>").await?;
+            page.wait_for_data(&store, "role", "leader").await?;
+            page.click(&by("player-next")).await?;
+            wait_for_text(&page, caption, &format!("We crashed {leader}")).await?;
+            page.wait_for_data(&store, "status", "crashed").await?;
+        }
+        Ok(())
+    })
+    .await
+}
+
 #[tokio::test]
 async fn links_for_instructors_lead_to_working_pages() -> Result<()> {
     const HAS_DOCS: &str = "return (await fetch('docs/guide/instructors.html')).ok";
@@ -222,31 +303,17 @@ mod chromium {
     }
 
     #[tokio::test]
-    async fn saved_scenario_becomes_challenge() -> Result<()> {
+    async fn local_file_with_goal_becomes_challenge() -> Result<()> {
         run_parallel(|fixture| async move {
-            let dir = tempfile::tempdir()?;
-            let options = Options { downloads: Some(dir.path().to_owned()), ..Options::default() };
-            let page =
-                Page::new(fixture.browser(&options).await?, &fixture.page_url("&disks=simulated"));
-            page.open().await?;
-            let leader = page.wait_for_leader().await?.id;
-            page.click(&by("share-open")).await?;
-            // The buttons move when the link appears above them.
-            page.find(&by("share-link")).await?;
-            page.click(&by("share-scenario")).await?;
-            let saved = std::fs::read_to_string(wait_for_download(dir.path()).await?)?;
-            let goal = format!("goal = \"leads({leader}); down(S1) or down(S2)\"\n# ");
-            let edited = saved.replace("# title", "title").replace("# goal", &goal);
-
-            page.open().await?;
-            open_scenario(&page, &edited).await?;
+            let page = fixture.page("").await?;
+            let file = "title = 'Week 5'\ngoal = 'leads(S1); down(S2)'\n\
+                before = ['campaign S1', 'leads(S1)']";
+            open_scenario(&page, file).await?;
             wait_for_text(&page, "[data-testid=challenge]", "Week 5").await?;
             page.wait_until_open().await?;
             page.wait_for_frame("the script has ended", |frame| frame.pace.running.then_some(()))
                 .await?;
-            ensure!(page.wait_for_leader().await?.id == leader);
-            let follower = if leader.get() == 1 { 2 } else { 1 };
-            page.crash(types::id::StoreId::new(follower)).await?;
+            page.crash(types::id::StoreId::new(2)).await?;
             page.wait_for_data(&by("goal"), "reached", "true").await?;
             page.pause().await?;
             screens::audit_page(&page, Kind::from_env()?, "a challenge").await?;

@@ -87,7 +87,9 @@ async fn challenge_is_won_and_replayed_on_correct_raft() -> Result<()> {
         page.click(&by("learn-open")).await?;
         page.click(&by("tab-challenges")).await?;
         page.click(&by("challenge-second-vote")).await?;
-        page.find(&by("milestone").with("met", "true")).await?;
+        page.find(&by("store").with("store", "1").with("role", "leader").with("term", "1")).await?;
+        page.find(&by("milestone")).await?;
+        page.wait_for_data(&by("transport-play"), "running", "true").await?;
         page.click(&by("challenge-hint")).await?;
         page.find(&by("hint")).await?;
         page.pause().await?;

@@ -1,11 +1,8 @@
 //! Tests of scenario files and of links to injected bugs.
 
 use anyhow::{Result, ensure};
-use frames::ProcessStatus;
 use serde_json::json;
-use tests::harness::{Options, Page, SIMULATED_DISKS, TIMEOUT, by, run_parallel, until};
-
-use crate::recording::wait_for_download;
+use tests::harness::{Page, TIMEOUT, by, run_parallel, until};
 
 /// Script that selects a file with the content `a[0]` in the file input.
 const CHOOSE_FILE: &str = "const field = document.querySelector('.menu [data-testid=open-file]');
@@ -23,26 +20,13 @@ pub(crate) async fn open_scenario(page: &Page, text: &str) -> Result<()> {
 }
 
 #[tokio::test]
-async fn run_round_trips_through_scenario_file() -> Result<()> {
+async fn scenario_file_opens_or_reports_error() -> Result<()> {
     run_parallel(|fixture| async move {
-        let dir = tempfile::tempdir()?;
-        let options = Options { downloads: Some(dir.path().to_owned()), ..Options::default() };
-        let page = Page::new(fixture.browser(&options).await?, &fixture.page_url(SIMULATED_DISKS));
-        page.open().await?;
-        let first = page.wait_for_leader().await?.id;
-        page.crash(first).await?;
-        page.wait_for_state(first, &ProcessStatus::Crashed).await?;
-        page.click(&by("share-open")).await?;
-        // The buttons move when the link appears above them.
-        page.find(&by("share-link")).await?;
-        page.click(&by("share-scenario")).await?;
-        let text = std::fs::read_to_string(wait_for_download(dir.path()).await?)?;
-        ensure!(text.contains(&format!("\"crash {first}\"")), "{text}");
-
-        page.open().await?;
-        open_scenario(&page, &text).await?;
+        let page = fixture.page("").await?;
+        let text = "before = ['up(S1)', 'crash S1', 'run 1 s']";
+        open_scenario(&page, text).await?;
         page.wait_for_data(&by("past"), "moving", "false").await?;
-        let crashed = by("store").with("store", &first.get().to_string());
+        let crashed = by("store").with("store", "1");
         page.wait_for_data(&crashed, "status", "crashed").await?;
         page.click(&by("home")).await?;
         // An invalid file is rejected with a line number, and the cluster keeps running.
@@ -52,7 +36,7 @@ async fn run_round_trips_through_scenario_file() -> Result<()> {
         // A long-running scenario can be canceled, and another scenario still opens afterward.
         open_scenario(&page, "before = [\"run 3600 s\", \"run 3600 s\", \"run 3600 s\"]").await?;
         page.click(&by("job-cancel")).await?;
-        open_scenario(&page, &text).await?;
+        open_scenario(&page, text).await?;
         page.wait_for_data(&crashed, "status", "crashed").await?;
         page.click(&by("home")).await?;
         page.wait_for_leader().await.map(drop)

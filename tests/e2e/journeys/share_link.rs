@@ -23,9 +23,6 @@ async fn share_link_opens_at_same_event() -> Result<()> {
         })
         .await?;
         ensure!(link.len() < 2_000, "{} characters", link.len());
-        let html = "return document.querySelector('[data-testid=share-html]')?.value ?? ''";
-        let html: String = teacher.eval(html, &[]).await?;
-        ensure!(html.contains(&format!("link=\"{link}\"")), "{html}");
         let (_, run) = link.split_once('#').context("the link has no fragment")?;
         // Pasting the link into an open tab changes only the fragment.
         let student = fixture.page("&stores=3").await?;

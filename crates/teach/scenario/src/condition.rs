@@ -53,11 +53,13 @@ impl Condition {
     /// Returns whether the condition tests for an invariant violation.
     #[must_use]
     pub fn is_violation_check(&self) -> bool {
-        self.needs_record() || self.predicates().any(|predicate| matches!(predicate, Predicate::Violated(_)))
+        self.needs_record()
+            || self.predicates().any(|predicate| matches!(predicate, Predicate::Violated(_)))
     }
 
     fn needs_record(&self) -> bool {
-        self.predicates().any(|predicate| matches!(predicate, Predicate::LostEntry | Predicate::TwoLeaders))
+        self.predicates()
+            .any(|predicate| matches!(predicate, Predicate::LostEntry | Predicate::TwoLeaders))
     }
 
     /// Returns whether the condition depends on the linearizability checker.

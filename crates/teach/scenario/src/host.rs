@@ -2,8 +2,8 @@
 //! so the same actions give the same run.
 
 use cluster::{
-    ClusterConfig, Conductor, HistoryChecker, MemoryHost, RuleRegistries, Server, check_injected_bug_supported,
-    replay::Continued,
+    ClusterConfig, Conductor, HistoryChecker, MemoryHost, RuleRegistries, Server,
+    check_injected_bug_supported, replay::Continued,
 };
 use frames::{
     Frame,
@@ -36,9 +36,18 @@ impl Host {
         Self::new(run.conductor, run.host, rule_registries)
     }
 
-    fn new(mut conductor: Conductor, mut stores: MemoryHost<Server>, rule_registries: RuleRegistries) -> Self {
+    fn new(
+        mut conductor: Conductor,
+        mut stores: MemoryHost<Server>,
+        rule_registries: RuleRegistries,
+    ) -> Self {
         stores.settle(&mut conductor);
-        Self { checker: HistoryChecker::new(conductor.event().segment == 1), conductor, stores, rule_registries }
+        Self {
+            checker: HistoryChecker::new(conductor.event().segment == 1),
+            conductor,
+            stores,
+            rule_registries,
+        }
     }
 
     /// Returns the current frame, including the linearizability verdict.

@@ -45,7 +45,7 @@ impl From<Played> for Judgment {
             Ending::Violated(_) => Some(ChallengeVerdict::Missed),
             Ending::Unmet(_) => None,
         };
-        Self { verdict, met_conditions: played.met_conditions }
+        Self { at: played.at, verdict, met_conditions: played.met_conditions }
     }
 }
 

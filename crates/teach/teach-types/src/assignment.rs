@@ -36,7 +36,8 @@ impl Assignment {
         let (address, _) = url.split_once('#').unwrap_or((url, ""));
         let (path, query) = address.split_once('?').unwrap_or((address, ""));
         let (directory, file) = path.split_at(path.rfind('/').map_or(0, |slash| slash + 1));
-        let mut parameters: Vec<_> = form_urlencoded::parse(query.as_bytes()).into_owned().collect();
+        let mut parameters: Vec<_> =
+            form_urlencoded::parse(query.as_bytes()).into_owned().collect();
         if file.contains(".toml") {
             parameters = vec![("scenario".to_owned(), address.to_owned())];
         }

@@ -72,17 +72,30 @@ impl ChallengeVerdict {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Damage {
     /// The leader of `term` lacks a committed entry.
-    LostEntry { leader: StoreId, term: Term, entry: LogPosition },
+    LostEntry {
+        leader: StoreId,
+        term: Term,
+        entry: LogPosition,
+    },
     /// Two stores have won the same term.
-    TwoLeaders { first: StoreId, second: StoreId, term: Term },
+    TwoLeaders {
+        first: StoreId,
+        second: StoreId,
+        term: Term,
+    },
     /// A client has received a result that is not linearizable.
     WrongResult,
-    Invariant { invariant: Invariant, store: StoreId },
+    Invariant {
+        invariant: Invariant,
+        store: StoreId,
+    },
 }
 
 /// What the submission checker says about the user's moves so far.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Judgment {
+    /// The time of the verdict, or else the end of the run.
+    pub at: VirtualTime,
     /// `None` while the attempt can go on.
     pub verdict: Option<ChallengeVerdict>,
     /// The 0-based positions of the goal's conditions that are satisfied.

@@ -38,7 +38,11 @@ impl SafetyRecord {
             let term = leader.term;
             let first = *self.leaders.entry(term).or_insert(leader.id);
             if first != leader.id {
-                self.two_leaders.get_or_insert(Damage::TwoLeaders { first, second: leader.id, term });
+                self.two_leaders.get_or_insert(Damage::TwoLeaders {
+                    first,
+                    second: leader.id,
+                    term,
+                });
             }
             if let Some(entry) = self.find_missing_entry(leader) {
                 self.lost_entry.get_or_insert(Damage::LostEntry { leader: leader.id, term, entry });

@@ -8,10 +8,11 @@ mod bugs;
 mod bugs_without_demo;
 mod course;
 mod inside;
+mod instructions;
 mod paper;
 mod replica_reads;
 mod scenarios;
 #[path = "../../../../sim/mutants/tests/suite/support.rs"]
 mod support;
+mod syllabus;
 mod texts;
-mod written;

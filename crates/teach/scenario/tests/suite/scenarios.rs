@@ -257,14 +257,14 @@ fn validation_errors_include_location() {
 fn invalid_challenge_is_rejected() {
     let text = fs::read_to_string(scenario_dir().join("challenges/second-vote.toml"))
         .expect("failed to read the challenge");
-    let goal = "leads(S1, term = 1); term(S3) = 1; leads(S3, term = 1)";
+    let goal = "violated(R1|R8|R9); two-leaders";
     for (old, new, expected) in [
         (goal, "leads(S3)", "one `progress` text"),
         ("restart campaign", "campaign bugs", "without `bugs`"),
         ("restart campaign", "restart", "\"campaign S3\" is not permitted"),
         ("multiple_votes_per_term", "snapshot_ignored", "does not reach"),
         ("\"campaign S3\"]", "\"campaign S3\", \"heal\"]", "reached before \"heal\""),
-        (goal, "up(S1); up(S2); term(S3) = 1", "without the bug"),
+        (goal, "up(S1); term(S3) = 1", "without the bug"),
     ] {
         let error = match Scenario::read("a test", &text.replace(old, new)) {
             Ok(scenario) => {

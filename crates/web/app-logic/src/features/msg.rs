@@ -129,7 +129,7 @@ impl Msg {
                 | Self::Bug(BugMsg::Compare)
                 | Self::Why(WhyMsg::Ask(_) | WhyMsg::AskAboutSelected)
                 | Self::Steps(StepsMsg::Open(_))
-                | Self::Share(ShareMsg::CreateLink | ShareMsg::SaveScenario)
+                | Self::Share(ShareMsg::CreateLink | ShareMsg::CreateFigure)
         )
     }
 
@@ -171,7 +171,7 @@ impl Msg {
             | Self::Player(PlayerMsg::GoTo(_) | PlayerMsg::Copy(_) | PlayerMsg::OnRealDisks)
             | Self::Presenter(PresenterMsg::Enter)
             | Self::Region(_)
-            | Self::Share(ShareMsg::CreateLink | ShareMsg::SaveScenario)
+            | Self::Share(ShareMsg::CreateLink | ShareMsg::CreateFigure)
             | Self::SidePanel(SidePanelMsg::Open(_))
             | Self::Steps(StepsMsg::Open(_))
             | Self::Store(

@@ -35,6 +35,7 @@ pub fn describe_page_notice(notice: &PageNotice) -> Vec<Message> {
         PageNotice::NoRecording(error) => {
             with_reason(key!("notice-no-recording"), &error.to_string())
         }
+        PageNotice::NoMoment(ReplayError::OtherChallenge) => message!("challenge-changed"),
         PageNotice::NoMoment(ReplayError::NoSchedule) => message!("notice-no-schedule"),
         PageNotice::NoMoment(ReplayError::NoSuchSubject) => message!("steps-not-recorded"),
         PageNotice::NoMoment(ReplayError::BranchTooLong) => message!("steps-branch-too-long"),

@@ -8,7 +8,7 @@
 //! `Request`.
 
 use frames::action::Action;
-use protocol::{OtherRun, Query, ReplayJob, RequestId, Run};
+use protocol::{OtherRun, Query, ReplayJob, RequestId, Run, challenge::ChallengeVerdict};
 use types::{
     id::{RegionId, StoreId},
     time::VirtualTime,
@@ -41,6 +41,8 @@ pub(crate) enum Request {
     /// Opens a dialog or menu, or closes the open one.
     Overlay(Option<Overlay>),
     Notify(PageNotice),
+    /// Ends the attempt at the challenge.
+    Decide(ChallengeVerdict),
     /// Closes the open dialog, and sends an action to the cluster.
     Act(Action),
     /// Sends an action, and leaves the dialog open.

@@ -35,6 +35,7 @@ impl Model {
             }
             SessionChange::Run => {
                 self.request(BugMsg::RunChanged);
+                self.request(ShareMsg::RunChanged);
                 self.request(NetworkMsg::Reset);
                 self.request(WhyMsg::Close);
                 self.on_change(SessionChange::Live);
@@ -58,6 +59,7 @@ impl Model {
                 .requests
                 .extend(Tab::of_panel(panel).map(|tab| SidePanelMsg::Reveal(tab).into())),
             SessionChange::JobsCanceled => {
+                self.request(ChallengeMsg::JobsCanceled);
                 self.request(ShareMsg::JobsCanceled);
                 self.request(StepsMsg::JobsCanceled);
                 self.request(WhyMsg::JobsCanceled);

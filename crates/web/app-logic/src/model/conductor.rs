@@ -70,13 +70,11 @@ impl Model {
             FromConductor::Violated(violation) => {
                 session.live.violation = Some(Rc::from(violation));
                 // The conductor has paused, but a challenge's goal is the damage that follows.
-                if session.is_challenge()
-                    && session.startup.is_reached.is_none()
-                    && session.is_running()
-                {
+                if !session.is_challenge() {
+                    self.request(SidePanelMsg::Reveal(Tab::Checks));
+                } else if session.startup.verdict.is_none() && session.is_running() {
                     session.run(Run::Play);
                 }
-                self.request(SidePanelMsg::Reveal(Tab::Checks));
             }
             FromConductor::Fatal { message } => self.on_worker_exit(message),
             // During a lesson, the lesson worker handles the script's result.
@@ -125,6 +123,7 @@ impl Model {
     pub(super) fn on_action_result(&mut self, id: RequestId, result: Result<(), Misuse>) {
         let session = &mut self.page.session;
         session.pending.acknowledge(id, result.is_ok());
+        session.startup.moves += usize::from(result.is_ok());
         self.reload.on_action();
         let purpose = session.queries.pending.remove(&id);
         if let Err(misuse) = &result
@@ -165,7 +164,7 @@ impl Model {
         id: RequestId,
         result: Result<ReplayResult, ReplayError>,
     ) {
-        let Page { session, real_ms, .. } = &mut self.page;
+        let session = &mut self.page.session;
         session.queries.job_at = None;
         if let Ok(ReplayResult { answer: Some(answer), .. }) = result {
             return self.on_query_result(id, *answer);
@@ -175,8 +174,8 @@ impl Model {
         };
         match (purpose, result) {
             (Purpose::Moment, result) => session.on_seek_result(id, result),
-            (Purpose::OpenRun, result) => session.on_run_opened(result, *real_ms),
-            (Purpose::Schedule, result) => session.on_schedule_found(result, *real_ms),
+            (Purpose::OpenRun, result) => session.on_run_opened(result),
+            (Purpose::Schedule, result) => session.on_schedule_found(result),
             (Purpose::Share, result) => {
                 self.request(ShareMsg::Encoded(result.map(|result| result.link)));
             }
@@ -190,14 +189,23 @@ impl Model {
                 self.request(StepsMsg::Answered(Box::new(result)));
             }
             (
-                Purpose::Compare | Purpose::Copy(_) | Purpose::Scenario | Purpose::Moves,
+                Purpose::Compare
+                | Purpose::Copy(_)
+                | Purpose::Figure
+                | Purpose::Moves
+                | Purpose::Judge
+                | Purpose::Undo,
                 Err(error),
             ) => session.notify(PageNotice::NoMoment(error)),
             (Purpose::Compare, Ok(ReplayResult { compared: Some(runs), .. })) => {
                 self.request(BugMsg::Compared(runs));
             }
             (Purpose::Copy(actions), Ok(result)) => self.open_copy(result, actions),
-            (Purpose::Scenario, Ok(result)) => self.save("toml", result.link),
+            (Purpose::Figure, Ok(result)) => self.request(ShareMsg::Drafted(Box::new(result))),
+            (Purpose::Judge, Ok(ReplayResult { judgment: Some(judgment), .. })) => {
+                self.request(ChallengeMsg::Judged(*judgment));
+            }
+            (Purpose::Undo, Ok(result)) => self.on_move_undone(result.link),
             (Purpose::Moves, Ok(result)) => {
                 // They are about the run with the bug, and would seem to be about the replay.
                 session.notices.clear();

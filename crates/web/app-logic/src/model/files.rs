@@ -137,7 +137,7 @@ impl Model {
             }
             None => setup.lesson = options.file.take(),
         }
-        if shows_challenge(self) {
+        if shows_challenge(self) && !self.session.setup.embed {
             // The index names the next challenge.
             self.request(LessonMsg::FetchIndex);
         }

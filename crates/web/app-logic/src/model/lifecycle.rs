@@ -1,7 +1,10 @@
 //! Starts the conductor, and opens, resets and leaves its cluster.
 
 use frames::action::Action;
-use protocol::{BUILD, ClusterName, DiskKind, OtherRun, Query, ReplayResult, ToConductor};
+use protocol::{
+    BUILD, ClusterName, DiskKind, OtherRun, Query, ReplayResult, ToConductor,
+    shared_figure::LinkPayload,
+};
 use types::settings::Settings;
 
 use crate::{
@@ -151,9 +154,11 @@ impl Model {
         }
         let setup = &self.session.setup;
         let recording = match &setup.run {
-            Some(OtherRun::Recording(run)) if setup.continues_recording() => Some(run.clone()),
             _ if self.reload.replays_challenge => {
                 self.reload.challenge.clone().map(|run| run.recording)
+            }
+            Some(OtherRun::Recording(run)) if setup.continues_recording() => {
+                Some(LinkPayload::decode(run).recording)
             }
             _ => None,
         };
@@ -174,7 +179,7 @@ impl Model {
         session.storage = Storage { disks: Some(disks), resumed, full: None };
         session.on_script_progress(None);
         session.clear_live_run();
-        self.request(ChallengeMsg::Progress(Vec::new()));
+        self.request(ChallengeMsg::Restarted);
         if self.session.setup.lesson.is_some() {
             self.request(LessonMsg::Start);
         } else {
@@ -193,6 +198,7 @@ impl Model {
         session.setup.settings = settings;
         session.startup.is_ready = false;
         session.queries.discard(&Purpose::Autosave);
+        session.queries.discard(&Purpose::Undo);
         let url_has_settings =
             !session.setup.url_settings.is_empty() || std::mem::take(&mut session.setup.is_new);
         if std::mem::take(&mut self.reload).replays_challenge {

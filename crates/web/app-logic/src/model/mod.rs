@@ -22,8 +22,8 @@ use std::ops::Deref;
 use crate::{
     Effect, Event, Page,
     features::{
-        embed::HostMsg, finder::FinderMsg, inspector::StoreMsg, lab::LabMsg, request::Request,
-        settings::appearance::Appearance,
+        challenges::ChallengeMsg, embed::HostMsg, finder::FinderMsg, inspector::StoreMsg,
+        lab::LabMsg, request::Request, settings::appearance::Appearance,
     },
     model::reload::Reload,
     run::{Phase, Session, notices::PageNotice, setup::Setup},
@@ -68,6 +68,7 @@ impl Model {
         self.drain_requests();
         self.finish_restore();
         self.autosave_challenge();
+        self.request(ChallengeMsg::Sync);
         self.request(LabMsg::Sync);
         self.request(HostMsg::Sync);
         self.drain_requests();

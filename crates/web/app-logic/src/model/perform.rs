@@ -20,6 +20,7 @@ impl Model {
                 self.send_action(action, Purpose::Act);
             }
             Request::Send(action, purpose) => self.send_action(action, purpose),
+            Request::Decide(verdict) => session.startup.verdict = Some(verdict),
             Request::Run(run) => session.run(run),
             Request::Query(purpose, query) => session.query(purpose, query),
             Request::Job(purpose, job) => {
@@ -48,7 +49,8 @@ impl Model {
     /// Sends an action to the displayed cluster. In the past, asks the user where to perform it.
     fn send_action(&mut self, action: Action, purpose: Purpose) {
         let Page { session, overlay, .. } = &mut self.page;
-        if !session.is_open() || session.is_preparing_scenario() {
+        let is_undoing = session.queries.is_pending(&Purpose::Undo);
+        if !session.is_open() || session.is_preparing_scenario() || is_undoing {
             return;
         }
         if !session.allows(&action) {

@@ -2,14 +2,11 @@
 
 use crate::{
     Effect, Model,
-    features::request::Request,
+    features::{embed::HostMsg, request::Request},
+    model::reload::Standing,
     run::{notices::PageNotice, queries::Purpose, speed::Speed},
 };
-use protocol::{
-    Run, ScriptFailure, ToConductor,
-    figure::{FigureStages, remaining_lines},
-    lesson::ToLesson,
-};
+use protocol::{Goal, Run, ScriptFailure, ToConductor, figure::remaining_lines, lesson::ToLesson};
 
 /// The default speed for a scenario, in thousandths of real time. Slow enough to follow messages.
 const SCENARIO_SPEED: u32 = 100;
@@ -38,8 +35,9 @@ impl Model {
         self.mark_run_loading();
         let session = &mut self.page.session;
         session.startup.is_ready = false;
-        session.startup.is_reached = None;
-        session.startup.stages = FigureStages::default();
+        session.startup.verdict = None;
+        session.startup.moves = 0;
+        session.startup.stages = session.linked_stages().unwrap_or_default();
         match session.startup.script.clone() {
             // Wait for the conductor to finish replaying the recording.
             _ if self.reload.replays_challenge => {}
@@ -109,7 +107,9 @@ impl Model {
         let starts_paused = self.starts_paused();
         let restored = self.reload.challenge.as_ref().filter(|_| self.reload.replays_challenge);
         let session = &mut self.page.session;
-        session.startup.is_reached = restored.and_then(|run| run.is_reached);
+        let Standing { verdict, moves } = restored.map(|run| run.standing).unwrap_or_default();
+        session.startup.verdict = verdict;
+        session.startup.moves = moves;
         session.startup.is_ready = true;
         if let Some(region) = options.region {
             session.send(ToConductor::Show(region));
@@ -123,7 +123,9 @@ impl Model {
 
         // Playing would replace the first caption before the reader has read it.
         let waits_for_reader = session.setup.embed && is_scripted && !options.invites_action();
+        let linked_stages = session.linked_stages();
         let run = match options.until {
+            _ if linked_stages.is_some() => Run::Pause,
             Some(until) => Run::Until(until),
             None if options.is_paused || waits_for_reader => Run::Pause,
             None => Run::Play,
@@ -131,7 +133,12 @@ impl Model {
         if run != Run::Play || session.setup.is_scenario_live() || starts_paused {
             session.run_when_visible(run);
         }
-        if let Some(goal) = options.goal.filter(|_| session.startup.is_reached.is_none()) {
+        if let Some(first) = linked_stages.and_then(|stages| stages.times.first().copied()) {
+            session.seek(Goal::Time(first), None);
+        }
+        if let Some(verdict) = verdict {
+            self.request(HostMsg::Decided { is_reached: verdict.is_won() });
+        } else if let Some(goal) = options.goal {
             self.request(Effect::Lesson(Box::new(ToLesson::Goal(goal))));
         }
     }

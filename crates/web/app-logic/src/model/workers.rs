@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use lab_protocol::FromLab;
 use protocol::{
-    FromConductor, Run,
+    FromConductor,
     lesson::{FromLesson, GoalResult, LessonView, StepState},
 };
 
@@ -32,7 +32,7 @@ impl Model {
             FromLesson::Goal(GoalResult::Unreadable(reason)) => {
                 self.page.session.notify(PageNotice::Host(reason));
             }
-            FromLesson::Goal(result) => self.on_goal_decided(result == GoalResult::Reached),
+            FromLesson::Goal(result) => self.request(ChallengeMsg::Observed(result)),
             FromLesson::File(file) => self.on_file_loaded(*file),
             FromLesson::Refused(reason) if self.awaits_file => self.reject_file(reason),
             FromLesson::Refused(reason) => {
@@ -55,16 +55,6 @@ impl Model {
         }
         session.startup.is_ready = view.state != StepState::Preparing;
         self.request(LessonMsg::Show(Rc::new(view)));
-    }
-
-    fn on_goal_decided(&mut self, is_reached: bool) {
-        let session = &mut self.page.session;
-        session.startup.is_reached = Some(is_reached);
-        // The result stays on the stage. In an embed, the host page decides what happens next.
-        if !session.setup.embed {
-            session.run(Run::Pause);
-        }
-        self.request(HostMsg::Decided { is_reached });
     }
 
     pub(super) fn on_lab_replies(&mut self, replies: Vec<FromLab>) {

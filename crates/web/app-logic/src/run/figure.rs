@@ -1,8 +1,8 @@
 //! The stages of an embedded figure. Its cluster runs each stage once, so that the reader can act
 //! on it at any time, and the player replays the stages that the cluster has already reached.
 
-use crate::run::{Session, StagePosition};
-use protocol::{Goal, ToConductor, figure::FigureStages};
+use crate::run::{Session, Source, StagePosition};
+use protocol::{Goal, OtherRun, ToConductor, figure::FigureStages, shared_figure::LinkPayload};
 use std::ops::Range;
 use types::time::VirtualTime;
 
@@ -12,6 +12,28 @@ impl Session {
         let stages = &self.startup.stages;
         let is_figure = self.startup.follows_script && !stages.all.is_empty();
         (is_figure && !self.shows_recording()).then_some(stages)
+    }
+
+    /// Whether the displayed run is a figure with captions, where only its author speaks.
+    pub(crate) fn is_captioned_figure(&self) -> bool {
+        match self.figure_stages() {
+            Some(stages) => stages.all.iter().any(|stage| !stage.caption.is_empty()),
+            None => {
+                matches!(self.source(), Some(Source::Scenario(_))) && self.has_authored_stages()
+            }
+        }
+    }
+
+    /// The stages of the figure in the embed's link. A challenge starts after them.
+    pub(crate) fn linked_stages(&self) -> Option<FigureStages> {
+        match &self.setup.run {
+            Some(OtherRun::Recording(run))
+                if self.setup.continues_recording() && !self.is_challenge() =>
+            {
+                Some(LinkPayload::decode(run).figure?.to_stages())
+            }
+            _ => None,
+        }
     }
 
     pub(super) fn figure_position(&self) -> Option<StagePosition> {

@@ -20,7 +20,8 @@ impl Purpose {
                 | Self::Steps
                 | Self::Crash
                 | Self::Share
-                | Self::Scenario
+                | Self::Figure
+                | Self::Undo
                 | Self::Copy(_)
         );
         self.changes_view() || is_about_moment || matches!(self, Self::Script)

@@ -24,6 +24,7 @@ use crate::{
 mod actions;
 mod admin;
 mod capability;
+mod challenge;
 pub(crate) mod effect;
 mod figure;
 pub mod history;

@@ -17,8 +17,8 @@ impl Session {
     /// Loads `run`. Unless it is derived from the displayed run, it opens on top of the user's own
     /// cluster, so that there is never more than one way back.
     pub(crate) fn open_run(&mut self, run: OtherRun, source: Source) {
-        if self.setup.embed {
-            // An embed has exactly one run.
+        if self.setup.embed && !matches!(source, Source::WithoutBug(_)) {
+            // An embed has exactly one run, and the replay of its challenge.
             return self.notify(PageNotice::NotAllowed);
         }
         if !source.is_derived()
@@ -43,16 +43,12 @@ impl Session {
     }
 
     /// Displays the run that has loaded, or a notice if that failed.
-    pub(crate) fn on_run_opened(
-        &mut self,
-        result: Result<ReplayResult, ReplayError>,
-        real_ms: f64,
-    ) {
+    pub(crate) fn on_run_opened(&mut self, result: Result<ReplayResult, ReplayError>) {
         let Some(source) = self.opening.take() else {
             return;
         };
         match result {
-            Ok(result) => self.show_recording(source, result, real_ms),
+            Ok(result) => self.show_recording(source, result),
             Err(error) => {
                 self.notify(PageNotice::NoRecording(error));
                 if !self.shows_recording() {
@@ -64,11 +60,7 @@ impl Session {
     }
 
     /// Replaces the displayed bug demo with the other schedule that was found for it.
-    pub(crate) fn on_schedule_found(
-        &mut self,
-        result: Result<ReplayResult, ReplayError>,
-        real_ms: f64,
-    ) {
+    pub(crate) fn on_schedule_found(&mut self, result: Result<ReplayResult, ReplayError>) {
         // The user may have closed the demo in the meantime.
         if !matches!(self.source(), Some(Source::Bug { .. })) {
             return;
@@ -76,7 +68,7 @@ impl Session {
         match result {
             Ok(mut result) => {
                 if let Some(demo) = result.demo.take() {
-                    self.show_recording(Source::Bug { demo, has_bug: true }, result, real_ms);
+                    self.show_recording(Source::Bug { demo, has_bug: true }, result);
                 }
             }
             Err(error) => self.notify(PageNotice::NoMoment(error)),
@@ -84,12 +76,7 @@ impl Session {
     }
 
     /// Opens the player at the recording's moment of interest.
-    pub(super) fn show_recording(
-        &mut self,
-        source: Source,
-        mut result: ReplayResult,
-        real_ms: f64,
-    ) {
+    pub(super) fn show_recording(&mut self, source: Source, mut result: ReplayResult) {
         let opening_frame = result.frame.take();
         let selection = self.recording().map_or(self.selected, |shown| shown.cluster_selection);
         let Some(recording) = Recording::new(source, result, selection) else {
@@ -101,7 +88,6 @@ impl Session {
         };
         let index = recording.first_stage;
         let stage = recording.stages.get(index).cloned();
-        let plays = matches!(recording.source, Source::WithoutBug(_));
         let resumes = match self.replace_player(None) {
             Some(previous) => previous.resumes,
             None => self.pause_cluster(),
@@ -121,9 +107,6 @@ impl Session {
             (None, Some(stage)) if stage.at == shown => self.point_out_stage(index, &stage),
             (None, Some(_)) => self.show_stage(index),
             (None, None) => {}
-        }
-        if plays {
-            self.play(real_ms);
         }
     }
 }

@@ -78,8 +78,12 @@ pub enum Purpose {
     Autosave,
     /// To fetch the moves of a challenge, and replay them without its bug.
     Moves,
-    /// To save a run as a scenario.
-    Scenario,
+    /// To check the moves of a challenge.
+    Judge,
+    /// To take back the last move of a challenge.
+    Undo,
+    /// To divide the run into the stages of a figure.
+    Figure,
     /// To find another sequence of events that triggers an injected bug.
     Schedule,
     /// To start a new cluster from the displayed moment, and to perform these actions on it.

@@ -30,7 +30,7 @@ pub struct Recording {
 pub enum Source {
     /// A share link or a file.
     Shared,
-    /// A scenario, with its ID if it is built in.
+    /// A figure from a link, or a scenario, with its ID if it is built in.
     Scenario(Option<&'static str>),
     /// The demo of an injected bug, or the same run on correct Raft.
     Bug { demo: Box<Demo>, has_bug: bool },
@@ -80,6 +80,9 @@ impl Recording {
         let begin = result.frames.first()?.now;
         let history = History::of_frames(&result.frames, &result.happenings);
         let newest = result.frames.pop()?;
+        if source == Source::Shared && !result.stages.all.is_empty() {
+            source = Source::Scenario(None);
+        }
         let stages = match &mut source {
             Source::Scenario(_) | Source::Bug { .. } => Stage::all_of_figure(&result.stages),
             Source::CourseTest { test, outcome, .. } => {
@@ -89,7 +92,7 @@ impl Recording {
             Source::Crash(stages) => std::mem::take(stages),
             Source::WithoutBug(outcome) => {
                 *outcome = result.correct_run;
-                Stage::all_of_history(&history, newest.now)
+                Stage::all_of_correct_run(outcome.as_deref()?, newest.now)
             }
             Source::Shared => Stage::all_of_history(&history, newest.now),
             Source::Trace(_) => Vec::new(),
@@ -99,6 +102,8 @@ impl Recording {
             // Users save a run right after the event that matters.
             Source::Shared => last_stage,
             Source::CourseTest { outcome: Some(run), .. } if run.failure.is_some() => last_stage,
+            // This is where the rule acts.
+            Source::WithoutBug(_) => last_stage.saturating_sub(1),
             _ => result.stages.first.min(last_stage),
         };
         let violation = result.violation.map(Rc::from);

@@ -1,11 +1,12 @@
 //! The stages of a run: the positions that *Back* and *Next* move between.
 
 use frames::steps::Step;
+use i18n::message;
 use protocol::{
     Goal,
     course::{CourseRun, CourseTest},
     figure::{FigureStage, FigureStages, Panel},
-    lesson::Text,
+    lesson::{CorrectRun, Text},
 };
 use types::{
     id::{RegionId, StoreId},
@@ -41,7 +42,7 @@ pub struct Stage {
 pub enum StageText {
     /// An author's caption, with the letter that the stage has in a printed figure.
     Authored { label: Option<String>, caption: Text },
-    /// A step of an operation.
+    /// A step of an operation, or of the replay of a challenge.
     Step { title: Message, note: Option<Message> },
 }
 
@@ -98,6 +99,20 @@ impl Stage {
                 Self { text: Some(text), ..Self::new(at) }
             })
             .collect()
+    }
+
+    /// The start of the user's moves, the moment at which the restored rule acts, and the end.
+    pub(super) fn all_of_correct_run(run: &CorrectRun, end: VirtualTime) -> Vec<Self> {
+        let titled =
+            |at, title| Self { text: Some(StageText::Step { title, note: None }), ..Self::new(at) };
+        let mut stages = vec![titled(run.start, message!("challenge-stage-start"))];
+        if let Some(moment) = run.rule_moment {
+            let title = message!("challenge-stage-rule", store = moment.store.to_string());
+            stages.retain(|start| start.at < moment.at);
+            stages.push(Self { store: Some(moment.store), ..titled(moment.at, title) });
+        }
+        stages.push(titled(end, message!("challenge-stage-end")));
+        stages
     }
 
     /// A stage for each important event of a run that has no author, and one for its end.
@@ -161,8 +176,15 @@ impl Session {
 
     /// Whether any stage of the displayed run is about the timeline.
     pub fn needs_timeline(&self) -> bool {
-        let stages = self.recording().map_or(&[][..], |recording| &recording.stages);
-        stages.iter().any(|stage| stage.panel == Some(Panel::Timeline))
+        self.needs_panel(Panel::Timeline)
+    }
+
+    /// Whether any stage of the displayed run is about `panel`.
+    pub(crate) fn needs_panel(&self, panel: Panel) -> bool {
+        match self.recording() {
+            Some(recording) => recording.stages.iter().any(|stage| stage.panel == Some(panel)),
+            None => self.startup.stages.all.iter().any(|stage| stage.panel == Some(panel)),
+        }
     }
 
     fn staged_player(&self) -> Option<&Player> {

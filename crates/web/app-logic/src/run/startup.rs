@@ -3,6 +3,7 @@
 use crate::run::Session;
 use frames::action::Action;
 use protocol::{
+    challenge::ChallengeVerdict,
     figure::FigureStages,
     scenario::{ScenarioFile, ScenarioScript},
 };
@@ -22,23 +23,13 @@ pub struct Startup {
     pub(crate) actions: Vec<Action>,
     /// Whether the cluster has reached the initial state given in the URL.
     pub(crate) is_ready: bool,
-    /// `Some(true)` if the goal was reached, `Some(false)` if it was missed, or `None` while
-    /// undecided.
-    pub is_reached: Option<bool>,
+    /// `None` while the challenge is undecided.
+    pub verdict: Option<ChallengeVerdict>,
+    /// The number of the user's actions that the cluster has accepted.
+    pub(crate) moves: usize,
 }
 
 impl Session {
-    /// Whether the user has a goal to reach.
-    pub const fn is_challenge(&self) -> bool {
-        self.setup.options.goal.is_some()
-    }
-
-    /// Whether the goal is reached and the present is shown, so that a share link is a valid
-    /// submission.
-    pub fn can_submit(&self) -> bool {
-        self.startup.is_reached == Some(true) && self.is_present()
-    }
-
     /// Whether the cluster is still being prepared for its scenario. A step or an action now would
     /// change the starting state.
     pub(crate) const fn is_preparing_scenario(&self) -> bool {

@@ -183,7 +183,7 @@ impl Session {
             first: watch.at,
         };
         let speed = trace.speed();
-        self.show_recording(Source::Trace(trace), result, real_ms);
+        self.show_recording(Source::Trace(trace), result);
         self.run(speed.into());
         self.selected = self.shown_key_moment().and_then(|moment| moment.server).or(self.selected);
         if watch.is_live {

@@ -45,7 +45,10 @@ impl Preference {
 #[must_use]
 pub fn initial_model() -> Model {
     let setup = parse_url();
-    let theme = setup.theme.or_else(|| Theme::from_name(&THEME.load()?)).unwrap_or_default();
+    // An embed must match its host page, and most pages are light whatever the reader prefers.
+    let preferred =
+        || if setup.embed { Some(Theme::Light) } else { Theme::from_name(&THEME.load()?) };
+    let theme = setup.theme.or_else(preferred).unwrap_or_default();
     let lang = setup
         .lang
         .or_else(|| Lang::from_tag(&LANGUAGE.load()?))
@@ -59,7 +62,7 @@ pub fn initial_model() -> Model {
     let appearance =
         Appearance { theme, lang, letters: LETTER_SHORTCUTS.load_flag(true), projector: is_large };
     let mut model = Model::new(setup, Preferences { appearance, shows_guide });
-    if !is_embed && let Some(saved) = view_state::load() {
+    if let Some(saved) = view_state::load(is_embed) {
         model.restore_view_state(saved);
     }
     model

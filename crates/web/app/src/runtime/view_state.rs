@@ -26,13 +26,13 @@ pub(super) fn save(model: &Model) {
 }
 
 /// Loads the saved view state after a reload or a history navigation. Returns `None` if the page
-/// was opened by a link.
-pub(super) fn load() -> Option<ViewState> {
+/// was opened by a link. An embed cannot tell, because its host page may create a new iframe.
+pub(super) fn load(is_embed: bool) -> Option<ViewState> {
     let (storage, key) = session_storage_and_key()?;
     let text = storage.get_item(&key).ok()??;
     // Remove the entry first, so that a state that crashes the page cannot cause a crash loop.
     storage.remove_item(&key).ok()?;
     let entries = window().performance()?.get_entries_by_type("navigation");
     let kind = Reflect::get(&entries.get(0), &"type".into()).ok()?;
-    ViewState::decode(&text).filter(|_| kind != "navigate")
+    ViewState::decode(&text).filter(|_| is_embed || kind != "navigate")
 }

@@ -13,7 +13,8 @@ use frames::Frame;
 use mutants::RULE_REGISTRIES;
 use protocol::{
     Answer, Compared, Demo, Hashes, OtherRun, Query, QueryError, ReplayError, ReplayJob,
-    ReplayMoment, ReplayResult, StoreHash, course::CourseRun, lesson::CorrectRun, shared_figure::LinkPayload,
+    ReplayMoment, ReplayResult, StoreHash, course::CourseRun, lesson::CorrectRun,
+    shared_figure::LinkPayload,
 };
 use scenario::{Scenario, StagedRun, bug, course};
 use types::{time::VirtualTime, verdict::Violation};

@@ -3,6 +3,7 @@
 //! [`Caption::of_frame`] derives it from the displayed frame alone, so it does not depend on how
 //! the user got there.
 
+mod damage;
 mod fit;
 mod leadership;
 mod narrate;

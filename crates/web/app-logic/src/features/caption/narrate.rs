@@ -2,7 +2,7 @@
 
 use i18n::message;
 
-use super::{Caption, Offer, Tone};
+use super::{Caption, Offer, Tone, damage};
 use crate::{
     Page,
     features::{challenges::shows_challenge, checks::verdicts::invariant_key},
@@ -18,6 +18,9 @@ impl Caption {
         let Some(frame) = session.frame() else {
             return Self::new(message!("caption-starting"));
         };
+        if let Some(damage) = session.visible_damage() {
+            return damage::describe(damage, frame);
+        }
         if let Some(violation) = session.pausing_violation()
             && !page.bugs.is_guessing(session)
         {
@@ -37,9 +40,12 @@ impl Caption {
             Some(StageText::Authored { label, caption }) => {
                 return Self::authored(label.as_deref(), page.appearance.text(&caption));
             }
+            None if session.is_captioned_figure() => {
+                return Self::new(message!("figure-no-caption"));
+            }
             None => {}
         }
-        // An embedded challenge has no panel for its task.
+        // Without a panel, the caption states the task.
         if let Some(goal) = session.setup.options.goal.clone().filter(|_| !shows_challenge(page)) {
             let task = session.startup.file.as_ref().and_then(|file| file.caption.as_ref());
             caption.details = vec![match task {

@@ -2,26 +2,43 @@
 
 mod view;
 
-use protocol::{OtherRun, ReplayJob};
+use frames::Frame;
+use protocol::{
+    OtherRun, ReplayJob, Run,
+    challenge::{Challenge, ChallengeVerdict, Damage, Judgment, file_address},
+    lesson::GoalResult,
+};
+use types::codec;
 
 use crate::{
     Page,
     features::{
+        embed::HostMsg,
         playback::PlayerMsg,
         request::{Context, Request, Requests},
+        side_panel::{SidePanelMsg, Tab},
     },
-    run::{queries::Purpose, setup::Setup},
+    run::{Session, queries::Purpose, setup::Setup},
 };
 
 pub use self::view::{ChallengeState, ChallengeView, Milestone};
 
 /// The user's attempt at the open challenge.
+///
+/// The lesson worker evaluates the goal on the displayed frames, which is cheap but inexact. Once
+/// a verdict is possible, the submission checker replays the run and decides.
 #[derive(Debug, Clone, PartialEq, Default)]
 pub struct Attempt {
     /// The number of hints that the user has asked for.
     hints: usize,
     /// The 0-based positions of the goal's conditions that hold in the live run.
     met_conditions: Vec<usize>,
+    /// Whether the lesson worker has seen the goal reached or missed.
+    seems_decided: bool,
+    /// The digest of the state in which the run was last sent to the checker.
+    judged: Option<u64>,
+    /// The checker's answer, until a frame shows the moment that it is about.
+    judgment: Option<Judgment>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -34,6 +51,17 @@ pub enum ChallengeMsg {
     Recorded(Vec<u8>),
     /// The conditions at these positions hold now.
     Progress(Vec<usize>),
+    /// The lesson worker has seen the goal reached or missed.
+    Observed(GoalResult),
+    /// Sends the run to the checker if the verdict may have changed.
+    Sync,
+    Judged(Judgment),
+    /// The checker will not answer.
+    JobsCanceled,
+    /// Takes back the last move.
+    Undo,
+    /// The cluster has started over, or from a saved run.
+    Restarted,
     /// Another challenge, or none, has been opened.
     Reset,
 }
@@ -47,27 +75,118 @@ impl Attempt {
                 requests.push(Request::Job(Purpose::Moves, ReplayJob::Share { is_live: true }));
             }
             ChallengeMsg::Recorded(recording) => {
-                let goal = context.session.setup.options.goal.clone().unwrap_or_default();
-                requests.push(PlayerMsg::Open(OtherRun::WithoutBug { recording, goal }));
+                if let Some(task) = context.session.challenge_task() {
+                    requests.push(PlayerMsg::Open(OtherRun::WithoutBug { recording, task }));
+                }
             }
+            // These are about a run that has been replaced.
+            ChallengeMsg::Observed(_) | ChallengeMsg::Judged(_)
+                if !context.session.startup.is_ready => {}
             ChallengeMsg::Progress(met_conditions) => self.met_conditions = met_conditions,
+            ChallengeMsg::Observed(_) if context.session.challenge_task().is_some() => {
+                self.seems_decided = true;
+            }
+            ChallengeMsg::Observed(GoalResult::Reached) => {
+                decide(ChallengeVerdict::Won(None), context.session, requests);
+            }
+            ChallengeMsg::Observed(_) => {
+                decide(ChallengeVerdict::Missed, context.session, requests)
+            }
+            ChallengeMsg::Judged(judgment) => self.judgment = Some(judgment),
+            ChallengeMsg::Sync => {
+                let now = context.session.live.newest.as_ref().map(|frame| frame.now);
+                if let Some(judgment) = self
+                    .judgment
+                    .take_if(|judged| Some(judged.at) <= now || judged.verdict.is_none())
+                {
+                    self.met_conditions = judgment.met_conditions;
+                    if let Some(verdict) = judgment.verdict {
+                        return decide(verdict, context.session, requests);
+                    }
+                }
+                self.request_judgment(context.session, requests);
+            }
+            ChallengeMsg::JobsCanceled => {
+                self.judged = None;
+                requests.push(Request::Discard(Purpose::Judge));
+            }
+            ChallengeMsg::Undo if context.session.can_undo() => {
+                requests.push(PlayerMsg::GoLive);
+                requests.push(Request::Job(Purpose::Undo, ReplayJob::Undo));
+            }
+            ChallengeMsg::Undo => {}
+            ChallengeMsg::Restarted => {
+                *self = Self { hints: self.hints, ..Self::default() };
+                requests.push(Request::Discard(Purpose::Judge));
+            }
             ChallengeMsg::Reset => *self = Self::default(),
         }
     }
+
+    fn request_judgment(&mut self, session: &Session, requests: &mut Requests) {
+        let Some(frame) = session.frame() else {
+            return;
+        };
+        let is_playing =
+            session.is_challenge() && session.startup.is_ready && session.startup.verdict.is_none();
+        let is_busy = self.judgment.is_some()
+            || session.is_opening_run()
+            || session.queries.is_pending(&Purpose::Judge);
+        // Damage can come and go between two frames, but its violation remains.
+        let may_be_decided = self.seems_decided || frame.checks.broken.is_some();
+        if !is_playing || !may_be_decided || is_busy || !session.is_open() || !session.is_present()
+        {
+            return;
+        }
+        let digest = self.digest(frame);
+        if self.judged.replace(digest) != Some(digest)
+            && let Some(task) = session.challenge_task()
+        {
+            requests.push(Request::Job(Purpose::Judge, ReplayJob::Judge(task)));
+        }
+    }
+
+    /// A hash that stays the same while the cluster is idle. The lesson worker reports only once,
+    /// so after that the hash also changes with every virtual second.
+    fn digest(&self, frame: &Frame) -> u64 {
+        let stores: Vec<_> =
+            frame.stores.iter().map(|store| (store.role, store.term, store.commit)).collect();
+        let second = self.seems_decided.then_some(frame.now.get() / 1_000_000);
+        codec::hash_of(&(stores, second))
+    }
 }
 
-/// Whether the page shows the panel of a challenge. An embed shows the task in its caption.
+fn decide(verdict: ChallengeVerdict, session: &Session, requests: &mut Requests) {
+    requests.push(Request::Decide(verdict));
+    let evidence = match verdict {
+        ChallengeVerdict::Won(Some(Damage::LostEntry { .. } | Damage::TwoLeaders { .. })) => {
+            Some(SidePanelMsg::Close)
+        }
+        ChallengeVerdict::Won(Some(_)) => Some(SidePanelMsg::Reveal(Tab::Checks)),
+        _ => None,
+    };
+    // The result stays on the stage. Without damage, an embed leaves that to its host page.
+    if evidence.is_some() || !session.setup.embed {
+        requests.push(Request::Run(Run::Pause));
+    }
+    if let Some(msg) = evidence {
+        requests.push(msg);
+    }
+    requests.push(HostMsg::Decided { is_reached: verdict.is_won() });
+}
+
+/// Whether the page shows the panel of a challenge. An embed whose file has no `[challenge]` texts
+/// shows the task in its caption instead.
 pub fn shows_challenge(page: &Page) -> bool {
-    page.session.is_challenge() && page.session.setup.is_sandbox() && !page.presenter.on
+    let session = &page.session;
+    let texts = session.startup.file.as_ref().and_then(|file| file.challenge.as_ref());
+    let has_texts = texts.is_some_and(|texts| *texts != Challenge::default());
+    session.is_challenge() && (session.setup.is_sandbox() || has_texts) && !page.presenter.on
 }
 
 /// The URL of the built-in challenge `id`.
 pub fn challenge_url(setup: &Setup, id: &str) -> String {
     setup.without_challenge().challenge_url(&file_address(id))
-}
-
-fn file_address(id: &str) -> String {
-    format!("scenarios/challenges/{id}.toml")
 }
 
 #[cfg(test)]

@@ -5,10 +5,11 @@ use protocol::{
     lesson::{Challenge, CorrectRun, FromLesson, GoalResult, Text},
     scenario::ScenarioFile,
 };
+use types::time::VirtualTime;
 
 use super::*;
 use crate::{
-    Event, Model, Msg,
+    Effect, Event, Model, Msg,
     commands::tests::open_page,
     fixtures::frame,
     model::tests::receive_violation,
@@ -22,6 +23,7 @@ fn page_with_challenge() -> Model {
     let mut running = frame(1_000);
     running.pace.running = true;
     let mut model = open_page(running);
+    model.session.startup.is_ready = true;
     model.session.setup.options.goal = Some(GOAL.to_owned());
     model.session.startup.file = Some(Rc::new(ScenarioFile {
         address: None,
@@ -50,6 +52,26 @@ fn marks(model: &Model) -> Vec<bool> {
     view(model).milestones.iter().map(|milestone| milestone.is_met).collect()
 }
 
+/// Answers the request for a judgment that is among `effects`.
+fn judge(model: &mut Model, effects: &[Effect], verdict: ChallengeVerdict) -> Vec<Effect> {
+    let [ToConductor::Replay { id, job: ReplayJob::Judge(_) }] = sent(effects)[..] else {
+        panic!("no judgment was requested: {effects:?}");
+    };
+    let judgment =
+        Judgment { at: VirtualTime::ZERO, verdict: Some(verdict), met_conditions: vec![0, 1] };
+    let result = Ok(ReplayResult { judgment: Some(judgment.into()), ..ReplayResult::default() });
+    model.update(Event::Conductor(Box::new(FromConductor::Replay { id, result })), 0.0)
+}
+
+#[test]
+fn goal_that_checker_rejects_cannot_be_submitted() {
+    let mut model = page_with_challenge();
+    let effects = model.update(Event::Lesson(FromLesson::Goal(GoalResult::Reached)), 0.0);
+    judge(&mut model, &effects, ChallengeVerdict::NotCausedByBug);
+    assert_eq!(view(&model).state, ChallengeState::NotCausedByBug);
+    assert!(!model.session.can_submit());
+}
+
 #[test]
 fn hints_appear_one_at_a_time() {
     let mut model = page_with_challenge();
@@ -67,6 +89,8 @@ fn challenge_runs_past_violations_until_goal() {
     assert_eq!(sent_runs(&receive_violation(&mut model)), [Run::Play]);
 
     let effects = model.update(Event::Lesson(FromLesson::Goal(GoalResult::Reached)), 0.0);
+    assert_eq!(view(&model).state, ChallengeState::Playing);
+    let effects = judge(&mut model, &effects, ChallengeVerdict::Won(Some(Damage::WrongResult)));
     assert!(sent(&effects).contains(&ToConductor::Run(Run::Pause)));
     assert_eq!(marks(&model), [true, true]);
     assert_eq!(sent_runs(&receive_violation(&mut model)), []);
@@ -87,9 +111,16 @@ fn replay_shows_own_moves_without_bug() {
     let [ToConductor::Watch { id, run }] = &opened[..] else {
         panic!("no run was opened: {opened:?}");
     };
-    assert_eq!(*run, OtherRun::WithoutBug { recording: vec![7], goal: GOAL.to_owned() });
+    assert!(matches!(run, OtherRun::WithoutBug { recording, .. } if *recording == [7]));
 
-    let outcome = CorrectRun { met_conditions: vec![0], passes_checks: true, skipped_moves: 0 };
+    let outcome = CorrectRun {
+        start: VirtualTime::ZERO,
+        rule_moment: None,
+        reaches_goal: false,
+        met_conditions: vec![0],
+        passes_checks: true,
+        skipped_moves: 0,
+    };
     let frames = vec![frame(0), frame(2_000)];
     let correct_run = Some(Box::new(outcome));
     respond(*id, ReplayResult { frames, correct_run, ..ReplayResult::default() });

@@ -1,7 +1,7 @@
 //! What the panel of a challenge shows.
 
 use frames::permission::Permission;
-use protocol::lesson::Text;
+use protocol::{challenge::ChallengeVerdict, lesson::Text};
 use types::id::StoreId;
 
 use super::{challenge_url, file_address};
@@ -14,6 +14,8 @@ pub struct ChallengeView {
     pub rule: Option<Text>,
     pub task: Option<Text>,
     pub explanation: Option<Text>,
+    /// Whether the user has won with damage that correct Raft prevents.
+    pub can_replay: bool,
     pub state: ChallengeState,
     pub milestones: Vec<Milestone>,
     /// The hints that the user has asked for.
@@ -31,6 +33,8 @@ pub enum ChallengeState {
     Won,
     /// A condition that must always hold was violated.
     Lost,
+    /// The goal holds, but not because of the missing rule.
+    NotCausedByBug,
     /// The user's moves are shown on correct Raft.
     Replaying {
         /// Whether they end without a violation and short of the goal.
@@ -67,13 +71,14 @@ impl ChallengeView {
             Some(Source::WithoutBug(run)) => run.as_deref(),
             _ => None,
         };
-        let state = match (correct_run, session.startup.is_reached) {
+        let state = match (correct_run, session.startup.verdict) {
             (Some(run), _) => ChallengeState::Replaying {
-                is_harmless: run.passes_checks && run.met_conditions.len() < conditions.len(),
+                is_harmless: run.passes_checks && !run.reaches_goal,
                 skipped_moves: run.skipped_moves,
             },
-            (None, Some(true)) => ChallengeState::Won,
-            (None, Some(false)) => ChallengeState::Lost,
+            (None, Some(ChallengeVerdict::Won(_))) => ChallengeState::Won,
+            (None, Some(ChallengeVerdict::Missed)) => ChallengeState::Lost,
+            (None, Some(ChallengeVerdict::NotCausedByBug)) => ChallengeState::NotCausedByBug,
             (None, None) => ChallengeState::Playing,
         };
         let met_conditions = correct_run.map_or(&attempt.met_conditions, |run| &run.met_conditions);
@@ -81,12 +86,18 @@ impl ChallengeView {
             text,
             is_met: state == ChallengeState::Won || met_conditions.contains(&position),
         });
-        let may_campaign = session.setup.options.allows(Permission::Campaign);
+        let options = &session.setup.options;
+        let may_campaign = options.allows(Permission::Campaign);
         Some(Self {
-            title: file.title.clone(),
+            title: options.title.as_deref().map_or_else(|| file.title.clone(), Text::untranslated),
             rule: texts.and_then(|texts| texts.rule.clone()),
-            task: file.caption.clone(),
+            task: options
+                .caption
+                .as_deref()
+                .map(Text::untranslated)
+                .or_else(|| file.caption.clone()),
             explanation: texts.and_then(|texts| texts.explanation.clone()),
+            can_replay: matches!(session.startup.verdict, Some(ChallengeVerdict::Won(Some(_)))),
             state,
             milestones: milestones.collect(),
             hints: hints.iter().take(attempt.hints).cloned().collect(),

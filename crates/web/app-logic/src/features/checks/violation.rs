@@ -3,6 +3,7 @@
 use std::rc::Rc;
 
 use frames::{Frame, StoreFrame, action::Action};
+use protocol::challenge::Damage;
 use types::{
     id::StoreId,
     raft::{CommitEvidence, LogIndex, RaftFact, Role, VoteVerdict},
@@ -46,8 +47,14 @@ impl Line {
 /// The reason to highlight `store` on the stage, if any.
 #[must_use]
 pub fn store_mark(page: &Page, store: StoreId) -> Option<Mark> {
+    let is_damaged = match page.session.visible_damage() {
+        Some(Damage::LostEntry { leader, .. }) => store == leader,
+        Some(Damage::TwoLeaders { first, second, .. }) => store == first || store == second,
+        Some(Damage::Invariant { store: damaged, .. }) => store == damaged,
+        Some(Damage::WrongResult) | None => false,
+    };
     let violation = page.session.visible_violation();
-    if violation.is_some_and(|violation| violation.store == store) {
+    if is_damaged || violation.is_some_and(|violation| violation.store == store) {
         return Some(Mark::Violation);
     }
     if page.session.is_violating_server(store) {
@@ -59,6 +66,9 @@ pub fn store_mark(page: &Page, store: StoreId) -> Option<Mark> {
 /// The log index of the visible violation, if it concerns an entry of the shown region.
 #[must_use]
 pub fn violated_index(session: &Session) -> Option<LogIndex> {
+    if let Some(Damage::LostEntry { entry, .. }) = session.visible_damage() {
+        return Some(entry.index);
+    }
     let violation = session.visible_violation()?;
     let is_shown = session.cluster().region()?.id == violation.region;
     (is_shown && violation.index > LogIndex::ZERO).then_some(violation.index)

@@ -1,11 +1,16 @@
 //! What an embedded figure shows.
 
+use protocol::figure::Panel;
+
 use crate::{
     Msg, Page, commands,
-    features::{checks, lessons::shows_lesson, side_panel::Tab},
+    features::{challenges::shows_challenge, checks, lessons::shows_lesson, side_panel::Tab},
     run::{options::Part, setup::Setup},
     text::decimals::decimals,
 };
+
+/// A figure with a longer log shows only the terms, so that all entries stay visible.
+const MAX_LABELED_ENTRIES: usize = 8;
 
 /// The parts of a figure, as chosen by its URL and its scenario file.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -15,10 +20,13 @@ pub struct Figure {
     pub caption: Option<String>,
     pub has_stage: bool,
     pub has_logs: bool,
+    pub has_long_logs: bool,
     pub has_data: bool,
     pub has_timeline: bool,
     pub has_toolbar: bool,
     pub has_lesson: bool,
+    /// The panel of a challenge, which includes the title and the task.
+    pub has_challenge: bool,
     /// The side panel includes the logs and the data.
     pub has_side_panel: bool,
     pub has_steps: bool,
@@ -29,28 +37,31 @@ impl Figure {
     #[must_use]
     pub fn new(page: &Page) -> Self {
         let options = &page.session.setup.options;
-        let file_title = page
-            .session
-            .startup
-            .file
-            .as_ref()
-            .map(|file| page.appearance.text(&file.title).to_owned());
+        let startup = &page.session.startup;
+        let title = startup.file.as_ref().map(|file| &file.title).or(startup.stages.title.as_ref());
+        let title = options.title.clone().or(title.map(|title| page.appearance.text(title).into()));
+        let has_challenge = shows_challenge(page);
+        let needs = |panel| options.parts.is_empty() && page.session.needs_panel(panel);
+        let mut stores = page.session.frame().into_iter().flat_map(|frame| &frame.stores);
         // The report of a failed check is in the side panel.
         let shows_report = page.side_panel.tab == Some(Tab::Checks) && checks::has_report(page);
         Self {
-            title: options.title.clone().or(file_title).filter(|title| !title.is_empty()),
-            caption: options.caption.clone(),
+            title: title.filter(|title| !title.is_empty() && !has_challenge),
+            caption: if has_challenge { None } else { options.caption.clone() },
             has_stage: options.shows(Part::Stage) || options.shows(Part::Map),
-            has_logs: options.shows(Part::Log),
-            has_data: options.shows(Part::Data),
-            has_timeline: options.shows(Part::Timeline),
+            has_logs: options.shows(Part::Log) && !needs(Panel::Map),
+            has_long_logs: stores.any(|store| store.entries.len() > MAX_LABELED_ENTRIES),
+            has_data: options.shows(Part::Data) || needs(Panel::Data),
+            has_timeline: options.shows(Part::Timeline) || needs(Panel::Timeline),
             has_toolbar: options.shows(Part::Operations) || options.invites_action(),
             has_lesson: shows_lesson(page),
-            has_side_panel: options.shows(Part::Client)
+            has_challenge,
+            has_side_panel: has_challenge
+                || options.shows(Part::Client)
                 || options.shows(Part::Inspector)
                 || shows_report
                 || page.steps.is_open(),
-            has_steps: options.parts.is_empty()
+            has_steps: options.parts.is_empty() && !has_challenge
                 || options.shows(Part::Controls)
                 || page.session.stage_position().is_some(),
             has_speed: options.shows(Part::Controls),

@@ -8,6 +8,7 @@ mod sizes;
 #[cfg(test)]
 mod tests;
 
+use protocol::figure::Panel;
 use serde::{Deserialize, Serialize};
 
 pub use self::{
@@ -36,7 +37,9 @@ impl StageMode {
             return Self::Ring;
         }
         let is_map_lesson = page.lessons.open.as_ref().is_some_and(|open| open.lesson.map);
-        let prefers_map = is_map_lesson || page.session.setup.options.shows(Part::Map);
+        let options = &page.session.setup.options;
+        let is_map_figure = options.parts.is_empty() && page.session.needs_panel(Panel::Map);
+        let prefers_map = is_map_lesson || is_map_figure || options.shows(Part::Map);
         page.stage.mode.unwrap_or(if prefers_map { Self::Map } else { Self::Ring })
     }
 

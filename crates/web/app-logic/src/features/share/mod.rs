@@ -1,8 +1,10 @@
-//! Links to a moment of a run.
+//! Links to a moment of a run, and to a figure that is made from the run.
 
+mod figure;
 pub(crate) mod update;
 
-pub use self::update::ShareMsg;
+use self::figure::{Draft, Edits};
+pub use self::{figure::FigureForm, update::ShareMsg};
 use crate::Page;
 pub use crate::run::effect::Picture;
 
@@ -12,6 +14,9 @@ pub struct Share {
     /// The part of the share URL that identifies the point in time, or `None` until the user
     /// requests a link.
     pub link: Option<String>,
+    /// `None` until the user asks for a figure.
+    draft: Option<Draft>,
+    edits: Edits,
 }
 
 /// The displayed moment, as a link or an embed refers to it.

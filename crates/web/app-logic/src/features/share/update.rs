@@ -2,7 +2,7 @@
 //! nothing is uploaded.
 
 use protocol::{
-    ReplayError, ReplayJob,
+    ReplayError, ReplayJob, ReplayResult,
     link::{MAX_LENGTH, encode_fragment},
 };
 
@@ -10,7 +10,7 @@ use crate::{
     Effect, Overlay,
     features::{
         request::{Context, Request, Requests},
-        share::Share,
+        share::{Draft, Edits, Share},
     },
     run::{effect::Picture, notices::PageNotice, queries::Purpose},
 };
@@ -25,8 +25,17 @@ pub(crate) fn encode_link(run: &[u8]) -> Option<String> {
 pub enum ShareMsg {
     /// Creates a share link that opens the run at the displayed time.
     CreateLink,
-    /// Saves the run as a scenario, up to the displayed time.
-    SaveScenario,
+    /// Makes a figure of the run, up to the displayed time.
+    CreateFigure,
+    /// The replay worker has divided the run into stages.
+    Drafted(Box<ReplayResult>),
+    SetTitle(String),
+    SetCaption {
+        stage: usize,
+        text: String,
+    },
+    /// Another run is displayed, to which the captions do not apply.
+    RunChanged,
     /// Exports a part of the page as an image.
     Picture(Picture),
     /// The replay worker has encoded the run.
@@ -42,15 +51,25 @@ impl Share {
         match msg {
             ShareMsg::CreateLink => {
                 self.link = None;
+                self.draft = None;
+                requests.push(Request::Discard(Purpose::Figure));
                 requests.push(Request::Overlay(Some(Overlay::Share)));
                 // A link to a built-in scenario needs only its ID and the time.
                 if context.session.built_in_scenario().is_none() {
                     requests.push(Request::Job(Purpose::Share, ReplayJob::Share { is_live }));
                 }
             }
-            ShareMsg::SaveScenario => {
-                requests.push(Request::Job(Purpose::Scenario, ReplayJob::Write { is_live }));
+            ShareMsg::CreateFigure => {
+                requests.push(Request::Job(Purpose::Figure, ReplayJob::Figure { is_live }));
             }
+            ShareMsg::Drafted(result) => self.draft = Some(Draft::new(*result)),
+            ShareMsg::SetTitle(text) => self.edits.title = Some(text),
+            ShareMsg::SetCaption { stage, text } => {
+                if let Some(stage) = self.draft.as_ref().and_then(|draft| draft.stages.get(stage)) {
+                    self.edits.captions.insert(stage.after, text);
+                }
+            }
+            ShareMsg::RunChanged => self.edits = Edits::default(),
             ShareMsg::Picture(picture) => requests.push(Effect::Picture(picture)),
             // The user may have closed the dialog, or opened another one.
             ShareMsg::Encoded(_) | ShareMsg::JobsCanceled if !is_waiting => {}

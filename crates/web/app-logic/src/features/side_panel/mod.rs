@@ -84,7 +84,7 @@ impl Tab {
             Panel::Disk => Some(Self::Disk),
             Panel::Events => Some(Self::Events),
             Panel::Checks => Some(Self::Checks),
-            Panel::Timeline => None,
+            Panel::Timeline | Panel::Map => None,
         }
     }
 

@@ -5,6 +5,7 @@ mod update;
 use std::collections::BTreeSet;
 
 use base64::{Engine, prelude::BASE64_URL_SAFE_NO_PAD};
+use protocol::challenge::ChallengeVerdict;
 use serde::{Deserialize, Serialize};
 use types::{
     codec,
@@ -67,14 +68,19 @@ pub(crate) struct ShownRecording {
     pub(crate) speed: Speed,
 }
 
-/// The saved run of a challenge. a challenge's disks are not persisted, so the page replays this
-/// recording after a reload.
+/// The saved run of a challenge. Its disks are not persisted, so the page replays this
+/// recording after a reload, and to undo a move.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct ChallengeRun {
     pub(crate) recording: Vec<u8>,
-    /// The outcome at the end of the recording: `Some(true)` if the goal was reached, `Some(false)`
-    /// if it was missed, or `None` if undecided.
-    pub(crate) is_reached: Option<bool>,
+    pub(crate) standing: Standing,
+}
+
+/// How far the user has got at the end of a [`ChallengeRun`].
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
+pub(crate) struct Standing {
+    pub(crate) verdict: Option<ChallengeVerdict>,
+    pub(crate) moves: usize,
 }
 
 /// Tracks restoring the view state after a reload, and saving a challenge for the next reload.
@@ -92,8 +98,8 @@ pub(super) struct Reload {
     pub(crate) is_replayed: bool,
     /// The last request for the challenge's recording, or `None` if the user has acted since.
     pub(crate) request: Option<SaveRequest>,
-    /// The outcome of the challenge when `request` was sent. See [`ChallengeRun::is_reached`].
-    pub(crate) is_reached: Option<bool>,
+    /// The standing when `request` was sent.
+    pub(crate) standing: Standing,
 }
 
 /// The state of a challenge when the page requested its recording.
@@ -130,11 +136,10 @@ impl ViewState {
 }
 
 impl Model {
-    /// The view state to restore after a reload. Returns `None` for embeds, which always start as
-    /// configured.
+    /// The view state to restore after a reload. An embed has one only for a challenge.
     pub fn view_state(&self) -> Option<ViewState> {
         let session = &self.session;
-        if session.setup.embed || self.reload.pending.is_some() {
+        if session.setup.embed && !session.is_challenge() || self.reload.pending.is_some() {
             return self.reload.pending.clone();
         }
         let frame = session.frame()?;

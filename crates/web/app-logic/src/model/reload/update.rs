@@ -4,7 +4,9 @@ use protocol::{BUILT_IN_SCENARIOS, Goal, OtherRun, ReplayError, ReplayJob, Repla
 
 use crate::{
     Model, Page,
-    model::reload::{ChallengeRun, Reload, SaveRequest, ShownMoment, ShownRecording, ViewState},
+    model::reload::{
+        ChallengeRun, Reload, SaveRequest, ShownMoment, ShownRecording, Standing, ViewState,
+    },
     run::{
         Phase, Session, is_same_instant, notices::PageNotice, options::Options, queries::Purpose,
     },
@@ -36,7 +38,8 @@ impl Model {
     /// event.
     pub fn restore_view_state(&mut self, mut saved: ViewState) {
         let page = &mut self.page;
-        if page.session.setup.embed {
+        // An embed starts as configured, unless that would discard the moves of a challenge.
+        if page.session.setup.embed && saved.challenge.is_none() {
             return;
         }
         page.side_panel = saved.layout.side_panel;
@@ -58,7 +61,7 @@ impl Model {
         {
             setup.run = Some(OtherRun::BuiltIn(id.clone()));
         }
-        let challenge = saved.challenge.clone().filter(|_| saves_challenge(&page.session));
+        let challenge = saved.challenge.clone().filter(|_| page.session.can_restore_moves());
         self.reload = Reload {
             pending: Some(saved),
             moment,
@@ -135,31 +138,28 @@ impl Model {
     /// unloaded cannot wait for a worker, so it needs the recording in advance.
     pub(in crate::model) fn autosave_challenge(&mut self) {
         let Self { page: Page { session, real_ms, .. }, reload, .. } = self;
-        let (Some(script), Some(frame)) = (&session.startup.script, session.frame()) else {
+        let Some(frame) = session.frame() else {
             return;
         };
-        // A replay would not resume a script that is still running.
-        let is_scripted = session.startup.follows_script && !script.sequel.is_empty();
+        let standing = Standing { verdict: session.startup.verdict, moves: session.startup.moves };
+        // Before the first move, there is nothing to lose, and a script may still be running.
+        let has_moved = standing.moves > 0 || reload.challenge.is_some();
+        let is_wanted = has_moved && session.is_challenge() && session.can_restore_moves();
         let is_busy =
             session.pending_job().is_some() || session.queries.is_pending(&Purpose::Autosave);
         let is_live =
             session.phase == Phase::Open && session.startup.is_ready && session.is_present();
-        if !saves_challenge(session)
-            || !is_live
-            || is_busy
-            || is_scripted && reload.challenge.is_none()
-        {
+        if !is_wanted || !is_live || is_busy {
             return;
         }
         let request = SaveRequest { moment: (frame.event, frame.now), real_ms: *real_ms };
         let is_saved = reload.request.is_some_and(|last| {
             let is_recent = frame.pace.running && *real_ms < last.real_ms + SAVE_INTERVAL_MS;
-            reload.is_reached == session.startup.is_reached
-                && (last.moment == request.moment || is_recent)
+            reload.standing == standing && (last.moment == request.moment || is_recent)
         });
         if !is_saved {
             reload.request = Some(request);
-            reload.is_reached = session.startup.is_reached;
+            reload.standing = standing;
             session.start_job(Purpose::Autosave, ReplayJob::Share { is_live: true });
         }
     }
@@ -168,8 +168,25 @@ impl Model {
         // If another run is open, the result is that run's recording.
         if !self.session.is_opening_run() && !self.session.shows_recording() {
             self.reload.challenge =
-                Some(ChallengeRun { recording, is_reached: self.reload.is_reached });
+                Some(ChallengeRun { recording, standing: self.reload.standing });
         }
+    }
+
+    /// Continues the challenge from `recording`, which lacks the last move, as after a reload.
+    pub(in crate::model) fn on_move_undone(&mut self, recording: Vec<u8>) {
+        let Some(mut saved) = self.view_state() else {
+            return;
+        };
+        let startup = &mut self.page.session.startup;
+        let standing = Standing { verdict: None, moves: startup.moves.saturating_sub(1) };
+        saved.challenge = Some(ChallengeRun { recording, standing });
+        saved.moment = None;
+        // After a verdict, it was not the user who paused the cluster.
+        saved.is_paused &= startup.verdict.is_none();
+        startup.is_ready = false;
+        self.restore_view_state(saved);
+        self.page.session.notices.clear();
+        self.page.session.restart_worker();
     }
 
     /// Starts the challenge from its beginning, because its saved run cannot be replayed.
@@ -185,11 +202,6 @@ impl ShownMoment {
         let goal = Goal::Moment(ReplayMoment { event: self.event, now: Some(self.now) });
         session.seek(goal, Some(self.region));
     }
-}
-
-fn saves_challenge(session: &Session) -> bool {
-    let setup = &session.setup;
-    setup.options.file.is_some() && setup.is_scenario_live() && setup.is_simulated() && !setup.embed
 }
 
 #[cfg(test)]

@@ -20,3 +20,18 @@ challenge-skipped = { $count ->
 }
 challenge-next = Next challenge
 challenge-raw-goal = Goal: { $goal }
+challenge-undo = Undo
+challenge-no-move = There is no move to undo.
+challenge-not-caused = The goal holds, but not because of the missing rule. Undo a move, or start over.
+challenge-changed = Your moves do not fit this challenge, whose file may have changed. Start over.
+
+challenge-lost-entry = Committed entry { $index } is lost.
+challenge-lost-entry-more = { $store } won term { $term } without that entry, which is from term { $from }.
+challenge-two-leaders = { $first } and { $second } both won term { $term }.
+challenge-wrong-result = A client got a wrong result.
+challenge-wrong-result-more = No order of the requests explains { $operation }.
+challenge-violated = A check fails on { $store }: { $name }.
+
+challenge-stage-start = Your moves begin here, on correct Raft.
+challenge-stage-rule = Here the rule first changes what { $store } does.
+challenge-stage-end = This is how your moves end on correct Raft.

@@ -1,7 +1,8 @@
-//! Whether the goal has been reached.
+//! Whether the goal has been reached, and the way back if not.
 
-use app_logic::features::share::ShareMsg;
+use app_logic::features::{challenges::ChallengeMsg, share::ShareMsg};
 use i18n::key;
+use protocol::challenge::ChallengeVerdict;
 use yew::prelude::*;
 
 use crate::{
@@ -14,7 +15,7 @@ use crate::{
 pub fn Goal() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
-    let outcome = *use_selector(|page| page.session.startup.is_reached);
+    let outcome = *use_selector(|page| page.session.startup.verdict.map(ChallengeVerdict::is_won));
     let can_submit = *use_selector(|page| page.session.can_submit());
     let Some(is_reached) = outcome else {
         return Html::default();
@@ -33,5 +34,26 @@ pub fn Goal() -> Html {
                 </Button>
             }
         </>
+    }
+}
+
+/// Takes back the last move of a challenge.
+#[function_component]
+pub fn UndoButton() -> Html {
+    let t = use_translation();
+    let dispatch = use_dispatch();
+    let is_offered = *use_selector(|page| {
+        let session = &page.session;
+        session.is_challenge() && session.can_restore_moves() && !session.can_submit()
+    });
+    let can_undo = *use_selector(|page| page.session.can_undo());
+    let reason = (!can_undo).then(|| AttrValue::from(t.t(key!("challenge-no-move"))));
+    html! {
+        if is_offered {
+            <Button test_id="challenge-undo" disabled_reason={reason}
+                onclick={dispatch.on(ChallengeMsg::Undo)}>
+                { t.t(key!("challenge-undo")) }
+            </Button>
+        }
     }
 }

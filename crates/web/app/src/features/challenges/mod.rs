@@ -4,7 +4,7 @@ mod goal;
 mod moves;
 mod outcome;
 
-pub use self::goal::Goal;
+pub use self::goal::{Goal, UndoButton};
 
 use std::rc::Rc;
 
@@ -39,7 +39,7 @@ pub fn ChallengePanel() -> Html {
     let Some(view) = &*view else {
         return Html::default();
     };
-    let is_playing = matches!(view.state, ChallengeState::Playing | ChallengeState::Lost);
+    let is_playing = !matches!(view.state, ChallengeState::Won | ChallengeState::Replaying { .. });
     html! {
         <section class="lesson" data-testid="challenge" aria-label={t.t(key!("challenge-label"))}>
             <header class="lesson__header">
@@ -63,7 +63,11 @@ pub fn ChallengePanel() -> Html {
                     <Outcome {view} />
                 }
             </div>
-            if is_playing {
+            if view.state == ChallengeState::NotCausedByBug {
+                <p class="challenge__elections" role="status" data-testid="challenge-not-caused">
+                    <b>{ t.t(key!("challenge-not-caused")) }</b>
+                </p>
+            } else if is_playing {
                 <Elections {view} />
             }
             <Footer {view} />
@@ -115,6 +119,7 @@ fn Footer(ViewProps { view }: &ViewProps) -> Html {
                     onclick={dispatch.on(Msg::Confirm(commands::RESET.command()))}>
                     { t.t(key!("challenge-reset")) }
                 </Button>
+                <UndoButton />
                 <Goal />
             }
             if view.state == ChallengeState::Playing && view.hints_left > 0 {

@@ -28,7 +28,7 @@ pub(super) fn Outcome(ViewProps { view }: &ViewProps) -> Html {
                 <Milestones {view} />
                 { explanation }
                 // Without an injected bug, the cluster already is correct Raft.
-                if view.rule.is_some() {
+                if view.can_replay {
                     <div ref={result}>
                         <Button class="lesson__task" variant={Variant::Primary} icon="play"
                             test_id="challenge-replay" onclick={dispatch.on(ChallengeMsg::Replay)}>

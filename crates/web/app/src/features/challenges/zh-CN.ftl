@@ -17,3 +17,18 @@ challenge-harmful = 仍然达成了目标或未通过检查，所以原因不是
 challenge-skipped = 有 { $count } 步操作在这次运行中无法执行，已跳过。
 challenge-next = 下一个挑战
 challenge-raw-goal = 目标：{ $goal }
+challenge-undo = 撤销
+challenge-no-move = 没有可撤销的操作。
+challenge-not-caused = 目标成立了，但原因不是缺少的那条规则。请撤销一步，或重新开始。
+challenge-changed = 你的操作与这个挑战不符，挑战的文件可能已更改。请重新开始。
+
+challenge-lost-entry = 已提交的第 { $index } 条日志丢失了。
+challenge-lost-entry-more = { $store } 没有这条来自任期 { $from } 的日志，却赢得了任期 { $term }。
+challenge-two-leaders = { $first } 和 { $second } 都赢得了任期 { $term }。
+challenge-wrong-result = 客户端得到了错误的结果。
+challenge-wrong-result-more = 请求的任何顺序都无法解释 { $operation }。
+challenge-violated = { $store } 未通过检查：{ $name }。
+
+challenge-stage-start = 你的操作从这里开始，运行在正确的 Raft 上。
+challenge-stage-rule = 规则在这里第一次改变了 { $store } 的行为。
+challenge-stage-end = 在正确的 Raft 上，你的操作得到这样的结果。

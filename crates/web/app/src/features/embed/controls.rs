@@ -1,6 +1,7 @@
 use app_logic::{
     Msg,
     features::{
+        challenges::shows_challenge,
         embed::{FullPage, StagesView, reset_figure},
         playback::{PlayerMsg, TimeMsg},
     },
@@ -10,7 +11,7 @@ use yew::prelude::*;
 
 use crate::{
     features::{
-        challenges::Goal,
+        challenges::{Goal, UndoButton},
         playback::{PastActions, PlayButton, RunStatus, Slowdown, SpeedButton, StageButtons},
     },
     hooks::{use_dispatch, use_selector, use_translation},
@@ -36,6 +37,7 @@ pub(super) fn FigureControls(
     let reset = use_selector(reset_figure);
     let has_stages = *use_selector(|page| page.session.stage_position().is_some());
     let is_figure = *use_selector(|page| StagesView::new(page).is_some());
+    let has_panel = *use_selector(shows_challenge);
     let href = match &*use_selector(FullPage::new) {
         FullPage::Query(query) => query.clone(),
         FullPage::Run { recording } => browser::current_run_url(recording.as_deref()),
@@ -58,7 +60,10 @@ pub(super) fn FigureControls(
             if !is_figure {
                 <PastActions />
             }
-            <Goal />
+            if !has_panel {
+                <UndoButton />
+                <Goal />
+            }
             <Slowdown />
             <RunStatus />
             <div class="figure-controls__end">

@@ -13,6 +13,7 @@ use self::{controls::FigureControls, stages::StageCaptions};
 use crate::{
     features::{
         caption::Caption,
+        challenges::ChallengePanel,
         data::DataTable,
         lessons::{LessonControls, LessonPanel},
         logs::Logs,
@@ -32,7 +33,6 @@ use crate::{
 pub fn FigurePage() -> Html {
     let t = use_translation();
     let figure = use_selector(Figure::new);
-    let stages = use_selector(|page| StagesView::new(page).map(Rc::new));
     let has_aside =
         figure.has_lesson || figure.has_logs || figure.has_data || figure.has_side_panel;
     html! {
@@ -41,6 +41,9 @@ pub fn FigurePage() -> Html {
                 <h1 class="figure__title" data-testid="figure-title">{ title }</h1>
             } else {
                 <h1 class="visually-hidden">{ t.t(key!("brand-name")) }</h1>
+            }
+            if figure.has_challenge {
+                <div class="figure__challenge"><ChallengePanel /></div>
             }
             <RegionBar />
             <div class="figure__body">
@@ -55,11 +58,14 @@ pub fn FigurePage() -> Html {
                             <LessonPanel />
                         }
                         if figure.has_side_panel {
+                            if figure.has_challenge {
+                                <div class="figure__logs"><Logs heading=false /></div>
+                            }
                             <div class="figure__side-panel"><SidePanel /></div>
                         } else {
                             if figure.has_logs {
                                 <div class="figure__logs">
-                                    <Logs compact={!figure.has_data} heading=false />
+                                    <Logs compact={figure.has_long_logs} heading=false />
                                 </div>
                             }
                             if figure.has_data {
@@ -69,6 +75,26 @@ pub fn FigurePage() -> Html {
                     </div>
                 }
             </div>
+            if figure.has_timeline {
+                <Timeline />
+            }
+            <Footer figure={&figure} />
+        </main>
+    }
+}
+
+#[derive(Properties, PartialEq)]
+struct FooterProps {
+    figure: Rc<Figure>,
+}
+
+/// The caption and the controls. They stay visible in a frame that is too low for the figure.
+#[function_component]
+fn Footer(FooterProps { figure }: &FooterProps) -> Html {
+    let stages = use_selector(|page| StagesView::new(page).map(Rc::new));
+    let class = classes!("figure__footer", figure.is_quiet().then_some("figure__footer--quiet"));
+    html! {
+        <div {class}>
             <div class="figure__caption" data-testid="figure-caption">
                 if let Some(caption) = figure.caption.clone() {
                     if !caption.is_empty() {
@@ -85,10 +111,7 @@ pub fn FigurePage() -> Html {
             } else if figure.has_lesson {
                 <LessonControls />
             }
-            if figure.has_timeline {
-                <Timeline />
-            }
             <FigureControls has_steps={figure.has_steps} has_speed={figure.has_speed} />
-        </main>
+        </div>
     }
 }

@@ -6,8 +6,15 @@ share-html = To embed it in your page, copy this HTML:
 share-iframe = If your page allows no scripts, as in Canvas, copy this instead:
 share-embed-title = { $name } in Raft Playground
 share-recorded-run = A recorded run
-share-scenario = Save as a scenario
-share-scenario-more = All actions in a text file that you can edit and reopen
+share-figure = Make a figure
+share-figure-more = Your run in stages, with your captions, for a course page
+share-figure-text = The first stage shows the start, and each later one the result of an action. Clear a caption to leave out its stage.
+share-figure-title = Title
+share-figure-stage = Stage { $number }
+share-figure-action = We { $action }.
+share-figure-link = This link contains the whole figure:
+share-figure-empty = Write at least one caption.
+share-figure-too-long = The figure is too long for a link. Shorten the captions, or record a shorter run.
 share-wait = Creating the link…
 
 share-submit = Submit

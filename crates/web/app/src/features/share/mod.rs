@@ -1,12 +1,17 @@
-//! Shares the displayed moment as a link, an embed, a scenario file or a picture.
+//! Shares the displayed moment as a link or a picture, or the run as a figure.
+
+mod figure;
+
+use std::rc::Rc;
 
 use app_logic::{
     Msg, Overlay,
-    features::share::{ShareMsg, SharedMoment},
+    features::share::{FigureForm, ShareMsg, SharedMoment},
 };
-use i18n::{Key, key, message};
+use i18n::{Key, key};
 use yew::prelude::*;
 
+use self::figure::{FigureEditor, Snippets};
 use crate::{
     features::timeline::PictureButtons,
     hooks::{use_dispatch, use_selector, use_translation},
@@ -27,42 +32,44 @@ fn Share() -> Html {
     let dispatch = use_dispatch();
     let is_submission = *use_selector(|page| page.session.can_submit());
     let moment = use_selector(SharedMoment::new);
-    let page_url = browser::permanent_url();
-    let name = match &*moment {
-        Some(SharedMoment::Scenario { id, .. }) => t.lookup(&format!("scenario-{id}")),
-        _ => t.t(key!("share-recorded-run")),
+    let locale = t.clone();
+    let form = use_selector(move |page| FigureForm::new(page, &locale).map(Rc::new));
+    let title = match *form {
+        Some(_) => key!("share-figure"),
+        None if is_submission => key!("share-submit"),
+        None => key!("share-title"),
     };
-    let title = t.t(message!("share-embed-title", name));
+    let figure = if let Some(moment @ SharedMoment::Scenario { id, .. }) = &*moment {
+        html! { <Snippets moment={moment.clone()} name={t.lookup(&format!("scenario-{id}"))} /> }
+    } else {
+        html! {
+            <div class="share__row">
+                <Button icon="lesson" test_id="share-figure"
+                    onclick={dispatch.on(ShareMsg::CreateFigure)}>
+                    { t.t(key!("share-figure")) }
+                </Button>
+                <span class="muted">{ t.t(key!("share-figure-more")) }</span>
+            </div>
+        }
+    };
+    let intro = if is_submission { key!("share-submit-text") } else { key!("share-text") };
     html! {
-        <Dialog class="share" test_id="share" onclose={dispatch.on(Msg::Close)}
-            title={t.t(if is_submission { key!("share-submit") } else { key!("share-title") })}>
-            <p>
-                { t.t(if is_submission { key!("share-submit-text") } else { key!("share-text") }) }
-            </p>
-            if let Some(moment) = &*moment {
-                <CopyField name={key!("share-link")} variant={Variant::Primary}
-                    text={moment.url(&page_url)} />
-                if !is_submission {
-                    <p>{ t.t(key!("share-html")) }</p>
-                    <CopyField name={key!("share-html")} variant={Variant::Default}
-                        text={moment.element_html(&page_url, &title)} />
-                    <p>{ t.t(key!("share-iframe")) }</p>
-                    <CopyField name={key!("share-iframe")} variant={Variant::Default}
-                        text={moment.iframe_html(&page_url, &title)} />
-                }
+        <Dialog class="share" test_id="share" onclose={dispatch.on(Msg::Close)} title={t.t(title)}>
+            if let Some(form) = (*form).clone() {
+                <FigureEditor {form} />
             } else {
-                <p class="muted" role="status">{ t.t(key!("share-wait")) }</p>
-            }
-            if !is_submission {
-                <div class="share__row">
-                    <Button icon="download" test_id="share-scenario"
-                        onclick={dispatch.on(ShareMsg::SaveScenario)}>
-                        { t.t(key!("share-scenario")) }
-                    </Button>
-                    <span class="muted">{ t.t(key!("share-scenario-more")) }</span>
-                </div>
-                <h3 class="share__heading">{ t.t(key!("picture-title")) }</h3>
-                <PictureButtons />
+                <p>{ t.t(intro) }</p>
+                if let Some(moment) = &*moment {
+                    <CopyField name={key!("share-link")} variant={Variant::Primary}
+                        text={moment.url(&browser::permanent_url())} />
+                } else {
+                    <p class="muted" role="status">{ t.t(key!("share-wait")) }</p>
+                }
+                if !is_submission {
+                    { figure }
+                    <h3 class="share__heading">{ t.t(key!("picture-title")) }</h3>
+                    <PictureButtons />
+                }
             }
         </Dialog>
     }

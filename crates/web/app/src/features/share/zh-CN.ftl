@@ -6,8 +6,15 @@ share-html = 要在自己的网页中显示它，请复制这行 HTML：
 share-iframe = 如果页面不允许脚本（例如 Canvas），请改用这段 HTML：
 share-embed-title = Raft Playground：{ $name }
 share-recorded-run = 录制的运行
-share-scenario = 保存为场景
-share-scenario-more = 一个文本文件，包含所做的一切，可以编辑后再打开
+share-figure = 制作图解
+share-figure-more = 把运行分成阶段，配上你的说明，用于课程网页
+share-figure-text = 第一个阶段是起点，之后每个阶段显示一次操作的结果。清空说明即可略过该阶段。
+share-figure-title = 标题
+share-figure-stage = 阶段 { $number }
+share-figure-action = 我们{ $action }。
+share-figure-link = 这个链接包含整个图解：
+share-figure-empty = 请至少写一条说明。
+share-figure-too-long = 图解太长，链接放不下。请缩短说明，或录制更短的运行。
 share-wait = 正在生成链接…
 
 share-submit = 提交

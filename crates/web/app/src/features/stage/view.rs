@@ -25,6 +25,8 @@ use crate::hooks::{use_element_size, use_translation};
 
 /// Stores with a smaller radius, in pixels, have room only for their name.
 const ROOMY_RADIUS: f64 = 26.0;
+/// With more stores, the term below a small store would cover its neighbor.
+const MAX_SMALL_STORES_WITH_TERMS: usize = 7;
 /// A narrower stage has no legend.
 const LEGEND_WIDTH: f64 = 480.0;
 
@@ -59,12 +61,15 @@ pub fn StageView(props: &StageViewProps) -> Html {
     let onaction = props.onaction.clone().unwrap_or(ignore);
     let tool = selection.prompt.as_ref().map_or(Tool::Select, |prompt| prompt.tool);
     let is_small = layout.store_radius < ROOMY_RADIUS;
+    let is_crowded = is_small && layout.places.len() > MAX_SMALL_STORES_WITH_TERMS;
+    let size_class =
+        classes!(is_small.then_some("stage--small"), is_crowded.then_some("stage--crowded"));
     let has_prompt = selection.prompt.is_some();
 
     html! {
         <section ref={&root} id={&props.id} aria-label={t.t(key!("stage-label"))}
             role={props.id.is_none().then_some("group")}
-            class={classes!("stage", is_small.then_some("stage--small"))}
+            class={classes!("stage", size_class)}
             style={format!("--store-radius:{}px", layout.store_radius)}>
             <p class="visually-hidden">{ describe(scene, &t) }</p>
             <div class="stage__content" inert={props.onaction.is_none()}>

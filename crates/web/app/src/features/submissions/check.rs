@@ -5,11 +5,12 @@ use std::rc::Rc;
 use i18n::key;
 use protocol::{
     WorkerError,
-    submissions::{Job, Report, Response},
+    assignment::Assignment,
+    submissions::{File, Job, Report, Response},
 };
-use yew::prelude::*;
+use yew::{platform::spawn_local, prelude::*};
 
-use crate::{hooks::use_translation, runtime::worker::LazyWorker};
+use crate::{hooks::use_translation, platform::files, runtime::worker::LazyWorker};
 
 /// The state of the latest check.
 pub(super) struct Check {
@@ -29,6 +30,13 @@ enum Progress {
     Started,
     Reported(Rc<Report>),
     Failed(AttrValue),
+}
+
+/// Downloads the scenario file that `assignment` names. If that fails, the worker asks for it.
+async fn fetch_file(assignment: &str) -> Option<File> {
+    let name = Assignment::parse(assignment).file_url()?;
+    let bytes = files::fetch_text(&name).await?.into_bytes();
+    Some(File { name, bytes })
 }
 
 #[hook]
@@ -51,12 +59,15 @@ pub(super) fn use_check() -> Check {
     };
     let start = {
         let (progress, worker) = (progress.setter(), worker.clone());
-        Callback::from(move |job: Job| {
+        Callback::from(move |mut job: Job| {
             progress.set(Progress::Started);
-            worker
-                .borrow_mut()
-                .insert(LazyWorker::new("submissions", onresponse.clone()))
-                .send(&job);
+            let (worker, onresponse) = (worker.clone(), onresponse.clone());
+            spawn_local(async move {
+                if job.task.file.is_none() {
+                    job.task.file = fetch_file(&job.task.embed).await;
+                }
+                worker.borrow_mut().insert(LazyWorker::new("submissions", onresponse)).send(&job);
+            });
         })
     };
     let reset = {

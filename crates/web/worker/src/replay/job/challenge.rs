@@ -19,7 +19,10 @@ pub(super) fn judge(playback: &Playback<Server>, task: &Task) -> Result<ReplayRe
     Ok(ReplayResult { judgment: Some(Box::new(played.into())), ..ReplayResult::default() })
 }
 
-pub(super) fn replay_without_bug(recording: &[u8], task: &Task) -> Result<CorrectReplay, ReplayError> {
+pub(super) fn replay_without_bug(
+    recording: &[u8],
+    task: &Task,
+) -> Result<CorrectReplay, ReplayError> {
     let segment = last_segment(recording)?;
     let challenge = PreparedChallenge::open(task).map_err(prepare_error)?;
     challenge.moves(&segment, segment.end.now).replay_without_bug().map_err(prepare_error)

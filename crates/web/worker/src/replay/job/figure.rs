@@ -11,7 +11,10 @@ use protocol::{ReplayError, ReplayResult, shared_figure::MAX_STAGES};
 use super::{no_position_error, seek, seek_to_end_if_live};
 
 /// A stage ends just before the next action, so it shows the result that the author waited for.
-pub(super) fn draft(playback: &mut Playback<Server>, is_live: bool) -> Result<ReplayResult, ReplayError> {
+pub(super) fn draft(
+    playback: &mut Playback<Server>,
+    is_live: bool,
+) -> Result<ReplayResult, ReplayError> {
     seek_to_end_if_live(playback, is_live)?;
     let recording = playback.recording_up_to_position().ok_or_else(no_position_error)?;
     let link = recording.encode_link();

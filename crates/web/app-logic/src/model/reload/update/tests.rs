@@ -26,7 +26,7 @@ use crate::{
 };
 
 const S3: StoreId = StoreId::new(3);
-const CHALLENGE_URL: &str = "cluster=challenge&disks=simulated&scenario=a.toml";
+const CHALLENGE_URL: &str = "cluster=challenge&disks=simulated&scenario=a.toml&goal=connected";
 
 fn load_page(query: &str, view: Option<ViewState>) -> Model {
     let mut model = page_at_url(query);
@@ -154,12 +154,15 @@ fn open_challenge(view: Option<ViewState>) -> (Model, Vec<ToConductor>) {
 
 fn saved_state_of_solved_challenge() -> Option<ViewState> {
     let (mut model, _) = open_challenge(None);
-    let messages = receive(&mut model, FromConductor::Scripted(Ok(false)));
+    receive(&mut model, FromConductor::Scripted(Ok(false)));
+    let result = Ok(frames::action::ActionOutcome::Done);
+    let messages = receive(&mut model, FromConductor::Acted { id: 0, result });
     let (id, _) = find_replay_job(&messages).expect("the page requests the recording");
     let result = Ok(ReplayResult { link: vec![7], ..ReplayResult::default() });
     receive(&mut model, FromConductor::Replay { id, result });
     let mut view = model.view_state()?;
-    view.challenge.as_mut()?.is_reached = Some(true);
+    view.challenge.as_mut()?.standing.verdict =
+        Some(protocol::challenge::ChallengeVerdict::Won(None));
     Some(view)
 }
 

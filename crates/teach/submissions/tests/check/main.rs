@@ -1,6 +1,9 @@
 //! Tests the checker with genuine and forged submission links. The simulator generates the links,
 //! so they do not depend on the checker's own host.
 
+mod challenges;
+mod random_moves;
+
 use cluster::{
     ClusterConfig, Conductor, ExternalInput, MemoryHost, RecordedInput, Recording, Server, replay,
 };
@@ -401,7 +404,7 @@ fn engine_version_mismatch_is_reported_despite_unknown_format() {
 
 #[test]
 fn invalid_challenge_reports_cause() {
-    let lesson = include_str!("../../../../www/scenarios/lessons/majority-quorum.toml");
+    let lesson = include_str!("../../../../../www/scenarios/lessons/majority-quorum.toml");
     for (task, expected) in [
         (task_from_embed("stores=3"), "no goal"),
         (task_from_embed("goal='leads('"), "invalid goal"),
@@ -474,7 +477,7 @@ fn table_keeps_order_marks_duplicates_and_escapes_formulas() {
 
 #[test]
 fn challenge_can_be_assigned_as_homework() {
-    let file = include_str!("../../../../www/scenarios/challenges/second-vote.toml");
+    let file = include_str!("../../../../../www/scenarios/challenges/second-vote.toml");
     let task = task_from_file(file, "");
     let ending = |moves: &[&str]| match check_recording(&task, &record_student_run(file, moves)) {
         LinkVerdict::Played(played) => played.ending,

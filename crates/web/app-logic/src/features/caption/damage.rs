@@ -1,0 +1,45 @@
+//! The damage with which the user has won a challenge.
+
+use frames::Frame;
+use i18n::message;
+use protocol::challenge::Damage;
+
+use super::{Caption, Tone};
+use crate::{
+    features::checks::verdicts::{format_operation, invariant_key},
+    text::Message,
+};
+
+pub(super) fn describe(damage: Damage, frame: &Frame) -> Caption {
+    let caption = match damage {
+        Damage::LostEntry { leader, term, entry } => {
+            let index = entry.index.get().to_string();
+            Caption::new(message!("challenge-lost-entry", index)).detail(message!(
+                "challenge-lost-entry-more",
+                store = leader.to_string(),
+                term = term.get().to_string(),
+                from = entry.term.get().to_string()
+            ))
+        }
+        Damage::TwoLeaders { first, second, term } => Caption::new(message!(
+            "challenge-two-leaders",
+            first = first.to_string(),
+            second = second.to_string(),
+            term = term.get().to_string()
+        )),
+        Damage::WrongResult => {
+            let witness = frame.checks.history.witness().map(|(witness, _)| {
+                message!(
+                    "challenge-wrong-result-more",
+                    operation = format_operation(&witness.operation)
+                )
+            });
+            Caption::new(message!("challenge-wrong-result")).details(witness)
+        }
+        Damage::Invariant { invariant, store } => {
+            let name = Message::new(invariant_key(invariant));
+            Caption::new(message!("challenge-violated", name, store = store.to_string()))
+        }
+    };
+    Caption { tone: Tone::Danger, ..caption }
+}

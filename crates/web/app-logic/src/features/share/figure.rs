@@ -1,0 +1,126 @@
+//! Turns a run into a figure, with one stage per action and captions that the author edits.
+
+use std::collections::BTreeMap;
+
+use frames::{Frame, TimelineItem};
+use i18n::message;
+use protocol::{
+    ReplayResult,
+    figure::Panel,
+    shared_figure::{SharedFigure, SharedStage},
+};
+use types::time::VirtualTime;
+
+use super::{SharedMoment, update::encode_link};
+use crate::{
+    Page,
+    features::{caption::Caption, map::StageMode},
+    run::StageText,
+    text::{Locale, Message, variants::describe_action},
+};
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(super) struct Draft {
+    recording: Vec<u8>,
+    has_operations: bool,
+    pub(super) stages: Vec<DraftStage>,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(super) struct DraftStage {
+    /// The time of the previous stage. Unlike `at`, it stays the same while the run goes on.
+    pub(super) after: Option<VirtualTime>,
+    at: VirtualTime,
+    /// The sentences of the caption until the author edits it.
+    suggestion: Vec<Message>,
+}
+
+/// What the author has typed. It outlives the dialog, so that they can add actions to the run.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub(super) struct Edits {
+    pub(super) title: Option<String>,
+    /// The keys are values of [`DraftStage::after`].
+    pub(super) captions: BTreeMap<Option<VirtualTime>, String>,
+}
+
+impl Draft {
+    pub(super) fn new(result: ReplayResult) -> Self {
+        let mut stages: Vec<DraftStage> = Vec::new();
+        for frame in &result.frames {
+            let after = stages.last().map(|previous| previous.at);
+            stages.push(DraftStage::new(after, frame, &result.happenings));
+        }
+        let has_operations = result.frames.iter().any(|frame| !frame.operations.is_empty());
+        Self { recording: result.link, has_operations, stages }
+    }
+}
+
+impl DraftStage {
+    fn new(after: Option<VirtualTime>, frame: &Frame, actions: &[TimelineItem]) -> Self {
+        let mut suggestion = Vec::new();
+        for item in actions {
+            if let TimelineItem::Act { at, action, .. } = item
+                && after.is_some_and(|after| after < *at && *at <= frame.now)
+            {
+                suggestion.push(message!("share-figure-action", action = describe_action(action)));
+            }
+        }
+        suggestion.push(Caption::of_frame(frame, true).title);
+        Self { after, at: frame.now, suggestion }
+    }
+
+    fn caption(&self, page: &Page, locale: &Locale) -> String {
+        if let Some(text) = page.share.edits.captions.get(&self.after) {
+            return text.clone();
+        }
+        // A figure that was opened from its link keeps its captions.
+        let mut stages = page.session.recording().into_iter().flat_map(|shown| &shown.stages);
+        if let Some(stage) = stages.find(|stage| stage.at == self.at)
+            && let Some(StageText::Authored { caption, .. }) = &stage.text
+        {
+            return page.appearance.text(caption).to_owned();
+        }
+        let sentences: Vec<_> = self.suggestion.iter().map(|text| locale.translate(text)).collect();
+        sentences.join(" ").replace("。 ", "。")
+    }
+}
+
+/// The fields of the figure in the *Share* dialog, and the link that they result in.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct FigureForm {
+    pub title: String,
+    pub captions: Vec<String>,
+    /// The link, or why there is none.
+    pub link: Result<SharedMoment, Message>,
+}
+
+impl FigureForm {
+    /// Returns `None` until the user has asked for a figure.
+    pub fn new(page: &Page, locale: &Locale) -> Option<Self> {
+        let draft = page.share.draft.as_ref()?;
+        let shown_title = page.session.recording().and_then(|shown| shown.title.as_ref());
+        let shown_title = shown_title.map_or("", |title| page.appearance.text(title));
+        let title = page.share.edits.title.as_deref().unwrap_or(shown_title).to_owned();
+        let captions: Vec<_> =
+            draft.stages.iter().map(|stage| stage.caption(page, locale)).collect();
+        let stages = draft
+            .stages
+            .iter()
+            .zip(&captions)
+            .map(|(stage, caption)| SharedStage { at: stage.at, caption: caption.trim().into() })
+            .filter(|stage| !stage.caption.is_empty())
+            .collect();
+        let panel = match StageMode::shown(page) {
+            StageMode::Map => Panel::Map,
+            StageMode::Ring if draft.has_operations => Panel::Data,
+            StageMode::Ring => Panel::Logs,
+        };
+        let figure = SharedFigure { title: title.trim().to_owned(), panel, stages };
+        let link = match encode_link(&figure.encode(&draft.recording)) {
+            _ if figure.stages.is_empty() => Err(message!("share-figure-empty")),
+            Some(fragment) => Ok(SharedMoment::Recording(fragment)),
+            None => Err(message!("share-figure-too-long")),
+        };
+        Some(Self { title, captions, link })
+    }
+}
