@@ -19,7 +19,7 @@ use self::{parse::parse_condition, predicate::Predicate};
 use crate::parse::{SyntaxError, deserialize_line};
 
 /// Timeout for a condition without a `within` clause, in virtual milliseconds.
-pub const DEFAULT_TIMEOUT_MS: u64 = 10_000;
+const DEFAULT_TIMEOUT_MS: u64 = 10_000;
 
 /// A predicate that a scenario waits for or asserts.
 #[derive(Debug, Clone, PartialEq, Eq)]

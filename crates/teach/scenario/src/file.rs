@@ -10,7 +10,7 @@ use serde::{
 use teach_types::{
     challenge::Challenge,
     figure::{FigureStage, ensure_first_stage, join_scripts},
-    lesson::{Answer, Inside, Lesson, Text},
+    lesson::{Answer, Inside, Lesson, Table, Text},
 };
 use toml::Spanned;
 use types::{
@@ -79,7 +79,7 @@ fn line_number_at(text: &str, at: usize) -> u32 {
 pub type Changes = BTreeMap<String, String>;
 
 /// A lesson step: an explanation, a task or a question.
-#[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct LessonStep {
     /// The text shown to the reader.
@@ -91,14 +91,12 @@ pub struct LessonStep {
     /// The script that runs automatically before the step is shown.
     #[serde(default)]
     pub setup: Vec<Line>,
-    /// A script that performs the reader's task, used when the reader skips the step or asks for a
-    /// demonstration.
+    /// What the reader is asked to do. Each instruction becomes a task.
     #[serde(default)]
     pub solution: Vec<Line>,
-    /// Playback speed, in permille of real time. Defaults to 50.
-    pub speed: Option<u32>,
-    /// The step ends when all of these conditions hold, whether as a result of the reader's actions
-    /// or of the script.
+    /// The tables beside the stage. Defaults to those of the previous step, or else to the logs.
+    pub show: Option<Vec<Table>>,
+    /// After the solution, the cluster runs until all of these conditions hold.
     #[serde(default)]
     pub until: Vec<Condition>,
     /// Test-only assertions that are checked after the step's script has run. They may include

@@ -1,15 +1,17 @@
 //! Lesson files, and the scripts that bring a new cluster to the start of a step.
 
+use frames::{Frame, action::Action};
 use teach_types::{
-    lesson::{Lesson, Task},
+    lesson::{Lesson, Table, Task},
     scenario::ScenarioScript,
 };
 
 use crate::{
-    Changes, FileProblem, LessonStep, Line, ReadError, Scenario, file::line_number_in_step,
+    Changes, FileProblem, Instruction, LessonStep, Line, ReadError, Scenario,
+    file::line_number_in_step,
 };
 
-/// A scenario file that is a lesson. It has at least one step.
+/// A scenario file that is a lesson. Its steps are those of the file, and then a summary.
 #[derive(Debug)]
 pub struct LessonFile {
     /// The file name, for error messages.
@@ -34,10 +36,15 @@ impl LessonFile {
             let id = name.trim_start_matches("lessons/").trim_end_matches(".toml");
             return Err(ReadError::Missing { name: id.to_owned() });
         }
-        let scenario = Scenario::read(name, text)?;
+        let mut scenario = Scenario::read(name, text)?;
         let Some(lesson) = scenario.lesson.clone() else {
             return Err(ReadError::at(name, text, 0, FileProblem::NotALesson));
         };
+        scenario.steps.push(LessonStep {
+            text: lesson.summary.clone(),
+            show: Some(Vec::new()),
+            ..LessonStep::default()
+        });
         Ok(Self { name: name.to_owned(), lesson, text: text.to_owned(), scenario })
     }
 
@@ -47,14 +54,33 @@ impl LessonFile {
         &self.scenario.steps
     }
 
-    /// Returns the settings and the script that bring a new cluster to the start of step `target`
-    /// (0-based), by skipping the steps since the last restart.
+    /// The tables that `step` shows.
+    #[must_use]
+    pub fn tables(&self, step: usize) -> Vec<Table> {
+        let chosen = self.steps().iter().take(step + 1).rev().find_map(|step| step.show.clone());
+        chosen.unwrap_or_else(|| vec![Table::Logs])
+    }
+
+    /// The step that shows the answer to the question in step `question`: the first one that
+    /// follows a task or shows a crash, or else the next one.
+    #[must_use]
+    pub fn result_step(&self, question: usize) -> usize {
+        let steps = self.steps();
+        let shows_result = |&index: &usize| {
+            let shows_crash = steps[index].inside.as_ref().is_some_and(|inside| inside.crash);
+            shows_crash || !steps[index - 1].until.is_empty()
+        };
+        (question + 1..steps.len()).find(shows_result).unwrap_or(question + 1)
+    }
+
+    /// Returns the settings and the script that bring a new cluster to step `target` (0-based),
+    /// with the first `tasks_done` of its tasks complete.
     ///
     /// # Panics
     ///
     /// Panics if the lesson has no such step.
     #[must_use]
-    pub fn script_up_to(&self, target: usize) -> ScenarioScript {
+    pub fn script_up_to(&self, target: usize, tasks_done: usize) -> ScenarioScript {
         let steps = &self.steps()[..=target];
         let first = steps.iter().rposition(|step| step.restart.is_some()).unwrap_or(0);
         let changes: Changes = steps[first].restart.clone().unwrap_or_default();
@@ -70,9 +96,8 @@ impl LessonFile {
         };
         for (index, step) in steps.iter().enumerate().skip(first) {
             let mut lines: Vec<String> = step.setup.iter().map(Line::text).collect();
-            if index < target {
-                lines.extend(step.script_for_skipping());
-            }
+            let count = if index < target { usize::MAX } else { tasks_done };
+            lines.extend(step.tasks().iter().take(count).flat_map(TaskScript::lines));
             for line in lines {
                 script.line_numbers.push(line_number_in_step(&self.text, index, &line));
                 script.lines.push(line);
@@ -82,34 +107,54 @@ impl LessonFile {
     }
 }
 
-impl LessonStep {
-    /// The instructions of the step's solution, as tasks for the reader.
+/// What one button of a step runs: an instruction, and the waits up to the next one.
+#[derive(Debug)]
+pub struct TaskScript {
+    /// `None` if the step starts by waiting.
+    instruction: Option<Instruction>,
+    waits: Vec<Line>,
+}
+
+impl TaskScript {
     #[must_use]
-    pub fn tasks(&self) -> Vec<Task> {
-        self.solution
-            .iter()
-            .filter_map(|line| match line {
-                Line::Do(instruction) => Some(instruction.task()),
-                Line::Run(_) | Line::Wait(_) => None,
-            })
-            .collect()
+    pub fn task(&self) -> Task {
+        self.instruction.as_ref().map_or(Task::Wait, Instruction::task)
     }
 
-    /// Returns the script that runs when the reader skips this step. It performs the step's task
-    /// and then waits for the step's end conditions. Linearizability conditions are omitted,
-    /// because that checker runs asynchronously and reports its result later.
     #[must_use]
-    pub fn script_for_skipping(&self) -> Vec<String> {
-        let mut lines: Vec<String> = self.solution.iter().map(Line::text).collect();
-        let conditions: Vec<_> = self
-            .until
-            .iter()
-            .filter(|condition| !condition.is_linearizability_check())
-            .cloned()
-            .collect();
-        if !conditions.is_empty() {
-            lines.push(Line::Wait(conditions).text());
+    pub fn lines(&self) -> Vec<String> {
+        let instruction = self.instruction.iter().map(|instruction| instruction.text.clone());
+        instruction.chain(self.waits.iter().map(Line::text)).collect()
+    }
+
+    /// The actions with which the task starts in `frame`.
+    #[must_use]
+    pub fn actions(&self, frame: &Frame) -> Vec<Action> {
+        self.instruction.iter().flat_map(|instruction| instruction.actions(frame)).collect()
+    }
+}
+
+impl LessonStep {
+    /// Divides the solution into tasks, of which the last also waits for the end conditions.
+    /// Linearizability conditions are omitted, because that checker reports its result later.
+    #[must_use]
+    pub fn tasks(&self) -> Vec<TaskScript> {
+        let mut until = self.until.clone();
+        until.retain(|condition| !condition.is_linearizability_check());
+        let mut lines = self.solution.clone();
+        if !until.is_empty() {
+            lines.push(Line::Wait(until));
         }
-        lines
+        let mut tasks: Vec<TaskScript> = Vec::new();
+        for line in lines {
+            match (line, tasks.last_mut()) {
+                (Line::Do(instruction), _) => {
+                    tasks.push(TaskScript { instruction: Some(instruction), waits: Vec::new() });
+                }
+                (wait, Some(task)) => task.waits.push(wait),
+                (wait, None) => tasks.push(TaskScript { instruction: None, waits: vec![wait] }),
+            }
+        }
+        tasks
     }
 }

@@ -26,13 +26,13 @@ mod run;
 mod script;
 
 pub use check::{CheckError, Section, check};
-pub use condition::{Condition, ConditionTracker, DEFAULT_TIMEOUT_MS, max_timeout_us};
+pub use condition::{Condition, ConditionTracker, max_timeout_us};
 pub use export::{action_to_line, export_recording};
 pub use file::{Changes, FileProblem, LessonStep, ReadError, Scenario};
 pub use goal::{Goal, GoalError};
 pub use hosted::parse_hosted_file;
 pub use instruction::{Instruction, Line};
-pub use lesson::LessonFile;
+pub use lesson::{LessonFile, TaskScript};
 pub use parse::{ParseError, SyntaxError};
 pub use run::{Run, RunError, StagedRun, run, run_stages};
 pub use script::{Script, ScriptError, ScriptStep};

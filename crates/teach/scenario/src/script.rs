@@ -4,7 +4,10 @@
 use std::collections::VecDeque;
 
 use frames::{Frame, action::Action};
-use types::time::{US_PER_MS, VirtualTime};
+use types::{
+    event::EventId,
+    time::{US_PER_MS, VirtualTime},
+};
 
 use crate::{ConditionTracker, Line, SyntaxError, max_timeout_us};
 
@@ -23,6 +26,14 @@ pub struct Script {
     /// The virtual time at which the current line started waiting.
     since: Option<VirtualTime>,
     tracker: ConditionTracker,
+    advance: Option<Advance>,
+}
+
+/// The latest [`ScriptStep::Advance`], and the event after which it was returned.
+#[derive(Debug, Clone, Copy)]
+struct Advance {
+    after: EventId,
+    until: VirtualTime,
 }
 
 /// What the caller should do next.
@@ -132,6 +143,25 @@ impl Script {
             }
             self.finish_line();
         }
+    }
+
+    /// Like [`Script::next`], for a caller whose clock may stop short of the requested time. Such
+    /// stops depend on real time, so a condition with `for` must not end at one of them.
+    ///
+    /// # Errors
+    ///
+    /// Returns [`ScriptError`] if an instruction has no target or a wait times out.
+    pub fn next_at_any_speed(&mut self, frame: &Frame) -> Result<ScriptStep, ScriptError> {
+        let step = match self.advance.take() {
+            Some(Advance { after, until }) if after == frame.event && frame.now < until => {
+                ScriptStep::Advance(until)
+            }
+            _ => self.next(frame)?,
+        };
+        if let ScriptStep::Advance(until) = step {
+            self.advance = Some(Advance { after: frame.event, until });
+        }
+        Ok(step)
     }
 
     /// Appends the lines of `other`, if any.

@@ -145,7 +145,7 @@ pub struct Path {
 pub struct Answer {
     /// The text of this choice.
     pub text: Text,
-    /// Feedback shown when the reader chooses this answer.
+    /// Shown to a reader who chose this answer, once the experiment has run.
     pub feedback: Text,
     /// Whether this answer is correct.
     #[serde(default)]
@@ -176,9 +176,22 @@ impl Inside {
     }
 }
 
+/// A table that a step shows beside the stage.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum Table {
+    Logs,
+    /// Each replica's keys and values.
+    Data,
+    /// The client's latest requests and their results.
+    Client,
+}
+
 /// One thing that a step asks the reader to do. The page shows a button for each task.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Task {
+    /// Let time pass.
+    Wait,
     Crash(Vec<StoreId>),
     Restart(Vec<StoreId>),
     /// Start an election on this store.
@@ -200,6 +213,8 @@ pub enum Task {
     AddStore,
     /// Switch on the balancing of regions.
     Balance,
+    /// Split the region.
+    Split,
     /// Merge two regions.
     Merge,
     /// Run an unsafe recovery.

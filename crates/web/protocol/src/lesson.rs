@@ -7,7 +7,7 @@ use frames::action::Action;
 use serde::{Deserialize, Serialize};
 pub use teach_types::challenge::{Challenge, ChallengeEntry, CorrectRun};
 pub use teach_types::lesson::{
-    Answer, Chapter, Entry, GoalResult, Index, Inside, Lesson, Path, Task, Text,
+    Answer, Chapter, Entry, GoalResult, Index, Inside, Lesson, Path, Table, Task, Text,
 };
 
 use crate::{RequestId, ScriptFailure, course::CourseTest, scenario::ScenarioFile};
@@ -44,6 +44,8 @@ pub enum ToLesson {
     Conductor(Vec<u8>),
     /// The reader pressed a button.
     Press(Press),
+    /// The reader has sent an action to a lesson's cluster through other controls.
+    Acted(Action),
     /// Runs a scenario script command, sent by the page that embeds the playground.
     Line {
         /// Returned in [`FromLesson::Line`].
@@ -60,8 +62,6 @@ pub enum ToLesson {
 pub enum Press {
     /// Go to the next step. If the current step is incomplete, its script runs first at full speed.
     Next,
-    /// "Do it for me": run the current step's script while the reader watches.
-    DoIt,
     /// Perform the task with this 0-based index if it is the next one, and pause before the one
     /// after it.
     Task(usize),
@@ -115,39 +115,39 @@ pub struct LessonView {
     pub state: StepState,
     /// The answers to choose from; empty if there is no question.
     pub answers: Vec<Answer>,
-    /// The answer that the reader chose in this step or a recent one, if any.
+    /// The 0-based index of the answer that the reader has chosen in this step.
+    pub chosen: Option<usize>,
+    /// The reader's answer to an earlier question, in the step that shows the experiment's result.
     pub prediction: Option<Answer>,
     /// What the step asks the reader to do, in order.
     pub tasks: Vec<Task>,
-    /// How many of the tasks the player has performed.
+    /// How many of the tasks are complete.
     pub tasks_done: usize,
-    /// Whether [`Press::Task`] performs the next task. It does not while the script waits for the
-    /// cluster, or after the reader has acted through other controls.
-    pub is_task_ready: bool,
+    /// The tables that the text refers to.
+    pub tables: Vec<Table>,
     /// The step of the latest operation to show beside the text.
     pub inside: Option<Inside>,
 }
 
 impl LessonView {
-    /// The answer that the reader chose to this step's question.
+    /// Whether this is the summary, in which the reader may experiment freely.
     #[must_use]
-    pub fn chosen_answer(&self) -> Option<&Answer> {
-        self.prediction.as_ref().filter(|answer| self.answers.contains(answer))
+    pub const fn is_summary(&self) -> bool {
+        self.step + 1 == self.steps
     }
 }
 
 /// The state of a step.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum StepState {
-    /// The lesson's setup script is advancing the cluster to the start of the step.
+    /// A script is advancing a new cluster to the start of the step.
     Preparing,
     /// Waiting for the reader to read the text and answer any question. [`Press::Next`] continues.
     Reading,
-    /// Waiting for the reader to act or for the cluster to progress. The step ends automatically.
-    Open {
-        /// Whether the script is currently performing the step.
-        is_scripted: bool,
-        /// Whether the step is taking longer than expected, so the reader may want to restart it.
-        is_late: bool,
-    },
+    /// Waiting for the reader to perform the next task.
+    Open,
+    /// A task is running. The step ends with its last task.
+    Playing,
+    /// The reader has done something else, so the text may no longer describe the cluster.
+    OffScript,
 }

@@ -193,6 +193,9 @@ pub enum ToConductor {
     },
     /// Runs the script as fast as possible to the figure's next stage, if there is one.
     SkipToStage,
+    /// Runs script lines at the clock's speed, then pauses and sends [`FromConductor::Scripted`].
+    /// The run is the same at every speed. A violation does not interrupt it, but an action does.
+    PlayScript(Vec<String>),
 }
 
 /// A run to show instead of the live cluster, such as a recording, a scenario or a bug demo.

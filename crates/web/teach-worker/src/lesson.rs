@@ -59,11 +59,15 @@ impl LessonWorker {
                 Some(player) => to_responses(player.press(press)),
                 None => Vec::new(),
             },
+            ToLesson::Acted(action) => match &mut self.player {
+                Some(player) => to_responses(player.on_action(action)),
+                None => Vec::new(),
+            },
             ToLesson::Conductor(bytes) => {
                 let message = codec::decode(&bytes)?;
                 let mut responses = self.requests.on_message(&message);
                 if let Some(player) = &mut self.player {
-                    responses.extend(to_responses(player.on_message(&message)));
+                    responses.extend(to_responses(player.on_message(message)));
                 }
                 responses
             }

@@ -1,38 +1,21 @@
 //! Guides a reader through a lesson on a live cluster.
 //!
-//! The player is a state machine without a clock. Its inputs are conductor messages and button
-//! presses, and its outputs are views to display and messages for the conductor. To jump to a step,
-//! it recreates the cluster and has the conductor run the scripts of all earlier steps.
+//! The player decides which part of the lesson's script runs next, and the conductor runs it and
+//! pauses at its end. The run therefore does not depend on when frames or button presses arrive.
+//! To get anywhere else, the player recreates the cluster and fast-forwards the script.
 
-use std::collections::VecDeque;
+use std::collections::BTreeMap;
 
-use frames::Frame;
+use frames::{Frame, action::Action};
 use protocol::{
-    FromConductor, RequestId, Run, ToConductor,
-    lesson::{Answer, LessonView, Press, StepState},
+    FromConductor, Run, ScriptFailure, ToConductor,
+    lesson::{Answer, LessonView, Press, StepState, Task},
 };
-use scenario::{
-    ConditionTracker, DEFAULT_TIMEOUT_MS, LessonFile, LessonStep, Line, ReadError, max_timeout_us,
-};
-use types::time::{US_PER_MS, VirtualTime};
+use scenario::{LessonFile, LessonStep, ReadError, TaskScript};
+use types::id::RegionId;
 
-/// Default playback speed, in permille of real time. It is slow enough for the reader to follow
-/// individual messages.
-const DEFAULT_SPEED: u32 = 50;
-/// Playback speed while the step is only waiting for time to pass, in permille of real time.
-const FAST_FORWARD_SPEED: u32 = 1_000;
-/// Delay between the reader's action and fast-forwarding an unfinished step, in virtual
-/// microseconds. By then, individual messages are no longer of interest.
-const FAST_FORWARD_AFTER_US: u64 = 400 * US_PER_MS;
-/// Multiplier for the timeout of script lines that run while the reader watches. These lines are
-/// checked only once per frame, so they need more time.
-const TIMEOUT_FACTOR: u64 = 3;
-/// Number of steps after a question during which the reader's answer remains visible.
-const ANSWER_VISIBLE_STEPS: usize = 2;
-
-/// The lesson player uses the request IDs in `FIRST_REQUEST_ID..2 * FIRST_REQUEST_ID`. Lower IDs
-/// belong to the page's controls, and higher IDs belong to the page's scripts.
-const FIRST_REQUEST_ID: RequestId = 0x4000_0000;
+/// The region that scripts refer to. The reader may have selected another one.
+const SCRIPT_REGION: RegionId = RegionId::new(1);
 
 /// An output of a [`LessonPlayer`].
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -55,82 +38,34 @@ impl Reaction {
 #[derive(Debug)]
 pub struct LessonPlayer {
     file: LessonFile,
-    /// Whether the running script started on a fresh cluster. If so, the reader's actions cannot
-    /// have caused it to fail.
-    is_script_from_start: bool,
-    /// Who has acted on the cluster since it was created.
-    history: History,
-
     /// The 0-based index of the current step.
     step: usize,
-    mode: Mode,
-    /// The remaining script lines to run on the reader's behalf.
-    pending_lines: VecDeque<Line>,
-    /// Tracks how long the conditions of the current line or step have held.
-    tracker: ConditionTracker,
-    /// The virtual time at which the player started waiting for the current line or step.
-    since: Option<VirtualTime>,
-    /// Whether the current step has timed out, or its script has failed.
-    is_late: bool,
-    /// Whether the step is complete but stays on screen, because the next step would replace the
-    /// cluster before the reader sees the result.
-    is_finished: bool,
-    prediction: Option<Prediction>,
-    /// The number of the current step's tasks that the player has performed.
     tasks_done: usize,
+    mode: Mode,
+    /// The index of the reader's answer to each question, by step.
+    answers: BTreeMap<usize, usize>,
     /// Number of pending `Reset` requests. While it is nonzero, messages come from an old cluster.
     pending_resets: u32,
-    /// IDs of the last action sent and the last one acknowledged. While they differ, frames do not
-    /// reflect all actions.
-    last_request_id: RequestId,
-    last_acked_id: RequestId,
-    /// The speed last sent to the conductor, or `None` while paused.
-    speed: Option<u32>,
+    frame: Option<Box<Frame>>,
 }
 
-/// The reader's answer to a question. Both indexes are 0-based.
-#[derive(Debug, Clone, Copy)]
-struct Prediction {
-    step: usize,
-    answer: usize,
-}
-
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug)]
 enum Mode {
-    /// The conductor is running a script.
+    /// The conductor is fast-forwarding a new cluster.
     Preparing(Then),
-    /// The player is running the step's solution while the reader watches.
-    Doing(Extent),
-    /// The solution is paused until the reader asks for its next task.
-    BetweenTasks,
-    /// The player is waiting for the reader. If `has_acted` is set, the cluster has changed since
-    /// the step began, so it must be recreated before the step's script can run.
-    Reading { has_acted: bool },
+    /// The cluster is paused where the script left it.
+    Waiting,
+    /// The reader has begun the next task through other controls, and these actions remain.
+    ByHand(Vec<Action>),
+    Playing,
+    OffScript,
 }
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum History {
-    Scripted,
-    WithReaderActions,
-}
-
-/// How much of a solution to run.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Extent {
-    All,
-    /// Pause once this many tasks are done and another one is due.
-    Tasks(usize),
-}
-
-/// What to do when a script completes.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+/// What to do once the cluster is prepared.
+#[derive(Debug, Clone, Copy)]
 enum Then {
-    /// Wait for the reader.
-    Read,
-    /// Perform the step on the reader's behalf.
-    Do,
-    /// Advance to the next step, because this one was skipped.
-    Next,
+    Wait,
+    PlayTask,
 }
 
 impl LessonPlayer {
@@ -143,408 +78,210 @@ impl LessonPlayer {
     pub fn open(file: &str, text: &str, step: usize) -> Result<(Self, Vec<Reaction>), ReadError> {
         let mut player = Self {
             file: LessonFile::read(file, text)?,
-            is_script_from_start: false,
-            history: History::Scripted,
             step: 0,
-            mode: Mode::Preparing(Then::Read),
-            pending_lines: VecDeque::new(),
-            tracker: ConditionTracker::default(),
-            since: None,
-            is_late: false,
-            is_finished: false,
-            prediction: None,
             tasks_done: 0,
+            mode: Mode::Preparing(Then::Wait),
+            answers: BTreeMap::new(),
             pending_resets: 0,
-            last_request_id: FIRST_REQUEST_ID,
-            last_acked_id: FIRST_REQUEST_ID,
-            speed: None,
+            frame: None,
         };
-        let reactions = player.jump_to(step, Then::Read);
+        let reactions = player.jump_to(step);
         Ok((player, reactions))
     }
 
     /// Handles a message from the conductor to the page.
-    pub fn on_message(&mut self, message: &FromConductor) -> Vec<Reaction> {
-        let mut out = Vec::new();
-        match message {
-            FromConductor::Opened { .. } => match self.pending_resets.checked_sub(1) {
-                Some(left) => self.pending_resets = left,
-                // The reader reset the cluster, or the worker restarted.
-                None => return self.jump_to(self.step, Then::Read),
-            },
-            FromConductor::Scripted(result) if self.pending_resets == 0 => {
-                let is_from_start = self.is_script_from_start;
-                self.on_script_finished(result.is_ok(), &mut out);
-                if is_from_start && let Err(reason) = result {
-                    out.push(Reaction::Fail(format!("{}, {reason}", self.file.name)));
-                }
+    pub fn on_message(&mut self, message: FromConductor) -> Vec<Reaction> {
+        if self.pending_resets > 0 {
+            if matches!(message, FromConductor::Opened { .. }) {
+                self.pending_resets -= 1;
             }
-            FromConductor::Acted { id, .. }
-                if (FIRST_REQUEST_ID..2 * FIRST_REQUEST_ID).contains(id) =>
-            {
-                self.last_acked_id = *id;
-            }
-            FromConductor::Acted { result: Ok(_), .. } => self.on_reader_action(&mut out),
-            FromConductor::Frame(frame)
-                if self.pending_resets == 0 && self.last_acked_id == self.last_request_id =>
-            {
-                self.on_frame(frame, &mut out);
-            }
-            _ => {}
+            return Vec::new();
         }
-        out
+        match message {
+            // The reader reset the cluster, or the worker restarted.
+            FromConductor::Opened { .. } => self.jump_to(self.step),
+            FromConductor::Scripted(result) => self.on_script_finished(result.err()),
+            FromConductor::Frame(frame) => self.on_frame(frame),
+            _ => Vec::new(),
+        }
     }
 
     /// Handles a button press.
     pub fn press(&mut self, press: Press) -> Vec<Reaction> {
-        let mut out = Vec::new();
-        let Mode::Reading { has_acted } = self.mode else {
-            return match press {
-                Press::Go(step) => self.jump_to(step, Then::Read),
-                Press::Next if matches!(self.mode, Mode::Doing(_) | Mode::BetweenTasks) => {
-                    self.jump_to(self.step + 1, Then::Read)
-                }
-                Press::Task(nth) if self.mode == Mode::BetweenTasks && nth == self.tasks_done => {
-                    self.run_solution(Extent::Tasks(self.tasks_done + 1), &mut out);
-                    out
-                }
-                Press::DoIt if self.mode == Mode::BetweenTasks => {
-                    self.run_solution(Extent::All, &mut out);
-                    out
-                }
-                _ => out,
-            };
-        };
-        let is_open = self.is_late || self.is_task_open();
-        match press {
-            Press::Go(step) => return self.jump_to(step, Then::Read),
-            Press::Answer(answer) if answer < self.current_step().answers.len() => {
-                self.prediction = Some(Prediction { step: self.step, answer });
-                self.emit_view(&mut out);
+        match (press, &self.mode) {
+            (Press::Go(step), _) => self.jump_to(step),
+            (Press::Answer(answer), _) if answer < self.current_step().answers.len() => {
+                self.answers.insert(self.step, answer);
+                vec![self.show()]
             }
-            Press::Answer(_) => {}
-            Press::Next if !is_open => self.advance_to_next_step(&mut out),
-            Press::Next if has_acted => return self.jump_to(self.step + 1, Then::Read),
-            Press::Next => {
-                let lines = self.current_step().script_for_skipping();
-                self.run_script(lines, Vec::new(), Then::Next, &mut out);
+            (_, Mode::Preparing(_)) => Vec::new(),
+            (Press::Next, Mode::Waiting) if self.is_at_next_step() => self.enter_next_step(),
+            (Press::Next, _) => self.jump_to(self.step + 1),
+            (Press::Task(nth), Mode::Waiting) if nth == self.tasks_done => self.play_task(),
+            (Press::Task(nth), Mode::ByHand(_)) if nth == self.tasks_done => {
+                self.prepare(Then::PlayTask)
             }
-            Press::DoIt if !is_open => {}
-            Press::DoIt if has_acted => return self.jump_to(self.step, Then::Do),
-            Press::DoIt => self.perform_step(Extent::All, &mut out),
-            Press::Task(0) if self.is_task_ready() => self.perform_step(Extent::Tasks(1), &mut out),
-            Press::Task(_) => {}
+            (Press::Task(_) | Press::Answer(_), _) => Vec::new(),
         }
-        out
+    }
+
+    /// Handles an action that the reader has sent through other controls. Once such actions amount
+    /// to the next task, the script's own version runs instead, because the texts describe that.
+    pub fn on_action(&mut self, action: Action) -> Vec<Reaction> {
+        let mut expected = match (&self.mode, self.next_task(), &self.frame) {
+            (Mode::Preparing(then), ..) => return self.prepare(*then),
+            (Mode::Waiting, Some(task), Some(frame)) => task.actions(frame),
+            (Mode::ByHand(remaining), ..) => remaining.clone(),
+            _ => Vec::new(),
+        };
+        let action = normalize(action);
+        let Some(position) = expected.iter().position(|known| normalize(known.clone()) == action)
+        else {
+            // Time runs, so that the reader sees what the action does.
+            return vec![self.enter(Mode::OffScript), Reaction::send(ToConductor::Run(Run::Play))];
+        };
+        expected.remove(position);
+        if expected.is_empty() {
+            return self.prepare(Then::PlayTask);
+        }
+        vec![self.enter(Mode::ByHand(expected))]
+    }
+
+    /// Notices if the reader lets time pass while the script is paused.
+    fn on_frame(&mut self, frame: Box<Frame>) -> Vec<Reaction> {
+        let has_advanced = self.frame.as_ref().is_some_and(|previous| previous.now != frame.now);
+        self.frame = Some(frame);
+        if !has_advanced || !matches!(self.mode, Mode::Waiting | Mode::ByHand(_)) {
+            return Vec::new();
+        }
+        if self.next_task().is_some_and(|next| next.task() == Task::Wait) {
+            return self.prepare(Then::PlayTask);
+        }
+        vec![self.enter(Mode::OffScript)]
+    }
+
+    fn on_script_finished(&mut self, failure: Option<ScriptFailure>) -> Vec<Reaction> {
+        match (&self.mode, failure) {
+            (Mode::Preparing(Then::Wait), None) => vec![self.enter(Mode::Waiting)],
+            (Mode::Preparing(Then::PlayTask), None) => self.play_task(),
+            (Mode::Preparing(_), Some(reason)) => {
+                let failure = Reaction::Fail(format!("{}, {reason}", self.file.name));
+                vec![self.enter(Mode::OffScript), failure]
+            }
+            (Mode::Playing, None) => {
+                self.tasks_done += 1;
+                if self.is_at_next_step() {
+                    return self.enter_next_step();
+                }
+                vec![self.enter(Mode::Waiting)]
+            }
+            (Mode::Playing, Some(_)) => vec![self.enter(Mode::OffScript)],
+            (Mode::Waiting | Mode::ByHand(_) | Mode::OffScript, _) => Vec::new(),
+        }
     }
 
     fn current_step(&self) -> &LessonStep {
         &self.file.steps()[self.step]
     }
 
-    /// Whether the current step has a task that is not complete yet.
-    fn is_task_open(&self) -> bool {
-        !self.is_finished && !self.current_step().until.is_empty()
+    fn next_task(&self) -> Option<TaskScript> {
+        self.current_step().tasks().into_iter().nth(self.tasks_done)
     }
 
-    fn is_task_ready(&self) -> bool {
-        match self.mode {
-            Mode::Reading { has_acted } => !has_acted && self.is_task_open(),
-            Mode::BetweenTasks => true,
-            Mode::Preparing(_) | Mode::Doing(_) => false,
-        }
+    /// Whether the next step starts with the cluster as the script has left it.
+    fn is_at_next_step(&self) -> bool {
+        let next = self.file.steps().get(self.step + 1);
+        self.next_task().is_none()
+            && next.is_some_and(|next| next.restart.is_none() && next.setup.is_empty())
     }
 
-    /// Recreates the cluster and runs it to the start of `step`.
-    fn jump_to(&mut self, step: usize, then: Then) -> Vec<Reaction> {
-        self.step = step.min(self.file.steps().len() - 1);
-        self.tasks_done = 0;
-        let script = self.file.script_up_to(self.step);
-        self.history = History::Scripted;
-        self.pending_resets += 1;
-        self.last_acked_id = self.last_request_id;
-        let reset = ToConductor::Reset { settings: script.settings, is_paused: true };
-        let mut out = vec![Reaction::send(reset)];
-        self.run_script(script.lines, script.line_numbers, then, &mut out);
-        out
-    }
-
-    /// Asks the conductor to run a script. The cluster is paused before and after it.
-    /// `line_numbers` is empty unless the script starts on a fresh cluster.
-    fn run_script(
-        &mut self,
-        lines: Vec<String>,
-        line_numbers: Vec<u32>,
-        then: Then,
-        out: &mut Vec<Reaction>,
-    ) {
-        self.is_script_from_start = !line_numbers.is_empty();
-        self.pending_lines.clear();
-        self.speed = None;
-        self.set_mode(Mode::Preparing(then), out);
-        let script = ToConductor::Script {
-            lines,
-            sequel: Vec::new(),
-            line_numbers,
-            at: None,
-            stages: Vec::new(),
-        };
-        out.push(Reaction::send(script));
-    }
-
-    /// Handles the end of a script: continues the lesson if it `succeeded`, and aborts otherwise.
-    fn on_script_finished(&mut self, succeeded: bool, out: &mut Vec<Reaction>) {
-        let Mode::Preparing(then) = self.mode else {
-            return;
-        };
-        match then {
-            _ if !succeeded => self.abort_script(out),
-            Then::Read => self.wait_for_reader(out),
-            Then::Do => self.perform_step(Extent::All, out),
-            Then::Next => self.advance_to_next_step(out),
-        }
-    }
-
-    /// Advances to the next step, if there is one.
-    fn advance_to_next_step(&mut self, out: &mut Vec<Reaction>) {
-        let Some(next) = self.file.steps().get(self.step + 1) else {
-            return;
-        };
-        // The page shows the steps of the latest action, which must be the one in the text.
-        let needs_own_action = next.inside.is_some() && self.history != History::Scripted;
-        if next.restart.is_some() || needs_own_action {
-            out.extend(self.jump_to(self.step + 1, Then::Read));
-            return;
-        }
-        let setup: Vec<String> = next.setup.iter().map(Line::text).collect();
+    fn enter_next_step(&mut self) -> Vec<Reaction> {
         self.step += 1;
         self.tasks_done = 0;
-        if setup.is_empty() {
-            self.wait_for_reader(out);
-        } else {
-            self.run_script(setup, Vec::new(), Then::Read, out);
-        }
+        vec![self.enter(Mode::Waiting)]
     }
 
-    /// Pauses the cluster and waits for the reader.
-    fn wait_for_reader(&mut self, out: &mut Vec<Reaction>) {
-        self.set_speed(None, out);
-        // Set the speed now so that messages can be followed if the reader presses Play.
-        out.push(Reaction::send(ToConductor::Run(Run::Speed(self.step_speed()))));
-        self.set_mode(Mode::Reading { has_acted: false }, out);
+    fn jump_to(&mut self, step: usize) -> Vec<Reaction> {
+        self.step = step.min(self.file.steps().len() - 1);
+        self.tasks_done = 0;
+        self.prepare(Then::Wait)
     }
 
-    fn perform_step(&mut self, extent: Extent, out: &mut Vec<Reaction>) {
-        self.pending_lines = self.current_step().solution.iter().cloned().collect();
-        self.run_solution(extent, out);
+    /// Recreates the cluster, and runs it up to the next task of the current step.
+    fn prepare(&mut self, then: Then) -> Vec<Reaction> {
+        let script = self.file.script_up_to(self.step, self.tasks_done);
+        self.pending_resets += 1;
+        vec![
+            self.enter(Mode::Preparing(then)),
+            Reaction::send(ToConductor::Reset { settings: script.settings, is_paused: true }),
+            Reaction::send(ToConductor::Script {
+                lines: script.lines,
+                sequel: Vec::new(),
+                line_numbers: script.line_numbers,
+                at: None,
+                stages: Vec::new(),
+            }),
+        ]
     }
 
-    fn run_solution(&mut self, extent: Extent, out: &mut Vec<Reaction>) {
-        self.set_mode(Mode::Doing(extent), out);
-        self.set_speed(Some(self.step_speed()), out);
+    fn play_task(&mut self) -> Vec<Reaction> {
+        let Some(task) = self.next_task() else {
+            return Vec::new();
+        };
+        vec![
+            self.enter(Mode::Playing),
+            Reaction::send(ToConductor::Show(SCRIPT_REGION)),
+            Reaction::send(ToConductor::PlayScript(task.lines())),
+        ]
     }
 
-    fn set_mode(&mut self, mode: Mode, out: &mut Vec<Reaction>) {
+    fn enter(&mut self, mode: Mode) -> Reaction {
         self.mode = mode;
-        self.is_late = false;
-        self.is_finished = false;
-        self.reset_wait();
-        self.emit_view(out);
+        self.show()
     }
 
-    fn reset_wait(&mut self) {
-        self.since = None;
-        self.tracker = ConditionTracker::default();
-    }
-
-    /// Handles an action that the reader performed in the UI. If the step is waiting for the
-    /// reader, resumes the cluster so that the step can complete.
-    fn on_reader_action(&mut self, out: &mut Vec<Reaction>) {
-        self.history = History::WithReaderActions;
-        let is_open = self.is_task_open();
-        match &mut self.mode {
-            Mode::Reading { has_acted } if is_open => {
-                *has_acted = true;
-                self.since = None;
-                self.emit_view(out);
-                self.set_speed(Some(self.step_speed()), out);
-            }
-            // The reader finishes the step by hand.
-            Mode::BetweenTasks => {
-                self.pending_lines.clear();
-                self.set_mode(Mode::Reading { has_acted: true }, out);
-                self.set_speed(Some(self.step_speed()), out);
-            }
-            // The action invalidated the running script, so start over.
-            Mode::Preparing(Then::Next) => out.extend(self.jump_to(self.step + 1, Then::Read)),
-            Mode::Preparing(then) => {
-                let then = *then;
-                out.extend(self.jump_to(self.step, then));
-            }
-            // After the last step, run the cluster so that the reader can experiment.
-            Mode::Reading { .. } if self.step + 1 == self.file.steps().len() => {
-                self.set_speed(Some(FAST_FORWARD_SPEED), out);
-            }
-            Mode::Reading { .. } | Mode::Doing(_) => {}
-        }
-    }
-
-    fn on_frame(&mut self, frame: &Frame, out: &mut Vec<Reaction>) {
-        if self.mode == Mode::BetweenTasks {
-            return;
-        }
-        while let Some(line) = self.pending_lines.front() {
-            let is_task = matches!(line, Line::Do(_));
-            if is_task && self.mode == Mode::Doing(Extent::Tasks(self.tasks_done)) {
-                self.set_speed(None, out);
-                self.set_mode(Mode::BetweenTasks, out);
-                return;
-            }
-            let is_done = match line {
-                Line::Do(instruction) => {
-                    let actions = instruction.actions(frame);
-                    let has_target = !actions.is_empty();
-                    for action in actions {
-                        self.last_request_id += 1;
-                        let id = self.last_request_id;
-                        out.push(Reaction::send(ToConductor::Act { id, action }));
-                    }
-                    has_target
-                }
-                Line::Run(us) => {
-                    let since = self.since.get_or_insert(frame.now);
-                    frame.now.since(*since) >= *us
-                }
-                Line::Wait(conditions) => self.tracker.all_satisfied(conditions, frame),
-            };
-            if !is_done {
-                if self.has_timed_out(frame) {
-                    self.abort_script(out);
-                }
-                return;
-            }
-            self.pending_lines.pop_front();
-            self.reset_wait();
-            if is_task {
-                self.tasks_done += 1;
-                self.emit_view(out);
-            }
-            // Consecutive actions use the same frame, because no time passes between them.
-            if is_task && !matches!(self.pending_lines.front(), Some(Line::Do(_))) {
-                return;
-            }
-        }
-        match self.mode {
-            Mode::Preparing(_) | Mode::BetweenTasks => {}
-            Mode::Doing(_) => self.set_mode(Mode::Reading { has_acted: true }, out),
-            Mode::Reading { .. } => self.update_step_progress(frame, out),
-        }
-    }
-
-    /// Returns whether the first pending line has timed out.
-    fn has_timed_out(&mut self, frame: &Frame) -> bool {
-        let timeout_us = match self.pending_lines.front() {
-            Some(Line::Run(_)) | None => return false,
-            Some(Line::Do(_)) => DEFAULT_TIMEOUT_MS * US_PER_MS,
-            Some(Line::Wait(conditions)) => max_timeout_us(conditions),
-        };
-        let since = *self.since.get_or_insert(frame.now);
-        frame.now.since(since) > TIMEOUT_FACTOR * timeout_us
-    }
-
-    /// Stops a script that cannot complete the step. The reader can retry.
-    fn abort_script(&mut self, out: &mut Vec<Reaction>) {
-        self.pending_lines.clear();
-        self.set_speed(None, out);
-        self.set_mode(Mode::Reading { has_acted: true }, out);
-        self.is_late = true;
-        self.emit_view(out);
-    }
-
-    /// Completes the current step if its end conditions hold in `frame`. Otherwise, speeds up
-    /// playback after `FAST_FORWARD_AFTER_US`, or immediately if the step only needs time to pass.
-    /// Marks the step as timed out once its timeout has elapsed.
-    fn update_step_progress(&mut self, frame: &Frame, out: &mut Vec<Reaction>) {
-        let until = &self.file.steps()[self.step].until;
-        if until.is_empty() || self.is_finished {
-            return;
-        }
-        if self.tracker.all_satisfied(until, frame) {
-            let next = self.file.steps().get(self.step + 1);
-            if next.is_some_and(|next| next.restart.is_some()) {
-                self.is_finished = true;
-                self.set_speed(None, out);
-                self.emit_view(out);
-            } else {
-                self.advance_to_next_step(out);
-            }
-            return;
-        }
-        if !frame.pace.running {
-            return;
-        }
-        let only_needs_time = until.iter().all(|condition| condition.holds(frame));
-        let limit = max_timeout_us(until);
-        let since = *self.since.get_or_insert(frame.now);
-        let is_late = frame.now.since(since) > limit;
-        if only_needs_time || frame.now.since(since) > FAST_FORWARD_AFTER_US {
-            self.set_speed(Some(FAST_FORWARD_SPEED.max(self.step_speed())), out);
-        }
-        if is_late && !self.is_late {
-            self.is_late = true;
-            self.emit_view(out);
-        }
-    }
-
-    fn step_speed(&self) -> u32 {
-        self.current_step().speed.unwrap_or(DEFAULT_SPEED)
-    }
-
-    /// Runs the cluster at `speed`, or pauses it if `speed` is `None`. Sends nothing if `speed` is
-    /// unchanged, which preserves any speed that the reader has chosen in the meantime.
-    fn set_speed(&mut self, speed: Option<u32>, out: &mut Vec<Reaction>) {
-        if self.speed == speed {
-            return;
-        }
-        self.speed = speed;
-        let commands = match speed {
-            Some(speed) => vec![Run::Speed(speed), Run::Play],
-            None => vec![Run::Pause],
-        };
-        out.extend(commands.into_iter().map(ToConductor::Run).map(Reaction::send));
-    }
-
-    fn emit_view(&self, out: &mut Vec<Reaction>) {
+    fn show(&self) -> Reaction {
         let current = self.current_step();
+        let steps = self.file.steps().len();
         let state = match self.mode {
             Mode::Preparing(_) => StepState::Preparing,
-            Mode::Reading { .. } if self.is_finished => StepState::Reading,
-            Mode::Reading { .. } if current.until.is_empty() && !self.is_late => StepState::Reading,
-            Mode::Reading { .. } | Mode::BetweenTasks => {
-                StepState::Open { is_scripted: false, is_late: self.is_late }
-            }
-            Mode::Doing(_) => StepState::Open { is_scripted: true, is_late: self.is_late },
+            Mode::Playing => StepState::Playing,
+            // The summary invites the reader to experiment.
+            Mode::OffScript if self.step + 1 < steps => StepState::OffScript,
+            _ if self.next_task().is_some() => StepState::Open,
+            _ => StepState::Reading,
         };
-        out.push(Reaction::Show(Box::new(LessonView {
+        Reaction::Show(Box::new(LessonView {
             lesson: self.file.lesson.clone(),
-            steps: self.file.steps().len(),
+            steps,
             step: self.step,
             text: current.text.clone(),
             state,
             answers: current.answers.clone(),
-            prediction: self.visible_answer(),
-            tasks: current.tasks(),
+            chosen: self.answers.get(&self.step).copied(),
+            prediction: self.tested_prediction(),
+            tasks: current.tasks().iter().map(TaskScript::task).collect(),
             tasks_done: self.tasks_done,
-            is_task_ready: self.is_task_ready(),
-            inside: current.inside.clone().filter(|_| state == StepState::Reading),
-        })));
+            tables: self.file.tables(self.step),
+            inside: if state == StepState::Reading { current.inside.clone() } else { None },
+        }))
     }
 
-    /// Returns the reader's answer to the last question, if that question is at most
-    /// `ANSWER_VISIBLE_STEPS` steps before the current step.
-    fn visible_answer(&self) -> Option<Answer> {
-        let Prediction { step, answer } = self.prediction?;
-        let is_shown = (step..=step + ANSWER_VISIBLE_STEPS).contains(&self.step);
-        is_shown.then(|| self.file.steps()[step].answers[answer].clone())
+    /// The reader's answer to the question whose result the current step shows.
+    fn tested_prediction(&self) -> Option<Answer> {
+        let (&question, &answer) =
+            self.answers.iter().rfind(|(step, _)| self.file.result_step(**step) == self.step)?;
+        Some(self.file.steps()[question].answers[answer].clone())
     }
+}
+
+/// Removes the differences between two ways to ask for the same thing.
+fn normalize(mut action: Action) -> Action {
+    if let Action::Partition { groups } = &mut action {
+        for group in groups.iter_mut() {
+            group.sort();
+        }
+        groups.sort();
+    }
+    action
 }

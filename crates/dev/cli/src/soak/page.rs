@@ -22,6 +22,8 @@ mod checks;
 #[cfg(test)]
 mod display;
 #[cfg(test)]
+mod lessons;
+#[cfg(test)]
 mod positions;
 #[cfg(test)]
 mod screen;
@@ -31,6 +33,8 @@ mod steps;
 #[cfg(test)]
 mod tests;
 mod traffic;
+#[cfg(test)]
+mod transcript;
 mod user;
 
 use simulator::soak::{Activity, Failure, Profile, SeedReport};

@@ -30,6 +30,10 @@ impl Verb {
             Self::Submit { ref command, ref via } => {
                 Task::Submit { command: command.clone(), via: via.clone() }
             }
+            Self::Split { .. }
+            | Self::Admin { command: AdminCommand::Step(OperatorStep::Split { .. }), .. } => {
+                Task::Split
+            }
             Self::AddPeer { store, .. } => Task::AddPeer(store),
             Self::RemovePeer { store, .. } => Task::RemovePeer(store),
             Self::ChangeVoters { ref voters, .. } => Task::ChangeVoters(voters.clone()),

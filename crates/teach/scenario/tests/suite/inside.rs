@@ -23,7 +23,7 @@ fn branches_of(id: &str) -> Vec<Branch> {
     let mut branches = Vec::new();
     for (nth, step) in lesson.steps().iter().enumerate() {
         let Some(inside) = &step.inside else { continue };
-        let script = lesson.script_up_to(nth);
+        let script = lesson.script_up_to(nth, 0);
         let mut run = Run::new(script.settings, RULE_REGISTRIES);
         for line in script.lines {
             run.execute(&Line::try_from(line).expect("invalid line")).expect("the line fails");

@@ -177,6 +177,24 @@ fn every_lesson_has_one_question_and_a_conclusion() {
 }
 
 #[test]
+fn position_and_length_do_not_give_answers_away() {
+    let steps = load_lessons().into_iter().flat_map(|(_, scenario)| scenario.steps);
+    let questions: Vec<_> = steps.filter(|step| !step.answers.is_empty()).collect();
+    let check = |strategy: &str, guess: &dyn Fn(&[Answer]) -> Option<&Answer>| {
+        let guesses = questions.iter().filter_map(|question| guess(&question.answers));
+        let percent = 100 * guesses.filter(|answer| answer.correct).count() / questions.len();
+        // With three answers, a random guess is right in 33%.
+        assert!((20..=42).contains(&percent), "{strategy} is right in {percent}%");
+    };
+    for position in 0..3 {
+        check(&format!("position {position}"), &|answers| answers.get(position));
+    }
+    check("the longest", &|all| all.iter().max_by_key(|answer| answer.text.en.len()));
+    check("the shortest", &|all| all.iter().min_by_key(|answer| answer.text.en.len()));
+    check("the longest in Chinese", &|all| all.iter().max_by_key(|answer| answer.text.zh.len()));
+}
+
+#[test]
 fn index_lists_every_lesson_once() {
     let index: Index = toml::from_str(&read_scenario_file("index.toml")).expect("invalid index");
     let entries: Vec<Entry> =

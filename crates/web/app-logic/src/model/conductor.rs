@@ -76,7 +76,7 @@ impl Model {
                 {
                     session.run(Run::Play);
                 }
-                self.request(SidePanelMsg::Reveal(Tab::Checks));
+                self.reveal_checks();
             }
             FromConductor::Fatal { message } => self.on_worker_exit(message),
             // During a lesson, the lesson worker handles the script's result.
@@ -87,6 +87,13 @@ impl Model {
                 session.phase = Phase::CannotOpen(error);
             }
             FromConductor::Notice(notice) => session.notify(PageNotice::Notice(notice)),
+        }
+    }
+
+    /// A lesson explains its own violations, and the report would cover what it points to.
+    fn reveal_checks(&mut self) {
+        if self.session.setup.lesson.is_none() {
+            self.request(SidePanelMsg::Reveal(Tab::Checks));
         }
     }
 
@@ -105,7 +112,7 @@ impl Model {
             *overlay = None;
         }
         if has_finding {
-            self.request(SidePanelMsg::Reveal(Tab::Checks));
+            self.reveal_checks();
         }
         if let Some(previous) = previous {
             self.request(RegionMsg::Advanced(previous.clone()));

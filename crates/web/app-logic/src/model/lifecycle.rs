@@ -175,6 +175,7 @@ impl Model {
         session.clear_live_run();
         self.request(ChallengeMsg::Progress(Vec::new()));
         if self.session.setup.lesson.is_some() {
+            self.page.session.carry_over_speed();
             self.request(LessonMsg::Start);
         } else {
             self.start_up();

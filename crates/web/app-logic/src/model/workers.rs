@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use lab_protocol::FromLab;
 use protocol::{
-    FromConductor, Run,
+    FromConductor, Notice, Run,
     lesson::{FromLesson, GoalResult, LessonView, StepState},
 };
 
@@ -53,6 +53,13 @@ impl Model {
         if requested != view.step {
             session.update_url();
         }
+        // The lesson's text explains the failures that its script causes.
+        session.notices.retain(|notice| {
+            !matches!(
+                notice.what,
+                PageNotice::AdminFailed(..) | PageNotice::Notice(Notice::StoreStopped { .. })
+            )
+        });
         session.startup.is_ready = view.state != StepState::Preparing;
         self.request(LessonMsg::Show(Rc::new(view)));
     }

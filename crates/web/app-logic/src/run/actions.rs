@@ -6,7 +6,7 @@ use crate::{
 };
 use frames::action::Action;
 use lab_protocol::{StageRequest, ToLab};
-use protocol::{Goal, ReplayJob, RequestId, ToConductor};
+use protocol::{Goal, ReplayJob, RequestId, ToConductor, lesson::ToLesson};
 use types::{settings::TABLE, store::ReadMode, time::VirtualTime};
 
 impl Session {
@@ -18,7 +18,10 @@ impl Session {
         }
         let id = self.queries.add(purpose);
         self.pending.add(id, action.clone());
-        self.send_to_displayed_run(ToConductor::Act { id, action });
+        self.send_to_displayed_run(ToConductor::Act { id, action: action.clone() });
+        if self.setup.lesson.is_some() {
+            self.effects.push(Effect::Lesson(Box::new(ToLesson::Acted(action))));
+        }
     }
 
     /// Adds an action to the history, and to the URL if it changes a setting that the URL names.

@@ -18,6 +18,8 @@ pub(crate) struct TimeControl {
     is_hidden: bool,
     /// What to request once the embed is visible again. A newer request replaces it.
     pub(crate) deferred: Option<Run>,
+    /// The speed that was last sent to the conductor.
+    requested_speed: Option<Speed>,
     /// Measures whether virtual time reaches the requested speed.
     pub(super) monitor: SpeedMonitor,
 }
@@ -109,11 +111,20 @@ impl Session {
                 time.awaited = if let Run::Until(until) = run { Some(until) } else { None };
                 time.deferred = None;
             }
-            Run::Speed(_) | Run::AutoSpeed => time.pending.speed = Speed::requested_by(run),
+            Run::Speed(_) | Run::AutoSpeed => {
+                time.requested_speed = Speed::requested_by(run);
+                time.pending.speed = time.requested_speed;
+            }
             Run::Step => {}
         }
         time.pending.is_next_frame_late |= run != Run::Step;
         self.send(ToConductor::Run(run));
+    }
+
+    /// Gives a lesson's new cluster the speed of the previous one, or else that of the URL.
+    pub(crate) fn carry_over_speed(&mut self) {
+        let speed = self.time.requested_speed.or(self.setup.options.speed);
+        self.run(speed.unwrap_or(Speed::Auto).into());
     }
 
     /// Like `run`, but an embed that is out of view stays paused until it is visible.

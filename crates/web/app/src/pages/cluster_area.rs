@@ -1,5 +1,6 @@
 //! The center of the page: the caption, the cluster and the playback bar.
 
+use app_logic::features::lessons::shows_lesson;
 use yew::prelude::*;
 
 use crate::{
@@ -26,13 +27,17 @@ pub(super) struct ClusterAreaProps {
 #[function_component]
 pub(super) fn ClusterArea(props: &ClusterAreaProps) -> Html {
     let is_comparing = *use_selector(|page| page.bugs.comparison.is_some());
+    let is_lesson = *use_selector(shows_lesson);
     html! {
         <main class="cluster-area">
             <RunHeading />
             if is_comparing {
                 <Comparison />
             } else {
-                <Caption />
+                // In a lesson, only the author speaks.
+                if !is_lesson {
+                    <Caption />
+                }
                 <RegionBar />
                 <div class="cluster-area__view">
                     <Stage />

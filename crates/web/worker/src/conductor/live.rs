@@ -95,7 +95,7 @@ pub(super) struct Live {
     pub(super) clock: Clock,
     meter: Meter,
     /// Number of pending single-step requests.
-    steps: u32,
+    pub(super) steps: u32,
     /// The outstanding store and disk responses that block virtual time, each with the time at
     /// which the wait began, in real microseconds.
     waits: BTreeMap<PendingIo, u64>,
@@ -204,6 +204,7 @@ impl Live {
             ToConductor::Script { lines, sequel, line_numbers, at, stages } => {
                 self.begin_script(lines, sequel, &line_numbers, at, stages);
             }
+            ToConductor::PlayScript(lines) => self.play_script(lines),
             ToConductor::SkipToStage => self.skip_to_stage(),
             ToConductor::Show(region) => {
                 self.conductor.select_region(region);
@@ -544,7 +545,9 @@ impl Live {
             return;
         };
         self.is_violated = true;
-        self.apply_run_command(Run::Pause);
+        if !self.scripts.is_task {
+            self.apply_run_command(Run::Pause);
+        }
         PAGE.send(&FromConductor::Violated(Box::new(violation)));
     }
 

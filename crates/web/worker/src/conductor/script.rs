@@ -18,6 +18,8 @@ pub(super) struct Scripts {
     after: Option<Script>,
     /// Whether the scripts run at full speed instead of following the clock.
     pub(super) is_preparing: bool,
+    /// Whether `before` is a lesson's task, which follows the clock and pauses only at its end.
+    pub(super) is_task: bool,
     /// The time to pause at, or `None` to pause at the end of `before`.
     at: Option<VirtualTime>,
     /// For each stage that is still ahead, the number of lines of `after` that remain there.
@@ -60,7 +62,7 @@ impl Live {
     ) {
         self.apply_run_command(Run::Pause);
         self.scripts =
-            Scripts { before: None, after: None, is_preparing: true, at, stages: stages.into() };
+            Scripts { is_preparing: true, at, stages: stages.into(), ..Scripts::default() };
         if !self.is_simulated {
             return self.end_script(Err(ScriptFailure::NeedsSimulatedDisks));
         }
@@ -77,6 +79,18 @@ impl Live {
         }
     }
 
+    /// Starts a lesson's task.
+    pub(super) fn play_script(&mut self, lines: Vec<String>) {
+        self.scripts = Scripts { is_task: true, ..Scripts::default() };
+        match Script::read(lines) {
+            Ok(script) => {
+                self.scripts.before = Some(script);
+                self.apply_run_command(Run::Play);
+            }
+            Err(error) => self.end_script(Err(ScriptFailure::Line(error.to_string()))),
+        }
+    }
+
     /// Advances the current script.
     pub(super) fn advance_script(&mut self) -> ScriptPoll {
         let Scripts { is_preparing, at, .. } = self.scripts;
@@ -84,6 +98,9 @@ impl Live {
             at
         } else if self.clock.is_running() {
             Some(self.clock.target())
+        } else if self.scripts.is_task && self.steps > 0 {
+            // A single step must not pass the moment that the script waits for.
+            None
         } else {
             return ScriptPoll::None;
         };
@@ -98,7 +115,7 @@ impl Live {
         self.arrived.append(&mut frame.arrived);
         let next_at = self.conductor.next_event_time();
         let has_reached = |at| frame.now >= at && next_at.is_none_or(|next| next > at);
-        let step = script.next(&frame);
+        let step = script.next_at_any_speed(&frame);
         let prefix = script.error_prefix();
         let is_between_lines = matches!(step, Ok(ScriptStep::Advance(_) | ScriptStep::End));
         if is_after && is_between_lines && scripts.report_stage(frame.now) {
@@ -167,6 +184,7 @@ impl Live {
     /// Cancels the remaining script after a user action. A script that is still fast-forwarding to
     /// the first stage continues.
     pub(super) fn cancel_script(&mut self) {
+        self.scripts.is_task = false;
         self.scripts.after = None;
         self.scripts.stages.clear();
         if self.scripts.before.is_none() && self.scripts.at.is_none() {
@@ -182,10 +200,11 @@ impl Live {
     /// runs at the clock's speed.
     fn end_script(&mut self, result: Result<bool, ScriptFailure>) {
         let was_preparing = std::mem::take(&mut self.scripts.is_preparing);
+        let was_task = self.scripts.is_task;
         if result.is_err() || !was_preparing {
             self.scripts = Scripts::default();
         }
-        if was_preparing {
+        if was_preparing || was_task {
             self.notify_script_result(result);
         } else if result.is_err() {
             PAGE.send(&FromConductor::Scripted(result));

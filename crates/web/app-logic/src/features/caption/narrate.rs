@@ -18,6 +18,10 @@ impl Caption {
         let Some(frame) = session.frame() else {
             return Self::new(message!("caption-starting"));
         };
+        // The presentation view has no panel for a lesson's text.
+        if let Some(lesson) = &page.lessons.open {
+            return Self::authored(None, &page.appearance.text(&lesson.text).replace('`', ""));
+        }
         if let Some(violation) = session.pausing_violation()
             && !page.bugs.is_guessing(session)
         {
@@ -49,12 +53,8 @@ impl Caption {
                 None => message!("challenge-raw-goal", goal),
             }];
         }
-        // Lessons and challenges crash majorities on purpose, and ask what happens next.
-        if session.setup.lesson.is_some()
-            || session.is_challenge()
-            || session.setup.embed
-            || !session.can_act()
-        {
+        // Challenges crash majorities on purpose.
+        if session.is_challenge() || session.setup.embed || !session.can_act() {
             caption.offer.take_if(|offer| matches!(offer, Offer::Restart(_) | Offer::Heal));
         }
         caption

@@ -49,7 +49,7 @@ impl Figure {
             has_side_panel: options.shows(Part::Client)
                 || options.shows(Part::Inspector)
                 || shows_report
-                || page.steps.is_open(),
+                || page.steps.is_open() && page.side_panel.tab.is_some(),
             has_steps: options.parts.is_empty()
                 || options.shows(Part::Controls)
                 || page.session.stage_position().is_some(),

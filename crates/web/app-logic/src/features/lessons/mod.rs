@@ -2,6 +2,7 @@
 
 pub mod course;
 
+mod requests;
 mod tasks;
 pub(crate) mod update;
 
@@ -12,6 +13,7 @@ use protocol::lesson::{Entry, Index, LessonView, StepState};
 use crate::{Page, run::Session};
 
 pub use self::{
+    requests::RequestRow,
     tasks::{TaskButton, TaskState},
     update::LessonMsg,
 };
@@ -94,7 +96,8 @@ pub(crate) mod tests {
             prediction: None,
             tasks: Vec::new(),
             tasks_done: 0,
-            is_task_ready: false,
+            chosen: None,
+            tables: Vec::new(),
             inside: None,
         }));
         model

@@ -1,7 +1,7 @@
 //! The buttons for the tasks of a lesson's step.
 
 use i18n::{key, message};
-use protocol::lesson::{LessonView, Task};
+use protocol::lesson::{LessonView, StepState, Task};
 use types::{id::StoreId, store::Command};
 
 use crate::text::{Message, format::join_stores, variants::command_text};
@@ -17,9 +17,10 @@ pub struct TaskButton {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum TaskState {
     Done,
+    Running,
     /// The reader can perform this task now.
     Ready,
-    /// The task comes later, or the reader is performing the step with other controls.
+    /// The task comes later.
     Waiting,
 }
 
@@ -34,10 +35,12 @@ impl TaskButton {
                 let label = label(task);
                 if position < view.tasks_done {
                     Self { icon: "check", label, state: TaskState::Done }
-                } else if position == view.tasks_done && view.is_task_ready {
-                    Self { icon: icon(task), label, state: TaskState::Ready }
-                } else {
+                } else if position > view.tasks_done {
                     Self { icon: icon(task), label, state: TaskState::Waiting }
+                } else if view.state == StepState::Playing {
+                    Self { icon: "hourglass", label, state: TaskState::Running }
+                } else {
+                    Self { icon: icon(task), label, state: TaskState::Ready }
                 }
             })
             .collect()
@@ -60,7 +63,8 @@ const fn icon(task: &Task) -> &'static str {
         Task::Recover => "warn",
         Task::InjectBug(_) => "bolt",
         Task::Release { .. } => "deliver",
-        Task::Other(_) => "play",
+        Task::Split => "split",
+        Task::Wait | Task::Other(_) => "play",
     }
 }
 
@@ -77,6 +81,8 @@ fn label(task: &Task) -> Message {
             let groups: Vec<_> = groups.iter().map(|group| join_stores(group, " ")).collect();
             message!("task-partition", groups = groups.join(" | "))
         }
+        Task::Wait => message!("task-wait"),
+        Task::Split => message!("task-split"),
         Task::Heal => message!("task-heal"),
         Task::FreeDisk(store) => about(key!("task-free-disk"), &[*store]),
         Task::Submit { command, via } => request_label(command, via),
@@ -107,18 +113,15 @@ fn request_label(command: &Command, via: &[StoreId]) -> Message {
 mod tests {
     use std::rc::Rc;
 
-    use protocol::lesson::StepState;
-
     use super::*;
     use crate::features::lessons::tests::with_lesson_step;
 
     #[test]
     fn only_the_next_task_is_ready() {
-        let model = with_lesson_step(StepState::Open { is_scripted: false, is_late: false });
+        let model = with_lesson_step(StepState::Open);
         let mut view = Rc::unwrap_or_clone(model.lessons.open.clone().expect("a lesson is open"));
         view.tasks = vec![Task::Heal, Task::Merge, Task::Recover];
         view.tasks_done = 1;
-        view.is_task_ready = true;
         let states: Vec<_> = TaskButton::all(&view).iter().map(|task| task.state).collect();
         assert_eq!(states, [TaskState::Done, TaskState::Ready, TaskState::Waiting]);
     }

@@ -10,7 +10,9 @@ use crate::{
     features::{
         embed::HostMsg,
         lessons::Lessons,
+        playback::PlayerMsg,
         request::{Context, Request, Requests},
+        side_panel::SidePanelMsg,
         steps::StepsMsg,
         timeline::TimelineMsg,
     },
@@ -76,25 +78,34 @@ impl Lessons {
         let last = self.open.as_deref();
         let is_preparing = view.state == StepState::Preparing;
         let has_moved = last.is_some_and(|last| last.step != view.step);
-        let is_acting = matches!(view.state, StepState::Open { is_scripted: true, .. });
+        let runs_script = is_preparing || view.state == StepState::Playing;
         requests.push(if is_preparing {
             HostMsg::LessonPreparing
         } else {
             HostMsg::LessonStep { step: view.step, steps: view.steps }
         });
         if has_moved
-            || is_acting
+            || runs_script
             || last.and_then(|last| last.inside.as_ref()) != view.inside.as_ref()
         {
             requests.push(StepsMsg::FollowLesson(view.inside.clone()));
+        }
+        if has_moved || runs_script {
+            // The step's subject must be visible, wherever the reader has looked meanwhile.
+            requests.push(SidePanelMsg::Close);
+            if view.inside.is_none() {
+                requests.push(PlayerMsg::GoLive);
+            }
         }
         if !is_preparing && last.is_some_and(|last| last.state == StepState::Preparing) {
             // A selection would draw attention to a store that the text may not mention.
             requests.push(Request::Select(None));
             requests.push(TimelineMsg::FitTerm);
         }
-        // The last step suggests something to try. An embed could not hide the toolbar again.
-        self.shows_controls |= has_moved && view.step + 1 == view.steps && !setup.embed;
+        // The summary suggests something to try. An embed could not hide the toolbar again.
+        if view.is_summary() != last.is_some_and(LessonView::is_summary) {
+            self.shows_controls = view.is_summary() && !setup.embed;
+        }
         self.failure = None;
         self.open = Some(view);
     }
@@ -138,8 +149,8 @@ mod tests {
             model.update(Event::Conductor(Box::new(message)), 0.0)
         };
         let fetch = Effect::FetchLesson("partition".to_owned(), 2);
-        assert_eq!(opened(), [Effect::FetchLessons, fetch]);
-        assert_eq!(opened(), []);
+        assert!(opened().contains(&fetch));
+        assert!(!opened().contains(&fetch));
     }
 
     #[test]

@@ -16,6 +16,7 @@ const DIGIT_WIDTH: f64 = 7.5;
 
 /// Short logs get this many columns if they fit, so that the first entries do not resize them.
 const MIN_COLUMNS: u64 = 5;
+const MIN_WIDE_COLUMNS: u64 = 3;
 
 /// The room that the table has, and what the user wants in it.
 #[derive(Debug, Clone, Copy, PartialEq)]
@@ -139,6 +140,8 @@ impl LogsView {
         let count = if terms_only {
             let index_width = DIGIT_WIDTH * newest.to_string().len() as f64 + 4.0;
             fitting(index_width.max(MIN_TERM_WIDTH)).min((newest + 1 - oldest).max(MIN_COLUMNS))
+        } else if self.prefers_wide_cells {
+            fitting(MIN_COMMAND_WIDTH).min((newest + 1 - oldest).max(MIN_WIDE_COLUMNS))
         } else {
             fitting(MIN_COMMAND_WIDTH)
         };

@@ -6,9 +6,6 @@ use types::raft::EntryKind;
 
 use crate::text::{Arg, Message};
 
-/// The length of a label that fits into the narrowest cell.
-const CELL_CHARS: usize = 7;
-
 /// The summary of an entry whose payload is unknown, as in a student's trace.
 pub(super) const fn from_kind(kind: EntryKind) -> Option<EntrySummary> {
     match kind {
@@ -23,15 +20,6 @@ pub(super) fn short(summary: &EntrySummary) -> Arg {
     let word = |key| Message::new(key).into();
     match summary {
         EntrySummary::NoOp => "no-op".into(),
-        // The value tells two writes to one key apart, so the key is the part to shorten.
-        EntrySummary::Put { key, value }
-            if key.len() + 1 + value.len() > CELL_CHARS
-                && (1..CELL_CHARS).contains(&value.len()) =>
-        {
-            let initial: String = key.chars().take(1).collect();
-            let ellipsis = if initial == *key { "" } else { "…" };
-            format!("{initial}{ellipsis}={value}").into()
-        }
         EntrySummary::Put { key, value } => format!("{key}={value}").into(),
         EntrySummary::Delete { key } => format!("del {key}").into(),
         EntrySummary::Append { key, value } => format!("{key}+={value}").into(),

@@ -26,6 +26,8 @@ pub struct LogsView {
     /// The index that a violation or a lab result is about.
     pub highlighted: Option<u64>,
     missing_majorities: Vec<MissingMajority>,
+    /// Whether a short log gets wider cells instead of room to grow, because a text quotes them.
+    pub(super) prefers_wide_cells: bool,
 }
 
 /// An entry that still needs a majority of the old or the new voters during joint consensus.
@@ -120,6 +122,7 @@ impl LogsView {
             return Self::default();
         };
         let mut logs = Self::from_frame(frame);
+        logs.prefers_wide_cells = page.lessons.open.is_some();
         match (page.session.visible_violation(), violated_index(&page.session)) {
             (Some(violation), Some(index)) => {
                 let is_mismatch = violation.invariant == Invariant::LogMatching;

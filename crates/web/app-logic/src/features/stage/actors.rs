@@ -44,6 +44,11 @@ impl ClientScene {
         let Some(operation) = pending.or_else(|| recent_operation(frame)) else {
             return Self::default();
         };
+        Self::of_operation(frame, operation)
+    }
+
+    pub(crate) fn of_operation(frame: &Frame, operation: &OperationFrame) -> Self {
+        let is_pending = operation.state == OperationState::Open;
         let (status, severity) = if frame.is_lost(operation.id) {
             (message!("client-write-lost"), Severity::Danger)
         } else {
@@ -53,7 +58,7 @@ impl ClientScene {
             operation: Some(variants::command_text(&operation.command)),
             status: Some(status),
             severity,
-            target: pending.and_then(|operation| operation.asked),
+            target: if is_pending { operation.asked } else { None },
         }
     }
 }

@@ -136,6 +136,10 @@ impl Stepper {
         let Some(region) = context.session.cluster().region() else {
             return;
         };
+        // A lesson shows its one step in place of the tab.
+        if focus.is_none() {
+            requests.push(SidePanelMsg::Open(Tab::Steps));
+        }
         let open = self.open.insert(OpenSubject {
             subject,
             region: region.id,
@@ -150,7 +154,6 @@ impl Stepper {
         });
         open.request(context.session, requests);
         requests.push(WhyMsg::Close);
-        requests.push(SidePanelMsg::Open(Tab::Steps));
     }
 }
 

@@ -24,8 +24,9 @@ pub(super) fn Witness(WitnessProps { witness }: &WitnessProps) -> Html {
     } else {
         (Severity::Violation, "history", key!("invariant-linearizable"), key!("verdict-history"))
     };
+    let title = if witness.is_requested { name } else { key!("history-no") };
     html! {
-        <Finding {severity} {kind} title={t.t(name)} subtitle={t.t(subtitle)} test_id="verdict">
+        <Finding {severity} {kind} title={t.t(title)} subtitle={t.t(subtitle)} test_id="verdict">
             <p>{ t.attribute(name.as_str(), "rule") }</p>
             <Fields fields={witness.fields.clone()} />
             <h4 class="finding__heading">{ t.t(key!("verdict-order")) }</h4>

@@ -14,7 +14,7 @@ use crate::{
     features::{
         caption::Caption,
         data::DataTable,
-        lessons::{LessonControls, LessonPanel},
+        lessons::{LessonControls, LessonPanel, StepViews},
         logs::Logs,
         operations::Toolbar,
         regions::RegionBar,
@@ -53,10 +53,11 @@ pub fn FigurePage() -> Html {
                     <div class="figure__aside">
                         if figure.has_lesson {
                             <LessonPanel />
+                            <StepViews />
                         }
                         if figure.has_side_panel {
                             <div class="figure__side-panel"><SidePanel /></div>
-                        } else {
+                        } else if !figure.has_lesson {
                             if figure.has_logs {
                                 <div class="figure__logs">
                                     <Logs compact={!figure.has_data} heading=false />
@@ -76,7 +77,7 @@ pub fn FigurePage() -> Html {
                     }
                 } else if let Some(stages) = (*stages).clone() {
                     <StageCaptions {stages} />
-                } else {
+                } else if !figure.has_lesson {
                     <Caption compact=true />
                 }
             </div>

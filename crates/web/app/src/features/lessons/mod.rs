@@ -9,14 +9,15 @@ mod page_link;
 mod panel;
 mod question;
 mod rich_text;
-
 mod tasks;
+mod views;
 
 use app_logic::Overlay;
 use yew::prelude::*;
 
 pub use self::{
     controls::LessonControls, page_link::PageLink, panel::LessonPanel, rich_text::RichText,
+    views::StepViews,
 };
 use self::{debug::DebugMyLab, learn::Learn};
 use crate::hooks::use_selector;

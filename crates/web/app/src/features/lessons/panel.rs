@@ -11,7 +11,7 @@ use super::{
     course_test::CourseTestPanel,
     question::{Prediction, Question},
     rich_text::{Paragraphs, RichText},
-    tasks::Tasks,
+    tasks::{OffScript, Tasks},
 };
 use crate::{
     features::lessons::PageLink,
@@ -91,7 +91,9 @@ fn Step(StepProps { view }: &StepProps) -> Html {
     let state = match view.state {
         StepState::Preparing => "preparing",
         StepState::Reading => "reading",
-        StepState::Open { .. } => "open",
+        StepState::Open => "open",
+        StepState::Playing => "playing",
+        StepState::OffScript => "off-script",
     };
     let body = use_node_ref();
     use_effect_with((body.clone(), view.step), |(body, _)| {
@@ -104,25 +106,31 @@ fn Step(StepProps { view }: &StepProps) -> Html {
             <div class="lesson__body" ref={body} tabindex="0" role="group" data-testid="lesson-step"
                 aria-label={t.t(message!("lesson-step", step = view.step + 1))}
                 data-scrolls="" aria-live="polite" aria-busy={is_preparing.to_string()}
-                data-step={view.step.to_string()} data-state={state}>
+                data-step={view.step.to_string()} data-state={state}
+                data-done={view.tasks_done.to_string()}>
                 // The text describes the cluster at the start of the step, so it waits for that.
                 if is_preparing {
                     <p class="muted">
                         { t.t(message!("lesson-preparing", step = view.step + 1)) }
                     </p>
                 } else {
+                    if let Some(answer) = &view.prediction {
+                        <Prediction answer={answer.clone()} />
+                    }
                     <Paragraphs text={localize(&t, &view.text)} />
                     if !view.answers.is_empty() {
                         <Question {view} />
-                    } else if let Some(answer) = &view.prediction {
-                        <Prediction answer={answer.clone()} />
                     }
-                    if view.step + 1 == view.steps {
+                    if view.is_summary() {
                         <Ending {view} />
                     }
                 }
             </div>
-            <Tasks {view} />
+            if view.state == StepState::OffScript {
+                <OffScript {view} />
+            } else if !is_preparing && !view.tasks.is_empty() {
+                <Tasks {view} />
+            }
         </>
     }
 }
@@ -161,8 +169,8 @@ fn Navigation(StepProps { view }: &StepProps) -> Html {
         })
         .collect();
     let go = |step| LessonMsg::Press(Press::Go(step));
-    let is_open = matches!(view.state, StepState::Open { .. });
-    let is_unanswered = !view.answers.is_empty() && view.chosen_answer().is_none();
+    let is_unanswered = !view.answers.is_empty() && view.chosen.is_none();
+    let is_open = is_unanswered || view.tasks_done < view.tasks.len();
     html! {
         <footer class="lesson__footer">
             <Button variant={Variant::Quiet} test_id="lesson-back" disabled={view.step == 0}
@@ -172,10 +180,9 @@ fn Navigation(StepProps { view }: &StepProps) -> Html {
             <Select class="lesson__counter" test_id="lesson-steps" label={t.t(key!("lesson-steps"))}
                 options={steps} value={view.step.to_string()}
                 onchange={dispatch.callback(move |step: String| go(step.parse().unwrap_or(0)))} />
-            if view.step + 1 < view.steps {
+            if !view.is_summary() {
                 <Button test_id="lesson-next" disabled={view.state == StepState::Preparing}
-                    variant={if is_open || is_unanswered { Variant::Quiet }
-                        else { Variant::Primary }}
+                    variant={if is_open { Variant::Quiet } else { Variant::Primary }}
                     onclick={dispatch.on(LessonMsg::Press(Press::Next))}>
                     { t.t(if is_open { key!("lesson-skip") } else { key!("lesson-next") }) }
                 </Button>

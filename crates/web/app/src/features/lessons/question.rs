@@ -7,52 +7,26 @@ use yew::prelude::*;
 
 use super::{panel::StepProps, rich_text::RichText};
 use crate::{
-    hooks::{use_dispatch, use_reveal, use_translation},
+    hooks::{use_dispatch, use_translation},
     ui::Icon,
 };
 
-/// The possible answers. Choosing one marks it, marks the right one, and shows the feedback.
+/// The possible answers. Nothing here says which one is right, because the experiment does.
 #[function_component]
 pub(super) fn Question(StepProps { view }: &StepProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
-    let chosen = view.chosen_answer();
-    let feedback = use_reveal(chosen.cloned());
-    let answers = view.answers.iter().enumerate().map(|(position, answer)| {
-        let is_chosen = chosen == Some(answer);
-        let is_marked = is_chosen || chosen.is_some() && answer.correct;
-        let class = match chosen {
-            None => None,
-            Some(_) if is_marked => Some(mark_class(answer)),
-            Some(_) => Some("answer--other"),
-        };
-        html! {
-            <button type="button" class={classes!("answer", class)} data-testid="lesson-answer"
-                data-answer={position.to_string()} aria-pressed={is_chosen.to_string()}
-                onclick={dispatch.on(LessonMsg::Press(Press::Answer(position)))}>
-                if is_marked {
-                    <Mark is_correct={answer.correct} />
-                }
-                <span>
-                    if is_chosen {
-                        <b>{ t.t(key!("lesson-your-answer")) }</b>{ " " }
-                    }
-                    <RichText text={localize(&t, &answer.text)} />
-                </span>
-            </button>
-        }
-    });
     html! {
-        <>
-            <div class="lesson__answers" role="group" aria-label={t.t(key!("lesson-predict"))}>
-                { for answers }
-            </div>
-            if let Some(answer) = chosen {
-                <p ref={feedback} data-testid="lesson-reply">
-                    <RichText text={localize(&t, &answer.feedback)} />
-                </p>
+        <div class="lesson__answers" role="group" aria-label={t.t(key!("lesson-predict"))}>
+            for (position, answer) in view.answers.iter().enumerate() {
+                <button type="button" class="answer" data-testid="lesson-answer"
+                    data-answer={position.to_string()}
+                    aria-pressed={(view.chosen == Some(position)).to_string()}
+                    onclick={dispatch.on(LessonMsg::Press(Press::Answer(position)))}>
+                    <span><RichText text={localize(&t, &answer.text)} /></span>
+                </button>
             }
-        </>
+        </div>
     }
 }
 
@@ -61,17 +35,20 @@ pub(super) struct PredictionProps {
     pub(super) answer: Answer,
 }
 
-/// The reader's answer to an earlier question, to compare with what the cluster does.
+/// The reader's answer to an earlier question, beside what the cluster has done.
 #[function_component]
 pub(super) fn Prediction(PredictionProps { answer }: &PredictionProps) -> Html {
     let t = use_translation();
     html! {
-        <p class={classes!("answer", "answer--earlier", mark_class(answer))}
+        <p class={classes!("answer", mark_class(answer))}
             data-testid="lesson-prediction">
             <Mark is_correct={answer.correct} />
             <span>
                 <b>{ t.t(key!("lesson-prediction")) }</b>{ " " }
                 <RichText text={localize(&t, &answer.text)} />
+                <span class="answer__feedback">
+                    <RichText text={localize(&t, &answer.feedback)} />
+                </span>
             </span>
         </p>
     }

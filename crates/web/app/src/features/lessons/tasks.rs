@@ -1,13 +1,16 @@
 //! The buttons for what a step asks the reader to do.
 
-use app_logic::features::lessons::{LessonMsg, TaskButton, TaskState};
+use app_logic::features::{
+    lessons::{LessonMsg, TaskButton, TaskState},
+    playback::PlayerMsg,
+};
 use i18n::key;
 use protocol::lesson::{Press, StepState};
 use yew::prelude::*;
 
 use super::panel::StepProps;
 use crate::{
-    hooks::{use_dispatch, use_translation},
+    hooks::{use_dispatch, use_selector, use_translation},
     ui::{Button, Variant},
 };
 
@@ -16,48 +19,51 @@ use crate::{
 pub(super) fn Tasks(StepProps { view }: &StepProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
-    let StepState::Open { is_scripted, is_late } = view.state else {
-        return Html::default();
-    };
-    let press = |press| dispatch.on(LessonMsg::Press(press));
+    let is_running = *use_selector(|page| page.session.is_running());
     let tasks = TaskButton::all(view).into_iter().enumerate().map(|(nth, task)| {
         let (variant, reason) = match task.state {
             TaskState::Done => (Variant::Quiet, Some(key!("lesson-task-done"))),
+            TaskState::Running => (Variant::Default, Some(key!("lesson-task-running"))),
             TaskState::Ready => (Variant::Primary, None),
             TaskState::Waiting => (Variant::Default, Some(key!("lesson-task-waiting"))),
         };
-        let class = classes!("lesson__task", reason.map(|_| "lesson__task--disabled"));
+        let is_other = matches!(task.state, TaskState::Done | TaskState::Waiting);
+        let class = classes!("lesson__task", is_other.then_some("lesson__task--other"));
         html! {
             <Button {class} {variant} icon={task.icon}
                 test_id={if reason.is_none() { "lesson-task-ready" } else { "lesson-task" }}
                 disabled_reason={reason.map(|key| AttrValue::from(t.t(key)))}
-                onclick={press(Press::Task(nth))}>
+                onclick={dispatch.on(LessonMsg::Press(Press::Task(nth)))}>
                 { t.translate(&task.label) }
             </Button>
         }
     });
+    let toggle = if is_running { key!("transport-pause") } else { key!("lesson-resume") };
     html! {
         <div class="lesson__tasks" role="group" aria-label={t.t(key!("lesson-tasks"))}>
             { for tasks }
-            if view.tasks.is_empty() {
-                <Button test_id="lesson-do" variant={Variant::Primary} icon="play"
-                    disabled={is_scripted} onclick={press(Press::DoIt)}>
-                    { t.t(key!("lesson-play")) }
+            if view.state == StepState::Playing {
+                <Button test_id="lesson-pause" onclick={dispatch.on(PlayerMsg::PlayOrPause)}
+                    variant={if is_running { Variant::Quiet } else { Variant::Primary }}>
+                    { t.t(toggle) }
                 </Button>
-            } else {
-                <Button test_id="lesson-do" variant={Variant::Quiet} disabled={is_scripted}
-                    onclick={press(Press::DoIt)}>
-                    { t.t(key!("lesson-do")) }
-                </Button>
-            }
-            if is_late {
-                <p class="lesson__late" role="status">
-                    { t.t(key!("lesson-late")) }
-                    <Button small=true test_id="lesson-again" onclick={press(Press::Go(view.step))}>
-                        { t.t(key!("lesson-again")) }
-                    </Button>
-                </p>
             }
         </div>
+    }
+}
+
+/// Replaces the tasks after the reader has done something else.
+#[function_component]
+pub(super) fn OffScript(StepProps { view }: &StepProps) -> Html {
+    let t = use_translation();
+    let dispatch = use_dispatch();
+    html! {
+        <p class="lesson__off-script" role="alert">
+            <span>{ t.t(key!("lesson-off-script")) }</span>
+            <Button variant={Variant::Primary} test_id="lesson-again"
+                onclick={dispatch.on(LessonMsg::Press(Press::Go(view.step)))}>
+                { t.t(key!("lesson-again")) }
+            </Button>
+        </p>
     }
 }

@@ -101,7 +101,7 @@ fn OverwrittenRow(OverwrittenRowProps { row, columns }: &OverwrittenRowProps) ->
         let label = row.overwritten_label(index, columns)?;
         Some(html! {
             <del class="logs__cell logs__cell--overwritten" data-testid="cell-overwritten">
-                { t.format_arg(&label) }
+                <span class="logs__command">{ command_parts(&t.format_arg(&label)) }</span>
             </del>
         })
     };
@@ -137,6 +137,12 @@ fn LogPrefix(LogPrefixProps { row }: &LogPrefixProps) -> Html {
             <span class="logs__prefix-short" aria-hidden="true">{ t.translate(&text.short) }</span>
         </span>
     }
+}
+
+/// The value tells two writes to one key apart, so a narrow cell shortens the key first.
+fn command_parts(label: &str) -> Html {
+    let (key, value) = label.split_at(label.find('=').unwrap_or(0));
+    html! { <><span class="logs__key">{ key }</span><span class="logs__value">{ value }</span></> }
 }
 
 /// Marks the cell that the selected message is checked against.
@@ -200,7 +206,7 @@ fn Entry(props: &EntryProps) -> Html {
             <b aria-hidden="true">{ entry.term.get() }</b>
             if let Some(label) = label {
                 <span class="logs__command" aria-hidden="true" title={label.clone()}>
-                    { &label }
+                    { command_parts(&label) }
                 </span>
             }
             if !entry.is_durable && !props.terms_only {

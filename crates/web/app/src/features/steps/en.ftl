@@ -176,3 +176,4 @@ steps-disk = Disk
 steps-disk-kept = survives the crash
 steps-disk-no-rows = No rows of this region
 steps-unfold = Show these { $count } steps
+steps-crash-disk = The disk of { $store } after a crash, in a copy of the run

@@ -2,6 +2,7 @@
 
 mod button;
 mod crash;
+mod current;
 mod details;
 
 use app_logic::features::{
@@ -12,7 +13,7 @@ use i18n::{key, message};
 use types::id::StoreId;
 use yew::prelude::*;
 
-pub use self::button::StepsButton;
+pub use self::{button::StepsButton, current::CurrentStep};
 use self::{
     crash::CrashHere,
     details::{Details, InTheCourse},

@@ -176,3 +176,4 @@ steps-disk = 磁盘
 steps-disk-kept = 宕机后仍然保留
 steps-disk-no-rows = 没有这个 Region 的行
 steps-unfold = 展开这 { $count } 步
+steps-crash-disk = 在运行的副本中，{ $store } 宕机后的磁盘

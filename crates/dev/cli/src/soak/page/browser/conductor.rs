@@ -5,7 +5,7 @@ use std::collections::VecDeque;
 
 use anyhow::Result;
 use cluster::{
-    Server,
+    HistoryChecker, Server,
     replay::Playback,
     sim::{Simulation, SimulationConfig},
 };
@@ -28,6 +28,13 @@ pub(super) struct ConductorWorker {
     playback: Option<Playback<Server>>,
     /// The run that the replay jobs are about, unless that is the cluster.
     watched: Option<OtherRun>,
+    /// The task of a lesson that is running.
+    task: Option<Script>,
+    /// The speed of tasks in thousandths of real time, or `None` for the automatic one.
+    speed_permille: Option<u32>,
+    /// Only a cluster that a lesson or the user has reset checks its history.
+    history: Option<HistoryChecker>,
+    has_reported_violation: bool,
 }
 
 impl ConductorWorker {
@@ -49,9 +56,11 @@ impl ConductorWorker {
         }
     }
 
-    /// A running cluster always keeps up with real time.
+    /// A running cluster keeps up with real time, except that a lesson's task follows the speed.
     pub(super) fn wait_ms(&mut self, ms: u64) {
-        if self.is_running {
+        if self.is_running && self.task.is_some() {
+            self.play_task(ms);
+        } else if self.is_running {
             self.changing_sim().run_ms(ms);
             self.send_frame();
         }
@@ -68,8 +77,13 @@ impl ConductorWorker {
                     self.finish_script(Ok(true));
                 }
             }
-            ToConductor::Reset { settings, is_paused } => self.create_cluster(settings, is_paused),
+            ToConductor::Reset { settings, is_paused } => {
+                self.history = Some(HistoryChecker::new(true));
+                self.create_cluster(settings, is_paused);
+                self.sim().conductor_mut().enable_ui_client_history();
+            }
             ToConductor::Act { id, action } => {
+                self.task = None;
                 let result = self.changing_sim().act(action);
                 self.outbox.push_back(FromConductor::Acted { id, result });
                 self.send_frame();
@@ -79,7 +93,8 @@ impl ConductorWorker {
                     Run::Play | Run::Until(_) => self.is_running = true,
                     Run::Pause => self.is_running = false,
                     Run::Step => self.changing_sim().step(),
-                    Run::Speed(_) | Run::AutoSpeed => {}
+                    Run::Speed(permille) => self.speed_permille = Some(permille),
+                    Run::AutoSpeed => self.speed_permille = None,
                 }
                 self.send_frame();
             }
@@ -90,6 +105,11 @@ impl ConductorWorker {
             ToConductor::Script { lines, .. } => {
                 let result = self.run_script(lines).map(|()| false);
                 self.finish_script(result.map_err(|error| ScriptFailure::Line(error.to_string())));
+            }
+            ToConductor::PlayScript(lines) => {
+                self.task = Some(Script::read(lines).expect("valid lines"));
+                self.is_running = true;
+                self.play_task(0);
             }
             ToConductor::Replay { id, job } => {
                 let result = self.run_job(&job);
@@ -124,6 +144,8 @@ impl ConductorWorker {
         self.sim = Some(Simulation::with_setup(config, mutants::RULE_REGISTRIES));
         self.changing_sim().conductor_mut().enable_invariant_checks();
         self.is_running = !is_paused;
+        self.task = None;
+        self.has_reported_violation = false;
         let cluster = self.name.clone().expect("the page has named the cluster");
         let opened = FromConductor::Opened { cluster, resumed: false, disks: DiskKind::IndexedDb };
         self.outbox.push_back(opened);
@@ -133,6 +155,17 @@ impl ConductorWorker {
     fn send_frame(&mut self) {
         let mut frame = self.sim().conductor_mut().frame();
         frame.pace.running = self.is_running;
+        if let (Some(checker), Some(sim)) = (&mut self.history, &mut self.sim) {
+            for event in sim.conductor_mut().take_history().events {
+                checker.observe(&event);
+            }
+            frame.checks.history = checker.check();
+        }
+        if let Some(violation) = self.sim().conductor().violation().cloned()
+            && !std::mem::replace(&mut self.has_reported_violation, true)
+        {
+            self.outbox.push_back(FromConductor::Violated(Box::new(violation)));
+        }
         self.outbox.push_back(FromConductor::Frame(Box::new(frame)));
     }
 
@@ -148,6 +181,42 @@ impl ConductorWorker {
                 }
                 ScriptStep::Advance(until) => drop(sim.advance(until)),
                 ScriptStep::End => return Ok(()),
+            }
+        }
+    }
+
+    fn play_task(&mut self, real_ms: u64) {
+        let mut task = self.task.take().expect("a task is running");
+        match self.follow_clock(&mut task, real_ms) {
+            Ok(true) => self.finish_script(Ok(false)),
+            Ok(false) => {
+                self.task = Some(task);
+                self.send_frame();
+            }
+            Err(error) => self.finish_script(Err(ScriptFailure::Line(error.to_string()))),
+        }
+    }
+
+    /// Runs `script` for `real_ms` of real time, and returns whether it has finished.
+    fn follow_clock(&mut self, script: &mut Script, real_ms: u64) -> Result<bool> {
+        let fixed_speed = self.speed_permille;
+        let sim = self.changing_sim();
+        let mut left_ms = real_ms;
+        loop {
+            let frame = sim.conductor_mut().frame();
+            match script.next_at_any_speed(&frame)? {
+                ScriptStep::Act(actions) => {
+                    for action in actions {
+                        sim.act(action)?;
+                    }
+                }
+                ScriptStep::Advance(_) if left_ms == 0 => return Ok(false),
+                ScriptStep::Advance(until) => {
+                    let permille = u64::from(fixed_speed.unwrap_or(frame.pace.auto_permille));
+                    sim.advance(until.min(frame.now.plus(left_ms * permille)));
+                    left_ms -= sim.conductor().now().since(frame.now).div_ceil(permille);
+                }
+                ScriptStep::End => return Ok(true),
             }
         }
     }
