@@ -28,7 +28,8 @@ fn first_step() -> LessonView {
         prediction: None,
         tasks: Vec::new(),
         tasks_done: 0,
-        is_task_ready: false,
+        chosen: None,
+        tables: Vec::new(),
         inside: None,
     }
 }
@@ -43,7 +44,7 @@ fn has_pressed(page: &mut Page, press: Press) -> bool {
 }
 
 #[wasm_bindgen_test]
-async fn wrong_answer_is_marked_beside_right_one() {
+async fn prediction_is_marked_only_with_its_result() {
     let answer = |text, correct| Answer {
         text: Text::untranslated(text),
         feedback: Text::untranslated("Because."),
@@ -53,24 +54,26 @@ async fn wrong_answer_is_marked_beside_right_one() {
     let question =
         LessonView { answers: vec![answer("juice", false), answer("milk", true)], ..first_step() };
     show(&mut page, question.clone()).await;
-    assert!(!page.has_element(".answer--right"), "the answer is given away");
 
     page.click(&(by("lesson-answer") + "[data-answer='0']")).await;
     assert!(has_pressed(&mut page, Press::Answer(0)));
-    show(&mut page, LessonView { prediction: Some(answer("juice", false)), ..question }).await;
-    assert_eq!(page.text(".answer--wrong"), "Your answer: juice");
-    assert_eq!(page.text(".answer--right"), "milk");
-    assert_eq!(page.text(&by("lesson-reply")), "Because.");
+    show(&mut page, LessonView { chosen: Some(0), ..question }).await;
+    assert_eq!(page.text(".answer[aria-pressed=true]"), "juice");
+    assert!(!page.has_element(".answer--right, .answer--wrong"), "the answer is given away");
+
+    let prediction = Some(answer("juice", false));
+    show(&mut page, LessonView { step: 1, prediction, ..first_step() }).await;
+    assert!(page.text(".answer--wrong").starts_with("Your prediction: juice"));
+    assert_eq!(page.text(".answer__feedback"), "Because.");
 }
 
 #[wasm_bindgen_test]
 async fn next_task_is_the_primary_action() {
     let mut page = Page::mount("lesson=partition").await;
     let step = LessonView {
-        state: StepState::Open { is_scripted: false, is_late: false },
+        state: StepState::Open,
         tasks: vec![Task::Heal, Task::Crash(vec![StoreId::new(1)]), Task::Merge],
         tasks_done: 1,
-        is_task_ready: true,
         ..first_step()
     };
     show(&mut page, step).await;

@@ -59,7 +59,7 @@ async fn lesson_step_and_scenario_position_survive_reload() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.page("&lesson=majority-quorum").await?;
         wait_for_lesson_step(&page, 0).await?;
-        page.click(&by("lesson-do")).await?;
+        page.click(&by("lesson-task-ready")).await?;
         wait_for_lesson_step(&page, 1).await?;
         reload_page(&page).await?;
         wait_for_lesson_step(&page, 1).await?;

@@ -161,13 +161,13 @@ async fn write_is_stepped_through_and_crashed_in_a_branch() -> Result<()> {
 #[tokio::test]
 async fn lesson_shows_steps_and_a_crash_between_them() -> Result<()> {
     run_parallel(|fixture| async move {
-        let page = fixture.page("&lesson=inside-write&step=4").await?;
-        wait_for_lesson_step(&page, 3).await?;
-        wait_for_text(&page, "report-title", "S1 sends the entry").await?;
+        let page = fixture.page("&lesson=inside-write&step=5").await?;
+        wait_for_lesson_step(&page, 4).await?;
+        wait_for_text(&page, "current-step", "S1 sends the entry").await?;
         page.click(&by("lesson-next")).await?;
-        wait_for_text(&page, "steps-verdict", "The write survives").await?;
+        wait_for_text(&page, "current-step", "The write survives").await?;
         page.click(&by("lesson-next")).await?;
-        wait_for_text(&page, "report-title", "S2 writes the log").await
+        wait_for_text(&page, "current-step", "S2 writes the log").await
     })
     .await
 }

@@ -1,6 +1,6 @@
 //! Tests of completing a lesson with real clicks, and of playing recorded scenarios.
 
-use anyhow::{Result, ensure};
+use anyhow::Result;
 use serde::Deserialize;
 use tests::harness::{Page, TIMEOUT, by, run_parallel, until};
 
@@ -14,7 +14,7 @@ struct Step {
 }
 
 /// Returns the state of `step`, or `None` if another step is shown or its setup script is running.
-pub(crate) async fn read_step_state(page: &Page, step: usize) -> Result<Option<String>> {
+async fn read_step_state(page: &Page, step: usize) -> Result<Option<String>> {
     let shown: Vec<Step> = page.datasets(&by("lesson-step")).await?;
     let ready = shown
         .into_iter()
@@ -105,32 +105,4 @@ async fn challenge_is_won_and_replayed_on_correct_raft() -> Result<()> {
         page.find(&by("challenge-next")).await.map(drop)
     })
     .await
-}
-
-mod nightly {
-    use super::*;
-
-    #[tokio::test]
-    #[ignore = "slow: more lessons"]
-    async fn every_lesson_in_the_list_opens() -> Result<()> {
-        run_parallel(|fixture| async move {
-            let page = fixture.page("&lesson=leader-election&step=2").await?;
-            wait_for_lesson_step(&page, 1).await?;
-            page.click(&by("learn-open")).await?;
-            page.find(&by("lesson-leader-election")).await?;
-            let links = "return Array.from(\
-            document.querySelectorAll('a[data-testid^=lesson-].catalog__item'), \
-            (link) => link.dataset.testid.slice('lesson-'.length))";
-            let lessons: Vec<String> = page.eval(links, &[]).await?;
-            ensure!(lessons.len() >= 16, "too few lessons: {lessons:?}");
-            for lesson in lessons {
-                let url = fixture.page_url(&format!("&lesson={lesson}"));
-                let page = Page::new(page.session.clone(), &url);
-                page.open().await?;
-                wait_for_lesson_step(&page, 0).await?;
-            }
-            Ok(())
-        })
-        .await
-    }
 }

@@ -13,6 +13,7 @@ pub(crate) mod first_visit;
 pub(crate) mod forms;
 pub(crate) mod lab_bugs;
 pub(crate) mod lab_tinykv;
+mod lesson_runs;
 pub(crate) mod lessons;
 pub(crate) mod links;
 pub(crate) mod message_commands;

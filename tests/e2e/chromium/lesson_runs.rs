@@ -1,0 +1,122 @@
+//! Completes lessons with the visible controls, and saves a screenshot of each step to
+//! `target/lessons`.
+
+use std::{fs, path::Path};
+
+use anyhow::{Context, Result, ensure};
+use serde::Deserialize;
+use serde_json::json;
+use tests::harness::{Fixture, Options, Page, TIMEOUT, by, run_parallel, target_dir, until};
+
+const TRANSCRIPTS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/transcripts/lessons");
+
+#[derive(Clone, Copy)]
+struct Window {
+    width: u32,
+    height: u32,
+}
+
+const LAPTOP: Window = Window { width: 1280, height: 640 };
+const PHONE: Window = Window { width: 390, height: 664 };
+
+/// Where the lesson waits for the reader.
+#[derive(Debug, PartialEq, Eq, Deserialize)]
+struct Position {
+    step: usize,
+    tasks_done: usize,
+    state: String,
+}
+
+/// Waits until the lesson has left `previous`, and has nothing left to run or to load.
+async fn wait_for_next_position(page: &Page, previous: Option<&Position>) -> Result<Position> {
+    let script = "await new Promise((done) => requestAnimationFrame(() => setTimeout(done)));
+        const data = document.querySelector('[data-testid=lesson-step]')?.dataset;
+        const busy = '[aria-busy=true], [data-moving=true], [data-state=playing]';
+        if (!data || document.querySelector(busy)) return null;
+        return { step: +data.step, tasks_done: +data.done, state: data.state };";
+    until(format!("the lesson leaves {previous:?}"), TIMEOUT * 3, || async {
+        let position: Option<Position> = page.eval_async(script, &[]).await?;
+        Ok(position.filter(|position| Some(position) != previous))
+    })
+    .await
+}
+
+/// Completes the open lesson, and returns what is wrong with its steps.
+async fn complete(page: &Page, id: &str, window: Window) -> Result<Vec<String>> {
+    let transcript = fs::read_to_string(Path::new(TRANSCRIPTS).join(format!("{id}.txt")))?;
+    let steps: Vec<&str> = transcript.split("## Step").skip(1).collect();
+    let mut problems = Vec::new();
+    let mut position = wait_for_next_position(page, None).await?;
+    loop {
+        let name = format!("{id}-{}-{:02}", window.width, position.step + 1);
+        if page.is_visible(&by("lesson-answer")).await? {
+            page.click(&by("lesson-answer").with("answer", "0")).await?;
+        }
+        if position.tasks_done == 0 {
+            let file = target_dir("lessons")?.join(format!("{name}.png"));
+            fs::write(file, page.session.screenshot().await?)?;
+        }
+        let hidden: Vec<String> = page.eval(include_str!("../lesson_layout.js"), &[]).await?;
+        problems.extend(hidden.iter().map(|problem| format!("{name}: {problem}")));
+        // The transcript ends before the summary.
+        let Some(expected) = steps.get(position.step) else {
+            return Ok(problems);
+        };
+        // A step inside an operation displays the past instead of the live frame.
+        if position.tasks_done == 0 && !expected.contains("\n    inside") {
+            let now = page.frame().await?.now.get();
+            ensure!(expected.contains(&format!(" {now} us")), "at {now} us, unlike step{expected}");
+        }
+        ensure!(position.state != "off-script", "{name} has left its script");
+        let button = if position.state == "open" { "lesson-task-ready" } else { "lesson-next" };
+        page.click(&by(button)).await?;
+        position = wait_for_next_position(page, Some(&position)).await?;
+    }
+}
+
+async fn complete_all(fixture: &Fixture, ids: &[String], window: Window) -> Result<()> {
+    let session = fixture.browser(&Options::default()).await?;
+    let metrics = json!({
+        "width": window.width, "height": window.height, "deviceScaleFactor": 1, "mobile": false,
+    });
+    session.driver.cdp().send_raw("Emulation.setDeviceMetricsOverride", metrics).await?;
+    let mut problems = Vec::new();
+    for id in ids {
+        let page = Page::new(session.clone(), &fixture.page_url(&format!("&lesson={id}")));
+        page.open().await?;
+        problems.extend(complete(&page, id, window).await.with_context(|| id.clone())?);
+    }
+    ensure!(problems.is_empty(), "{}", problems.join("\n"));
+    Ok(())
+}
+
+#[tokio::test]
+async fn lessons_with_the_most_views_fit_a_phone() -> Result<()> {
+    let ids = ["client-retries", "inside-write"].map(str::to_owned);
+    run_parallel(|fixture| async move { complete_all(&fixture, &ids, PHONE).await }).await
+}
+
+mod nightly {
+    use super::*;
+
+    async fn complete_every_lesson(window: Window) -> Result<()> {
+        let mut ids = Vec::new();
+        for entry in fs::read_dir(TRANSCRIPTS)? {
+            ids.push(entry?.file_name().to_string_lossy().replace(".txt", ""));
+        }
+        ids.sort();
+        run_parallel(|fixture| async move { complete_all(&fixture, &ids, window).await }).await
+    }
+
+    #[tokio::test]
+    #[ignore = "slow: more lessons"]
+    async fn every_lesson_is_completed_on_a_laptop() -> Result<()> {
+        complete_every_lesson(LAPTOP).await
+    }
+
+    #[tokio::test]
+    #[ignore = "slow: more lessons"]
+    async fn every_lesson_is_completed_on_a_phone() -> Result<()> {
+        complete_every_lesson(PHONE).await
+    }
+}
