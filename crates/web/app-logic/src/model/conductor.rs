@@ -71,7 +71,7 @@ impl Model {
                 session.live.violation = Some(Rc::from(violation));
                 // The conductor has paused, but a challenge's goal is the damage that follows.
                 if !session.is_challenge() {
-                    self.request(SidePanelMsg::Reveal(Tab::Checks));
+                    self.reveal_checks();
                 } else if session.startup.verdict.is_none() && session.is_running() {
                     session.run(Run::Play);
                 }
@@ -86,6 +86,13 @@ impl Model {
                 session.phase = Phase::CannotOpen(error);
             }
             FromConductor::Notice(notice) => session.notify(PageNotice::Notice(notice)),
+        }
+    }
+
+    /// A lesson explains its own violations, and the report would cover what it points to.
+    fn reveal_checks(&mut self) {
+        if self.session.setup.lesson.is_none() {
+            self.request(SidePanelMsg::Reveal(Tab::Checks));
         }
     }
 
@@ -104,7 +111,7 @@ impl Model {
             *overlay = None;
         }
         if has_finding {
-            self.request(SidePanelMsg::Reveal(Tab::Checks));
+            self.reveal_checks();
         }
         if let Some(previous) = previous {
             self.request(RegionMsg::Advanced(previous.clone()));

@@ -66,9 +66,6 @@ pub fn store_mark(page: &Page, store: StoreId) -> Option<Mark> {
 /// The log index of the visible violation, if it concerns an entry of the shown region.
 #[must_use]
 pub fn violated_index(session: &Session) -> Option<LogIndex> {
-    if let Some(Damage::LostEntry { entry, .. }) = session.visible_damage() {
-        return Some(entry.index);
-    }
     let violation = session.visible_violation()?;
     let is_shown = session.cluster().region()?.id == violation.region;
     (is_shown && violation.index > LogIndex::ZERO).then_some(violation.index)

@@ -4,6 +4,7 @@ use std::rc::Rc;
 
 use frames::{EntrySummary, Frame, OverwrittenEntry, ProcessStatus, StoreFrame};
 use i18n::{Key, key, message};
+use protocol::challenge::Damage;
 use types::{
     id::{RegionId, StoreId},
     raft::{EntryBrief, LogIndex, LogPosition, Role, Term},
@@ -26,6 +27,8 @@ pub struct LogsView {
     /// The index that a violation or a lab result is about.
     pub highlighted: Option<u64>,
     missing_majorities: Vec<MissingMajority>,
+    /// Whether a short log gets wider cells instead of room to grow, because a text quotes them.
+    pub(super) prefers_wide_cells: bool,
 }
 
 /// An entry that still needs a majority of the old or the new voters during joint consensus.
@@ -120,12 +123,16 @@ impl LogsView {
             return Self::default();
         };
         let mut logs = Self::from_frame(frame);
+        logs.prefers_wide_cells = page.lessons.open.is_some() || page.session.is_challenge();
         match (page.session.visible_violation(), violated_index(&page.session)) {
             (Some(violation), Some(index)) => {
                 let is_mismatch = violation.invariant == Invariant::LogMatching;
                 logs.highlight_violation(violation.store, index.get(), is_mismatch);
             }
             _ => logs.highlighted = page.session.key_moment_log_index().map(LogIndex::get),
+        }
+        if let Some(Damage::LostEntry { leader, entry, .. }) = page.session.visible_damage() {
+            logs.highlight_violation(leader, entry.index.get(), true);
         }
         if let Some(cell) = inspected_message(page).and_then(|message| message.checked)
             && let Some(row) = logs.rows.iter_mut().find(|row| row.store == cell.store)

@@ -15,7 +15,7 @@ use crate::{
         caption::Caption,
         challenges::ChallengePanel,
         data::DataTable,
-        lessons::{LessonControls, LessonPanel},
+        lessons::{LessonControls, LessonPanel, StepViews},
         logs::Logs,
         operations::Toolbar,
         regions::RegionBar,
@@ -56,13 +56,14 @@ pub fn FigurePage() -> Html {
                     <div class="figure__aside">
                         if figure.has_lesson {
                             <LessonPanel />
+                            <StepViews />
                         }
                         if figure.has_side_panel {
                             if figure.has_challenge {
                                 <div class="figure__logs"><Logs heading=false /></div>
                             }
                             <div class="figure__side-panel"><SidePanel /></div>
-                        } else {
+                        } else if !figure.has_lesson {
                             if figure.has_logs {
                                 <div class="figure__logs">
                                     <Logs compact={figure.has_long_logs} heading=false />
@@ -102,7 +103,7 @@ fn Footer(FooterProps { figure }: &FooterProps) -> Html {
                     }
                 } else if let Some(stages) = (*stages).clone() {
                     <StageCaptions {stages} />
-                } else {
+                } else if !figure.has_lesson {
                     <Caption compact=true />
                 }
             </div>

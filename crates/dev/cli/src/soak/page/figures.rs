@@ -1,0 +1,83 @@
+//! Goes through every figure, and compares its captions and what it displays with its transcript.
+
+use app_logic::{
+    Page,
+    features::{caption::Caption, playback::PlayerMsg},
+    run::setup::Setup,
+};
+use protocol::BUILT_IN_SCENARIOS;
+use types::time::VirtualTime;
+
+use super::{
+    browser::Browser,
+    transcript::{ENGLISH, assert_golden, describe},
+};
+
+fn open(scenario: &str) -> Browser {
+    let mut browser = Browser::open(Setup::from_query(&format!("scenario={scenario}")));
+    browser.wait_ms(100);
+    assert_eq!(browser.page.session.notices, [], "{scenario}");
+    browser
+}
+
+fn caption(page: &Page) -> String {
+    let Caption { title, details, .. } = Caption::narrate(page);
+    let sentences: Vec<_> =
+        [title].iter().chain(&details).map(|text| ENGLISH.translate(text)).collect();
+    sentences.join(" ")
+}
+
+fn describe_stage(page: &Page) -> String {
+    format!("{}\n{}", caption(page), describe(page))
+}
+
+fn now(browser: &Browser) -> VirtualTime {
+    browser.page.session.frame().expect("the figure is open").now
+}
+
+/// A fast reader presses *Next*, and a slow one watches the figure play. Both must see the same.
+fn check_figure(name: &str, scenario: &str) {
+    let mut fast = open(scenario);
+    let mut slow = open(scenario);
+    let position = fast.page.session.stage_position().expect("the figure has stages");
+    assert!(position.count > 1 && position.current == Some(0), "{name}: {position:?}");
+    slow.send(PlayerMsg::PlayOrPause);
+    let mut stages = Vec::new();
+    for _ in 0..position.count {
+        while now(&slow) < now(&fast) {
+            assert!(slow.page.session.is_playing(), "{name} stops early");
+            assert!(slow.page.session.stage_text().is_some(), "{name} lacks a caption");
+            slow.wait_ms(100);
+        }
+        let stage = describe_stage(&fast.page);
+        assert_eq!(stage, describe_stage(&slow.page), "{name}");
+        stages.push(stage);
+        fast.send(PlayerMsg::Next);
+    }
+    assert_golden(&format!("figures/{name}"), &stages.join("\n"));
+}
+
+#[test]
+fn built_in_figures_match_transcripts() {
+    for id in BUILT_IN_SCENARIOS {
+        check_figure(id, id);
+    }
+}
+
+#[test]
+fn example_figures_match_transcripts() {
+    let pattern = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../www/examples/figures/*.toml");
+    for path in glob::glob(pattern).expect("the pattern is valid") {
+        let path = path.expect("a readable path");
+        let name = path.file_stem().expect("a file").to_string_lossy();
+        check_figure(&name, &format!("examples/figures/{name}.toml"));
+    }
+    check_figure("lost-write", "examples/lost-write.toml");
+}
+
+#[test]
+fn setup_of_figure_is_not_narrated() {
+    let mut browser = open("figure-8");
+    browser.send(PlayerMsg::Scrub(now(&browser).prev()));
+    assert_eq!(caption(&browser.page), "The figure has no caption for this moment.");
+}
