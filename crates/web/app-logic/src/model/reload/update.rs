@@ -143,7 +143,7 @@ impl Model {
         };
         let standing = Standing { verdict: session.startup.verdict, moves: session.startup.moves };
         // Before the first move, there is nothing to lose, and a script may still be running.
-        let has_moved = standing.moves > 0 || reload.challenge.is_some();
+        let has_moved = standing != Standing::default() || reload.challenge.is_some();
         let is_wanted = has_moved && session.is_challenge() && session.can_restore_moves();
         let is_busy =
             session.pending_job().is_some() || session.queries.is_pending(&Purpose::Autosave);
