@@ -4,7 +4,7 @@ use anyhow::Result;
 use serde::Deserialize;
 use tests::harness::{Page, TIMEOUT, by, run_parallel, until};
 
-use crate::screens::audit_page;
+use crate::{lab::wait_for_text, screens::audit_page};
 
 /// The data attributes of the current lesson step.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
@@ -103,6 +103,17 @@ async fn challenge_is_won_and_replayed_on_correct_raft() -> Result<()> {
         page.click(&by("challenge-replay")).await?;
         page.find(&by("challenge-verdict").with("harmless", "true")).await?;
         page.find(&by("challenge-next")).await.map(drop)
+    })
+    .await
+}
+
+#[tokio::test]
+async fn failed_history_check_is_headed_as_a_failure() -> Result<()> {
+    run_parallel(|fixture| async move {
+        let page = fixture.page("&lesson=overwritten-proposal&step=5").await?;
+        wait_for_lesson_step(&page, 4).await?;
+        page.click(&by("check-status").with("history", "no")).await?;
+        wait_for_text(&page, "verdict-name", "Not linearizable").await.map(drop)
     })
     .await
 }

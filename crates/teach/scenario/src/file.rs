@@ -10,12 +10,8 @@ use serde::{
 use teach_types::{
     challenge::Challenge,
     figure::{FigureStage, ensure_first_stage, join_scripts},
-<<<<<<< HEAD
     lesson::{Answer, Inside, Lesson, Table, Text},
-=======
-    lesson::{Answer, Inside, Lesson, Text},
     scenario::MAX_FILE_BYTES,
->>>>>>> main
 };
 use toml::Spanned;
 use types::{
