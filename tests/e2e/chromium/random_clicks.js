@@ -15,7 +15,7 @@ function findProblem() {
 function findUnexplainedViolation() {
   const [status] = all("[data-testid=check-invariants][data-severity=violation]");
   const frame = status && JSON.parse(window.playground?.frame() ?? "null");
-  if (!frame || all("[data-testid=go-home]").length > 0) return;
+  if (!frame || all("[data-testid=home]").length > 0) return;
   const isCause = ({ kind }) => kind.Wipe || kind.BugInjected;
   if (!frame.damage.incidents.some(isCause)) return `unexplained check: ${status.textContent}`;
 }
