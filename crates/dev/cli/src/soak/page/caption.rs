@@ -83,7 +83,7 @@ fn phone_caption(frame: &Frame) -> String {
     let caption = Caption::of_frame(frame, true);
     let title = ENGLISH.translate(&caption.title);
     let details: Vec<_> = caption.details.iter().map(|detail| ENGLISH.translate(detail)).collect();
-    let fitting = TextArea { width: 340.0 }.fitting_details(&title, &details);
+    let fitting = TextArea { width: 340.0, button_width: 0.0 }.fitting_details(&title, &details);
     format!("{title} {}", details[..fitting].join(" "))
 }
 
