@@ -202,6 +202,17 @@ fn requested_snapshot_explains_no_op() {
 }
 
 #[test]
+fn compaction_of_other_region_names_it() {
+    let mut run = Run::new(Settings::default());
+    run.watch(split());
+    run.watch(compact());
+    let mut frame = run.frame();
+    frame.region = frame.regions[1].region.clone();
+    let caption = phone_caption(&frame);
+    assert!(caption.starts_with("R1: S1 compacted"), "{caption}");
+}
+
+#[test]
 fn membership_change_explains_compaction() {
     let mut run = Run::new(Settings { replicas: 3, ..Settings::default() });
     let request = OperatorRequest::RemovePeer { region: R1, store: S2 };

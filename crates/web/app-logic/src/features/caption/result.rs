@@ -140,6 +140,15 @@ impl Report<'_> {
         Some(self.before().region.as_ref()?.peer(to)?.store)
     }
 
+    /// Prefixes the title with the action's region, if the logs beside it are those of another.
+    fn name_other_region(self, caption: Caption) -> Caption {
+        if self.region_id() == self.frame.region.id {
+            return caption;
+        }
+        let title = message!(self.message(key!("caption-in-region")), title = caption.title);
+        Caption { title, ..caption }
+    }
+
     fn describe_compaction(self, store: StoreId) -> Option<Caption> {
         let index = self.events().find_map(|event| match event.kind {
             RegionEventKind::Compacted { to } if event.store == store => Some(to),
@@ -155,7 +164,7 @@ impl Report<'_> {
         .detail(message!("caption-discarded"))
         .detail(message!("caption-compact-entry"))
         .details(lagging.map(|store| store_message(key!("caption-needs-snapshot"), store.id)));
-        Some(caption)
+        Some(self.name_other_region(caption))
     }
 
     fn describe_requested_snapshot(self) -> Option<Caption> {
@@ -168,7 +177,7 @@ impl Report<'_> {
             .detail(message!("caption-snapshot-replaced"))
             .detail(message!("caption-snapshot-no-op-done"))
             .detail(message!("caption-snapshot-usual"));
-        Some(caption)
+        Some(self.name_other_region(caption))
     }
 
     fn describe_split(self) -> Option<Caption> {

@@ -1,5 +1,6 @@
 //! The table of each replica's keys and values.
 
+mod strip;
 #[cfg(test)]
 mod tests;
 
@@ -10,6 +11,7 @@ use types::{
     id::{RegionId, StoreId},
 };
 
+pub use self::strip::Strip;
 use crate::text::{
     Arg, Message,
     data::display_excerpt,
@@ -36,6 +38,8 @@ pub struct Column {
     /// Names the column family, unless that is the default one.
     pub prefix: String,
     pub key: String,
+    /// Whether the client's latest operation is about this key.
+    is_latest: bool,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -72,9 +76,11 @@ impl DataView {
         let newest = newest_replica(frame);
         let is_window = table.has_earlier || table.has_later;
         let totals = newest.and_then(|newest| newest.data.as_ref()).filter(|_| is_window);
+        let latest = frame.operations.last().and_then(|latest| latest.command.keys().next());
         let columns = table.keys.iter().map(|key| Column {
             prefix: column_family_prefix(key.cf),
             key: display_bytes(&key.key),
+            is_latest: latest == Some((key.cf, &key.key)),
         });
         Some(Self {
             region: (frame.regions.len() > 1).then_some(frame.region.id),

@@ -55,3 +55,14 @@ fn window_is_described_only_if_keys_are_hidden() {
     frame.data.as_mut().expect("no table").has_later = true;
     assert!(view(&frame).window.is_some());
 }
+
+#[test]
+fn strip_keeps_whole_pairs_around_latest_key() {
+    let keys = ["apple", "cherry", "mango", "peach", "plum"];
+    let mut view = view(&frame_with_data(&keys, &[(5, &["fresh"; 5])]));
+    view.columns[3].is_latest = true;
+    let Contents::Cells(cells) = &view.rows[0].contents else { panic!("no cells") };
+    let strip = Strip::new(&view.columns, cells);
+    assert_eq!(strip.pairs, ["cherry=fresh", "mango=fresh", "peach=fresh"]);
+    assert!(strip.is_shortened);
+}

@@ -4,7 +4,7 @@ use frames::EntrySummary;
 use i18n::{key, message};
 use types::raft::EntryKind;
 
-use crate::text::{Arg, Message};
+use crate::text::{Arg, Message, format::display_bytes};
 
 /// The length of a label that fits into the narrowest cell.
 const CELL_CHARS: usize = 7;
@@ -32,11 +32,11 @@ pub(super) fn short(summary: &EntrySummary) -> Arg {
             let ellipsis = if initial == *key { "" } else { "…" };
             format!("{initial}{ellipsis}={value}").into()
         }
-        EntrySummary::Put { key, value } => format!("{key}={value}").into(),
-        EntrySummary::Delete { key } => format!("del {key}").into(),
-        EntrySummary::Append { key, value } => format!("{key}+={value}").into(),
-        EntrySummary::CompareAndSet { key, .. } => format!("cas {key}").into(),
-        EntrySummary::Get { key } => format!("get {key}").into(),
+        EntrySummary::Put { key, value } => printable(&format!("{key}={value}")),
+        EntrySummary::Delete { key } => printable(&format!("del {key}")),
+        EntrySummary::Append { key, value } => printable(&format!("{key}+={value}")),
+        EntrySummary::CompareAndSet { key, .. } => printable(&format!("cas {key}")),
+        EntrySummary::Get { key } => printable(&format!("get {key}")),
         EntrySummary::Scan { .. } => "scan".into(),
         EntrySummary::Batch { .. } => "batch".into(),
         EntrySummary::Split { key, .. } => message!("cell-split", key = key.as_str()).into(),
@@ -57,11 +57,13 @@ pub(super) fn short(summary: &EntrySummary) -> Arg {
 /// The whole command.
 pub(crate) fn full(summary: &EntrySummary) -> Arg {
     let message = match summary {
-        EntrySummary::Put { key, value } => return format!("put {key} = {value}").into(),
-        EntrySummary::Delete { key } => return format!("delete {key}").into(),
-        EntrySummary::Append { key, value } => return format!("append {key} += {value}").into(),
+        EntrySummary::Put { key, value } => return printable(&format!("put {key} = {value}")),
+        EntrySummary::Delete { key } => return printable(&format!("delete {key}")),
+        EntrySummary::Append { key, value } => {
+            return printable(&format!("append {key} += {value}"));
+        }
         EntrySummary::CompareAndSet { key, value } => {
-            return format!("compare-and-set {key} → {value}").into();
+            return printable(&format!("compare-and-set {key} → {value}"));
         }
         EntrySummary::Get { .. } | EntrySummary::Scan { .. } | EntrySummary::Batch { .. } => {
             return short(summary);
@@ -92,4 +94,9 @@ pub(crate) fn full(summary: &EntrySummary) -> Arg {
         EntrySummary::RollbackMerge => message!("entry-rollback-merge"),
     };
     message.into()
+}
+
+/// Escapes the control characters of a binary key or value.
+fn printable(command: &str) -> Arg {
+    display_bytes(command.as_bytes()).into()
 }

@@ -137,3 +137,13 @@ fn new_region_has_discarded_nothing() {
     assert_eq!(logs.rows[0].prefix, Prefix::Initial);
     assert_eq!(logs.columns(SPACE, None).first, 5);
 }
+
+#[test]
+fn crashed_store_without_replica_has_no_empty_log() {
+    let mut frame = frame_with_logs(&[&[1], &[]]);
+    frame.stores[1].status = frames::ProcessStatus::Crashed;
+    frame.stores[1].peer = None;
+    frame.region.peers.remove(1);
+    let logs = LogsView::from_frame(&frame);
+    assert_eq!(logs.rows[1].note(&logs.columns(SPACE, None)), Some(message!("log-no-replica")));
+}

@@ -41,6 +41,8 @@ struct MissingMajority {
 pub struct LogRow {
     pub store: StoreId,
     pub standing: Standing,
+    /// Whether the store is neither a member of the region nor has a leftover replica of it.
+    is_outside_region: bool,
     /// The last index that a snapshot has replaced, or 0.
     pub compacted: u64,
     pub prefix: Prefix,
@@ -233,6 +235,7 @@ impl LogRow {
         let mut row = Self {
             store: store.id,
             standing: standing(store),
+            is_outside_region: store.peer.is_none() && frame.region.peer_on(store.id).is_none(),
             compacted: 0,
             prefix: prefix(frame, store),
             commit: store.commit.get(),
@@ -298,7 +301,7 @@ impl LogRow {
     /// The text that replaces the cells, if they would hide why the row is empty.
     #[must_use]
     pub fn note(&self, columns: &Columns) -> Option<Message> {
-        if self.standing == Standing::NoReplica {
+        if self.standing == Standing::NoReplica || self.is_outside_region {
             return Some(message!("log-no-replica"));
         }
         let is_behind = (1..columns.first).contains(&self.last);

@@ -1,7 +1,7 @@
 //! The data in one line, for a phone, where the table is in a closed sheet.
 
 use app_logic::features::{
-    data::{Contents, DataView},
+    data::{Contents, DataView, Strip},
     side_panel::{SidePanelMsg, Tab},
 };
 use i18n::message;
@@ -21,15 +21,19 @@ pub fn DataStrip() -> Html {
     let newest = view.newest_row();
     let pairs = match newest.map(|row| &row.contents) {
         Some(Contents::Cells(cells)) => {
-            let pairs = view.columns.iter().zip(cells).filter_map(|(column, cell)| {
-                let text = format!("{}{}={}", column.prefix, column.key, cell.value.as_ref()?);
-                Some(html! {
-                    <span key={text.clone()} class="data__cell data__cell--value mono">
-                        { &text }
-                    </span>
-                })
-            });
-            pairs.collect()
+            let strip = Strip::new(&view.columns, cells);
+            html! {
+                <>
+                    for pair in &strip.pairs {
+                        <span key={pair.clone()} class="data__cell data__cell--value mono">
+                            { pair }
+                        </span>
+                    }
+                    if strip.is_shortened || view.window.is_some() {
+                        { "…" }
+                    }
+                </>
+            }
         }
         Some(Contents::Note(note)) => t.translate(note).into(),
         None => Html::default(),
@@ -48,9 +52,6 @@ pub fn DataStrip() -> Html {
                 { t.t(label) }
             </span>
             { pairs }
-            if view.window.is_some() {
-                { "…" }
-            }
         </button>
     }
 }

@@ -28,6 +28,7 @@ use crate::{
 /// The heights in pixels that the stylesheet's sizes of a row need.
 const HEADER_HEIGHT: f64 = 48.0;
 const TWO_LINE_HEIGHT: f64 = 42.0;
+const THREE_LINE_HEIGHT: f64 = 60.0;
 const LARGE_HEIGHT: f64 = 68.0;
 /// Large text also needs a map of this width.
 const LARGE_WIDTH: f64 = 960.0;
@@ -131,6 +132,8 @@ fn size_class(size: Size, rows: usize) -> Option<&'static str> {
     let row_height = (size.height - HEADER_HEIGHT) / rows.max(1) as f64;
     if row_height < TWO_LINE_HEIGHT {
         Some("map--low")
+    } else if row_height < THREE_LINE_HEIGHT {
+        Some("map--medium")
     } else if row_height >= LARGE_HEIGHT && size.width >= LARGE_WIDTH {
         Some("map--large")
     } else {
