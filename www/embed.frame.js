@@ -3,7 +3,7 @@
 
 const MESSAGE_PREFIX = "raft-playground/1";
 // The stage height as a fraction of its width, and its limits in pixels.
-const [STAGE_RATIO, MIN_STAGE_HEIGHT, MAX_STAGE_HEIGHT] = [0.4, 240, 420];
+const [STAGE_RATIO, MIN_STAGE_HEIGHT, MAX_STAGE_HEIGHT] = [0.42, 240, 420];
 // Minimum interval between height measurements, in milliseconds.
 const MEASURE_INTERVAL_MS = 150;
 

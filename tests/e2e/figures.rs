@@ -78,7 +78,7 @@ async fn iframe_survives_allowlist_and_steps_through_stages() -> Result<()> {
         ensure!(html.contains("title=") && html.contains("<a href="), "{html}");
         let body = format!("{RESIZE_LISTENER}{html}<p style=\"height: 9000px\"></p>{html}");
         let _site = open_course_page(&fixture, &page, &body).await?;
-        wait_until_true(&page, "document.querySelector('iframe').height !== '420'").await?;
+        wait_until_true(&page, "document.querySelector('iframe').height !== '520'").await?;
 
         let driver = &page.session.driver;
         driver.enter_frame(0).await?;
@@ -146,8 +146,7 @@ async fn narrow_iframe_shows_caption_and_terms_in_theme_of_its_page() -> Result<
         page.session.driver.enter_frame(0).await?;
         wait_for_stage(&page, 'a', "1").await?;
         wait_until_true(&page, "document.documentElement.dataset.theme === 'light'").await?;
-        wait_until_true(&page, "document.querySelector('.store__detail').checkVisibility()")
-            .await?;
+        wait_until_true(&page, "document.querySelector('.store__term').checkVisibility()").await?;
         let parts = "[...document.querySelectorAll('.stage-captions, .logs__table')]";
         wait_until_true(&page, &format!("{parts}.every({IS_UNCOVERED})")).await
     })

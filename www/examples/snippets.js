@@ -5,7 +5,7 @@
 export const PLAYGROUND_URL = new URL("../", import.meta.url).href;
 // `data-external` keeps Pandoc from inlining the playground.
 const IFRAME_ATTRIBUTES =
-  'width="100%" height="420" style="border: 0" loading="lazy" data-external="1"';
+  'width="100%" height="520" style="border: 0" loading="lazy" data-external="1"';
 
 function escapeHtml(text) {
   return text.replaceAll("&", "&amp;").replaceAll("<", "&lt;").replaceAll('"', "&quot;");

@@ -20,7 +20,11 @@ impl Model {
                 self.send_action(action, Purpose::Act);
             }
             Request::Send(action, purpose) => self.send_action(action, purpose),
-            Request::Decide(verdict) => session.startup.verdict = Some(verdict),
+            Request::Decide(verdict) => {
+                // Notices about the stores that the damage has stopped would cover the result.
+                session.notices.clear();
+                session.startup.verdict = Some(verdict);
+            }
             Request::Run(run) => session.run(run),
             Request::Query(purpose, query) => session.query(purpose, query),
             Request::Job(purpose, job) => {

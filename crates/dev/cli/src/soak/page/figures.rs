@@ -2,7 +2,7 @@
 
 use app_logic::{
     Page,
-    features::{caption::Caption, playback::PlayerMsg},
+    features::{caption::Caption, playback::PlayerMsg, stage::Scene},
     run::setup::Setup,
 };
 use protocol::BUILT_IN_SCENARIOS;
@@ -28,7 +28,13 @@ fn caption(page: &Page) -> String {
 }
 
 fn describe_stage(page: &Page) -> String {
-    format!("{}\n{}", caption(page), describe(page))
+    let mut text = format!("{}\n{}", caption(page), describe(page));
+    // The client's box on the stage, which is all that an embed shows of the requests.
+    let client = Scene::new(page).client.unwrap_or_default();
+    if let Some((operation, status)) = client.operation.zip(client.status) {
+        text += &format!("    box     {operation}: {}\n", ENGLISH.translate(&status));
+    }
+    text
 }
 
 fn now(browser: &Browser) -> VirtualTime {

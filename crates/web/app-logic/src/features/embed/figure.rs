@@ -49,7 +49,7 @@ impl Figure {
             title: title.filter(|title| !title.is_empty() && !has_challenge),
             caption: if has_challenge { None } else { options.caption.clone() },
             has_stage: options.shows(Part::Stage) || options.shows(Part::Map),
-            has_logs: options.shows(Part::Log) && !needs(Panel::Map),
+            has_logs: options.shows(Part::Log) && !needs(Panel::Map) && !needs(Panel::Timeline),
             has_long_logs: stores.any(|store| store.entries.len() > MAX_LABELED_ENTRIES),
             has_data: options.shows(Part::Data) || needs(Panel::Data),
             has_timeline: options.shows(Part::Timeline) || needs(Panel::Timeline),

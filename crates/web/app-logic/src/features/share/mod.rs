@@ -90,7 +90,7 @@ impl SharedMoment {
 
 /// `data-external` keeps Pandoc from inlining the playground.
 const IFRAME_ATTRIBUTES: &str =
-    r#"width="100%" height="420" style="border: 0" loading="lazy" data-external="1""#;
+    r#"width="100%" height="520" style="border: 0" loading="lazy" data-external="1""#;
 
 fn escape_html(text: &str) -> String {
     text.replace('&', "&amp;").replace('<', "&lt;").replace('"', "&quot;")

@@ -47,6 +47,15 @@ impl ClientScene {
         Self::of_operation(frame, operation)
     }
 
+    /// A figure shows only its latest request, because older ones may be from its hidden setup.
+    pub(super) fn in_figure(frame: &Frame) -> Self {
+        match recent_operation(frame) {
+            Some(operation) => Self::of_operation(frame, operation),
+            None if frame.load.running.is_some() => Self::new(frame),
+            None => Self::default(),
+        }
+    }
+
     pub(crate) fn of_operation(frame: &Frame, operation: &OperationFrame) -> Self {
         let is_pending = operation.state == OperationState::Open;
         let (status, severity) = if frame.is_lost(operation.id) {

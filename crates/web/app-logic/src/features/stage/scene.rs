@@ -123,6 +123,11 @@ impl Scene {
         let is_always_slow = frame.pace.is_auto && frame.load.running.is_none();
         let speed = if is_always_slow { 1 } else { page.session.speed() };
         let has_client = page.session.can(Capability::Internals) || !frame.operations.is_empty();
+        let client = if page.session.is_captioned_figure() {
+            ClientScene::in_figure(frame)
+        } else {
+            ClientScene::new(frame)
+        };
         let is_pinned = page.overlay == Some(Overlay::SchedulerMenu);
         Self {
             stores: stores.map(|store| store_scene(page, frame, store)).collect(),
@@ -132,7 +137,7 @@ impl Scene {
                 voters: voters.clone(),
                 progress: page.cluster().joint_progress(),
             }),
-            client: has_client.then(|| ClientScene::new(frame)),
+            client: has_client.then_some(client),
             scheduler: SchedulerScene::new(
                 frame,
                 page.cluster().is_scheduler_isolated(),

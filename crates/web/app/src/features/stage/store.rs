@@ -149,12 +149,6 @@ fn StoreButton(props: &StoreButtonProps) -> Html {
             Mark::Difference => "store--different",
         }),
     );
-    let term = t.t(message!("store-term", term = store.term.get().to_string()));
-    let detail = match store.shape {
-        Shape::Down => Some(t.t(store.title_key())),
-        Shape::Empty => None,
-        _ => Some(term),
-    };
     let description = describe(store, props.refusal, &t);
     let badge = store.notes.iter().find_map(|note| Some((note.icon?, note.severity)));
     let onfocus = {
@@ -188,8 +182,11 @@ fn StoreButton(props: &StoreButtonProps) -> Html {
                 <Icon name="crown" class="store__crown" />
             }
             <span class="store__name">{ id.to_string() }</span>
-            if let Some(detail) = detail {
+            if let Some(detail) = detail(store, &t) {
                 <span class="store__detail">{ detail }</span>
+            }
+            if !matches!(store.shape, Shape::Down | Shape::Empty) {
+                <span class="store__term">{ format!("T{}", store.term.get()) }</span>
             }
             <span class="visually-hidden">{ description }</span>
             if let Some(votes) = store.votes {
@@ -202,6 +199,15 @@ fn StoreButton(props: &StoreButtonProps) -> Html {
                 </span>
             }
         </button>
+    }
+}
+
+/// The line below the store's name.
+fn detail(store: &StoreScene, locale: &Locale) -> Option<String> {
+    match store.shape {
+        Shape::Down => Some(locale.t(store.title_key())),
+        Shape::Empty => None,
+        _ => Some(locale.t(message!("store-term", term = store.term.get().to_string()))),
     }
 }
 
