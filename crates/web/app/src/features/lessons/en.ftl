@@ -52,6 +52,7 @@ lesson-again = Restart this step
 lesson-back = Back
 lesson-next = Next
 lesson-skip = Skip
+lesson-summary = Summary
 lesson-alone = Try it yourself
 lesson-after = Next lesson
 lesson-right = Correct

@@ -95,6 +95,9 @@ fn Step(StepProps { view }: &StepProps) -> Html {
         StepState::Playing => "playing",
         StepState::OffScript => "off-script",
     };
+    // The reader can also leave the moment that the text describes by going live.
+    let shows_steps = *use_selector(|page| page.steps.is_open());
+    let is_off_script = view.state == StepState::OffScript || view.inside.is_some() && !shows_steps;
     let body = use_node_ref();
     use_effect_with((body.clone(), view.step), |(body, _)| {
         if let Some(body) = body.cast::<web_sys::Element>() {
@@ -117,6 +120,9 @@ fn Step(StepProps { view }: &StepProps) -> Html {
                     if let Some(answer) = &view.prediction {
                         <Prediction answer={answer.clone()} />
                     }
+                    if view.is_summary() {
+                        <h3 class="lesson__heading">{ t.t(key!("lesson-summary")) }</h3>
+                    }
                     <Paragraphs text={localize(&t, &view.text)} />
                     if !view.answers.is_empty() {
                         <Question {view} />
@@ -126,7 +132,7 @@ fn Step(StepProps { view }: &StepProps) -> Html {
                     }
                 }
             </div>
-            if view.state == StepState::OffScript {
+            if is_off_script {
                 <OffScript {view} />
             } else if !is_preparing && !view.tasks.is_empty() {
                 <Tasks {view} />

@@ -49,6 +49,7 @@ lesson-again = 重新开始这一步
 lesson-back = 上一步
 lesson-next = 下一步
 lesson-skip = 跳过
+lesson-summary = 小结
 lesson-alone = 自己试试
 lesson-after = 下一课
 lesson-right = 正确

@@ -23,6 +23,10 @@ pub fn CurrentStep(&CurrentStepProps { shows_crash }: &CurrentStepProps) -> Html
         let t = t.clone();
         move |page| StepsView::new(page, &t)
     });
+    let is_open = *use_selector(|page| page.steps.is_open());
+    if !is_open {
+        return Html::default();
+    }
     let waiting = html! { <p class="muted" aria-busy="true">{ t.t(key!("why-wait")) }</p> };
     let Some(view) = &*view else {
         return waiting;
