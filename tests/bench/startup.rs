@@ -1,10 +1,12 @@
-//! The load time of a first visit: from navigation to the first drawn cluster, with gzip, over a
-//! [`SlowLink`]. If `E2E_BASELINE` names the directory of another build, it is measured too.
+//! The load time of a first visit: from navigation to the first drawn cluster and to its first
+//! leader, with gzip, over a [`SlowLink`]. If `E2E_BASELINE` names the directory of another build,
+//! it is measured too.
 
 use std::path::Path;
 use std::sync::Arc;
 
 use anyhow::Result;
+use serde::Deserialize;
 use serde_json::json;
 use tests::harness::{
     Hosting, Options, Page, Server, Session, TIMEOUT, dist_dir, run_exclusive, until,
@@ -15,18 +17,29 @@ use crate::{Measurement, page::median, save_measurements, slow_link::SlowLink};
 /// Number of measured visits per build. The result is the median.
 const VISITS: usize = 7;
 
-/// Script that sets `window.drawnAt` when the first frame with a store has been rendered.
+/// Script that records a [`Visit`] in `window.visit`. It uses only the DOM, so that it works with
+/// other builds.
 const WATCH_FOR_CLUSTER: &str = "
-    new MutationObserver((_, observer) => {
-        if (!document.querySelector('[data-testid=store]')) return;
+    window.visit = {};
+    const watch = (name, selector) => new MutationObserver((_, observer) => {
+        if (!document.querySelector(selector)) return;
         observer.disconnect();
-        requestAnimationFrame(() => setTimeout(() => { window.drawnAt = performance.now(); }));
-    }).observe(document, { childList: true, subtree: true });";
+        requestAnimationFrame(() => setTimeout(() => { visit[name] = performance.now(); }));
+    }).observe(document, { childList: true, subtree: true, attributeFilter: ['data-role'] });
+    watch('drawn', '[data-testid=store]');
+    watch('elected', '[data-testid=store][data-role=leader]');";
 
-/// A served build and its load times, in milliseconds.
+/// When the stores and their first leader were drawn, in milliseconds since the navigation.
+#[derive(Deserialize)]
+struct Visit {
+    drawn: f64,
+    elected: f64,
+}
+
+/// A served build and its measured visits.
 struct Build {
     server: Server,
-    load_times: Vec<f64>,
+    visits: Vec<Visit>,
 }
 
 impl Build {
@@ -35,27 +48,25 @@ impl Build {
         let server = Server::start(dir, hosting).await?;
         // The server compresses each file when it is first requested, so discard one visit.
         measure_visit(&server, session).await?;
-        Ok(Self { server, load_times: Vec::new() })
+        Ok(Self { server, visits: Vec::new() })
     }
 
-    fn median_load_time(&self) -> f64 {
-        median(self.load_times.iter().copied())
+    fn median_of(&self, time: fn(&Visit) -> f64) -> f64 {
+        median(self.visits.iter().map(time))
     }
 }
 
-/// Returns the load time of one visit, in milliseconds.
-async fn measure_visit(server: &Server, session: &Arc<Session>) -> Result<f64> {
+async fn measure_visit(server: &Server, session: &Arc<Session>) -> Result<Visit> {
     // Each link is a new origin, for which the browser has no cached files and no saved cluster.
     let link = SlowLink::start(server.host()).await?;
     let url = link.url();
     session.driver.goto(url.as_str()).await?;
     let page = Page::new(Arc::clone(session), &url);
-    let drawn_at =
-        until("the cluster is drawn", TIMEOUT, || page.eval("return window.drawnAt ?? null", &[]))
-            .await?;
+    let script = "return visit.elected ? visit : null";
+    let visit = until("a leader is drawn", TIMEOUT, || page.eval(script, &[])).await?;
     // Stop the cluster, so that it does not slow down the next visit.
     session.driver.goto("about:blank").await?;
-    Ok(drawn_at)
+    Ok(visit)
 }
 
 #[tokio::test]
@@ -73,13 +84,19 @@ async fn measure_load_time() -> Result<()> {
         // Alternate between the builds, so that changes in the machine's speed affect both.
         for _ in 0..VISITS {
             for build in &mut builds {
-                build.load_times.push(measure_visit(&build.server, &session).await?);
+                build.visits.push(measure_visit(&build.server, &session).await?);
             }
         }
 
-        let mut load_time = Measurement::ms("load time at 10 Mbit/s", builds[0].median_load_time());
-        load_time.reference = builds.get(1).map(Build::median_load_time);
-        save_measurements(&fixture, "-startup", &[load_time])
+        let compare = |name, time: fn(&Visit) -> f64| Measurement {
+            reference: builds.get(1).map(|baseline| baseline.median_of(time)),
+            ..Measurement::ms(name, builds[0].median_of(time))
+        };
+        let figures = [
+            compare("load time at 10 Mbit/s", |visit| visit.drawn),
+            compare("first election at 10 Mbit/s", |visit| visit.elected),
+        ];
+        save_measurements(&fixture, "-startup", &figures)
     })
     .await
 }

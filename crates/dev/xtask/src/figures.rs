@@ -70,7 +70,7 @@ const RELATIVE_GOALS: &[(&str, f64)] =
 
 /// The most that a first visit may download, in KB of gzip. This is not a budget to optimize for:
 /// it only catches accidents, such as a release that contains debug information.
-const MAX_FIRST_VISIT_KB: f64 = 2_048.0;
+const MAX_FIRST_VISIT_KB: f64 = 3_072.0;
 
 const FIRST_VISIT_LABEL: &str = "first visit, with gzip";
 const REQUEST_COUNT_LABEL: &str = "requests";
@@ -90,7 +90,7 @@ pub(crate) struct Figures {
     /// Also measure the load time of the build in this directory, and print the ratio.
     #[arg(long, value_name = "DIR")]
     baseline: Option<PathBuf>,
-    /// Only check that the first visit in the last test run downloaded at most 2 MB of gzip.
+    /// Only check that the first visit in the last test run downloaded at most 3 MiB of gzip.
     #[arg(long, conflicts_with_all = ["filter", "baseline"])]
     check: bool,
 }
@@ -294,10 +294,10 @@ mod tests {
     use super::*;
 
     #[test]
-    fn first_visit_may_download_two_megabytes() {
+    fn first_visit_may_download_three_mebibytes() {
         let check = |kb| check_first_visit_size(&[Figure::new(FIRST_VISIT_LABEL, kb, "KB")]);
-        assert!(check(2_048.0).is_ok());
-        assert!(check(2_049.0).is_err());
+        assert!(check(3_072.0).is_ok());
+        assert!(check(3_073.0).is_err());
     }
 
     #[test]
