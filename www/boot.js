@@ -1,17 +1,56 @@
-// Loads the app. Failures before this module runs are reported by early.js and by index.html.
+// Loads the app. Failures before this module runs are reported by early.js.
 import init from "./app.js";
+import { isAsset, loadAsset, withRetries } from "./downloads.js";
+import "./spawn.js";
 
 // Delay in milliseconds before the page is cached for offline use. Brief visits skip the download.
 const CACHE_DELAY_MS = 35_000;
-
-// Without CORS, an embed cannot fetch files from its host page's origin, so it asks the host page.
-self.fetchFile = (url) =>
-  fetch(url).catch(async (error) => {
-    if (parent === self || url.startsWith(`${origin}/`)) throw error;
-    return (await import("./embed.frame.js")).fetchThroughPage(url, error);
-  });
+// The app has the connection to itself up to this fraction, so that it can draw the page early.
+// The rest covers the round trip of the request for the engine.
+const ENGINE_PREFETCH_AT = 0.85;
+// How often a file that is not part of the build is requested again. It may be gone for good.
+const MAX_FILE_RETRIES = 4;
 
 const root = document.documentElement;
+const query = new URLSearchParams(location.search);
+const isEmbed = query.get("embed") === "1";
+
+self.loadAsset = loadAsset;
+self.siteUrl = new URL("./", location.href).href;
+
+let frameScript;
+// Browsers remember a failed import, so each retry needs another URL.
+const loadFrameScript = () =>
+  (frameScript ??= withRetries("embed.frame.js", ({ failures }) =>
+    import(failures > 0 ? `./embed.frame.js?${failures}` : "./embed.frame.js"),
+  ));
+
+/** Like `fetch`, but retries during what looks like an outage. */
+async function fetchWithRetries(url) {
+  const result = await withRetries(url, async ({ options, failures }) => {
+    const result = await fetch(url, options).catch((error) => error);
+    // On another origin, a network error usually means that CORS forbids the request.
+    const isUnreachable = result instanceof Error && url.startsWith(`${origin}/`);
+    if (failures < MAX_FILE_RETRIES) {
+      if (isUnreachable || options.signal.aborted) throw result;
+      if (result.status === 429 || result.status >= 500) throw new Error(`HTTP ${result.status}`);
+    }
+    return result;
+  });
+  if (result instanceof Error) throw result;
+  return result;
+}
+
+self.fetchFile = async (url) => {
+  // The public URL of a built-in scenario may already belong to another build.
+  const name = url.replace(siteUrl, "");
+  if (name.startsWith("scenarios/") && isAsset(name)) return new Response(await loadAsset(name));
+  return fetchWithRetries(url).catch(async (error) => {
+    if (parent === self || url.startsWith(`${origin}/`)) throw error;
+    // Without CORS, an embed cannot fetch files from its host page's origin, so it asks that page.
+    return (await loadFrameScript()).fetchThroughPage(url, error);
+  });
+};
 
 // If the page is already open, pasting a share link or the link from `raftkit.go -watch` may change
 // only the fragment, which the page reads at startup.
@@ -21,27 +60,76 @@ addEventListener("hashchange", () => {
   location.reload();
 });
 
-if (!root.dataset.failed) {
-  // In an embed, early.js provides this promise.
-  await self.whenInView;
+// A figure that is off screen starts nothing. `loading="lazy"` is not enough, because browsers load
+// such frames thousands of pixels ahead, and some course sites remove the attribute.
+async function waitUntilInView() {
+  root.dataset.phase = "off-screen";
+  await new Promise((resolve) => {
+    new IntersectionObserver((entries, observer) => {
+      if (!entries.at(-1).isIntersecting) return;
+      observer.disconnect();
+      resolve();
+    }).observe(root);
+  });
+  root.dataset.phase = "booting";
+}
+
+/** Requests the program that the app will most likely start first. */
+function prefetchEngine() {
+  const isRecorded = query.has("recording") || location.hash.startsWith("#run=");
+  const replays = query.get("view") === "submissions" || (isEmbed && isRecorded);
+  const program = replays ? "replay-worker" : "cluster-worker";
+  loadAsset(`${program}.js`);
+  // An error is reported when the app starts the worker.
+  loadAsset(`${program}_bg.wasm`).catch(() => {});
+}
+
+function showProgress(fraction) {
+  document.getElementById("boot-progress").value = fraction;
+  if (fraction >= ENGINE_PREFETCH_AT) prefetchEngine();
+}
+
+function showDownloadProblem() {
+  const problem = self.downloadProblem;
+  // Nothing runs yet, so a reload loses nothing.
+  if (problem?.kind === "outdated") return location.reload();
+  document.getElementById("boot-problem").hidden = !problem;
+  if (!problem) return;
+  document.getElementById("boot-detail").textContent = `${problem.file} ${problem.detail}`;
+}
+
+async function startApp() {
+  document.getElementById("boot-hint").remove();
+  addEventListener("downloadproblem", showDownloadProblem);
   try {
-    await init({ module_or_path: new URL("./app_bg.wasm", import.meta.url) });
+    const module = await loadAsset("app_bg.wasm", showProgress);
+    removeEventListener("downloadproblem", showDownloadProblem);
+    await init({ module_or_path: module });
   } catch (error) {
-    // After a panic, the failure reason is already set. Any other error means that the WebAssembly
-    // module failed to start.
-    root.dataset.failed ??= "no-module";
+    // After a panic, the failure reason is already set.
+    root.dataset.failed ??= "no-wasm";
     document.getElementById("failed-detail").textContent = String(error);
     throw error;
   }
-  const query = new URLSearchParams(location.search);
-  if (query.get("embed") === "1") import("./embed.frame.js");
+}
+
+async function cacheForOfflineUse() {
+  // The host can disable caching. See offline.js.
+  const { ok, headers } = await fetch("./files.json", { method: "HEAD" });
+  if (!ok || headers.get("Cache-Control")?.includes("no-store")) return;
+  const { active, waiting, installing } = await navigator.serviceWorker.register("./offline.js");
+  (active ?? waiting ?? installing).postMessage(import.meta.url);
+}
+
+if (!root.dataset.failed) {
+  if (isEmbed && parent !== self) await waitUntilInView();
+  await startApp();
+  if (isEmbed) loadFrameScript();
   // Only the end-to-end test server provides this module.
   if (query.get("hooks") === "1") {
-    const hooks = await import("./hooks.js").catch(() => null);
-    await hooks?.default({ module_or_path: new URL("./hooks_bg.wasm", import.meta.url) });
+    const hooks = await import(`${siteUrl}hooks.js`).catch(() => null);
+    await hooks?.default({ module_or_path: `${siteUrl}hooks_bg.wasm` });
   }
-}
-// Skip offline caching in frames, because the host page cannot be cached.
-if (parent === self) {
-  setTimeout(() => import("./offline.start.js").catch(() => {}), CACHE_DELAY_MS);
+  // A frame's host page cannot be cached. Caching is optional, so errors are ignored.
+  if (parent === self) setTimeout(() => cacheForOfflineUse().catch(() => {}), CACHE_DELAY_MS);
 }

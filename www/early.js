@@ -1,75 +1,70 @@
-// Sets the theme before the first paint and reports missing browser features. It runs first, and is
-// a classic script because classic scripts are not subject to CORS.
+// Sets the theme before the first paint, and reports why the page's modules cannot run. It is a
+// classic script, because those are not subject to CORS. Its URL is the same in every build, so
+// that it also runs in a cached page whose assets the server has deleted.
 (function () {
   "use strict";
+  var RETRY_DELAY_MS = 2000;
+  var STARTUP_FILES = "script[type=module], link[rel=modulepreload], link[rel=stylesheet]";
+
   var root = document.documentElement;
-  var query = new URLSearchParams(location.search);
   var savedTheme = null;
   try {
     savedTheme = localStorage.getItem("raft-playground-theme");
   } catch (error) {
     // Storage can be blocked in an iframe. In that case, ignore the saved theme.
   }
+  var query = new URLSearchParams(location.search);
   root.dataset.theme = query.get("theme") || savedTheme || "auto";
+  if (query.get("embed") === "1") root.dataset.route = "figure";
 
-  function fail(reason) {
-    root.dataset.failed = root.dataset.failed || reason;
-  }
-  if (typeof WebAssembly !== "object") {
-    fail("no-wasm");
+  if (location.protocol === "file:") {
+    root.dataset.failed = "file";
+  } else if (typeof WebAssembly !== "object") {
+    root.dataset.failed = "no-wasm";
   } else if (typeof Worker !== "function") {
-    fail("no-worker");
-  }
-  // A module that is blocked by CORS cannot report the failure itself.
-  addEventListener(
-    "error",
-    function (event) {
-      if (event.target && event.target.tagName === "SCRIPT" && event.target.type === "module") {
-        fail("no-module");
-      }
-    },
-    true,
-  );
-
-  // The submission checker runs no cluster.
-  if (query.get("view") === "submissions") return;
-
-  var embed = query.get("embed") === "1";
-
-  // Starts the worker before the app, so that the engine compiles in parallel, and buffers its
-  // messages until the app listens. An iframe with an opaque origin cannot start a worker from a
-  // URL, so in that case the app starts the worker later.
-  function startWorker() {
-    if (root.dataset.failed || self.origin === "null") return;
-    // Choose the worker's role. Keep in sync with `Setup::worker_role`.
-    var simulated = query.has("disks") ? query.get("disks") === "simulated" : embed;
-    var role = simulated ? "simulated" : "conductor";
-    var recorded = query.has("recording") || location.hash.indexOf("#run=") === 0;
-    if (!embed && /^copy-\d+$/.test(query.get("cluster"))) role = "continued";
-    if (embed && recorded) role = "continued";
-    if (query.has("lesson")) role = "simulated";
-    var worker = new Worker("./worker.js", { type: "module", name: role });
-    worker.role = role;
-    worker.buffered = [];
-    worker.onmessage = worker.onerror = function (event) {
-      worker.buffered.push(event);
-    };
-    worker.postMessage(null);
-    window.conductor = worker;
+    root.dataset.failed = "no-worker";
   }
 
-  if (!embed || parent === self) return startWorker();
+  function refetch(url) {
+    return fetch(url, { cache: "reload", signal: AbortSignal.timeout(5000) }).catch(() => null);
+  }
 
-  // A figure that is off screen starts nothing. `loading="lazy"` is not enough, because browsers
-  // load such frames thousands of pixels ahead, and some course sites remove the attribute.
-  root.dataset.phase = "off-screen";
-  window.whenInView = new Promise(function (resolve) {
-    new IntersectionObserver(function (entries, observer) {
-      if (!entries[entries.length - 1].isIntersecting) return;
-      observer.disconnect();
-      root.dataset.phase = "booting";
-      resolve();
-      startWorker();
-    }).observe(root);
+  /** Resolves to whether the server now has another build than this page. */
+  self.isOutdated = async function () {
+    var response = await refetch(location.href);
+    var html = response ? await response.text().catch(() => "") : "";
+    var assets = html.match(/assets\/[0-9a-f]+\/boot\.js/);
+    return assets !== null && !document.head.innerHTML.includes(assets[0]);
+  };
+
+  async function isAvailable(element) {
+    var response = await refetch(element.src || element.href);
+    return response && response.ok && /javascript|css/.test(response.headers.get("Content-Type"));
+  }
+
+  async function isBlockedByCors() {
+    if (self.origin !== "null" || (await refetch(location.href))) return false;
+    return fetch(location.href, { cache: "no-store", mode: "no-cors" }).then(Boolean, () => false);
+  }
+
+  // Browsers never fetch a failed module again, so the only way to retry is to reload.
+  async function reloadWhenAvailable() {
+    root.dataset.failed = "download";
+    if (await isBlockedByCors()) root.dataset.failed = "sandbox";
+    while (!(await self.isOutdated())) {
+      await new Promise((resolve) => setTimeout(resolve, RETRY_DELAY_MS));
+      var files = Array.from(document.querySelectorAll(STARTUP_FILES), isAvailable);
+      if ((await Promise.all(files)).every(Boolean)) break;
+    }
+    location.reload();
+  }
+
+  function onError(event) {
+    var isStartupFile = event.target.matches && event.target.matches(STARTUP_FILES);
+    if (isStartupFile && !root.dataset.failed) reloadWhenAvailable();
+  }
+  addEventListener("error", onError, true);
+  addEventListener("click", function (event) {
+    if (event.target.closest && event.target.closest("[data-reload]")) location.reload();
   });
 })();

@@ -1,120 +1,95 @@
-// Service worker that serves the page offline from a cached copy of one build. It is registered by
-// offline.start.js.
+// Service worker that keeps a copy of the deployed build, for offline use and for the tabs that
+// still run it after the next deploy. It is registered by boot.js.
 //
-// files.json lists the files of the deployed build with their hashes. All open windows load from
-// the same build: from its cache, or from the host until the cache is complete. Caching is disabled
-// if the host sends `Cache-Control: no-store` with that list, so that a development server always
-// serves the latest page.
+// files.json lists the files of the deployed build with their hashes. Caching is disabled if the
+// host sends `Cache-Control: no-store` with that list, as a development server does.
 const PAGE = registration.scope;
-// One cache per build. The cache named by the bare prefix stores the ID of the active build.
+// One cache per build.
 const CACHE_PREFIX = `raft-playground ${PAGE} `;
 // Network timeout in milliseconds, after which the page loads from the cache.
 const NETWORK_TIMEOUT_MS = 3000;
 
 const baseUrl = ({ url }) => url.split(/[?#]/)[0];
 const isPage = (url) => [PAGE, `${PAGE}index.html`].includes(url);
-const findCached = (url, build) => caches.match(url, { cacheName: CACHE_PREFIX + build });
-const activeBuild = async () => (await (await findCached(PAGE, ""))?.text()) ?? null;
-const activateBuild = async (build) =>
-  (await caches.open(CACHE_PREFIX)).put(PAGE, new Response(build));
+// Treat rate limiting and server errors as an outage.
+const isOutage = (response) => response.status >= 429;
 
-/** Fetches a file from the host, preventing the browser from reusing it for another build. */
-async function fetchFresh(request, integrity) {
-  const { body, status, headers } = await fetch(request, { cache: "no-cache", integrity });
-  const fresh = new Headers(headers);
-  fresh.set("Cache-Control", "no-cache");
-  return new Response(body, { status, headers: fresh });
+/** The caches of all builds, including incomplete ones, newest first. */
+async function cacheNames() {
+  return (await caches.keys()).filter((name) => name.startsWith(CACHE_PREFIX)).reverse();
 }
 
-/** The cached builds, including incomplete ones, oldest first. */
-async function cachedBuilds() {
-  const names = await caches.keys();
-  const ours = names.filter((name) => name.startsWith(CACHE_PREFIX) && name !== CACHE_PREFIX);
-  return ours.map((name) => name.slice(CACHE_PREFIX.length));
+async function findCached(url) {
+  for (const cacheName of await cacheNames()) {
+    const response = await caches.match(url, { cacheName });
+    if (response) return response;
+  }
+  return null;
 }
 
-/** The deployed build, or null if the host disables caching. Throws if the host is unavailable. */
+async function deleteCaches(except) {
+  const old = (await cacheNames()).filter((name) => name !== except);
+  await Promise.all(old.map((name) => caches.delete(name)));
+}
+
+/** The deployed build. Unregisters and returns null if the host no longer wants it cached. */
 async function fetchManifest() {
-  const signal = AbortSignal.timeout(NETWORK_TIMEOUT_MS);
-  const response = await fetch("./files.json", { cache: "no-cache", signal });
-  // Treat rate limiting and server errors as an outage.
-  if (response.status >= 429) throw new Error(`the host returned ${response.status}`);
-  if (!response.ok || response.headers.get("Cache-Control")?.includes("no-store")) return null;
+  const response = await fetch("./files.json", { cache: "no-cache" });
+  if (isOutage(response)) throw new Error(`the host returned ${response.status}`);
   // Another site at this URL may have an unrelated files.json, or respond with its index page.
   const list = await response.json().catch(() => null);
-  return list?.build && list.files ? list : null;
-}
-
-/** Deletes all cached builds except one. */
-async function deleteCaches(except) {
-  const old = (await cachedBuilds()).filter((build) => build !== except);
-  await Promise.all(old.map((build) => caches.delete(CACHE_PREFIX + build)));
-}
-
-/** Stops serving this scope, so that requests go to the host. */
-async function unregister() {
+  const isCacheable = !response.headers.get("Cache-Control")?.includes("no-store");
+  if (isCacheable && list?.build && list.files) return list;
   await deleteCaches();
-  await caches.delete(CACHE_PREFIX);
   await registration.unregister();
+  return null;
 }
 
-/** Caches the deployed build, unless it is already cached. */
-async function cacheLatestBuild() {
+/** Caches the deployed build. `senderAsset` is the URL of an asset of the window that asks. */
+async function cacheLatestBuild(senderAsset) {
   const list = await fetchManifest();
-  if (!list) return unregister();
-  if (!(await findCached(PAGE, list.build))) {
-    const cache = await caches.open(CACHE_PREFIX + list.build);
+  if (!list) return;
+  const cache = await caches.open(CACHE_PREFIX + list.build);
+  if (!(await cache.match(PAGE))) {
     // The integrity hash makes the browser reject error pages and files from another build.
-    const add = async ([name, hash]) => cache.put(name, await fetchFresh(name, hash));
+    const add = async ([name, integrity]) =>
+      cache.put(name, await fetch(name, { cache: "no-cache", integrity }));
     await Promise.all(Object.entries(list.files).map(add));
     // The page is cached last and marks the copy as complete.
     await add(["./", list.page]);
   }
-  if ([null, list.build].includes(await activeBuild())) await deleteCaches(list.build);
-}
-
-/** Chooses the build for a newly opened window. */
-async function chooseBuild(isReload) {
-  const current = await activeBuild();
-  let next = null;
-  try {
-    const list = await fetchManifest();
-    if (!list) return unregister();
-    next = list.build;
-  } catch {
-    for (const build of await cachedBuilds()) if (await findCached(PAGE, build)) next = build;
-  }
-  // Keep the cached build while other windows use it. A reloading window is also in this list.
+  // Other windows may run an older build, and load its assets later.
   const windows = (await clients.matchAll()).filter((client) => isPage(baseUrl(client)));
-  const isAlone = windows.length <= Number(isReload);
-  if (next && next !== current && (isAlone || !(await findCached(PAGE, current)))) {
-    await activateBuild(next);
+  if (windows.length <= 1 && (await cache.match(senderAsset))) {
+    await deleteCaches(CACHE_PREFIX + list.build);
   }
 }
 
-const respond = async (url, request) =>
-  (await findCached(url, await activeBuild())) ?? fetchFresh(request);
-
-// The pending build choice, shared by windows that open together.
-let choosing = null;
-async function handleNavigation(request) {
-  // Only reloads use `no-cache`.
-  const choice = (choosing ??= chooseBuild(request.cache === "no-cache"));
-  // If choosing fails, for example without storage, the host serves all files.
-  await choice.catch(console.warn);
-  choosing = null;
-  return respond(PAGE, request);
+async function respond(url, request) {
+  const cached = await findCached(url).catch(() => null);
+  if (!cached) return fetch(request);
+  // An asset's URL contains the hash of its build, so the copy is never stale.
+  if (url.startsWith(`${PAGE}assets/`)) return cached;
+  const timeout = new Promise((resolve) => setTimeout(resolve, NETWORK_TIMEOUT_MS));
+  const fetching = fetch(request, url === PAGE ? { cache: "no-cache" } : {}).catch(() => null);
+  const response = await Promise.race([fetching, timeout]);
+  return response && !isOutage(response) ? response : cached;
 }
 
 addEventListener("install", () => skipWaiting());
-addEventListener("message", (event) => event.waitUntil(cacheLatestBuild()));
+// Also serve the tab of the first visit, which has loaded without this worker.
+addEventListener("activate", (event) => event.waitUntil(clients.claim()));
+addEventListener("message", (event) => event.waitUntil(cacheLatestBuild(event.data)));
 addEventListener("fetch", (event) => {
   const { request } = event;
   const url = baseUrl(request);
   if (request.method !== "GET" || !url.startsWith(PAGE)) return;
-  if (isPage(url) && request.mode === "navigate") event.respondWith(handleNavigation(request));
-  if (request.mode === "navigate") return;
-  // Firefox removes a service worker that answers several requests with a network error.
-  const failed = () => new Response(null, { status: 504 });
-  event.respondWith(respond(url, request).catch(failed));
+  if (request.mode !== "navigate") {
+    // Firefox removes a service worker that answers several requests with a network error.
+    const failed = () => new Response(null, { status: 504 });
+    event.respondWith(respond(url, request).catch(failed));
+  } else if (isPage(url)) {
+    event.respondWith(respond(PAGE, request));
+    event.waitUntil(fetchManifest().catch(() => {}));
+  }
 });

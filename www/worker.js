@@ -1,31 +1,35 @@
-// Worker entry point, loaded as a module or imported by a classic script from a blob. Browsers drop
-// messages that arrive before there is a listener, so this script buffers them. The first message
-// is the compiled WebAssembly module, or null if the worker must compile it.
-const role = self.name.split("|")[0];
-const ROLES = {
-  "cluster-worker": ["conductor", "simulated", "store"],
-  "replay-worker": ["replay", "continued", "submissions", "checker"],
-  "teach-worker": ["lesson", "finder"],
-  "lab-worker": ["runner", "trace"],
-};
-const program = Object.keys(ROLES).find((name) => ROLES[name].includes(role));
-const buffered = (self.kept ??= []);
-const firstMessage = new Promise((resolve) => {
-  if (buffered.length > 0) resolve();
-  // If the compiled module cannot be transferred, a `messageerror` event without data arrives
-  // instead.
-  self.onmessage = self.onmessageerror = (event) => {
-    buffered.push(event);
-    resolve();
+// The entry point of all workers. The build appends it to the bindings of each program, which
+// define `wasm_bindgen`. `check-raft` runs such a script in Node, where this part does nothing.
+if (globalThis.WorkerGlobalScope) {
+  const assets = new Map();
+  const requests = new Map();
+
+  // Only the page downloads assets, so a worker asks its owner. See spawn.js for the other side.
+  self.loadAsset = (asset) => {
+    if (!assets.has(asset)) {
+      assets.set(asset, new Promise((resolve, reject) => requests.set(asset, { resolve, reject })));
+      postMessage({ asset });
+    }
+    return assets.get(asset);
   };
-});
-try {
-  const loading = import(`./${program}.js`);
-  await firstMessage;
-  const compiled = buffered.shift().data;
-  const wasm = compiled ?? fetch(new URL(`./${program}_bg.wasm`, import.meta.url));
-  await (await loading).default({ module_or_path: wasm });
-  for (const event of buffered.splice(0)) self.onmessage(event);
-} catch (error) {
-  postMessage(String(error));
+  addEventListener("message", (event) => {
+    const { data } = event;
+    if (!data?.asset) return;
+    event.stopImmediatePropagation();
+    const { resolve, reject } = requests.get(data.asset);
+    if (data.error) reject(new Error(data.error));
+    else resolve(data.value);
+  });
+
+  // The program replaces these handlers after the first message.
+  self.onmessageerror = () => postMessage("the browser cannot pass WebAssembly to a worker");
+  self.onmessage = ({ data: { program, script, module, siteUrl } }) => {
+    self.siteUrl = siteUrl;
+    assets.set(`${program}.js`, Promise.resolve(script));
+    assets.set(`${program}_bg.wasm`, Promise.resolve(module));
+    wasm_bindgen({ module_or_path: module }).then(
+      () => postMessage({ isReady: true }),
+      (error) => postMessage(String(error)),
+    );
+  };
 }

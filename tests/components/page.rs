@@ -18,7 +18,7 @@ use app_logic::{
 use frames::{Frame, OperationState, ProcessStatus, StoreFrame, action::Action};
 use gloo_timers::future::TimeoutFuture;
 use js_sys::{Promise, Reflect};
-use protocol::{BUILD, FromConductor, ToConductor};
+use protocol::{FromConductor, ToConductor};
 use types::{id::StoreId, raft::Role, settings::Settings, store::Command};
 use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::JsFuture;
@@ -172,7 +172,7 @@ impl Page {
         for effect in effects {
             self.effects.push(effect.clone());
             let reply = match effect {
-                Effect::StartWorker => Some(FromConductor::Hello { build: BUILD.to_owned() }),
+                Effect::StartWorker => Some(FromConductor::Hello),
                 Effect::Send(message) => self.send(*message),
                 Effect::ParkWorker(_) => {
                     let new = FakeConductor::new(Settings::default(), true);
@@ -195,7 +195,6 @@ impl Page {
         match message {
             ToConductor::Reset { settings, is_paused } => {
                 self.conductor.handle(ToConductor::Open {
-                    build: BUILD.to_owned(),
                     cluster: self.read(|model| model.session.setup.cluster.clone()),
                     settings,
                     take_over: false,

@@ -93,7 +93,7 @@ async fn sandboxed_frame_without_cors_shows_static_error() -> Result<()> {
     run_parallel(|fixture| async move {
         let inner = fixture.serve(Hosting::default()).await?;
         let (_outer, page) = open_in_sandboxed_frame(&fixture, &inner).await?;
-        wait_for_startup_error(&page, "no-module").await
+        wait_for_startup_error(&page, "sandbox").await
     })
     .await
 }
@@ -177,7 +177,7 @@ async fn conductor_panic_is_reported_and_preserves_disks() -> Result<()> {
 /// Checks that the browser reported no violations of the content security policy.
 async fn check_no_csp_violations(page: &Page, server: &Server) -> Result<()> {
     // Make one more request, so that any earlier violation reports reach the server first.
-    let _: u16 = page.eval_async("return (await fetch('./boot.js')).status", &[]).await?;
+    let _: u16 = page.eval_async("return (await fetch('./early.js')).status", &[]).await?;
     let reports = server.requests().into_iter().filter(|request| request.path == CSP_REPORT_PATH);
     let reports = reports.count();
     ensure!(reports == 0, "{reports} CSP violations; see the browser console");

@@ -8,7 +8,8 @@ use cluster::{Recording, SavedCluster};
 use frames::{ProcessStatus, StoreFrame, action::Action};
 use serde_json::{Value, json};
 use tests::harness::{
-    Hosting, ONE_REGION, Options, Page, TIMEOUT, by, run_parallel, storage_name, until,
+    Hosting, ONE_REGION, Options, Page, TIMEOUT, asset_dir, by, dist_dir, run_parallel,
+    storage_name, until,
 };
 use types::{
     id::StoreId,
@@ -194,11 +195,11 @@ async fn full_storage_allows_reads_and_exports() -> Result<()> {
         page.wait_for_leader().await?;
         page.put("kept", "1").await?;
         page.wait_for_convergence().await?;
-        let worker: String =
-            page.eval_async("return (await fetch('worker.js')).text()", &[]).await?;
+        let path = format!("{}/cluster-worker.js", asset_dir(&dist_dir())?);
+        let worker = std::fs::read_to_string(dist_dir().join(&path))?;
         let full = format!("{SIMULATE_FULL_STORAGE}{worker}").into_bytes();
         server.reconfigure(Hosting {
-            pages: BTreeMap::from([("/worker.js".to_owned(), full)]),
+            pages: BTreeMap::from([(format!("/{path}"), full)]),
             ..Hosting::default()
         });
         page.open().await?;
@@ -222,6 +223,7 @@ async fn full_storage_allows_reads_and_exports() -> Result<()> {
         .await?;
         server.reconfigure(Hosting::default());
         page.click(&by("banner-retry")).await?;
+        page.click(&by("confirm-yes")).await?;
         let read_disks = "return document.documentElement.dataset.disks ?? ''";
         until("the disks are in IndexedDB", TIMEOUT, || async {
             let disks: Option<String> = page.eval(read_disks, &[]).await.ok();

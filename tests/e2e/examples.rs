@@ -27,7 +27,7 @@ const COUNT_STORES: &str = "
 /// Script that waits until the embed has run the module that forwards key presses. The module can
 /// load after the embed is ready. A second script element for it does not run it again.
 const WAIT_FOR_KEY_FORWARDING: &str = "
-    const src = new URL('embed.frame.js', location.href).href;
+    const src = new URL('embed.frame.js', document.querySelector('script[type=module]').src).href;
     while (!performance.getEntriesByName(src).length) {
         await new Promise((resolve) => setTimeout(resolve, 10));
     }

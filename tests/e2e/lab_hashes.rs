@@ -21,7 +21,7 @@ const PROGRAM_PATH: &str = "/own.wasm";
 /// responses in `window.responses`.
 const RUN_SCHEDULES: &str = "
     const module = await WebAssembly.compile(await (await fetch(a[0])).arrayBuffer());
-    const worker = new Worker('./worker.js', { type: 'module', name: 'runner' });
+    const worker = startWorker('runner');
     const requests = a[1].map((request) => new Uint8Array(request).buffer);
     window.responses = [];
     worker.onmessage = ({ data }) => {
@@ -33,7 +33,6 @@ const RUN_SCHEDULES: &str = "
         if (bytes[0] === 2) window.responses.push(bytes);
         if (requests.length > 0) worker.postMessage(requests.shift());
     };
-    worker.postMessage(null);
     worker.postMessage(module);
     return null;";
 
@@ -85,7 +84,7 @@ async fn compare_browser_with_node(count: usize) -> Result<()> {
         };
         let server = fixture.serve(hosting).await?;
         let session = fixture.browser(&Options::default()).await?;
-        let page = Page::new(session, &server.url("/offline.js"));
+        let page = Page::new(session, &server.url("/?view=submissions"));
         page.session.driver.goto(page.url.as_str()).await?;
         let encode_request = |run: &RunSummary| {
             codec::encode(&ToRunner {

@@ -19,9 +19,8 @@ const CLICK_LINE: &str = "const lines = [...document.querySelectorAll('[data-tes
 /// Script that sends the bytes `a[0]` to the trace worker and returns the FNV-1a hash of its
 /// response.
 const HASH_WORKER_RESPONSE: &str = "
-    const worker = new Worker('worker.js', { type: 'module', name: 'trace' });
+    const worker = startWorker('trace');
     const answered = new Promise((resolve) => { worker.onmessage = resolve; });
-    worker.postMessage(null);
     worker.postMessage(new Uint8Array(a[0]).buffer);
     const bytes = new Uint8Array((await answered).data);
     worker.terminate();

@@ -6,7 +6,9 @@
 mod browser_faults;
 mod chromium;
 mod clusters;
+mod deploys;
 mod disks;
+mod downloads;
 mod element;
 mod embed;
 mod examples;

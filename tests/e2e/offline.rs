@@ -1,16 +1,19 @@
 //! Tests of the offline cache.
 
-use std::collections::BTreeMap;
+use anyhow::Result;
+use protocol::ReplayJob;
+use serde_json::Value;
+use tests::harness::{
+    FileFault, Hosting, NextBuild, Page, Server, TIMEOUT, asset_dir, dist_dir, run_parallel, until,
+};
 
-use anyhow::{Result, ensure};
-use serde::Deserialize;
-use serde_json::{Value, json};
-use tests::harness::{Hosting, Options, Page, SUB_PATH, Server, TIMEOUT, run_parallel, until};
+use crate::deploys::{deployed, expired_pages, wait_for_build};
 
 /// Script that fills the offline cache immediately. `boot.js` would do so only after a delay.
 const FILL_CACHE_NOW: &str = "
     await navigator.serviceWorker.register('./offline.js');
-    (await navigator.serviceWorker.ready).active.postMessage(null);";
+    const { active } = await navigator.serviceWorker.ready;
+    active.postMessage(document.querySelector('script[type=module]').src);";
 
 /// Script that waits until the service worker is active and has cached the deployed build.
 pub(crate) const WAIT_FOR_CACHE: &str = "
@@ -23,58 +26,8 @@ pub(crate) const WAIT_FOR_CACHE: &str = "
         await new Promise((resolve) => setTimeout(resolve, 100));
     }";
 
-/// Script that creates a build named `a[0]`: it tags the page and `boot.js` with that name, and
-/// updates their hashes in the file list. `a[1]` is code to prepend to `boot.js`.
-pub(crate) const CREATE_BUILD: &str = "
-    const hash = async (text) => {
-        const bytes = await crypto.subtle.digest('SHA-256', new TextEncoder().encode(text));
-        return 'sha256-' + btoa(String.fromCharCode(...new Uint8Array(bytes)));
-    };
-    const read = async (name) => (await fetch(name, { cache: 'no-store' })).text();
-    const page = (await read('./')).replace('<html', `<html data-page='${a[0]}'`);
-    const script = `document.documentElement.dataset.script = '${a[0]}';` + a[1]
-        + await read('boot.js');
-    const list = JSON.parse(await read('files.json'));
-    list.build = a[0];
-    list.page = await hash(page);
-    list.files['boot.js'] = await hash(script);
-    return { page, script, list: JSON.stringify(list) };";
-
-/// Script that returns the build names that `CREATE_BUILD` added to the page and to `boot.js`. Both
-/// are empty for the original build.
-const READ_BUILD_NAMES: &str = "
-    const { page, script } = document.documentElement.dataset;
-    return [page ?? '', script ?? ''];";
-
-#[derive(Deserialize)]
-pub(crate) struct Build {
-    page: String,
-    script: String,
-    list: String,
-}
-
-impl Build {
-    /// Returns a server configuration that serves this build. If `with_script` is false, the
-    /// build's `boot.js` is left out to simulate a partial upload.
-    pub(crate) fn to_hosting(&self, with_script: bool) -> Hosting {
-        let mut pages = BTreeMap::from([
-            (SUB_PATH.to_owned(), self.page.clone().into_bytes()),
-            (format!("{SUB_PATH}files.json"), self.list.clone().into_bytes()),
-        ]);
-        if with_script {
-            pages.insert(format!("{SUB_PATH}boot.js"), self.script.clone().into_bytes());
-        }
-        Hosting { pages, ..cacheable_hosting() }
-    }
-}
-
-pub(crate) fn cacheable_hosting() -> Hosting {
-    Hosting { cacheable: true, ..Hosting::default() }
-}
-
-/// Reloads the page and returns the names of the builds that the HTML and `boot.js` came from. The
-/// driver's reload command would bypass the service worker in Firefox.
-async fn reload_page(page: &Page) -> Result<[String; 2]> {
+/// Reloads the page. The driver's reload command would bypass the service worker in Firefox.
+pub(crate) async fn reload_page(page: &Page) -> Result<()> {
     let reload = "window.isOld = true; location.reload(); return null;";
     page.eval::<Value>(reload, &[]).await?;
     until("the page has reloaded", TIMEOUT, || async {
@@ -82,60 +35,54 @@ async fn reload_page(page: &Page) -> Result<[String; 2]> {
         Ok(page.eval::<Option<bool>>(is_new, &[]).await.ok().flatten())
     })
     .await?;
-    page.wait_for_phase("open").await?;
-    page.eval(READ_BUILD_NAMES, &[]).await
-}
-
-/// Reloads until the page comes from `build`. The service worker may serve the cached build first
-/// if the host responds slowly.
-async fn wait_for_build(page: &Page, build: &str) -> Result<()> {
-    until(format!("the page is the {build} build"), TIMEOUT, || async {
-        let [page, script] = reload_page(page).await?;
-        ensure!(
-            page == script,
-            "the page is from build {page:?}, but its script is from {script:?}"
-        );
-        Ok((page == build).then_some(()))
-    })
-    .await
+    page.wait_for_phase("open").await
 }
 
 /// Reloads the page while offline.
-pub(crate) async fn reload_offline(page: &Page, server: &Server) -> Result<[String; 2]> {
+pub(crate) async fn reload_offline(page: &Page, server: &Server) -> Result<()> {
     server.reconfigure(Hosting { is_down: true, ..Hosting::default() });
     reload_page(page).await
+}
+
+async fn wait_for_cache_count(page: &Page, expected: u32) -> Result<()> {
+    until(format!("there are {expected} caches"), TIMEOUT, || async {
+        let count: u32 = page.eval_async("return (await caches.keys()).length", &[]).await?;
+        Ok((count == expected).then_some(()))
+    })
+    .await
 }
 
 #[tokio::test]
 async fn new_build_replaces_cached_build_atomically() -> Result<()> {
     run_parallel(|fixture| async move {
-        let server = fixture.serve(cacheable_hosting()).await?;
-        let session = fixture.browser(&Options::default()).await?;
-        let page = Page::new(session, &server.url(&format!("{SUB_PATH}?disks=simulated")));
-        page.session.driver.goto(page.url.as_str()).await?;
-        page.wait_for_phase("open").await?;
+        let server = &fixture.server;
+        let next = NextBuild::new()?;
+        server.reconfigure(expired_pages());
+        let page = fixture.page("").await?;
         page.eval_async::<Value>(FILL_CACHE_NOW, &[]).await?;
         page.eval_async::<Value>(WAIT_FOR_CACHE, &[]).await?;
-        let second: Build = page.eval_async(CREATE_BUILD, &[json!("second"), json!("")]).await?;
-        let third: Build = page.eval_async(CREATE_BUILD, &[json!("third"), json!("")]).await?;
 
-        // While the second build is only partially uploaded, the original build stays cached.
-        server.reconfigure(second.to_hosting(false));
+        // While the next build is only partially uploaded, the original build stays cached. The
+        // open tab gets its replay worker from there.
+        let faults = [("app.js", FileFault::Unavailable)].into();
+        server.reconfigure(Hosting { faults, ..deployed(&next) });
+        page.eval_async::<Value>(FILL_CACHE_NOW, &[]).await?;
+        wait_for_cache_count(&page, 2).await?;
+        page.run_replay_job(ReplayJob::Frames).await??;
+        reload_offline(&page, server).await?;
+        wait_for_build(&page, &asset_dir(&dist_dir())?).await?;
+
+        server.reconfigure(deployed(&next));
         reload_page(&page).await?;
-        ensure!(reload_offline(&page, &server).await? == ["", ""]);
-
-        server.reconfigure(second.to_hosting(true));
-        wait_for_build(&page, "second").await?;
         page.eval_async::<Value>(FILL_CACHE_NOW, &[]).await?;
-        page.eval_async::<Value>(WAIT_FOR_CACHE, &[]).await?;
-        ensure!(reload_offline(&page, &server).await? == ["second", "second"]);
+        wait_for_cache_count(&page, 1).await?;
+        reload_offline(&page, server).await?;
+        wait_for_build(&page, &asset_dir(&next.dir)?).await?;
 
         // Simulate a development server at the same URL.
-        server.reconfigure(Hosting { cacheable: false, ..third.to_hosting(true) });
-        wait_for_build(&page, "third").await?;
-        let count_caches = "return (await caches.keys()).length;";
-        ensure!(page.eval_async::<u64>(count_caches, &[]).await? == 0);
-        Ok(())
+        server.reconfigure(Hosting::default());
+        reload_page(&page).await?;
+        wait_for_cache_count(&page, 0).await
     })
     .await
 }

@@ -7,8 +7,8 @@ use frames::{OperationState, ProcessStatus};
 use protocol::{Hook, ReplayError, ReplayJob};
 use serde_json::json;
 use tests::harness::{
-    Database, Hosting, Options, Page, TIMEOUT, by, log_line, run_exclusive, run_parallel,
-    storage_name, until,
+    Database, Hosting, Page, TIMEOUT, asset_dir, by, dist_dir, log_line, run_exclusive,
+    run_parallel, storage_name, until,
 };
 use types::{id::StoreId, raft::Role, time::US_PER_MS};
 
@@ -205,20 +205,16 @@ async fn cluster_progresses_while_main_thread_is_blocked() -> Result<()> {
 /// the error that each worker reports.
 const SEND_UNDECODABLE_REQUESTS: &str = "
     return await Promise.all(a[0].map((name) => new Promise((resolve) => {
-        const worker = new Worker('./worker.js', { type: 'module', name });
+        const worker = startWorker(name);
         worker.onmessage = ({ data }) => typeof data === 'string' && resolve(data);
         setTimeout(() => resolve('no error'), a[1]);
-        worker.postMessage(null);
         worker.postMessage(new Uint8Array(16).fill(255).buffer);
     })));";
 
 #[tokio::test]
 async fn workers_report_undecodable_requests() -> Result<()> {
     run_parallel(|fixture| async move {
-        let session = fixture.browser(&Options::default()).await?;
-        let page = Page::new(session, "");
-        let url = fixture.server.url("/offline.js");
-        page.session.driver.goto(url).await?;
+        let page = fixture.page("").await?;
         let roles = ["store", "replay", "finder", "lesson", "runner", "trace"];
         let arguments = [json!(roles), json!(TIMEOUT.as_millis() / 2)];
         let errors: Vec<String> = page.eval_async(SEND_UNDECODABLE_REQUESTS, &arguments).await?;
@@ -232,8 +228,12 @@ async fn workers_report_undecodable_requests() -> Result<()> {
 #[tokio::test]
 async fn replay_job_fails_when_its_worker_cannot_load() -> Result<()> {
     run_parallel(|fixture| async move {
+        // A file of another size would count as a failed download, and be retried.
+        let path = format!("{}/replay-worker_bg.wasm", asset_dir(&dist_dir())?);
+        let mut program = std::fs::read(dist_dir().join(&path))?;
+        program[0] = b'?';
         fixture.server.reconfigure(Hosting {
-            pages: [("/replay-worker_bg.wasm".to_owned(), b"no module".to_vec())].into(),
+            pages: [(format!("/{path}"), program)].into(),
             ..Hosting::default()
         });
         let page = fixture.page("").await?;

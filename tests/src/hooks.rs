@@ -7,7 +7,7 @@ use std::{cell::RefCell, collections::BTreeMap, rc::Rc};
 use app::runtime::test_hooks::{FIRST_REQUEST_ID, PORT_PROPERTY};
 use frames::Frame;
 use js_sys::{ArrayBuffer, Function, Object, Promise, Reflect, Uint8Array};
-use protocol::{BUILD, FromConductor, RequestId, ToConductor};
+use protocol::{FromConductor, RequestId, ToConductor};
 use serde::{Serialize, de::DeserializeOwned};
 use types::codec;
 use wasm_bindgen::{JsCast, JsValue, closure::Closure};
@@ -41,7 +41,6 @@ pub fn install() {
     let frame_port = port.clone();
     let frame = Closure::<dyn Fn() -> String>::new(move || to_json(&frame_port.latest_frame()));
     set_property(&object, "frame", &frame.into_js_value());
-    set_property(&object, "build", &JsValue::from_str(BUILD));
     let receive = Closure::<dyn Fn(ArrayBuffer)>::new({
         let port = port.clone();
         move |bytes: ArrayBuffer| port.receive(&bytes)

@@ -55,7 +55,7 @@ async fn wait_for_view(latest: &RefCell<View>, is_expected: impl Fn(&View) -> bo
 async fn search_stops_when_last_runner_crashes() {
     let latest = Rc::new(RefCell::new(View::default()));
     let receiver = Rc::clone(&latest);
-    let worker = port::spawn("trace", "/wasm/worker.js").expect("the worker starts");
+    let worker = crate::live_cluster::spawn_worker("trace");
     let client = Client::<ToLab, Vec<FromLab>>::new(worker, move |replies| {
         if let Some(FromLab::View(view)) = replies.expect("the lab worker keeps running").pop() {
             receiver.replace(*view);

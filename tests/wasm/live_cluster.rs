@@ -9,8 +9,8 @@ use frames::{
 use gloo_timers::future::TimeoutFuture;
 use port::Client;
 use protocol::{
-    Answer, BUILD, ClusterName, DiskKind, FromConductor, Hook, Notice, Query, QueryError,
-    ReplayError, ReplayJob, ReplayResult, RequestId, Run, ToConductor, storage,
+    Answer, ClusterName, DiskKind, FromConductor, Hook, Notice, Query, QueryError, ReplayError,
+    ReplayJob, ReplayResult, RequestId, Run, ToConductor, storage,
 };
 use raftstore::rows::{self, ApplyState, Content, RaftState, RegionState};
 use scheduler::RegionRow;
@@ -25,6 +25,7 @@ use types::{
     store::{AdminCommand, AdminRequest, ColumnFamily, Command, CommandResult, Region},
 };
 use wasm_bindgen::prelude::wasm_bindgen;
+use web_sys::{Worker, WorkerOptions, WorkerType};
 use worker::disk::Disk;
 
 /// The region that every cluster starts with.
@@ -35,6 +36,16 @@ const TIMEOUT_US: u64 = 60_000_000;
 const POLL_INTERVAL_MS: u32 = 10;
 /// Simulation speed in thousandths of real time, so virtual time runs four times as fast.
 const SPEED_PERMILLE: u32 = 4_000;
+
+/// Starts a worker that runs this test binary in `role`.
+pub(crate) fn spawn_worker(role: &str) -> Worker {
+    let options = WorkerOptions::new();
+    options.set_type(WorkerType::Module);
+    options.set_name(role);
+    let worker = Worker::new_with_options("/wasm/worker.js", &options).expect("the worker starts");
+    worker.post_message(&wasm_bindgen::module()).expect("a module can be sent");
+    worker
+}
 
 /// The worker entry point, called by `worker.js`.
 #[wasm_bindgen]
@@ -74,7 +85,7 @@ impl Inbox {
             Ok(FromConductor::Answer { id, result }) => drop(self.answers.insert(id, result)),
             Ok(FromConductor::Replay { result, .. }) => self.replay = Some(result),
             Ok(
-                FromConductor::Hello { .. }
+                FromConductor::Hello
                 | FromConductor::ReplayAt(_)
                 | FromConductor::Opened { disks: DiskKind::IndexedDb, .. },
             ) => {}
@@ -113,14 +124,13 @@ impl LiveCluster {
     }
 
     fn open(name: ClusterName, settings: Settings, take_over: bool) -> Self {
-        let worker = port::spawn("conductor", "/wasm/worker.js").expect("the worker starts");
+        let worker = spawn_worker("conductor");
         let inbox = Rc::new(RefCell::new(Inbox::default()));
         let receiver = Rc::clone(&inbox);
         let conductor = Client::new(worker, move |message| {
             receiver.borrow_mut().receive(message);
         });
         conductor.send(&ToConductor::Open {
-            build: BUILD.to_owned(),
             cluster: name.clone(),
             settings,
             take_over,

@@ -30,12 +30,12 @@ async fn finder_loads_after_a_failed_download() -> Result<()> {
         page.wait_for_leader().await?;
         fixture.server.reconfigure(Hosting { is_down: true, ..Hosting::default() });
         press(&page, "w").await?;
-        page.find(&by("finder-failure")).await?;
+        page.find(&by("download-problem")).await?;
 
         fixture.server.reconfigure(Hosting::default());
         page.paste(&by("finder-text"), "lastIndex 9 < appliedIndex 26").await?;
         page.find(&by("finder-found")).await?;
-        ensure!(!page.is_visible(&by("finder-failure")).await?, "the error is still shown");
+        ensure!(!page.is_visible(&by("download-problem")).await?, "the error is still shown");
         Ok(())
     })
     .await

@@ -18,5 +18,6 @@ pub(crate) mod other_engines;
 pub(crate) mod past;
 pub(crate) mod registry;
 pub(crate) mod scenarios;
+pub(crate) mod storage;
 pub(crate) mod submissions;
 pub(crate) mod trunk_serve;

@@ -86,6 +86,9 @@ pub struct Options {
     pub low_cpu: bool,
 }
 
+/// A name of this machine that Chromium does not treat as a secure context.
+pub const LAN_HOST: &str = "classroom.test";
+
 /// A temporary browser profile directory, removed on drop.
 #[derive(Debug)]
 pub struct Profile(TempDir);
@@ -457,6 +460,8 @@ fn chromium_capabilities(options: &Options, profile: &Path) -> Result<Capabiliti
     if !options.throttle_background {
         arguments.extend(CHROMIUM_NO_THROTTLING_FLAGS.iter().map(|flag| (*flag).into()));
     }
+    arguments.push(format!("--host-resolver-rules=MAP {LAN_HOST} 127.0.0.1"));
+    arguments.push("--no-proxy-server".to_owned());
     arguments.push(format!("--user-data-dir={}", profile.display()));
     if options.dark {
         arguments.push("--force-dark-mode".to_owned());

@@ -6,6 +6,7 @@
 
 mod browser;
 mod database;
+mod deploy;
 mod fixture;
 mod lab;
 mod page;
@@ -15,14 +16,15 @@ mod server;
 mod user;
 mod wait;
 
-pub use browser::{Kind, Options, Profile, Session};
+pub use browser::{Kind, LAN_HOST, Options, Profile, Session};
 pub use database::{Database, StoredRow, storage_name};
+pub use deploy::{NextBuild, asset_dir};
 pub use fixture::{
     Fixture, ONE_REGION, SIMULATED_DISKS, dist_dir, log_line, run_exclusive, run_parallel,
 };
 pub use lab::{build_lab, build_patched_lab, choose_file, copy_dir, run_raftkit};
 pub use page::Page;
-pub use server::{CSP_REPORT_PATH, Hosting, Request, SUB_PATH, Server};
+pub use server::{CSP_REPORT_PATH, FileFault, Hosting, Request, SUB_PATH, Server};
 pub use user::{Dot, Selector, by};
 pub use wait::{TIMEOUT, until};
 

@@ -36,12 +36,35 @@ pub struct Hosting {
     pub pages: BTreeMap<String, Vec<u8>>,
     /// Send `Cache-Control: max-age=600`, as static hosts do.
     pub cacheable: bool,
-    /// Send `Cache-Control: no-cache`, so that only a service worker can serve the page offline.
-    pub no_cache: bool,
+    /// Send `Age: 600`, so that the browser acts as if ten minutes had passed since each response.
+    pub is_expired: bool,
+    /// Serve this build instead of the one that the server was started with.
+    pub dist: Option<PathBuf>,
+    /// The files that cannot be downloaded, by their name without a directory.
+    pub faults: BTreeMap<&'static str, FileFault>,
     /// Compress all responses with gzip, as static hosts do.
     pub gzip: bool,
     /// Close all connections without responding, to simulate a network outage.
     pub is_down: bool,
+}
+
+impl Hosting {
+    /// The caching and CORS headers of GitHub Pages.
+    #[must_use]
+    pub fn github_pages() -> Self {
+        Self { cacheable: true, cors: true, ..Self::default() }
+    }
+}
+
+/// How the download of a file fails.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum FileFault {
+    /// The server responds with 503.
+    Unavailable,
+    /// The server never responds.
+    Stalled,
+    /// The server sends only the first half.
+    Truncated,
 }
 
 /// A received request.
@@ -152,36 +175,36 @@ impl Site {
     async fn serve(self: Arc<Self>, stream: TcpStream) -> Result<()> {
         // Without `TCP_NODELAY`, the body is delayed until the browser acknowledges the headers.
         stream.set_nodelay(true)?;
-        let service = service_fn(|request| std::future::ready(self.respond(&request)));
+        let service = service_fn(|request| self.respond(request));
         let connection = http1::Builder::new().serve_connection(TokioIo::new(stream), service);
         Ok(connection.await?)
     }
 
     /// Builds the response to a request. Returning an error closes the connection without a
     /// response.
-    fn respond(&self, request: &hyper::Request<Incoming>) -> Result<Response<Full<Bytes>>> {
+    async fn respond(&self, request: hyper::Request<Incoming>) -> Result<Response<Full<Bytes>>> {
         let hosting = Arc::clone(&lock_ignoring_poison(&self.hosting));
         ensure!(!hosting.is_down, "the server is down");
         let path = request.uri().path();
+        let fault = path.rsplit('/').next().and_then(|name| hosting.faults.get(name)).copied();
         let body = match *request.method() {
+            _ if fault == Some(FileFault::Stalled) => std::future::pending().await,
+            _ if fault == Some(FileFault::Unavailable) => Err(StatusCode::SERVICE_UNAVAILABLE),
             Method::GET | Method::HEAD => {
                 self.read_file(&hosting, path).ok_or(StatusCode::NOT_FOUND)
             }
             _ => Err(StatusCode::METHOD_NOT_ALLOWED),
         };
-        let (status, content_type, body) = match body {
+        let (status, content_type, mut body) = match body {
             Ok(body) => (StatusCode::OK, content_type(path), body),
             Err(status) => (status, "text/plain".to_owned(), status.to_string().into()),
         };
+        if fault == Some(FileFault::Truncated) {
+            body.truncate(body.len() / 2);
+        }
         lock_ignoring_poison(&self.requests)
             .push(Request { path: path.to_owned(), status: status.as_u16() });
-        let caching = if hosting.no_cache {
-            "no-cache"
-        } else if hosting.cacheable {
-            "max-age=600"
-        } else {
-            "no-store"
-        };
+        let caching = if hosting.cacheable { "max-age=600" } else { "no-store" };
         let mut response = Response::builder()
             .status(status)
             .header(header::CONTENT_TYPE, content_type)
@@ -189,6 +212,9 @@ impl Site {
         if let Some(policy) = &hosting.policy {
             let policy = format!("{policy}; report-uri {CSP_REPORT_PATH}");
             response = response.header(header::CONTENT_SECURITY_POLICY, policy);
+        }
+        if hosting.is_expired {
+            response = response.header(header::AGE, "600");
         }
         if hosting.cors {
             response = response.header(header::ACCESS_CONTROL_ALLOW_ORIGIN, "*");
@@ -224,13 +250,14 @@ impl Site {
         }
         let index = if path.ends_with('/') { "index.html" } else { "" };
         let file = format!("{file}{index}");
+        let dist = hosting.dist.as_ref().unwrap_or(&self.dist);
         let path = match file.rsplit('/').next() {
             // The page loads this test-only module when its URL has `?hooks=1`. A build of
             // another version must include its own copy, because the message format may differ.
-            Some(name @ ("hooks.js" | "hooks_bg.wasm")) if !self.dist.join(&file).exists() => {
+            Some(name @ ("hooks.js" | "hooks_bg.wasm")) if !dist.join(&file).exists() => {
                 super::repo_root().join(HOOKS_DIR).join(name)
             }
-            _ => self.dist.join(&file),
+            _ => dist.join(&file),
         };
         let read = || std::fs::read(&path).ok();
         match (file.as_str(), &hosting.prelude) {

@@ -89,6 +89,11 @@ impl Files {
         self.0.iter().map(|(name, bytes)| (&**name, &**bytes))
     }
 
+    /// Lists the checksums of all files, in the format of `sha256sum --check`.
+    pub(crate) fn list_checksums(&self) -> String {
+        self.iter().map(|(name, bytes)| format!("{}  {name}\n", hex_digest(bytes))).collect()
+    }
+
     /// Adds the file at `path` under its base name.
     pub(crate) fn add_file_by_base_name(&mut self, path: &Path) -> Result<()> {
         let name = path.file_name().unwrap_or_default().to_string_lossy();

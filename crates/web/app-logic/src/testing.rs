@@ -4,8 +4,7 @@ use std::rc::Rc;
 
 use frames::Frame;
 use protocol::{
-    BUILD, DiskKind, FromConductor, Goal, OtherRun, ReplayJob, ReplayResult, RequestId, Run,
-    ToConductor,
+    DiskKind, FromConductor, Goal, OtherRun, ReplayJob, ReplayResult, RequestId, Run, ToConductor,
 };
 
 use crate::{
@@ -32,7 +31,7 @@ pub(crate) fn receive_frame(model: &mut Model, frame: Frame) -> Vec<Effect> {
 
 /// The conductor's worker has started.
 pub(crate) fn receive_hello(model: &mut Model) -> Vec<Effect> {
-    receive(model, FromConductor::Hello { build: BUILD.to_owned() })
+    receive(model, FromConductor::Hello)
 }
 
 /// The conductor has created the cluster that the URL names.

@@ -11,7 +11,7 @@ use crate::{
         glossary::GlossaryTooltip,
         lab::LabPage,
         lessons::LessonDialogs,
-        notices::{BlockingScreen, Notices},
+        notices::{BlockingScreen, DownloadWarning, Notices},
         operations::OperationDialogs,
         playback::PlaybackDialogs,
         presenter::PresenterPage,
@@ -30,7 +30,7 @@ use crate::{
     route::Route,
     runtime::{self, Runtime},
     shared_model::SharedModel,
-    ui::IconSprite,
+    ui::{DialogBanner, IconSprite},
 };
 
 /// The page, connected to its workers.
@@ -94,7 +94,7 @@ fn Router() -> Html {
         Route::Figure => html! { <FigurePage /> },
         Route::Presenter => html! { <PresenterPage /> },
         Route::Lab => html! { <LabPage /> },
-        Route::Submissions => return html! { <SubmissionsPage /> },
+        Route::Submissions => return html! { <><SubmissionsPage /><Notices /></> },
     };
     html! {
         <div class="app" data-testid="app" data-route={route.name()}>
@@ -112,8 +112,9 @@ fn Router() -> Html {
 fn Overlays() -> Html {
     use_shortcuts();
     use_dropped_files();
+    let banner = DialogBanner(html! { <DownloadWarning /> });
     html! {
-        <>
+        <ContextProvider<DialogBanner> context={banner}>
             <ClientDialogs />
             <FinderDialog />
             <LessonDialogs />
@@ -127,7 +128,7 @@ fn Overlays() -> Html {
             <GlossaryTooltip />
             <Notices />
             <FocusRecovery />
-        </>
+        </ContextProvider<DialogBanner>>
     }
 }
 

@@ -68,7 +68,7 @@ impl<Req: Serialize, Resp: DeserializeOwned> Client<Req, Resp> {
             event.prevent_default();
             if accept_message() {
                 let message = error_message(&event)
-                    .unwrap_or_else(|| "worker.js could not be loaded".to_owned());
+                    .unwrap_or_else(|| "the browser did not start the worker".to_owned());
                 on_crash(Err(Error::Crashed(message)));
             }
         });

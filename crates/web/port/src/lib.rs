@@ -1,5 +1,5 @@
 //! Typed messaging with web workers. A worker runs a [`Server`]. Its owner, the page or another
-//! worker, starts it with [`spawn()`] or [`spawn_child`] and holds a [`Client`].
+//! worker, starts it with [`spawn()`] and holds a [`Client`].
 //!
 //! | `postMessage` value | meaning |
 //! | --- | --- |
@@ -28,7 +28,7 @@ pub use client::Client;
 pub use server::{
     Server, global_scope, listen, log_error, post_value, real_us, report_failure, set_panic_hook,
 };
-pub use spawn::{script_url, spawn, spawn_child, worker_role};
+pub use spawn::{spawn, worker_role};
 
 /// Buffers of up to this many bytes are copied instead of transferred, because transferring a small
 /// buffer takes twice as long as copying it.

@@ -1,8 +1,7 @@
 //! The messages between the page and the conductor's worker.
 //!
-//! On startup, both sides check that they have the same [`BUILD`]. The `port` crate carries the
-//! messages. The page holds no cluster state: it sends actions and queries, and displays the
-//! responses.
+//! The `port` crate carries the messages. The page holds no cluster state: it sends actions and
+//! queries, and displays the responses.
 
 mod error;
 pub mod lab;
@@ -37,10 +36,6 @@ use types::{
     view::{RowsView, StoreView},
 };
 
-/// The protocol version: a hash of the sources of the crates that define the messages. The rest of
-/// the page can change without requiring a new conductor.
-pub const BUILD: &str = env!("RAFT_PLAYGROUND_BUILD");
-
 /// A cluster name: 1 to 64 characters from `a-z`, `0-9` and `-`. It is part of the cluster's
 /// database name and lock name.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -63,7 +58,7 @@ impl ClusterName {
     }
 
     /// Whether the cluster is a copy of another run. A copy is simulated in a single worker
-    /// and persisted as a recording instead of disks. `early.js` has the same check.
+    /// and persisted as a recording instead of disks.
     #[must_use]
     pub fn is_copy(&self) -> bool {
         self.0
@@ -95,6 +90,9 @@ impl From<ClusterName> for String {
     }
 }
 
+/// The name of a copy that exists only in memory, because it could not be saved.
+pub const UNSAVED_COPY: &str = "copy-0";
+
 /// Placeholder name for opening a new cluster. The conductor assigns the first unused name of
 /// `cluster-2`, `cluster-3`, …
 pub const NEW_CLUSTER: &str = "new";
@@ -107,8 +105,6 @@ pub type RequestId = u32;
 pub enum ToConductor {
     /// Opens a cluster, creating it if it does not exist. This must be the first message.
     Open {
-        /// The page's [`BUILD`].
-        build: String,
         /// The name of the cluster.
         cluster: ClusterName,
         /// The settings to use if the cluster has to be created.
@@ -377,7 +373,7 @@ pub struct ReplayResult {
     /// For [`ReplayJob::OnRealDisks`] and [`ReplayJob::Copy`]: the name of the new cluster.
     pub cluster: Option<Box<ClusterName>>,
     /// For [`ReplayJob::Share`]: the link payload, which [`ToConductor::Watch`] accepts. For
-    /// [`ReplayJob::Write`]: the text of the scenario file.
+    /// [`ReplayJob::Write`]: the text of the scenario file. For an [`UNSAVED_COPY`]: its recording.
     pub link: Vec<u8>,
     /// For [`ReplayJob::Frames`]: the frames, oldest first.
     pub frames: Vec<Frame>,
@@ -625,10 +621,7 @@ pub struct StorageUse {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum FromConductor {
     /// The worker has started. This is always its first message.
-    Hello {
-        /// The conductor's [`BUILD`].
-        build: String,
-    },
+    Hello,
     /// The cluster has been opened. The conductor now starts sending [`Frame`]s.
     Opened {
         /// The cluster's name. It differs from the requested one only for [`NEW_CLUSTER`].
@@ -645,11 +638,6 @@ pub enum FromConductor {
     /// Another tab took over the cluster. The local stores have stopped, and this worker is now
     /// idle.
     TakenOver,
-    /// The page and the conductor are different builds, so the page should reload.
-    WrongBuild {
-        /// The conductor's [`BUILD`].
-        build: String,
-    },
     /// The state to show.
     Frame(Box<Frame>),
     /// The result of an action.
@@ -716,6 +704,10 @@ pub enum Notice {
         /// The version of the other engine.
         engine: u32,
     },
+    /// The browser or the user deleted the saved cluster, so a new one was created.
+    StorageDeleted,
+    /// A store cannot start, because another worker has held its disk's lock for seconds.
+    DiskLocked,
     /// A store stopped itself.
     StoreStopped {
         /// The affected store.

@@ -1,4 +1,4 @@
-//! The web workers that run the simulation. A worker's name selects its role, and `www/worker.js`
+//! The web workers that run the simulation. A worker's name selects its role, and `www/spawn.js`
 //! loads the program for that role.
 //!
 //! The program `cluster-worker` ([`start`]) has these roles:
@@ -27,9 +27,6 @@ mod submissions;
 pub mod wire;
 
 pub use replay::run_job;
-
-/// The engine's build ID: a hash of the sources of all crates that affect the outcome of a run.
-pub const BUILD: &str = env!("RAFT_PLAYGROUND_ENGINE");
 
 /// The entry point of `cluster-worker`.
 pub fn start() {

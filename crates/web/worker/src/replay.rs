@@ -7,7 +7,7 @@ use std::cell::Cell;
 
 use cluster::{HistoryChecker, HistoryEvent, Server, replay::Playback};
 use js_sys::{ArrayBuffer, WebAssembly::Memory};
-use protocol::{COPY_PREFIX, ClusterName, ReplayError, ReplayJob, ReplayResult};
+use protocol::{COPY_PREFIX, ClusterName, ReplayError, ReplayJob, ReplayResult, UNSAVED_COPY};
 use types::{codec, time::VirtualTime};
 use wasm_bindgen::JsCast;
 use wasm_bindgen_futures::spawn_local;
@@ -59,7 +59,6 @@ pub(crate) fn run() {
         on_message(message, &mut checker, &mut playback);
         enforce_memory_limit(&mut memory_limit, &mut playback);
     });
-    CONDUCTOR.send(&FromReplay::Announce { build: crate::BUILD.to_owned() });
 }
 
 /// Evicts half of the keyframes if memory exceeds `limit`, then raises the limit to 25% above the
@@ -145,8 +144,18 @@ fn build_cluster_to_save(
 }
 
 async fn save_cluster(new: Result<NewCluster, ReplayError>) -> Result<ReplayResult, ReplayError> {
-    let cluster = save_new_cluster(new?)
-        .await
-        .map_err(|error| ReplayError::Unsaved { reason: error.to_string() })?;
-    Ok(ReplayResult { cluster: Some(Box::new(cluster)), ..ReplayResult::default() })
+    let new = new?;
+    let recording = new.recording.clone();
+    let mut result = ReplayResult::default();
+    let cluster = match (save_new_cluster(new).await, recording) {
+        (Ok(cluster), _) => cluster,
+        // A copy runs in memory, and is saved only so that it survives a reload.
+        (Err(_), Some(recording)) => {
+            result.link = recording;
+            ClusterName::try_from(UNSAVED_COPY.to_owned()).expect("a valid name")
+        }
+        (Err(error), None) => return Err(ReplayError::Unsaved { reason: error.to_string() }),
+    };
+    result.cluster = Some(Box::new(cluster));
+    Ok(result)
 }

@@ -12,7 +12,7 @@ use std::{
 };
 
 use cluster::{Node as _, Report, Server, StoreRequest, call_node, has_voted};
-use gloo_timers::future::TimeoutFuture;
+use gloo_timers::{callback::Timeout, future::TimeoutFuture};
 use mutants::RULE_REGISTRIES;
 use protocol::storage;
 use raftstore::rows;
@@ -33,6 +33,9 @@ use crate::{
 /// Initial backoff for a failed transaction, in milliseconds.
 const INITIAL_BACKOFF_MS: u32 = 50;
 const MAX_BACKOFF_MS: u32 = 2_000;
+/// How long a store waits for its lock before it reports that, in milliseconds. A terminated worker
+/// releases the lock within two seconds, but one in a frozen tab keeps it.
+const LOCK_NOTICE_DELAY_MS: u32 = 5_000;
 
 const CONDUCTOR: port::Server<ToStore, FromStore> = port::Server::NEW;
 
@@ -200,7 +203,9 @@ async fn lock_and_load_disk(
     name: &str,
     may_create: bool,
 ) -> Result<(OpenDisk, DiskImage), DiskError> {
+    let notice = Timeout::new(LOCK_NOTICE_DELAY_MS, || CONDUCTOR.send(&FromStore::DiskLocked));
     let lock = lock_disk(name).await?;
+    drop(notice);
     let disk =
         if may_create { Disk::open_or_create(name).await? } else { Disk::upgrade(name).await? };
     let image = match disk.load().await {

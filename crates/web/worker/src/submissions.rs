@@ -114,10 +114,7 @@ impl Coordinator {
 }
 
 fn start_checker(shared: &Rc<RefCell<Coordinator>>) {
-    let worker = match port::spawn_child("checker", &wasm_bindgen::module()) {
-        Ok(worker) => worker,
-        Err(error) => return port::report_failure(&error.to_string()),
-    };
+    let worker = port::spawn("checker");
     let mut coordinator = shared.borrow_mut();
     let id = coordinator.checkers.len();
     let shared = Rc::clone(shared);

@@ -94,11 +94,6 @@ pub enum ToReplay {
 #[allow(clippy::large_enum_variant, reason = "a message is encoded at once")]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum FromReplay {
-    /// The worker has started. This is always its first message.
-    Announce {
-        /// The worker's [`crate::BUILD`].
-        build: String,
-    },
     /// The result of a job.
     Done {
         /// The job's request ID.
@@ -172,6 +167,8 @@ pub enum FromStore {
     Durable(Cycle),
     /// Browser storage is full. The store will retry.
     StorageFull,
+    /// Another worker still holds the disk's lock. The store keeps waiting.
+    DiskLocked,
     /// A read or write failed. The store will retry.
     DiskRefused {
         /// The browser's error.

@@ -1,7 +1,6 @@
 // Runs a role of `lab-worker` in Node. Standard input carries the user's program and then the
 // requests, and standard output the responses. Each message is preceded by its 4-byte length.
-import { readFileSync, readSync, writeSync } from "node:fs";
-import { pathToFileURL } from "node:url";
+import { readdirSync, readFileSync, readSync, writeSync } from "node:fs";
 import { Worker } from "node:worker_threads";
 
 const [dir, name, role = "runner"] = process.argv.slice(1);
@@ -55,8 +54,9 @@ globalThis.postMessage = (buffer) => {
   write(new Uint8Array(buffer));
 };
 
-const script = await import(pathToFileURL(`${dir}/lab-worker.js`));
-script.initSync({ module: readFileSync(`${dir}/lab-worker_bg.wasm`) });
+const program = `${dir}/assets/${readdirSync(`${dir}/assets`)[0]}/lab-worker`;
+const bindings = new Function(`${readFileSync(`${program}.js`)}\nreturn wasm_bindgen;`)();
+bindings.initSync({ module: readFileSync(`${program}_bg.wasm`) });
 let module;
 try {
   module = new WebAssembly.Module(receive());

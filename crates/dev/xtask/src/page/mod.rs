@@ -1,5 +1,6 @@
 //! Builds the page with Trunk, and adds the generated files in Trunk's `post_build` hook.
 
+mod assets;
 mod book;
 mod offline;
 mod raftkit;
@@ -151,6 +152,8 @@ pub(crate) fn post_process_page() -> Result<()> {
     }
     files.add_stylesheet()?;
     files.add_raftkit()?;
-    files.add_offline_manifest()?;
-    files.write(&dir)
+    let mut site = files.with_hashed_assets()?;
+    site.add_offline_manifest()?;
+    exec::remove_dir(&dir)?;
+    site.write(&dir)
 }

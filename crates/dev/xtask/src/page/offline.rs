@@ -14,9 +14,10 @@ use crate::files::{Files, hex_digest};
 const BUILD_ID_LEN: usize = 16;
 /// The file name of the manifest.
 const MANIFEST_FILE: &str = "files.json";
-/// Prefixes of the files that are not cached: the book, embed files and the lab's downloads.
-const UNCACHED_PREFIXES: [&str; 7] =
-    ["docs/", "embed.", "examples/", "offline.js", "lab.", "lab-worker", "raftkit.go"];
+/// The files that the page needs besides its assets.
+const PAGE_FILES: [&str; 3] = [INDEX_HTML, "early.js", "favicon.svg"];
+/// Prefixes of the assets of *Run your own Raft*, which are large and not cached.
+const LAB_PREFIXES: [&str; 2] = ["lab.", "lab-worker"];
 
 #[derive(Serialize)]
 struct Manifest<'a> {
@@ -34,8 +35,7 @@ impl Files {
     pub(crate) fn add_offline_manifest(&mut self) -> Result<()> {
         let mut files = BTreeMap::new();
         for (name, bytes) in self.iter() {
-            let is_uncached = UNCACHED_PREFIXES.iter().any(|prefix| name.starts_with(prefix));
-            if !is_uncached && name != MANIFEST_FILE {
+            if is_cached(name) {
                 let digest = BASE64_STANDARD.encode(Sha256::digest(bytes));
                 files.insert(name, format!("sha256-{digest}"));
             }
@@ -51,6 +51,13 @@ impl Files {
         let manifest = serde_json::to_vec(&manifest).context("cannot serialize the manifest")?;
         self.add(MANIFEST_FILE, manifest);
         Ok(())
+    }
+}
+
+fn is_cached(path: &str) -> bool {
+    match path.strip_prefix("assets/").and_then(|rest| rest.split_once('/')) {
+        Some((_, name)) => !LAB_PREFIXES.iter().any(|prefix| name.starts_with(prefix)),
+        None => PAGE_FILES.contains(&path),
     }
 }
 
@@ -78,22 +85,22 @@ mod tests {
     fn manifest_lists_hashes_of_cached_files() {
         let manifest = build_manifest(&[
             ("index.html", "abc"),
-            ("scenarios/a.toml", "abc"),
+            ("assets/0/scenarios/a.toml", "abc"),
             ("examples/course.html", ""),
             ("embed.js", ""),
             ("offline.js", ""),
-            ("lab-worker.js", ""),
+            ("assets/0/lab-worker.js", ""),
         ]);
         // The standard SHA-256 test vector for "abc".
         let abc = "sha256-ungWv48Bz+pBQUDeXa4iI7ADYaOWF3qctBD/YfIAFa0=";
         assert_eq!(manifest["page"], abc);
-        assert_eq!(manifest["files"], serde_json::json!({ "scenarios/a.toml": abc }));
+        assert_eq!(manifest["files"], serde_json::json!({ "assets/0/scenarios/a.toml": abc }));
     }
 
     #[test]
     fn build_id_changes_with_any_file() {
         let build = |page, script| {
-            let manifest = build_manifest(&[("index.html", page), ("app.js", script)]);
+            let manifest = build_manifest(&[("index.html", page), ("assets/0/app.js", script)]);
             manifest["build"].as_str().expect("missing build ID").to_owned()
         };
         let first = build("a", "b");

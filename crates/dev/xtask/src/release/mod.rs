@@ -12,7 +12,7 @@ use anyhow::{Context, Result, ensure};
 use clap::Args;
 use serde_json::json;
 
-use crate::files::{Files, hex_digest};
+use crate::files::Files;
 use crate::steps::Steps;
 use crate::{exec, page};
 
@@ -69,7 +69,7 @@ fn build_site(mut site: Files) -> Result<Files> {
     }
     site.add("README.md", include_str!("README.md").into());
     site.add("package.json", package_json().into_bytes());
-    site.add(CHECKSUM_FILE, list_checksums(&site).into_bytes());
+    site.add(CHECKSUM_FILE, site.list_checksums().into_bytes());
     Ok(site)
 }
 
@@ -82,10 +82,6 @@ fn package_json() -> String {
         "types": "embed.d.ts",
     });
     format!("{package:#}\n")
-}
-
-fn list_checksums(files: &Files) -> String {
-    files.iter().map(|(name, bytes)| format!("{}  {name}\n", hex_digest(bytes))).collect()
 }
 
 /// Replaces the contents of `dir` with the site and a permanent copy of each release in `archives`.
@@ -106,6 +102,6 @@ fn write_release(site: &Files, dir: &Path) -> Result<()> {
     let mut packed = Files::default();
     packed.add_file_by_base_name(&archive::pack(dir)?)?;
     packed.add_file_by_base_name(&archive::pack_for_npm(dir)?)?;
-    std::fs::write(dir.join(CHECKSUM_FILE), list_checksums(&packed))
+    std::fs::write(dir.join(CHECKSUM_FILE), packed.list_checksums())
         .context("cannot write the checksums")
 }

@@ -1,4 +1,5 @@
 use super::*;
+use crate::files::hex_digest;
 
 fn fake_site() -> Result<Files> {
     let mut page = Files::default();

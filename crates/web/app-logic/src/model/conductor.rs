@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use frames::{Frame, action::Misuse};
 use protocol::{
-    Answer, BUILD, FromConductor, Notice, QueryError, ReplayError, ReplayResult, RequestId, Run,
+    Answer, FromConductor, Notice, QueryError, ReplayError, ReplayResult, RequestId, Run,
 };
 use types::export;
 
@@ -34,14 +34,10 @@ impl Model {
     pub(super) fn on_conductor_message(&mut self, message: FromConductor) {
         let session = &mut self.page.session;
         match message {
-            FromConductor::Hello { build } if build == BUILD => {
+            FromConductor::Hello => {
                 // Take over only once, so that another tab can reclaim the cluster.
                 let take_over = std::mem::take(&mut session.setup.take_over);
                 self.open_cluster(take_over);
-            }
-            FromConductor::Hello { .. } | FromConductor::WrongBuild { .. } => {
-                session.phase = Phase::WrongBuild;
-                session.effects.push(Effect::StopWorker);
             }
             FromConductor::Opened { cluster, disks, resumed } => {
                 self.on_opened(cluster, disks, resumed);
@@ -85,6 +81,12 @@ impl Model {
             FromConductor::StageReached(at) => session.startup.stages.times.push(at),
             FromConductor::Notice(Notice::CannotOpen(error)) => {
                 session.phase = Phase::CannotOpen(error);
+            }
+            FromConductor::Notice(Notice::StorageDeleted) => session.report_deleted_storage(),
+            FromConductor::Notice(notice @ Notice::SavedByOtherEngine { .. }) => {
+                // That is why the cluster was not found.
+                session.withdraw(&Notice::StorageDeleted);
+                session.notify(PageNotice::Notice(notice));
             }
             FromConductor::Notice(notice) => session.notify(PageNotice::Notice(notice)),
         }

@@ -4,7 +4,7 @@ use lab_protocol::FromLab;
 use protocol::{FetchError, FromConductor, WorkerError, lesson::FromLesson};
 use symptoms::Answer;
 
-use crate::Msg;
+use crate::{Msg, run::DownloadProblem};
 
 /// An input to the update function.
 #[derive(Debug, Clone, PartialEq)]
@@ -17,8 +17,8 @@ pub enum Event {
     Conductor(Box<FromConductor>),
     /// The conductor terminated with this error.
     ConductorExited(String),
-    /// No worker could be started.
-    NoWorker(String),
+    /// A download is held up, or none is any longer.
+    Download(Option<DownloadProblem>),
     /// A message from the conductor could not be decoded, for this reason.
     Unreadable(String),
     /// Fires a few times after each frame of a paused cluster, which sends no further frames.

@@ -1,7 +1,7 @@
 //! Starts the conductor, and opens, resets and leaves its cluster.
 
 use frames::action::Action;
-use protocol::{BUILD, ClusterName, DiskKind, OtherRun, Query, ReplayResult, ToConductor};
+use protocol::{ClusterName, DiskKind, OtherRun, Query, ReplayResult, ToConductor, UNSAVED_COPY};
 use types::settings::Settings;
 
 use crate::{
@@ -20,12 +20,14 @@ use crate::{
 impl Model {
     pub(super) fn on_loaded(&mut self) {
         let setup = &self.page.session.setup;
-        if setup.submissions {
+        if setup.submissions || self.session.phase == Phase::BadUrl {
             return;
         }
-        if self.session.phase == Phase::BadUrl {
-            // The worker may have started before the URL was parsed.
-            return self.request(Effect::StopWorker);
+        if setup.cluster.as_str() == UNSAVED_COPY && setup.is_sandbox() {
+            // The copy ended with the page that made it.
+            let home = setup.lesson_url(None);
+            self.page.session.effects.push(Effect::ReplaceUrl(home));
+            return self.page.session.go_home();
         }
         let symptom = setup.symptom.clone();
         self.request(Effect::StartWorker);
@@ -71,7 +73,10 @@ impl Model {
             }
             LifecycleMsg::TakeOver => self.open_cluster(true),
             LifecycleMsg::Restart => session.restart_worker(),
-            LifecycleMsg::Reload => session.effects.extend([Effect::StopWorker, Effect::Reload]),
+            LifecycleMsg::Reload => {
+                session.storage.is_abandoned = true;
+                session.effects.extend([Effect::StopWorker, Effect::Reload]);
+            }
             LifecycleMsg::Choose(cluster) => {
                 if let Some((_, chosen)) = &mut session.storage.full {
                     *chosen = cluster;
@@ -111,6 +116,9 @@ impl Model {
         if let Some((cluster, settings)) = result.cluster.zip(session.settings_for_continuation()) {
             let url = session.setup.without_challenge().with_real_disks().url(&cluster, settings);
             self.navigate(url);
+            if cluster.as_str() == UNSAVED_COPY {
+                self.page.session.startup.unsaved_copy = Some(result.link);
+            }
         } else {
             // An embed continues in place.
             session.setup.run = Some(OtherRun::Recording(result.link));
@@ -132,11 +140,7 @@ impl Model {
             return self.page.session.restart_worker();
         }
         match session.phase {
-            Phase::Elsewhere
-            | Phase::TakenOver
-            | Phase::WrongBuild
-            | Phase::CannotOpen(_)
-            | Phase::Died(_) => {}
+            Phase::Elsewhere | Phase::TakenOver | Phase::CannotOpen(_) | Phase::Died(_) => {}
             Phase::Booting => session.phase = Phase::NoWorker(error),
             _ => session.phase = Phase::Died(error),
         }
@@ -155,10 +159,9 @@ impl Model {
             _ if self.reload.replays_challenge => {
                 self.reload.challenge.clone().map(|run| run.recording)
             }
-            _ => None,
+            _ => self.session.startup.unsaved_copy.clone(),
         };
         let open = ToConductor::Open {
-            build: BUILD.to_owned(),
             cluster: setup.cluster.clone(),
             settings: setup.settings,
             take_over,
@@ -171,7 +174,14 @@ impl Model {
     pub(super) fn on_opened(&mut self, cluster: ClusterName, disks: DiskKind, resumed: bool) {
         let session = &mut self.page.session;
         session.phase = Phase::Open;
-        session.storage = Storage { disks: Some(disks), resumed, full: None };
+        // The conductor cannot tell a deleted cluster from one that never existed.
+        let was_deleted = self.reload.pending.as_ref().is_some_and(|view| {
+            view.shows_deletion || (view.is_saved && disks == DiskKind::IndexedDb && !resumed)
+        });
+        if was_deleted {
+            session.report_deleted_storage();
+        }
+        session.storage = Storage { disks: Some(disks), resumed, ..Storage::default() };
         session.clear_live_run();
         self.request(ChallengeMsg::Progress(Vec::new()));
         if self.session.setup.lesson.is_some() {

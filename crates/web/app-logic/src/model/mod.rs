@@ -102,7 +102,7 @@ impl Model {
             Event::Msg(msg) => self.request(msg),
             Event::Conductor(message) => self.on_conductor_message(*message),
             Event::ConductorExited(error) => self.on_worker_exit(error),
-            Event::NoWorker(error) => session.phase = Phase::NoWorker(error),
+            Event::Download(problem) => session.download_problem = problem,
             Event::Unreadable(reason) => session.notify(PageNotice::Unreadable(reason)),
             Event::Lab(Ok(replies)) => self.on_lab_replies(replies),
             Event::Lab(Err(error)) => self.request(LabMsg::Failed(error.to_string())),

@@ -4,9 +4,7 @@ use frames::{
     Frame, ProcessStatus,
     action::{Action, Misuse},
 };
-use protocol::{
-    Answer, BUILD, ClusterName, DiskKind, FromConductor, Query, QueryError, Run, ToConductor,
-};
+use protocol::{Answer, ClusterName, DiskKind, FromConductor, Query, QueryError, Run, ToConductor};
 use types::{
     disk::DiskImage,
     export,
@@ -59,26 +57,16 @@ fn sent_action(effects: &[Effect]) -> Option<&Action> {
 fn cluster_opens_after_hello() {
     let mut model = page_at_url("");
     assert_eq!(model.update(Event::Loaded, 0.0), [Effect::StartWorker]);
-    let build = BUILD.to_owned();
-    let effects = receive(&mut model, FromConductor::Hello { build });
+    let effects = receive(&mut model, FromConductor::Hello);
     assert!(matches!(sent_messages(&effects)[..], [ToConductor::Open { take_over: false, .. }]));
     assert_eq!(model.session.phase, Phase::Opening);
-}
-
-#[test]
-fn worker_with_mismatched_build_is_stopped() {
-    let mut model = page_at_url("");
-    let build = "another".to_owned();
-    let effects = receive(&mut model, FromConductor::Hello { build });
-    assert_eq!(effects, [Effect::StopWorker]);
-    assert_eq!(model.session.phase, Phase::WrongBuild);
 }
 
 #[test]
 fn invalid_url_does_not_start_cluster() {
     let mut model = page_at_url("stores=99");
     assert_eq!(model.session.phase, Phase::BadUrl);
-    assert_eq!(model.update(Event::Loaded, 0.0), [Effect::StopWorker]);
+    assert_eq!(model.update(Event::Loaded, 0.0), []);
     assert_eq!(model.update(Event::PageRestored, 0.0), []);
 }
 

@@ -2,7 +2,8 @@
 
 use std::rc::Rc;
 
-use frames::Frame;
+use frames::{Frame, ProcessStatus};
+use protocol::Notice;
 
 use crate::{
     Effect,
@@ -26,6 +27,9 @@ impl Session {
         }
         self.validate_url_region(&frame);
         self.notify_planned_crashes(&frame);
+        if frame.stores.iter().all(|store| store.status != ProcessStatus::Starting) {
+            self.withdraw(&Notice::DiskLocked);
+        }
         self.report_admin_results(&frame);
         self.live.history.track_late_stores(&frame, real_ms);
         self.live.history.record(&frame);

@@ -6,7 +6,7 @@
 use std::rc::Rc;
 
 use frames::{Frame, permission::Permission};
-use protocol::{DiskKind, ToConductor, figure::Panel};
+use protocol::{ToConductor, figure::Panel};
 use types::{id::StoreId, verdict::Violation};
 
 use crate::{
@@ -44,21 +44,25 @@ pub mod setup;
 pub mod speed;
 mod stages;
 mod startup;
+mod storage;
 pub mod theme;
 mod time;
 mod trace;
 pub mod url;
+mod wait;
 
 pub(crate) use self::player::is_same_instant;
 pub use self::{
     capability::Capability,
-    phase::{Phase, Storage},
+    phase::Phase,
     player::Player,
     recording::{Recording, Source},
     sandbox::Sandbox,
     stages::{Stage, StagePosition, StageText},
     startup::Startup,
+    storage::Storage,
     trace::{TracePlayer, TraceRun},
+    wait::{DownloadProblem, DownloadProblemKind},
 };
 
 /// What the page shows. State that belongs to a mode lives in its variant, so leaving the mode
@@ -117,6 +121,7 @@ pub struct Session {
     /// The state of the connection to the conductor.
     pub phase: Phase,
     pub storage: Storage,
+    pub download_problem: Option<DownloadProblem>,
     pub startup: Startup,
     pub queries: Queries,
     /// The notices that the user has not closed.
@@ -274,15 +279,6 @@ impl Session {
         let has_happened = frame.event >= violation.moment.event;
         let is_shown = !self.is_present() || frame.now <= violation.moment.at;
         (has_happened && is_shown).then_some(violation)
-    }
-
-    /// Whether the cluster is persisted in browser storage and therefore survives a reload.
-    #[must_use]
-    pub fn is_cluster_persisted(&self) -> bool {
-        match self.storage.disks {
-            Some(DiskKind::Memory { .. }) => false,
-            _ => !self.setup.is_simulated() || self.setup.cluster.is_copy(),
-        }
     }
 
     pub(crate) fn send(&mut self, message: ToConductor) {

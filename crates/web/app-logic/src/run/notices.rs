@@ -84,6 +84,12 @@ impl Session {
         }
     }
 
+    /// Closes a notice of the conductor that is no longer true.
+    pub(crate) fn withdraw(&mut self, notice: &Notice) {
+        self.notices
+            .retain(|shown| !matches!(&shown.what, PageNotice::Notice(what) if what == notice));
+    }
+
     pub(crate) fn notify_planned_crashes(&mut self, frame: &Frame) {
         for fact in &frame.facts {
             if let FactBody::Crashed(moment) = fact.fact.body {

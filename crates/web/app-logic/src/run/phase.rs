@@ -1,6 +1,6 @@
 //! The state of the connection to the conductor.
 
-use protocol::{ClusterName, DiskKind, OpenError, StorageUse};
+use protocol::OpenError;
 
 use crate::run::setup::Setup;
 
@@ -19,8 +19,6 @@ pub enum Phase {
     Elsewhere,
     /// Another tab took over the cluster.
     TakenOver,
-    /// Page and conductor are from different builds.
-    WrongBuild,
     /// The conductor's worker failed, with this error.
     Died(String),
     CannotOpen(OpenError),
@@ -47,16 +45,4 @@ impl Phase {
     pub fn name(&self) -> &'static str {
         self.into()
     }
-}
-
-/// Where the cluster is stored.
-#[derive(Debug, Clone, PartialEq, Default)]
-pub struct Storage {
-    /// Where the disks are stored, or `None` until the cluster is open.
-    pub disks: Option<DiskKind>,
-    /// Whether the cluster was restored from an earlier visit rather than newly created.
-    pub resumed: bool,
-    /// Set while browser storage is full: the storage usage, and the cluster that the user is about
-    /// to delete, if any.
-    pub full: Option<(StorageUse, Option<ClusterName>)>,
 }

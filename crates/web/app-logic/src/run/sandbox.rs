@@ -29,6 +29,14 @@ impl Session {
         !self.setup.embed && !matches!(self.displayed, Displayed::Live)
     }
 
+    /// The session of the user's own cluster if it is set aside, and otherwise this one.
+    pub(super) fn home_or_self(&self) -> &Self {
+        match &self.displayed {
+            Displayed::Sandbox(Sandbox { home: Some(home), .. }) => &home.session,
+            _ => self,
+        }
+    }
+
     /// Starts the sandbox that `url` describes, in place of whatever is displayed.
     pub(crate) fn open_sandbox(&mut self, url: String) {
         let mut sandbox = Self::new(Setup::from_query(&url));
@@ -107,6 +115,7 @@ impl Session {
         // The user may have changed these since the other session was created.
         other.setup.lang = self.setup.lang;
         other.setup.theme = self.setup.theme;
+        other.download_problem = self.download_problem.take();
         other.changes = std::mem::take(&mut self.changes);
         other.changes.extend([SessionChange::Cluster, SessionChange::Run]);
         *self = other;

@@ -20,6 +20,8 @@ pub struct Startup {
     pub(crate) stages: FigureStages,
     /// What the user wanted to try in this copy. It is sent once the copy is ready.
     pub(crate) actions: Vec<Action>,
+    /// The recording that this copy continues, if the browser could not save it.
+    pub(crate) unsaved_copy: Option<Vec<u8>>,
     /// Whether the cluster has reached the initial state given in the URL.
     pub(crate) is_ready: bool,
     /// `Some(true)` if the goal was reached, `Some(false)` if it was missed, or `None` while

@@ -427,6 +427,8 @@ pub(crate) fn describe_notice(notice: &Notice) -> Vec<Message> {
         Notice::SavedByOtherEngine { engine } => {
             vec![message!("notice-other-engine", engine = u64::from(*engine))]
         }
+        Notice::StorageDeleted => vec![message!("notice-storage-deleted")],
+        Notice::DiskLocked => vec![message!("notice-storage-locked")],
         Notice::StoreStopped { store, stop } => {
             vec![store_message(key!("notice-store-stopped"), *store), describe_stop_reason(stop)]
         }

@@ -25,7 +25,7 @@ const DOWNLOAD_TIMEOUT_MS: u32 = 60_000;
 
 #[wasm_bindgen]
 extern "C" {
-    /// Like `fetch`, but an embed can also load files through its host page (`www/boot.js`).
+    /// Like `fetch`, but it retries, and an embed can also ask its host page (`www/boot.js`).
     #[wasm_bindgen(js_name = fetchFile)]
     fn fetch_file(url: &str) -> Promise;
 }

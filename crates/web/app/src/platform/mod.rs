@@ -1,5 +1,6 @@
 //! Wrappers around browser APIs. Any of them may fail, and the page must keep working.
 
 pub mod browser;
+pub mod downloads;
 pub mod files;
 pub mod storage;

@@ -3,23 +3,18 @@
 use std::{cell::RefCell, rc::Rc};
 
 use app_logic::Event;
-use js_sys::{Array, ArrayBuffer, Reflect};
+use js_sys::ArrayBuffer;
 use port::{Client, memory};
 use protocol::{FromConductor, ToConductor};
-use wasm_bindgen::{JsCast, JsValue};
 use web_sys::Worker;
 use yew::Callback;
 
 use super::test_hooks::TestHooks;
-use crate::platform::browser;
-
-/// The `window` property that holds the worker started by `early.js`.
-const EARLY_WORKER_PROPERTY: &str = "conductor";
-const WORKER_SCRIPT: &str = "worker.js";
 
 /// The connection to the conductor.
 pub(super) struct Conductor {
     client: Option<Client<ToConductor, FromConductor>>,
+    role: &'static str,
     events: Callback<Event>,
     hooks: Option<TestHooks>,
     /// An optional subscriber to the raw bytes of every message.
@@ -34,23 +29,23 @@ impl Conductor {
     /// Creates the connection without starting the worker. Incoming messages go to `events`, except
     /// responses to test hooks.
     pub(super) fn new(events: Callback<Event>, hooks: Option<TestHooks>) -> Self {
-        Self { client: None, events, hooks, tap: Tap::default(), held: Rc::default() }
+        Self { client: None, role: "", events, hooks, tap: Tap::default(), held: Rc::default() }
     }
 
     /// Starts a worker with this role, terminating any previous one.
-    pub(super) fn start(&mut self, role: &str) {
-        let early = take_early_worker(role);
+    pub(super) fn start(&mut self, role: &'static str) {
         self.stop();
-        match early.map_or_else(|| spawn(role), Ok) {
-            Ok(worker) => self.client = Some(self.listen(&worker)),
-            Err(error) => self.events.emit(Event::NoWorker(error.to_string())),
-        }
+        self.role = role;
+        self.client = Some(self.listen(port::spawn(role)));
+    }
+
+    /// Whether the worker has the role that never opens browser storage.
+    pub(super) fn is_simulated(&self) -> bool {
+        self.role == "simulated"
     }
 
     /// Terminates the conductor's worker, which also stops all stores.
     pub(super) fn stop(&mut self) {
-        // Also terminate the worker that `early.js` started, if it has not been taken yet.
-        take_early_worker("");
         self.client = None;
     }
 
@@ -96,7 +91,7 @@ impl Conductor {
         }
     }
 
-    fn listen(&self, worker: &Worker) -> Client<ToConductor, FromConductor> {
+    fn listen(&self, worker: Worker) -> Client<ToConductor, FromConductor> {
         let (target, held) = (self.events.clone(), Rc::clone(&self.held));
         let events = Callback::from(move |event| match &mut *held.borrow_mut() {
             Some(held) => held.push(event),
@@ -104,7 +99,7 @@ impl Conductor {
         });
         let hooks = self.hooks.clone();
         let tap = Rc::clone(&self.tap);
-        let client = Client::with_buffers(worker.clone(), move |received| {
+        Client::with_buffers(worker, move |received| {
             let (message, buffer) = match received {
                 Ok(received) => received,
                 Err(port::Error::Unreadable(why)) => return events.emit(Event::Unreadable(why)),
@@ -119,32 +114,6 @@ impl Conductor {
                 None => memory::free_buffer(&buffer),
             }
             events.emit(Event::Conductor(Box::new(message)));
-        });
-        // Dispatch the messages that `early.js` buffered before this listener was installed.
-        if let Ok(buffered) = browser::property(worker, "buffered").dyn_into::<Array>() {
-            for event in buffered.to_vec() {
-                let _ = worker.dispatch_event(event.unchecked_ref());
-            }
-        }
-        client
+        })
     }
-}
-
-/// Takes the worker that `early.js` started while the page was loading. If that worker's role is
-/// not `role`, terminates it and returns `None`.
-fn take_early_worker(role: &str) -> Option<Worker> {
-    let name = JsValue::from_str(EARLY_WORKER_PROPERTY);
-    let worker = Reflect::get(&browser::window(), &name).ok()?;
-    let _ = Reflect::delete_property(&browser::window(), &name);
-    let worker: Worker = worker.dyn_into().ok()?;
-    if browser::property(&worker, "role").as_string().as_deref() == Some(role) {
-        return Some(worker);
-    }
-    worker.terminate();
-    None
-}
-
-/// Spawns a worker with this role from the shared worker script.
-pub(super) fn spawn(role: &str) -> Result<Worker, port::Error> {
-    port::spawn(role, &browser::resolve_url(WORKER_SCRIPT)?)
 }

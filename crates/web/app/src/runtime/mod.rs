@@ -17,7 +17,7 @@ pub mod worker;
 use app_logic::{Effect, Event, Msg, features::playback::PlayerMsg, run::setup::Setup};
 use futures_channel::mpsc;
 use futures_util::StreamExt;
-use gloo_events::EventListener;
+use gloo_events::{EventListener, EventListenerOptions};
 use protocol::{
     ClusterName, FromConductor, ToConductor,
     lesson::{FromLesson, ToLesson},
@@ -30,7 +30,10 @@ use self::{
     conductor::Conductor, frame_clock::FrameClock, host::HostWindow, lab::LabWorker,
     test_hooks::TestHooks, worker::LazyWorker,
 };
-use crate::{platform::browser, shared_model::SharedModel};
+use crate::{
+    platform::{browser, downloads},
+    shared_model::SharedModel,
+};
 
 pub use self::preferences::initial_model;
 
@@ -71,6 +74,8 @@ pub struct Runtime {
     /// The host page, if this page is an embed.
     host: Option<HostWindow>,
     _listeners: [EventListener; 4],
+    _download_listener: EventListener,
+    _unload_guard: EventListener,
 }
 
 impl Runtime {
@@ -101,6 +106,8 @@ impl Runtime {
             finder: LazyWorker::new("finder", events.reform(Event::Finder)),
             lesson: LazyWorker::new("lesson", inputs.reform(lessons::to_input)),
             lab: LabWorker::new(events.clone()),
+            _download_listener: downloads::subscribe(events.reform(Event::Download)),
+            _unload_guard: guard_unsaved_data(shared.clone()),
             host: is_embed.then(|| HostWindow::listen(events)),
             _listeners: listen_to_page_lifecycle(&inputs),
             shared,
@@ -116,9 +123,10 @@ impl Runtime {
             // Otherwise every frame would try to restart a worker that cannot be loaded.
             Input::ToLesson(ToLesson::Conductor(_)) if self.lesson.has_failed() => {}
             Input::ToLesson(message) => self.lesson.send(&message),
-            // A lesson resets its cluster, so it must never reach another one.
+            // A lesson resets its cluster, so it must never reach another one, or a saved one.
             Input::ToLessonConductor(_)
-                if self.shared.read(|model| model.session.setup.lesson.is_none()) => {}
+                if !self.conductor.is_simulated()
+                    || self.shared.read(|model| model.session.setup.lesson.is_none()) => {}
             Input::HistoryChanged => self.on_history_change(),
             Input::ToConductor(bytes) | Input::ToLessonConductor(bytes) => {
                 self.conductor.send_bytes(&bytes);
@@ -173,7 +181,7 @@ impl Runtime {
         {
             self.on_event(Event::Msg(PlayerMsg::GoHome.into()));
         } else if is_sandbox || setup.is_sandbox() {
-            self.perform_all(vec![Effect::StopWorker, Effect::Reload]);
+            self.perform_all(vec![Effect::Reload]);
         }
     }
 
@@ -191,6 +199,16 @@ impl Runtime {
             self.conductor.send(&ToConductor::Credit);
         }
     }
+}
+
+/// Makes the browser ask before a link, a reload or its Back button deletes the user's cluster.
+fn guard_unsaved_data(shared: SharedModel) -> EventListener {
+    let options = EventListenerOptions::enable_prevent_default();
+    EventListener::new_with_options(&browser::window(), "beforeunload", options, move |event| {
+        if shared.read(|model| model.session.asks_before_leaving()) {
+            event.prevent_default();
+        }
+    })
 }
 
 fn listen_to_page_lifecycle(inputs: &Callback<Input>) -> [EventListener; 4] {

@@ -8,8 +8,6 @@ use serde::{Serialize, de::DeserializeOwned};
 use wasm_bindgen::JsValue;
 use yew::Callback;
 
-use super::conductor::spawn;
-
 /// A worker that starts on the first message, and again on the next message after it has failed.
 pub struct LazyWorker<Req, Resp> {
     role: &'static str,
@@ -35,16 +33,12 @@ impl<Req: Serialize, Resp: DeserializeOwned + 'static> LazyWorker<Req, Resp> {
     }
 
     pub fn send(&mut self, message: &Req) {
-        if let Some(client) = self.start() {
-            client.send(message);
-        }
+        self.start().send(message);
     }
 
     /// Sends a JavaScript value that cannot be serialized, such as a compiled program.
     pub fn send_value(&mut self, value: &JsValue) {
-        if let Some(client) = self.start() {
-            client.send_value(value);
-        }
+        self.start().send_value(value);
     }
 
     /// Sends a request, or queues it until the previous one completes. Only the latest request is
@@ -59,7 +53,7 @@ impl<Req: Serialize, Resp: DeserializeOwned + 'static> LazyWorker<Req, Resp> {
     /// Marks the request in flight as complete and sends the queued one, if any.
     pub fn on_response(&mut self) {
         let next = self.next.take().inspect(|question| self.send(question));
-        self.is_busy = next.is_some() && self.client.is_some();
+        self.is_busy = next.is_some();
     }
 
     /// Terminates the worker.
@@ -67,12 +61,12 @@ impl<Req: Serialize, Resp: DeserializeOwned + 'static> LazyWorker<Req, Resp> {
         self.client = None;
     }
 
-    /// Starts the worker unless it is already running. Returns `None` if it cannot be spawned.
-    pub fn start(&mut self) -> Option<&Client<Req, Resp>> {
+    /// Starts the worker unless it is already running.
+    pub fn start(&mut self) -> &Client<Req, Resp> {
         if self.has_failed.take() {
             self.terminate();
         }
-        if self.client.is_none() {
+        self.client.get_or_insert_with(|| {
             let answers = self.answers.clone();
             let has_failed = Rc::clone(&self.has_failed);
             let emit = move |answer: Result<Resp, port::Error>| {
@@ -81,12 +75,8 @@ impl<Req: Serialize, Resp: DeserializeOwned + 'static> LazyWorker<Req, Resp> {
                 }
                 answers.emit(answer.map_err(to_worker_error));
             };
-            match spawn(self.role) {
-                Ok(worker) => self.client = Some(Client::new(worker, emit)),
-                Err(error) => emit(Err(error)),
-            }
-        }
-        self.client.as_ref()
+            Client::new(port::spawn(self.role), emit)
+        })
     }
 }
 

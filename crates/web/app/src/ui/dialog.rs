@@ -7,6 +7,10 @@ use yew::prelude::*;
 use super::IconButton;
 use crate::{hooks::use_translation, platform::browser};
 
+/// A context with content for the top of every dialog, because a dialog covers the page's notices.
+#[derive(Clone, PartialEq)]
+pub struct DialogBanner(pub Html);
+
 #[derive(Properties, PartialEq)]
 pub struct DialogProps {
     pub title: AttrValue,
@@ -26,6 +30,7 @@ pub struct DialogProps {
 pub fn Dialog(props: &DialogProps) -> Html {
     let t = use_translation();
     let modal = use_modal(&props.onclose);
+    let banner = use_context::<DialogBanner>().map(|banner| banner.0);
     let class = classes!("dialog", props.wide.then_some("dialog--wide"), props.class.clone());
     html! {
         <dialog ref={modal.node} {class} data-testid={&props.test_id} aria-label={&props.title}
@@ -36,6 +41,7 @@ pub fn Dialog(props: &DialogProps) -> Html {
                 <IconButton icon="x" label={t.t(key!("close"))} test_id="dialog-close"
                     onclick={props.onclose.reform(|_| ())} />
             </div>
+            { banner }
             <div class="dialog__body">{ props.children.clone() }</div>
         </dialog>
     }

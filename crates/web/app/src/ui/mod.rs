@@ -19,7 +19,7 @@ pub use self::{
     button::{Button, IconButton, Variant},
     choice::{Choice, Segmented, Select},
     copy_button::CopyButton,
-    dialog::Dialog,
+    dialog::{Dialog, DialogBanner},
     field::{FileButton, field_value, is_checked},
     icon::{Icon, IconSprite},
     menu::{Menu, MenuGroup, MenuItem, MenuSeparator},

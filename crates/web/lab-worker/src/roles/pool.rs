@@ -8,7 +8,7 @@ use gloo_timers::callback::Interval;
 use js_sys::WebAssembly::{self, Module};
 use js_sys::{Date, Uint8Array};
 use port::Client;
-use wasm_bindgen::{JsCast, JsValue};
+use wasm_bindgen::JsCast;
 use wasm_bindgen_futures::{JsFuture, spawn_local};
 
 use lab::{FromRunner, Program, Refusal, RunResult, Schedule, Search, ToRunner, limit_memory};
@@ -244,13 +244,7 @@ impl Inner {
         let Some(module) = self.state.borrow().module.clone() else {
             return false;
         };
-        let worker = match port::spawn_child(RUNNER_ROLE, &JsValue::NULL) {
-            Ok(worker) => worker,
-            Err(error) => {
-                (self.emit)(Event::NoWorker(error.to_string()));
-                return false;
-            }
-        };
+        let worker = port::spawn(RUNNER_ROLE);
         let mut state = self.state.borrow_mut();
         let id = state.workers.last().map_or(0, |worker| worker.id + 1);
         let inner = Rc::downgrade(self);

@@ -9,7 +9,7 @@ use lab::{KitLink, RUN_MAGIC, SavedRun, kit_for_page};
 use lab_protocol::{FromLab, ToLab};
 use wasm_bindgen::{JsCast, JsValue, prelude::wasm_bindgen};
 use wasm_bindgen_futures::{JsFuture, spawn_local};
-use web_sys::{Blob, Url};
+use web_sys::Blob;
 
 use super::pool::{Event as PoolEvent, Pool};
 use super::{kit, machine};
@@ -22,6 +22,10 @@ const PROGRESS_INTERVAL_MS: u32 = 250;
 #[wasm_bindgen]
 extern "C" {
     fn fetch(url: &str, options: &JsValue) -> Promise;
+
+    /// Resolves to a file of this build (`www/worker.js`).
+    #[wasm_bindgen(js_name = loadAsset)]
+    fn load_asset(name: &str) -> Promise;
 
     /// A `Response` or a `Blob`.
     type Body;
@@ -82,17 +86,19 @@ pub(super) async fn download(url: &str, options: &JsValue) -> Option<Vec<u8>> {
     Some(read_body(response).await).filter(|bytes| is_ok && !bytes.is_empty())
 }
 
-/// The URL of a file of the site.
-fn site_url(name: &str) -> String {
-    Url::new_with_base(name, &port::script_url()).map(|url| url.href()).unwrap_or_default()
+async fn read_asset(name: &str) -> Vec<u8> {
+    match JsFuture::from(load_asset(name)).await {
+        Ok(blob) => read_body(blob).await,
+        Err(_) => Vec::new(),
+    }
 }
 
-async fn fetch_from_site(name: &str) -> Vec<u8> {
-    download(&site_url(name), &JsValue::UNDEFINED).await.unwrap_or_default()
-}
-
+/// The kit is not an asset, because `raftkit.go -watch` adapts it when it serves the site.
 async fn fetch_kit() {
-    let kit = kit_for_page(&fetch_from_site(KIT_FILE).await, &site_url("./"));
+    let site = Reflect::get(&js_sys::global(), &"siteUrl".into()).unwrap_or_default();
+    let site = site.as_string().unwrap_or_default();
+    let file = download(&format!("{site}{KIT_FILE}"), &JsValue::UNDEFINED).await;
+    let kit = kit_for_page(&file.unwrap_or_default(), &site);
     WORKER.with_borrow_mut(|worker| worker.handle(Event::KitFetched(kit)));
 }
 
@@ -168,7 +174,7 @@ impl Worker {
     }
 
     fn fetch_saved_run(&mut self, name: &'static str) {
-        self.start_load(fetch_from_site(name), move |worker, bytes| {
+        self.start_load(read_asset(name), move |worker, bytes| {
             let run = SavedRun::read(&bytes).map(Box::new);
             worker.handle(match name {
                 lesson::RUN_FILE => Event::Lesson(run),

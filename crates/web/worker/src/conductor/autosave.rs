@@ -33,7 +33,7 @@ pub(super) struct Autosave {
     next_us: u64,
     last: Option<LastSave>,
     reported_error: Option<String>,
-    /// Identifies this instance. An asynchronous save compares tokens when it completes, and
+    /// Lives as long as this instance. An asynchronous save checks it when it completes, and
     /// discards its result if the cluster was replaced in the meantime.
     token: Rc<()>,
 }
@@ -139,12 +139,14 @@ impl Live {
         spawn_local(async move {
             let result = db.save(&saved, &chunks).await;
             let Some(host) = host.upgrade() else { return };
-            host.with_live(|live| {
-                // Ignore the result if the cluster was replaced during the save.
-                if token.ptr_eq(&Rc::downgrade(&live.autosave.token)) {
-                    live.on_save_finished(&result, chunks.len());
-                }
-            });
+            // Ignore the result if the cluster was replaced during the save.
+            if token.upgrade().is_none() {
+                return;
+            }
+            if result == Err(DiskError::NoDatabase) {
+                return host.replace_deleted_cluster(saved.settings).await;
+            }
+            host.with_live(|live| live.on_save_finished(&result, chunks.len()));
         });
     }
 

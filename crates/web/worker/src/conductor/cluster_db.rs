@@ -79,7 +79,7 @@ impl ClusterDb {
 
     /// Reconnects to the database. Browsers can close a connection at any time, for example when
     /// the user clears site data.
-    async fn reopen(&self) -> Result<(), DiskError> {
+    pub(super) async fn reopen(&self) -> Result<(), DiskError> {
         let database = Database::open_or_create(&self.name, SCHEMA_VERSION, &TABLES).await?;
         self.database.replace(Rc::new(database));
         Ok(())
@@ -125,6 +125,7 @@ impl ClusterDb {
 
     /// Saves the cluster and appends chunks to the recording in one transaction. Fails if a later
     /// segment is already saved, which means that another tab took over while this one was stalled.
+    /// Returns [`DiskError::NoDatabase`] if the database has been deleted.
     pub(crate) async fn save(
         &self,
         saved: &SavedCluster,
@@ -133,7 +134,9 @@ impl ClusterDb {
         if self.try_save(saved, chunks).await.is_ok() {
             return Ok(());
         }
-        self.reopen().await?;
+        // Never create the database here, because it would describe disks that no longer exist.
+        let database = Database::open(&self.name).await?;
+        self.database.replace(Rc::new(database));
         self.try_save(saved, chunks).await
     }
 

@@ -256,10 +256,9 @@ impl Live {
             self.frames.sent_us = Some(real_us);
         }
         self.clock.set_hidden(!visible);
-        if !visible {
-            // Save now, because a hidden page may be closed at any time.
-            self.autosave.request_save();
-        }
+        // A hidden page may be closed at any time. When the user returns, perhaps from the
+        // browser's settings, saving reveals whether the site's data has been deleted.
+        self.autosave.request_save();
     }
 
     pub(super) fn apply_run_command(&mut self, run: Run) {
@@ -314,6 +313,7 @@ impl Live {
                 self.set_storage_full(Some(store), false);
             }
             FromStore::StorageFull => self.set_storage_full(Some(store), true),
+            FromStore::DiskLocked => send_notice(Notice::DiskLocked),
             FromStore::DiskRefused { reason } => send_notice(Notice::DiskRefused { store, reason }),
             FromStore::Ended(stop) => self.on_store_worker_exit(store, stop),
             FromStore::View(question, view) => self.queries.on_view_response(question, view),
@@ -397,19 +397,12 @@ impl Live {
         let Some(host) = self.host.upgrade() else {
             return;
         };
-        let assigned = match self.disk_faults.unreadable.get(&store) {
-            Some(stop) => Err(stop.clone()),
-            None => host
-                .pool
-                .borrow_mut()
-                .assign(open)
-                .map_err(|error| Stop::Panic { message: error.to_string() }),
-        };
+        if let Some(stop) = self.disk_faults.unreadable.get(&store) {
+            return self.deliver_report(store, Report::LoadFailed(stop.clone()));
+        }
+        host.pool.borrow_mut().assign(open);
         if self.conductor.is_disk_full(store) {
             self.send_to_store(store, &ToStore::Fill(true));
-        }
-        if let Err(stop) = assigned {
-            self.deliver_report(store, Report::LoadFailed(stop));
         }
     }
 

@@ -33,7 +33,7 @@ use protocol::{FromConductor, Hook, Notice, OpenError, Run, ToConductor};
 use types::{io::Stop, settings::Settings};
 use wasm_bindgen_futures::spawn_local;
 
-use crate::wire::{FromReplay, FromStore};
+use crate::wire::FromStore;
 use live::Live;
 use open::ClusterHandle;
 use worker_pool::{WorkerId, WorkerPool};
@@ -75,7 +75,7 @@ fn start_conductor(is_simulated: bool, resume: Option<ResumeFn>) {
         }
         Ok(())
     });
-    PAGE.send(&FromConductor::Hello { build: protocol::BUILD.to_owned() });
+    PAGE.send(&FromConductor::Hello);
 }
 
 fn send_notice(notice: Notice) {
@@ -144,12 +144,8 @@ impl ConductorWorker {
             (Phase::Live(live), message) => live.on_message(message),
             (
                 Phase::Waiting,
-                ToConductor::Open { build, cluster, settings, take_over, is_paused, recording },
+                ToConductor::Open { cluster, settings, take_over, is_paused, recording },
             ) => {
-                if build != protocol::BUILD {
-                    PAGE.send(&FromConductor::WrongBuild { build: protocol::BUILD.to_owned() });
-                    return;
-                }
                 *phase = Phase::opening(is_paused);
                 self.recording.replace(recording.map(Rc::from));
                 let host = Rc::clone(self);
@@ -214,17 +210,6 @@ impl ConductorWorker {
             }
             None if message.is_err() => self.pool.borrow_mut().drop_spare(id),
             None => {}
-        }
-    }
-
-    fn on_replay_message(&self, message: Result<FromReplay, port::Error>) {
-        match message {
-            Ok(FromReplay::Announce { build }) if build != crate::BUILD => {
-                PAGE.send(&FromConductor::WrongBuild { build });
-            }
-            message => {
-                self.with_live(|live| live.on_replay_message(message));
-            }
         }
     }
 }

@@ -9,7 +9,7 @@ use std::{
 use cluster::{ClusterConfig, Conductor};
 use protocol::{ClusterName, DiskKind, FromConductor, NEW_CLUSTER, Notice, OpenError, storage};
 use raftstore::image::MemoryDisk;
-use types::{disk::Table, id::StoreId, io::Stop, settings::Settings};
+use types::{disk::Table, id::StoreId, io::Stop, settings::Settings, time::VirtualTime};
 use wasm_bindgen::{JsCast, JsValue, closure::Closure};
 use wasm_bindgen_futures::spawn_local;
 use web_sys::{BroadcastChannel, MessageEvent};
@@ -22,7 +22,8 @@ use crate::{
     disk::{Disk, DiskError},
     locks::{self, Lock, LockError, LockMode},
     stored_clusters::{
-        Leftovers, claim_unused_name, find_leftovers, find_other_engine, lock_disk, wipe_all_disks,
+        Leftovers, claim_unused_name, find_leftovers, find_other_engine, list_stores, lock_disk,
+        wipe_all_disks,
     },
 };
 
@@ -145,9 +146,16 @@ impl ConductorWorker {
             Some(db) => db.load().await,
             None => Ok(None),
         };
+        let has_any_disk =
+            matches!(saved, Ok(Some(_))) && !list_stores(&handle.cluster).await.is_empty();
         match saved {
             Ok(Some(saved)) if handle.disks == DiskKind::Simulated => {
                 self.open_copy(handle, saved.settings).await;
+            }
+            // The stores create their disks before virtual time starts.
+            Ok(Some(saved)) if saved.now > VirtualTime::ZERO && !has_any_disk => {
+                self.create_cluster(handle, saved.settings).await;
+                send_notice(Notice::StorageDeleted);
             }
             Ok(Some(saved)) => {
                 let conductor = Conductor::resume(saved);
@@ -156,6 +164,21 @@ impl ConductorWorker {
             Ok(None) => self.open_unsaved_cluster(handle, settings).await,
             Err(error) => self.report_open_failure(handle, error),
         }
+    }
+
+    /// Stops the running cluster, whose database has been deleted, and starts over.
+    pub(super) async fn replace_deleted_cluster(self: &Rc<Self>, settings: Settings) {
+        let Some(handle) = self.phase.borrow().handle() else { return };
+        let is_paused = self.with_live(|live| live.clock.is_running()) == Some(false);
+        self.phase.replace(Phase::opening(is_paused));
+        self.pool.borrow_mut().terminate_all();
+        if let Some(db) = &handle.db
+            && let Err(error) = db.reopen().await
+        {
+            return self.report_open_failure(handle, error.into());
+        }
+        self.open_unsaved_cluster(handle, settings).await;
+        self.with_live(|_| send_notice(Notice::StorageDeleted));
     }
 
     /// Creates a cluster that has no saved state, unless that would destroy data on its disks.
@@ -297,7 +320,9 @@ impl ConductorWorker {
         take_over: bool,
     ) -> Result<ClusterHandle, ClaimError> {
         let disks = self.default_disk_kind();
-        let is_copy = cluster.is_copy() && self.resume.is_some();
+        // A recording from the page must never replace a saved copy.
+        let is_copy =
+            cluster.is_copy() && self.resume.is_some() && self.recording.borrow().is_none();
         if disks == DiskKind::Simulated && !is_copy {
             return Ok(ClusterHandle::without_db(cluster, disks));
         }

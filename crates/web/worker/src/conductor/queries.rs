@@ -257,7 +257,11 @@ impl Live {
                 host.with_live(|live| {
                     match recording {
                         Ok(recording) => live.replay.begin_job_with_recording(id, job, recording),
-                        Err(error) => live.replay.fail_job(id, error.to_string()),
+                        Err(error) => {
+                            live.replay.fail_job(id, error.to_string());
+                            // Saving reconnects to the database, or finds that it was deleted.
+                            live.autosave.request_save();
+                        }
                     }
                     live.drive();
                 });

@@ -14,7 +14,6 @@ use types::{
     time::VirtualTime,
     verdict::{HistoryCheck, HistoryVerdict},
 };
-use wasm_bindgen::JsValue;
 
 use super::{ConductorWorker, PAGE};
 use crate::wire::{FromReplay, JobRecording, ToReplay};
@@ -320,7 +319,6 @@ impl ReplayWorker {
 
     pub(super) fn on_message(&mut self, message: FromReplay) {
         match message {
-            FromReplay::Announce { .. } => {}
             FromReplay::Done { id, answer, is_unusable, demo: found } => {
                 if is_unusable && matches!(self.recording, Loaded::Own(_)) {
                     self.recording = Loaded::None;
@@ -356,22 +354,16 @@ impl ReplayWorker {
 
     /// Sends a message. Starts the worker if it is not running.
     pub(super) fn send(&mut self, message: &ToReplay) {
-        match self.running.take().map_or_else(|| self.spawn_worker(), Ok) {
-            Ok(worker) => self.running.insert(worker).send(message),
-            Err(error) => {
-                port::log_error(&format!("the replay worker did not start: {error}"));
-                self.failures = MAX_FAILURES;
-                self.terminate(&error.to_string());
-            }
-        }
+        let worker = self.running.take().unwrap_or_else(|| self.spawn_worker());
+        self.running.insert(worker).send(message);
     }
 
-    fn spawn_worker(&self) -> Result<Client<ToReplay, FromReplay>, port::Error> {
+    fn spawn_worker(&self) -> Client<ToReplay, FromReplay> {
         let host = self.host.clone();
-        let worker = port::spawn_child("replay", &JsValue::NULL)?;
+        let worker = port::spawn("replay");
         let worker = Client::new(worker, move |message| {
             if let Some(host) = host.upgrade() {
-                host.on_replay_message(message);
+                host.with_live(|live| live.on_replay_message(message));
             }
         });
         worker.send(&ToReplay::Begin {
@@ -383,7 +375,7 @@ impl ReplayWorker {
                 MAX_MEMORY_BYTES
             },
         });
-        Ok(worker)
+        worker
     }
 }
 

@@ -44,44 +44,35 @@ impl WorkerPool {
     /// Starts workers until there are `count` spares.
     pub(super) fn spawn_spares(&mut self, count: usize) {
         while !self.is_simulated && self.spare.len() < count {
-            if let Err(error) = self.spawn_worker() {
-                // Only log the error: `assign` retries and reports it when a worker is needed.
-                port::log_error(&format!("a worker did not start: {error}"));
-                return;
-            }
+            self.spawn_worker();
         }
     }
 
-    fn spawn_worker(&mut self) -> Result<WorkerId, port::Error> {
+    fn spawn_worker(&mut self) -> WorkerId {
         self.last += 1;
         let id = self.last;
         let host = self.host.clone();
-        let worker = port::spawn_child("store", &wasm_bindgen::module())?;
+        let worker = port::spawn("store");
         let client = Client::new(worker, move |message| {
             if let Some(host) = host.upgrade() {
                 host.on_worker_message(id, message);
             }
         });
         self.spare.insert(id, client);
-        Ok(id)
+        id
     }
 
     /// Assigns a worker to a store and has it open the store's disk.
-    ///
-    /// # Errors
-    ///
-    /// Returns the browser's error if a worker cannot be started.
-    pub(super) fn assign(&mut self, open: Open) -> Result<(), port::Error> {
+    pub(super) fn assign(&mut self, open: Open) {
         let Open { store, incarnation, .. } = open;
         self.terminate(store);
         let id = match self.spare.keys().next() {
             Some(&id) => id,
-            None => self.spawn_worker()?,
+            None => self.spawn_worker(),
         };
         let client = self.spare.remove(&id).expect("known spare");
         client.send(&ToStore::Open(open));
         self.assigned.insert(store, AssignedWorker { id, incarnation, client });
-        Ok(())
     }
 
     /// Terminates a store's worker. Unhandled messages are lost.

@@ -6,7 +6,7 @@ use super::{Caption, Offer, Tone};
 use crate::{
     Page,
     features::{challenges::shows_challenge, checks::verdicts::invariant_key},
-    run::StageText,
+    run::{Phase, StageText},
     text::Message,
 };
 
@@ -16,7 +16,9 @@ impl Caption {
     pub fn narrate(page: &Page) -> Self {
         let session = &page.session;
         let Some(frame) = session.frame() else {
-            return Self::new(message!("caption-starting"));
+            let wait =
+                (session.phase == Phase::Booting).then(|| message!("caption-loading-engine"));
+            return Self::new(message!("caption-starting")).details(wait);
         };
         if let Some(violation) = session.pausing_violation()
             && !page.bugs.is_guessing(session)

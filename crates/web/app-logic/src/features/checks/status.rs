@@ -99,7 +99,10 @@ fn exception_label(page: &Page, frame: &Frame) -> Option<Message> {
     if let Some(stall) = page.session.history().stalls.longest_stall(frame.now) {
         return Some(message!("progress-none", store = stall.store.to_string()));
     }
+    // The checker is downloaded on first use.
+    let lacks_checker = page.session.download_problem.is_some() && frame.checks.history.behind > 0;
     let key = match frame.checks.history.verdict {
+        _ if lacks_checker => key!("history-unwatched"),
         HistoryVerdict::Unchecked => key!("history-unwatched"),
         HistoryVerdict::Undecided { .. } => key!("checks-undecided"),
         _ if frame.stores.iter().any(|store| store.rules.is_some()) => key!("checks-pass-with-bug"),

@@ -82,6 +82,17 @@ pub static RESET_TO_URL: Definition = Definition {
     ..Definition::new(|_, ()| Ok(Msg::Lifecycle(LifecycleMsg::Reset { use_url_settings: true })))
 };
 
+/// Reloads a page that has unsaved data. Only banners offer this command.
+pub static RELOAD: Definition = Definition {
+    id: "reload",
+    icon: "reset",
+    label: key!("blocked-reload"),
+    question: Some(key!("confirm-reload")),
+    capability: None,
+    needs: Needs::Nothing,
+    ..Definition::new(|_, ()| Ok(Msg::Lifecycle(LifecycleMsg::Reload)))
+};
+
 /// Opens the form for creating a new cluster.
 pub static NEW_CLUSTER: Definition = Definition {
     id: "new-cluster",

@@ -25,6 +25,10 @@ pub struct ViewState {
     pub(crate) layout: Layout,
     pub(crate) selected: Option<StoreId>,
     pub(crate) is_presenting: bool,
+    /// Whether the cluster was in browser storage.
+    pub(crate) is_saved: bool,
+    /// Whether the notice about deleted storage was open.
+    pub(crate) shows_deletion: bool,
     /// The steps of the guide that the user has completed.
     pub(crate) guide: Vec<guide::Step>,
     /// Whether the cluster is paused. This field, `speed`, `region` and `now` describe the page's
@@ -161,6 +165,8 @@ impl Model {
             },
             selected: session.selected(),
             is_presenting: self.presenter.on,
+            is_saved: session.is_cluster_persisted(),
+            shows_deletion: session.shows_deleted_storage(),
             guide: self.guide.done.clone(),
             is_paused,
             speed: Speed::of(&live.pace),

@@ -226,3 +226,25 @@ fn share_link_leaves_a_cluster_that_is_open_elsewhere_alone() {
         assert!(!setup.give_up_saved_cluster());
     }
 }
+
+#[test]
+fn prepared_content_never_gets_a_conductor_with_storage() {
+    for query in [
+        "embed=1&disks=real&scenario=a.toml",
+        "embed=1&disks=real&cluster=embed-2&scenario=a.toml",
+        "embed=1&disks=real&scenario=figure-8",
+        "cluster=challenge&scenario=a.toml",
+        "cluster=challenge&disks=real&goal=connected",
+        "cluster=copy-2&lesson=partition",
+    ] {
+        assert_eq!(parse_query(query).worker_role(), "simulated", "{query}");
+    }
+}
+
+#[test]
+fn embed_does_not_open_user_cluster_with_similar_name() {
+    for name in ["embed", "embedded", "embed-notes"] {
+        let setup = parse_query(&format!("embed=1&disks=real&cluster={name}"));
+        assert_ne!(setup.cluster.as_str(), name);
+    }
+}

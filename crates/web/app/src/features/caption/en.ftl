@@ -7,6 +7,7 @@ caption-in-region = { $region }: { $title }
 ## Leadership
 
 caption-starting = The stores are starting.
+caption-loading-engine = Waiting for the engine to load.
 caption-no-leader-yet = There is no leader yet.
 caption-no-leader = There is no leader.
 caption-leader-blocked = The leader cannot reach a majority.

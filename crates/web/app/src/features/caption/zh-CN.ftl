@@ -7,6 +7,7 @@ caption-in-region = { $region }：{ $title }
 ## Leadership
 
 caption-starting = 节点正在启动。
+caption-loading-engine = 正在等待引擎加载。
 caption-no-leader-yet = 还没有 Leader。
 caption-no-leader = 当前没有 Leader。
 caption-leader-blocked = Leader 无法联系到多数派。

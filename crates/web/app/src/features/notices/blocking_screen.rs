@@ -128,7 +128,7 @@ fn remedies(phase: &Phase) -> Vec<Remedy> {
             vec![Remedy::new("plain-address", key!("blocked-plain"), LifecycleMsg::OpenPlainUrl)]
         }
         Phase::Died(_) => vec![restart],
-        Phase::WrongBuild | Phase::NoWorker(_) | Phase::CannotOpen(OpenError::Newer { .. }) => {
+        Phase::NoWorker(_) | Phase::CannotOpen(OpenError::Newer { .. }) => {
             vec![reload]
         }
         Phase::CannotOpen(OpenError::Settings(_)) => vec![restart, new_cluster],

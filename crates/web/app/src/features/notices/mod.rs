@@ -2,6 +2,7 @@
 
 mod blocking_screen;
 mod notice;
+mod waits;
 mod warnings;
 
 use app_logic::{
@@ -10,11 +11,13 @@ use app_logic::{
     run::notices::{PageNotice, ShownNotice},
     text::format::{MAX_MESSAGE_CHARS, elide_middle},
 };
-use i18n::Locale;
+use i18n::{Locale, key};
+use protocol::ReplayError;
 use yew::prelude::*;
 
 use self::{
     notice::Notice,
+    waits::{OpenAnotherCluster, SlowStorageWarning},
     warnings::{ElectionWarning, SettingsWarning, StorageWarning},
 };
 use crate::{
@@ -22,7 +25,7 @@ use crate::{
     platform::browser,
 };
 
-pub use self::blocking_screen::BlockingScreen;
+pub use self::{blocking_screen::BlockingScreen, waits::DownloadWarning};
 
 /// The stack of open notices and warnings.
 #[function_component]
@@ -32,6 +35,8 @@ pub fn Notices() -> Html {
     let notices = use_selector(open_notices);
     let is_cluster_shown =
         *use_selector(|page| page.session.is_open() && !page.session.shows_lab());
+    let waits_for_storage = *use_selector(|page| page.session.waits_for_storage());
+    let has_overlay = *use_selector(|page| page.overlay.is_some());
     use_console_errors();
 
     let notices = notices.iter().map(|ShownNotice { number, what }| {
@@ -41,11 +46,21 @@ pub fn Notices() -> Html {
             <Notice key={*number} icon="warn" {test_id} {kind} role="alert"
                 onclose={dispatch.on(Msg::DismissNotice(*number))}>
                 { elide_middle(&notice_text(&t, what), MAX_MESSAGE_CHARS) }
+                if *what == PageNotice::Notice(protocol::Notice::DiskLocked) {
+                    <OpenAnotherCluster />
+                }
             </Notice>
         }
     });
     html! {
         <div class="notices">
+            // A dialog shows this warning itself.
+            if !has_overlay {
+                <DownloadWarning />
+            }
+            if waits_for_storage {
+                <SlowStorageWarning />
+            }
             if is_cluster_shown {
                 <StorageWarning />
                 <SettingsWarning />
@@ -70,6 +85,10 @@ fn open_notices(page: &Page) -> Vec<ShownNotice> {
 /// Formats a notice.
 #[must_use]
 pub fn notice_text(t: &Locale, notice: &PageNotice) -> String {
+    let is_unsaved = matches!(notice, PageNotice::NoMoment(ReplayError::Unsaved { .. }));
+    if is_unsaved && !browser::window().is_secure_context() {
+        return t.t(key!("banner-insecure"));
+    }
     let sentences = describe_page_notice(notice);
     sentences.iter().map(|sentence| t.translate(sentence)).collect::<Vec<_>>().join(" ")
 }

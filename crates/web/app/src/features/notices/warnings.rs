@@ -12,10 +12,11 @@ use i18n::{key, message};
 use protocol::{ClusterName, DiskKind, StorageUse};
 use yew::prelude::*;
 
-use super::notice::Notice;
+use super::{notice::Notice, waits::use_reload};
 use crate::{
     features::commands::CommandButton,
     hooks::{use_dispatch, use_selector, use_translation},
+    platform::browser,
     ui::{Button, Variant},
 };
 
@@ -24,7 +25,9 @@ const MAX_OTHER_CLUSTERS: usize = 5;
 
 /// Returns whether the user has closed the warning about `cause`, and the listener that closes it.
 #[hook]
-fn use_dismissal<T: Clone + PartialEq + 'static>(cause: T) -> (bool, Callback<MouseEvent>) {
+pub(super) fn use_dismissal<T: Clone + PartialEq + 'static>(
+    cause: T,
+) -> (bool, Callback<MouseEvent>) {
     let dismissed = use_state(|| None);
     let is_dismissed = dismissed.as_ref() == Some(&cause);
     (is_dismissed, Callback::from(move |_| dismissed.set(Some(cause.clone()))))
@@ -42,6 +45,8 @@ pub(super) fn StorageWarning() -> Html {
         _ => None,
     });
     let (is_dismissed, onclose) = use_dismissal(usage.is_some());
+    let reload = use_reload();
+    let is_secure = browser::window().is_secure_context();
 
     let (title, text, detail) = match (&*usage, &*fallback_reason) {
         _ if is_dismissed => return Html::default(),
@@ -49,6 +54,9 @@ pub(super) fn StorageWarning() -> Html {
         (Some(usage), None) => (key!("banner-full"), key!("banner-full-real"), megabytes(usage)),
         (Some(usage), Some(_)) => {
             (key!("banner-full"), key!("banner-full-memory"), megabytes(usage))
+        }
+        (None, Some(_)) if !is_secure => {
+            (key!("banner-insecure"), key!("banner-memory-more"), browser::window().origin())
         }
         (None, Some(reason)) => (key!("banner-memory"), key!("banner-memory-more"), reason.clone()),
     };
@@ -60,10 +68,11 @@ pub(super) fn StorageWarning() -> Html {
                 if let Some(usage) = &*usage {
                     <DeleteButtons clusters={usage.others.clone()} />
                 }
-                <Button small=true test_id="banner-retry"
-                    onclick={dispatch.on(LifecycleMsg::Reload)}>
-                    { t.t(key!("banner-retry")) }
-                </Button>
+                if is_secure {
+                    <Button small=true test_id="banner-retry" onclick={reload}>
+                        { t.t(key!("banner-retry")) }
+                    </Button>
+                }
                 <Button small=true test_id="banner-save"
                     onclick={dispatch.on(LifecycleMsg::SaveDisks)}>
                     { t.t(key!("banner-save")) }

@@ -10,8 +10,8 @@ use cluster::{
     sim::{Simulation, SimulationConfig},
 };
 use protocol::{
-    BUILD, ClusterName, DiskKind, FromConductor, OtherRun, ReplayError, ReplayJob, ReplayResult,
-    Run, ScriptFailure, ToConductor,
+    ClusterName, DiskKind, FromConductor, OtherRun, ReplayError, ReplayJob, ReplayResult, Run,
+    ScriptFailure, ToConductor,
 };
 use scenario::{Script, ScriptStep};
 use types::settings::Settings;
@@ -32,7 +32,7 @@ pub(super) struct ConductorWorker {
 
 impl ConductorWorker {
     pub(super) fn start() -> Self {
-        let hello = FromConductor::Hello { build: BUILD.to_owned() };
+        let hello = FromConductor::Hello;
         Self { outbox: VecDeque::from([hello]), ..Self::default() }
     }
 

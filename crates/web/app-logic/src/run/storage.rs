@@ -1,0 +1,60 @@
+//! Where the cluster is stored, and what the user would lose with the page.
+
+use protocol::{ClusterName, DiskKind, Notice, StorageUse};
+
+use crate::run::{Session, notices::PageNotice};
+
+/// Where the cluster is stored.
+#[derive(Debug, Clone, PartialEq, Default)]
+pub struct Storage {
+    /// Where the disks are stored, or `None` until the cluster is open.
+    pub disks: Option<DiskKind>,
+    /// Whether the cluster was restored from an earlier visit rather than newly created.
+    pub resumed: bool,
+    /// Set while browser storage is full: the storage usage, and the cluster that the user is about
+    /// to delete, if any.
+    pub full: Option<(StorageUse, Option<ClusterName>)>,
+    /// Whether the user has agreed to a reload that deletes unsaved data.
+    pub(crate) is_abandoned: bool,
+}
+
+impl Session {
+    /// Whether the cluster is persisted in browser storage and therefore survives a reload.
+    #[must_use]
+    pub fn is_cluster_persisted(&self) -> bool {
+        match self.storage.disks {
+            Some(DiskKind::Memory { .. }) => false,
+            _ if self.setup.cluster.is_copy() => self.startup.unsaved_copy.is_none(),
+            _ => !self.setup.is_simulated(),
+        }
+    }
+
+    /// Whether a reload would delete what the user has done. Lessons and challenges are restored.
+    pub fn has_unsaved_data(&self) -> bool {
+        [self, self.home_or_self()].into_iter().any(|session| {
+            let newest = session.live.newest.as_ref();
+            let has_acted = newest.is_some_and(|frame| frame.latest_action.is_some());
+            let is_restored = session.setup.lesson.is_some() || session.is_challenge();
+            has_acted && !is_restored && !session.is_cluster_persisted()
+        })
+    }
+
+    /// Whether the browser should ask before it leaves the page, because the user's cluster should
+    /// have been saved and is not. An embed must not hold up its host page.
+    pub fn asks_before_leaving(&self) -> bool {
+        matches!(self.home_or_self().storage.disks, Some(DiskKind::Memory { .. }))
+            && self.has_unsaved_data()
+            && !self.setup.embed
+            && !self.storage.is_abandoned
+    }
+
+    /// Replaces the errors that the deletion has caused with their explanation.
+    pub(crate) fn report_deleted_storage(&mut self) {
+        self.notices.clear();
+        self.notify(PageNotice::Notice(Notice::StorageDeleted));
+    }
+
+    pub(crate) fn shows_deleted_storage(&self) -> bool {
+        self.notices.iter().any(|shown| shown.what == PageNotice::Notice(Notice::StorageDeleted))
+    }
+}
