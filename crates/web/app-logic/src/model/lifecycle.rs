@@ -182,6 +182,7 @@ impl Model {
             session.report_deleted_storage();
         }
         session.storage = Storage { disks: Some(disks), resumed, ..Storage::default() };
+        session.on_script_progress(None);
         session.clear_live_run();
         self.request(ChallengeMsg::Progress(Vec::new()));
         if self.session.setup.lesson.is_some() {

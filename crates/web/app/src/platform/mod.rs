@@ -4,3 +4,4 @@ pub mod browser;
 pub mod downloads;
 pub mod files;
 pub mod storage;
+mod stream;
