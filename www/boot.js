@@ -1,6 +1,6 @@
 // Loads the app. Failures before this module runs are reported by early.js.
 import init from "./app.js";
-import { isAsset, loadAsset, withRetries } from "./downloads.js";
+import { fetchBounded, isAsset, loadAsset, withRetries } from "./downloads.js";
 import "./spawn.js";
 
 // Delay in milliseconds before the page is cached for offline use. Brief visits skip the download.
@@ -8,8 +8,6 @@ const CACHE_DELAY_MS = 35_000;
 // The app has the connection to itself up to this fraction, so that it can draw the page early.
 // The rest covers the round trip of the request for the engine.
 const ENGINE_PREFETCH_AT = 0.85;
-// How often a file that is not part of the build is requested again. It may be gone for good.
-const MAX_FILE_RETRIES = 4;
 
 const root = document.documentElement;
 const query = new URLSearchParams(location.search);
@@ -25,27 +23,11 @@ const loadFrameScript = () =>
     import(failures > 0 ? `./embed.frame.js?${failures}` : "./embed.frame.js"),
   ));
 
-/** Like `fetch`, but retries during what looks like an outage. */
-async function fetchWithRetries(url) {
-  const result = await withRetries(url, async ({ options, failures }) => {
-    const result = await fetch(url, options).catch((error) => error);
-    // On another origin, a network error usually means that CORS forbids the request.
-    const isUnreachable = result instanceof Error && url.startsWith(`${origin}/`);
-    if (failures < MAX_FILE_RETRIES) {
-      if (isUnreachable || options.signal.aborted) throw result;
-      if (result.status === 429 || result.status >= 500) throw new Error(`HTTP ${result.status}`);
-    }
-    return result;
-  });
-  if (result instanceof Error) throw result;
-  return result;
-}
-
-self.fetchFile = async (url) => {
+self.fetchFile = async (url, limit) => {
   // The public URL of a built-in scenario may already belong to another build.
   const name = url.replace(siteUrl, "");
   if (name.startsWith("scenarios/") && isAsset(name)) return new Response(await loadAsset(name));
-  return fetchWithRetries(url).catch(async (error) => {
+  return fetchBounded(url, limit).catch(async (error) => {
     if (parent === self || url.startsWith(`${origin}/`)) throw error;
     // Without CORS, an embed cannot fetch files from its host page's origin, so it asks that page.
     return (await loadFrameScript()).fetchThroughPage(url, error);

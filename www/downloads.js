@@ -10,6 +10,8 @@ const STALL_NOTICE_MS = 5_000;
 const STALL_TIMEOUT_MS = 30_000;
 const FIRST_RETRY_DELAY_MS = 1_000;
 const MAX_RETRY_DELAY_MS = 8_000;
+// How often a file that is not part of the build is requested again. It may be gone for good.
+const MAX_FILE_RETRIES = 4;
 
 const problems = new Map();
 
@@ -76,6 +78,45 @@ export async function withRetries(file, run) {
   }
 }
 
+/** Reads a body until it ends or exceeds `limit` bytes. Passes the size so far to `onData`. */
+async function readBody(response, limit, onData) {
+  const reader = response.body.getReader();
+  const chunks = [];
+  let size = 0;
+  while (size <= limit) {
+    const { done, value } = await reader.read();
+    if (done) return { chunks, size };
+    chunks.push(value);
+    size += value.length;
+    onData(size);
+  }
+  await reader.cancel();
+  return { chunks, size };
+}
+
+/**
+ * Fetches a file that is not part of the build, and stops once it has more than `limit` bytes.
+ * Retries during what looks like an outage.
+ */
+export async function fetchBounded(url, limit) {
+  const result = await withRetries(url, async ({ options, onData, failures }) => {
+    let response;
+    try {
+      response = await fetch(url, options);
+      if (response.status >= 429) throw new Error(`HTTP ${response.status}`);
+      if (!response.ok) return response;
+      return new Response(new Blob((await readBody(response, limit, onData)).chunks));
+    } catch (error) {
+      // On another origin, a network error usually means that CORS forbids the request.
+      const isOutage = response || options.signal.aborted || url.startsWith(`${origin}/`);
+      if (isOutage && failures < MAX_FILE_RETRIES) throw error;
+      return error;
+    }
+  });
+  if (result instanceof Error) throw result;
+  return result;
+}
+
 export const isAsset = (name) => Object.hasOwn(SIZES, name);
 
 function download(name, onProgress) {
@@ -87,16 +128,10 @@ function download(name, onProgress) {
     // Captive portals, and hosts with a fallback page, answer every request with a page.
     if (type.startsWith("text/html")) throw new Error(`Content-Type: ${type}`);
     const compiling = isProgram && WebAssembly.compileStreaming(response.clone()).catch(() => null);
-
-    const chunks = [];
-    let size = 0;
-    const reader = response.body.getReader();
-    for (let chunk = await reader.read(); !chunk.done; chunk = await reader.read()) {
-      chunks.push(chunk.value);
-      size += chunk.value.length;
+    const { chunks, size } = await readBody(response, Infinity, (size) => {
       onData();
       onProgress?.(size / SIZES[name]);
-    }
+    });
     if (isProgram && size !== SIZES[name]) throw new Error(`${size} / ${SIZES[name]} B`);
     return { response, chunks, compiling };
   });

@@ -13,7 +13,7 @@ use wasm_bindgen_futures::JsFuture;
 use web_sys::{Blob, Event, File, FileList, HtmlAnchorElement, HtmlInputElement, Response, Url};
 use yew::TargetCast;
 
-use super::{browser, stream};
+use super::browser;
 
 /// Maximum size of any file that the page opens, in megabytes. `www/embed.js` has the same limit.
 pub const MAX_MEGABYTES: u32 = 100;
@@ -33,18 +33,18 @@ const DOWNLOAD_TIMEOUT_MS: u32 = 60_000;
 extern "C" {
     /// Like `fetch`, but it retries, and an embed can also ask its host page (`www/boot.js`).
     #[wasm_bindgen(js_name = fetchFile)]
-    fn fetch_file(url: &str) -> Promise;
+    fn fetch_file(url: &str, limit: usize) -> Promise;
 }
 
 /// Fetches a URL relative to the page, and stops once it has more than `limit` bytes. Returns
 /// `None` if the response has an error status.
 async fn fetch(url: &str, limit: usize) -> Result<Option<Blob>, JsValue> {
-    let response = JsFuture::from(fetch_file(&browser::resolve_url(url)?)).await?;
+    let response = JsFuture::from(fetch_file(&browser::resolve_url(url)?, limit)).await?;
     let response: Response = response.unchecked_into();
     if !response.ok() {
         return Ok(None);
     }
-    stream::read_body(&response, limit).await.map(Some)
+    Ok(Some(JsFuture::from(response.blob()?).await?.unchecked_into()))
 }
 
 /// Fetches a text file relative to the page. Returns `None` on failure.

@@ -4,4 +4,3 @@ pub mod browser;
 pub mod downloads;
 pub mod files;
 pub mod storage;
-mod stream;
