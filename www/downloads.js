@@ -13,6 +13,7 @@ const MAX_RETRY_DELAY_MS = 8_000;
 // How often a file that is not part of the build is requested again. It may be gone for good.
 const MAX_FILE_RETRIES = 4;
 
+const STALLED = new Error("the download stalled");
 const problems = new Map();
 
 /** Sets the problem of a file to "stalled", "failed" or "outdated", or clears it. */
@@ -26,7 +27,7 @@ function report(file, kind, detail = "") {
 /** Calls `run` with options for `fetch`, and with a function to call whenever data arrives. */
 async function attempt(file, run, failures) {
   const controller = new AbortController();
-  const abort = () => controller.abort();
+  const abort = () => controller.abort(STALLED);
   let timer;
   function watchForStall() {
     clearTimeout(timer);
@@ -70,7 +71,7 @@ export async function withRetries(file, run) {
       report(file, null);
       return result;
     } catch (error) {
-      if (error.name === "AbortError") continue;
+      if (error === STALLED) continue;
       const isOutdated = isAsset(file) && (await self.isOutdated?.());
       report(file, isOutdated ? "outdated" : "failed", error.message);
       await waitForRetry(failures);

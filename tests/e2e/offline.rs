@@ -72,12 +72,18 @@ async fn new_build_replaces_cached_build_atomically() -> Result<()> {
         reload_offline(&page, server).await?;
         wait_for_build(&page, &asset_dir(&dist_dir())?).await?;
 
+        // The service worker serves the cached page if the host responds slowly.
         server.reconfigure(deployed(&next));
-        reload_page(&page).await?;
+        let next_assets = asset_dir(&next.dir)?;
+        until("the page comes from the host", TIMEOUT, || async {
+            reload_page(&page).await?;
+            Ok(page.session.page_source().await?.contains(&next_assets).then_some(()))
+        })
+        .await?;
         page.eval_async::<Value>(FILL_CACHE_NOW, &[]).await?;
         wait_for_cache_count(&page, 1).await?;
         reload_offline(&page, server).await?;
-        wait_for_build(&page, &asset_dir(&next.dir)?).await?;
+        wait_for_build(&page, &next_assets).await?;
 
         // Simulate a development server at the same URL.
         server.reconfigure(Hosting::default());

@@ -54,10 +54,7 @@ pub fn Notices() -> Html {
     });
     html! {
         <div class="notices">
-            // A dialog shows this warning itself.
-            if !has_overlay {
-                <DownloadWarning />
-            }
+            <DownloadWarning is_covered={has_overlay} />
             if waits_for_storage {
                 <SlowStorageWarning />
             }

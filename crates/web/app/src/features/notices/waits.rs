@@ -31,16 +31,23 @@ pub(super) fn use_reload() -> Callback<MouseEvent> {
     }
 }
 
+#[derive(Properties, PartialEq)]
+pub struct DownloadWarningProps {
+    /// Whether a dialog, which shows the warning itself, may be on top of this one.
+    #[prop_or_default]
+    pub is_covered: bool,
+}
+
 /// A download has failed or stalled.
 #[function_component]
-pub fn DownloadWarning() -> Html {
+pub fn DownloadWarning(props: &DownloadWarningProps) -> Html {
     let t = use_translation();
     let reload = use_reload();
     let problem = use_selector(|page| page.session.download_problem.clone());
     // Another job or another run may wait for the same file, so the warning returns for it.
     let waiter = use_selector(|page| (page.session.pending_job(), page.session.is_away()));
     let (is_dismissed, onclose) = use_dismissal((problem.clone(), waiter));
-    let (Some(problem), false) = (&*problem, is_dismissed) else {
+    let (Some(problem), false) = (&*problem, is_dismissed || props.is_covered) else {
         return Html::default();
     };
     let text = match problem.kind {
