@@ -22,6 +22,7 @@ pub(crate) mod past;
 pub(crate) mod random_clicks;
 pub(crate) mod registry;
 pub(crate) mod scenarios;
+pub(crate) mod storage;
 pub(crate) mod submissions;
 pub(crate) mod translation;
 pub(crate) mod trunk_serve;
