@@ -44,16 +44,34 @@ async fn each_step_of_a_lesson_is_translated() -> Result<()> {
             let url = fixture.server.url(&format!("/?hooks=1&lesson=majority-quorum{query}"));
             let page = Page::new(session.clone(), &url);
             page.open().await?;
-            wait_for_text(&page, "lesson-text", "«").await?;
-            let first = page.text(&by("lesson-text")).await?;
+            wait_for_text(&page, "lesson-step", "«").await?;
+            let first = page.text(&by("lesson-step")).await?;
             ensure_only_prose_is_translated(&page).await?;
 
             page.click(&by("lesson-next").enabled()).await?;
             until("the next step is translated", TIMEOUT, || async {
-                let text = page.text(&by("lesson-text")).await?;
+                let text = page.text(&by("lesson-step")).await?;
                 Ok((text != first && text.contains('«')).then_some(()))
             })
             .await?;
+            ensure_only_prose_is_translated(&page).await?;
+        }
+        Ok(())
+    })
+    .await
+}
+
+#[tokio::test]
+async fn challenge_and_its_hints_are_translated() -> Result<()> {
+    run_parallel(|fixture| async move {
+        switch_on_translator(&fixture);
+        let session = fixture.browser(&Options::default()).await?;
+        for query in ["cluster=challenge&disks=simulated", "embed=1"] {
+            let path = format!("/?hooks=1&scenario=scenarios/challenges/figure-8.toml&{query}");
+            let page = Page::new(session.clone(), &fixture.server.url(&path));
+            page.open().await?;
+            page.click(&by("challenge-hint")).await?;
+            wait_for_text(&page, "hint", "«").await?;
             ensure_only_prose_is_translated(&page).await?;
         }
         Ok(())

@@ -94,15 +94,24 @@ fn Router() -> Html {
         Route::Figure => html! { <FigurePage /> },
         Route::Presenter => html! { <PresenterPage /> },
         Route::Lab => html! { <LabPage /> },
-        Route::Submissions => return html! { <><SubmissionsPage /><Notices /></> },
+        Route::Submissions => {
+            return html! {
+                <div class="contents" translate="no"><SubmissionsPage /><Notices /></div>
+            };
+        }
     };
+    // These pages mark their own parts, because they contain `Translatable` prose.
+    let has_prose = matches!(route, Route::Lesson | Route::Figure);
+    let translate = if has_prose { None } else { Some("no") };
     html! {
         <div class="app" data-testid="app" data-route={route.name()}>
-            <div class="app__page" inert={is_blocked}>{ page }</div>
-            if is_blocked {
-                <BlockingScreen />
-            }
-            <Overlays />
+            <div class="app__page" inert={is_blocked} {translate}>{ page }</div>
+            <div class="contents" translate="no">
+                if is_blocked {
+                    <BlockingScreen />
+                }
+                <Overlays />
+            </div>
         </div>
     }
 }

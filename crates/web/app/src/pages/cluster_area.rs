@@ -29,7 +29,7 @@ pub(super) fn ClusterArea(props: &ClusterAreaProps) -> Html {
     let is_comparing = *use_selector(|page| page.bugs.comparison.is_some());
     let is_lesson = *use_selector(shows_lesson);
     html! {
-        <main class="cluster-area">
+        <main class="cluster-area" translate="no">
             <RunHeading />
             if is_comparing {
                 <Comparison />

@@ -13,6 +13,7 @@ mod placement;
 mod show_more;
 mod tabs;
 mod tooltip;
+mod translatable;
 
 pub use self::{
     arrow_key_group::ArrowKeyGroup,
@@ -26,4 +27,5 @@ pub use self::{
     show_more::{ShowMore, use_list_limit},
     tabs::{Tab, Tabs},
     tooltip::Tooltip,
+    translatable::Translatable,
 };

@@ -23,7 +23,7 @@ use self::{
 use crate::{
     features::lessons::{PageLink, RichText},
     hooks::{use_dispatch, use_selector, use_translation},
-    ui::{Button, Icon, Variant},
+    ui::{Button, Icon, Translatable, Variant},
 };
 
 #[derive(Properties, PartialEq)]
@@ -42,29 +42,32 @@ pub fn ChallengePanel() -> Html {
     let is_playing = !matches!(view.state, ChallengeState::Won | ChallengeState::Replaying { .. });
     html! {
         <section class="lesson" data-testid="challenge" aria-label={t.t(key!("challenge-label"))}>
-            <header class="lesson__header">
+            <header class="lesson__header" translate="no">
                 <h2 class="lesson__title">{ localize(&t, &view.title) }</h2>
             </header>
             <div class="lesson__body" tabindex="0" role="group" data-scrolls=""
                 aria-label={t.t(key!("challenge-label"))}>
-                if let Some(rule) = &view.rule {
-                    <p class="challenge__rule">
-                        <b>{ t.t(key!("challenge-rule")) }</b>{ " " }
-                        <RichText text={localize(&t, rule)} />
-                    </p>
-                }
-                if let Some(task) = view.task.as_ref().filter(|_| is_playing) {
-                    <p><RichText text={localize(&t, task)} /></p>
-                }
-                if is_playing {
-                    <Milestones {view} />
-                    <Hints {view} />
-                } else {
-                    <Outcome {view} />
-                }
+                <Translatable version={format!("{} {:?}", view.title.en, view.state)}>
+                    if let Some(rule) = &view.rule {
+                        <p class="challenge__rule">
+                            <b>{ t.t(key!("challenge-rule")) }</b>{ " " }
+                            <RichText text={localize(&t, rule)} />
+                        </p>
+                    }
+                    if let Some(task) = view.task.as_ref().filter(|_| is_playing) {
+                        <p><RichText text={localize(&t, task)} /></p>
+                    }
+                    if is_playing {
+                        <Milestones {view} />
+                        <Hints {view} />
+                    } else {
+                        <Outcome {view} />
+                    }
+                </Translatable>
             </div>
             if view.state == ChallengeState::NotCausedByBug {
-                <p class="challenge__elections" role="status" data-testid="challenge-not-caused">
+                <p class="challenge__elections" translate="no" role="status"
+                    data-testid="challenge-not-caused">
                     <b>{ t.t(key!("challenge-not-caused")) }</b>
                 </p>
             } else if is_playing {
@@ -107,7 +110,7 @@ fn Footer(ViewProps { view }: &ViewProps) -> Html {
     let dispatch = use_dispatch();
     let is_replaying = matches!(view.state, ChallengeState::Replaying { .. });
     html! {
-        <footer class="lesson__footer challenge__footer">
+        <footer class="lesson__footer challenge__footer" translate="no">
             if is_replaying {
                 if let Some(url) = view.next_url.clone() {
                     <PageLink class="button button--primary" test_id="challenge-next" {url}>

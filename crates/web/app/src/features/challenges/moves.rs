@@ -35,7 +35,7 @@ pub(super) fn Elections(ViewProps { view }: &ViewProps) -> Html {
     let t = use_translation();
     html! {
         if !view.candidates.is_empty() {
-            <div class="challenge__elections" role="group"
+            <div class="challenge__elections" translate="no" role="group"
                 aria-label={t.t(key!("challenge-elections"))}>
                 <span class="challenge__prompt">{ t.t(key!("challenge-elections")) }</span>
                 { for view.candidates.iter().map(|&store| html! { <Candidate {store} /> }) }

@@ -38,9 +38,9 @@ pub fn FigurePage() -> Html {
     html! {
         <main class="figure">
             if let Some(title) = figure.title.clone() {
-                <h1 class="figure__title" data-testid="figure-title">{ title }</h1>
+                <h1 class="figure__title" translate="no" data-testid="figure-title">{ title }</h1>
             } else {
-                <h1 class="visually-hidden">{ t.t(key!("brand-name")) }</h1>
+                <h1 class="visually-hidden" translate="no">{ t.t(key!("brand-name")) }</h1>
             }
             if figure.has_challenge {
                 <div class="figure__challenge"><ChallengePanel /></div>
@@ -48,7 +48,7 @@ pub fn FigurePage() -> Html {
             <RegionBar />
             <div class="figure__body">
                 if figure.has_stage {
-                    <div class="figure__stage">
+                    <div class="figure__stage" translate="no">
                         if figure.is_quiet() { <StagePicture /> } else { <Stage /> }
                     </div>
                 }
@@ -60,17 +60,19 @@ pub fn FigurePage() -> Html {
                         }
                         if figure.has_side_panel {
                             if figure.has_challenge {
-                                <div class="figure__logs"><Logs heading=false /></div>
+                                <div class="figure__logs" translate="no">
+                                    <Logs heading=false />
+                                </div>
                             }
                             <div class="figure__side-panel"><SidePanel /></div>
                         } else if !figure.has_lesson {
                             if figure.has_logs {
-                                <div class="figure__logs">
+                                <div class="figure__logs" translate="no">
                                     <Logs compact={figure.has_long_logs} heading=false />
                                 </div>
                             }
                             if figure.has_data {
-                                <div class="figure__data"><DataTable /></div>
+                                <div class="figure__data" translate="no"><DataTable /></div>
                             }
                         }
                     </div>
@@ -95,7 +97,7 @@ fn Footer(FooterProps { figure }: &FooterProps) -> Html {
     let stages = use_selector(|page| StagesView::new(page).map(Rc::new));
     let class = classes!("figure__footer", figure.is_quiet().then_some("figure__footer--quiet"));
     html! {
-        <div {class}>
+        <div {class} translate="no">
             <div class="figure__caption" data-testid="figure-caption">
                 if let Some(caption) = figure.caption.clone() {
                     if !caption.is_empty() {

@@ -26,7 +26,8 @@ pub(super) fn CourseTestPanel() -> Html {
         return Html::default();
     };
     html! {
-        <section class="lesson" data-testid="course-test" data-name={test.name.clone()}
+        <section class="lesson" translate="no"
+            data-testid="course-test" data-name={test.name.clone()}
             data-has-bug={test.has_bug.to_string()} aria-label={t.t(key!("course-title"))}>
             <div class="lesson__body" data-scrolls="" aria-busy={test.is_running.to_string()}>
                 <p>{ localize(&t, &test.checks) }</p>

@@ -16,7 +16,7 @@ use super::{
 use crate::{
     features::lessons::PageLink,
     hooks::{use_dispatch, use_selector, use_translation},
-    ui::{Button, Choice, Select, Variant},
+    ui::{Button, Choice, Select, Translatable, Variant},
 };
 
 /// The open lesson or course test.
@@ -34,7 +34,8 @@ pub fn LessonPanel() -> Html {
         <section class="lesson" data-testid="lesson" aria-label={t.t(key!("lesson-label"))}>
             if let Some(reason) = &*failure {
                 <Header />
-                <p class="lesson__body lesson__error" role="alert" data-testid="lesson-failure">
+                <p class="lesson__body lesson__error" translate="no" role="alert"
+                    data-testid="lesson-failure">
                     { t.t(message!("lesson-failed", reason = reason.clone())) }
                 </p>
             } else if let Some(view) = &*lesson {
@@ -45,7 +46,7 @@ pub fn LessonPanel() -> Html {
                 <Navigation {view} />
             } else {
                 <Header />
-                <p class="lesson__body muted">{ t.t(key!("lesson-loading")) }</p>
+                <p class="lesson__body muted" translate="no">{ t.t(key!("lesson-loading")) }</p>
             }
         </section>
     }
@@ -65,7 +66,7 @@ fn Header(props: &HeaderProps) -> Html {
 
     let shows_controls = *use_selector(|page| page.lessons.shows_controls);
     html! {
-        <header class="lesson__header">
+        <header class="lesson__header" translate="no">
             { props.children.clone() }
             if !is_embed {
                 <div class="lesson__tools">
@@ -98,6 +99,8 @@ fn Step(StepProps { view }: &StepProps) -> Html {
     // The reader can also leave the moment that the text describes by going live.
     let shows_steps = *use_selector(|page| page.steps.is_open());
     let is_off_script = view.state == StepState::OffScript || view.inside.is_some() && !shows_steps;
+    let prediction = view.prediction.as_ref().map(|answer| &answer.text.en);
+    let version = format!("{} {} {prediction:?}", view.lesson.title.en, view.step);
     let body = use_node_ref();
     use_effect_with((body.clone(), view.step), |(body, _)| {
         if let Some(body) = body.cast::<web_sys::Element>() {
@@ -113,23 +116,25 @@ fn Step(StepProps { view }: &StepProps) -> Html {
                 data-done={view.tasks_done.to_string()}>
                 // The text describes the cluster at the start of the step, so it waits for that.
                 if is_preparing {
-                    <p class="muted">
+                    <p class="muted" translate="no">
                         { t.t(message!("lesson-preparing", step = view.step + 1)) }
                     </p>
                 } else {
-                    if let Some(answer) = &view.prediction {
-                        <Prediction answer={answer.clone()} />
-                    }
-                    if view.is_summary() {
-                        <h3 class="lesson__heading">{ t.t(key!("lesson-summary")) }</h3>
-                    }
-                    <Paragraphs text={localize(&t, &view.text)} />
-                    if !view.answers.is_empty() {
-                        <Question {view} />
-                    }
-                    if view.is_summary() {
-                        <Ending {view} />
-                    }
+                    <Translatable {version}>
+                        if let Some(answer) = &view.prediction {
+                            <Prediction answer={answer.clone()} />
+                        }
+                        if view.is_summary() {
+                            <h3 class="lesson__heading">{ t.t(key!("lesson-summary")) }</h3>
+                        }
+                        <Paragraphs text={localize(&t, &view.text)} />
+                        if !view.answers.is_empty() {
+                            <Question {view} />
+                        }
+                        if view.is_summary() {
+                            <Ending {view} />
+                        }
+                    </Translatable>
                 }
             </div>
             if is_off_script {
@@ -178,7 +183,7 @@ fn Navigation(StepProps { view }: &StepProps) -> Html {
     let is_unanswered = !view.answers.is_empty() && view.chosen.is_none();
     let is_open = is_unanswered || view.tasks_done < view.tasks.len();
     html! {
-        <footer class="lesson__footer">
+        <footer class="lesson__footer" translate="no">
             <Button variant={Variant::Quiet} test_id="lesson-back" disabled={view.step == 0}
                 onclick={dispatch.on(go(view.step.saturating_sub(1)))}>
                 { t.t(key!("lesson-back")) }

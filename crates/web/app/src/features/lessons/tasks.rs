@@ -40,7 +40,8 @@ pub(super) fn Tasks(StepProps { view }: &StepProps) -> Html {
     });
     let toggle = if is_running { key!("transport-pause") } else { key!("lesson-resume") };
     html! {
-        <div class="lesson__tasks" role="group" aria-label={t.t(key!("lesson-tasks"))}>
+        <div class="lesson__tasks" translate="no" role="group"
+            aria-label={t.t(key!("lesson-tasks"))}>
             { for tasks }
             if view.state == StepState::Playing {
                 <Button test_id="lesson-pause" onclick={dispatch.on(PlayerMsg::PlayOrPause)}
@@ -58,7 +59,7 @@ pub(super) fn OffScript(StepProps { view }: &StepProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
     html! {
-        <p class="lesson__off-script" role="alert">
+        <p class="lesson__off-script" translate="no" role="alert">
             <span>{ t.t(key!("lesson-off-script")) }</span>
             <Button variant={Variant::Primary} test_id="lesson-again"
                 onclick={dispatch.on(LessonMsg::Press(Press::Go(view.step)))}>

@@ -19,7 +19,7 @@ pub fn StepViews() -> Html {
         return Html::default();
     };
     html! {
-        <div class="step-views" data-testid="step-views">
+        <div class="step-views" translate="no" data-testid="step-views">
             if view.tables.contains(&Table::Logs) || !is_phone {
                 <Logs />
             }

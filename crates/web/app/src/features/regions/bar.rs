@@ -25,7 +25,7 @@ const MAX_SPACED_REGIONS: usize = 12;
 pub fn RegionBar() -> Html {
     let mode = *use_selector(StageMode::shown);
     html! {
-        <div class="region-bar" data-testid="region-bar">
+        <div class="region-bar" translate="no" data-testid="region-bar">
             if mode == StageMode::Map {
                 <MapBar />
             } else {

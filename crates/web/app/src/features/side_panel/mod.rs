@@ -50,7 +50,7 @@ pub fn SidePanel() -> Html {
         if view.is_sheet { "side-panel--sheet" } else { "side-panel--column" },
     );
     html! {
-        <aside ref={panel.clone()} {class} data-testid="side-panel"
+        <aside ref={panel.clone()} {class} data-testid="side-panel" translate="no"
             aria-label={t.t(key!("panels-label"))}
             style={(width != DEFAULT_WIDTH).then(|| format!("--side-panel-width: {width}px"))}>
             if !view.is_sheet {

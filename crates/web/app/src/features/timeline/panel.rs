@@ -30,7 +30,7 @@ pub fn Timeline() -> Html {
     let t = use_translation();
     let diagram = use_selector(|page| Diagram::of_displayed_run(page).map(Rc::new));
     html! {
-        <section class="timeline" aria-label={t.t(key!("timeline-title"))}>
+        <section class="timeline" translate="no" aria-label={t.t(key!("timeline-title"))}>
             <Tools />
             if let Some(diagram) = (*diagram).clone() {
                 <Viewport {diagram} />

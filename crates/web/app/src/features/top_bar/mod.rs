@@ -34,7 +34,7 @@ pub fn TopBar() -> Html {
     let can_start_over = route == Route::Playground && !shows_recording && has_room;
     let run = |command: Command| dispatch.on(Msg::Run(command));
     html! {
-        <header class="top-bar">
+        <header class="top-bar" translate="no">
             <h1 class={if has_room { "top-bar__brand" } else { "visually-hidden" }}>
                 { t.t(key!("brand-name")) }
             </h1>
