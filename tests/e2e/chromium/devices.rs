@@ -36,10 +36,15 @@ async fn canvas_follows_pixel_ratio() -> Result<()> {
         let script = "const canvas = document.querySelector('canvas');
             return Math.round(canvas.width / canvas.clientWidth)";
         for ratio in [2, 3, 1_u32] {
-            let screen =
-                json!({ "width": 1280, "height": 640, "deviceScaleFactor": ratio, "mobile": false });
+            let screen = json!({
+                "width": 1280, "height": 640, "deviceScaleFactor": ratio, "mobile": false
+            });
             let cdp = page.session.driver.cdp();
             cdp.send_raw("Emulation.setDeviceMetricsOverride", screen).await?;
+            // Unlike a real screen, the override does not make Chromium evaluate media queries.
+            for media in ["screen", ""] {
+                cdp.send_raw("Emulation.setEmulatedMedia", json!({ "media": media })).await?;
+            }
             until(format!("the canvas has a ratio of {ratio}"), TIMEOUT, || async {
                 Ok((page.eval::<u32>(script, &[]).await? == ratio).then_some(()))
             })
