@@ -94,7 +94,11 @@ async fn cached_page_without_its_assets_updates_itself() -> Result<()> {
         page.eval_async::<String>(cache_page, &[url.clone().into()]).await?;
         fixture.server.reconfigure(deployed(&next));
         page.session.driver.goto(url).await?;
-        wait_for_build(&page, &asset_dir(&next.dir)?).await
+        wait_for_build(&page, &asset_dir(&next.dir)?).await?;
+        let requests = fixture.server.requests();
+        let mut missing = requests.iter().filter(|request| request.status == 404);
+        ensure!(missing.any(|request| request.path.ends_with("boot.js")), "nothing was cached");
+        Ok(())
     })
     .await
 }
