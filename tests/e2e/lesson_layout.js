@@ -5,10 +5,18 @@ const visible = (selector) =>
 const report = (element, problem) =>
   problems.push(`${element.className} "${element.textContent.slice(0, 24)}" ${problem}`);
 
-for (const element of visible(".lesson__body, .step-views, .logs__command > *, .data__cell, .map__data")) {
-  const height = element.scrollHeight - element.clientHeight;
-  const width = element.scrollWidth - element.clientWidth;
-  if (height > 1 || width > 0) report(element, `overflows by ${width}x${height}`);
+for (const element of visible(".lesson__body, .step-views")) {
+  const hidden = element.scrollHeight - element.clientHeight;
+  if (hidden > 1) report(element, `overflows by ${hidden} px`);
+}
+
+// `scrollWidth` is rounded, but a fraction of a pixel is enough for an ellipsis.
+for (const element of visible(".logs__command > *, .data__cell, .map__data")) {
+  const text = document.createRange();
+  text.selectNodeContents(element);
+  if (text.getBoundingClientRect().width > element.getBoundingClientRect().width + 0.02) {
+    report(element, "is shortened");
+  }
 }
 
 // The clicks of the test would scroll to a control, so check that each one is on top already.
