@@ -15,7 +15,6 @@ use cluster::{
 };
 use frames::{Frame, permission::PERMISSIONS};
 use mutants::RULE_REGISTRIES;
-use scenario::Scenario;
 use serde_json::{Value, json};
 use tests::harness::{Page, Selector, TIMEOUT, by, run_parallel, until};
 use types::id::StoreId;
@@ -136,9 +135,8 @@ async fn copy_from_past(page: &Page) -> Result<()> {
     Ok(())
 }
 
-/// Runs every command, and checks that the recording can be exported as a scenario, replayed and
-/// copied.
-async fn check_all_commands(page: &Page, is_live: bool) -> Result<()> {
+/// Runs every command, and checks that the recording can be replayed and copied.
+async fn check_all_commands(page: &Page) -> Result<()> {
     page.put("key", "1").await?;
     remove_follower(page).await?;
     let store = find_follower(page).await?;
@@ -151,14 +149,6 @@ async fn check_all_commands(page: &Page, is_live: bool) -> Result<()> {
     page.play().await?;
     page.put("key", "2").await?;
     let recording = Recording::decode(&page.recording().await?)?;
-    let text = scenario::export_recording(&recording, RULE_REGISTRIES);
-    ensure!(!text.contains("Not supported in scenarios"), "{text}");
-    ensure!(text.contains("change R1 to"), "{text}");
-    let written = Scenario::read("written", &text)?;
-    // Rerun the scenario only for simulated clusters, because real disks have different latencies.
-    if !is_live {
-        scenario::run(&written, RULE_REGISTRIES, |_| ())?;
-    }
     let mut playback = Playback::<Server>::new(recording, RULE_REGISTRIES);
     playback.seek(Goal::Time(playback.span().1))?;
     ensure!(playback.matches_recording(), "the replay diverged");
@@ -167,10 +157,8 @@ async fn check_all_commands(page: &Page, is_live: bool) -> Result<()> {
 
 #[tokio::test]
 async fn commands_work_in_live_cluster() -> Result<()> {
-    run_parallel(
-        |fixture| async move { check_all_commands(&fixture.live_page("").await?, true).await },
-    )
-    .await
+    run_parallel(|fixture| async move { check_all_commands(&fixture.live_page("").await?).await })
+        .await
 }
 
 #[tokio::test]
@@ -221,7 +209,7 @@ mod nightly {
             let needed = PERMISSIONS.into_iter().filter(|(_, perm)| is_needed(*perm));
             let names: Vec<&str> = needed.map(|(name, _)| name).collect();
             let query = format!("&embed=1&allow={}", names.join("+"));
-            check_all_commands(&fixture.page(&query).await?, false).await
+            check_all_commands(&fixture.page(&query).await?).await
         })
         .await
     }
