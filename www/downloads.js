@@ -154,8 +154,10 @@ function allowsBlobWorkers(response) {
 async function load(name, onProgress) {
   const { response, chunks, compiling } = await download(name, onProgress);
   if (compiling) {
+    const file = new Blob(chunks);
+    assets.set(`${name}#bytes`, Promise.resolve(file));
     // Streaming compilation fails if the host sends the wrong content type.
-    return (await compiling) ?? WebAssembly.compile(await new Blob(chunks).arrayBuffer());
+    return (await compiling) ?? WebAssembly.compile(await file.arrayBuffer());
   }
   if (!name.endsWith(".js")) return new Blob(chunks);
   if (await allowsBlobWorkers(response)) return new Blob(chunks, { type: "text/javascript" });
@@ -167,6 +169,7 @@ const assets = new Map();
 /**
  * Resolves to a file of this build as a blob. A program is compiled instead, and rejects if the
  * browser cannot compile it. A worker's script is a URL if the host forbids workers from blobs.
+ * Once a program has loaded, `NAME#bytes` is its blob.
  */
 export function loadAsset(name, onProgress) {
   if (!assets.has(name)) assets.set(name, load(name, onProgress));

@@ -31,7 +31,12 @@
       scriptUrls[program] ??= script instanceof Blob ? URL.createObjectURL(script) : script;
       const worker = (this.#worker = new Worker(scriptUrls[program], { name: role }));
       worker.postMessage({ program, script, module, siteUrl });
-      worker.onmessage = worker.onmessageerror = (event) => this.#receive(event);
+      const sendBytes = async () => {
+        const file = await loadAsset(`${program}_bg.wasm#bytes`);
+        worker.postMessage({ program, script, module: await file.arrayBuffer(), siteUrl });
+      };
+      worker.onmessage = worker.onmessageerror = (event) =>
+        event.data?.needsBytes ? sendBytes() : this.#receive(event);
       worker.onerror = (event) => {
         const isDownloadError = typeof script === "string" && !event.message;
         if (isDownloadError) setTimeout(() => this.#start(role), RETRY_DELAY_MS);

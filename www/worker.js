@@ -22,8 +22,10 @@ if (globalThis.WorkerGlobalScope) {
   });
 
   // The program replaces these handlers after the first message.
-  self.onmessageerror = () => postMessage("the browser cannot pass WebAssembly to a worker");
-  self.onmessage = ({ data: { program, script, module, siteUrl } }) => {
+  self.onmessage = self.onmessageerror = ({ data }) => {
+    // A browser that cannot pass a compiled program sends `messageerror`, which has no data.
+    if (!data) return postMessage({ needsBytes: true });
+    const { program, script, module, siteUrl } = data;
     self.siteUrl = siteUrl;
     assets.set(`${program}.js`, Promise.resolve(script));
     assets.set(`${program}_bg.wasm`, Promise.resolve(module));

@@ -47,6 +47,20 @@ async fn blocked_indexeddb_falls_back_to_memory_with_banner() -> Result<()> {
     .await
 }
 
+#[tokio::test]
+async fn worker_compiles_program_that_it_cannot_receive() -> Result<()> {
+    run_parallel(|fixture| async move {
+        let lose_modules = "const post = Worker.prototype.postMessage;
+            Worker.prototype.postMessage = function (data, transfer) {
+                post.call(this, data?.module instanceof WebAssembly.Module ? null : data, transfer);
+            };";
+        let prelude = Some(lose_modules.to_owned());
+        fixture.server.reconfigure(Hosting { prelude, ..Hosting::default() });
+        check_put_and_get(&fixture.live_page("&stores=3").await?).await
+    })
+    .await
+}
+
 /// Opens the page in a sandboxed frame on another origin, and switches the driver to the frame.
 async fn open_in_sandboxed_frame(fixture: &Fixture, inner: &Server) -> Result<(Server, Page)> {
     let url = inner.url(&format!("/?hooks=1&cluster={}{ONE_REGION}", fixture.cluster_name("c")));
