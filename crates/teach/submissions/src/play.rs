@@ -47,7 +47,7 @@ impl PreparedChallenge {
         match decode_segment(submission)
             .and_then(|segment| self.replay_segment(&segment, is_overdue))
         {
-            Ok(played) => LinkVerdict::Played(played),
+            Ok(played) => LinkVerdict::Played(Box::new(played)),
             Err(outcome) => outcome,
         }
     }

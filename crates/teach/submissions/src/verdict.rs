@@ -8,7 +8,7 @@ use types::{id::StoreId, raft::Term, time::VirtualTime};
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum LinkVerdict {
     /// The link contains a valid run of the challenge.
-    Played(Played),
+    Played(Box<Played>),
     /// The link is rejected, because an embed of the challenge could not have produced it.
     Refused(Refusal),
     /// The link could not be checked.

@@ -82,7 +82,7 @@ fn check_against_default_challenge(recording: &Recording) -> LinkVerdict {
 #[track_caller]
 fn expect_played(outcome: LinkVerdict) -> Played {
     match outcome {
-        LinkVerdict::Played(played) => played,
+        LinkVerdict::Played(played) => *played,
         other => panic!("{other:?}"),
     }
 }

@@ -40,7 +40,7 @@ impl Phase {
         !matches!(self, Self::Booting | Self::Opening | Self::Open)
     }
 
-    /// The identifier used in HTML attributes and locale keys.
+    /// The identifier used in HTML attributes.
     #[must_use]
     pub fn name(&self) -> &'static str {
         self.into()

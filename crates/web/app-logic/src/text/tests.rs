@@ -137,8 +137,7 @@ fn no_key_is_defined_twice() {
 }
 
 /// The beginnings of the keys that the code builds from a name.
-const COMPUTED_KEY_PREFIXES: [&str; 5] =
-    ["blocked-", "bug-", "glossary-", "scenario-", "settings-"];
+const COMPUTED_KEY_PREFIXES: [&str; 4] = ["bug-", "glossary-", "scenario-", "settings-"];
 
 /// Finds leftover texts. Misspelled keys are found by `key!` and `message!`.
 #[test]
@@ -151,7 +150,6 @@ fn every_key_is_used_somewhere_in_the_sources() {
     let unused: Vec<_> = message_keys(&EN)
         .into_iter()
         .filter(|key| !literals.contains(key.as_str()))
-        .filter(|key| !literals.contains(key.trim_end_matches("-more")))
         .filter(|key| !COMPUTED_KEY_PREFIXES.iter().any(|prefix| key.starts_with(prefix)))
         .collect();
     assert_eq!(unused, Vec::<String>::new());

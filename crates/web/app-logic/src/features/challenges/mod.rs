@@ -90,7 +90,7 @@ impl Attempt {
                 decide(ChallengeVerdict::Won(None), context.session, requests);
             }
             ChallengeMsg::Observed(_) => {
-                decide(ChallengeVerdict::Missed, context.session, requests)
+                decide(ChallengeVerdict::Missed, context.session, requests);
             }
             ChallengeMsg::Judged(judgment) => self.judgment = Some(judgment),
             ChallengeMsg::Sync => {

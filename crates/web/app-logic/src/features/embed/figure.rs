@@ -45,6 +45,8 @@ impl Figure {
         let mut stores = page.session.frame().into_iter().flat_map(|frame| &frame.stores);
         // The report of a failed check is in the side panel.
         let shows_report = page.side_panel.tab == Some(Tab::Checks) && checks::has_report(page);
+        let can_step =
+            options.parts.is_empty() && !has_challenge || page.session.stage_position().is_some();
         Self {
             title: title.filter(|title| !title.is_empty() && !has_challenge),
             caption: if has_challenge { None } else { options.caption.clone() },
@@ -61,9 +63,8 @@ impl Figure {
                 || options.shows(Part::Inspector)
                 || shows_report
                 || page.steps.is_open() && page.side_panel.tab.is_some(),
-            has_steps: options.parts.is_empty() && !has_challenge
-                || options.shows(Part::Controls)
-                || page.session.stage_position().is_some(),
+            // A lesson has its own *Back* and *Next*.
+            has_steps: options.shows(Part::Controls) || can_step && !shows_lesson(page),
             has_speed: options.shows(Part::Controls),
         }
     }

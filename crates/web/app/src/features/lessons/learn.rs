@@ -135,18 +135,21 @@ fn Challenges(IndexProps { index }: &IndexProps) -> Html {
 #[function_component]
 fn InstructorLinks() -> Html {
     let t = use_translation();
-    let link = |key: Key, href: &'static str| {
+    let link = |key: Key, detail: Key, href: &'static str| {
         html! {
             <Entry opens={Opens::Url(href.into())} test_id={key.as_str()} title={t.t(key)}
-                detail={t.lookup(&format!("{key}-more"))} />
+                detail={t.t(detail)} />
         }
     };
     html! {
         <>
             <ul class="catalog__list">
-                { link(key!("lessons-gallery"), "examples/gallery.html") }
-                { link(key!("lessons-challenge"), "?scenario=examples/week5.toml") }
-                { link(key!("lessons-submissions"), "?view=submissions") }
+                { link(key!("lessons-gallery"), key!("lessons-gallery-more"),
+                    "examples/gallery.html") }
+                { link(key!("lessons-challenge"), key!("lessons-challenge-more"),
+                    "?scenario=examples/week5.toml") }
+                { link(key!("lessons-submissions"), key!("lessons-submissions-more"),
+                    "?view=submissions") }
             </ul>
             <p class="needs-docs">
                 <a href="docs/guide/instructors.html" target="_blank">

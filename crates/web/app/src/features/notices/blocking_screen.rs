@@ -51,17 +51,22 @@ pub fn BlockingScreen() -> Html {
         }
     });
 
-    let title = format!("blocked-{}", phase.name());
-    let text = match *phase {
-        Phase::Died(_) if !is_persisted => t.t(key!("blocked-died-unsaved")),
-        _ => t.lookup(&format!("{title}-text")),
+    let (title, text) = match *phase {
+        Phase::Booting | Phase::Opening | Phase::Open => return Html::default(),
+        Phase::Died(_) if !is_persisted => (key!("blocked-died"), key!("blocked-died-unsaved")),
+        Phase::Died(_) => (key!("blocked-died"), key!("blocked-died-text")),
+        Phase::Elsewhere => (key!("blocked-elsewhere"), key!("blocked-elsewhere-text")),
+        Phase::TakenOver => (key!("blocked-taken-over"), key!("blocked-taken-over-text")),
+        Phase::CannotOpen(_) => (key!("blocked-cannot-open"), key!("blocked-cannot-open-text")),
+        Phase::BadUrl => (key!("blocked-bad-url"), key!("blocked-bad-url-text")),
+        Phase::NoWorker(_) => (key!("blocked-no-worker"), key!("blocked-no-worker-text")),
     };
     html! {
         <div class="blocking-screen" data-testid="blocking-screen" data-phase={phase.name()}>
             <section ref={card} class="blocking-screen__card" role="alertdialog" tabindex="-1"
                 aria-labelledby="blocking-title">
-                <h1 id="blocking-title" class="blocking-screen__title">{ t.lookup(&title) }</h1>
-                <p>{ text }</p>
+                <h1 id="blocking-title" class="blocking-screen__title">{ t.t(title) }</h1>
+                <p>{ t.t(text) }</p>
                 if !errors.is_empty() {
                     <ul class="blocking-screen__errors" data-testid="blocked-message">
                         for error in errors.iter() {

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use i18n::{Locale, key, message};
+use i18n::{Key, Locale, key, message};
 use protocol::submissions::{self, Job, Task};
 use wasm_bindgen::prelude::wasm_bindgen;
 use web_sys::{File, HtmlElement};
@@ -157,6 +157,7 @@ pub(super) fn SubmissionsForm(props: &SubmissionsFormProps) -> Html {
                 </p>
                 <div class="submissions__row">
                     <TextField id="embed" help="embed-help" value={form.embed.clone()}
+                        label={key!("submissions-embed")}
                         placeholder={t.t(key!("submissions-embed-example"))}
                         oninput={edit(Edit::Embed)} />
                     <FileButton accept=".toml,.raftrec" test_id="file" onchoose={onfile}>
@@ -176,9 +177,11 @@ pub(super) fn SubmissionsForm(props: &SubmissionsFormProps) -> Html {
                 </p>
                 <div class="submissions__row">
                     <TextField id="goal" help="goal-help" value={form.goal.clone()}
+                        label={key!("submissions-goal")}
                         placeholder={t.t(key!("submissions-inherited"))}
                         oninput={edit(Edit::Goal)} />
                     <TextField id="allow" help="goal-help" value={form.allow.clone()}
+                        label={key!("submissions-allow")}
                         placeholder={t.t(key!("submissions-inherited"))}
                         oninput={edit(Edit::Allow)} />
                 </div>
@@ -199,8 +202,8 @@ pub(super) fn SubmissionsForm(props: &SubmissionsFormProps) -> Html {
 
 #[derive(Properties, PartialEq)]
 struct TextFieldProps {
-    /// The element ID, and the end of the label's key.
     id: &'static str,
+    label: Key,
     /// The ID of the element that describes the field.
     help: &'static str,
     value: AttrValue,
@@ -213,7 +216,7 @@ fn TextField(props: &TextFieldProps) -> Html {
     let t = use_translation();
     html! {
         <label class="submissions__field">
-            { t.lookup(&format!("submissions-{}", props.id)) }
+            { t.t(props.label) }
             <input id={props.id} class="field mono" data-testid={props.id} spellcheck="false"
                 aria-describedby={props.help} placeholder={&props.placeholder} value={&props.value}
                 oninput={&props.oninput} />
