@@ -261,7 +261,8 @@ async fn narrow_embed_shows_lesson_and_region_bar() -> Result<()> {
     run_parallel(|fixture| async move {
         let body = "<div style=\"width: 390px\">\
             <raft-playground lesson=\"majority-quorum\" show=\"stage client operations controls\">\
-            </raft-playground><raft-playground scenario=\"region-split\" at=3></raft-playground>";
+            </raft-playground>\
+            <raft-playground scenario=\"region-split\" show=\"stage log\" at=3></raft-playground>";
         let (_outer, page) = open_course_page(&fixture, body, &Options::default()).await?;
         let driver = &page.session.driver;
         until("the lesson's frame exists", TIMEOUT, || async {

@@ -17,6 +17,9 @@ use crate::{element::open_course_page, lab::wait_for_text, screens};
 const SOLVE_CHALLENGE: &str = "
     document.querySelector('raft-playground').outerHTML = a[0];
     const cluster = document.querySelector('raft-playground');
+    // An embed with the same URL would continue with the previous student's moves.
+    window.students = (window.students ?? 0) + 1;
+    cluster.title = `Student ${window.students}`;
     const decided = new Promise((resolve) => cluster.addEventListener('goal', resolve));
     let link = null;
     for (const line of a[1]) {

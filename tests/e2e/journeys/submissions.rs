@@ -59,7 +59,9 @@ async fn challenge_is_solved_submitted_and_checked() -> Result<()> {
         let (good, cut) = (&ada.link, &ada.link[..100]);
         let (bob, eve) = (&bob.link, &eve.link);
         let list = format!("Ada\t{good}\nBob\t{bob}\nEve\t{eve}\n=Cut\t{cut}\nCopy\t{good}");
-        fill_form(&page, json!({ "list": list, "embed": element }), json!({})).await?;
+        // The checker cannot download a file that is relative to the course page.
+        let embed = element.replace(&file, "week5.toml");
+        fill_form(&page, json!({ "list": list, "embed": embed }), json!({})).await?;
         page.click(&by("check")).await?;
         wait_for_text(&page, "error", "Choose that file").await?;
         screens::audit_page(&page, fixture.kind, "the list of submissions").await?;
