@@ -87,7 +87,7 @@ impl Reader {
             let page = &self.browser.page;
             let mut parts = vec![self.describe_step()];
             assert!(page.side_panel.tab.is_none(), "a tab covers {}", parts[0]);
-            for notice in page.session.notices.iter() {
+            for notice in &page.session.notices {
                 parts.push(format!("Notice: {:?}\n", notice.what));
             }
             if view.prediction.is_some() {

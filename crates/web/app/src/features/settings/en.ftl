@@ -125,7 +125,6 @@ open-older = The page was updated: { $reason }. Download the cluster's data or s
 open-corrupt = The saved data cannot be read: { $reason }
 open-browser = Browser error: { $reason }
 open-file-title = Open a file
-open-file-more = A recording or a scenario
 
 preset-raft = Starts as in the Raft paper, at term 0 with an empty log. Otherwise the same as TinyKV.
 preset-tinykv = A new leader appends a no-op entry. Regions can split and move. A log starts at term 5 and index 5, so that a new replica always begins with a snapshot.

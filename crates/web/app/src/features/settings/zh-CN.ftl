@@ -125,7 +125,6 @@ open-older = 本页已更新：{ $reason }。可以下载它的数据，或新�
 open-corrupt = 保存的数据无法读取：{ $reason }
 open-browser = 浏览器错误：{ $reason }
 open-file-title = 打开文件
-open-file-more = 运行记录或场景文件
 
 preset-raft = 与 Raft 论文一样，从任期 0 和空日志开始。其余与 TinyKV 相同。
 preset-tinykv = 新 Leader 先追加一个 no-op 条目。Region 可以分裂和迁移。日志从任期 5、索引 5 开始，这样新副本总是先收到快照。
