@@ -40,7 +40,13 @@ impl Caption {
         }
         // A demo's captions would give away the answer to the quiz.
         let stage = session.stage_text().filter(|_| !page.bugs.is_guessing(session));
-        let mut caption = Self::of_frame(frame, session.is_running());
+        // Until the first move, the latest action belongs to the challenge's hidden setup.
+        let is_unplayed = session.is_challenge() && session.startup.moves == 0;
+        let mut caption = if is_unplayed && !session.shows_recording() {
+            Self::of_status(frame)
+        } else {
+            Self::of_frame(frame, session.is_running())
+        };
         match stage {
             Some(StageText::Step { title, note }) => return Self::new(title).details(note),
             Some(StageText::Authored { label, caption }) => {

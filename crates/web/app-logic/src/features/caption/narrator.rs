@@ -23,6 +23,12 @@ impl Caption {
         let narrator = Narrator { frame, leadership: Leadership::new(frame), is_running };
         add_outage(narrator.narrate(), frame, narrator.leadership)
     }
+
+    /// Describes `frame` without the actions and events that led to it.
+    pub(super) fn of_status(frame: &Frame) -> Self {
+        let narrator = Narrator { frame, leadership: Leadership::new(frame), is_running: false };
+        add_outage(narrator.describe_status(), frame, narrator.leadership)
+    }
 }
 
 #[derive(Debug)]
