@@ -104,11 +104,12 @@ async fn capture_submissions() -> Result<()> {
     const PARTITION: &str = "partition S1 S2 | S3 S4 S5";
     run_exclusive(|fixture| async move {
         let page = open_browser(&fixture, (1100, 520)).await?;
-        let element = challenge(&fixture, "");
+        // An embed with the same URL would continue with the previous student's moves.
+        let element = |student: &str| challenge(&fixture, &format!(r#"title="{student}""#));
         let tampered = challenge(&fixture, r#"allow="pause partition campaign""#);
-        let ada = submit(&fixture, &page, &element, &[PARTITION, "campaign S4"]).await?;
-        let bob = submit(&fixture, &page, &element, &["campaign S2"]).await?;
-        let chen = submit(&fixture, &page, &element, &[PARTITION, "campaign S5"]).await?;
+        let ada = submit(&fixture, &page, &element("Ada"), &[PARTITION, "campaign S4"]).await?;
+        let bob = submit(&fixture, &page, &element("Bob"), &["campaign S2"]).await?;
+        let chen = submit(&fixture, &page, &element("Chen"), &[PARTITION, "campaign S5"]).await?;
         let dana: String = ada.chars().take(100).collect();
         let eve =
             submit(&fixture, &page, &tampered, &["pause S2", PARTITION, "campaign S4"]).await?;
