@@ -130,7 +130,10 @@ impl Stage {
             Some(StageText::Step { note: None, .. }) => MIN_READING_MS,
             Some(StageText::Step { note: Some(_), .. }) => 2.0 * MIN_READING_MS,
             Some(StageText::Authored { caption, .. }) => {
-                let words = caption.en.split_whitespace().count() as f64;
+                // An untranslated caption can be Chinese, with about two characters per word.
+                let is_chinese = |ch: &char| matches!(ch, '\u{4e00}'..='\u{9fff}');
+                let chinese_words = caption.en.chars().filter(is_chinese).count() / 2;
+                let words = (caption.en.split_whitespace().count() + chinese_words) as f64;
                 (words * MS_PER_WORD).clamp(MIN_READING_MS, MAX_READING_MS)
             }
         }
