@@ -19,8 +19,9 @@ pub(super) fn Hints(ViewProps { view }: &ViewProps) -> Html {
     let latest = use_reveal((count > 0).then_some(count));
     let hints = (1_usize..).zip(&view.hints).map(|(number, hint)| {
         let node = if number == count { latest.clone() } else { NodeRef::default() };
+        // Without a key, Yew reuses the last hint's text nodes, which a translator has replaced.
         html! {
-            <p ref={node} data-testid="hint">
+            <p key={number} ref={node} data-testid="hint">
                 <b>{ t.t(message!("challenge-hint-number", number)) }</b>{ " " }
                 <RichText text={localize(&t, hint)} />
             </p>
