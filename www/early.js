@@ -4,7 +4,10 @@
 (function () {
   "use strict";
   var RETRY_DELAY_MS = 2000;
-  var STARTUP_FILES = "script[type=module], link[rel=modulepreload], link[rel=stylesheet]";
+  // Translators and extensions add files of their own, which the page does not need.
+  var STARTUP_FILES =
+    ":is(script[type=module], link[rel=modulepreload], link[rel=stylesheet])" +
+    ':is([src^="./"], [href^="./"])';
 
   var root = document.documentElement;
   var savedTheme = null;
