@@ -16,6 +16,8 @@
     /** The messages for the worker, or null once its program runs. */
     #queue = [];
     #isTerminated = false;
+    /** Whether the browser cannot pass a compiled program to this worker. */
+    #needsBytes = false;
 
     constructor(role) {
       this.#start(role).catch((error) => this.onerror?.(new ErrorEvent("error", error)));
@@ -32,8 +34,9 @@
       const worker = (this.#worker = new Worker(scriptUrls[program], { name: role }));
       worker.postMessage({ program, script, module, siteUrl });
       const sendBytes = async () => {
-        const file = await loadAsset(`${program}_bg.wasm#bytes`);
-        worker.postMessage({ program, script, module: await file.arrayBuffer(), siteUrl });
+        this.#needsBytes = true;
+        const bytes = await this.#loadForWorker(`${program}_bg.wasm`);
+        worker.postMessage({ program, script, module: bytes, siteUrl });
       };
       worker.onmessage = worker.onmessageerror = (event) =>
         event.data?.needsBytes ? sendBytes() : this.#receive(event);
@@ -44,10 +47,16 @@
       };
     }
 
+    async #loadForWorker(name) {
+      const asset = await loadAsset(name);
+      if (!this.#needsBytes || !(asset instanceof WebAssembly.Module)) return asset;
+      return (await loadAsset(`${name}#bytes`)).arrayBuffer();
+    }
+
     #receive(event) {
       const { data } = event;
       if (data?.asset) {
-        loadAsset(data.asset).then(
+        this.#loadForWorker(data.asset).then(
           (value) => this.#worker.postMessage({ asset: data.asset, value }),
           (error) => this.#worker.postMessage({ asset: data.asset, error: String(error) }),
         );
