@@ -37,7 +37,7 @@ self.fetchFile = async (url, limit) => {
 // If the page is already open, pasting a share link or the link from `raftkit.go -watch` may change
 // only the fragment, which the page reads at startup.
 addEventListener("hashchange", () => {
-  if (!/^#(kit|run)=/.test(location.hash)) return;
+  if (!/^#(kit=|run=|run%3D)/.test(location.hash)) return;
   root.dataset.leaving = "";
   location.reload();
 });
