@@ -25,7 +25,9 @@ fn without_appended_text<'a>(name: &str, value: &'a str) -> &'a str {
     }
     let kept = if name == "recording" || is_custom_file(value) {
         // A file's URL may have its own query, and punctuation in its name.
-        value.trim_end_matches(CHINESE_PUNCTUATION)
+        let rest = value.rsplit_once(".toml").map(|(_, rest)| rest);
+        let sentence = rest.filter(|rest| rest.starts_with(CHINESE_PUNCTUATION)).unwrap_or("");
+        value.strip_suffix(sentence).unwrap_or(value).trim_end_matches(CHINESE_PUNCTUATION)
     } else {
         let is_end = |ch| ch == '?' || CHINESE_PUNCTUATION.contains(&ch);
         value.split(is_end).next().unwrap_or_default()
@@ -51,6 +53,7 @@ mod tests {
             assert_eq!(cleaned(&format!("?speed=0.5{suffix}")), "speed=0.5");
         }
         assert_eq!(cleaned("scenario=week5.toml。"), "scenario=week5.toml");
+        assert_eq!(cleaned("scenario=week5.toml，请看"), "scenario=week5.toml");
         assert_eq!(cleaned("embed=1&amp;amp;stores=3"), "embed=1&stores=3");
     }
 
