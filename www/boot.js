@@ -25,12 +25,15 @@ const loadFrameScript = () =>
 
 self.fetchFile = async (url, limit) => {
   // The public URL of a built-in scenario may already belong to another build.
-  const name = url.replace(siteUrl, "");
+  const name = url.replace(siteUrl, "").split("?")[0];
   if (name.startsWith("scenarios/") && isAsset(name)) return new Response(await loadAsset(name));
   return fetchBounded(url, limit).catch(async (error) => {
     if (parent === self || url.startsWith(`${origin}/`)) throw error;
     // Without CORS, an embed cannot fetch files from its host page's origin, so it asks that page.
-    return (await loadFrameScript()).fetchThroughPage(url, error);
+    const { fetchThroughPage } = await loadFrameScript();
+    const response = await withRetries(url, (attempt) => fetchThroughPage(url, attempt));
+    if (!response) throw error;
+    return response;
   });
 };
 

@@ -56,11 +56,14 @@
   async function reloadWhenAvailable() {
     root.dataset.failed = "download";
     if (await isBlockedByCors()) root.dataset.failed = "sandbox";
+    // A browser may refuse a file that the server delivers, so each reload doubles the delay.
+    var reloads = (history.state && history.state.reloads) || 0;
     while (!(await self.isOutdated())) {
-      await new Promise((resolve) => setTimeout(resolve, RETRY_DELAY_MS));
+      await new Promise((resolve) => setTimeout(resolve, RETRY_DELAY_MS * 2 ** reloads));
       var files = Array.from(document.querySelectorAll(STARTUP_FILES), isAvailable);
       if ((await Promise.all(files)).every(Boolean)) break;
     }
+    history.replaceState({ reloads: reloads + 1 }, "");
     location.reload();
   }
 

@@ -15,15 +15,22 @@ const postToHost = (message, ports) => {
   parent.postMessage(`${MESSAGE_PREFIX} ${JSON.stringify(message)}`, "*", ports);
 };
 
-/** Fetches a file named in an attribute through the host element, or rejects with `error`. */
-export function fetchThroughPage(address, error) {
+/**
+ * Fetches a file named in an attribute through the host element. Resolves to null if the host has
+ * no such file. The second argument comes from `withRetries`.
+ */
+export function fetchThroughPage(address, { options: { signal }, onData }) {
   return new Promise((resolve, reject) => {
     const { port1, port2 } = new MessageChannel();
-    const timer = setTimeout(reject, HOST_TIMEOUT_MS, error);
+    const timer = setTimeout(resolve, HOST_TIMEOUT_MS, null);
+    signal.onabort = () => {
+      port1.close();
+      reject(signal.reason);
+    };
     port1.onmessage = ({ data }) => {
       clearTimeout(timer);
-      if (data instanceof Blob) resolve(new Response(data));
-      else if (data !== "fetching") reject(error);
+      if (data === "fetching") onData();
+      else resolve(data instanceof Blob ? new Response(data) : null);
     };
     postToHost({ event: "file", address }, [port2]);
   });

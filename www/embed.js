@@ -51,9 +51,10 @@
   }
 
   // Stops a download that exceeds the playground's limits. The frame then reports the size.
-  async function readBounded({ body, url }) {
+  async function readBounded({ body, url }, onData) {
     let remaining = url.includes(".toml") ? 1e6 : 100e6;
     const transform = (chunk, controller) => {
+      onData();
       controller.enqueue(chunk);
       remaining -= chunk.length;
       if (remaining < 0) controller.terminate();
@@ -259,9 +260,10 @@
     // The frame may fetch only the files named in the attributes.
     async #fetchForFrame(address, port) {
       const isNamed = address && [...this.attributes].map(fileUrl).includes(address);
-      port.postMessage("fetching");
+      const onData = () => port.postMessage("fetching");
+      onData();
       const response = isNamed ? await fetch(address).catch(() => null) : null;
-      port.postMessage(response?.ok ? await readBounded(response).catch(() => null) : null);
+      port.postMessage(response?.ok ? await readBounded(response, onData).catch(() => null) : null);
     }
 
     // Dispatches a key that the embed did not handle on this page, so that a presentation remote
