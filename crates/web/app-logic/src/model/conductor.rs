@@ -202,7 +202,6 @@ impl Model {
                 | Purpose::Copy(_)
                 | Purpose::Figure
                 | Purpose::Moves
-                | Purpose::Judge
                 | Purpose::Undo,
                 Err(error),
             ) => session.notify(PageNotice::NoMoment(error)),
@@ -213,6 +212,10 @@ impl Model {
             (Purpose::Figure, Ok(result)) => self.request(ShareMsg::Drafted(Box::new(result))),
             (Purpose::Judge, Ok(ReplayResult { judgment: Some(judgment), .. })) => {
                 self.request(ChallengeMsg::Judged(*judgment));
+            }
+            (Purpose::Judge, Err(error)) => {
+                session.notify(PageNotice::NoMoment(error));
+                self.request(ChallengeMsg::JudgingFailed);
             }
             (Purpose::Undo, Ok(result)) => self.on_move_undone(result.link),
             (Purpose::Moves, Ok(result)) => {

@@ -120,7 +120,8 @@ impl SetupError {
             Self::Choice { name, .. } | Self::Duplicate(name) => {
                 !COMMON_PARAMETERS.contains(&name.as_str())
             }
-            Self::Cluster(_) | Self::Setting(_) | Self::Requires(..) | Self::NotEmbedded(_) => true,
+            Self::Requires(name, _) => !COMMON_PARAMETERS.contains(name),
+            Self::Cluster(_) | Self::Setting(_) | Self::NotEmbedded(_) => true,
         }
     }
 }

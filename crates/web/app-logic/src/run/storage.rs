@@ -50,7 +50,8 @@ impl Session {
 
     /// Replaces the errors that the deletion has caused with their explanation.
     pub(crate) fn report_deleted_storage(&mut self) {
-        self.notices.clear();
+        // Only the notices about the URL still apply.
+        self.notices.retain(|shown| matches!(shown.what, PageNotice::Value(_)));
         self.notify(PageNotice::Notice(Notice::StorageDeleted));
     }
 

@@ -39,6 +39,8 @@ pub struct Attempt {
     judged: Option<u64>,
     /// The checker's answer, until a frame shows the moment that it is about.
     judgment: Option<Judgment>,
+    /// The number of moves with which the checker has failed. It is not asked again until the next.
+    failed_after: Option<usize>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -56,6 +58,7 @@ pub enum ChallengeMsg {
     /// Sends the run to the checker if the verdict may have changed.
     Sync,
     Judged(Judgment),
+    JudgingFailed,
     /// The checker will not answer.
     JobsCanceled,
     /// Takes back the last move.
@@ -93,6 +96,7 @@ impl Attempt {
                 decide(ChallengeVerdict::Missed, context.session, requests);
             }
             ChallengeMsg::Judged(judgment) => self.judgment = Some(judgment),
+            ChallengeMsg::JudgingFailed => self.failed_after = Some(context.session.startup.moves),
             ChallengeMsg::Sync => {
                 let now = context.session.live.newest.as_ref().map(|frame| frame.now);
                 if let Some(judgment) = self
@@ -127,6 +131,9 @@ impl Attempt {
         let Some(frame) = session.frame() else {
             return;
         };
+        if self.failed_after == Some(session.startup.moves) {
+            return;
+        }
         let is_playing =
             session.is_challenge() && session.startup.is_ready && session.startup.verdict.is_none();
         let is_busy = self.judgment.is_some()

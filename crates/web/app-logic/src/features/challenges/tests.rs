@@ -13,7 +13,7 @@ use crate::{
     commands::tests::open_page,
     fixtures::frame,
     model::tests::receive_violation,
-    testing::{sent, sent_runs},
+    testing::{receive, receive_frame, sent, sent_runs},
 };
 
 const GOAL: &str = "leads(S1); leads(S2)";
@@ -70,6 +70,23 @@ fn goal_that_checker_rejects_cannot_be_submitted() {
     judge(&mut model, &effects, ChallengeVerdict::NotCausedByBug);
     assert_eq!(view(&model).state, ChallengeState::NotCausedByBug);
     assert!(!model.session.can_submit());
+}
+
+#[test]
+fn failed_judgment_is_not_repeated_until_next_move() {
+    let mut model = page_with_challenge();
+    let effects = model.update(Event::Lesson(FromLesson::Goal(GoalResult::Reached)), 0.0);
+    let [ToConductor::Replay { id, .. }] = sent(&effects)[..] else {
+        panic!("no judgment was requested: {effects:?}");
+    };
+    let result = Err(protocol::ReplayError::Ended { reason: "out of memory".to_owned() });
+    receive(&mut model, FromConductor::Replay { id, result });
+    receive_frame(&mut model, frame(5_000_000));
+    assert!(!model.session.queries.is_pending(&Purpose::Judge));
+
+    model.session.startup.moves += 1;
+    receive_frame(&mut model, frame(6_000_000));
+    assert!(model.session.queries.is_pending(&Purpose::Judge));
 }
 
 #[test]

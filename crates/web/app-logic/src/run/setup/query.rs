@@ -3,7 +3,7 @@
 use crate::run::url::is_custom_file;
 
 /// Parameters whose values may contain any punctuation.
-const TEXT_PARAMETERS: [&str; 5] = ["caption", "goal", "symptom", "test", "title"];
+const TEXT_PARAMETERS: [&str; 3] = ["caption", "symptom", "title"];
 /// Punctuation that ends the sentence around a link.
 const TRAILING_PUNCTUATION: [char; 10] = ['.', ',', ';', ':', '!', ')', ']', '>', '"', '\''];
 /// Chinese has no spaces, so the rest of the sentence may follow these.
@@ -24,18 +24,26 @@ fn without_appended_text<'a>(name: &str, value: &'a str) -> &'a str {
         return value;
     }
     let kept = if name == "recording" || is_custom_file(value) {
-        // A file's URL may have its own query, and punctuation in its name.
-        let rest = value.rsplit_once(".toml").map(|(_, rest)| rest);
-        let sentence = rest.filter(|rest| rest.starts_with(CHINESE_PUNCTUATION)).unwrap_or("");
-        value.strip_suffix(sentence).unwrap_or(value).trim_end_matches(CHINESE_PUNCTUATION)
+        without_sentence_after_file(value)
     } else {
         let is_end = |ch| ch == '?' || CHINESE_PUNCTUATION.contains(&ch);
         value.split(is_end).next().unwrap_or_default()
     };
-    match kept.trim_end_matches(TRAILING_PUNCTUATION) {
+    // A goal such as `leads(S1)` ends with a parenthesis of its own.
+    let is_appended = |ch| TRAILING_PUNCTUATION.contains(&ch) && !(ch == ')' && kept.contains('('));
+    match kept.trim_end_matches(is_appended) {
         // An empty value would switch a setting on.
         "" => value,
         trimmed => trimmed,
+    }
+}
+
+/// A file's URL may have its own query, and any punctuation before its extension.
+fn without_sentence_after_file(url: &str) -> &str {
+    let extension = url.rfind('.').unwrap_or(0);
+    match url[extension..].find(CHINESE_PUNCTUATION) {
+        Some(offset) => &url[..extension + offset],
+        None => url,
     }
 }
 
@@ -54,6 +62,7 @@ mod tests {
         }
         assert_eq!(cleaned("scenario=week5.toml。"), "scenario=week5.toml");
         assert_eq!(cleaned("scenario=week5.toml，请看"), "scenario=week5.toml");
+        assert_eq!(cleaned("goal=leads(S1).?from=timeline"), "goal=leads(S1)");
         assert_eq!(cleaned("embed=1&amp;amp;stores=3"), "embed=1&stores=3");
     }
 

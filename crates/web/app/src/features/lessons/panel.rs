@@ -182,6 +182,15 @@ fn Navigation(StepProps { view }: &StepProps) -> Html {
     let go = |step| LessonMsg::Press(Press::Go(step));
     let is_unanswered = !view.answers.is_empty() && view.chosen.is_none();
     let is_open = is_unanswered || view.tasks_done < view.tasks.len();
+    // The second half of a double click on *Next* would land on *Skip*.
+    let onnext = {
+        let dispatch = dispatch.clone();
+        Callback::from(move |click: MouseEvent| {
+            if !is_open || click.detail() != 2 {
+                dispatch.send(LessonMsg::Press(Press::Next));
+            }
+        })
+    };
     html! {
         <footer class="lesson__footer" translate="no">
             <Button variant={Variant::Quiet} test_id="lesson-back" disabled={view.step == 0}
@@ -194,7 +203,7 @@ fn Navigation(StepProps { view }: &StepProps) -> Html {
             if !view.is_summary() {
                 <Button test_id="lesson-next" disabled={view.state == StepState::Preparing}
                     variant={if is_open { Variant::Quiet } else { Variant::Primary }}
-                    onclick={dispatch.on(LessonMsg::Press(Press::Next))}>
+                    onclick={onnext}>
                     { t.t(if is_open { key!("lesson-skip") } else { key!("lesson-next") }) }
                 </Button>
             } else if let Some(lesson) = &*next_lesson {
