@@ -66,6 +66,7 @@ pub(super) fn format_fields(fields: &[RowField]) -> String {
 pub(super) fn format_value(field: &RowField) -> String {
     match &field.value {
         FieldValue::Number(number) => number.to_string(),
+        FieldValue::Text(text) if text.is_empty() => "\"\"".to_owned(),
         FieldValue::Text(text) => text.clone(),
     }
 }
