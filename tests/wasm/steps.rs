@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use frames::{
-    Frame,
+    Frame, ProcessStatus,
     action::Action,
     steps::{RowChange, StepKind, Steps, Subject},
 };
@@ -34,7 +34,10 @@ async fn read_when_quiet(cluster: &LiveCluster) -> Databases {
     let is_quiet = |frame: &Frame| {
         let is_idle = frame.stores.iter().all(|store| store.writes_per_second == 0);
         let is_flushed = frame.stores.iter().all(|store| store.writing.is_none());
-        (is_idle && is_flushed && frame.now.since(start) > QUIET_US).then(|| frame.stores.clone())
+        // A worker takes real time to start, which can be many virtual seconds.
+        let has_started = frame.stores.iter().all(|store| store.status != ProcessStatus::Starting);
+        (is_idle && is_flushed && has_started && frame.now.since(start) > QUIET_US)
+            .then(|| frame.stores.clone())
     };
     let mut databases = Databases::new();
     for store in cluster.wait_for_frame("idle stores", is_quiet).await {
