@@ -2,8 +2,7 @@
 
 use std::{env, error::Error, fs, path::Path};
 
-/// The directory with the texts of the workers and the CLI. The page uses only the submission
-/// checker's, because the lab worker sends translated text.
+/// The directory with the texts that the page shares with the workers and the CLI.
 const SHARED_TEXTS: &str = "../../../www/locales";
 
 fn main() -> Result<(), Box<dyn Error>> {
@@ -13,7 +12,7 @@ fn main() -> Result<(), Box<dyn Error>> {
     for language in ["en", "zh-CN"] {
         let mut texts = String::new();
         for pattern in
-            [format!("src/**/{language}.ftl"), format!("{SHARED_TEXTS}/submissions.{language}.ftl")]
+            [format!("src/**/{language}.ftl"), format!("{SHARED_TEXTS}/*.{language}.ftl")]
         {
             for file in glob::glob(&pattern)? {
                 texts += &fs::read_to_string(file?)?;
