@@ -23,8 +23,8 @@ use crate::{
 
 /// Number of samples per view. The result is the median.
 const ROUNDS: usize = 3;
-/// The second tab shows the data table beside the guide.
-const CLICKED_TABS: [&str; 2] = ["tab-store", "tab-start"];
+/// Tabs that every build has. The other measurements come first, with the data table open.
+const CLICKED_TABS: [&str; 2] = ["tab-events", "tab-store"];
 
 #[derive(Debug)]
 struct Sample {
