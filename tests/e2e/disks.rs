@@ -58,7 +58,7 @@ fn state_fields(row: &StoredRow) -> impl Iterator<Item = StateField> {
     row.fields.iter().map(|(field, value)| StateField {
         table: row.table.clone(),
         field: field.clone(),
-        value: value.clone(),
+        value: if value.is_empty() { "\"\"".to_owned() } else { value.clone() },
     })
 }
 
