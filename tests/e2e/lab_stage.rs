@@ -53,6 +53,7 @@ async fn lesson_traces_wrong_vote_to_source_line() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.page("&lab=lesson").await?;
         page.find(&by("store").with("mark", "violation")).await?;
+        ensure!(!page.is_visible(&by("store-menu")).await?, "a trace offers an empty menu");
         // The card shows the request and the voter's state changes.
         let evidence = "return document.querySelector('[data-testid=lab-lesson]').textContent";
         let evidence: String = page.eval(evidence, &[]).await?;

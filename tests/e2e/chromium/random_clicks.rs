@@ -6,7 +6,7 @@ use anyhow::{Context, Result, bail, ensure};
 use cluster::rng::Rng;
 use serde::Deserialize;
 use serde_json::json;
-use tests::harness::{Fixture, Options, Page, TIMEOUT, run_parallel, until};
+use tests::harness::{Fixture, Options, Page, run_parallel};
 use thirtyfour::Key;
 
 /// How often Escape is pressed, in thousandths, so that the test does not stay in one dialog.
@@ -26,19 +26,16 @@ struct Target {
     name: String,
 }
 
-/// Checks the page, and chooses the next control.
-async fn inspect(page: &Page, choice: u64) -> Result<Target> {
+/// Checks the page, and chooses the next control. There is none while the page loads, or while a
+/// menu only shows a message's fields.
+async fn inspect(page: &Page, choice: u64) -> Result<Option<Target>> {
     let console = page.session.console_log().await?;
     ensure!(!console.contains("SEVERE"), "the console has an error: {console}");
-    until("the page has a control", TIMEOUT, || async {
-        let found: Inspection =
-            page.eval(include_str!("random_clicks.js"), &[json!(choice)]).await?;
-        if let Some(problem) = found.problem {
-            bail!("{problem}");
-        }
-        Ok(found.target)
-    })
-    .await
+    let found: Inspection = page.eval(include_str!("random_clicks.js"), &[json!(choice)]).await?;
+    if let Some(problem) = found.problem {
+        bail!("{problem}");
+    }
+    Ok(found.target)
 }
 
 async fn click_randomly(fixture: &Fixture, seed: u64, clicks: usize) -> Result<()> {
@@ -57,14 +54,18 @@ async fn click_randomly(fixture: &Fixture, seed: u64, clicks: usize) -> Result<(
         let target = inspect(&page, rng.below(1 << 30))
             .await
             .with_context(|| format!("seed {seed}, after {}", clicked.join(", ")))?;
-        if rng.chance(ESCAPE_PERMILLE) {
-            session.action_chain().send_keys(Key::Escape).perform().await?;
-            clicked.push("Escape".to_owned());
-        } else {
+        if let Some(target) = target
+            && !rng.chance(ESCAPE_PERMILLE)
+        {
             session.action_chain().move_to(target.x, target.y).click().perform().await?;
             clicked.push(target.name);
+        } else {
+            session.action_chain().send_keys(Key::Escape).perform().await?;
+            clicked.push("Escape".to_owned());
         }
     }
+    let escapes = clicked.iter().filter(|name| *name == "Escape").count();
+    ensure!(escapes < clicks / 2, "seed {seed} got stuck: {}", clicked.join(", "));
     Ok(session.driver.goto("about:blank").await?)
 }
 

@@ -17,7 +17,7 @@ use crate::{
         stage::{NetworkMsg, Tool, message::update_message, tool::apply_tool},
         why::WhyMsg,
     },
-    run::Source,
+    run::{Capability, Source},
 };
 
 impl Model {
@@ -107,6 +107,7 @@ impl Model {
             Overlay::Finder => self.request(FinderMsg::Refresh),
             Overlay::Learn => self.request(LessonMsg::FetchIndex),
             Overlay::Debug => self.request(CourseMsg::Fetch),
+            Overlay::StoreMenu(_) if !self.session.can(Capability::Faults) => return,
             Overlay::StoreMenu(store) if self.stage.partition.tool == Tool::Select => {
                 self.page.session.selected = Some(store);
             }

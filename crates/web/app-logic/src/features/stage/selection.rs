@@ -18,6 +18,8 @@ pub struct Selection {
     pub message: Option<MessageKey>,
     pub prompt: Option<Prompt>,
     pub can_edit_links: bool,
+    /// Whether the run supports any command for a store.
+    pub has_store_menu: bool,
 }
 
 impl Selection {
@@ -30,6 +32,7 @@ impl Selection {
             can_edit_links: prompt.is_none()
                 && page.session.can(Capability::Internals)
                 && page.session.setup.options.allows(Permission::Messages),
+            has_store_menu: page.session.can(Capability::Faults),
             prompt,
         }
     }
@@ -54,7 +57,7 @@ impl Subjects {
             is_preview: preview.is_some(),
             links: scene.links.clone(),
             joint_voters: joint.map(|voters| voters.old.len().max(voters.new.len())),
-            selected: selection.store.filter(|_| prompt.is_none()),
+            selected: selection.store.filter(|_| prompt.is_none() && selection.has_store_menu),
         }
     }
 }

@@ -48,7 +48,10 @@ fn StoreMenu(&StoreProps { store }: &StoreProps) -> Html {
     let title = use_selector(move |page| {
         Scene::new(page).stores.iter().find(|shown| shown.id == store).map(StoreScene::title_key)
     });
-    let region = use_selector(|page| page.cluster().region().map(|region| region.id));
+    let region = use_selector(|page| {
+        let region = page.cluster().region()?;
+        page.session.can(Capability::Regions).then_some(region.id)
+    });
     let is_member = *use_selector(move |page| page.cluster().is_member(store));
     let can_inject_bugs = *use_selector(|page| {
         page.session.setup.options.allows(Permission::Bugs)
