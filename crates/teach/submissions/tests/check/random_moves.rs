@@ -152,6 +152,7 @@ fn play(
     }
 }
 
+#[expect(clippy::print_stdout, reason = "the test runner captures stdout")]
 fn check_challenge(id: &str, seeds: Range<u64>) {
     let path = format!("{}/../../../www/{}", env!("CARGO_MANIFEST_DIR"), file_address(id));
     let text = fs::read_to_string(path).expect("failed to read the challenge");
