@@ -51,6 +51,9 @@ pub enum TaskError {
     Lesson,
     #[error("runs with real disks are not reproducible; remove disks=\"real\"")]
     RealDisks,
+    /// The comparison with correct Raft repeats the run on a new cluster.
+    #[error("a challenge with a bug cannot start after a reload; start over and record it again")]
+    BugAfterReload,
     #[error(transparent)]
     Setting(#[from] SettingError),
     #[error(transparent)]
@@ -133,11 +136,15 @@ impl PreparedChallenge {
         let mut recording = Recording::decode(&host.conductor.take_chunk())?;
         let segment = recording.segments.remove(0);
         host.conductor.stop_recording();
+        let has_bug = scenario::challenge::has_bug(&host.frame());
+        if has_bug && segment.saved.now > VirtualTime::ZERO {
+            return Err(TaskError::BugAfterReload);
+        }
         Ok(Self {
             goal_text,
             allow_text,
             goal,
-            has_bug: scenario::challenge::has_bug(&host.frame()),
+            has_bug,
             allowed,
             host,
             saved: segment.saved,
