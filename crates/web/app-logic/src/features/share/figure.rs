@@ -28,7 +28,7 @@ pub(super) struct Draft {
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct DraftStage {
-    /// The time of the previous stage. Unlike `at`, it stays the same while the run goes on.
+    /// The time of the previous stage. Unlike `at`, it stays the same as the run continues.
     pub(super) after: Option<VirtualTime>,
     at: VirtualTime,
     /// The sentences of the caption until the author edits it.
