@@ -22,7 +22,7 @@ const EXPECTED_FAILURE_CARDS: [(&str, &str); 9] = [
     ("The test times out", "waitForCommit sleeps in a loop"),
     ("Out of memory", "copies = append(copies, make([]Entry, 1<<18))"),
     ("Infinite recursion", "recurseForever"),
-    ("A leader repeats a rejected append", "TestStandstill3B"),
+    ("The test fails", "TestStandstill3B"),
     ("The test times out", "spin never returns"),
     ("A server exits with a fatal error", "log.Fatalf(\"server %d has no entries"),
 ];
@@ -167,7 +167,7 @@ async fn check_cli_exit_codes() -> Result<()> {
     let program = build_lab(dir.path(), Some(skeleton)).await?;
     // Even-numbered schedules inject delays, so a test failure in one of them is inconclusive.
     for (arguments, code, text) in [
-        (["InitialElection", "--schedules", "1"], 0, "Tests: 1 passed"),
+        (["InitialElection", "--schedules", "1"], 0, "TestInitialElection3A passed: 1."),
         (["BasicAgree", "--schedules", "1"], 1, "tests as written: failed"),
         (["BasicAgree", "--schedule", "2"], 2, "failed under injected delays"),
         (["3A", "--schedules", "1"], 3, "0 inconclusive, 3 not run"),
@@ -198,6 +198,22 @@ async fn skipped_test_is_shown_as_inconclusive() -> Result<()> {
         stop_search(&page).await?;
         wait_for_text(&page, "lab-title", "inconclusive").await?;
         audit_page(&page, fixture.kind, "an inconclusive test").await
+    })
+    .await
+}
+
+#[tokio::test]
+async fn example_opens_with_its_guilty_line_in_view() -> Result<()> {
+    run_parallel(|fixture| async move {
+        let page = fixture.page("&lab=1").await?;
+        page.click(&by("lab-example")).await?;
+        wait_for_text(&page, "lab-guilty-line", "raft.go:111").await?;
+        let is_in_view = "
+            const line = document.querySelector('.source__line--marked');
+            const { top, bottom } = line.getBoundingClientRect();
+            return line.textContent.startsWith('111') && top > 0 && bottom < 640;";
+        ensure!(page.eval::<bool>(is_in_view, &[]).await?, "line 111 is below the fold");
+        Ok(())
     })
     .await
 }

@@ -29,8 +29,6 @@ struct Mistake {
 enum Location {
     /// A line that contains this text.
     Line(&'static str),
-    /// This function, but no line.
-    Function(&'static str),
     Unknown,
 }
 
@@ -45,6 +43,7 @@ struct ReportedBug {
 #[derive(Deserialize)]
 struct Report {
     bugs: Vec<ReportedBug>,
+    notes: Vec<String>,
 }
 
 const RAFT_FILE: &str = "mutex/raft.go";
@@ -242,16 +241,31 @@ const APPLIER_BLOCKED: Mistake = Mistake {
     location: Location::Line("<- message"),
 };
 
-const HEARTBEAT_DOES_NOT_COMMIT: Mistake = Mistake {
+/// The slow heartbeats cause needless elections, but the test fails because of `Start`.
+const EMPTY_START_AND_SLOW_HEARTBEATS: Mistake = Mistake {
     file: RAFT_FILE,
     test: "TestBasicAgree3B",
     runs: 1,
+    changes: &[
+        ("if rf.state != leader || rf.killed() {\n\t\treturn -1", "if true {\n\t\treturn -1"),
+        ("wait = heartbeatTime", "wait = 7 * heartbeatTime"),
+    ],
+    kind: "The test fails",
+    location: Location::Unknown,
+};
+
+const SNAPSHOT_SENT_FROM_GOROUTINE: Mistake = Mistake {
+    file: RAFT_FILE,
+    test: "TestSnapshotInstallCrash3D",
+    runs: 12,
     changes: &[(
-        "if commit > rf.commitIndex {",
-        "if commit > rf.commitIndex && len(args.Entries) > 0 {",
+        "rf.persist(args.Data)\n",
+        "rf.persist(args.Data)\nrf.lastApplied = index\n\
+        go func() { rf.applyCh <- ApplyMsg{SnapshotValid: true, Snapshot: args.Data, \
+        SnapshotTerm: term, SnapshotIndex: index} }()\n",
     )],
-    kind: "A follower does not advance its commit index",
-    location: Location::Function("AppendEntries"),
+    kind: "A snapshot reaches the service out of order",
+    location: Location::Line("rf.lastApplied = index"),
 };
 
 const DUPLICATE_REQUEST_APPLIED: Mistake = Mistake {
@@ -276,9 +290,8 @@ const SNAPSHOT_DROPS_SESSIONS: Mistake = Mistake {
     location: Location::Unknown,
 };
 
-/// Builds the lab with `mistake`, runs `check-raft` on it, and checks that the expected bug and
-/// source line are reported.
-async fn assert_mistake_reported(dir: &Path, mistake: &Mistake) -> Result<()> {
+/// Builds the lab with `mistake` and runs `check-raft` on it. Returns the patched source too.
+async fn check_mistake(dir: &Path, mistake: &Mistake) -> Result<(Report, String)> {
     let code = std::fs::read_to_string(repo_root().join("tests/lab").join(mistake.file))?;
     let mut source = code.clone();
     for (old, new) in mistake.changes {
@@ -296,6 +309,12 @@ async fn assert_mistake_reported(dir: &Path, mistake: &Mistake) -> Result<()> {
     let output = command.output().await.context("failed to run check-raft")?;
     let report = serde_json::from_slice::<Report>(&output.stdout);
     let report = report.with_context(|| String::from_utf8_lossy(&output.stderr).into_owned())?;
+    Ok((report, source))
+}
+
+/// Checks that the expected bug and source line are reported for `mistake`.
+async fn assert_mistake_reported(dir: &Path, mistake: &Mistake) -> Result<()> {
+    let (report, source) = check_mistake(dir, mistake).await?;
     let is_expected = |bug: &ReportedBug| {
         let line = bug.line.as_ref().and_then(|line| {
             let (file, number) = line.split_once(':')?;
@@ -304,7 +323,6 @@ async fn assert_mistake_reported(dir: &Path, mistake: &Mistake) -> Result<()> {
         });
         let is_located = match mistake.location {
             Location::Line(text) => line.is_some_and(|line| line.contains(text)),
-            Location::Function(name) => bug.line.is_none() && bug.function.as_deref() == Some(name),
             Location::Unknown => bug.function.is_none(),
         };
         bug.kind == mistake.kind && is_located
@@ -337,8 +355,22 @@ async fn request_applied_twice_is_reported() -> Result<()> {
 }
 
 #[tokio::test]
-async fn deviation_explains_failed_test() -> Result<()> {
-    run_parallel(|_| async { assert_mistakes_reported(&[HEARTBEAT_DOES_NOT_COMMIT]).await }).await
+async fn failed_test_is_not_blamed_on_slow_heartbeats() -> Result<()> {
+    run_parallel(|_| async { assert_mistakes_reported(&[EMPTY_START_AND_SLOW_HEARTBEATS]).await })
+        .await
+}
+
+#[tokio::test]
+async fn timer_reset_that_fails_no_test_is_a_note() -> Result<()> {
+    run_parallel(|_| async {
+        let dir = tempfile::tempdir()?;
+        let (Report { bugs, notes }, _) =
+            check_mistake(dir.path(), &REJECTED_VOTE_RESETS_TIMER).await?;
+        ensure!(bugs.is_empty(), "{bugs:?}");
+        ensure!(notes.iter().any(|note| note.contains("resets its election timer")), "{notes:?}");
+        Ok(())
+    })
+    .await
 }
 
 mod nightly {
@@ -358,7 +390,7 @@ mod nightly {
                 DOUBLE_VOTE,
                 SENT_ENTRIES_MUTATED,
                 ENTRIES_NOT_PERSISTED,
-                REJECTED_VOTE_RESETS_TIMER,
+                SNAPSHOT_SENT_FROM_GOROUTINE,
                 SNAPSHOT_DROPS_SESSIONS,
                 STALE_REPLY_COUNTED,
                 LOG_NOT_ENCODED,

@@ -31,10 +31,10 @@ use self::runner::Runner;
 pub(crate) struct CheckRaft {
     /// The file built by `go run raftkit.go`.
     program: PathBuf,
-    /// The total number of runs. Each test runs once, and then the remaining runs are divided so
-    /// that all tests get equal CPU time. Generated tests get at least a third of it.
-    #[arg(long, default_value_t = 600, value_name = "RUNS")]
-    schedules: u32,
+    /// The total number of runs. Each test gets 10 if the total allows it, and the rest are divided
+    /// so that the tests get equal CPU time. Defaults to 600, or more if the tests need them.
+    #[arg(long, value_name = "RUNS")]
+    schedules: Option<u32>,
     /// Run only generated fault schedules, this many in total.
     #[arg(long, value_name = "RUNS", conflicts_with_all = ["schedules", "schedule"])]
     generated: Option<u32>,
@@ -151,19 +151,20 @@ fn run_search(options: &CheckRaft) -> Result<Verdicts> {
         options.time_limit.map(|seconds| Instant::now() + Duration::from_secs(seconds.into()));
     let all_tests = program.tests.clone();
     options.select_tests(&mut program)?;
-    let planned = options.generated.unwrap_or(options.schedules);
     let mut search = Search::new(&program, None);
     if options.skip_unstarted {
         search.skip_tests(program.unstarted_tests());
     }
-    search.set_planned_runs(planned);
+    if let Some(runs) = options.generated.or(options.schedules) {
+        search.set_planned_runs(runs);
+    }
     let cores = thread::available_parallelism().map_or(1, usize::from);
     let worker = Worker {
         options,
         program: &program,
         all_tests,
         results: Mutex::new(Results { search, runs: Vec::new() }),
-        bar: ProgressBar::new(planned.into()),
+        bar: ProgressBar::no_length(),
         deadline,
     };
     let mut first = Some(first);
@@ -262,6 +263,7 @@ impl Worker<'_> {
             let line = cause.code().and_then(Code::known_place).unwrap_or_default();
             eprintln!("{name} #{number}: {}  {line}", title(cause));
         }
+        self.bar.set_length(results.search.progress().planned.into());
         self.bar.inc(1);
         results.runs.push(RunSummary {
             test,

@@ -3,6 +3,7 @@
 use i18n::{Arg, Key, Message, key, message};
 use serde::{Deserialize, Serialize};
 use trace_check::{Code, Moment, Stall, TraceViolation};
+use types::codec;
 
 use crate::{
     BrokenRule, TesterCheck, Topic,
@@ -18,6 +19,8 @@ const EXPLAINED_PANICS: [(&str, Key); 2] = [
 const VERBATIM_KEY: Key = key!("text-verbatim");
 /// Precedes the type of the arguments that an RPC handler cannot accept.
 const WRONG_RPC_ARGS_PANIC: &str = "reflect: Call using ";
+/// Number of words that tell one failure message of a tester from another. Values follow them.
+const DISTINCTIVE_WORDS: usize = 3;
 
 /// Why a run failed.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -34,10 +37,10 @@ pub enum Cause {
     MemoryLimit,
     /// A goroutine never yields, so the run produced no result.
     Hang,
-    /// No invariant was violated, but the servers stopped making progress.
-    Standstill(Box<Stall>),
-    /// The test failed for an unknown reason.
-    Failed,
+    /// The worker of a TinyKV store is blocked.
+    WorkerBlocked(Box<Stall>),
+    /// The test failed without a violation. `wording` is a hash of its message without the values.
+    Failed { wording: u64 },
     /// The program's output overflowed the buffer.
     OutputLimit,
     /// A TinyKV peer modifies `storeMeta` without holding its lock. This does no damage in
@@ -63,12 +66,23 @@ impl From<TraceViolation> for Cause {
 }
 
 impl Cause {
+    /// The cause of a run that shows nothing but the test's failure message, `reason`.
+    pub(crate) fn failed(reason: Option<&str>) -> Self {
+        let wording = reason
+            .unwrap_or_default()
+            .split_whitespace()
+            .filter(|word| word.len() > 1 && word.chars().all(char::is_alphabetic))
+            .take(DISTINCTIVE_WORDS)
+            .fold(0, |hash, word| codec::chain(hash, word.as_bytes()));
+        Self::Failed { wording }
+    }
+
     /// A description shared by all runs of the same bug: `A server votes twice in one term`.
     #[must_use]
     pub fn kind(&self) -> Message {
         let key = match self {
             Self::Rule(broken) => return broken.summary(),
-            Self::Standstill(standstill) => return standstill.summary(),
+            Self::WorkerBlocked(_) => key!("summary-stall-worker-blocked"),
             Self::Contract(broken) => return broken.summary(),
             Self::UnitTest(topic) => return topic.title(),
             Self::Crash(crash) if crash.is_network_error() => key!("failure-network"),
@@ -86,7 +100,7 @@ impl Cause {
             Self::Flood(_) => key!("failure-flood"),
             Self::StackOverflow(_) => key!("failure-recursion"),
             Self::Hang => key!("failure-infinite-loop"),
-            Self::Failed => key!("failure-test"),
+            Self::Failed { .. } => key!("failure-test"),
             Self::OutputLimit => key!("failure-output"),
             Self::DataRace(_) => key!("failure-race"),
             Self::UnexportedField(_) => key!("failure-unexported"),
@@ -94,25 +108,12 @@ impl Cause {
         Message::new(key)
     }
 
-    /// [`Self::kind`] followed by the source line, if it is known.
-    pub(crate) fn summary_with_line(&self) -> Message {
-        let Some(code) = self.code().filter(|code| code.line > 0) else {
-            return self.kind();
-        };
-        message!("failure-at", failure = self.kind(), place = code.place())
-    }
-
-    /// A note for another bug, which follows this one in some runs.
-    pub(crate) fn follows_note(&self) -> Message {
-        message!("failure-follows", failure = self.summary_with_line())
-    }
-
     /// What happened in this run: `S3 votes twice in term 1`.
     #[must_use]
     pub fn title(&self) -> Message {
         match self {
             Self::Rule(broken) => broken.title(),
-            Self::Standstill(standstill) => standstill.title(),
+            Self::WorkerBlocked(stall) => stall.title(),
             _ => self.kind(),
         }
     }
@@ -123,7 +124,7 @@ impl Cause {
         let verbatim = |text: &str| message!(VERBATIM_KEY, text);
         match self {
             Self::Rule(broken) => broken.advice(),
-            Self::Standstill(standstill) => standstill.detail(),
+            Self::WorkerBlocked(stall) => stall.detail(),
             Self::Contract(broken) => broken.detail(),
             Self::Crash(crash) if crash.is_network_error() => {
                 message!("failure-network-detail")
@@ -161,7 +162,8 @@ impl Cause {
             Self::OutputLimit => message!("failure-output-detail"),
             Self::DataRace(_) => message!("failure-race-detail"),
             Self::UnexportedField(_) => message!("failure-unexported-detail"),
-            Self::Failed | Self::UnitTest(_) | Self::TesterCheck(_) => verbatim(""),
+            Self::Failed { .. } => message!("failure-test-detail"),
+            Self::UnitTest(_) | Self::TesterCheck(_) => verbatim(""),
         }
     }
 
@@ -178,7 +180,7 @@ impl Cause {
         match self {
             Self::Rule(broken) => broken.location(),
             Self::Contract(broken) => Some(&broken.code),
-            Self::Standstill(standstill) => standstill.location(),
+            Self::WorkerBlocked(stall) => stall.location(),
             Self::Crash(Crash::Panic { code, .. } | Crash::OutOfMemory(code))
             | Self::StackOverflow(code) => code.as_ref(),
             Self::Crash(Crash::Fatal(code))
@@ -196,28 +198,36 @@ impl Cause {
     pub fn moments(&self) -> &[Moment] {
         match self {
             Self::Rule(broken) => &broken.moments,
-            Self::Standstill(standstill) => &standstill.moments,
             _ => &[],
         }
     }
 
-    /// Whether both causes are the same bug: the same kind of failure on the same line.
+    /// Whether both causes are the same bug: the same kind of failure at the same place.
     #[must_use]
     pub fn is_same_bug(&self, other: &Self) -> bool {
-        let place = |code: &Code| code.known_place().unwrap_or_else(|| code.function.clone());
-        self.code().map(place) == other.code().map(place) && self.is_same_kind(other)
+        self.is_same_bug_at(self.code(), other)
     }
 
-    /// Whether both causes are the same kind of failure, or violations that have the same fix.
-    /// Without a line, the same advice does not show that the fix is the same.
-    pub(crate) fn is_same_kind(&self, other: &Self) -> bool {
-        if let (Self::Rule(one), Self::Rule(other)) = (self, other)
-            && one.location().is_some_and(|code| code.line > 0)
-            && one.advice() == other.advice()
-        {
-            return true;
+    /// Like [`Self::is_same_bug`], for a cause whose location has moved to `code`.
+    pub(crate) fn is_same_bug_at(&self, code: Option<&Code>, other: &Self) -> bool {
+        let places = code.zip(other.code());
+        let has_lines = places.is_some_and(|(one, other)| one.line > 0 && other.line > 0);
+        let is_same_line = has_lines && code.map(Code::place) == other.code().map(Code::place);
+        let is_same_function =
+            code.map(|code| &code.function) == other.code().map(|code| &code.function);
+        let is_same_kind = self.kind() == other.kind();
+        match (self, other) {
+            // One missing check often shows in several branches of a function, or breaks its rule
+            // in several ways. Without a line, the same advice does not show that the fix is the
+            // same.
+            (Self::Rule(one), Self::Rule(other)) => {
+                let has_same_fix = is_same_kind || has_lines && one.advice() == other.advice();
+                is_same_function && has_same_fix || one.is_same_symptom(other)
+            }
+            (Self::Failed { .. }, _) => self == other,
+            _ if has_lines => is_same_kind && is_same_line,
+            _ => is_same_kind && is_same_function,
         }
-        self.kind() == other.kind()
     }
 
     /// Whether the sandbox ended the run at one of its limits, which `go test` does not have.
@@ -239,11 +249,7 @@ impl Cause {
     /// solution.
     #[must_use]
     pub const fn is_certain(&self) -> bool {
-        match self {
-            Self::Standstill(standstill) => standstill.is_certain(),
-            Self::Failed | Self::Blocked(_) | Self::TesterCheck(_) => false,
-            _ => true,
-        }
+        !matches!(self, Self::Failed { .. } | Self::Blocked(_) | Self::TesterCheck(_))
     }
 }
 
@@ -316,7 +322,7 @@ mod tests {
             Cause::TesterCheck(TesterCheck::Snapshot),
             Cause::Hang,
             Cause::OutputLimit,
-            Cause::Failed,
+            Cause::failed(None),
         ]
     }
 
@@ -334,8 +340,7 @@ mod tests {
                 locale(Lang::En).translate(&cause.detail()),
                 locale(Lang::Zh).translate(&cause.detail()),
             );
-            let has_only_test_message =
-                matches!(cause, Cause::Failed | Cause::UnitTest(_) | Cause::TesterCheck(_));
+            let has_only_test_message = matches!(cause, Cause::UnitTest(_) | Cause::TesterCheck(_));
             assert_eq!(en.is_empty(), has_only_test_message);
             let is_untranslated = has_only_test_message || cause.is_unexplained_panic();
             assert!(is_untranslated || en != zh, "{en}");

@@ -1,22 +1,20 @@
-//! The details of a failure besides its cause: where it became visible, and what preceded and
-//! followed it.
+//! The details of a failure besides its cause: where it became visible, and what preceded it.
 
 use i18n::{Message, key, message};
 use serde::{Deserialize, Serialize};
-use trace_check::{Code, TraceViolation};
+use trace_check::{Code, Stall};
 
 use crate::{Cause, PrecedingEvent};
 
-/// Maximum number of consequences kept for a bug.
-const MAX_CONSEQUENCES: usize = 6;
-
-/// The details of a failed run, or of all runs of a bug, besides the [`Cause`].
+/// The details of a failed run besides the [`Cause`].
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct FailureContext {
     /// The location to show if the cause has none.
     pub(crate) fallback: Option<Fallback>,
-    /// The other failures that followed the cause, oldest first.
-    pub consequences: Vec<Cause>,
+    /// Whether the run has lost acknowledged data, in its first violation or in a later one.
+    pub(crate) loses_data: bool,
+    /// How the cluster was stuck at the end of a test that failed without a violation.
+    pub(crate) stall: Option<Box<Stall>>,
     /// The latest restart, snapshot and injected delays before the failure, oldest first.
     pub lead_up: Vec<PrecedingEvent>,
 }
@@ -31,28 +29,6 @@ pub(crate) enum Fallback {
 }
 
 impl FailureContext {
-    /// Creates the context of a run that failed because of `cause`. `violations` are the later
-    /// violations, and `others` the ways in which the run then failed.
-    pub(crate) fn new(
-        cause: &Cause,
-        fallback: Option<Fallback>,
-        violations: Vec<TraceViolation>,
-        others: impl Iterator<Item = Cause>,
-        lead_up: Vec<PrecedingEvent>,
-    ) -> Self {
-        // Only a violation or a broken rule is known to come before the other failures.
-        if !matches!(cause, Cause::Rule(_) | Cause::Contract(_)) {
-            return Self { fallback, consequences: Vec::new(), lead_up };
-        }
-        let consequences = violations
-            .into_iter()
-            .map(Cause::from)
-            // The test's failure is shown anyway.
-            .chain(others.filter(|other| !matches!(other, Cause::Failed | Cause::UnitTest(_))))
-            .collect();
-        Self { fallback, consequences, lead_up }
-    }
-
     /// Returns a labeled location for a `cause` that has none of its own.
     #[must_use]
     pub fn fallback_location(&self, cause: &Cause) -> Option<(&Code, Message)> {
@@ -63,25 +39,14 @@ impl FailureContext {
         Some((code, message!(key, function = code.function.as_str())))
     }
 
-    /// Describes each consequence in one sentence.
-    pub fn describe_consequences(&self) -> impl Iterator<Item = Message> {
-        self.consequences
+    /// Describes what preceded the failure. None of it need be the cause, so it belongs to the
+    /// replay of one run, and not to the report of a bug.
+    pub fn observations(&self) -> impl Iterator<Item = Message> {
+        let stall = self
+            .stall
             .iter()
-            .map(|cause| message!("failure-followed-by", failure = cause.summary_with_line()))
-    }
-
-    /// Whether `cause` is one of the consequences.
-    pub(crate) fn leads_to(&self, cause: &Cause) -> bool {
-        self.consequences.iter().any(|consequence| consequence.is_same_bug(cause))
-    }
-
-    /// Adds the consequences from another run of the same bug.
-    pub(crate) fn add_consequences(&mut self, consequences: Vec<Cause>) {
-        for cause in consequences {
-            if self.consequences.len() < MAX_CONSEQUENCES && !self.leads_to(&cause) {
-                self.consequences.push(cause);
-            }
-        }
+            .map(|stall| message!("before-end", title = stall.title(), detail = stall.detail()));
+        self.lead_up.iter().map(PrecedingEvent::describe).chain(stall)
     }
 }
 

@@ -24,7 +24,7 @@ mod message;
 mod module;
 mod part;
 mod program;
-mod ranking;
+mod report;
 mod run;
 mod saved;
 mod schedule;

@@ -50,6 +50,8 @@ pub struct RunResult {
     /// Why the test neither passed nor failed as it would with `go test`. The run can still have
     /// exposed a bug.
     pub inconclusive: Option<InconclusiveReason>,
+    /// A needless reset of an election timer that did not fail the test.
+    pub timer_reset: Option<Box<TraceViolation>>,
 }
 
 /// Consumes the output of a run and computes its result.
@@ -188,12 +190,14 @@ impl<'a> Observer<'a> {
         };
         let end_us = failure.end_us;
         let mut outcome = self.checker.finish();
-        let mut causes = failure.rank_causes(&mut outcome, self.program).peekable();
+        outcome.resolve_locations(&self.program.outline);
+        let timer_reset = failure.take_harmless_timer_reset(&mut outcome);
+        let cause = failure.choose_cause(&outcome, self.program);
         // Lost values can break any rule, but a crash has a location of its own.
-        let is_vague = causes.peek().is_some_and(|cause| !matches!(cause, Cause::Crash(_)));
+        let is_vague = cause.as_ref().is_some_and(|cause| !matches!(cause, Cause::Crash(_)));
         let cause = match unexported_field {
             Some(field) if has_failed && is_vague => Some(Cause::UnexportedField(field)),
-            _ => causes.next().or(self.race.map(Cause::DataRace)),
+            _ => cause.or(self.race.map(Cause::DataRace)),
         };
 
         let context = cause.as_ref().map_or_else(FailureContext::default, |cause| {
@@ -203,8 +207,12 @@ impl<'a> Observer<'a> {
                 _ if self.program.generated_part(self.schedule.test).is_some() => None,
                 _ => tester_line.map(Fallback::Tester),
             };
-            let lead_up = self.lead_up.finish(cause, outcome.rollback.as_ref(), end_us);
-            FailureContext::new(cause, fallback, outcome.consequences, causes, lead_up)
+            FailureContext {
+                fallback,
+                loses_data: outcome.violations().any(TraceViolation::loses_data),
+                stall: outcome.standstill.filter(|_| !cause.is_certain()).map(Box::new),
+                lead_up: self.lead_up.finish(cause, outcome.rollback.as_ref(), end_us),
+            }
         });
         RunResult {
             schedule: self.schedule,
@@ -218,6 +226,7 @@ impl<'a> Observer<'a> {
             context,
             story: None,
             inconclusive,
+            timer_reset,
         }
     }
 
@@ -239,7 +248,8 @@ impl<'a> Observer<'a> {
             .min_by_key(|rule| !rule.is_relevant(topic));
         let assertion = topic
             .map(Cause::UnitTest)
-            .or_else(|| TesterCheck::from_reason(self.program, reason?).map(Cause::TesterCheck));
+            .or_else(|| TesterCheck::from_reason(self.program, reason?).map(Cause::TesterCheck))
+            .unwrap_or_else(|| Cause::failed(reason));
         Failure {
             fatal,
             has_failed,
@@ -281,18 +291,19 @@ struct Failure {
     has_failed: bool,
     blocked: Vec<Waiting>,
     broken_rule: Option<BrokenRule>,
-    /// What the test checks, if its name or its failure message shows that.
-    assertion: Option<Cause>,
+    /// The cause if only the test's name and its failure message are known.
+    assertion: Cause,
     has_delays: bool,
     end_us: u64,
 }
 
 impl Failure {
-    fn is_student_crash(&self) -> bool {
-        matches!(
-            self.fatal,
-            Some(Cause::Crash(Crash::Panic { code: Some(_), .. } | Crash::Fatal(_)))
-        )
+    /// Removes a needless reset of an election timer, unless the test failed while the voters
+    /// never timed out.
+    fn take_harmless_timer_reset(&self, outcome: &mut TraceOutcome) -> Option<Box<TraceViolation>> {
+        let blocks_election = outcome.standstill.as_ref().is_some_and(Stall::has_passive_voters);
+        let fails_test = blocks_election && self.has_failed && !self.has_delays;
+        outcome.broken.take_if(|violation| violation.is_timer_reset() && !fails_test).map(Box::new)
     }
 
     /// Why the test's failure need not occur with `go test`.
@@ -308,7 +319,7 @@ impl Failure {
         match &self.fatal {
             // A tester panics if it cannot decode a snapshot.
             Some(Cause::Crash(Crash::Panic { code: None, .. })) => deviation.loses_state(),
-            Some(cause) => matches!(cause, Cause::Flood(_)),
+            Some(_) => false,
             None => self.has_failed && !is_certain_stall && !self.has_delays,
         }
     }
@@ -328,39 +339,37 @@ impl Failure {
         Some(Cause::Blocked(blocked))
     }
 
-    /// Returns the possible causes, starting with the root cause.
-    fn rank_causes(
-        mut self,
-        outcome: &mut TraceOutcome,
-        program: &Program,
-    ) -> impl Iterator<Item = Cause> + use<> {
-        outcome.resolve_locations(&program.outline);
-        let stall = outcome.standstill.take().filter(|_| self.has_failed);
-        let is_certain_stall = stall.as_ref().is_some_and(Stall::is_certain);
-        outcome.deviation.take_if(|deviation| !self.is_explained_by(deviation, is_certain_stall));
-        let is_stuck = stall.is_some() || self.fatal.is_some();
-        outcome.blame_failure(self.is_student_crash().then_some(self.end_us), is_stuck);
+    /// Returns the cause to report for the run, or `None` if it shows no bug.
+    fn choose_cause(mut self, outcome: &TraceOutcome, program: &Program) -> Option<Cause> {
+        let stall = outcome.standstill.as_ref().filter(|_| self.has_failed);
+        let blocked_worker = stall.filter(|stall| stall.is_certain());
+        let deviation = outcome
+            .deviation
+            .clone()
+            .filter(|deviation| self.is_explained_by(deviation, blocked_worker.is_some()));
         if let Some(Cause::Crash(Crash::Panic { code: Some(code), message })) = &mut self.fatal
             && message.contains("out of range")
         {
             program.outline.skip_accessors(code);
         }
 
-        let minor = outcome.broken.take_if(|violation| violation.is_minor());
-        let blocked = stall.as_ref().and_then(|stall| self.take_blocked(stall));
+        let violation = outcome.broken.clone();
+        let timer_reset = violation.clone().filter(TraceViolation::is_timer_reset);
+        let blocked = stall.and_then(|stall| self.take_blocked(stall));
         let causes = [
             self.broken_rule.map(|rule| Cause::Contract(Box::new(rule))),
-            outcome.broken.take().map(Cause::from),
-            outcome.deviation.take().map(Cause::from),
+            violation.clone().filter(|_| outcome.can_explain_failure(self.end_us)).map(Cause::from),
+            deviation.map(Cause::from),
             // The harness may panic when it aborts a test. Prefer the underlying cause.
-            self.fatal.filter(|crash| !is_certain_stall || !is_harness_failure(crash)),
+            self.fatal.filter(|crash| blocked_worker.is_none() || !is_harness_failure(crash)),
             blocked,
-            minor.filter(|_| !is_certain_stall).map(Cause::from),
-            stall.map(|stall| Cause::Standstill(Box::new(stall))),
-            self.has_failed.then(|| self.assertion.unwrap_or(Cause::Failed)),
+            blocked_worker.map(|stall| Cause::WorkerBlocked(Box::new(stall.clone()))),
+            timer_reset.map(Cause::from),
+            self.has_failed.then_some(self.assertion),
+            violation.map(Cause::from),
         ];
         // Injected delays can exceed the lab's time limits, which is not a bug.
-        causes.into_iter().flatten().filter(move |cause| cause.is_certain() || !self.has_delays)
+        causes.into_iter().flatten().find(|cause| cause.is_certain() || !self.has_delays)
     }
 }
 
@@ -412,6 +421,7 @@ impl RunResult {
             context: FailureContext::default(),
             story: None,
             inconclusive: Some(InconclusiveReason::SandboxLimit),
+            timer_reset: None,
         }
     }
 
@@ -468,7 +478,7 @@ mod tests {
         let cause = |rest, code| result_from_output(1, &format!("{race}{rest}"), &End::Exit(code));
         let alone = cause("--- PASS: TestA\n", 0).cause;
         assert!(matches!(alone, Some(Cause::DataRace(code)) if code.line == 7));
-        assert_eq!(cause("--- FAIL: TestA\n", 1).cause, Some(Cause::Failed));
+        assert_eq!(cause("--- FAIL: TestA\n", 1).cause, Some(Cause::failed(None)));
     }
 
     #[test]

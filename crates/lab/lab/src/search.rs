@@ -1,15 +1,18 @@
 //! Chooses the next schedule to run and aggregates the results.
 
+mod coverage;
 mod earlier;
 mod shrinking;
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use serde::{Deserialize, Serialize};
+use trace_check::TraceViolation;
 
+use self::coverage::MIN_RUNS_PER_TEST;
 pub use self::earlier::{BugStatus, EarlierBug};
 use crate::part::TestOrder;
-use crate::ranking::rank_bugs;
+use crate::report::rank_bugs;
 use crate::{
     Cause, FailureContext, GENERATED_TEST_PREFIX, InconclusiveReason, Length, Plan, Program,
     RunResult, Schedule, Verdict,
@@ -68,10 +71,10 @@ impl TestCount {
     }
 }
 
-/// A group of runs that failed with the same cause on the same line.
+/// A group of runs that failed with the same cause at the same place.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Bug {
-    /// The cause of failure in the first run that exposed the bug.
+    /// The cause of failure in the shortest run.
     pub cause: Cause,
     /// The first run that exposed the bug.
     pub first: Schedule,
@@ -80,7 +83,9 @@ pub struct Bug {
     pub shortest: (Length, Schedule),
     /// The tests that expose the bug.
     pub tests: Vec<BugTest>,
-    /// The consequences from all runs. The rest is from the shrunk run, or else from the first.
+    /// Whether any of its runs has lost acknowledged data.
+    pub loses_data: bool,
+    /// The context of the failure in the shortest run.
     pub context: FailureContext,
     /// The result of shrinking a generated run that exposed the bug.
     #[serde(skip)]
@@ -157,8 +162,12 @@ pub struct SearchProgress {
     pub spent_ms: u64,
     /// The results of each test, parallel to [`Program::tests`].
     pub tests: Vec<TestCount>,
-    /// The bugs found. Those that fail the course's tests as written are first.
+    /// The bugs found. The most serious one is first.
     pub bugs: Vec<Bug>,
+    /// The first [`RunResult::timer_reset`].
+    pub timer_reset: Option<Box<TraceViolation>>,
+    /// The expected time until every test has had its minimum of runs, like `spent_ms`.
+    pub reserved_ms: u64,
     /// Index into [`Program::tests`] of the extra test that raftkit adds. It runs only once all
     /// other tests pass.
     pub added: Option<u16>,
@@ -182,10 +191,12 @@ struct Test {
 
 /// Chooses runs and collects their results. Each test runs once, and then all tests get equal time,
 /// so frequent bugs are found within seconds and rare ones later. Generated tests get a minimum
-/// share from the start.
+/// share from the start. The last runs are reserved for the tests that have had too few.
 #[derive(Debug, Default)]
 pub struct Search {
     tests: Vec<Test>,
+    /// Number of runs that every selected test gets, however slow it is.
+    min_runs: u32,
     /// Runs to execute first, initially those that failed in an earlier build.
     queue: VecDeque<Schedule>,
     /// Runs that failed in an earlier build. `next_schedule` skips them so they do not run twice.
@@ -250,6 +261,7 @@ impl Search {
             .collect();
         Self {
             tests,
+            min_runs: MIN_RUNS_PER_TEST,
             reruns,
             plans: earlier
                 .map_or_else(BTreeMap::new, |(before, search)| search.plans_for(before, program)),
@@ -292,8 +304,10 @@ impl Search {
         &self.progress
     }
 
-    /// Sets the total number of planned runs.
-    pub const fn set_planned_runs(&mut self, runs: u32) {
+    /// Sets the total number of planned runs, and lowers the minimum for each test to fit it.
+    pub fn set_planned_runs(&mut self, runs: u32) {
+        let tests = u32::try_from(self.progress.selected_tests().count()).unwrap_or(u32::MAX);
+        self.min_runs = MIN_RUNS_PER_TEST.min(runs / tests.max(1));
         self.progress.planned = runs;
     }
 
@@ -342,7 +356,8 @@ impl Search {
         let is_selected = |run: &&Schedule| !skipped.contains(&run.test);
         let queued = self.queue.iter().filter(is_selected).count();
         let started = self.progress.runs + running;
-        let needed = started.saturating_add(u32::try_from(queued).unwrap_or(u32::MAX));
+        let reserved: u32 = (0..self.tests.len()).map(|test| self.missing_runs(test)).sum();
+        let needed = (started + reserved).saturating_add(u32::try_from(queued).unwrap_or(u32::MAX));
         self.progress.planned = self.progress.planned.max(needed);
         if started >= self.progress.planned {
             return None;
@@ -350,6 +365,7 @@ impl Search {
         let is_ready = |run: &Schedule| is_selected(&run) && !self.has_slow_run(run.test.into());
         let schedule = match self.queue.iter().position(is_ready) {
             Some(position) => self.queue.remove(position)?,
+            None if reserved > 0 && needed == self.progress.planned => self.next_reserved_run()?,
             None => self.next_run_by_least_time_spent()?,
         };
         self.tests[usize::from(schedule.test)].running += 1;
@@ -426,7 +442,7 @@ impl Search {
     }
 
     /// Records a result. `real_ms` is the wall-clock duration of the run.
-    pub fn record(&mut self, result: RunResult, real_ms: u64) {
+    pub fn record(&mut self, mut result: RunResult, real_ms: u64) {
         let index = usize::from(result.schedule.test);
         let Some(test) = self.tests.get_mut(index) else {
             return;
@@ -447,8 +463,10 @@ impl Search {
         progress.spent_ms += real_ms;
         let fails_as_written = result.fails_as_written() && progress.course_tests.contains(&index);
         progress.tests[index].record(&result, fails_as_written);
+        progress.timer_reset = progress.timer_reset.take().or(result.timer_reset.take());
         progress.record_failure(result, fails_as_written);
         rank_bugs(&mut progress.bugs, &self.order);
+        self.progress.reserved_ms = self.reserved_ms();
     }
 }
 
@@ -492,22 +510,21 @@ impl SearchProgress {
         let known = self.bugs.iter().position(|bug| bug.cause.is_same_bug(&cause));
         let nth = known.unwrap_or_else(|| {
             self.bugs.push(Bug {
-                cause,
+                cause: cause.clone(),
                 first: schedule,
                 shortest: (result.length, schedule),
                 tests: Vec::new(),
                 shrunk: None,
-                context: FailureContext {
-                    fallback: result.context.fallback,
-                    consequences: Vec::new(),
-                    lead_up: result.context.lead_up,
-                },
+                loses_data: false,
+                context: result.context.clone(),
             });
             self.bugs.len() - 1
         });
         let bug = &mut self.bugs[nth];
-        bug.context.add_consequences(result.context.consequences);
+        bug.loses_data |= result.context.loses_data;
         if result.length < bug.shortest.0 && bug.shrunk.is_none() {
+            bug.cause = cause;
+            bug.context = result.context;
             bug.shortest = (result.length, schedule);
         }
         let is_shrunk = bug.shrunk.as_ref().is_some_and(|run| run.schedule.test == schedule.test);
@@ -526,245 +543,4 @@ impl SearchProgress {
 }
 
 #[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::Crash;
-
-    fn program_with_tests(tests: &[&str]) -> Program {
-        Program {
-            tests: tests.iter().map(|name| (*name).to_owned()).collect(),
-            ..Program::default()
-        }
-    }
-
-    fn make_result(schedule: Schedule, cause: Option<Cause>) -> RunResult {
-        RunResult { has_passed: cause.is_none(), cause, ..RunResult::hung(schedule, 1_000) }
-    }
-
-    fn panic_cause(message: &str) -> Cause {
-        Cause::Crash(Crash::Panic { message: message.to_owned(), code: None })
-    }
-
-    /// Executes `count` runs, with durations given by `ms`.
-    fn execute_runs(
-        search: &mut Search,
-        count: u32,
-        ms: impl Fn(Schedule) -> u64,
-    ) -> Vec<Schedule> {
-        let run_one = |_| {
-            let schedule = search.next_run().expect("a run should be planned");
-            search.record(make_result(schedule, None), ms(schedule));
-            schedule
-        };
-        (0..count).map(run_one).collect()
-    }
-
-    #[test]
-    fn each_test_runs_once_then_gets_equal_time() {
-        let mut search = Search::new(&program_with_tests(&["A", "B", "C"]), None);
-        let ms = |schedule: Schedule| [100, 900, 300][usize::from(schedule.test)];
-        let runs = execute_runs(&mut search, 300, ms);
-        let first: Vec<u16> = runs.iter().take(3).map(|run| run.test).collect();
-        assert_eq!(first, [0, 1, 2]);
-        let spent: Vec<u64> = search.tests.iter().map(|test| test.spent_ms).collect();
-        let (least, most) = (spent.iter().min(), spent.iter().max());
-        assert!(most.zip(least).is_some_and(|(most, least)| most - least <= 900), "{spent:?}");
-    }
-
-    #[test]
-    fn generated_tests_do_not_wait_for_slow_first_pass() {
-        let tests = ["A", "B", "C", "TestGeneratedFaults2B"];
-        let mut search = Search::new(&program_with_tests(&tests), None);
-        let runs = execute_runs(&mut search, 7, |run| if run.test == 3 { 100 } else { 400 });
-        let order: Vec<u16> = runs.iter().map(|run| run.test).collect();
-        assert_eq!(order, [0, 3, 3, 1, 3, 3, 2]);
-    }
-
-    #[test]
-    fn raftkit_test_runs_only_after_other_tests_pass() {
-        let tests = ["TestBasic2B", "TestSplit3B", "TestPowerFails"];
-        let mut search = Search::new(&program_with_tests(&tests), None);
-        let runs = execute_runs(&mut search, 6, |_| 10);
-        let order: Vec<u16> = runs.iter().map(|run| run.test).collect();
-        assert_eq!(order, [0, 1, 2, 0, 1, 2]);
-        let mut search = Search::new(&program_with_tests(&tests), None);
-        for _ in 0..6 {
-            let schedule = search.next_run().expect("a run should be planned");
-            assert_ne!(schedule.test, 2);
-            search.record(make_result(schedule, Some(panic_cause("x"))), 10);
-        }
-    }
-
-    #[test]
-    fn tinykv_runs_short_tests_first_then_alternates_list_ends() {
-        let mut program = program_with_tests(&["A", "B", "TestOneSplit3B", "D"]);
-        "tinykv".clone_into(&mut program.course);
-        let runs = execute_runs(&mut Search::new(&program, None), 4, |_| 10);
-        let order: Vec<u16> = runs.iter().map(|run| run.test).collect();
-        assert_eq!(order, [2, 0, 3, 1]);
-    }
-
-    #[test]
-    fn slow_mit_tests_run_last() {
-        let program = program_with_tests(&["TestFigure82C", "TestSnapshotBasic2D"]);
-        let first = Search::new(&program, None).next_run();
-        assert_eq!(first.map(|run| run.test), Some(1));
-    }
-
-    #[test]
-    fn half_of_the_tests_begin_with_delays() {
-        let mut search = Search::new(&program_with_tests(&["A", "B"]), None);
-        let runs = execute_runs(&mut search, 8, |_| 1);
-        let delays = |runs: &[Schedule]| runs.iter().filter(|run| run.has_delays()).count();
-        assert_eq!((delays(&runs[..2]), delays(&runs)), (1, 4));
-        let mut numbers: Vec<u32> = runs.iter().map(|run| run.number).collect();
-        numbers.sort_unstable();
-        assert_eq!(numbers, [1, 1, 2, 2, 3, 3, 4, 4]);
-    }
-
-    #[test]
-    fn workers_get_different_runs() {
-        let mut search = Search::new(&program_with_tests(&["A", "B"]), None);
-        let runs: Vec<_> = (0..6).filter_map(|_| search.next_run()).collect();
-        let mut different = runs.clone();
-        different.sort_unstable();
-        different.dedup();
-        assert_eq!(different.len(), 6);
-        search.requeue(runs[2]);
-        assert_eq!(search.next_run(), Some(runs[2]));
-    }
-
-    #[test]
-    fn search_stops_after_planned_runs_and_can_be_extended() {
-        let mut search = Search::new(&program_with_tests(&["A"]), None);
-        execute_runs(&mut search, INITIAL_RUNS, |_| 1);
-        assert_eq!(search.next_run(), None);
-        search.extend(2);
-        execute_runs(&mut search, 2, |_| 1);
-        assert_eq!(search.next_run(), None);
-        assert_eq!(search.progress().virtual_ms, u64::from(INITIAL_RUNS + 2) * 1_000);
-    }
-
-    #[test]
-    fn runs_with_same_cause_are_grouped() {
-        let mut search = Search::new(&program_with_tests(&["A", "B"]), None);
-        for _ in 0..8 {
-            let schedule = search.next_run().expect("a run should be planned");
-            let cause = match (schedule.test, schedule.number) {
-                (0, 1) => Some(Cause::Failed),
-                (_, 2..) => Some(panic_cause("index out of range")),
-                _ => None,
-            };
-            search.record(make_result(schedule, cause), 10);
-        }
-        let bugs = &search.progress().bugs;
-        assert_eq!(bugs.len(), 2);
-        assert_eq!(bugs[1].tests.len(), 2);
-        assert_eq!(bugs[1].tests[0].schedules, [2, 3, 4]);
-    }
-
-    #[test]
-    fn shortening_prefers_fewer_faults_then_less_time() {
-        let mut search = Search::new(&program_with_tests(&["A", "B"]), None);
-        search.set_planned_runs(4);
-        let run_all = |search: &mut Search| {
-            while let Some(schedule) = search.next_run() {
-                assert!(!search.plan_shorter_runs(), "a run is still in progress");
-                let (faults, ms) = match (schedule.test, schedule.number) {
-                    (0, _) => (2, 10),
-                    (_, 17) => (1, 400),
-                    _ => (1, 900),
-                };
-                let mut result = make_result(schedule, Some(panic_cause("x")));
-                result.length = Length { faults, ms };
-                search.record(result, 10);
-            }
-            search.progress().bugs[0].shortest.1
-        };
-        assert_eq!(run_all(&mut search), Schedule { test: 1, number: 2 });
-        assert!(search.plan_shorter_runs() && search.progress().is_shortening);
-        let shortest = run_all(&mut search);
-        assert_eq!((shortest.test, shortest.number), (1, 17));
-        assert!(!search.plan_shorter_runs() && !search.progress().is_shortening);
-    }
-
-    #[test]
-    fn new_build_reruns_failures_first() {
-        let old = program_with_tests(&["A", "B"]);
-        let mut search = Search::new(&old, None);
-        for _ in 0..8 {
-            let schedule = search.next_run().expect("a run should be planned");
-            let fails = schedule == Schedule { test: 1, number: 3 };
-            search.record(make_result(schedule, fails.then(|| panic_cause("x"))), 10);
-        }
-        let new = program_with_tests(&["B", "C"]);
-        let mut next = Search::new(&new, Some((&old, &search)));
-        let runs = execute_runs(&mut next, 6, |_| 10);
-        assert_eq!(runs[0], Schedule { test: 0, number: 3 });
-        let repeats = runs.iter().filter(|run| **run == runs[0]);
-        assert_eq!(repeats.count(), 1);
-    }
-
-    #[test]
-    fn skipped_tests_neither_run_nor_count() {
-        let mut search = Search::new(&program_with_tests(&["A", "B", "TestPowerFails"]), None);
-        search.skip_tests([0].into());
-        let runs = execute_runs(&mut search, INITIAL_RUNS, |_| 1);
-        assert!(runs.iter().all(|run| run.test != 0));
-        assert_eq!(search.progress().verdict(), Verdict::Passed);
-        search.skip_tests([1, 2].into());
-        assert_eq!(search.next_run().map(|run| run.test), Some(0));
-        search.skip_tests([0, 1, 2].into());
-        assert_eq!(search.next_run(), None);
-    }
-
-    #[test]
-    fn unfinished_first_run_does_not_attract_other_workers() {
-        let mut search = Search::new(&program_with_tests(&["A", "B"]), None);
-        let unfinished = search.next_run().expect("a run should be planned");
-        let runs = execute_runs(&mut search, 20, |_| 100);
-        assert!(runs.iter().all(|run| run.test != unfinished.test));
-    }
-
-    #[test]
-    fn slow_run_adds_worker_for_other_tests() {
-        let mut search = Search::new(&program_with_tests(&["A", "B"]), None);
-        let [slow, _, queued] = [(); 3].map(|()| search.next_run().expect("a run is planned"));
-        search.requeue(queued);
-        search.mark_slow(slow);
-        assert_eq!((search.extra_workers(), queued.test), (1, slow.test));
-        let runs = execute_runs(&mut search, 5, |_| FIRST_RUN_MS);
-        assert!(runs.iter().all(|run| run.test != slow.test));
-        search.record(make_result(slow, None), 1);
-        assert_eq!(search.extra_workers(), 0);
-        assert_eq!(search.next_run(), Some(queued));
-    }
-
-    fn inconclusive_result(schedule: Schedule) -> RunResult {
-        RunResult { has_passed: false, ..make_result(schedule, None) }
-    }
-
-    #[test]
-    fn power_failure_test_waits_while_a_test_is_inconclusive() {
-        let mut search = Search::new(&program_with_tests(&["TestBasic2B", "TestPowerFails"]), None);
-        for _ in 0..4 {
-            let schedule = search.next_run().expect("a run should be planned");
-            assert_eq!(schedule.test, 0);
-            search.record(inconclusive_result(schedule), 10);
-        }
-    }
-
-    #[test]
-    fn test_that_does_not_pass_is_rerun_first_without_delays() {
-        let failed: fn(Schedule) -> RunResult = |run| make_result(run, Some(panic_cause("x")));
-        for result in [inconclusive_result, failed] {
-            let mut search = Search::new(&program_with_tests(&["A", "B", "C"]), None);
-            execute_runs(&mut search, 1, |_| 1);
-            let delayed = search.next_run().expect("a run should be planned");
-            search.record(result(delayed), 1_000);
-            let runs = execute_runs(&mut search, 2, |_| 1);
-            assert_eq!(runs[0], Schedule { test: 1, number: 1 });
-            assert_eq!(runs[1].test, 2);
-        }
-    }
-}
+mod tests;

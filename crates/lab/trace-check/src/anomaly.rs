@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 use trace::ResponseFlaw;
 use types::verdict::Invariant;
 
-pub(crate) use self::describe::{UNKNOWN_CAUSE, tinykv_advice};
+pub(crate) use self::describe::{MISORDERED_SNAPSHOT, UNKNOWN_CAUSE, tinykv_advice};
 use crate::stores::StoreViolation;
 
 /// The kind of violation. Servers are identified by their index in the group.
@@ -143,6 +143,24 @@ impl Anomaly {
             | Self::EntryUnsaved { .. } => Invariant::PersistBeforePromise,
             Self::Store(violation) => violation.invariant(),
         }
+    }
+
+    /// Whether a committed or acknowledged entry, or its effect, is missing or has changed.
+    pub(crate) const fn loses_data(self) -> bool {
+        use StoreViolation::{DataDiffer, Skipped, StrayKey};
+        matches!(
+            self,
+            Self::LeaderLacksCommitted { .. }
+                | Self::CommittedTwice { .. }
+                | Self::CommittedReplaced { .. }
+                | Self::CommittedLost { .. }
+                | Self::OthersCommittedLost { .. }
+                | Self::EntryNotSaved { .. }
+                | Self::EntryNotRestored { .. }
+                | Self::AppliedGap { .. }
+                | Self::CommandsDiffer { .. }
+                | Self::Store(DataDiffer { .. } | Skipped { .. } | StrayKey { .. })
+        )
     }
 
     /// Returns a sort key for severity: 0 for a violation that directly breaks correctness, and

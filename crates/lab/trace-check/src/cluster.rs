@@ -323,10 +323,6 @@ impl Cluster {
                 server.chose_vote = handled.is_none();
             }
             self.on_vote_change(id, voted, old);
-            let starts_election = is_new_term && voted == Some(id) && handled.is_none();
-            if starts_election && let Some(old) = old {
-                self.check_campaign(id, old);
-            }
         }
         // The service, not a request, calls `CondInstallSnapshot`.
         let installs = handled.is_some_and(|by| by.kind == Kind::Snapshot)

@@ -55,12 +55,6 @@ impl Moment {
             Event::Commits { index } => message!("event-commits", index),
             Event::Applies { index } => message!("event-applies", index),
             Event::AppliesSnapshot { index } => message!("event-applies-snapshot", index),
-            Event::Refuses { from, previous } => match previous.map(|index| index.to_string()) {
-                Some(previous) => {
-                    message!("event-rejects-after", from = server_name(from), previous)
-                }
-                None => message!("event-rejects", from = server_name(from)),
-            },
             Event::Saves { violation, is_first } => violation.event_title(is_first),
             Event::Client(ref exchange) => return exchange.title(id),
             Event::Shard(step) => return step.title(id),
@@ -84,26 +78,6 @@ impl Cause {
 }
 
 impl Stall {
-    /// Returns a summary that is the same for every run with this bug.
-    #[must_use]
-    pub fn summary(&self) -> Message {
-        Message::new(match &self.kind {
-            StallKind::NoCandidate => key!("summary-stall-no-candidate"),
-            StallKind::VotersNeverCampaign { .. } => key!("summary-stall-voters-never-campaign"),
-            StallKind::NoWinner { .. } => key!("summary-stall-no-winner"),
-            StallKind::WinnerInactive { .. } => key!("summary-stall-winner-inactive"),
-            StallKind::LeadersChange { .. } => key!("summary-stall-leaders-change"),
-            StallKind::LeaderRefused { .. } => key!("summary-stall-leader-rejected"),
-            StallKind::NoResponses { .. } => key!("summary-stall-no-responses"),
-            StallKind::NothingCommitted { .. } => key!("summary-stall-nothing-committed"),
-            StallKind::NotApplied { .. } => key!("summary-stall-not-applied"),
-            StallKind::WorkerWaits { .. } => key!("summary-stall-worker-blocked"),
-            StallKind::Unserved(outage) => outage.summary_key(),
-            StallKind::Lagging(_) => key!("summary-stall-lagging"),
-            StallKind::NeedsRemoved { .. } => key!("summary-stall-needs-removed"),
-        })
-    }
-
     /// Describes this specific stall, for example that leader S2 commits no entries.
     #[must_use]
     pub fn title(&self) -> Message {

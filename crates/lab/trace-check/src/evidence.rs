@@ -219,10 +219,9 @@ const fn event_source(event: &Event) -> Source {
         Event::Commits { .. } | Event::LowersCommit { .. } => Source::State(Field::Commit),
         Event::LowersApplied { .. } | Event::ResumesAt { .. } => Source::State(Field::Applied),
         Event::Sends { .. } => Source::Request,
-        Event::Acknowledges { .. }
-        | Event::Accepts { .. }
-        | Event::RefusesVote { .. }
-        | Event::Refuses { .. } => Source::SentResponse,
+        Event::Acknowledges { .. } | Event::Accepts { .. } | Event::RefusesVote { .. } => {
+            Source::SentResponse
+        }
         Event::HasAnswer { .. } => Source::ReceivedResponse,
         Event::SetsMatchIndex { .. } => Source::StaleMatch,
         Event::RestartsTimer => Source::Timer,
@@ -333,10 +332,7 @@ impl<'a> Reader<'a> {
                 matches!(message, Applied::Snapshot { .. })
             }
             (
-                Event::Acknowledges { to }
-                | Event::Accepts { to }
-                | Event::RefusesVote { to }
-                | Event::Refuses { from: to, .. },
+                Event::Acknowledges { to } | Event::Accepts { to } | Event::RefusesVote { to },
                 Some(Line::Progress { rpc, .. }),
             ) => {
                 let request = self.lines.find_request(self.place, rpc);

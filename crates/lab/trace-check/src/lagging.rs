@@ -52,7 +52,7 @@ impl Lagging {
         message!("stall-lagging", leader = server_name(self.leader), index = self.index)
     }
 
-    /// Returns one sentence about each lagging follower, followed by advice.
+    /// Returns one sentence about each lagging follower.
     pub(crate) fn detail(&self) -> Message {
         let follower = |&(id, lag): &(u32, Lag)| {
             let message = match lag {
@@ -63,12 +63,7 @@ impl Lagging {
             };
             message!(message, store = server_name(id))
         };
-        let advice = if self.followers.iter().any(|(_, lag)| *lag == Lag::NoPeer) {
-            message!("advice-create-peer")
-        } else {
-            message!("advice-catch-up")
-        };
-        let sentences = self.followers.iter().map(follower).chain([advice]);
+        let sentences = self.followers.iter().map(follower);
         message!("text-verbatim", text = Arg::join(key!("text-sentences"), sentences))
     }
 }

@@ -35,7 +35,6 @@ pub(crate) struct Message {
     pub(crate) log_term: Option<u64>,
     /// The term of the request's last entry.
     pub(crate) entry_term: Option<u64>,
-    pub(crate) leader_commit: Option<u64>,
     pub(crate) last_log_index: Option<u64>,
     pub(crate) sent_us: u64,
     /// The sender's state when it sent the request.
@@ -92,7 +91,6 @@ impl Message {
                 .map(|previous| previous.saturating_add(count)),
             log_term: fields.log_term(),
             entry_term: entries.last().map(|(_, term)| *term),
-            leader_commit: fields.leader_commit(),
             last_log_index: fields.last_log_index(),
             sent_us: us,
             sender_step: sender.current().map_or(0, |now| now.step),
@@ -550,7 +548,7 @@ impl Cluster {
             }
         }
         self.check_state(id);
-        self.progress.on_leader(id, term, state, self.now);
+        self.progress.on_leader(id, term, self.now);
     }
 
     /// Runs the checks that were deferred until the server's next state.

@@ -75,15 +75,6 @@ impl Outages {
 }
 
 impl Outage {
-    /// Returns the message key of a generic summary of this kind of outage.
-    pub(crate) const fn summary_key(&self) -> Key {
-        if self.error.is_empty() {
-            key!("summary-stall-store-unresponsive")
-        } else {
-            key!("summary-stall-store-rejects")
-        }
-    }
-
     /// Describes the outage.
     pub(crate) fn title(&self) -> Message {
         let key = if self.error.is_empty() {

@@ -6,7 +6,7 @@ use trace::{Code, Kind, ResponseFlaw, WaitingWorker, store_of};
 use types::verdict::Invariant;
 
 use crate::{
-    anomaly::{Anomaly, UNKNOWN_CAUSE, tinykv_advice},
+    anomaly::{Anomaly, MISORDERED_SNAPSHOT, UNKNOWN_CAUSE, tinykv_advice},
     answers::{Exchange, InvalidResponse},
     deviation::Deviation,
     lagging::Lagging,
@@ -23,8 +23,9 @@ pub struct TraceOutcome {
     pub broken: Option<TraceViolation>,
     /// The stall at the end of the run. Only meaningful if the test failed without a violation.
     pub standstill: Option<Stall>,
-    /// The other kinds of violations that followed `broken`, oldest first.
-    pub consequences: Vec<TraceViolation>,
+    /// The other kinds of violations that followed `broken`, oldest first. They show whether it
+    /// may have done lasting damage.
+    pub later: Vec<TraceViolation>,
     /// A deviation from the paper that may explain why the test failed without a violation.
     pub deviation: Option<TraceViolation>,
     /// A lowered applied index that a server had not made up for when the run ended.
@@ -74,10 +75,7 @@ impl TraceViolation {
             ViolationKind::Deviation(Deviation::UnsavedSnapshot { .. }, _) => {
                 Invariant::PersistBeforePromise
             }
-            ViolationKind::Deviation(deviation, _) if deviation.corrupts_logs() => {
-                Invariant::LogMatching
-            }
-            ViolationKind::Deviation(..) => Invariant::Liveness,
+            ViolationKind::Deviation(..) => Invariant::LogMatching,
         };
         Self { rule, moments, kind, blamed: None, call: String::new() }
     }
@@ -103,6 +101,9 @@ impl TraceViolation {
         match anomaly {
             Anomaly::TermBeginsTwice { .. } if servers.0 == servers.1 => {
                 title.key = key!("rule-term-twice-in-log").as_str().into();
+            }
+            Anomaly::OldSnapshot { .. } if self.is_misordered_snapshot() => {
+                title.key = key!("rule-late-snapshot").as_str().into();
             }
             // Use a message without the new index, because a traced 0 may stand for a negative
             // index.
@@ -143,6 +144,42 @@ impl TraceViolation {
         matches!(self.anomaly(), Some(Anomaly::TimerRestarted { .. } | DUPLICATE_RESPONSE))
     }
 
+    /// Whether a server has needlessly reset its election timer, which cannot affect safety.
+    #[must_use]
+    pub const fn is_timer_reset(&self) -> bool {
+        matches!(self.anomaly(), Some(Anomaly::TimerRestarted { .. }))
+    }
+
+    /// Whether data that was acknowledged is missing or wrong, on a server or for a client.
+    #[must_use]
+    pub fn loses_data(&self) -> bool {
+        match self.kind {
+            ViolationKind::Answer(_) => true,
+            ViolationKind::Deviation(..) => self.loses_state(),
+            _ => self.anomaly().is_some_and(Anomaly::loses_data),
+        }
+    }
+
+    /// Whether a snapshot reaches the service out of order, although the trace shows nothing wrong
+    /// with how it was installed.
+    fn is_misordered_snapshot(&self) -> bool {
+        match self.anomaly() {
+            Some(Anomaly::AppliedAfterSnapshot { .. } | Anomaly::AppliedBeforeSnapshot { .. }) => {
+                true
+            }
+            Some(Anomaly::OldSnapshot { .. }) => self
+                .blamed_moment()
+                .is_some_and(|moment| matches!(moment.event, Event::AppliesSnapshot { .. })),
+            _ => false,
+        }
+    }
+
+    /// Whether both violations are forms of one symptom, whichever lines they show at.
+    #[must_use]
+    pub fn is_same_symptom(&self, other: &Self) -> bool {
+        [self, other].into_iter().all(Self::is_misordered_snapshot)
+    }
+
     /// Whether many runs with this violation show no further damage.
     pub(crate) fn is_often_harmless(&self) -> bool {
         self.anomaly().is_some_and(|anomaly| anomaly.severity_rank() > 0)
@@ -165,20 +202,13 @@ impl TraceViolation {
             )
     }
 
-    pub(crate) const fn is_needless_election(&self) -> bool {
-        match self.kind {
-            ViolationKind::Deviation(deviation, _) => deviation.is_needless_election(),
-            _ => false,
-        }
-    }
-
     /// Whether a server has not persisted state that it needs after a restart.
     #[must_use]
     pub fn loses_state(&self) -> bool {
         self.rule == Invariant::PersistBeforePromise
     }
 
-    /// Whether this deviation, which corrupts logs or states, can have caused `damage`.
+    /// Whether this deviation can have caused `damage`.
     pub(crate) fn explains(&self, damage: &Self) -> bool {
         let is_state_damage = damage.rule == Invariant::StateMachineSafety;
         self.end_us() <= damage.end_us()
@@ -239,6 +269,9 @@ impl TraceViolation {
             }
             ViolationKind::Deviation(deviation, _) => return deviation.summary_and_advice(),
         };
+        if self.is_misordered_snapshot() {
+            return messages(MISORDERED_SNAPSHOT);
+        }
         let (kind, default_advice) = anomaly.summary_keys();
         let advice = match (anomaly, self.blamed_moment().map(|moment| &moment.event)) {
             // The leader counted the replicas correctly, but a follower removed an entry that it
@@ -278,7 +311,9 @@ impl TraceViolation {
 
     /// Names the function of each line, and chooses the line to mark from the blamed call stack.
     pub fn resolve_locations(&mut self, outline: &Outline) {
-        name_functions(&mut self.moments, outline);
+        for code in self.moments.iter_mut().filter_map(|moment| moment.code.as_mut()) {
+            outline.name_function(code);
+        }
         let anomaly = self.anomaly();
         let Some(Moment { code: Some(code), event, .. }) =
             self.blamed.and_then(|nth| self.moments.get_mut(nth as usize))
@@ -291,12 +326,6 @@ impl TraceViolation {
         if let Some(anomaly) = anomaly {
             refine_blame(code, anomaly, event, outline);
         }
-    }
-}
-
-fn name_functions(moments: &mut [Moment], outline: &Outline) {
-    for code in moments.iter_mut().filter_map(|moment| moment.code.as_mut()) {
-        outline.name_function(code);
     }
 }
 
@@ -433,10 +462,6 @@ pub(crate) enum Event {
     AppliesSnapshot {
         index: u64,
     },
-    Refuses {
-        from: u32,
-        previous: Option<i64>,
-    },
     Saves {
         violation: StoreViolation,
         is_first: bool,
@@ -475,14 +500,11 @@ impl Moment {
     }
 }
 
-/// A period without progress, which may explain why a test failed although no invariant was
-/// violated.
+/// A period without progress at the end of a run. It need not be why a test failed.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Stall {
     /// When the stall began, in virtual microseconds since the start of the run.
     pub since_us: u64,
-    /// The events leading up to the stall, in chronological order. May be empty.
-    pub moments: Vec<Moment>,
     pub(crate) kind: StallKind,
     pub(crate) code: Option<Code>,
 }
@@ -519,9 +541,9 @@ pub(crate) enum StallKind {
 }
 
 impl Stall {
-    /// Creates a stall without events or a source location.
+    /// Creates a stall without a source location.
     pub(crate) const fn new(since_us: u64, kind: StallKind) -> Self {
-        Self { since_us, moments: Vec::new(), kind, code: None }
+        Self { since_us, kind, code: None }
     }
 
     /// Creates a stall for a blocked store worker.
@@ -549,20 +571,15 @@ impl Stall {
         matches!(self.kind, StallKind::NoCandidate | StallKind::WinnerInactive { .. })
     }
 
-    /// Returns the source location associated with the stall, if known.
+    /// Whether servers keep rejecting a candidate, and never time out themselves.
     #[must_use]
-    pub fn location(&self) -> Option<&Code> {
-        self.code.as_ref()
+    pub const fn has_passive_voters(&self) -> bool {
+        matches!(self.kind, StallKind::VotersNeverCampaign { .. })
     }
 
-    /// Names the function of each line, and skips the wrapper that sends a rejected request.
-    pub fn resolve_locations(&mut self, outline: &Outline) {
-        name_functions(&mut self.moments, outline);
-        if let Some(code) = &mut self.code {
-            outline.name_function(code);
-            if matches!(self.kind, StallKind::LeaderRefused { .. }) {
-                outline.skip_setters(code);
-            }
-        }
+    /// Returns the line at which a store's worker is blocked.
+    #[must_use]
+    pub const fn location(&self) -> Option<&Code> {
+        self.code.as_ref()
     }
 }

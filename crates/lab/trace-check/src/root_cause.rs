@@ -1,4 +1,4 @@
-//! Chooses the root cause among the violations of a run, and lists the others as its consequences.
+//! Chooses the root cause among the violations of a run.
 
 use crate::anomaly::Anomaly;
 
@@ -7,8 +7,6 @@ use crate::cluster::{Cluster, Violation};
 use crate::outcome::{TraceOutcome, TraceViolation};
 use crate::outline::Outline;
 
-/// Maximum number of later violations that are reported with a root cause.
-const MAX_CONSEQUENCES: usize = 4;
 /// Time after which a transient violation no longer explains a failure, in microseconds.
 const RECOVERY_US: u64 = 3_000_000;
 
@@ -64,14 +62,14 @@ impl TraceChecker {
         }
         for violation in later.into_iter().chain(client) {
             let is_same = |known: &TraceViolation| known.summary() == violation.summary();
-            let is_new = !is_same(root) && !outcome.consequences.iter().any(is_same);
-            if is_new && outcome.consequences.len() < MAX_CONSEQUENCES {
-                outcome.consequences.push(violation);
+            let is_new = !is_same(root) && !outcome.later.iter().any(is_same);
+            if is_new {
+                outcome.later.push(violation);
             }
         }
         if let Some(cause) = self.suspect_deviation(Some(root)) {
             let damage = outcome.broken.replace(cause);
-            outcome.consequences.splice(..0, damage);
+            outcome.later.splice(..0, damage);
         }
     }
 
@@ -81,41 +79,28 @@ impl TraceChecker {
 }
 
 impl TraceOutcome {
-    /// Reconsiders the root cause of a run that crashed at `crash_us`, or whose failure
-    /// [`Self::deviation`] explains. A frequent violation must not hide the bug that fails the
-    /// test. `is_stuck` is true if the run ended without progress, rather than with a failed check.
-    pub fn blame_failure(&mut self, crash_us: Option<u64>, is_stuck: bool) {
-        let deviation_us = self.deviation.as_ref().map(TraceViolation::end_us);
-        let (Some(failure_us), Some(root)) = (deviation_us.or(crash_us), &self.broken) else {
-            return;
-        };
+    /// Whether the violations can have caused a failure at `failure_us`. A frequent violation that
+    /// merely came earlier must neither take the blame for a failure nor hide it.
+    #[must_use]
+    pub fn can_explain_failure(&self, failure_us: u64) -> bool {
         let is_over = |violation: &TraceViolation| {
             violation.is_transient() && violation.end_us().saturating_add(RECOVERY_US) < failure_us
         };
-        // A transient violation cannot keep a cluster stuck, except by causing more elections.
-        let blocks_progress =
-            self.deviation.as_ref().is_some_and(|deviation| !deviation.is_needless_election())
-                && is_stuck
-                && self.consequences.iter().all(TraceViolation::is_transient);
-        let is_earlier = deviation_us.is_some_and(|us| us < root.end_us());
-        if root.is_transient() && (is_earlier || blocks_progress) {
-            let root = std::mem::replace(&mut self.broken, self.deviation.take());
-            self.consequences.splice(..0, root);
-        } else if is_over(root) && self.consequences.iter().all(is_over) {
-            self.broken = None;
-            self.consequences.clear();
-        }
+        self.violations().any(|violation| !violation.is_minor() && !is_over(violation))
     }
 
-    /// Resolves the source locations of all findings.
+    /// The root cause, and then the first violation of each other kind.
+    pub fn violations(&self) -> impl Iterator<Item = &TraceViolation> {
+        self.broken.iter().chain(&self.later)
+    }
+
+    /// Resolves the source locations of the findings that can be reported.
     pub fn resolve_locations(&mut self, outline: &Outline) {
-        for violation in
-            self.broken.iter_mut().chain(&mut self.consequences).chain(&mut self.deviation)
-        {
+        for violation in self.broken.iter_mut().chain(&mut self.deviation) {
             violation.resolve_locations(outline);
         }
-        if let Some(stall) = &mut self.standstill {
-            stall.resolve_locations(outline);
+        if let Some(code) = self.standstill.as_mut().and_then(|stall| stall.code.as_mut()) {
+            outline.name_function(code);
         }
     }
 }

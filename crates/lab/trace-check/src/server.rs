@@ -7,7 +7,6 @@ use trace::{Disk, ServerState};
 
 use crate::anomaly::Anomaly;
 
-use crate::conformance::NewerTerm;
 use crate::rollback::Rollback;
 
 /// Maximum number of terms for which voters are kept.
@@ -317,7 +316,6 @@ pub(crate) struct Server {
     /// The applied index that a TinyKV peer last persisted, or 0 if there is none.
     pub(crate) saved_applied: u64,
     pub(crate) rollback: Option<Rollback>,
-    pub(crate) newer_term: Option<NewerTerm>,
 }
 
 impl Server {

@@ -4,11 +4,11 @@
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
-use trace::{Code, Field, Kind, MAX_STORES};
+use trace::{Kind, MAX_STORES};
 
 use crate::cluster::Cluster;
 use crate::messages::Message;
-use crate::outcome::{Event, Moment, Stall, StallKind};
+use crate::outcome::{Stall, StallKind};
 use crate::server::{Observation, Server};
 
 /// Microseconds of inactivity that count as a stall. Leaders send heartbeats about every 100 ms.
@@ -27,7 +27,6 @@ struct Leader {
     since: u64,
     /// When the leader stepped down or stopped, or `None` if it is still leader.
     until: Option<u64>,
-    step: u32,
 }
 
 /// Election activity since the last leader was elected.
@@ -42,8 +41,6 @@ struct Election {
     granted: BTreeMap<(u64, usize), BTreeSet<usize>>,
     /// When each server last requested votes.
     last: BTreeMap<usize, u64>,
-    /// The name of the vote request handler.
-    function: Box<str>,
 }
 
 /// A log index, and the time in microseconds at which it was reached.
@@ -97,11 +94,11 @@ impl GroupProgress {
         }
     }
 
-    pub(crate) fn on_leader(&mut self, server: usize, term: u64, step: u32, us: u64) {
+    pub(crate) fn on_leader(&mut self, server: usize, term: u64, us: u64) {
         if self.leaders.len() >= MAX_LEADERS {
             self.leaders.pop_front();
         }
-        self.leaders.push_back(Leader { server, term, since: us, until: None, step });
+        self.leaders.push_back(Leader { server, term, since: us, until: None });
         self.election = Election::default();
         self.accepted.clear();
     }
@@ -169,7 +166,6 @@ impl Election {
         let Message { from: candidate, to: voter, .. } = *message;
         if success == Some(false) {
             *self.rejected.entry((voter, candidate)).or_default() += 1;
-            self.function.clone_from(&message.call);
         }
         let is_vote = success == Some(true) && !message.has_boolean_field;
         let latest_term = self.campaigns.get(&candidate).and_then(|terms| terms.last().copied());
@@ -259,20 +255,8 @@ impl Cluster {
     fn detect_leader_churn(&self) -> Option<Stall> {
         let since = self.now.saturating_sub(5 * STALL_THRESHOLD_US);
         let late = self.progress.leaders.iter().filter(|leader| leader.since >= since);
-        let count = late.clone().count() as u64;
-        if count < 8 {
-            return None;
-        }
-        let moments = late.take(3).map(|leader| self.build_leader_moment(leader));
-        Some(Stall {
-            moments: moments.collect(),
-            ..Stall::new(since, StallKind::LeadersChange { count })
-        })
-    }
-
-    fn build_leader_moment(&self, leader: &Leader) -> Moment {
-        let event = Event::Leads { term: leader.term };
-        self.build_moment(leader.step, event, Field::Leads).into_context()
+        let count = late.count() as u64;
+        (count >= 8).then(|| Stall::new(since, StallKind::LeadersChange { count }))
     }
 
     /// Detects a leader that does not commit proposed commands.
@@ -291,15 +275,14 @@ impl Cluster {
         if !is_stuck || self.is_recent(since) {
             return None;
         }
-        let mut stall = self
-            .detect_rejections(leader, since)
-            .unwrap_or_else(|| Stall::new(since, self.classify_missing_commit(leader, state)));
-        stall.moments.insert(0, self.build_leader_moment(leader));
-        Some(stall)
+        let kind = self
+            .detect_rejections(leader)
+            .unwrap_or_else(|| self.classify_missing_commit(leader, state));
+        Some(Stall::new(since, kind))
     }
 
     /// Detects followers that keep rejecting the same append from `leader`.
-    fn detect_rejections(&self, leader: &Leader, since_us: u64) -> Option<Stall> {
+    fn detect_rejections(&self, leader: &Leader) -> Option<StallKind> {
         let mut followers: Vec<_> = self
             .conformance
             .rejections(leader.term)
@@ -310,21 +293,12 @@ impl Cluster {
         // the same index.
         let previous = worst.previous;
         followers.retain(|(_, rejections)| rejections.previous == previous);
-        let leader = leader.server as u32;
-        let kind = StallKind::LeaderRefused {
-            leader,
+        Some(StallKind::LeaderRefused {
+            leader: leader.server as u32,
             by: to_server_ids(followers.iter().map(|(follower, _)| *follower)),
             previous,
             times: followers.iter().map(|(_, rejections)| rejections.count).min()?,
-        };
-        let moments = followers.iter().map(|(follower, rejections)| Moment {
-            us: rejections.since_us,
-            server: *follower as u32,
-            is_proof: false,
-            code: Code::from_function(&rejections.call),
-            event: Event::Refuses { from: leader, previous },
-        });
-        Some(Stall { since_us, kind, moments: moments.collect(), code: worst.code.clone() })
+        })
     }
 
     /// Describes a leader that commits nothing, although no follower keeps rejecting its appends.
@@ -425,8 +399,7 @@ impl Cluster {
                 let times = terms.len() as u64;
                 let kind =
                     StallKind::VotersNeverCampaign { candidate: candidate as u32, times, voters };
-                let code = Code::from_function(&election.function);
-                return Some(Stall { code, ..Stall::new(since, kind) });
+                return Some(Stall::new(since, kind));
             }
         }
         let terms: BTreeSet<&u64> = campaigns().flat_map(|(_, terms)| terms).collect();

@@ -74,8 +74,6 @@ pub enum Command {
     Back,
     /// Saves the open run, optionally including the program's output.
     Save { with_output: bool },
-    /// Expands a collapsed list in a bug report.
-    Unfold(Fold),
     /// Scrolls the selected store's database view, so that rendering starts at this row index.
     Scroll(u32),
     /// Runs the tests that this element of [`view::Selection::options`] stands for.
@@ -84,15 +82,6 @@ pub enum Command {
     DownloadKit,
     /// Shows this Raft group of the open `shardkv` run.
     ShowGroup(u32),
-}
-
-/// A collapsible list in a bug report. The bug is identified by its first schedule.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub enum Fold {
-    /// The tests that trigger the bug.
-    Tests(ScheduleId),
-    /// The schedules in which one test triggers the bug. The second field is the test's index.
-    Schedules(ScheduleId, u16),
 }
 
 /// A message from the worker to the page.

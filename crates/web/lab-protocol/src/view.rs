@@ -38,6 +38,8 @@ pub enum Page {
     /// The start page, which explains how to build the program.
     #[default]
     Start,
+    /// The kit is running, and its first build is not ready.
+    FirstBuild,
     Tests(Box<Tests>),
     Run(Box<Run>),
 }
@@ -72,6 +74,8 @@ pub struct Tests {
     /// The button that stops, resumes or extends the search.
     pub control: Button,
     pub is_memory_full: bool,
+    /// What the search has covered, and what it has found that is not a bug.
+    pub findings: Vec<Text>,
     pub selection: Selection,
     /// The bugs of earlier builds, followed by the new bugs.
     pub earlier: Vec<Status>,
@@ -103,22 +107,24 @@ pub struct Bug {
     pub watch: Command,
     pub quotes: Vec<Quote>,
     pub detail: Option<Text>,
-    /// What precedes or follows the bug in the same run, and whether `go test` shows it.
-    pub related: Vec<Text>,
+    /// The events that prove the violation.
+    pub events: Vec<Text>,
+    /// The name of the shrunk run, if there is one.
+    pub story_title: Option<Text>,
+    /// The steps of the shrunk run.
+    pub story: Vec<Text>,
+    /// Whether `go test` shows the bug.
+    pub scope: Text,
     pub tests: Vec<BugTest>,
-    pub more: Option<Button>,
 }
 
 /// How often a test exposes a bug, and in which schedules.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct BugTest {
-    pub test: u16,
     pub name: String,
     pub summary: Text,
-    /// The test's failure message, unless an earlier test of the bug has the same one.
+    /// The test's failure message.
     pub reason: Option<Remark>,
-    pub schedules: Vec<u32>,
-    pub more: Option<Button>,
 }
 
 /// The tests of one part of the lab.
@@ -194,6 +200,8 @@ pub struct Card {
     pub tone: Option<Name>,
     pub label: Option<Text>,
     pub title: Text,
+    /// The line that caused the failure, or else the one at which it shows.
+    pub quote: Option<Quote>,
     pub ending: Option<Remark>,
     pub can_play: bool,
     pub buttons: Vec<Button>,

@@ -3,13 +3,13 @@
 mod choice;
 mod parts;
 
-use std::{collections::BTreeSet, rc::Rc};
+use std::rc::Rc;
 
 use lab::{
     Bug, Cause, DiskHistory, Length, Program, ReadRunError, Refusal, RunResult, Schedule,
     SearchProgress, StoreHistory, Story, round_robin,
 };
-use lab_protocol::{Fold, ScheduleId};
+use lab_protocol::ScheduleId;
 use trace_check::{Evidence, FieldHistory, TestActions};
 
 use crate::groups::ShardedRun;
@@ -158,8 +158,6 @@ pub(crate) struct State {
     pub build: Option<Build>,
     /// The open run, or `None` while the test list is shown.
     pub shown: Option<ShownRun>,
-    /// The collapsible lists that the user has expanded.
-    pub unfolded: BTreeSet<Fold>,
     /// Whether the user has switched from this page to the simulated cluster.
     pub is_hidden: bool,
     /// Whether to resume the search when the user returns to this page, or when a build ends
@@ -187,10 +185,10 @@ impl State {
         self.shown.as_mut().filter(|shown| shown.is_staged)
     }
 
-    /// Returns the bug that the search found with the schedule `run`, if any.
+    /// Returns the bug whose shortest run is `run`, if any.
     pub(crate) fn find_bug(&self, run: Schedule) -> Option<&Bug> {
         let bugs = &self.build.as_ref()?.search.progress.bugs;
-        bugs.iter().find(|bug| exposes_bug(bug, run))
+        bugs.iter().find(|bug| bug.shortest.1 == run)
     }
 
     /// Returns a run that exposes the same bug as the shown run, but sooner or with fewer faults.
@@ -218,10 +216,11 @@ impl State {
 impl Search {
     /// Estimated wall-clock milliseconds remaining, or `None` before the first result.
     pub(crate) fn remaining_ms(&self) -> Option<u64> {
-        let SearchProgress { runs, planned, spent_ms, .. } = self.progress;
+        let SearchProgress { runs, planned, spent_ms, reserved_ms, .. } = self.progress;
         let left = u64::from(planned.saturating_sub(runs));
         let workers = u64::from(self.workers.max(1));
-        (spent_ms * left).checked_div(u64::from(runs) * workers)
+        let at_average_pace = (spent_ms * left).checked_div(u64::from(runs))?;
+        Some(at_average_pace.max(reserved_ms) / workers)
     }
 
     /// Whether each selected test of the lab has run at least once. The extra test that raftkit
@@ -243,9 +242,4 @@ impl Search {
 
 pub(crate) const fn schedule_id(schedule: Schedule) -> ScheduleId {
     (schedule.test, schedule.number)
-}
-
-/// Whether `run` is one of the schedules that reproduce `bug`.
-fn exposes_bug(bug: &Bug, run: Schedule) -> bool {
-    bug.first == run || bug.shortest.1 == run || bug.runs().any(|other| other == run)
 }

@@ -43,8 +43,8 @@ pub(crate) fn build_steps(cause: &Cause) -> Vec<Step> {
     };
     let mut steps: Vec<Step> = cause.moments().iter().enumerate().map(moment).collect();
     match cause {
-        Cause::Standstill(stall) => steps.push(Step {
-            title: stall.summary().into(),
+        Cause::WorkerBlocked(stall) => steps.push(Step {
+            title: cause.kind().into(),
             us: Some(stall.since_us),
             server: None,
             is_proof: false,
@@ -57,22 +57,21 @@ pub(crate) fn build_steps(cause: &Cause) -> Vec<Step> {
         Cause::Crash(Crash::Panic { message, code }) => {
             steps.extend(code.iter().map(|code| at(message.as_str().into(), code)));
         }
-        Cause::Rule(_) => {}
-        _ => steps.extend(cause.code().map(|code| at(cause.kind().into(), code))),
+        _ => {}
     }
     steps.sort_by_key(|step| step.us);
     steps
 }
 
 /// Returns the index of the step that is selected when a run is opened. Only steps with a known
-/// time qualify. The last step that proves the violation is preferred, then the last step at the
-/// source line of `cause`, and then the last step.
+/// time qualify. The last step at the source line of `cause` is preferred, then the last step that
+/// proves the violation, and then the last step.
 pub(crate) fn initial_step_index(steps: &[Step], cause: &Cause) -> Option<usize> {
     let last = |is_match: &dyn Fn(&Step) -> bool| {
         steps.iter().rposition(|step| step.us.is_some() && is_match(step))
     };
-    last(&|step| step.is_proof)
-        .or_else(|| last(&|step| step.code.is_some() && step.code.as_ref() == cause.code()))
+    last(&|step| step.code.is_some() && step.code.as_ref() == cause.code())
+        .or_else(|| last(&|step| step.is_proof))
         .or_else(|| last(&|_| true))
 }
 
@@ -106,13 +105,7 @@ mod tests {
     }
 
     #[test]
-    fn cause_with_only_a_location_has_one_step() {
-        let steps = build_steps(&Cause::DataRace(code_at(4)));
-        assert!(steps.into_iter().map(|step| step.code).eq([Some(code_at(4))]));
-    }
-
-    #[test]
-    fn initial_step_prefers_violation_then_failing_line() {
+    fn initial_step_prefers_guilty_line_then_violation() {
         let panic =
             |line| Cause::Crash(Crash::Panic { message: String::new(), code: Some(code_at(line)) });
         let mut steps = [
@@ -124,8 +117,9 @@ mod tests {
         assert_eq!(initial_step_index(&steps, &panic(4)), Some(2));
         assert_eq!(initial_step_index(&steps, &panic(7)), Some(3));
         assert_eq!(initial_step_index(&steps[..1], &panic(4)), None);
-        (steps[1].is_proof, steps[3].is_proof) = (true, true);
-        assert_eq!(initial_step_index(&steps, &panic(4)), Some(3));
+        steps[1].is_proof = true;
+        assert_eq!(initial_step_index(&steps, &panic(4)), Some(2));
+        assert_eq!(initial_step_index(&steps, &panic(7)), Some(1));
         let numbers = timeline_markers(&steps).into_iter().map(|moment| moment.number);
         assert_eq!(numbers.collect::<Vec<_>>(), [2, 3, 4]);
     }

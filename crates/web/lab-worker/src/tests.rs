@@ -5,13 +5,13 @@ mod groups;
 
 use std::{cell::RefCell, rc::Rc};
 
-use i18n::{Lang, Locale, key, message};
+use i18n::{Lang, Locale, key};
 use lab::{
     Bug, BugTest, Cause, Crash, FailureContext, Length, Program, Refusal, RunResult, SavedRun,
     Schedule, SourceFiles, TestCount,
 };
 use lab_protocol::{
-    Command, Fold, FromLab, StageRequest, ToLab,
+    Command, FromLab, StageRequest, ToLab,
     view::{self, Page, Panel, RunKind},
 };
 use protocol::{Goal, ReplayJob, ToConductor};
@@ -57,6 +57,7 @@ const fn make_schedule(test: u16, number: u32) -> Schedule {
 fn make_panic_bug(line: u32, test: u16, schedules: &[u32]) -> Bug {
     Bug {
         shrunk: None,
+        loses_data: false,
         cause: Cause::Crash(Crash::Panic {
             message: "index out of range".to_owned(),
             code: Some(code_at(line)),
@@ -98,7 +99,7 @@ enum View {
 
 fn current_page(state: &State) -> View {
     match crate::view::view(state).page {
-        Page::Start => View::Start,
+        Page::Start | Page::FirstBuild => View::Start,
         Page::Tests(_) => View::Tests,
         Page::Run(run) => View::Run(run.kind),
     }
@@ -144,7 +145,10 @@ fn search_title_summarizes_progress() {
     assert_eq!(title_for(&Search::default()), "Running the first schedules");
     assert_eq!(title_for(&make_search(1, Vec::new())), "Running the first schedules");
     assert_eq!(title_for(&make_search(90, Vec::new())), "No bugs yet");
-    assert_eq!(title_for(&make_search(600, Vec::new())), "No bugs in 600 schedules");
+    assert_eq!(
+        title_for(&make_search(600, Vec::new())),
+        "No bugs in at least 300 schedules of each test"
+    );
     assert_eq!(title_for(&make_search(9, vec![make_panic_bug(4, 0, &[3])])), "1 bug found");
     let two = vec![make_panic_bug(4, 0, &[3]), make_panic_bug(9, 1, &[1])];
     assert_eq!(title_for(&make_search(600, two)), "2 bugs found");
@@ -171,27 +175,7 @@ fn search_title_reports_inconclusive_and_pending_tests() {
     };
     assert_eq!(title_for(0, 300), "1 test is inconclusive");
     assert_eq!(title_for(0, 0), "1 test has not run yet");
-    assert_eq!(title_for(100, 200), "No bugs in 400 schedules");
-}
-
-#[test]
-fn bug_cards_link_causes_and_consequences() {
-    let (mut cause, effect) = (make_panic_bug(4, 0, &[3]), make_panic_bug(9, 1, &[1]));
-    cause.context.consequences.push(effect.cause.clone());
-    let hang = Bug { cause: Cause::Hang, ..make_panic_bug(0, 1, &[2]) };
-    let mut state = State::default();
-    load_build(&mut state, make_search(9, vec![cause, effect, hang]));
-    let Page::Tests(tests) = crate::view::view(&state).page else {
-        panic!("expected the test results")
-    };
-    let text = |text: &view::Text| {
-        let message = message!("text-verbatim", text = text.clone());
-        english_locale().translate(&message)
-    };
-    let related = |nth: usize| text(&tests.bugs[nth].related[0]);
-    assert_eq!(related(0), "Followed by: A server panics (raft.go:9)");
-    assert!(related(1).ends_with("follows another bug: A server panics (raft.go:4)"));
-    assert!(tests.bugs[2].quotes.is_empty(), "the trace shows no line for a hang");
+    assert_eq!(title_for(100, 200), "No bugs in at least 100 schedules of each test");
 }
 
 #[test]
@@ -213,7 +197,7 @@ fn test_that_never_passes_is_not_shown_as_flaky() {
     let locale = english_locale();
     let test = &tests.bugs[0].tests[0];
     let summary = locale.format_arg(&test.summary);
-    assert_eq!(summary, "passes in none of 2 schedules, and shows this bug in 1");
+    assert_eq!(summary, "passes in none of 2 schedules, and shows this in 1 (#1)");
     let output = test.reason.as_ref().and_then(|remark| remark.output.as_deref());
     assert_eq!(output, Some("Fatal: no agreement"));
     let note = locale.format_arg(&tests.notes[0]);
@@ -231,7 +215,7 @@ fn next_failed_run_cycles_through_bugs() {
         state.update(show_run_event(make_schedule(0, 3))),
         [rerun_effect(make_schedule(0, 3))]
     );
-    // The cause is known before the rerun, because the search stores it for a bug's first run.
+    // The cause is known before the rerun, because the search stores it for a bug's shortest run.
     assert!(state.shown.as_ref().is_some_and(|shown| shown.cause.is_some()));
     for next in [make_schedule(1, 1), make_schedule(0, 5), make_schedule(0, 3)] {
         assert_eq!(state.update(Event::Command(Command::Next)), [rerun_effect(next)]);
@@ -276,9 +260,6 @@ fn search_pauses_while_lab_page_is_hidden() {
         state.update(Event::Command(Command::More)),
         [Effect::Task(Task::Resume(EXTRA_RUNS))]
     );
-    let fold = Fold::Tests((0, 1));
-    state.update(Event::Command(Command::Unfold(fold)));
-    assert!(state.unfolded.contains(&fold));
 }
 
 fn hung_result(schedule: Schedule) -> Box<RunResult> {
@@ -481,6 +462,20 @@ fn start_page_description_matches_example_run() {
         let line = line.map(|line| (line.number, line.text.trim()));
         assert_eq!(line, Some((described.line, described.code)));
     }
+}
+
+#[test]
+fn card_has_the_values_the_line_the_rule_and_the_events() {
+    let run = SavedRun::read(EXAMPLE_RUN).expect("the example should parse");
+    let cause = run.result.cause.expect("the example should have a bug");
+    let mut state = State::default();
+    load_build(&mut state, make_search(9, vec![Bug { cause, ..make_panic_bug(0, 0, &[3]) }]));
+    let card = edit_loop::tests_page(&state).bugs.remove(0);
+    let locale = english_locale();
+    assert_eq!(locale.format_arg(&card.title), locale.t(key!("example-title")));
+    assert_eq!(card.quotes[0].location.as_deref(), Some("raft.go:111"));
+    assert_eq!(card.detail, Some(i18n::message!("advice-keep-vote").into()));
+    assert!(locale.format_arg(&card.events[1]).ends_with("clears its vote (raft.go:111)"));
 }
 
 fn english_locale() -> Locale {

@@ -346,9 +346,6 @@ impl State {
                 let watch = Watch { is_live: true, ..Watch::default() };
                 return Some(Effect::Watch(watch, Vec::new()));
             }
-            Command::Unfold(fold) => {
-                self.unfolded.insert(fold);
-            }
             Command::Scroll(first) => self.playback_run_mut()?.first_row = first,
             Command::Select(nth) => {
                 let program = &self.build.as_ref()?.program;
@@ -364,11 +361,9 @@ impl State {
     }
 
     fn show_run(&mut self, schedule: Schedule) -> Effect {
-        let bug = self.find_bug(schedule);
-        // The search stores the cause of a bug's first run, so it can be shown before the rerun.
-        let first = bug.filter(|bug| bug.first == schedule);
-        self.shown =
-            Some(ShownRun { cause: first.map(|bug| bug.cause.clone()), ..ShownRun::new(schedule) });
+        // The search stores the cause of a bug's shortest run, so it can be shown before the rerun.
+        let cause = self.find_bug(schedule).map(|bug| bug.cause.clone());
+        self.shown = Some(ShownRun { cause, ..ShownRun::new(schedule) });
         Effect::Task(Task::Rerun(schedule))
     }
 }

@@ -3,16 +3,12 @@
 use anyhow::Result;
 use i18n::{Locale, Message, format::format_seconds, key, message};
 use lab::{
-    Bug, BugTest, InconclusiveReason, Program, RunResult, Schedule, Search, SearchProgress, Story,
-    TestCount, Verdict,
+    Bug, InconclusiveReason, Program, RunResult, Search, SearchProgress, TestCount, Verdict,
 };
 use serde::Serialize;
 use trace_check::Code;
 
 use super::CheckRaft;
-
-/// Number of schedules listed for each test of a bug.
-const MAX_SCHEDULES_SHOWN: usize = 5;
 
 /// The output of `--json`.
 #[derive(Serialize)]
@@ -27,6 +23,8 @@ struct JsonReport<'a> {
     course_verdicts: Vec<Option<Verdict>>,
     progress: &'a SearchProgress,
     bugs: Vec<BugSummary>,
+    /// What the search has covered, and what it has found that is not a bug.
+    notes: Vec<String>,
     runs: &'a [RunSummary],
 }
 
@@ -62,8 +60,6 @@ struct BugSummary {
     line: Option<String>,
     /// The function of `line`. It can be known without a line.
     function: Option<String>,
-    /// What precedes or follows the bug in the same run.
-    related: Vec<String>,
     /// The steps of the shrunk run, or `None` if no generated schedule exposed the bug.
     steps: Option<Vec<String>>,
 }
@@ -91,6 +87,9 @@ pub(super) fn print_run(result: RunResult, program: &Program, locale: &Locale) {
     if let (None, Some(reason)) = (&result.cause, result.inconclusive) {
         println!("{}", locale.translate(&reason.describe()));
     }
+    for observation in result.context.observations() {
+        println!("{}", locale.translate(&observation));
+    }
     let shrunk = result.story.is_some().then(|| Box::new(result.clone()));
     let mut search = Search::new(program, None);
     search.record(result, 0);
@@ -108,11 +107,12 @@ pub(super) fn print_results(
     runs: &[RunSummary],
 ) -> Result<()> {
     let locale = &options.locale();
+    let notes: Vec<_> = progress.notes(program).map(|note| locale.translate(&note)).collect();
     if options.json {
         let course_verdict = |(test, count): (usize, &TestCount)| {
             progress.course_tests.contains(&test).then(|| count.course_verdict())
         };
-        let summarize = |bug| summarize_bug(bug, progress, program, locale);
+        let summarize = |bug| summarize_bug(bug, locale);
         let report = JsonReport {
             verdict: progress.verdict(),
             course_verdict: progress.course_verdict(),
@@ -121,6 +121,7 @@ pub(super) fn print_results(
             course_verdicts: progress.tests.iter().enumerate().map(course_verdict).collect(),
             progress,
             bugs: progress.bugs.iter().map(summarize).collect(),
+            notes,
             runs,
         };
         println!("{}", serde_json::to_string(&report)?);
@@ -140,18 +141,16 @@ pub(super) fn print_results(
     }
     let extra = progress.bugs.iter().filter(|bug| !bug.fails_as_written()).count();
     println!("{}", locale.t(message!("cli-extra", count = extra)));
+    for note in notes {
+        println!("{note}");
+    }
     if program.is_tinykv() {
         println!("{}", locale.t(key!("cli-tinykv-untested")));
     }
     Ok(())
 }
 
-fn summarize_bug(
-    bug: &Bug,
-    progress: &SearchProgress,
-    program: &Program,
-    locale: &Locale,
-) -> BugSummary {
+fn summarize_bug(bug: &Bug, locale: &Locale) -> BugSummary {
     let translate = |message: Message| locale.translate(&message);
     let code = bug.cause.code();
     BugSummary {
@@ -162,7 +161,6 @@ fn summarize_bug(
         fails_as_written: bug.fails_as_written(),
         line: code.and_then(Code::known_place),
         function: code.map(|code| code.function.clone()),
-        related: bug.observations(&progress.bugs, program).into_iter().map(translate).collect(),
         steps: bug.story().map(|story| story.lines().map(translate).collect()),
     }
 }
@@ -190,10 +188,9 @@ fn print_table(program: &Program, progress: &SearchProgress, locale: &Locale) {
     println!("\n{}", locale.t(message!("cli-totals", totals)));
 }
 
-/// Prints a bug, followed by an empty line. The details are those of its shrunk run, if it has one.
+/// Prints a bug, followed by an empty line. The details are those of its shortest run.
 fn print_bug(bug: &Bug, progress: &SearchProgress, program: &Program, locale: &Locale) {
-    let shrunk = bug.shrunk.as_deref();
-    let cause = shrunk.and_then(|run| run.cause.as_ref()).unwrap_or(&bug.cause);
+    let cause = &bug.cause;
     println!("{}", locale.translate(&cause.title()));
     if let Some((code, label)) = bug.context.fallback_location(cause) {
         print_location(code, &locale.translate(&label), program, locale);
@@ -204,22 +201,22 @@ fn print_bug(bug: &Bug, progress: &SearchProgress, program: &Program, locale: &L
     if !detail.is_empty() {
         println!("  {detail}");
     }
-    if let (Some(run), Some(story)) = (shrunk, bug.story()) {
-        print_story(run, story, program, locale);
+    for event in bug.describe_events() {
+        println!("  {}", locale.translate(&event));
     }
-    for moment in cause.moments() {
-        let marker = if moment.is_proof { '!' } else { ' ' };
-        print!("  {marker} {} s  {}", format_seconds(moment.us), locale.translate(&moment.title()));
-        if let Some(code) = &moment.code {
-            print!("  ({})", join_place(code, &code.function));
+    if let Some((title, story)) = bug.story_title(program).zip(bug.story()) {
+        println!("  {}", locale.translate(&title));
+        for line in story.lines() {
+            println!("    {}", locale.translate(&line));
         }
-        println!();
     }
-    for observation in bug.observations(&progress.bugs, program) {
-        println!("  {}", locale.translate(&observation));
-    }
+    println!("  {}", locale.translate(&bug.describe_scope()));
     for test in &bug.tests {
-        print_test(test, progress, program, locale);
+        let name = program.test_name(test.test).unwrap_or_default();
+        println!("  {name} {}", locale.translate(&progress.describe_runs(test)));
+        for line in test.reason.iter().flat_map(|reason| reason.lines()) {
+            println!("    {line}");
+        }
     }
     println!();
 }
@@ -235,41 +232,5 @@ fn print_location(code: &Code, label: &str, program: &Program, locale: &Locale) 
     }
     if !code.callers.is_empty() {
         println!("  {}", locale.t(message!("cli-called-from", lines = code.callers.join(", "))));
-    }
-}
-
-/// Prints the steps of a generated run, and then how that same run ended.
-fn print_story(run: &RunResult, story: &Story, program: &Program, locale: &Locale) {
-    let Schedule { test, number } = run.schedule;
-    let name = program.test_name(test).unwrap_or_default();
-    println!("  {name} #{number}: {}", locale.translate(&story.title()));
-    for line in story.lines() {
-        println!("    {}", locale.translate(&line));
-    }
-    if let Some(cause) = &run.cause {
-        println!("    {}", locale.translate(&cause.title()));
-    }
-    print_reason(run.reason.as_deref());
-}
-
-fn print_test(test: &BugTest, progress: &SearchProgress, program: &Program, locale: &Locale) {
-    let all = progress.tests.get(usize::from(test.test)).map_or(0, |count| count.runs());
-    let schedules: Vec<String> =
-        test.schedules.iter().take(MAX_SCHEDULES_SHOWN).map(u32::to_string).collect();
-    let summary = message!(
-        "cli-test-runs",
-        test = program.test_name(test.test).unwrap_or_default(),
-        count = u64::from(test.runs),
-        all = u64::from(all),
-        written = u64::from(test.failed_as_written),
-        schedules = schedules.join(", ")
-    );
-    println!("  {}", locale.translate(&summary));
-    print_reason(test.reason.as_deref());
-}
-
-fn print_reason(reason: Option<&str>) {
-    for line in reason.unwrap_or_default().lines() {
-        println!("    {line}");
     }
 }

@@ -1,10 +1,10 @@
-//! Tests for the locations and consequences of whole runs, and for the order of their bugs.
+//! Tests for the causes and locations of whole runs, and for the order of their bugs.
 
 use i18n::Lang;
 use trace_check::locale;
 use wasi_host::End;
 
-use crate::{Bug, Observer, Program, RunResult, Schedule, Search, Verdict};
+use crate::{Bug, Cause, Observer, Program, RunResult, Schedule, Search, Verdict};
 
 const RAFT: &str = "func (rf *Raft) applier() {
     assert(rf.commitIndex >= 0)
@@ -49,12 +49,17 @@ fn en(message: &i18n::Message) -> String {
     locale(Lang::En).translate(message)
 }
 
+fn summary(cause: &Cause) -> String {
+    let place = cause.code().and_then(trace::Code::known_place);
+    en(&cause.kind()) + &place.map(|place| format!(" ({place})")).unwrap_or_default()
+}
+
 /// Describes the failure of a run and its location.
 fn describe(result: &RunResult) -> String {
     let cause = result.cause.as_ref().expect("run should fail");
     match result.context.fallback_location(cause) {
         Some((code, label)) => format!("{}:{} {}", code.file, code.line, en(&label)),
-        None => en(&cause.summary_with_line()),
+        None => summary(cause),
     }
 }
 
@@ -80,7 +85,7 @@ fn student_fatal_call_is_a_crash_at_the_caller_of_assert() {
         let result = run(number, &output);
         assert_eq!(describe(&result), "A server exits with a fatal error (raft.go:2)");
         assert_eq!(result.reason.as_deref(), Some("2024/01/01 failed"));
-        let code = result.cause.as_ref().and_then(crate::Cause::code);
+        let code = result.cause.as_ref().and_then(Cause::code);
         assert!(code.is_some_and(|code| code.callers.is_empty()));
     }
 }
@@ -179,14 +184,6 @@ fn stale_snapshot_is_mentioned_without_being_blamed() {
     assert!(lead_up(&output)[1].ends_with("ends at 2, although it has already reached entry 5."));
 }
 
-#[test]
-fn bugs_that_occur_in_one_run_name_each_other() {
-    let bugs = search(&[EARLY_APPLY, &[TERM_DECREASES, EARLY_APPLY].concat()]);
-    let first_note = |bug: &Bug| en(&bug.observations(&bugs, &program())[0]);
-    assert!(first_note(&bugs[0]).ends_with("another bug: A term decreases (raft.go:2)"));
-    assert!(first_note(&bugs[1]).starts_with("Followed by: A store applies an entry before"));
-}
-
 /// Returns the bugs that a search finds in runs with these outputs.
 fn search(outputs: &[&str]) -> Vec<Bug> {
     let mut search = Search::new(&program(), None);
@@ -211,16 +208,16 @@ fn search_with_tests(tests: &[&str]) -> Search {
 }
 
 #[test]
-fn failures_as_written_come_first_in_the_order_of_the_lab() {
+fn lost_data_comes_first_and_then_failures_as_written_in_the_order_of_the_lab() {
     let mut search = search_with_tests(&["TestC2C", "TestB2B", "TestA2A", "TestGeneratedFaults2A"]);
     record(&mut search, 3, 1, EARLY_APPLY);
     record(&mut search, 2, 2, STALE_READ);
     record(&mut search, 0, 1, TERM_DECREASES);
     record(&mut search, 1, 1, &student_panic());
     let expected = [
+        "A client reads stale data",
         "A server panics",
         "A term decreases",
-        "A client reads stale data",
         "A store applies an entry before it is committed",
     ];
     assert_eq!(kinds(&search.progress().bugs), expected);
@@ -237,15 +234,6 @@ fn course_verdict_ignores_delays_generated_faults_and_violations() {
     assert_eq!(search.progress().verdict(), Verdict::Failed);
     record(&mut search, 0, 3, &student_panic());
     assert_eq!(search.progress().course_verdict(), Some(Verdict::Failed));
-}
-
-#[test]
-fn each_test_of_a_bug_keeps_its_own_message() {
-    let mut search = search_with_tests(&["TestA2A", "TestB2B"]);
-    record(&mut search, 0, 1, "Fatal: no leader\n--- FAIL: TestA\n");
-    record(&mut search, 1, 1, "Fatal: no agreement\n--- FAIL: TestB\n");
-    let reasons = search.progress().bugs[0].tests.iter().map(|test| test.reason.as_deref());
-    assert!(reasons.eq([Some("Fatal: no leader"), Some("Fatal: no agreement")]));
 }
 
 #[test]
@@ -298,18 +286,34 @@ fn leader_campaigns() -> String {
 }
 
 #[test]
-fn deviation_is_reported_only_if_test_fails_without_delays() {
-    let trace = leader_campaigns();
-    let failed = format!("{trace}--- FAIL: TestA\n");
-    let cause = run(1, &failed).cause.expect("run should fail");
-    assert_eq!(en(&cause.kind()), "A leader starts an election");
-    assert_eq!(run(2, &failed).cause, None);
-    let panic = run(1, &format!("{trace}{}", student_panic())).cause;
-    assert!(matches!(panic, Some(crate::Cause::Crash(_))));
-    let program = program();
-    let mut observer = Observer::new(&program, Schedule { test: 0, number: 1 }, false);
-    observer.read(format!("{trace}--- PASS: TestA\n").as_bytes());
-    assert_eq!(observer.finish(&End::Exit(0), 10).cause, None);
+fn needless_elections_are_not_blamed_for_a_failed_test() {
+    let result = run(1, &(leader_campaigns() + "Fatal: no agreement\n--- FAIL: TestA\n"));
+    assert_eq!(describe(&result), "The test fails");
+    assert_eq!(result.reason.as_deref(), Some("Fatal: no agreement"));
+}
+
+#[test]
+fn harmless_violation_is_not_blamed_for_a_failed_test() {
+    let output = [SECOND_RESPONSE, "--- FAIL: TestA\n"].concat();
+    assert_eq!(describe(&run(1, &output)), "The test fails");
+    assert!(describe(&run(2, &output)).starts_with("A store responds to the same request twice"));
+}
+
+#[test]
+fn failed_tests_are_grouped_by_the_wording_of_their_messages() {
+    let mut search = search_with_tests(&["TestA2A", "TestB2B", "TestC2C"]);
+    record(&mut search, 0, 1, "Fatal: expected one leader, got none\n--- FAIL: TestA\n");
+    record(&mut search, 1, 1, "Fatal: one(100) failed to reach agreement\n--- FAIL: TestB\n");
+    record(&mut search, 2, 1, "Fatal: one(7) failed to reach agreement\n--- FAIL: TestC\n");
+    let bugs = &search.progress().bugs;
+    assert!(bugs.iter().map(|bug| bug.tests.len()).eq([1, 2]));
+    assert_ne!(bugs[1].tests[0].reason, bugs[1].tests[1].reason);
+}
+
+#[test]
+fn same_violation_is_one_bug_within_a_function() {
+    let bug_count = |at| search(&[TERM_DECREASES, &TERM_DECREASES.replace("raft.go:2", at)]).len();
+    assert_eq!(["raft.go:3", "raft.go:9"].map(bug_count), [1, 2]);
 }
 
 #[test]
@@ -329,7 +333,7 @@ fn blocked_goroutine_explains_only_a_stall() {
              {{\"us\":{us},\"blocked\":0,\"state\":\"{state}\",\"at\":\"raft.go:3\"}}\n\
              --- FAIL: TestA\n"
         );
-        run(number, &output).cause.map(|cause| en(&cause.summary_with_line()))
+        run(number, &output).cause.map(|cause| summary(&cause))
     };
     let blocked = Some("A blocked goroutine stalls the cluster (raft.go:3)".to_owned());
     assert_eq!(kind(1, 5_000_000, "chan send"), blocked);
@@ -360,7 +364,7 @@ fn lowercase_field_is_blamed_only_if_test_fails() {
         let warning = "labgob error: lower-case field term of Entry in RPC will break your Raft";
         observer.read(format!("{warning}\n--- {end}: TestA\n").as_bytes());
         let cause = observer.finish(&End::Exit(code), 10).cause;
-        cause.map(|cause| en(&cause.summary_with_line()))
+        cause.map(|cause| summary(&cause))
     };
     let expected = "A message or the persisted state has a lowercase field (raft.go:5)";
     assert_eq!(cause("FAIL", 1).as_deref(), Some(expected));
@@ -421,15 +425,14 @@ fn broken_rule_explains_only_a_failed_unit_test() {
         }
         observer.read(end.as_bytes());
         let result = observer.finish(&End::Exit(u32::from(!end.contains("PASS"))), 0);
-        let all = result.cause.iter().chain(&result.context.consequences);
-        all.map(|cause| en(&cause.summary_with_line())).collect::<Vec<_>>()
+        result.cause.iter().map(summary).collect::<Vec<_>>()
     };
     let (rules, failed) = (["terms-old", "votes-response"], "--- FAIL: TestA\n");
     assert!(describe(&rules, "--- PASS: TestA\n").is_empty());
     assert_eq!(describe(&rules, failed), ["A peer does not respond to a vote request"]);
     assert_eq!(
         describe(&["terms-old", "restart-peers"], &student_panic()),
-        ["A new peer does not know the members of its group", "A server panics (raft.go:9)"]
+        ["A new peer does not know the members of its group"]
     );
     assert_eq!(describe(&rules[..1], &student_panic()), ["A server panics (raft.go:9)"]);
     assert_eq!(describe(&["other"], failed), ["Unit test failed: voting"]);

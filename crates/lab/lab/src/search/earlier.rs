@@ -74,12 +74,7 @@ impl EarlierBug {
     /// Whether `cause`, which is from the current build, is this bug. If the line was edited, the
     /// same kind of failure anywhere in its function counts.
     fn matches(&self, cause: &Cause) -> bool {
-        let is_same_place = match (&self.code, cause.code()) {
-            (Some(old), Some(new)) if old.line == 0 => old.function == new.function,
-            (Some(old), Some(new)) => (&old.file, old.line) == (&new.file, new.line),
-            (old, new) => old.is_none() && new.is_none(),
-        };
-        is_same_place && self.cause.is_same_kind(cause)
+        self.cause.is_same_bug_at(self.code.as_ref(), cause)
     }
 
     fn schedules(&self, result: Rerun) -> impl Iterator<Item = Schedule> {

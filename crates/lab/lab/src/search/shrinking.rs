@@ -65,7 +65,8 @@ impl Search {
         if let Some(bug) = self.progress.bugs.iter_mut().find(|bug| bug.cause.is_same_bug(cause)) {
             self.plans.insert(result.schedule, story.plan.clone());
             bug.shortest = (result.length, result.schedule);
-            bug.context.lead_up.clone_from(&result.context.lead_up);
+            bug.cause = cause.clone();
+            bug.context = result.context.clone();
             bug.test_mut(result.schedule.test).reason.clone_from(&result.reason);
             bug.shrunk = Some(Box::new(result));
         }

@@ -7,6 +7,9 @@ use super::Anomaly;
 /// Replaces the advice if the trace shows only the effect of a mistake, such as two servers that
 /// disagree or a wrong response to a client.
 pub(crate) const UNKNOWN_CAUSE: Key = key!("advice-unknown-cause");
+/// The summary and the rule for a snapshot that overtakes other deliveries, or is overtaken.
+pub(crate) const MISORDERED_SNAPSHOT: (Key, Key) =
+    (key!("summary-misordered-snapshot"), key!("advice-snapshot-in-order"));
 
 /// Returns the key of the advice that replaces `advice` in TinyKV. Its Raft has no locks,
 /// goroutines or RPC replies, and the store persists its state.
@@ -24,7 +27,7 @@ pub(crate) fn tinykv_advice(advice: Key) -> Key {
         "advice-restore-log" => key!("advice-tinykv-restore-log"),
         "advice-restore-applied" => key!("advice-store-start-at-applied"),
         "advice-save-first" | "advice-save-and-restore" => key!("advice-save-ready"),
-        "advice-apply-once" | "advice-snapshot-in-order" => key!("advice-store-apply-once"),
+        "advice-apply-once" => key!("advice-store-apply-once"),
         _ => advice,
     }
 }
@@ -189,11 +192,8 @@ impl Anomaly {
             }
             Self::AppliedAgain { .. } => (key!("summary-applied-again"), key!("advice-apply-once")),
             Self::AppliedGap { .. } => (key!("summary-applied-gap"), key!("advice-apply-once")),
-            Self::AppliedAfterSnapshot { .. } => {
-                (key!("summary-applied-after-snapshot"), key!("advice-apply-snapshot"))
-            }
-            Self::AppliedBeforeSnapshot { .. } => {
-                (key!("summary-applied-before-snapshot"), key!("advice-snapshot-in-order"))
+            Self::AppliedAfterSnapshot { .. } | Self::AppliedBeforeSnapshot { .. } => {
+                MISORDERED_SNAPSHOT
             }
             Self::CommandsDiffer { .. } => (key!("summary-commands-mismatch"), UNKNOWN_CAUSE),
             Self::Store(violation) => violation.summary_keys(),

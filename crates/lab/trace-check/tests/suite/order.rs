@@ -19,6 +19,8 @@ fn trace_with_applied_entries(count: usize) -> Trace {
 
 const STALE_SNAPSHOT_TITLE: &str =
     "S0 rolls back to a snapshot that ends at 2 after reaching entry 3";
+const LATE_SNAPSHOT_TITLE: &str =
+    "The service of S0 receives a snapshot that ends at 2 after reaching entry 3";
 const OUT_OF_ORDER_MESSAGE: &str = "server 0 apply out of order, expected index 3, got 4";
 
 #[test]
@@ -39,7 +41,7 @@ fn snapshot_reapplied_after_newer_entry_is_stale() {
     trace.apply_command(0, 3, 100);
     trace.wait(5).apply_snapshot(0, 2);
     trace.print_output(OUT_OF_ORDER_MESSAGE);
-    assert_eq!(trace.explanation().0, STALE_SNAPSHOT_TITLE);
+    assert_eq!(trace.explanation().0, LATE_SNAPSHOT_TITLE);
 }
 
 #[test]
@@ -79,7 +81,7 @@ fn commit_decrease_by_append_is_not_blamed_on_snapshot() {
     let rpc = trace.send_append(0, 1, 3);
     trace.update_server(1, ("raft.go:250", "AppendEntries"), |server| server.commit = 2);
     trace.respond(rpc, r#""Term":1,"Success":true"#);
-    assert_eq!(trace.explanation().0, "the commit index of S1 decreases from 3 to 2");
+    assert_eq!(trace.explanation().0, "The commit index of S1 decreases from 3 to 2");
 }
 
 #[test]
@@ -88,7 +90,7 @@ fn delayed_snapshot_delivery_is_not_stale() {
     trace.update_server(1, ("raft.go:520", "InstallSnapshot"), |server| server.snapshot = 2);
     trace.wait(5).apply_snapshot(1, 2);
     trace.update_server(1, ("raft.go:865", "applier"), |server| server.commit = 2);
-    assert_eq!(trace.explanation().0, "the commit index of S1 decreases from 3 to 2");
+    assert_eq!(trace.explanation().0, "The commit index of S1 decreases from 3 to 2");
 }
 
 #[test]
@@ -230,7 +232,7 @@ fn reordered_snapshots_mark_no_line() {
     trace.apply_command(1, 4, 100);
     trace.print_output("server 1 apply out of order, expected index 3, got 4");
     let moments = [3, 2].map(|index| format!("S1 applies a snapshot that ends at {index}"));
-    let title = STALE_SNAPSHOT_TITLE.replace("S0", "S1");
+    let title = LATE_SNAPSHOT_TITLE.replace("S0", "S1");
     assert_eq!(trace.explanation(), (title, String::new(), moments.into()));
 }
 
@@ -243,7 +245,7 @@ fn harmless_stale_snapshot_does_not_mask_violation() {
     trace.apply_snapshot(0, 2);
     trace.apply_command(0, 4, 100);
     trace.print_output(OUT_OF_ORDER_MESSAGE);
-    assert_eq!(trace.explanation().0, STALE_SNAPSHOT_TITLE);
+    assert_eq!(trace.explanation().0, LATE_SNAPSHOT_TITLE);
 }
 
 #[test]

@@ -122,7 +122,7 @@ fn detects_region_mismatch_and_epoch_decrease() {
     assert!(find_store_violation(&[&on(1, "[1,2,3]"), &on(2, "[3,2,1]")]).is_some());
     let decreased = find_store_violation(&[&all, &saved_region_line(0, 1, (2, 4), "", "")])
         .expect("expected a violation");
-    assert_eq!(decreased.0, "the epoch on S1 decreases from (2, 5) to (2, 4)");
+    assert_eq!(decreased.0, "The epoch on S1 decreases from (2, 5) to (2, 4)");
 }
 
 #[test]
@@ -163,7 +163,7 @@ fn commit_decrease_during_apply_is_not_early_apply() {
     (0..2).for_each(|_| trace.commit_new_entry(1, &[2, 3]));
     trace.emit_event(&store_write_line("\"index\":2,\"commit\":1,\"rows\":0"));
     trace.set_commit(1, 1);
-    assert_eq!(trace.explanation().0, "the commit index of S1 decreases from 2 to 1");
+    assert_eq!(trace.explanation().0, "The commit index of S1 decreases from 2 to 1");
 }
 
 #[test]
@@ -527,7 +527,7 @@ fn unpersisted_vote_gets_tinykv_advice() {
 fn detects_stale_last_index_after_snapshot() {
     let mut trace = new_region(3);
     trace.emit_event(&store_write_line("\"index\":9,\"last\":6,\"rows\":0"));
-    let title = "after a snapshot, S1 has applied entry 9, but its persisted log ends at 6";
+    let title = "After a snapshot, S1 has applied entry 9, but its persisted log ends at 6";
     assert_eq!(trace.explanation().0, title);
     let violation = trace.violation().expect("expected a violation");
     assert!(en(&violation.advice()).contains("`RaftLocalState`"));

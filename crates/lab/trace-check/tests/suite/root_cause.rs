@@ -10,7 +10,7 @@ const STALE_SNAPSHOT: &str = "A server installs a stale snapshot";
 
 /// Returns the summaries of the root cause and its consequences.
 fn summaries(outcome: &TraceOutcome) -> Vec<String> {
-    let all = outcome.broken.iter().chain(&outcome.consequences);
+    let all = outcome.broken.iter().chain(&outcome.later);
     all.map(|violation| en(&violation.summary())).collect()
 }
 
@@ -210,7 +210,7 @@ fn every_symptom_of_ignored_config_applied_blames_new_raft() {
         let mut trace = restarted_store(0);
         symptom(&mut trace);
         let outcome = trace.outcome();
-        assert_eq!((&*summaries(&outcome)[0], outcome.consequences.len()), (NOT_RESTORED, 1));
+        assert_eq!((&*summaries(&outcome)[0], outcome.later.len()), (NOT_RESTORED, 1));
         let advice = en(&outcome.broken.expect("expected a violation").advice());
         assert!(advice.contains("`Config.Applied`"), "{advice}");
 

@@ -551,7 +551,7 @@ fn unordered_log_is_ignored_until_last_index_is_confirmed() {
     rest(1).assert_no_violation();
     assert_eq!(
         rest(2).explanation().0,
-        "the entries of term 1 start at index 1 on S0 but at 3 on S2"
+        "The entries of term 1 start at index 1 on S0 but at 3 on S2"
     );
 }
 

@@ -143,7 +143,7 @@ fn stale_read_is_a_consequence_of_two_owners() {
     run.finish(put, Some(101));
     run.serve(100);
     assert_eq!(run.trace.explanation().0, TWO_OWNERS);
-    assert_eq!(run.trace.outcome().consequences.len(), 1);
+    assert_eq!(run.trace.outcome().later.len(), 1);
 }
 
 #[test]

@@ -5,7 +5,7 @@ use lab_protocol::view::FileStatus;
 use super::*;
 use crate::Kit;
 
-fn tests_page(state: &State) -> view::Tests {
+pub(super) fn tests_page(state: &State) -> view::Tests {
     match crate::view::view(state).page {
         Page::Tests(tests) => *tests,
         other => panic!("expected the tests, got {other:?}"),
@@ -70,7 +70,10 @@ fn skeleton_part_is_skipped_with_note() {
     state.update(Event::Opened(Rc::new(program)));
     state.update(Event::Searched(search));
     let page = tests_page(&state);
-    assert_eq!(locale.format_arg(&page.title), "No bugs in 300 schedules");
+    assert_eq!(
+        locale.format_arg(&page.title),
+        "No bugs in at least 300 schedules of each selected test"
+    );
     let note = locale.format_arg(&page.selection.notes[0]);
     assert!(note.starts_with("Skipping 3B,"), "{note}");
     let states: Vec<&str> = page.parts.iter().map(|part| &*part.status.state).collect();
@@ -88,4 +91,15 @@ fn bug_is_listed_as_new_only_after_rebuild() {
     let status = tests_page(&state).earlier.remove(0);
     let name = english_locale().format_arg(&status.name);
     assert_eq!((&*status.state, &*name), ("new", "A server panics · raft.go:4"));
+}
+
+#[test]
+fn setup_steps_are_shown_only_without_a_kit() {
+    let mut state = State::default();
+    for kit in [Kit::Connecting, Kit::Building, Kit::Failed(String::new())] {
+        state.update(Event::Kit(kit));
+        assert_eq!(crate::view::view(&state).page, Page::FirstBuild);
+    }
+    state.update(Event::Kit(Kit::Disconnected));
+    assert_eq!(crate::view::view(&state).page, Page::Start);
 }

@@ -1,5 +1,6 @@
 //! Derives the [`View`] that the page draws from the [`State`].
 
+mod bug;
 mod client;
 mod disk;
 mod evidence;
@@ -12,7 +13,7 @@ mod server;
 mod story;
 
 use i18n::{Arg, Message, format::truncate, key, message};
-use lab::{Program, ReadRunError, Refusal};
+use lab::{Cause, FailureContext, Program, ReadRunError, Refusal};
 use lab_protocol::{
     Command,
     view::{Button, FileStatus, Page, Quote, Status, Step, Text, View},
@@ -27,9 +28,11 @@ use crate::{
 const MAX_BUILD_OUTPUT_CHARS: usize = 4_000;
 
 pub(crate) fn view(state: &State) -> View {
+    let has_kit = state.kit.as_ref().is_some_and(|kit| *kit != Kit::Disconnected);
     let page = match (&state.build, &state.shown) {
         (_, Some(shown)) => Page::Run(Box::new(run::run_view(state, shown))),
         (Some(build), None) => Page::Tests(Box::new(search::tests_view(state, build))),
+        (None, None) if has_kit && state.failure.is_none() => Page::FirstBuild,
         (None, None) => Page::Start,
     };
     let file = match &state.opening {
@@ -118,5 +121,20 @@ fn quote_source(program: &Program, code: &Code, label: impl Into<Text>, around: 
         location: code.known_place(),
         label: label.into(),
         lines: source::source_excerpt(program, code, around),
+    }
+}
+
+/// Quotes the line that caused a failure, or else the one at which it shows.
+fn quote_failure(
+    program: &Program,
+    cause: &Cause,
+    context: Option<&FailureContext>,
+    around: u32,
+) -> Option<Quote> {
+    match context.and_then(|context| context.fallback_location(cause)) {
+        Some((code, label)) => Some(quote_source(program, code, label, around)),
+        None => {
+            cause.code().map(|code| quote_source(program, code, run::function_label(code), around))
+        }
     }
 }

@@ -1,7 +1,7 @@
 //! The view of one run: the first failure, the responsible source lines, and the program's output.
 
 use i18n::{Arg, Message, key, message};
-use lab::{Cause, Crash, Program, RunResult};
+use lab::{Cause, Crash, FailureContext, Program};
 use lab_protocol::{
     Command,
     view::{Button, Card, Output, Panel, Remark, Run, RunKind, Step, Text},
@@ -11,8 +11,8 @@ use trace_check::group_name;
 
 use super::{
     client::client_panel, count_arg, disk::disk_panel, evidence, faults::faults_panel,
-    lesson::source_listing_panel, new_button, new_step, quote_source, search, server,
-    story::story_panel, t,
+    lesson::source_listing_panel, new_button, new_step, quote_failure, quote_source, search,
+    server, story::story_panel, t,
 };
 use crate::{
     groups::ShardedRun,
@@ -45,6 +45,7 @@ fn new_card(tone: Option<&'static str>, label: Option<Text>, title: Text) -> Car
         tone: tone.map(Into::into),
         label,
         title,
+        quote: None,
         ending: None,
         can_play: false,
         buttons: Vec::new(),
@@ -132,27 +133,15 @@ fn add_group_controls(card: &mut Card, sharded: &ShardedRun) {
 fn test_card(state: &State, shown: &ShownRun, program: &Program) -> Card {
     let cause = shown.cause.as_ref();
     let (title, tone) = match (cause, &shown.result) {
-        (Some(cause @ Cause::Standstill(_)), _) => (cause.title().into(), Some("is-still")),
         (Some(cause), _) => (cause.title().into(), None),
         (None, Some(result)) if result.has_passed => (t(key!("run-passed")), Some("is-live")),
         (None, Some(_)) => (t(key!("run-plain")), Some("is-live")),
         (None, None) => (t(key!("run-again")), None),
     };
-    let mut steps = explanation_steps(shown, Some(program));
-    let mut notes: Vec<Text> = Vec::new();
-    if let Some(RunResult { context, .. }) = shown.result.as_deref() {
-        if let Some(cause) = cause
-            && let Some((code, label)) = context.fallback_location(cause)
-        {
-            let quote = quote_source(program, code, label, CONTEXT_LINES);
-            steps.push(Step {
-                quote: Some(quote),
-                ..new_step(t(key!("run-related-code")), None, None)
-            });
-        }
-        notes.extend(context.lead_up.iter().map(|event| Text::from(event.describe())));
-        notes.extend(context.describe_consequences().map(Text::from));
-    }
+    let steps = explanation_steps(shown, Some(program));
+    let context = shown.result.as_ref().map(|result| &result.context);
+    let mut notes: Vec<Text> =
+        context.into_iter().flat_map(FailureContext::observations).map(Text::from).collect();
     let is_staged = shown.stage_us.is_some();
     if is_staged && !shown.schedule.has_delays() && shown.story().is_none() {
         notes.push(t(key!("run-no-time")));
@@ -164,7 +153,6 @@ fn test_card(state: &State, shown: &ShownRun, program: &Program) -> Card {
         Some(
             Cause::Crash(Crash::Timeout(_))
             | Cause::Blocked(_)
-            | Cause::Failed
             | Cause::UnitTest(_)
             | Cause::TesterCheck(_),
         ) => None,
@@ -172,6 +160,7 @@ fn test_card(state: &State, shown: &ShownRun, program: &Program) -> Card {
         Some(cause) => Some(cause.detail().into()),
     };
     Card {
+        quote: cause.and_then(|cause| quote_failure(program, cause, context, CONTEXT_LINES)),
         ending: describe_test_outcome(shown, last_us),
         can_play: is_staged && last_us.is_some(),
         buttons: run_navigation_buttons(state),
@@ -204,7 +193,8 @@ fn explanation_steps(shown: &ShownRun, program: Option<&Program>) -> Vec<Step> {
     };
     let step = |(nth, step): (usize, steps::Step)| {
         let is_selected = Some(nth) == selected;
-        let is_expanded = is_selected || step.code.as_ref() == cause.code();
+        // The top of the card already shows the guilty line in its context.
+        let is_expanded = is_selected && step.code.as_ref() != cause.code();
         let around = if is_expanded { CONTEXT_LINES } else { 0 };
         let code = program.zip(step.code.as_ref());
         let facts = step.moment.and_then(|nth| shown.evidence.get(nth)?.as_ref());

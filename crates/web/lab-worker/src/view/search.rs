@@ -3,30 +3,19 @@
 use std::collections::BTreeMap;
 
 use i18n::{Arg, Message, key, message};
-use lab::{
-    Bug, BugStatus, BugTest, Cause, Crash, InconclusiveReason, SearchProgress, TestCount, Verdict,
-    Waiting,
-};
+use lab::{BugStatus, Cause, InconclusiveReason, SearchProgress, TestCount, Verdict};
 use lab_protocol::{
-    Command, Fold,
-    view::{self, Button, Remark, Status, Tests, Text},
+    Command,
+    view::{self, Button, Status, Tests, Text},
 };
 use trace::Code;
 
-use super::{
-    count_arg, new_button, new_status, quote_source, run::function_label,
-    selection::selection_view, t,
-};
+use super::{bug::bug_view, count_arg, new_button, new_status, selection::selection_view, t};
 use crate::{
-    state::{Build, Part, Search, State, group_tests_by_part, schedule_id, short_test_name},
+    state::{Build, Part, Search, State, group_tests_by_part, short_test_name},
     update::EXTRA_RUNS,
 };
 
-/// Number of schedules and tests shown per bug until the user expands the list.
-const MAX_SCHEDULES_SHOWN: usize = 4;
-const MAX_TESTS_SHOWN: usize = 3;
-/// Number of blocked goroutines shown for a deadlock.
-const MAX_GOROUTINES_SHOWN: usize = 2;
 /// The CSS state class and the icon name for tests that do not run.
 const SKIPPED_STYLE: (&str, &str) = ("skipped", "minus");
 
@@ -42,9 +31,10 @@ pub(super) fn tests_view(state: &State, build: &Build) -> Tests {
         time_left: describe_remaining_time(search),
         control: search_control_button(search),
         is_memory_full: search.is_memory_full,
+        findings: progress.notes(program).map(Text::from).collect(),
         selection: selection_view(state, program),
         earlier: changes_since_last_build(progress),
-        bugs: progress.bugs.iter().map(|bug| bug_view(state, build, bug)).collect(),
+        bugs: progress.bugs.iter().map(|bug| bug_view(build, bug)).collect(),
         heading: t(message!("all-tests", count = program.tests.len())),
         notes: files_note.into_iter().chain(inconclusive_notes(build)).collect(),
         parts: group_tests_by_part(program).iter().map(|part| part_view(build, part)).collect(),
@@ -98,8 +88,12 @@ pub(crate) fn search_title(search: &Search) -> Message {
             counted(key!("tests-inconclusive"), progress.count(Verdict::Inconclusive))
         }
         Verdict::Passed if search.is_done() => {
-            let passed = progress.tests.iter().map(|test| u64::from(test.passed));
-            message!("tests-none", count = Arg::Count(passed.sum()))
+            let key = if progress.skipped.is_empty() {
+                key!("tests-none")
+            } else {
+                key!("tests-none-selected")
+            };
+            message!(key, count = count_arg(progress.fewest_passes()))
         }
         _ if not_run > 0 && !search.is_running => counted(key!("tests-not-run"), not_run),
         _ if search.has_run_all_tests() => message!("tests-none-yet"),
@@ -167,93 +161,8 @@ fn changes_since_last_build(progress: &SearchProgress) -> Vec<Status> {
     old.chain(new).collect()
 }
 
-/// Returns the visible items of a collapsible list, and a button to expand it if any are hidden.
-fn visible_items<'a, T>(state: &State, fold: Fold, items: &'a [T]) -> (&'a [T], Option<Button>) {
-    let (limit, key) = match fold {
-        Fold::Tests(_) => (MAX_TESTS_SHOWN, key!("more-tests")),
-        Fold::Schedules(..) => (MAX_SCHEDULES_SHOWN, key!("more-schedules")),
-    };
-    if items.len() <= limit || state.unfolded.contains(&fold) {
-        return (items, None);
-    }
-    let label = t(message!(key, count = items.len() - limit));
-    let more = new_button("lab-unfold", "", label, Command::Unfold(fold));
-    (&items[..limit], Some(more))
-}
-
-fn bug_view(state: &State, build: &Build, bug: &Bug) -> view::Bug {
-    let (cause, program) = (&bug.cause, &build.program);
-    let line = match bug.context.fallback_location(cause) {
-        Some((code, label)) => Some(quote_source(program, code, label, 0)),
-        None => cause.code().map(|code| quote_source(program, code, function_label(code), 0)),
-    };
-    let related = bug.observations(&build.search.progress.bugs, program);
-    let (quotes, detail) = match cause {
-        Cause::Crash(Crash::Timeout(waiting)) | Cause::Blocked(waiting) if !waiting.is_empty() => {
-            let waits =
-                |blocked: &Waiting| quote_source(program, &blocked.code, blocked.title(), 0);
-            (waiting.iter().take(MAX_GOROUTINES_SHOWN).map(waits).collect(), None)
-        }
-        // Omit the cause's detail text, because the view already shows the failure message from the
-        // test or the Go runtime.
-        _ if matches!(cause, Cause::Rule(_)) || cause.is_unexplained_panic() => {
-            (Vec::from_iter(line), None)
-        }
-        Cause::Failed | Cause::UnitTest(_) | Cause::TesterCheck(_) => (Vec::from_iter(line), None),
-        _ => (Vec::from_iter(line), Some(cause.detail().into())),
-    };
-    let (tests, more) = visible_items(state, Fold::Tests(schedule_id(bug.first)), &bug.tests);
-    view::Bug {
-        key: format!("{}-{}", bug.first.test, bug.first.number),
-        title: cause.kind().into(),
-        watch: Command::Show(schedule_id(bug.shortest.1)),
-        quotes,
-        detail,
-        related: related.into_iter().map(Into::into).collect(),
-        tests: tests.iter().map(|bug_test| bug_test_view(state, build, bug, bug_test)).collect(),
-        more,
-    }
-}
-
 fn run_counts_for_test(build: &Build, test: usize) -> TestCount {
     build.search.progress.tests.get(test).copied().unwrap_or_default()
-}
-
-fn bug_test_view(state: &State, build: &Build, bug: &Bug, bug_test: &BugTest) -> view::BugTest {
-    let index = usize::from(bug_test.test);
-    let all = run_counts_for_test(build, index);
-    let has_other_outcomes = all.passed + all.broken == 0 && all.runs() > bug_test.runs;
-    let (key, runs) = match (bug_test.runs.saturating_sub(bug_test.passed), bug_test.passed) {
-        (failed, _) if has_other_outcomes => (key!("bug-never-passes"), failed),
-        (failed, 0) => (key!("bug-fails"), failed),
-        (0, passed) => (key!("bug-breaks"), passed),
-        (failed, _) => (key!("bug-both"), failed),
-    };
-    let is_repeated = bug
-        .tests
-        .iter()
-        .take_while(|other| other.test != bug_test.test)
-        .any(|other| other.reason == bug_test.reason);
-    let reason = bug_test.reason.clone().filter(|_| !is_repeated).map(|reason| Remark {
-        // A different bug may have made the test fail after a violation.
-        text: matches!(bug.cause, Cause::Rule(_)).then(|| t(key!("bug-later"))),
-        output: Some(reason),
-    });
-    let fold = Fold::Schedules(schedule_id(bug.first), bug_test.test);
-    let (schedules, more) = visible_items(state, fold, &bug_test.schedules);
-    view::BugTest {
-        test: bug_test.test,
-        name: build.program.tests.get(index).cloned().unwrap_or_default(),
-        summary: t(message!(
-            key,
-            count = count_arg(runs),
-            all = count_arg(all.runs()),
-            passed = count_arg(bug_test.passed)
-        )),
-        reason,
-        schedules: schedules.to_vec(),
-        more,
-    }
 }
 
 fn part_view(build: &Build, part: &Part) -> view::Part {

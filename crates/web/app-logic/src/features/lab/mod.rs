@@ -47,7 +47,7 @@ impl Lab {
     pub fn run(&self) -> Option<&Run> {
         match &self.view.page {
             Page::Run(run) => Some(run),
-            Page::Start | Page::Tests(_) => None,
+            Page::Start | Page::FirstBuild | Page::Tests(_) => None,
         }
     }
 
@@ -55,6 +55,7 @@ impl Lab {
     pub fn page_name(&self) -> &'static str {
         match &self.view.page {
             Page::Start => "start",
+            Page::FirstBuild => "first-build",
             Page::Tests(_) => "tests",
             Page::Run(run) if run.kind == RunKind::Servers => "servers",
             Page::Run(_) => "run",

@@ -196,7 +196,7 @@ impl Lab {
     fn on_failure(&mut self, reason: String, session: &Session, requests: &mut Requests) {
         let advice = message!("no-worker-more", reason = reason.as_str());
         let failure = FileStatus::Failed(message!("no-worker").into(), advice.into());
-        let has_started = !matches!(self.view.page, Page::Start);
+        let has_started = !matches!(self.view.page, Page::Start | Page::FirstBuild);
         if has_started {
             requests.push(Request::Notify(PageNotice::NoRecording(ReplayError::Ended { reason })));
         }

@@ -1,14 +1,11 @@
 //! One bug on the results page.
 
-use i18n::{Arg, key, message};
-use lab_protocol::{
-    Command,
-    view::{Bug, BugTest},
-};
+use i18n::{key, message};
+use lab_protocol::view::{Bug, BugTest};
 use yew::prelude::*;
 
 use super::{
-    controls::{Paragraph, RemarkLine, WorkerButton},
+    controls::{Paragraph, RemarkLine},
     source::SourceExcerpt,
 };
 use crate::{
@@ -39,17 +36,33 @@ pub(super) fn BugCard(props: &BugCardProps) -> Html {
             for quote in &bug.quotes {
                 <SourceExcerpt quote={quote.clone()} />
             }
-            <Paragraph class="lab__text" text={bug.detail.clone()} />
-            for text in &bug.related {
-                <Paragraph class="lab__remark" text={text.clone()} />
-            }
-            <ul>
-                for test in &bug.tests {
-                    <FailingTest test={test.clone()} />
+            <Paragraph text={bug.detail.clone()} />
+            <div>
+                for event in &bug.events {
+                    <p class="lab__remark">{ t.format_arg(event) }</p>
                 }
-            </ul>
-            if let Some(more) = &bug.more {
-                <WorkerButton button={more.clone()} variant={Variant::Quiet} small=true />
+            </div>
+            if let Some(title) = &bug.story_title {
+                <details class="lab__remark">
+                    <summary class="bug-card__more">{ t.format_arg(title) }</summary>
+                    for step in &bug.story {
+                        <p>{ t.format_arg(step) }</p>
+                    }
+                </details>
+            }
+            <Paragraph class="lab__remark bug-card__scope" text={bug.scope.clone()} />
+            if let [first, others @ ..] = bug.tests.as_slice() {
+                <FailingTest test={first.clone()} />
+                if !others.is_empty() {
+                    <details class="lab__remark">
+                        <summary class="bug-card__more">
+                            { t.t(message!("more-tests", count = others.len())) }
+                        </summary>
+                        for test in others {
+                            <FailingTest test={test.clone()} />
+                        }
+                    </details>
+                }
             }
         </li>
     }
@@ -60,35 +73,17 @@ struct FailingTestProps {
     test: BugTest,
 }
 
-/// A test that fails with the bug, and a button for each schedule on which it does.
+/// A test that shows the bug, and its failure message.
 #[function_component]
 fn FailingTest(props: &FailingTestProps) -> Html {
     let t = use_translation();
-    let dispatch = use_dispatch();
-    let BugTest { test, name, summary, reason, schedules, more } = &props.test;
-    let schedules = schedules.iter().map(|&number| {
-        html! {
-            <Button small=true class="mono"
-                label={t.t(message!("schedule-label", number = Arg::Number(number.into()),
-                    test = name.clone()))}
-                test_id="lab-schedule" onclick={dispatch.on(Command::Show((*test, number)))}>
-                { format!("#{number}") }
-            </Button>
-        }
-    });
+    let BugTest { name, summary, reason } = &props.test;
     html! {
-        <li class="bug-card__test">
-            <b>{ name }</b>
-            <span class="bug-card__failures">{ t.format_arg(summary) }</span>
-            <span class="bug-card__schedules">
-                { for schedules }
-                if let Some(more) = more {
-                    <WorkerButton button={more.clone()} variant={Variant::Quiet} small=true />
-                }
-            </span>
+        <div>
+            <p class="lab__remark"><b>{ name }</b>{ " " }{ t.format_arg(summary) }</p>
             if let Some(remark) = reason {
-                <div class="bug-card__message"><RemarkLine remark={remark.clone()} /></div>
+                <RemarkLine remark={remark.clone()} />
             }
-        </li>
+        </div>
     }
 }

@@ -6,16 +6,12 @@ use yew::prelude::*;
 use crate::{
     features::lessons::RichText,
     hooks::{use_dispatch, use_translation},
-    ui::{Button, Icon, Variant},
+    ui::{Button, Icon},
 };
 
 #[derive(Properties, PartialEq)]
 pub(super) struct WorkerButtonProps {
     pub(super) button: view::Button,
-    #[prop_or_default]
-    pub(super) variant: Variant,
-    #[prop_or_default]
-    pub(super) small: bool,
 }
 
 /// A button that sends a command to the lab worker.
@@ -25,8 +21,7 @@ pub(super) fn WorkerButton(props: &WorkerButtonProps) -> Html {
     let dispatch = use_dispatch();
     let view::Button { id, icon, label, command } = &props.button;
     html! {
-        <Button icon={(!icon.is_empty()).then(|| icon.to_string())} variant={props.variant}
-            small={props.small} test_id={id.to_string()} onclick={dispatch.on(*command)}>
+        <Button icon={icon.to_string()} test_id={id.to_string()} onclick={dispatch.on(*command)}>
             { t.format_arg(label) }
         </Button>
     }

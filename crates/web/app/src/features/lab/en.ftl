@@ -47,6 +47,7 @@ kit-missing = raftkit.go could not be downloaded
 kit-missing-more = Check your connection and try again.
 kit-connecting = Connecting to the kit
 kit-building = Building your code
+kit-first-build = The tests start when the kit has built your code. The first build can take a few minutes.
 kit-ready = Save a file to rebuild and retest.
 kit-failed = Build failed
 kit-offline = Not connected to the kit
@@ -67,8 +68,12 @@ tests-bugs = { $count ->
 tests-all-skipped = No part to test yet
 tests-none-yet = No bugs yet
 tests-none = { $count ->
-    [one] No bugs in 1 schedule
-   *[other] No bugs in { $count } schedules
+    [one] No bugs in at least 1 schedule of each test
+   *[other] No bugs in at least { $count } schedules of each test
+}
+tests-none-selected = { $count ->
+    [one] No bugs in at least 1 schedule of each selected test
+   *[other] No bugs in at least { $count } schedules of each selected test
 }
 tests-inconclusive = { $count ->
     [one] 1 test is inconclusive
@@ -108,14 +113,7 @@ memory-full-more = Fewer schedules run in parallel, so testing takes longer. Clo
 
 bug-watch = Watch it happen
 bug-later = Later in one of these runs:
-bug-fails = fails in { $count } of { $all } schedules
-bug-never-passes = passes in none of { $all } schedules, and shows this bug in { $count }
-bug-breaks = passes but violates the rule in { $count } of { $all } schedules
-bug-both = fails in { $count } of { $all } schedules and passes but violates the rule in { $passed }
 
-schedule-label = Schedule { $number } of { $test }
-
-more-schedules = { $count } more
 more-tests = { $count ->
     [one] 1 more test
    *[other] { $count } more tests
@@ -204,7 +202,6 @@ run-passed = The test passed
 run-plain = Inconclusive run
 run-again = Replaying this schedule to show what happened.
 run-called = called from { $lines }
-run-related-code = Where the failure shows
 run-no-time = The lab's network delivers messages instantly. At low speeds, the clock pauses to show them one at a time.
 
 moment-label = Go to { $time } s

@@ -21,7 +21,10 @@ use web_sys::{Element, HtmlElement};
 use yew::prelude::*;
 
 use self::{
-    run::RunPage, server_controls::ServerControls, start::StartPage, test_results::TestResults,
+    run::RunPage,
+    server_controls::ServerControls,
+    start::{FirstBuild, StartPage},
+    test_results::TestResults,
 };
 use crate::{
     features::{
@@ -75,6 +78,7 @@ fn LabContent() -> Html {
         <section ref={node} class="lab__page" data-testid="lab-page" data-page={name}>
             { match &view.page {
                 Page::Start => html! { <StartPage /> },
+                Page::FirstBuild => html! { <FirstBuild /> },
                 Page::Tests(tests) => html! { <TestResults tests={tests.as_ref().clone()} /> },
                 Page::Run(run) => html! { <RunPage run={run.as_ref().clone()} /> },
             } }

@@ -13,9 +13,11 @@ use super::{
     evidence::UnsavedState,
     file::ProgramStatus,
     panels::{DetailPanel, panel_key},
+    source::SourceExcerpt,
     steps::Steps,
 };
 use crate::{
+    features::lessons::RichText,
     hooks::{use_dispatch, use_translation},
     ui::{Button, Variant},
 };
@@ -80,10 +82,14 @@ fn RunCard(props: &RunCardProps) -> Html {
             <div class={classes!("run-card__header", card.tone.as_ref().map(ToString::to_string))}>
                 <Paragraph class="lab__text" text={card.label.clone()} />
                 <h1 class="lab__heading" tabindex="-1">{ t.format_arg(&card.title) }</h1>
-                if let Some(remark) = &card.ending {
-                    <RemarkLine remark={remark.clone()} />
-                }
             </div>
+            if let Some(quote) = &card.quote {
+                <div data-testid="lab-guilty-line"><SourceExcerpt quote={quote.clone()} /></div>
+            }
+            <Paragraph text={card.advice.clone()} />
+            if let Some(remark) = &card.ending {
+                <RemarkLine remark={remark.clone()} />
+            }
             <div class="lab__actions">
                 if card.can_play {
                     <Button variant={Variant::Primary} icon="play" test_id="lab-play"
@@ -98,12 +104,11 @@ fn RunCard(props: &RunCardProps) -> Html {
             if card.is_taken_over {
                 <Note icon="info" test_id="lab-by-hand">{ t.t(key!("hand-since")) }</Note>
             }
-            <Paragraph text={card.advice.clone()} />
             if !card.steps.is_empty() {
                 <Steps steps={card.steps.clone()} test_id="lab-moment" is_numbered=true />
             }
             for note in &card.notes {
-                <Note icon="info">{ t.format_arg(note) }</Note>
+                <Note icon="info"><RichText text={t.format_arg(note)} /></Note>
             }
         </section>
     }

@@ -78,6 +78,21 @@ pub(super) fn StartPage() -> Html {
     }
 }
 
+/// Replaces the setup steps once the student has completed them.
+#[function_component]
+pub(super) fn FirstBuild() -> Html {
+    let t = use_translation();
+    html! {
+        <>
+            <h1 class="lab__title" tabindex="-1">{ t.t(key!("start-title")) }</h1>
+            <section class="lab__card">
+                <ProgramStatus />
+                <p class="lab__text">{ t.t(key!("kit-first-build")) }</p>
+            </section>
+        </>
+    }
+}
+
 #[function_component]
 fn SetupSteps() -> Html {
     let t = use_translation();

@@ -69,6 +69,9 @@ pub(super) fn TestResults(props: &TestResultsProps) -> Html {
                     <BugCard key={bug.key.as_str()} bug={bug.clone()} is_first={index == 0} />
                 }
             </ol>
+            for finding in &tests.findings {
+                <Paragraph class="lab__text" text={finding.clone()} />
+            }
             <section>
                 <h2 class="lab__subheading">
                     { t.format_arg(&tests.heading) }{ " " }
@@ -169,11 +172,16 @@ fn TestPart(props: &TestPartProps) -> Html {
         let name = t.format_arg(&test.status.name);
         let summary_class = if test.icon_suffices { "visually-hidden" } else { "verdict__summary" };
         html! {
-            <li class="verdict" data-testid="lab-test" data-verdict={test.status.state.to_string()}>
+            <li class="verdict test-part__test" data-testid="lab-test"
+                data-verdict={test.status.state.to_string()}>
                 <Icon name={test.status.icon.to_string()} class="verdict__icon" />
-                <span class="verdict__name" title={name.clone()}>{ name }</span>
-                <span class={summary_class}>{ t.format_arg(&test.status.summary) }</span>
+                <span>
+                    for word in camel_case_words(&name) {
+                        { word }<wbr />
+                    }
+                </span>
                 <span class="mono muted">{ group_digits(test.passed.into()) }</span>
+                <span class={summary_class}>{ t.format_arg(&test.status.summary) }</span>
             </li>
         }
     });
@@ -190,4 +198,13 @@ fn TestPart(props: &TestPartProps) -> Html {
             <ul>{ for tests }</ul>
         </details>
     }
+}
+
+/// Splits a test's name where a line may break: `Snapshot`, `Install`, `RPC3D`.
+fn camel_case_words(name: &str) -> Vec<String> {
+    let letters: Vec<char> = name.chars().collect();
+    letters
+        .chunk_by(|before, after| !(before.is_lowercase() && after.is_uppercase()))
+        .map(String::from_iter)
+        .collect()
 }

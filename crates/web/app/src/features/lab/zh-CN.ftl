@@ -47,6 +47,7 @@ kit-missing = 无法下载 raftkit.go
 kit-missing-more = 请检查网络连接后重试。
 kit-connecting = 正在连接工具包
 kit-building = 正在构建你的代码
+kit-first-build = 工具包构建完你的代码后，测试就会开始。首次构建可能需要几分钟。
 kit-ready = 保存文件后会自动重新构建并测试。
 kit-failed = 构建失败
 kit-offline = 未连接到工具包
@@ -63,7 +64,8 @@ tests-first = 正在运行最初的调度
 tests-bugs = 发现 { $count } 个 bug
 tests-all-skipped = 还没有可测试的部分
 tests-none-yet = 目前没有发现 bug
-tests-none = { $count } 种调度中没有 bug
+tests-none = 每个测试至少通过 { $count } 种调度，未发现 bug
+tests-none-selected = 每个所选测试至少通过 { $count } 种调度，未发现 bug
 tests-inconclusive = { $count } 个测试无结论
 tests-not-run = { $count } 个测试尚未运行
 tests-time = 用 `go test` 做同样多的测试需要 { $time }。
@@ -87,14 +89,7 @@ memory-full-more = 同时运行的调度变少，所以需要更久。关闭其�
 
 bug-watch = 看它如何发生
 bug-later = 其中一次运行随后出现：
-bug-fails = { $all } 次中失败 { $count } 次
-bug-never-passes = { $all } 次均未通过，其中 { $count } 次出现此 bug
-bug-breaks = 测试通过，但 { $all } 次中有 { $count } 次违反规则
-bug-both = { $all } 次中失败 { $count } 次，另有 { $passed } 次通过却违反规则
 
-schedule-label = { $test } 的调度 { $number }
-
-more-schedules = 还有 { $count } 个
 more-tests = 还有 { $count } 个测试
 
 all-tests = 全部 { $count } 个测试
@@ -158,7 +153,6 @@ run-passed = 测试通过
 run-plain = 一次没有结论的运行
 run-again = 正在重新运行这种调度，以显示经过。
 run-called = 调用处：{ $lines }
-run-related-code = 失败显现的位置
 run-no-time = 实验的网络会立即送达消息。慢速播放时，消息逐条显示，期间时钟暂停。
 
 moment-label = 跳到第 { $time } 秒

@@ -1,0 +1,103 @@
+//! Orders the bugs of a search, and describes them in the same words for the page and the CLI.
+
+use i18n::{Arg, Message, format::format_seconds, key, message};
+use trace_check::{Code, Moment};
+
+use crate::{Bug, BugTest, Cause, Program, SearchProgress, part::TestOrder};
+
+/// Number of schedules listed for each test of a bug.
+const MAX_SCHEDULES_SHOWN: usize = 4;
+
+impl Bug {
+    /// Whether one of the course's tests has failed as written in a run with this bug.
+    #[must_use]
+    pub fn fails_as_written(&self) -> bool {
+        self.tests.iter().any(|test| test.failed_as_written > 0)
+    }
+
+    /// Says whether `go test` fails in the runs with this bug.
+    #[must_use]
+    pub fn describe_scope(&self) -> Message {
+        if self.fails_as_written() { message!("scope-as-written") } else { message!("scope-extra") }
+    }
+
+    /// Describes the events that prove the violation in the shortest run.
+    pub fn describe_events(&self) -> impl Iterator<Item = Message> {
+        self.cause.moments().iter().map(|moment: &Moment| {
+            let event = with_place(moment.title(), moment.code.as_ref());
+            message!("report-event", time = format_seconds(moment.us), event)
+        })
+    }
+
+    /// Names the shrunk run, if there is one.
+    #[must_use]
+    pub fn story_title(&self, program: &Program) -> Option<Message> {
+        let schedule = self.shrunk.as_ref()?.schedule;
+        let test = program.test_name(schedule.test)?;
+        let title = self.story()?.title();
+        Some(message!("report-story", test, number = schedule.number.to_string(), title))
+    }
+}
+
+impl SearchProgress {
+    /// Says how often a test has shown a bug, and in which schedules.
+    #[must_use]
+    pub fn describe_runs(&self, test: &BugTest) -> Message {
+        let all = self.tests.get(usize::from(test.test)).copied().unwrap_or_default();
+        let key = if all.passed + all.broken == 0 && all.runs() > test.runs {
+            key!("runs-never-pass")
+        } else if test.passed == test.runs {
+            key!("runs-still-pass")
+        } else {
+            key!("runs-fail")
+        };
+        let schedules =
+            test.schedules.iter().take(MAX_SCHEDULES_SHOWN).map(|number| format!("#{number}"));
+        let more = (test.schedules.len() > MAX_SCHEDULES_SHOWN).then(|| "…".to_owned());
+        let runs = message!(
+            key,
+            count = Arg::Count(test.runs.into()),
+            all = Arg::Count(all.runs().into()),
+            schedules = Arg::join(key!("text-list"), schedules.chain(more))
+        );
+        match test.failed_as_written {
+            0 => runs,
+            count => message!("runs-as-written", runs, count = Arg::Count(count.into())),
+        }
+    }
+
+    /// What the search has covered, and what it has found that is not a bug.
+    pub fn notes(&self, program: &Program) -> impl Iterator<Item = Message> {
+        let has_card = self
+            .bugs
+            .iter()
+            .any(|bug| matches!(&bug.cause, Cause::Rule(rule) if rule.is_timer_reset()));
+        let timer = self.timer_reset.as_ref().filter(|_| !has_card).map(|reset| {
+            message!("report-timer", event = with_place(reset.title(), reset.location()))
+        });
+        self.describe_coverage(program).into_iter().chain(timer)
+    }
+}
+
+fn with_place(text: Message, code: Option<&Code>) -> Message {
+    match code {
+        Some(code) => {
+            let place = code.known_place().unwrap_or_else(|| code.function.clone());
+            message!("report-place", text, place)
+        }
+        None => text,
+    }
+}
+
+/// Bugs that lose data come first, and then those that fail the course's tests as written. Each
+/// group follows the order of the tests in the lab, and so do the tests of each bug.
+pub(crate) fn rank_bugs(bugs: &mut [Bug], order: &[TestOrder]) {
+    let position = |test: &BugTest| {
+        let part = order.get(usize::from(test.test)).map(|order| order.part);
+        (test.failed_as_written == 0, part, test.test)
+    };
+    for bug in bugs.iter_mut() {
+        bug.tests.sort_by_key(position);
+    }
+    bugs.sort_by_key(|bug| (!bug.loses_data, bug.tests.first().map(position)));
+}

@@ -1,0 +1,62 @@
+//! Gives every test a minimum number of runs, and says how much a result without bugs covers.
+
+use std::cmp::Reverse;
+
+use i18n::{Arg, Message, message};
+
+use super::{Search, SearchProgress};
+use crate::{Program, Schedule, Verdict};
+
+/// Ten runs expose a bug that fails one run in four with a probability of 94%. More would take
+/// hours for TinyKV's slowest tests.
+pub(super) const MIN_RUNS_PER_TEST: u32 = 10;
+
+impl Search {
+    /// Number of runs that `test` still has to start to reach the minimum.
+    pub(super) fn missing_runs(&self, test: usize) -> u32 {
+        let started = self.progress.tests[test].runs() + self.tests[test].running;
+        if self.progress.can_run_test(test) { self.min_runs.saturating_sub(started) } else { 0 }
+    }
+
+    /// The next schedule of the test that is furthest from the minimum.
+    pub(super) fn next_reserved_run(&mut self) -> Option<Schedule> {
+        let test = (0..self.tests.len()).min_by_key(|test| {
+            (Reverse(self.missing_runs(*test)), self.scheduling_key(*test, false))
+        })?;
+        Some(self.next_schedule(u16::try_from(test).ok()?))
+    }
+
+    /// The expected duration of the missing runs of all tests that have run before.
+    pub(super) fn reserved_ms(&self) -> u64 {
+        let duration = |test: usize| {
+            let runs = u64::from(self.progress.tests[test].runs());
+            (self.tests[test].spent_ms * u64::from(self.missing_runs(test))).checked_div(runs)
+        };
+        (0..self.tests.len()).filter_map(duration).sum()
+    }
+}
+
+impl SearchProgress {
+    /// The smallest number of schedules that a selected test has passed.
+    #[must_use]
+    pub fn fewest_passes(&self) -> u32 {
+        self.selected_tests().map(|(_, count)| count.passed).min().unwrap_or(0)
+    }
+
+    /// Says how thoroughly the tests have run, if the result could be taken for an all-clear:
+    /// there is no bug, or none that fails the course's tests as written.
+    pub(crate) fn describe_coverage(&self, program: &Program) -> Option<Message> {
+        let is_clear = self.verdict() == Verdict::Passed;
+        if !is_clear && self.course_verdict() != Some(Verdict::Passed) {
+            return None;
+        }
+        let passes: Vec<_> = self
+            .selected_tests()
+            .filter(|(test, _)| is_clear || self.course_tests.contains(test))
+            .map(|(test, count)| (count.passed + count.broken, test))
+            .collect();
+        let &(count, test) = passes.iter().min()?;
+        let test = program.tests.get(test)?.as_str();
+        Some(message!("coverage", tests = passes.len(), test, count = Arg::Count(count.into())))
+    }
+}
