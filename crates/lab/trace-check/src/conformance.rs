@@ -318,7 +318,8 @@ impl Cluster {
         // The state line can lag behind the request, and the log can change before the reply, so
         // the entry must be missing at both times.
         let leader = self.servers[message.from].current().filter(|now| lacks(now))?;
-        if lacks(&Observation::new(&self.steps.state(message.sender_step)?, 0, 0)) {
+        let sender = self.steps.state(message.sender_step)?;
+        if lacks(&Observation::new(&sender, 0, 0)) {
             let event = Event::Sends { term: leader.term };
             self.blame_sender(Deviation::WrongEntries { index, term }, message, event);
         }

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use i18n::{Key, Message, key, message};
+use i18n::{Message, key, message};
 use serde::{Deserialize, Serialize};
 use trace::{Unserved, store_of};
 
