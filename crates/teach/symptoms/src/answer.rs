@@ -29,6 +29,15 @@ impl Course {
         }
     }
 
+    /// Parts of the paths that the course's Go stack traces contain.
+    pub(crate) const fn module_paths(self) -> &'static [&'static str] {
+        match self {
+            Self::TinyKv => &["tinykv/"],
+            Self::Mit => &["6.824", "6.5840", "labrpc"],
+            Self::Etcd => &[],
+        }
+    }
+
     /// The display name. It equals `course` in `www/scenarios/course/*.toml`.
     #[must_use]
     pub const fn name(self) -> &'static str {
@@ -117,7 +126,10 @@ pub struct Found {
     /// A diagnostic question that distinguishes the causes. Each [`Cause::sign`] is a possible
     /// answer. May be empty.
     pub ask: String,
-    /// The possible causes, in the order of the data file. This is not a ranking.
+    /// The test that `causes` is ordered for, without its lab number. Empty if the test is unknown
+    /// or does not distinguish the causes.
+    pub ordered_for: String,
+    /// All possible causes. Those that fit the failed test come first.
     pub causes: Vec<Cause>,
 }
 

@@ -1,17 +1,20 @@
 //! The symptoms and tests of one course. Each course is parsed separately, so a catalog cannot
 //! contain entries, advice or code that the data files mark as belonging to another course.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use i18n::Lang;
 
 use crate::{
     answer::{Course, TestGroup},
     data::{
-        self, CauseEntry, CauseReference, DataError, SharedData, SymptomEntry, TestGroupEntry, Text,
+        self, CauseEntry, CauseReference, Condition, DataError, SharedData, SymptomEntry,
+        TestGroupEntry, Text,
     },
     input::Input,
+    sections::{Section, Sections},
     template::{Match, Template},
+    test_index::{Test, TestIndex},
 };
 
 /// Substrings that identify an output line as a fatal error or test failure. Other lines may be
@@ -23,16 +26,7 @@ pub(crate) struct Catalog {
     pub(crate) course: Course,
     pub(crate) symptoms: Vec<Symptom>,
     groups: Vec<TestGroupEntry>,
-    /// All tests, keyed by name. A test appears once for each name that it has had in an edition of
-    /// the course.
-    tests: BTreeMap<String, Test>,
-}
-
-#[derive(Debug)]
-pub(crate) struct Test {
-    group: String,
-    /// The test's name in the oldest edition of the course.
-    pub(crate) name: String,
+    pub(crate) tests: TestIndex,
 }
 
 #[derive(Debug)]
@@ -50,12 +44,27 @@ pub(crate) struct PossibleCause {
     pub(crate) entry: CauseEntry,
     /// What distinguishes this cause from the symptom's other causes.
     pub(crate) clue: Text,
+    tests: Vec<String>,
+    needs: BTreeSet<Condition>,
+}
+
+/// How well a cause fits a test, from best to worst.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Fit {
+    Typical,
+    NeedsMet,
+    AnyTest,
+    TypicalElsewhere,
+    NeedsUnmet,
 }
 
 /// A symptom's error line in the pasted text.
 pub(crate) struct Occurrence<'a> {
     pub(crate) symptom: &'a Symptom,
     pub(crate) matched: Match,
+    /// The test that printed the line, if known.
+    pub(crate) test: Option<&'a Test>,
+    has_passed: bool,
     is_fatal: bool,
 }
 
@@ -69,48 +78,42 @@ impl Catalog {
         symptoms.retain(|symptom| !symptom.causes.is_empty());
         let groups: Vec<TestGroupEntry> =
             shared.test_groups.iter().filter(|group| group.course == course).cloned().collect();
-        let tests = index_tests(&groups);
+        let tests = TestIndex::new(&groups);
         Ok(Self { course, symptoms, groups, tests })
     }
 
-    /// Finds the symptoms whose error line appears in `input`, at most one per line. They are
-    /// sorted by rank. Within a rank, fatal lines come first, and ties keep their order in the
-    /// input.
-    pub(crate) fn find_matches(&self, input: &Input) -> Vec<Occurrence<'_>> {
+    /// Finds the symptoms whose error line appears in `input`, at most one per line. Lines from
+    /// tests that passed come last. Otherwise they are sorted by rank. Within a rank, fatal lines
+    /// come first, and ties keep their order in the input.
+    pub(crate) fn find_matches<'a>(
+        &'a self,
+        input: &Input,
+        sections: &Sections<'a>,
+    ) -> Vec<Occurrence<'a>> {
         let mut by_line = BTreeMap::new();
         for symptom in &self.symptoms {
-            let Some(matched) = symptom.find(input) else {
+            let Some(matched) = symptom.find_in_output(input, sections) else {
                 continue;
             };
             let line = input.line_range(matched.all.start);
             by_line.entry(line.start).or_insert_with(|| {
                 let text = &input.lower[line];
                 let is_fatal = FATAL_MARKERS.iter().any(|marker| text.contains(marker));
-                Occurrence { symptom, matched, is_fatal }
+                let section = sections.at(matched.all.start);
+                let test = section.and_then(|section| section.test);
+                let has_passed = section.is_some_and(Section::has_passed);
+                Occurrence { symptom, matched, test, has_passed, is_fatal }
             });
         }
         let mut occurrences: Vec<Occurrence<'_>> = by_line.into_values().collect();
-        occurrences.sort_by_key(|found| (found.symptom.entry.rank, !found.is_fatal));
+        occurrences
+            .sort_by_key(|found| (found.has_passed, found.symptom.entry.rank, !found.is_fatal));
         occurrences
     }
 
     /// Finds the symptoms whose name, samples or description contain every word of `input`.
     pub(crate) fn search_keywords(&self, input: &Input) -> Vec<&Symptom> {
         self.symptoms.iter().filter(|symptom| symptom.has_keywords(input)).collect()
-    }
-
-    pub(crate) fn test_by_name(&self, name: &str) -> Option<&Test> {
-        self.tests.get(name)
-    }
-
-    /// Finds the first test that the `go test` output in `text` reports as failed. After a panic
-    /// there may be no such report, so this falls back to the last test name in `text`.
-    pub(crate) fn find_test_in(&self, text: &str) -> Option<&Test> {
-        let is_separator = |char: char| !char.is_ascii_alphanumeric() && char != '_';
-        match text.split_once("--- FAIL: ") {
-            Some((_, rest)) => self.test_by_name(rest.split(is_separator).next()?),
-            None => text.rsplit(is_separator).find_map(|word| self.test_by_name(word)),
-        }
     }
 
     pub(crate) fn test_groups(&self, lang: Lang) -> Vec<TestGroup> {
@@ -124,19 +127,6 @@ impl Catalog {
     }
 }
 
-fn index_tests(groups: &[TestGroupEntry]) -> BTreeMap<String, Test> {
-    let mut tests = BTreeMap::new();
-    for group in groups {
-        for stem in &group.stems {
-            for lab in &group.labs {
-                let test = Test { group: group.id.clone(), name: group.oldest_name(stem) };
-                tests.insert(format!("{stem}{lab}"), test);
-            }
-        }
-    }
-    tests
-}
-
 impl PossibleCause {
     fn resolve(
         reference: &CauseReference,
@@ -148,7 +138,27 @@ impl PossibleCause {
         let Some(entry) = shared.causes.get(&id) else {
             return Err(DataError::UnknownCause { symptom: symptom.to_owned(), cause: id });
         };
-        Ok(Self { id, entry: entry.clone().for_course(course), clue: reference.clue.clone() })
+        Ok(Self {
+            id,
+            entry: entry.clone().for_course(course),
+            clue: reference.clue.clone(),
+            tests: reference.tests.clone(),
+            needs: reference.needs.clone(),
+        })
+    }
+
+    pub(crate) fn fit(&self, test: &Test) -> Fit {
+        if !self.needs.is_subset(&test.conditions) {
+            Fit::NeedsUnmet
+        } else if test.matches_any(&self.tests) {
+            Fit::Typical
+        } else if !self.needs.is_empty() {
+            Fit::NeedsMet
+        } else if self.tests.is_empty() {
+            Fit::AnyTest
+        } else {
+            Fit::TypicalElsewhere
+        }
     }
 }
 
@@ -189,16 +199,32 @@ impl Symptom {
     pub(crate) fn find(&self, input: &Input) -> Option<Match> {
         self.templates
             .iter()
-            .filter_map(|template| template.find(&input.lower))
+            .filter_map(|template| template.find(&input.lower, 0))
             .min_by_key(|matched| matched.all.start)
+    }
+
+    /// Like [`Self::find`], but prefers a line from a test that did not pass.
+    fn find_in_output(&self, input: &Input, sections: &Sections<'_>) -> Option<Match> {
+        let first = self.find(input)?;
+        let skip_passed_tests = |template: &Template| {
+            let mut from = 0;
+            loop {
+                let matched = template.find(&input.lower, from)?;
+                match sections.at(matched.all.start) {
+                    Some(section) if section.has_passed() => from = section.end,
+                    _ => return Some(matched),
+                }
+            }
+        };
+        let matches = self.templates.iter().filter_map(skip_passed_tests);
+        Some(matches.min_by_key(|matched| matched.all.start).unwrap_or(first))
     }
 
     /// Returns whether this symptom can occur in `test`. A symptom without a `tests` field applies
     /// to all tests.
     pub(crate) fn applies_to(&self, test: &Test) -> bool {
-        let path = format!("{}/{}", test.group, test.name);
         let filters = self.entry.test_filters(self.course);
-        filters.is_empty() || filters.iter().any(|filter| path.contains(filter))
+        filters.is_empty() || test.matches_any(filters)
     }
 }
 
@@ -219,7 +245,9 @@ mod tests {
                 let has_sample = !symptom.entry.samples.is_empty();
                 assert_eq!(has_sample, !symptom.templates.is_empty(), "{name}");
                 for sample in &symptom.entry.samples {
-                    let matches = catalog.find_matches(&Input::new(sample));
+                    let input = Input::new(sample);
+                    let sections = Sections::split(&input.text, &catalog.tests);
+                    let matches = catalog.find_matches(&input, &sections);
                     let names: Vec<_> =
                         matches.iter().map(|found| &found.symptom.entry.id).collect();
                     assert_eq!(names, [name], "{sample}");
@@ -243,10 +271,29 @@ mod tests {
     }
 
     #[test]
+    fn filters_and_banners_name_existing_tests() {
+        for catalog in load_catalogs() {
+            let causes = catalog.symptoms.iter().flat_map(|symptom| &symptom.causes);
+            for filter in causes.flat_map(|cause| cause.tests.chunks(1)) {
+                assert!(catalog.tests.all().any(|test| test.matches_any(filter)), "{filter:?}");
+            }
+            for group in &catalog.groups {
+                for stem in group.banners.values() {
+                    assert!(group.stems.contains(stem), "{stem}");
+                }
+                for filter in group.conditions.values().flatten() {
+                    let mut names = group.stems.iter().map(|stem| group.oldest_name(stem));
+                    assert!(names.any(|name| name.contains(filter)), "{}: {filter}", group.id);
+                }
+            }
+        }
+    }
+
+    #[test]
     fn every_symptom_is_listed_for_some_test() {
-        for catalog in load_catalogs().iter().filter(|catalog| !catalog.tests.is_empty()) {
+        for catalog in load_catalogs().iter().filter(|catalog| !catalog.groups.is_empty()) {
             for symptom in &catalog.symptoms {
-                let is_listed = catalog.tests.values().any(|test| symptom.applies_to(test));
+                let is_listed = catalog.tests.all().any(|test| symptom.applies_to(test));
                 assert!(is_listed, "{:?}: {}", catalog.course, symptom.entry.id);
             }
         }

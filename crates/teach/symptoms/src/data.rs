@@ -1,6 +1,6 @@
 //! The format of the files in `data/`. See `docs/internals/symptoms.md`.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use i18n::Lang;
 use serde::{Deserialize, de::DeserializeOwned};
@@ -164,6 +164,24 @@ pub(crate) struct CauseReference {
     /// What distinguishes this cause from the symptom's other causes.
     #[serde(default)]
     pub(crate) clue: Text,
+    /// Substrings that select the tests in which this cause is typical.
+    #[serde(default)]
+    pub(crate) tests: Vec<String>,
+    /// What a test must do for this cause to produce the symptom.
+    #[serde(default)]
+    pub(crate) needs: BTreeSet<Condition>,
+}
+
+/// A fault or a feature that only some tests exercise.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub(crate) enum Condition {
+    Partitions,
+    Unreliable,
+    Restarts,
+    Snapshots,
+    Membership,
+    Splits,
 }
 
 #[derive(Debug, Clone, Deserialize)]
@@ -213,6 +231,12 @@ pub(crate) struct TestGroupEntry {
     pub(crate) title: Text,
     /// The test names without their suffix.
     pub(crate) stems: Vec<String>,
+    /// For each condition, substrings of the names of the tests that exercise it.
+    #[serde(default)]
+    pub(crate) conditions: BTreeMap<Condition, Vec<String>>,
+    /// Maps the start of the title that a test prints to the test's stem.
+    #[serde(default)]
+    pub(crate) banners: BTreeMap<String, String>,
 }
 
 impl TestGroupEntry {

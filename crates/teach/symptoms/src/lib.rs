@@ -3,8 +3,8 @@
 //!
 //! The entry point is [`Library::answer`], which the `finder` program runs in a web worker. It
 //! matches pasted output against the testers' exact error lines, and otherwise returns catalog
-//! entries to browse. It does not interpret prose or rank causes: an error line rarely identifies
-//! its cause, so every symptom comes with its full checklist.
+//! entries to browse. It does not interpret prose. An error line rarely identifies its cause, so
+//! every symptom comes with its full checklist, ordered for the test that failed.
 //!
 //! The content is in `data/`, and `docs/internals/symptoms.md` describes the format. Injected bugs
 //! are implemented in the `mutants` crate; this crate only refers to them by name.
@@ -14,8 +14,10 @@ mod catalog;
 mod data;
 mod input;
 mod library;
+mod sections;
 mod show;
 mod template;
+mod test_index;
 
 pub use answer::{
     Answer, Cause, CodeLine, Course, Found, MatchQuality, Piece, Question, TestGroup,

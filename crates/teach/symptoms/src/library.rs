@@ -8,6 +8,7 @@ use crate::{
     catalog::Catalog,
     data::{DataError, SharedData},
     input::Input,
+    sections::Sections,
 };
 
 /// Maximum length in bytes of a keyword query.
@@ -24,8 +25,21 @@ struct Lookup<'a> {
     catalog: &'a Catalog,
     outcome: MatchQuality,
     found: Vec<Found>,
-    /// The name of the test mentioned in the query text, if it belongs to this course.
-    test: Option<&'a str>,
+    sections: Sections<'a>,
+    /// Whether the text contains a path in the course's Go module.
+    has_module_path: bool,
+}
+
+/// How well a query matches a course. The fields are in order of importance.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct Score {
+    /// A test name counts most, because students copy panic messages from etcd into their own code.
+    has_known_test: bool,
+    outcome: MatchQuality,
+    /// Lets a course-specific error win over a Go panic that matches every course.
+    lines: usize,
+    /// Identifies the course of a Go panic or race report by its stack trace.
+    has_stack_trace: bool,
 }
 
 impl Library {
@@ -65,7 +79,7 @@ impl Library {
             .filter(|catalog| question.course.is_none_or(|course| course == catalog.course))
             .find_map(|catalog| {
                 let symptom = catalog.symptoms.iter().find(|symptom| symptom.is_caused_by(bug))?;
-                let mut found = symptom.to_catalog_entry(question.lang);
+                let mut found = symptom.to_catalog_entry(None, question.lang);
                 found.causes.retain(|cause| cause.bug == *bug);
                 found.causes.truncate(1);
                 Some(Answer {
@@ -119,24 +133,27 @@ fn ambiguous_answer(candidates: &[&Lookup<'_>]) -> Answer {
 
 impl<'a> Lookup<'a> {
     fn new(catalog: &'a Catalog, input: &Input, lang: Lang) -> Self {
-        let test = catalog.find_test_in(&input.text).map(|test| test.name.as_str());
-        if input.text.trim().is_empty() {
-            return Self { catalog, outcome: MatchQuality::Empty, found: Vec::new(), test };
-        }
+        let sections = Sections::split(&input.text, &catalog.tests);
         let mut found: Vec<Found> = catalog
-            .find_matches(input)
+            .find_matches(input, &sections)
             .iter()
-            .map(|line| line.symptom.to_search_result(input, Some(&line.matched), lang))
+            .map(|line| line.symptom.to_search_result(input, Some(&line.matched), line.test, lang))
             .collect();
-        if !found.is_empty() {
-            return Self { catalog, outcome: MatchQuality::Match, found, test };
-        }
-        if input.text.len() <= MAX_QUERY_BYTES {
-            let symptoms = catalog.search_keywords(input);
-            found = symptoms.iter().map(|symptom| symptom.to_catalog_entry(lang)).collect();
-        }
-        let outcome = if found.is_empty() { MatchQuality::NoMatch } else { MatchQuality::Keywords };
-        Self { catalog, outcome, found, test }
+        let outcome = if input.text.trim().is_empty() {
+            MatchQuality::Empty
+        } else if found.is_empty() {
+            if input.text.len() <= MAX_QUERY_BYTES {
+                let symptoms = catalog.search_keywords(input);
+                found =
+                    symptoms.iter().map(|symptom| symptom.to_catalog_entry(None, lang)).collect();
+            }
+            if found.is_empty() { MatchQuality::NoMatch } else { MatchQuality::Keywords }
+        } else {
+            MatchQuality::Match
+        };
+        let has_module_path =
+            catalog.course.module_paths().iter().any(|path| input.lower.contains(path));
+        Self { catalog, outcome, found, sections, has_module_path }
     }
 
     const fn course(&self) -> Course {
@@ -150,14 +167,16 @@ impl<'a> Lookup<'a> {
         if !self.found.is_empty() {
             return Answer { found: self.found.clone(), ..answer };
         }
-        let test =
-            question.test.as_deref().or(self.test).and_then(|name| self.catalog.test_by_name(name));
+        let test = match &question.test {
+            Some(name) => self.catalog.tests.by_name(name),
+            None => self.sections.failed_test(),
+        };
         let found = self
             .catalog
             .symptoms
             .iter()
             .filter(|symptom| test.is_none_or(|test| symptom.applies_to(test)))
-            .map(|symptom| symptom.to_catalog_entry(question.lang))
+            .map(|symptom| symptom.to_catalog_entry(test, question.lang))
             .collect();
         Answer {
             found,
@@ -167,12 +186,13 @@ impl<'a> Lookup<'a> {
         }
     }
 
-    /// Returns a sort key for how well the query matches this course. A known test name counts
-    /// most, because students copy panic messages from etcd into their own code. The number of
-    /// matched lines breaks ties, so that a course-specific error wins over a Go panic that matches
-    /// every course.
-    fn match_score(&self) -> (bool, MatchQuality, usize) {
+    fn match_score(&self) -> Score {
         let lines = self.found.iter().filter(|found| found.is_pasted).count();
-        (self.test.is_some(), self.outcome, lines)
+        Score {
+            has_known_test: self.sections.has_known_test(),
+            outcome: self.outcome,
+            lines,
+            has_stack_trace: lines > 0 && self.has_module_path,
+        }
     }
 }

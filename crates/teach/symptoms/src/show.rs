@@ -7,6 +7,7 @@ use crate::{
     catalog::{PossibleCause, Symptom},
     input::Input,
     template::Match,
+    test_index::Test,
 };
 
 /// Maximum number of characters shown of a pasted line.
@@ -16,21 +17,27 @@ const MAX_CAPTURE_CHARS: usize = 48;
 
 impl Symptom {
     /// Converts the symptom for display in the catalog, with its sample error line if it has one.
-    pub(crate) fn to_catalog_entry(&self, lang: Lang) -> Found {
+    pub(crate) fn to_catalog_entry(&self, test: Option<&Test>, lang: Lang) -> Found {
         let sample = Input::new(self.entry.samples.first().map_or("", String::as_str));
         Found {
             is_pasted: false,
-            ..self.to_search_result(&sample, self.find(&sample).as_ref(), lang)
+            ..self.to_search_result(&sample, self.find(&sample).as_ref(), test, lang)
         }
     }
 
-    /// Converts the symptom for display, including the line of `input` that it matched.
+    /// Converts the symptom for display, including the line of `input` that it matched. The causes
+    /// that fit `test` come first.
     pub(crate) fn to_search_result(
         &self,
         input: &Input,
         matched: Option<&Match>,
+        test: Option<&Test>,
         lang: Lang,
     ) -> Found {
+        let fit = |cause: &PossibleCause| test.map(|test| cause.fit(test));
+        let mut causes: Vec<&PossibleCause> = self.causes.iter().collect();
+        causes.sort_by_key(|cause| fit(cause));
+        let is_ordered = causes.first().copied().map(fit) != causes.last().copied().map(fit);
         Found {
             id: self.entry.id.clone(),
             line: matched.map_or_else(Vec::new, |matched| highlight_line(input, matched)),
@@ -38,7 +45,11 @@ impl Symptom {
             seen_in: self.entry.printed_in.clone(),
             meaning: substitute_captures(self.entry.meaning.get(lang), input, matched),
             ask: self.entry.question.get(lang).to_owned(),
-            causes: self.causes.iter().map(|cause| cause.translate(lang)).collect(),
+            ordered_for: test
+                .filter(|_| is_ordered)
+                .map(|test| test.stem.clone())
+                .unwrap_or_default(),
+            causes: causes.iter().map(|cause| cause.translate(lang)).collect(),
         }
     }
 }

@@ -63,10 +63,9 @@ impl Template {
         Some(Self { segments })
     }
 
-    /// Finds the first match in the lowercase text `lower`.
-    pub(crate) fn find(&self, lower: &str) -> Option<Match> {
+    /// Finds the first match in the lowercase text `lower`, starting at the byte offset `from`.
+    pub(crate) fn find(&self, lower: &str, mut from: usize) -> Option<Match> {
         let (first, others) = self.segments.split_first()?;
-        let mut from = 0;
         while let Some(start) = first.find(lower, from, lower.len()) {
             let line_end = lower[start.all.end..]
                 .find('\n')
@@ -185,7 +184,7 @@ mod tests {
     use super::*;
 
     fn captured_values(template: &str, text: &str) -> Option<Vec<String>> {
-        let matched = Template::read(template).expect("invalid template").find(text)?;
+        let matched = Template::read(template).expect("invalid template").find(text, 0)?;
         Some(matched.captures.into_iter().map(|capture| text[capture.at].to_owned()).collect())
     }
 

@@ -10,6 +10,7 @@ static LIBRARY: LazyLock<Library> =
     LazyLock::new(|| Library::read().unwrap_or_else(|error| panic!("{error}")));
 
 const NIL_POINTER: &str = "panic: runtime error: invalid memory address or nil pointer dereference";
+const NO_AGREEMENT: &str = "config.go:545: one(101) failed to reach agreement";
 
 fn make_question(text: &str, course: Option<Course>) -> Question {
     let text = text.to_owned();
@@ -91,7 +92,9 @@ fn generic_go_panic_requires_course_selection() {
     for (test, course) in [("TestBasic2B", Course::TinyKv), ("TestBackup3B", Course::Mit)] {
         let selected = lookup(NIL_POINTER, Some(course));
         assert_eq!(symptom_ids(&selected), ["nil-pointer"]);
-        assert_eq!(lookup(&format!("=== RUN   {test}\n{NIL_POINTER}"), None), selected);
+        let inferred = lookup(&format!("=== RUN   {test}\n{NIL_POINTER}"), None);
+        assert_eq!(inferred.course, Some(course));
+        assert_eq!(symptom_ids(&inferred), ["nil-pointer"]);
     }
 }
 
@@ -104,14 +107,85 @@ fn error_from_unselected_course_does_not_match() {
 }
 
 #[test]
-fn surrounding_text_does_not_change_the_checklist() {
-    let causes = |text: &str| lookup(text, None).found.remove(0).causes;
-    let plain = causes("panic: request timeout");
-    for text in [
-        "=== RUN   TestTransferLeader3B\npanic: request timeout",
-        "Two members are left and the leader removes itself.\npanic: request timeout",
+fn prose_does_not_change_the_checklist() {
+    let text = "Two members are left and the leader removes itself.\npanic: request timeout";
+    assert_eq!(lookup(text, None), lookup("panic: request timeout", None));
+}
+
+#[test]
+fn failed_test_orders_the_causes() {
+    let timeout = "panic: request timeout";
+    for (heading, line, first_cause) in [
+        ("--- FAIL: TestBasicAgree3B (2.1s)", NO_AGREEMENT, "nothing-commits"),
+        ("--- FAIL: TestBackup2B (31.0s)", NO_AGREEMENT, "next-one-by-one"),
+        ("=== RUN   TestRejoin3B", NO_AGREEMENT, "conflicts-kept"),
+        ("$ go test -run Persist23C", NO_AGREEMENT, "entries-not-saved"),
+        ("Test (2C): Figure 8 (unreliable) ...", NO_AGREEMENT, "next-one-by-one"),
+        ("Test (3C): Figure 8 (reliable network)...", NO_AGREEMENT, "entries-not-saved"),
+        ("Test (3D): snapshots basic ...", NO_AGREEMENT, "lock-while-sending"),
+        ("--- FAIL: TestConfChangeUnreliable3B (9s)", timeout, "last-two"),
+        ("test_raftstore.TestOneSplit3B.func1(0xc0)", timeout, "old-leader-named"),
+        ("=== RUN   TestBasic2B", "panic: find no region for 30", "members-not-from-disk"),
     ] {
-        assert_eq!(causes(text), plain, "{text}");
+        let causes = lookup(&format!("{heading}\n{line}"), None).found.remove(0).causes;
+        assert_eq!(causes[0].id, first_cause, "{heading}");
+        assert_eq!(causes.len(), lookup(line, None).found[0].causes.len(), "{heading}");
+    }
+}
+
+#[test]
+fn each_error_line_belongs_to_its_own_test() {
+    let verbose = format!(
+        "=== RUN   TestBasicAgree3B\n--- PASS: TestBasicAgree3B (1s)\n\
+         === RUN   TestRejoin3B\n{NO_AGREEMENT}\n--- FAIL: TestRejoin3B (9s)\n\
+         === RUN   TestFigure83C\nTest (3C): edited title ...\ncommitted values do not match\n\
+         --- FAIL: TestFigure83C (9s)\n=== RUN   TestReliableChurn3C"
+    );
+    let banners = format!(
+        "Test (2B): basic agreement ...\n  ... Passed --   0.9  3   16\n\
+         Test (2B): rejoin of partitioned leader ...\n--- FAIL: TestRejoin2B (9s)\n{NO_AGREEMENT}\n\
+         Test (2C): Figure 8 ...\ncommitted values do not match\nexit status 1"
+    );
+    let results = format!(
+        "--- FAIL: TestRejoin3B (9s)\n{NO_AGREEMENT}\n--- PASS: TestBackup3B (9s)\n\
+         --- FAIL: TestFigure83C (9s)\ncommitted values do not match"
+    );
+    for output in [verbose, banners, results] {
+        let answer = lookup(&output, None);
+        let tests: Vec<_> = answer.found.iter().map(|found| &found.ordered_for).collect();
+        assert_eq!(tests, ["TestRejoin", "TestFigure8"], "{output}");
+    }
+}
+
+#[test]
+fn passed_tests_are_not_blamed() {
+    let output = format!(
+        "Test (3A): initial election ...\n\
+         warning: term changed even though there were no failures  ... Passed --   3.0\n\
+         {NO_AGREEMENT}"
+    );
+    let answer = lookup(&output, None);
+    assert_eq!(symptom_ids(&answer), ["no-agreement", "term-changed"]);
+    assert_eq!(answer.found[0].ordered_for, "");
+
+    let line = "raft: cannot step as peer not found";
+    let output = format!("{line}\n--- PASS: TestBasic2B\n{line}\n--- FAIL: TestOneSnapshot2C");
+    assert_eq!(lookup(&output, None).found[0].ordered_for, "TestOneSnapshot");
+}
+
+#[test]
+fn race_report_comes_first_and_identifies_its_course() {
+    let summary = "testing.go:1399: race detected during execution of test";
+    let report = "WARNING: DATA RACE\nWrite at 0x00c000132098 by goroutine 12:";
+    for (output, course) in [
+        (format!("--- FAIL: TestBackup3B (9s)\n{NO_AGREEMENT}\n{summary}"), Course::Mit),
+        (format!("Test: restarts, one client (4A) ...\n{report}"), Course::Mit),
+        (format!("{report}\n  6.5840/raft.(*Raft).ticker()"), Course::Mit),
+        (format!("{report}\n  github.com/pingcap-incubator/tinykv/raft.newLog()"), Course::TinyKv),
+    ] {
+        let answer = lookup(&output, None);
+        assert_eq!(answer.course, Some(course), "{output}");
+        assert_eq!(answer.found[0].id, "data-race", "{output}");
     }
 }
 

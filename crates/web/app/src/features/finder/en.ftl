@@ -19,6 +19,7 @@ finder-lines = Error lines
 finder-behaviors = Failures without an error line
 finder-causes = Possible causes
 finder-causes-note = This list is not a diagnosis and may not include your bug. Check off the causes that you can rule out.
+finder-ordered = The causes that best fit { $test } are listed first.
 finder-ask = To tell them apart:
 finder-sign = Clue
 finder-check = Check

@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use app_logic::features::finder::FinderMsg;
-use i18n::key;
+use i18n::{key, message};
 use symptoms::{Answer, Found};
 use yew::prelude::*;
 
@@ -108,6 +108,9 @@ fn Checklist(ChecklistProps { symptom }: &ChecklistProps) -> Html {
         <div class="symptom__causes" data-testid="finder-found" data-symptom={symptom.id.clone()}>
             <h4>{ t.t(key!("finder-causes")) }</h4>
             <p class="muted">{ t.t(key!("finder-causes-note")) }</p>
+            if !symptom.ordered_for.is_empty() {
+                <p>{ t.t(message!("finder-ordered", test = symptom.ordered_for.clone())) }</p>
+            }
             if has_alternatives && !symptom.ask.is_empty() {
                 <p>
                     <b>{ t.t(key!("finder-ask")) }</b>{ " " }<RichText text={symptom.ask.clone()} />

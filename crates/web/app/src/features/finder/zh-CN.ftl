@@ -19,6 +19,7 @@ finder-lines = 报错
 finder-behaviors = 没有报错的现象
 finder-causes = 可能的原因
 finder-causes-note = 这是排查清单，不是诊断结论，你的缺陷也可能不在其中。请勾选已排除的原因。
+finder-ordered = 最符合 { $test } 的原因排在前面。
 finder-ask = 如何区分：
 finder-sign = 线索
 finder-check = 检查
