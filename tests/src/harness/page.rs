@@ -17,7 +17,7 @@ use types::{
     id::{OperationId, StoreId},
     raft::Role,
     store::{Command, CommandResult},
-    view::{RowsView, StoreView},
+    view::RowsView,
 };
 
 use super::{
@@ -217,11 +217,7 @@ impl Page {
     ///
     /// Fails if the command does not succeed.
     pub async fn execute(&self, command: Command) -> Result<CommandResult> {
-        self.execute_via(command, None).await
-    }
-
-    async fn execute_via(&self, command: Command, via: Option<StoreId>) -> Result<CommandResult> {
-        let id = self.submit(command.clone(), via).await?;
+        let id = self.submit(command.clone(), None).await?;
         let result = self.wait_for_result(id).await;
         result.with_context(|| format!("{command:?} did not succeed"))
     }
@@ -233,19 +229,6 @@ impl Page {
     /// Fails if the write is not acknowledged.
     pub async fn put(&self, key: &str, value: &str) -> Result<()> {
         let result = self.execute(Command::put(key.to_owned(), value.to_owned())).await?;
-        anyhow::ensure!(result == CommandResult::Put, "unexpected result: {result:?}");
-        Ok(())
-    }
-
-    /// Writes a key through the given store, so that the client does not first try a stalled or
-    /// partitioned former leader.
-    ///
-    /// # Errors
-    ///
-    /// Fails if the write is not acknowledged.
-    pub async fn put_via(&self, key: &str, value: &str, via: StoreId) -> Result<()> {
-        let result =
-            self.execute_via(Command::put(key.to_owned(), value.to_owned()), Some(via)).await?;
         anyhow::ensure!(result == CommandResult::Put, "unexpected result: {result:?}");
         Ok(())
     }
@@ -455,18 +438,6 @@ impl Page {
             Ok((hashes.stores.len() == count).then_some(hashes))
         })
         .await
-    }
-
-    /// Returns a store's full state.
-    ///
-    /// # Errors
-    ///
-    /// Fails if the store is down or unresponsive.
-    pub async fn store_view(&self, store: StoreId) -> Result<StoreView> {
-        match self.query(Query::Store(store)).await? {
-            Answer::Store(view) => Ok(*view),
-            other => bail!("expected the state of {store}, got {other:?}"),
-        }
     }
 
     /// Returns the rows on a store's disk.

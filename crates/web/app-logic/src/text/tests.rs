@@ -156,19 +156,10 @@ fn every_key_is_used_somewhere_in_the_sources() {
 }
 
 #[test]
-fn every_scenario_has_name_and_texts() {
+fn every_scenario_has_name_and_summary() {
     let scenarios = protocol::BUILT_IN_SCENARIOS.into_iter();
-    let expected = scenarios.flat_map(|id| {
-        let path = format!("{}/../../../www/scenarios/{id}.toml", env!("CARGO_MANIFEST_DIR"));
-        let file = std::fs::read_to_string(path).expect("failed to read the scenario");
-        // The captions of stages are in the scenario file.
-        let ends: &[&str] = if file.contains("[[stages]]") {
-            &["", "-summary"]
-        } else {
-            &["", "-summary", "-text", "-next", "-after"]
-        };
-        ends.iter().map(move |end| format!("scenario-{id}{end}"))
-    });
+    let expected =
+        scenarios.flat_map(|id| [format!("scenario-{id}"), format!("scenario-{id}-summary")]);
     let known = message_keys(&EN).into_iter().filter(|key| key.starts_with("scenario-"));
     assert_eq!(known.collect::<BTreeSet<_>>(), expected.collect());
 }
