@@ -52,7 +52,11 @@ func main() {
 		flag.Usage()
 		os.Exit(2)
 	}
-	if err := run(flag.Arg(0), *output); err != nil {
+	dir, err := project.ResolveArgument(flag.Arg(0))
+	if err == nil {
+		err = run(dir, *output)
+	}
+	if err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(1)
 	}

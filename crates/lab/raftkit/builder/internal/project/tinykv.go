@@ -29,11 +29,15 @@ func FindTinyKVRoot(path string) string {
 		return ""
 	}
 	for _, root := range Ancestors(dir) {
-		if hasSubdir(root, RaftTestPackage) && hasSubdir(root, StoreTestPackage) {
+		if isTinyKVRoot(root) {
 			return root
 		}
 	}
 	return ""
+}
+
+func isTinyKVRoot(dir string) bool {
+	return hasSubdir(dir, RaftTestPackage) && hasSubdir(dir, StoreTestPackage)
 }
 
 func hasSubdir(parent, path string) bool {
