@@ -162,6 +162,7 @@ func emitTinyKVTrace() {
 	emitOutage(peer)
 	tinykv.PeerCreated(1, 2, 2, 0, nil)
 	tinykv.StoreStopped(1)
+	tinykv.PeerCreated(4, 1, 5, 1, []byte(goldenRegion))
 	TraceBrokenRule("votes-grant", "MsgRequestVote, StateFollower", "raft.go:7", "Step")
 }
 

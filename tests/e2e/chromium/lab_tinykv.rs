@@ -48,17 +48,42 @@ async fn failed_unit_test_shows_the_call_that_broke_a_rule() -> Result<()> {
     .await
 }
 
+#[tokio::test]
+async fn split_in_memory_is_reported_as_not_saved() -> Result<()> {
+    run_parallel(|_| check_split("batch := &engine_util.WriteBatch{}", "saves neither")).await
+}
+
+/// Inserts `mistake` where the fixture handles each region of a split, and checks that `check-raft`
+/// reports one bug with the `expected` text.
+async fn check_split(mistake: &str, expected: &str) -> Result<()> {
+    let temp = tempfile::tempdir()?;
+    let dir = temp.path();
+    copy_dir(&repo_root().join("tests/tinykv"), dir)?;
+    std::fs::copy(dir.join("testdata/split_test.go"), dir.join("kv/test_raftstore/split_test.go"))?;
+    let file = dir.join("kv/raftstore/region.go");
+    let source = std::fs::read_to_string(&file)?;
+    let call = "if err := s.adopt(region, batch)";
+    std::fs::write(&file, source.replace(call, &format!("{mistake}; {call}")))?;
+    let output = build_and_run(dir, &dir.join("store.wasm"), "OneSplit").await?;
+    let stdout = String::from_utf8_lossy(&output.stdout);
+    for expected in [expected, "NewPeer(", "Bugs found: 1."] {
+        ensure!(stdout.contains(expected), "no `{expected}` in {stdout}");
+    }
+    Ok(())
+}
+
 /// Builds the TinyKV fixture and checks that `check-raft` finds no failure. Unlike the 6.824 labs,
 /// a TinyKV store reads and writes files.
 async fn build_and_check_tinykv(program: &Path) -> Result<()> {
-    let output = build_and_run(&repo_root().join("tests/tinykv"), program).await?;
+    let output = build_and_run(&repo_root().join("tests/tinykv"), program, "").await?;
     let stdout = String::from_utf8_lossy(&output.stdout);
     ensure!(output.status.code() == Some(0), "{stdout}");
     Ok(())
 }
 
-/// Builds the stores of the TinyKV in `module` into `program`, and runs `check-raft` on them.
-async fn build_and_run(module: &Path, program: &Path) -> Result<Output> {
+/// Builds the stores of the TinyKV in `module` into `program`, and runs `check-raft` on the tests
+/// whose name contains `filter`.
+async fn build_and_run(module: &Path, program: &Path, filter: &str) -> Result<Output> {
     let page = std::env::var("E2E_DIST").context("E2E_DIST is not set")?;
     let tools = std::env::var("E2E_TOOLS").context("E2E_TOOLS is not set")?;
     let mut build = Command::new("go");
@@ -69,7 +94,7 @@ async fn build_and_run(module: &Path, program: &Path) -> Result<Output> {
     let stderr = String::from_utf8_lossy(&output.stderr);
     ensure!(output.status.success(), "{stderr}");
     let mut check = Command::new(tools);
-    check.arg("check-raft").arg(program);
+    check.arg("check-raft").arg(program).args(["--test", filter]);
     check.args(["--schedules", SCHEDULE_COUNT, "--runner", &page, "--jobs", "1"]);
     check.output().await.context("failed to run check-raft")
 }
@@ -119,6 +144,22 @@ mod nightly {
     use super::*;
 
     #[tokio::test]
+    #[ignore = "slow: builds three more TinyKVs"]
+    async fn partly_saved_and_divergent_splits_are_reported() -> Result<()> {
+        run_parallel(|_| async {
+            let discard = "batch = &engine_util.WriteBatch{}";
+            for (id, expected) in [(1, "still includes its keys"), (4, "does not save the state")] {
+                let mistake = format!("batch := batch; if region.Id == {id} {{ {discard} }}");
+                check_split(&mistake, expected).await?;
+            }
+            let swap = "if p := region.Peers; region.Id == 4 && s.id == 2 \
+                { p[0].Id, p[1].Id = p[1].Id, p[0].Id }";
+            check_split(swap, "split off region 4 with different peers").await
+        })
+        .await
+    }
+
+    #[tokio::test]
     #[ignore = "slow: builds a second TinyKV"]
     async fn ignored_applied_index_is_one_bug_in_new_raft() -> Result<()> {
         run_parallel(|_| async {
@@ -127,7 +168,7 @@ mod nightly {
             let file = dir.path().join("raft/rawnode.go");
             let source = std::fs::read_to_string(&file)?;
             std::fs::write(&file, source.replace("= applied, applied", "= applied, 0"))?;
-            let output = build_and_run(dir.path(), &dir.path().join("store.wasm")).await?;
+            let output = build_and_run(dir.path(), &dir.path().join("store.wasm"), "").await?;
             let stdout = String::from_utf8_lossy(&output.stdout);
             for expected in ["newRaft: func newRaft(", "`Config.Applied`", "Bugs found: 1."] {
                 ensure!(stdout.contains(expected), "no `{expected}` in {stdout}");

@@ -100,7 +100,7 @@ func checkInteractiveRegions(t *testing.T, file string) {
 		t.Errorf("%v", got)
 	}
 	var saved []string
-	for _, line := range tr.linesWith("members") {
+	for _, line := range tr.linesWith("region") {
 		// A replica number modulo 16 is the store ID, so a region's second peer on store 3 is 19.
 		if intField(t, line, "region")%16 == 3 {
 			saved = append(saved, fmt.Sprintf("%v: %s..%s %v", line["region"], fromHex(line["from"]),
@@ -110,6 +110,10 @@ func checkInteractiveRegions(t *testing.T, file string) {
 	regions := "3: .. [1 2 3], 3: .. [1 2], 19: .. [1 2 4], 19: ..b [1 2 4], 3: b.. [6 7 8]"
 	if got := strings.Join(saved, ", "); got != regions {
 		t.Error(got)
+	}
+	created := tr.linesWith("creates")
+	if last := created[len(created)-1]; fromHex(last["from"]) != "b" || last["in"] != "adopt" {
+		t.Errorf("the split should be traced where it creates the peer: %v", last)
 	}
 	rows := fmt.Sprint(tr.dataOnDisk(t, 3, 1900), tr.dataOnDisk(t, 3, 5500))
 	if rows != "map[a:1] map[a:1 b:2 c:3]" {

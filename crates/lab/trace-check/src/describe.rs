@@ -61,7 +61,9 @@ impl Moment {
                 }
                 None => message!("event-rejects", from = server_name(from)),
             },
-            Event::Saves { violation, is_first } => violation.event_title(is_first),
+            Event::Saves { violation, is_first, region: None } => violation.event_title(is_first),
+            Event::Saves { violation, is_first, region: Some(ref region) } => region
+                .append_to(message!(violation.event_title(is_first), server = server_name(id))),
             Event::Client(ref exchange) => return exchange.title(id),
             Event::Shard(step) => return step.title(id),
         };

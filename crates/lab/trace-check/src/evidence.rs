@@ -311,7 +311,7 @@ impl<'a> Reader<'a> {
             | (Source::Timer, Some(Line::Timer { .. }))
             | (Source::Start, Some(Line::Start { .. }))
             | (Source::Applied, Some(Line::Applied { .. }))
-            | (Source::Store, Some(Line::Store(_))) => {
+            | (Source::Store, Some(Line::Store(_) | Line::PeerCreated(_))) => {
                 lines.acting_server(place) == Some(self.server)
             }
             _ => false,
@@ -383,7 +383,9 @@ impl<'a> Reader<'a> {
                 self.arrival = Some(self.place);
                 evidence.subject = Subject::Received;
             }
-            Some(Line::Applied { .. } | Line::Start { .. } | Line::Store(_)) => {}
+            Some(
+                Line::Applied { .. } | Line::Start { .. } | Line::Store(_) | Line::PeerCreated(_),
+            ) => {}
             _ => {
                 let responded = lines.rpc_answered_after(self.place, self.server);
                 evidence.sent =

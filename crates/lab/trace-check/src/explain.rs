@@ -8,7 +8,7 @@ use crate::cluster::{Cluster, Violation};
 use crate::outcome::{Cause, Event, Moment, TraceViolation, ViolationKind};
 use crate::server::Observation;
 use crate::steps::{Step, Steps};
-use crate::stores::{MembersSource, StoreViolation};
+use crate::stores::{MembersSource, RegionText, StoreViolation};
 
 /// Maximum state lines between an applied index update and the entry's delivery to the service.
 const MAX_NEARBY_STATES: usize = 50;
@@ -36,7 +36,7 @@ impl Cluster {
                 };
                 assignment.or_else(|| Code::from_function(causes.function))
             }
-            Line::Store(saved) => saved.causes.location(),
+            Line::Store(saved) | Line::PeerCreated(saved) => saved.causes.location(),
             Line::Request(Request { causes, .. })
             | Line::Response(Response { causes, .. })
             | Line::StaleMatch { causes, .. }
@@ -390,7 +390,15 @@ impl ExplanationBuilder<'_> {
 
     /// Adds the events that prove a violation of a TinyKV store invariant.
     fn explain_store_violation(&mut self, violation: StoreViolation, first: u32, second: u32) {
-        let saves = |is_first| Event::Saves { violation, is_first };
+        let steps = self.steps;
+        let saves = |is_first| {
+            let step = steps.get(if is_first { first } else { second });
+            let region = match step.and_then(Step::line) {
+                Some(Line::Store(line) | Line::PeerCreated(line)) => RegionText::new(&line.saved),
+                _ => None,
+            };
+            Event::Saves { violation, is_first, region: region.map(Box::new) }
+        };
         if first != second {
             self.add_proof(first, saves(true), Field::Log);
         }
@@ -399,7 +407,11 @@ impl ExplanationBuilder<'_> {
         }
         let moment = self.add_proof(second, saves(false), Field::Log);
         // The line that exposes these violations has not caused them.
-        if let StoreViolation::MembersDiffer { .. } | StoreViolation::Skipped { .. } = violation {
+        if let StoreViolation::MembersDiffer { .. }
+        | StoreViolation::Skipped { .. }
+        | StoreViolation::DataDiffer { .. }
+        | StoreViolation::EpochsDiffer { .. } = violation
+        {
             moment.code = None;
         }
         if let StoreViolation::MembersDiffer { source: MembersSource::Change, .. } = violation {

@@ -175,6 +175,10 @@ impl TraceChecker {
         };
         match &timed.line {
             Line::Store(saved) => self.stores.on_write(number, timed.us, saved, line, group),
+            Line::PeerCreated(created) => {
+                let raw = RawLine::new(timed.us, created.server, line);
+                self.stores.on_peer_created(number, created, raw, group);
+            }
             Line::State(state) => self.stores.on_state(number, timed.us, state, line, group),
             Line::Response(response) => self.stores.on_response(timed.us, response, line, group),
             &Line::Skipped { server, index } => {
@@ -188,6 +192,7 @@ impl TraceChecker {
             // A store can only shut down once its worker is no longer blocked.
             Line::Crash { server, .. } => {
                 self.waiting.remove(&store_of(*server));
+                self.stores.on_stop(number, &RawLine::new(timed.us, *server, line), group);
             }
             _ => {}
         }

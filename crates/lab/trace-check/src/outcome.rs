@@ -13,7 +13,7 @@ use crate::{
     outages::Outage,
     outline::Outline,
     shards::{ShardStep, ShardViolation, group_name},
-    stores::StoreViolation,
+    stores::{RegionText, StoreViolation},
 };
 
 /// The result of checking a run.
@@ -440,6 +440,8 @@ pub(crate) enum Event {
     Saves {
         violation: StoreViolation,
         is_first: bool,
+        /// The region that the store saves or creates, if any.
+        region: Option<Box<RegionText>>,
     },
     Client(Exchange),
     /// A restarted server reports this applied index.

@@ -105,6 +105,7 @@ impl Cluster {
             ) => true,
             Anomaly::Store(
                 StoreViolation::Responds(_)
+                | StoreViolation::SplitNotSaved { .. }
                 | StoreViolation::MembersDiffer { .. }
                 | StoreViolation::LogBeforeSnapshot { .. }
                 | StoreViolation::OldSnapshot { .. },

@@ -2,36 +2,26 @@
 //!
 //! Each violation cites two lines that contradict each other regardless of what else happened.
 
+mod region;
+mod splits;
 mod violation;
 
 use std::collections::BTreeMap;
 
-use trace::{Members, Response, ResponseFlaw, Saved, StateLine, StoreLine, store_of};
+use trace::{Response, ResponseFlaw, Saved, StateLine, StoreLine, store_of};
 
 use crate::anomaly::Anomaly;
 
 use crate::cluster::{Cluster, Violation};
 
+use self::{region::Region, splits::PendingSplit};
+
+pub(crate) use self::region::RegionText;
 pub(crate) use self::violation::{MembersSource, StoreViolation};
 
 /// Maximum microseconds for which the Raft membership may differ from the persisted region. Some
 /// stores apply entries in a separate goroutine, which persists the change first.
 const MAX_MEMBERS_LAG_US: u64 = 2_000_000;
-
-/// A region as persisted by a store.
-#[derive(Debug)]
-struct Region {
-    version: u64,
-    conf: u64,
-    /// The hex-encoded start key.
-    start: Box<str>,
-    /// The hex-encoded exclusive end key, or empty if the region is unbounded.
-    end: Box<str>,
-    peer_ids: Vec<u64>,
-    /// The store of each peer, or `None` if the trace line lacks them.
-    store_ids: Option<Vec<u64>>,
-    raw: RawLine,
-}
 
 /// A raw trace line, with its timestamp and the peer that logged it.
 #[derive(Debug, Clone)]
@@ -48,8 +38,26 @@ impl RawLine {
     }
 }
 
-/// A violation, and the earlier of the two lines that prove it.
-type Conflict = (StoreViolation, RawLine);
+/// A violation and the two lines that prove it.
+#[derive(Debug)]
+struct Conflict {
+    violation: StoreViolation,
+    first: RawLine,
+    /// The second line, or `None` if that is the current line.
+    second: Option<RawLine>,
+}
+
+impl Conflict {
+    /// Creates a conflict between `first` and the current line.
+    const fn new(violation: StoreViolation, first: RawLine) -> Self {
+        Self { violation, first, second: None }
+    }
+
+    fn report(&self, current: &RawLine, group: &mut Cluster) {
+        let second = self.second.as_ref().unwrap_or(current);
+        group.report_store_violation(self.violation, &self.first, second);
+    }
+}
 
 /// A store's persisted state for one region.
 #[derive(Debug, Default)]
@@ -58,6 +66,11 @@ struct SavedPeer {
     region: Option<Region>,
     /// The applied index and the line that reported it.
     applied: Option<(u64, RawLine)>,
+    /// The commit index in the peer's latest state.
+    commit: Option<u64>,
+    /// A newer epoch that another store had at the same applied index. It is a violation unless
+    /// this peer saves its region before its next applied index.
+    missed_epoch: Option<Conflict>,
     /// The line that reported the peer's removal.
     removed: Option<RawLine>,
     /// The applied index from which this peer's data is compared with other stores. After a start
@@ -94,6 +107,10 @@ pub(crate) struct Stores {
     peers: BTreeMap<(u32, u32), SavedPeer>,
     /// The reference data that other stores are compared with, keyed by region and applied index.
     data: BTreeMap<u32, BTreeMap<u64, Data>>,
+    /// Each region that a split has created, as it was on the first store that applied the split.
+    first_splits: BTreeMap<u32, Region>,
+    /// The splits that are not known to be saved, keyed by new region and store.
+    pending_splits: BTreeMap<(u32, u32), PendingSplit>,
     /// The original response to a request that was answered twice. The next trace line reports the
     /// duplicate.
     first_response: Option<RawLine>,
@@ -101,31 +118,6 @@ pub(crate) struct Stores {
     /// snapshot. If so, the implementation tracks members elsewhere, or populates `Prs` only on the
     /// leader.
     has_own_members: bool,
-}
-
-impl Region {
-    fn overlaps(&self, other: &Self) -> bool {
-        let ends_before = |one: &Self, next: &Self| !one.end.is_empty() && one.end <= next.start;
-        !ends_before(self, other) && !ends_before(other, self)
-    }
-
-    /// Returns a violation if the key range is empty or two peers are on the same store.
-    fn validate(&self, region: u32) -> Option<StoreViolation> {
-        if !self.end.is_empty() && self.end <= self.start {
-            return Some(StoreViolation::EmptyRegion { region });
-        }
-        let stores = Members::from_ids(self.store_ids.as_ref()?);
-        let is_shared = (stores.known.count_ones() as usize) < stores.count;
-        is_shared.then_some(StoreViolation::PeersShareStore { region })
-    }
-
-    fn has_same_members(&self, other: &Self) -> bool {
-        self.peer_ids == other.peer_ids && self.store_ids == other.store_ids
-    }
-
-    const fn epoch(&self) -> (u64, u64) {
-        (self.version, self.conf)
-    }
 }
 
 impl Stores {
@@ -150,6 +142,15 @@ impl Stores {
         peer.differs_since = None;
     }
 
+    /// Handles the stop of a peer, after which it cannot save anything that is still missing.
+    pub(crate) fn on_stop(&mut self, region: u32, raw: &RawLine, group: &mut Cluster) {
+        let key = (region, store_of(raw.server));
+        let found = self.interrupt_split(key);
+        if let Some(conflict) = found.or_else(|| self.peers.get_mut(&key)?.missed_epoch.take()) {
+            conflict.report(raw, group);
+        }
+    }
+
     /// Compares the Raft membership with the persisted region.
     pub(crate) fn on_state(
         &mut self,
@@ -163,6 +164,7 @@ impl Stores {
         let Some(peer) = peer.filter(|peer| peer.server == state.server) else {
             return;
         };
+        peer.commit = state.commit;
         if peer.differs_since.is_none() {
             let had_agreed = peer.members_source == MembersSource::Change;
             peer.replay = group.replay_in_progress(state.server).filter(|_| had_agreed);
@@ -218,32 +220,27 @@ impl Stores {
         let found = match line.saved {
             Saved::Region { is_removed: true, .. } => {
                 peer.region = None;
+                peer.missed_epoch = None;
                 peer.removed = Some(raw);
                 None
             }
-            Saved::Region {
-                version, conf, keys: (start, end), ref members, ref stores, ..
-            } => {
-                let new = Region {
-                    version,
-                    conf,
-                    start: start.into(),
-                    end: end.into(),
-                    peer_ids: members.clone(),
-                    store_ids: stores.clone(),
-                    raw,
-                };
-                let found = peer
-                    .take_and_compare_region(region, &new)
-                    .or_else(|| self.find_region_conflict(key, &new));
-                self.peer_mut(region, line.server).region = Some(new);
-                found
+            Saved::Region { .. } => {
+                Region::new(&line.saved, raw).and_then(|new| self.on_region_saved(key, new))
             }
             Saved::Applied { .. } => self.on_applied(key, line, raw, group),
         };
-        if let Some((violation, first)) = found {
-            group.report_store_violation(violation, &first, &RawLine::new(us, line.server, text));
+        if let Some(conflict) = found {
+            conflict.report(&RawLine::new(us, line.server, text), group);
         }
+    }
+
+    fn on_region_saved(&mut self, key: (u32, u32), new: Region) -> Option<Conflict> {
+        let found = self.peers.get_mut(&key)?.take_and_compare_region(key.0, &new);
+        let found = found.or_else(|| self.find_region_conflict(key, &new));
+        let peer = self.peers.get_mut(&key)?;
+        peer.region = Some(new);
+        peer.missed_epoch = None;
+        found
     }
 
     /// Processes a write of the applied index or data.
@@ -257,11 +254,19 @@ impl Stores {
         let Saved::Applied { index, commit, rows, digest, has_strays, last } = line.saved else {
             return None;
         };
+        // A write without a commit index initializes a peer or installs a snapshot.
+        if let Some(index) = index.filter(|_| commit.is_some()) {
+            let overdue = self.finish_splits(key.0, key.1, index);
+            let overdue = overdue.or_else(|| self.peers.get_mut(&key)?.missed_epoch.take());
+            if overdue.is_some() {
+                return overdue;
+            }
+        }
         if has_strays {
-            return Some((StoreViolation::StrayKey { region: key.0 }, raw));
+            return Some(Conflict::new(StoreViolation::StrayKey { region: key.0 }, raw));
         }
         if let Some((index, last)) = index.zip(last) {
-            return Some((StoreViolation::LogBeforeSnapshot { index, last }, raw));
+            return Some(Conflict::new(StoreViolation::LogBeforeSnapshot { index, last }, raw));
         }
         let peer = self.peers.get_mut(&key)?;
         if commit.is_none() {
@@ -272,12 +277,12 @@ impl Stores {
         let commit = commit.map(|commit| commit.max(group.reported_commit(line.server)));
         let found = peer.check_apply_write(index, commit, rows, raw.clone());
         let installs = commit.is_none() && group.has_received_snapshot(line.server);
-        let found = found.map(|(violation, first)| match violation {
+        let found = found.map(|conflict| match conflict.violation {
             // An index of 0 means that the store does not take the index from the snapshot at all.
             StoreViolation::IndexDecreased { from, to } if installs && to > 0 => {
-                (StoreViolation::OldSnapshot { from, to }, first)
+                Conflict::new(StoreViolation::OldSnapshot { from, to }, conflict.first)
             }
-            _ => (violation, first),
+            _ => conflict,
         });
         found.or_else(|| self.compare_data(key, index?, digest?, raw))
     }
@@ -298,15 +303,22 @@ impl Stores {
         if known.len() > MAX_RETAINED_INDEXES {
             known.pop_first();
         }
-        let first = known.entry(index).or_insert(Data { epoch, digest, raw });
-        let keys = (first.digest.0, digest.0);
-        let epochs = [first.epoch, epoch];
-        let violation = match (first.epoch == epoch, first.digest == digest) {
-            (true, true) => return None,
-            (true, false) => StoreViolation::DataDiffer { index, keys },
-            (false, _) => StoreViolation::EpochsDiffer { index, epochs },
-        };
-        Some((violation, first.raw.clone()))
+        let first = known.entry(index).or_insert_with(|| Data { epoch, digest, raw: raw.clone() });
+        if first.epoch == epoch {
+            let violation = StoreViolation::DataDiffer { index, keys: (first.digest.0, digest.0) };
+            return (first.digest != digest).then(|| Conflict::new(violation, first.raw.clone()));
+        }
+        // Some stores save the region just after the applied index.
+        let server = if epoch < first.epoch { raw.server } else { first.raw.server };
+        let behind = self.peers.get_mut(&(key.0, store_of(server)))?;
+        if behind.region.as_ref()?.epoch() == epoch.min(first.epoch) {
+            behind.missed_epoch = Some(Conflict {
+                violation: StoreViolation::EpochsDiffer { index, epochs: [first.epoch, epoch] },
+                first: first.raw.clone(),
+                second: Some(raw),
+            });
+        }
+        None
     }
 
     /// Checks a region against its replicas on other stores and against the other regions on its
@@ -314,19 +326,20 @@ impl Stores {
     fn find_region_conflict(&self, key: (u32, u32), new: &Region) -> Option<Conflict> {
         self.peers.iter().find_map(|((region, store), peer)| {
             let other = peer.region.as_ref()?;
-            let differs =
-                new.start != other.start || new.end != other.end || !new.has_same_members(other);
             let violation = match (*region == key.0, *store == key.1) {
-                (true, false) if new.epoch() == other.epoch() && differs => {
+                (true, false) if new.epoch() == other.epoch() => {
                     let (version, conf) = new.epoch();
-                    StoreViolation::RegionsDiffer { version, conf }
+                    let difference = new.difference(other)?;
+                    StoreViolation::RegionsDiffer { region: key.0, version, conf, difference }
                 }
-                (false, true) if new.overlaps(other) => {
+                (false, true)
+                    if new.overlaps(other) && !self.are_splitting(*store, key.0, *region) =>
+                {
                     StoreViolation::RegionsOverlap { region: key.0, other: *region }
                 }
                 _ => return None,
             };
-            Some((violation, other.raw.clone()))
+            Some(Conflict { violation, first: other.raw.clone(), second: Some(new.raw.clone()) })
         })
     }
 }
@@ -338,18 +351,18 @@ impl SavedPeer {
         let old = self.region.take();
         self.differs_since = None;
         if let Some(violation) = new.validate(id) {
-            return Some((violation, new.raw.clone()));
+            return Some(Conflict::new(violation, new.raw.clone()));
         }
         let old = old?;
         if new.version < old.version || new.conf < old.conf {
             let violation = StoreViolation::EpochDecreased { from: old.epoch(), to: new.epoch() };
-            return Some((violation, old.raw));
+            return Some(Conflict::new(violation, old.raw));
         }
         // If `conf_ver` increases by exactly one, the members must differ. A larger increase can
         // come from a snapshot that skips two changes that cancel out.
         let is_one_change = new.version == old.version && new.conf - old.conf == 1;
         let violation = StoreViolation::EpochWithoutChange { conf: new.conf };
-        (is_one_change && new.has_same_members(&old)).then_some((violation, old.raw))
+        (is_one_change && new.has_same_members(&old)).then_some(Conflict::new(violation, old.raw))
     }
 
     fn compare_members(&mut self, us: u64, state: &StateLine<'_>) -> Option<StoreViolation> {
@@ -385,7 +398,7 @@ impl SavedPeer {
         raw: RawLine,
     ) -> Option<Conflict> {
         if let Some(removed) = &self.removed {
-            return Some((StoreViolation::RemovedApplies, removed.clone()));
+            return Some(Conflict::new(StoreViolation::RemovedApplies, removed.clone()));
         }
         let Some(index) = index else {
             // The store wrote data without updating the applied index. If every committed entry is
@@ -396,15 +409,16 @@ impl SavedPeer {
             } else {
                 StoreViolation::DataAfterIndex { index: *index }
             };
-            return (rows > 0 && *index >= commit?).then(|| (violation, first.clone()));
+            return (rows > 0 && *index >= commit?)
+                .then(|| Conflict::new(violation, first.clone()));
         };
         self.has_restarted = false;
         let before = self.applied.replace((index, raw.clone()));
         if let Some(commit) = commit.filter(|commit| *commit < index) {
-            return Some((StoreViolation::AppliedEarly { index, commit }, raw));
+            return Some(Conflict::new(StoreViolation::AppliedEarly { index, commit }, raw));
         }
         let (from, first) = before.filter(|(from, _)| *from > index)?;
-        Some((StoreViolation::IndexDecreased { from, to: index }, first))
+        Some(Conflict::new(StoreViolation::IndexDecreased { from, to: index }, first))
     }
 }
 

@@ -87,6 +87,8 @@ pub enum Line<'a> {
     },
     /// A TinyKV store persists region metadata or applied entries.
     Store(StoreLine<'a>),
+    /// A TinyKV store creates a peer with a new region, which may exist only in memory.
+    PeerCreated(StoreLine<'a>),
     /// A TinyKV store responds to a client.
     Response(Response<'a>),
     /// A store's Raft worker has stalled.

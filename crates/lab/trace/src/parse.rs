@@ -145,11 +145,8 @@ fn parse_tester_event<'a>(key: &str, tag: Raw<'a>, fields: &Object<'a>) -> Optio
 
 fn parse_tinykv_event<'a>(key: &str, tag: Raw<'a>, fields: &Object<'a>) -> Option<Line<'a>> {
     Some(match key {
-        "region" | "wrote" => Line::Store(StoreLine {
-            server: tag.scalar()?,
-            saved: parse_saved_data(key, fields)?,
-            causes: parse_causes(fields),
-        }),
+        "region" | "wrote" => Line::Store(parse_store_line(key, tag, fields)?),
+        "creates" => Line::PeerCreated(parse_store_line(key, tag, fields)?),
         "responds" => Line::Response(Response {
             server: tag.scalar()?,
             flaw: match fields.text("flaw") {
@@ -306,6 +303,14 @@ fn parse_client_value<'a>(fields: &Object<'a>) -> Option<Text<'a>> {
             after: fields.raw("after").map_or(Some(None), Raw::decode)?,
             rest: value.text()?.as_bytes(),
         },
+    })
+}
+
+fn parse_store_line<'a>(key: &str, tag: Raw<'a>, fields: &Object<'a>) -> Option<StoreLine<'a>> {
+    Some(StoreLine {
+        server: tag.scalar()?,
+        saved: parse_saved_data(key, fields)?,
+        causes: parse_causes(fields),
     })
 }
 

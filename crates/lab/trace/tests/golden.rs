@@ -91,6 +91,7 @@ fn parses_tinykv_events() {
             if line.last.is_none() && line.members == Some(Members { count: 1, known: 2 }),
         Line::Store(StoreLine { saved: Saved::Region { version: 2, keys: ("61", "6d"), .. }, .. }),
         Line::Store(StoreLine { saved: Saved::Region { stores: Some(all), .. }, .. }) if all == [1],
+        Line::PeerCreated(StoreLine { saved: Saved::Region { version: 2, .. }, .. }),
         Line::Store(StoreLine { saved: Saved::Applied { index: Some(6), rows: 1, .. }, .. }),
         Line::StoreStatus { store: 1, is_up: false },
         Line::DiskWrite { store: 1, is_raft: false, rows, .. } if rows[1].1.is_none(),

@@ -16,8 +16,8 @@ var (
 	stores = map[any]int{}
 	// raftDatabases is the set of Raft databases, which hold no client data.
 	raftDatabases = map[any]bool{}
-	// regionsWithoutPeer holds the regions that a store persisted before creating their peers.
-	regionsWithoutPeer = map[storeRegion][]byte{}
+	// savedRegions holds the encoded regions on each disk, even if they have no peer yet.
+	savedRegions = map[storeRegion][]byte{}
 )
 
 // RegisterDatabases is called when a store creates a peer with these databases.
@@ -40,7 +40,7 @@ type savedPeer struct {
 	term, vote, last uint64
 	applied          uint64
 	region           []byte // the latest region metadata, still encoded
-	start, end       []byte // the region's key range
+	keyRange
 	// hasNewRegion is true if the store has persisted new region metadata but has not persisted the
 	// applied index since. Until it does, it may still write data for the old key range.
 	hasNewRegion bool
@@ -91,14 +91,12 @@ func RowsCommitted(database any, rows []Row) {
 		// TinyKV reads regions and applied indexes only from the KV database.
 		isRegion := key[1] == regionPrefix && hasData
 		switch r, value := findReplica(store, region), protowire.Decode(row.Value); {
-		case r == nil && isRegion && value.Get(1).Value != peerStateTombstone:
-			regionsWithoutPeer[storeRegion{store, region}] = slices.Clone(value.Get(2).Bytes)
-		case r == nil:
 		case isRegion:
-			r.recordSavedRegion(value.Get(2).Bytes, value.Get(1).Value)
-			if r.isRemoved {
+			regionSaved(storeRegion{store, region}, value.Get(2).Bytes, value.Get(1).Value)
+			if r != nil && r.isRemoved {
 				removed = append(removed, r)
 			}
+		case r == nil:
 		case key[1] == raftPrefix && key[10] == raftStateSuffix:
 			hard := protowire.Decode(value.Get(1).Bytes)
 			r.disk.hasRaft = true
@@ -120,6 +118,7 @@ func traceAppliedWrites(database any, applied map[*replica]uint64, data map[*rep
 		return
 	}
 	strays := countAndRemoveStrayKeys(applied, data)
+	removeAmbiguousKeys(applied, data)
 	for _, r := range allReplicas {
 		index, hasIndex := applied[r]
 		// The entry that removes a peer may be marked as applied in the same write.
@@ -128,6 +127,9 @@ func traceAppliedWrites(database any, applied map[*replica]uint64, data map[*rep
 		isChanged := data[r] > 0 || hasNewIndex
 		if isLast || !isChanged {
 			continue
+		}
+		if r.isUninitialized && index > 0 {
+			r.adoptSavedRegion()
 		}
 		l := r.newTraceLine("wrote").AddInt("incarnation", r.incarnation)
 		if hasIndex {
@@ -181,6 +183,22 @@ func countAndRemoveStrayKeys(applied map[*replica]uint64, data map[*replica]int)
 	return strays
 }
 
+// removeAmbiguousKeys removes the keys whose writer is unknown from data. Without an applied index,
+// only the range of a key suggests its writer, but any peer that is applying entries can write
+// outside its range.
+func removeAmbiguousKeys(applied map[*replica]uint64, data map[*replica]int) {
+	for owner := range data {
+		if _, hasIndex := applied[owner]; hasIndex || owner.awaitsSnapshot() {
+			continue
+		}
+		if slices.ContainsFunc(allReplicas, func(r *replica) bool {
+			return r != owner && r.store == owner.store && r.hasEntriesToApply()
+		}) {
+			delete(data, owner)
+		}
+	}
+}
+
 // regionSortRank returns 1 if row describes a region that the store does not have yet, and 0
 // otherwise, so that new regions sort last.
 func regionSortRank(store int, row Row) int {
@@ -201,11 +219,10 @@ func findReplica(store, region int) *replica { return latestReplicas[storeRegion
 func findKeyOwner(store int, key []byte) (owner *replica) {
 	_, key, _ = bytes.Cut(key, []byte("_"))
 	for _, r := range allReplicas {
-		if r.store != store || len(r.disk.region) == 0 || r != findReplica(store, r.region) {
+		if r.store != store || r != findReplica(store, r.region) {
 			continue
 		}
-		end := r.disk.end
-		if bytes.Compare(key, r.disk.start) >= 0 && (len(end) == 0 || bytes.Compare(key, end) < 0) {
+		if r.ownsKey(key) {
 			if owner != nil {
 				return nil
 			}
@@ -215,54 +232,16 @@ func findKeyOwner(store int, key []byte) (owner *replica) {
 	return owner
 }
 
-// peerStateTombstone is the value of PeerState_Tombstone, which marks a removed peer.
-const peerStateTombstone = 2
-
-// recordSavedRegion records and traces a peer's region if it differs from the one persisted before.
-func (r *replica) recordSavedRegion(region []byte, state uint64) {
-	isRemoved := state == peerStateTombstone
-	if !isRemoved && bytes.Equal(region, r.disk.region) {
-		return
-	}
-	r.isRemoved = isRemoved
-	r.disk.hasNewRegion = true
-	r.disk.region = nil
-	if !isRemoved {
-		r.disk.region = slices.Clone(region)
-	}
-	fields := protowire.Decode(region)
-	r.disk.start = slices.Clone(fields.Get(2).Bytes)
-	r.disk.end = slices.Clone(fields.Get(3).Bytes)
-	epoch := protowire.Decode(fields.Get(4).Bytes)
-	l := r.newTraceLine("region").AddInt("incarnation", r.incarnation)
-	l = l.AddInt("version", int(epoch.Get(2).Value)).AddInt("conf", int(epoch.Get(1).Value))
-	l = l.AddHex("from", r.disk.start).AddHex("to", r.disk.end)
-	l = appendRegionPeers(l, fields).AddBool("removed", isRemoved)
-	appendStoreLocation(l).Write()
-}
-
-// appendRegionPeers appends the sorted IDs of a region's peers, and the store of each.
-func appendRegionPeers(l trace.Line, region protowire.Fields) trace.Line {
-	var ids, stores []int
-	for _, field := range region {
-		if field.Number == 5 {
-			peer := protowire.Decode(field.Bytes)
-			at, _ := slices.BinarySearch(ids, int(peer.Get(1).Value))
-			ids = slices.Insert(ids, at, int(peer.Get(1).Value))
-			stores = slices.Insert(stores, at, int(peer.Get(2).Value))
-		}
-	}
-	return l.AddInts("members", ids).AddInts("stores", stores)
-}
-
 // appendStoreLocation appends to l the source location that is currently executing in the student's
 // raftstore.
 func appendStoreLocation(l trace.Line) trace.Line { return appendStoreFrame(l, callstack.Capture(2)) }
 
 // appendStoreFrame appends to l the innermost frame of stack that is in the student's raftstore.
+// It skips the course's constructors of a peer.
 func appendStoreFrame(l trace.Line, stack *callstack.Stack) trace.Line {
 	for _, pc := range stack.PCs {
-		if site := callstack.ResolveCallSite(pc); site.IsInRaftstore {
+		site := callstack.ResolveCallSite(pc)
+		if site.IsInRaftstore && site.Function != "NewPeer" && site.Function != "createPeer" {
 			return l.AddText("at", site.Line).AddText("in", site.Function)
 		}
 	}

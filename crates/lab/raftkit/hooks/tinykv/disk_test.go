@@ -62,7 +62,7 @@ func TestSplitTracesShrunkenRegionFirst(t *testing.T) {
 		}
 	}
 	want := []string{
-		`"group":1,"region":1`, `"group":1,"region":1`, `"group":7,"region":1`,
+		`"group":1,"region":1`, `"group":7,"creates":1`, `"group":1,"region":1`, `"group":7,"region":1`,
 		`"group":7,"wrote":1`, `"group":1,"wrote":1`,
 	}
 	if len(traced) != len(want) {

@@ -68,7 +68,7 @@ func ExitIfPoweredOff(database any) {
 // worker would wait forever for the goroutine that writes the snapshot data.
 func isApplyingSnapshot(store int) bool {
 	return slices.ContainsFunc(allReplicas, func(r *replica) bool {
-		return r.store == store && r.peer != nil && r.peer.awaitsSnapshot
+		return r.store == store && r.awaitsSnapshot()
 	})
 }
 

@@ -20,9 +20,13 @@ type replica struct {
 	isRunning   bool
 	// isRemoved is true once the peer has been removed from its region.
 	isRemoved bool
-	peer      *Peer // its latest Raft instance, once that has reported a state
-	disk      savedPeer
-	sent      int // messages sent since its last tick
+	// isUninitialized is true if a message created the peer, and it has no region yet.
+	isUninitialized bool
+	// unsavedRange is the range of a region that a split has created but not persisted, or nil.
+	unsavedRange *keyRange
+	peer         *Peer // its latest Raft instance, once that has reported a state
+	disk         savedPeer
+	sent         int // messages sent since its last tick
 }
 
 // A storeRegion identifies the place of a region on a store.
@@ -40,6 +44,13 @@ var (
 // isLeader reports whether the replica is running and was leader in its last traced state.
 func (r *replica) isLeader() bool {
 	return r.isRunning && !r.isRemoved && r.peer != nil && r.peer.traced.IsLeader
+}
+
+func (r *replica) awaitsSnapshot() bool { return r.peer != nil && r.peer.awaitsSnapshot }
+
+// hasEntriesToApply reports whether the replica may be writing the data of entries or a snapshot.
+func (r *replica) hasEntriesToApply() bool {
+	return r.isRunning && !r.isRemoved && r.peer != nil && r.peer.Commit() > r.disk.applied
 }
 
 // hasStarted is the set of stores that have created a peer.
@@ -87,18 +98,19 @@ func PeerCreated(region, store, peer uint64, members int, saved []byte) {
 	r.incarnation = trace.LastIncarnation
 	r.isRunning = true
 	r.peer = nil
-	key := storeRegion{r.store, r.region}
-	latestReplicas[key] = r
+	r.isUninitialized = members == 0
+	r.unsavedRange = nil
+	latestReplicas[storeRegion{r.store, r.region}] = r
 	r.newTraceLine("start").AddInt("incarnation", r.incarnation).AddInt("of", members).
 		AddTestLine().Write()
 	if members > 0 && !hasStarted[r.store] {
 		// This region existed before the store first started, so trace it now. Later regions are
 		// traced when they are persisted.
 		r.recordSavedRegion(saved, 0)
-	} else if region, ok := regionsWithoutPeer[key]; ok {
-		r.recordSavedRegion(region, 0)
+	} else if members > 0 && len(r.disk.region) == 0 {
+		r.recordCreatedRegion(saved)
+		r.adoptSavedRegion()
 	}
-	delete(regionsWithoutPeer, key)
 	hasStarted[r.store] = true
 }
 

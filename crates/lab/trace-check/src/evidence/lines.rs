@@ -107,7 +107,7 @@ impl<'a> Lines<'a> {
             | Line::Applied { server, .. }
             | Line::StaleMatch { server, .. }
             | Line::Timer { server, .. } => Some(server),
-            Line::Store(store) => Some(store.server),
+            Line::Store(store) | Line::PeerCreated(store) => Some(store.server),
             Line::Progress { rpc, step } => match step {
                 Step::Delivered | Step::Responded => Some(self.find_request(place, rpc)?.1.to),
                 Step::Returned(_) => Some(self.find_request(place, rpc)?.1.from),

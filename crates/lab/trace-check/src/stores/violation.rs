@@ -5,6 +5,7 @@ use serde::{Deserialize, Serialize};
 use trace::ResponseFlaw;
 use types::verdict::Invariant;
 
+use super::region::Difference;
 use crate::anomaly::UNKNOWN_CAUSE;
 
 /// A violation of a store invariant.
@@ -14,7 +15,7 @@ pub(crate) enum StoreViolation {
     /// first.
     RegionsOverlap { region: u32, other: u32 },
     /// Two stores disagree about the keys or the members of a region in the same epoch.
-    RegionsDiffer { version: u64, conf: u64 },
+    RegionsDiffer { region: u32, version: u64, conf: u64, difference: Difference },
     /// A region's epoch `(version, conf_ver)` decreases on a store.
     EpochDecreased { from: (u64, u64), to: (u64, u64) },
     /// A store persists an applied index above the commit index.
@@ -49,6 +50,11 @@ pub(crate) enum StoreViolation {
     OldSnapshot { from: u64, to: u64 },
     /// `Advance` marks an entry as applied that no `Ready` contained.
     Skipped { index: u64 },
+    /// A store has split off `region`, but has not saved both regions. `unsaved_old` is the region
+    /// whose saved range still includes the new region.
+    SplitNotSaved { region: u32, is_new_saved: bool, unsaved_old: Option<u32> },
+    /// Two stores apply the same split, but create different regions.
+    SplitsDiffer { region: u32, difference: Difference },
 }
 
 /// The kind of event that most recently required an update of the Raft membership.
@@ -60,16 +66,34 @@ pub(crate) enum MembersSource {
     Change,
 }
 
+impl MembersSource {
+    const fn advice(self) -> Key {
+        match self {
+            Self::Start => key!("advice-store-members-of-disk"),
+            Self::Snapshot => key!("advice-store-members-of-snapshot"),
+            Self::Change => key!("advice-store-change-both"),
+        }
+    }
+}
+
+fn unsaved_split_title(region: u64, is_new_saved: bool, unsaved_old: Option<u64>) -> Message {
+    match unsaved_old {
+        None => message!("rule-store-unsaved-new", region),
+        Some(old) if is_new_saved => message!("rule-store-unsaved-old", region, old),
+        Some(old) => message!("rule-store-unsaved-split", region, old),
+    }
+}
+
 impl StoreViolation {
     pub(crate) const fn invariant(self) -> Invariant {
         match self {
             Self::RegionsOverlap { .. } | Self::StrayKey { .. } => Invariant::DisjointRanges,
-            Self::RegionsDiffer { .. } | Self::EpochWithoutChange { .. } => {
-                Invariant::EpochConsistency
-            }
+            Self::RegionsDiffer { .. }
+            | Self::SplitsDiffer { .. }
+            | Self::EpochWithoutChange { .. } => Invariant::EpochConsistency,
             Self::Responds(_) => Invariant::Linearizable,
             Self::PeersShareStore { .. } | Self::MembersDiffer { .. } => Invariant::Membership,
-            Self::EmptyRegion { .. } => Invariant::SplitCoverage,
+            Self::EmptyRegion { .. } | Self::SplitNotSaved { .. } => Invariant::SplitCoverage,
             Self::LogBeforeSnapshot { .. } => Invariant::AtomicSnapshot,
             Self::EpochDecreased { .. }
             | Self::IndexDecreased { .. }
@@ -91,7 +115,17 @@ impl StoreViolation {
             Self::RegionsOverlap { region, other } => {
                 message!("rule-store-overlap", region = id(region), second = id(other))
             }
-            Self::RegionsDiffer { version, conf } => message!("rule-store-mismatch", version, conf),
+            Self::RegionsDiffer { region, version, conf, difference } => {
+                let difference = difference.title();
+                message!("rule-store-mismatch", region = id(region), version, conf, difference)
+            }
+            Self::SplitsDiffer { region, difference } => {
+                let difference = difference.title();
+                message!("rule-store-other-split", region = id(region), difference)
+            }
+            Self::SplitNotSaved { region, is_new_saved, unsaved_old } => {
+                unsaved_split_title(id(region), is_new_saved, unsaved_old.map(id))
+            }
             Self::EpochDecreased { from, to } => message!(
                 "rule-store-epoch",
                 version = from.0,
@@ -144,8 +178,10 @@ impl StoreViolation {
     /// fixing it.
     pub(crate) const fn summary_keys(self) -> (Key, Key) {
         match self {
-            Self::RegionsOverlap { .. } => {
-                (key!("summary-store-overlap"), key!("advice-store-no-overlap"))
+            Self::RegionsOverlap { .. } => (key!("summary-store-overlap"), UNKNOWN_CAUSE),
+            Self::SplitsDiffer { .. } => (key!("summary-store-other-split"), UNKNOWN_CAUSE),
+            Self::SplitNotSaved { .. } => {
+                (key!("summary-store-unsaved-split"), key!("advice-store-save-split"))
             }
             Self::RegionsDiffer { .. } => (key!("summary-store-mismatch"), UNKNOWN_CAUSE),
             Self::EpochDecreased { .. } => {
@@ -169,7 +205,7 @@ impl StoreViolation {
             }
             Self::DataDiffer { .. } => (key!("summary-store-other-data"), UNKNOWN_CAUSE),
             Self::AppliedAgain { .. } => {
-                (key!("summary-store-again"), key!("advice-store-start-at-applied"))
+                (key!("summary-store-again"), key!("advice-store-apply-once"))
             }
             Self::StrayKey { .. } => {
                 (key!("summary-store-key-outside-region"), key!("advice-store-check-key"))
@@ -191,7 +227,7 @@ impl StoreViolation {
                 (key!("summary-store-no-change"), key!("advice-store-skip-repeated"))
             }
             Self::PeersShareStore { .. } => {
-                (key!("summary-store-two-peers"), key!("advice-store-skip-repeated"))
+                (key!("summary-store-two-peers"), key!("advice-store-one-peer"))
             }
             Self::EmptyRegion { .. } => {
                 (key!("summary-store-empty"), key!("advice-store-check-split"))
@@ -199,17 +235,9 @@ impl StoreViolation {
             Self::LogBeforeSnapshot { .. } => {
                 (key!("summary-store-stale-log"), key!("advice-store-set-last"))
             }
-            Self::MembersDiffer { source, .. } => match source {
-                MembersSource::Start => {
-                    (key!("summary-store-other-members"), key!("advice-store-members-of-disk"))
-                }
-                MembersSource::Snapshot => {
-                    (key!("summary-store-other-members"), key!("advice-store-members-of-snapshot"))
-                }
-                MembersSource::Change => {
-                    (key!("summary-store-other-members"), key!("advice-store-change-both"))
-                }
-            },
+            Self::MembersDiffer { source, .. } => {
+                (key!("summary-store-other-members"), source.advice())
+            }
         }
     }
 
@@ -224,8 +252,12 @@ impl StoreViolation {
         match (self, is_first) {
             (Self::RegionsOverlap { .. }, true) => key!("event-store-owns-other"),
             (Self::RegionsOverlap { .. }, false) => key!("event-store-owns"),
+            (Self::SplitNotSaved { .. }, true) => key!("event-store-last-saves"),
+            (Self::SplitNotSaved { .. } | Self::SplitsDiffer { .. }, _) => {
+                key!("event-store-creates")
+            }
             (Self::RegionsDiffer { .. }, _) => key!("event-store-saves-region"),
-            (Self::EpochDecreased { .. }, true) => key!("event-store-has-epoch"),
+            (Self::EpochDecreased { .. }, true) => key!("event-store-saves-region"),
             (Self::EpochDecreased { .. }, false) => key!("event-store-has-stale-epoch"),
             (Self::AppliedEarly { .. } | Self::LogBeforeSnapshot { .. }, _) => {
                 key!("event-store-saves-index")
@@ -257,7 +289,7 @@ impl StoreViolation {
             (Self::PeersShareStore { .. } | Self::EmptyRegion { .. }, _) => {
                 key!("event-store-owns")
             }
-            (Self::MembersDiffer { .. }, true) => key!("event-store-has-peers"),
+            (Self::MembersDiffer { .. }, true) => key!("event-store-saves-region"),
             (Self::MembersDiffer { .. }, false) => key!("event-store-counts-peers"),
         }
     }

@@ -11,5 +11,6 @@ mod regions;
 mod root_cause;
 mod rules;
 mod shards;
+mod splits;
 mod standstill;
 mod support;

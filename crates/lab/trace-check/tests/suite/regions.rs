@@ -72,7 +72,9 @@ fn find_store_violation(lines: &[&str]) -> Option<(String, usize)> {
     }
     let violation = trace.violation()?;
     let line = violation.location().map(|code| code.line);
-    assert_eq!(line, Some(7), "{violation:?}");
+    // The write that exposes a divergence has not caused it.
+    let is_divergence = en(&violation.title()).contains("have both applied");
+    assert_eq!(line, (!is_divergence).then_some(7), "{violation:?}");
     Some((en(&violation.title()), violation.moments.len()))
 }
 
@@ -114,7 +116,7 @@ fn detects_region_mismatch_and_epoch_decrease() {
     assert_eq!(find_store_violation(&[&all, &saved_region_line(0, 2, (1, 5), "", "6b")]), None);
     let differ = find_store_violation(&[&all, &saved_region_line(0, 2, (2, 5), "", "6b")])
         .expect("expected a violation");
-    assert_eq!(differ.0, "S1 and S2 disagree about a region in epoch (2, 5)");
+    assert_eq!(differ.0, "S1 and S2 save region 0 in epoch (2, 5) with different key ranges");
     let on = |store, stores| {
         format!("{},\"stores\":{stores}", saved_region_line(0, store, (2, 5), "", ""))
     };
@@ -132,10 +134,10 @@ fn checks_applied_index_against_data_and_commit() {
     assert_eq!(find_store_violation(&[&together, &data]), None, "the data may belong to entry 8");
     let late = find_store_violation(&[&together, &store_write_line("\"commit\":7,\"rows\":1")])
         .expect("expected a violation");
-    assert_eq!(late.0, "S1 persists applied index 7 before the data of that entry");
+    assert_eq!(late.0, "S1 persists applied index 7 before all data up to that entry");
     let early = find_store_violation(&[&store_write_line("\"index\":9,\"commit\":8,\"rows\":0")])
         .expect("expected a violation");
-    assert_eq!(early.0, "S1 applies entry 9 but has committed only up to 8");
+    assert_eq!(early.0, "S1 persists applied index 9 but has committed only up to 8");
     let again = find_store_violation(&[
         &together,
         &store_write_line("\"index\":6,\"commit\":7,\"rows\":1"),
@@ -209,15 +211,19 @@ fn detects_epoch_and_data_divergence() {
     assert_eq!(find_store_violation(&[&one, &other, &first, &holds(2, 7, 50)]), None);
     assert_eq!(find_store_violation(&[&one, &other, &first, &holds(2, 8, 51)]), None);
     let split = saved_region_line(0, 2, (2, 1), "", "6b");
-    let title = "S1 and S2 have both applied entry 7 but have saved different epochs".to_owned();
-    let found = find_store_violation(&[&one, &split, &first, &holds(2, 7, 50)]);
-    assert_eq!(found, Some((title, 2)));
+    let title = "S1 and S2 have both applied entry 7 but have saved epochs (1, 1) and (2, 1)";
+    let (second, next) = (holds(2, 7, 50), holds(1, 8, 50));
+    let found = find_store_violation(&[&one, &split, &first, &second, &next]);
+    assert_eq!(found, Some((title.to_owned(), 2)));
+    let late = saved_region_line(0, 1, (2, 1), "", "6b");
+    assert_eq!(find_store_violation(&[&one, &split, &first, &second, &late, &next]), None);
+    assert_eq!(find_store_violation(&[&one, &split, &first, &late, &second, &next]), None);
     let title = "S1 and S2 have both applied entry 7 but have different data".to_owned();
     let found = find_store_violation(&[&one, &other, &first, &holds(2, 7, 51)]);
     assert_eq!(found, Some((title, 2)));
     let rest = "\"group\":0,\"wrote\":2,\"incarnation\":1,\"commit\":7,\"rows\":1";
     let found = find_store_violation(&[&one, &other, &first, &holds(2, 7, 51), rest]);
-    let title = "S2 persists applied index 7 before the data of that entry".to_owned();
+    let title = "S2 persists applied index 7 before all data up to that entry".to_owned();
     assert_eq!(found, Some((title, 2)));
 }
 
@@ -257,7 +263,7 @@ fn detects_apply_on_removed_peer() {
     let applied = store_write_line("\"index\":7,\"commit\":7,\"rows\":0");
     assert_eq!(find_store_violation(&[&applied, &removed]), None);
     let found = find_store_violation(&[&removed, &applied]).expect("expected a violation");
-    assert_eq!(found.0, "S1 applies entries for a peer that was removed");
+    assert_eq!(found.0, "S1 saves an applied index or data for a peer that was removed");
 }
 
 #[test]
