@@ -66,7 +66,7 @@ struct SavedPeer {
     region: Option<Region>,
     /// The applied index and the line that reported it.
     applied: Option<(u64, RawLine)>,
-    /// The commit index in the peer's latest state.
+    /// The highest commit index since the peer started.
     commit: Option<u64>,
     /// A newer epoch that another store had at the same applied index. It is a violation unless
     /// this peer saves its region before its next applied index.
@@ -138,6 +138,7 @@ impl Stores {
         let peer = self.peer_mut(region, server);
         peer.replays_until = group.progress.highest_commit();
         peer.has_restarted = true;
+        peer.commit = None;
         peer.members_source = MembersSource::Start;
         peer.differs_since = None;
     }
@@ -164,7 +165,7 @@ impl Stores {
         let Some(peer) = peer.filter(|peer| peer.server == state.server) else {
             return;
         };
-        peer.commit = state.commit;
+        peer.commit = peer.commit.max(state.commit);
         if peer.differs_since.is_none() {
             let had_agreed = peer.members_source == MembersSource::Change;
             peer.replay = group.replay_in_progress(state.server).filter(|_| had_agreed);
@@ -274,7 +275,7 @@ impl Stores {
         }
         // Use the higher commit index, so that a decrease during an apply is not misreported as an
         // early apply.
-        let commit = commit.map(|commit| commit.max(group.reported_commit(line.server)));
+        let commit = commit.map(|commit| commit.max(peer.commit.unwrap_or(0)));
         let found = peer.check_apply_write(index, commit, rows, raw.clone());
         let installs = commit.is_none() && group.has_received_snapshot(line.server);
         let found = found.map(|conflict| match conflict.violation {
@@ -423,11 +424,6 @@ impl SavedPeer {
 }
 
 impl Cluster {
-    /// Returns the commit index from a peer's latest state, or 0 if there is none.
-    fn reported_commit(&self, server: u32) -> u64 {
-        self.servers.get(server as usize).and_then(|peer| peer.current()?.commit).unwrap_or(0)
-    }
-
     fn has_received_snapshot(&self, server: u32) -> bool {
         self.servers.get(server as usize).is_some_and(|server| server.has_received_snapshot)
     }

@@ -168,6 +168,17 @@ fn commit_decrease_during_apply_is_not_early_apply() {
     assert_eq!(trace.explanation().0, "the commit index of S1 decreases from 2 to 1");
 }
 
+/// Some solutions recompute the commit index when they apply the removal of a peer.
+#[test]
+fn commit_decrease_before_write_is_not_early_apply() {
+    let mut trace = new_region(3);
+    trace.elect(1, &[2, 3]);
+    (0..2).for_each(|_| trace.commit_new_entry(1, &[2, 3]));
+    trace.wait(1).set_commit(1, 1);
+    trace.wait(1).emit_event(&store_write_line("\"index\":2,\"commit\":1,\"rows\":0"));
+    assert_eq!(trace.explanation().0, "the commit index of S1 decreases from 2 to 1");
+}
+
 #[test]
 fn detects_uninitialized_peer_becoming_leader() {
     let wins = |members: usize| {
