@@ -147,7 +147,7 @@ impl Anomaly {
 
     /// Whether a committed or acknowledged entry, or its effect, is missing or has changed.
     pub(crate) const fn loses_data(self) -> bool {
-        use StoreViolation::{DataDiffer, Skipped, StrayKey};
+        use StoreViolation::{DataDiffer, Skipped, SplitNotSaved, StrayKey};
         matches!(
             self,
             Self::LeaderLacksCommitted { .. }
@@ -159,7 +159,7 @@ impl Anomaly {
                 | Self::EntryNotRestored { .. }
                 | Self::AppliedGap { .. }
                 | Self::CommandsDiffer { .. }
-                | Self::Store(DataDiffer { .. } | Skipped { .. } | StrayKey { .. })
+                | Self::Store(DataDiffer { .. } | Skipped { .. } | StrayKey { .. } | SplitNotSaved { .. })
         )
     }
 

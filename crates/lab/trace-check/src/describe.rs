@@ -55,7 +55,9 @@ impl Moment {
             Event::Commits { index } => message!("event-commits", index),
             Event::Applies { index } => message!("event-applies", index),
             Event::AppliesSnapshot { index } => message!("event-applies-snapshot", index),
-            Event::Saves { violation, is_first } => violation.event_title(is_first),
+            Event::Saves { violation, is_first, region: None } => violation.event_title(is_first),
+            Event::Saves { violation, is_first, region: Some(ref region) } => region
+                .append_to(message!(violation.event_title(is_first), server = server_name(id))),
             Event::Client(ref exchange) => return exchange.title(id),
             Event::Shard(step) => return step.title(id),
         };
