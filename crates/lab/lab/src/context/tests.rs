@@ -221,7 +221,7 @@ fn failures_as_written_come_first_in_the_order_of_the_lab() {
         "A server panics",
         "A term decreases",
         "A client reads stale data",
-        "A store applies an entry before it is committed",
+        "A persisted applied index exceeds the commit index",
     ];
     assert_eq!(kinds(&search.progress().bugs), expected);
 }
