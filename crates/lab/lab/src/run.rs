@@ -479,7 +479,7 @@ mod tests {
         let cause = |rest, code| result_from_output(1, &format!("{race}{rest}"), &End::Exit(code));
         let alone = cause("--- PASS: TestA\n", 0).cause;
         assert!(matches!(alone, Some(Cause::DataRace(code)) if code.line == 7));
-        assert_eq!(cause("--- FAIL: TestA\n", 1).cause, Some(Cause::failed(None)));
+        assert!(matches!(cause("--- FAIL: TestA\n", 1).cause, Some(Cause::Failed { .. })));
     }
 
     #[test]

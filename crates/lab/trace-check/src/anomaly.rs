@@ -159,7 +159,9 @@ impl Anomaly {
                 | Self::EntryNotRestored { .. }
                 | Self::AppliedGap { .. }
                 | Self::CommandsDiffer { .. }
-                | Self::Store(DataDiffer { .. } | Skipped { .. } | StrayKey { .. } | SplitNotSaved { .. })
+                | Self::Store(
+                    DataDiffer { .. } | Skipped { .. } | StrayKey { .. } | SplitNotSaved { .. }
+                )
         )
     }
 

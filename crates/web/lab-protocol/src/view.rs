@@ -390,7 +390,7 @@ pub struct ExampleStep {
 
 const FIRST_VOTE_STEP: ExampleStep = ExampleStep {
     title: key!("example-first"),
-    at: "0.419",
+    at: "0.488",
     line: 138,
     function: "RequestVote",
     code: "rf.votedFor = args.CandidateId",
@@ -400,10 +400,10 @@ pub const EXAMPLE_STEPS: [ExampleStep; 3] = [
     FIRST_VOTE_STEP,
     ExampleStep {
         title: key!("example-clear"),
-        at: "0.441",
+        at: "0.509",
         line: 111,
         function: "becomeFollower",
         code: "rf.votedFor = -1",
     },
-    ExampleStep { title: key!("example-second"), at: "0.641", ..FIRST_VOTE_STEP },
+    ExampleStep { title: key!("example-second"), at: "0.523", ..FIRST_VOTE_STEP },
 ];

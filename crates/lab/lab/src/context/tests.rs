@@ -218,7 +218,7 @@ fn lost_data_comes_first_and_then_failures_as_written_in_the_order_of_the_lab() 
         "A client reads stale data",
         "A server panics",
         "A term decreases",
-        "A store applies an entry before it is committed",
+        "A persisted applied index exceeds the commit index",
     ];
     assert_eq!(kinds(&search.progress().bugs), expected);
 }
@@ -263,7 +263,7 @@ fn generated_run_continues_after_harmless_violation() {
 
 #[test]
 fn violations_with_same_advice_are_one_bug_only_on_a_known_line() {
-    // Both violations advise skipping a repeated membership change.
+    // Both violations break the rule for membership changes.
     let bug_count = |at: &str| {
         let saved = |conf, stores| {
             let region = format!(r#""version":1,"conf":{conf},"stores":{stores},"removed":false"#);

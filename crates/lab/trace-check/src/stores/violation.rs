@@ -227,7 +227,7 @@ impl StoreViolation {
                 (key!("summary-store-no-change"), key!("advice-store-skip-repeated"))
             }
             Self::PeersShareStore { .. } => {
-                (key!("summary-store-two-peers"), key!("advice-store-one-peer"))
+                (key!("summary-store-two-peers"), key!("advice-store-skip-repeated"))
             }
             Self::EmptyRegion { .. } => {
                 (key!("summary-store-empty"), key!("advice-store-check-split"))

@@ -176,7 +176,7 @@ fn commit_decrease_before_write_is_not_early_apply() {
     (0..2).for_each(|_| trace.commit_new_entry(1, &[2, 3]));
     trace.wait(1).set_commit(1, 1);
     trace.wait(1).emit_event(&store_write_line("\"index\":2,\"commit\":1,\"rows\":0"));
-    assert_eq!(trace.explanation().0, "the commit index of S1 decreases from 2 to 1");
+    assert_eq!(trace.explanation().0, "The commit index of S1 decreases from 2 to 1");
 }
 
 #[test]

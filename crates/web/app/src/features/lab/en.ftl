@@ -27,10 +27,10 @@ help-folder = Wrong directory.
 help-folder-more = Run the command in your lab's directory, or add the directory with `raft.go` and the tests. For TinyKV, run it next to `go.mod`.
 
 example-label = Example result
-example-title = S1 votes twice in term 1: for S2, then for S0
-example-first = S1 votes for S2
+example-title = S0 votes twice in term 1: for S2, then for S1
+example-first = S0 votes for S2
 example-clear = A heartbeat from S2 clears its vote
-example-second = S1 votes for S0
+example-second = S0 votes for S1
 
 refused-no-module = { $file } is not a WebAssembly module
 refused-no-kit = { $file } was not built with the kit

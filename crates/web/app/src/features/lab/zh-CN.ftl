@@ -27,10 +27,10 @@ help-folder = 目录不正确。
 help-folder-more = 请在实验目录中运行命令，或在命令后加上含有 `raft.go` 和测试的目录。TinyKV 请在 `go.mod` 所在的目录运行。
 
 example-label = 结果示例
-example-title = S1 在任期 1 投了两次票：先给 S2，再给 S0
-example-first = S1 投票给 S2
+example-title = S0 在任期 1 投了两次票：先给 S2，再给 S1
+example-first = S0 投票给 S2
 example-clear = S2 的心跳清除了它的投票记录
-example-second = S1 投票给 S0
+example-second = S0 投票给 S1
 
 refused-no-module = { $file } 不是 WebAssembly 文件
 refused-no-kit = { $file } 不是由工具包生成的
