@@ -451,6 +451,7 @@ coverage = { $tests ->
 } Rarer bugs, data races and failures that depend on real time can remain, so run `go test -race` too.
 report-event = { $time } s: { $event }
 report-place = { $text } ({ $place })
+report-elsewhere = Other runs break the same rule at { $places }.
 report-story = { $test } #{ $number }: { $title }
 report-timer = Note: { $event }. This can delay an election, but no failure has been traced to it.
 runs-fail = shows this in { $count } of { $all } schedules ({ $schedules })

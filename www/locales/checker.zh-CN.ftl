@@ -418,6 +418,7 @@ scope-extra = 到目前为止，它还没有使课程的任何原始测试失败
 coverage = { $tests } 个测试通过。{ $test } 通过的调度最少：{ $count } 种。更罕见的 bug、数据竞争以及取决于真实时间的失败仍可能存在，请同时运行 `go test -race`。
 report-event = { $time } 秒：{ $event }
 report-place = { $text }（{ $place }）
+report-elsewhere = 其他运行在 { $places } 违反了同一规则。
 report-story = { $test } #{ $number }：{ $title }
 report-timer = 提示：{ $event }。这可能推迟选举，但没有证据表明它导致了失败。
 runs-fail = { $all } 种调度中有 { $count } 种出现此问题（{ $schedules }）

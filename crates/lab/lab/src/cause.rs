@@ -202,7 +202,7 @@ impl Cause {
         }
     }
 
-    /// Whether both causes are the same bug: the same kind of failure at the same place.
+    /// Whether both causes are the same bug: the same violation, or the same failure at one place.
     #[must_use]
     pub fn is_same_bug(&self, other: &Self) -> bool {
         self.is_same_bug_at(self.code(), other)
@@ -217,12 +217,10 @@ impl Cause {
             code.map(|code| &code.function) == other.code().map(|code| &code.function);
         let is_same_kind = self.kind() == other.kind();
         match (self, other) {
-            // One missing check often shows in several branches of a function, or breaks its rule
-            // in several ways. Without a line, the same advice does not show that the fix is the
-            // same.
+            // One missing check often shows in several handlers, or breaks its rule in several
+            // ways. Without a line, the same advice does not show that the fix is the same.
             (Self::Rule(one), Self::Rule(other)) => {
-                let has_same_fix = is_same_kind || has_lines && one.advice() == other.advice();
-                is_same_function && has_same_fix || one.is_same_symptom(other)
+                one.advice() == other.advice() && (is_same_kind || has_lines && is_same_function)
             }
             (Self::Failed { .. }, _) => self == other,
             _ if has_lines => is_same_kind && is_same_line,

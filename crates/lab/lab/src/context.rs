@@ -11,8 +11,6 @@ use crate::{Cause, PrecedingEvent};
 pub struct FailureContext {
     /// The location to show if the cause has none.
     pub(crate) fallback: Option<Fallback>,
-    /// Whether the run has lost acknowledged data, in its first violation or in a later one.
-    pub(crate) loses_data: bool,
     /// How the cluster was stuck at the end of a test that failed without a violation.
     pub(crate) stall: Option<Box<Stall>>,
     /// The latest restart, snapshot and injected delays before the failure, oldest first.

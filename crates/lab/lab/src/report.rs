@@ -1,7 +1,7 @@
 //! Orders the bugs of a search, and describes them in the same words for the page and the CLI.
 
 use i18n::{Arg, Message, format::format_seconds, key, message};
-use trace_check::{Code, Moment};
+use trace_check::Code;
 
 use crate::{Bug, BugTest, Cause, Program, SearchProgress, part::TestOrder};
 
@@ -21,12 +21,23 @@ impl Bug {
         if self.fails_as_written() { message!("scope-as-written") } else { message!("scope-extra") }
     }
 
-    /// Describes the events that prove the violation in the shortest run.
-    pub fn describe_events(&self) -> impl Iterator<Item = Message> {
-        self.cause.moments().iter().map(|moment: &Moment| {
+    fn loses_data(&self) -> bool {
+        matches!(&self.cause, Cause::Rule(violation) if violation.loses_data())
+    }
+
+    /// Describes the events that prove the violation in the shortest run, and then the other lines
+    /// that break the same rule.
+    pub fn describe_evidence(&self) -> impl Iterator<Item = Message> {
+        let events = self.cause.moments().iter().map(|moment| {
             let event = with_place(moment.title(), moment.code.as_ref());
             message!("report-event", time = format_seconds(moment.us), event)
-        })
+        });
+        let shown = self.cause.code().and_then(Code::known_place);
+        let others: Vec<String> =
+            self.places.iter().filter(|place| Some(*place) != shown.as_ref()).cloned().collect();
+        let elsewhere = (!others.is_empty())
+            .then(|| message!("report-elsewhere", places = Arg::join(key!("text-list"), others)));
+        events.chain(elsewhere)
     }
 
     /// Names the shrunk run, if there is one.
@@ -99,5 +110,5 @@ pub(crate) fn rank_bugs(bugs: &mut [Bug], order: &[TestOrder]) {
     for bug in bugs.iter_mut() {
         bug.tests.sort_by_key(position);
     }
-    bugs.sort_by_key(|bug| (!bug.loses_data, bug.tests.first().map(position)));
+    bugs.sort_by_key(|bug| (!bug.loses_data(), bug.tests.first().map(position)));
 }

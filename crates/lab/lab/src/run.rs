@@ -207,10 +207,8 @@ impl<'a> Observer<'a> {
                 _ if self.program.generated_part(self.schedule.test).is_some() => None,
                 _ => tester_line.map(Fallback::Tester),
             };
-            let loses_data = outcome.violations().any(TraceViolation::loses_data);
             FailureContext {
                 fallback,
-                loses_data,
                 stall: outcome.standstill.filter(|_| !cause.is_certain()).map(Box::new),
                 lead_up: self.lead_up.finish(cause, outcome.rollback.as_ref(), end_us),
             }

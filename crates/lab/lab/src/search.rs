@@ -7,7 +7,7 @@ mod shrinking;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use serde::{Deserialize, Serialize};
-use trace_check::TraceViolation;
+use trace_check::{Code, TraceViolation};
 
 use self::coverage::MIN_RUNS_PER_TEST;
 pub use self::earlier::{BugStatus, EarlierBug};
@@ -71,7 +71,7 @@ impl TestCount {
     }
 }
 
-/// A group of runs that failed with the same cause at the same place.
+/// A group of runs that failed with the same cause.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Bug {
     /// The cause of failure in the shortest run.
@@ -83,8 +83,8 @@ pub struct Bug {
     pub shortest: (Length, Schedule),
     /// The tests that expose the bug.
     pub tests: Vec<BugTest>,
-    /// Whether any of its runs has lost acknowledged data.
-    pub loses_data: bool,
+    /// The lines at which the runs show the bug, such as `raft.go:7`.
+    pub places: BTreeSet<String>,
     /// The context of the failure in the shortest run.
     pub context: FailureContext,
     /// The result of shrinking a generated run that exposed the bug.
@@ -515,13 +515,13 @@ impl SearchProgress {
                 shortest: (result.length, schedule),
                 tests: Vec::new(),
                 shrunk: None,
-                loses_data: false,
+                places: BTreeSet::new(),
                 context: result.context.clone(),
             });
             self.bugs.len() - 1
         });
         let bug = &mut self.bugs[nth];
-        bug.loses_data |= result.context.loses_data;
+        bug.places.extend(cause.code().and_then(Code::known_place));
         if result.length < bug.shortest.0 && bug.shrunk.is_none() {
             bug.cause = cause;
             bug.context = result.context;

@@ -154,8 +154,8 @@ impl TraceViolation {
     #[must_use]
     pub fn loses_data(&self) -> bool {
         match self.kind {
-            ViolationKind::Answer(_) => true,
-            ViolationKind::Deviation(..) => self.loses_state(),
+            ViolationKind::Deviation(Deviation::WrongLastTerm { .. }, _) => false,
+            ViolationKind::Answer(_) | ViolationKind::Deviation(..) => true,
             _ => self.anomaly().is_some_and(Anomaly::loses_data),
         }
     }
@@ -172,12 +172,6 @@ impl TraceViolation {
                 .is_some_and(|moment| matches!(moment.event, Event::AppliesSnapshot { .. })),
             _ => false,
         }
-    }
-
-    /// Whether both violations are forms of one symptom, whichever lines they show at.
-    #[must_use]
-    pub fn is_same_symptom(&self, other: &Self) -> bool {
-        [self, other].into_iter().all(Self::is_misordered_snapshot)
     }
 
     /// Whether many runs with this violation show no further damage.
@@ -296,8 +290,7 @@ impl TraceViolation {
         }
     }
 
-    /// Returns the code that the trace shows causing the violation. Violations of the same kind at
-    /// the same location are treated as the same bug.
+    /// Returns the code that the trace shows causing the violation.
     #[must_use]
     pub fn location(&self) -> Option<&Code> {
         self.blamed_moment()?.code.as_ref()

@@ -86,12 +86,10 @@ impl TraceOutcome {
         let is_over = |violation: &TraceViolation| {
             violation.is_transient() && violation.end_us().saturating_add(RECOVERY_US) < failure_us
         };
-        self.violations().any(|violation| !violation.is_minor() && !is_over(violation))
-    }
-
-    /// The root cause, and then the first violation of each other kind.
-    pub fn violations(&self) -> impl Iterator<Item = &TraceViolation> {
-        self.broken.iter().chain(&self.later)
+        self.broken
+            .iter()
+            .chain(&self.later)
+            .any(|violation| !violation.is_minor() && !is_over(violation))
     }
 
     /// Resolves the source locations of the findings that can be reported.

@@ -57,7 +57,7 @@ const fn make_schedule(test: u16, number: u32) -> Schedule {
 fn make_panic_bug(line: u32, test: u16, schedules: &[u32]) -> Bug {
     Bug {
         shrunk: None,
-        loses_data: false,
+        places: [].into(),
         cause: Cause::Crash(Crash::Panic {
             message: "index out of range".to_owned(),
             code: Some(code_at(line)),

@@ -58,6 +58,8 @@ struct BugSummary {
     fails_as_written: bool,
     /// The line that the trace shows causing the bug.
     line: Option<String>,
+    /// The lines at which any run shows the bug.
+    lines: Vec<String>,
     /// The function of `line`. It can be known without a line.
     function: Option<String>,
     /// The steps of the shrunk run, or `None` if no generated schedule exposed the bug.
@@ -160,6 +162,7 @@ fn summarize_bug(bug: &Bug, locale: &Locale) -> BugSummary {
         messages: bug.tests.iter().filter_map(|test| test.reason.clone()).collect(),
         fails_as_written: bug.fails_as_written(),
         line: code.and_then(Code::known_place),
+        lines: bug.places.iter().cloned().collect(),
         function: code.map(|code| code.function.clone()),
         steps: bug.story().map(|story| story.lines().map(translate).collect()),
     }
@@ -201,7 +204,7 @@ fn print_bug(bug: &Bug, progress: &SearchProgress, program: &Program, locale: &L
     if !detail.is_empty() {
         println!("  {detail}");
     }
-    for event in bug.describe_events() {
+    for event in bug.describe_evidence() {
         println!("  {}", locale.translate(&event));
     }
     if let Some((title, story)) = bug.story_title(program).zip(bug.story()) {

@@ -311,9 +311,10 @@ fn failed_tests_are_grouped_by_the_wording_of_their_messages() {
 }
 
 #[test]
-fn same_violation_is_one_bug_within_a_function() {
-    let bug_count = |at| search(&[TERM_DECREASES, &TERM_DECREASES.replace("raft.go:2", at)]).len();
-    assert_eq!(["raft.go:3", "raft.go:9"].map(bug_count), [1, 2]);
+fn same_violation_is_one_bug_that_lists_its_lines() {
+    let bugs = search(&[TERM_DECREASES, &TERM_DECREASES.replace("raft.go:2", "raft.go:9")]);
+    let last_lines = bugs.iter().filter_map(|bug| Some(en(&bug.describe_evidence().last()?)));
+    assert!(last_lines.eq(["Other runs break the same rule at raft.go:9."]));
 }
 
 #[test]

@@ -33,7 +33,7 @@ pub(super) fn bug_view(build: &Build, bug: &Bug) -> view::Bug {
         watch: Command::Show(schedule_id(bug.shortest.1)),
         quotes,
         detail,
-        events: bug.describe_events().map(Text::from).collect(),
+        events: bug.describe_evidence().map(Text::from).collect(),
         story_title: bug.story_title(program).map(Text::from),
         story: bug.story().into_iter().flat_map(Story::lines).map(Text::from).collect(),
         scope: bug.describe_scope().into(),
