@@ -133,7 +133,7 @@ async fn every_failure_kind_is_reported_with_source_line() -> Result<()> {
         let page = fixture.page("&lab=1").await?;
         choose_file(&page, &program).await?;
         let read_cards = "return [...document.querySelectorAll('[data-testid=lab-bug]')]
-            .map((bug) => bug.innerText.replaceAll('\\n', ' '));";
+            .map((bug) => bug.textContent.replaceAll('\\n', ' '));";
         // Wait for these cards, not for a number of cards, because the order of the runs depends on
         // wall-clock time and a repeated test can fail in another way.
         let cards = RefCell::new(Vec::<String>::new());

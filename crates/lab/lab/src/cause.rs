@@ -20,7 +20,7 @@ const VERBATIM_KEY: Key = key!("text-verbatim");
 /// Precedes the type of the arguments that an RPC handler cannot accept.
 const WRONG_RPC_ARGS_PANIC: &str = "reflect: Call using ";
 /// Number of words that tell one failure message of a tester from another. Values follow them.
-const DISTINCTIVE_WORDS: usize = 3;
+const DISTINCTIVE_WORDS: usize = 4;
 
 /// Why a run failed.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -71,6 +71,7 @@ impl Cause {
         let wording = reason
             .unwrap_or_default()
             .split_whitespace()
+            .map(|word| word.trim_end_matches([':', ',', ';']))
             .filter(|word| word.len() > 1 && word.chars().all(char::is_alphabetic))
             .take(DISTINCTIVE_WORDS)
             .fold(0, |hash, word| codec::chain(hash, word.as_bytes()));

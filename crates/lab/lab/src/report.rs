@@ -77,16 +77,17 @@ impl SearchProgress {
         }
     }
 
-    /// What the search has covered, and what it has found that is not a bug.
+    /// What the search has covered, and the violations that have no card.
     pub fn notes(&self, program: &Program) -> impl Iterator<Item = Message> {
-        let has_card = self
-            .bugs
+        let unblamed = self
+            .unblamed
             .iter()
-            .any(|bug| matches!(&bug.cause, Cause::Rule(rule) if rule.is_timer_reset()));
-        let timer = self.timer_reset.as_ref().filter(|_| !has_card).map(|reset| {
-            message!("report-timer", event = with_place(reset.title(), reset.location()))
-        });
-        self.describe_coverage(program).into_iter().chain(timer)
+            .filter(|violation| self.bugs.iter().all(|bug| bug.cause.kind() != violation.summary()))
+            .map(|violation| {
+                let event = with_place(violation.title(), violation.location());
+                message!("report-note", event, rule = violation.advice())
+            });
+        self.describe_coverage(program).into_iter().chain(unblamed)
     }
 }
 

@@ -50,8 +50,9 @@ pub struct RunResult {
     /// Why the test neither passed nor failed as it would with `go test`. The run can still have
     /// exposed a bug.
     pub inconclusive: Option<InconclusiveReason>,
-    /// A needless reset of an election timer that did not fail the test.
-    pub timer_reset: Option<Box<TraceViolation>>,
+    /// A violation that is not the cause, because the run failed for another reason, or because it
+    /// only concerns an election timer.
+    pub unblamed: Option<Box<TraceViolation>>,
 }
 
 /// Consumes the output of a run and computes its result.
@@ -191,7 +192,6 @@ impl<'a> Observer<'a> {
         let end_us = failure.end_us;
         let mut outcome = self.checker.finish();
         outcome.resolve_locations(&self.program.outline);
-        let timer_reset = failure.take_harmless_timer_reset(&mut outcome);
         let cause = failure.choose_cause(&outcome, self.program);
         // Lost values can break any rule, but a crash has a location of its own.
         let is_vague = cause.as_ref().is_some_and(|cause| !matches!(cause, Cause::Crash(_)));
@@ -199,6 +199,8 @@ impl<'a> Observer<'a> {
             Some(field) if has_failed && is_vague => Some(Cause::UnexportedField(field)),
             _ => cause.or(self.race.map(Cause::DataRace)),
         };
+        let unblamed =
+            outcome.broken.filter(|_| !matches!(cause, Some(Cause::Rule(_)))).map(Box::new);
 
         let context = cause.as_ref().map_or_else(FailureContext::default, |cause| {
             let fallback = match cause {
@@ -225,7 +227,7 @@ impl<'a> Observer<'a> {
             context,
             story: None,
             inconclusive,
-            timer_reset,
+            unblamed,
         }
     }
 
@@ -297,14 +299,6 @@ struct Failure {
 }
 
 impl Failure {
-    /// Removes a needless reset of an election timer, unless the test failed while the voters
-    /// never timed out.
-    fn take_harmless_timer_reset(&self, outcome: &mut TraceOutcome) -> Option<Box<TraceViolation>> {
-        let blocks_election = outcome.standstill.as_ref().is_some_and(Stall::has_passive_voters);
-        let fails_test = blocks_election && self.has_failed && !self.has_delays;
-        outcome.broken.take_if(|violation| violation.is_timer_reset() && !fails_test).map(Box::new)
-    }
-
     /// Why the test's failure need not occur with `go test`.
     fn inconclusive_reason(&self) -> Option<InconclusiveReason> {
         if self.fatal.as_ref().is_some_and(Cause::is_sandbox_limit) {
@@ -319,7 +313,9 @@ impl Failure {
             // A tester panics if it cannot decode a snapshot.
             Some(Cause::Crash(Crash::Panic { code: None, .. })) => deviation.loses_state(),
             Some(_) => false,
-            None => self.has_failed && !is_certain_stall && !self.has_delays,
+            None => {
+                deviation.loses_data() && self.has_failed && !is_certain_stall && !self.has_delays
+            }
         }
     }
 
@@ -352,7 +348,12 @@ impl Failure {
             program.outline.skip_accessors(code);
         }
 
-        let violation = outcome.broken.clone();
+        // A needless reset of a timer matters only if it keeps the voters from ever timing out.
+        let blocks_election = stall.is_some_and(Stall::has_passive_voters) && !self.has_delays;
+        let violation = outcome
+            .broken
+            .clone()
+            .filter(|violation| blocks_election || !violation.is_timer_reset());
         let timer_reset = violation.clone().filter(TraceViolation::is_timer_reset);
         let blocked = stall.and_then(|stall| self.take_blocked(stall));
         let causes = [
@@ -420,7 +421,7 @@ impl RunResult {
             context: FailureContext::default(),
             story: None,
             inconclusive: Some(InconclusiveReason::SandboxLimit),
-            timer_reset: None,
+            unblamed: None,
         }
     }
 

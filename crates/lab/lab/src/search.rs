@@ -9,7 +9,6 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use serde::{Deserialize, Serialize};
 use trace_check::{Code, TraceViolation};
 
-use self::coverage::MIN_RUNS_PER_TEST;
 pub use self::earlier::{BugStatus, EarlierBug};
 use crate::part::TestOrder;
 use crate::report::rank_bugs;
@@ -79,7 +78,7 @@ pub struct Bug {
     /// The first run that exposed the bug.
     pub first: Schedule,
     /// The run that reproduces the bug with the fewest injected faults. Ties are broken by
-    /// duration. Once there is a shrunk run, it is that run.
+    /// duration. Runs that locate the bug are preferred, and a shrunk run to all others.
     pub shortest: (Length, Schedule),
     /// The tests that expose the bug.
     pub tests: Vec<BugTest>,
@@ -164,8 +163,8 @@ pub struct SearchProgress {
     pub tests: Vec<TestCount>,
     /// The bugs found. The most serious one is first.
     pub bugs: Vec<Bug>,
-    /// The first [`RunResult::timer_reset`].
-    pub timer_reset: Option<Box<TraceViolation>>,
+    /// The first [`RunResult::unblamed`] violation of each kind.
+    pub unblamed: Vec<TraceViolation>,
     /// The expected time until every test has had its minimum of runs, like `spent_ms`.
     pub reserved_ms: u64,
     /// Index into [`Program::tests`] of the extra test that raftkit adds. It runs only once all
@@ -195,8 +194,8 @@ struct Test {
 #[derive(Debug, Default)]
 pub struct Search {
     tests: Vec<Test>,
-    /// Number of runs that every selected test gets, however slow it is.
-    min_runs: u32,
+    /// Whether the user has chosen the number of runs, so that the minimum must not add to it.
+    is_limited: bool,
     /// Runs to execute first, initially those that failed in an earlier build.
     queue: VecDeque<Schedule>,
     /// Runs that failed in an earlier build. `next_schedule` skips them so they do not run twice.
@@ -261,7 +260,6 @@ impl Search {
             .collect();
         Self {
             tests,
-            min_runs: MIN_RUNS_PER_TEST,
             reruns,
             plans: earlier
                 .map_or_else(BTreeMap::new, |(before, search)| search.plans_for(before, program)),
@@ -304,10 +302,10 @@ impl Search {
         &self.progress
     }
 
-    /// Sets the total number of planned runs, and lowers the minimum for each test to fit it.
-    pub fn set_planned_runs(&mut self, runs: u32) {
-        let tests = u32::try_from(self.progress.selected_tests().count()).unwrap_or(u32::MAX);
-        self.min_runs = MIN_RUNS_PER_TEST.min(runs / tests.max(1));
+    /// Sets the total number of planned runs. If that is too few for every test's minimum, the
+    /// tests take turns.
+    pub const fn set_planned_runs(&mut self, runs: u32) {
+        self.is_limited = true;
         self.progress.planned = runs;
     }
 
@@ -357,15 +355,17 @@ impl Search {
         let queued = self.queue.iter().filter(is_selected).count();
         let started = self.progress.runs + running;
         let reserved: u32 = (0..self.tests.len()).map(|test| self.missing_runs(test)).sum();
-        let needed = (started + reserved).saturating_add(u32::try_from(queued).unwrap_or(u32::MAX));
-        self.progress.planned = self.progress.planned.max(needed);
+        let committed = started.saturating_add(u32::try_from(queued).unwrap_or(u32::MAX));
+        let needed = committed.saturating_add(reserved);
+        self.progress.planned =
+            self.progress.planned.max(if self.is_limited { committed } else { needed });
         if started >= self.progress.planned {
             return None;
         }
         let is_ready = |run: &Schedule| is_selected(&run) && !self.has_slow_run(run.test.into());
         let schedule = match self.queue.iter().position(is_ready) {
             Some(position) => self.queue.remove(position)?,
-            None if reserved > 0 && needed == self.progress.planned => self.next_reserved_run()?,
+            None if reserved > 0 && needed >= self.progress.planned => self.next_reserved_run()?,
             None => self.next_run_by_least_time_spent()?,
         };
         self.tests[usize::from(schedule.test)].running += 1;
@@ -463,7 +463,11 @@ impl Search {
         progress.spent_ms += real_ms;
         let fails_as_written = result.fails_as_written() && progress.course_tests.contains(&index);
         progress.tests[index].record(&result, fails_as_written);
-        progress.timer_reset = progress.timer_reset.take().or(result.timer_reset.take());
+        if let Some(violation) = result.unblamed.take()
+            && progress.unblamed.iter().all(|known| known.summary() != violation.summary())
+        {
+            progress.unblamed.push(*violation);
+        }
         progress.record_failure(result, fails_as_written);
         rank_bugs(&mut progress.bugs, &self.order);
         self.progress.reserved_ms = self.reserved_ms();
@@ -522,7 +526,9 @@ impl SearchProgress {
         });
         let bug = &mut self.bugs[nth];
         bug.places.extend(cause.code().and_then(Code::known_place));
-        if result.length < bug.shortest.0 && bug.shrunk.is_none() {
+        let is_clearer =
+            (cause.code().is_none(), result.length) < (bug.cause.code().is_none(), bug.shortest.0);
+        if is_clearer && cause.kind() == bug.cause.kind() && bug.shrunk.is_none() {
             bug.cause = cause;
             bug.context = result.context;
             bug.shortest = (result.length, schedule);

@@ -174,6 +174,11 @@ impl TraceViolation {
         }
     }
 
+    /// Whether a server has replied before persisting its state.
+    pub(crate) const fn is_early_reply(&self) -> bool {
+        matches!(self.anomaly(), Some(Anomaly::VoteUnsaved { .. } | Anomaly::EntryUnsaved { .. }))
+    }
+
     /// Whether many runs with this violation show no further damage.
     pub(crate) fn is_often_harmless(&self) -> bool {
         self.anomaly().is_some_and(|anomaly| anomaly.severity_rank() > 0)

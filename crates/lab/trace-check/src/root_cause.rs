@@ -56,7 +56,7 @@ impl TraceChecker {
             .collect();
         later.sort_by_key(TraceViolation::end_us);
         let client = self.requests.check_linearizability();
-        if root.is_minor() && client.is_some() {
+        if root.is_often_harmless() && client.is_some() {
             outcome.broken = client;
             return;
         }
@@ -67,7 +67,14 @@ impl TraceChecker {
                 outcome.later.push(violation);
             }
         }
-        if let Some(cause) = self.suspect_deviation(Some(root)) {
+        // A reply before persisting does harm only through state that a restart loses.
+        let next = outcome
+            .later
+            .iter()
+            .find(|later| !later.is_early_reply() && !later.is_often_harmless());
+        let unrelated = next.filter(|next| root.is_early_reply() && !next.loses_state());
+        let deviation = self.suspect_deviation(Some(unrelated.unwrap_or(root)));
+        if let Some(cause) = deviation.or(unrelated.cloned()) {
             let damage = outcome.broken.replace(cause);
             outcome.later.splice(..0, damage);
         }

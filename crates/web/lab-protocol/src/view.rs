@@ -74,7 +74,7 @@ pub struct Tests {
     /// The button that stops, resumes or extends the search.
     pub control: Button,
     pub is_memory_full: bool,
-    /// What the search has covered, and what it has found that is not a bug.
+    /// What the search has covered, and the violations that have no card.
     pub findings: Vec<Text>,
     pub selection: Selection,
     /// The bugs of earlier builds, followed by the new bugs.

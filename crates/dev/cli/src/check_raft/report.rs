@@ -23,7 +23,7 @@ struct JsonReport<'a> {
     course_verdicts: Vec<Option<Verdict>>,
     progress: &'a SearchProgress,
     bugs: Vec<BugSummary>,
-    /// What the search has covered, and what it has found that is not a bug.
+    /// What the search has covered, and the violations that have no card.
     notes: Vec<String>,
     runs: &'a [RunSummary],
 }

@@ -296,6 +296,7 @@ fn needless_elections_are_not_blamed_for_a_failed_test() {
 fn harmless_violation_is_not_blamed_for_a_failed_test() {
     let output = [SECOND_RESPONSE, "--- FAIL: TestA\n"].concat();
     assert_eq!(describe(&run(1, &output)), "The test fails");
+    assert!(run(1, &output).unblamed.is_some());
     assert!(describe(&run(2, &output)).starts_with("A store responds to the same request twice"));
 }
 

@@ -1,28 +1,30 @@
 //! Gives every test a minimum number of runs, and says how much a result without bugs covers.
 
-use std::cmp::Reverse;
-
 use i18n::{Arg, Message, message};
 
 use super::{Search, SearchProgress};
 use crate::{Program, Schedule, Verdict};
 
-/// Ten runs expose a bug that fails one run in four with a probability of 94%. More would take
-/// hours for TinyKV's slowest tests.
+/// This usually exposes a bug that fails one run in four. Many more would take hours for the
+/// slowest tests of TinyKV and of the sharding labs.
 pub(super) const MIN_RUNS_PER_TEST: u32 = 10;
 
 impl Search {
     /// Number of runs that `test` still has to start to reach the minimum.
     pub(super) fn missing_runs(&self, test: usize) -> u32 {
-        let started = self.progress.tests[test].runs() + self.tests[test].running;
-        if self.progress.can_run_test(test) { self.min_runs.saturating_sub(started) } else { 0 }
+        let results = self.progress.tests[test];
+        // A failure under delays may be real. Only every other run has none, and can confirm it.
+        let minimum =
+            if results.inconclusive > 0 { 2 * MIN_RUNS_PER_TEST } else { MIN_RUNS_PER_TEST };
+        let started = results.runs() + self.tests[test].running;
+        if self.progress.can_run_test(test) { minimum.saturating_sub(started) } else { 0 }
     }
 
-    /// The next schedule of the test that is furthest from the minimum.
+    /// The next schedule of the test that has had the fewest, among those below their minimum.
     pub(super) fn next_reserved_run(&mut self) -> Option<Schedule> {
-        let test = (0..self.tests.len()).min_by_key(|test| {
-            (Reverse(self.missing_runs(*test)), self.scheduling_key(*test, false))
-        })?;
+        let test = (0..self.tests.len())
+            .filter(|test| self.missing_runs(*test) > 0)
+            .min_by_key(|test| (self.tests[*test].count, self.scheduling_key(*test, false)))?;
         Some(self.next_schedule(u16::try_from(test).ok()?))
     }
 

@@ -1,6 +1,6 @@
 //! Tests for the order of runs, and for how their results add up.
 
-use super::*;
+use super::{coverage::MIN_RUNS_PER_TEST, *};
 use crate::Crash;
 
 fn program_with_tests(tests: &[&str]) -> Program {
@@ -259,4 +259,15 @@ fn plan_grows_to_fit_the_minimum_unless_its_size_was_chosen() {
         search.progress().fewest_passes()
     };
     assert_eq!([None, Some(350)].map(fewest_passes), [MIN_RUNS_PER_TEST, 3]);
+}
+
+#[test]
+fn test_that_fails_under_delays_gets_its_minimum_without_them() {
+    let mut search = Search::new(&program_with_tests(&["A", "B"]), None);
+    while let Some(run) = search.next_run() {
+        let has_passed = run.test == 0 || !run.has_delays();
+        let result = RunResult { has_passed, ..make_result(run, None) };
+        search.record(result, [1, 60_000][usize::from(run.test)]);
+    }
+    assert_eq!(search.progress().fewest_passes(), MIN_RUNS_PER_TEST);
 }

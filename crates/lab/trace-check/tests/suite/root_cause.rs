@@ -8,7 +8,7 @@ use crate::support::{Trace, new_cluster};
 const NOT_RESTORED: &str = "A server does not restore its applied index";
 const STALE_SNAPSHOT: &str = "A server installs a stale snapshot";
 
-/// Returns the summaries of the root cause and its consequences.
+/// Returns the summaries of the root cause and the later violations.
 fn summaries(outcome: &TraceOutcome) -> Vec<String> {
     let all = outcome.broken.iter().chain(&outcome.later);
     all.map(|violation| en(&violation.summary())).collect()
@@ -168,6 +168,19 @@ fn minor_violation_does_not_hide_stale_read() {
     trace.emit_event(r#""responds":1,"flaw":"second""#);
     add_stale_read(&mut trace);
     assert_eq!(summaries(&trace.outcome()), ["A client reads stale data"]);
+}
+
+#[test]
+fn early_reply_without_a_restart_does_not_hide_stale_read() {
+    let mut trace = five_applied_entries();
+    trace.propose(0);
+    let rpc = trace.send_append(0, 1, 5);
+    trace.update_server(1, ("raft.go:9", "AppendEntries"), |server| server.log.push(1));
+    trace.emit_event(&format!(r#""rpc":{rpc},"is":"unsaved""#));
+    trace.respond(rpc, r#""Term":1,"Success":true"#);
+    assert_eq!(summaries(&trace.outcome()), ["A server replies before persisting new entries"]);
+    add_stale_read(&mut trace);
+    assert_eq!(summaries(&trace.outcome())[0], "A client reads stale data");
 }
 
 fn save_applied(trace: &mut Trace, index: usize, commit: &str) {

@@ -42,7 +42,13 @@ pub(super) fn bug_view(build: &Build, bug: &Bug) -> view::Bug {
 }
 
 fn bug_test_view(build: &Build, bug: &Bug, test: &BugTest) -> view::BugTest {
-    let reason = test.reason.clone().map(|reason| Remark {
+    let is_new = |reason: &String| match &bug.cause {
+        Cause::Crash(Crash::Panic { message, .. }) => {
+            reason.strip_prefix("panic: ") != Some(message)
+        }
+        _ => true,
+    };
+    let reason = test.reason.clone().filter(is_new).map(|reason| Remark {
         // A different bug may have made the test fail after a violation.
         text: matches!(bug.cause, Cause::Rule(_)).then(|| t(key!("bug-later"))),
         output: Some(reason),
