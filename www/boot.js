@@ -41,7 +41,8 @@ self.fetchFile = async (url, limit) => {
 // only the fragment, which the page reads at startup.
 addEventListener("hashchange", () => {
   if (!/^#(kit=|run=|run%3D)/.test(location.hash)) return;
-  root.dataset.leaving = "";
+  // The user may cancel the reload, so this marks only the URL, not the page.
+  root.dataset.pastedUrl = location.href;
   location.reload();
 });
 

@@ -134,7 +134,12 @@ async fn copy_works_on_plain_http() -> Result<()> {
         ensure!(has_key(&page).await?);
         ensure!(banner.contains("HTTPS or localhost") && !offers_retry, "{banner}");
         ensure!(page.eval::<bool>(ASKS_BEFORE_LEAVING, &[]).await?);
-        Ok(())
+
+        page.session.driver.back().await?;
+        page.click(&by("confirm-no")).await?;
+        page.click(&by("home")).await?;
+        page.click(&by("confirm-yes")).await?;
+        page.wait_until_hidden(&by("home")).await
     })
     .await
 }
@@ -150,6 +155,35 @@ async fn retrying_storage_asks_before_deleting_data() -> Result<()> {
         page.click(&by("banner-retry")).await?;
         page.click(&by("confirm-no")).await?;
         ensure!(has_key(&page).await?);
+        Ok(())
+    })
+    .await
+}
+
+#[tokio::test]
+async fn view_is_saved_again_after_pasted_link_is_declined() -> Result<()> {
+    // WebDriver accepts the browser's prompt, so the script cancels the reload itself.
+    const DECLINE_LINK: &str = "
+        const savesView = () => {
+            sessionStorage.clear();
+            document.dispatchEvent(new Event('visibilitychange'));
+            return `raft-playground-view ${location.href}` in sessionStorage;
+        };
+        const ownUrl = location.href;
+        await new Promise((resolve) => {
+            navigation.onnavigate = (event) => {
+                if (event.navigationType === 'reload') resolve(event.preventDefault());
+            };
+            location.hash = 'run=other';
+        });
+        const savesForLink = savesView();
+        history.replaceState(null, '', ownUrl);
+        return [savesForLink, savesView()];";
+    run_parallel(|fixture| async move {
+        let page = fixture.page("&stores=3").await?;
+        page.wait_for_leader().await?;
+        let saves: [bool; 2] = page.eval_async(DECLINE_LINK, &[]).await?;
+        ensure!(saves == [false, true], "{saves:?}");
         Ok(())
     })
     .await

@@ -114,6 +114,7 @@ pub fn msg_for_key(press: &KeyPress, page: &Page) -> Option<Msg> {
 const fn blocks_shortcuts(overlay: &Overlay) -> bool {
     match overlay {
         Overlay::Confirm(_)
+        | Overlay::DiscardCopy(_)
         | Overlay::Finder
         | Overlay::InThePast(_)
         | Overlay::Learn

@@ -29,7 +29,7 @@ use crate::{
         timeline::TimelineMsg,
         why::WhyMsg,
     },
-    run::notices::PageNotice,
+    run::{Source, notices::PageNotice, setup::Setup},
 };
 
 /// A user action, or news that the page passes on to a feature.
@@ -41,6 +41,8 @@ pub enum Msg {
     RunOnSelected(Command),
     /// Runs a command that the user has confirmed.
     Confirm(Command),
+    /// Confirms [`Overlay::DiscardCopy`].
+    DiscardCopy,
     /// Sends an action to the cluster.
     Act(Action),
     /// Opens a dialog or menu, or closes it if it is open.
@@ -113,6 +115,18 @@ pub enum Msg {
 }
 
 impl Msg {
+    /// Whether the message ends the displayed sandbox without unloading the page.
+    pub(crate) fn leaves_sandbox(&self) -> bool {
+        match self {
+            Self::Navigate(url) => Setup::from_query(url).is_sandbox(),
+            Self::Player(PlayerMsg::Open(run)) => !Source::of(run).is_derived(),
+            Self::Player(PlayerMsg::GoHome | PlayerMsg::Copy(_)) | Self::Lab(LabMsg::Open(_)) => {
+                true
+            }
+            _ => false,
+        }
+    }
+
     /// Whether a run that is still loading must not replace the view after this message.
     pub(crate) const fn cancels_view_jobs(&self) -> bool {
         matches!(

@@ -4,6 +4,7 @@ use frames::action::Action;
 use types::id::{RegionId, StoreId};
 
 use crate::{
+    Msg,
     cluster::{links::Links, messages::MessageKey},
     commands::Command,
 };
@@ -29,6 +30,8 @@ pub enum Overlay {
     SchedulerMenu,
     /// The dialog that asks the user to confirm a command.
     Confirm(Command),
+    /// The dialog that asks before this message deletes an unsaved copy.
+    DiscardCopy(Box<Msg>),
     /// The form that asks for a split key.
     Split,
     /// The choice between going live and a copy, for these actions in the past.

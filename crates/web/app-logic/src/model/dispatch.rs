@@ -22,6 +22,10 @@ use crate::{
 
 impl Model {
     pub(super) fn dispatch(&mut self, msg: Msg) {
+        if self.session.is_unsaved_copy() && msg.leaves_sandbox() {
+            self.page.overlay = Some(Overlay::DiscardCopy(Box::new(msg)));
+            return;
+        }
         let session = &mut self.page.session;
         // Leave whatever would hide or replace the result.
         if msg.requires_cluster_view() && session.trace().is_none() {
@@ -30,7 +34,10 @@ impl Model {
         if msg.cancels_view_jobs() && session.has_pending_view_job() {
             session.cancel_jobs();
         }
+        self.route(msg);
+    }
 
+    fn route(&mut self, msg: Msg) {
         let page = &mut self.page;
         let context = &Context {
             session: &page.session,
@@ -80,6 +87,11 @@ impl Model {
             Msg::Confirm(command) => {
                 page.overlay = None;
                 self.requests.extend(command.msg_after_confirmation(page).map(Request::Msg));
+            }
+            Msg::DiscardCopy => {
+                if let Some(Overlay::DiscardCopy(msg)) = page.overlay.take() {
+                    self.route(*msg);
+                }
             }
             Msg::ApplyTool => self.requests.extend(apply_tool(page).into_iter().map(Request::Msg)),
             Msg::Act(action) => requests.push(Request::Act(action)),

@@ -2,14 +2,16 @@
 
 use frames::{Frame, action::Action};
 use lab_protocol::{FromLab, Watch};
-use protocol::{ClusterName, FromConductor, Goal, OtherRun, ReplayResult, Run, ToConductor};
+use protocol::{
+    ClusterName, FromConductor, Goal, OtherRun, ReplayResult, Run, ToConductor, UNSAVED_COPY,
+};
 use types::{
     id::{RegionId, StoreId},
     time::VirtualTime,
 };
 
 use crate::{
-    Effect, Event, Model, Msg,
+    Effect, Event, Model, Msg, Overlay,
     commands::tests::actions,
     features::{
         challenges::challenge_url,
@@ -70,10 +72,14 @@ fn challenge(model: &mut Model) -> Vec<Effect> {
 
 /// Rewinds, and tries to crash S4 in a copy.
 fn copy(model: &mut Model) -> Vec<Effect> {
+    copy_named(model, "copy-1")
+}
+
+fn copy_named(model: &mut Model, name: &str) -> Vec<Effect> {
     let rewind = dispatch(model, PlayerMsg::GoTo(Goal::Time(VirtualTime::new(400))));
     finish_seek(model, rewind.clone());
     let request = dispatch(model, PlayerMsg::Copy(vec![Action::Crash { store: S4 }]));
-    let name = ClusterName::try_from("copy-1".to_owned()).expect("a valid name");
+    let name = ClusterName::try_from(name.to_owned()).expect("a valid name");
     let result = ReplayResult { cluster: Some(Box::new(name)), ..ReplayResult::default() };
     let effects = answer(model, &request, result);
     [rewind, start_sandbox(model, effects)].concat()
@@ -170,4 +176,29 @@ fn home_opens_the_default_cluster_if_the_page_was_loaded_with_a_lesson() {
     let expected = [Effect::PushUrl("?cluster=default".to_owned()), Effect::StartWorker];
     assert!(effects.ends_with(&expected) && sent(&effects).is_empty(), "{effects:?}");
     assert!(!model.session.is_away());
+}
+
+#[test]
+fn leaving_an_unsaved_copy_asks_first() {
+    let exits: [Msg; 5] = [
+        PlayerMsg::GoHome.into(),
+        PlayerMsg::Open(OtherRun::Recording(Vec::new())).into(),
+        PlayerMsg::Copy(Vec::new()).into(),
+        Msg::Navigate("?cluster=lesson&lesson=partition".to_owned()),
+        LabMsg::Open(None).into(),
+    ];
+    for exit in exits {
+        let mut model = own_cluster(true);
+        copy_named(&mut model, UNSAVED_COPY);
+        let rewind = dispatch(&mut model, PlayerMsg::GoTo(Goal::Time(VirtualTime::new(400))));
+        finish_seek(&mut model, rewind);
+        assert_eq!(dispatch(&mut model, exit.clone()), [], "{exit:?}");
+        assert!(matches!(model.overlay, Some(Overlay::DiscardCopy(_))), "{exit:?}");
+        dispatch(&mut model, Msg::Close);
+        assert!(model.session.is_unsaved_copy() && model.session.asks_before_leaving(), "{exit:?}");
+
+        dispatch(&mut model, exit.clone());
+        assert_ne!(dispatch(&mut model, Msg::DiscardCopy), [], "{exit:?}");
+        assert_eq!(model.overlay, None, "{exit:?}");
+    }
 }

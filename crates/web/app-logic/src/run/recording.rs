@@ -65,7 +65,7 @@ impl Source {
     }
 
     /// Whether the run is derived from the displayed one, so that it opens inside a sandbox.
-    pub(super) const fn is_derived(&self) -> bool {
+    pub(crate) const fn is_derived(&self) -> bool {
         matches!(self, Self::WithoutBug(_) | Self::Crash(_))
     }
 }

@@ -24,7 +24,7 @@ impl Session {
     pub fn is_cluster_persisted(&self) -> bool {
         match self.storage.disks {
             Some(DiskKind::Memory { .. }) => false,
-            _ if self.setup.cluster.is_copy() => self.startup.unsaved_copy.is_none(),
+            _ if self.setup.cluster.is_copy() => !self.is_unsaved_copy(),
             _ => !self.setup.is_simulated(),
         }
     }
@@ -39,11 +39,17 @@ impl Session {
         })
     }
 
+    /// Whether the displayed cluster is a copy that could not be saved. Leaving deletes it.
+    pub(crate) const fn is_unsaved_copy(&self) -> bool {
+        self.startup.unsaved_copy.is_some()
+    }
+
     /// Whether the browser should ask before it leaves the page, because the user's cluster should
     /// have been saved and is not. An embed must not hold up its host page.
     pub fn asks_before_leaving(&self) -> bool {
-        matches!(self.home_or_self().storage.disks, Some(DiskKind::Memory { .. }))
-            && self.has_unsaved_data()
+        let is_in_memory =
+            matches!(self.home_or_self().storage.disks, Some(DiskKind::Memory { .. }));
+        (self.is_unsaved_copy() || is_in_memory && self.has_unsaved_data())
             && !self.setup.embed
             && !self.storage.is_abandoned
     }

@@ -15,8 +15,9 @@ fn session_storage_and_key() -> Option<(Storage, String)> {
 /// Saves the view state. Best effort: if the storage is full or blocked, a reload restores only the
 /// state in the URL.
 pub(super) fn save(model: &Model) {
-    // `boot.js` is loading a pasted link, and the URL is already that of the new run.
-    if gloo_utils::document_element().has_attribute("data-leaving") {
+    // The URL is a pasted link to another run, which `boot.js` loads.
+    let pasted_url = gloo_utils::document_element().get_attribute("data-pasted-url");
+    if pasted_url == window().location().href().ok() {
         return;
     }
     if let Some((state, (storage, key))) = model.view_state().zip(session_storage_and_key()) {

@@ -20,26 +20,47 @@ pub(super) struct ConfirmDialogProps {
 #[function_component]
 pub(super) fn ConfirmDialog(&ConfirmDialogProps { command }: &ConfirmDialogProps) -> Html {
     let t = use_translation();
-    let dispatch = use_dispatch();
     let label = use_selector(move |page| command.view(page).label);
     let prompt = use_selector(move |page| commands::confirmation_prompt(page, command));
 
     // An ellipsis marks a command that opens a dialog, which this one already has.
     let title = t.t(*label).trim_end_matches('…').to_owned();
     let keeps_data = command == commands::USE_REAL_DISKS.command();
+    let variant = if keeps_data { Variant::Primary } else { Variant::Danger };
 
+    html! { <Prompt {title} text={t.translate(&prompt)} {variant} msg={Msg::Confirm(command)} /> }
+}
+
+#[function_component]
+pub(super) fn DiscardCopyDialog() -> Html {
+    let t = use_translation();
+    html! {
+        <Prompt title={t.t(key!("discard-copy"))} text={t.t(key!("confirm-discard-copy"))}
+            variant={Variant::Danger} msg={Msg::DiscardCopy} />
+    }
+}
+
+#[derive(Properties, PartialEq)]
+struct PromptProps {
+    /// Also the label of the button that confirms.
+    title: String,
+    text: String,
+    variant: Variant,
+    msg: Msg,
+}
+
+#[function_component]
+fn Prompt(PromptProps { title, text, variant, msg }: &PromptProps) -> Html {
+    let t = use_translation();
+    let dispatch = use_dispatch();
     html! {
         <Dialog title={title.clone()} test_id="sure" onclose={dispatch.on(Msg::Close)}>
-            <p>{ t.translate(&prompt) }</p>
+            <p>{ text }</p>
             <div class="confirm__actions">
                 <Button autofocus=true test_id="confirm-no" onclick={dispatch.on(Msg::Close)}>
                     { t.t(key!("confirm-cancel")) }
                 </Button>
-                <Button
-                    variant={if keeps_data { Variant::Primary } else { Variant::Danger }}
-                    test_id="confirm-yes"
-                    onclick={dispatch.on(Msg::Confirm(command))}
-                >
+                <Button variant={*variant} test_id="confirm-yes" onclick={dispatch.on(msg.clone())}>
                     { title }
                 </Button>
             </div>

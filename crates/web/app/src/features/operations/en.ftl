@@ -98,6 +98,8 @@ confirm-reset = This wipes all disks and restarts the cluster with its current s
 confirm-reset-step = This discards your changes and restarts the lesson step.
 confirm-reset-scenario = This discards your changes and restores the cluster’s initial state.
 confirm-reset-as-asked = This wipes all disks and restarts the cluster with the settings in the URL.
+discard-copy = Discard the copy
+confirm-discard-copy = This copy exists only in memory, and leaving deletes it. To keep it, cancel and share it as a link.
 
 split-title = Split { $region }
 split-apply = Split

@@ -9,7 +9,10 @@ use app_logic::Overlay;
 use yew::prelude::*;
 
 pub use self::toolbar::Toolbar;
-use self::{confirm::ConfirmDialog, membership::MembershipMenu};
+use self::{
+    confirm::{ConfirmDialog, DiscardCopyDialog},
+    membership::MembershipMenu,
+};
 use crate::{
     features::regions::{RegionMenu, SplitDialog},
     hooks::use_selector,
@@ -25,6 +28,7 @@ pub fn OperationDialogs() -> Html {
         Some(Overlay::RegionMenu) => html! { <RegionMenu /> },
         Some(Overlay::Split) => html! { <SplitDialog /> },
         Some(Overlay::Confirm(command)) => html! { <ConfirmDialog {command} /> },
+        Some(Overlay::DiscardCopy(_)) => html! { <DiscardCopyDialog /> },
         _ => Html::default(),
     }
 }

@@ -98,6 +98,8 @@ confirm-reset = 此集群的所有磁盘都将被清空。集群会以当前设�
 confirm-reset-step = 你所做的更改将被丢弃，教程的当前步骤会重新开始。
 confirm-reset-scenario = 你所做的更改将被丢弃，集群会回到预设的状态。
 confirm-reset-as-asked = 此集群的所有磁盘都将被清空。集群会以网址中的设置重新开始。
+discard-copy = 丢弃副本
+confirm-discard-copy = 此副本只存在于内存中，离开会将其删除。如需保留，请取消并将它分享为链接。
 
 split-title = 分裂 { $region }
 split-apply = 分裂
