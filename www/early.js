@@ -42,9 +42,23 @@
     return assets !== null && !document.head.innerHTML.includes(assets[0]);
   };
 
-  async function isAvailable(element) {
+  /** Resolves to why the browser cannot use the element's file, or to null if it can. */
+  async function findProblem(element) {
     var response = await refetch(element.src || element.href);
-    return response && response.ok && /javascript|css/.test(response.headers.get("Content-Type"));
+    if (!response || !response.ok) return "download";
+    var type = response.headers.get("Content-Type");
+    // Captive portals, and hosts with a fallback page, answer every request with a page.
+    if (/html/i.test(type)) return "download";
+    var expected = element.rel === "stylesheet" ? /css/i : /(java|ecma)script/i;
+    return expected.test(type) ? null : "content-type";
+  }
+
+  /** Reports why the startup files cannot be used, and resolves to whether they now can. */
+  async function checkFiles() {
+    var files = document.querySelectorAll(STARTUP_FILES);
+    var problem = (await Promise.all(Array.from(files, findProblem))).find(Boolean);
+    if (problem && root.dataset.failed !== "sandbox") root.dataset.failed = problem;
+    return !problem;
   }
 
   async function isBlockedByCors() {
@@ -56,12 +70,12 @@
   async function reloadWhenAvailable() {
     root.dataset.failed = "download";
     if (await isBlockedByCors()) root.dataset.failed = "sandbox";
+    await checkFiles();
     // A browser may refuse a file that the server delivers, so each reload doubles the delay.
     var reloads = (history.state && history.state.reloads) || 0;
     while (!(await self.isOutdated())) {
       await new Promise((resolve) => setTimeout(resolve, RETRY_DELAY_MS * 2 ** reloads));
-      var files = Array.from(document.querySelectorAll(STARTUP_FILES), isAvailable);
-      if ((await Promise.all(files)).every(Boolean)) break;
+      if (await checkFiles()) break;
     }
     history.replaceState({ reloads: reloads + 1 }, "");
     location.reload();

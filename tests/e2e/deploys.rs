@@ -7,7 +7,12 @@ use types::id::StoreId;
 
 /// GitHub Pages, once everything in the browser's cache has expired.
 pub(crate) fn expired_pages() -> Hosting {
-    Hosting { is_expired: true, ..Hosting::github_pages() }
+    Hosting { expired: Some("/"), ..Hosting::github_pages() }
+}
+
+/// Files expire one by one, so a cached app can meet the engine of the next build.
+fn expired_engine() -> Hosting {
+    Hosting { expired: Some("/cluster-worker"), ..Hosting::github_pages() }
 }
 
 pub(crate) fn deployed(build: &NextBuild) -> Hosting {
@@ -74,10 +79,31 @@ async fn tab_outlives_deploy_and_reload_updates_it() -> Result<()> {
 async fn reload_after_deploy_uses_no_cached_file_of_old_build() -> Result<()> {
     run_parallel(|fixture| async move {
         let next = NextBuild::new()?;
-        fixture.server.reconfigure(Hosting::github_pages());
+        fixture.server.reconfigure(expired_engine());
         let page = fixture.page("").await?;
         fixture.server.reconfigure(deployed(&next));
         crate::offline::reload_page(&page).await?;
+        wait_for_build(&page, &asset_dir(&next.dir)?).await
+    })
+    .await
+}
+
+#[tokio::test]
+async fn cached_page_without_its_engine_updates() -> Result<()> {
+    run_parallel(|fixture| async move {
+        let next = NextBuild::new()?;
+        fixture.server.reconfigure(expired_engine());
+        let page = fixture.page("").await?;
+        page.session.driver.goto("about:blank").await?;
+        fixture.server.reconfigure(deployed(&next));
+        page.session.driver.goto(&page.url).await?;
+        // The page reloads by itself only if it misses the engine before the app has started.
+        let script = "document.querySelector('[data-testid=download-reload]')?.click();
+            return document.documentElement.dataset.phase === 'open';";
+        until("the cluster opens", TIMEOUT, || async {
+            Ok(page.eval(script, &[]).await.unwrap_or(false).then_some(()))
+        })
+        .await?;
         wait_for_build(&page, &asset_dir(&next.dir)?).await
     })
     .await

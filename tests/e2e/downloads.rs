@@ -110,3 +110,74 @@ async fn page_opened_as_file_asks_for_server() -> Result<()> {
     })
     .await
 }
+
+#[tokio::test]
+async fn wrong_content_type_is_blamed_on_server() -> Result<()> {
+    run_parallel(|fixture| async move {
+        break_file(&fixture, "app.js", FileFault::WrongType);
+        let page = visit(&fixture, &fixture.page_url("&disks=simulated")).await?;
+        wait_for_text(&page, "wrong content type").await
+    })
+    .await
+}
+
+/// The policy makes the browser refuse a file that the server delivers, so no reload helps.
+#[tokio::test]
+async fn reloads_back_off() -> Result<()> {
+    const SKIP_THREE_DELAYS: &str = "
+        window.delays = JSON.parse(sessionStorage.delays ?? '[]');
+        const startTimer = setTimeout;
+        window.setTimeout = (run, ms) => {
+            if (!new Error().stack.includes('early.js')) return startTimer(run, ms);
+            delays.push(ms);
+            sessionStorage.delays = JSON.stringify(delays);
+            if (delays.length <= 3) run();
+        };";
+    run_parallel(|fixture| async move {
+        let allowed = ["/e2e-prelude.js", "/early.js"].map(|path| fixture.server.url(path));
+        fixture.server.reconfigure(Hosting {
+            policy: Some(format!("script-src {}", allowed.join(" "))),
+            prelude: Some(SKIP_THREE_DELAYS.to_owned()),
+            ..Hosting::default()
+        });
+        let page = visit(&fixture, &fixture.page_url("")).await?;
+        let delays = until("the page has reloaded three times", TIMEOUT, || async {
+            let delays = page.eval::<Vec<u32>>("return window.delays", &[]).await;
+            Ok(delays.ok().filter(|delays| delays.len() > 3))
+        })
+        .await?;
+        ensure!(delays == [2_000, 4_000, 8_000, 16_000], "{delays:?}");
+        Ok(())
+    })
+    .await
+}
+
+/// The course site has no CORS headers, so the embed asks its host page for the file.
+#[tokio::test]
+async fn stalled_download_through_host_page_is_retried() -> Result<()> {
+    // A stalled server would already stall the embed's own attempt.
+    const STALL_FIRST_FETCH: &str = "const realFetch = fetch;
+        window.fetch = async () => {
+            window.fetch = realFetch;
+            return new Response(new ReadableStream());
+        };";
+    run_parallel(|fixture| async move {
+        let script = fixture.server.url("/embed.js");
+        let html = format!(
+            r#"<!doctype html><script>{STALL_FIRST_FETCH}</script><script src="{script}"></script>
+            <raft-playground scenario="/examples/week5.toml"></raft-playground>"#
+        );
+        let pages = [("/course.html".to_owned(), html.into_bytes())].into();
+        let site = fixture.serve(Hosting { pages, ..Hosting::default() }).await?;
+        let page = visit(&fixture, &site.url("/course.html")).await?;
+        until("the embed has a frame", TIMEOUT, || async {
+            Ok(page.session.driver.enter_frame(0).await.ok())
+        })
+        .await?;
+        page.find(&by("download-problem").with("notice", "stalled")).await?;
+        page.click(&by("download-retry")).await?;
+        page.find(&by("challenge-undo")).await?;
+        page.wait_until_hidden(&by("download-problem")).await
+    })
+    .await
+}

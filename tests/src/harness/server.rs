@@ -36,8 +36,9 @@ pub struct Hosting {
     pub pages: BTreeMap<String, Vec<u8>>,
     /// Send `Cache-Control: max-age=600`, as static hosts do.
     pub cacheable: bool,
-    /// Send `Age: 600`, so that the browser acts as if ten minutes had passed since each response.
-    pub is_expired: bool,
+    /// Send `Age: 600` for paths that contain this text, so that the browser acts as if ten minutes
+    /// had passed since the response.
+    pub expired: Option<&'static str>,
     /// Serve this build instead of the one that the server was started with.
     pub dist: Option<PathBuf>,
     /// The files that cannot be downloaded, by their name without a directory.
@@ -65,6 +66,8 @@ pub enum FileFault {
     Stalled,
     /// The server sends only the first half.
     Truncated,
+    /// The server sends the file as `text/plain`.
+    WrongType,
 }
 
 /// A received request.
@@ -196,6 +199,9 @@ impl Site {
             _ => Err(StatusCode::METHOD_NOT_ALLOWED),
         };
         let (status, content_type, mut body) = match body {
+            Ok(body) if fault == Some(FileFault::WrongType) => {
+                (StatusCode::OK, "text/plain".to_owned(), body)
+            }
             Ok(body) => (StatusCode::OK, content_type(path), body),
             Err(status) => (status, "text/plain".to_owned(), status.to_string().into()),
         };
@@ -213,7 +219,7 @@ impl Site {
             let policy = format!("{policy}; report-uri {CSP_REPORT_PATH}");
             response = response.header(header::CONTENT_SECURITY_POLICY, policy);
         }
-        if hosting.is_expired {
+        if hosting.expired.is_some_and(|part| path.contains(part)) {
             response = response.header(header::AGE, "600");
         }
         if hosting.cors {
