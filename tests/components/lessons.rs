@@ -6,6 +6,7 @@ use protocol::lesson::{
 };
 use types::id::StoreId;
 use wasm_bindgen_test::wasm_bindgen_test;
+use web_sys::{MouseEvent, MouseEventInit};
 
 use crate::page::{Page, by};
 
@@ -104,4 +105,25 @@ async fn unknown_lesson_shows_error_and_cluster_runs() {
     page.inject_event(Event::Lesson(refusal)).await;
     assert!(page.text(&by("lesson-failure")).contains(reason));
     assert!(page.frame().pace.running);
+}
+
+#[wasm_bindgen_test]
+async fn double_click_on_next_does_not_skip_a_task() {
+    let mut page = Page::mount("lesson=partition").await;
+    show(&mut page, first_step()).await;
+    page.click(&by("lesson-next")).await;
+    assert!(has_pressed(&mut page, Press::Next));
+    let task =
+        LessonView { step: 1, state: StepState::Open, tasks: vec![Task::Heal], ..first_step() };
+    show(&mut page, task).await;
+
+    let init = MouseEventInit::new();
+    init.set_bubbles(true);
+    init.set_detail(2);
+    let second = MouseEvent::new_with_mouse_event_init_dict("click", &init).expect("a valid event");
+    page.dispatch_event(&by("lesson-next"), &second).await;
+    assert!(!has_pressed(&mut page, Press::Next));
+
+    page.click(&by("lesson-next")).await;
+    assert!(has_pressed(&mut page, Press::Next), "a single click skips the task");
 }

@@ -12,7 +12,7 @@ use i18n::Lang;
 use mutants::RULE_REGISTRIES;
 use scenario::{Changes, Line, Run, Scenario};
 use submissions::{
-    Ending, LinkVerdict, Played, PreparedChallenge, Refusal, Submission, Unchecked,
+    Ending, LinkVerdict, Played, PreparedChallenge, Refusal, Submission, TaskError, Unchecked,
     parse_submission_list, report,
 };
 use teach_types::{
@@ -485,4 +485,23 @@ fn challenge_can_be_assigned_as_homework() {
     };
     assert_eq!(ending(&["partition S1 | S2 S3", "campaign S3", "run 1 s"]), Ending::Reached);
     assert!(matches!(ending(&["campaign S3", "run 1 s"]), Ending::Unmet(_)));
+}
+
+#[test]
+fn challenge_with_bug_cannot_start_after_reload() {
+    let open = |run: &mut Run| {
+        let bytes = run.recording().expect("failed to record").encode_link();
+        let file = Some(File { name: "start.run".to_owned(), bytes });
+        PreparedChallenge::open(&Task { file, goal: "leads(S2)".to_owned(), ..Task::default() })
+            .err()
+    };
+    let inject = ["inject longer_log_wins into S3", "run 100 ms"];
+    assert!(open(&mut student_run(CHALLENGE, &inject)).is_none());
+
+    let mut run = student_run(CHALLENGE, &[]);
+    run.sim_mut().reload();
+    execute_lines(&mut run, &["run 100 ms"]);
+    assert!(open(&mut run).is_none());
+    execute_lines(&mut run, &inject);
+    assert!(matches!(open(&mut run), Some(TaskError::BugAfterReload)));
 }
