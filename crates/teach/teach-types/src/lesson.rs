@@ -185,6 +185,10 @@ pub enum Table {
     Data,
     /// The client's latest requests and their results.
     Client,
+    /// Each store's vote in its current term.
+    Votes,
+    /// The applied index on each store's disk.
+    Flushed,
 }
 
 /// One thing that a step asks the reader to do. The page shows a button for each task.

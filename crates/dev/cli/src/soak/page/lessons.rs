@@ -5,6 +5,7 @@ use app_logic::{
     features::{
         lessons::{LessonMsg, TaskButton},
         playback::PlayerMsg,
+        stage::Scene,
     },
     run::setup::Setup,
 };
@@ -215,4 +216,11 @@ fn summary_allows_any_move() {
     reader.crash(1);
     assert_eq!(reader.view().state, StepState::Reading);
     assert!(reader.browser.is_cluster_running() && reader.browser.page.lessons.shows_controls);
+}
+
+#[test]
+fn request_to_crashed_store_does_not_hide_a_result() {
+    let reader = Reader::open("commit-rule&step=9");
+    let client = Scene::new(&reader.browser.page).client.expect("the stage has a client");
+    assert_eq!(client.operation.as_deref(), Some("put x = juice"));
 }

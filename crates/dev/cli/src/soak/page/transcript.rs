@@ -11,7 +11,7 @@ use app_logic::{
         checks::{Severity, Status},
         data::{Contents, DataView},
         inspector::ChangedRow,
-        lessons::RequestRow,
+        lessons::{FieldRow, RequestRow},
         logs::{LogRow, LogsView, Space},
         map::{CellDetail, RegionGrid, StageMode},
         stage::{Scene, Shape, StoreScene},
@@ -50,6 +50,7 @@ pub(super) fn describe(page: &Page) -> String {
         section("map", &map(page)),
         section("logs", &logs(page)),
         section("data", &DataView::new(frame).as_ref().map(data).unwrap_or_default()),
+        section("fields", &fields(page)),
         section("client", &client(page)),
         section("inside", &inside(page)),
         section("checks", &checks(page)),
@@ -166,6 +167,11 @@ fn data(view: &DataView) -> Vec<String> {
         parts.extend(row.applied.map(|applied| format!("applied {applied}")));
         Row { stores: row.store.to_string(), text: parts.join(", ") }
     }))
+}
+
+fn fields(page: &Page) -> Vec<String> {
+    let rows = FieldRow::all(page);
+    rows.iter().map(|row| format!("{}: {}", ENGLISH.t(row.label), join(&row.values))).collect()
 }
 
 fn client(page: &Page) -> Vec<String> {

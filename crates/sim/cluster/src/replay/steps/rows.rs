@@ -1,5 +1,7 @@
 //! The rows that a transaction changes, and the rows that a store has saved.
 
+use std::ops::Range;
+
 use frames::steps::{RowChange, SavedRows, WriteBatch, WritePurpose};
 use raftstore::{
     image::MemoryDisk,
@@ -19,6 +21,7 @@ use types::{
 const MAX_ROWS_PER_TABLE: usize = 8;
 /// The number of log rows that a crash or a restart lists.
 const MAX_SAVED_LOG_ROWS: usize = 3;
+const MAX_SAVED_CHUNKS: usize = 3;
 
 /// What a transaction writes for one region.
 #[derive(Debug, Default)]
@@ -217,7 +220,7 @@ fn touched_keys(write: &DiskWrite, disk: &MemoryDisk) -> SortedSet<RowKey> {
     keys.into_iter().collect()
 }
 
-/// The state records of `region` and its newest log rows.
+/// The state records of `region`, and its newest log rows and snapshot chunks.
 pub(super) fn saved_rows(disk: &MemoryDisk, region: RegionId) -> SavedRows {
     let records = [
         RowKey::RaftState { region },
@@ -225,9 +228,18 @@ pub(super) fn saved_rows(disk: &MemoryDisk, region: RegionId) -> SavedRows {
         RowKey::RegionState { region },
     ];
     let log_start = |region| RowKey::RaftLog { region, first: LogIndex::ZERO };
-    let log = disk.rows().range(log_start(region)..log_start(region.next()));
-    let mut newest: SavedRows =
-        log.rev().take(MAX_SAVED_LOG_ROWS).map(|(key, value)| view(key, value)).collect();
-    newest.reverse();
-    records.iter().filter_map(|key| Some(view(key, disk.rows().get(key)?))).chain(newest).collect()
+    // Part 0 is the snapshot's metadata.
+    let chunks = RowKey::Snapshot { region, part: 1 }..RowKey::Snapshot { region, part: u32::MAX };
+    let mut rows: SavedRows =
+        records.iter().filter_map(|key| Some(view(key, disk.rows().get(key)?))).collect();
+    rows.extend(last_rows(disk, log_start(region)..log_start(region.next()), MAX_SAVED_LOG_ROWS));
+    rows.extend(last_rows(disk, chunks, MAX_SAVED_CHUNKS));
+    rows
+}
+
+fn last_rows(disk: &MemoryDisk, keys: Range<RowKey>, count: usize) -> SavedRows {
+    let last = disk.rows().range(keys).rev().take(count);
+    let mut rows: SavedRows = last.map(|(key, value)| view(key, value)).collect();
+    rows.reverse();
+    rows
 }

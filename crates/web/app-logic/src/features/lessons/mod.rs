@@ -2,6 +2,7 @@
 
 pub mod course;
 
+mod fields;
 mod requests;
 mod tasks;
 pub(crate) mod update;
@@ -13,6 +14,7 @@ use protocol::lesson::{Entry, Index, LessonView, StepState};
 use crate::{Page, run::Session};
 
 pub use self::{
+    fields::FieldRow,
     requests::RequestRow,
     tasks::{TaskButton, TaskState},
     update::LessonMsg,

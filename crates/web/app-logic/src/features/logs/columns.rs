@@ -162,7 +162,7 @@ impl LogsView {
         let columns_before = |row: &Rc<LogRow>| match row.prefix {
             _ if row.compacted + 1 < first => 0,
             Prefix::Initial => 1,
-            Prefix::Discarded | Prefix::Installing => MIN_COLUMNS - 1,
+            Prefix::Discarded | Prefix::Unverified | Prefix::Installing => MIN_COLUMNS - 1,
         };
         first.saturating_sub(self.rows.iter().map(columns_before).max().unwrap_or(0)).max(1)
     }

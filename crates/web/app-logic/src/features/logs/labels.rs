@@ -29,9 +29,8 @@ pub(super) fn short(summary: &EntrySummary) -> Arg {
         EntrySummary::Batch { .. } => "batch".into(),
         EntrySummary::Split { key, .. } => message!("cell-split", key = key.as_str()).into(),
         EntrySummary::Compact { .. } => word(key!("cell-compact")),
-        EntrySummary::AddVoter(store) | EntrySummary::AddLearner(store) => {
-            format!("+{store}").into()
-        }
+        EntrySummary::AddVoter(store) => format!("+{store}").into(),
+        EntrySummary::AddLearner(store) => format!("learner {store}").into(),
         EntrySummary::Remove(store) => format!("−{store}").into(),
         EntrySummary::EnterJoint => word(key!("cell-enter-joint")),
         EntrySummary::LeaveJoint => word(key!("cell-leave-joint")),

@@ -66,6 +66,8 @@ pub struct LogRow {
 pub enum Prefix {
     /// The store's data includes their effects.
     Discarded,
+    /// They are discarded, but the store has violated an invariant, so its data may lack them.
+    Unverified,
     /// The store is still installing the snapshot that replaces them.
     Installing,
     /// They never existed, because the region was created with this index.
@@ -232,6 +234,8 @@ fn prefix(frame: &Frame, store: &StoreFrame) -> Prefix {
         Prefix::Installing
     } else if store.truncated == INITIAL && !started_empty {
         Prefix::Initial
+    } else if frame.checks.broken.is_some_and(|broken| broken.store == store.id) {
+        Prefix::Unverified
     } else {
         Prefix::Discarded
     }
@@ -286,6 +290,9 @@ impl LogRow {
         let (long, short) = match self.prefix {
             Prefix::Discarded => {
                 (message!("log-discarded", index), message!("log-discarded-short"))
+            }
+            Prefix::Unverified => {
+                (message!("log-discarded-up-to", index), message!("log-discarded-short"))
             }
             Prefix::Installing => {
                 (message!("log-installing", index), message!("log-installing-short"))

@@ -7,7 +7,10 @@ use frames::{
 use i18n::{key, message};
 use types::{id::StoreId, scheduler::OperatorStep, store::CommandResult};
 
-use crate::text::{Message, format::display_bytes, variants};
+use crate::{
+    cluster::is_alive,
+    text::{Message, format::display_bytes, variants},
+};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Actor {
@@ -41,7 +44,8 @@ impl ClientScene {
         if pending.is_none() && frame.load.running.is_some() {
             return Self { status: Some(message!("client-workload-runs")), ..Self::default() };
         }
-        let Some(operation) = pending.or_else(|| recent_operation(frame)) else {
+        let overtaking = pending.and_then(|pending| overtaking_operation(frame, pending));
+        let Some(operation) = overtaking.or(pending).or_else(|| recent_operation(frame)) else {
             return Self::default();
         };
         Self::of_operation(frame, operation)
@@ -70,6 +74,17 @@ impl ClientScene {
             target: if is_pending { operation.asked } else { None },
         }
     }
+}
+
+/// The newest result since the user's last action, if `pending` waits for a store that is down.
+fn overtaking_operation<'a>(
+    frame: &'a Frame,
+    pending: &OperationFrame,
+) -> Option<&'a OperationFrame> {
+    let target = frame.stores.iter().find(|store| Some(store.id) == pending.asked)?;
+    let newest = frame.operations.iter().max_by_key(|operation| operation.state.end())?;
+    let is_news = newest.state.end()? > frame.latest_action.as_ref()?.at;
+    (is_news && !is_alive(&target.status)).then_some(newest)
 }
 
 /// The last operation, unless the user has done something else since it ended.

@@ -59,6 +59,7 @@ impl Group {
             Some(old) => {
                 message!("side-joint", old = ratio(old), new = ratio(voters))
             }
+            None if voters.running == 0 => message!("side-no-voter"),
             None => {
                 let key = if self.counts_every_store() {
                     key!("side-count")

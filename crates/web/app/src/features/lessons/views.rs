@@ -1,6 +1,6 @@
 //! What a step shows beside the stage.
 
-use app_logic::features::lessons::RequestRow;
+use app_logic::features::lessons::{FieldRow, RequestRow};
 use i18n::key;
 use protocol::lesson::Table;
 use yew::prelude::*;
@@ -26,6 +26,7 @@ pub fn StepViews() -> Html {
             if view.tables.contains(&Table::Data) {
                 <DataTable />
             }
+            <Fields />
             if view.tables.contains(&Table::Client) {
                 <Requests />
             }
@@ -33,6 +34,22 @@ pub fn StepViews() -> Html {
                 <CurrentStep shows_crash={inside.crash} />
             }
         </div>
+    }
+}
+
+#[function_component]
+fn Fields() -> Html {
+    let t = use_translation();
+    let rows = use_selector(FieldRow::all);
+    html! {
+        for row in rows.iter() {
+            <div class="step-field">
+                <b>{ t.t(row.label) }</b>
+                for value in &row.values {
+                    <span>{ t.translate(value) }</span>
+                }
+            </div>
+        }
     }
 }
 

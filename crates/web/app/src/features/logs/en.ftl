@@ -8,6 +8,7 @@ log-discarded = { $index ->
    *[other] discarded: the data includes entries 1 to { $index }
 }
 log-discarded-short = discarded
+log-discarded-up-to = discarded up to entry { $index }
 log-installing = installing a snapshot as of entry { $index }
 log-installing-short = installing
 log-initial = a new region's log starts after index { $index }

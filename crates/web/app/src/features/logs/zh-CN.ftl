@@ -5,6 +5,7 @@ log-next = next
 log-before = 之前
 log-discarded = 已丢弃：数据已包含条目 1 到 { $index }
 log-discarded-short = 已丢弃
+log-discarded-up-to = 已丢弃到条目 { $index }
 log-installing = 正在安装截至条目 { $index } 的快照
 log-installing-short = 安装中
 log-initial = 新 Region 的日志从索引 { $index } 之后开始

@@ -146,6 +146,7 @@ side-old-quorum = old quorum
 side-no-quorum = no quorum
 side-count = { $votes } of { $voters }: { $verdict }
 side-count-up = { $votes } of { $voters } voters up: { $verdict }
+side-no-voter = no voter up here: { $verdict }
 side-joint = old { $old }, new { $new }: { $verdict }
 
 describe-title = Describe this moment
