@@ -164,9 +164,10 @@ async fn retrying_storage_asks_before_deleting_data() -> Result<()> {
 async fn view_is_saved_again_after_pasted_link_is_declined() -> Result<()> {
     // WebDriver accepts the browser's prompt, so the script cancels the reload itself.
     const DECLINE_LINK: &str = "
-        const savesView = () => {
+        const savesView = async () => {
             sessionStorage.clear();
             document.dispatchEvent(new Event('visibilitychange'));
+            await new Promise((resolve) => setTimeout(resolve));
             return `raft-playground-view ${location.href}` in sessionStorage;
         };
         const ownUrl = location.href;
@@ -176,9 +177,9 @@ async fn view_is_saved_again_after_pasted_link_is_declined() -> Result<()> {
             };
             location.hash = 'run=other';
         });
-        const savesForLink = savesView();
+        const savesForLink = await savesView();
         history.replaceState(null, '', ownUrl);
-        return [savesForLink, savesView()];";
+        return [savesForLink, await savesView()];";
     run_parallel(|fixture| async move {
         let page = fixture.page("&stores=3").await?;
         page.wait_for_leader().await?;
