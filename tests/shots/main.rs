@@ -114,6 +114,7 @@ async fn capture_tour(camera: &Camera) -> Result<()> {
     page.click(&by("tab-events")).await?;
     camera.capture_with_messages("snapshot").await?;
 
+    page.put("a", "3").await?;
     let region = page.frame().await?.region.id;
     let request = OperatorRequest::Split { region, key: Some("m".into()) };
     page.act(Action::Operator { request }).await?;
@@ -123,7 +124,9 @@ async fn capture_tour(camera: &Camera) -> Result<()> {
     })
     .await?;
     page.click(&by("tab-data")).await?;
-    camera.capture_with_messages("split").await
+    camera.capture_with_messages("split").await?;
+    page.click(&by("stage-mode-map")).await?;
+    camera.capture_with_messages("map").await
 }
 
 #[tokio::test]

@@ -14,10 +14,11 @@ const FFMPEG: SystemPackage = SystemPackage { programs: &["ffmpeg"], packages: &
 const GIF_FILTER: &str = "split[a][b];[a]palettegen[palette];[b][palette]paletteuse=dither=none";
 
 /// The screenshots that the documentation shows, as `(screenshot, name in the guide)`.
-const GUIDE_IMAGES: [(&str, &str); 7] = [
+const GUIDE_IMAGES: [(&str, &str); 8] = [
     ("partition-1280-light", "partition"),
     ("snapshot-1280-light", "snapshot"),
     ("split-1280-light", "split"),
+    ("map-1280-light", "map"),
     ("course-page", "course-page"),
     ("challenge", "challenge"),
     ("lecture", "lecture"),
