@@ -13,10 +13,24 @@ use crate::{
 /// The tables that the step's text refers to. Wide windows also have room for the logs.
 #[function_component]
 pub fn StepViews() -> Html {
+    let t = use_translation();
     let is_phone = use_is_phone();
+    let fields = use_selector(FieldRow::all);
     let view = use_selector(|page| page.lessons.open.clone());
     let Some(view) = &*view else {
         return Html::default();
+    };
+    // Not a component: Yew panics if it inserts a table before an empty component whose next
+    // sibling is removed in the same render.
+    let fields = html! {
+        for row in fields.iter() {
+            <div class="step-field">
+                <b>{ t.t(row.label) }</b>
+                for value in &row.values {
+                    <span>{ t.translate(value) }</span>
+                }
+            </div>
+        }
     };
     html! {
         <div class="step-views" translate="no" data-testid="step-views">
@@ -26,7 +40,7 @@ pub fn StepViews() -> Html {
             if view.tables.contains(&Table::Data) {
                 <DataTable />
             }
-            <Fields />
+            { fields }
             if view.tables.contains(&Table::Client) {
                 <Requests />
             }
@@ -34,22 +48,6 @@ pub fn StepViews() -> Html {
                 <CurrentStep shows_crash={inside.crash} />
             }
         </div>
-    }
-}
-
-#[function_component]
-fn Fields() -> Html {
-    let t = use_translation();
-    let rows = use_selector(FieldRow::all);
-    html! {
-        for row in rows.iter() {
-            <div class="step-field">
-                <b>{ t.t(row.label) }</b>
-                for value in &row.values {
-                    <span>{ t.translate(value) }</span>
-                }
-            </div>
-        }
     }
 }
 
