@@ -112,7 +112,7 @@ advice-count-new-responds = When a reply arrives, check that you are still the l
 advice-restart-for-votes = Reset the timer only when you grant a vote, receive a message from the current leader, or start an election.
 advice-count-own-term = The entry at the new commit index must be from the leader's current term (Figure 8 in the Raft paper).
 advice-drop-stale-term = The term must never decrease.
-advice-take-larger = Never decrease the commit index. A message can be delayed or carry fewer entries, and a new leader's commit index can be lower.
+advice-take-larger = The commit index must never decrease.
 advice-apply-committed = Apply entries only up to the commit index.
 advice-save-and-restore = Persist the term, vote and log before you reply or request votes, and restore them on startup.
 advice-restore-term = Persist the term with the rest of the state, restore it on startup, and do not overwrite it afterward.
@@ -124,7 +124,7 @@ advice-apply-once = Apply each entry once and in order.
 advice-skip-stale-snapshot = Install and deliver a snapshot only if it ends after the entries that you have applied.
 advice-snapshot-in-order = Snapshots and entries must arrive on the apply channel in the order of their indexes. The trace shows the order of arrival, but not what caused it.
 advice-only-members-campaign = A new peer has no configuration until it receives a snapshot. Let only members campaign, and do not add a peer to its own `Prs`.
-advice-tinykv-count-votes = Clear `votes` in `becomeCandidate`. Count a response only if it has the current term and `Reject` is false, and count each peer once.
+advice-tinykv-count-votes = Only votes that were granted in the current term count, and each peer counts once.
 advice-tinykv-keep-vote = Clear `Vote` only when the term increases. `becomeFollower` is also called within a term.
 advice-tinykv-check-vote = Grant a vote only if `Vote` is `None` or the same candidate, and record the vote before you respond.
 advice-tinykv-step-down = In `Step`, call `becomeFollower` whenever a message has a higher term, whatever its type.
@@ -132,8 +132,8 @@ advice-tinykv-check-role = Send appends, heartbeats and snapshots only in `State
 advice-tinykv-copy-entries = A pointer into `entries` changes when the log is overwritten, so copy each entry that you put in a message.
 advice-tinykv-drop-stale-term = The term must never decrease. Reject messages from earlier terms before you call `becomeFollower`. Local messages have term 0.
 advice-tinykv-skip-stale-snapshot = In `handleSnapshot`, ignore a snapshot whose index is not greater than `committed`, and respond with the commit index.
-advice-tinykv-restore-hard-state = In `newRaft`, take `Term` and `Vote` from the `HardState` in storage. Check that `becomeFollower` does not reset them afterward.
-advice-tinykv-restore-log = In `newLog`, load all entries from `FirstIndex` to `LastIndex`. The upper bound of `Entries` is exclusive. Check that `Append` saves every entry.
+advice-tinykv-restore-hard-state = After a restart, `Term` and `Vote` must be those of the `HardState` in storage.
+advice-tinykv-restore-log = After a restart, the log must have every persisted entry, from `FirstIndex` to `LastIndex` inclusive.
 
 ## Events that lead to a violation
 
@@ -316,7 +316,7 @@ advice-store-advance = In `Advance`, take the applied index from the last of the
 advice-store-set-last = Take `LastIndex` and `LastTerm` from the snapshot, and save `RaftLocalState`. Otherwise the store cannot restart.
 advice-store-members-of-disk = In `newRaft`, initialize `Prs` from the `ConfState` in storage.
 advice-store-members-of-snapshot = Rebuild `Prs` from the snapshot's `ConfState`, and persist the snapshot's region.
-advice-store-change-both = For each change, call `ApplyConfChange` and save the region. Do both or neither.
+advice-store-change-both = After each change, `Prs` and the saved region must have the same members. `ApplyConfChange` updates `Prs` through `addNode` and `removeNode`.
 event-store-owns-other = { $server } saves region { $second }
 event-store-owns = { $server } saves region { $region }
 event-store-saves-region = { $server } saves the region
@@ -340,16 +340,16 @@ event-store-still-saves = { $server } saves an applied index or data
 
 ## Responses to clients that are not linearizable
 
-rule-client-misses-put = { $request } by client { $client } misses an earlier put by client { $other }
+rule-client-misses-put = A read of { $key } by client { $client } misses an earlier put by client { $other }
 rule-client-scan-misses = A scan misses an earlier put to { $key }
-rule-client-misses-append = { $request } by client { $client } misses an earlier append by client { $other }
-rule-client-misses-read = { $request } by client { $client } misses a value that client { $other } had already read
-rule-client-appended-twice = { $request } by client { $client } returns two copies of a value that client { $other } appended once
-rule-client-unwritten = { $request } by client { $client } returns a value that was never written
-rule-client-rejected-put = { $request } by client { $client } returns the value of a rejected put by client { $other }
+rule-client-misses-append = A read of { $key } by client { $client } misses an earlier append by client { $other }
+rule-client-misses-read = A read of { $key } by client { $client } misses a value that client { $other } had already read
+rule-client-appended-twice = A read of { $key } by client { $client } returns two copies of a value that client { $other } appended once
+rule-client-unwritten = A read of { $key } by client { $client } returns a value that was never written
+rule-client-rejected-put = A read of { $key } by client { $client } returns the value of a rejected put by client { $other }
 rule-client-two-puts = { $request } succeeds twice at version { $version }: for client { $other } and for client { $client }
 rule-client-valid-put-rejected = { $request } by client { $client } is rejected, although no other put replaced version { $version }
-rule-client-not-linearizable = No ordering of the requests explains the result of { $request } for client { $client }
+rule-client-not-linearizable = No ordering of the requests explains the result that client { $client } gets for { $key }
 summary-client-misses = A client reads stale data
 summary-client-twice = A client request is executed twice
 summary-client-unwritten = A client reads a value that was never written
@@ -453,6 +453,7 @@ report-event = { $time } s: { $event }
 report-place = { $text } ({ $place })
 report-elsewhere = Other runs break the same rule at { $places }.
 report-story = { $test } #{ $number }: { $title }
+report-later = Later in one of these runs:
 report-note = Note: { $event }. No failure has been traced to this. { $rule }
 runs-fail = shows this in { $count } of { $all } schedules ({ $schedules })
 runs-still-pass = passes but shows this in { $count } of { $all } schedules ({ $schedules })
@@ -506,11 +507,12 @@ cli-passed = passed
 cli-failed = failed
 cli-inconclusive = inconclusive
 cli-not-run = not run
+cli-incomplete = not all have run
 cli-totals = Tests: { $totals }
 cli-course = The course's tests as written: { $verdict }
 cli-runs = Runs: { $runs }. Bugs found: { $bugs }.
 cli-tinykv-untested = TinyKV projects 1, 3C and 4 are not tested.
-cli-extra = Bugs found only by extra delays, generated faults or extra checks: { $count }
+cli-extra = Bugs found so far only by extra delays, generated faults or extra checks: { $count }
 cli-called-from = called from { $lines }
 
 ## Deviations from Figure 2 of the Raft paper

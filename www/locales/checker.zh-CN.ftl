@@ -112,7 +112,7 @@ advice-count-new-responds = 收到回复后，检查自己是否仍是发出请�
 advice-restart-for-votes = 只有投出选票、收到 Leader 的消息或自己发起选举时，才重置计时器。
 advice-count-own-term = 新提交索引处的条目必须属于 Leader 自己的任期（论文图 8）。
 advice-drop-stale-term = 任期只能增大。
-advice-take-larger = 保留较大的提交索引。消息可能迟到或不含全部条目，新 Leader 知道的也可能更少。
+advice-take-larger = 提交索引不能减小。
 advice-apply-committed = 最多应用到提交索引。
 advice-save-and-restore = 回复或请求投票之前保存任期、投票和日志，并在启动时恢复它们。
 advice-restore-term = 把任期随状态写入并读回，不要在启动时覆盖它。
@@ -124,7 +124,7 @@ advice-apply-once = 按顺序把每个条目应用一次。
 advice-skip-stale-snapshot = 只有快照止于已应用的条目之后时，才安装并交付它。
 advice-snapshot-in-order = 快照和条目必须按索引顺序到达 apply channel。跟踪记录显示了到达的顺序，但没有显示其原因。
 advice-only-members-campaign = 新 peer 在收到快照之前没有任何成员。只允许成员发起选举，也不要把 peer 加入它自己的 `Prs`。
-advice-tinykv-count-votes = 在 `becomeCandidate` 中清空 `votes`。只统计属于当前任期且 `Reject` 为 false 的响应，每个 peer 只计一次。
+advice-tinykv-count-votes = 只有当前任期内投出的赞成票才有效，且每个 peer 只计一次。
 advice-tinykv-keep-vote = 只在任期增大时清除 `Vote`。任期不变时也会调用 `becomeFollower`。
 advice-tinykv-check-vote = 只有 `Vote` 为 `None` 或就是该候选者时才可投票，并在响应之前记录投票。
 advice-tinykv-step-down = 在 `Step` 中，只要消息的任期更大，无论消息类型，都调用 `becomeFollower`。
@@ -132,8 +132,8 @@ advice-tinykv-check-role = 只在 `StateLeader` 状态下发送追加、心跳�
 advice-tinykv-copy-entries = 日志被覆盖时，指向 `entries` 的指针所指的内容也会改变，因此放入消息的每个条目都要复制。
 advice-tinykv-drop-stale-term = 任期只能增大。调用 `becomeFollower` 之前，先拒绝任期更旧的消息。本地消息的任期为 0。
 advice-tinykv-skip-stale-snapshot = 在 `handleSnapshot` 中，忽略索引不大于 `committed` 的快照，并在响应中带上提交索引。
-advice-tinykv-restore-hard-state = 在 `newRaft` 中，从存储的 `HardState` 取得 `Term` 和 `Vote`，并确认之后的 `becomeFollower` 不会重置它们。
-advice-tinykv-restore-log = 在 `newLog` 中，加载从 `FirstIndex` 到 `LastIndex` 的全部条目。`Entries` 不包含上界。请确认 `Append` 保存了每个条目。
+advice-tinykv-restore-hard-state = 重启之后，`Term` 和 `Vote` 必须与存储的 `HardState` 一致。
+advice-tinykv-restore-log = 重启之后，日志必须包含所有已持久化的条目，即从 `FirstIndex` 到 `LastIndex`（含两端）。
 
 ## Events that lead to a violation
 
@@ -286,7 +286,7 @@ advice-store-advance = 在 `Advance` 中，应以 `CommittedEntries` 的最后�
 advice-store-set-last = 从快照取得 `LastIndex` 和 `LastTerm`，并保存 `RaftLocalState`。否则 store 无法重启。
 advice-store-members-of-disk = 在 `newRaft` 中，用 storage 的 `ConfState` 填充 `Prs`。
 advice-store-members-of-snapshot = 用快照的 `ConfState` 替换 `Prs`，并保存快照的 Region。
-advice-store-change-both = 每次变更都要调用 `ApplyConfChange` 并保存 Region。如果跳过某次变更，两者都要跳过。
+advice-store-change-both = 每次变更之后，`Prs` 与已保存的 Region 必须有相同的成员。`ApplyConfChange` 通过 `addNode` 和 `removeNode` 更新 `Prs`。
 event-store-owns-other = { $server } 保存 Region { $second }
 event-store-owns = { $server } 保存 Region { $region }
 event-store-saves-region = { $server } 保存该 Region
@@ -310,16 +310,16 @@ event-store-still-saves = { $server } 保存应用索引或数据
 
 ## Responses to clients that are not linearizable
 
-rule-client-misses-put = 客户端 { $client } 的 { $request } 没有读到客户端 { $other } 之前写入的值
+rule-client-misses-put = 客户端 { $client } 对 { $key } 的读取没有读到客户端 { $other } 之前写入的值
 rule-client-scan-misses = 扫描没有读到之前写入 { $key } 的值
-rule-client-misses-append = 客户端 { $client } 的 { $request } 没有读到客户端 { $other } 之前追加的内容
-rule-client-misses-read = 客户端 { $client } 的 { $request } 没有读到客户端 { $other } 之前已读到的内容
-rule-client-appended-twice = 客户端 { $other } 只追加了一次的内容，在客户端 { $client } 的 { $request } 中出现了两次
-rule-client-unwritten = 客户端 { $client } 的 { $request } 返回了从未写入过的值
-rule-client-rejected-put = 客户端 { $client } 的 { $request } 返回了客户端 { $other } 写入的值，而那次写入已被拒绝
+rule-client-misses-append = 客户端 { $client } 对 { $key } 的读取没有读到客户端 { $other } 之前追加的内容
+rule-client-misses-read = 客户端 { $client } 对 { $key } 的读取没有读到客户端 { $other } 之前已读到的内容
+rule-client-appended-twice = 客户端 { $other } 只追加了一次的内容，在客户端 { $client } 对 { $key } 的读取中出现了两次
+rule-client-unwritten = 客户端 { $client } 对 { $key } 的读取返回了从未写入过的值
+rule-client-rejected-put = 客户端 { $client } 对 { $key } 的读取返回了客户端 { $other } 写入的值，而那次写入已被拒绝
 rule-client-two-puts = { $request } 在版本 { $version } 成功了两次：客户端 { $other } 和客户端 { $client }
 rule-client-valid-put-rejected = 客户端 { $client } 的 { $request } 被拒绝，但没有其他写入替换过版本 { $version }
-rule-client-not-linearizable = 没有任何请求顺序能解释 { $request } 给客户端 { $client } 的回复
+rule-client-not-linearizable = 没有任何请求顺序能解释客户端 { $client } 在 { $key } 上得到的结果
 summary-client-misses = 客户端读不到之前写入的内容
 summary-client-twice = 客户端的一次请求执行了两次
 summary-client-unwritten = 客户端读到了从未写入过的值
@@ -420,6 +420,7 @@ report-event = { $time } 秒：{ $event }
 report-place = { $text }（{ $place }）
 report-elsewhere = 其他运行在 { $places } 违反了同一规则。
 report-story = { $test } #{ $number }：{ $title }
+report-later = 其中一次运行随后出现：
 report-note = 提示：{ $event }。没有证据表明它导致了失败。{ $rule }
 runs-fail = { $all } 种调度中有 { $count } 种出现此问题（{ $schedules }）
 runs-still-pass = 测试通过，但 { $all } 种调度中有 { $count } 种出现此问题（{ $schedules }）
@@ -467,11 +468,12 @@ cli-passed = 通过
 cli-failed = 失败
 cli-inconclusive = 无结论
 cli-not-run = 未运行
+cli-incomplete = 尚未全部运行
 cli-totals = 测试：{ $totals }
 cli-course = 课程的原始测试：{ $verdict }
 cli-runs = 运行 { $runs } 次，发现 { $bugs } 个 bug。
 cli-tinykv-untested = TinyKV 的项目 1、3C 和 4 未经测试。
-cli-extra = 仅由额外延迟、生成的故障或额外检查发现的 bug：{ $count }
+cli-extra = 目前仅由额外延迟、生成的故障或额外检查发现的 bug：{ $count }
 cli-called-from = 调用自 { $lines }
 
 ## Deviations from Figure 2 of the Raft paper

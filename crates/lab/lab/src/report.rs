@@ -40,12 +40,12 @@ impl Bug {
         events.chain(elsewhere)
     }
 
-    /// Names the shrunk run, if there is one.
+    /// Names the shrunk run, if there is one and it needs any steps.
     #[must_use]
     pub fn story_title(&self, program: &Program) -> Option<Message> {
         let schedule = self.shrunk.as_ref()?.schedule;
         let test = program.test_name(schedule.test)?;
-        let title = self.story()?.title();
+        let title = self.story().filter(|story| story.steps().next().is_some())?.title();
         Some(message!("report-story", test, number = schedule.number.to_string(), title))
     }
 }

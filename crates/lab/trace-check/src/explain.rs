@@ -8,7 +8,7 @@ use crate::cluster::{Cluster, Violation};
 use crate::outcome::{Cause, Event, Moment, TraceViolation, ViolationKind};
 use crate::server::Observation;
 use crate::steps::{Step, Steps};
-use crate::stores::{MembersSource, RegionText, StoreViolation};
+use crate::stores::{RegionText, StoreViolation};
 
 /// Maximum state lines between an applied index update and the entry's delivery to the service.
 const MAX_NEARBY_STATES: usize = 50;
@@ -413,9 +413,6 @@ impl ExplanationBuilder<'_> {
         | StoreViolation::EpochsDiffer { .. } = violation
         {
             moment.code = None;
-        }
-        if let StoreViolation::MembersDiffer { source: MembersSource::Change, .. } = violation {
-            self.blamed = first;
         }
     }
 

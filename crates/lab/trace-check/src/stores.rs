@@ -17,7 +17,8 @@ use crate::cluster::{Cluster, Violation};
 use self::{region::Region, splits::PendingSplit};
 
 pub(crate) use self::region::RegionText;
-pub(crate) use self::violation::{MembersSource, StoreViolation};
+use self::violation::MembersSource;
+pub(crate) use self::violation::StoreViolation;
 
 /// Maximum microseconds for which the Raft membership may differ from the persisted region. Some
 /// stores apply entries in a separate goroutine, which persists the change first.

@@ -3,7 +3,7 @@
 use anyhow::Result;
 use i18n::{Locale, Message, format::format_seconds, key, message};
 use lab::{
-    Bug, InconclusiveReason, Program, RunResult, Search, SearchProgress, TestCount, Verdict,
+    Bug, Cause, InconclusiveReason, Program, RunResult, Search, SearchProgress, TestCount, Verdict,
 };
 use serde::Serialize;
 use trace_check::Code;
@@ -138,7 +138,10 @@ pub(super) fn print_results(
         locale.t(message!("cli-runs", runs = u64::from(progress.runs), bugs = progress.bugs.len()))
     );
     if let Some(verdict) = progress.course_verdict() {
-        let verdict = verdict_label(verdict, locale);
+        let verdict = match verdict {
+            Verdict::NotRun => locale.t(key!("cli-incomplete")),
+            _ => verdict_label(verdict, locale),
+        };
         println!("{}", locale.t(message!("cli-course", verdict)));
     }
     let extra = progress.bugs.iter().filter(|bug| !bug.fails_as_written()).count();
@@ -217,6 +220,9 @@ fn print_bug(bug: &Bug, progress: &SearchProgress, program: &Program, locale: &L
     for test in &bug.tests {
         let name = program.test_name(test.test).unwrap_or_default();
         println!("  {name} {}", locale.translate(&progress.describe_runs(test)));
+        if test.reason.is_some() && matches!(cause, Cause::Rule(_)) {
+            println!("    {}", locale.t(key!("report-later")));
+        }
         for line in test.reason.iter().flat_map(|reason| reason.lines()) {
             println!("    {line}");
         }

@@ -94,7 +94,9 @@ fn describe(action: &Action) -> Option<Message> {
                     format!("Start({})", text(key))
                 }
                 Command::Put { key, value, .. } => format!("Put({}, {})", text(key), text(value)),
-                Command::Get { key, .. } => format!("Get({})", text(key)),
+                // The kit reads through `Snap`, because the course leaves `Get` of a missing key
+                // undefined.
+                Command::Get { key, .. } => format!("Snap({})", text(key)),
                 Command::Delete { key, .. } => format!("Delete({})", text(key)),
                 _ => return None,
             };

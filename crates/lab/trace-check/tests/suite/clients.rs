@@ -71,7 +71,7 @@ fn stale_read_cites_missed_write() {
     clients.record_get(3, "13");
     assert_explanation(
         &clients.trace,
-        "Get(x) by client 3 misses an earlier put by client 1",
+        "A read of x by client 3 misses an earlier put by client 1",
         "",
         &["Client 1 has set x to 14", "Client 3 requests x", "Client 3 gets 13 for x"],
     );
@@ -95,7 +95,7 @@ fn detects_lost_and_duplicated_appends() {
     clients.record_get(1, "a1");
     assert_explanation(
         &clients.trace,
-        "Get(x) by client 1 misses an earlier append by client 2",
+        "A read of x by client 1 misses an earlier append by client 2",
         "",
         &["Client 2 has appended b1 to x", "Client 1 requests x", "Client 1 gets a1 for x"],
     );
@@ -103,7 +103,7 @@ fn detects_lost_and_duplicated_appends() {
     let title = twice.trace.explanation().0;
     assert_eq!(
         title,
-        "Get(x) by client 1 returns two copies of a value that client 1 appended once"
+        "A read of x by client 1 returns two copies of a value that client 1 appended once"
     );
 }
 
@@ -117,7 +117,7 @@ fn detects_non_monotonic_reads() {
     clients.assert_no_violation();
     clients.record_get(3, "13");
     let title = clients.trace.explanation().0;
-    assert_eq!(title, "Get(x) by client 3 misses a value that client 2 had already read");
+    assert_eq!(title, "A read of x by client 3 misses a value that client 2 had already read");
 }
 
 #[test]
@@ -164,11 +164,11 @@ fn checks_versioned_puts() {
             clients.record_versioned_put(1, "e", 3, "ErrVersion");
             clients.record_versioned_get(2, "e", 4);
         }),
-        "Get(x) by client 2 returns the value of a rejected put by client 1"
+        "A read of x by client 2 returns the value of a rejected put by client 1"
     );
     assert_eq!(
         after(&|clients| clients.record_versioned_get(2, "b", 2)),
-        "Get(x) by client 2 misses an earlier put by client 3"
+        "A read of x by client 2 misses an earlier put by client 3"
     );
 }
 
@@ -180,7 +180,7 @@ fn read_of_missing_key_is_not_reported_as_unwritten_value() {
     clients.record_versioned_put(2, "b", 0, "ErrVersion");
     clients.record_versioned_get(3, "", 0);
     let title = clients.trace.explanation().0;
-    assert_eq!(title, "No ordering of the requests explains the result of Get(x) for client 3");
+    assert_eq!(title, "No ordering of the requests explains the result that client 3 gets for x");
 }
 
 /// This history comes from a real student solution, in which a retried put caused one wrong
@@ -195,7 +195,7 @@ fn detects_read_of_rejected_put() {
     clients.record_versioned_get(3, "b", 2);
     assert_explanation(
         &clients.trace,
-        "Get(x) by client 3 returns the value of a rejected put by client 1",
+        "A read of x by client 3 returns the value of a rejected put by client 1",
         "",
         &[
             "Client 1 tries to set x to b but is rejected",

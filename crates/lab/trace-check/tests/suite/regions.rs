@@ -473,7 +473,7 @@ fn detects_membership_mismatch_with_region() {
     };
     let (agrees, installs) = ([state("\"last\":0,", "[1,2,3]")], [state("", "[1,2]")]);
     assert_eq!(blamed(&agrees, 1_000), None);
-    assert_eq!(blamed(&agrees, 3_000).as_deref(), Some("change"));
+    assert_eq!(blamed(&agrees, 3_000).as_deref(), Some(""));
     assert_eq!(blamed(&installs, 3_000).as_deref(), Some(""));
     assert_eq!(blamed(&[], 3_000).as_deref(), Some(""));
     let no_members = [state("", "[]"), state("\"last\":5,", "[]")];

@@ -112,7 +112,6 @@ memory-full = Low on memory.
 memory-full-more = Fewer schedules run in parallel, so testing takes longer. Close other tabs to free memory.
 
 bug-watch = Watch it happen
-bug-later = Later in one of these runs:
 
 more-tests = { $count ->
     [one] 1 more test

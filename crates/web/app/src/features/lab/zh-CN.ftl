@@ -88,7 +88,6 @@ memory-full = 内存已满。
 memory-full-more = 同时运行的调度变少，所以需要更久。关闭其他标签页可以腾出内存。
 
 bug-watch = 看它如何发生
-bug-later = 其中一次运行随后出现：
 
 more-tests = 还有 { $count } 个测试
 
