@@ -78,7 +78,7 @@ fn stale_read_cites_missed_write() {
     let violation = clients.violation().expect("expected a linearizability violation");
     assert_eq!(violation.rule, Invariant::Linearizable);
     assert_eq!(en(&violation.summary()), "A client reads stale data");
-    assert!(zh(&violation.title()).contains("Get(x)") && violation.location().is_none());
+    assert!(zh(&violation.title()).contains("对 x 的读取") && violation.location().is_none());
     let proofs: Vec<bool> = violation.moments.iter().map(|moment| moment.is_proof).collect();
     assert_eq!(proofs, [true, false, true]);
 }
