@@ -205,6 +205,8 @@ impl<'a> Observer<'a> {
         let context = cause.as_ref().map_or_else(FailureContext::default, |cause| {
             let fallback = match cause {
                 Cause::Flood(_) => self.flood.locate(&self.program.outline).map(Fallback::Sender),
+                // The test may have failed later for another reason.
+                Cause::Rule(_) => None,
                 // A generated run fails in the kit's own test.
                 _ if self.program.generated_part(self.schedule.test).is_some() => None,
                 _ => tester_line.map(Fallback::Tester),

@@ -156,7 +156,12 @@ impl TraceViolation {
         match self.kind {
             ViolationKind::Deviation(Deviation::WrongLastTerm { .. }, _) => false,
             ViolationKind::Answer(_) | ViolationKind::Deviation(..) => true,
-            _ => self.anomaly().is_some_and(Anomaly::loses_data),
+            _ => {
+                self.anomaly().is_some_and(Anomaly::loses_data)
+                    || self
+                        .blamed_moment()
+                        .is_some_and(|moment| matches!(moment.event, Event::Loses { .. }))
+            }
         }
     }
 

@@ -168,6 +168,12 @@ fn stale_read_mentions_restart_but_marks_no_line() {
 }
 
 #[test]
+fn violation_does_not_borrow_the_line_of_a_later_panic() {
+    let output = [STALE_READ, &student_panic()].concat();
+    assert_eq!(describe(&run(1, &output)), "A client reads stale data");
+}
+
+#[test]
 fn events_after_a_violation_are_not_mentioned() {
     let restarts = RESTART_AND_SNAPSHOT.replace(r#""start":1"#, r#""start":0"#);
     assert!(lead_up(&[TERM_DECREASES, &restarts].concat()).is_empty());
