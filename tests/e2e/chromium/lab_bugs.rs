@@ -29,6 +29,8 @@ struct Mistake {
 enum Location {
     /// A line that contains this text.
     Line(&'static str),
+    /// This function, but no line.
+    Function(&'static str),
     Unknown,
 }
 
@@ -96,7 +98,7 @@ const STALE_APPEND_TRUNCATES_LOG: Mistake = Mistake {
         "if index > rf.lastIndex() || rf.entry(index).Term != entry.Term {",
         "if i == 0 || entry.Term < 0 {",
     )],
-    kind: "A server loses a committed entry",
+    kind: "A leader commits an entry without a majority",
     location: Location::Line("rf.log = append(rf.log[:kept:kept], args.Entries[i:]...)"),
 };
 
@@ -138,7 +140,7 @@ const SENT_ENTRIES_MUTATED: Mistake = Mistake {
         ("rf.log[:kept:kept]", "rf.log[:kept]"),
     ],
     kind: "A message carries entries from a later term",
-    location: Location::Line("entries := rf.log[previous+1-rf.lastIncludedIndex:]"),
+    location: Location::Line("Call(\"Raft.AppendEntries\""),
 };
 
 const ENTRIES_NOT_PERSISTED: Mistake = Mistake {
@@ -205,8 +207,8 @@ const APPLIED_INDEX_NOT_RESTORED: Mistake = Mistake {
         ("\tdead ", "\thasReceived bool\n\tdead "),
         ("rf.persist(args.Data)", "rf.persist(args.Data); rf.hasReceived = true"),
     ],
-    kind: "A server does not restore its applied index",
-    location: Location::Unknown,
+    kind: "A server panics",
+    location: Location::Line("rf.entry(rf.lastApplied)"),
 };
 
 const SNAPSHOT_NOT_PERSISTED: Mistake = Mistake {
@@ -229,7 +231,7 @@ const SNAPSHOT_NOT_PERSISTED: Mistake = Mistake {
         ),
     ],
     kind: "A server does not persist its snapshot",
-    location: Location::Line("rf.persister.Save(buffer.Bytes(), nil)"),
+    location: Location::Function("Snapshot"),
 };
 
 const APPLIER_BLOCKED: Mistake = Mistake {
@@ -323,6 +325,7 @@ async fn assert_mistake_reported(dir: &Path, mistake: &Mistake) -> Result<()> {
         });
         let is_located = match mistake.location {
             Location::Line(text) => line.is_some_and(|line| line.contains(text)),
+            Location::Function(name) => bug.line.is_none() && bug.function.as_deref() == Some(name),
             Location::Unknown => bug.function.is_none(),
         };
         bug.kind == mistake.kind && is_located

@@ -161,7 +161,7 @@ mod nightly {
 
     #[tokio::test]
     #[ignore = "slow: builds a second TinyKV"]
-    async fn ignored_applied_index_is_one_bug_in_new_raft() -> Result<()> {
+    async fn ignored_applied_index_is_one_bug() -> Result<()> {
         run_parallel(|_| async {
             let dir = tempfile::tempdir()?;
             copy_dir(&repo_root().join("tests/tinykv"), dir.path())?;
@@ -170,7 +170,7 @@ mod nightly {
             std::fs::write(&file, source.replace("= applied, applied", "= applied, 0"))?;
             let output = build_and_run(dir.path(), &dir.path().join("store.wasm"), "").await?;
             let stdout = String::from_utf8_lossy(&output.stdout);
-            for expected in ["newRaft: func newRaft(", "`Config.Applied`", "Bugs found: 1."] {
+            for expected in ["restarts with applied index", "`Config.Applied`", "Bugs found: 1."] {
                 ensure!(stdout.contains(expected), "no `{expected}` in {stdout}");
             }
             Ok(())
