@@ -2,9 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use trace::{
-    Applied, Kind, Line, Saved, ServerState, StateLine, Step, StoreLine, VoteEncoding, store_of,
-};
+use trace::{Applied, Kind, Line, Saved, ServerState, StateLine, Step, VoteEncoding, store_of};
 
 use crate::{message::clamp_for_js, run::MessageRecord};
 
@@ -121,9 +119,6 @@ pub(crate) struct Group {
 #[derive(Debug, Clone, Default)]
 pub(crate) struct World {
     pub(crate) groups: BTreeMap<u32, Group>,
-    /// The key range and epoch of the region created by the most recent split. They are saved here
-    /// because the new region does not always report them itself.
-    split: Option<(Keys, Epoch)>,
     /// Blocked links as `(from, to)`.
     pub(crate) blocked: BTreeSet<(u32, u32)>,
     /// In-flight messages, as indexes into the run's message list.
@@ -183,16 +178,7 @@ impl World {
                 // Drop the dummy entry that marks the end of the snapshot in a TinyKV peer's log.
                 server.state.log.terms.retain(|(_, term)| group == 0 || *term > 0);
             }
-            Line::Start { server, .. } => {
-                self.server_mut(group, *server).start();
-                let region = self.groups.entry(group).or_default();
-                if let Some((keys, epoch)) = &self.split
-                    && region.epoch == (0, 0)
-                {
-                    region.keys = keys.clone();
-                    region.epoch = *epoch;
-                }
-            }
+            Line::Start { server, .. } => self.server_mut(group, *server).start(),
             Line::Crash { server, .. } => self.server_mut(group, *server).is_up = false,
             Line::Link { from, to, is_up, .. } => {
                 if *is_up || from == to {
@@ -212,15 +198,15 @@ impl World {
                     self.server_mut(group, request.from).record_campaign(term);
                 }
             }
-            Line::Store(StoreLine { server, saved, .. }) => {
-                self.apply_persisted_state(group, *server, saved);
+            Line::Store(line) | Line::PeerCreated(line) => {
+                self.apply_store_state(group, line.server, &line.saved);
             }
             _ => {}
         }
     }
 
-    /// Applies region state that a TinyKV store persisted.
-    fn apply_persisted_state(&mut self, group: u32, id: u32, saved: &Saved<'_>) {
+    /// Applies region state that a TinyKV store has persisted, or has created in a split.
+    fn apply_store_state(&mut self, group: u32, id: u32, saved: &Saved<'_>) {
         match *saved {
             Saved::Region { is_removed: true, .. } => {
                 *self.server_mut(group, id) = Server::default();
@@ -229,11 +215,6 @@ impl World {
                 let region = self.groups.entry(group).or_default();
                 let (known_conf, known_version) = region.epoch;
                 if (version, conf) >= (known_version, known_conf) {
-                    let (_, known_end) = &mut region.keys;
-                    if known_version > 0 && known_end != to {
-                        let split_off = (to.to_owned(), std::mem::take(known_end));
-                        self.split = Some((split_off, (conf, version)));
-                    }
                     region.epoch = (conf, version);
                     region.keys = (from.to_owned(), to.to_owned());
                 }
