@@ -61,6 +61,11 @@ impl Region {
         self.start <= other.start && covers_end && self.overlaps(other)
     }
 
+    /// Whether this region is what remains after `new` was split off its end.
+    pub(super) fn is_left_half_beside(&self, new: &Self) -> bool {
+        !self.end.is_empty() && self.end == new.start && self.version == new.version
+    }
+
     pub(super) fn difference(&self, other: &Self) -> Option<Difference> {
         if self.start != other.start || self.end != other.end {
             Some(Difference::Range)

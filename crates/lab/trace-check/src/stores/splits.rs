@@ -14,7 +14,7 @@ use crate::cluster::Cluster;
 pub(super) struct PendingSplit {
     /// The new region in memory.
     created: Region,
-    /// The region that splits, or `None` if it was saved before the new peer was created.
+    /// The region that splits, or `None` if the saved regions do not identify it.
     old_region: Option<u32>,
     /// The commit index of that region, which is at least the index of the split.
     commit: Option<u64>,
@@ -41,10 +41,13 @@ impl Stores {
             let violation = StoreViolation::SplitsDiffer { region, difference };
             group.report_store_violation(violation, &first.raw, &created.raw);
         }
-        let old = self.peers.iter().find(|((id, on), peer)| {
-            let is_covered = peer.region.as_ref().is_some_and(|old| old.covers(&created));
-            *id != region && *on == store && is_covered
-        });
+        let find_old = |is_match: fn(&Region, &Region) -> bool| {
+            self.peers.iter().find(|((id, on), peer)| {
+                let saved = peer.region.as_ref();
+                *id != region && *on == store && saved.is_some_and(|old| is_match(old, &created))
+            })
+        };
+        let old = find_old(Region::covers).or_else(|| find_old(Region::is_left_half_beside));
         let split = PendingSplit {
             old_region: old.map(|((id, _), _)| *id),
             commit: old.and_then(|(_, peer)| peer.commit),

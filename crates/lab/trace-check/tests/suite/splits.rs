@@ -68,7 +68,10 @@ fn detects_each_unsaved_region_once_split_is_over() {
             assert_eq!(title(&events), format!("S1 splits {expected}"), "{events:#?}");
         }
     }
-    assert!(title(&[save(1, 1, OLD), create(4, 1, NEW), apply(4, 6)]).contains("does not save"));
+    for end in [apply(4, 6), apply(1, 8), stop()] {
+        let events = [save(1, 1, OLD), create(4, 1, NEW), apply(1, 7), end];
+        assert!(title(&events).contains("does not save"), "{events:#?}");
+    }
 }
 
 #[test]
