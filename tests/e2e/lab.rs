@@ -218,6 +218,19 @@ async fn example_opens_with_its_guilty_line_in_view() -> Result<()> {
     .await
 }
 
+#[tokio::test]
+async fn file_can_be_opened_while_the_kit_does_not_respond() -> Result<()> {
+    run_parallel(|fixture| async move {
+        let silent_kit = std::net::TcpListener::bind("127.0.0.1:0")?;
+        let port = silent_kit.local_addr()?.port();
+        let page = fixture.page(&format!("&lab=1#kit={port}-{}", "a".repeat(32))).await?;
+        wait_for_text(&page, "lab-page", "Connecting to the kit").await?;
+        choose_file(&page, &repo_root().join("www/lab.example.run")).await?;
+        wait_for_text(&page, "lab-guilty-line", "raft.go:111").await
+    })
+    .await
+}
+
 mod nightly {
     use super::*;
 

@@ -451,6 +451,7 @@ coverage = { $tests ->
 } Rarer bugs, data races and failures that depend on real time can remain, so run `go test -race` too.
 report-event = { $time } s: { $event }
 report-place = { $text } ({ $place })
+report-callers = called from { $lines }
 report-elsewhere = Other runs break the same rule at { $places }.
 report-story = { $test } #{ $number }: { $title }
 report-later = Later in one of these runs:
@@ -513,7 +514,6 @@ cli-course = The course's tests as written: { $verdict }
 cli-runs = Runs: { $runs }. Bugs found: { $bugs }.
 cli-tinykv-untested = TinyKV projects 1, 3C and 4 are not tested.
 cli-extra = Bugs found so far only by extra delays, generated faults or extra checks: { $count }
-cli-called-from = called from { $lines }
 
 ## Deviations from Figure 2 of the Raft paper
 

@@ -418,6 +418,7 @@ scope-extra = 到目前为止，它还没有使课程的任何原始测试失败
 coverage = { $tests } 个测试通过。{ $test } 通过的调度最少：{ $count } 种。更罕见的 bug、数据竞争以及取决于真实时间的失败仍可能存在，请同时运行 `go test -race`。
 report-event = { $time } 秒：{ $event }
 report-place = { $text }（{ $place }）
+report-callers = 调用处：{ $lines }
 report-elsewhere = 其他运行在 { $places } 违反了同一规则。
 report-story = { $test } #{ $number }：{ $title }
 report-later = 其中一次运行随后出现：
@@ -474,7 +475,6 @@ cli-course = 课程的原始测试：{ $verdict }
 cli-runs = 运行 { $runs } 次，发现 { $bugs } 个 bug。
 cli-tinykv-untested = TinyKV 的项目 1、3C 和 4 未经测试。
 cli-extra = 目前仅由额外延迟、生成的故障或额外检查发现的 bug：{ $count }
-cli-called-from = 调用自 { $lines }
 
 ## Deviations from Figure 2 of the Raft paper
 

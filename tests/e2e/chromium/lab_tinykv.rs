@@ -66,7 +66,7 @@ async fn check_split(mistake: &str, expected: &str) -> Result<()> {
     std::fs::write(&file, source.replace(call, &format!("{mistake}; {call}")))?;
     let output = build_and_run(dir, &dir.join("store.wasm"), "OneSplit").await?;
     let stdout = String::from_utf8_lossy(&output.stdout);
-    for expected in [expected, "NewPeer(", "Bugs found: 1."] {
+    for expected in [expected, "creates its peer of region 4", "(region.go:", "Bugs found: 1."] {
         ensure!(stdout.contains(expected), "no `{expected}` in {stdout}");
     }
     Ok(())

@@ -68,14 +68,7 @@ impl From<TraceViolation> for Cause {
 impl Cause {
     /// The cause of a run that shows nothing but the test's failure message, `reason`.
     pub(crate) fn failed(reason: Option<&str>) -> Self {
-        let wording = reason
-            .unwrap_or_default()
-            .split_whitespace()
-            .map(|word| word.trim_end_matches([':', ',', ';']))
-            .filter(|word| word.len() > 1 && word.chars().all(char::is_alphabetic))
-            .take(DISTINCTIVE_WORDS)
-            .fold(0, |hash, word| codec::chain(hash, word.as_bytes()));
-        Self::Failed { wording }
+        Self::Failed { wording: wording(reason.unwrap_or_default()) }
     }
 
     /// A description shared by all runs of the same bug: `A server votes twice in one term`.
@@ -224,6 +217,11 @@ impl Cause {
                 one.advice() == other.advice() && (is_same_kind || has_lines && is_same_function)
             }
             (Self::Failed { .. }, _) => self == other,
+            // TinyKV's tester fails by panicking.
+            (
+                Self::Crash(Crash::Panic { message, code: None }),
+                Self::Crash(Crash::Panic { message: other, code: None }),
+            ) => wording(message) == wording(other),
             _ if has_lines => is_same_kind && is_same_line,
             _ => is_same_kind && is_same_function,
         }
@@ -250,6 +248,16 @@ impl Cause {
     pub const fn is_certain(&self) -> bool {
         !matches!(self, Self::Failed { .. } | Self::Blocked(_) | Self::TesterCheck(_))
     }
+}
+
+/// Hashes the first words of a failure message, without its values.
+fn wording(message: &str) -> u64 {
+    message
+        .split_whitespace()
+        .map(|word| word.trim_end_matches([':', ',', ';']))
+        .filter(|word| word.len() > 1 && word.chars().all(char::is_alphabetic))
+        .take(DISTINCTIVE_WORDS)
+        .fold(0, |hash, word| codec::chain(hash, word.as_bytes()))
 }
 
 impl Waiting {

@@ -3,7 +3,7 @@
 use i18n::{Arg, Message, format::format_seconds, key, message};
 use trace_check::Code;
 
-use crate::{Bug, BugTest, Cause, Program, SearchProgress, part::TestOrder};
+use crate::{Bug, BugTest, InconclusiveReason, Program, SearchProgress, part::TestOrder};
 
 /// Number of schedules listed for each test of a bug.
 const MAX_SCHEDULES_SHOWN: usize = 4;
@@ -18,11 +18,18 @@ impl Bug {
     /// Says whether `go test` fails in the runs with this bug.
     #[must_use]
     pub fn describe_scope(&self) -> Message {
-        if self.fails_as_written() { message!("scope-as-written") } else { message!("scope-extra") }
+        if self.fails_as_written() {
+            message!("scope-as-written")
+        } else if self.cause.is_sandbox_limit() {
+            InconclusiveReason::SandboxLimit.describe()
+        } else {
+            message!("scope-extra")
+        }
     }
 
-    fn loses_data(&self) -> bool {
-        matches!(&self.cause, Cause::Rule(violation) if violation.loses_data())
+    /// The test of the shown run, if the card quotes where that run failed for lack of a cause.
+    pub(crate) fn quoted_test(&self) -> Option<u16> {
+        self.context.fallback_location(&self.cause).map(|_| self.shortest.1.test)
     }
 
     /// Describes the events that prove the violation in the shortest run, and then the other lines
@@ -109,7 +116,9 @@ pub(crate) fn rank_bugs(bugs: &mut [Bug], order: &[TestOrder]) {
         (test.failed_as_written == 0, part, test.test)
     };
     for bug in bugs.iter_mut() {
-        bug.tests.sort_by_key(position);
+        // The first message on a card must belong to the line above it.
+        let quoted = bug.quoted_test();
+        bug.tests.sort_by_key(|test| (Some(test.test) != quoted, position(test)));
     }
-    bugs.sort_by_key(|bug| (!bug.loses_data(), bug.tests.first().map(position)));
+    bugs.sort_by_key(|bug| (!bug.loses_data, bug.tests.iter().map(position).min()));
 }

@@ -32,6 +32,8 @@ pub struct RunResult {
     pub has_passed: bool,
     /// Why the run failed, or `None` if no bug was found.
     pub cause: Option<Cause>,
+    /// Whether the cause has lost data in this run.
+    pub loses_data: bool,
     /// The failure message from the test or from Go.
     pub reason: Option<String>,
     /// How long the run took in virtual time, in milliseconds.
@@ -193,14 +195,16 @@ impl<'a> Observer<'a> {
         let mut outcome = self.checker.finish();
         outcome.resolve_locations(&self.program.outline);
         let cause = failure.choose_cause(&outcome, self.program);
-        // Lost values can break any rule, but a crash has a location of its own.
-        let is_vague = cause.as_ref().is_some_and(|cause| !matches!(cause, Cause::Crash(_)));
+        // Lost values can break any rule, but the other causes have evidence of their own.
+        let is_vague = matches!(cause, Some(Cause::Rule(_) | Cause::Failed { .. }));
         let cause = match unexported_field {
             Some(field) if has_failed && is_vague => Some(Cause::UnexportedField(field)),
             _ => cause.or(self.race.map(Cause::DataRace)),
         };
-        let unblamed =
-            outcome.broken.filter(|_| !matches!(cause, Some(Cause::Rule(_)))).map(Box::new);
+        let is_violation = matches!(cause, Some(Cause::Rule(_)));
+        let loses_data = is_violation && outcome.loses_data();
+        let deviation = outcome.deviation.filter(|_| has_failed && inconclusive.is_none());
+        let unblamed = outcome.broken.or(deviation).filter(|_| !is_violation).map(Box::new);
 
         let context = cause.as_ref().map_or_else(FailureContext::default, |cause| {
             let fallback = match cause {
@@ -213,7 +217,10 @@ impl<'a> Observer<'a> {
             };
             FailureContext {
                 fallback,
-                stall: outcome.standstill.filter(|_| !cause.is_certain()).map(Box::new),
+                stall: outcome
+                    .standstill
+                    .filter(|_| !cause.is_certain() || is_harness_failure(cause))
+                    .map(Box::new),
                 lead_up: self.lead_up.finish(cause, outcome.rollback.as_ref(), end_us),
             }
         });
@@ -222,6 +229,7 @@ impl<'a> Observer<'a> {
             has_passed,
             length: Length::measure(cause.as_ref(), &self.actions, virtual_ms),
             cause,
+            loses_data,
             reason,
             virtual_ms,
             hash: self.hash,
@@ -242,13 +250,9 @@ impl<'a> Observer<'a> {
         reason: Option<&str>,
     ) -> Failure {
         let fatal = self.take_fatal_cause(end, virtual_ms);
-        let has_location = fatal.as_ref().is_some_and(|cause| cause.code().is_some());
         let topic = Topic::of_test(self.program, self.schedule.test);
-        let broken_rule = self
-            .broken_rules
-            .drain(..)
-            .filter(|rule| has_failed && (!has_location || rule.is_relevant(topic)))
-            .min_by_key(|rule| !rule.is_relevant(topic));
+        let broken_rule =
+            self.broken_rules.drain(..).find(|rule| has_failed && rule.is_relevant(topic));
         let assertion = topic
             .map(Cause::UnitTest)
             .or_else(|| TesterCheck::from_reason(self.program, reason?).map(Cause::TesterCheck))
@@ -310,13 +314,21 @@ impl Failure {
     }
 
     /// Whether a deviation from the protocol, which is harmless in itself, can explain the failure.
-    fn is_explained_by(&self, deviation: &TraceViolation, is_certain_stall: bool) -> bool {
+    fn is_explained_by(&self, deviation: &TraceViolation) -> bool {
         match &self.fatal {
             // A tester panics if it cannot decode a snapshot.
             Some(Cause::Crash(Crash::Panic { code: None, .. })) => deviation.loses_state(),
             Some(_) => false,
             None => {
-                deviation.loses_data() && self.has_failed && !is_certain_stall && !self.has_delays
+                let is_related = match self.assertion {
+                    Cause::TesterCheck(TesterCheck::Snapshot) => deviation.loses_state(),
+                    Cause::TesterCheck(check) if check != TesterCheck::StartIndex => false,
+                    _ => deviation.loses_data(),
+                };
+                self.has_failed
+                    && !self.has_delays
+                    && is_related
+                    && !deviation.is_over_at(self.end_us)
             }
         }
     }
@@ -340,10 +352,8 @@ impl Failure {
     fn choose_cause(mut self, outcome: &TraceOutcome, program: &Program) -> Option<Cause> {
         let stall = outcome.standstill.as_ref().filter(|_| self.has_failed);
         let blocked_worker = stall.filter(|stall| stall.is_certain());
-        let deviation = outcome
-            .deviation
-            .clone()
-            .filter(|deviation| self.is_explained_by(deviation, blocked_worker.is_some()));
+        let deviation =
+            outcome.deviation.clone().filter(|deviation| self.is_explained_by(deviation));
         if let Some(Cause::Crash(Crash::Panic { code: Some(code), message })) = &mut self.fatal
             && message.contains("out of range")
         {
@@ -361,7 +371,7 @@ impl Failure {
         let causes = [
             self.broken_rule.map(|rule| Cause::Contract(Box::new(rule))),
             violation.clone().filter(|_| outcome.can_explain_failure(self.end_us)).map(Cause::from),
-            deviation.map(Cause::from),
+            deviation.filter(|_| blocked.is_none() && blocked_worker.is_none()).map(Cause::from),
             // The harness may panic when it aborts a test. Prefer the underlying cause.
             self.fatal.filter(|crash| blocked_worker.is_none() || !is_harness_failure(crash)),
             blocked,
@@ -415,6 +425,7 @@ impl RunResult {
             schedule,
             has_passed: false,
             cause: Some(Cause::Hang),
+            loses_data: false,
             reason: None,
             length: Length { faults: u32::MAX, ms: virtual_ms },
             virtual_ms,

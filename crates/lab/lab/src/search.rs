@@ -41,6 +41,9 @@ pub struct TestCount {
     pub failed: u32,
     /// Those of `failed` in which one of the course's tests failed as written.
     pub failed_as_written: u32,
+    /// Those of `failed` that ended at a limit of the sandbox without injected delays. They may
+    /// fail with `go test` too.
+    pub aborted: u32,
     /// Runs in which the test passed although an invariant was violated.
     pub broken: u32,
     /// Runs that neither passed nor exposed a bug.
@@ -58,6 +61,8 @@ impl TestCount {
 
     fn record(&mut self, result: &RunResult, fails_as_written: bool) {
         self.failed_as_written += u32::from(fails_as_written);
+        let is_at_limit = result.inconclusive == Some(InconclusiveReason::SandboxLimit);
+        self.aborted += u32::from(is_at_limit && !result.schedule.has_delays());
         match (&result.cause, result.has_passed) {
             (None, true) => self.passed += 1,
             (None, false) => {
@@ -75,6 +80,8 @@ impl TestCount {
 pub struct Bug {
     /// The cause of failure in the shortest run.
     pub cause: Cause,
+    /// Whether the bug has lost data in any run.
+    pub loses_data: bool,
     /// The first run that exposed the bug.
     pub first: Schedule,
     /// The run that reproduces the bug with the fewest injected faults. Ties are broken by
@@ -102,8 +109,8 @@ pub struct BugTest {
     pub passed: u32,
     /// Number of those runs in which one of the course's tests failed as written.
     pub failed_as_written: u32,
-    /// The test's failure message. It is from the shrunk run or from a failure as written, if there
-    /// is one.
+    /// The test's failure message. It is from the run whose failing line the card quotes, from the
+    /// shrunk run or from a failure as written, if there is one.
     pub reason: Option<String>,
     /// The [`Schedule::number`] of each run that exposed the bug, up to `MAX_SCHEDULES`.
     pub schedules: Vec<u32>,
@@ -515,6 +522,7 @@ impl SearchProgress {
         let nth = known.unwrap_or_else(|| {
             self.bugs.push(Bug {
                 cause: cause.clone(),
+                loses_data: false,
                 first: schedule,
                 shortest: (result.length, schedule),
                 tests: Vec::new(),
@@ -525,6 +533,7 @@ impl SearchProgress {
             self.bugs.len() - 1
         });
         let bug = &mut self.bugs[nth];
+        bug.loses_data |= result.loses_data;
         bug.places.extend(cause.code().and_then(Code::known_place));
         let is_clearer =
             (cause.code().is_none(), result.length) < (bug.cause.code().is_none(), bug.shortest.0);
@@ -534,9 +543,13 @@ impl SearchProgress {
             bug.shortest = (result.length, schedule);
         }
         let is_shrunk = bug.shrunk.as_ref().is_some_and(|run| run.schedule.test == schedule.test);
+        let is_quoted = bug.quoted_test() == Some(schedule.test);
+        let is_shown = bug.shortest.1 == schedule;
         let test = bug.test_mut(schedule.test);
         let is_first_as_written = fails_as_written && test.failed_as_written == 0;
-        if is_first_as_written || (test.reason.is_none() && !is_shrunk) {
+        let is_better = is_first_as_written || (test.reason.is_none() && !is_shrunk);
+        let replaces_reason = if is_quoted { is_shown } else { is_better };
+        if replaces_reason {
             test.reason = result.reason;
         }
         test.failed_as_written += u32::from(fails_as_written);

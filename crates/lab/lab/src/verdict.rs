@@ -93,7 +93,7 @@ impl TestCount {
     pub const fn course_verdict(self) -> Verdict {
         if self.failed_as_written > 0 {
             Verdict::Failed
-        } else if self.passed + self.broken > 0 {
+        } else if self.passed + self.broken > 0 && self.aborted == 0 {
             Verdict::Passed
         } else if self.runs() > 0 {
             Verdict::Inconclusive

@@ -183,8 +183,8 @@ impl Cluster {
                 service.snapshot = service.snapshot.max(index);
                 service.newest_snapshot = service.newest_snapshot.max(index);
             }
-            Line::UnsavedSnapshot { server, index, saved, function } => {
-                self.on_unsaved_snapshot(server, index, saved, function);
+            Line::UnsavedSnapshot { server, index, function } => {
+                self.on_unsaved_snapshot(server, index, function);
             }
             Line::StaleMatch {
                 server, incarnation, term, follower, request_term, index, ..

@@ -241,16 +241,10 @@ impl Cluster {
 
     /// Records that `server` has restarted without the snapshot that replaced its entries up to
     /// `index`, which `function` should have persisted. Some solutions save it elsewhere.
-    pub(crate) fn on_unsaved_snapshot(
-        &mut self,
-        server: u32,
-        index: u64,
-        saved: u64,
-        function: &str,
-    ) {
+    pub(crate) fn on_unsaved_snapshot(&mut self, server: u32, index: u64, function: &str) {
         let code = Code::from_function(function);
         let moment = Moment::proof(self.now, server, code, Event::Restarts);
-        let deviation = Deviation::UnsavedSnapshot { index, saved };
+        let deviation = Deviation::UnsavedSnapshot { index };
         if self.is_confirmed[1] {
             self.record_deviation(deviation, server as usize, moment, "");
         }

@@ -22,9 +22,8 @@ pub(crate) enum Deviation {
     MisplacesEntries { index: u64, last: u64 },
     /// A candidate's `lastLogTerm` is not the term of its last entry.
     WrongLastTerm { term: u64 },
-    /// A server restarts with a log that starts after `index`, but with a snapshot that ends at
-    /// `saved`, which is 0 if there is none.
-    UnsavedSnapshot { index: u64, saved: u64 },
+    /// A server restarts with a log that starts after `index`, but without the matching snapshot.
+    UnsavedSnapshot { index: u64 },
     /// A leader's `Start` returns the same index for two commands.
     ReusesIndex { index: u64 },
 }
@@ -40,7 +39,7 @@ impl Deviation {
             Self::MisplacesEntries { index, last } => message!("deviation-misplaces", index, last),
             Self::WrongLastTerm { term } => message!("deviation-last-term", term),
             Self::ReusesIndex { index } => message!("deviation-reuses-index", index),
-            Self::UnsavedSnapshot { index, .. } => message!("deviation-unsaved-snapshot", index),
+            Self::UnsavedSnapshot { index } => message!("deviation-unsaved-snapshot", index),
         }
     }
 

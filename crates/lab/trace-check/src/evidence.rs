@@ -48,13 +48,11 @@ pub struct Evidence {
 /// The part of an [`Evidence`] that the UI highlights as the event being explained.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub enum Subject {
-    /// One of the field changes.
+    /// The changes to the fields or the role.
     #[default]
     Change,
     /// The vote, and the voter's log for the up-to-date check.
     VoteAndLog,
-    /// The server's role.
-    Role,
     /// The server's log.
     Log,
     /// The received message.
@@ -102,8 +100,6 @@ pub struct Change {
     pub from: String,
     /// The new value.
     pub to: String,
-    /// Whether this is the field that the event refers to, which is highlighted.
-    pub is_subject: bool,
 }
 
 /// Log entries, run-length encoded by term.
@@ -427,11 +423,10 @@ impl<'a> Reader<'a> {
                 let from = before.format_field(field)?;
                 let to = format_new_value(field, now)?;
                 let name = self.names.display_name(field).to_owned();
-                (from != to).then_some(Change { name, from, to, is_subject: field == subject })
+                (from != to).then_some(Change { name, from, to })
             })
             .collect();
         evidence.subject = match subject {
-            Field::Leads => Subject::Role,
             Field::Log => Subject::Log,
             _ => Subject::Change,
         };

@@ -226,12 +226,10 @@ impl ExplanationBuilder<'_> {
                 self.add_proof(second, Event::Commits { index }, Field::Commit);
             }
             Anomaly::TermBeginsTwice { term, at } => {
-                self.blamed = 0;
                 for (number, index) in [(first, at.0), (second, at.1)] {
                     let has = |state: &StateLine<'_>| state.log.terms.contains(&(index, term));
                     let number = self.steps.first_step_where(number, has);
                     self.add_proof(number, Event::HasEntry { index, term }, Field::Log);
-                    self.blamed = self.blamed.max(number);
                 }
             }
             Anomaly::CommitBeyondLog { commit, last } => {

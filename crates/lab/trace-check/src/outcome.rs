@@ -16,6 +16,11 @@ use crate::{
     stores::{RegionText, StoreViolation},
 };
 
+/// Time after which a transient violation no longer explains a failure, in microseconds.
+const RECOVERY_US: u64 = 3_000_000;
+/// The longest time that MIT's tester waits for a command, with its last retry, in microseconds.
+const AGREEMENT_TIMEOUT_US: u64 = 12_000_000;
+
 /// The result of checking a run.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct TraceOutcome {
@@ -189,19 +194,21 @@ impl TraceViolation {
         self.anomaly().is_some_and(|anomaly| anomaly.severity_rank() > 0)
     }
 
-    /// Whether the violation does lasting harm only by damaging the logs, which would be another
-    /// violation.
-    pub(crate) const fn is_transient(&self) -> bool {
-        use Anomaly::{CommitDecreased, EntryUnsaved, OutdatedAnswer, VoteUnsaved};
+    /// Whether the violation does lasting harm only by damaging the logs or the data, which would
+    /// be another violation.
+    const fn is_transient(&self) -> bool {
         use Invariant::{CurrentTermCommit, ElectionSafety, OneVotePerTerm};
         matches!(self.rule, ElectionSafety | OneVotePerTerm | CurrentTermCommit)
             || matches!(
                 self.anomaly(),
                 Some(
-                    CommitDecreased { .. }
-                        | OutdatedAnswer { .. }
-                        | VoteUnsaved { .. }
-                        | EntryUnsaved { .. }
+                    Anomaly::CommitDecreased { .. }
+                        | Anomaly::CommitBeyondLog { .. }
+                        | Anomaly::VotedForOlderLog { .. }
+                        | Anomaly::OutdatedAnswer { .. }
+                        | Anomaly::VoteUnsaved { .. }
+                        | Anomaly::EntryUnsaved { .. }
+                        | Anomaly::Store(StoreViolation::DataAfterIndex { .. })
                 )
             )
     }
@@ -217,6 +224,27 @@ impl TraceViolation {
         let is_state_damage = damage.rule == Invariant::StateMachineSafety;
         self.end_us() <= damage.end_us()
             && if self.loses_state() { is_state_damage } else { damage.is_log_damage() }
+    }
+
+    /// Whether the violation `next` can be a result of this one.
+    pub(crate) fn can_cause(&self, next: &Self) -> bool {
+        match self.anomaly() {
+            // A reply before persisting does harm only through state that a restart loses.
+            _ if self.is_early_reply() => next.loses_state(),
+            _ if !self.is_over_at(next.end_us()) => true,
+            Some(Anomaly::Store(_)) => next.loses_data(),
+            _ => next.is_log_damage() || next.rule == Invariant::ElectionSafety,
+        }
+    }
+
+    /// Whether the cluster has had time to recover from this violation by the virtual time `us`.
+    #[must_use]
+    pub fn is_over_at(&self, us: u64) -> bool {
+        let age_us = us.saturating_sub(self.end_us());
+        match self.kind {
+            ViolationKind::Deviation(..) => !self.loses_state() && age_us > AGREEMENT_TIMEOUT_US,
+            _ => self.is_transient() && age_us > RECOVERY_US,
+        }
     }
 
     /// Whether the logs, or the entries committed or applied from them, are wrong.
@@ -300,10 +328,12 @@ impl TraceViolation {
         }
     }
 
-    /// Returns the code that the trace shows causing the violation.
+    /// Returns the code that the trace shows causing the violation, or `None` if it shows only an
+    /// effect, such as two servers that disagree.
     #[must_use]
     pub fn location(&self) -> Option<&Code> {
-        self.blamed_moment()?.code.as_ref()
+        let is_cause_known = self.advice().key != UNKNOWN_CAUSE.as_str();
+        self.blamed_moment()?.code.as_ref().filter(|_| is_cause_known)
     }
 
     /// Returns the event that most likely caused the violation.

@@ -7,9 +7,6 @@ use crate::cluster::{Cluster, Violation};
 use crate::outcome::{TraceOutcome, TraceViolation};
 use crate::outline::Outline;
 
-/// Time after which a transient violation no longer explains a failure, in microseconds.
-const RECOVERY_US: u64 = 3_000_000;
-
 impl Cluster {
     /// Whether a violation is proved. It is not if it depends on unconfirmed log indexes.
     pub(crate) const fn is_certain(&self, violation: &Violation) -> bool {
@@ -67,12 +64,11 @@ impl TraceChecker {
                 outcome.later.push(violation);
             }
         }
-        // A reply before persisting does harm only through state that a restart loses.
         let next = outcome
             .later
             .iter()
             .find(|later| !later.is_early_reply() && !later.is_often_harmless());
-        let unrelated = next.filter(|next| root.is_early_reply() && !next.loses_state());
+        let unrelated = next.filter(|next| !root.can_cause(next));
         let deviation = self.suspect_deviation(Some(unrelated.unwrap_or(root)));
         if let Some(cause) = deviation.or(unrelated.cloned()) {
             let damage = outcome.broken.replace(cause);
@@ -90,13 +86,19 @@ impl TraceOutcome {
     /// merely came earlier must neither take the blame for a failure nor hide it.
     #[must_use]
     pub fn can_explain_failure(&self, failure_us: u64) -> bool {
-        let is_over = |violation: &TraceViolation| {
-            violation.is_transient() && violation.end_us().saturating_add(RECOVERY_US) < failure_us
-        };
         self.broken
             .iter()
             .chain(&self.later)
-            .any(|violation| !violation.is_minor() && !is_over(violation))
+            .any(|violation| !violation.is_minor() && !violation.is_over_at(failure_us))
+    }
+
+    /// Whether the reported violation loses data, or can have caused a later one that does.
+    #[must_use]
+    pub fn loses_data(&self) -> bool {
+        self.broken.as_ref().is_some_and(|root| {
+            root.loses_data()
+                || self.later.iter().any(|later| later.loses_data() && root.can_cause(later))
+        })
     }
 
     /// Resolves the source locations of the findings that can be reported.

@@ -167,8 +167,6 @@ pub enum Line<'a> {
         server: u32,
         /// The last index that the log has discarded.
         index: u64,
-        /// The last index of the persisted snapshot, or 0 if there is none.
-        saved: u64,
         /// The function that should have persisted the snapshot.
         function: &'a str,
     },

@@ -59,7 +59,6 @@ fn parse_event<'a>(key: &str, tag: Raw<'a>, fields: &Object<'a>) -> Option<Line<
         "unsaved" => Line::UnsavedSnapshot {
             server: tag.scalar()?,
             index: fields.get("index")?,
-            saved: fields.get("has")?,
             function: fields.text("in"),
         },
         "counted" => Line::StaleMatch {

@@ -230,8 +230,6 @@ pub struct Step {
 pub struct Evidence {
     /// The server's term, and its role if that is known.
     pub role: Option<(u64, Option<Text>)>,
-    /// A short summary of the step's main fact, which is the one marked with [`Fact::is_subject`].
-    pub label: Option<Text>,
     pub facts: Vec<Fact>,
 }
 

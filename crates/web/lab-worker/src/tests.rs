@@ -56,6 +56,7 @@ const fn make_schedule(test: u16, number: u32) -> Schedule {
 /// Returns a bug that causes a panic on `line` in the given schedules of `test`.
 fn make_panic_bug(line: u32, test: u16, schedules: &[u32]) -> Bug {
     Bug {
+        loses_data: false,
         shrunk: None,
         places: [].into(),
         cause: Cause::Crash(Crash::Panic {

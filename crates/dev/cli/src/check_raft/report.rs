@@ -58,8 +58,6 @@ struct BugSummary {
     fails_as_written: bool,
     /// The line that the trace shows causing the bug.
     line: Option<String>,
-    /// The lines at which any run shows the bug.
-    lines: Vec<String>,
     /// The function of `line`. It can be known without a line.
     function: Option<String>,
     /// The steps of the shrunk run, or `None` if no generated schedule exposed the bug.
@@ -98,6 +96,9 @@ pub(super) fn print_run(result: RunResult, program: &Program, locale: &Locale) {
     let progress = search.progress();
     if let Some(bug) = progress.bugs.first() {
         print_bug(&Bug { shrunk, ..bug.clone() }, progress, program, locale);
+    }
+    for note in progress.notes(program) {
+        println!("{}", locale.translate(&note));
     }
 }
 
@@ -165,7 +166,6 @@ fn summarize_bug(bug: &Bug, locale: &Locale) -> BugSummary {
         messages: bug.tests.iter().filter_map(|test| test.reason.clone()).collect(),
         fails_as_written: bug.fails_as_written(),
         line: code.and_then(Code::known_place),
-        lines: bug.places.iter().cloned().collect(),
         function: code.map(|code| code.function.clone()),
         steps: bug.story().map(|story| story.lines().map(translate).collect()),
     }
@@ -240,6 +240,6 @@ fn print_location(code: &Code, label: &str, program: &Program, locale: &Locale) 
         None => println!("  {}", join_place(code, label)),
     }
     if !code.callers.is_empty() {
-        println!("  {}", locale.t(message!("cli-called-from", lines = code.callers.join(", "))));
+        println!("  {}", locale.t(message!("report-callers", lines = code.callers.join(", "))));
     }
 }

@@ -443,5 +443,63 @@ fn broken_rule_explains_only_a_failed_unit_test() {
         ["A new peer does not know the members of its group"]
     );
     assert_eq!(describe(&rules[..1], &student_panic()), ["A server panics (raft.go:9)"]);
+    assert_eq!(describe(&rules[..1], failed), ["Unit test failed: voting"]);
     assert_eq!(describe(&["other"], failed), ["Unit test failed: voting"]);
+}
+
+#[test]
+fn old_or_unrelated_deviation_is_only_a_note() {
+    let reused_index = r#"{"us":1,"id":0,"incarnation":1,"term":1}
+{"us":1,"command":1,"to":0,"in":1}
+{"us":1,"command":1,"to":0,"in":1}"#;
+    let program = program();
+    for (message, end_ms) in [("no agreement", 60_000), ("too many RPC bytes; got 9", 10)] {
+        let mut observer = Observer::new(&program, Schedule { test: 0, number: 1 }, false);
+        let output = format!("{reused_index}\n    test_test.go:3: {message}\n--- FAIL: TestA\n");
+        observer.read(output.as_bytes());
+        let result = observer.finish(&End::Exit(1), end_ms);
+        assert_eq!(describe(&result), "test_test.go:3 TestA (the test fails here)");
+        assert!(result.unblamed.is_some(), "{message}");
+    }
+}
+
+#[test]
+fn lowercase_field_is_not_blamed_for_an_exceeded_limit() {
+    let output = "labgob error: lower-case field term of Entry in RPC will break your Raft\n    \
+        test_test.go:3: too many RPC bytes; got 9, expected 5\n--- FAIL: TestA\n";
+    assert_eq!(kinds(&search(&[output])), ["The servers send too many bytes"]);
+}
+
+#[test]
+fn panics_of_the_tester_are_grouped_by_their_wording() {
+    let stack = panic_at(&[("raft.TestA", "test_test.go:3")]);
+    let outputs = ["request timeout", "key 1 is not in region", "key 2 is not in region"]
+        .map(|message| stack.replace("panic: oh", &format!("panic: {message}")));
+    let bugs = search(&outputs.each_ref().map(String::as_str));
+    assert!(bugs.iter().map(|bug| bug.tests[0].runs).eq([1, 2]));
+}
+
+#[test]
+fn first_message_belongs_to_the_quoted_line() {
+    let mut search = search_with_tests(&["TestA2A", "TestB2B"]);
+    for (test, number, line) in [(0, 1, 4), (1, 1, 3), (1, 3, 2)] {
+        let mut result = run(1, &format!("    test_test.go:{line}: no leader\n--- FAIL: TestA\n"));
+        result.schedule = Schedule { test, number };
+        result.length.ms = line;
+        search.record(result, 1);
+    }
+    let bug = &search.progress().bugs[0];
+    assert_eq!(bug.context.fallback_location(&bug.cause).map(|(code, _)| code.line), Some(2));
+    assert_eq!(bug.tests[0].reason.as_deref(), Some("test_test.go:2: no leader"));
+}
+
+#[test]
+fn test_that_sometimes_hangs_does_not_pass_as_written() {
+    let mut search = search_with_tests(&["TestA2A"]);
+    search.record(RunResult { has_passed: true, cause: None, ..run(1, "") }, 1);
+    search.record(RunResult::hung(Schedule { test: 0, number: 2 }, 1), 1);
+    assert_eq!(search.progress().course_verdict(), Some(Verdict::Passed));
+    search.record(RunResult::hung(Schedule { test: 0, number: 3 }, 1), 1);
+    assert_eq!(search.progress().course_verdict(), Some(Verdict::Inconclusive));
+    assert!(en(&search.progress().bugs[0].describe_scope()).contains("ended at a limit"));
 }

@@ -71,8 +71,8 @@ impl EarlierBug {
         }
     }
 
-    /// Whether `cause`, which is from the current build, is this bug. If the line was edited, the
-    /// same kind of failure anywhere in its function counts.
+    /// Whether `cause`, which is from the current build, is this bug. If the line of a crash was
+    /// edited, the same kind of crash anywhere in its function counts.
     fn matches(&self, cause: &Cause) -> bool {
         self.cause.is_same_bug_at(self.code.as_ref(), cause)
     }

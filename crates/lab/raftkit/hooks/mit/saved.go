@@ -92,7 +92,7 @@ func (s *Server) traceUnsavedSnapshot(earlier *Server) {
 		function = "Snapshot"
 	}
 	line := s.newLine().AddInt("unsaved", s.id).AddInt("index", s.log.Snapshot)
-	line.AddInt("has", s.savedSnapshot).AddText("in", function).Write()
+	line.AddText("in", function).Write()
 }
 
 // saveSlowdownFactor is the factor by which persisting is slower in the service tests. Many of them

@@ -183,7 +183,7 @@ fn term_decrease_blames_term_assignment() {
 }
 
 #[test]
-fn blames_later_append_if_term_starts_at_two_indexes() {
+fn blames_neither_append_if_term_starts_at_two_indexes() {
     let mut trace = trace_with_applied_entries(0);
     trace.update_server(2, ("raft.go:100", "ticker"), |server| server.term = 3);
     trace.update_server(2, ("raft.go:660", "AppendEntries"), |server| server.log.push(2));
@@ -193,7 +193,10 @@ fn blames_later_append_if_term_starts_at_two_indexes() {
         server.log.extend([1, 2]);
     });
     trace.update_server(1, ("raft.go:177", "setVote"), |server| server.vote = 2);
-    assert_eq!(trace.explanation().1, "raft.go:673 AppendEntries");
+    let violation = trace.violation().expect("expected a violation");
+    let lines = violation.moments.iter().filter_map(|moment| Some(moment.code.as_ref()?.line));
+    assert!(lines.eq([660, 673]));
+    assert_eq!(violation.location(), None);
 }
 
 #[test]

@@ -73,7 +73,7 @@ fn find_store_violation(lines: &[&str]) -> Option<(String, usize)> {
     let violation = trace.violation()?;
     let line = violation.location().map(|code| code.line);
     // The write that exposes a divergence has not caused it.
-    let is_divergence = en(&violation.title()).contains("have both applied");
+    let is_divergence = en(&violation.advice()).contains("not the mistake");
     assert_eq!(line, (!is_divergence).then_some(7), "{violation:?}");
     Some((en(&violation.title()), violation.moments.len()))
 }

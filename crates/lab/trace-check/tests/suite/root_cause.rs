@@ -288,3 +288,32 @@ fn advice_mentions_locks_only_in_the_mit_labs() {
     assert_eq!(advice(None), "The term must never decrease.");
     assert!(advice(Some(vec![1, 2])).contains("`becomeFollower`"));
 }
+
+/// Returns a trace in which S1 has voted for S2, which lacks a committed entry.
+fn vote_for_outdated_log() -> Trace {
+    let mut trace = new_cluster(3);
+    trace.elect(0, &[1, 2]);
+    trace.commit_new_entry(0, &[1]);
+    trace.campaign(2);
+    trace.request_vote(2, 1, true);
+    trace
+}
+
+#[test]
+fn old_vote_explains_neither_a_failure_nor_a_stale_read() {
+    let mut trace = vote_for_outdated_log();
+    assert!(trace.outcome().can_explain_failure(1_000_000));
+    assert!(!trace.outcome().can_explain_failure(60_000_000));
+    add_stale_read(trace.wait(60_000));
+    assert_eq!(summaries(&trace.outcome())[0], "A client reads stale data");
+}
+
+#[test]
+fn vote_loses_data_once_the_outdated_candidate_leads() {
+    let mut trace = vote_for_outdated_log();
+    let before = trace.outcome();
+    trace.wait(60_000).elect(2, &[1]);
+    let after = trace.outcome();
+    assert_eq!(after.broken, before.broken);
+    assert!(after.loses_data() && !before.loses_data());
+}

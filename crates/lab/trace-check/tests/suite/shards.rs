@@ -137,7 +137,7 @@ fn write_lost_in_migration_is_not_linearizable() {
 }
 
 #[test]
-fn stale_read_is_a_consequence_of_two_owners() {
+fn two_owners_are_reported_instead_of_the_stale_read() {
     let mut run = Sharded::new(&[100, 101]);
     let put = run.start("Put", r#","value":"a""#);
     run.finish(put, Some(101));

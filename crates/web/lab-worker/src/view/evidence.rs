@@ -18,7 +18,6 @@ const LATE_MESSAGE_US: u64 = 100_000;
 pub(super) fn evidence_view(evidence: &Evidence, us: u64) -> view::Evidence {
     view::Evidence {
         role: evidence.role.map(|(term, leads)| (term, leads.map(role_label))),
-        label: main_fact_label(evidence),
         facts: build_facts(evidence, us),
     }
 }
@@ -41,17 +40,13 @@ fn build_facts(evidence: &Evidence, us: u64) -> Vec<Fact> {
     let new_role = |(led, leads)| Span::Role(role_label(led), role_label(leads));
     let changes =
         evidence.leads.map(new_role).into_iter().chain(evidence.changes.iter().map(change_span));
-    let subjects = [Subject::Change, Subject::VoteAndLog, Subject::Role];
-    add(key!("fact-changes"), &subjects, changes.collect());
+    add(key!("fact-changes"), &[Subject::Change, Subject::VoteAndLog], changes.collect());
     add(key!("fact-log"), &[Subject::Log, Subject::VoteAndLog], log_spans(evidence));
     add(key!("fact-saved"), &[], evidence.saved.iter().map(persisted_span).collect());
-    let subjects = [Subject::Effect];
-    match &evidence.effect {
-        Some(Effect::Applies(all, nth)) => {
-            add(key!("fact-applies"), &subjects, apply_msg_spans(all, *nth));
-        }
-        Some(effect) => add(key!("fact-does"), &subjects, vec![Span::Plain(effect_label(effect))]),
-        None => {}
+    if let Some(effect) = &evidence.effect {
+        let is_apply = matches!(effect, Effect::Applies(..));
+        let name = if is_apply { key!("fact-applies") } else { key!("fact-does") };
+        add(name, &[Subject::Effect], effect_spans(effect));
     }
     if let Some(message) = &evidence.sent {
         add(key!("fact-sends"), &[Subject::Sent], message_spans(message, key!("fact-to"), us));
@@ -71,41 +66,6 @@ fn log_spans(evidence: &Evidence) -> Vec<Span> {
         }
         _ => Vec::new(),
     }
-}
-
-/// Prefixes `text` with the label that has the locale key `key`.
-fn with_label_prefix(key: Key, text: Text) -> Text {
-    Arg::join(key!("pair-space"), [t(key), text])
-}
-
-/// Returns a short summary of the step's main fact.
-fn main_fact_label(evidence: &Evidence) -> Option<Text> {
-    let name = |message: &TracedMessage| {
-        if message.is_response { t(key!("fact-answer")) } else { message.call.as_str().into() }
-    };
-    Some(match evidence.subject {
-        Subject::Change | Subject::VoteAndLog => {
-            let change = evidence.changes.iter().find(|change| change.is_subject)?;
-            format!("{} {} → {}", change.name, change.from, change.to).into()
-        }
-        Subject::Role => match evidence.leads? {
-            (_, true) => t(key!("fact-wins")),
-            (_, false) => t(key!("fact-steps-down")),
-        },
-        Subject::Log => {
-            let last = evidence.log.as_ref()?.last();
-            let text = match &evidence.old_log {
-                Some(old) => format!("{} → {last}", old.last()),
-                None => last.to_string(),
-            };
-            with_label_prefix(key!("fact-last"), text.into())
-        }
-        Subject::Received => {
-            with_label_prefix(key!("fact-gets"), name(evidence.received.as_ref()?))
-        }
-        Subject::Sent => with_label_prefix(key!("fact-sends"), name(evidence.sent.as_ref()?)),
-        Subject::Effect => effect_label(evidence.effect.as_ref()?),
-    })
 }
 
 /// Returns the label for a role. The trace reports only whether a server is the leader.
@@ -197,9 +157,9 @@ fn apply_msg_spans(all: &[Applied], now: usize) -> Vec<Span> {
     spans.into_iter().flatten().collect()
 }
 
-fn effect_label(effect: &Effect) -> Text {
+fn effect_spans(effect: &Effect) -> Vec<Span> {
     let number = |number: &u64| Arg::Number(*number);
-    match effect {
+    let text = match effect {
         Effect::Starts => t(key!("fact-starts")),
         Effect::RestartsTimer => t(key!("fact-timer")),
         Effect::HasNotSaved => t(key!("fact-not-saved")),
@@ -207,9 +167,7 @@ fn effect_label(effect: &Effect) -> Text {
             let server = server_name(*server);
             t(message!("fact-counts", server, index = number(index)))
         }
-        Effect::Applies(all, nth) => {
-            with_label_prefix(key!("fact-applies"), apply_msg_label(all.get(*nth)))
-        }
+        Effect::Applies(all, nth) => return apply_msg_spans(all, *nth),
         Effect::Writes(Some(index), rows) => {
             t(message!("fact-writes", index = number(index), rows = number(rows)))
         }
@@ -217,5 +175,6 @@ fn effect_label(effect: &Effect) -> Text {
         Effect::SavesRegion(conf, version) => {
             t(message!("fact-region", conf = number(conf), version = number(version)))
         }
-    }
+    };
+    vec![Span::Plain(text)]
 }

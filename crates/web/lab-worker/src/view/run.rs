@@ -215,7 +215,7 @@ pub(super) fn function_label(code: &Code) -> Text {
     if code.callers.is_empty() {
         return name;
     }
-    let callers = t(message!("run-called", lines = code.callers.join(", ")));
+    let callers = t(message!("report-callers", lines = code.callers.join(", ")));
     Arg::join(key!("pair-comma"), [name, callers])
 }
 

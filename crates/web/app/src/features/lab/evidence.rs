@@ -15,18 +15,17 @@ pub(super) struct StepEvidenceProps {
 #[function_component]
 pub(super) fn StepEvidence(props: &StepEvidenceProps) -> Html {
     let t = use_translation();
-    let Evidence { role, label, facts } = &props.evidence;
+    let Evidence { role, facts } = &props.evidence;
     html! {
         <>
-            <p class="evidence__values">
-                if let Some((term, role)) = role {
+            if let Some((term, role)) = role {
+                <p class="evidence__values">
                     <span class={term_chip(*term)}>
                         { t.t(message!("fact-term", term = Arg::Number(*term))) }
                     </span>
                     <span>{ role.as_ref().map(|role| t.format_arg(role)) }</span>
-                }
-                <span>{ label.as_ref().map(|label| t.format_arg(label)) }</span>
-            </p>
+                </p>
+            }
             <dl class="evidence" data-testid="lab-facts">
                 for fact in facts {
                     <div class={classes!(

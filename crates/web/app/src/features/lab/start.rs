@@ -88,6 +88,7 @@ pub(super) fn FirstBuild() -> Html {
             <section class="lab__card">
                 <ProgramStatus />
                 <p class="lab__text">{ t.t(key!("kit-first-build")) }</p>
+                <ManualOpen />
             </section>
         </>
     }
@@ -118,15 +119,27 @@ fn SetupSteps() -> Html {
             </li>
             <li class="setup__step">
                 <h2 class="setup__title"><RichText text={t.t(key!("start-bring"))} /></h2>
-                <p class="lab__text"><RichText text={t.t(key!("start-bring-more"))} /></p>
+                <p class="lab__text">{ t.t(key!("start-bring-more")) }</p>
                 <ProgramStatus />
-                <div class="setup__drop-zone">
-                    <ProgramButton label={t.t(key!("start-choose"))} />
-                    { t.t(key!("start-drop")) }
-                </div>
+                <ManualOpen />
                 <p class="lab__text">{ t.t(key!("start-private")) }</p>
             </li>
         </ol>
+    }
+}
+
+/// Opens a build without a connection to the kit.
+#[function_component]
+fn ManualOpen() -> Html {
+    let t = use_translation();
+    html! {
+        <>
+            <p class="lab__text"><RichText text={t.t(key!("start-manual"))} /></p>
+            <div class="setup__drop-zone">
+                <ProgramButton label={t.t(key!("start-choose"))} />
+                { t.t(key!("start-drop")) }
+            </div>
+        </>
     }
 }
 
