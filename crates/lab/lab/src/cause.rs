@@ -227,6 +227,12 @@ impl Cause {
         }
     }
 
+    /// Whether the run continued after this cause, so that it may have failed for another reason.
+    #[must_use]
+    pub const fn precedes_failure(&self) -> bool {
+        matches!(self, Self::Rule(_) | Self::DataRace(_) | Self::UnexportedField(_))
+    }
+
     /// Whether the sandbox ended the run at one of its limits, which `go test` does not have.
     pub(crate) fn is_sandbox_limit(&self) -> bool {
         match self {

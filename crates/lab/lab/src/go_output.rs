@@ -168,6 +168,10 @@ const DEADLOCK_MESSAGE: &str = "test timed out early because a server is deadloc
 const KILLED_STATE: &str = "select (no cases)";
 /// Precedes `term of LogEntry` in the warning that `labgob` prints once per lowercase field.
 const UNEXPORTED_FIELD_MARKER: &str = "labgob error: lower-case field ";
+/// Precedes the message of TinyKV's `log.Fatalf`, which exits after printing it.
+const FATAL_LOG_MARKER: &str = "[fatal] ";
+/// Maximum number of lines kept of that message.
+const MAX_FATAL_LINES: usize = 4;
 /// Go appends this to a panic that the test runner recovered.
 const RECOVERED_MARKER: &str = " [recovered";
 
@@ -178,7 +182,7 @@ pub(crate) struct GoOutput {
     has_failed: bool,
     is_skipped: bool,
     message: TestMessage,
-    /// The most recent line.
+    /// The most recent line, or all lines of a fatal log message.
     last: Option<String>,
     crash: Option<Crash>,
     /// State of the current goroutine in the dump, or `None` outside a dump.
@@ -235,7 +239,20 @@ impl GoOutput {
             self.unexported_field = program.outline.locate_field(owner, field);
         }
         if !text.is_empty() && !matches!(text, "PASS" | "FAIL") && !text.starts_with("=== ") {
-            self.last = Some(truncate_message(text));
+            self.record_last_line(text);
+        }
+    }
+
+    fn record_last_line(&mut self, text: &str) {
+        let Some(fatal) = self.last.as_mut().filter(|last| last.starts_with(FATAL_LOG_MARKER))
+        else {
+            let start = text.find(FATAL_LOG_MARKER).unwrap_or(0);
+            self.last = Some(truncate_message(&text[start..]));
+            return;
+        };
+        if fatal.lines().count() < MAX_FATAL_LINES {
+            fatal.push('\n');
+            fatal.push_str(&truncate_message(text));
         }
     }
 
@@ -403,6 +420,8 @@ impl GoOutput {
             _ => None,
         };
         match (self.message.text(), crash_reason) {
+            // TinyKV's tester prints this if it runs before the panic of a client has finished.
+            (Some(message), Some(crash)) if message.ends_with(": failure") => Some(crash),
             (Some(message), Some(crash)) => Some(format!("{message}\n{crash}")),
             (Some(message), None) => Some(message.to_owned()),
             (None, crash) => crash.or_else(|| self.last.clone().filter(|_| has_exited)),
@@ -482,7 +501,16 @@ fn parse_package_name(line: &str) -> Option<&str> {
 }
 
 fn truncate_message(text: &str) -> String {
-    text.chars().take(MAX_MESSAGE_CHARS).collect()
+    match text.char_indices().nth(MAX_MESSAGE_CHARS) {
+        Some((end, _)) => format!("{}…", &text[..end]),
+        None => text.to_owned(),
+    }
+}
+
+/// Decodes a line that the program has printed, and removes its terminal colors.
+#[must_use]
+pub fn plain_text(line: &[u8]) -> String {
+    anstream::adapter::strip_str(&String::from_utf8_lossy(line)).to_string()
 }
 
 #[cfg(test)]

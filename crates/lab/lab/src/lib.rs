@@ -40,7 +40,7 @@ pub use self::context::FailureContext;
 pub use self::contract::BrokenRule;
 pub use self::execute::Executor;
 pub use self::generated::{GENERATED_TEST_PREFIX, Plan, Story};
-pub use self::go_output::{Crash, Waiting};
+pub use self::go_output::{Crash, Waiting, plain_text};
 pub use self::kit::{KitLink, KitProgram, KitStatus, kit_for_page};
 pub use self::lead_up::PrecedingEvent;
 pub use self::length::Length;

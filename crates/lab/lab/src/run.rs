@@ -11,7 +11,7 @@ use wasi_host::End;
 use crate::cause::Cause;
 use crate::context::{FailureContext, Fallback};
 use crate::flood::FloodDetector;
-use crate::go_output::{AWAITS_VOTES_STATE, Crash, GoOutput, Waiting};
+use crate::go_output::{AWAITS_VOTES_STATE, Crash, GoOutput, Waiting, plain_text};
 use crate::lead_up::LeadUp;
 use crate::{BrokenRule, InconclusiveReason, Length, Program, Schedule, Story, TesterCheck, Topic};
 
@@ -117,7 +117,7 @@ impl<'a> Observer<'a> {
                     on_event(&timed);
                     self.record_event(&timed);
                 }
-                None => self.go.read(self.program, &String::from_utf8_lossy(line)),
+                None => self.go.read(self.program, &plain_text(line)),
             }
         }
         if let Some(kept) = &mut self.lines

@@ -58,6 +58,8 @@ impl TestMessage {
     fn append(&mut self, line: &str) {
         let addition = match line.strip_prefix("Error:") {
             Some(error) => format!(" {}", error.trim()),
+            // Testify repeats the name of the test.
+            None if line.starts_with("Test:") => return,
             None if self.source == Some(Source::Fatal) => format!("\n{}", base_name(line)),
             None => format!("\n{line}"),
         };
@@ -124,6 +126,7 @@ mod tests {
             "        \tError Trace:\ta_test.go:7",
             "        \tError:      \tNot equal:",
             "        \t            \texpected: 1",
+            "        \tTest:       \tTestA",
         ];
         assert_eq!(message(&assertion.repeat(2)), "a_test.go:7: Not equal:\nexpected: 1");
     }

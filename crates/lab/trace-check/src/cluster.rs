@@ -372,9 +372,10 @@ impl Cluster {
             server.stale_responses.clear();
             let led = old.filter(|old| old.is_leader() && now.is_leader());
             server.led_before = led.map(|old| old.term);
-            server.never_led = true;
         }
-        server.never_led &= now.leads == Some(false);
+        if now.leads != Some(false) {
+            server.may_have_led = Some(now.term);
+        }
         server.log_end = server.log_end.max(now.log_end());
         if !now.is_leader() {
             server.leads = None;

@@ -160,7 +160,8 @@ impl Cluster {
         if now.is_leader() {
             self.knows_terms |= kind != Kind::Other;
             self.confirm_leader(from, term);
-        } else if needs_leader && server.never_led && server.suspect_send.is_none() {
+        } else if needs_leader && server.may_have_led != Some(term) && server.suspect_send.is_none()
+        {
             let step = self.record_step(from, None, text);
             self.servers[from].suspect_send = Some((term, step));
         }
@@ -561,7 +562,7 @@ impl Cluster {
         let step = now.step;
         let early = server.early.take();
         if let Some((term, sent)) = server.suspect_send.take()
-            && (own != term || server.never_led)
+            && (own != term || server.may_have_led != Some(term))
             && self.knows_terms
         {
             let state = self.steps.get(sent).map_or(step, |sent| sent.before);

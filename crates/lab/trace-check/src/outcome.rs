@@ -196,7 +196,7 @@ impl TraceViolation {
 
     /// Whether the violation does lasting harm only by damaging the logs or the data, which would
     /// be another violation.
-    const fn is_transient(&self) -> bool {
+    pub(crate) const fn is_transient(&self) -> bool {
         use Invariant::{CurrentTermCommit, ElectionSafety, OneVotePerTerm};
         matches!(self.rule, ElectionSafety | OneVotePerTerm | CurrentTermCommit)
             || matches!(
@@ -204,6 +204,7 @@ impl TraceViolation {
                 Some(
                     Anomaly::CommitDecreased { .. }
                         | Anomaly::CommitBeyondLog { .. }
+                        | Anomaly::TermDecreased { .. }
                         | Anomaly::VotedForOlderLog { .. }
                         | Anomaly::OutdatedAnswer { .. }
                         | Anomaly::VoteUnsaved { .. }
@@ -233,7 +234,7 @@ impl TraceViolation {
             _ if self.is_early_reply() => next.loses_state(),
             _ if !self.is_over_at(next.end_us()) => true,
             Some(Anomaly::Store(_)) => next.loses_data(),
-            _ => next.is_log_damage() || next.rule == Invariant::ElectionSafety,
+            _ => next.is_log_damage() || next.is_transient() || next.loses_state(),
         }
     }
 

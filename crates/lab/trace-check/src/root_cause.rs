@@ -67,7 +67,8 @@ impl TraceChecker {
         let next = outcome
             .later
             .iter()
-            .find(|later| !later.is_early_reply() && !later.is_often_harmless());
+            .filter(|later| !later.is_early_reply() && !later.is_often_harmless())
+            .find(|later| !later.is_transient() || !root.can_cause(later));
         let unrelated = next.filter(|next| !root.can_cause(next));
         let deviation = self.suspect_deviation(Some(unrelated.unwrap_or(root)));
         if let Some(cause) = deviation.or(unrelated.cloned()) {

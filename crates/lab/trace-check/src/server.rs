@@ -262,8 +262,9 @@ pub(crate) struct Server {
     pub(crate) is_removed: bool,
     /// Requests that the server is currently handling.
     pub(crate) open: Vec<u64>,
-    /// Whether every state line in the current term has reported the server as not being leader.
-    pub(crate) never_led: bool,
+    /// The term of the latest state line that did not rule out that the server is leader. A server
+    /// whose term has decreased can enter that term again.
+    pub(crate) may_have_led: Option<u64>,
     /// The term in which this server has acted as leader, or `None` if it is not a confirmed
     /// leader.
     pub(crate) leads: Option<u64>,

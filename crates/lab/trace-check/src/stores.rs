@@ -281,7 +281,7 @@ impl Stores {
         let installs = commit.is_none() && group.has_received_snapshot(line.server);
         let found = found.map(|conflict| match conflict.violation {
             // An index of 0 means that the store does not take the index from the snapshot at all.
-            StoreViolation::IndexDecreased { from, to } if installs && to > 0 => {
+            StoreViolation::IndexDecreased { from, to, .. } if installs && to > 0 => {
                 Conflict::new(StoreViolation::OldSnapshot { from, to }, conflict.first)
             }
             _ => conflict,
@@ -420,7 +420,8 @@ impl SavedPeer {
             return Some(Conflict::new(StoreViolation::AppliedEarly { index, commit }, raw));
         }
         let (from, first) = before.filter(|(from, _)| *from > index)?;
-        Some(Conflict::new(StoreViolation::IndexDecreased { from, to: index }, first))
+        let is_apply = commit.is_some();
+        Some(Conflict::new(StoreViolation::IndexDecreased { from, to: index, is_apply }, first))
     }
 }
 

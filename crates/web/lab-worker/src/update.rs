@@ -128,7 +128,7 @@ impl ShownRun {
         let mut us = self.output.last().map_or(0, |(us, _)| *us);
         for line in trace::lines(lines).filter(|line| !line.is_empty()) {
             let Some(timed) = Timed::parse(line) else {
-                let text = truncate(&String::from_utf8_lossy(line), MAX_LINE_CHARS);
+                let text = truncate(&lab::plain_text(line), MAX_LINE_CHARS);
                 self.output.push((us, text));
                 continue;
             };

@@ -3,7 +3,7 @@
 use anyhow::Result;
 use i18n::{Locale, Message, format::format_seconds, key, message};
 use lab::{
-    Bug, Cause, InconclusiveReason, Program, RunResult, Search, SearchProgress, TestCount, Verdict,
+    Bug, InconclusiveReason, Program, RunResult, Search, SearchProgress, TestCount, Verdict,
 };
 use serde::Serialize;
 use trace_check::Code;
@@ -220,7 +220,7 @@ fn print_bug(bug: &Bug, progress: &SearchProgress, program: &Program, locale: &L
     for test in &bug.tests {
         let name = program.test_name(test.test).unwrap_or_default();
         println!("  {name} {}", locale.translate(&progress.describe_runs(test)));
-        if test.reason.is_some() && matches!(cause, Cause::Rule(_)) {
+        if test.reason.is_some() && cause.precedes_failure() {
             println!("    {}", locale.t(key!("report-later")));
         }
         for line in test.reason.iter().flat_map(|reason| reason.lines()) {

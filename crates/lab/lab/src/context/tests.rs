@@ -272,7 +272,8 @@ fn violations_with_same_advice_are_one_bug_only_on_a_known_line() {
     // Both violations break the rule for membership changes.
     let bug_count = |at: &str| {
         let saved = |conf, stores| {
-            let region = format!(r#""version":1,"conf":{conf},"stores":{stores},"removed":false"#);
+            let peers = format!(r#""members":{stores},"stores":{stores}"#);
+            let region = format!(r#""version":1,"conf":{conf},{peers},"removed":false"#);
             format!(r#"{{"us":{conf},"group":1,"region":1,{region}{at}}}"#) + "\n"
         };
         search(&[&saved(1, "[1,1]"), &(saved(1, "[1]") + &saved(2, "[1]"))]).len()
@@ -502,4 +503,18 @@ fn test_that_sometimes_hangs_does_not_pass_as_written() {
     search.record(RunResult::hung(Schedule { test: 0, number: 3 }, 1), 1);
     assert_eq!(search.progress().course_verdict(), Some(Verdict::Inconclusive));
     assert!(en(&search.progress().bugs[0].describe_scope()).contains("ended at a limit"));
+}
+
+#[test]
+fn colored_fatal_log_keeps_its_values() {
+    let output =
+        "00:00:06 test_test.go:3: \x1b[0;31m[fatal] wrong value\nwant:ab\ngot: a\n\x1b[0m\n";
+    assert_eq!(run(1, output).reason.as_deref(), Some("[fatal] wrong value\nwant:ab\ngot: a"));
+}
+
+#[test]
+fn failure_line_before_a_panic_does_not_make_a_second_card() {
+    let panic = panic_at(&[("tinykv/kv/test_raftstore.(*Cluster).Request", "cluster.go:3")]);
+    let bugs = search(&[&panic, &format!("    test_test.go:46: failure\n{panic}")]);
+    assert_eq!(kinds(&bugs), ["The test fails"]);
 }

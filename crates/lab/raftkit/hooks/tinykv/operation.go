@@ -44,6 +44,15 @@ type StoreReply struct {
 	End     []byte // the end key of the scanned region
 }
 
+// checkRange rejects a scan whose region ends before key. Its lack of rows does not mean that the
+// key is missing.
+func (r StoreReply) checkRange(key []byte) StoreReply {
+	if !(keyRange{end: r.End}).contains(key) {
+		return StoreReply{Outcome: Malformed}
+	}
+	return r
+}
+
 // The outcomes of a request or operation. The UI displays a localized message for each outcome.
 const (
 	Done      = "done"
@@ -192,7 +201,7 @@ func (o *operation) sendOnce(r StoreRequest) StoreReply {
 	call := historyCallNames[r.Verb]
 	isUnexplainedRead := call == "Get" && o.isAfterTest && !isTraced
 	if call == "" || isUnexplainedRead {
-		return o.cluster.Send(r)
+		return o.cluster.Send(r).checkRange(r.Key)
 	}
 	var values [][]byte
 	if call == "Put" {
@@ -206,7 +215,7 @@ func (o *operation) sendOnce(r StoreRequest) StoreReply {
 		r.Value = append(bytes.Clone(r.Key), 0)
 		r.Limit = 1
 	}
-	reply := o.cluster.Send(r)
+	reply := o.cluster.Send(r).checkRange(r.Key)
 	if o.isFinal {
 		hasResponse := reply.Outcome == Done || reply.Outcome == Refused
 		trackOutage(r.Store, r.Region.ID, hasResponse, errorName(reply.Details))
@@ -249,9 +258,6 @@ func (o *operation) scan(start, end []byte, limit int) StoreReply {
 		all.Rows = append(all.Rows, part.Rows...)
 		if len(part.End) == 0 {
 			break
-		}
-		if bytes.Compare(part.End, start) <= 0 {
-			return StoreReply{Outcome: Malformed}
 		}
 		start = part.End
 	}

@@ -101,8 +101,12 @@ func (h *storeSession) awaitService(keys []string) (failure string) {
 				if slices.ContainsFunc(allReplicas, h.isRemovedLeader) {
 					control.IsInconclusive = true
 				}
+				outcome := reply.Outcome
+				if outcome == Unknown {
+					outcome = "no response"
+				}
 				return fmt.Sprintf("%s %q still fails %v after the last fault: %s %s", verb, key,
-					control.RecoveryTimeout, reply.Outcome, reply.Error)
+					control.RecoveryTimeout, outcome, reply.Error)
 			}
 		}
 	}

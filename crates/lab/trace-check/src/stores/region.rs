@@ -95,7 +95,8 @@ impl Region {
         }
         let stores = Members::from_ids(self.store_ids.as_ref()?);
         let is_shared = (stores.known.count_ones() as usize) < stores.count;
-        is_shared.then_some(StoreViolation::PeersShareStore { region })
+        let is_repeated = self.peer_ids.windows(2).any(|ids| ids[0] == ids[1]);
+        is_shared.then_some(StoreViolation::PeersShareStore { region, is_repeated })
     }
 
     pub(super) fn has_same_members(&self, other: &Self) -> bool {

@@ -20,8 +20,9 @@ pub(crate) enum StoreViolation {
     EpochDecreased { from: (u64, u64), to: (u64, u64) },
     /// A store persists an applied index above the commit index.
     AppliedEarly { index: u64, commit: u64 },
-    /// The persisted applied index decreases.
-    IndexDecreased { from: u64, to: u64 },
+    /// The persisted applied index decreases. `is_apply` is false if the write initializes a peer
+    /// or installs a snapshot.
+    IndexDecreased { from: u64, to: u64, is_apply: bool },
     /// An entry is marked as applied on disk before its data is written.
     DataAfterIndex { index: u64 },
     /// A removed peer keeps applying entries.
@@ -38,8 +39,9 @@ pub(crate) enum StoreViolation {
     Responds(ResponseFlaw),
     /// `conf_ver` increases by one to `conf`, but nothing else changes.
     EpochWithoutChange { conf: u64 },
-    /// A region has two peers on one store.
-    PeersShareStore { region: u32 },
+    /// A region has two peers on one store. `is_repeated` is set if they have the same ID.
+    /// Otherwise the store may just as well have missed the removal of the first.
+    PeersShareStore { region: u32, is_repeated: bool },
     /// A region's end key is not greater than its start key.
     EmptyRegion { region: u32 },
     /// The number of Raft members differs from that of the persisted region.
@@ -134,7 +136,7 @@ impl StoreViolation {
                 new_conf = to.1
             ),
             Self::AppliedEarly { index, commit } => message!("rule-store-early", index, commit),
-            Self::IndexDecreased { from, to } => message!("rule-store-index", index = from, to),
+            Self::IndexDecreased { from, to, .. } => message!("rule-store-index", index = from, to),
             Self::OldSnapshot { from, to } => {
                 message!("rule-store-stale-snapshot", index = from, to)
             }
@@ -161,7 +163,7 @@ impl StoreViolation {
             Self::Responds(ResponseFlaw::OtherResults) => message!("rule-store-other-results"),
             Self::Responds(ResponseFlaw::NoTxn) => message!("rule-store-no-txn"),
             Self::EpochWithoutChange { conf } => message!("rule-store-no-change", conf),
-            Self::PeersShareStore { region } => {
+            Self::PeersShareStore { region, .. } => {
                 message!("rule-store-two-peers", region = id(region))
             }
             Self::EmptyRegion { region } => message!("rule-store-empty", region = id(region)),
@@ -189,6 +191,9 @@ impl StoreViolation {
             }
             Self::AppliedEarly { .. } => {
                 (key!("summary-store-early"), key!("advice-store-apply-committed"))
+            }
+            Self::IndexDecreased { is_apply: false, .. } => {
+                (key!("summary-store-index"), UNKNOWN_CAUSE)
             }
             Self::IndexDecreased { .. } => {
                 (key!("summary-store-index"), key!("advice-store-apply-once"))
@@ -225,6 +230,9 @@ impl StoreViolation {
             }
             Self::EpochWithoutChange { .. } => {
                 (key!("summary-store-no-change"), key!("advice-store-skip-repeated"))
+            }
+            Self::PeersShareStore { is_repeated: false, .. } => {
+                (key!("summary-store-two-peers"), UNKNOWN_CAUSE)
             }
             Self::PeersShareStore { .. } => {
                 (key!("summary-store-two-peers"), key!("advice-store-skip-repeated"))

@@ -299,3 +299,21 @@ fn blames_commit_decrease_if_commit_and_applied_share_field() {
     assert_eq!(line, "raft.go:590 AppendEntries");
     assert_eq!(moments[1], "S0 lowers its commit index to before the first entry");
 }
+
+#[test]
+fn leader_that_reenters_its_term_has_still_won_it() {
+    let mut trace = new_cluster(3);
+    trace.elect(0, &[1, 2]);
+    trace.elect(1, &[0, 2]);
+    trace.commit_new_entry(1, &[0, 2]);
+    for term in [1, 2] {
+        trace.update_server(1, ("raft.go:9", "Step"), |server| {
+            (server.term, server.leads) = (term, false);
+        });
+    }
+    trace.wait(10).send_append(1, 2, 0);
+    trace.wait(10).campaign(1);
+    let outcome = trace.outcome();
+    let mut violations = outcome.broken.iter().chain(&outcome.later);
+    assert!(violations.all(|violation| !en(&violation.title()).contains("without winning")));
+}

@@ -574,3 +574,14 @@ fn entry_skipped_by_advance_marks_no_line() {
     assert_eq!(title, "S1 marks entry 9 as applied without applying it");
     assert_eq!(line, "");
 }
+
+#[test]
+fn two_peers_on_one_store_get_advice_only_if_one_was_added_twice() {
+    let has_advice = |ids| {
+        let mut trace = new_region(3);
+        let line = saved_region_line(0, 1, (1, 2), "", "").replace("[1,2,3]", ids);
+        trace.emit_event(&format!(r#"{line},"stores":[1,2,2]"#));
+        en(&trace.violation().expect("expected a violation").advice()).contains("`Peers`")
+    };
+    assert_eq!(["[1,2,2]", "[1,2,8]"].map(has_advice), [true, false]);
+}

@@ -317,3 +317,12 @@ fn vote_loses_data_once_the_outdated_candidate_leads() {
     assert_eq!(after.broken, before.broken);
     assert!(after.loses_data() && !before.loses_data());
 }
+
+#[test]
+fn term_that_decreased_long_ago_does_not_explain_a_failure() {
+    let mut trace = new_cluster(3);
+    trace.campaign(1);
+    trace.wait(5).update_server(1, ("raft.go:9", "Step"), |server| server.term = 0);
+    assert!(trace.outcome().can_explain_failure(1_000_000));
+    assert!(!trace.outcome().can_explain_failure(60_000_000));
+}

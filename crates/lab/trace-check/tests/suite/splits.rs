@@ -156,3 +156,12 @@ fn detects_different_split_after_first_store_has_moved_on() {
     let added_later = NEW.replace("\"conf\":1", "\"conf\":5").replace("[5,6]", "[5,9]");
     assert_eq!(compare(&added_later), "");
 }
+
+/// A message can create the same peer while the split is still creating it.
+#[test]
+fn peer_that_is_initialized_twice_gets_no_advice_about_applying() {
+    let reset = r#""group":4,"wrote":1,"index":0,"rows":0,"at":"peer_storage.go:60""#;
+    let violation = check(&[create(4, 1, NEW), reset.to_owned()]).expect("expected a violation");
+    assert!(en(&violation.advice()).contains("not the mistake"));
+    assert_eq!(violation.location(), None);
+}

@@ -49,8 +49,7 @@ fn bug_test_view(build: &Build, bug: &Bug, test: &BugTest) -> view::BugTest {
         _ => true,
     };
     let reason = test.reason.clone().filter(is_new).map(|reason| Remark {
-        // A different bug may have made the test fail after a violation.
-        text: matches!(bug.cause, Cause::Rule(_)).then(|| t(key!("report-later"))),
+        text: bug.cause.precedes_failure().then(|| t(key!("report-later"))),
         output: Some(reason),
     });
     view::BugTest {
