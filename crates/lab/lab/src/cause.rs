@@ -7,7 +7,7 @@ use types::codec;
 
 use crate::{
     BrokenRule, TesterCheck, Topic,
-    go_output::{AWAITS_VOTES_STATE, Crash, HOLDS_LOCK_STATE, Waiting},
+    go_output::{AWAITS_VOTES_STATE, Crash, HOLDS_LOCK_STATE, IN_RPC_STATE, Waiting},
 };
 
 /// Panics that happen far from their cause, each with the key of its explanation. The first is
@@ -157,6 +157,9 @@ impl Cause {
             Self::DataRace(_) => message!("failure-race-detail"),
             Self::UnexportedField(_) => message!("failure-unexported-detail"),
             Self::Failed { .. } => message!("failure-test-detail"),
+            Self::TesterCheck(
+                TesterCheck::Compaction | TesterCheck::Membership | TesterCheck::Split,
+            ) => message!("tester-needs-commits"),
             Self::UnitTest(_) | Self::TesterCheck(_) => verbatim(""),
         }
     }
@@ -222,6 +225,11 @@ impl Cause {
                 Self::Crash(Crash::Panic { message, code: None }),
                 Self::Crash(Crash::Panic { message: other, code: None }),
             ) => wording(message) == wording(other),
+            // The time limit can interrupt an endless loop on any of its lines.
+            (Self::Crash(Crash::Timeout(_)), _) => {
+                let is_same_file = places.is_none_or(|(one, other)| one.file == other.file);
+                is_same_kind && is_same_file && is_same_function
+            }
             _ if has_lines => is_same_kind && is_same_line,
             _ => is_same_kind && is_same_function,
         }
@@ -278,6 +286,7 @@ impl Waiting {
             match self.state.as_str() {
                 HOLDS_LOCK_STATE => key!("goroutine-holds-lock"),
                 AWAITS_VOTES_STATE => key!("goroutine-votes"),
+                IN_RPC_STATE => key!("goroutine-rpc"),
                 "chan receive" => key!("goroutine-receive"),
                 "select" => key!("goroutine-select"),
                 "sleep" => key!("goroutine-sleep"),

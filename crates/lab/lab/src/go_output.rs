@@ -20,6 +20,8 @@ const SOCKET_CALLS: [&str; 4] = ["listen tcp", "listen udp", "listen unix", "dia
 pub(crate) const HOLDS_LOCK_STATE: &str = "keeps a lock";
 /// Synthetic [`Waiting`] state that raftkit reports for a loop that waits for its vote requests.
 pub(crate) const AWAITS_VOTES_STATE: &str = "vote replies";
+/// Synthetic [`Waiting`] state inside `labrpc`, whose channels and sleeps are not the student's.
+pub(crate) const IN_RPC_STATE: &str = "RPC";
 
 /// How the Go program crashed.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -146,6 +148,8 @@ const TEST_FILE_MARKER: &str = "_test.go:";
 /// The `labrpc` function that calls a server. Since the 2026 labs, the test also calls servers
 /// through it.
 const DISPATCH_FRAME: &str = "(*Service).dispatch";
+/// Marks the `labrpc` functions that send a request and wait for its reply.
+const RPC_CALL_FRAME: &str = "labrpc.(*ClientEnd).";
 /// Prefix of the last frame in a goroutine's stack, which belongs to the parent goroutine.
 const CREATED_BY_PREFIX: &str = "created by ";
 /// Marks a frame in TinyKV's test harness, whose clients run in separate goroutines.
@@ -294,6 +298,9 @@ impl GoOutput {
     /// Parses the first line of a stack frame, which names the function.
     fn read_function_line(&mut self, line: &str) {
         self.detect_harness_abort(line);
+        if self.state.is_some() && line.contains(RPC_CALL_FRAME) {
+            self.state = Some(IN_RPC_STATE.to_owned());
+        }
         self.function = parse_function_name(line).to_owned();
         self.package = parse_package_name(line).map(str::to_owned);
         if !line.starts_with(CREATED_BY_PREFIX) {

@@ -229,12 +229,16 @@ impl TraceViolation {
 
     /// Whether the violation `next` can be a result of this one.
     pub(crate) fn can_cause(&self, next: &Self) -> bool {
-        match self.anomaly() {
+        if self.is_early_reply() {
             // A reply before persisting does harm only through state that a restart loses.
-            _ if self.is_early_reply() => next.loses_state(),
-            _ if !self.is_over_at(next.end_us()) => true,
-            Some(Anomaly::Store(_)) => next.loses_data(),
-            _ => next.is_log_damage() || next.is_transient() || next.loses_state(),
+            return next.loses_state();
+        }
+        let is_ongoing = !self.is_over_at(next.end_us());
+        match (self.anomaly(), next.anomaly()) {
+            (Some(Anomaly::Store(_)), _) => is_ongoing || next.loses_data(),
+            // Raft would have to damage a log before it could damage a store.
+            (_, Some(Anomaly::Store(_))) => is_ongoing && !self.is_transient(),
+            _ => is_ongoing || next.is_log_damage() || next.is_transient() || next.loses_state(),
         }
     }
 

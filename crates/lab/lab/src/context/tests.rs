@@ -322,7 +322,7 @@ fn failed_tests_are_grouped_by_the_wording_of_their_messages() {
 fn same_violation_is_one_bug_that_lists_its_lines() {
     let bugs = search(&[TERM_DECREASES, &TERM_DECREASES.replace("raft.go:2", "raft.go:9")]);
     let last_lines = bugs.iter().filter_map(|bug| Some(en(&bug.describe_evidence().last()?)));
-    assert!(last_lines.eq(["Other runs break the same rule at raft.go:9."]));
+    assert!(last_lines.eq(["Other runs show this at raft.go:9."]));
 }
 
 #[test]
@@ -517,4 +517,17 @@ fn failure_line_before_a_panic_does_not_make_a_second_card() {
     let panic = panic_at(&[("tinykv/kv/test_raftstore.(*Cluster).Request", "cluster.go:3")]);
     let bugs = search(&[&panic, &format!("    test_test.go:46: failure\n{panic}")]);
     assert_eq!(kinds(&bugs), ["The test fails"]);
+}
+
+#[test]
+fn retry_loop_is_one_bug_wherever_it_times_out() {
+    let timeout = |frames: &[_]| {
+        let frames = [frames, &[("raft.TestA", "test_test.go:3")]].concat();
+        panic_at(&frames).replace("panic: oh", "panic: test timed out after 2m10s")
+    };
+    let call = ("6.5840/labrpc.(*ClientEnd).Call", "labrpc.go:114");
+    let [first, second] = ["raft.go:2", "raft.go:3"].map(|line| ("raft.(*Raft).applier", line));
+    let bugs = search(&[&timeout(&[call, first]), &timeout(&[second])]);
+    let details: Vec<_> = bugs.iter().map(|bug| en(&bug.cause.detail())).collect();
+    assert_eq!(details, ["raft.go:2 applier is still retrying or waiting for an RPC."]);
 }

@@ -326,3 +326,11 @@ fn term_that_decreased_long_ago_does_not_explain_a_failure() {
     assert!(trace.outcome().can_explain_failure(1_000_000));
     assert!(!trace.outcome().can_explain_failure(60_000_000));
 }
+
+#[test]
+fn recent_vote_does_not_explain_a_wrong_epoch() {
+    let mut trace = vote_for_outdated_log();
+    save_epoch(trace.wait(1), 3);
+    save_epoch(trace.wait(1), 2);
+    assert_eq!(summaries(&trace.outcome())[0], "A region's epoch decreases");
+}
