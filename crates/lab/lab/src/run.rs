@@ -250,9 +250,14 @@ impl<'a> Observer<'a> {
         reason: Option<&str>,
     ) -> Failure {
         let fatal = self.take_fatal_cause(end, virtual_ms);
+        let has_location = fatal.as_ref().is_some_and(|cause| cause.code().is_some());
         let topic = Topic::of_test(self.program, self.schedule.test);
-        let broken_rule =
-            self.broken_rules.drain(..).find(|rule| has_failed && rule.is_relevant(topic));
+        let broken_rule = self
+            .broken_rules
+            .drain(..)
+            .filter(|rule| has_failed && topic.is_some_and(|topic| topic.builds_on(rule.topic)))
+            .filter(|rule| !has_location || rule.is_relevant(topic))
+            .min_by_key(|rule| !rule.is_relevant(topic));
         let assertion = topic
             .map(Cause::UnitTest)
             .or_else(|| TesterCheck::from_reason(self.program, reason?).map(Cause::TesterCheck))

@@ -72,6 +72,22 @@ impl Topic {
         )
     }
 
+    /// Whether the tests of this topic rely on `other`, as replication relies on elections.
+    pub(crate) fn builds_on(self, other: Self) -> bool {
+        let layer = |topic| match topic {
+            Self::Restart
+            | Self::Log
+            | Self::Timer
+            | Self::Terms
+            | Self::Campaigns
+            | Self::Votes
+            | Self::Heartbeats => 0,
+            Self::Appends | Self::Replication | Self::Commits => 1,
+            Self::Ready | Self::Snapshots | Self::Membership | Self::Transfer => 2,
+        };
+        layer(other) <= layer(self)
+    }
+
     /// The key of the topic's name.
     const fn key(self) -> Key {
         match self {

@@ -444,7 +444,7 @@ fn broken_rule_explains_only_a_failed_unit_test() {
         ["A new peer does not know the members of its group"]
     );
     assert_eq!(describe(&rules[..1], &student_panic()), ["A server panics (raft.go:9)"]);
-    assert_eq!(describe(&rules[..1], failed), ["Unit test failed: voting"]);
+    assert_eq!(describe(&["replication-progress"], failed), ["Unit test failed: voting"]);
     assert_eq!(describe(&["other"], failed), ["Unit test failed: voting"]);
 }
 
