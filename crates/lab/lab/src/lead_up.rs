@@ -61,7 +61,8 @@ pub(crate) struct LeadUp {
     /// Whether groups are TinyKV regions, whose servers are named after their stores alone.
     is_tinykv: bool,
     events: Vec<RecordedEvent>,
-    started: BTreeSet<Peer>,
+    /// The peers whose next start is a restart.
+    restartable: BTreeSet<Peer>,
     /// The last entry that each service has received since its server started.
     applied: BTreeMap<Peer, u64>,
 }
@@ -76,13 +77,20 @@ impl LeadUp {
         match timed.line {
             // A test can reuse the ID of a group for new servers.
             Line::Shard(ShardEvent::GroupStarted) => {
-                self.started.retain(|peer| peer.group != timed.group);
+                self.restartable.retain(|peer| peer.group != timed.group);
             }
             Line::Start { server, .. } => {
                 self.applied.remove(&peer(server));
-                if !self.started.insert(peer(server)) {
+                if self.restartable.remove(&peer(server)) {
                     self.add(timed, server, EventKind::Restart, message!("story-restart"));
                 }
+                // A running TinyKV store can create the same peer again, for example in a split.
+                if !self.is_tinykv {
+                    self.restartable.insert(peer(server));
+                }
+            }
+            Line::Crash { server, .. } if self.is_tinykv => {
+                self.restartable.insert(peer(server));
             }
             Line::Snapshot { server, index } => {
                 let text = message!("before-snapshot-taken", index);

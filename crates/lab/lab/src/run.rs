@@ -19,8 +19,8 @@ use crate::{BrokenRule, InconclusiveReason, Length, Program, Schedule, Story, Te
 pub const SLICE_US: u32 = 100_000;
 /// Maximum size of the trace and output kept in [`RunResult::lines`], in bytes.
 const MAX_TRACE_BYTES: usize = 64 << 20;
-/// A test counts as making progress if a client got a response within this many virtual
-/// milliseconds.
+/// A test counts as making progress if a client got a response, or `Start` accepted a command,
+/// within this many virtual milliseconds.
 const PROGRESS_WINDOW_MS: u64 = 60_000;
 
 /// The result of one run.
@@ -73,8 +73,8 @@ pub struct Observer<'a> {
     broken_rules: Vec<BrokenRule>,
     /// The goroutines that were blocked when the test failed.
     blocked: Vec<Waiting>,
-    /// When a client last received a response, in virtual milliseconds.
-    last_response_ms: Option<u64>,
+    /// When the test last made progress, in virtual milliseconds.
+    last_progress_ms: Option<u64>,
     hash: u64,
     lines: Option<Vec<u8>>,
     /// Whether the run was stopped at a violation, so that its test neither passed nor failed.
@@ -96,7 +96,7 @@ impl<'a> Observer<'a> {
             race: None,
             broken_rules: Vec::new(),
             blocked: Vec::new(),
-            last_response_ms: None,
+            last_progress_ms: None,
             hash: 0,
             lines: include_lines.then(Vec::new),
             is_stopped: false,
@@ -134,7 +134,9 @@ impl<'a> Observer<'a> {
         self.actions.record(timed);
         self.lead_up.record(timed);
         match &timed.line {
-            Line::Completion(_) => self.last_response_ms = Some(timed.us / 1_000),
+            Line::Completion(_) | Line::Command { .. } => {
+                self.last_progress_ms = Some(timed.us / 1_000)
+            }
             Line::DataRace(causes) => self.race = causes.location(),
             Line::BrokenRule { rule, call, causes } => {
                 self.broken_rules.extend(BrokenRule::new(rule, call, causes.function));
@@ -289,7 +291,7 @@ impl<'a> Observer<'a> {
             None => cause_of_end(end, self.program)?,
         };
         let makes_progress =
-            self.last_response_ms.is_some_and(|ms| virtual_ms < ms + PROGRESS_WINDOW_MS);
+            self.last_progress_ms.is_some_and(|ms| virtual_ms < ms + PROGRESS_WINDOW_MS);
         let is_only_slow =
             self.has_delays() && makes_progress && is_timeout_without_deadlock(&cause);
         (!is_only_slow).then_some(cause)

@@ -531,3 +531,24 @@ fn retry_loop_is_one_bug_wherever_it_times_out() {
     let details: Vec<_> = bugs.iter().map(|bug| en(&bug.cause.detail())).collect();
     assert_eq!(details, ["raft.go:2 applier is still retrying or waiting for an RPC."]);
 }
+
+#[test]
+fn tinykv_peer_restarts_only_after_its_store_has_stopped() {
+    let program = Program { course: "tinykv".to_owned(), ..program() };
+    let restarts = |between: &str| {
+        let start = r#"{"us":4,"start":1,"incarnation":2,"of":3}"#;
+        let mut observer = Observer::new(&program, Schedule { test: 0, number: 1 }, false);
+        observer.read([start, between, start, STALE_READ].join("\n").as_bytes());
+        observer.finish(&End::Exit(1), 10).context.lead_up.len()
+    };
+    assert_eq!(["", r#"{"us":4,"kill":1,"incarnation":2}"#].map(restarts), [0, 1]);
+}
+
+#[test]
+fn raft_test_that_delays_only_slow_down_is_inconclusive() {
+    let timeout = "panic: test timed out after 5m0s\n";
+    let slow = [r#"{"us":1,"command":1,"to":0,"in":1}"#, timeout].join("\n");
+    assert_eq!(run(2, &slow).verdict(), Verdict::Inconclusive);
+    assert_eq!(run(1, &slow).verdict(), Verdict::Failed);
+    assert_eq!(run(2, timeout).verdict(), Verdict::Failed);
+}

@@ -132,7 +132,7 @@ impl RegionText {
         let peers: Vec<_> = peers.iter().map(|(store, id)| format!("S{store}={id}")).collect();
         Some(Self {
             range: format!("[{}, {end})", quote(keys.0)),
-            epoch: format!("({version}, {conf})"),
+            epoch: format!("{conf}/{version}"),
             peers: peers.join(" "),
         })
     }

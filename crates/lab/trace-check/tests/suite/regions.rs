@@ -116,7 +116,7 @@ fn detects_region_mismatch_and_epoch_decrease() {
     assert_eq!(find_store_violation(&[&all, &saved_region_line(0, 2, (1, 5), "", "6b")]), None);
     let differ = find_store_violation(&[&all, &saved_region_line(0, 2, (2, 5), "", "6b")])
         .expect("expected a violation");
-    assert_eq!(differ.0, "S1 and S2 save region 0 in epoch (2, 5) with different key ranges");
+    assert_eq!(differ.0, "S1 and S2 save region 0 in epoch 5/2 with different key ranges");
     let on = |store, stores| {
         format!("{},\"stores\":{stores}", saved_region_line(0, store, (2, 5), "", ""))
     };
@@ -124,7 +124,7 @@ fn detects_region_mismatch_and_epoch_decrease() {
     assert!(find_store_violation(&[&on(1, "[1,2,3]"), &on(2, "[3,2,1]")]).is_some());
     let decreased = find_store_violation(&[&all, &saved_region_line(0, 1, (2, 4), "", "")])
         .expect("expected a violation");
-    assert_eq!(decreased.0, "The epoch on S1 decreases from (2, 5) to (2, 4)");
+    assert_eq!(decreased.0, "The epoch on S1 decreases from 5/2 to 4/2");
 }
 
 #[test]
@@ -222,7 +222,7 @@ fn detects_epoch_and_data_divergence() {
     assert_eq!(find_store_violation(&[&one, &other, &first, &holds(2, 7, 50)]), None);
     assert_eq!(find_store_violation(&[&one, &other, &first, &holds(2, 8, 51)]), None);
     let split = saved_region_line(0, 2, (2, 1), "", "6b");
-    let title = "S1 and S2 have both applied entry 7 but have saved epochs (1, 1) and (2, 1)";
+    let title = "S1 and S2 have both applied entry 7 but have saved epochs 1/1 and 1/2";
     let (second, next) = (holds(2, 7, 50), holds(1, 8, 50));
     let found = find_store_violation(&[&one, &split, &first, &second, &next]);
     assert_eq!(found, Some((title.to_owned(), 2)));

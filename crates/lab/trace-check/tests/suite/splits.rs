@@ -79,9 +79,9 @@ fn unsaved_split_shows_values_and_line_that_creates_peer() {
     let violation = check(&[create(4, 1, NEW), apply(4, 6)]).expect("expected a violation");
     let events: Vec<_> = violation.moments.iter().map(|moment| en(&moment.title())).collect();
     let expected = [
-        "The latest saved state of region 1 on S1: keys [\"\", ∞), epoch (1, 1), \
+        "The latest saved state of region 1 on S1: keys [\"\", ∞), epoch 1/1, \
          peer IDs S1=1 S2=2",
-        "S1 creates its peer of region 4: keys [\"m\", ∞), epoch (2, 1), peer IDs S1=5 S2=6",
+        "S1 creates its peer of region 4: keys [\"m\", ∞), epoch 1/2, peer IDs S1=5 S2=6",
     ];
     assert_eq!(events, expected);
     assert!(zh(&violation.moments[1].title()).contains("Region 4 的 peer：键范围 [\"m\", ∞)"));
