@@ -33,7 +33,7 @@ impl Bug {
     }
 
     /// Describes the events that prove the violation in the shortest run, and then the other lines
-    /// that break the same rule.
+    /// that show the bug.
     pub fn describe_evidence(&self) -> impl Iterator<Item = Message> {
         let events = self.cause.moments().iter().map(|moment| {
             let event = with_place(moment.title(), moment.code.as_ref());

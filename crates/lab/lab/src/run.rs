@@ -73,8 +73,10 @@ pub struct Observer<'a> {
     broken_rules: Vec<BrokenRule>,
     /// The goroutines that were blocked when the test failed.
     blocked: Vec<Waiting>,
-    /// When the test last made progress, in virtual milliseconds.
-    last_progress_ms: Option<u64>,
+    /// When a client last received a response, in virtual milliseconds.
+    last_response_ms: Option<u64>,
+    /// When `Start` last accepted a command, in virtual milliseconds.
+    last_command_ms: Option<u64>,
     hash: u64,
     lines: Option<Vec<u8>>,
     /// Whether the run was stopped at a violation, so that its test neither passed nor failed.
@@ -96,7 +98,8 @@ impl<'a> Observer<'a> {
             race: None,
             broken_rules: Vec::new(),
             blocked: Vec::new(),
-            last_progress_ms: None,
+            last_response_ms: None,
+            last_command_ms: None,
             hash: 0,
             lines: include_lines.then(Vec::new),
             is_stopped: false,
@@ -134,9 +137,8 @@ impl<'a> Observer<'a> {
         self.actions.record(timed);
         self.lead_up.record(timed);
         match &timed.line {
-            Line::Completion(_) | Line::Command { .. } => {
-                self.last_progress_ms = Some(timed.us / 1_000)
-            }
+            Line::Completion(_) => self.last_response_ms = Some(timed.us / 1_000),
+            Line::Command { .. } => self.last_command_ms = Some(timed.us / 1_000),
             Line::DataRace(causes) => self.race = causes.location(),
             Line::BrokenRule { rule, call, causes } => {
                 self.broken_rules.extend(BrokenRule::new(rule, call, causes.function));
@@ -198,7 +200,10 @@ impl<'a> Observer<'a> {
         outcome.resolve_locations(&self.program.outline);
         let cause = failure.choose_cause(&outcome, self.program);
         // Lost values can break any rule, but the other causes have evidence of their own.
-        let is_vague = matches!(cause, Some(Cause::Rule(_) | Cause::Failed { .. }));
+        let is_vague = matches!(
+            cause,
+            Some(Cause::Rule(_) | Cause::Failed { .. } | Cause::TesterCheck(TesterCheck::Snapshot))
+        );
         let cause = match unexported_field {
             Some(field) if has_failed && is_vague => Some(Cause::UnexportedField(field)),
             _ => cause.or(self.race.map(Cause::DataRace)),
@@ -290,8 +295,9 @@ impl<'a> Observer<'a> {
             Some(crash) => Cause::Crash(crash),
             None => cause_of_end(end, self.program)?,
         };
-        let makes_progress =
-            self.last_progress_ms.is_some_and(|ms| virtual_ms < ms + PROGRESS_WINDOW_MS);
+        // Commands count only without clients, whose endless retries are commands too.
+        let progress_ms = self.last_response_ms.or(self.last_command_ms);
+        let makes_progress = progress_ms.is_some_and(|ms| virtual_ms < ms + PROGRESS_WINDOW_MS);
         let is_only_slow =
             self.has_delays() && makes_progress && is_timeout_without_deadlock(&cause);
         (!is_only_slow).then_some(cause)

@@ -42,12 +42,14 @@ pub enum Topic {
 }
 
 /// The words in a test's name that determine its topic. The first match wins.
-const KEYWORDS: [(Topic, &str); 11] = [
+const KEYWORDS: [(Topic, &str); 12] = [
+    // These elections end with a comparison of the logs.
+    (Topic::Replication, "OverwriteNewerLogs DuelingCandidates CandidateConcede OldMessages"),
     (Topic::Transfer, "Transfer"),
     (Topic::Membership, "AddNode RemoveNode RawNodePropose"),
     (Topic::Ready, "RawNode"),
     (Topic::Snapshots, "Snap Restore"),
-    (Topic::Terms, "UpdateTerm ResetTerm Stepdown Fallback Disruptive OldMessages"),
+    (Topic::Terms, "UpdateTerm ResetTerm Stepdown Fallback Disruptive"),
     (Topic::Timer, "Timeout"),
     (Topic::Commits, "Commit"),
     (Topic::Heartbeats, "Beat"),

@@ -14,8 +14,7 @@ pub enum Verdict {
     Passed,
     /// No run has finished.
     NotRun,
-    /// No run passed and none showed a bug: each was skipped, or failed under injected delays that
-    /// can also make a correct Raft fail.
+    /// The runs show neither that the test passes nor that it fails.
     Inconclusive,
     /// A run failed or violated an invariant.
     Failed,

@@ -235,7 +235,9 @@ impl TraceViolation {
         }
         let is_ongoing = !self.is_over_at(next.end_us());
         match (self.anomaly(), next.anomaly()) {
-            (Some(Anomaly::Store(_)), _) => is_ongoing || next.loses_data(),
+            (Some(Anomaly::Store(_)), _) => {
+                is_ongoing || next.loses_data() && !next.is_log_damage()
+            }
             // Raft would have to damage a log before it could damage a store.
             (_, Some(Anomaly::Store(_))) => is_ongoing && !self.is_transient(),
             _ => is_ongoing || next.is_log_damage() || next.is_transient() || next.loses_state(),

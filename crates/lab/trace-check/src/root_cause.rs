@@ -68,7 +68,7 @@ impl TraceChecker {
             .later
             .iter()
             .filter(|later| !later.is_early_reply() && !later.is_often_harmless())
-            .find(|later| !later.is_transient() || !root.can_cause(later));
+            .find(|later| !later.is_transient() || root.is_early_reply());
         let unrelated = next.filter(|next| !root.can_cause(next));
         let deviation = self.suspect_deviation(Some(unrelated.unwrap_or(root)));
         if let Some(cause) = deviation.or(unrelated.cloned()) {
