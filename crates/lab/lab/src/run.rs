@@ -19,8 +19,8 @@ use crate::{BrokenRule, InconclusiveReason, Length, Program, Schedule, Story, Te
 pub const SLICE_US: u32 = 100_000;
 /// Maximum size of the trace and output kept in [`RunResult::lines`], in bytes.
 const MAX_TRACE_BYTES: usize = 64 << 20;
-/// A test counts as making progress if a client got a response, or `Start` accepted a command,
-/// within this many virtual milliseconds.
+/// A test counts as making progress if a client got a response, or `Start` accepted a command in a
+/// test without clients, within this many virtual milliseconds.
 const PROGRESS_WINDOW_MS: u64 = 60_000;
 
 /// The result of one run.
@@ -73,10 +73,9 @@ pub struct Observer<'a> {
     broken_rules: Vec<BrokenRule>,
     /// The goroutines that were blocked when the test failed.
     blocked: Vec<Waiting>,
-    /// When a client last received a response, in virtual milliseconds.
-    last_response_ms: Option<u64>,
-    /// When `Start` last accepted a command, in virtual milliseconds.
-    last_command_ms: Option<u64>,
+    /// When the test last made progress, in virtual milliseconds.
+    last_progress_ms: Option<u64>,
+    has_clients: bool,
     hash: u64,
     lines: Option<Vec<u8>>,
     /// Whether the run was stopped at a violation, so that its test neither passed nor failed.
@@ -98,8 +97,8 @@ impl<'a> Observer<'a> {
             race: None,
             broken_rules: Vec::new(),
             blocked: Vec::new(),
-            last_response_ms: None,
-            last_command_ms: None,
+            last_progress_ms: None,
+            has_clients: false,
             hash: 0,
             lines: include_lines.then(Vec::new),
             is_stopped: false,
@@ -137,8 +136,12 @@ impl<'a> Observer<'a> {
         self.actions.record(timed);
         self.lead_up.record(timed);
         match &timed.line {
-            Line::Completion(_) => self.last_response_ms = Some(timed.us / 1_000),
-            Line::Command { .. } => self.last_command_ms = Some(timed.us / 1_000),
+            Line::Invocation(_) => self.has_clients = true,
+            // A client's endless retries are commands too.
+            Line::Command { .. } if self.has_clients => {}
+            Line::Completion(_) | Line::Command { .. } => {
+                self.last_progress_ms = Some(timed.us / 1_000);
+            }
             Line::DataRace(causes) => self.race = causes.location(),
             Line::BrokenRule { rule, call, causes } => {
                 self.broken_rules.extend(BrokenRule::new(rule, call, causes.function));
@@ -295,9 +298,8 @@ impl<'a> Observer<'a> {
             Some(crash) => Cause::Crash(crash),
             None => cause_of_end(end, self.program)?,
         };
-        // Commands count only without clients, whose endless retries are commands too.
-        let progress_ms = self.last_response_ms.or(self.last_command_ms);
-        let makes_progress = progress_ms.is_some_and(|ms| virtual_ms < ms + PROGRESS_WINDOW_MS);
+        let makes_progress =
+            self.last_progress_ms.is_some_and(|ms| virtual_ms < ms + PROGRESS_WINDOW_MS);
         let is_only_slow =
             self.has_delays() && makes_progress && is_timeout_without_deadlock(&cause);
         (!is_only_slow).then_some(cause)
@@ -546,6 +548,17 @@ mod tests {
             |end_ms, number| result_from_output_at(end_ms, number, lines, &End::Exit(2)).cause;
         assert_eq!(cause(300_000, 2), None);
         assert!(cause(300_000, 1).is_some() && cause(580_000, 2).is_some());
+    }
+
+    #[test]
+    fn retries_of_an_unanswered_client_are_not_progress() {
+        let request = r#"{"us":1,"ask":7,"client":1,"call":"Get","key":"x"}"#;
+        let retry = r#"{"us":290000000,"command":9,"to":0,"in":1}"#;
+        for early_response in [r#"{"us":2,"answer":7}"#, ""] {
+            let lines = [request, early_response, retry, "panic: test timed out after 5m"];
+            let cause = result_from_output_at(300_000, 2, &lines.join("\n"), &End::Exit(2)).cause;
+            assert!(matches!(cause, Some(Cause::Crash(Crash::Timeout(_)))), "{lines:?}");
+        }
     }
 
     #[test]

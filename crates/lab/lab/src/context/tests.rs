@@ -416,26 +416,44 @@ fn tinykv_unit_tests_are_grouped_by_topic() {
     );
 }
 
-#[test]
-fn broken_rule_explains_only_a_failed_unit_test() {
+/// Summarizes the cause of a TinyKV unit test that breaks `rules` and then prints `end`.
+fn unit_test_causes(test: &str, rules: &[&str], end: &str) -> Vec<String> {
     let program = Program {
         course: "tinykv".to_owned(),
-        tests: vec!["TestVoter2AB".to_owned()],
+        tests: vec![test.to_owned()],
         files: [("raft.go", RAFT), ("raft_test.go", "")]
             .map(|(name, text)| (name.to_owned(), text.to_owned()))
             .into(),
         ..Program::default()
     };
-    let describe = |rules: &[&str], end: &str| {
-        let mut observer = Observer::new(&program, Schedule::default(), false);
-        for rule in rules {
-            let line = format!(r#"{{"us":1,"breaks":"{rule}","during":"Step","in":"Step"}}"#);
-            observer.read(line.as_bytes());
+    let mut observer = Observer::new(&program, Schedule::default(), false);
+    for rule in rules {
+        let line = format!(r#"{{"us":1,"breaks":"{rule}","during":"Step","in":"Step"}}"#);
+        observer.read(line.as_bytes());
+    }
+    observer.read(end.as_bytes());
+    let result = observer.finish(&End::Exit(u32::from(!end.contains("PASS"))), 0);
+    result.cause.iter().map(summary).collect()
+}
+
+#[test]
+fn election_test_that_compares_logs_relies_on_votes_and_replication() {
+    for rule in ["votes-response", "replication-progress"] {
+        let expected = [en(&i18n::Message::computed(format!("contract-{rule}")))];
+        for test in [
+            "TestLeaderElectionOverwriteNewerLogs2AB",
+            "TestDuelingCandidates2AB",
+            "TestCandidateConcede2AB",
+            "TestOldMessages2AB",
+        ] {
+            assert_eq!(unit_test_causes(test, &[rule], "--- FAIL: TestA\n"), expected, "{test}");
         }
-        observer.read(end.as_bytes());
-        let result = observer.finish(&End::Exit(u32::from(!end.contains("PASS"))), 0);
-        result.cause.iter().map(summary).collect::<Vec<_>>()
-    };
+    }
+}
+
+#[test]
+fn broken_rule_explains_only_a_failed_unit_test() {
+    let describe = |rules: &[&str], end: &str| unit_test_causes("TestVoter2AB", rules, end);
     let (rules, failed) = (["terms-old", "votes-response"], "--- FAIL: TestA\n");
     assert!(describe(&rules, "--- PASS: TestA\n").is_empty());
     assert_eq!(describe(&rules, failed), ["A peer does not respond to a vote request"]);
@@ -469,6 +487,14 @@ fn lowercase_field_is_not_blamed_for_an_exceeded_limit() {
     let output = "labgob error: lower-case field term of Entry in RPC will break your Raft\n    \
         test_test.go:3: too many RPC bytes; got 9, expected 5\n--- FAIL: TestA\n";
     assert_eq!(kinds(&search(&[output])), ["The servers send too many bytes"]);
+}
+
+#[test]
+fn lowercase_field_explains_a_rejected_snapshot() {
+    let warning = "labgob error: lower-case field term of Entry in RPC will break your Raft\n";
+    let failure = "    test_test.go:3: nil snapshot\n--- FAIL: TestA\n";
+    assert!(matches!(run(1, failure).cause, Some(Cause::TesterCheck(_))));
+    assert!(matches!(run(1, &[warning, failure].concat()).cause, Some(Cause::UnexportedField(_))));
 }
 
 #[test]

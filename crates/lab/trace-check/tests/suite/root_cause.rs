@@ -334,3 +334,33 @@ fn recent_vote_does_not_explain_a_wrong_epoch() {
     save_epoch(trace.wait(1), 2);
     assert_eq!(summaries(&trace.outcome())[0], "A region's epoch decreases");
 }
+
+/// Makes store 1 write the data of entry 5 after marking that entry as applied.
+fn save_data_late(trace: &mut Trace) {
+    save_applied(trace, 5, r#""commit":5,"#);
+    trace.wait(1).emit_event(r#""wrote":1,"incarnation":1,"commit":5,"rows":1"#);
+}
+
+#[test]
+fn late_data_does_not_hide_the_vote_that_elects_an_outdated_leader() {
+    let mut trace = vote_for_outdated_log();
+    let vote = trace.outcome().broken;
+    save_data_late(&mut trace);
+    trace.wait(1).elect(2, &[1]);
+    assert_eq!(trace.outcome().broken, vote);
+}
+
+#[test]
+fn late_data_explains_a_stale_read_but_not_a_damaged_log() {
+    let keeps_blame = |damage: fn(&mut Trace)| {
+        let mut trace = five_applied_entries();
+        save_data_late(&mut trace);
+        let late_data = trace.violation().expect("expected a violation");
+        damage(trace.wait(60_000));
+        trace.violation() == Some(late_data)
+    };
+    assert!(keeps_blame(add_stale_read));
+    assert!(!keeps_blame(|trace| {
+        trace.update_server(1, ("raft.go:9", "Step"), |server| server.log.truncate(2));
+    }));
+}
