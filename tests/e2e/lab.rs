@@ -115,7 +115,7 @@ async fn invalid_or_malicious_file_is_rejected() -> Result<()> {
         // Switch the language without a reload.
         page.click(&by("settings-open")).await?;
         page.click(&by("lang-zh")).await?;
-        wait_for_text(&page, "lab-refused", "js.wasm 没有启动").await
+        wait_for_text(&page, "lab-refused", "js.wasm 已被阻止运行").await
     })
     .await
 }
@@ -198,6 +198,27 @@ async fn skipped_test_is_shown_as_inconclusive() -> Result<()> {
         stop_search(&page).await?;
         wait_for_text(&page, "lab-title", "inconclusive").await?;
         audit_page(&page, fixture.kind, "an inconclusive test").await
+    })
+    .await
+}
+
+#[tokio::test]
+async fn search_stays_stopped_when_a_replay_is_opened_at_once() -> Result<()> {
+    run_parallel(|fixture| async move {
+        let dir = tempfile::tempdir()?;
+        // The replay must still be computing when the worker reports that the search has stopped.
+        let restore = "rf.readPersist(persister.ReadRaftState())";
+        let slow_panic = "func() { n := 0; spin: n++; if n < 5e8 { goto spin }; panic(n) }()";
+        let program = build_lab(dir.path(), Some((restore, slow_panic))).await?;
+        let page = fixture.page("&lab=1").await?;
+        choose_file(&page, &program).await?;
+        page.find_within(&by("lab-watch"), SEARCH_TIMEOUT).await?;
+        let stop_and_watch = "
+            document.querySelector('[data-testid=lab-stop]').click();
+            document.querySelector('[data-testid=lab-watch]').click();";
+        page.eval::<()>(stop_and_watch, &[]).await?;
+        page.click(&by("lab-back")).await?;
+        page.find(&by("lab-go-on")).await.map(drop)
     })
     .await
 }

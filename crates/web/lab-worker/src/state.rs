@@ -62,7 +62,7 @@ pub enum Kit {
 pub struct Search {
     /// The results so far.
     pub progress: SearchProgress,
-    /// Whether any runs are in progress.
+    /// Whether runs are in progress and the search has not been stopped.
     pub is_running: bool,
     /// Number of workers.
     pub workers: u32,

@@ -124,9 +124,11 @@ impl Pool {
     pub(super) fn search_status(&self) -> crate::Search {
         let state = self.0.state.borrow();
         let progress = state.search.as_ref().map(Search::progress);
+        let has_runs = state.workers.iter().any(|worker| worker.run.is_some());
         crate::Search {
             progress: progress.cloned().unwrap_or_default(),
-            is_running: state.workers.iter().any(|worker| worker.run.is_some()),
+            // A stopped pool still runs the schedules that the page wants to show.
+            is_running: has_runs && !state.is_stopped,
             workers: state.workers.len() as u32,
             is_memory_full: state.is_memory_full,
         }

@@ -237,7 +237,11 @@ impl Worker {
                 self.cancel_load();
                 self.handle(Event::NoWorker(error));
             }
-            PoolEvent::Shown(result) => self.handle(Event::Ran(result)),
+            PoolEvent::Shown(result) => {
+                self.handle(Event::Ran(result));
+                // This may have been the pool's last run.
+                self.report_progress();
+            }
             PoolEvent::Progress => {
                 if !self.is_progress_due {
                     self.is_progress_due = true;

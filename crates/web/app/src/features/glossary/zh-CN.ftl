@@ -8,7 +8,7 @@ about-entry-contradicted = { $store } 是任期 { $term } 的 Leader，但没有
 about-entry-few-disks = 这还不够，而且 { $store } 只统计自己任期 { $term } 的条目有多少副本。
 about-entry-earlier-term = { $store } 只统计自己任期 { $term } 的条目有多少副本。其中一个提交后，此条目也随之提交。
 about-entry-needs-disks = 有 { $quorum } 块磁盘存下它之后，它就会提交。
-about-entry-needs-answers = { $store } 收到 { $quorum } 块磁盘的确认后就会提交它。
+about-entry-needs-answers = { $store } 收到 { $quorum } 个投票者的确认后就会提交它。
 
 glossary-role-leader = 接收命令，追加到自己的日志并发送给其他副本。每个任期最多一个。
     .source = Raft §5.1, §5.2 · StateLeader

@@ -36,7 +36,7 @@ example-second = S0 投票给 S1
 refused-no-module = { $file } 不是 WebAssembly 文件
 refused-no-kit = { $file } 不是由工具包生成的
 refused-other-kit = { $file } 来自另一版本的工具包
-refused-forbidden = { $file } 没有启动
+refused-forbidden = { $file } 已被阻止运行
 refused-steps = 请完成第 1、2 步，再选择 `raft.wasm`。
 refused-again = 请重新下载 raftkit.go，再运行一次。
 refused-import = 它导入了 `{ $name }`。工具包生成的程序只能使用时钟、随机数和自己的输出。
@@ -85,7 +85,7 @@ time-seconds = { $count } 秒
 
 worker-restarted = 运行你的服务器的 Worker 崩溃或失去响应，测试已重新开始。
 
-memory-full = 内存已满。
+memory-full = 内存不足。
 memory-full-more = 同时运行的调度变少，所以需要更久。关闭其他标签页可以腾出内存。
 
 bug-watch = 看它如何发生
@@ -223,7 +223,7 @@ fault-unreliable = 网络开始丢失和延迟消息
 fault-reliable = 网络恢复可靠
 
 find-label = 课程：找出那一行
-find-task = 这个 Raft 有一行是错的。观看它的运行，问问服务器为什么这样投票，然后在下面选出那一行。
+find-task = 这个 Raft 有一行是错的。观察各服务器如何投票，然后在下面选出那一行。
 find-choose = 哪一行是错的？
 find-answer = 显示答案
 find-missed = 这一行是对的。

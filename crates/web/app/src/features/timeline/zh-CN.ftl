@@ -9,7 +9,7 @@ timeline-live = 实时
 timeline-end = 结尾
 timeline-filter = 按消息类型筛选
 timeline-all-messages = 所有消息
-timeline-too-fast = 淡色：速度太快，无法显示每条消息
+timeline-too-fast = 淡色：消息太多，无法全部显示
 
 timeline-bar-leader = 任期 { $term } 的 Leader
 timeline-bar-candidate = 任期 { $term } 的 Candidate
