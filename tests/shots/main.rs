@@ -61,7 +61,7 @@ impl Camera {
         ensure!(fixture.kind == Kind::Chromium, "screenshots require Chromium");
         let suffix = format!("{}-{theme}", size.0);
         let query = format!("hooks=1&theme={theme}&lang={lang}&{query}");
-        let url = fixture.server.url(&format!("/?cluster=shots-{suffix}&{query}"));
+        let url = fixture.server.url(&format!("/?{query}"));
         let page = Page::new(fixture.browser(&Options::default()).await?, &url);
         resize(&page, size).await?;
         page.open().await?;
