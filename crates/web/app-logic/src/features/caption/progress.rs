@@ -10,11 +10,8 @@ use types::{
 };
 
 use super::{
-    Caption,
-    leadership::{Leadership, Quorum, find_store},
-    report::Report,
-    scheduler::describe_step,
-    snapshot, store_message,
+    Caption, leadership::Leadership, report::Report, scheduler::describe_step, snapshot,
+    store_message, write::describe_replication,
 };
 use crate::text::{Message, format::join_stores};
 
@@ -29,14 +26,14 @@ impl Report<'_> {
             }
             return caption.detail(transfer.title).details(transfer.details);
         }
-        let replication = leader.and_then(|leader| {
-            let index = self.uncommitted_entry(leader)?;
-            Some(self.describe_replication(leader, index))
-        });
-        match replication {
-            Some(sentences) => caption.details(sentences),
-            None => caption.detail(self.describe_wait()),
+        if let Some(leader) = leader
+            && let Some(index) = self.uncommitted_entry(leader)
+        {
+            return caption
+                .detail(self.describe_entry(index))
+                .details(describe_replication(self.frame, leader, index));
         }
+        caption.detail(self.describe_wait())
     }
 
     fn describe_goal(self) -> Caption {
@@ -106,20 +103,11 @@ impl Report<'_> {
         Some(*index)
     }
 
-    fn describe_replication(self, leader: &StoreFrame, index: LogIndex) -> Vec<Message> {
-        let quorum = Quorum::new(self.frame, leader);
-        let saved = quorum.count(|voter| {
-            find_store(self.frame, voter).is_some_and(|store| store.has_persisted(leader, index))
-        });
-        let entry = match self.snapshot_receiver() {
+    fn describe_entry(self, index: LogIndex) -> Message {
+        match self.snapshot_receiver() {
             Some(receiver) => store_message(key!("caption-snapshot-no-op"), receiver),
             None => message!("caption-request-entry", index = index.get()),
-        };
-        vec![
-            entry,
-            quorum.message(key!("caption-write-needs")),
-            message!("caption-write-saved", count = saved),
-        ]
+        }
     }
 
     /// What the request is waiting for while it has no entry in the log.

@@ -1,8 +1,8 @@
 //! Tests of what the caption says about a frame. The `page` soak has tests with real runs.
 
 use frames::{
-    ActionReport, BeforeAction, Frame, LoggedOperation, Members, OperationFrame, OperationState,
-    ProcessStatus,
+    ActionReport, BeforeAction, EntrySummary, Frame, LoggedOperation, Members, OperationFrame,
+    OperationState, ProcessStatus,
     action::{Action, AdminOperation},
     recovery::Outage,
 };
@@ -209,6 +209,20 @@ fn frame_with_request(command: AdminCommand, state: AdminState) -> Frame {
         other_elections: Vec::new(),
     });
     frame
+}
+
+#[test]
+fn request_that_a_quorum_has_saved_waits_for_replies() {
+    let target = RegionId::new(2);
+    let narrate_saved = |saved| {
+        let merge = AdminCommand::Step(OperatorStep::Merge { target });
+        let mut frame = frame_with_request(merge, AdminState::Pending);
+        frame.stores = frame_with_write(saved).stores;
+        frame.stores[0].summaries = vec![(LogIndex::new(7), EntrySummary::PrepareMerge { target })];
+        narrate(&frame)
+    };
+    assert!(narrate_saved(2).ends_with("So far, 2 have."));
+    assert!(narrate_saved(4).ends_with("4 have, and S1 is waiting for their replies."));
 }
 
 #[test]

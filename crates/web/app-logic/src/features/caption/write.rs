@@ -3,7 +3,7 @@
 use frames::{Frame, OperationFrame, OperationState, StoreFrame};
 use i18n::{Key, key, message};
 use types::{
-    raft::{LogPosition, Role},
+    raft::{LogIndex, LogPosition, Role},
     store::{ColumnFamily, Command, CommandResult},
 };
 
@@ -100,25 +100,12 @@ impl<'a> Write<'a> {
             );
         }
 
-        let quorum = Quorum::new(self.frame, proposer);
-        let has_saved = |voter| {
-            find_store(self.frame, voter)
-                .is_some_and(|store| store.has_persisted(proposer, entry.index))
-        };
-        let progress = message!(
-            if quorum.is_reached(has_saved) {
-                store_message(key!("caption-write-acknowledging"), proposer.id)
-            } else {
-                message!("caption-write-saved")
-            },
-            count = quorum.count(has_saved)
-        );
         let caption = if reaches_quorum(self.frame, proposer) {
             Caption::new(by_proposer(key!("caption-write-replicating")))
         } else {
             Caption::new(by_proposer(key!("caption-write-stuck"))).warning()
         };
-        Some(caption.detail(quorum.message(key!("caption-write-needs"))).detail(progress))
+        Some(caption.details(describe_replication(self.frame, proposer, entry.index)))
     }
 
     fn describe_commit(self) -> Caption {
@@ -158,4 +145,22 @@ impl<'a> Write<'a> {
         };
         elide_middle(short, MAX_COMMAND_CHARS)
     }
+}
+
+/// Says how many voters must save the leader's uncommitted entry at `index`, and how many have.
+pub(super) fn describe_replication(
+    frame: &Frame,
+    leader: &StoreFrame,
+    index: LogIndex,
+) -> [Message; 2] {
+    let quorum = Quorum::new(frame, leader);
+    let has_saved =
+        |voter| find_store(frame, voter).is_some_and(|store| store.has_persisted(leader, index));
+    let count = quorum.count(has_saved);
+    let progress = if quorum.is_reached(has_saved) {
+        message!("caption-write-acknowledging", count, store = leader.id.to_string())
+    } else {
+        message!("caption-write-saved", count)
+    };
+    [quorum.message(key!("caption-write-needs")), progress]
 }
