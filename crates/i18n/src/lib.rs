@@ -12,6 +12,7 @@ mod message;
 
 #[doc(hidden)]
 pub use i18n_macros::check;
+pub use i18n_macros::include_texts;
 
 pub use self::{
     key::Key,

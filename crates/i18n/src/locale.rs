@@ -235,9 +235,7 @@ named = { $store } leads, { $count ->
 
     #[test]
     fn all_locale_files_are_valid_fluent() {
-        let directory = concat!(env!("CARGO_MANIFEST_DIR"), "/../../www/locales");
-        for entry in std::fs::read_dir(directory).expect("the directory exists") {
-            let path = entry.expect("a readable entry").path();
+        for path in glob::glob("../../www/locales/[!.]*.ftl").expect("a valid pattern").flatten() {
             let text = std::fs::read_to_string(&path).expect("a readable file");
             let resource = FluentResource::try_new(text)
                 .unwrap_or_else(|(_, errors)| panic!("{}: {errors:?}", path.display()));

@@ -1,4 +1,5 @@
-//! Finds the built-in scenarios, bug demos and challenges, and lists them in `OUT_DIR`.
+//! Finds the built-in figures, bug demos and challenges, and lists them in `OUT_DIR`. Lessons are
+//! fetched at run time, so editing one compiles nothing.
 
 use std::{env, error::Error, fs, path::Path};
 
@@ -12,11 +13,10 @@ struct Scenario {
 }
 
 fn main() -> Result<(), Box<dyn Error>> {
-    println!("cargo::rerun-if-changed={DIRECTORY}");
     let directory = Path::new(DIRECTORY);
     let out = env::var("OUT_DIR")?;
     let out = Path::new(&out);
-    let scenarios = read_scenarios(directory)?;
+    let scenarios = read_scenarios(&directory.join("figures"))?;
     fs::write(out.join("built_in.rs"), list(&scenarios, "BUILT_IN_SCENARIOS", "BUILT_IN_FILES"))?;
     let demos = read_scenarios(&directory.join("bugs"))?;
     fs::write(out.join("bug_demos.rs"), list(&demos, "BUG_DEMOS", "BUG_DEMO_FILES"))?;
@@ -26,6 +26,7 @@ fn main() -> Result<(), Box<dyn Error>> {
 }
 
 fn read_scenarios(directory: &Path) -> Result<Vec<Scenario>, Box<dyn Error>> {
+    println!("cargo::rerun-if-changed={}", directory.display());
     let mut scenarios = Vec::new();
     for entry in fs::read_dir(directory)? {
         let entry = entry?;
@@ -33,8 +34,8 @@ fn read_scenarios(directory: &Path) -> Result<Vec<Scenario>, Box<dyn Error>> {
         let Some(id) = name.to_str().and_then(|name| name.strip_suffix(".toml")) else {
             continue;
         };
-        // This is the list of lessons.
-        if id == "index" {
+        // Editors and macOS put hidden files with the same extension beside the real ones.
+        if id.starts_with('.') {
             continue;
         }
         let text = fs::read_to_string(entry.path())?;

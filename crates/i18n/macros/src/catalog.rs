@@ -3,6 +3,7 @@
 use std::{
     collections::{BTreeMap, BTreeSet},
     fs,
+    path::PathBuf,
 };
 
 use fluent_syntax::{
@@ -10,8 +11,16 @@ use fluent_syntax::{
     parser,
 };
 
-/// The Fluent files, relative to the workspace.
-const FILES: [&str; 2] = ["crates/web/app/src/**/en.ftl", "www/locales/*.en.ftl"];
+/// Returns the Fluent files of the page's features, and the shared ones, in the language `tag`.
+pub(crate) fn find_files(tag: &str) -> Vec<PathBuf> {
+    let workspace = glob::Pattern::escape(concat!(env!("CARGO_MANIFEST_DIR"), "/../../.."));
+    let patterns = [
+        format!("{workspace}/crates/web/app/src/**/{tag}.ftl"),
+        format!("{workspace}/www/locales/[!.]*.{tag}.ftl"),
+    ];
+    let paths = patterns.iter().flat_map(|pattern| glob::glob(pattern).expect("a valid pattern"));
+    paths.map(|path| path.expect("a readable directory")).collect()
+}
 
 #[derive(Default)]
 pub(crate) struct Catalog(BTreeMap<String, Definition>);
@@ -23,14 +32,10 @@ struct Definition {
 
 impl Catalog {
     pub(crate) fn read() -> Self {
-        let workspace = glob::Pattern::escape(concat!(env!("CARGO_MANIFEST_DIR"), "/../../.."));
         let mut catalog = Self::default();
-        for pattern in FILES {
-            for path in glob::glob(&format!("{workspace}/{pattern}")).expect("a valid pattern") {
-                let path = path.expect("a readable directory");
-                let text = fs::read_to_string(&path).expect("a readable file");
-                catalog.add(&path.to_string_lossy(), &text);
-            }
+        for path in find_files("en") {
+            let text = fs::read_to_string(&path).expect("a readable file");
+            catalog.add(&path.to_string_lossy(), &text);
         }
         catalog
     }

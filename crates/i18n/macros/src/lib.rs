@@ -1,5 +1,5 @@
-//! Checks Fluent keys and variables at compile time. Use it through `i18n::key!` and
-//! `i18n::message!`.
+//! Includes the Fluent files, and checks keys and variables against them at compile time. Use it
+//! through `i18n`.
 
 mod catalog;
 
@@ -25,4 +25,18 @@ pub fn check(input: TokenStream) -> TokenStream {
         Err(error) => format!("compile_error!({error:?});"),
     };
     code.parse().expect("the code is valid Rust")
+}
+
+/// `include_texts!("en")` is a string with all Fluent files of that language.
+///
+/// A build script would have to watch the features' directories, and would then also run for a
+/// change of style.
+#[proc_macro]
+pub fn include_texts(input: TokenStream) -> TokenStream {
+    let files = catalog::find_files(input.to_string().trim_matches('"'));
+    let parts: Vec<String> = files
+        .iter()
+        .map(|file| format!("include_str!({:?}), '\\n'", file.to_string_lossy()))
+        .collect();
+    format!("concat!({})", parts.join(", ")).parse().expect("the code is valid Rust")
 }

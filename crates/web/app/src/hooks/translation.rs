@@ -2,12 +2,11 @@
 
 use std::{ops::Deref, rc::Rc};
 
-use i18n::{Lang, Locale};
+use i18n::{Lang, Locale, include_texts};
 use yew::prelude::*;
 
-/// The Fluent files of all features, as concatenated by `build.rs`.
-const ENGLISH: &str = include_str!(concat!(env!("OUT_DIR"), "/en.ftl"));
-const CHINESE: &str = include_str!(concat!(env!("OUT_DIR"), "/zh-CN.ftl"));
+const ENGLISH: &str = include_texts!("en");
+const CHINESE: &str = include_texts!("zh-CN");
 
 /// A shared [`Locale`] with all texts of the page.
 #[derive(Clone)]

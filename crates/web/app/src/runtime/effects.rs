@@ -58,7 +58,7 @@ impl Runtime {
             Effect::FetchLesson(id, step) => self.fetch_lesson(id, step),
             Effect::FetchFile(url) => self.fetch_custom_file(url),
             Effect::FetchScenario(id) => self.spawn_task(async move {
-                let text = files::fetch_text(&format!("scenarios/{id}.toml")).await;
+                let text = files::fetch_text(&format!("scenarios/figures/{id}.toml")).await;
                 Input::Event(Event::Scenario(text.unwrap_or_default()))
             }),
             Effect::FetchRecording(url) => self.spawn_task(fetch_recording(url)),
