@@ -101,10 +101,9 @@ mod nightly {
 
     async fn complete_every_lesson(window: Window) -> Result<()> {
         let mut ids = Vec::new();
-        for entry in fs::read_dir(TRANSCRIPTS)? {
-            ids.push(entry?.file_name().to_string_lossy().replace(".txt", ""));
+        for path in glob::glob("transcripts/lessons/[!.]*.txt")? {
+            ids.push(path?.file_stem().unwrap_or_default().to_string_lossy().into_owned());
         }
-        ids.sort();
         run_parallel(|fixture| async move { complete_all(&fixture, &ids, window).await }).await
     }
 

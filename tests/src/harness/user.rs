@@ -214,7 +214,8 @@ impl Page {
         let input = self.find(selector).await?;
         self.expand(selector).await?;
         // Use the keyboard, because Firefox's WebDriver `clear` does not notify the page.
-        input.send_keys(Key::Control + "a").await?;
+        let modifier = if cfg!(target_os = "macos") { Key::Meta } else { Key::Control };
+        input.send_keys(modifier + "a").await?;
         input.send_keys(Key::Delete + text).await?;
         Ok(())
     }

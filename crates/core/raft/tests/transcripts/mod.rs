@@ -6,7 +6,7 @@ mod runner;
 
 #[test]
 fn scripts_produce_their_transcripts() {
-    let pattern = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/transcripts/scripts/*.txt");
+    let pattern = "tests/transcripts/scripts/[!.]*.txt";
     let paths: Vec<_> = glob::glob(pattern).expect("invalid pattern").flatten().collect();
     assert!(!paths.is_empty(), "no file matches {pattern}");
     for path in paths {

@@ -54,7 +54,8 @@ globalThis.postMessage = (buffer) => {
   write(new Uint8Array(buffer));
 };
 
-const program = `${dir}/assets/${readdirSync(`${dir}/assets`)[0]}/lab-worker`;
+const hash = readdirSync(`${dir}/assets`).find((name) => /^[0-9a-f]+$/.test(name));
+const program = `${dir}/assets/${hash}/lab-worker`;
 const bindings = new Function(`${readFileSync(`${program}.js`)}\nreturn wasm_bindgen;`)();
 bindings.initSync({ module: readFileSync(`${program}_bg.wasm`) });
 let module;

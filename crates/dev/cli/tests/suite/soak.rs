@@ -2,19 +2,19 @@
 
 use std::process::{Command, Output};
 
-/// Runs a `cargo xtask` command line in a shell at the workspace root.
-fn run_shell(line: &str) -> Output {
-    let root = concat!(env!("CARGO_MANIFEST_DIR"), "/../../..");
+/// Runs a `cargo xtask` command line at the workspace root.
+fn run_xtask(line: &str) -> Output {
+    let arguments = line.strip_prefix("cargo xtask").expect("not an xtask command");
     // Call the binary built for this test directly, because `cargo xtask` would rebuild it.
-    let line = line.replacen("cargo xtask", env!("CARGO_BIN_EXE_cli"), 1);
-    let output = Command::new("sh").current_dir(root).args(["-c", &line]).output();
-    output.expect("failed to run sh")
+    let mut cli = Command::new(env!("CARGO_BIN_EXE_cli"));
+    cli.args(arguments.split_whitespace()).current_dir("../../..");
+    cli.output().expect("failed to run the CLI")
 }
 
 /// Runs a soak with an injected bug, then runs the reproduction command of the first failure.
 fn assert_failure_is_reproducible(profile: &str, seeds: &str, rule: &str) {
     let search = format!("cargo xtask soak --seeds {seeds} --profile {profile} --rule {rule}");
-    let found = run_shell(&search);
+    let found = run_xtask(&search);
     assert!(!found.status.success(), "the injected bug was not found");
     let text = String::from_utf8_lossy(&found.stdout).into_owned();
     let mut lines = text.lines();
@@ -23,7 +23,7 @@ fn assert_failure_is_reproducible(profile: &str, seeds: &str, rule: &str) {
     let failure = failure.unwrap_or_else(|| panic!("no failure line in the output:\n{text}"));
     let command = lines.next().expect("a command should follow the failure").trim().to_owned();
     assert!(command.starts_with("cargo xtask soak --seeds "), "{command}");
-    let rerun = run_shell(&command);
+    let rerun = run_xtask(&command);
     assert!(!rerun.status.success());
     let text = String::from_utf8_lossy(&rerun.stdout).into_owned();
     let mut lines = text.lines().skip_while(|line| *line != failure);
@@ -43,7 +43,7 @@ fn printed_command_reproduces_failure_with_trace() {
 #[test]
 fn shrunk_run_violates_the_same_invariant() {
     let seed = "cargo xtask soak --seeds 0..1 --profile store --rule entry_reapplied_on_restart";
-    let output = run_shell(&format!("{seed} --shrink"));
+    let output = run_xtask(&format!("{seed} --shrink"));
     let text = String::from_utf8_lossy(&output.stdout).into_owned();
     let mut lines = text.lines().skip_while(|line| !line.contains("shrunk from"));
     let failure = lines.nth(1).unwrap_or_else(|| panic!("{text}"));

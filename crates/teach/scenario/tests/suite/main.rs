@@ -7,6 +7,7 @@ extern crate wasm_test as wasm_bindgen_test;
 mod bugs;
 mod bugs_without_demo;
 mod course;
+mod files;
 mod inside;
 mod instructions;
 mod paper;

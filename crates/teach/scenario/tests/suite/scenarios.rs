@@ -6,8 +6,6 @@
 
 use std::{
     collections::{BTreeSet, VecDeque},
-    fs,
-    path::{Path, PathBuf},
     sync::Mutex,
 };
 
@@ -24,35 +22,11 @@ use scenario::{
 use teach_types::scenario::ScenarioScript;
 use types::{raft::LogIndex, time::VirtualTime};
 
-fn scenario_dir() -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../www/scenarios")
-}
-
-/// Returns the ID and contents of each scenario file in `dir`, sorted by name.
-fn read_scenario_files(dir: &Path) -> Vec<(String, String)> {
-    let entries = fs::read_dir(dir).unwrap_or_else(|error| panic!("{dir:?}: {error}"));
-    let paths: BTreeSet<PathBuf> =
-        entries.map(|entry| entry.expect("failed to read a directory entry").path()).collect();
-    let is_scenario = |path: &PathBuf| {
-        let is_index = path.file_stem().is_some_and(|name| name == "index");
-        path.extension().is_some_and(|end| end == "toml") && !is_index
-    };
-    let read = |path: PathBuf| {
-        let text = fs::read_to_string(&path).expect("failed to read the scenario");
-        let id = path.file_stem().expect("missing file name").to_string_lossy();
-        (id.into_owned(), text)
-    };
-    paths.into_iter().filter(is_scenario).map(read).collect()
-}
+use crate::files;
 
 fn load_scenarios() -> Vec<(String, Scenario)> {
-    let dirs = [".", "challenges", "lessons", "../examples/figures", "../../tests/scenarios"];
-    let files = dirs.map(|name| read_scenario_files(&scenario_dir().join(name))).concat();
-    let read = |(id, text): (String, String)| {
-        let scenario = Scenario::read(&id, &text).unwrap_or_else(|error| panic!("{error}"));
-        (id, scenario)
-    };
-    files.into_iter().map(read).collect()
+    let dirs = ["figures", "challenges", "lessons", "../examples/figures", "../../tests/scenarios"];
+    dirs.into_iter().flat_map(files::load_directory).collect()
 }
 
 /// Returns the terms and indexes that are visible in `frame`.
@@ -255,8 +229,7 @@ fn validation_errors_include_location() {
 
 #[test]
 fn invalid_challenge_is_rejected() {
-    let text = fs::read_to_string(scenario_dir().join("challenges/second-vote.toml"))
-        .expect("failed to read the challenge");
+    let text = files::read("challenges/second-vote.toml");
     let goal = "violated(R1|R8|R9); two-leaders";
     for (old, new, expected) in [
         (goal, "leads(S3)", "one `progress` text"),

@@ -5,8 +5,9 @@
 
 use std::{collections::BTreeMap, fs, path::Path};
 
-use scenario::Scenario;
 use serde::Deserialize;
+
+use crate::files;
 
 const ROOT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../..");
 
@@ -21,19 +22,13 @@ struct Topic {
 /// HTML links by ID. A Markdown link that leaves `docs/` would be taken for a source file.
 type Links = BTreeMap<String, String>;
 
-/// Links to the files in `www/<directory>`, with their IDs in place of `ID` in `query`.
+/// Links to the scenarios in `directory`, with their IDs in place of `ID` in `query`.
 fn links(directory: &str, query: &str) -> Links {
     let mut links = Links::new();
-    for entry in fs::read_dir(Path::new(ROOT).join("www").join(directory)).expect(directory) {
-        let entry = entry.expect(directory);
-        let name = entry.file_name().to_string_lossy().into_owned();
-        let Some(id) = name.strip_suffix(".toml").filter(|id| *id != "index") else {
-            continue;
-        };
-        let scenario = Scenario::read(id, &fs::read_to_string(entry.path()).expect(id)).expect(id);
-        let title = scenario.lesson.map(|lesson| lesson.title).or(scenario.title).expect(id).en;
-        let query = query.replace("ID", id);
-        links.insert(id.to_owned(), format!("<a href=\"../../?{query}\">{title}</a>"));
+    for (id, scenario) in files::load_directory(directory) {
+        let title = scenario.lesson.map(|lesson| lesson.title).or(scenario.title).expect(&id).en;
+        let query = query.replace("ID", &id);
+        links.insert(id, format!("<a href=\"../../?{query}\">{title}</a>"));
     }
     links
 }
@@ -45,10 +40,10 @@ fn cell(ids: &[String], links: &Links) -> String {
 
 #[test]
 fn syllabus_is_current_and_complete() {
-    let mut figures = links("scenarios", "scenario=ID");
-    figures.extend(links("examples/figures", "scenario=examples/figures/ID.toml"));
-    let lessons = links("scenarios/lessons", "lesson=ID");
-    let challenges = links("scenarios/challenges", "scenario=scenarios/challenges/ID.toml");
+    let mut figures = links("figures", "scenario=ID");
+    figures.extend(links("../examples/figures", "scenario=examples/figures/ID.toml"));
+    let lessons = links("lessons", "lesson=ID");
+    let challenges = links("challenges", "scenario=scenarios/challenges/ID.toml");
     let row = |topic: &Topic| {
         let figures = cell(&topic.figures, &figures);
         let lessons = cell(&topic.lessons, &lessons);

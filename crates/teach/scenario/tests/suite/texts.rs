@@ -1,10 +1,7 @@
 //! Checks that lesson texts follow the style rules, and that the lesson index and the JSON schema
 //! are up to date.
 
-// Unlike the library, tests may read files.
-#![allow(clippy::disallowed_methods)]
-
-use std::{collections::BTreeSet, fs, path::Path};
+use std::collections::BTreeSet;
 
 use scenario::{BUILT_IN_FILES, Condition, LessonStep, Line, Scenario};
 use serde::de::DeserializeOwned;
@@ -15,32 +12,15 @@ use teach_types::{
     lesson::{Answer, Entry, Index, Inside, Lesson, Text},
 };
 
+use crate::files::{self, load_directory};
+
 /// Words that lesson texts must not use, because they praise the reader or judge how difficult
 /// something is.
 const BANNED_WORDS: [&str; 9] =
     ["simply", "just", "obviously", "easy", "easily", "hard", "great", "wrong", "简单"];
 
-fn read_scenario_file(file: &str) -> String {
-    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../www/scenarios");
-    fs::read_to_string(path.join(file)).unwrap_or_else(|error| panic!("{file}: {error}"))
-}
-
 fn load_lessons() -> Vec<(String, Scenario)> {
     load_directory("lessons")
-}
-
-fn load_directory(directory: &str) -> Vec<(String, Scenario)> {
-    let dir = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../www/scenarios").join(directory);
-    let names = fs::read_dir(dir).expect("failed to list the lessons");
-    let names = names.map(|entry| entry.expect("failed to read a directory entry").file_name());
-    let read = |name: std::ffi::OsString| {
-        let name = name.to_string_lossy().into_owned();
-        let text = read_scenario_file(&format!("{directory}/{name}"));
-        let scenario = Scenario::read(&name, &text).unwrap_or_else(|error| panic!("{error}"));
-        let id = name.strip_suffix(".toml").expect("not a lesson").to_owned();
-        (id, scenario)
-    };
-    names.map(read).collect()
 }
 
 /// Returns the first style problem in `text`. `words` is the maximum number of English words, and
@@ -135,7 +115,7 @@ fn scenarios_and_demos_have_title_and_captions() {
 
 #[test]
 fn index_lists_every_challenge() {
-    let index: Index = toml::from_str(&read_scenario_file("index.toml")).expect("invalid index");
+    let index: Index = toml::from_str(&files::read("index.toml")).expect("invalid index");
     let challenges = load_directory("challenges");
     assert_eq!(index.challenges.len(), challenges.len());
     for (id, scenario) in challenges {
@@ -149,7 +129,7 @@ fn index_lists_every_challenge() {
 fn course_test_texts_follow_style_rules() {
     let mut problems = Vec::new();
     for file in ["course/tinykv.toml", "course/mit6824.toml"] {
-        let tests = scenario::course::parse_tests(file, &read_scenario_file(file));
+        let tests = scenario::course::parse_tests(file, &files::read(file));
         for test in tests.unwrap_or_else(|error| panic!("{error}")) {
             let steps = test.steps.iter().map(|step| (&step.text, (30, 60)));
             // The `checks` text has a higher length limit, because it contains one sentence per
@@ -196,7 +176,7 @@ fn position_and_length_do_not_give_answers_away() {
 
 #[test]
 fn index_lists_every_lesson_once() {
-    let index: Index = toml::from_str(&read_scenario_file("index.toml")).expect("invalid index");
+    let index: Index = toml::from_str(&files::read("index.toml")).expect("invalid index");
     let entries: Vec<Entry> =
         index.chapters.into_iter().flat_map(|chapter| chapter.lessons).collect();
     let ids: BTreeSet<&String> = entries.iter().map(|entry| &entry.id).collect();
@@ -235,8 +215,7 @@ fn field_names<T: DeserializeOwned>() -> BTreeSet<String> {
 
 #[test]
 fn schema_matches_struct_fields_and_line_syntax() {
-    let schema: Value =
-        serde_json::from_str(&read_scenario_file("schema.json")).expect("invalid schema");
+    let schema: Value = serde_json::from_str(&files::read("schema.json")).expect("invalid schema");
     let definitions = &schema["definitions"];
     let known = |name: &str| -> BTreeSet<String> {
         let properties = definitions[name]["properties"].as_object();

@@ -1,6 +1,6 @@
 //! Checks the Fluent files against each other and against the code that uses them.
 
-use std::{collections::BTreeSet, fs, path::Path, sync::LazyLock};
+use std::{collections::BTreeSet, fs, sync::LazyLock};
 
 use i18n::{Key, key, message};
 use types::{
@@ -16,8 +16,7 @@ static ZH: LazyLock<String> = LazyLock::new(|| read_texts(Lang::Zh));
 
 /// The Fluent files of all features.
 fn read_texts(lang: Lang) -> String {
-    let pattern = format!("{}/../app/src/**/{}.ftl", env!("CARGO_MANIFEST_DIR"), lang.tag());
-    read_files(&pattern)
+    read_files(&format!("../app/src/**/{}.ftl", lang.tag()))
 }
 
 fn read_files(pattern: &str) -> String {
@@ -88,12 +87,7 @@ fn both_languages_use_same_variables() {
 }
 
 /// The source directories that reference locale keys.
-const SOURCE_DIRS: [&str; 4] = [
-    concat!(env!("CARGO_MANIFEST_DIR"), "/../lab-worker/src"),
-    concat!(env!("CARGO_MANIFEST_DIR"), "/../lab-protocol/src"),
-    concat!(env!("CARGO_MANIFEST_DIR"), "/src"),
-    concat!(env!("CARGO_MANIFEST_DIR"), "/../app/src"),
-];
+const SOURCE_DIRS: [&str; 4] = ["../lab-worker/src", "../lab-protocol/src", "src", "../app/src"];
 
 /// The locale keys of all terms that need an explanation: fields, columns, roles, messages and
 /// settings.
@@ -142,10 +136,7 @@ const COMPUTED_KEY_PREFIXES: [&str; 4] = ["bug-", "glossary-", "scenario-", "set
 /// Finds leftover texts. Misspelled keys are found by `key!` and `message!`.
 #[test]
 fn every_key_is_used_somewhere_in_the_sources() {
-    let mut text = String::new();
-    for dir in SOURCE_DIRS {
-        read_sources(Path::new(dir), &mut text);
-    }
+    let text = SOURCE_DIRS.map(|dir| read_files(&format!("{dir}/**/[!.]*.rs"))).concat();
     let literals: BTreeSet<&str> = text.split('"').collect();
     let unused: Vec<_> = message_keys(&EN)
         .into_iter()
@@ -194,17 +185,6 @@ fn every_injected_bug_has_name_and_symptom() {
         let texts = locale(lang);
         for name in injected_bugs::CHAPTERS.iter().flat_map(bugs_of) {
             assert!(!injected_bugs::symptom(&texts, name).is_empty(), "{lang:?}: {name}");
-        }
-    }
-}
-
-fn read_sources(dir: &Path, text: &mut String) {
-    for entry in fs::read_dir(dir).expect("source directory should exist") {
-        let path = entry.expect("readable directory entry").path();
-        if path.is_dir() {
-            read_sources(&path, text);
-        } else {
-            text.push_str(&fs::read_to_string(&path).expect("a readable source"));
         }
     }
 }

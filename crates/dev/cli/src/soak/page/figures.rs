@@ -72,7 +72,7 @@ fn built_in_figures_match_transcripts() {
 
 #[test]
 fn example_figures_match_transcripts() {
-    let pattern = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../www/examples/figures/*.toml");
+    let pattern = "../../../www/examples/figures/[!.]*.toml";
     for path in glob::glob(pattern).expect("the pattern is valid") {
         let path = path.expect("a readable path");
         let name = path.file_stem().expect("a file").to_string_lossy();

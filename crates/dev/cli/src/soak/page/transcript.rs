@@ -3,7 +3,7 @@
 //! An entry reads `index@term command`. It is in parentheses unless its store knows that it is
 //! committed, as the page draws it dashed.
 
-use std::{fs, io::Write, sync::LazyLock};
+use std::{io::Write, sync::LazyLock};
 
 use app_logic::{
     Page,
@@ -24,13 +24,8 @@ use i18n::{Lang, Locale, Message};
 
 const ROOT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../..");
 
-pub(super) static ENGLISH: LazyLock<Locale> = LazyLock::new(|| {
-    let texts: String = glob::glob(&format!("{ROOT}/crates/web/app/src/**/en.ftl"))
-        .expect("the pattern is valid")
-        .map(|path| fs::read_to_string(path.expect("a readable path")).expect("a readable file"))
-        .collect();
-    Locale::parse(Lang::En, &texts)
-});
+pub(super) static ENGLISH: LazyLock<Locale> =
+    LazyLock::new(|| Locale::parse(Lang::En, i18n::include_texts!("en")));
 
 /// Compares `text` with `tests/transcripts/<name>.txt`. `UPDATE_GOLDENFILES=1` rewrites the file.
 pub(super) fn assert_golden(name: &str, text: &str) {
