@@ -55,8 +55,12 @@ async function cacheLatestBuild(senderAsset) {
     const add = async ([name, integrity]) =>
       cache.put(name, await fetch(name, { cache: "no-cache", integrity }));
     await Promise.all(Object.entries(list.files).map(add));
-    // The page is cached last and marks the copy as complete.
-    await add(["./", list.page]);
+    // The page is cached last and marks the copy as complete. Hosts may add tags to it, so it is
+    // recognized by the URL of its script, which contains the hash of its build.
+    const page = await fetch("./", { cache: "no-cache" });
+    const script = Object.keys(list.files).find((name) => name.endsWith("/boot.js"));
+    if (!(await page.clone().text()).includes(script)) return;
+    await cache.put("./", page);
   }
   // Other windows may run an older build, and load its assets later.
   const windows = (await clients.matchAll()).filter((client) => isPage(baseUrl(client)));

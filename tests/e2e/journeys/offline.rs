@@ -1,8 +1,8 @@
 //! The page works without a network.
 
 use anyhow::Result;
-use serde_json::{Value, json};
-use tests::harness::{Hosting, SUB_PATH, TIMEOUT, dist_dir, run_parallel, until};
+use serde_json::Value;
+use tests::harness::{Hosting, SUB_PATH, TIMEOUT, run_parallel, until};
 
 use crate::{
     deploys::expired_pages,
@@ -18,13 +18,9 @@ const SKIP_CACHE_DELAY: &str = "
 #[tokio::test]
 async fn page_opens_offline_after_one_visit() -> Result<()> {
     run_parallel(|fixture| async move {
-        // The prelude changes the page, so its hash must not be checked.
-        let list = std::fs::read(dist_dir().join("files.json"))?;
-        let mut list: Value = serde_json::from_slice(&list)?;
-        list["page"] = json!("");
-        let pages = [(format!("{SUB_PATH}files.json"), list.to_string().into_bytes())].into();
+        // The prelude changes the page, like a host that adds an analytics tag.
         let prelude = Some(SKIP_CACHE_DELAY.to_owned());
-        let server = fixture.serve(Hosting { prelude, pages, ..expired_pages() }).await?;
+        let server = fixture.serve(Hosting { prelude, ..expired_pages() }).await?;
 
         let page = visit(&fixture, &server.url(&format!("{SUB_PATH}?stores=3"))).await?;
         page.wait_for_phase("open").await?;

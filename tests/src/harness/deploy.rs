@@ -16,7 +16,8 @@ const NEXT_HASH: &str = "0123456789abcdef";
 ///
 /// Fails if there is none.
 pub fn asset_dir(dist: &Path) -> Result<String> {
-    let entry = std::fs::read_dir(dist.join("assets"))?.next().context("no assets")??;
+    let mut entries = std::fs::read_dir(dist.join("assets"))?.flatten();
+    let entry = entries.find(|entry| entry.path().is_dir()).context("no assets")?;
     Ok(format!("assets/{}", entry.file_name().to_string_lossy()))
 }
 
@@ -48,8 +49,6 @@ impl NextBuild {
         let list = std::fs::read_to_string(dir.join("files.json"))?;
         let mut list: serde_json::Value = serde_json::from_str(&list.replace(&old, &new))?;
         list["build"] = NEXT_HASH.into();
-        // Browsers skip the check if the hash is empty.
-        list["page"] = "".into();
         std::fs::write(dir.join("files.json"), list.to_string())?;
         Ok(Self { dir, _temporary: Some(temporary) })
     }

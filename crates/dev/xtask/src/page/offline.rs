@@ -23,10 +23,8 @@ const LAB_PREFIXES: [&str; 2] = ["lab.", "lab-worker"];
 struct Manifest<'a> {
     /// The build ID, derived from the hashes of all files.
     build: String,
-    /// The hash of `index.html`. It is listed separately, because some hosts redirect that file to
-    /// the directory URL.
-    page: String,
-    /// The hashes of all other files, in Subresource Integrity format.
+    /// The hashes of the files, in Subresource Integrity format. `index.html` has none, because some
+    /// hosts add an analytics tag to it.
     files: BTreeMap<&'a str, String>,
 }
 
@@ -43,11 +41,8 @@ impl Files {
         let hashes = serde_json::to_vec(&files).context("cannot serialize the hashes")?;
         let mut build = hex_digest(&hashes);
         build.truncate(BUILD_ID_LEN);
-        let manifest = Manifest {
-            build,
-            page: files.remove(INDEX_HTML).context("index.html is missing")?,
-            files,
-        };
+        files.remove(INDEX_HTML);
+        let manifest = Manifest { build, files };
         let manifest = serde_json::to_vec(&manifest).context("cannot serialize the manifest")?;
         self.add(MANIFEST_FILE, manifest);
         Ok(())
@@ -93,7 +88,6 @@ mod tests {
         ]);
         // The standard SHA-256 test vector for "abc".
         let abc = "sha256-ungWv48Bz+pBQUDeXa4iI7ADYaOWF3qctBD/YfIAFa0=";
-        assert_eq!(manifest["page"], abc);
         assert_eq!(manifest["files"], serde_json::json!({ "assets/0/scenarios/a.toml": abc }));
     }
 
