@@ -54,7 +54,7 @@ async function waitUntilInView() {
     new IntersectionObserver((entries, observer) => {
       if (!entries.at(-1).isIntersecting) return;
       observer.disconnect();
-      resolve();
+      resolve(null);
     }).observe(root);
   });
   root.dataset.phase = "booting";
@@ -71,7 +71,7 @@ function prefetchEngine() {
 }
 
 function showProgress(fraction) {
-  document.getElementById("boot-progress").value = fraction;
+  document.querySelector("progress").value = fraction;
   if (fraction >= ENGINE_PREFETCH_AT) prefetchEngine();
 }
 

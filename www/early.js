@@ -87,6 +87,6 @@
   }
   addEventListener("error", onError, true);
   addEventListener("click", function (event) {
-    if (event.target.closest && event.target.closest("[data-reload]")) location.reload();
+    if (event.target instanceof Element && event.target.closest("[data-reload]")) location.reload();
   });
 })();

@@ -40,8 +40,10 @@ export function fetchThroughPage(address, { options: { signal }, onData }) {
 function neededHeight() {
   const figure = document.querySelector(".figure");
   if (!figure) return 0;
+  /** @type {HTMLElement} */
   const body = figure.querySelector(".figure__body");
   const stage = body.querySelector(".figure__stage");
+  /** @type {HTMLElement} */
   const aside = body.querySelector(".figure__aside");
   const preferred = figure.clientWidth * STAGE_RATIO;
   const stageHeight = stage ? Math.min(Math.max(preferred, MIN_STAGE_HEIGHT), MAX_STAGE_HEIGHT) : 0;

@@ -5,7 +5,8 @@
 {
   const MESSAGE_PREFIX = "raft-playground/";
   const VERSION = "1 ";
-  // Changing these reloads the iframe. Keep in sync with app-logic/src/session/options.rs.
+  // Changing these reloads the iframe. Keep in sync with app-logic/src/run/options.rs.
+  /** @type {(keyof RaftPlaygroundAttributes)[]} */
   const PARAMETERS = [
     "allow", "at", "caption", "disks", "goal", "lang", "lesson", "paused", "recording", "region",
     "scenario", "show", "speed", "step", "symptom", "text", "theme", "title", "until",
@@ -18,9 +19,12 @@
   // Height in pixels until the iframe reports its content height.
   const INITIAL_HEIGHT = 420;
   const [MIN_HEIGHT, MAX_HEIGHT] = [100, 2000];
+  /** @type {(keyof RaftPlaygroundEvents)[]} */
   const EVENTS = ["ready", "state", "goal", "answer", "step"];
   // `document.currentScript` is null in a module.
-  const SCRIPT = document.currentScript ?? document.querySelector('script[src*="embed.js"]');
+  const SCRIPT = /** @type {HTMLScriptElement} */ (
+    document.currentScript ?? document.querySelector('script[src*="embed.js"]')
+  );
   // Pandoc and Quarto can inline this file, as text or as a `data:` URL. Its location is then lost.
   const SCRIPT_URL = /^https?:/.test(SCRIPT?.src) ? SCRIPT.src : null;
 
@@ -38,6 +42,11 @@
     const isFile =
       name === "recording" || (SCENARIO_ATTRIBUTES.includes(name) && value.includes(".toml"));
     return isFile && value ? parseUrl(value, document.baseURI)?.href : undefined;
+  }
+
+  /** The element and its ancestors, innermost first. */
+  function withAncestors(element) {
+    return element ? [element, ...withAncestors(element.parentElement)] : [];
   }
 
   // Offset of the bottom edge from the top of the page. Ignores transforms, because slides are
@@ -72,6 +81,7 @@
     return (red + green + blue) / 3 > 140;
   }
 
+  /** @implements {RaftPlaygroundElement} */
   class RaftPlayground extends HTMLElement {
     static observedAttributes = [...PARAMETERS, "link", "src"];
 
@@ -119,7 +129,7 @@
 
     /** The URL of the frame. It also works in a plain iframe. */
     get address() {
-      const linked = this.querySelector("a[href]")?.href;
+      const linked = /** @type {HTMLAnchorElement} */ (this.querySelector("a[href]"))?.href;
       if (/^https?:/.test(linked)) this.#fallbackUrl ??= linked;
       const base = SCRIPT_URL ?? this.#fallbackUrl ?? document.baseURI;
       const url = parseUrl(this.getAttribute("src") || "./", base) ?? new URL("./", base);
@@ -179,8 +189,7 @@
       const { style } = this.#frame;
       const excess = () => {
         style.height = `${this.#height + 1}px`;
-        const heights = new Map();
-        for (let box = this; box; box = box.parentElement) heights.set(box, box.offsetHeight);
+        const heights = new Map(withAncestors(this).map((box) => [box, box.offsetHeight]));
         style.height = `${this.#height}px`;
         return this.#overflow((box) => box.offsetHeight !== heights.get(box));
       };
@@ -195,7 +204,7 @@
     // page scrolls. `grows` tests whether a box grows with its content.
     #overflow(grows) {
       let inner = this.#frame;
-      for (let box = this; box; box = box.parentElement) {
+      for (const box of withAncestors(this)) {
         const { overflowY } = getComputedStyle(box);
         const isClipped = overflowY !== "visible";
         const isRoot = box === document.documentElement;

@@ -12,6 +12,8 @@
 
   /** Like a `Worker`, but can be used while its program is still being downloaded. */
   class WorkerHandle {
+    onerror = null;
+    onmessage = null;
     #worker = null;
     /** The messages for the worker, or null once its program runs. */
     #queue = [];

@@ -1,7 +1,9 @@
 // Keeps the page text in sync with the embed.
 
-const election = document.getElementById("election");
-const crash = document.getElementById("crash");
+/** @type {RaftPlaygroundElement} */
+const election = document.querySelector("#election");
+/** @type {HTMLButtonElement} */
+const crash = document.querySelector("#crash");
 let leader = null;
 
 election.addEventListener("state", (event) => {

@@ -4,15 +4,17 @@ import { PLAYGROUND_URL, createSnippet, elementHtml, iframeHtml, scriptHtml } fr
 
 const lang = preferredLang();
 const t = await loadTexts(lang);
+/** @type {(selector: string) => NodeListOf<HTMLElement>} */
+const findAll = (selector) => document.querySelectorAll(selector);
 const create = (tag, properties) => Object.assign(document.createElement(tag), properties);
 
 document.documentElement.lang = lang;
 document.title = t("gallery-title");
-for (const element of document.querySelectorAll("[data-text]")) {
+for (const element of findAll("[data-text]")) {
   element.textContent = t(`gallery-${element.dataset.text}`);
 }
 
-for (const section of document.querySelectorAll("[data-scenario]")) {
+for (const section of findAll("[data-scenario]")) {
   const { scenario, section: number } = section.dataset;
   const name = t(`gallery-${section.id}`);
   const heading = number ? `§${number} ${name}` : name;

@@ -1,5 +1,5 @@
-//! `cargo xtask lint`: runs rustfmt, native and WebAssembly Clippy, rustdoc, `gofmt`, `go vet`,
-//! `actionlint` and our style checks.
+//! `cargo xtask lint`: runs rustfmt, native and WebAssembly Clippy, rustdoc, `tsc`, `gofmt`,
+//! `go vet`, `actionlint` and our style checks.
 
 use anyhow::{Result, ensure};
 use clap::Args;
@@ -8,7 +8,7 @@ use crate::exec;
 use crate::go_lint;
 use crate::steps::Steps;
 use crate::style_checks;
-use crate::tools;
+use crate::tools::{self, TYPESCRIPT};
 
 /// Options of `lint`.
 #[derive(Debug, Args)]
@@ -20,7 +20,7 @@ pub(crate) struct Lint {
 
 /// Runs all checks and reports every failure.
 pub(crate) fn run(options: &Lint, steps: &mut Steps) -> Result<()> {
-    tools::prepare(&[], steps)?;
+    let tools = tools::prepare(&[TYPESCRIPT], steps)?;
     let mut failed = Vec::new();
     let format = options.fix.then_some(("format", "fmt --all"));
     for (name, arguments) in format.into_iter().chain(CARGO_CHECKS) {
@@ -31,6 +31,12 @@ pub(crate) fn run(options: &Lint, steps: &mut Steps) -> Result<()> {
             failed.push(name);
         }
     }
+    for (name, project) in SCRIPT_CHECKS {
+        let mut tsc = exec::command(tools.program_path(TYPESCRIPT.program)?);
+        if steps.run_command(name, tsc.args(["--project", project])).is_err() {
+            failed.push(name);
+        }
+    }
     failed.extend(go_lint::run(options.fix, steps)?);
     if steps.run("tidy", style_checks::run).is_err() {
         failed.push("tidy");
@@ -38,6 +44,10 @@ pub(crate) fn run(options: &Lint, steps: &mut Steps) -> Result<()> {
     ensure!(failed.is_empty(), "failed: {}", failed.join(", "));
     Ok(())
 }
+
+/// The TypeScript projects, as `(name, path)`. Windows and workers have different globals.
+const SCRIPT_CHECKS: [(&str, &str); 2] =
+    [("tsc", "www/jsconfig.json"), ("tsc-workers", "www/jsconfig.workers.json")];
 
 /// The Cargo checks, as `(name, arguments)`. All native checks select the whole workspace so that
 /// they share build artifacts.

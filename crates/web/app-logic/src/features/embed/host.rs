@@ -221,6 +221,8 @@ fn store_json(store: &StoreFrame) -> Value {
 
 #[cfg(test)]
 mod tests {
+    use std::collections::BTreeSet;
+
     use frames::until::UntilEvent;
 
     use super::*;
@@ -300,6 +302,20 @@ mod tests {
         let json = message.strip_prefix("raft-playground/1 ").expect("missing prefix");
         let response: Value = serde_json::from_str(json).expect("valid JSON");
         assert_eq!(response, json!({ "answer": 7, "error": reason }));
+    }
+
+    #[test]
+    fn state_has_the_declared_fields() {
+        let types = include_str!("../../../../../../www/embed.d.ts");
+        let (_, rest) = types.split_once("interface RaftPlaygroundState {").expect("no type");
+        let (body, _) = rest.split_once("\n}").expect("unterminated type");
+        let fields = body.lines().filter_map(|line| line.trim().split_once(": "));
+        let declared: BTreeSet<&str> = fields.map(|(name, _)| name).collect();
+
+        let state = state_json(&open_page(frame(0)).session);
+        let objects = [&state, &state["stores"][0]].into_iter().filter_map(Value::as_object);
+        let sent: BTreeSet<&str> = objects.flat_map(|map| map.keys()).map(String::as_str).collect();
+        assert_eq!(sent, declared);
     }
 
     #[test]
