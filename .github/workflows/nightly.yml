@@ -30,6 +30,11 @@ jobs:
       - run: cargo xtask test --all --extended
         env:
           PROPTEST_RNG_SEED: ${{ github.run_number }}
+      - name: Check that everything compiles for Windows
+        if: success() || failure()
+        run: |
+          rustup target add x86_64-pc-windows-gnu
+          cargo check --workspace --all-targets --test e2e --target x86_64-pc-windows-gnu
       - name: Soak new seeds
         if: success() || failure()
         run: |
@@ -38,7 +43,7 @@ jobs:
           cargo xtask soak --seeds "$first..$((first + 1000))" --profile page
           cargo xtask soak --seeds "$first..$((first + 1000))" --profile liveness
       - if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: logs
           path: |

@@ -34,7 +34,7 @@ jobs:
           mkdir releases
           gh release list --exclude-drafts --limit 1000 --json tagName --jq '.[].tagName' | xargs -r -n 1 gh release download --dir releases --pattern '*.tar.gz'
       - run: cargo xtask release --published releases
-      - uses: actions/upload-pages-artifact@v4
+      - uses: actions/upload-pages-artifact@v5
         with:
           path: target/release-files/raft-playground
 
@@ -49,4 +49,4 @@ jobs:
       url: ${{ steps.deploy.outputs.page_url }}
     steps:
       - id: deploy
-        uses: actions/deploy-pages@v4
+        uses: actions/deploy-pages@v5

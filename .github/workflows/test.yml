@@ -43,30 +43,40 @@ jobs:
       - if: matrix.script == 'release'
         run: .ci/release
       - if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: logs-${{ matrix.script }}
           path: |
             target/logs
             target/e2e
       - if: matrix.script == 'release'
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: page
           path: dist
 
-  smoke:
+  # The README's two commands, in a path like `C:\Users\First Last`.
+  quick-start:
     strategy:
       fail-fast: false
       matrix:
         os: [ubuntu-24.04, macos-15, windows-2025]
     runs-on: ${{ matrix.os }}
-    timeout-minutes: 45
+    timeout-minutes: 60
+    defaults:
+      run:
+        working-directory: raft playground
     steps:
       - uses: actions/checkout@v5
+        with:
+          path: raft playground
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 20
       - run: rustup default 1.95
       - uses: Swatinem/rust-cache@v2
         with:
-          cache-directories: ~/.cache/raft-playground/tools
+          workspaces: raft playground
       - run: .ci/smoke
         shell: bash
+      - run: cargo xtask test

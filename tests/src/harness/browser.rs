@@ -14,8 +14,11 @@ use thirtyfour::action_chain::ActionChain;
 use thirtyfour::{Capabilities, WebDriver};
 use tokio::process::{Child, Command};
 
-use super::processes::{descendant_cpu_usage, kill_descendants, renderer_memory_mb};
+use super::processes::{
+    descendant_cpu_usage, kill_descendants, kill_descendants_named, renderer_memory_mb,
+};
 use super::wait::until;
+use super::webkit::Display;
 
 /// Timeout for starting a driver or a browser.
 const STARTUP_TIMEOUT: Duration = Duration::from_secs(60);
@@ -66,6 +69,8 @@ pub enum Kind {
     Chromium,
     /// Firefox or Firefox ESR.
     Firefox,
+    /// WebKitGTK's MiniBrowser, on a virtual display.
+    WebKit,
 }
 
 /// Browser launch options.
@@ -108,6 +113,7 @@ pub struct Session {
     pid: u32,
     closed: AtomicBool,
     _profile: Option<Profile>,
+    _display: Option<Display>,
 }
 
 impl Kind {
@@ -120,7 +126,8 @@ impl Kind {
         match std::env::var("E2E_BROWSER").as_deref() {
             Ok("chromium") | Err(_) => Ok(Self::Chromium),
             Ok("firefox") => Ok(Self::Firefox),
-            Ok(other) => bail!("E2E_BROWSER is {other:?}; use chromium or firefox"),
+            Ok("webkit") => Ok(Self::WebKit),
+            Ok(other) => bail!("E2E_BROWSER is {other:?}; use chromium, firefox or webkit"),
         }
     }
 
@@ -130,13 +137,7 @@ impl Kind {
         match self {
             Self::Chromium => "chromium",
             Self::Firefox => "firefox",
-        }
-    }
-
-    fn browser_path(self) -> Result<PathBuf> {
-        match self {
-            Self::Chromium => find_executable("CHROMIUM", &["chromium", "chromium-browser"]),
-            Self::Firefox => find_executable("FIREFOX", &["firefox-esr", "firefox"]),
+            Self::WebKit => "webkit",
         }
     }
 
@@ -144,6 +145,7 @@ impl Kind {
         match self {
             Self::Chromium => find_executable("CHROMEDRIVER", &["chromedriver"]),
             Self::Firefox => find_executable("GECKODRIVER", &["geckodriver"]),
+            Self::WebKit => find_executable("WEBKITDRIVER", &["WebKitWebDriver"]),
         }
     }
 }
@@ -209,15 +211,20 @@ impl Session {
                 (profile.path(), Some(profile))
             }
         };
-        // Retry once: ChromeDriver picks a free IPv4 port and exits if it is in use on IPv6.
-        let (mut process, port) = match start_driver(kind, log).await {
-            Ok(started) => started,
-            Err(_) => start_driver(kind, log).await?,
+        let display = if kind == Kind::WebKit { Some(Display::start().await?) } else { None };
+        let (mut process, port) = match &display {
+            Some(display) => display.start_driver(&kind.driver_path()?, &path, log).await?,
+            // Retry once: ChromeDriver picks a free IPv4 port and exits if it is in use on IPv6.
+            None => match start_driver(kind, log).await {
+                Ok(started) => started,
+                Err(_) => start_driver(kind, log).await?,
+            },
         };
         let pid = process.id().context("the driver exited immediately")?;
         let capabilities = match kind {
             Kind::Chromium => chromium_capabilities(options, &path)?,
             Kind::Firefox => firefox_capabilities(options, &path)?,
+            Kind::WebKit => Capabilities::new(),
         };
         let url = format!("http://127.0.0.1:{port}");
         let builder = WebDriver::builder(url, capabilities).request_timeout(STARTUP_TIMEOUT);
@@ -233,6 +240,9 @@ impl Session {
             }
         };
         driver.set_script_timeout(SCRIPT_TIMEOUT).await?;
+        if kind == Kind::WebKit {
+            driver.set_window_rect(0, 0, 1440, 900).await?;
+        }
         let process = Mutex::new(process);
         Ok(Self {
             kind,
@@ -244,6 +254,7 @@ impl Session {
             pid,
             closed: AtomicBool::new(false),
             _profile: temp_profile,
+            _display: display,
         })
     }
 
@@ -300,6 +311,17 @@ impl Session {
         ensure!(killed > 0, "no browser process is running");
         self.closed.store(true, Ordering::SeqCst);
         self.shut_down().await;
+        Ok(())
+    }
+
+    /// Kills WebKit's network process, which also hosts IndexedDB.
+    ///
+    /// # Errors
+    ///
+    /// Fails if this browser has no such process.
+    pub fn kill_network_process(&self) -> Result<()> {
+        // Linux truncates the names of processes.
+        ensure!(kill_descendants_named(self.pid, "WebKitNetwork") > 0, "no network process");
         Ok(())
     }
 
@@ -383,14 +405,14 @@ impl Session {
         Ok(source.context("timed out reading the page source")??)
     }
 
-    /// Returns the console messages since the last call. Firefox writes them to the driver's log
-    /// instead, so the result only points to that file.
+    /// Returns the console messages since the last call. Only Chromium's driver reports them. For
+    /// other browsers, the result points to the driver's log.
     ///
     /// # Errors
     ///
     /// Fails if the browser does not respond.
     pub async fn console_log(&self) -> Result<String> {
-        if self.kind == Kind::Firefox {
+        if self.kind != Kind::Chromium {
             return Ok(format!("see {}\n", self.log.display()));
         }
         let log = tokio::time::timeout(COMMAND_TIMEOUT, self.driver.browser_log()).await;
@@ -419,19 +441,18 @@ impl Drop for Session {
 }
 
 async fn start_driver(kind: Kind, log: &Path) -> Result<(Child, u16)> {
-    let browser = kind.browser_path()?;
     let mut command = Command::new(kind.driver_path()?);
-    let (arguments, prefix): (&[&str], &str) = match kind {
-        Kind::Chromium => (&["--port=0"], "started successfully on port "),
-        Kind::Firefox => (&["--port", "0", "--websocket-port", "0"], "Listening on 127.0.0.1:"),
+    let (arguments, prefix): (&[&str], &str) = if kind == Kind::Chromium {
+        (&["--port=0"], "started successfully on port ")
+    } else {
+        (&["--port", "0", "--websocket-port", "0"], "Listening on 127.0.0.1:")
     };
     let file =
         std::fs::File::create(log).with_context(|| format!("cannot create {}", log.display()))?;
     let stderr = file.try_clone().context("cannot clone the log file handle")?;
     command.args(arguments).stdin(Stdio::null()).stdout(file).stderr(stderr).kill_on_drop(true);
-    let mut child = command
-        .spawn()
-        .with_context(|| format!("failed to start the driver for {}", browser.display()))?;
+    let mut child =
+        command.spawn().with_context(|| format!("failed to start the {} driver", kind.name()))?;
     let description = format!("the {} driver reports its port ({})", kind.name(), log.display());
     let port = until(description, STARTUP_TIMEOUT, || {
         let exit_status = child.try_wait();
@@ -478,16 +499,17 @@ fn chromium_capabilities(options: &Options, profile: &Path) -> Result<Capabiliti
     let shell = find_executable("CHROMIUM_SHELL", &["chromium-headless-shell"]).ok();
     let can_use_shell = options.low_cpu && !options.no_site_data && !options.throttle_background;
     let (name, binary) = match shell {
-        Some(shell) if can_use_shell => ("chrome-headless-shell", shell),
-        _ => ("chrome", Kind::Chromium.browser_path()?),
+        Some(shell) if can_use_shell => ("chrome-headless-shell", Some(shell)),
+        _ => ("chrome", find_executable("CHROMIUM", &["chromium", "chromium-browser"]).ok()),
     };
+    let mut chrome_options = json!({ "args": arguments, "prefs": preferences });
+    if let Some(binary) = binary {
+        chrome_options["binary"] = json!(binary);
+    }
     let mut capabilities = Capabilities::new();
     capabilities.set("browserName", name)?;
     capabilities.set("goog:loggingPrefs", json!({ "browser": "ALL" }))?;
-    capabilities.set(
-        "goog:chromeOptions",
-        json!({ "binary": binary, "args": arguments, "prefs": preferences }),
-    )?;
+    capabilities.set("goog:chromeOptions", chrome_options)?;
     Ok(capabilities)
 }
 
@@ -528,12 +550,10 @@ fn firefox_capabilities(options: &Options, profile: &Path) -> Result<Capabilitie
     std::fs::write(profile.join("user.js"), lines.collect::<String>())
         .context("cannot write the profile's preferences")?;
     let arguments = json!(["-headless", "-width", "1440", "-height", "900", "-profile", profile]);
+    let binary = find_executable("FIREFOX", &["firefox-esr", "firefox"])?;
     let mut capabilities = Capabilities::new();
     capabilities.set("browserName", "firefox")?;
-    capabilities.set(
-        "moz:firefoxOptions",
-        json!({ "binary": Kind::Firefox.browser_path()?, "args": arguments }),
-    )?;
+    capabilities.set("moz:firefoxOptions", json!({ "binary": binary, "args": arguments }))?;
     Ok(capabilities)
 }
 

@@ -182,7 +182,7 @@ impl Fixture {
             Kind::Chromium => {
                 Options { downloads: options.downloads.clone(), ..Options::default() }
             }
-            Kind::Firefox => Options::default(),
+            Kind::Firefox | Kind::WebKit => Options::default(),
         };
         // Tests with custom options get a dedicated browser.
         let is_shared = *options == pool_options;

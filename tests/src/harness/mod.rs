@@ -15,6 +15,7 @@ mod processes;
 mod server;
 mod user;
 mod wait;
+mod webkit;
 
 pub use browser::{Kind, LAN_HOST, Options, Profile, Session};
 pub use database::{Database, StoredRow, storage_name};

@@ -7,7 +7,14 @@ use sysinfo::{Pid, Process, ProcessRefreshKind, ProcessesToUpdate, System};
 
 /// Kills all descendants of `ancestor` and returns how many were killed.
 pub(crate) fn kill_descendants(ancestor: u32) -> usize {
-    map_descendants(ancestor, Process::kill).into_values().filter(|killed| *killed).count()
+    kill_descendants_named(ancestor, "")
+}
+
+/// Like [`kill_descendants`], but only for processes whose name starts with `prefix`.
+pub(crate) fn kill_descendants_named(ancestor: u32, prefix: &str) -> usize {
+    let kill =
+        |process: &Process| process.name().to_string_lossy().starts_with(prefix) && process.kill();
+    map_descendants(ancestor, kill).into_values().filter(|killed| *killed).count()
 }
 
 /// Measures the CPU usage of the descendants of `ancestor` over `duration`, in percent of one core.

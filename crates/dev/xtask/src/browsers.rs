@@ -6,25 +6,14 @@ use std::path::PathBuf;
 use std::process::Command;
 
 use anyhow::Result;
+use serde_json::{Value, json};
 
+use crate::files::read_text;
 use crate::steps::Steps;
 use crate::system_packages::{self, SystemPackage};
 use crate::tools::{self, GECKODRIVER};
+use crate::{chromium, exec};
 
-const CHROMIUM: SystemPackage = SystemPackage {
-    programs: &[
-        "chromium",
-        "chromium-browser",
-        "google-chrome",
-        "/Applications/Google Chrome.app/Contents/MacOS/Google Chrome",
-        r"C:\Program Files\Google\Chrome\Application\chrome.exe",
-    ],
-    // The CJK fonts are for the Chinese UI. Most tests prefer the headless shell, but it is
-    // optional. It is therefore given as an apt pattern, which does not fail if no package matches.
-    packages: &["chromium", "fonts-noto-cjk", "'?exact-name(chromium-headless-shell)'"],
-};
-const CHROMEDRIVER: SystemPackage =
-    SystemPackage { programs: &["chromedriver"], packages: &["chromium-driver"] };
 const FIREFOX: SystemPackage = SystemPackage {
     programs: &[
         "firefox-esr",
@@ -34,6 +23,10 @@ const FIREFOX: SystemPackage = SystemPackage {
     ],
     packages: &["firefox-esr"],
 };
+const WEBKIT_DRIVER: SystemPackage =
+    SystemPackage { programs: &["WebKitWebDriver"], packages: &["webkit2gtk-driver"] };
+/// WebKitGTK has no headless mode, so it runs on a virtual display.
+const XVFB: SystemPackage = SystemPackage { programs: &["Xvfb"], packages: &["xvfb"] };
 
 /// A browser in which tests run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -42,31 +35,42 @@ pub(crate) enum Browser {
     Chromium,
     /// Firefox or Firefox ESR.
     Firefox,
+    /// WebKitGTK, which shares most of its engine with Safari. Only on Linux.
+    WebKit,
 }
 
 /// The paths of a browser and its driver.
 #[derive(Debug)]
+pub(crate) struct Programs {
+    /// `None` leaves it to the driver to find the browser.
+    pub(crate) browser: Option<PathBuf>,
+    pub(crate) driver: PathBuf,
+}
+
+/// A browser that is ready for the tests.
+#[derive(Debug)]
 pub(crate) struct InstalledBrowser {
     pub(crate) browser: Browser,
-    program: PathBuf,
-    driver: PathBuf,
+    programs: Programs,
 }
 
 impl Browser {
     /// Finds the browser and its driver, installing them if possible.
     pub(crate) fn prepare(self, steps: &mut Steps) -> Result<InstalledBrowser> {
-        let (program, driver) = match self {
-            Self::Chromium => {
-                let found = system_packages::prepare(&[CHROMIUM, CHROMEDRIVER], steps)?;
-                (found[0].clone(), found[1].clone())
-            }
+        let programs = match self {
+            Self::Chromium => chromium::prepare(steps)?,
             Self::Firefox => {
-                let found = system_packages::prepare(&[FIREFOX], steps)?;
+                let [browser] = system_packages::prepare([FIREFOX], steps)?;
                 let tools = tools::prepare(&[GECKODRIVER], steps)?;
-                (found[0].clone(), tools.program_path("geckodriver")?)
+                let driver = tools.program_path(GECKODRIVER.program)?;
+                Programs { browser: Some(browser), driver }
+            }
+            Self::WebKit => {
+                let [driver, _] = system_packages::prepare([WEBKIT_DRIVER, XVFB], steps)?;
+                Programs { browser: None, driver }
             }
         };
-        Ok(InstalledBrowser { browser: self, program, driver })
+        Ok(InstalledBrowser { browser: self, programs })
     }
 }
 
@@ -78,12 +82,24 @@ impl InstalledBrowser {
         for name in ["CHROMEDRIVER", "GECKODRIVER"] {
             command.env_remove(name).env_remove(format!("{name}_REMOTE"));
         }
-        let (name, program, driver) = match self.browser {
+        let (name, browser, driver) = match self.browser {
             Browser::Chromium => ("chromium", "CHROMIUM", "CHROMEDRIVER"),
             Browser::Firefox => ("firefox", "FIREFOX", "GECKODRIVER"),
+            Browser::WebKit => ("webkit", "WEBKIT", "WEBKITDRIVER"),
         };
         command.env("E2E_BROWSER", name);
-        command.env(program, &self.program);
-        command.env(driver, &self.driver);
+        command.envs(self.programs.browser.iter().map(|path| (browser, path)));
+        command.env(driver, &self.programs.driver);
+    }
+
+    /// Returns the WebDriver capabilities for `wasm-bindgen-test-runner`: those in
+    /// `tests/webdriver.json`, with the path of the browser.
+    pub(crate) fn capabilities(&self) -> Result<Value> {
+        let text = read_text(&exec::root().join("tests/webdriver.json"))?;
+        let mut capabilities: Value = serde_json::from_str(&text)?;
+        if let (Browser::Chromium, Some(path)) = (self.browser, &self.programs.browser) {
+            capabilities["goog:chromeOptions"]["binary"] = json!(path);
+        }
+        Ok(capabilities)
     }
 }

@@ -66,6 +66,18 @@ pub(crate) fn cargo() -> Command {
     cargo
 }
 
+/// Creates a `tar` command that runs in `dir`. Pass it only relative paths, because the `tar` of
+/// Windows cannot read every Unicode argument.
+pub(crate) fn tar(dir: &Path) -> Command {
+    // Git for Windows puts GNU tar first on `PATH`, which cannot unpack a zip file.
+    let mut tar = match std::env::var_os("SystemRoot") {
+        Some(windows) => command(Path::new(&windows).join("System32/tar.exe")),
+        None => command("tar"),
+    };
+    tar.current_dir(dir);
+    tar
+}
+
 /// Formats a command for display.
 pub(crate) fn format_command(command: &Command) -> String {
     let program = Path::new(command.get_program()).file_name();

@@ -7,7 +7,9 @@ use anyhow::{Context, Result, ensure};
 use sha2::{Digest, Sha256};
 
 /// Directories that contain only generated or third-party files.
-const SKIPPED_DIRS: [&str; 4] = [".git", "dist", "node_modules", "target"];
+const SKIPPED_DIRS: [&str; 3] = ["dist", "node_modules", "target"];
+/// Files that Windows Explorer adds to a directory.
+const WINDOWS_METADATA: [&str; 2] = ["Thumbs.db", "desktop.ini"];
 
 /// Returns the sorted paths of the source files below `dir` that have the given extension.
 pub(crate) fn find_sources(dir: &Path, extension: &str) -> Result<Vec<PathBuf>> {
@@ -17,12 +19,16 @@ pub(crate) fn find_sources(dir: &Path, extension: &str) -> Result<Vec<PathBuf>> 
     Ok(files)
 }
 
-/// Returns the paths of all files below `dir`, except those in directories named in `skipped`.
+/// Returns the paths of all files below `dir`, except stray ones and those in directories named in
+/// `skipped`.
 fn list_files(dir: &Path, skipped: &[&str]) -> Result<Vec<PathBuf>> {
     let read_error = || format!("cannot read {}", dir.display());
     let mut files = Vec::new();
     for entry in std::fs::read_dir(dir).with_context(read_error)? {
         let path = entry.with_context(read_error)?.path();
+        if is_stray(&path) {
+            continue;
+        }
         if !path.is_dir() {
             files.push(path);
         } else if !skipped.iter().any(|name| path.ends_with(name)) {
@@ -30,6 +36,17 @@ fn list_files(dir: &Path, skipped: &[&str]) -> Result<Vec<PathBuf>> {
         }
     }
     Ok(files)
+}
+
+/// Whether a file is hidden, or was left behind by an editor or a file manager.
+fn is_stray(path: &Path) -> bool {
+    let name = path.file_name().unwrap_or_default().to_string_lossy();
+    name.starts_with(['.', '#']) || name.ends_with('~') || WINDOWS_METADATA.contains(&&*name)
+}
+
+/// Returns `path` relative to `dir`, with `/` as the separator on every system.
+pub(crate) fn relative_name(path: &Path, dir: &Path) -> Result<String> {
+    Ok(path.strip_prefix(dir)?.to_string_lossy().replace(MAIN_SEPARATOR, "/"))
 }
 
 /// Reads a text file. The error includes the path.
@@ -45,11 +62,16 @@ impl Files {
     /// Recursively reads all files in `dir`.
     pub(crate) fn from_dir(dir: &Path) -> Result<Self> {
         let mut files = Self::default();
-        for path in list_files(dir, &[])? {
-            let name = path.strip_prefix(dir)?.to_string_lossy();
-            files.add_from_disk(&name.replace(MAIN_SEPARATOR, "/"), &path)?;
-        }
+        files.add_dir(dir, dir)?;
         Ok(files)
+    }
+
+    /// Adds the files below `dir`, named by their paths relative to `base`.
+    pub(crate) fn add_dir(&mut self, dir: &Path, base: &Path) -> Result<()> {
+        for path in list_files(dir, &[])? {
+            self.add_from_disk(&relative_name(&path, base)?, &path)?;
+        }
+        Ok(())
     }
 
     /// Adds or replaces a file.
@@ -125,4 +147,22 @@ impl Files {
 pub(crate) fn hex_digest(bytes: &[u8]) -> String {
     let digest = Sha256::digest(bytes);
     digest.iter().map(|byte| format!("{byte:02x}")).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::exec;
+
+    #[test]
+    fn stray_files_are_ignored() -> Result<()> {
+        let mut files = Files::default();
+        for name in ["a.md", ".DS_Store", "._a.md", ".#a.md", "#a.md#", "a.md~", "Thumbs.db"] {
+            files.add(&format!("课程 notes/{name}"), Vec::new());
+        }
+        let dir = exec::report_dir("stray-files")?;
+        files.write(&dir)?;
+        assert_eq!(Vec::from_iter(Files::from_dir(&dir)?.names()), ["课程 notes/a.md"]);
+        Ok(())
+    }
 }

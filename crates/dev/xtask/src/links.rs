@@ -5,7 +5,7 @@ use std::path::Path;
 
 use anyhow::Result;
 
-use crate::files::find_sources;
+use crate::files::{find_sources, relative_name};
 
 /// An inline link or image.
 pub(crate) struct Link<'a> {
@@ -73,19 +73,19 @@ pub(crate) fn find_problems(root: &Path) -> Result<Vec<String>> {
     let summary = std::fs::read_to_string(root.join("docs/SUMMARY.md"))?;
     let mut problems = Vec::new();
     for file in find_sources(root, "md")? {
-        let name = file.strip_prefix(root)?;
+        let name = relative_name(&file, root)?;
         let markdown = std::fs::read_to_string(&file)?;
         for link in relative_links(&markdown) {
             if !has_target(&file, &link) {
                 let link = &markdown[link.span];
-                problems.push(format!("{}: broken link {link}", name.display()));
+                problems.push(format!("{name}: broken link {link}"));
             }
         }
-        if let Ok(page) = name.strip_prefix("docs")
+        if let Some(page) = name.strip_prefix("docs/")
             && page != "SUMMARY.md"
             && !relative_links(&summary).any(|link| page == link.path)
         {
-            problems.push(format!("{}: not in docs/SUMMARY.md", name.display()));
+            problems.push(format!("{name}: not in docs/SUMMARY.md"));
         }
     }
     Ok(problems)

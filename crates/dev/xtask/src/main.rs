@@ -9,6 +9,7 @@
 
 mod bench;
 mod browsers;
+mod chromium;
 mod clean;
 mod course;
 mod engine_tools;
@@ -26,6 +27,8 @@ mod release;
 mod results;
 mod serve;
 mod shots;
+#[cfg(all(test, unix))]
+mod stand_in;
 mod steps;
 mod style_checks;
 mod system_packages;

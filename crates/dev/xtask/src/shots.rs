@@ -53,7 +53,7 @@ pub(crate) fn run(options: &Shots, steps: &mut Steps) -> Result<()> {
         for (shot, image) in GUIDE_IMAGES {
             std::fs::copy(dir.join(format!("{shot}.png")), images.join(format!("{image}.png")))?;
         }
-        system_packages::prepare(&[FFMPEG], steps)?;
+        system_packages::prepare([FFMPEG], steps)?;
         let mut ffmpeg = exec::command("ffmpeg");
         ffmpeg.args(["-y", "-framerate", "8", "-i"]).arg(dir.join("frame-%03d.png"));
         ffmpeg.args(["-filter_complex", GIF_FILTER]).arg(images.join("animation.gif"));

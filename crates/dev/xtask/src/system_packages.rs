@@ -5,7 +5,7 @@
 
 use std::path::PathBuf;
 
-use anyhow::{Context, Result, ensure};
+use anyhow::{Result, bail, ensure};
 
 use crate::exec;
 use crate::steps::{StepDisplay, Steps};
@@ -19,26 +19,25 @@ pub(crate) struct SystemPackage {
 }
 
 /// Returns the paths of the `needed` programs, installing any that are missing.
-pub(crate) fn prepare(needed: &[SystemPackage], steps: &mut Steps) -> Result<Vec<PathBuf>> {
+pub(crate) fn prepare<const N: usize>(
+    needed: [SystemPackage; N],
+    steps: &mut Steps,
+) -> Result<[PathBuf; N]> {
     steps.run("packages", |progress| {
         let missing: Vec<&SystemPackage> =
             needed.iter().filter(|package| package.find_program().is_none()).collect();
         if !missing.is_empty() {
             install(&missing, progress)?;
         }
-        needed
-            .iter()
-            .map(|package| {
-                package.find_program().with_context(|| {
-                    format!("{} is still missing after installing it", package.programs[0])
-                })
-            })
-            .collect()
+        if let Some(package) = needed.iter().find(|package| package.find_program().is_none()) {
+            bail!("{} is still missing after installing it", package.programs[0]);
+        }
+        Ok(needed.map(|package| package.find_program().unwrap_or_default()))
     })
 }
 
 impl SystemPackage {
-    fn find_program(&self) -> Option<PathBuf> {
+    pub(crate) fn find_program(&self) -> Option<PathBuf> {
         self.programs.iter().find_map(|name| exec::find_program(name))
     }
 }

@@ -25,8 +25,10 @@ use crate::{examples, wasm_runner};
 const JOURNEY_MODULE: &str = "journeys::";
 /// Matches the end-to-end tests that join the journeys with `--release`.
 const RELEASE_MODULE: &str = "release::";
-/// Matches the end-to-end tests that Firefox skips.
+/// Matches the end-to-end tests that run only in Chromium.
 const CHROMIUM_MODULE: &str = "chromium::";
+/// Matches the end-to-end tests that run only in WebKit.
+const WEBKIT_MODULE: &str = "webkit::";
 /// Matches the tests that run only with `--extended`.
 const NIGHTLY_MODULE: &str = "nightly::";
 
@@ -40,7 +42,8 @@ pub(crate) struct Test {
     /// workers' tests in Firefox.
     #[arg(long)]
     all: bool,
-    /// Also run the tests in `nightly` modules, the other tests in Firefox, and the `core` group.
+    /// Also run the tests in `nightly` modules, the other tests in Firefox, the journeys in WebKit,
+    /// and the `core` group.
     #[arg(long, requires = "all")]
     extended: bool,
     /// Run the end-to-end tests on the release page, which takes minutes longer to build. Includes
@@ -73,7 +76,12 @@ enum Group {
     Firefox,
     /// End-to-end tests in Firefox.
     E2eFirefox,
+    /// The journeys in WebKitGTK. Only on Linux.
+    E2eWebkit,
 }
+
+/// The groups that drive the built page with WebDriver.
+const E2E_GROUPS: [Group; 3] = [Group::E2eChromium, Group::E2eFirefox, Group::E2eWebkit];
 
 /// The groups that run without `--all`.
 const DEFAULT_GROUPS: [Group; 3] = [Group::Native, Group::Chromium, Group::E2eChromium];
@@ -88,6 +96,7 @@ impl Group {
             Self::Native | Self::Go => None,
             Self::Chromium | Self::Core | Self::E2eChromium => Some(Browser::Chromium),
             Self::Firefox | Self::E2eFirefox => Some(Browser::Firefox),
+            Self::E2eWebkit => Some(Browser::WebKit),
         }
     }
 
@@ -96,8 +105,8 @@ impl Group {
         let FailedTest { name, target, .. } = test;
         let ignored = if options.includes_ignored() { "--include-ignored " } else { "" };
         match self {
-            Self::Go => format!("cd crates/lab/raftkit && go test -run '^{name}$' ./..."),
-            Self::Native => format!("cargo test {target} -- {ignored}--exact '{name}'"),
+            Self::Go => format!("go -C crates/lab/raftkit test -run {name} ./..."),
+            Self::Native => format!("cargo test {target} -- {ignored}--exact \"{name}\""),
             _ => {
                 let all = if options.all { "--all " } else { "" };
                 let release = if options.release { "--release " } else { "" };
@@ -178,7 +187,7 @@ pub(crate) fn run(options: &Test, steps: &mut Steps) -> Result<()> {
             }
             // End-to-end tests are often idle, so run the native tests alongside them.
             steps.run_concurrently(
-                |steps| run_batch(&[Group::E2eChromium, Group::E2eFirefox], steps),
+                |steps| run_batch(&E2E_GROUPS, steps),
                 |steps| run_batch(&[Group::Native], steps),
             )
         },
@@ -234,7 +243,7 @@ impl TestEnvironment {
         let has = |wanted: &[Group]| wanted.iter().any(|group| groups.contains(group));
         // The browsers come first, because installing them may need the user's help.
         let mut browsers = Vec::new();
-        for browser in [Browser::Chromium, Browser::Firefox] {
+        for browser in [Browser::Chromium, Browser::Firefox, Browser::WebKit] {
             if groups.iter().any(|group| group.browser() == Some(browser)) {
                 let installed = browser.prepare(steps).map_err(|error| {
                     anyhow!("{error:#}\nTo run the tests that need no browser: {NATIVE_COMMAND}")
@@ -245,7 +254,7 @@ impl TestEnvironment {
         let needs_go = options.includes_ignored() || has(&[Group::Go]);
         let go = if needs_go { go_tests::prepare(steps)? } else { None };
 
-        let needs_page = has(&[Group::E2eChromium, Group::E2eFirefox]);
+        let needs_page = has(&E2E_GROUPS);
         let mut needed = Vec::new();
         if needs_page {
             needed.extend([AXE, REVEAL]);
@@ -293,7 +302,9 @@ impl TestEnvironment {
                 report.merge(run_test_command("course", &mut course, steps)?);
                 Ok(report)
             }
-            Group::E2eChromium | Group::E2eFirefox => self.run_e2e_tests(group, options, steps),
+            Group::E2eChromium | Group::E2eFirefox | Group::E2eWebkit => {
+                self.run_e2e_tests(group, options, steps)
+            }
         }
     }
 
@@ -328,15 +339,22 @@ impl TestEnvironment {
         // `--show-output` puts each test's duration in the log.
         command.args(["--", "--show-output"]);
         command.args(options.test_binary_args());
-        let runs_all = if group == Group::E2eFirefox { options.extended } else { options.all };
+        let runs_all = match group {
+            Group::E2eChromium => options.all,
+            Group::E2eFirefox => options.extended,
+            _ => false,
+        };
         if !runs_all && options.rest.is_empty() {
             command.arg(JOURNEY_MODULE);
             if options.release {
                 command.arg(RELEASE_MODULE);
             }
         }
-        if group == Group::E2eFirefox && options.rest.is_empty() {
+        if group != Group::E2eChromium && options.rest.is_empty() {
             command.args(["--skip", CHROMIUM_MODULE]);
+        }
+        if group != Group::E2eWebkit {
+            command.args(["--skip", WEBKIT_MODULE]);
         }
         run_test_command(&group.name(), &mut command, steps)
     }
@@ -352,6 +370,9 @@ impl Test {
             [] => DEFAULT_GROUPS.into(),
             only => only.iter().copied().collect(),
         };
+        if self.only.is_empty() && !cfg!(target_os = "linux") {
+            groups.remove(&Group::E2eWebkit);
+        }
         // Test name filters apply only to Rust tests.
         if !self.rest.is_empty() {
             groups.remove(&Group::Go);

@@ -5,6 +5,7 @@
 //! complete. A program on `PATH` is used only if it has exactly the pinned version, and is never
 //! modified.
 
+use std::env::consts::{ARCH, EXE_SUFFIX, OS};
 use std::ffi::OsString;
 use std::fs::File;
 use std::path::{Path, PathBuf};
@@ -19,6 +20,9 @@ use crate::steps::{StepDisplay, Steps};
 /// The target that the page is compiled for.
 pub(crate) const WASM_TARGET: &str = "wasm32-unknown-unknown";
 
+/// The program that runs WebAssembly tests in a browser.
+pub(crate) const TEST_RUNNER: &str = "wasm-bindgen-test-runner";
+
 /// The package manager that installs prebuilt programs from conda-forge. It is used only if the
 /// user already has it.
 const MICROMAMBA: &str = "micromamba";
@@ -30,8 +34,8 @@ enum Source {
     Release(&'static Release),
     /// Installs from conda-forge with micromamba.
     Conda,
-    /// Compiles with `cargo install`, which takes minutes.
-    Cargo,
+    /// Compiles with `cargo install`, which takes minutes. The field lists the features to enable.
+    Cargo(&'static str),
     /// Installs with `npm install`. The field is the subdirectory that contains the program.
     Npm(&'static str),
     /// Installs with `pip install`. The field is the subdirectory that contains the program.
@@ -43,8 +47,8 @@ enum Source {
 struct Release {
     /// The URL of an archive, with the placeholders `{version}` and `{target}`.
     url: &'static str,
-    /// Each target triple, with the SHA-256 digest of its archive.
-    checksums: [(&'static str, &'static str); 4],
+    /// Each target triple and the extension of its archive, with the archive's SHA-256 digest.
+    checksums: [(&'static str, &'static str); 5],
 }
 
 /// An external tool with a pinned version.
@@ -59,40 +63,54 @@ pub(crate) struct Tool {
 }
 
 const TRUNK_RELEASE: Release = Release {
-    url: "https://github.com/trunk-rs/trunk/releases/download/v{version}/trunk-{target}.tar.gz",
+    url: "https://github.com/trunk-rs/trunk/releases/download/v{version}/trunk-{target}",
     checksums: [
         (
-            "x86_64-unknown-linux-musl",
+            "x86_64-unknown-linux-musl.tar.gz",
             "a67f4054b249fe9acc5fabc25de1aebf19783aca3ad6ff64bf34d7da44d0ea20",
         ),
         (
-            "aarch64-unknown-linux-musl",
+            "aarch64-unknown-linux-musl.tar.gz",
             "e8e2a2bb423ce6702ab9f4f02f8c9ae99d790f0301f7634e986b2dd8706019cc",
         ),
-        ("x86_64-apple-darwin", "f1ba0e3bbe24e0ae219c6d22c33e24e2825c1608dd27c2556e323495110f1a95"),
         (
-            "aarch64-apple-darwin",
+            "x86_64-apple-darwin.tar.gz",
+            "f1ba0e3bbe24e0ae219c6d22c33e24e2825c1608dd27c2556e323495110f1a95",
+        ),
+        (
+            "aarch64-apple-darwin.tar.gz",
             "764e299dd50d89442a4e96a236349f57961984b701e74d3dbdb39cd1c9f5101e",
+        ),
+        (
+            "x86_64-pc-windows-msvc.zip",
+            "cd6ac15b9daff0365e5695036791ef2ce3c63f61c014f5a8c532363266e4569c",
         ),
     ],
 };
 
 const WASM_BINDGEN_RELEASE: Release = Release {
     url: "https://github.com/wasm-bindgen/wasm-bindgen/releases/download/{version}/\
-          wasm-bindgen-{version}-{target}.tar.gz",
+          wasm-bindgen-{version}-{target}",
     checksums: [
         (
-            "x86_64-unknown-linux-musl",
+            "x86_64-unknown-linux-musl.tar.gz",
             "064948d58e2d6c0a745216477a639ba696216d6309aaa902939d1b865b1d869d",
         ),
         (
-            "aarch64-unknown-linux-gnu",
+            "aarch64-unknown-linux-gnu.tar.gz",
             "96864b3992ad45536deb59fc62edc5b845376b7d8b4ac670a6bdab4ab8d2c657",
         ),
-        ("x86_64-apple-darwin", "6014dca993c8bf8a6ec10b6fccfbeabf599842d011f58a4abb7669afef784422"),
         (
-            "aarch64-apple-darwin",
+            "x86_64-apple-darwin.tar.gz",
+            "6014dca993c8bf8a6ec10b6fccfbeabf599842d011f58a4abb7669afef784422",
+        ),
+        (
+            "aarch64-apple-darwin.tar.gz",
             "7df536babe345deb68828148dbdc71179118afdab42d83547c7cebfbf1426bd5",
+        ),
+        (
+            "x86_64-pc-windows-msvc.tar.gz",
+            "5a3773c7e69cfb2d865e235e9210de184c8c3af1787720646ec1a8bbe09c6179",
         ),
     ],
 };
@@ -101,7 +119,7 @@ const WASM_BINDGEN_RELEASE: Release = Release {
 pub(crate) const TRUNK: Tool = Tool {
     name: "trunk",
     version: "0.21.14",
-    sources: &[Source::Release(&TRUNK_RELEASE), Source::Conda, Source::Cargo],
+    sources: &[Source::Release(&TRUNK_RELEASE), Source::Conda, Source::Cargo("")],
     program: "trunk",
 };
 
@@ -125,8 +143,29 @@ pub(crate) const BINARYEN: Tool = Tool {
 pub(crate) const GECKODRIVER: Tool = Tool {
     name: "geckodriver",
     version: "0.37.1",
-    sources: &[Source::Conda, Source::Cargo],
+    sources: &[Source::Conda, Source::Cargo("")],
     program: "geckodriver",
+};
+
+/// Selenium Manager, which downloads the ChromeDriver that matches a browser. Later versions of the
+/// package require Node 22.
+pub(crate) const SELENIUM_MANAGER: Tool = Tool {
+    name: "selenium-webdriver",
+    version: "4.46.0",
+    sources: &[Source::Npm(cfg_select! {
+        windows => "node_modules/selenium-webdriver/bin/windows",
+        target_os = "macos" => "node_modules/selenium-webdriver/bin/macos",
+        _ => "node_modules/selenium-webdriver/bin/linux",
+    })],
+    program: "selenium-manager",
+};
+
+/// The TypeScript compiler, which checks our JavaScript.
+pub(crate) const TYPESCRIPT: Tool = Tool {
+    name: "typescript",
+    version: "7.1.2",
+    sources: &[Source::Npm("node_modules/.bin")],
+    program: "tsc",
 };
 
 /// Accessibility checker that the end-to-end tests inject into the page.
@@ -150,7 +189,7 @@ pub(crate) const REVEAL: Tool = Tool {
 pub(crate) const MDBOOK: Tool = Tool {
     name: "mdbook",
     version: "0.5.2",
-    sources: &[Source::Conda, Source::Cargo],
+    sources: &[Source::Conda, Source::Cargo("search")],
     program: "mdbook",
 };
 
@@ -186,14 +225,15 @@ struct Archive {
 }
 
 impl Release {
-    /// Returns the archive for this machine, if there is one.
-    fn archive(&self, version: &str) -> Option<Archive> {
-        let system = match std::env::consts::OS {
-            "linux" => "unknown-linux",
-            "macos" => "apple-darwin",
+    /// Returns the archive for a system and a CPU, named as in `std::env::consts`.
+    fn archive(&self, version: &str, os: &str, arch: &str) -> Option<Archive> {
+        let prefix = match os {
+            "linux" => format!("{arch}-unknown-linux"),
+            "macos" => format!("{arch}-apple-darwin"),
+            // Windows on Arm emulates x86-64.
+            "windows" => "x86_64-pc-windows".to_owned(),
             _ => return None,
         };
-        let prefix = format!("{}-{system}", std::env::consts::ARCH);
         let (target, sha256) =
             self.checksums.iter().find(|(target, _)| target.starts_with(&prefix))?;
         let url = self.url.replace("{version}", version).replace("{target}", target);
@@ -221,10 +261,7 @@ impl Tool {
         }
         let cache = cache_dir()?;
         let install_dir = cache.join(format!("{}-{}", self.name, self.version));
-        let bin_dir = install_dir.join(match self.sources[0] {
-            Source::Cargo | Source::Release(_) | Source::Conda => "bin",
-            Source::Npm(dir) | Source::Pip(dir) => dir,
-        });
+        let bin_dir = install_dir.join(self.bin_subdir());
         if exec::find_in(&bin_dir, self.program).is_some() {
             return Ok(bin_dir);
         }
@@ -237,6 +274,14 @@ impl Tool {
             self.install(&install_dir, progress)?;
         }
         Ok(bin_dir)
+    }
+
+    /// The subdirectory of an installation that contains the program.
+    fn bin_subdir(&self) -> &'static str {
+        match self.sources[0] {
+            Source::Cargo(_) | Source::Release(_) | Source::Conda => "bin",
+            Source::Npm(dir) | Source::Pip(dir) => dir,
+        }
     }
 
     /// Returns the program on `PATH`, if it has the pinned version.
@@ -254,15 +299,20 @@ impl Tool {
             exec::remove_dir(&partial)?;
             let mut command = match source {
                 Source::Release(release) => {
-                    let archive = release.archive(version).context("no release for this system")?;
-                    return self.download(&archive, &partial);
+                    let archive = release.archive(version, OS, ARCH);
+                    return self
+                        .download(&archive.context("no release for this system")?, &partial);
                 }
                 Source::Conda => self.conda_install_command(&partial),
-                Source::Cargo => self.cargo_install_command(&partial),
+                Source::Cargo(features) => self.cargo_install_command(features, &partial),
                 Source::Npm(_) => self.npm_install_command(&partial)?,
                 Source::Pip(_) => self.pip_install_command(&partial)?,
             };
-            exec::run_logged(&mut command, &log, progress)
+            exec::run_logged(&mut command, &log, progress)?;
+            // On Windows, a conda package may use another directory.
+            let program = exec::find_in(&partial.join(self.bin_subdir()), self.program);
+            ensure!(program.is_some(), "the package has no {}/{}", self.bin_subdir(), self.program);
+            Ok(())
         };
         let mut installed = install_from(self.sources[0]);
         for fallback in &self.sources[1..] {
@@ -276,27 +326,29 @@ impl Tool {
     /// Downloads an official release into `dir/bin`. Fails within seconds if the host is
     /// unreachable. Also fails if the checksum differs or the program does not run.
     fn download(&self, Archive { url, sha256 }: &Archive, dir: &Path) -> Result<()> {
-        let archive = dir.join("release.tar.gz");
-        let bin_dir = dir.join("bin");
+        std::fs::create_dir_all(dir)?;
+        let name = url.rsplit('/').next().unwrap_or_default();
         let mut curl = exec::command("curl");
-        curl.args(["--fail", "--location", "--create-dirs", "--connect-timeout", "5"]);
-        curl.args(["--speed-limit", "10000", "--speed-time", "15", url, "--output"]);
-        exec::run(curl.arg(&archive))?;
-        let digest = hex_digest(&std::fs::read(&archive)?);
+        curl.args(["--fail", "--location", "--connect-timeout", "5"]);
+        curl.args(["--speed-limit", "10000", "--speed-time", "15", url, "--output", name]);
+        exec::run(curl.current_dir(dir))?;
+        let digest = hex_digest(&std::fs::read(dir.join(name))?);
         ensure!(digest == *sha256, "{url} has the checksum {digest} instead of {sha256}");
-        let mut tar = exec::command("tar");
-        exec::run(tar.arg("-xzf").arg(&archive).arg("-C").arg(dir))?;
+        exec::run(exec::tar(dir).args(["-xf", name]))?;
         // An archive contains either the bare program or a directory named after the archive.
-        let inner = url.rsplit('/').next().unwrap_or_default().trim_end_matches(".tar.gz");
-        if std::fs::rename(dir.join(inner), &bin_dir).is_err() {
+        let bin_dir = dir.join("bin");
+        let program = format!("{}{EXE_SUFFIX}", self.program);
+        if dir.join(&program).exists() {
             std::fs::create_dir(&bin_dir)?;
-            std::fs::rename(dir.join(self.program), bin_dir.join(self.program))?;
+            std::fs::rename(dir.join(&program), bin_dir.join(&program))?;
+        } else {
+            std::fs::rename(dir.join(name.trim_end_matches(".tar.gz")), &bin_dir)?;
         }
         ensure!(
-            self.has_pinned_version(&bin_dir.join(self.program)),
+            self.has_pinned_version(&bin_dir.join(program)),
             "the program from {url} does not run or has the wrong version"
         );
-        Ok(std::fs::remove_file(archive)?)
+        Ok(std::fs::remove_file(dir.join(name))?)
     }
 
     /// Whether `program` runs and has the pinned version.
@@ -307,10 +359,10 @@ impl Tool {
 
     /// Returns the `cargo install` command. Default features are disabled, because they add
     /// downloads, update checks and servers that we do not need.
-    fn cargo_install_command(&self, dir: &Path) -> Command {
+    fn cargo_install_command(&self, features: &str, dir: &Path) -> Command {
         let mut command = exec::cargo();
         command.args(["install", self.name, "--version", self.version, "--locked"]);
-        command.args(["--force", "--no-default-features", "--root"]);
+        command.args(["--force", "--no-default-features", "--features", features, "--root"]);
         command.arg(dir);
         // The tool cache is shared, so ignore this clone's target directory and flags.
         for name in ["CARGO_TARGET_DIR", "CARGO_BUILD_TARGET", "RUSTFLAGS"] {
@@ -411,7 +463,7 @@ impl InstalledTools {
 
     /// Likewise adds `wasm-bindgen-test-runner`.
     pub(crate) fn with_test_runner(self, steps: &mut Steps) -> Result<Self> {
-        self.with_bindgen_program("wasm-bindgen-test-runner", steps)
+        self.with_bindgen_program(TEST_RUNNER, steps)
     }
 
     fn with_bindgen_program(mut self, name: &str, steps: &mut Steps) -> Result<Self> {
@@ -483,6 +535,7 @@ mod tests {
         let read = |name| std::fs::read_to_string(exec::root().join(name)).expect(name);
         let (trunk, cargo) = (read("Trunk.toml"), read("Cargo.toml"));
         assert!(trunk.contains(&format!("wasm_opt = \"version_{}\"", BINARYEN.version)));
+        assert!(trunk.contains(&format!("trunk-version = \">={}\"", TRUNK.version)));
         let bindgen = WASM_BINDGEN.version;
         assert!(trunk.contains(&format!("wasm_bindgen = \"{bindgen}\"")));
         for library in ["wasm-bindgen = ", "wasm-bindgen-cli-support = "] {
@@ -490,37 +543,43 @@ mod tests {
         }
     }
 
+    #[test]
+    fn every_common_system_has_prebuilt_tools() {
+        for release in [TRUNK_RELEASE, WASM_BINDGEN_RELEASE] {
+            for os in ["linux", "macos", "windows"] {
+                for arch in ["x86_64", "aarch64"] {
+                    assert!(release.archive("1", os, arch).is_some(), "{os} {arch}");
+                }
+            }
+        }
+    }
+
     #[cfg(unix)]
     #[test]
-    fn download_unpacks_archives_and_rejects_wrong_ones() {
-        use std::os::unix::fs::PermissionsExt;
+    fn download_unpacks_archives_and_rejects_wrong_ones() -> Result<()> {
+        use crate::stand_in::{self, Server};
 
-        let dir = exec::report_dir("tool-tests").expect("failed to create directory");
-        exec::remove_dir(&dir).expect("failed to remove directory");
+        let dir = exec::report_dir("tool tests 工具")?;
+        exec::remove_dir(&dir)?;
+        let server = Server::start(&dir)?;
         for (name, program, version, is_valid) in [
-            ("flat", "trunk", TRUNK.version, true),
-            ("nested", "nested/trunk", TRUNK.version, true),
-            ("old", "trunk", "0.1.0", false),
+            ("flat.tar.gz", "trunk", TRUNK.version, true),
+            ("nested.tar.gz", "nested/trunk", TRUNK.version, true),
+            ("old.tar.gz", "trunk", "0.1.0", false),
         ] {
-            let source = dir.join(name);
-            let mut files = crate::files::Files::default();
-            files.add(program, format!("#!/bin/sh\necho trunk {version}\n").into());
-            files.write(&source).expect("failed to write script");
-            let executable = std::fs::Permissions::from_mode(0o755);
-            std::fs::set_permissions(source.join(program), executable).expect("chmod failed");
-            let archive = dir.join(format!("{name}.tar.gz"));
-            let mut tar = exec::command("tar");
-            tar.arg("-czf").arg(&archive).arg("-C").arg(&source).arg(program);
-            assert!(tar.status().expect("failed to run tar").success());
-            let url = format!("file://{}", archive.display());
-            let tampered = Archive { url: url.clone(), sha256: hex_digest(b"another file") };
-            assert!(TRUNK.download(&tampered, &source.join("tampered")).is_err());
-            assert!(!source.join("tampered/bin").exists(), "the archive was unpacked");
-            let sha256 = hex_digest(&std::fs::read(archive).expect("failed to read archive"));
-            let result = TRUNK.download(&Archive { url, sha256 }, &source.join("installed"));
+            stand_in::write_program(&dir.join(program), &format!("trunk {version}"))?;
+            exec::run(exec::tar(&dir).args(["-czf", name, program]))?;
+            let tampered = Archive { url: server.url(name), sha256: hex_digest(b"another file") };
+            assert!(TRUNK.download(&tampered, &dir.join("tampered")).is_err());
+            assert!(!dir.join("tampered/bin").exists(), "the archive was unpacked");
+
+            let sha256 = hex_digest(&std::fs::read(dir.join(name))?);
+            let archive = Archive { url: server.url(name), sha256 };
+            let result = TRUNK.download(&archive, &dir.join("installed").join(name));
             assert_eq!(result.is_ok(), is_valid, "{name}: {result:?}");
         }
-        let missing = Archive { url: "file:///missing.tar.gz".to_owned(), sha256: String::new() };
+        let missing = Archive { url: server.url("missing.tar.gz"), sha256: String::new() };
         assert!(TRUNK.download(&missing, &dir).is_err());
+        Ok(())
     }
 }

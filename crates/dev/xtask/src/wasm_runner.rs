@@ -9,7 +9,7 @@ use clap::Args;
 use crate::browsers::{Browser, InstalledBrowser};
 use crate::exec;
 use crate::steps::Steps;
-use crate::tools::InstalledTools;
+use crate::tools::{InstalledTools, TEST_RUNNER};
 
 /// Timeout for running one test binary, in seconds.
 const SUITE_TIMEOUT_SECS: &str = "600";
@@ -34,7 +34,7 @@ pub(crate) fn run(options: &WasmRunner, steps: &mut Steps) -> Result<ExitCode> {
     };
     let browser = browser.prepare(steps)?;
     let tools = InstalledTools::default().with_test_runner(steps)?;
-    let mut command = exec::command(tools.program_path("wasm-bindgen-test-runner")?);
+    let mut command = exec::command(tools.program_path(TEST_RUNNER)?);
     // Keep the package directory as the working directory, because the runner serves files from
     // there.
     command.current_dir(std::env::current_dir()?);
@@ -51,10 +51,12 @@ pub(crate) fn configure(
     tools: &InstalledTools,
     browser: &InstalledBrowser,
 ) -> Result<()> {
-    let runner = tools.program_path("wasm-bindgen-test-runner")?;
-    let capabilities = exec::root().join("tests/webdriver.json");
+    let capabilities = exec::report_dir("webdriver")?.join(format!("{:?}.json", browser.browser));
+    std::fs::write(&capabilities, browser.capabilities()?.to_string())?;
     command
-        .env("CARGO_TARGET_WASM32_UNKNOWN_UNKNOWN_RUNNER", runner)
+        // Cargo splits this variable at spaces, so it must not be a path.
+        .env("CARGO_TARGET_WASM32_UNKNOWN_UNKNOWN_RUNNER", TEST_RUNNER)
+        .env("PATH", tools.search_path()?)
         // Run tests in a worker by default. Suites that need a DOM override this.
         .env("WASM_BINDGEN_USE_DEDICATED_WORKER", "1")
         .env("WASM_BINDGEN_TEST_TIMEOUT", SUITE_TIMEOUT_SECS)

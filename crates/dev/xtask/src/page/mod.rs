@@ -150,6 +150,10 @@ pub(crate) fn post_process_page() -> Result<()> {
         // Relax the content security policy for the inline reload script that `trunk serve` adds.
         files.replace_text(INDEX_HTML, "script-src ", "script-src 'unsafe-inline' ")?;
     }
+    // Trunk's `copy-dir` would fail on the dangling link with which Emacs locks a file.
+    let www = exec::root().join("www");
+    files.add_dir(&www.join("examples"), &www)?;
+    files.add_dir(&www.join("scenarios"), &www)?;
     files.add_stylesheet()?;
     files.add_raftkit()?;
     let mut site = files.with_hashed_assets()?;
