@@ -14,7 +14,7 @@ use tokio::process::Command;
 
 use crate::{rows::press, screens::audit_page};
 
-/// The failure cards expected for `tests/lab/failures`, as `(title, text that the card contains)`.
+/// The failure cards expected for `crates/lab/fixtures/lab/failures`, as `(title, text that the card contains)`.
 const EXPECTED_FAILURE_CARDS: [(&str, &str); 9] = [
     ("A server panics", "return rf.log[len(rf.log)+3].Term"),
     ("Deadlock", "applyUnderLock is blocked sending on a channel"),
@@ -124,7 +124,7 @@ async fn invalid_or_malicious_file_is_rejected() -> Result<()> {
 async fn every_failure_kind_is_reported_with_source_line() -> Result<()> {
     run_parallel(|fixture| async move {
         let dir = tempfile::tempdir()?;
-        copy_dir(&repo_root().join("tests/lab"), dir.path())?;
+        copy_dir(&repo_root().join("crates/lab/fixtures/lab"), dir.path())?;
         for file in ["config.go", "persister.go", "raft.go"] {
             let from = dir.path().join("mutex").join(file);
             std::fs::copy(from, dir.path().join("failures").join(file))?;

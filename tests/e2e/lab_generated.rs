@@ -57,7 +57,7 @@ async fn check_raft(program: &Path, options: &[&str]) -> Result<Report> {
 }
 
 async fn build_tinykv(dir: &Path, (old, new): (&str, &str)) -> Result<PathBuf> {
-    copy_dir(&repo_root().join("tests/tinykv"), dir)?;
+    copy_dir(&repo_root().join("crates/lab/fixtures/tinykv"), dir)?;
     let path = dir.join("kv/raftstore/peer.go");
     let code = std::fs::read_to_string(&path)?;
     ensure!(code.contains(old), "`{old}` not found in the solution");

@@ -8,7 +8,7 @@ use serde::Deserialize;
 use tests::harness::{build_patched_lab, repo_root, run_parallel};
 use tokio::process::Command;
 
-/// A common student mistake, as a patch to the reference solution in `tests/lab`.
+/// A common student mistake, as a patch to the reference solution in `crates/lab/fixtures/lab`.
 struct Mistake {
     /// The file to patch: `RAFT_FILE` or `SERVICE_FILE`.
     file: &'static str,
@@ -294,7 +294,8 @@ const SNAPSHOT_DROPS_SESSIONS: Mistake = Mistake {
 
 /// Builds the lab with `mistake` and runs `check-raft` on it. Returns the patched source too.
 async fn check_mistake(dir: &Path, mistake: &Mistake) -> Result<(Report, String)> {
-    let code = std::fs::read_to_string(repo_root().join("tests/lab").join(mistake.file))?;
+    let code =
+        std::fs::read_to_string(repo_root().join("crates/lab/fixtures/lab").join(mistake.file))?;
     let mut source = code.clone();
     for (old, new) in mistake.changes {
         ensure!(source.contains(old), "`{old}` not found in the solution");

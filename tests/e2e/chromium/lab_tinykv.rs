@@ -35,7 +35,7 @@ async fn tinykv_passes_check_raft_and_accepts_commands() -> Result<()> {
 async fn failed_unit_test_shows_the_call_that_broke_a_rule() -> Result<()> {
     run_parallel(|fixture| async move {
         let dir = tempfile::tempdir()?;
-        copy_dir(&repo_root().join("tests/tinykv"), dir.path())?;
+        copy_dir(&repo_root().join("crates/lab/fixtures/tinykv"), dir.path())?;
         let file = dir.path().join("raft/raft.go");
         let source = std::fs::read_to_string(&file)?;
         std::fs::write(&file, source.replace("Reject: !granted", "Reject: true"))?;
@@ -58,7 +58,7 @@ async fn split_in_memory_is_reported_as_not_saved() -> Result<()> {
 async fn check_split(mistake: &str, expected: &str) -> Result<()> {
     let temp = tempfile::tempdir()?;
     let dir = temp.path();
-    copy_dir(&repo_root().join("tests/tinykv"), dir)?;
+    copy_dir(&repo_root().join("crates/lab/fixtures/tinykv"), dir)?;
     std::fs::copy(dir.join("testdata/split_test.go"), dir.join("kv/test_raftstore/split_test.go"))?;
     let file = dir.join("kv/raftstore/region.go");
     let source = std::fs::read_to_string(&file)?;
@@ -75,7 +75,8 @@ async fn check_split(mistake: &str, expected: &str) -> Result<()> {
 /// Builds the TinyKV fixture and checks that `check-raft` finds no failure. Unlike the 6.824 labs,
 /// a TinyKV store reads and writes files.
 async fn build_and_check_tinykv(program: &Path) -> Result<()> {
-    let output = build_and_run(&repo_root().join("tests/tinykv"), program, "").await?;
+    let output =
+        build_and_run(&repo_root().join("crates/lab/fixtures/tinykv"), program, "").await?;
     let stdout = String::from_utf8_lossy(&output.stdout);
     ensure!(output.status.code() == Some(0), "{stdout}");
     Ok(())
@@ -164,7 +165,7 @@ mod nightly {
     async fn ignored_applied_index_is_one_bug() -> Result<()> {
         run_parallel(|_| async {
             let dir = tempfile::tempdir()?;
-            copy_dir(&repo_root().join("tests/tinykv"), dir.path())?;
+            copy_dir(&repo_root().join("crates/lab/fixtures/tinykv"), dir.path())?;
             let file = dir.path().join("raft/rawnode.go");
             let source = std::fs::read_to_string(&file)?;
             std::fs::write(&file, source.replace("= applied, applied", "= applied, 0"))?;

@@ -111,7 +111,7 @@ async fn saving_a_file_retests_its_bugs() -> Result<()> {
     run_parallel(|fixture| async move {
         let dir = tempfile::tempdir()?;
         let lab = dir.path();
-        copy_dir(&repo_root().join("tests/lab"), lab)?;
+        copy_dir(&repo_root().join("crates/lab/fixtures/lab"), lab)?;
         let path = lab.join("mutex/raft.go");
         let correct = std::fs::read_to_string(&path)?;
         let source = Source { path, correct };

@@ -1,4 +1,4 @@
-//! Builds the Go lab in `tests/lab` as a student would.
+//! Builds the Go lab in `crates/lab/fixtures/lab` as a student would.
 
 use std::path::{Path, PathBuf};
 
@@ -36,7 +36,7 @@ pub async fn build_patched_lab(
     change: Option<(&str, &str)>,
 ) -> Result<PathBuf> {
     let lab = dir.join(if change.is_some() { "bug" } else { "good" });
-    copy_dir(&repo_root().join("tests/lab"), &lab)?;
+    copy_dir(&repo_root().join("crates/lab/fixtures/lab"), &lab)?;
     if let Some((old, new)) = change {
         let path = lab.join(file);
         let code = std::fs::read_to_string(&path)?;

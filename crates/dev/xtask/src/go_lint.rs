@@ -23,7 +23,7 @@ struct Vet {
 }
 
 /// The fixtures' other packages do not compile on their own: they need the course's files from
-/// `tests/lab/mutex`, or Badger.
+/// `crates/lab/fixtures/lab/mutex`, or Badger.
 const VETS: [Vet; 4] = [
     Vet { name: "go-vet", module: "crates/lab/raftkit", packages: &["./..."], is_wasm: false },
     // Only these packages have code that is specific to WebAssembly.
@@ -35,13 +35,13 @@ const VETS: [Vet; 4] = [
     },
     Vet {
         name: "go-vet-lab",
-        module: "tests/lab",
+        module: "crates/lab/fixtures/lab",
         packages: &["./kvraft", "./labrpc", "./mutex", "./shardctrler", "./shardkv"],
         is_wasm: false,
     },
     Vet {
         name: "go-vet-tinykv",
-        module: "tests/tinykv",
+        module: "crates/lab/fixtures/tinykv",
         packages: &["./log", "./proto/...", "./raft"],
         is_wasm: false,
     },

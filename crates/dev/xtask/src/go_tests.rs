@@ -123,7 +123,7 @@ mod tests {
         let dir = prepare(&mut Steps::new()).expect("failed to install Go");
         let mut command = exec::command("go");
         command.args(["test", "./..."]);
-        command.current_dir(exec::root().join("tests/badger"));
+        command.current_dir(exec::root().join("crates/lab/fixtures/badger"));
         add_to_path(dir.as_deref(), &mut command).expect("failed to set PATH");
         let output = command.output().expect("failed to run Go");
         let stdout = String::from_utf8_lossy(&output.stdout);

@@ -20,7 +20,7 @@ func collectKeys(r *row, from string, isReverse bool) []string {
 	return keys
 }
 
-// TestRowsMatchSortedMap compares a tree and its snapshots with a map. The package in tests/badger
+// TestRowsMatchSortedMap compares a tree and its snapshots with a map. The package in crates/lab/fixtures/badger
 // compares transactions with the real Badger.
 func TestRowsMatchSortedMap(t *testing.T) {
 	random := rand.New(rand.NewSource(1))

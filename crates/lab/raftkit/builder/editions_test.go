@@ -16,7 +16,7 @@ import (
 	"raftkit/builder/internal/project"
 )
 
-// forEachEdition builds a lab of each edition in tests/lab-editions, and tests its program. With
+// forEachEdition builds a lab of each edition in crates/lab/fixtures/lab-editions, and tests its program. With
 // -short, it uses only the latest edition.
 func forEachEdition(t *testing.T, lab string, test func(t *testing.T, program string)) {
 	editions := labtest.Editions

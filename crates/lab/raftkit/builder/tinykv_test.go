@@ -17,7 +17,7 @@ import (
 )
 
 func tinykvDir(t *testing.T) string {
-	dir, err := filepath.Abs(filepath.Join("..", "..", "..", "..", "tests", "tinykv"))
+	dir, err := filepath.Abs(filepath.Join("..", "..", "fixtures", "tinykv"))
 	if err != nil {
 		t.Fatal(err)
 	}

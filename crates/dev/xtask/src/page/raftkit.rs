@@ -234,7 +234,7 @@ mod tests {
         let file = write_bundle();
         exec::run(exec::command("go").arg("vet").arg(&file)).expect("the bundle must pass go vet");
         let program = file.with_file_name("raft.wasm");
-        let lab = Path::new("tests/lab/mutex");
+        let lab = Path::new("crates/lab/fixtures/lab/mutex");
         let mut run = exec::command("go");
         run.arg("run").arg(&file).arg("-o").arg(&program).arg(lab);
         let output = run.output().expect("failed to run Go");

@@ -21,7 +21,7 @@ var portRaft = strings.NewReplacer(
 )
 
 // CopyEdition assembles an edition in dest, and returns its src directory. See the README in
-// tests/lab-editions.
+// crates/lab/fixtures/lab-editions.
 func CopyEdition(t *testing.T, edition, dest string) string {
 	t.Helper()
 	src := filepath.Join(EvalSymlinks(t, dest), "src")

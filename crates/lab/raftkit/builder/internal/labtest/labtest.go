@@ -14,7 +14,7 @@ import (
 // Dir is the directory of the project's test lab.
 var Dir = func() string {
 	_, here, _, _ := runtime.Caller(0)
-	return filepath.Join(filepath.Dir(here), "../../../../../../tests/lab")
+	return filepath.Join(filepath.Dir(here), "../../../../fixtures/lab")
 }()
 
 // courseFiles lists the files that all solutions share. They are checked in only in the directory
