@@ -63,7 +63,8 @@ async function waitUntilInView() {
 /** Requests the program that the app will most likely start first. */
 function prefetchEngine() {
   const isRecorded = query.has("recording") || location.hash.startsWith("#run=");
-  const replays = query.get("view") === "submissions" || (isEmbed && isRecorded);
+  const isFigure = /^[a-z0-9-]+$/.test(query.get("scenario") ?? "") && !query.has("goal");
+  const replays = query.get("view") === "submissions" || (isEmbed && (isRecorded || isFigure));
   const program = replays ? "replay-worker" : "cluster-worker";
   loadAsset(`${program}.js`);
   // An error is reported when the app starts the worker.

@@ -1,7 +1,7 @@
 //! Tests of injecting a bug into a store.
 
 use app::features::bugs::BugSelect;
-use app_logic::features::inspector::StoreMsg;
+use app_logic::features::inspector::InspectorMsg;
 use frames::action::Action;
 use types::id::StoreId;
 use wasm_bindgen_test::wasm_bindgen_test;
@@ -10,7 +10,7 @@ use yew::html;
 use crate::page::{Page, by};
 
 async fn show_store(page: &mut Page, store: StoreId) {
-    page.dispatch(StoreMsg::Select(Some(store))).await;
+    page.dispatch(InspectorMsg::Select(Some(store))).await;
     page.set_view(html! { <BugSelect {store} test_id="bugs" /> }).await;
 }
 

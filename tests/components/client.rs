@@ -48,23 +48,3 @@ async fn form_explains_what_it_rejects() {
     page.fire_event(&by("client-append"), "click").await;
     assert!(page.text(&by("disabled-reason")).contains("default column family"));
 }
-
-#[wasm_bindgen_test]
-async fn write_that_a_recovery_lost_is_not_shown_as_done() {
-    let mut page = mount_tab("scheduler=off&stores=3", "tab-data").await;
-    let leader = page.wait_for_leader().await;
-    let followers = page.followers();
-    let groups = vec![vec![leader, followers[0]], vec![followers[1]]];
-    page.act(Action::Partition { groups }).await;
-    page.put("a", "2").await;
-    assert_eq!(page.data_attr(&by("operation"), "state"), "done");
-
-    for store in [leader, followers[0]] {
-        page.act(Action::Crash { store }).await;
-    }
-    page.act(Action::Recover { region: RegionId::new(1) }).await;
-    page.run_until(|frame| frame.recovery.reports.first().cloned()).await;
-    page.click(&by("tab-data")).await;
-    assert_eq!(page.data_attr(&by("operation"), "state"), "lost");
-    assert!(page.text(&by("operation-result")).contains("lost"));
-}

@@ -1,6 +1,6 @@
 //! Tests of the *Store* and *Disk* tabs.
 
-use app_logic::features::inspector::StoreMsg;
+use app_logic::features::inspector::InspectorMsg;
 use frames::action::Action;
 use types::id::StoreId;
 use wasm_bindgen_test::wasm_bindgen_test;
@@ -16,7 +16,7 @@ fn field(page: &Page, name: &str) -> String {
 
 async fn inspect_leader(page: &mut Page) -> StoreId {
     let leader = page.wait_for_leader().await;
-    page.dispatch(StoreMsg::Select(Some(leader))).await;
+    page.dispatch(InspectorMsg::Select(Some(leader))).await;
     leader
 }
 
@@ -74,14 +74,14 @@ async fn bug_dropdown_follows_selected_store() {
     let [first, second] = [1, 2].map(StoreId::new);
     let inject = |name: Option<String>| Action::Rule { store: first, name };
     let dropdown = by("inspector-rules");
-    page.dispatch(StoreMsg::Select(Some(first))).await;
+    page.dispatch(InspectorMsg::Select(Some(first))).await;
     page.click(&by("section-commands")).await;
     page.fill(&dropdown, BUG).await;
     assert_eq!(page.take_actions(), [inject(Some(BUG.to_owned()))]);
 
-    page.dispatch(StoreMsg::Select(Some(second))).await;
+    page.dispatch(InspectorMsg::Select(Some(second))).await;
     assert_eq!(page.input_value(&dropdown), "");
-    page.dispatch(StoreMsg::Select(Some(first))).await;
+    page.dispatch(InspectorMsg::Select(Some(first))).await;
     assert_eq!(page.input_value(&dropdown), BUG);
     page.fill(&dropdown, "").await;
     assert_eq!(page.take_actions(), [inject(None)]);

@@ -6,8 +6,6 @@
 
 #![cfg(target_arch = "wasm32")]
 
-mod fake_conductor;
-mod fake_replay;
 mod page;
 
 mod bugs;
@@ -34,7 +32,6 @@ mod operations;
 mod playback;
 mod player;
 mod presenter;
-mod recovery;
 mod regions;
 mod search;
 mod settings;

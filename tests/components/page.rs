@@ -15,6 +15,7 @@ use app_logic::{
     Effect, Event as PageEvent, Model, Msg, Preferences,
     features::settings::appearance::Appearance, run::setup::Setup,
 };
+use fake_conductor::FakeConductor;
 use frames::{Frame, OperationState, ProcessStatus, StoreFrame, action::Action};
 use gloo_timers::future::TimeoutFuture;
 use js_sys::{Promise, Reflect};
@@ -28,8 +29,6 @@ use yew::{
     prelude::*,
     scheduler::{self, Runnable},
 };
-
-use crate::fake_conductor::FakeConductor;
 
 /// Virtual time between two frames, in milliseconds.
 const FRAME_MS: u64 = 50;
@@ -142,7 +141,7 @@ impl Page {
             onmessage,
             parked: None,
             emitted,
-            conductor: FakeConductor::new(Settings::default(), true),
+            conductor: new_conductor(),
             real_ms: 0.0,
             actions: Vec::new(),
             effects: Vec::new(),
@@ -171,47 +170,36 @@ impl Page {
     fn run_effects(&mut self, effects: Vec<Effect>) {
         for effect in effects {
             self.effects.push(effect.clone());
-            let reply = match effect {
-                Effect::StartWorker => Some(FromConductor::Hello),
+            match effect {
+                Effect::StartWorker => self.receive(FromConductor::Hello),
                 Effect::Send(message) => self.send(*message),
                 Effect::ParkWorker(_) => {
-                    let new = FakeConductor::new(Settings::default(), true);
-                    self.parked = Some(std::mem::replace(&mut self.conductor, new));
-                    None
+                    self.parked = Some(std::mem::replace(&mut self.conductor, new_conductor()));
                 }
                 Effect::UnparkWorker => {
                     self.conductor = self.parked.take().expect("a conductor is parked");
-                    None
                 }
-                _ => None,
-            };
-            if let Some(reply) = reply {
-                self.receive(reply);
+                _ => {}
             }
         }
     }
 
-    fn send(&mut self, message: ToConductor) -> Option<FromConductor> {
-        match message {
-            ToConductor::Reset { settings, is_paused } => {
-                self.conductor.handle(ToConductor::Open {
-                    cluster: self.read(|model| model.session.setup.cluster.clone()),
-                    settings,
-                    take_over: false,
-                    is_paused,
-                    recording: None,
-                })
-            }
-            ToConductor::Act { ref action, .. } => {
-                self.actions.push(action.clone());
-                self.conductor.handle(message)
-            }
-            _ => self.conductor.handle(message),
+    fn send(&mut self, message: ToConductor) {
+        if let ToConductor::Act { action, .. } = &message {
+            self.actions.push(action.clone());
         }
+        self.conductor.handle(message);
+        self.receive_all();
     }
 
     fn deliver_frame(&mut self) {
-        for message in self.conductor.take_updates() {
+        self.conductor.run_ms(0);
+        self.conductor.send_frame();
+        self.receive_all();
+    }
+
+    fn receive_all(&mut self) {
+        while let Some(message) = self.conductor.outbox.pop_front() {
             self.receive(message);
         }
     }
@@ -288,7 +276,7 @@ impl Page {
 
     /// Makes the conductor answer replay jobs.
     pub(crate) const fn enable_replays(&mut self) {
-        self.conductor.replays = true;
+        self.conductor.answers_jobs = true;
     }
 
     /// Executes an action without involving the views.
@@ -486,4 +474,11 @@ impl Page {
             self.click(&heading).await;
         }
     }
+}
+
+/// Replay jobs are slow, so they stay pending unless a test enables them.
+fn new_conductor() -> FakeConductor {
+    let mut conductor = FakeConductor::default();
+    conductor.answers_jobs = false;
+    conductor
 }

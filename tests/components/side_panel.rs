@@ -1,7 +1,7 @@
 //! Tests of the side panel's tabs and size.
 
 use app::features::side_panel::SidePanel;
-use app_logic::{Effect, features::inspector::StoreMsg};
+use app_logic::{Effect, features::inspector::InspectorMsg};
 use protocol::ToConductor;
 use types::id::StoreId;
 use wasm_bindgen_test::wasm_bindgen_test;
@@ -29,7 +29,7 @@ async fn sends_queries(page: &mut Page) -> bool {
 #[wasm_bindgen_test]
 async fn selecting_a_store_shows_its_tab() {
     let mut page = mount_tab("stores=3", "tab-data").await;
-    page.dispatch(StoreMsg::Select(Some(StoreId::new(2)))).await;
+    page.dispatch(InspectorMsg::Select(Some(StoreId::new(2)))).await;
     assert_eq!(page.data_attr(&by("inspector"), "store"), "2");
     assert!(page.has_element(&by("logs")));
 }

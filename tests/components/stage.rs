@@ -1,6 +1,6 @@
 //! Tests of the stage: its stores, actors, tools and menus.
 
-use app_logic::features::stage::{NetworkMsg, Pick, Tool};
+use app_logic::features::stage::{Pick, StageMsg, Tool};
 use frames::action::Action;
 use types::id::StoreId;
 use wasm_bindgen::JsCast;
@@ -40,7 +40,7 @@ async fn label_names_the_role_of_each_store() {
 async fn crash_tool_offers_leader() {
     let mut page = Page::with_leader("stores=3").await;
     let leader = page.wait_for_leader().await;
-    page.dispatch(NetworkMsg::SelectTool(Tool::Pick(Pick::Crash))).await;
+    page.dispatch(StageMsg::SelectTool(Tool::Pick(Pick::Crash))).await;
     let offer = page.text(&by("pick-apply"));
     assert!(offer.contains(&format!("Crash {leader} (leader)")), "{offer}");
     assert!(page.has_element(&(by("pick-apply") + ":focus")));
@@ -95,7 +95,7 @@ async fn drag(page: &mut Page, y: f64, length: i32, end: &str) {
 #[wasm_bindgen_test]
 async fn dragged_line_partitions_only_if_it_separates_stores() {
     let mut page = Page::with_leader("stores=3").await;
-    page.dispatch(NetworkMsg::SelectTool(Tool::Partition)).await;
+    page.dispatch(StageMsg::SelectTool(Tool::Partition)).await;
     let top = page.find(&store_selector(StoreId::new(1))).get_bounding_client_rect();
 
     drag(&mut page, top.top(), 200, "pointerup").await;

@@ -1,6 +1,6 @@
 //! Tests of the automatic read and write workload.
 
-use app_logic::features::inspector::{Section, StoreMsg};
+use app_logic::features::inspector::{InspectorMsg, Section};
 use frames::{action::Action, workload::Workload};
 use wasm_bindgen_test::wasm_bindgen_test;
 
@@ -36,7 +36,7 @@ async fn workload_survives_election_and_can_be_stopped() {
     assert_eq!(page.take_actions(), [Action::Workload(None)]);
     assert!(page.frame().load.running.is_none());
     let leader = page.wait_for_leader().await;
-    page.dispatch(StoreMsg::ShowSection(leader, Section::Data)).await;
+    page.dispatch(InspectorMsg::ShowSection(leader, Section::Data)).await;
     page.run_ms(500).await;
     assert!(page.text(&by("pair")).starts_with("k0"));
 }

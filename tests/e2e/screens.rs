@@ -13,7 +13,7 @@ use types::raft::Role;
 use crate::{
     chromium::scenarios::open_scenario,
     lab::wait_for_text,
-    recovery::{crash_all, read_from_replica, write_without_follower},
+    replica_reads::{crash_all, read_from_replica, write_without_follower},
     rows::{click_store_menu, press, wait_for_stable_leader},
 };
 
@@ -360,7 +360,7 @@ async fn check_every_panel(page: &Page, state: &str, issues: &mut BTreeSet<Strin
 }
 
 #[tokio::test]
-async fn stale_read_and_recovery_pass_axe_and_fit_all_windows() -> Result<()> {
+async fn stale_read_and_lost_quorum_pass_axe_and_fit_all_windows() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = &fixture.page("&theme=light&stores=3").await?;
         let audit = async |state: &str| {
@@ -369,8 +369,8 @@ async fn stale_read_and_recovery_pass_axe_and_fit_all_windows() -> Result<()> {
             page.play().await
         };
         page.wait_for_leader().await?;
-        let (survivor, others) = write_without_follower(page, "apple").await?;
-        read_from_replica(page, "apple", &format!("stale-{}", survivor.get())).await?;
+        let (isolated, others) = write_without_follower(page, "apple").await?;
+        read_from_replica(page, "apple", &format!("stale-{}", isolated.get())).await?;
         page.find(&by("verdict").with("kind", "attributed")).await?;
         audit("stale read").await?;
         let before: Value = page.eval(LIST_STORE_POSITIONS, &[]).await?;
@@ -384,13 +384,14 @@ async fn stale_read_and_recovery_pass_axe_and_fit_all_windows() -> Result<()> {
         click_store_menu(page, others[1], "menu-wipe").await?;
         wait_for_text(page, "sure", "lose quorum permanently").await?;
         page.click(&by("confirm-yes")).await?;
+        wait_for_text(page, "report-title", "lost its quorum for good").await?;
+        page.find(&by("caption").inside("do-reset")).await?;
         audit("outage").await?;
 
-        page.click(&by("more-menu")).await?;
-        page.click(&by("menu-recover")).await?;
-        page.click(&by("confirm-yes")).await?;
-        wait_for_text(page, "recovery-report", "put apple = new").await?;
-        audit("recovery report").await
+        page.click(&by("caption-rewind")).await?;
+        page.find(&by("past-live")).await?;
+        ensure!(!page.text(&by("report-title")).await?.contains("for good"));
+        Ok(())
     })
     .await
 }

@@ -83,19 +83,6 @@ async fn explanations_of_vote_and_disabled_command_cite_crash() -> Result<()> {
     .await
 }
 
-#[tokio::test]
-async fn buggy_run_is_compared_with_correct_run() -> Result<()> {
-    run_parallel(|fixture| async move {
-        // Start paused, so that the user's own cluster has not elected a leader yet.
-        let page = fixture.page("&bug=vote_before_persist&paused=1").await?;
-        page.click(&by("bug-compare")).await?;
-        wait_for_text(&page, "compare-difference", "First difference at 0.").await?;
-        page.click(&by("compare-close")).await?;
-        page.find(&by("past")).await.map(drop)
-    })
-    .await
-}
-
 /// Waits until the page has moved to a cluster with real disks, and returns that cluster's name.
 async fn wait_for_real_cluster(page: &Page) -> Result<String> {
     let name = until("a cluster with real disks opens", TIMEOUT, || async {

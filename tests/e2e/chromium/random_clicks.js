@@ -17,7 +17,7 @@ function findUnexplainedViolation() {
   const frame = status && JSON.parse(window.playground?.frame() ?? "null");
   if (!frame || all("[data-testid=home]").length > 0) return;
   const isCause = ({ kind }) => kind.Wipe || kind.BugInjected;
-  if (!frame.damage.incidents.some(isCause)) return `unexplained check: ${status.textContent}`;
+  if (!frame.incidents.some(isCause)) return `unexplained check: ${status.textContent}`;
 }
 
 function leavesPage(control) {

@@ -61,29 +61,22 @@ async fn custom_lesson_file_opens_as_lesson() -> Result<()> {
     .await
 }
 
-/// Returns the playback time and the seed of the run that demonstrates a bug.
-async fn read_position_and_seed(page: &Page) -> Result<(u64, u64)> {
-    let script = "const of = (id) => document.querySelector(`[data-testid=${id}]`)?.dataset;
-        return [Number(of('past')?.now ?? 0), Number(of('shown-bug')?.seed ?? 0)];";
+/// Returns the playback time.
+async fn read_position(page: &Page) -> Result<u64> {
+    let script = "return Number(document.querySelector('[data-testid=past]')?.dataset.now ?? 0);";
     page.eval(script, &[]).await
 }
 
 #[tokio::test]
-async fn bug_link_opens_before_violation_and_finds_more_schedules() -> Result<()> {
+async fn bug_link_opens_before_violation_and_plays() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.page("&bug=snapshot_keeps_stale_log").await?;
         page.find(&by("shown-bug")).await?;
         page.wait_for_data(&by("past"), "moving", "false").await?;
-        let (before, first) = read_position_and_seed(&page).await?;
+        let before = read_position(&page).await?;
         page.click(&by("transport-play")).await?;
         until("the run resumes", TIMEOUT, || async {
-            Ok((read_position_and_seed(&page).await?.0 > before).then_some(()))
-        })
-        .await?;
-        page.click(&by("bug-schedule")).await?;
-        until("another schedule is shown", TIMEOUT * 3, || async {
-            let (_, seed) = read_position_and_seed(&page).await?;
-            Ok((seed > first).then_some(()))
+            Ok((read_position(&page).await? > before).then_some(()))
         })
         .await?;
         page.click(&by("tab-checks")).await?;

@@ -7,10 +7,9 @@ use tests::harness::{Options, Page, by, run_parallel};
 use crate::screens::{RUN_AXE, inject_axe};
 
 /// Pages that show a prerecorded run or an embed, as `(test ID to wait for, query parameters)`.
-const REPLAY_AND_EMBED_PAGES: [(&str, &str); 6] = [
+const REPLAY_AND_EMBED_PAGES: [(&str, &str); 5] = [
     ("run-heading", "&theme=light&scenario=figure-8"),
     ("guesses", "&theme=light&symptom=find%20no%20region"),
-    ("compare", "&theme=light&bug=commit_quorum_too_small"),
     ("shown-bug", "&theme=light&bug=snapshot_keeps_stale_log"),
     ("log", "&theme=light&embed=1&scenario=figure-8&show=stage+log"),
     ("client", "&theme=light&embed=1&show=stage+client"),
@@ -25,14 +24,8 @@ async fn axe_finds_no_issues_in_replays_and_embeds() -> Result<()> {
         for (state, query) in REPLAY_AND_EMBED_PAGES {
             let page = Page::new(session.clone(), &fixture.page_url(query));
             page.open().await?;
-            let opener = match state {
-                "guesses" => Some("finder-guess"),
-                "compare" => Some("bug-compare"),
-
-                _ => None,
-            };
-            if let Some(button) = opener {
-                page.click(&by(button)).await?;
+            if state == "guesses" {
+                page.click(&by("finder-guess")).await?;
             }
             if !query.contains("embed") {
                 page.find(&by(state)).await?;

@@ -1,14 +1,12 @@
 //! The top-level checker, which dispatches observations to the group and region checks.
 
-use types::event::EventId;
 use types::id::{RegionId, StoreId};
 use types::raft::{ConfState, LogIndex};
-use types::sorted::SortedMap;
 use types::view::{FactBody, RegionChange};
+use types::{event::EventId, sorted::SortedMap};
 
 use crate::checks::follower_reads::FollowerReads;
 use crate::counts::Counts;
-use crate::generations::Generations;
 use crate::group::Group;
 use crate::observation::{Moment, Observation};
 use crate::regions::views::ReportedPeer;
@@ -34,10 +32,7 @@ pub struct ConvergenceInput<'a> {
 /// Only the first [`Violation`] is meaningful, since later ones may be caused by it.
 #[derive(Debug, Clone, Default)]
 pub struct Checker {
-    /// The groups by region and generation. An unsafe recovery starts a new group, which is checked
-    /// like any other but need not agree with the old one.
-    groups: SortedMap<(RegionId, u64), Group>,
-    generations: Generations,
+    groups: SortedMap<RegionId, Group>,
     /// For each running store, the event in which its process started. A peer that starts in a
     /// later event was created while the store was running.
     booted: SortedMap<StoreId, EventId>,
@@ -74,7 +69,7 @@ impl Checker {
     /// Sets the initial membership of a group. Call this before reporting any observation for the
     /// group. Otherwise the first reported membership is accepted unchecked.
     pub fn bootstrap(&mut self, region: RegionId, membership: &ConfState) {
-        self.groups.entry((region, 0)).or_default().bootstrap(membership);
+        self.groups.entry(region).or_default().bootstrap(membership);
     }
 
     /// Checks and records one observation.
@@ -106,9 +101,8 @@ impl Checker {
                 return self.observe_for_region_checks(moment, store, observation);
             }
         };
-        let key = (region, self.generations.attribute(store, region, observation));
-        self.prepare_groups(store, key, observation);
-        let group = self.groups.entry(key).or_default();
+        self.bootstrap_after_split(observation);
+        let group = self.groups.entry(region).or_default();
         self.regions
             .observe(moment.event, store, observation)
             .and_then(|()| group.observe(moment, store, observation))
@@ -132,39 +126,17 @@ impl Checker {
         Ok(())
     }
 
-    /// Handles the facts that create a group, or remove a peer from outside its group's log.
-    fn prepare_groups(&mut self, store: StoreId, key: (RegionId, u64), seen: Observation<'_>) {
-        let Observation::Fact(fact) = seen else {
-            return;
-        };
-        match &fact.body {
-            // A new region inherits its membership from the split. This is reliable only if the
-            // checker has observed the whole run. Otherwise, other stores may have applied the
-            // split and later membership changes before the checker started.
-            FactBody::RegionChanged { members, by: RegionChange::Split, .. }
-                if self.has_full_history && !self.groups.contains_key(&key) =>
-            {
-                self.groups.entry(key).or_default().bootstrap(members);
-            }
-            FactBody::Recovering(state) => {
-                for region in &state.plan.regions {
-                    let voters = region.peers.iter().map(|peer| peer.id).collect();
-                    // If a crash undid an earlier attempt, this one can have the same generation.
-                    let mut group = Group::default();
-                    group.bootstrap(&ConfState::from_voters(voters));
-                    self.groups.insert((region.id, region.epoch.generation), group);
-                }
-            }
-            FactBody::PeerRemoved { .. } if self.generations.is_superseded(store, fact.region) => {
-                self.groups.entry(key).or_default().remove_peer(store);
-            }
-            _ => {}
+    /// A new region inherits its membership from the split. This is reliable only if the checker
+    /// has observed the whole run. Otherwise, other stores may have applied the split and later
+    /// membership changes before the checker started.
+    fn bootstrap_after_split(&mut self, observation: Observation<'_>) {
+        if let Observation::Fact(fact) = observation
+            && let FactBody::RegionChanged { members, by: RegionChange::Split, .. } = &fact.body
+            && self.has_full_history
+            && !self.groups.contains_key(&fact.region)
+        {
+            self.bootstrap(fact.region, members);
         }
-    }
-
-    /// The group of the last peer of `region` that started on `store`.
-    fn group_on(&self, store: StoreId, region: RegionId) -> Option<&Group> {
-        self.groups.get(&(region, self.generations.of(store, region)))
     }
 
     /// Discards the recorded state of a store whose disk changed without being reported to the
@@ -194,7 +166,7 @@ impl Checker {
         }
         let mut newest: SortedMap<RegionId, &ReportedPeer> = SortedMap::new();
         for reported in peers {
-            let version = |reported: &ReportedPeer| reported.shape.epoch.range_version();
+            let version = |reported: &ReportedPeer| reported.shape.epoch.version;
             let known = newest.entry(reported.region).or_insert(reported);
             if version(known) < version(reported) {
                 *known = reported;
@@ -218,7 +190,7 @@ impl Checker {
         failure: FailedCheck,
     ) -> Box<Violation> {
         let empty = Group::default();
-        let group = self.group_on(store, region).unwrap_or(&empty);
+        let group = self.groups.get(&region).unwrap_or(&empty);
         build_violation(region, group, moment, store, failure)
     }
 
@@ -230,14 +202,13 @@ impl Checker {
     ) -> Result<(), Box<Violation>> {
         match observation {
             Observation::Request(request) => {
-                if let Some(commit) = self.group_on(store, request.region).map(Group::commit_index)
-                {
+                if let Some(commit) = self.groups.get(&request.region).map(Group::commit_index) {
                     self.follower_reads.on_request(store, request, commit);
                 }
             }
             Observation::Reply(reply) => {
                 if let Some(read) = self.follower_reads.take_served(reply)
-                    && let Some(group) = self.group_on(store, read.region)
+                    && let Some(group) = self.groups.get(&read.region)
                     && let Some(replica) = group.replica(store)
                 {
                     read.check_applied(replica).map_err(|failure| {
@@ -272,14 +243,8 @@ impl Checker {
         moment: Moment,
         input: &ConvergenceInput<'_>,
     ) -> Result<(), Box<Violation>> {
-        let store = input
-            .stores
-            .iter()
-            .copied()
-            .rev()
-            .max_by_key(|store| self.generations.of(*store, input.region))
-            .unwrap_or_default();
-        let Some(group) = self.group_on(store, input.region) else {
+        let store = input.stores.first().copied().unwrap_or_default();
+        let Some(group) = self.groups.get(&input.region) else {
             return Ok(());
         };
         group
@@ -306,7 +271,7 @@ impl Checker {
         self.observe_for_region_checks(moment, store, Observation::Down)?;
         self.follower_reads.on_down(store);
         self.booted.remove(&store);
-        for ((region, _), group) in self.groups.iter_mut() {
+        for (region, group) in self.groups.iter_mut() {
             group
                 .observe(moment, store, Observation::Down)
                 .map_err(|failure| build_violation(*region, group, moment, store, failure))?;

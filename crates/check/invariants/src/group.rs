@@ -1,12 +1,14 @@
 //! The observed state of one Raft group. Dispatches each observation to the relevant checks.
 
-use types::id::{PeerId, StoreId};
 use types::raft::{
     CommitEvidence, ConfState, LogIndex, Message, MessageBody, RaftFact, ReadEvidence, Role, Term,
     TransferEnd, VoteVerdict,
 };
-use types::sorted::SortedMap;
 use types::view::FactBody;
+use types::{
+    id::{PeerId, StoreId},
+    sorted::SortedMap,
+};
 
 use crate::checks::election_safety::Leaders;
 use crate::checks::membership::{AppliedConfig, Memberships};
@@ -286,7 +288,6 @@ impl Group {
             _ if !self.replicas.contains_key(&store) => Ok(()),
             FactBody::Raft(fact) => self.on_raft_fact(store, fact),
             FactBody::Applied { to, data_hash } => self.on_apply(store, *to, *data_hash),
-            FactBody::Recovering(state) => self.on_apply(store, state.applied, state.applied_hash),
             FactBody::Flushed { to } => order::check_flush(&self.replicas[&store], *to),
             // M11 justifies this removal, so the `PeerRemoved` that follows is ignored.
             FactBody::Merged { .. } => {

@@ -3,8 +3,10 @@
 
 use std::collections::BTreeMap;
 
-use types::raft::{EntryKind, LogIndex, LogPosition, Term};
-use types::sorted::SortedMap;
+use types::{
+    raft::{EntryKind, LogIndex, LogPosition, Term},
+    sorted::SortedMap,
+};
 
 /// Maximum number of terms for which the highest committed position is kept.
 const MAX_TRACKED_TERMS: usize = 4_096;

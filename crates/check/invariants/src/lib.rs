@@ -34,7 +34,6 @@
 mod checker;
 mod checks;
 mod counts;
-mod generations;
 mod group;
 mod ledger;
 mod mirror;

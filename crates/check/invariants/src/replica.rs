@@ -1,9 +1,11 @@
 //! The checker's model of one peer. In-memory state is derived from the peer's facts, and on-disk
 //! state from the host's reports.
 
-use types::id::{Incarnation, PeerId, StoreId};
 use types::raft::{EntryBrief, HardState, LogIndex, LogPosition, ProgressKind, Role, Term};
-use types::sorted::SortedMap;
+use types::{
+    id::{Incarnation, PeerId, StoreId},
+    sorted::SortedMap,
+};
 
 use crate::checks::membership::AppliedConfig;
 use crate::mirror::LogMirror;

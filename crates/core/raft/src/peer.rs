@@ -1,12 +1,11 @@
 //! Peer state, role transitions, and the term check applied to every message.
 
 use serde::Serialize;
-use types::id::PeerId;
 use types::raft::{
     AppendRefusal, AppendResult, CommitEvidence, HardState, LogIndex, Message, MessageBody,
     MessageKind, RaftFact, Role, RoleReason, Snapshot, Term, TransferEnd, VoteVerdict,
 };
-use types::sorted::SortedMap;
+use types::{id::PeerId, sorted::SortedMap};
 
 use crate::check::is_leader_message;
 use crate::config::{Config, Restored, check_timing};

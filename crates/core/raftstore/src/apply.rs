@@ -26,7 +26,7 @@ pub(crate) fn check_request(region: &Region, request: &Request) -> Result<(), Re
     if request.region != region.id {
         return Err(ReplyError::RegionNotFound { region: request.region });
     }
-    if request.epoch.range_version() != region.epoch.range_version() {
+    if request.epoch.version != region.epoch.version {
         return Err(ReplyError::EpochNotMatch { current: vec![region.clone()] });
     }
     let mut keys = request.command.keys();
@@ -178,7 +178,7 @@ mod tests {
             id: RegionId::new(1),
             start: Bytes::from_static(b"b"),
             end: Bytes::from_static(b"y"),
-            epoch: RegionEpoch { generation: 0, conf_ver: 1, version: 1 },
+            epoch: RegionEpoch { conf_ver: 1, version: 1 },
             peers: Vec::new(),
         }
     }

@@ -237,15 +237,10 @@ impl Store {
         let peer = &self.peers[&region];
         let log = peer.raft.log();
         let entries = log.entries(log.first_index(), log.last_index());
-        let mut reported = Box::new(peer.region.clone());
-        if peer.is_recovering {
-            // A crash can still undo the forced configuration.
-            reported.peers.clear();
-        }
         let body = FactBody::Started {
             incarnation: self.incarnation,
             peer: peer.meta.id,
-            region: reported,
+            region: Box::new(peer.region.clone()),
             hard_state: peer.storage.hard_state(),
             truncated: peer.storage.apply_state().truncated,
             entries: entries.map(EntryBrief::from).collect(),

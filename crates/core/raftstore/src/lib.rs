@@ -44,7 +44,7 @@
 //!
 //! // 2. Describe the first region. Empty start and end keys cover the whole key space.
 //! let region = RegionId::new(1);
-//! let epoch = RegionEpoch { generation: 0, conf_ver: 1, version: 1 };
+//! let epoch = RegionEpoch { conf_ver: 1, version: 1 };
 //! let mut config = BootConfig {
 //!     store: StoreId::new(1),
 //!     incarnation: Incarnation::new(1),

@@ -115,7 +115,7 @@ impl Cluster {
             .map(RegionInfo::epoch)
             .collect();
         let is_newer = |old: &&Region| {
-            old.epoch.range_version() > info.epoch().range_version()
+            old.epoch.version > info.epoch().version
                 && (old.contains(&info.region.start) || info.region.contains(&old.start))
         };
         overlapped.extend(self.replaced.iter().filter(is_newer).map(|old| old.epoch));
@@ -153,10 +153,7 @@ impl Cluster {
         let mut touched: SortedSet<StoreId> = stores_of(&info).into_iter().collect();
         let epoch = info.epoch();
         let displaced = self.map.put(info);
-        let resized = displaced
-            .before
-            .iter()
-            .filter(|old| old.epoch().range_version() != epoch.range_version());
+        let resized = displaced.before.iter().filter(|old| old.epoch().version != epoch.version);
         self.replaced.extend(resized.chain(&displaced.evicted).map(|old| old.region.clone()));
         self.replaced.retain(|old| self.map.has_gap_in(old));
         for evicted in &displaced.evicted {

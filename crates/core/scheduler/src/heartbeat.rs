@@ -56,7 +56,7 @@ pub(crate) fn validate_region(region: &Region, max_id: u64) -> Result<(), Refuse
     if !is_valid_id(region.id.get()) || !has_valid_peers {
         return Err(Refused::OutOfRange);
     }
-    if epoch.generation.max(epoch.conf_ver).max(epoch.version) > MAX_SAFE {
+    if epoch.conf_ver.max(epoch.version) > MAX_SAFE {
         return Err(Refused::OutOfRange);
     }
     let peers: SortedSet<_> = region.peers.iter().map(|peer| peer.id).collect();

@@ -39,7 +39,7 @@
 //!         id: RegionId::new(1),
 //!         start: Default::default(),
 //!         end: Default::default(),
-//!         epoch: RegionEpoch { generation: 0, conf_ver: 1, version: 1 },
+//!         epoch: RegionEpoch { conf_ver: 1, version: 1 },
 //!         peers: vec![PeerMeta { id: PeerId::new(1), store: StoreId::new(1) }],
 //!     },
 //!     options: Settings::default().store_options(),

@@ -38,9 +38,6 @@ impl Scheduler {
         if !source.region.is_left_neighbor_of(&right.region) {
             return Err(AdminError::NotAdjacent);
         }
-        if source.epoch().generation != right.epoch().generation {
-            return Err(AdminError::NotAligned);
-        }
         source.leader.ok_or(AdminError::NoLeader)?;
         if !source.learners.is_empty() || !right.learners.is_empty() {
             return Err(AdminError::ChangeInProgress);
@@ -157,9 +154,7 @@ impl Scheduler {
         let interval = self.options.split_merge_interval_us;
         let expired = self.recently_resized.partition_point(|(_, at)| now.since(*at) >= interval);
         self.recently_resized.drain(..expired);
-        if before
-            .is_none_or(|before| before.epoch().range_version() != info.epoch().range_version())
-        {
+        if before.is_none_or(|before| before.epoch().version != info.epoch().version) {
             self.recently_resized.push((info.id(), now));
         }
     }

@@ -257,7 +257,7 @@ impl Operator {
 
     /// Whether the region's `version` has changed since the operator was created.
     pub(crate) fn has_version_changed(&self, info: &RegionInfo) -> bool {
-        info.epoch().range_version() != self.epoch.range_version()
+        info.epoch().version != self.epoch.version
     }
 
     /// The replica that the operator adds, as voter or learner.
@@ -276,9 +276,6 @@ impl Operator {
     /// Advances past the steps that a new region heartbeat shows as complete, and returns the next
     /// action.
     pub fn next_action(&mut self, info: &RegionInfo, rules: &Rules, now: StoreTime) -> NextAction {
-        if info.epoch().generation != self.epoch.generation {
-            return NextAction::End(OperatorEnd::Superseded);
-        }
         self.promote_if_added_as_learner(info);
         while self.remaining_steps().first().is_some_and(|step| self.is_step_done(step, info)) {
             self.done += 1;

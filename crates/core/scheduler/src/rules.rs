@@ -68,22 +68,19 @@ pub enum HeartbeatVerdict {
 /// - A known region that now overlaps others must have at least their `version`, which increases
 ///   with each split.
 /// - The term must not decrease. PD has checked terms since TiKV 3.0; TinyKV does not.
-///   An unsafe recovery is exempt, because the survivor may have missed the latest terms.
 #[must_use]
 pub fn check_heartbeat(check: &HeartbeatCheck<'_>) -> HeartbeatVerdict {
     let epoch = check.epoch;
     let mut overlapped = check.overlapped.iter().copied();
     let newer = match check.known {
         Some(known) if epoch.is_stale(known) => Some(known),
-        Some(_) => overlapped.find(|other| epoch.range_version() < other.range_version()),
+        Some(_) => overlapped.find(|other| epoch.version < other.version),
         None => {
-            let order = |epoch: RegionEpoch| (epoch.range_version(), epoch.conf_ver);
+            let order = |epoch: RegionEpoch| (epoch.version, epoch.conf_ver);
             overlapped.find(|other| order(epoch) < order(*other))
         }
     };
-    let is_recovered = |known: RegionEpoch| known.generation < check.epoch.generation;
-    let known_term = check.known_term.filter(|_| !check.known.is_some_and(is_recovered));
-    let successor = known_term.filter(|known| check.term < *known);
+    let successor = check.known_term.filter(|known| check.term < *known);
     match (newer, successor) {
         (Some(newer), _) => HeartbeatVerdict::Stale { newer },
         (None, Some(by)) => HeartbeatVerdict::Deposed { by },
@@ -172,7 +169,7 @@ mod tests {
     use super::*;
 
     const fn epoch(conf_ver: u64, version: u64) -> RegionEpoch {
-        RegionEpoch { generation: 0, conf_ver, version }
+        RegionEpoch { conf_ver, version }
     }
 
     fn is_heartbeat_accepted(
@@ -188,18 +185,6 @@ mod tests {
             known_term: known.map(|_| Term::new(7)),
         };
         check_heartbeat(&check) == HeartbeatVerdict::Fresh
-    }
-
-    #[test]
-    fn recovered_region_is_accepted_in_a_lower_term() {
-        let check = HeartbeatCheck {
-            epoch: RegionEpoch { generation: 1, conf_ver: 1, version: 1 },
-            known: Some(epoch(9, 9)),
-            overlapped: &[epoch(9, 9)],
-            term: Term::new(7),
-            known_term: Some(Term::new(8)),
-        };
-        assert_eq!(check_heartbeat(&check), HeartbeatVerdict::Fresh);
     }
 
     #[test]

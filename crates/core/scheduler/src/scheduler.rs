@@ -273,9 +273,7 @@ impl Scheduler {
             return;
         };
         let known = &info.region;
-        let is_later =
-            known.epoch.generation == epoch.generation && known.epoch.conf_ver > epoch.conf_ver;
-        if is_later && known.peer(peer.id).is_none() {
+        if known.epoch.conf_ver > epoch.conf_ver && known.peer(peer.id).is_none() {
             let message = FromScheduler::Removed { region: known.clone(), peer: peer.id };
             output.from_scheduler.push((peer.store, message));
         }

@@ -27,9 +27,7 @@ fn allocated_ids(message: &FromScheduler) -> Vec<u64> {
             (first.get()..).take(change.added.len()).collect()
         }
         // These messages contain only existing IDs.
-        FromScheduler::Removed { .. }
-        | FromScheduler::RegionUnknown { .. }
-        | FromScheduler::NotifySuperseded { .. } => Vec::new(),
+        FromScheduler::Removed { .. } | FromScheduler::RegionUnknown { .. } => Vec::new(),
         FromScheduler::Step { step, .. } => match step {
             OperatorStep::AddPeer { peer } | OperatorStep::AddLearner { peer } => {
                 vec![peer.id.get()]

@@ -35,7 +35,7 @@ pub(crate) const fn peer(id: u64, on: u64) -> PeerMeta {
 }
 
 pub(crate) const fn epoch(conf_ver: u64, version: u64) -> RegionEpoch {
-    RegionEpoch { generation: 0, conf_ver, version }
+    RegionEpoch { conf_ver, version }
 }
 
 pub(crate) fn region(id: u64, range: (&str, &str), at: RegionEpoch, peers: &[PeerMeta]) -> Region {

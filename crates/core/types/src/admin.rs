@@ -112,12 +112,6 @@ pub enum AdminError {
     ReplicaBehind(StoreId),
     #[error("the merge was rolled back because the target region changed; try again")]
     MergeRolledBack,
-    #[error("the replica on {0} is busy or has changed; try again")]
-    SurvivorChanged(StoreId),
-    #[error("the region has a quorum again and needs no recovery")]
-    QuorumRestored,
-    #[error("an unsafe recovery has replaced this replica; send the request to the new leader")]
-    Superseded,
     /// The request was still waiting for a paused process at its deadline, and was withdrawn.
     #[error("the request expired before it was processed; resume the store and try again")]
     Expired,

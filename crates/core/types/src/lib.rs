@@ -10,7 +10,7 @@
 //! * Protocols: [`raft`], [`store`], [`scheduler`], and the rows of a [`disk`].
 //! * Configuration and requests: [`admin`], [`settings`], [`link`].
 //! * Output for the checkers and for inspection: [`view`], [`data`], [`verdict`], [`export`].
-//! * Deterministic encoding and hashing: [`codec`] and [`fingerprint`].
+//! * Deterministic encoding and hashing: [`codec`].
 //! * Maps and sets that are fast with few entries: [`sorted`].
 
 #![deny(clippy::float_arithmetic)]
@@ -21,14 +21,12 @@ pub mod data;
 pub mod disk;
 pub mod event;
 pub mod export;
-pub mod fingerprint;
 pub mod id;
 pub mod io;
 pub mod joint;
 pub mod link;
 pub mod merge;
 pub mod raft;
-pub mod recovery;
 pub mod replica_read;
 pub mod scheduler;
 pub mod settings;
@@ -40,4 +38,4 @@ pub mod view;
 
 /// Incremented whenever engine behavior changes. A recording replays only on the version that made
 /// it.
-pub const ENGINE_VERSION: u32 = 18;
+pub const ENGINE_VERSION: u32 = 19;

@@ -185,14 +185,6 @@ pub enum FromScheduler {
     /// The scheduler has no record of a peer's region, which may have been merged. The peer asks
     /// `stores` whether it was removed.
     RegionUnknown { region: RegionId, stores: Vec<StoreId> },
-    /// The recipient's peer of `region` has replaced the peer `old_peer` of `old_region` in an
-    /// unsafe recovery, and must notify it. The conductor sends this, with or without a scheduler.
-    NotifySuperseded {
-        region: RegionId,
-        old_region: RegionId,
-        old_generation: u64,
-        old_peer: PeerMeta,
-    },
 }
 
 /// One step of an operator, executed by the region's leader.

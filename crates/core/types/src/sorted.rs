@@ -3,7 +3,8 @@
 //! Most maps in a cluster have one entry per store or region, and the engine iterates over them
 //! and clones them often. With up to 100 small entries, a vector does both faster than a tree, and
 //! keeps up in lookups and updates. An insertion or removal takes linear time, so use a
-//! [`BTreeMap`](std::collections::BTreeMap) for thousands of entries.
+//! [`BTreeMap`](std::collections::BTreeMap) for thousands of entries. Using it
+//! everywhere makes the soak about 30% slower.
 //!
 //! The methods and serialized form match `BTreeMap` and `BTreeSet`.
 

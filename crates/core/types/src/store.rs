@@ -9,7 +9,6 @@ use crate::{
     id::{ClientId, PeerId, RegionId, StoreId},
     merge::{Merge, MergeMessage},
     raft::{ConfChange, LogIndex, LogPosition, Message, MessageKind, Term},
-    recovery::RecoveryPlan,
     replica_read::{Consistency, NotReady},
     scheduler::OperatorStep,
 };
@@ -27,52 +26,23 @@ pub struct PeerMeta {
     Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Serialize, Deserialize,
 )]
 pub struct RegionEpoch {
-    /// Increases with every [unsafe recovery](crate::recovery), and is zero before the first. The
-    /// lost replicas may have advanced the two counters by any amount, so the counters are
-    /// comparable only within a generation.
-    pub generation: u64,
     /// Increases with every membership change.
     pub conf_ver: u64,
     /// Increases with every split and every step of a merge.
     pub version: u64,
 }
 
-/// One of the counters of a [`RegionEpoch`], in a form that is ordered across generations.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Default)]
-pub struct EpochCounter {
-    pub generation: u64,
-    pub count: u64,
-}
-
 impl RegionEpoch {
-    /// `version`, ordered across generations. Of two overlapping regions, the one with the higher
-    /// range version is the newer one.
-    #[must_use]
-    pub const fn range_version(self) -> EpochCounter {
-        EpochCounter { generation: self.generation, count: self.version }
-    }
-
-    /// `conf_ver`, ordered across generations. It is comparable only within one region.
-    #[must_use]
-    pub const fn membership_version(self) -> EpochCounter {
-        EpochCounter { generation: self.generation, count: self.conf_ver }
-    }
-
     /// Whether the range or the membership is older than in `other` (TinyKV: `IsEpochStale`).
     #[must_use]
     pub fn is_stale(self, other: Self) -> bool {
-        self.range_version() < other.range_version()
-            || self.membership_version() < other.membership_version()
+        self.version < other.version || self.conf_ver < other.conf_ver
     }
 }
 
 impl fmt::Display for RegionEpoch {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}/{}", self.conf_ver, self.version)?;
-        if self.generation > 0 {
-            write!(f, " gen {}", self.generation)?;
-        }
-        Ok(())
+        write!(f, "{}/{}", self.conf_ver, self.version)
     }
 }
 
@@ -485,9 +455,6 @@ pub enum AdminCommand {
     /// Replaces the voters with exactly these stores, using joint consensus. The leader requests
     /// IDs for new peers.
     ChangeVoters { voters: Vec<StoreId> },
-    /// Starts a new generation from this peer's data. Only the conductor sends this command, for
-    /// `Action::Recover`.
-    Recover(Box<RecoveryPlan>),
 }
 
 impl AdminCommand {
@@ -500,7 +467,6 @@ impl AdminCommand {
             Self::Step(OperatorStep::AddPeer { .. } | OperatorStep::AddLearner { .. })
                 | Self::ChangeJointly(_)
                 | Self::Split { .. }
-                | Self::Recover(_)
         )
     }
 
@@ -511,7 +477,6 @@ impl AdminCommand {
             Self::ChangePeers { .. }
             | Self::ChangeJointly(_)
             | Self::AddVoter { .. }
-            | Self::Recover(_)
             | Self::ChangeVoters { .. } => true,
             Self::Step(step) => step.is_membership_change(),
             Self::TransferLeader { .. }
@@ -769,7 +734,7 @@ mod tests {
             id: RegionId::new(1),
             start: Bytes::from_static(b"b"),
             end: Bytes::from_static(b"d"),
-            epoch: RegionEpoch { generation: 0, conf_ver: 1, version: 1 },
+            epoch: RegionEpoch { conf_ver: 1, version: 1 },
             peers: Vec::new(),
         };
         assert!(!region.contains(b"a") && region.contains(b"b"));

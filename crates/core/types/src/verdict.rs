@@ -106,7 +106,7 @@ pub enum Invariant {
     MonotonicRoutes,
     /// M14: a disk transaction that spans several groups is atomic across all of them.
     AtomicBatch,
-    /// M15: a split or a merge keeps all keys and values, and a recovery keeps the survivor's.
+    /// M15: a split or a merge keeps all keys and values.
     DataPreserved,
     /// M11: a merge joins a frozen source to an adjacent target on the same stores, and is never
     /// both committed and rolled back.

@@ -45,8 +45,7 @@ pub enum FactBody {
     Started {
         incarnation: Incarnation,
         peer: PeerId,
-        /// The region. Its peer list is empty while `peer` is waiting for its first snapshot, or
-        /// for a recovery to become durable.
+        /// The region. Its peer list is empty while `peer` is waiting for its first snapshot.
         region: Box<Region>,
         hard_state: HardState,
         /// The last entry that was compacted.
@@ -101,8 +100,6 @@ pub enum FactBody {
     Merged {
         target: RegionId,
     },
-    /// The store began an unsafe recovery. [`RegionChange::Recovery`] follows once it is durable.
-    Recovering(Box<crate::recovery::RecoveredState>),
     /// Raft returned a `Ready`. A store reports this only in a replay that asks for it.
     Ready(Box<ReadyReport>),
     /// A client's entry was applied, but was rejected or failed its comparison. Like
@@ -169,8 +166,6 @@ pub enum RegionChange {
     CommitMerge,
     /// The region's merge was rolled back.
     RollbackMerge,
-    /// An unsafe recovery forced the configuration.
-    Recovery,
 }
 
 /// The state of a store, as shown in the UI's inspector panel.

@@ -232,12 +232,6 @@ impl TrackedRequest {
     /// completed or failed.
     fn outcome_from_fact(&self, store: StoreId, fact: &Fact) -> Option<AdminState> {
         let before = self.accepted_in.as_ref()?;
-        if let Action::Admin { store: survivor, request } = &self.operation.action
-            && let AdminCommand::Recover(_) = request.command
-        {
-            let is_done = store == *survivor && shows_recovery(&fact.body, before);
-            return is_done.then_some(AdminState::Done);
-        }
         if fact.region != before.id {
             return None;
         }
@@ -250,11 +244,7 @@ impl TrackedRequest {
                 FactBody::RegionChanged {
                     region,
                     members,
-                    by:
-                        RegionChange::Split
-                        | RegionChange::Membership
-                        | RegionChange::Snapshot
-                        | RegionChange::Recovery,
+                    by: RegionChange::Split | RegionChange::Membership | RegionChange::Snapshot,
                 },
             ) => is_region_change_applied(action, before.epoch, region, members),
             (Action::Admin { store: target, request }, FactBody::PeerRemoved { peer }) => {
@@ -277,17 +267,6 @@ impl TrackedRequest {
             _ => false,
         };
         is_done.then_some(AdminState::Done)
-    }
-}
-
-/// Whether `fact` shows a durable recovery of the keys of `before`. A survivor that crashes during
-/// the recovery reports it when it starts.
-fn shows_recovery(fact: &FactBody, before: &Region) -> bool {
-    match fact {
-        FactBody::Started { region, .. } | FactBody::RegionChanged { region, .. } => {
-            region.supersedes(before.epoch, &before.start)
-        }
-        _ => false,
     }
 }
 
@@ -317,7 +296,6 @@ fn merge_outcome(action: &Action, before: RegionEpoch, fact: &FactBody) -> Optio
                     return None;
                 }
                 RegionChange::RollbackMerge => AdminError::MergeRolledBack,
-                RegionChange::Recovery => AdminError::RegionChanged,
                 // `PrepareMerge` is a no-op at the new epoch. Only the scheduler proposes it again.
                 RegionChange::Split | RegionChange::Membership | RegionChange::CommitMerge
                     if is_direct =>
@@ -341,8 +319,7 @@ fn is_region_change_applied(
     members: &ConfState,
 ) -> bool {
     let is_split_at = |key: &Option<bytes::Bytes>| {
-        region.epoch.range_version() > before.range_version()
-            && key.as_ref().is_none_or(|key| region.end == *key)
+        region.epoch.version > before.version && key.as_ref().is_none_or(|key| region.end == *key)
     };
     let command = match action {
         Action::Admin { request, .. } => &request.command,
@@ -353,8 +330,7 @@ fn is_region_change_applied(
         }
         _ => return false,
     };
-    let has_changed =
-        region.epoch.membership_version() > before.membership_version() && !members.is_joint();
+    let has_changed = region.epoch.conf_ver > before.conf_ver && !members.is_joint();
     let is_voter =
         |store: &StoreId| region.peer_on(*store).is_some_and(|peer| members.is_voter(peer.id));
     match command {

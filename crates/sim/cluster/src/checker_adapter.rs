@@ -165,7 +165,7 @@ fn record_put(row: &Row, changes: &mut Changes) {
         RowKey::RegionState { region } => {
             let RegionState { state, peer, region: metadata, .. } = decode_row(row);
             region_change_mut(*region, changes).peer = Some(match state {
-                PeerState::Tombstone { .. } | PeerState::Merged { .. } | PeerState::Superseded => {
+                PeerState::Tombstone { .. } | PeerState::Merged { .. } => {
                     PeerOnDisk::Tombstone { peer, epoch: metadata.epoch }
                 }
                 _ => PeerOnDisk::Present { peer, region: metadata },

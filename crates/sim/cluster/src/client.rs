@@ -375,13 +375,6 @@ impl Client {
         ctx.queue.push(due, Event::Request { store, request: Box::new(request) });
     }
 
-    /// The operation that `request` belongs to, if the history shows it without a result.
-    pub(crate) fn unresolved_operation(&self, request: RequestId) -> Option<OperationId> {
-        let id = *self.unanswered.get(&request)?;
-        let is_resolved = self.operations.get(&id)?.is_resolved();
-        (self.is_recorded && !is_resolved).then_some(id)
-    }
-
     /// Handles a reply from a store.
     pub(crate) fn on_reply(&mut self, from: StoreId, reply: Reply, ctx: &mut ClientContext<'_>) {
         self.last_reply_at.insert(from, ctx.now);

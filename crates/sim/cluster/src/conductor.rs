@@ -7,17 +7,17 @@
 mod actions;
 mod admin;
 mod buffer_pool;
-mod damage;
 mod frame;
+mod incidents;
 mod lateness;
 mod machines;
 mod manual_clients;
 mod merge;
 mod messages;
 mod ordering;
+mod outages;
 mod pace;
 mod planned_crash;
-mod recovery;
 mod rounds;
 mod workload;
 
@@ -52,12 +52,11 @@ use crate::{
     projection::{Actors, Deliveries, Projection},
     queue::{Event, Queue, ceil_ms},
     recording::{Checkpoint, ExternalInput, OutputHash, Position, Recorder},
-    recovery::RecoveryTracker,
     request_costs::RequestCosts,
     rng::Rng,
     round::{HostEffect, Round},
     saved::{
-        MAX_PENDING_ADMIN, SavedCluster, SavedProcessState, SavedRegions, SavedStore,
+        MAX_PENDING_ADMIN, MAX_SAVED_REGIONS, SavedCluster, SavedProcessState, SavedStore,
         newest_operations,
     },
     slot::{Load, ProcessState, Slot},
@@ -124,8 +123,6 @@ pub struct Conductor {
     #[serde(skip)]
     admin: AdminTracker,
     #[serde(skip)]
-    recovery: RecoveryTracker,
-    #[serde(skip)]
     history: History,
     #[serde(skip)]
     invariant_monitor: Option<InvariantMonitor>,
@@ -186,7 +183,7 @@ impl Conductor {
             workload: saved.workload,
             event: EventId { segment, seq: 0 },
             now: saved.now,
-            run_hash: codec::hash_of(&saved),
+            run_hash: codec::hash_of(&SavedCluster { incidents: Vec::new(), ..saved.clone() }),
             rng: Rng::new(&("conductor", settings.seed, segment)),
             queue: Queue::default(),
             network: Network::new(saved.cut.clone(), &saved.blocked, &saved.links),
@@ -202,13 +199,8 @@ impl Conductor {
             projection: Projection::new(&region),
             actors: Actors::default(),
             deliveries: Deliveries::default(),
-            incidents: saved.damage.incidents.clone(),
+            incidents: saved.incidents.clone(),
             admin: AdminTracker::resume(saved.pending_admin.clone(), saved.now),
-            recovery: RecoveryTracker::new(
-                segment,
-                saved.regions.recoveries.clone(),
-                &saved.damage,
-            ),
             history: History::default(),
             invariant_monitor: None,
             counter: FaultCounter::new(settings),
@@ -233,6 +225,7 @@ impl Conductor {
             let slot = Slot {
                 rules: store.rules.clone(),
                 is_full: store.is_full,
+                is_corrupted: store.is_corrupted,
                 clock: store.clock,
                 ..Slot::new(id, store.incarnation, state)
             };
@@ -315,12 +308,8 @@ impl Conductor {
             last_operation: ui_client.last_operation(),
             ids: self.ids,
             pending_admin,
-            regions: SavedRegions::new(
-                self.projection.saved_regions(),
-                self.projection.merge_attempts(),
-                self.recovery.started.iter().cloned(),
-            ),
-            damage: self.saved_damage(),
+            regions: self.projection.saved_regions().take(MAX_SAVED_REGIONS).collect(),
+            incidents: self.all_incidents(),
         }
     }
 
@@ -422,7 +411,6 @@ impl Conductor {
     /// Takes the workload clients' history since the last call. See also
     /// [`Conductor::enable_ui_client_history`].
     pub fn take_history(&mut self) -> History {
-        self.recovery.correct_history(&mut self.history);
         std::mem::take(&mut self.history)
     }
 
@@ -614,6 +602,7 @@ fn saved_store(slot: &Slot) -> SavedStore {
             ProcessState::Stopped(stop) => SavedProcessState::Stopped(stop.clone()),
         },
         is_full: slot.is_full,
+        is_corrupted: slot.is_corrupted,
         clock: slot.clock,
     }
 }
@@ -625,7 +614,7 @@ fn first_region(settings: &Settings) -> Region {
         id: RegionId::new(1),
         start: Bytes::new(),
         end: Bytes::new(),
-        epoch: RegionEpoch { generation: 0, conf_ver: 1, version: 1 },
+        epoch: RegionEpoch { conf_ver: 1, version: 1 },
         peers: (1..=settings.replicas.min(settings.stores)).map(peer).collect(),
     }
 }

@@ -19,6 +19,7 @@ pub mod checker_adapter;
 mod client;
 mod conductor;
 mod fault_counts;
+mod fingerprint;
 mod host_event;
 mod id_allocator;
 mod invariant_monitor;
@@ -29,7 +30,6 @@ pub mod progress_probe;
 mod projection;
 mod queue;
 mod recording;
-mod recovery;
 pub mod replay;
 mod request_costs;
 pub mod rng;
@@ -52,8 +52,7 @@ pub use crate::recording::{
 };
 pub use crate::round::{Delivery, HostEffect, Next, Round, StoreRequest};
 pub use crate::saved::{
-    SAVED_VERSION, SavedCluster, SavedDamage, SavedError, SavedProcessState, SavedRegions,
-    SavedStore,
+    SAVED_VERSION, SavedCluster, SavedError, SavedProcessState, SavedRegion, SavedStore,
 };
 pub use crate::workload::{
     ClientLoop, History, HistoryChecker, HistoryEvent, InvalidHistory, KeyChoice,

@@ -1,14 +1,11 @@
 //! The UI's view of the stores, derived from their facts (trace events) and completed writes.
 //!
-//! The view is excluded from the state hash. It affects the simulation only through unsafe
-//! recoveries, which the conductor plans and completes from it.
+//! The view is excluded from the state hash.
 
 mod actors;
 mod commands;
 mod data;
 mod deliveries;
-mod generations;
-mod merge;
 mod quorum;
 mod report;
 mod rows;
@@ -37,12 +34,9 @@ use types::{
     view::{CrashMoment, Fact, FactBody, RegionChange},
 };
 
-pub(crate) use self::{
-    actors::Actors, commands::summarize, deliveries::Deliveries, merge::MergeAttempt,
-    quorum::Replica,
-};
+pub(crate) use self::{actors::Actors, commands::summarize, deliveries::Deliveries};
 use self::{commands::LogTail, data::ClusterData};
-use crate::saved::{SavedRegion, SavedRegions};
+use crate::saved::SavedRegion;
 
 /// A second of virtual time, in microseconds.
 const US_PER_SECOND: u64 = 1_000_000;
@@ -60,16 +54,10 @@ pub(crate) struct Projection {
     shown: RegionId,
     regions: SortedMap<RegionId, RegionView>,
     store_of: SortedMap<PeerId, StoreId>,
-    /// The regions of later generations, each as it was first reported.
-    recovered: Vec<Region>,
-    /// Each region's last attempt to merge into its right neighbor.
-    merges: SortedMap<RegionId, MergeAttempt>,
     /// The epochs at which regions were frozen by `PrepareMerge`.
     frozen: SortedSet<(RegionId, RegionEpoch)>,
     logs: SortedMap<(RegionId, StoreId), LogTail>,
     data: ClusterData,
-    /// The stores that have started since the cluster was opened, so that their peers are known.
-    started_stores: SortedSet<StoreId>,
     /// For each store, the times at which its writes became durable during the last second.
     durable_at: SortedMap<StoreId, VecDeque<VirtualTime>>,
     /// The injected bug that each store reported, if any.
@@ -102,8 +90,8 @@ struct RegionView {
     /// A store that has just started and loaded the newest version of the region from disk. `joint`
     /// and `learners` are updated from that store's next `ConfChanged` fact.
     loaded_by: Option<StoreId>,
-    /// Whether a newer region contains this one's start key, which happens only after a merge or a
-    /// recovery. The view is hidden but kept, because lagging stores may still have its peers.
+    /// Whether a newer region contains this one's start key, which happens only after a merge. The
+    /// view is hidden but kept, because lagging stores may still have its peers.
     is_replaced: bool,
 }
 
@@ -167,13 +155,8 @@ impl RegionView {
     }
 
     fn leader(&self) -> Option<&StoreFrame> {
-        let generation = self.region.epoch.generation;
-        let is_current = |peer: &&PeerProjection| {
-            peer.region.as_ref().is_none_or(|region| region.epoch.generation >= generation)
-        };
         self.peers
             .values()
-            .filter(is_current)
             .map(|peer| &peer.frame)
             .filter(|frame| frame.role == Role::Leader)
             .max_by_key(|frame| frame.term)
@@ -194,18 +177,16 @@ impl Projection {
         }
     }
 
-    /// Adds the regions and merges from before a reload.
-    pub(crate) fn restore(&mut self, saved: &SavedRegions) {
-        for SavedRegion { region, learners, joint } in &saved.regions {
+    /// Adds the regions from before a reload.
+    pub(crate) fn restore(&mut self, saved: &[SavedRegion]) {
+        for SavedRegion { region, learners, joint } in saved {
             self.store_of.extend(region.peers.iter().map(|peer| (peer.id, peer.store)));
-            self.record_generation(region);
             let view = self.region_view_mut(region);
             view.region = region.clone();
             view.learners.clone_from(learners);
             view.joint.clone_from(joint);
             self.mark_replaced_views(region);
         }
-        self.merges.extend(saved.merges.iter().map(|attempt| (attempt.source, *attempt)));
     }
 
     /// The regions that [`Projection::restore`] needs.
@@ -219,15 +200,7 @@ impl Projection {
 
     /// Records that `store` has started, and has reported all of its peers.
     pub(crate) fn on_store_started(&mut self, store: StoreId) {
-        self.started_stores.insert(store);
         self.sync_disk_after_boot(store);
-    }
-
-    /// The newest version of every region that currently exists, in the order of their keys.
-    pub(crate) fn current_regions(&self) -> Vec<&Region> {
-        let mut regions: Vec<&Region> = self.current_views().map(|view| &view.region).collect();
-        regions.sort_by_key(|region| &region.start);
-        regions
     }
 
     /// Selects the region to show.
@@ -256,8 +229,7 @@ impl Projection {
     /// Updates [`RegionView::is_replaced`] after `region` was reported with a new `version`.
     fn mark_replaced_views(&mut self, region: &Region) {
         let replaces = |new: &Region, old: &Region| {
-            let is_newer =
-                new.epoch.range_version() > old.epoch.range_version() && !new.peers.is_empty();
+            let is_newer = new.epoch.version > old.epoch.version && !new.peers.is_empty();
             new.id != old.id && is_newer && new.contains(&old.start)
         };
         let mut is_replaced = false;
@@ -306,10 +278,6 @@ impl Projection {
         at: VirtualTime,
         fact: Fact,
     ) {
-        if let FactBody::Recovering(_) = fact.body {
-            // This fact contains all of the region's data, which is too much for a frame.
-            return;
-        }
         self.record_event(store, at, &fact);
         let before = self.max_term_and_commit(fact.region);
         let is_newest = match &fact.body {
@@ -351,10 +319,9 @@ impl Projection {
         let known_version = self
             .newest_region(region.id)
             .filter(|known| !known.peers.is_empty())
-            .map(|known| known.epoch.range_version());
-        self.record_generation(region);
+            .map(|known| known.epoch.version);
         let is_newest = self.region_view_mut(region).update_region(region);
-        if is_newest && known_version != Some(region.epoch.range_version()) {
+        if is_newest && known_version != Some(region.epoch.version) {
             self.mark_replaced_views(region);
         }
         is_newest
@@ -696,13 +663,7 @@ impl PeerProjection {
             } => {
                 *frame = empty_store_frame(frame.id);
                 self.initial_members = self.members.take().filter(|_| !region.peers.is_empty());
-                // The survivor of a recovery has data, but reports no members until it is on disk.
-                if region.peers.is_empty() && region.epoch.generation > 0 && applied.get() > 0 {
-                    let voters = vec![*peer];
-                    self.initial_members = Some(ConfState { voters, ..ConfState::default() });
-                }
                 frame.peer = Some(*peer);
-                frame.generation = region.epoch.generation;
                 frame.incarnation = *incarnation;
                 frame.term = hard_state.term;
                 frame.vote = hard_state.vote.and_then(|peer| store_of.get(&peer).copied());
@@ -725,7 +686,6 @@ impl PeerProjection {
             | FactBody::PeerRemoved { .. }
             | FactBody::RulesChanged { .. }
             | FactBody::Merged { .. }
-            | FactBody::Recovering(_)
             | FactBody::Ready(_)
             | FactBody::Data(_)
             | FactBody::AppliedWithoutEffect { .. }
@@ -839,7 +799,7 @@ mod tests {
             id: RegionId::new(7),
             start: bytes::Bytes::new(),
             end: bytes::Bytes::new(),
-            epoch: RegionEpoch::start_of_generation(0),
+            epoch: RegionEpoch::default(),
             peers: Vec::new(),
         };
         let peers = vec![types::store::PeerMeta { id: PeerId::new(1), store: StoreId::new(1) }];

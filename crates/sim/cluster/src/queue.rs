@@ -100,8 +100,6 @@ pub(crate) enum Event {
     Operator { id: Option<AdminId>, request: Box<OperatorRequest> },
     /// A store or the scheduler is notified that its options changed.
     Options { store: StoreId },
-    /// Recovered regions are asked to notify the replicas that they have replaced.
-    NotifySuperseded,
 }
 
 /// The part of an event that goes into the run hash. The event's payload was already hashed as part
@@ -128,7 +126,6 @@ pub(crate) enum EventName {
     Route(RequestId),
     Operator,
     Options(StoreId),
-    NotifySuperseded,
 }
 
 impl Event {
@@ -150,7 +147,6 @@ impl Event {
     pub(crate) fn name(&self) -> EventName {
         match self {
             Self::Boot { store } => EventName::Boot(*store),
-            Self::NotifySuperseded => EventName::NotifySuperseded,
             Self::Wake { store } => EventName::Wake(*store),
             Self::Message(flight) => {
                 let frame = &flight.frame;

@@ -23,7 +23,7 @@ use types::{
 
 use crate::{
     conductor::ClientInput,
-    saved::{SavedCluster, SavedDamage, SavedError, version_mismatch_message},
+    saved::{SavedCluster, SavedError, version_mismatch_message},
 };
 
 mod link;
@@ -102,7 +102,7 @@ pub struct OutputHash {
     /// The sequence number of the event at which the conductor applied the output.
     pub seq: u64,
     pub store: StoreId,
-    /// The [fingerprint](types::fingerprint) of the output.
+    /// The fingerprint of the output.
     pub hash: u64,
 }
 
@@ -127,18 +127,6 @@ pub(crate) enum Record {
     Output(OutputHash),
     /// The last record of a chunk. If later chunks are missing, the segment ends here.
     Checkpoint(Checkpoint),
-    /// The damage from earlier segments. It follows the start record, unless there is none.
-    Damage(Box<SavedDamage>),
-}
-
-impl Record {
-    /// The records that begin a segment.
-    fn start_of_segment(engine_version: u32, mut saved: SavedCluster) -> Vec<Self> {
-        let damage = std::mem::take(&mut saved.damage);
-        let mut records = vec![Self::Start { engine_version, saved: Box::new(saved) }];
-        records.extend((!damage.is_empty()).then(|| Self::Damage(Box::new(damage))));
-        records
-    }
 }
 
 /// The part of a recording that covers one conductor, from its start until the page is reloaded.
@@ -387,10 +375,6 @@ impl Builder {
                 }
                 self.inputs.push(recorded);
             }
-            Record::Damage(damage) => match &mut self.start {
-                Some((_, saved)) if damage.is_valid() => saved.damage = *damage,
-                _ => return inconsistent("its record of damage is invalid"),
-            },
             Record::Output(output) => self.outputs.push(output),
             Record::Checkpoint(checkpoint) => {
                 let goes_backward = self
@@ -443,7 +427,8 @@ pub(crate) struct Recorder {
 
 impl Recorder {
     pub(crate) fn new(segment: u32, saved: SavedCluster) -> Self {
-        let pending = Record::start_of_segment(ENGINE_VERSION, saved);
+        let pending =
+            vec![Record::Start { engine_version: ENGINE_VERSION, saved: Box::new(saved) }];
         Self { segment, chunks: 0, pending, written: None }
     }
 

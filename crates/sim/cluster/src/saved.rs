@@ -1,11 +1,10 @@
 //! The cluster state that is persisted across page reloads.
 
-mod damage;
 mod regions;
 
 use bytes::Bytes;
 use frames::{
-    MAX_FRAME_OPERATIONS, OperationFrame, OperationState,
+    Incident, MAX_FRAME_OPERATIONS, OperationFrame, OperationState,
     action::{Action, MAX_STORES},
 };
 use serde::{Deserialize, Serialize};
@@ -19,8 +18,8 @@ use types::{
     time::{StoreClock, VirtualTime},
 };
 
-pub(crate) use self::{damage::MAX_INCIDENTS, regions::SavedRegion};
-pub use self::{damage::SavedDamage, regions::SavedRegions};
+pub(crate) use self::regions::MAX_SAVED_REGIONS;
+pub use self::regions::SavedRegion;
 use crate::{id_allocator::IdAllocator, recording::MAX_INSTANT, workload::WorkloadPlan};
 
 /// The state needed to resume a cluster, excluding its disks. In-flight messages are not saved.
@@ -53,10 +52,9 @@ pub struct SavedCluster {
     /// Admin requests that were still pending. They are reported as interrupted when the cluster
     /// resumes.
     pub pending_admin: Vec<Action>,
-    pub regions: SavedRegions,
-    /// Encoded separately, because the run hash must not depend on it.
-    #[serde(skip)]
-    pub damage: SavedDamage,
+    pub regions: Vec<SavedRegion>,
+    /// Oldest first. They are saved for the page, and do not affect the run.
+    pub incidents: Vec<Incident>,
 }
 
 /// The saved state of a store, excluding its disk.
@@ -69,6 +67,8 @@ pub struct SavedStore {
     pub rules: Option<String>,
     pub state: SavedProcessState,
     pub is_full: bool,
+    /// Whether the user has corrupted the disk since the store last ran.
+    pub is_corrupted: bool,
     pub clock: StoreClock,
 }
 
@@ -105,10 +105,12 @@ pub(crate) fn version_mismatch_message(action: &str, kind: &str, found: u32, kno
 }
 
 /// The version of the encoding of [`SavedCluster`].
-pub const SAVED_VERSION: u32 = 10;
+pub const SAVED_VERSION: u32 = 11;
 
 /// The maximum length of [`SavedCluster::pending_admin`].
 pub(crate) const MAX_PENDING_ADMIN: usize = 16;
+/// The maximum length of [`SavedCluster::incidents`].
+pub(crate) const MAX_INCIDENTS: usize = 32;
 /// The maximum total size of saved commands and results, in bytes.
 const MAX_SAVED_OPERATION_BYTES: usize = 4 << 20;
 /// The maximum number of segments. The segment number is stored in the upper bits of request IDs.
@@ -131,6 +133,7 @@ impl SavedCluster {
             rules: None,
             state: SavedProcessState::Up,
             is_full: false,
+            is_corrupted: false,
             clock: StoreClock::default(),
         };
         Self {
@@ -148,8 +151,8 @@ impl SavedCluster {
             last_operation: 0,
             ids: IdAllocator::new(settings.stores),
             pending_admin: Vec::new(),
-            regions: SavedRegions::default(),
-            damage: SavedDamage::default(),
+            regions: Vec::new(),
+            incidents: Vec::new(),
         }
     }
 
@@ -158,9 +161,6 @@ impl SavedCluster {
         let mut bytes = MAGIC.to_vec();
         bytes.extend_from_slice(&SAVED_VERSION.to_le_bytes());
         bytes.extend_from_slice(&codec::encode(self));
-        if !self.damage.is_empty() {
-            bytes.extend_from_slice(&codec::encode(&self.damage));
-        }
         bytes
     }
 
@@ -174,9 +174,7 @@ impl SavedCluster {
         if found != SAVED_VERSION {
             return Err(SavedError::OtherVersion { found, known: SAVED_VERSION });
         }
-        let saved = codec::decode(rest)
-            .map(|(saved, damage)| Self { damage, ..saved })
-            .or_else(|_| codec::decode(rest))
+        let saved: Self = codec::decode(rest)
             .map_err(|error| SavedError::Malformed { reason: error.to_string() })?;
         saved.check()?;
         Ok(saved)
@@ -207,8 +205,9 @@ impl SavedCluster {
         self.check_stores()?;
         self.check_network()?;
         require(self.workload.is_none_or(|plan| plan.is_valid()), "invalid workload parameters")?;
-        require(self.regions.is_valid(), "invalid regions")?;
-        require(self.damage.is_valid(), "invalid record of damage")?;
+        require(self.regions.len() <= MAX_SAVED_REGIONS, "too many regions")?;
+        require(self.regions.iter().all(SavedRegion::is_valid), "invalid regions")?;
+        require(self.incidents.len() <= MAX_INCIDENTS, "too many incidents")?;
         self.check_operations()
     }
 
@@ -390,7 +389,7 @@ mod tests {
         let mut saved = SavedCluster::fresh(Settings::default(), None);
         saved.regions = crate::Conductor::resume(saved.clone()).saved_state().regions;
         assert_eq!(saved.check(), Ok(()));
-        saved.regions.regions[0].region.epoch.generation = u64::MAX;
+        saved.regions[0].region.epoch.version = u64::MAX;
         assert!(matches!(saved.check(), Err(SavedError::Inconsistent { .. })));
     }
 }

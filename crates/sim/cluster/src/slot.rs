@@ -29,6 +29,8 @@ pub(crate) struct Slot {
     pub(crate) pause: Option<Pause>,
     /// Whether the store's disk is full.
     pub(crate) is_full: bool,
+    /// Whether the user has corrupted the disk since the store last ran.
+    pub(crate) is_corrupted: bool,
     /// No write becomes durable before this instant. `None` if the disk never stalled, in which
     /// case the field is excluded from the state hash.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -115,13 +117,6 @@ impl Slot {
     /// Whether the store is starting or running.
     pub(crate) const fn is_alive(&self) -> bool {
         matches!(self.state, ProcessState::Starting(_) | ProcessState::Up)
-    }
-
-    /// Whether the store is running and can persist a write without help from the user. A stalled
-    /// disk counts, because a stall ends by itself.
-    pub(crate) fn can_persist(&self) -> bool {
-        let stays_paused = self.pause.as_ref().is_some_and(|pause| pause.resume_event.is_none());
-        self.state == ProcessState::Up && !stays_paused && !self.is_full
     }
 
     /// Returns whether the store is starting and the host has not loaded its disk yet.

@@ -125,10 +125,6 @@ pub enum Action {
     /// Starts a workload of clients that read and write keys, replacing any running workload.
     /// `None` stops the workload. If the disks are persistent, reloading the page also stops it.
     Workload(Option<Workload>),
-    /// Forces a new configuration on a region that has lost its quorum (unsafe recovery).
-    /// Acknowledged writes can be lost. [`Frame::recovery`](crate::Frame::recovery) lists
-    /// them.
-    Recover { region: RegionId },
 }
 
 /// The duration of a disk stall, in virtual milliseconds.
@@ -162,7 +158,6 @@ impl Action {
         match self {
             Self::Admin { request, .. } => Some(request.region),
             Self::Operator { request } => request.region(),
-            Self::Recover { region } => Some(*region),
             _ => None,
         }
     }
@@ -175,7 +170,6 @@ impl Action {
             Self::Submit { .. }
                 | Self::Admin { .. }
                 | Self::Operator { .. }
-                | Self::Recover { .. }
                 | Self::Crash { .. }
                 | Self::CrashAt { moment: Some(_), .. }
                 | Self::Start { .. }
@@ -208,7 +202,6 @@ impl Action {
             Self::AddStore | Self::RemoveStore { .. } => Permission::Stores,
             Self::Set { .. } | Self::Drift { .. } => Permission::Settings,
             Self::Rule { .. } => Permission::Bugs,
-            Self::Recover { .. } => Permission::Regions,
         }
     }
 
@@ -362,12 +355,6 @@ pub enum Misuse {
     NamesNewIds,
     #[error("a region needs at least one voter, and each store can be listed only once")]
     BadVoters,
-    #[error("{region} has a quorum of running stores and needs no recovery")]
-    HasQuorum { region: RegionId },
-    #[error("no running store has the data of {region}; restart one that does")]
-    NoSurvivor { region: RegionId },
-    #[error("{region} is already being recovered")]
-    Recovering { region: RegionId },
 }
 
 /// An [`Action::Admin`] or [`Action::Operator`] and its outcome.

@@ -5,9 +5,9 @@
 //! later than the newest frame.
 
 mod actors;
-mod damage;
 mod data;
 mod delivery;
+mod incident;
 mod quorum;
 mod report;
 mod summary;
@@ -16,13 +16,13 @@ use serde::{Deserialize, Serialize};
 
 pub use self::{
     actors::{ClientMessage, SchedulerCommand, SchedulerCommandKind},
-    damage::{Damage, Incident, IncidentKind},
     data::{
         DataRow, DataTable, MAX_REGIONS_WITH_PAIRS, MAX_TABLE_KEYS, Median, ReplicaFrame,
         SnapshotFrame, Standing,
     },
     delivery::{Decision, DeliveredMessage, MAX_FRAME_DELIVERIES, MessageFields},
-    quorum::{Quorum, Tally},
+    incident::{Incident, IncidentKind},
+    quorum::{Outage, Quorum, Tally},
     report::{
         ActionReport, BeforeAction, EFFECT_WINDOW_US, MAX_OVERWRITTEN_ENTRIES, OverwrittenEntry,
         PeerBefore, RegionEvent, RegionEventKind, SnapshotNeed,
@@ -46,7 +46,6 @@ use types::{
 
 use crate::{
     action::{Action, AdminOperation},
-    recovery::RecoveryFrame,
     steps::Subject,
     workload::LoadFrame,
 };
@@ -113,12 +112,14 @@ pub struct Frame {
     /// The most recently delivered messages of the displayed region, oldest first; at most
     /// [`MAX_FRAME_DELIVERIES`]. Unlike `arrived`, this does not depend on the previous frame.
     pub delivered: Vec<DeliveredMessage>,
-    pub recovery: RecoveryFrame,
+    /// The regions whose running stores cannot form a quorum.
+    pub outages: Vec<Outage>,
     /// The UI client's requests and replies that are in flight.
     pub client_messages: Vec<ClientMessage>,
     /// The scheduler's most recent commands, oldest first.
     pub scheduler_commands: Vec<SchedulerCommand>,
-    pub damage: Damage,
+    /// The destructive actions and failed checks since the cluster was created, oldest first.
+    pub incidents: Vec<Incident>,
 }
 
 /// How long a lost message stays in [`Frame::lost`], in microseconds of virtual time.
@@ -221,9 +222,8 @@ pub struct StoreFrame {
     pub rules_in_force: Option<String>,
     /// The store's peer of the displayed region, if any.
     pub peer: Option<PeerId>,
-    /// The generation of that peer. It is lower than the region's if an unsafe recovery has
-    /// replaced the peer.
-    pub generation: u64,
+    /// Whether the store is down, and cannot start because its disk is corrupt.
+    pub is_corrupt: bool,
     /// Whether the peer is frozen as the source of a merge.
     pub is_frozen: bool,
     /// The number of regions with a peer on this store.

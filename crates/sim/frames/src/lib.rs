@@ -8,7 +8,6 @@
 pub mod action;
 mod frame;
 pub mod permission;
-pub mod recovery;
 pub mod steps;
 pub mod until;
 pub mod workload;

@@ -23,10 +23,12 @@ use crate::{Condition, Goal, GoalError, Line};
 
 /// A scripted run. With a goal it is a challenge, and with steps it is a lesson.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Scenario {
     /// Overrides of the default settings.
     #[serde(default, deserialize_with = "deserialize_changes")]
+    #[cfg_attr(feature = "schema", schemars(with = "BTreeMap<String, SettingValue>"))]
     pub settings: Changes,
     /// The position of a built-in scenario in the menu. Other scenarios ignore it.
     pub order: Option<u32>,
@@ -79,8 +81,30 @@ fn line_number_at(text: &str, at: usize) -> u32 {
 /// the name of a choice.
 pub type Changes = BTreeMap<String, String>;
 
+/// A number, or the name of a choice.
+#[cfg(feature = "schema")]
+#[derive(schemars::JsonSchema)]
+#[serde(untagged)]
+#[expect(dead_code, reason = "only describes the format")]
+enum SettingValue {
+    Number(u64),
+    Choice(String),
+}
+
+#[cfg(feature = "schema")]
+impl schemars::JsonSchema for Line {
+    fn schema_name() -> std::borrow::Cow<'static, str> {
+        "Line".into()
+    }
+
+    fn json_schema(generator: &mut schemars::SchemaGenerator) -> schemars::Schema {
+        String::json_schema(generator)
+    }
+}
+
 /// A lesson step: an explanation, a task or a question.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct LessonStep {
     /// The text shown to the reader.
@@ -88,6 +112,7 @@ pub struct LessonStep {
     /// If set, the cluster is recreated with these additional setting overrides at the start of the
     /// step, and the scenario's `before` script runs again.
     #[serde(default, deserialize_with = "deserialize_restart")]
+    #[cfg_attr(feature = "schema", schemars(with = "Option<BTreeMap<String, SettingValue>>"))]
     pub restart: Option<Changes>,
     /// The script that runs automatically before the step is shown.
     #[serde(default)]
@@ -99,6 +124,7 @@ pub struct LessonStep {
     pub show: Option<Vec<Table>>,
     /// After the solution, the cluster runs until all of these conditions hold.
     #[serde(default)]
+    #[cfg_attr(feature = "schema", schemars(with = "Vec<Line>"))]
     pub until: Vec<Condition>,
     /// Test-only assertions that are checked after the step's script has run. They may include
     /// instructions, which do not affect later steps.

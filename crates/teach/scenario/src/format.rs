@@ -73,7 +73,6 @@ fn format_action(action: &Action, frame: &Frame) -> Option<String> {
             format!("inject {bug} into {}", store_name(*store))
         }
         Action::Workload(workload) => format!("workload {}", format_workload(*workload)),
-        Action::Recover { region } => format!("recover {region}"),
         Action::AddStore => "add-store".to_owned(),
         Action::ForgetRoutes => "clear-route-cache".to_owned(),
         _ => return None,

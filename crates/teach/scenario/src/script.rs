@@ -173,12 +173,6 @@ impl Script {
         self
     }
 
-    /// Returns the number of lines that have not finished yet.
-    #[must_use]
-    pub fn remaining_lines(&self) -> usize {
-        self.lines.len()
-    }
-
     /// Returns whether the next line is an instruction.
     #[must_use]
     pub fn is_at_instruction(&self) -> bool {

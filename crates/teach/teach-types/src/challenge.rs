@@ -26,6 +26,7 @@ pub fn built_in_file(address: &str) -> Option<&'static str> {
 
 /// The texts of a challenge. All of them are optional.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(default, deny_unknown_fields)]
 pub struct Challenge {
     /// The rule that the injected bug removes.

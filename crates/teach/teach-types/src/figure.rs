@@ -11,6 +11,7 @@ pub const STAGE_SEPARATOR: &str = "run 0.001 ms";
 
 /// A moment at which a scenario pauses and shows a caption. `Line` is a line of its script.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct FigureStage<Line = String> {
     /// The letter that the stage has in a printed figure.
@@ -21,6 +22,7 @@ pub struct FigureStage<Line = String> {
     /// Replaces `caption` when a bug demo runs on correct Raft. The replay worker substitutes it.
     pub caption_without_bug: Option<Text>,
     /// The store to select.
+    #[cfg_attr(feature = "schema", schemars(with = "Option<u64>"))]
     pub store: Option<StoreId>,
     /// The panel to open.
     pub panel: Option<Panel>,
@@ -30,11 +32,13 @@ pub struct FigureStage<Line = String> {
     /// Leads from the previous stage to this one. Empty for the first stage, which shows the end of
     /// the scenario's `before` script.
     #[serde(default = "Vec::new")]
+    #[cfg_attr(feature = "schema", schemars(default = "Vec::<Line>::new"))]
     pub script: Vec<Line>,
 }
 
 /// A part of the page that a stage can open.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "lowercase")]
 pub enum Panel {
     /// The logs of all stores.
@@ -70,32 +74,6 @@ impl FigureStages {
         let first = all.iter().position(|stage| stage.start).unwrap_or(0);
         Self { title, all, times: Vec::new(), first }
     }
-
-    /// The index of the stage that the run is at or is moving toward. `None` before the first stage
-    /// and after the last one, where no caption applies.
-    #[must_use]
-    pub fn index_at(&self, now: VirtualTime) -> Option<usize> {
-        let has_begun = *self.times.first()? <= now;
-        let index = self.times.partition_point(|time| *time < now);
-        (has_begun && index < self.all.len()).then_some(index)
-    }
-
-    /// The time of the previous stage.
-    #[must_use]
-    pub fn time_before(&self, now: VirtualTime) -> Option<VirtualTime> {
-        self.times.iter().copied().rfind(|time| *time < now)
-    }
-
-    /// The time of the next stage, if the run has already reached it.
-    #[must_use]
-    pub fn time_after(&self, now: VirtualTime) -> Option<VirtualTime> {
-        self.times.iter().copied().find(|time| *time > now)
-    }
-
-    #[must_use]
-    pub fn has_stage_after(&self, now: VirtualTime) -> bool {
-        self.times.len() < self.all.len() || self.time_after(now).is_some()
-    }
 }
 
 impl<Line> FigureStage<Line> {
@@ -117,15 +95,6 @@ impl<Line> FigureStage<Line> {
 pub fn join_scripts<Line: Clone>(stages: &[FigureStage<Line>], separator: &Line) -> Vec<Line> {
     let scripts: Vec<&[Line]> = stages.iter().skip(1).map(|stage| &stage.script[..]).collect();
     scripts.join(separator)
-}
-
-/// Returns, for each stage, how many lines of the joined script are still to run at that stage.
-/// The count includes the wait that precedes the script of each later stage.
-#[must_use]
-pub fn remaining_lines(stages: &[FigureStage]) -> Vec<usize> {
-    (1..=stages.len())
-        .map(|next| stages[next..].iter().map(|stage| stage.script.len() + 1).sum())
-        .collect()
 }
 
 /// Makes sure that a file has a first stage, which shows the end of `before`. That stage takes the

@@ -44,6 +44,22 @@ impl<'de> Deserialize<'de> for Text {
     }
 }
 
+#[cfg(feature = "schema")]
+impl schemars::JsonSchema for Text {
+    fn schema_name() -> std::borrow::Cow<'static, str> {
+        "Text".into()
+    }
+
+    fn json_schema(_: &mut schemars::SchemaGenerator) -> schemars::Schema {
+        schemars::json_schema!({
+            "type": ["string", "object"],
+            "properties": { "en": { "type": "string" }, "zh": { "type": "string" } },
+            "additionalProperties": false,
+            "minProperties": 1,
+        })
+    }
+}
+
 struct TextVisitor;
 
 impl<'de> Visitor<'de> for TextVisitor {
@@ -75,6 +91,7 @@ impl<'de> Visitor<'de> for TextVisitor {
 
 /// The description of a lesson.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Lesson {
     /// The display title.
@@ -141,6 +158,7 @@ pub struct Path {
 
 /// One of the choices in a multiple-choice question.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Answer {
     /// The text of this choice.
@@ -154,10 +172,12 @@ pub struct Answer {
 
 /// The step of the latest operation that the page shows beside a lesson's text.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Inside {
     /// The store whose steps are listed. The default is the leader.
     #[serde(default)]
+    #[cfg_attr(feature = "schema", schemars(with = "Option<u64>"))]
     pub store: Option<StoreId>,
     /// The [name](frames::steps::StepKind::name) of the step.
     pub step: String,
@@ -178,6 +198,7 @@ impl Inside {
 
 /// A table that a step shows beside the stage.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "lowercase")]
 pub enum Table {
     Logs,
@@ -221,8 +242,6 @@ pub enum Task {
     Split,
     /// Merge two regions.
     Merge,
-    /// Run an unsafe recovery.
-    Recover,
     InjectBug(StoreId),
     /// Drop the messages in flight on a link.
     Drop {

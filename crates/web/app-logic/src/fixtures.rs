@@ -57,8 +57,8 @@ pub(crate) fn store(id: u64) -> StoreFrame {
         commit: LogIndex::new(6),
         applied: LogIndex::new(6),
         flushed: LogIndex::new(6),
-        generation: 0,
         is_frozen: false,
+        is_corrupt: false,
         summaries: Vec::new(),
         entries: Vec::new(),
         timer: None,
@@ -108,10 +108,10 @@ pub(crate) fn frame(now: u64) -> Frame {
         arrived: Vec::new(),
         delivered: Vec::new(),
         checks: types::verdict::Checks::default(),
-        recovery: frames::recovery::RecoveryFrame::default(),
+        outages: Vec::new(),
         client_messages: Vec::new(),
         scheduler_commands: Vec::new(),
-        damage: frames::Damage::default(),
+        incidents: Vec::new(),
     }
 }
 

@@ -125,10 +125,10 @@ impl TraceRun {
             facts: Vec::new(),
             facts_skipped: 0,
             checks: Checks::default(),
-            recovery: frames::recovery::RecoveryFrame::default(),
+            outages: Vec::new(),
             client_messages: Vec::new(),
             scheduler_commands: Vec::new(),
-            damage: frames::Damage::default(),
+            incidents: Vec::new(),
             admin: Vec::new(),
             latest_action: None,
             region_events: Vec::new(),
@@ -206,11 +206,7 @@ fn region_frame(id: u32, group: &Group) -> RegionFrame {
         region: Region {
             start: from_hex(&group.keys.0).into(),
             end: from_hex(&group.keys.1).into(),
-            epoch: RegionEpoch {
-                generation: 0,
-                conf_ver: clamp_for_js(conf_ver),
-                version: clamp_for_js(version),
-            },
+            epoch: RegionEpoch { conf_ver: clamp_for_js(conf_ver), version: clamp_for_js(version) },
             peers: peers().map(|(id, _)| peer_meta(id)).collect(),
             ..placeholder_region(id)
         },

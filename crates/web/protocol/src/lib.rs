@@ -21,7 +21,7 @@ use serde::{Deserialize, Serialize};
 
 pub use teach_types::{
     assignment, challenge, course,
-    demo::{BUG_DEMOS, Demo, Difference},
+    demo::BUG_DEMOS,
     figure, link,
     scenario::{self, BUILT_IN_SCENARIOS},
     shared_figure,
@@ -33,7 +33,7 @@ use types::{
     io::Stop,
     settings::{SettingError, Settings},
     time::VirtualTime,
-    verdict::{Invariant, Violation},
+    verdict::Violation,
     view::{RowsView, StoreView},
 };
 
@@ -187,11 +187,7 @@ pub enum ToConductor {
         /// When to pause, or `None` to pause at the end of `lines`. The rest of the script runs as
         /// virtual time advances, until a user action cancels it.
         at: Option<VirtualTime>,
-        /// The [`figure::remaining_lines`] of a figure's stages. The cluster pauses at each one.
-        stages: Vec<usize>,
     },
-    /// Runs the script as fast as possible to the figure's next stage, if there is one.
-    SkipToStage,
     /// Runs script lines at the clock's speed, then pauses and sends [`FromConductor::Scripted`].
     /// The run is the same at every speed. A violation does not interrupt it, but an action does.
     PlayScript(Vec<String>),
@@ -208,8 +204,8 @@ pub enum OtherRun {
     Scenario(String),
     /// The demonstration of an injected bug, or the same run with the correct rules.
     Bug {
-        /// The demo to run.
-        demo: Box<Demo>,
+        /// One of [`BUG_DEMOS`].
+        bug: String,
         /// Whether the bug is injected.
         has_bug: bool,
     },
@@ -280,20 +276,6 @@ pub enum ReplayJob {
     Frames,
     /// Replaces the recording with that of another run, and returns frames spanning the whole run.
     Open(OtherRun),
-    /// Runs [`OtherRun::Bug`] with and without the bug and compares the runs. The current replay
-    /// position is unchanged.
-    Compare {
-        /// The demo to run.
-        demo: Box<Demo>,
-    },
-    /// Searches for another schedule on which an injected bug violates the same invariant, and
-    /// returns frames spanning that run.
-    OtherSchedule {
-        /// The bug demo that is currently open.
-        demo: Box<Demo>,
-        /// The invariant that the demo violates.
-        invariant: Invariant,
-    },
     /// Answers a query at the position of the last [`ReplayJob::Go`].
     Query(Query),
     /// Explains part of a region's state, either live or at the current replay position.
@@ -375,8 +357,6 @@ pub struct ReplayResult {
     pub stages: Box<figure::FigureStages>,
     /// For [`OtherRun::Bug`] and [`OtherRun::Test`]: the first invariant violation.
     pub violation: Option<Box<Violation>>,
-    /// For [`OtherRun::Bug`] and [`ReplayJob::OtherSchedule`]: the demo that was opened.
-    pub demo: Option<Box<Demo>>,
     /// For [`OtherRun::Test`]: the outcome.
     pub test: Option<Box<CourseRun>>,
     /// For [`ReplayJob::Judge`]: the outcome.
@@ -395,21 +375,10 @@ pub struct ReplayResult {
     pub happenings: Vec<TimelineItem>,
     /// For [`ReplayJob::Query`]: the answer.
     pub answer: Option<Box<Result<Answer, QueryError>>>,
-    /// For [`ReplayJob::Compare`]: the two runs.
-    pub compared: Option<Box<Compared>>,
     /// For [`ReplayJob::Steps`]: the steps.
     pub steps: Option<Box<Steps>>,
     /// For [`ReplayJob::CrashAt`]: what survives the crash.
     pub branch: Option<Box<Branch>>,
-}
-
-/// A comparison of the same run with and without an injected bug.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Compared {
-    /// Frames of the run with the bug, and of the run without it, oldest first.
-    pub runs: [Vec<Frame>; 2],
-    /// Where the runs first diverge, or `None` if they do not.
-    pub difference: Option<Difference>,
 }
 
 /// Why a replay job failed. The live run is not affected.
@@ -473,9 +442,6 @@ pub enum ReplayError {
     /// The submission checker would not accept the run.
     #[error("the run does not match the challenge, which may have changed; start over")]
     OtherChallenge,
-    /// No other schedule was found on which the same invariant is violated.
-    #[error("no other schedule was found")]
-    NoSchedule,
     /// The replay worker was terminated, failed to start, or panicked.
     #[error("the replay worker exited: {reason}")]
     Ended {
@@ -685,8 +651,6 @@ pub enum FromConductor {
     /// all `lines` of [`ToConductor::Script`] have run. After `Ok(false)`, this message is sent
     /// again when they have.
     Scripted(Result<bool, ScriptFailure>),
-    /// The script has reached the figure's next stage at this time.
-    StageReached(VirtualTime),
     /// The progress of a script that has been fast-forwarding for a while, or `None` when it stops.
     ScriptAt(Option<VirtualTime>),
     /// A notice to show to the user.

@@ -219,7 +219,6 @@ impl LessonPlayer {
                 sequel: Vec::new(),
                 line_numbers: script.line_numbers,
                 at: None,
-                stages: Vec::new(),
             }),
         ]
     }

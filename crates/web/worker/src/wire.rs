@@ -2,7 +2,7 @@
 
 use bytes::Bytes;
 use cluster::{HistoryEvent, Report, StoreRequest};
-use protocol::{ClusterName, Demo, FromConductor, ReplayError, ReplayJob, ReplayResult, RequestId};
+use protocol::{ClusterName, FromConductor, ReplayError, ReplayJob, ReplayResult, RequestId};
 use serde::{Deserialize, Serialize};
 use types::{
     codec,
@@ -103,8 +103,6 @@ pub enum FromReplay {
         answer: Bytes,
         /// Whether the job failed because of its recording.
         is_unusable: bool,
-        /// The bug demo in the result, if any.
-        demo: Option<Box<Demo>>,
     },
     /// Progress of the current job, in virtual time.
     At(VirtualTime),
@@ -127,7 +125,6 @@ impl FromReplay {
         Self::Done {
             id,
             is_unusable: matches!(result, Err(ReplayError::Recording { .. })),
-            demo: result.as_ref().ok().and_then(|result| result.demo.clone()),
             answer: codec::encode(&FromConductor::Replay { id, result }).into(),
         }
     }

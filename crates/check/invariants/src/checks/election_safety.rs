@@ -1,9 +1,8 @@
 //! R1, election safety: at most one leader is elected per term over the whole run (paper, section
 //! 5.2), and every leader is elected by a quorum.
 
-use types::id::StoreId;
 use types::raft::{LogIndex, Term};
-use types::sorted::SortedMap;
+use types::{id::StoreId, sorted::SortedMap};
 
 use crate::checks::membership::format_members;
 use crate::quorum::is_quorum;

@@ -16,9 +16,8 @@
 use std::collections::VecDeque;
 use std::ops::Bound;
 
-use types::id::PeerId;
 use types::raft::{ConfState, EntryBrief, EntryKind, LogIndex};
-use types::sorted::SortedMap;
+use types::{id::PeerId, sorted::SortedMap};
 
 use crate::replica::{Replica, Start};
 use crate::violation::{CheckResult, FailedCheck, Invariant};

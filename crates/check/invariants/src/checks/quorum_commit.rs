@@ -4,9 +4,11 @@
 //! The check computes majorities from the reported disk writes instead of trusting the leader's
 //! match indexes.
 
-use types::id::{PeerId, StoreId};
 use types::raft::{ConfState, LogIndex, LogPosition};
-use types::sorted::SortedMap;
+use types::{
+    id::{PeerId, StoreId},
+    sorted::SortedMap,
+};
 
 use crate::checks::membership::Memberships;
 use crate::ledger::Ledger;

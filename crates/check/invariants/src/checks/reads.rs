@@ -7,10 +7,12 @@
 //! A retried read with the same ID is checked against the first request: a response that is recent
 //! enough for that request is correct.
 
-use types::id::{PeerId, StoreId};
 use types::raft::{LogIndex, ReadEvidence, ReadId, Term};
-use types::sorted::SortedMap;
 use types::time::VirtualTime;
+use types::{
+    id::{PeerId, StoreId},
+    sorted::SortedMap,
+};
 
 use crate::quorum::is_quorum;
 use crate::replica::Replica;

@@ -2,8 +2,10 @@
 //! pairs, so the hashes of the two halves must add up to the hash before the split. R5 checks that
 //! all replicas have the same data.
 
-use types::id::{RegionId, StoreId};
-use types::sorted::SortedMap;
+use types::{
+    id::{RegionId, StoreId},
+    sorted::SortedMap,
+};
 
 use super::region_failure;
 use crate::violation::{CheckResult, Invariant};

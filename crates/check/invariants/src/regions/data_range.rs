@@ -4,9 +4,11 @@
 
 use std::collections::BTreeSet;
 
-use types::id::{RegionId, StoreId};
-use types::sorted::{SortedMap, SortedSet};
 use types::store::Region;
+use types::{
+    id::{RegionId, StoreId},
+    sorted::{SortedMap, SortedSet},
+};
 
 use super::region_failure;
 use crate::observation::{DataChange, DataKey, DiskChange, PeerOnDisk};

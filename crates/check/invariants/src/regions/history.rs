@@ -1,10 +1,12 @@
 //! M2, M4, M6 and M8: region ranges and memberships across all groups and stores.
 
-use types::id::{PeerId, RegionId, StoreId};
 use types::raft::ConfState;
-use types::sorted::{SortedMap, SortedSet};
-use types::store::{EpochCounter, Region, RegionEpoch};
+use types::store::{Region, RegionEpoch};
 use types::view::{Fact, FactBody, RegionChange};
+use types::{
+    id::{PeerId, RegionId, StoreId},
+    sorted::{SortedMap, SortedSet},
+};
 
 use super::region_failure;
 use crate::observation::{DiskChange, PeerOnDisk};
@@ -18,7 +20,7 @@ pub(crate) struct RegionHistory {
     /// The metadata of each region at every observed epoch.
     by_epoch: SortedMap<(RegionId, RegionEpoch), Region>,
     /// The peers and the configuration of each region at each `conf_ver`.
-    members: SortedMap<(RegionId, EpochCounter), (SortedSet<PeerId>, ConfState)>,
+    members: SortedMap<(RegionId, u64), (SortedSet<PeerId>, ConfState)>,
     /// For each peer that was removed from a store, the region's epoch at that time.
     removed_at: SortedMap<(StoreId, RegionId), RegionEpoch>,
     /// The removals whose tombstone is not on disk yet.
@@ -27,10 +29,9 @@ pub(crate) struct RegionHistory {
     peer_locations: SortedMap<PeerId, PeerLocation>,
 }
 
-#[derive(Debug, Clone, Copy)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
 struct PeerLocation {
     region: RegionId,
-    generation: u64,
     store: StoreId,
 }
 
@@ -130,7 +131,7 @@ impl RegionHistory {
     /// M8: a removed peer can return to a store only by a later membership change.
     fn check_removal_is_permanent(&self, store: StoreId, region: &Region) -> CheckResult {
         match self.removed_at.get(&(store, region.id)) {
-            Some(removed) if region.epoch.membership_version() <= removed.membership_version() => {
+            Some(removed) if region.epoch.conf_ver <= removed.conf_ver => {
                 let message = format!(
                     "{} reappeared at {} after its removal at {removed}",
                     region.id, region.epoch
@@ -160,31 +161,26 @@ impl RegionHistory {
     /// M4: each membership change increments `conf_ver` by one, and nothing else changes it.
     fn check_conf_ver(&mut self, region: &Region, members: &ConfState) -> CheckResult {
         let id = region.id;
-        let version = region.epoch.membership_version();
-        let conf_ver = version.count;
+        let conf_ver = region.epoch.conf_ver;
         let peers = region.peers.iter().map(|peer| peer.id).collect();
         let now = (peers, members.clone());
         for other in [conf_ver.saturating_sub(1), conf_ver + 1] {
-            let neighbor = EpochCounter { count: other, ..version };
-            if other != conf_ver && self.members.get(&(id, neighbor)) == Some(&now) {
+            if other != conf_ver && self.members.get(&(id, other)) == Some(&now) {
                 let message =
                     format!("{id} has the same members at conf_ver {other} and {conf_ver}");
                 return Err(region_failure(Invariant::EpochConsistency, message));
             }
         }
-        self.members.insert((id, version), now);
+        self.members.insert((id, conf_ver), now);
         Ok(())
     }
 
     /// M8: a peer ID is never reused for another region or store.
     fn check_peer_ids_not_reused(&mut self, region: &Region) -> CheckResult {
         for peer in &region.peers {
-            let generation = region.epoch.generation;
-            let location = PeerLocation { region: region.id, generation, store: peer.store };
+            let location = PeerLocation { region: region.id, store: peer.store };
             let known = *self.peer_locations.entry(peer.id).or_insert(location);
-            // A recovery cannot allocate IDs, so its regions may share those of their survivors.
-            let may_share = known.generation > 0 || generation > 0;
-            if known.store != peer.store || (known.region != region.id && !may_share) {
+            if known != location {
                 let message = format!("{} is {location:?}, but was {known:?}", peer.id);
                 return Err(region_failure(Invariant::RemovalPermanent, message));
             }

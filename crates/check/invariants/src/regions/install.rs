@@ -1,7 +1,9 @@
 //! M9: a snapshot atomically replaces the log, applied index, commit index, range and membership.
 
-use types::id::{RegionId, StoreId};
-use types::sorted::SortedSet;
+use types::{
+    id::{RegionId, StoreId},
+    sorted::SortedSet,
+};
 
 use super::region_failure;
 use crate::observation::{DiskChange, PeerOnDisk};

@@ -1,9 +1,11 @@
 //! M7: a delayed split does not recreate a peer that has since been removed. Only persisted
 //! removals are considered.
 
-use types::id::{RegionId, StoreId};
-use types::sorted::SortedMap;
 use types::store::{Region, RegionEpoch};
+use types::{
+    id::{RegionId, StoreId},
+    sorted::SortedMap,
+};
 
 use super::region_failure;
 use crate::observation::{DiskChange, PeerOnDisk};
@@ -33,9 +35,7 @@ impl LateSplits {
     /// removed.
     pub(super) fn check_split(&self, store: StoreId, region: &Region) -> CheckResult {
         match self.destroyed.get(&(store, region.id)) {
-            Some(removed_at)
-                if removed_at.membership_version() > region.epoch.membership_version() =>
-            {
+            Some(removed_at) if removed_at.conf_ver > region.epoch.conf_ver => {
                 let message = format!(
                     "a split created {} at {}, but it was removed at {removed_at}",
                     region.id, region.epoch
@@ -63,10 +63,7 @@ mod tests {
         let mut splits = LateSplits::default();
         let change = DiskChange {
             region: RegionId::new(2),
-            peer: Some(PeerOnDisk::Tombstone {
-                peer,
-                epoch: RegionEpoch { generation: 0, conf_ver, version: 1 },
-            }),
+            peer: Some(PeerOnDisk::Tombstone { peer, epoch: RegionEpoch { conf_ver, version: 1 } }),
             ..DiskChange::default()
         };
         splits.on_disk_write(S1, &change);

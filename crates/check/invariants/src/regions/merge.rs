@@ -1,10 +1,12 @@
 //! M11: a merge joins a frozen source to an adjacent target on the same stores, and is never both
 //! committed and rolled back. M15: the merged region has exactly the data of both.
 
-use types::id::{RegionId, StoreId};
-use types::sorted::SortedMap;
 use types::store::Region;
 use types::view::{Fact, FactBody, RegionChange};
+use types::{
+    id::{RegionId, StoreId},
+    sorted::SortedMap,
+};
 
 use super::{
     conserved::{RecentHashes, SplitHashes},
@@ -12,14 +14,12 @@ use super::{
 };
 use crate::violation::{CheckResult, Invariant};
 
-/// The latest merge of each source region in each of its generations.
+/// The latest merge of each source region.
 #[derive(Debug, Clone, Default)]
 pub(super) struct Merges {
-    by_source: Vec<Attempt>,
-    /// The index of the source in `by_source` that each store has just destroyed for a target.
-    destroyed: SortedMap<(StoreId, RegionId), usize>,
-    /// The regions that unsafe recoveries have created.
-    recovered: Vec<Region>,
+    by_source: SortedMap<RegionId, Attempt>,
+    /// The source that each store has just destroyed for a target.
+    destroyed: SortedMap<(StoreId, RegionId), RegionId>,
     /// Whether the run was observed from the beginning. If not, a merge may be prepared already.
     pub(super) sees_whole_run: bool,
 }
@@ -55,13 +55,7 @@ impl Merges {
         hashes: &SplitHashes,
     ) -> CheckResult {
         let id = fact.region;
-        let is_superseded = held.is_some_and(|held| self.is_superseded(held));
-        let generation = held.map(|held| held.epoch.generation);
-        let position = self.by_source.iter().position(|attempt| {
-            attempt.source.id == id
-                && generation.is_none_or(|own| own == attempt.source.epoch.generation)
-        });
-        let attempt = position.map(|at| &mut self.by_source[at]);
+        let attempt = self.by_source.get_mut(&id);
         match (&fact.body, attempt) {
             (FactBody::RegionChanged { region, by: RegionChange::PrepareMerge, .. }, _) => {
                 self.on_prepare(region, hashes.last_two(store, id).map(|hashes| hashes.last));
@@ -71,7 +65,7 @@ impl Merges {
                 let source = self
                     .destroyed
                     .remove(&(store, id))
-                    .and_then(|position| self.by_source.get(position));
+                    .and_then(|source| self.by_source.get(&source));
                 match source.zip(held) {
                     Some((attempt, held)) => {
                         attempt.check_commit(held, region, hashes.last_two(store, id))
@@ -82,11 +76,11 @@ impl Merges {
             (
                 FactBody::RegionChanged { region, by: RegionChange::RollbackMerge, .. },
                 Some(attempt),
-            ) if region.epoch.version > attempt.source.epoch.version && !is_superseded => {
+            ) if region.epoch.version > attempt.source.epoch.version => {
                 attempt.end(MergeOutcome::RolledBack)
             }
             (FactBody::Merged { target }, Some(attempt)) => {
-                self.destroyed.insert((store, *target), position.unwrap_or_default());
+                self.destroyed.insert((store, *target), id);
                 attempt.end(MergeOutcome::Committed)
             }
             (FactBody::Merged { target }, None) if self.sees_whole_run => {
@@ -103,34 +97,18 @@ impl Merges {
         }
     }
 
-    pub(super) fn on_recovery(&mut self, regions: &[Region]) {
-        self.recovered.extend_from_slice(regions);
-    }
-
-    /// Whether a recovery has replaced `old`. Its rollbacks are not checked, because its replicas
-    /// can take the target's new generation as proof for one even if others have merged.
-    fn is_superseded(&self, old: &Region) -> bool {
-        self.recovered
-            .iter()
-            .any(|new| new.id == old.id && new.epoch.generation > old.epoch.generation)
-    }
-
     pub(super) fn on_snapshot(&mut self, store: StoreId, region: RegionId) {
-        for attempt in self.by_source.iter_mut().filter(|attempt| attempt.source.id == region) {
+        if let Some(attempt) = self.by_source.get_mut(&region) {
             attempt.restored.push(store);
         }
     }
 
     fn on_prepare(&mut self, source: &Region, data_hash: Option<u64>) {
-        let new =
-            Attempt { source: source.clone(), data_hash, outcome: None, restored: Vec::new() };
-        let known = self.by_source.iter_mut().find(|known| {
-            known.source.id == source.id && known.source.epoch.generation == source.epoch.generation
-        });
-        match known {
-            Some(known) if known.source.epoch.version < source.epoch.version => *known = new,
-            Some(_) => {}
-            None => self.by_source.push(new),
+        let known = self.by_source.get(&source.id);
+        if known.is_none_or(|known| known.source.epoch.version < source.epoch.version) {
+            let new =
+                Attempt { source: source.clone(), data_hash, outcome: None, restored: Vec::new() };
+            self.by_source.insert(source.id, new);
         }
     }
 }
@@ -207,32 +185,6 @@ mod tests {
         violated_invariant(
             facts.try_for_each(|fact| regions.observe(event_id(1), S1, Observation::Fact(fact))),
         )
-    }
-
-    /// Prepares a merge, recovers the source elsewhere, and observes `last` on the old replica.
-    fn check_superseded_source(last: FactBody) -> Option<Invariant> {
-        let source = region(1, "", "m", (1, 3));
-        let mut recovered = source.clone();
-        recovered.epoch.generation = 1;
-        let mut regions = Regions::default();
-        regions.merges.on_recovery(&[recovered]);
-        let facts = [
-            fact(source.id, FactBody::Applied { to: LogIndex::ZERO, data_hash: 3 }),
-            region_changed_fact(&source, RegionChange::PrepareMerge),
-            fact(source.id, FactBody::Merged { target: RegionId::new(2) }),
-            fact(source.id, last),
-        ];
-        let observe = |fact| regions.observe(event_id(1), S1, Observation::Fact(fact));
-        violated_invariant(facts.iter().try_for_each(observe))
-    }
-
-    #[test]
-    fn recovery_exempts_only_the_rollback_of_an_old_replica() {
-        let rollback =
-            region_changed_fact(&region(1, "", "m", (1, 4)), RegionChange::RollbackMerge);
-        assert_eq!(check_superseded_source(rollback.body), None);
-        let write = FactBody::Applied { to: LogIndex::ZERO, data_hash: 4 };
-        assert_eq!(check_superseded_source(write), Some(Invariant::MergeSafety));
     }
 
     #[test]

@@ -10,7 +10,6 @@ mod history;
 mod install;
 mod late_split;
 mod merge;
-mod recovered;
 mod routes;
 mod served;
 mod tiling;
@@ -35,7 +34,6 @@ pub(crate) struct Regions {
     data: data_range::DataRanges,
     routes: routes::Routes,
     conserved: conserved::SplitHashes,
-    recovered: recovered::RecoveredData,
     merges: merge::Merges,
 }
 
@@ -65,7 +63,6 @@ impl Regions {
             Observation::Data(change) => self.data.check_write(store, change),
             Observation::Request(request) => {
                 self.served.on_request(store, request);
-                self.recovered.on_request(request);
                 Ok(())
             }
             Observation::Reply(reply) => self.served.on_reply(event, store, reply),
@@ -106,10 +103,6 @@ impl Regions {
                     }
                 }
             }
-            FactBody::Recovering(state) => {
-                self.merges.on_recovery(&state.plan.regions);
-                self.recovered.check_recovery(store, state)?;
-            }
             FactBody::Merged { .. } => {
                 if let Some(source) = self.history.held(store, fact.region) {
                     self.tiling.record_merge((store, event), source);
@@ -117,7 +110,6 @@ impl Regions {
             }
             FactBody::Applied { data_hash, .. } => {
                 self.conserved.check_apply(store, fact.region, *data_hash)?;
-                self.recovered.check_apply(store, fact.region, *data_hash)?;
             }
             _ => {}
         }
@@ -136,7 +128,6 @@ impl Regions {
         self.history.on_down(store);
         self.served.on_down(store);
         self.conserved.on_down(store);
-        self.recovered.on_down(store);
         if store == StoreId::SCHEDULER {
             self.routes.discard_state();
         }
@@ -182,7 +173,7 @@ pub(crate) mod test_regions {
             id: RegionId::new(id),
             start: Bytes::from_static(start.as_bytes()),
             end: Bytes::from_static(end.as_bytes()),
-            epoch: RegionEpoch { generation: 0, conf_ver: epoch.0, version: epoch.1 },
+            epoch: RegionEpoch { conf_ver: epoch.0, version: epoch.1 },
             peers: (1..=3).map(peer).collect(),
         }
     }

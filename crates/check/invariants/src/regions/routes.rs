@@ -1,10 +1,9 @@
 //! M13: the scheduler's routes never regress. While the scheduler runs, neither component of a
 //! region's epoch decreases, and a stale region never replaces a newer one.
 
-use types::id::RegionId;
 use types::scheduler::RouteReply;
-use types::sorted::SortedMap;
 use types::store::Region;
+use types::{id::RegionId, sorted::SortedMap};
 
 use super::region_failure;
 use crate::violation::{CheckResult, Invariant};
@@ -32,7 +31,7 @@ impl Routes {
             .returned
             .values()
             .filter(|known| known.id != current.id && known.overlaps(current))
-            .find(|known| known.epoch.range_version() > current.epoch.range_version());
+            .find(|known| known.epoch.version > current.epoch.version);
         if let Some(newer) = newer {
             let message = format!("{current:?} was returned but overlaps the newer {newer:?}");
             return Err(region_failure(Invariant::MonotonicRoutes, message));

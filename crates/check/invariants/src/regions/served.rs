@@ -6,11 +6,10 @@
 //! another attempt of it may have been executed, before a split that the response does not reflect.
 
 use bytes::Bytes;
-use types::event::EventId;
 use types::id::{ClientId, RegionId, StoreId};
-use types::sorted::SortedMap;
 use types::store::{Command, Region, RegionEpoch, Reply, ReplyError, Request, RequestId};
 use types::view::{Fact, FactBody};
+use types::{event::EventId, sorted::SortedMap};
 
 use super::region_failure;
 use crate::violation::{CheckResult, Invariant};
@@ -120,8 +119,7 @@ impl RequestTracker {
         };
         let from = if versions.event == event { 0 } else { versions.all.len().saturating_sub(1) };
         let possible = &versions.all[from..];
-        let has_version =
-            |metadata: &&Region| metadata.epoch.range_version() == tracked.epoch.range_version();
+        let has_version = |metadata: &&Region| metadata.epoch.version == tracked.epoch.version;
         let matching: Vec<&Region> = possible.iter().filter(has_version).collect();
         let TrackedRequest { region, epoch, keys, .. } = tracked;
         if matching.is_empty() {
@@ -173,7 +171,7 @@ mod tests {
         Request {
             id: RequestId { client: ClientId::new(1), seq: 1 },
             region: RegionId::new(1),
-            epoch: RegionEpoch { generation: 0, conf_ver: 1, version },
+            epoch: RegionEpoch { conf_ver: 1, version },
             command: Command::get(Bytes::from_static(key.as_bytes())),
             session,
         }

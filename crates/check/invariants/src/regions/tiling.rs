@@ -1,10 +1,12 @@
 //! M1: the latest known ranges of all regions cover the key space without gaps or overlaps. A store
 //! reports the two halves of a split separately, so the check runs after all facts of an event.
 
-use types::event::EventId;
 use types::id::{RegionId, StoreId};
-use types::sorted::{SortedMap, SortedSet};
 use types::store::Region;
+use types::{
+    event::EventId,
+    sorted::{SortedMap, SortedSet},
+};
 
 use super::views::find_gap_or_overlap;
 use crate::violation::CheckResult;
@@ -16,9 +18,8 @@ type OutputId = (StoreId, EventId);
 #[derive(Debug, Clone, Default)]
 pub(super) struct Tiling {
     newest: SortedMap<RegionId, Region>,
-    /// The regions that no longer exist, with their generations. Lagging stores may still report
-    /// them.
-    merged: SortedSet<(RegionId, u64)>,
+    /// The regions that no longer exist. Lagging stores may still report them.
+    merged: SortedSet<RegionId>,
     /// Whether the run was observed from the beginning. If not, some regions may be unreported.
     sees_whole_run: bool,
     /// The batch of facts that last changed a region and may still be incomplete. `None` if key
@@ -44,11 +45,8 @@ impl Tiling {
 
     /// Records that `source` was merged. The same batch must report the target's larger range.
     pub(super) fn record_merge(&mut self, output: OutputId, source: &Region) {
-        let generation = source.epoch.generation;
-        self.merged.insert((source.id, generation));
-        let known = self.newest.get(&source.id);
-        if known.is_some_and(|known| known.epoch.generation == generation) {
-            self.newest.remove(&source.id);
+        self.merged.insert(source.id);
+        if self.newest.remove(&source.id).is_some() {
             self.open = Some(output);
         }
     }
@@ -56,15 +54,9 @@ impl Tiling {
     /// Records a region that a store has reported.
     pub(super) fn record_region(&mut self, output: OutputId, region: &Region) {
         let known = self.newest.get(&region.id);
-        let is_newer =
-            known.is_none_or(|known| known.epoch.range_version() < region.epoch.range_version());
-        // Replicas from before an unsafe recovery can go on splitting keys that they no longer own.
-        let is_superseded =
-            || self.newest.values().any(|newer| newer.supersedes(region.epoch, &region.start));
-        let is_merged = self.merged.contains(&(region.id, region.epoch.generation));
-        let exists = !region.peers.is_empty() && !is_merged;
-        if self.sees_whole_run && is_newer && exists && !is_superseded() {
-            self.newest.retain(|_, old| !region.supersedes(old.epoch, &old.start));
+        let is_newer = known.is_none_or(|known| known.epoch.version < region.epoch.version);
+        let exists = !region.peers.is_empty() && !self.merged.contains(&region.id);
+        if self.sees_whole_run && is_newer && exists {
             self.newest.insert(region.id, region.clone());
             self.open = Some(output);
         }

@@ -40,7 +40,7 @@ pub(crate) fn find_gap_or_overlap<'a>(
 /// M12: finds a peer that is still on a store although the newest version of its region does not
 /// include it.
 pub(crate) fn find_leftover_peer(peers: &[ReportedPeer]) -> Option<(&ReportedPeer, FailedCheck)> {
-    let epoch_of = |region: &Region| (region.epoch.range_version(), region.epoch.conf_ver);
+    let epoch_of = |region: &Region| (region.epoch.version, region.epoch.conf_ver);
     let newest = |id: RegionId| {
         peers
             .iter()

@@ -39,10 +39,6 @@ fn group_by_region(replicas: &[Replica]) -> BTreeMap<RegionId, Vec<&Replica>> {
 fn compare_replicas(left: &Replica, right: &Replica, findings: &mut Vec<Finding>) {
     let left_region = &left.state.region;
     let right_region = &right.state.region;
-    if left_region.epoch.generation != right_region.epoch.generation {
-        // An unsafe recovery has started a new log.
-        return;
-    }
     if left_region.epoch == right_region.epoch && left_region != right_region {
         findings.push(Finding::ShapesDiffer {
             region: left_region.id,

@@ -27,9 +27,7 @@ impl Peer {
                 self.raft.forget_leader();
                 return Ok(AdminState::Done);
             }
-            AdminCommand::ChangePeers { .. } | AdminCommand::Recover(_) => {
-                Err(AdminError::Unsupported)
-            }
+            AdminCommand::ChangePeers { .. } => Err(AdminError::Unsupported),
             AdminCommand::TransferLeader { to } => self.transfer_leader(*to),
             AdminCommand::CompactLog { keep } => self.propose_compaction(*keep),
             AdminCommand::SendSnapshot { to } => self.force_snapshot(*to, ctx),

@@ -92,9 +92,7 @@ impl Peer {
                 .is_some_and(|member| peer.raft.conf_state().is_voter(member.id))
         };
         let mut stores = self.region.peers.iter().map(|peer| peer.store);
-        // In a merged region of a later generation, a lagging source would count as superseded.
-        let is_aligned = self.region.epoch.generation == target.region.epoch.generation
-            && self.region.is_aligned_with(&target.region)
+        let is_aligned = self.region.is_aligned_with(&target.region)
             && stores.all(|store| is_voter(self, store) == is_voter(target, store));
         if !is_aligned {
             return Err(AdminError::NotAligned);

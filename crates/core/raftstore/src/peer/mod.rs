@@ -195,8 +195,6 @@ pub(crate) struct Peer {
     /// Whether the peer is waiting for a barrier (a split, membership change or snapshot) to become
     /// durable.
     is_blocked: bool,
-    /// Whether an unsafe recovery has created this peer and is not durable yet.
-    pub(crate) is_recovering: bool,
     /// Peers that have sent messages but are not in the local view of the region's membership.
     other_peers: SortedMap<PeerId, PeerMeta>,
     activity: MemberActivity,
@@ -259,7 +257,6 @@ impl Peer {
             replica_reads: ReplicaReads::default(),
             in_flight: None,
             is_blocked: false,
-            is_recovering: false,
             other_peers: SortedMap::new(),
             activity: MemberActivity::default(),
             held_steps: Vec::new(),

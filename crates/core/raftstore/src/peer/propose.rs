@@ -34,7 +34,7 @@ impl Peer {
         if self.raft.role() != Role::Leader {
             return Err(self.not_leader_error(self.raft.leader()));
         }
-        if self.region.epoch.range_version() < request.epoch.range_version() {
+        if self.region.epoch.version < request.epoch.version {
             self.append_no_op();
         }
         apply::check_request(&self.region, request)?;

@@ -8,7 +8,7 @@ use types::{
     raft::{Entry, LogIndex, Message, MessageBody, Role},
     store::{PeerMessage, StoreMessage},
     time::StoreTime,
-    view::{FactBody, ReadyReport, RegionChange},
+    view::{FactBody, ReadyReport},
 };
 
 use super::{ElectionTimer, Peer, PeerContext};
@@ -233,11 +233,6 @@ impl Peer {
         if in_flight.is_barrier && !self.install_next_batch(ctx) {
             self.is_blocked = false;
             self.finish_install(ctx);
-            if std::mem::take(&mut self.is_recovering) {
-                self.report_applied(ctx);
-                self.report_region_change(RegionChange::Recovery, ctx);
-                self.raft.campaign();
-            }
             self.apply_queued_entries(ctx)?;
         }
         self.process_readys(ctx)

@@ -60,9 +60,8 @@ impl ReplicaReads {
 impl Peer {
     /// Reads the applied state immediately.
     pub(crate) fn read_stale(&mut self, request: &Request) -> Result<CommandResult, ReplyError> {
-        // A peer that restarts during an installation has its new range but none of its data. A
-        // crash can still undo the data and epoch of a recovery that is not durable.
-        if !self.is_initialized() || self.installing.is_some() || self.is_recovering {
+        // A peer that restarts during an installation has its new range but none of its data.
+        if !self.is_initialized() || self.installing.is_some() {
             return Err(not_ready(NotReady::AwaitingSnapshot));
         }
         apply::execute_request(self.rules, &self.region, &mut self.data, request)
@@ -74,12 +73,12 @@ impl Peer {
         request: &Request,
         ctx: &PeerContext<'_>,
     ) -> Result<(), ReplyError> {
-        if !self.is_initialized() || self.is_recovering {
+        if !self.is_initialized() {
             return Err(not_ready(NotReady::AwaitingSnapshot));
         }
         // A peer with an older version than the request's applies the missing split on its way to
         // the read index.
-        if self.region.epoch.range_version() >= request.epoch.range_version() {
+        if self.region.epoch.version >= request.epoch.version {
             apply::check_request(&self.region, request)?;
         }
         self.replica_reads.0.push(PendingRead {

@@ -34,7 +34,7 @@ fn region() -> Region {
         id: R1,
         start: Bytes::from_static(b"a"),
         end: Bytes::new(),
-        epoch: RegionEpoch { generation: 0, conf_ver: 1, version: 1 },
+        epoch: RegionEpoch { conf_ver: 1, version: 1 },
         peers: vec![peer(1), peer(2)],
     }
 }

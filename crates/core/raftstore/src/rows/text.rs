@@ -111,7 +111,6 @@ pub(super) fn fields(key: &RowKey, content: &Content) -> Vec<Field> {
                 PeerState::Applying => "Applying",
                 PeerState::Merging { .. } => "Merging",
                 PeerState::Merged { .. } => "Tombstone (merged)",
-                PeerState::Superseded => "Tombstone (superseded)",
             };
             vec![
                 text_field("state", name.to_owned()),

@@ -70,9 +70,6 @@ pub enum PeerState {
         /// The region that took over the range.
         target: RegionId,
     },
-    /// The tombstone of a peer that an unsafe recovery has replaced. Only a later generation can
-    /// create a peer of the region again.
-    Superseded,
 }
 
 impl PeerState {
@@ -85,7 +82,7 @@ impl PeerState {
     /// Whether the peer was destroyed.
     #[must_use]
     pub const fn is_tombstone(self) -> bool {
-        matches!(self, Self::Tombstone { .. } | Self::Merged { .. } | Self::Superseded)
+        matches!(self, Self::Tombstone { .. } | Self::Merged { .. })
     }
 }
 

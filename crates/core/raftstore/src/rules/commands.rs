@@ -85,8 +85,6 @@ pub enum CopyReason {
     Split,
     /// A merge copies the source's state to the target.
     Merge,
-    /// An unsafe recovery copies the survivor's state to a new generation.
-    Recovery,
 }
 
 /// Whether sessions are copied along with the data. After a snapshot without sessions, a retried

@@ -78,7 +78,7 @@ fn zero_log_size_limit_is_unlimited() {
 
 #[test]
 fn conf_change_stays_valid_after_split() {
-    let epoch = |conf_ver, version| RegionEpoch { generation: 0, conf_ver, version };
+    let epoch = |conf_ver, version| RegionEpoch { conf_ver, version };
     assert!(is_conf_change_current(epoch(3, 1), epoch(3, 2)));
     assert!(!is_conf_change_current(epoch(3, 1), epoch(4, 1)));
     assert!(needs_proposal(false) && !needs_proposal(true));

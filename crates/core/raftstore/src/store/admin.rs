@@ -31,8 +31,6 @@ impl Store {
         } else if let AdminCommand::Step(OperatorStep::Merge { target }) = command {
             let started = self.start_merge(*region, *target, Some(self.last_event), output)?;
             result = started.map(|()| AdminState::Pending);
-        } else if let AdminCommand::Recover(plan) = command {
-            result = Ok(self.recover(plan, output)?);
         } else if self.peers.contains_key(region) {
             self.with_peer(*region, output, |peer, ctx| {
                 result = peer.handle_admin_command(command, ctx);
@@ -85,16 +83,6 @@ impl Store {
             FromScheduler::Removed { region, peer } => self.confirm_removal(region, *peer, output),
             FromScheduler::RegionUnknown { region, stores } => {
                 self.probe_stores(*region, stores, output)
-            }
-            FromScheduler::NotifySuperseded { region, old_region, old_generation, old_peer } => {
-                self.notify_superseded_peer(
-                    *region,
-                    *old_region,
-                    *old_generation,
-                    *old_peer,
-                    output,
-                );
-                Ok(())
             }
         }
     }
@@ -159,11 +147,7 @@ impl Store {
         output: &mut Output,
     ) -> Result<(), Stop> {
         let is_removed = |peer: &Peer| {
-            let epoch = peer.region.epoch;
-            // The scheduler cannot know whether a later generation still has any data, so only a
-            // replica of that generation may destroy an older one.
-            let is_later_membership = epoch.generation == latest.epoch.generation
-                && epoch.conf_ver < latest.epoch.conf_ver;
+            let is_later_membership = peer.region.epoch.conf_ver < latest.epoch.conf_ver;
             let is_excluded = peer.meta.id == peer_id && latest.peer(peer_id).is_none();
             is_later_membership && is_excluded && peer.may_be_stale() && !peer.is_blocked()
         };

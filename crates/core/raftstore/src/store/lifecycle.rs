@@ -25,8 +25,6 @@ pub(super) enum Removal {
     Removed { reported: LogPosition },
     /// The region was merged. `keeps_data` is set if the target takes over the data rows.
     Merged { target: RegionId, keeps_data: bool },
-    /// An unsafe recovery has replaced the peer's group.
-    Superseded,
 }
 
 impl Store {
@@ -35,12 +33,11 @@ impl Store {
         &mut self,
         region: RegionId,
         meta: PeerMeta,
-        sender: RegionEpoch,
         output: &mut Output,
     ) {
         let storage = PeerStorage::uninitialized(region, self.tombstone_vote_state(region));
         let state = InitialState {
-            region: placeholder_region(region, sender.generation),
+            region: placeholder_region(region),
             storage,
             data: Data::default(),
             sessions: Sessions::default(),
@@ -146,9 +143,7 @@ impl Store {
         };
         // Merges and further splits can move the new region out of its parent's range, so that a
         // snapshot initializes it first.
-        let is_newer =
-            existing.meta.id > meta.id || existing.region.epoch.generation > epoch.generation;
-        if existing.owned_region().is_some() || is_newer {
+        if existing.owned_region().is_some() || existing.meta.id > meta.id {
             return None;
         }
         let vote_state = existing.vote_state();
@@ -194,7 +189,6 @@ impl Store {
                     committed: peer.committed_position().max(reported),
                 },
                 Removal::Merged { target, .. } => PeerState::Merged { target },
-                Removal::Superseded => PeerState::Superseded,
             },
             region: final_region,
             peer: peer.meta.id,
@@ -239,18 +233,18 @@ impl Store {
 
 /// Whether `tombstone` shows that the peer which a split creates at `epoch` is already gone.
 fn outdates(tombstone: &RegionState, epoch: RegionEpoch, peer: PeerMeta) -> bool {
-    let is_final = matches!(tombstone.state, PeerState::Merged { .. } | PeerState::Superseded);
-    let is_removed_later = tombstone.region.epoch.membership_version() > epoch.membership_version();
-    is_final || is_removed_later || tombstone.peer > peer.id
+    let is_merged = matches!(tombstone.state, PeerState::Merged { .. });
+    let is_removed_later = tombstone.region.epoch.conf_ver > epoch.conf_ver;
+    is_merged || is_removed_later || tombstone.peer > peer.id
 }
 
-/// A placeholder region for an uninitialized peer. Only the ID and the generation are known.
-fn placeholder_region(id: RegionId, generation: u64) -> Region {
+/// A placeholder region for an uninitialized peer. Only the ID is known.
+fn placeholder_region(id: RegionId) -> Region {
     Region {
         id,
         start: bytes::Bytes::new(),
         end: bytes::Bytes::new(),
-        epoch: RegionEpoch::start_of_generation(generation),
+        epoch: RegionEpoch::default(),
         peers: Vec::new(),
     }
 }

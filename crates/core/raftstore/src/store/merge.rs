@@ -157,11 +157,6 @@ impl Store {
         output: &mut Output,
     ) -> Result<(), Stop> {
         let Region { id, start, end, .. } = &merge.source;
-        if self.is_superseded(&merge.source) {
-            // The recovery that replaced the source has replaced the target too.
-            self.destroy_superseded_peer(target, output);
-            return Ok(());
-        }
         let has_range = |peer: &&mut Peer| {
             peer.owned_region().is_some_and(|owned| owned.start == *start && owned.end == *end)
         };

@@ -6,14 +6,12 @@
 //! * [`merge`]: merges two regions.
 //! * [`transfer`]: receives snapshots.
 //! * [`admin`]: handles admin commands and scheduler messages.
-//! * [`recovery`]: forces a new configuration after a loss of quorum.
 //! * [`mod@write`]: batches disk writes.
 
 mod admin;
 mod hibernate;
 mod lifecycle;
 mod merge;
-mod recovery;
 mod replica_read;
 mod route;
 mod transfer;
@@ -88,9 +86,6 @@ pub struct Store {
     /// The time at which applied data is flushed to disk, unless an earlier write has already
     /// included it.
     flush_at: Option<StoreTime>,
-    /// Whether the next write must wait for another envelope. A crash can discard an output but
-    /// keep its write, and a recovery must not become durable without being reported.
-    defers_write: bool,
     hibernating: HibernatingRegions,
     /// The tick of the next heartbeat to the scheduler.
     heartbeat_at: u64,
@@ -137,7 +132,6 @@ impl Store {
             writing: Vec::new(),
             orphan_ops: Vec::new(),
             flush_at: None,
-            defers_write: false,
             hibernating: HibernatingRegions::default(),
             heartbeat_at: 0,
             written: Cycle::ZERO,
@@ -165,7 +159,6 @@ impl Store {
     /// error.
     pub(crate) fn finish_output(&mut self, result: Result<(), Stop>, output: &mut Output) {
         match result.and_then(|()| self.ranges.check()) {
-            Ok(()) if std::mem::take(&mut self.defers_write) => output.wake_at = Some(self.now),
             Ok(()) => {
                 output.write = self.build_next_write().map(Arc::new);
                 output.wake_at = self.wake_at();
@@ -540,7 +533,7 @@ impl Store {
         };
         if let Some(owner) = self.ranges.find(request.command.key())
             && current.iter().all(|region| region.id != owner)
-            && let Some(peer) = self.peers.get(&owner).filter(|peer| !peer.is_recovering)
+            && let Some(peer) = self.peers.get(&owner)
         {
             current.push(peer.region.clone());
         }

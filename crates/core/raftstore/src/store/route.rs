@@ -3,15 +3,13 @@
 //! The checks and their order follow TinyKV: `onRaftMsg` for existing peers, and the store's
 //! `onRaftMessage` otherwise.
 
-use std::cmp::Ordering;
-
 use types::{
     codec,
     id::RegionId,
     io::{Output, Stop},
     merge::MergeMessage,
     raft::{EntryKind, LogPosition, Message, MessageBody, MessageKind},
-    store::{ChangeContext, PeerMessage, PeerMeta, Region, RegionEpoch, StoreMessage},
+    store::{ChangeContext, PeerMessage, PeerMeta, RegionEpoch, StoreMessage},
     view::FIRST_TERM,
 };
 
@@ -62,7 +60,6 @@ impl Store {
             }
             check_entries_decodable(inner)?;
         }
-        self.check_generation(message, output)?;
         if self.peers.contains_key(&message.region) && !self.check_existing_peer(message, output)? {
             return Ok(false);
         }
@@ -138,7 +135,7 @@ impl Store {
             self.buffer_vote_request(message, inner);
             return Err(Refused::Overlap);
         }
-        self.create_uninitialized_peer(message.region, message.to, message.epoch, output);
+        self.create_uninitialized_peer(message.region, message.to, output);
         Ok(true)
     }
 
@@ -151,13 +148,6 @@ impl Store {
         output: &mut Output,
     ) -> Result<(), Refused> {
         let region = &tombstone.region;
-        match message.epoch.generation.cmp(&region.epoch.generation) {
-            Ordering::Greater => return Ok(()),
-            // A response would destroy the sender, although a tombstone does not show that the
-            // later generation still has any data.
-            Ordering::Less => return Err(Refused::Tombstone),
-            Ordering::Equal => {}
-        }
         match tombstone.state {
             PeerState::Merged { target } => {
                 // A member's store may still need its peer for `CommitMerge`, so it decides by
@@ -353,19 +343,6 @@ fn needs_notice(message: &StoreMessage) -> bool {
                 | MessageBody::Heartbeat { .. }
         )
     )
-}
-
-/// Notifies the sender of `message`, which is from an older generation, that `region` has replaced
-/// its keys in the range of that region.
-pub(super) fn send_superseded_notice(message: &StoreMessage, region: &Region, output: &mut Output) {
-    if needs_notice(message) {
-        // The lowest epoch of the generation cannot destroy the peer that replaces the recipient,
-        // which may have the same ID.
-        let epoch = RegionEpoch::start_of_generation(region.epoch.generation);
-        let notice = PeerMessage::Tombstone { committed: LogPosition::default() };
-        let range = Some((region.start.clone(), region.end.clone()));
-        output.messages.push(StoreMessage { range, ..build_response(message, epoch, notice) });
-    }
 }
 
 /// Builds a response to `message`, swapping the sender and recipient.

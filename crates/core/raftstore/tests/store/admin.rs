@@ -2,14 +2,11 @@
 
 use types::{
     id::PeerId,
-    io::Input,
-    recovery::RecoveryPlan,
-    replica_read::Consistency,
     scheduler::{OperatorStep, ToScheduler},
-    store::{AdminCommand, ColumnFamily, Command, ReplyError, Request},
+    store::AdminCommand,
 };
 
-use crate::harness::{R1, R2, TestEnv, config, peer, region, request, to_bytes};
+use crate::harness::{R1, R2, TestEnv, config, peer, region, to_bytes};
 
 /// Three voters, and a learner on store 4.
 fn cluster_with_learner() -> TestEnv {
@@ -76,41 +73,4 @@ fn only_leader_store_reports_leadership() {
         assert_eq!(store.is_leader_of(R1), n == leader, "S{n}");
         assert!(!store.is_leader_of(R2), "S{n}");
     }
-}
-
-#[test]
-fn recovery_plan_that_exceeds_the_survivors_range_is_rejected() {
-    let mut env = TestEnv::new(1);
-    let mut whole = env.region_on(1, R1);
-    whole.epoch.generation = 1;
-    env.split_region("m", &[11]);
-    env.run_ms(500);
-    let source = env.region_on(1, R1);
-    let plan = RecoveryPlan { source: source.clone(), regions: vec![whole] };
-    env.run_admin(R1, AdminCommand::Recover(Box::new(plan)));
-    assert_eq!(env.region_on(1, R1), source);
-}
-
-#[test]
-fn client_does_not_learn_of_recovery_before_it_is_durable() {
-    let mut env = TestEnv::new(1);
-    env.write(R1, "a", "1");
-    let source = env.region_on(1, R1);
-    let mut recovered = source.clone();
-    recovered.epoch.generation = 1;
-    let plan = RecoveryPlan { source, regions: vec![recovered] };
-    env.node(1).disk_stalls = true;
-    env.run_admin(R1, AdminCommand::Recover(Box::new(plan)));
-
-    let read = Command::ReplicaRead {
-        consistency: Consistency::Stale,
-        cf: ColumnFamily::Default,
-        key: to_bytes("a"),
-        scan: None,
-    };
-    let misrouted = Request { region: R2, ..request(99, read) };
-    let id = misrouted.id;
-    env.deliver(1, Input::Request(misrouted));
-    let error = ReplyError::EpochNotMatch { current: Vec::new() };
-    assert_eq!(env.replies_to(id)[0].result, Err(error));
 }

@@ -50,7 +50,7 @@ pub(crate) fn region(stores: u64) -> Region {
         id: R1,
         start: Bytes::new(),
         end: Bytes::new(),
-        epoch: RegionEpoch { generation: 0, conf_ver: 1, version: 1 },
+        epoch: RegionEpoch { conf_ver: 1, version: 1 },
         peers: (1..=stores).map(peer).collect(),
     }
 }

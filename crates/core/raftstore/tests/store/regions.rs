@@ -557,7 +557,7 @@ fn split_with_stale_child_peer_deletes_child_data() {
     env.wait_for_leader_of(R1);
     let later = StoreMessage {
         region: R2,
-        epoch: RegionEpoch { generation: 0, conf_ver: 9, version: 2 },
+        epoch: RegionEpoch { conf_ver: 9, version: 2 },
         from: peer_at(98, 3),
         to: peer_at(99, 4),
         range: Some((to_bytes("m"), to_bytes(""))),

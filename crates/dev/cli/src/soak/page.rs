@@ -3,9 +3,8 @@
 //! The user goes through the same commands and forms as in the browser. A run has three phases:
 //!
 //! 1. The [`user`] performs random actions, including page reloads and clicks in the past.
-//! 2. All faults are healed. Every request must have ended, and regions without a quorum are
-//!    recovered. Every region with a quorum must then accept a write and bring its voters up to
-//!    date, and no replica from before a recovery may remain.
+//! 2. All faults are healed. Every request must have ended. Every region with a quorum must then
+//!    accept a write and bring its voters up to date.
 //! 3. The user sends more requests to the healthy cluster. Each must take effect or be rejected
 //!    with a reason. Then the regions are checked again.
 //!
@@ -53,14 +52,14 @@ pub(super) fn run(seed: u64) -> SeedReport {
     let mut user = User::new(seed);
     let mut session = Session::open(user.random_settings(seed));
     let result = run_phases(&mut user, &mut session);
-    let conductor = session.sim.conductor();
+    let conductor = session.conductor.sim.conductor();
     let mut report = SeedReport::new(seed);
     report.events = session.event_count();
     report.run_hash = conductor.run_hash();
     let activity = Activity {
         virtual_us: conductor.now().get(),
         leader_us: session.leader_us,
-        acknowledged: session.completed_operations,
+        acknowledged: session.conductor.completed_operations,
     };
     report.activity.insert(Profile::Page, activity);
     report.failures.extend(result.err().map(|error| Failure {
@@ -81,9 +80,7 @@ fn run_phases(user: &mut User, session: &mut Session) -> anyhow::Result<()> {
     }
     session.heal_faults();
     checks::check_no_pending_requests(session)?;
-    checks::recover_lost_regions(session)?;
     checks::check_regions_recover(session)?;
-    checks::check_one_group_per_key(session)?;
     user.client.submit_batch(session)?;
     // Skip the last phase after data loss, because even a valid request could then make a region
     // lose its quorum.

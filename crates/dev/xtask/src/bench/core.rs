@@ -79,7 +79,7 @@ struct Sample {
 
 /// Builds and runs the benchmarks and compares the results.
 pub(super) fn run(options: &Bench, steps: &mut Steps) -> Result<Vec<Figure>> {
-    system_packages::prepare(&[PROTOC], steps)?;
+    system_packages::prepare([PROTOC], steps)?;
     let mut figures = Vec::new();
     for (platform, build) in PLATFORMS {
         let timing_program = build(&[], steps)?;

@@ -60,7 +60,7 @@ fn is_older(region: &Region, other: &Region) -> bool {
     if region.id == other.id {
         region.epoch.is_stale(other.epoch)
     } else {
-        region.epoch.range_version() < other.epoch.range_version()
+        region.epoch.version < other.epoch.version
     }
 }
 
@@ -199,7 +199,7 @@ mod tests {
             id: RegionId::new(id),
             start: Bytes::from_static(start.as_bytes()),
             end: Bytes::from_static(end.as_bytes()),
-            epoch: RegionEpoch { generation: 0, conf_ver: 1, version },
+            epoch: RegionEpoch { conf_ver: 1, version },
             peers: (1..=3).map(peer).collect(),
         }
     }

@@ -473,7 +473,7 @@ fn region(id: u64, start: &'static str, end: &'static str, version: u64) -> Regi
         id: RegionId::new(id),
         start: Bytes::from_static(start.as_bytes()),
         end: Bytes::from_static(end.as_bytes()),
-        epoch: RegionEpoch { generation: 0, conf_ver: 0, version },
+        epoch: RegionEpoch { conf_ver: 0, version },
         peers: (1..=3).map(peer).collect(),
     }
 }

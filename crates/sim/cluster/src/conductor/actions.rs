@@ -74,7 +74,6 @@ impl Conductor {
             Action::AddStore => return Ok(ActionOutcome::StoreAssigned(self.add_store())),
             Action::RemoveStore { store } => self.remove_store(store),
             Action::Workload(workload) => self.switch_workload(workload),
-            Action::Recover { region } => self.start_recovery(region)?,
             Action::ForgetRoutes => {
                 self.with_client(UI_CLIENT, |client, _| client.clear_routes());
             }
@@ -123,9 +122,6 @@ impl Conductor {
             Action::Heal | Action::Workload(None) => {}
             Action::Workload(Some(workload)) => check_workload(*workload)?,
             Action::Operator { request } => self.check_operator_request(request)?,
-            Action::Recover { region } => {
-                self.plan_recovery(*region)?;
-            }
             Action::ForgetRoutes => self.check_scheduler_exists()?,
             Action::Block { ways } => {
                 for &(from, to) in ways {

@@ -8,7 +8,7 @@ use types::{
     event::EventId,
     id::StoreId,
     io::{Delivered, Input},
-    scheduler::{FromScheduler, OperatorRequest, OperatorStep, VoterChange},
+    scheduler::{OperatorRequest, OperatorStep, VoterChange},
     sorted::SortedSet,
     store::{AdminCommand, AdminRequest, MAX_KEY_BYTES},
 };
@@ -84,25 +84,20 @@ impl Conductor {
         });
     }
 
-    /// Checks an input immediately before `store` processes it, and withdraws it if it is an
+    /// Checks an input immediately before its recipient processes it, and withdraws it if it is an
     /// administrative request that must not run anymore. A paused store can receive a request long
     /// after it was validated.
-    pub(super) fn review_input(&mut self, store: StoreId, delivered: &mut Delivered) {
+    pub(super) fn review_input(&mut self, delivered: &mut Delivered) {
         let event = delivered.event;
         let is_withdrawn = match &mut delivered.input {
             Input::Admin(_) | Input::Operator(_) if !self.admin.hand_over(event, self.now) => true,
             Input::Admin(request) => {
-                let review = self.review_admin_request(store, request, event);
+                let review = self.review_admin_request(request);
                 if let Err(error) = review {
                     self.reject_admin_request(event, error);
                 }
                 review.is_err()
             }
-            Input::FromScheduler(FromScheduler::Step {
-                region,
-                step: OperatorStep::Merge { target },
-                ..
-            }) => self.check_merge_is_current(store, *region, *target).is_err(),
             _ => false,
         };
         if is_withdrawn {
@@ -110,20 +105,8 @@ impl Conductor {
         }
     }
 
-    fn review_admin_request(
-        &mut self,
-        store: StoreId,
-        request: &mut AdminRequest,
-        event: EventId,
-    ) -> Result<(), AdminError> {
-        match &mut request.command {
-            AdminCommand::Recover(plan) => {
-                **plan = self.commit_to_recovery(store, request.region, event)?;
-                Ok(())
-            }
-            AdminCommand::Step(OperatorStep::Merge { target }) => {
-                self.check_merge_is_current(store, request.region, *target)
-            }
+    fn review_admin_request(&self, request: &AdminRequest) -> Result<(), AdminError> {
+        match &request.command {
             // The leader notices a crash only after an election timeout.
             AdminCommand::SendSnapshot { to } => {
                 let region = self.projection.newest_region(request.region);

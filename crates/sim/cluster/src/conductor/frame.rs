@@ -44,7 +44,7 @@ impl Conductor {
             latest_action: self.projection.action_report(region.id),
             region_events: self.projection.region_events(region.id),
             region,
-            recovery: self.recovery_frame(&regions),
+            outages: regions.iter().filter_map(|shown| self.find_outage(shown.region.id)).collect(),
             regions,
             scheduler: self.scheduler_status(),
             stores: self.store_ids().into_iter().map(|id| self.store_frame(id)).collect(),
@@ -73,7 +73,7 @@ impl Conductor {
                 .in_region(self.projection.shown_region().unwrap_or(&self.region).id),
             client_messages: self.actors.client_messages(self.now).collect(),
             scheduler_commands: self.actors.scheduler_commands().cloned().collect(),
-            damage: self.damage_frame(),
+            incidents: self.all_incidents(),
         }
     }
 
@@ -144,6 +144,7 @@ impl Conductor {
         let projected = self.projection.store_frame(id, self.now);
         let slot = &self.slots[&id];
         StoreFrame {
+            is_corrupt: !slot.is_alive() && !self.has_disk(id),
             status: process_status(slot),
             incarnation: slot.incarnation,
             disk_full: slot.is_full,

@@ -25,7 +25,7 @@ impl Conductor {
             Action::Drift { store, rate } => self.set_clock_rate(store, rate),
             Action::FillDisk { store, full } => self.set_disk_full(store, full),
             Action::CorruptRow { store, nth } => {
-                self.recovery.corrupted.insert(store);
+                self.slot_mut(store).is_corrupted = true;
                 self.projection.forget_data(store);
                 self.effects.push(HostEffect::Corrupt { store, nth });
             }
@@ -113,8 +113,6 @@ impl Conductor {
         self.slots.insert(replacement, slot);
         self.network.rename_store(store, replacement);
         self.reschedule_link_messages();
-        self.recovery.corrupted.remove(&store);
-        self.recovery.forget_recoveries_on(store);
         self.projection.on_wipe(store, replacement);
         self.effects.push(HostEffect::Wipe { store, replacement });
         let due = self.sample_write_completion_time();
@@ -155,7 +153,6 @@ impl Conductor {
         self.report_store_removal(store);
         self.network.remove_store(store);
         self.reschedule_link_messages();
-        self.recovery.forget_recoveries_on(store);
         self.projection.remove_store(store);
         self.effects.push(HostEffect::Wipe { store, replacement: store });
         self.close_round_if_complete();

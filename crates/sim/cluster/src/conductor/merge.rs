@@ -8,7 +8,6 @@ use invariants::Moment;
 use types::{
     disk::{DiskWrite, RowOp},
     event::{EventId, OutputId},
-    fingerprint,
     id::{Incarnation, StoreId},
     io::{Output, Stop},
     raft::RaftFact,
@@ -21,6 +20,7 @@ use types::{
 use super::{Conductor, UI_CLIENT, expect_slot, machines::wake_time};
 use crate::{
     fault_counts::writes_entries,
+    fingerprint,
     network::{Sent, sample_client_latency},
     queue::{Event, after_ms, ceil_ms},
     round::HostEffect,
@@ -71,7 +71,6 @@ impl Conductor {
             self.schedule_with_client_latency(Event::Route { reply: Box::new(reply) });
         }
         for reply in output.admin_replies.drain(..) {
-            self.recovery.on_admin_reply(reply);
             self.on_admin_reply(reply);
         }
         if is_alive && output.stop.is_none() && !self.is_up(store) {
@@ -98,7 +97,6 @@ impl Conductor {
         let is_local = |peer| self.projection.store_of(peer) == Some(store);
         let unanswered = &self.clients[&UI_CLIENT].unanswered;
         self.costs.on_fact(store, &fact, unanswered, &is_local);
-        self.track_recovery_fact(store, &fact);
         self.deliveries.on_fact(store, &fact, self.projection.stores_of_peers());
         if let FactBody::Proposed { request, at } = fact.body
             && let Some(operation) = self.ui_operation_for_request(request)
@@ -109,12 +107,7 @@ impl Conductor {
         if let FactBody::Raft(RaftFact::Appended { entries, .. }) = &fact.body {
             self.meter.sample_at(self.now).entries += entries.len() as u64;
         }
-        let reports_region =
-            matches!(fact.body, FactBody::Started { .. } | FactBody::RegionChanged { .. });
         self.projection.on_fact(store, clock, self.now, fact);
-        if reports_region {
-            self.schedule_superseded_notices();
-        }
     }
 
     /// Starts the disk write and sets the timer that `output` requests. If the output reports that
@@ -127,7 +120,7 @@ impl Conductor {
         let before = std::mem::replace(&mut self.slot_mut(store).state, ProcessState::Up);
         if before != ProcessState::Up {
             self.projection.on_store_started(store);
-            self.recovery.forget_recoveries_on(store);
+            self.slot_mut(store).is_corrupted = false;
         }
         if let Some(write) = &output.write {
             self.projection.on_write_begins(store, write);
@@ -137,7 +130,6 @@ impl Conductor {
     }
 
     fn send_message(&mut self, message: StoreMessage, id: OutputId) {
-        self.projection.record_merge_check(&message);
         self.deliveries.on_sent(&message, id);
         self.projection.check_stop_event(Until {
             event: UntilEvent::Sent(message.body.kind()),
@@ -159,7 +151,6 @@ impl Conductor {
     }
 
     fn send_reply(&mut self, from: StoreId, reply: Reply) {
-        self.track_reply(&reply);
         let client = reply.id.client;
         self.schedule_with_client_latency(Event::Reply { from, reply: Box::new(reply) });
         if client == UI_CLIENT {

@@ -5,7 +5,6 @@ use frames::{LossReason, PendingIo};
 use types::{
     admin::AdminError,
     event::EventId,
-    fingerprint,
     id::{Cycle, StoreId},
     io::{Delivered, Envelope, Input, Output},
     scheduler::{FromScheduler, ToScheduler},
@@ -17,6 +16,7 @@ use types::{
 
 use super::{Conductor, OpenRound, PendingOutput, expect_slot};
 use crate::{
+    fingerprint,
     queue::{Event, Flight, Key},
     recording::ExternalInput,
     round::{Delivery, Next, Round, StoreRequest},
@@ -167,12 +167,6 @@ impl Conductor {
             | Event::Deadline { .. }
             | Event::NextOperation { .. } => self.handle_client_event(event),
             Event::Options { store } => self.send_options(store, pending_requests),
-            Event::NotifySuperseded => {
-                for notice in self.take_superseded_notices() {
-                    let input = Input::FromScheduler(notice.message);
-                    self.deliver_input(notice.sender, input, pending_requests);
-                }
-            }
             Event::Resumed { store } => {
                 let waiting = self.end_pause(store);
                 if !waiting.is_empty() {
@@ -216,7 +210,6 @@ impl Conductor {
             return;
         }
         self.counter.on_request(&request);
-        self.recovery.on_request(&request, &self.projection);
         self.notify_monitor(|invariant_monitor, moment| {
             invariant_monitor.on_request(moment, store, &request);
         });
@@ -440,7 +433,7 @@ impl Conductor {
                 }
                 PendingRequest::Inputs(mut inputs) => {
                     for delivered in &mut inputs {
-                        self.review_input(store, delivered);
+                        self.review_input(delivered);
                     }
                     let last = inputs.last().expect("an envelope has an input");
                     (last.event, StoreRequest::Handle(Envelope { now, inputs }))

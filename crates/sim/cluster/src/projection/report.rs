@@ -18,7 +18,7 @@ use types::{
     view::{Fact, FactBody, RegionChange},
 };
 
-use super::{PeerProjection, Projection};
+use super::Projection;
 
 #[derive(Debug, Clone, Default)]
 pub(super) struct Reports {
@@ -151,9 +151,7 @@ impl Projection {
                     RegionChange::Membership => RegionEventKind::MembersChanged,
                     RegionChange::CommitMerge => RegionEventKind::Merged,
                     RegionChange::RollbackMerge => RegionEventKind::MergeRolledBack,
-                    RegionChange::Snapshot
-                    | RegionChange::PrepareMerge
-                    | RegionChange::Recovery => return None,
+                    RegionChange::Snapshot | RegionChange::PrepareMerge => return None,
                 }
             }
             _ => return None,
@@ -162,7 +160,7 @@ impl Projection {
 
     fn snapshot_need(&self, region: RegionId, store: StoreId) -> Option<SnapshotNeed> {
         let view = self.regions.get(&region)?;
-        let Some(replica) = view.peers.get(&store).and_then(PeerProjection::replica) else {
+        let Some(replica) = view.peers.get(&store).filter(|peer| peer.is_initialized()) else {
             return Some(SnapshotNeed::NewReplica);
         };
         let compacted = view.leader()?.truncated.index;
@@ -180,7 +178,6 @@ impl Projection {
         let entries = peer.entries.iter().filter(|entry| entry.index >= from);
         let mut tail = StoreFrame {
             id: store,
-            generation: peer.generation,
             entries: entries.take(MAX_OVERWRITTEN_ENTRIES).copied().collect(),
             ..StoreFrame::default()
         };

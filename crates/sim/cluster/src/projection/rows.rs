@@ -49,7 +49,6 @@ impl Projection {
         let others = self.regions.get(&region).into_iter().flat_map(|view| view.peers.values());
         let sources: Vec<StoreId> = std::iter::once(frame)
             .chain(others.map(|peer| &peer.frame))
-            .filter(|source| source.generation == frame.generation)
             .map(|source| source.id)
             .collect();
         let mut find = |position: LogPosition| {

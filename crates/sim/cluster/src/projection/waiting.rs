@@ -6,7 +6,7 @@ use types::{
     raft::{LogIndex, Role},
 };
 
-use super::{Projection, RegionView};
+use super::{PeerProjection, Projection, RegionView};
 
 /// Whether the first store is running, and its messages reach the second, which is running too.
 pub(crate) type Reachability<'a> = &'a dyn Fn(StoreId, StoreId) -> bool;
@@ -46,13 +46,17 @@ impl Projection {
         self.current_views().any(|view| view.leader().is_some_and(|peer| reaches(peer.id, peer.id)))
     }
 
+    fn peer_on(&self, region: RegionId, store: StoreId) -> Option<&PeerProjection> {
+        self.regions.get(&region)?.peers.get(&store)
+    }
+
     pub(crate) fn is_leader(&self, region: RegionId, store: StoreId) -> bool {
-        self.replica_on(region, store).is_some_and(|replica| replica.frame.role == Role::Leader)
+        self.peer_on(region, store).is_some_and(|peer| peer.frame.role == Role::Leader)
     }
 
     /// The match index that the recipient of `response` has for its sender.
     pub(crate) fn match_index(&self, response: &MessageFrame) -> Option<LogIndex> {
-        let progress = &self.replica_on(response.region, response.to)?.frame.progress;
+        let progress = &self.peer_on(response.region, response.to)?.frame.progress;
         progress.iter().find(|(store, ..)| *store == response.from).map(|(_, matched, _)| *matched)
     }
 }

@@ -27,8 +27,8 @@ impl Recording {
     pub fn encode(&self) -> Vec<u8> {
         let mut bytes = Vec::new();
         for segment in &self.segments {
-            let mut records =
-                Record::start_of_segment(segment.engine_version, segment.saved.clone());
+            let saved = Box::new(segment.saved.clone());
+            let mut records = vec![Record::Start { engine_version: segment.engine_version, saved }];
             records.extend(segment.inputs.iter().cloned().map(Record::Input));
             records.push(Record::Checkpoint(segment.end));
             bytes.extend(encode_chunk(segment.segment, 0, &records));

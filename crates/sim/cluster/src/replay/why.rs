@@ -529,11 +529,10 @@ impl Causes {
         let before = versions
             .clone()
             .filter(|(_, region)| !matches_now(region))
-            .map(|(_, region)| region.epoch.membership_version())
+            .map(|(_, region)| region.epoch.conf_ver)
             .max();
-        let change = versions
-            .find(|(_, region)| Some(region.epoch.membership_version()) > before)
-            .map(|(nth, _)| nth);
+        let change =
+            versions.find(|(_, region)| Some(region.epoch.conf_ver) > before).map(|(nth, _)| nth);
         links.extend(change);
         let requests_change =
             |action: &Action| is_membership_change_for(action, self.region, store, is_member);

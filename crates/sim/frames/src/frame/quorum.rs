@@ -1,8 +1,25 @@
 //! Which stores form a quorum, and which disks have an entry.
 
-use types::{id::StoreId, raft::LogIndex};
+use serde::{Deserialize, Serialize};
+use types::{
+    id::{RegionId, StoreId},
+    raft::LogIndex,
+};
 
 use super::{Frame, Members, ProcessStatus, RegionFrame, StoreFrame};
+
+/// A region without a quorum.
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
+pub struct Outage {
+    pub region: RegionId,
+    /// Whether restarting stores cannot restore the quorum.
+    pub is_permanent: bool,
+    /// The voters that prevent a quorum: those without a usable disk if the outage is permanent,
+    /// and otherwise those that are not running.
+    pub missing: Vec<StoreId>,
+    /// The stores that are down, and without whose disks the outage would become permanent.
+    pub critical: Vec<StoreId>,
+}
 
 /// How many voters of a configuration are running.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -25,9 +42,6 @@ pub struct Quorum {
     pub voters: Tally,
     /// The old voters, or `None` outside joint consensus.
     pub outgoing: Option<Tally>,
-    /// Whether the group has only replicas that an unsafe recovery has replaced. They keep their
-    /// old configuration, and the writes that they commit will be lost.
-    pub is_superseded: bool,
 }
 
 impl Quorum {
@@ -48,31 +62,14 @@ impl Frame {
             .filter(|store| stores.contains(&store.id))
             .filter(|store| matches!(store.status, ProcessStatus::Up | ProcessStatus::Late))
             .collect();
-        let superseded = running
-            .iter()
-            .filter(|store| {
-                store.members.as_ref().is_some_and(|applied| !applied.voters.is_empty())
-            })
-            .max_by_key(|store| (store.generation, store.applied))
-            .filter(|store| store.generation < self.region.epoch.generation);
-        let members = superseded
-            .and_then(|store| store.members.clone())
-            .unwrap_or_else(|| self.newest_members());
-        // A store that has destroyed its old replica never takes part in that generation again.
-        let can_vote = |store: &StoreFrame| {
-            superseded.is_none_or(|old| store.peer.is_some() && store.generation <= old.generation)
-        };
+        let members = self.newest_members();
         let tally = |voters: &[StoreId]| Tally {
-            running: running
-                .iter()
-                .filter(|store| voters.contains(&store.id) && can_vote(store))
-                .count(),
+            running: running.iter().filter(|store| voters.contains(&store.id)).count(),
             total: voters.len(),
         };
         Quorum {
             voters: tally(members.joint.as_ref().map_or(&members.voters, |joint| &joint.new)),
             outgoing: members.joint.as_ref().map(|joint| tally(&joint.old)),
-            is_superseded: superseded.is_some(),
         }
     }
 
@@ -114,8 +111,7 @@ impl StoreFrame {
     /// be one of [`StoreFrame::entries`].
     #[must_use]
     pub fn has_persisted(&self, other: &Self, index: LogIndex) -> bool {
-        let is_comparable = self.peer.is_some() && self.generation == other.generation;
-        is_comparable
+        self.peer.is_some()
             && index <= self.durable.max(self.flushed)
             && index <= self.common_prefix(other)
     }

@@ -9,7 +9,6 @@ mod live;
 mod merge;
 mod mutation;
 mod observer;
-mod recovery;
 mod shrink;
 mod shrink_stores;
 mod stores;

@@ -18,7 +18,6 @@ impl GroupNode {
             // A raw group has no key range, and its peers never move.
             AdminCommand::Step(_)
             | AdminCommand::ChangeJointly(_)
-            | AdminCommand::Recover(_)
             | AdminCommand::AddVoter { .. }
             | AdminCommand::ChangeVoters { .. }
             | AdminCommand::Split { .. } => {}

@@ -105,7 +105,7 @@ impl SoakMetrics {
             FactBody::RegionChanged { region, by, .. } => match by {
                 RegionChange::Split => self.record_split(store, region),
                 RegionChange::Snapshot => self.counts.snapshots += 1,
-                RegionChange::Membership | RegionChange::Recovery => {}
+                RegionChange::Membership => {}
                 RegionChange::PrepareMerge => drop(self.frozen.insert((store, region.id))),
                 RegionChange::CommitMerge => {
                     self.counts.merges_committed += 1;
@@ -291,7 +291,7 @@ mod tests {
                 id: RegionId::new(1),
                 start: Bytes::new(),
                 end: Bytes::from_static(b"m"),
-                epoch: RegionEpoch { generation: 0, conf_ver: 1, version: 2 },
+                epoch: RegionEpoch { conf_ver: 1, version: 2 },
                 peers: (1..=3).map(peer).collect(),
             }),
             members: Box::default(),

@@ -73,16 +73,6 @@ pub enum RareEvent {
     MergeLaggingSource,
     /// A source peer was destroyed without `CommitMerge`: by a snapshot or after a removal.
     MergeMissed,
-    /// An unsafe recovery completed.
-    Recovery,
-    /// A recovery lost an acknowledged write.
-    RecoveryLostWrite,
-    /// A recovery committed an unacknowledged write.
-    RecoveryCommittedWrite,
-    /// A replica from before a recovery returned and was destroyed.
-    RecoveryTombstone,
-    /// Replicas from before a recovery formed a second quorum.
-    SplitBrain,
 }
 
 impl RareEvent {
@@ -103,11 +93,6 @@ impl RareEvent {
             | Self::FollowerRead
             | Self::StaleRead
             | Self::ReplicaNotReady
-            | Self::Recovery
-            | Self::RecoveryLostWrite
-            | Self::RecoveryCommittedWrite
-            | Self::RecoveryTombstone
-            | Self::SplitBrain
             | Self::LeanCore => profile.has_clients(),
             Self::BareQuorum => profile.has_single_region(),
             Self::SnapshotInstall => profile.has_raw_groups(),

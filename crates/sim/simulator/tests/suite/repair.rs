@@ -30,7 +30,7 @@ fn cluster() -> Sim {
 fn run_with_quorum(sim: &mut Sim, ms: u64) {
     for _ in 0..ms / 100 {
         sim.run_ms(100);
-        assert_eq!(frame(sim).recovery.outages, [], "at {}", sim.conductor().now());
+        assert_eq!(frame(sim).outages, [], "at {}", sim.conductor().now());
     }
     assert_eq!(sim.conductor().violation(), None);
 }

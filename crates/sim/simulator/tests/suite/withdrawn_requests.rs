@@ -9,8 +9,8 @@ use types::{
 };
 
 use crate::{
-    recovery::{assert_checks_pass, cluster, crash_all},
-    support::{Sim, act, frame, read, send_admin_command, split_command, start_store, write},
+    outages::cluster,
+    support::{Sim, act, frame, send_admin_command, split_command},
 };
 
 const R1: RegionId = RegionId::new(1);
@@ -22,37 +22,6 @@ fn last_state(sim: &mut Sim) -> AdminState {
 fn assert_failed_for_good(sim: &mut Sim) {
     let state = last_state(sim);
     assert!(matches!(state, AdminState::Failed(error) if !error.may_take_effect()), "{state:?}");
-}
-
-#[test]
-fn delayed_recovery_spares_a_region_with_a_quorum() {
-    for delay_ms in [3_000, ADMIN_TIMEOUT_MS + 1_000] {
-        let (mut sim, stores) = cluster(4, false);
-        act(&mut sim, Action::Pause { store: stores[0] });
-        crash_all(&mut sim, &stores[1..]);
-        act(&mut sim, Action::Recover { region: R1 });
-        sim.run_ms(100);
-        stores[1..].iter().for_each(|store| start_store(&mut sim, *store));
-        sim.run_ms(delay_ms);
-        write(&mut sim, "a", "2");
-        act(&mut sim, Action::Resume { store: stores[0] });
-        sim.run_ms(3_000);
-        assert_eq!(frame(&mut sim).recovery.reports, []);
-        assert_failed_for_good(&mut sim);
-        assert_eq!(read(&mut sim, "a").as_deref(), Some("2"));
-        assert_checks_pass(&mut sim);
-    }
-}
-
-#[test]
-fn recovery_that_is_requested_twice_runs_once() {
-    let (mut sim, stores) = cluster(3, false);
-    crash_all(&mut sim, &stores[1..]);
-    act(&mut sim, Action::Recover { region: R1 });
-    act(&mut sim, Action::Recover { region: R1 });
-    sim.run_ms(1_000);
-    assert_eq!(frame(&mut sim).recovery.reports.len(), 1);
-    assert_checks_pass(&mut sim);
 }
 
 #[test]

@@ -54,7 +54,6 @@ pub(super) fn parse_verb(text: &str) -> Result<Option<Verb>, ParseError> {
         "split" => parse_split(rest)?,
         "add" | "remove" => parse_peer_change(name, rest)?,
         "add-store" if rest.is_empty() => Action::AddStore.into(),
-        "recover" => Action::Recover { region: parse_region(rest)? }.into(),
         "change" => parse_joint_change(rest)?,
         "merge" => parse_merge(rest)?.into(),
         "drop" => parse_messages(MessageAction::Drop, rest)?,

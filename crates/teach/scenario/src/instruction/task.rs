@@ -53,7 +53,6 @@ fn task_for_action(action: &Action) -> Option<Task> {
         Action::Heal => Some(Task::Heal),
         Action::FillDisk { store, full: false } => Some(Task::FreeDisk(*store)),
         Action::Rule { store, name: Some(_) } => Some(Task::InjectBug(*store)),
-        Action::Recover { .. } => Some(Task::Recover),
         Action::AddStore => Some(Task::AddStore),
         Action::Set { name, value: 1 } if name == "balance_region" => Some(Task::Balance),
         Action::Operator { request: OperatorRequest::Merge { .. } }

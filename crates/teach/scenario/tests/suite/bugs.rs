@@ -4,15 +4,15 @@ use cluster::{
     Recording, Server,
     replay::{Goal, Playback},
 };
-use frames::{Frame, ProcessStatus};
+use frames::ProcessStatus;
 use mutants::RULE_REGISTRIES;
 use scenario::{
     RunError, Scenario,
-    bug::{DemoError, DemoRun, find_alternative_schedule, first_difference, record_both, run_demo},
+    bug::{DemoError, DemoRun, run_demo},
     check, run,
 };
-use teach_types::demo::{BUG_DEMO_FILES, BUG_DEMOS, Demo};
-use types::{disk::RowKey, id::StoreId, io::Stop, time::VirtualTime};
+use teach_types::demo::{BUG_DEMO_FILES, BUG_DEMOS};
+use types::{disk::RowKey, id::StoreId, io::Stop};
 
 use crate::support::map_on_two_threads;
 
@@ -23,8 +23,8 @@ fn parse(bug: &str, text: &str) -> Scenario {
     Scenario::read(bug, text).unwrap_or_else(|error| panic!("{error}"))
 }
 
-fn record(demo: &Demo, has_bug: bool) -> DemoRun {
-    run_demo(demo, has_bug, RULE_REGISTRIES).unwrap_or_else(|error| panic!("{demo:?}: {error}"))
+fn record(bug: &str, has_bug: bool) -> DemoRun {
+    run_demo(bug, has_bug, RULE_REGISTRIES).unwrap_or_else(|error| panic!("{bug}: {error}"))
 }
 
 /// Replays a recording to its end. Like the replay worker, a replay does not catch panics.
@@ -60,7 +60,7 @@ fn effect_never_appears_without_bug() {
 #[test]
 fn apply_state_remains_on_disk_only_with_bug() {
     for has_bug in [true, false] {
-        let playback = replay(record(&Demo::new(BUG_WITH_EFFECT_ON_DISK), has_bug).run.recording);
+        let playback = replay(record(BUG_WITH_EFFECT_ON_DISK, has_bug).run.recording);
         let disk = playback.disk(StoreId::new(3)).expect("S3 has no disk");
         let has_row = disk.rows.iter().any(|row| matches!(row.key, RowKey::ApplyState { .. }));
         assert_eq!(has_row, has_bug);
@@ -71,7 +71,7 @@ fn apply_state_remains_on_disk_only_with_bug() {
 fn every_demo_replays_with_all_its_stages() {
     map_on_two_threads(BUG_DEMOS.to_vec(), |bug| {
         for has_bug in [true, false] {
-            let DemoRun { run, violation } = record(&Demo::new(bug), has_bug);
+            let DemoRun { run, violation } = record(bug, has_bug);
             let stages = run.stages;
             assert!(stages.title.is_some(), "{bug}");
             assert_eq!(stages.times.len(), stages.all.len(), "{bug}");
@@ -99,7 +99,7 @@ fn panicking_bug_stops_only_its_store_in_a_replay() {
         ("panic_on_missing_entry", "the entry is unavailable"),
         ("region_range_not_registered", "range map out of sync for R1"),
     ] {
-        let mut playback = replay(record(&Demo::new(bug), true).run.recording);
+        let mut playback = replay(record(bug, true).run.recording);
         let stores = playback.frame(None).expect("invalid position").stores;
         let statuses: Vec<_> = stores.into_iter().map(|store| store.status).collect();
         let stopped = ProcessStatus::Stopped(Stop::Panic { message: message.to_owned() });
@@ -109,53 +109,6 @@ fn panicking_bug_stops_only_its_store_in_a_replay() {
 
 #[test]
 fn bug_without_file_has_no_demo() {
-    let result = run_demo(&Demo::new("read_without_lease"), true, RULE_REGISTRIES);
+    let result = run_demo("read_without_lease", true, RULE_REGISTRIES);
     assert!(matches!(result, Err(DemoError::Unknown(_))));
-}
-
-/// Samples a frame of the run every 100 virtual milliseconds.
-fn sample_frames(recording: Recording) -> Vec<Frame> {
-    let mut playback = Playback::<Server>::new(recording, RULE_REGISTRIES);
-    let (begin, end) = playback.span();
-    let times = (begin.get()..=end.get()).step_by(100_000);
-    let frame = |now| {
-        playback.seek(Goal::Time(VirtualTime::new(now))).expect("failed to seek");
-        playback.frame(None)
-    };
-    times.filter_map(frame).collect()
-}
-
-#[test]
-fn compared_runs_diverge_only_after_injection() {
-    let same = map_on_two_threads(BUG_DEMOS.to_vec(), |bug| {
-        let demo = Demo::new(bug);
-        let [buggy, correct] = record_both(&demo, RULE_REGISTRIES).expect(bug).map(sample_frames);
-        let Some(difference) = first_difference(&buggy, &correct) else {
-            return Some(bug);
-        };
-        assert!(difference.at >= record(&demo, true).run.stages.times[0], "{bug}");
-        None
-    });
-    // The comparison does not include disk writes, so a few bugs produce no difference here.
-    let same: Vec<&str> = same.into_iter().flatten().collect();
-    assert!(same.len() * 10 < BUG_DEMOS.len(), "{same:?}");
-}
-
-#[test]
-fn alternative_schedule_violates_same_invariant() {
-    let violating = map_on_two_threads(BUG_DEMOS.to_vec(), |bug| {
-        let demo = Demo::new(bug);
-        let first = record(&demo, true);
-        let invariant = first.violation?.invariant;
-        let other = find_alternative_schedule(&demo, invariant, RULE_REGISTRIES).expect(bug);
-        let second = record(&other, true);
-        assert_eq!(second.violation.map(|found| found.invariant), Some(invariant), "{bug}");
-        assert_ne!(first.run.stages.times, second.run.stages.times, "{bug}");
-        replay(second.run.recording);
-        let third = find_alternative_schedule(&other, invariant, RULE_REGISTRIES).expect(bug);
-        assert!(third.seed > other.seed, "{bug}");
-        Some(bug)
-    });
-    let count = violating.iter().flatten().count();
-    assert!(count * 3 > BUG_DEMOS.len(), "only {count} demos violate an invariant");
 }

@@ -4,7 +4,7 @@ use mutants::RULE_REGISTRIES;
 use scenario::{Line, Run, action_to_line};
 use types::settings::Settings;
 
-const INSTRUCTIONS: [&str; 49] = [
+const INSTRUCTIONS: [&str; 48] = [
     "crash S1",
     "crash S2 S3",
     "restart S1",
@@ -47,7 +47,6 @@ const INSTRUCTIONS: [&str; 49] = [
     "link S1 -> S2",
     "clog S1 -> S4",
     "clear-route-cache",
-    "recover R1",
     "crash-before-vote S2",
     "crash-after-append S3",
     "crash-in-snapshot S4",

@@ -13,6 +13,8 @@ mod instructions;
 mod paper;
 mod replica_reads;
 mod scenarios;
+#[cfg(not(target_arch = "wasm32"))]
+mod schema;
 #[path = "../../../../sim/mutants/tests/suite/support.rs"]
 mod support;
 mod syllabus;

@@ -4,8 +4,8 @@ use std::path::Path;
 
 use frames::Frame;
 use mutants::RULE_REGISTRIES;
-use scenario::{Condition, Scenario, Script, run, run_stages};
-use teach_types::{figure::remaining_lines, scenario::ScenarioScript};
+use scenario::{Condition, Scenario, run, run_stages};
+use teach_types::scenario::ScenarioScript;
 use types::time::VirtualTime;
 
 const FIGURE_8E: &str = include_str!("../../../../../www/examples/figures/figure-8e.toml");
@@ -134,7 +134,6 @@ fn page_and_simulator_join_stages_alike() {
     let scenario = Scenario::read("a test", text).expect("invalid scenario");
     let sequel: Vec<String> = scenario.sequel().iter().map(scenario::Line::text).collect();
     assert_eq!(script.sequel, sequel);
-    assert_eq!(remaining_lines(&script.stages), [5, 2, 0]);
 }
 
 #[test]
@@ -147,9 +146,6 @@ fn file_without_stages_has_one_with_its_caption() {
     let stages = run(&scenario, RULE_REGISTRIES, |_| ()).expect("the script failed").stages;
     assert_eq!(stages.all, script.stages);
     assert_eq!(stages.times, [VirtualTime::new(1_000_000)]);
-    // The conductor reports a stage when this many lines remain.
-    let sequel = Script::read_continuation(script.sequel).expect("invalid script");
-    assert_eq!(remaining_lines(&script.stages), [sequel.remaining_lines()]);
 }
 
 #[test]

@@ -3,7 +3,7 @@
 // Unlike the library, tests may read files.
 #![allow(clippy::disallowed_methods)]
 
-use std::{collections::BTreeMap, fs, path::Path};
+use std::{collections::BTreeMap, fs};
 
 use serde::Deserialize;
 

@@ -1,15 +1,11 @@
-//! Checks that lesson texts follow the style rules, and that the lesson index and the JSON schema
-//! are up to date.
+//! Checks that lesson texts follow the style rules, and that the lesson index is up to date.
 
-use std::collections::BTreeSet;
+use std::{collections::BTreeSet, fs, path::Path};
 
-use scenario::{BUILT_IN_FILES, Condition, LessonStep, Line, Scenario};
-use serde::de::DeserializeOwned;
-use serde_json::Value;
+use scenario::{BUILT_IN_FILES, Scenario};
 use teach_types::{
-    challenge::Challenge,
     demo::{BUG_DEMO_FILES, BUG_DEMOS},
-    lesson::{Answer, Entry, Index, Inside, Lesson, Text},
+    lesson::{Answer, Entry, Index, Lesson, Text},
 };
 
 use crate::files::{self, load_directory};
@@ -197,49 +193,6 @@ fn index_lists_every_lesson_once() {
         for id in &path.lessons {
             assert!(ids.contains(id), "{}: there is no {id}", path.audience.en);
         }
-    }
-}
-
-/// Returns the field names of `T`, extracted from serde's unknown-field error.
-fn field_names<T: DeserializeOwned>() -> BTreeSet<String> {
-    let error = serde_json::from_str::<T>(r#"{ "?": 0 }"#)
-        .err()
-        .expect("the unknown field should be rejected");
-    let (_, expected) = { error.to_string() }
-        .split_once("expected ")
-        .map(|(before, after)| (before.to_owned(), after.to_owned()))
-        .expect("the error should list the fields");
-    let names = expected.split('`').skip(1).step_by(2);
-    names.map(str::to_owned).collect()
-}
-
-#[test]
-fn schema_matches_struct_fields_and_line_syntax() {
-    let schema: Value = serde_json::from_str(&files::read("schema.json")).expect("invalid schema");
-    let definitions = &schema["definitions"];
-    let known = |name: &str| -> BTreeSet<String> {
-        let properties = definitions[name]["properties"].as_object();
-        properties.expect("missing properties").keys().cloned().collect()
-    };
-    assert_eq!(known("Scenario"), field_names::<Scenario>());
-    assert_eq!(known("Challenge"), field_names::<Challenge>());
-    assert_eq!(known("Lesson"), field_names::<Lesson>());
-    assert_eq!(known("Step"), field_names::<LessonStep>());
-    assert_eq!(known("Stage"), field_names::<teach_types::figure::FigureStage>());
-    assert_eq!(known("Answer"), field_names::<Answer>());
-    assert_eq!(known("Inside"), field_names::<Inside>());
-    assert_eq!(known("Text"), field_names::<Text>());
-    let examples = |name: &str| -> Vec<String> {
-        let examples = definitions[name]["examples"].clone();
-        serde_json::from_value(examples).expect("invalid examples")
-    };
-    for line in examples("Instruction") {
-        let read = Line::try_from(line.clone());
-        assert!(matches!(read, Ok(Line::Do(_) | Line::Run(_))), "{line}: {read:?}");
-    }
-    for line in examples("Condition") {
-        let read = Condition::try_from(line.clone());
-        assert!(read.is_ok(), "{line}: {read:?}");
     }
 }
 

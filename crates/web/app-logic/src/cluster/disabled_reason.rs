@@ -108,10 +108,6 @@ pub enum DisabledReason {
     Clogged,
     /// The message was already duplicated, and both copies are still in flight.
     AlreadyDuplicated,
-    /// Every region has a quorum of running stores.
-    HasQuorum,
-    /// No running store has the data of a region that lost its quorum.
-    NoSurvivor,
 }
 
 impl DisabledReason {
@@ -149,8 +145,6 @@ impl DisabledReason {
             Self::SchedulerCut => key!("why-scheduler-cut"),
             Self::NoLeader => key!("why-no-leader"),
             Self::NoQuorum => key!("why-no-quorum"),
-            Self::HasQuorum => key!("why-has-quorum"),
-            Self::NoSurvivor => key!("why-no-survivor"),
             Self::EnoughReplicas => key!("why-enough-replicas"),
             Self::NoPeer => key!("why-no-peer"),
             Self::PeerPending => key!("why-peer-pending"),

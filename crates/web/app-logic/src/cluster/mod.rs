@@ -14,7 +14,7 @@ pub mod voters;
 
 use std::collections::BTreeMap;
 
-use frames::{Frame, ProcessStatus, StoreFrame, recovery::Outage};
+use frames::{Frame, ProcessStatus, StoreFrame};
 use types::{
     id::StoreId,
     raft::{LogIndex, Role},
@@ -107,16 +107,5 @@ impl<'a> Cluster<'a> {
     pub fn has_workload(self) -> bool {
         let frame = self.frame;
         frame.is_some_and(|frame| frame.load.running.is_some())
-    }
-
-    /// The outage to recover next: a recoverable one, preferably permanent, preferably of the shown
-    /// region.
-    #[must_use]
-    pub fn outage(self) -> Option<&'a Outage> {
-        let frame = self.frame?;
-        let rank = |outage: &&Outage| {
-            (outage.survivor.is_some(), outage.is_permanent, outage.region == frame.region.id)
-        };
-        frame.recovery.outages.iter().rev().max_by_key(rank)
     }
 }

@@ -28,7 +28,7 @@ pub use crate::features::{
     client::commands::*,
     operations::{
         commands::{
-            link::*, menus::*, merge::*, network::*, recovery::*, region::*, scheduler::*,
+            link::*, menus::*, merge::*, network::*, quorum_warning::*, region::*, scheduler::*,
             store::*, voters::*, write::*,
         },
         targets::*,

@@ -11,7 +11,7 @@ use crate::{
         presenter::PresenterMsg,
         settings::AppearanceMsg,
         side_panel::{SidePanelMsg, Tab},
-        stage::{NetworkMsg, Tool},
+        stage::{StageMsg, Tool},
         steps::StepsMsg,
     },
     run::history::feed::What,
@@ -145,7 +145,7 @@ pub static SELECT: Definition = Definition {
     label: key!("tool-select"),
     shortcut: "V",
     needs: Needs::Nothing,
-    ..Definition::new(|_, ()| Ok(Msg::Network(NetworkMsg::SelectTool(Tool::Select))))
+    ..Definition::new(|_, ()| Ok(Msg::Stage(StageMsg::SelectTool(Tool::Select))))
 };
 
 /// Opens the settings menu. A challenge cannot forbid it, because it has the theme and the

@@ -8,7 +8,7 @@ use crate::{
     commands::{self, all_commands},
     features::{
         embed::Figure,
-        inspector::StoreMsg,
+        inspector::InspectorMsg,
         layer::top_layer,
         playback::PlayerMsg,
         presenter::PresenterMsg,
@@ -85,17 +85,15 @@ pub fn msg_for_key(press: &KeyPress, page: &Page) -> Option<Msg> {
     if page.overlay.as_ref().is_some_and(blocks_shortcuts) {
         return None;
     }
-    // The shortcut list and the run comparison are read-only overlays, so keys must not affect the
-    // page behind them.
-    let is_covered = page.bugs.comparison.is_some() && !page.presenter.on;
-    if (page.overlay == Some(Overlay::Shortcuts) || is_covered) && press.key != "?" {
+    // The shortcut list is read-only, so keys must not affect the page behind it.
+    if page.overlay == Some(Overlay::Shortcuts) && press.key != "?" {
         return None;
     }
     if let Some(msg) = msg_for_message_shortcut(press, page) {
         return Some(msg);
     }
     let tool = page.stage.partition.tool;
-    let has_stages = page.session.stage_position().is_some();
+    let has_stages = page.session.waypoint_position().is_some();
     match press.key.as_str() {
         " " if press.focus == Focus::Page => Some(Msg::Player(PlayerMsg::PlayOrPause)),
         "PageDown" if has_stages => Some(PlayerMsg::Next.into()),
@@ -184,7 +182,10 @@ fn msg_for_message_shortcut(press: &KeyPress, page: &Page) -> Option<Msg> {
 fn msg_for_digit_shortcut(key: &str, page: &Page) -> Option<Msg> {
     let number: u64 = key.parse().ok().filter(|_| key.len() == 1)?;
     let store = StoreId::try_from(number).ok()?;
-    page.cluster().stores().contains(&store).then_some(Msg::Store(StoreMsg::Select(Some(store))))
+    page.cluster()
+        .stores()
+        .contains(&store)
+        .then_some(Msg::Inspector(InspectorMsg::Select(Some(store))))
 }
 
 /// Returns the message for a presenter view shortcut, or `None` if the key is not such a shortcut.
@@ -320,7 +321,7 @@ mod tests {
     #[test]
     fn digits_select_only_existing_stores() {
         let model = Model::new(Setup::default(), Preferences::default());
-        let five = Some(Msg::Store(StoreMsg::Select(Some(StoreId::new(5)))));
+        let five = Some(Msg::Inspector(InspectorMsg::Select(Some(StoreId::new(5)))));
         assert_eq!(msg_for_key(&make_key_press("5", Focus::Page), &model), five);
         assert_eq!(msg_for_key(&make_key_press("6", Focus::Page), &model), None);
         assert_eq!(msg_for_key(&make_key_press("0", Focus::Page), &model), None);

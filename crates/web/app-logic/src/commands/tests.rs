@@ -13,8 +13,8 @@ use crate::{
     Effect, Event, Model, Msg, Overlay,
     commands::{self, DisabledReason, all_commands},
     features::{
-        inspector::StoreMsg,
-        stage::{NetworkMsg, Tool},
+        inspector::InspectorMsg,
+        stage::{StageMsg, Tool},
     },
     fixtures::{frame, store},
     testing::{dispatch, open_page_at_url, sent},
@@ -142,24 +142,24 @@ fn drop_outgoing_and_incoming_add_blocked_links() {
     // them yet.
     let ways = vec![(S1, S2), (S1, s3), (S2, S1), (S2, s3)];
     assert_eq!(dispatch_actions(&mut model, deafen), [Action::Block { ways }]);
-    assert_eq!(commands::HEAL.command().availability(&model), Ok(Msg::Network(NetworkMsg::Heal)));
-    assert_eq!(dispatch_actions(&mut model, Msg::Network(NetworkMsg::Heal)), [Action::Heal]);
+    assert_eq!(commands::HEAL.command().availability(&model), Ok(Msg::Stage(StageMsg::Heal)));
+    assert_eq!(dispatch_actions(&mut model, Msg::Stage(StageMsg::Heal)), [Action::Heal]);
 }
 
 #[test]
 fn one_way_partition_blocks_sends_from_selected_stores() {
     let mut model = open_page(frame_with_scheduler());
-    model.update(Event::Msg(Msg::Network(NetworkMsg::SelectTool(Tool::Partition))), 0.0);
+    model.update(Event::Msg(Msg::Stage(StageMsg::SelectTool(Tool::Partition))), 0.0);
     let (s4, s5) = (StoreId::new(4), StoreId::new(5));
     for store in [s4, s5] {
-        model.update(Event::Msg(Msg::Store(StoreMsg::Select(Some(store)))), 0.0);
+        model.update(Event::Msg(Msg::Inspector(InspectorMsg::Select(Some(store)))), 0.0);
     }
     let ways: Vec<_> = [s4, s5]
         .into_iter()
         .flat_map(|from| (1..=3).map(move |to| (from, StoreId::new(to))))
         .collect();
     assert_eq!(
-        dispatch_actions(&mut model, Msg::Network(NetworkMsg::Partition { one_way: true })),
+        dispatch_actions(&mut model, Msg::Stage(StageMsg::Partition { one_way: true })),
         [Action::Block { ways }]
     );
     assert_eq!(model.stage.partition.tool, Tool::Select);
@@ -344,20 +344,23 @@ fn inspector_commands_target_latest_selection() {
     let mut model = open_page(frame_with_scheduler());
     // The command below targets store 1, as if its button was rendered before the selection
     // changed.
-    model.update(Event::Msg(Msg::Store(StoreMsg::Select(Some(S2)))), 0.0);
+    model.update(Event::Msg(Msg::Inspector(InspectorMsg::Select(Some(S2)))), 0.0);
     let store = S2;
     let action = commands::CRASH.on(S1);
     assert_eq!(dispatch_actions(&mut model, Msg::RunOnSelected(action)), [Action::Crash { store }]);
     let name = Some("commit_quorum_too_small".to_owned());
     let rule = Action::Rule { store, name: name.clone() };
     assert_eq!(
-        dispatch_actions(&mut model, Msg::Store(StoreMsg::InjectBugHere(name.clone()))),
+        dispatch_actions(&mut model, Msg::Inspector(InspectorMsg::InjectBugHere(name.clone()))),
         [rule]
     );
     // A menu acts on its own store, not on the selected one.
     model.overlay = Some(Overlay::StoreMenu(S1));
     let rule = Action::Rule { store: S1, name: name.clone() };
-    assert_eq!(dispatch_actions(&mut model, Msg::Store(StoreMsg::InjectBugHere(name))), [rule]);
+    assert_eq!(
+        dispatch_actions(&mut model, Msg::Inspector(InspectorMsg::InjectBugHere(name))),
+        [rule]
+    );
 }
 
 #[test]

@@ -9,8 +9,6 @@ pub enum Layer {
     Overlay,
     /// An active stage tool: drawing a partition or selecting voters.
     Tool,
-    /// The side-by-side comparison of two runs, which covers the layers below.
-    Comparison,
     /// The answer to a *Why?* query.
     Why,
     /// The presentation view.
@@ -25,11 +23,9 @@ pub enum Layer {
 /// The layer that Escape closes next, if any.
 #[must_use]
 pub fn top_layer(page: &Page) -> Option<Layer> {
-    let is_comparing = page.bugs.comparison.is_some() && !page.presenter.on;
     let topmost_first = [
         (Layer::Overlay, page.overlay.is_some()),
         (Layer::Tool, page.stage.partition.tool != Tool::Select),
-        (Layer::Comparison, is_comparing),
         (Layer::Why, page.why.query.is_some()),
         (Layer::Presentation, page.presenter.on),
         (Layer::Job, page.session.has_pending_view_job()),
@@ -53,7 +49,7 @@ mod tests {
         features::{
             playback::PlayerMsg,
             presenter::PresenterMsg,
-            stage::{NetworkMsg, Tool},
+            stage::{StageMsg, Tool},
             why::WhyMsg,
         },
         fixtures::frame,
@@ -87,7 +83,7 @@ mod tests {
                 "run" => Msg::Player(PlayerMsg::Open(OtherRun::BuiltIn("election".to_owned()))),
                 "presentation" => Msg::Presenter(PresenterMsg::Enter),
                 "why" => Msg::Why(WhyMsg::Ask(WhyTopic::Role(StoreId::new(1)))),
-                "partition" => Msg::Network(NetworkMsg::SelectTool(Tool::Partition)),
+                "partition" => Msg::Stage(StageMsg::SelectTool(Tool::Partition)),
                 "dialog" => Msg::Open(Overlay::Shortcuts),
                 _ => unreachable!("unknown layer {name}"),
             };

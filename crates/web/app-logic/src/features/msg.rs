@@ -13,18 +13,18 @@ use crate::{
         events::EventsMsg,
         finder::FinderMsg,
         guide::GuideMsg,
-        inspector::StoreMsg,
+        inspector::InspectorMsg,
         lab::LabMsg,
         lessons::{LessonMsg, course::CourseMsg},
         map::StageMode,
-        playback::{PlayerMsg, TimeMsg},
+        playback::{PlaybackMsg, PlayerMsg},
         presenter::PresenterMsg,
         regions::RegionMsg,
         search::SearchMsg,
-        settings::{AppearanceMsg, ClusterMsg, LifecycleMsg},
+        settings::{AppearanceMsg, LifecycleMsg, SettingsMsg},
         share::ShareMsg,
         side_panel::SidePanelMsg,
-        stage::{MessageMsg, NetworkMsg},
+        stage::{MessageMsg, StageMsg},
         steps::StepsMsg,
         timeline::TimelineMsg,
         why::WhyMsg,
@@ -60,19 +60,19 @@ pub enum Msg {
     /// Applies the tool that is active on the stage to the chosen stores.
     ApplyTool,
     /// Controls virtual time: play, pause, step and speed.
-    Time(TimeMsg),
+    Playback(PlaybackMsg),
     /// Seeks to a past moment or opens another run.
     Player(PlayerMsg),
     /// Zooms, scrolls or filters the space-time diagram.
     Timeline(TimelineMsg),
     /// Selects and inspects stores.
-    Store(StoreMsg),
+    Inspector(InspectorMsg),
     /// Shows or splits regions.
     Region(RegionMsg),
     /// Switches between the ring and the region map.
-    Stage(StageMode),
+    StageMode(StageMode),
     /// Changes network partitions and links.
-    Network(NetworkMsg),
+    Stage(StageMsg),
     /// Selects or manipulates an in-flight message.
     Message(MessageMsg),
     /// Opens, resets or saves the cluster as a whole.
@@ -82,7 +82,7 @@ pub enum Msg {
     /// Edits or submits the client form.
     Client(ClientMsg),
     /// Edits the settings, or the form for a new cluster.
-    Cluster(ClusterMsg),
+    Settings(SettingsMsg),
     /// Opens or closes a tab of the side panel.
     SidePanel(SidePanelMsg),
     /// Asks a *Why?* question, or closes its answer.
@@ -136,11 +136,10 @@ impl Msg {
                     | PlayerMsg::Scrub(_)
                     | PlayerMsg::Back
                     | PlayerMsg::Next
-                    | PlayerMsg::ShowStage(_)
+                    | PlayerMsg::ShowWaypoint(_)
                     | PlayerMsg::Copy(_)
                     | PlayerMsg::OnRealDisks
             ) | Self::Region(RegionMsg::Show(_) | RegionMsg::ShowAdjacent { .. })
-                | Self::Bug(BugMsg::Compare)
                 | Self::Why(WhyMsg::Ask(_) | WhyMsg::AskAboutSelected)
                 | Self::Steps(StepsMsg::Open(_))
                 | Self::Share(ShareMsg::CreateLink | ShareMsg::CreateFigure)
@@ -168,19 +167,19 @@ impl Msg {
             Self::Act(_)
             | Self::ApplyTool
             | Self::Client(ClientMsg::Submit(_))
-            | Self::Cluster(
-                ClusterMsg::ApplySetting(..) | ClusterMsg::Set(_) | ClusterMsg::Start,
+            | Self::Settings(
+                SettingsMsg::ApplySetting(..) | SettingsMsg::Set(_) | SettingsMsg::Start,
             )
             | Self::Lifecycle(
                 LifecycleMsg::Reset { .. } | LifecycleMsg::SaveRecording | LifecycleMsg::SaveDisks,
             )
             | Self::Message(_)
-            | Self::Network(
-                NetworkMsg::Isolate(_)
-                | NetworkMsg::Heal
-                | NetworkMsg::SelectTool(_)
-                | NetworkMsg::Partition { .. }
-                | NetworkMsg::ChangeLinks(..),
+            | Self::Stage(
+                StageMsg::Isolate(_)
+                | StageMsg::Heal
+                | StageMsg::SelectTool(_)
+                | StageMsg::Partition { .. }
+                | StageMsg::ChangeLinks(..),
             )
             | Self::Player(PlayerMsg::GoTo(_) | PlayerMsg::Copy(_) | PlayerMsg::OnRealDisks)
             | Self::Presenter(PresenterMsg::Enter)
@@ -188,14 +187,14 @@ impl Msg {
             | Self::Share(ShareMsg::CreateLink | ShareMsg::CreateFigure)
             | Self::SidePanel(SidePanelMsg::Open(_))
             | Self::Steps(StepsMsg::Open(_))
-            | Self::Store(
-                StoreMsg::Select(Some(_))
-                | StoreMsg::CrashOrStart(_)
-                | StoreMsg::InjectBugHere(_)
-                | StoreMsg::Inspect(..)
-                | StoreMsg::ShowSection(..),
+            | Self::Inspector(
+                InspectorMsg::Select(Some(_))
+                | InspectorMsg::CrashOrStart(_)
+                | InspectorMsg::InjectBugHere(_)
+                | InspectorMsg::Inspect(..)
+                | InspectorMsg::ShowSection(..),
             )
-            | Self::Time(_)
+            | Self::Playback(_)
             | Self::Why(WhyMsg::Ask(_) | WhyMsg::AskAboutSelected) => true,
             _ => false,
         }
@@ -213,18 +212,18 @@ macro_rules! msg_from {
 }
 
 msg_from! {
-    Time: TimeMsg;
+    Playback: PlaybackMsg;
     Player: PlayerMsg;
     Guide: GuideMsg;
     Lifecycle: LifecycleMsg;
     Host: HostMsg;
     Timeline: TimelineMsg;
-    Store: StoreMsg;
+    Inspector: InspectorMsg;
     Region: RegionMsg;
-    Network: NetworkMsg;
+    Stage: StageMsg;
     Message: MessageMsg;
     Client: ClientMsg;
-    Cluster: ClusterMsg;
+    Settings: SettingsMsg;
     SidePanel: SidePanelMsg;
     Why: WhyMsg;
     Steps: StepsMsg;

@@ -36,7 +36,6 @@ pub fn describe_page_notice(notice: &PageNotice) -> Vec<Message> {
             with_reason(key!("notice-no-recording"), &error.to_string())
         }
         PageNotice::NoMoment(ReplayError::OtherChallenge) => message!("challenge-changed"),
-        PageNotice::NoMoment(ReplayError::NoSchedule) => message!("notice-no-schedule"),
         PageNotice::NoMoment(ReplayError::NoSuchSubject) => message!("steps-not-recorded"),
         PageNotice::NoMoment(ReplayError::BranchTooLong) => message!("steps-branch-too-long"),
         PageNotice::NoMoment(ReplayError::NotFound { .. }) => message!("notice-not-found"),

@@ -17,7 +17,7 @@ use types::{
 use crate::{
     Effect, Msg, Overlay,
     features::settings::appearance::{Lang, Theme},
-    run::{Session, Source, Stage, notices::PageNotice, queries::Purpose},
+    run::{Session, Source, Waypoint, notices::PageNotice, queries::Purpose},
 };
 
 /// What an update may read besides the feature's own state.
@@ -61,7 +61,7 @@ pub(crate) enum Request {
     /// Opens a run whose source says more than the run itself.
     Open(OtherRun, Source),
     /// Makes the steps of an operation the player's stages, and shows the one with this index.
-    ShowSteps(Vec<Stage>, usize),
+    ShowSteps(Vec<Waypoint>, usize),
     CloseSteps,
     StopPlaying,
     /// Keeps the cluster paused when the player closes.

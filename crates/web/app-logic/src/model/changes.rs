@@ -6,12 +6,13 @@ use crate::{
         bugs::BugMsg,
         challenges::ChallengeMsg,
         client::ClientMsg,
-        inspector::StoreMsg,
+        embed::HostMsg,
+        inspector::InspectorMsg,
         lab::LabMsg,
         lessons::{LessonMsg, course::CourseMsg},
         share::ShareMsg,
         side_panel::{SidePanelMsg, Tab},
-        stage::NetworkMsg,
+        stage::StageMsg,
         steps::StepsMsg,
         timeline::TimelineMsg,
         why::WhyMsg,
@@ -36,7 +37,7 @@ impl Model {
             SessionChange::Run => {
                 self.request(BugMsg::RunChanged);
                 self.request(ShareMsg::RunChanged);
-                self.request(NetworkMsg::Reset);
+                self.request(StageMsg::Reset);
                 self.request(WhyMsg::Close);
                 self.on_change(SessionChange::Live);
             }
@@ -44,7 +45,7 @@ impl Model {
                 self.page.overlay.take_if(|overlay| matches!(overlay, Overlay::InThePast(_)));
                 self.request(StepsMsg::Reset);
                 self.request(TimelineMsg::Reset);
-                self.request(StoreMsg::Invalidate);
+                self.request(InspectorMsg::Invalidate);
             }
             SessionChange::Opened => {
                 self.request(TimelineMsg::FitRun);
@@ -53,12 +54,14 @@ impl Model {
             SessionChange::Rewound => self.request(TimelineMsg::Pin),
             SessionChange::Position => {
                 self.request(TimelineMsg::Follow);
-                self.request(StoreMsg::Poll);
+                self.request(InspectorMsg::Poll);
+                self.request(HostMsg::Advanced);
             }
             SessionChange::Panel(panel) => self
                 .requests
                 .extend(Tab::of_panel(panel).map(|tab| SidePanelMsg::Reveal(tab).into())),
             SessionChange::JobsCanceled => {
+                self.finish_loading_figure();
                 self.request(ChallengeMsg::JobsCanceled);
                 self.request(ShareMsg::JobsCanceled);
                 self.request(StepsMsg::JobsCanceled);

@@ -11,19 +11,18 @@ use types::export;
 use crate::{
     Effect, Model, Page,
     features::{
-        bugs::BugMsg,
         challenges::ChallengeMsg,
         checks,
         client::ClientMsg,
         embed::HostMsg,
         guide::GuideMsg,
-        inspector::StoreMsg,
+        inspector::InspectorMsg,
         presenter::PresenterMsg,
         regions::RegionMsg,
-        settings::ClusterMsg,
+        settings::SettingsMsg,
         share::ShareMsg,
         side_panel::{SidePanelMsg, Tab},
-        stage::{InspectedMessage, NetworkMsg, selected_message},
+        stage::{InspectedMessage, StageMsg, selected_message},
         steps::StepsMsg,
         why::WhyMsg,
     },
@@ -77,7 +76,6 @@ impl Model {
             FromConductor::Scripted(_) if session.setup.lesson.is_some() => {}
             FromConductor::Scripted(result) => self.on_script_finished(result.map(drop)),
             FromConductor::ScriptAt(at) => session.on_script_progress(at),
-            FromConductor::StageReached(at) => session.startup.stages.times.push(at),
             FromConductor::Notice(Notice::CannotOpen(error)) => {
                 session.phase = Phase::CannotOpen(error);
             }
@@ -119,10 +117,10 @@ impl Model {
             self.request(RegionMsg::Advanced(previous.clone()));
             self.request(GuideMsg::Advanced(previous));
         }
-        self.request(ClusterMsg::Advanced);
+        self.request(SettingsMsg::Advanced);
         self.request(ClientMsg::StoresChanged);
-        self.request(NetworkMsg::StoresChanged);
-        self.request(StoreMsg::Poll);
+        self.request(StageMsg::StoresChanged);
+        self.request(InspectorMsg::Poll);
         self.request(StepsMsg::Advanced);
         self.request(PresenterMsg::Advanced);
         self.request(HostMsg::Advanced);
@@ -145,7 +143,7 @@ impl Model {
                 self.request(HostMsg::Acted(request, result));
             }
             (Some(Purpose::Submit), Err(misuse)) => self.request(ClientMsg::Rejected(misuse)),
-            (Some(Purpose::Setting(name)), Err(_)) => self.request(ClusterMsg::Rejected(name)),
+            (Some(Purpose::Setting(name)), Err(_)) => self.request(SettingsMsg::Rejected(name)),
             _ => {}
         }
     }
@@ -153,9 +151,11 @@ impl Model {
     fn on_query_result(&mut self, id: RequestId, result: Result<Answer, QueryError>) {
         let session = &mut self.page.session;
         match (session.queries.pending.remove(&id), result) {
-            (Some(Purpose::Inspect), result) => self.request(StoreMsg::Answered(Box::new(result))),
+            (Some(Purpose::Inspect), result) => {
+                self.request(InspectorMsg::Answered(Box::new(result)))
+            }
             (Some(Purpose::RowsBefore), Ok(Answer::Rows(rows))) => {
-                self.request(StoreMsg::RowsBefore(rows));
+                self.request(InspectorMsg::RowsBefore(rows));
             }
             (Some(Purpose::Recording), Ok(Answer::Recording(bytes))) => self.save("raftrec", bytes),
             (Some(Purpose::Disks), Ok(Answer::Disks(disks))) => {
@@ -183,8 +183,10 @@ impl Model {
         };
         match (purpose, result) {
             (Purpose::Moment, result) => session.on_seek_result(id, result),
-            (Purpose::OpenRun, result) => session.on_run_opened(result),
-            (Purpose::Schedule, result) => session.on_schedule_found(result),
+            (Purpose::OpenRun, result) => {
+                session.on_run_opened(result);
+                self.finish_loading_figure();
+            }
             (Purpose::Share, result) => {
                 self.request(ShareMsg::Encoded(result.map(|result| result.link)));
             }
@@ -197,16 +199,8 @@ impl Model {
             (Purpose::Steps | Purpose::Crash, result) => {
                 self.request(StepsMsg::Answered(Box::new(result)));
             }
-            (
-                Purpose::Compare
-                | Purpose::Copy(_)
-                | Purpose::Figure
-                | Purpose::Moves
-                | Purpose::Undo,
-                Err(error),
-            ) => session.notify(PageNotice::NoMoment(error)),
-            (Purpose::Compare, Ok(ReplayResult { compared: Some(runs), .. })) => {
-                self.request(BugMsg::Compared(runs));
+            (Purpose::Copy(_) | Purpose::Figure | Purpose::Moves | Purpose::Undo, Err(error)) => {
+                session.notify(PageNotice::NoMoment(error))
             }
             (Purpose::Copy(actions), Ok(result)) => self.open_copy(result, actions),
             (Purpose::Figure, Ok(result)) => self.request(ShareMsg::Drafted(Box::new(result))),

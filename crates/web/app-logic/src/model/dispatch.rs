@@ -3,9 +3,8 @@
 use crate::{
     Model, Msg, Overlay, Page,
     features::{
-        bugs::BugMsg,
         finder::FinderMsg,
-        inspector::StoreMsg,
+        inspector::InspectorMsg,
         layer::{Layer, top_layer},
         lessons::{LessonMsg, course::CourseMsg},
         playback::PlayerMsg,
@@ -13,8 +12,8 @@ use crate::{
         regions::RegionMsg,
         request::{Context, Request, Requests},
         search::SearchMsg,
-        settings::ClusterMsg,
-        stage::{NetworkMsg, Tool, message::update_message, tool::apply_tool},
+        settings::SettingsMsg,
+        stage::{StageMsg, Tool, message::update_message, tool::apply_tool},
         why::WhyMsg,
     },
     run::{Capability, Source},
@@ -48,17 +47,17 @@ impl Model {
         let mut queue = Requests::default();
         let requests = &mut queue;
         match msg {
-            Msg::Store(StoreMsg::Select(Some(store)))
+            Msg::Inspector(InspectorMsg::Select(Some(store)))
                 if page.stage.partition.tool != Tool::Select =>
             {
                 requests.close_overlay();
-                requests.push(NetworkMsg::UseTool(store));
+                requests.push(StageMsg::UseTool(store));
             }
             Msg::Appearance(msg) => page.appearance.update(msg, context, requests),
             Msg::Bug(msg) => page.bugs.update(msg, context, requests),
             Msg::Challenge(msg) => page.attempt.update(msg, context, requests),
             Msg::Client(msg) => page.client.update(msg, context, requests),
-            Msg::Cluster(msg) => page.settings.update(msg, context, requests),
+            Msg::Settings(msg) => page.settings.update(msg, context, requests),
             Msg::Course(msg) => page.course.update(msg, context, requests),
             Msg::Events(msg) => page.events.update(msg, context, requests),
             Msg::Finder(msg) => page.finder.update(msg, context, requests),
@@ -67,16 +66,16 @@ impl Model {
             Msg::Lab(msg) => page.lab.update(msg, context, requests),
             Msg::Lesson(msg) => page.lessons.update(msg, context, requests),
             Msg::Message(msg) => update_message(msg, context, requests),
-            Msg::Network(msg) => page.stage.update(msg, context, requests),
+            Msg::Stage(msg) => page.stage.update(msg, context, requests),
             Msg::Presenter(msg) => page.presenter.update(msg, context, requests),
             Msg::Region(msg) => page.regions.update(msg, context, requests),
             Msg::Search(msg) => page.search.update(msg, context, requests),
             Msg::Share(msg) => page.share.update(msg, context, requests),
             Msg::SidePanel(msg) => page.side_panel.update(msg, context, requests),
-            Msg::Stage(mode) => page.stage.mode = Some(mode),
+            Msg::StageMode(mode) => page.stage.mode = Some(mode),
             Msg::Steps(msg) => page.steps.update(msg, context, requests),
-            Msg::Store(msg) => page.inspector.update(msg, context, requests),
-            Msg::Time(msg) => page.playback.update(msg, context, requests),
+            Msg::Inspector(msg) => page.inspector.update(msg, context, requests),
+            Msg::Playback(msg) => page.playback.update(msg, context, requests),
             Msg::Timeline(msg) => page.timeline.update(msg, context, requests),
             Msg::Why(msg) => page.why.update(msg, context, requests),
 
@@ -113,7 +112,7 @@ impl Model {
             return;
         }
         match overlay {
-            Overlay::NewCluster | Overlay::Settings => self.request(ClusterMsg::Clear),
+            Overlay::NewCluster | Overlay::Settings => self.request(SettingsMsg::Clear),
             Overlay::Split => self.request(RegionMsg::Reset),
             Overlay::Search => self.request(SearchMsg::Reset),
             Overlay::Finder => self.request(FinderMsg::Refresh),
@@ -131,8 +130,7 @@ impl Model {
     fn close_top_layer(&mut self) {
         match top_layer(self) {
             Some(Layer::Overlay) => self.page.overlay = None,
-            Some(Layer::Tool) => self.request(NetworkMsg::SelectTool(Tool::Select)),
-            Some(Layer::Comparison) => self.request(BugMsg::EndCompare),
+            Some(Layer::Tool) => self.request(StageMsg::SelectTool(Tool::Select)),
             Some(Layer::Why) => self.request(WhyMsg::Close),
             Some(Layer::Presentation) => self.request(PresenterMsg::Leave),
             Some(Layer::Job) => self.page.session.cancel_jobs(),
@@ -150,9 +148,9 @@ impl Model {
         }
         match msg {
             PlayerMsg::PlayOrPause => session.play_or_pause(*real_ms),
-            PlayerMsg::Back => session.show_previous_stage(),
-            PlayerMsg::Next => session.show_next_stage(),
-            PlayerMsg::ShowStage(index) => session.show_stage(index),
+            PlayerMsg::Back => session.show_previous_waypoint(),
+            PlayerMsg::Next => session.show_next_waypoint(),
+            PlayerMsg::ShowWaypoint(index) => session.show_waypoint(index),
             PlayerMsg::GoTo(goal) => session.seek(goal, None),
             PlayerMsg::Scrub(at) => session.scrub(at),
             PlayerMsg::GoLive => session.go_live(),

@@ -40,14 +40,12 @@ impl Model {
                 .map(Effect::FetchRecording)
         } else if startup.script.is_some() || !setup.is_scenario_live() {
             None
+        } else if let Some(url) = &setup.options.file {
+            self.awaits_file = true;
+            Some(Effect::FetchFile(url.clone()))
         } else {
-            self.awaits_file = setup.options.file.is_some();
-            setup
-                .options
-                .file
-                .clone()
-                .map(Effect::FetchFile)
-                .or(setup.options.scenario.map(Effect::FetchScenario))
+            // The replay worker contains the built-in figures.
+            setup.options.scenario.filter(|_| !setup.plays_figures()).map(Effect::FetchScenario)
         };
         let is_required = fetch.is_some();
         self.page.session.effects.extend(fetch);

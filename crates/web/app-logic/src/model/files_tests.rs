@@ -8,7 +8,7 @@ use types::{id::StoreId, settings::Settings};
 
 use crate::{
     Effect, Model,
-    features::{playback::TimeMsg, settings::LifecycleMsg},
+    features::{playback::PlaybackMsg, settings::LifecycleMsg},
     fixtures::frame,
     run::notices::PageNotice,
     testing::{
@@ -86,7 +86,7 @@ fn input_is_ignored_while_challenge_is_resetting() {
     receive(&mut model, FromConductor::Scripted(Ok(false)));
     let accepts_input = |model: &mut Model| {
         let crash = Action::Crash { store: StoreId::new(1) };
-        [TimeMsg::Step.into(), Msg::Act(crash)].map(|msg| !dispatch(model, msg).is_empty())
+        [PlaybackMsg::Step.into(), Msg::Act(crash)].map(|msg| !dispatch(model, msg).is_empty())
     };
     assert_eq!(accepts_input(&mut model), [true; 2]);
     model.update(Event::Msg(Msg::Lifecycle(LifecycleMsg::Reset { use_url_settings: false })), 0.0);

@@ -15,7 +15,7 @@ use crate::{
     commands::tests::actions,
     features::{
         challenges::challenge_url,
-        inspector::StoreMsg,
+        inspector::InspectorMsg,
         lab::LabMsg,
         playback::{Heading, PlayerMsg, RunKind},
     },
@@ -40,7 +40,7 @@ fn own_frame(is_running: bool) -> Frame {
 
 fn own_cluster(is_running: bool) -> Model {
     let mut model = open_page_at_url("cluster=mine", own_frame(is_running));
-    dispatch(&mut model, StoreMsg::Select(Some(S4)));
+    dispatch(&mut model, InspectorMsg::Select(Some(S4)));
     model
 }
 

@@ -14,7 +14,7 @@ use crate::{
         settings::LifecycleMsg,
     },
     run::{
-        Phase, Storage,
+        DeferredAction, Phase, Session, Storage,
         queries::Purpose,
         setup::{Setup, default_settings},
     },
@@ -42,13 +42,16 @@ impl Model {
 
     /// The role with which the conductor's worker is started. See `Setup::worker_role`.
     pub fn worker_role(&self) -> &'static str {
-        if self.reload.replays_challenge { "continued" } else { self.session.setup.worker_role() }
+        let is_continued =
+            self.reload.replays_challenge || self.session.startup.unsaved_copy.is_some();
+        if is_continued { "continued" } else { self.session.setup.worker_role() }
     }
 
     pub(super) fn manage_cluster(&mut self, msg: LifecycleMsg) {
         let Page { session, overlay, .. } = &mut self.page;
         let setup = &session.setup;
         match msg {
+            LifecycleMsg::Reset { .. } if session.startup.figure.is_some() => self.reset_figure(),
             LifecycleMsg::Reset { use_url_settings } => {
                 session.go_live();
                 // A scenario's script may have changed the settings.
@@ -122,6 +125,11 @@ impl Model {
             if cluster.as_str() == UNSAVED_COPY {
                 self.page.session.startup.unsaved_copy = Some(result.link);
             }
+        } else if session.startup.figure.is_some() {
+            // The URL still describes the figure, to which *Reset* returns.
+            session.startup.unsaved_copy = Some(result.link);
+            session.startup.is_ready = false;
+            session.restart_worker();
         } else {
             // An embed continues in place.
             session.setup.run = Some(OtherRun::Recording(result.link));
@@ -129,7 +137,22 @@ impl Model {
             session.startup.script = None;
             session.restart_worker();
         }
-        self.page.session.startup.actions = actions;
+        let deferred = |action| DeferredAction { action, purpose: Purpose::Act };
+        self.page.session.startup.actions.extend(actions.into_iter().map(deferred));
+    }
+
+    /// Returns to the stage at which an embed's figure opens.
+    fn reset_figure(&mut self) {
+        let Page { session, overlay, .. } = &mut self.page;
+        *overlay = None;
+        if let Some(first) = session.recording().map(|figure| figure.first_waypoint) {
+            session.close_steps();
+            session.show_waypoint(first);
+        } else {
+            session.startup.unsaved_copy = None;
+            session.startup.is_ready = false;
+            session.restart_worker();
+        }
     }
 
     pub(super) fn on_worker_exit(&mut self, error: String) {
@@ -156,15 +179,19 @@ impl Model {
         if self.fetch_required_file() {
             return;
         }
-        let setup = &self.session.setup;
+        let Session { setup, startup, .. } = &mut self.page.session;
+        startup.figure = startup.find_figure(setup);
+        let Session { setup, startup, .. } = &self.session;
         let recording = match &setup.run {
             _ if self.reload.replays_challenge => {
                 self.reload.challenge.clone().map(|run| run.recording)
             }
-            Some(OtherRun::Recording(run)) if setup.continues_recording() => {
+            Some(OtherRun::Recording(run))
+                if setup.continues_recording() && startup.figure.is_none() =>
+            {
                 Some(LinkPayload::decode(run).recording)
             }
-            _ => self.session.startup.unsaved_copy.clone(),
+            _ => startup.unsaved_copy.clone(),
         };
         let open = ToConductor::Open {
             cluster: setup.cluster.clone(),

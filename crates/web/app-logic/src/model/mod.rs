@@ -22,7 +22,7 @@ use std::ops::Deref;
 use crate::{
     Effect, Event, Page,
     features::{
-        challenges::ChallengeMsg, embed::HostMsg, finder::FinderMsg, inspector::StoreMsg,
+        challenges::ChallengeMsg, embed::HostMsg, finder::FinderMsg, inspector::InspectorMsg,
         lab::LabMsg, request::Request, settings::appearance::Appearance,
     },
     model::reload::Reload,
@@ -116,7 +116,7 @@ impl Model {
             Event::AdvancePlayback => session.advance_playback(*real_ms),
             Event::Refresh => {
                 session.expire_pending_speed();
-                self.request(StoreMsg::Poll);
+                self.request(InspectorMsg::Poll);
             }
             Event::PageHide => session.effects.push(Effect::StopWorker),
             Event::PageRestored if session.phase == Phase::BadUrl => {}

@@ -2,8 +2,8 @@
 
 use crate::{
     Model, Overlay, Page,
-    features::{inspector::StoreMsg, request::Request, why::WhyMsg},
-    run::{notices::PageNotice, queries::Purpose},
+    features::{inspector::InspectorMsg, request::Request, why::WhyMsg},
+    run::{DeferredAction, notices::PageNotice, queries::Purpose},
 };
 use frames::action::Action;
 
@@ -35,7 +35,7 @@ impl Model {
             Request::Select(store) => session.selected = store,
             Request::ShowRegion(region) => {
                 session.show_region(region);
-                self.request(StoreMsg::Invalidate);
+                self.request(InspectorMsg::Invalidate);
             }
             Request::Open(run, source) => session.open_run(run, source),
             Request::ShowSteps(steps, index) => session.show_steps(steps, index),
@@ -60,6 +60,12 @@ impl Model {
         if !session.allows(&action) {
             return session.notify(PageNotice::NotAllowed);
         }
+        if session.shows_figure() {
+            // The reader takes over: a cluster continues from the displayed moment.
+            session.stop_playing();
+            session.startup.actions.push(DeferredAction { action, purpose });
+            return session.request_copy(Vec::new());
+        }
         if !session.can_act() {
             session.stop_playing();
             match overlay {
@@ -78,7 +84,7 @@ impl Model {
         if purpose == Purpose::Act {
             self.request(WhyMsg::Close);
         }
-        self.request(StoreMsg::BeforeAction(action.clone()));
+        self.request(InspectorMsg::BeforeAction(action.clone()));
         self.drain_requests();
         self.page.session.act(action, purpose);
         self.reload.on_action();

@@ -4,9 +4,9 @@ use crate::{
     Effect, Model,
     features::{embed::HostMsg, request::Request},
     model::reload::Standing,
-    run::{notices::PageNotice, queries::Purpose, speed::Speed},
+    run::{DeferredAction, Source, notices::PageNotice, queries::Purpose, speed::Speed},
 };
-use protocol::{Goal, Run, ScriptFailure, ToConductor, figure::remaining_lines, lesson::ToLesson};
+use protocol::{Run, ScriptFailure, ToConductor, lesson::ToLesson};
 
 /// The default speed for a scenario, in thousandths of real time. Slow enough to follow messages.
 const SCENARIO_SPEED: u32 = 100;
@@ -17,6 +17,7 @@ impl Model {
     pub(super) fn starts_paused(&self) -> bool {
         let session = &self.session;
         session.startup.script.is_some()
+            || session.startup.figure.is_some()
             || session.setup.options.is_paused
             || self.reload.was_paused()
     }
@@ -37,22 +38,24 @@ impl Model {
         session.startup.is_ready = false;
         session.startup.verdict = None;
         session.startup.moves = 0;
-        session.startup.stages = session.linked_stages().unwrap_or_default();
+        if let Some(figure) = session.startup.figure.clone() {
+            // Otherwise the reader has acted, and the conductor is replaying the figure.
+            if session.startup.unsaved_copy.is_none() {
+                session.load_run(figure, Source::Scenario(None));
+            }
+            return;
+        }
         match session.startup.script.clone() {
             // Wait for the conductor to finish replaying the recording.
             _ if self.reload.replays_challenge => {}
             None if session.setup.continues_recording() => {}
             None => self.apply_url_options(),
             Some(script) => {
-                if !session.is_challenge() {
-                    session.startup.stages.all = script.stages;
-                }
                 session.send(ToConductor::Script {
                     lines: script.lines,
                     sequel: script.sequel,
                     line_numbers: script.line_numbers,
                     at: session.setup.options.at,
-                    stages: remaining_lines(&session.startup.stages.all),
                 });
             }
         }
@@ -72,10 +75,7 @@ impl Model {
         match result {
             // The script reports again when it passes the scenario's first stage.
             Ok(()) if session.startup.is_ready && session.startup.script.is_some() => return,
-            Ok(()) => {
-                session.queries.discard(&Purpose::OpenRun);
-                session.startup.follows_script = true;
-            }
+            Ok(()) => session.queries.discard(&Purpose::OpenRun),
             Err(error) if is_replaying_challenge => {
                 return self.abandon_challenge(error.to_string());
             }
@@ -95,9 +95,19 @@ impl Model {
         }
     }
 
+    /// Starts an embed whose figure has opened, or has failed to.
+    pub(super) fn finish_loading_figure(&mut self) {
+        if self.session.startup.is_loading_figure() && !self.session.is_opening_run() {
+            self.apply_url_options();
+        }
+    }
+
     fn perform_first_actions(&mut self) {
-        let actions = std::mem::take(&mut self.page.session.startup.actions);
-        self.requests.extend(actions.into_iter().map(Request::Act));
+        for DeferredAction { action, purpose } in
+            std::mem::take(&mut self.page.session.startup.actions)
+        {
+            self.request(Request::Send(action, purpose));
+        }
     }
 
     /// Applies the region, speed, goal and pause state from the URL, and marks the cluster as
@@ -112,29 +122,25 @@ impl Model {
         session.startup.moves = moves;
         session.startup.is_ready = true;
         if let Some(region) = options.region {
-            session.send(ToConductor::Show(region));
+            session.show_region(region);
         }
 
         // The automatic speed would not skip a script's pauses, and in a challenge it would rush to
         // an election timeout while the user is thinking.
-        let is_scripted = session.startup.script.is_some();
-        let default = if is_scripted { Speed::Fixed(SCENARIO_SPEED) } else { Speed::Auto };
+        let is_scripted = session.startup.script.is_some() || session.startup.figure.is_some();
+        let is_slow = is_scripted && session.is_present();
+        let default = if is_slow { Speed::Fixed(SCENARIO_SPEED) } else { Speed::Auto };
         session.run(options.speed.unwrap_or(default).into());
 
         // Playing would replace the first caption before the reader has read it.
         let waits_for_reader = session.setup.embed && is_scripted && !options.invites_action();
-        let linked_stages = session.linked_stages();
         let run = match options.until {
-            _ if linked_stages.is_some() => Run::Pause,
             Some(until) => Run::Until(until),
             None if options.is_paused || waits_for_reader => Run::Pause,
             None => Run::Play,
         };
         if run != Run::Play || session.setup.is_scenario_live() || starts_paused {
             session.run_when_visible(run);
-        }
-        if let Some(first) = linked_stages.and_then(|stages| stages.times.first().copied()) {
-            session.seek(Goal::Time(first), None);
         }
         if let Some(verdict) = verdict {
             self.request(HostMsg::Decided { is_reached: verdict.is_won() });

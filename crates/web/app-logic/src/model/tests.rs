@@ -18,11 +18,11 @@ use crate::{
     Effect, Event, Model, Msg, Overlay, commands,
     features::{
         client::{ClientMsg, CommandKind, Field},
-        inspector::{Section, StoreMsg},
-        playback::{PlayerMsg, TimeMsg},
-        settings::{ClusterMsg, LifecycleMsg, election_warning},
+        inspector::{InspectorMsg, Section},
+        playback::{PlaybackMsg, PlayerMsg},
+        settings::{LifecycleMsg, SettingsMsg, election_warning},
         side_panel::Tab,
-        stage::{NetworkMsg, Tool},
+        stage::{StageMsg, Tool},
     },
     fixtures::frame,
     run::{Phase, history::feed::What},
@@ -112,9 +112,9 @@ fn speed_changes_between_frames_accumulate() {
     for (msg, run) in [
         (Msg::Player(PlayerMsg::PlayOrPause), Run::Pause),
         (Msg::Player(PlayerMsg::PlayOrPause), Run::Play),
-        (Msg::Time(TimeMsg::Faster), Run::Speed(4_000)),
-        (Msg::Time(TimeMsg::Faster), Run::Speed(10_000)),
-        (Msg::Time(TimeMsg::Slower), Run::Speed(4_000)),
+        (Msg::Playback(PlaybackMsg::Faster), Run::Speed(4_000)),
+        (Msg::Playback(PlaybackMsg::Faster), Run::Speed(10_000)),
+        (Msg::Playback(PlaybackMsg::Slower), Run::Speed(4_000)),
     ] {
         let effects = dispatch(&mut model, msg);
         assert_eq!(sent_messages(&effects), [&ToConductor::Run(run)]);
@@ -132,22 +132,22 @@ fn speed_is_clamped() {
     let mut fast = frame(2_000);
     fast.pace.requested_permille = 10_000;
     receive_frame(&mut model, fast);
-    assert_eq!(dispatch(&mut model, Msg::Time(TimeMsg::Faster)), []);
-    let effects = dispatch(&mut model, Msg::Time(TimeMsg::Slower));
+    assert_eq!(dispatch(&mut model, Msg::Playback(PlaybackMsg::Faster)), []);
+    let effects = dispatch(&mut model, Msg::Playback(PlaybackMsg::Slower));
     assert_eq!(sent_messages(&effects), [&ToConductor::Run(Run::Speed(4_000))]);
 }
 
 #[test]
 fn partition_separates_selected_stores() {
     let mut model = opened_page();
-    dispatch(&mut model, Msg::Network(NetworkMsg::SelectTool(Tool::Partition)));
+    dispatch(&mut model, Msg::Stage(StageMsg::SelectTool(Tool::Partition)));
     // A side that has every store separates nothing.
     model.stage.partition.far_side = model.cluster().stores().into_iter().collect();
-    assert_eq!(dispatch(&mut model, Msg::Network(NetworkMsg::Partition { one_way: false })), []);
+    assert_eq!(dispatch(&mut model, Msg::Stage(StageMsg::Partition { one_way: false })), []);
     for store in [1, 2, 3, 4, 4] {
-        dispatch(&mut model, Msg::Store(StoreMsg::Select(Some(StoreId::new(store)))));
+        dispatch(&mut model, Msg::Inspector(InspectorMsg::Select(Some(StoreId::new(store)))));
     }
-    let effects = dispatch(&mut model, Msg::Network(NetworkMsg::Partition { one_way: false }));
+    let effects = dispatch(&mut model, Msg::Stage(StageMsg::Partition { one_way: false }));
     let groups = vec![[1, 2, 3].map(StoreId::new).to_vec(), [4, 5].map(StoreId::new).to_vec()];
     assert_eq!(sent_action(&effects), Some(&Action::Partition { groups }));
     assert_eq!(
@@ -160,12 +160,12 @@ fn partition_separates_selected_stores() {
 fn crash_or_start_toggles_store() {
     let store = StoreId::new(2);
     let mut model = opened_page();
-    let effects = dispatch(&mut model, Msg::Store(StoreMsg::CrashOrStart(store)));
+    let effects = dispatch(&mut model, Msg::Inspector(InspectorMsg::CrashOrStart(store)));
     assert_eq!(sent_action(&effects), Some(&Action::Crash { store }));
     let mut down = frame(2_000);
     down.stores[1].status = ProcessStatus::Crashed;
     receive_frame(&mut model, down);
-    let effects = dispatch(&mut model, Msg::Store(StoreMsg::CrashOrStart(store)));
+    let effects = dispatch(&mut model, Msg::Inspector(InspectorMsg::CrashOrStart(store)));
     assert_eq!(sent_action(&effects), Some(&Action::Start { store }));
 }
 
@@ -190,7 +190,7 @@ fn inspector_defaults_to_leader_and_polls_periodically() {
     let mut model = opened_page();
     assert_eq!(model.session.selected(), Some(StoreId::new(1)));
     model.inspector.sections.insert(Section::Process);
-    let effects = model.update(Event::Msg(StoreMsg::Watch(Some(Tab::Store)).into()), 5_000.0);
+    let effects = model.update(Event::Msg(InspectorMsg::Watch(Some(Tab::Store)).into()), 5_000.0);
     let queries: Vec<_> = sent_messages(&effects)
         .into_iter()
         .map(|message| match message {
@@ -213,19 +213,20 @@ fn inspector_defaults_to_leader_and_polls_periodically() {
 fn new_cluster_keeps_or_replaces_current() {
     let mut model = opened_page();
     dispatch(&mut model, Msg::Open(Overlay::NewCluster));
-    let stores =
-        |count: &str| Msg::Cluster(ClusterMsg::EditSetting("stores".to_owned(), count.to_owned()));
+    let stores = |count: &str| {
+        Msg::Settings(SettingsMsg::EditSetting("stores".to_owned(), count.to_owned()))
+    };
     dispatch(&mut model, stores("12"));
-    assert_eq!(dispatch(&mut model, Msg::Cluster(ClusterMsg::Start)), []);
+    assert_eq!(dispatch(&mut model, Msg::Settings(SettingsMsg::Start)), []);
     dispatch(&mut model, stores("7"));
     let url = "?cluster=new&stores=7&preset=tinykv&scheduler=off".to_owned();
-    assert_eq!(dispatch(&mut model, Msg::Cluster(ClusterMsg::Start)), [Effect::Navigate(url)]);
-    let name = Msg::Cluster(ClusterMsg::Name("exam".to_owned()));
+    assert_eq!(dispatch(&mut model, Msg::Settings(SettingsMsg::Start)), [Effect::Navigate(url)]);
+    let name = Msg::Settings(SettingsMsg::Name("exam".to_owned()));
     dispatch(&mut model, name);
     let url = "?cluster=exam&stores=7&preset=tinykv&scheduler=off&new=1".to_owned();
-    assert_eq!(dispatch(&mut model, Msg::Cluster(ClusterMsg::Start)), [Effect::Navigate(url)]);
-    dispatch(&mut model, Msg::Cluster(ClusterMsg::KeepCurrent(false)));
-    let effects = dispatch(&mut model, Msg::Cluster(ClusterMsg::Start));
+    assert_eq!(dispatch(&mut model, Msg::Settings(SettingsMsg::Start)), [Effect::Navigate(url)]);
+    dispatch(&mut model, Msg::Settings(SettingsMsg::KeepCurrent(false)));
+    let effects = dispatch(&mut model, Msg::Settings(SettingsMsg::Start));
     assert!(matches!(
         sent_messages(&effects)[..],
         [ToConductor::Reset { settings, .. }] if settings.stores == 7
@@ -258,12 +259,12 @@ fn generated_cluster_name_is_written_to_url() {
 #[test]
 fn hidden_inspector_sends_no_queries() {
     let mut model = opened_page();
-    dispatch(&mut model, StoreMsg::Watch(Some(Tab::Store)));
+    dispatch(&mut model, InspectorMsg::Watch(Some(Tab::Store)));
     assert_eq!(model.update(Event::Refresh, 5_000.0), [], "the summary comes from the frame");
     model.inspector.sections.insert(Section::Log);
-    dispatch(&mut model, StoreMsg::Watch(None));
+    dispatch(&mut model, InspectorMsg::Watch(None));
     assert_eq!(model.update(Event::Refresh, 10_000.0), []);
-    let effects = dispatch(&mut model, StoreMsg::Watch(Some(Tab::Store)));
+    let effects = dispatch(&mut model, InspectorMsg::Watch(Some(Tab::Store)));
     assert_eq!(sent_messages(&effects).len(), 1);
 }
 
@@ -396,12 +397,12 @@ pub(crate) fn receive_violation(model: &mut Model) -> Vec<Effect> {
 fn inspector_is_polled_only_while_it_is_visible() {
     let mut model = opened_page();
     assert_eq!(model.update(Event::Refresh, 5_000.0), []);
-    let effects = model.update(Event::Msg(StoreMsg::Watch(Some(Tab::Disk)).into()), 5_000.0);
+    let effects = model.update(Event::Msg(InspectorMsg::Watch(Some(Tab::Disk)).into()), 5_000.0);
     assert!(matches!(
         sent_messages(&effects)[..],
         [ToConductor::Query { query: Query::Rows(_), .. }]
     ));
-    model.update(Event::Msg(StoreMsg::Watch(None).into()), 5_000.0);
+    model.update(Event::Msg(InspectorMsg::Watch(None).into()), 5_000.0);
     assert_eq!(model.update(Event::Refresh, 10_000.0), []);
 }
 
@@ -412,7 +413,7 @@ fn violation_banner_stays_after_closing_details() {
     let mut stopped = frame(2_000);
     stopped.pace.running = false;
     receive_frame(&mut model, stopped.clone());
-    dispatch(&mut model, Msg::Store(StoreMsg::Select(Some(StoreId::new(2)))));
+    dispatch(&mut model, Msg::Inspector(InspectorMsg::Select(Some(StoreId::new(2)))));
     assert_eq!(model.side_panel.tab, Some(Tab::Store));
     assert!(model.session.pausing_violation().is_some());
     // The cluster is now paused at a later time, so the violation is no longer the cause.

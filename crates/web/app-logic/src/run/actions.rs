@@ -13,7 +13,6 @@ impl Session {
     /// Sends an action. The caller has checked [`Session::can_act`].
     pub(crate) fn act(&mut self, action: Action, purpose: Purpose) {
         if self.trace().is_none() {
-            self.startup.follows_script = false;
             self.record_action(&action);
         }
         let id = self.queries.add(purpose);
@@ -75,6 +74,9 @@ impl Session {
         let (Some(frame), Some(settings)) = (self.frame(), self.settings_for_continuation()) else {
             return;
         };
+        if self.queries.is_pending(&Purpose::Copy(actions.clone())) {
+            return;
+        }
         // Outstanding leases rely on the old election timeout.
         let may_change = settings.read_mode != ReadMode::Lease;
         let changes = TABLE

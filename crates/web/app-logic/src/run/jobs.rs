@@ -8,7 +8,7 @@ use crate::run::{Session, SessionChange, queries::Purpose};
 impl Purpose {
     /// Whether the request's result will replace the displayed run or time.
     const fn changes_view(&self) -> bool {
-        matches!(self, Self::OpenRun | Self::Compare | Self::Schedule | Self::Moves)
+        matches!(self, Self::OpenRun | Self::Moves)
     }
 
     /// Whether the request is a job that the user is waiting for.
@@ -65,7 +65,8 @@ impl Session {
         self.terminate_replay_worker();
         if loses_position {
             self.go_live();
-        } else if let Some(goal) = self.displayed_position() {
+        }
+        if let Some(goal) = self.displayed_position() {
             // The new replay worker has no position yet.
             self.queue_seek(goal, None);
         }
@@ -77,6 +78,9 @@ impl Session {
             self.send(ToConductor::EndWatch);
         }
         self.opening = None;
+        if let Some(player) = self.player_mut() {
+            player.pending_seek = None;
+        }
         self.queries.pending.retain(|_, purpose| !purpose.is_job());
         self.queries.job_at = None;
         self.changes.push(SessionChange::JobsCanceled);

@@ -26,7 +26,6 @@ mod admin;
 mod capability;
 mod challenge;
 pub(crate) mod effect;
-mod figure;
 pub mod history;
 mod jobs;
 mod live;
@@ -43,7 +42,6 @@ mod sandbox;
 mod seek;
 pub mod setup;
 pub mod speed;
-mod stages;
 mod startup;
 mod storage;
 pub mod theme;
@@ -51,20 +49,21 @@ mod time;
 mod trace;
 pub mod url;
 mod wait;
+mod waypoints;
 
-pub(crate) use self::player::is_same_instant;
 pub use self::{
     capability::Capability,
     phase::Phase,
     player::Player,
     recording::{Recording, Source},
     sandbox::Sandbox,
-    stages::{Stage, StagePosition, StageText},
     startup::Startup,
     storage::Storage,
     trace::{TracePlayer, TraceRun},
     wait::{DownloadProblem, DownloadProblemKind},
+    waypoints::{Waypoint, WaypointPosition, WaypointText},
 };
+pub(crate) use self::{player::is_same_instant, startup::DeferredAction};
 
 /// What the page shows. State that belongs to a mode lives in its variant, so leaving the mode
 /// drops it.
@@ -106,7 +105,7 @@ pub(crate) enum SessionChange {
     Live,
     /// A seek has completed.
     Position,
-    /// The player has reached a stage that is about this panel.
+    /// The player has reached a waypoint that is about this panel.
     Panel(Panel),
     /// The replay worker has been terminated, so its jobs will not be answered.
     JobsCanceled,

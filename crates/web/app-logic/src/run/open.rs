@@ -37,7 +37,13 @@ impl Session {
         if let Some(player) = self.player_mut() {
             player.next_seek = None;
         }
+        self.load_run(run, source);
+    }
+
+    /// Asks the replay worker for `run`, which then opens in the player.
+    pub(crate) fn load_run(&mut self, run: OtherRun, source: Source) {
         self.opening = Some(source);
+        self.queries.discard(&Purpose::OpenRun);
         let id = self.queries.add(Purpose::OpenRun);
         self.send(ToConductor::Watch { id, run });
     }
@@ -59,22 +65,6 @@ impl Session {
         }
     }
 
-    /// Replaces the displayed bug demo with the other schedule that was found for it.
-    pub(crate) fn on_schedule_found(&mut self, result: Result<ReplayResult, ReplayError>) {
-        // The user may have closed the demo in the meantime.
-        if !matches!(self.source(), Some(Source::Bug { .. })) {
-            return;
-        }
-        match result {
-            Ok(mut result) => {
-                if let Some(demo) = result.demo.take() {
-                    self.show_recording(Source::Bug { demo, has_bug: true }, result);
-                }
-            }
-            Err(error) => self.notify(PageNotice::NoMoment(error)),
-        }
-    }
-
     /// Opens the player at the recording's moment of interest.
     pub(super) fn show_recording(&mut self, source: Source, mut result: ReplayResult) {
         let opening_frame = result.frame.take();
@@ -86,8 +76,8 @@ impl Session {
         let Some(newest) = recording.run.newest.clone() else {
             return;
         };
-        let index = recording.first_stage;
-        let stage = recording.stages.get(index).cloned();
+        let index = recording.first_waypoint;
+        let waypoint = recording.waypoints.get(index).cloned();
         let resumes = match self.replace_player(None) {
             Some(previous) => previous.resumes,
             None => self.pause_cluster(),
@@ -102,10 +92,12 @@ impl Session {
         self.show_frame(frame);
         self.select_leader();
 
-        match (self.setup.options.at.take(), stage) {
+        match (self.setup.options.at.take(), waypoint) {
             (Some(at), _) => self.seek(Goal::Time(at), None),
-            (None, Some(stage)) if stage.at == shown => self.point_out_stage(index, &stage),
-            (None, Some(_)) => self.show_stage(index),
+            (None, Some(waypoint)) if waypoint.at == shown => {
+                self.point_out_waypoint(index, &waypoint)
+            }
+            (None, Some(_)) => self.show_waypoint(index),
             (None, None) => {}
         }
     }

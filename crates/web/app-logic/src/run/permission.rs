@@ -48,7 +48,7 @@ mod tests {
             self, all_commands,
             tests::{actions, dispatch_actions, open_page},
         },
-        features::settings::ClusterMsg,
+        features::settings::SettingsMsg,
         fixtures::frame,
         run::{notices::PageNotice, setup::Setup},
     };
@@ -71,7 +71,7 @@ mod tests {
             Some(&PageNotice::NotAllowed)
         );
         assert_eq!(dispatch_actions(&mut model, Msg::Act(crash.clone())), [crash]);
-        let start = Msg::Cluster(ClusterMsg::Start);
+        let start = Msg::Settings(SettingsMsg::Start);
         model.settings.keeps_cluster = false;
         assert_eq!(model.update(Event::Msg(start), 0.0), []);
     }

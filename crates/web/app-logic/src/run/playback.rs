@@ -1,4 +1,4 @@
-//! Plays a run: from stage to stage, with time to read each one.
+//! Plays a run: from waypoint to waypoint, with time to read each one.
 
 use std::ops::Range;
 
@@ -11,10 +11,10 @@ use crate::{
     run::{Player, Session, player::Cursor, speed::Speed},
 };
 
-/// At the automatic speed, the longest real time from one stage to the next, in milliseconds.
+/// At the automatic speed, the longest real time from one waypoint to the next, in milliseconds.
 const MAX_TRANSITION_MS: u64 = 6_000;
 
-/// The slowest automatic speed between stages, in thousandths of real time. A message then takes
+/// The slowest automatic speed between waypoints, in thousandths of real time. A message then takes
 /// about half a second.
 const MIN_TRANSITION_SPEED: u32 = 20;
 
@@ -27,20 +27,20 @@ const MAX_STEP_MS: f64 = 300.0;
 pub(crate) struct Playing {
     /// The real time of the last step, in milliseconds.
     last_ms: f64,
-    /// The real time until which the player stays at a stage, in milliseconds.
+    /// The real time until which the player stays at a waypoint, in milliseconds.
     reading_until_ms: f64,
     /// Whether an `Effect::AdvancePlayback` is pending.
     is_scheduled: bool,
 }
 
 impl Player {
-    /// The next stage, if the run's stages have texts to stop for.
+    /// The next waypoint, if the run's waypoints have texts to stop for.
     pub(super) fn narrated_target(&self) -> Option<usize> {
-        self.next_stage().filter(|_| self.is_narrated())
+        self.next_waypoint().filter(|_| self.is_narrated())
     }
 
     fn is_narrated(&self) -> bool {
-        self.stages().iter().any(|stage| stage.text.is_some())
+        self.waypoints().iter().any(|waypoint| waypoint.text.is_some())
     }
 
     /// The speed in thousandths of real time, at a frame with `pace`.
@@ -48,9 +48,9 @@ impl Player {
         let Some(target) = self.narrated_target().filter(|_| self.speed == Speed::Auto) else {
             return self.speed.permille(pace);
         };
-        let stages = self.stages();
-        let start = target.checked_sub(1).map_or(self.begin(), |previous| stages[previous].at);
-        let permille = stages[target].at.since(start) / MAX_TRANSITION_MS;
+        let waypoints = self.waypoints();
+        let start = target.checked_sub(1).map_or(self.begin(), |previous| waypoints[previous].at);
+        let permille = waypoints[target].at.since(start) / MAX_TRANSITION_MS;
         u32::try_from(permille).unwrap_or(u32::MAX).max(MIN_TRANSITION_SPEED)
     }
 }
@@ -76,8 +76,6 @@ impl Session {
             .is_some_and(|player| player.recording.is_some() || player.has_steps())
         {
             self.play(real_ms);
-        } else if let Some(period) = self.figure_period_to_replay() {
-            self.play_period(period, real_ms);
         } else if self.is_present() {
             self.run(if self.is_running() { Run::Pause } else { Run::Play });
         } else {
@@ -94,13 +92,13 @@ impl Session {
         };
         let mut playing =
             Playing { last_ms: real_ms, reading_until_ms: real_ms, is_scheduled: false };
-        let starts_over = player.is_narrated() && player.next_stage().is_none();
+        let starts_over = player.is_narrated() && player.next_waypoint().is_none();
         if starts_over {
-            playing.reading_until_ms += player.stages()[0].reading_ms();
+            playing.reading_until_ms += player.waypoints()[0].reading_ms();
         }
         player.playing = Some(playing);
         if starts_over {
-            self.arrive_at_stage(0);
+            self.arrive_at_waypoint(0);
         } else if !player.is_narrated() && end.is_some_and(|end| player.frame.now >= end) {
             let begin = player.begin();
             self.seek(Goal::Time(begin), None);
@@ -151,7 +149,7 @@ impl Session {
         let elapsed_us = elapsed_ms.clamp(MIN_STEP_MS, MAX_STEP_MS) * f64::from(permille);
         let mut next = player.frame.now.plus(elapsed_us as u64);
         if let Some(index) = player.narrated_target() {
-            return self.advance_toward_stage(index, next, real_ms);
+            return self.advance_toward_waypoint(index, next, real_ms);
         }
         if player.is_narrated() {
             return self.stop_playing();
@@ -169,21 +167,21 @@ impl Session {
         );
     }
 
-    fn advance_toward_stage(&mut self, index: usize, next: VirtualTime, real_ms: f64) {
+    fn advance_toward_waypoint(&mut self, index: usize, next: VirtualTime, real_ms: f64) {
         let Some(player) = self.player_mut() else {
             return;
         };
-        let stage = &player.stages()[index];
-        if next < stage.at {
+        let waypoint = &player.waypoints()[index];
+        if next < waypoint.at {
             player.cursor = Some(Cursor { index, has_arrived: false });
             return self.queue_seek(Goal::Time(next), None);
         }
-        let reading_until_ms = real_ms + stage.reading_ms();
-        if index + 1 == player.stages().len() {
+        let reading_until_ms = real_ms + waypoint.reading_ms();
+        if index + 1 == player.waypoints().len() {
             player.playing = None;
         } else if let Some(playing) = &mut player.playing {
             playing.reading_until_ms = reading_until_ms;
         }
-        self.arrive_at_stage(index);
+        self.arrive_at_waypoint(index);
     }
 }

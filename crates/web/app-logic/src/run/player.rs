@@ -1,4 +1,4 @@
-//! The player: a position in the past of a cluster or in a recording, and the stages around it.
+//! The player: a position in the past of a cluster or in a recording, and the waypoints around it.
 
 use std::rc::Rc;
 
@@ -10,7 +10,7 @@ use types::{
     time::{US_PER_MS, VirtualTime},
 };
 
-use crate::run::{Recording, Session, Stage, playback::Playing, speed::Speed};
+use crate::run::{Recording, Session, Waypoint, playback::Playing, speed::Speed};
 
 /// Election timeouts above this limit are assumed to be set by a script to suppress elections.
 const MAX_NORMAL_ELECTION_TIMEOUT_MS: u64 = 10_000;
@@ -20,8 +20,8 @@ pub struct Player {
     pub(crate) frame: Rc<Frame>,
     /// `None` for the past of the cluster.
     pub(crate) recording: Option<Box<Recording>>,
-    /// The steps of an operation. While there are any, they replace the stages of the recording.
-    pub(super) steps: Vec<Stage>,
+    /// The steps of an operation. While there are any, they replace the waypoints of the recording.
+    pub(super) steps: Vec<Waypoint>,
     /// `None` after the user has sought freely.
     pub(super) cursor: Option<Cursor>,
     /// `None` while paused.
@@ -36,7 +36,7 @@ pub struct Player {
     pub(super) next_seek: Option<Seek>,
 }
 
-/// The stage that the player was sent to. The position cannot tell, because stages can share one.
+/// The waypoint that the player was sent to. The position cannot tell, because waypoints can share one.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct Cursor {
     pub(super) index: usize,
@@ -75,9 +75,9 @@ impl Player {
         !self.steps.is_empty()
     }
 
-    pub(crate) fn stages(&self) -> &[Stage] {
+    pub(crate) fn waypoints(&self) -> &[Waypoint] {
         match &self.recording {
-            Some(recording) if self.steps.is_empty() => &recording.stages,
+            Some(recording) if self.steps.is_empty() => &recording.waypoints,
             _ => &self.steps,
         }
     }
@@ -87,31 +87,31 @@ impl Player {
         self.recording.is_some() || self.has_steps() || self.until.is_some()
     }
 
-    /// The stage that the run is at or is moving toward. Steps describe only their own moments, and
-    /// no stage describes the time before the first one.
-    pub(crate) fn current_stage(&self) -> Option<usize> {
+    /// The waypoint that the run is at or is moving toward. Steps describe only their own moments, and
+    /// no waypoint describes the time before the first one.
+    pub(crate) fn current_waypoint(&self) -> Option<usize> {
         if let Some(cursor) = self.cursor {
             return Some(cursor.index);
         }
         let now = self.frame.now;
-        if self.has_steps() || now < self.stages().first()?.at {
+        if self.has_steps() || now < self.waypoints().first()?.at {
             return None;
         }
-        self.stages().iter().position(|stage| stage.at >= now)
+        self.waypoints().iter().position(|waypoint| waypoint.at >= now)
     }
 
-    pub(super) fn previous_stage(&self) -> Option<usize> {
+    pub(super) fn previous_waypoint(&self) -> Option<usize> {
         match self.cursor {
             Some(cursor) => cursor.index.checked_sub(1),
-            None => self.stages().iter().rposition(|stage| stage.at < self.frame.now),
+            None => self.waypoints().iter().rposition(|waypoint| waypoint.at < self.frame.now),
         }
     }
 
-    pub(super) fn next_stage(&self) -> Option<usize> {
+    pub(super) fn next_waypoint(&self) -> Option<usize> {
         match self.cursor {
             Some(Cursor { index, has_arrived: false }) => Some(index),
-            Some(Cursor { index, .. }) => (index + 1 < self.stages().len()).then_some(index + 1),
-            None => self.stages().iter().position(|stage| stage.at > self.frame.now),
+            Some(Cursor { index, .. }) => (index + 1 < self.waypoints().len()).then_some(index + 1),
+            None => self.waypoints().iter().position(|waypoint| waypoint.at > self.frame.now),
         }
     }
 }

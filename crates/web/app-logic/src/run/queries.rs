@@ -58,8 +58,6 @@ pub enum Purpose {
     Disks,
     /// To show a past state of the cluster.
     Moment,
-    /// To compare a run with an injected bug and the same run without it.
-    Compare,
     /// To answer a *Why?* query.
     Why,
     /// To list the steps of an operation.
@@ -84,8 +82,6 @@ pub enum Purpose {
     Undo,
     /// To divide the run into the stages of a figure.
     Figure,
-    /// To find another sequence of events that triggers an injected bug.
-    Schedule,
     /// To start a new cluster from the displayed moment, and to perform these actions on it.
     Copy(Vec<Action>),
     /// An action requested by the host page, with its request id.

@@ -3,13 +3,13 @@
 use std::rc::Rc;
 
 use protocol::{
-    BUILT_IN_SCENARIOS, Demo, OtherRun, ReplayResult,
+    BUILT_IN_SCENARIOS, OtherRun, ReplayResult,
     course::{CourseRun, CourseTest},
     lesson::{CorrectRun, Text},
 };
 use types::{id::StoreId, time::VirtualTime};
 
-use crate::run::{RunState, Session, Stage, TraceRun, history::History};
+use crate::run::{RunState, Session, TraceRun, Waypoint, history::History};
 
 #[derive(Debug, Clone, PartialEq)]
 pub struct Recording {
@@ -17,15 +17,15 @@ pub struct Recording {
     /// The title that the run's author gave it.
     pub title: Option<Text>,
     pub(crate) begin: VirtualTime,
-    pub(crate) stages: Vec<Stage>,
-    /// The index of the stage at which the run opens.
-    pub(crate) first_stage: usize,
+    pub(crate) waypoints: Vec<Waypoint>,
+    /// The index of the waypoint at which the run opens.
+    pub(crate) first_waypoint: usize,
     pub(crate) run: RunState,
     /// The store that was selected in the cluster before the recording replaced it.
     pub(super) cluster_selection: Option<StoreId>,
 }
 
-/// Where a recording comes from. That determines its stages, and nothing else about the player.
+/// Where a recording comes from. That determines its waypoints, and nothing else about the player.
 #[derive(Debug, Clone, PartialEq)]
 pub enum Source {
     /// A share link or a file.
@@ -33,7 +33,7 @@ pub enum Source {
     /// A figure from a link, or a scenario, with its ID if it is built in.
     Scenario(Option<&'static str>),
     /// The demo of an injected bug, or the same run on correct Raft.
-    Bug { demo: Box<Demo>, has_bug: bool },
+    Bug { bug: String, has_bug: bool },
     CourseTest {
         test: Box<CourseTest>,
         has_bug: bool,
@@ -42,8 +42,8 @@ pub enum Source {
     },
     /// The user's moves in a challenge on correct Raft, with their outcome once it is known.
     WithoutBug(Option<Box<CorrectRun>>),
-    /// *Crash here*, with the stages of the crash and the restart.
-    Crash(Vec<Stage>),
+    /// *Crash here*, with the waypoints of the crash and the restart.
+    Crash(Vec<Waypoint>),
     /// A run of a student's own Raft.
     Trace(TraceRun),
 }
@@ -56,7 +56,7 @@ impl Source {
                 Self::Scenario(BUILT_IN_SCENARIOS.into_iter().find(|known| known == id))
             }
             OtherRun::Scenario(_) => Self::Scenario(None),
-            OtherRun::Bug { demo, has_bug } => Self::Bug { demo: demo.clone(), has_bug: *has_bug },
+            OtherRun::Bug { bug, has_bug } => Self::Bug { bug: bug.clone(), has_bug: *has_bug },
             OtherRun::Test { test, has_bug } => {
                 Self::CourseTest { test: test.clone(), has_bug: *has_bug, outcome: None }
             }
@@ -83,28 +83,28 @@ impl Recording {
         if source == Source::Shared && !result.stages.all.is_empty() {
             source = Source::Scenario(None);
         }
-        let stages = match &mut source {
-            Source::Scenario(_) | Source::Bug { .. } => Stage::all_of_figure(&result.stages),
+        let waypoints = match &mut source {
+            Source::Scenario(_) | Source::Bug { .. } => Waypoint::all_of_figure(&result.stages),
             Source::CourseTest { test, outcome, .. } => {
                 *outcome = result.test;
-                Stage::all_of_test(test, outcome.as_deref()?, newest.now)
+                Waypoint::all_of_test(test, outcome.as_deref()?, newest.now)
             }
-            Source::Crash(stages) => std::mem::take(stages),
+            Source::Crash(waypoints) => std::mem::take(waypoints),
             Source::WithoutBug(outcome) => {
                 *outcome = result.correct_run;
-                Stage::all_of_correct_run(outcome.as_deref()?, newest.now)
+                Waypoint::all_of_correct_run(outcome.as_deref()?, newest.now)
             }
-            Source::Shared => Stage::all_of_history(&history, newest.now),
+            Source::Shared => Waypoint::all_of_history(&history, newest.now),
             Source::Trace(_) => Vec::new(),
         };
-        let last_stage = stages.len().saturating_sub(1);
-        let first_stage = match &source {
+        let last_waypoint = waypoints.len().saturating_sub(1);
+        let first_waypoint = match &source {
             // Users save a run right after the event that matters.
-            Source::Shared => last_stage,
-            Source::CourseTest { outcome: Some(run), .. } if run.failure.is_some() => last_stage,
+            Source::Shared => last_waypoint,
+            Source::CourseTest { outcome: Some(run), .. } if run.failure.is_some() => last_waypoint,
             // This is where the rule acts.
-            Source::WithoutBug(_) => last_stage.saturating_sub(1),
-            _ => result.stages.first.min(last_stage),
+            Source::WithoutBug(_) => last_waypoint.saturating_sub(1),
+            _ => result.stages.first.min(last_waypoint),
         };
         let violation = result.violation.map(Rc::from);
         let run = RunState { newest: Some(Rc::new(newest)), history, violation };
@@ -112,8 +112,8 @@ impl Recording {
             source,
             title: result.stages.title,
             begin,
-            stages,
-            first_stage,
+            waypoints,
+            first_waypoint,
             run,
             cluster_selection,
         })
@@ -138,8 +138,10 @@ impl Session {
     pub fn time_parameter(&self) -> Option<String> {
         let recording = self.recording()?;
         let now = self.frame()?.now;
-        let is_default =
-            recording.stages.get(recording.first_stage).is_some_and(|stage| stage.at == now);
+        let is_default = recording
+            .waypoints
+            .get(recording.first_waypoint)
+            .is_some_and(|waypoint| waypoint.at == now);
         (!is_default).then(|| format!("{}.{:06}", now.get() / 1_000_000, now.get() % 1_000_000))
     }
 }

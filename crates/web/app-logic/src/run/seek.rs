@@ -171,7 +171,7 @@ impl Session {
         let player = self.player()?;
         let frame = &player.frame;
         Some(match player.cursor {
-            Some(Cursor { index, has_arrived: true }) => player.stages()[index].goal,
+            Some(Cursor { index, has_arrived: true }) => player.waypoints()[index].goal,
             // The last event before a reload has the same time as the restart after it.
             _ if self.shows_state_before_reload() => {
                 Goal::Moment(ReplayMoment { event: frame.event, now: Some(frame.now) })
@@ -184,6 +184,9 @@ impl Session {
     pub(crate) fn go_live(&mut self) {
         if self.has_pending_view_job() {
             self.terminate_replay_worker();
+        }
+        if self.shows_figure() {
+            return self.stop_playing();
         }
         let Some(player) = self.replace_player(None) else {
             return;

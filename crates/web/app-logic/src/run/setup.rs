@@ -302,7 +302,9 @@ impl Setup {
     #[must_use]
     pub fn worker_role(&self) -> &'static str {
         let is_copy = self.cluster.is_copy() && self.lesson.is_none();
-        match (self.continues_recording() || is_copy, self.is_simulated()) {
+        // The replay worker's program can be the conductor too, which saves a figure one download.
+        let is_figure = self.plays_figures() && self.options.scenario.is_some();
+        match (self.continues_recording() || is_copy || is_figure, self.is_simulated()) {
             (true, _) => "continued",
             (false, true) => "simulated",
             (false, false) => "conductor",

@@ -25,7 +25,6 @@ pub(crate) fn describe_admin_command(command: &AdminCommand, store: StoreId) -> 
         AdminCommand::CompactLog { keep } => {
             message!(store_message(key!("done-compact"), store), keep = *keep as usize)
         }
-        AdminCommand::Recover(_) => store_message(key!("done-force-config"), store),
         AdminCommand::Campaign => store_message(key!("done-campaign"), store),
         AdminCommand::ForgetLeader => store_message(key!("done-forget-leader"), store),
         AdminCommand::Step(step) => self::describe_operator_step(step, store),
@@ -137,9 +136,6 @@ pub(crate) fn describe_error(error: AdminError) -> Message {
         AdminError::BadSplitKey => message!("admin-bad-split-key"),
         AdminError::TooFewKeys => message!("admin-too-few-keys"),
         AdminError::NothingToCompact => message!("admin-nothing-to-compact"),
-        AdminError::SurvivorChanged(store) => store_message(key!("admin-survivor-changed"), store),
-        AdminError::QuorumRestored => message!("admin-quorum-restored"),
-        AdminError::Superseded => message!("admin-superseded"),
         AdminError::Expired => message!("admin-expired"),
         AdminError::NoOperator => message!("admin-no-operator"),
         AdminError::Unsupported => message!("admin-unsupported"),

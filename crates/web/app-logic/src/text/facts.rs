@@ -91,7 +91,6 @@ fn describe_body(body: &FactBody, peers: &[PeerMeta], tick_us: u64) -> Message {
         FactBody::AppliedWithoutEffect { at } => {
             message!("fact-no-effect", index = at.index.to_string())
         }
-        FactBody::Recovering(_) => message!("fact-recovering"),
         FactBody::PeerRemoved { .. } => message!("fact-peer-removed"),
         FactBody::Merged { target } => {
             message!("fact-merged", target = target.to_string())
@@ -116,7 +115,6 @@ fn describe_region_change(region: &Region, by: RegionChange) -> Message {
         RegionChange::PrepareMerge => key!("fact-region-prepare-merge"),
         RegionChange::CommitMerge => key!("fact-region-commit-merge"),
         RegionChange::RollbackMerge => key!("fact-region-rollback-merge"),
-        RegionChange::Recovery => key!("fact-region-recovery"),
     };
     let stores: Vec<_> = region.peers.iter().map(|peer| peer.store).collect();
     let (start, end) = display_bounds(&region.start, &region.end);

@@ -247,9 +247,6 @@ pub fn describe_misuse(misuse: &Misuse) -> Message {
         Misuse::OwnServers => message!("misuse-own-servers"),
         Misuse::RunEnded => message!("misuse-run-ended"),
         Misuse::FixedMembership => message!("misuse-fixed-membership"),
-        Misuse::HasQuorum { region } => region_message(key!("misuse-has-quorum"), *region),
-        Misuse::NoSurvivor { region } => region_message(key!("misuse-no-survivor"), *region),
-        Misuse::Recovering { region } => region_message(key!("misuse-recovering"), *region),
         Misuse::NamesNewIds => message!("misuse-names-new-ids"),
         Misuse::BadVoters => message!("misuse-bad-voters"),
         Misuse::UnderLease { name } => {
@@ -489,7 +486,6 @@ pub fn describe_action(action: &Action) -> Message {
             message!("done-start-workload", rate = workload.per_second.to_string())
         }
         Action::AddStore => message!("done-add-store"),
-        Action::Recover { region } => region_message(key!("done-recover"), *region),
         Action::ForgetRoutes => message!("done-forget-routes"),
         Action::Rule { store, name: None } => store_message(key!("done-rule-correct"), *store),
         Action::Rule { store, name: Some(name) } => {

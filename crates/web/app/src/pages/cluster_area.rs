@@ -5,7 +5,6 @@ use yew::prelude::*;
 
 use crate::{
     features::{
-        bugs::Comparison,
         caption::Caption,
         playback::{PlaybackBar, RunHeading},
         regions::RegionBar,
@@ -26,26 +25,21 @@ pub(super) struct ClusterAreaProps {
 
 #[function_component]
 pub(super) fn ClusterArea(props: &ClusterAreaProps) -> Html {
-    let is_comparing = *use_selector(|page| page.bugs.comparison.is_some());
     let is_lesson = *use_selector(shows_lesson);
     html! {
         <main class="cluster-area" translate="no">
             <RunHeading />
-            if is_comparing {
-                <Comparison />
-            } else {
-                // In a lesson, only the author speaks.
-                if !is_lesson {
-                    <Caption />
-                }
-                <RegionBar />
-                <div class="cluster-area__view">
-                    <Stage />
-                    { props.aside.clone() }
-                </div>
-                { props.children.clone() }
-                <PlaybackBar />
+            // In a lesson, only the author speaks.
+            if !is_lesson {
+                <Caption />
             }
+            <RegionBar />
+            <div class="cluster-area__view">
+                <Stage />
+                { props.aside.clone() }
+            </div>
+            { props.children.clone() }
+            <PlaybackBar />
         </main>
     }
 }

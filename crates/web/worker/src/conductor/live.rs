@@ -204,12 +204,11 @@ impl Live {
             ToConductor::Hook(Hook::PanicReplay) => self.replay.send(&ToReplay::Panic),
             ToConductor::Credit => self.frames.credit = true,
             ToConductor::Visible(visible) => self.set_visible(visible),
-            ToConductor::Script { lines, sequel, line_numbers, at, stages } => {
-                self.begin_script(lines, sequel, &line_numbers, at, stages);
+            ToConductor::Script { lines, sequel, line_numbers, at } => {
+                self.begin_script(lines, sequel, &line_numbers, at);
             }
             ToConductor::PlayScript(lines) => self.play_script(lines),
             ToConductor::CancelScript => self.cancel_fast_forward(),
-            ToConductor::SkipToStage => self.skip_to_stage(),
             ToConductor::Show(region) => {
                 self.conductor.select_region(region);
                 self.frames.stale = true;

@@ -319,14 +319,9 @@ impl ReplayWorker {
 
     pub(super) fn on_message(&mut self, message: FromReplay) {
         match message {
-            FromReplay::Done { id, answer, is_unusable, demo: found } => {
+            FromReplay::Done { id, answer, is_unusable } => {
                 if is_unusable && matches!(self.recording, Loaded::Own(_)) {
                     self.recording = Loaded::None;
-                }
-                // Remember the demo that the job returned, so that a restarted worker reopens it
-                // instead of the original one.
-                if let (Some(OtherRun::Bug { demo, .. }), Some(found)) = (&mut self.file, found) {
-                    *demo = found;
                 }
                 if self.jobs.remove(&id) && id != FOLLOW_REQUEST_ID {
                     PAGE.send_encoded(&answer);

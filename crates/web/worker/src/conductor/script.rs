@@ -1,7 +1,5 @@
 //! Runs scenario scripts on a simulated cluster.
 
-use std::collections::VecDeque;
-
 use frames::action::Action;
 use protocol::{FromConductor, Run, ScriptFailure};
 use scenario::{Script, ScriptStep};
@@ -22,21 +20,6 @@ pub(super) struct Scripts {
     pub(super) is_task: bool,
     /// The time to pause at, or `None` to pause at the end of `before`.
     at: Option<VirtualTime>,
-    /// For each stage that is still ahead, the number of lines of `after` that remain there.
-    stages: VecDeque<usize>,
-}
-
-impl Scripts {
-    /// Notifies the page if `after` is at the next stage, and returns whether it is.
-    fn report_stage(&mut self, now: VirtualTime) -> bool {
-        let remaining = self.after.as_ref().map(Script::remaining_lines);
-        let is_reached = self.stages.front().is_some_and(|lines| Some(*lines) == remaining);
-        if is_reached {
-            self.stages.pop_front();
-            PAGE.send(&FromConductor::StageReached(now));
-        }
-        is_reached
-    }
 }
 
 /// The result of advancing a script.
@@ -58,11 +41,9 @@ impl Live {
         sequel: Vec<String>,
         line_numbers: &[u32],
         at: Option<VirtualTime>,
-        stages: Vec<usize>,
     ) {
         self.apply_run_command(Run::Pause);
-        self.scripts =
-            Scripts { is_preparing: true, at, stages: stages.into(), ..Scripts::default() };
+        self.scripts = Scripts { is_preparing: true, at, ..Scripts::default() };
         if !self.is_simulated {
             return self.end_script(Err(ScriptFailure::NeedsSimulatedDisks));
         }
@@ -117,11 +98,6 @@ impl Live {
         let has_reached = |at| frame.now >= at && next_at.is_none_or(|next| next > at);
         let step = script.next_at_any_speed(&frame);
         let prefix = script.error_prefix();
-        let is_between_lines = matches!(step, Ok(ScriptStep::Advance(_) | ScriptStep::End));
-        if is_after && is_between_lines && scripts.report_stage(frame.now) {
-            self.pause_at_stage();
-            return ScriptPoll::Acted;
-        }
         match step {
             Ok(ScriptStep::Advance(_)) if is_preparing && at.is_some_and(has_reached) => {
                 self.end_script(Ok(is_after));
@@ -137,10 +113,7 @@ impl Live {
             Ok(ScriptStep::End) => {
                 scripts.before = None;
                 match at {
-                    None => {
-                        scripts.report_stage(frame.now);
-                        self.end_script(Ok(false));
-                    }
+                    None => self.end_script(Ok(false)),
                     Some(_) if is_preparing => {}
                     Some(_) => PAGE.send(&FromConductor::Scripted(Ok(true))),
                 }
@@ -150,28 +123,10 @@ impl Live {
         ScriptPoll::Acted
     }
 
-    /// Fast-forwards to the next stage.
-    pub(super) fn skip_to_stage(&mut self) {
-        if !self.scripts.is_preparing && !self.scripts.stages.is_empty() {
-            self.apply_run_command(Run::Pause);
-            self.scripts.is_preparing = true;
-            self.scripts.at = None;
-        }
-    }
-
     /// Gives up a script that is fast-forwarding. The cluster stays where the script has got to.
     pub(super) fn cancel_fast_forward(&mut self) {
         if self.scripts.is_preparing {
             self.end_script(Err(ScriptFailure::Canceled));
-        }
-    }
-
-    /// Pauses the cluster, unless it is fast-forwarding to a time.
-    fn pause_at_stage(&mut self) {
-        if !self.scripts.is_preparing || self.scripts.at.is_none() {
-            self.scripts.is_preparing = false;
-            self.apply_run_command(Run::Pause);
-            self.send_frame_now();
         }
     }
 
@@ -193,11 +148,6 @@ impl Live {
     pub(super) fn cancel_script(&mut self) {
         self.scripts.is_task = false;
         self.scripts.after = None;
-        self.scripts.stages.clear();
-        if self.scripts.before.is_none() && self.scripts.at.is_none() {
-            // Stop skipping to a stage.
-            self.scripts.is_preparing = false;
-        }
         if !self.scripts.is_preparing {
             self.scripts.before = None;
         }

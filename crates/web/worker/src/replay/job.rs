@@ -12,9 +12,8 @@ use cluster::{
 use frames::Frame;
 use mutants::RULE_REGISTRIES;
 use protocol::{
-    Answer, Compared, Demo, Hashes, OtherRun, Query, QueryError, ReplayError, ReplayJob,
-    ReplayMoment, ReplayResult, StoreHash, course::CourseRun, lesson::CorrectRun,
-    shared_figure::LinkPayload,
+    Answer, Hashes, OtherRun, Query, QueryError, ReplayError, ReplayJob, ReplayMoment,
+    ReplayResult, StoreHash, course::CourseRun, lesson::CorrectRun, shared_figure::LinkPayload,
 };
 use scenario::{Scenario, StagedRun, bug, course};
 use types::{time::VirtualTime, verdict::Violation};
@@ -30,8 +29,6 @@ type OnProgress = fn(VirtualTime);
 /// Results from running a scenario, a bug demo or a course test.
 #[derive(Default)]
 struct Findings {
-    /// The bug demo that was opened.
-    demo: Option<Box<Demo>>,
     /// The first invariant violation.
     violation: Option<Box<Violation>>,
     /// The result of a course test.
@@ -90,7 +87,11 @@ fn record_run(
             }
             return Recording::decode_any(&payload.recording).map_err(unreadable);
         }
-        OtherRun::Bug { demo, has_bug } => return record_demo(demo, *has_bug, found),
+        OtherRun::Bug { bug, has_bug } => {
+            let result = bug::run_demo(bug, *has_bug, RULE_REGISTRIES).map_err(prepare_error)?;
+            found.violation = result.violation.map(Box::new);
+            return Ok(found.take_stages(result.run));
+        }
         OtherRun::Test { test, has_bug } => {
             let result =
                 course::run_test(test, *has_bug, RULE_REGISTRIES).map_err(prepare_error)?;
@@ -107,13 +108,6 @@ fn record_run(
     };
     let run = scenario::run(&scenario, RULE_REGISTRIES, on_progress).map_err(prepare_error)?;
     Ok(found.take_stages(run))
-}
-
-fn record_demo(demo: &Demo, has_bug: bool, found: &mut Findings) -> Result<Recording, ReplayError> {
-    let result = bug::run_demo(demo, has_bug, RULE_REGISTRIES).map_err(prepare_error)?;
-    found.demo = Some(Box::new(demo.clone()));
-    found.violation = result.violation.map(Box::new);
-    Ok(found.take_stages(result.run))
 }
 
 fn unreadable(reason: impl Display) -> ReplayError {
@@ -138,19 +132,11 @@ pub fn run_job(
 ) -> Result<ReplayResult, ReplayError> {
     update_recording(recording, playback)?;
     let mut found = Findings::default();
-    let other_run = match job {
-        ReplayJob::Open(run) => Some(record_run(run, &mut found, on_progress)?),
-        ReplayJob::OtherSchedule { demo, invariant } => {
-            let demo = bug::find_alternative_schedule(demo, *invariant, RULE_REGISTRIES)
-                .ok_or(ReplayError::NoSchedule)?;
-            Some(record_demo(&demo, true, &mut found)?)
-        }
-        _ => None,
-    };
-    let playback = match other_run {
-        Some(recording) => playback.insert(Playback::new(recording, RULE_REGISTRIES)),
-        None => playback.as_mut().ok_or_else(|| unreadable("no recording is open"))?,
-    };
+    if let ReplayJob::Open(run) = job {
+        let recording = record_run(run, &mut found, on_progress)?;
+        *playback = Some(Playback::new(recording, RULE_REGISTRIES));
+    }
+    let playback = playback.as_mut().ok_or_else(|| unreadable("no recording is open"))?;
 
     // Nothing waits for a background catch-up, so it reports no progress.
     playback.set_progress_callback(match job {
@@ -193,11 +179,8 @@ pub fn run_job(
         ReplayJob::OnRealDisks { is_live, .. } => seek_to_end_if_live(playback, is_live)?,
         ReplayJob::Copy { .. } => {}
         ReplayJob::Follow => catch_up_with_recording(playback)?,
-        ReplayJob::Frames | ReplayJob::Open(_) | ReplayJob::OtherSchedule { .. } => {
+        ReplayJob::Frames | ReplayJob::Open(_) => {
             return build_overview(playback, found, on_progress);
-        }
-        ReplayJob::Compare { ref demo } => {
-            result.compared = Some(compare_demo_runs(demo, on_progress)?.into());
         }
         ReplayJob::Query(query) => result.answer = Some(Box::new(answer_query(playback, query))),
     }
@@ -220,7 +203,6 @@ fn build_overview(
     Ok(ReplayResult {
         frame,
         stages: Box::new(found.stages),
-        demo: found.demo,
         violation: found.violation,
         test: found.test,
         correct_run: found.correct_run,
@@ -306,17 +288,6 @@ fn sample_frames(
         return Err(ReplayError::Diverged { reason: "the run hash differs".to_owned() });
     }
     Ok(frames)
-}
-
-/// Runs a demo with and without its bug and finds the first difference.
-fn compare_demo_runs(demo: &Demo, on_progress: OnProgress) -> Result<Compared, ReplayError> {
-    let [with_bug, without] = bug::record_both(demo, RULE_REGISTRIES).map_err(prepare_error)?;
-    let with_bug = sample_frames(&mut Playback::new(with_bug, RULE_REGISTRIES), on_progress)?;
-    let without = sample_frames(&mut Playback::new(without, RULE_REGISTRIES), on_progress)?;
-    Ok(Compared {
-        difference: bug::first_difference(&with_bug, &without),
-        runs: [with_bug, without],
-    })
 }
 
 /// Answers a query as a live store or its database would.

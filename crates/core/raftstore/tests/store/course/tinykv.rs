@@ -246,7 +246,7 @@ pub(crate) fn peer_storage_clear_meta() {
     let count = |env: &TestEnv| tables.map(|table| env.row_keys(1, table).len());
     assert_eq!(count(&follower.env), [2, 1, 1, 1], "two runs of entries");
     let tombstone = StoreMessage {
-        epoch: RegionEpoch { generation: 0, conf_ver: 2, version: 1 },
+        epoch: RegionEpoch { conf_ver: 2, version: 1 },
         body: PeerMessage::Tombstone { committed: LogPosition::default() },
         ..TestEnv::store_message(2, 1, 9, MessageBody::TimeoutNow)
     };
@@ -351,7 +351,7 @@ pub(crate) fn is_initial_msg() {
 }
 
 const fn epoch(conf_ver: u64, version: u64) -> RegionEpoch {
-    RegionEpoch { generation: 0, conf_ver, version }
+    RegionEpoch { conf_ver, version }
 }
 
 #[test]

@@ -1,8 +1,6 @@
 //! A native stand-in for the page's runtime. It performs the model's effects with the real lesson
 //! worker, symptom finder and replay jobs, and with the files in `www`.
 
-mod conductor;
-
 use std::{collections::VecDeque, fs, path::Path, sync::LazyLock};
 
 use app_logic::{
@@ -10,15 +8,14 @@ use app_logic::{
     run::setup::Setup,
 };
 use cluster::{Server, sim::Simulation};
+use fake_conductor::FakeConductor;
 use protocol::{
-    ToConductor,
+    FromConductor, ToConductor,
     lesson::{FromLesson, ToLesson},
 };
 use symptoms::Library;
 use teach_worker::LessonWorker;
 use types::codec;
-
-use self::conductor::ConductorWorker;
 
 /// The real time between two frames, and between two steps of playback, in milliseconds.
 const STEP_MS: u64 = 100;
@@ -29,8 +26,8 @@ pub(super) struct Browser {
     pub(super) page: Model,
     /// The URL for which the browser would have left the page.
     pub(super) destination: Option<String>,
-    conductor: ConductorWorker,
-    parked: Option<ConductorWorker>,
+    conductor: FakeConductor,
+    parked: Option<FakeConductor>,
     lesson: LessonWorker,
     /// Whether the lesson worker receives the conductor's messages.
     is_lesson_connected: bool,
@@ -48,14 +45,14 @@ impl Browser {
     /// Loads the page.
     pub(super) fn open(setup: Setup) -> Self {
         let page = Model::new(setup, Preferences::default());
-        let mut browser = Self::new(page, ConductorWorker::default());
+        let mut browser = Self::new(page, FakeConductor::default());
         browser.handle(Event::Loaded);
         browser
     }
 
-    /// Continues with a page that shows `sim`, which is paused.
-    pub(super) fn attach(page: Model, sim: Simulation<Server>) -> Self {
-        Self::new(page, ConductorWorker::paused(sim))
+    /// Continues with a page that shows the cluster of `conductor`.
+    pub(super) fn attach(page: Model, conductor: FakeConductor) -> Self {
+        Self::new(page, conductor)
     }
 
     /// Another browser with copies of the page and of its cluster, which must be displayed.
@@ -63,7 +60,7 @@ impl Browser {
         Self { real_ms: self.real_ms, ..Self::new(self.page.clone(), self.conductor.fork()) }
     }
 
-    fn new(page: Model, conductor: ConductorWorker) -> Self {
+    fn new(page: Model, conductor: FakeConductor) -> Self {
         Self {
             page,
             destination: None,
@@ -78,12 +75,12 @@ impl Browser {
     }
 
     /// The cluster of the conductor that the page is connected to.
-    pub(super) fn sim(&self) -> &Simulation<Server> {
-        self.conductor.sim.as_ref().expect("a cluster is open")
+    pub(super) const fn sim(&self) -> &Simulation<Server> {
+        &self.conductor.sim
     }
 
     pub(super) const fn is_cluster_running(&self) -> bool {
-        self.conductor.is_running
+        self.conductor.pace.running
     }
 
     /// Sends a user input, and handles everything that it leads to without time passing.
@@ -120,6 +117,9 @@ impl Browser {
     }
 
     fn receive(&mut self) -> Option<Input> {
+        if self.conductor.outbox.is_empty() && self.conductor.is_frame_stale {
+            self.conductor.send_frame();
+        }
         let message = self.conductor.outbox.pop_front()?;
         if self.is_lesson_connected {
             self.inputs.push_back(Input::ToLesson(ToLesson::Conductor(codec::encode(&message))));
@@ -142,8 +142,11 @@ impl Browser {
     fn perform(&mut self, effect: Effect) {
         match effect {
             Effect::Send(message) => self.conductor.handle(*message),
-            Effect::StartWorker => self.conductor = ConductorWorker::start(),
-            Effect::StopWorker => self.conductor = ConductorWorker::default(),
+            Effect::StartWorker => {
+                self.conductor = FakeConductor::default();
+                self.conductor.outbox.push_back(FromConductor::Hello);
+            }
+            Effect::StopWorker => self.conductor = FakeConductor::default(),
             Effect::ParkWorker(_) => self.parked = Some(std::mem::take(&mut self.conductor)),
             Effect::UnparkWorker => self.conductor = self.parked.take().expect("one is parked"),
             Effect::AdvancePlayback => self.is_playback_due = true,

@@ -133,7 +133,7 @@ fn challenge_entry(id: &str) -> Entry {
 }
 
 fn shows_bug(page: &Page, bug: &str) -> bool {
-    matches!(page.session.source(), Some(Source::Bug { demo, has_bug: true }) if demo.bug == bug)
+    matches!(page.session.source(), Some(Source::Bug { bug: shown, has_bug: true }) if shown == bug)
 }
 
 #[test]
@@ -154,7 +154,7 @@ fn every_lesson_opens() {
 #[test]
 fn every_figure_opens() {
     check_entries(&Overlay::Learn, BUILT_IN_SCENARIOS.map(figure_entry).into(), |page, id| {
-        page.session.built_in_scenario() == Some(id) && page.session.stage_text().is_some()
+        page.session.built_in_scenario() == Some(id) && page.session.waypoint_text().is_some()
     });
 }
 

@@ -106,53 +106,6 @@ pub(super) fn has_lost_data(session: &Session) -> bool {
     })
 }
 
-/// Recovers each region for which the page offers an unsafe recovery.
-pub(super) fn recover_lost_regions(session: &mut Session) -> Result<()> {
-    if session.sim.conductor().settings().dialect().fixed_membership {
-        return Ok(());
-    }
-    session.run_ms(POLL_INTERVAL_MS)?;
-    for _ in 0..session.frame().regions.len() {
-        let outages = &session.frame().recovery.outages;
-        let Some(outage) = outages.iter().find(|outage| outage.survivor.is_some()) else {
-            break;
-        };
-        let region = outage.region;
-        session.act(Action::Recover { region })?;
-        session.run_ms(POLL_INTERVAL_MS)?;
-        check_no_pending_requests(session)?;
-    }
-    Ok(())
-}
-
-/// Checks that no replica from before a recovery remains, except in the range of a region that the
-/// page shows as unavailable.
-pub(super) fn check_one_group_per_key(session: &mut Session) -> Result<()> {
-    let is_done = |session: &Session| find_superseded_replica(session).is_none();
-    run_until(session, RECOVERY_TIMEOUT_MS, is_done)?;
-    match find_superseded_replica(session) {
-        None => Ok(()),
-        Some(region) => bail!("a replica from before a recovery remains: {region:?}"),
-    }
-}
-
-fn find_superseded_replica(session: &Session) -> Option<&Region> {
-    let frame = session.frame();
-    let regions = || frame.regions.iter().map(|region_frame| &region_frame.region);
-    running_stores(session)
-        .flat_map(raftstore::Store::groups)
-        .map(|(replica, _)| replica)
-        .filter(|replica| !replica.peers.is_empty())
-        .filter(|replica| regions().any(|region| region.supersedes(replica.epoch, &replica.start)))
-        .find(|replica| {
-            !regions().any(|region| region.overlaps(replica) && has_outage(frame, region.id))
-        })
-}
-
-fn has_outage(frame: &Frame, region: RegionId) -> bool {
-    frame.recovery.outages.iter().any(|outage| outage.region == region)
-}
-
 /// Checks that each region with a quorum accepts a write, and that its voters catch up.
 pub(super) fn check_regions_recover(session: &mut Session) -> Result<()> {
     // Give restarted stores time to boot, because they report their regions only after that.
@@ -193,11 +146,11 @@ fn is_range_blocked(session: &Session, region: &Region) -> bool {
 /// timeout, or if the region has no quorum.
 pub(super) fn write_to_region(session: &mut Session, region: &Region) -> Result<bool> {
     let key = if region.start.is_empty() { vec![0] } else { region.start.to_vec() };
-    let deadline = session.sim.conductor().now().plus(RECOVERY_TIMEOUT_MS * 1_000);
-    while session.sim.conductor().now() < deadline && has_quorum(session, region.id) {
+    let deadline = session.conductor.sim.conductor().now().plus(RECOVERY_TIMEOUT_MS * 1_000);
+    while session.conductor.sim.conductor().now() < deadline && has_quorum(session, region.id) {
         let command = Command::put(key.clone(), "check");
         let ActionOutcome::Submitted(id) =
-            session.sim.act(Action::Submit { command, via: None })?
+            session.conductor.sim.act(Action::Submit { command, via: None })?
         else {
             unreachable!("Submit always returns an operation ID");
         };
@@ -223,11 +176,9 @@ fn has_quorum(session: &Session, id: RegionId) -> bool {
     if !has_lost_data(session) {
         return true;
     }
-    let newest = session.frame().regions.iter().find(|region_frame| region_frame.region.id == id);
-    let generation = newest.map_or(0, |newest| newest.region.epoch.generation);
     let peers: Vec<_> = running_stores(session)
         .flat_map(raftstore::Store::groups)
-        .filter(|(region, _)| region.id == id && region.epoch.generation == generation)
+        .filter(|(region, _)| region.id == id)
         .filter(|(region, _)| !region.peers.is_empty())
         .map(|(_, raft)| (raft.id(), raft.conf_state()))
         .collect();
@@ -264,7 +215,12 @@ fn is_caught_up(session: &Session, id: RegionId) -> bool {
 }
 
 fn running_stores(session: &Session) -> impl Iterator<Item = &raftstore::Store> {
-    session.sim.conductor().stores().filter_map(|store| session.sim.node(store)?.store())
+    session
+        .conductor
+        .sim
+        .conductor()
+        .stores()
+        .filter_map(|store| session.conductor.sim.node(store)?.store())
 }
 
 /// Runs the cluster until `is_done` returns true. Returns false if that takes more than

@@ -41,12 +41,6 @@ struct Replica {
     members: ConfState,
 }
 
-impl Replica {
-    const fn generation(&self) -> u64 {
-        self.state.region.epoch.generation
-    }
-}
-
 pub(super) fn check_display(session: &Session) -> Result<()> {
     let replicas = replicas(session);
     let scene = Scene::new(&session.page);
@@ -59,7 +53,7 @@ pub(super) fn check_display(session: &Session) -> Result<()> {
     check_data_table(session, &replicas)?;
     check_map(session)?;
     check_disk_counts(session, &replicas)?;
-    check_status(session, &replicas)
+    check_status(session)
 }
 
 fn is_up(session: &Session, store: StoreId) -> bool {
@@ -70,12 +64,12 @@ fn is_up(session: &Session, store: StoreId) -> bool {
 fn replicas(session: &Session) -> Vec<Replica> {
     let shown = session.frame().region.id;
     let replica_on = |store| {
-        let node = session.sim.node(store)?.store()?;
+        let node = session.conductor.sim.node(store)?.store()?;
         let (_, raft) = node.groups().find(|(region, _)| region.id == shown)?;
         let state = node.view().peers.into_iter().find(|peer| peer.region.id == shown)?;
         Some(Replica { store, state, members: raft.conf_state().clone() })
     };
-    let stores = session.sim.conductor().stores();
+    let stores = session.conductor.sim.conductor().stores();
     stores.filter(|store| is_up(session, *store)).filter_map(replica_on).collect()
 }
 
@@ -96,23 +90,18 @@ fn check_roles(scene: &Scene, replicas: &[Replica]) -> Result<()> {
 /// The label of a side must agree with the configuration of an up-to-date leader on that side.
 fn check_quorum_label(session: &Session, group: &Group, replicas: &[Replica]) -> Result<()> {
     let side = || replicas.iter().filter(|replica| group.stores.contains(&replica.store));
-    let newest = side().max_by_key(|replica| (replica.generation(), replica.state.applied));
+    let newest = side().max_by_key(|replica| replica.state.applied);
     let Some(leader) = newest.filter(|replica| replica.state.role == Role::Leader) else {
         return Ok(());
     };
     let region = &leader.state.region;
-    let shown_epoch = session.frame().region.epoch;
-    let is_superseded = leader.generation() < shown_epoch.generation;
-    if !is_superseded && region.epoch != shown_epoch {
+    if region.epoch != session.frame().region.epoch {
         return Ok(());
     }
     let can_vote = |peer: &&PeerId| {
-        region.peer(**peer).is_some_and(|peer| {
-            let has_replica = side().any(|replica| replica.store == peer.store);
-            group.stores.contains(&peer.store)
-                && is_up(session, peer.store)
-                && (has_replica || !is_superseded)
-        })
+        region
+            .peer(**peer)
+            .is_some_and(|peer| group.stores.contains(&peer.store) && is_up(session, peer.store))
     };
     let has_majority = |voters: &[PeerId]| {
         voters.is_empty() || 2 * voters.iter().filter(can_vote).count() > voters.len()
@@ -141,7 +130,7 @@ fn check_logs(logs: &LogsView, replicas: &[Replica]) -> Result<()> {
 fn check_replicas(session: &Session) -> Result<()> {
     let mut frame = session.frame().clone();
     frame.stores.retain(|store| is_up(session, store.id) || !session.has_corrupted(store.id));
-    simulator::check_frame_data(&session.sim, &frame).map_err(anyhow::Error::msg)
+    simulator::check_frame_data(&session.conductor.sim, &frame).map_err(anyhow::Error::msg)
 }
 
 /// Each cell has the value in its store's state machine.
@@ -177,9 +166,9 @@ fn check_map(session: &Session) -> Result<()> {
             let mut replicas = row.cells.iter().flat_map(|cell| &cell.replica);
             ensure!(replicas.all(|replica| is_idle(replica.role)), "it is down: {row:?}");
         }
-        let store = session.sim.node(row.store).and_then(|node| node.store());
+        let store = session.conductor.sim.node(row.store).and_then(|node| node.store());
         let (ProcessStatus::Up, Some(store), Some(disk)) =
-            (&row.status, store, session.sim.disk(row.store))
+            (&row.status, store, session.conductor.sim.disk(row.store))
         else {
             continue;
         };
@@ -228,7 +217,7 @@ fn map_role(peer: &PeerView, members: &ConfState) -> ReplicaRole {
 pub(super) fn check_logs_equal_disks(session: &Session) -> Result<()> {
     let region = session.frame().region.id;
     for row in &LogsView::new(&session.page).rows {
-        let Some(disk) = session.sim.disk(row.store) else { continue };
+        let Some(disk) = session.conductor.sim.disk(row.store) else { continue };
         let image = disk.image();
         let is_corrupt = image.rows.iter().any(|row| rows::decode(row).is_err());
         if is_corrupt || row.standing == Standing::Starting {
@@ -272,7 +261,7 @@ fn check_disk_counts(session: &Session, replicas: &[Replica]) -> Result<()> {
     };
     for leader in replicas.iter().filter(|replica| replica.state.role == Role::Leader) {
         let index = leader.state.hard_state.commit;
-        for replica in replicas.iter().filter(|other| other.generation() == leader.generation()) {
+        for replica in replicas {
             // Neither log has a term for an entry that it has compacted.
             let Some((own, wanted)) = term_at(replica, index).zip(term_at(leader, index)) else {
                 continue;
@@ -288,15 +277,12 @@ fn check_disk_counts(session: &Session, replicas: &[Replica]) -> Result<()> {
     Ok(())
 }
 
-fn check_status(session: &Session, replicas: &[Replica]) -> Result<()> {
+fn check_status(session: &Session) -> Result<()> {
     let has_wiped =
         session.actions.iter().any(|(_, action)| matches!(action, Some(Action::Wipe { .. })));
-    let has_recovered = replicas
-        .iter()
-        .any(|replica| replica.generation() > 0 && replica.state.role == Role::Leader);
     let status = Status::new(&session.page).map(|status| status.severity);
     ensure!(status != Some(Severity::Violation), "a violation is shown");
-    ensure!(status != Some(Severity::Pass) || !(has_wiped || has_recovered), "damage is hidden");
+    ensure!(status != Some(Severity::Pass) || !has_wiped, "damage is hidden");
     Ok(())
 }
 
@@ -315,7 +301,7 @@ pub(super) fn check_results(session: &Session) -> Result<()> {
             continue;
         };
         let region = frame.regions.iter().find(|shown| shown.region.contains(key));
-        let leader = region.and_then(|region| session.sim.node(region.leader?)?.store());
+        let leader = region.and_then(|region| session.conductor.sim.node(region.leader?)?.store());
         let Some(leader) = leader.filter(|_| is_last_write(put, &frame.operations)) else {
             continue;
         };

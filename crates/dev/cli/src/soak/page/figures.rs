@@ -1,12 +1,21 @@
 //! Goes through every figure, and compares its captions and what it displays with its transcript.
 
 use app_logic::{
-    Page,
-    features::{caption::Caption, playback::PlayerMsg, stage::Scene},
+    Msg, Page,
+    cluster::is_alive,
+    commands,
+    features::{
+        caption::Caption,
+        challenges::ChallengeView,
+        embed::{CaptionsView, Figure, reset_figure},
+        playback::PlayerMsg,
+        stage::Scene,
+    },
     run::setup::Setup,
 };
+use frames::action::Action;
 use protocol::BUILT_IN_SCENARIOS;
-use types::time::VirtualTime;
+use types::{id::StoreId, time::VirtualTime};
 
 use super::{
     browser::Browser,
@@ -45,14 +54,14 @@ fn now(browser: &Browser) -> VirtualTime {
 fn check_figure(name: &str, scenario: &str) {
     let mut fast = open(scenario);
     let mut slow = open(scenario);
-    let position = fast.page.session.stage_position().expect("the figure has stages");
+    let position = fast.page.session.waypoint_position().expect("the figure has stages");
     assert!(position.count > 1 && position.current == Some(0), "{name}: {position:?}");
     slow.send(PlayerMsg::PlayOrPause);
     let mut stages = Vec::new();
     for _ in 0..position.count {
         while now(&slow) < now(&fast) {
             assert!(slow.page.session.is_playing(), "{name} stops early");
-            assert!(slow.page.session.stage_text().is_some(), "{name} lacks a caption");
+            assert!(slow.page.session.waypoint_text().is_some(), "{name} lacks a caption");
             slow.wait_ms(100);
         }
         let stage = describe_stage(&fast.page);
@@ -86,4 +95,45 @@ fn setup_of_figure_is_not_narrated() {
     let mut browser = open("figure-8");
     browser.send(PlayerMsg::Scrub(now(&browser).prev()));
     assert_eq!(caption(&browser.page), "The figure has no caption for this moment.");
+}
+
+fn open_embed(query: &str) -> Browser {
+    let mut browser = Browser::open(Setup::from_query(&format!("embed=1&{query}")));
+    browser.wait_ms(100);
+    browser
+}
+
+fn current_waypoint(browser: &Browser) -> Option<usize> {
+    CaptionsView::new(&browser.page).map(|view| view.current)
+}
+
+#[test]
+fn embedded_figure_uses_the_player_and_one_worker_program() {
+    let mut browser = open_embed("scenario=figure-8");
+    assert_eq!(browser.page.worker_role(), "continued");
+    assert!(!Figure::new(&browser.page).is_loading);
+    assert_eq!(current_waypoint(&browser), Some(0));
+    browser.send(PlayerMsg::Next);
+    browser.send(PlayerMsg::GoLive);
+    assert_eq!(current_waypoint(&browser), Some(1));
+    browser.send(reset_figure(&browser.page));
+    assert_eq!(current_waypoint(&browser), Some(0));
+}
+
+#[test]
+fn reader_takes_over_a_figure_until_reset() {
+    let mut browser = open_embed("scenario=figure-8&allow=crash");
+    let store = StoreId::new(2);
+    browser.send(Msg::Act(Action::Crash { store }));
+    assert!(browser.page.session.is_present());
+    assert!(!browser.page.cluster().store(store).is_some_and(|store| is_alive(&store.status)));
+    browser.send(Msg::Confirm(commands::RESET.command()));
+    assert_eq!(current_waypoint(&browser), Some(0));
+}
+
+#[test]
+fn goal_in_url_gets_the_challenge_panel() {
+    let browser = open_embed("goal=leads(S2)");
+    assert!(Figure::new(&browser.page).has_challenge);
+    assert!(ChallengeView::new(&browser.page).is_some());
 }

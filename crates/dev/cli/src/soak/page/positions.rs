@@ -32,21 +32,21 @@ const LINKS: usize = 3;
 /// Runs to the next event, which is a position that stepping stops at, and returns what the page
 /// shows there.
 fn watch_next_event(session: &mut Session) -> Result<Screen> {
-    if let Some(next) = session.sim.conductor().next_event_time() {
-        session.sim.run_until(next);
+    if let Some(next) = session.conductor.sim.conductor().next_event_time() {
+        session.conductor.sim.run_until(next);
     }
     // After a click on *Play*, the page believes only the second frame that the cluster is paused.
     session.run_ms(0)?;
     session.run_ms(0)?;
     let screen = Screen::new(&session.page);
     // Seeking to a time includes the actions at that time, so the next one gets its own.
-    session.sim.run_ms(1);
+    session.conductor.sim.run_ms(1);
     Ok(screen)
 }
 
 fn attach_browser(session: &mut Session) -> Result<Browser> {
     session.run_ms(1)?;
-    Ok(Browser::attach(session.page.clone(), session.sim.clone()))
+    Ok(Browser::attach(session.page.clone(), session.conductor.fork()))
 }
 
 fn rewind_to(browser: &mut Browser, live: &Screen) {
@@ -204,8 +204,8 @@ fn steps_on_healed_network_show_no_lost_messages() -> Result<()> {
 
     let mut browser = attach_browser(&mut session)?;
     browser.send(Msg::Run(commands::STEPS.command()));
-    let count = browser.page.session.stage_position().context("there are no steps")?.count;
-    browser.send(PlayerMsg::ShowStage(0));
+    let count = browser.page.session.waypoint_position().context("there are no steps")?.count;
+    browser.send(PlayerMsg::ShowWaypoint(0));
     let mut screens = Vec::new();
     for step in 0..count {
         let screen = Screen::new(&browser.page);

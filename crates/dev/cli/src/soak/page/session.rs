@@ -7,22 +7,20 @@ use app_logic::{
     features::{playback::PlayerMsg, regions::RegionMsg},
     run::{notices::PageNotice, setup::Setup},
 };
-use cluster::{
-    HistoryChecker, HistoryEvent, Server,
-    sim::{Simulation, SimulationConfig},
-};
+use cluster::Server;
+use fake_conductor::FakeConductor;
 use frames::{
-    Frame, OperationState, ProcessStatus,
+    Frame, ProcessStatus,
     action::{Action, ActionOutcome},
 };
-use protocol::{DiskKind, FromConductor, ReplayError, ToConductor};
+use protocol::{FromConductor, ReplayError, ToConductor};
 use types::{
     id::StoreId, io::Stop, scheduler::OperatorRequest, settings::Settings, time::VirtualTime,
     verdict::HistoryVerdict,
 };
 
 pub(super) struct Session {
-    pub(super) sim: Simulation<Server>,
+    pub(super) conductor: FakeConductor,
     pub(super) page: Model,
     /// The notices that the page has shown since they were last cleared.
     pub(super) notices: Vec<PageNotice>,
@@ -31,12 +29,8 @@ pub(super) struct Session {
     pub(super) actions: Vec<(VirtualTime, Option<Action>)>,
     /// Virtual time during which the shown region had a leader, sampled at each frame.
     pub(super) leader_us: u64,
-    /// The number of client operations whose results the history check has received.
-    pub(super) completed_operations: u64,
     /// An additional check that runs after each frame.
     pub(super) frame_check: fn(&Self) -> Result<()>,
-    /// Checks the history since the last reload, as the page's replay worker does.
-    history: HistoryChecker,
     initial_settings: Settings,
     events_before_reload: u64,
     is_recorded: bool,
@@ -48,51 +42,45 @@ impl Session {
     }
 
     pub(super) fn open_with(settings: Settings, is_recorded: bool) -> Self {
-        let mut config = SimulationConfig::without_faults(settings.seed);
-        config.cluster.settings = settings;
-        config.host.catch_panics = true;
         let mut session = Self {
-            sim: Simulation::with_setup(config, mutants::RULE_REGISTRIES),
+            conductor: FakeConductor::default(),
             page: new_page_state(),
             notices: Vec::new(),
             actions: Vec::new(),
             leader_us: 0,
-            completed_operations: 0,
             frame_check: |_| Ok(()),
-            history: HistoryChecker::new(true),
             initial_settings: settings,
             events_before_reload: 0,
             is_recorded,
         };
-        session.connect_page_to_cluster(false);
+        session.conductor.handle(ToConductor::Open {
+            cluster: session.page.session.setup.cluster.clone(),
+            settings,
+            take_over: false,
+            is_paused: true,
+            recording: None,
+        });
+        session.connect_page_to_cluster();
         session
     }
 
     pub(super) fn reload(&mut self) {
-        self.actions.push((self.sim.conductor().now(), None));
+        self.actions.push((self.conductor.sim.conductor().now(), None));
         self.events_before_reload = self.event_count();
-        self.sim.reload();
+        self.conductor.reload();
         self.page = new_page_state();
-        self.connect_page_to_cluster(true);
+        self.connect_page_to_cluster();
     }
 
-    fn connect_page_to_cluster(&mut self, resumed: bool) {
+    fn connect_page_to_cluster(&mut self) {
         if !self.is_recorded {
-            self.sim.conductor_mut().stop_recording();
+            self.conductor.sim.conductor_mut().stop_recording();
         }
-        self.sim.conductor_mut().enable_invariant_checks();
-        self.sim.conductor_mut().enable_ui_client_history();
-        self.history = HistoryChecker::new(!resumed);
-        self.deliver_to_page(FromConductor::Opened {
-            cluster: self.page.session.setup.cluster.clone(),
-            disks: DiskKind::IndexedDb,
-            resumed,
-        });
         self.send_frame();
     }
 
     pub(super) fn event_count(&self) -> u64 {
-        self.events_before_reload + self.sim.conductor().event().seq
+        self.events_before_reload + self.conductor.sim.conductor().event().seq
     }
 
     pub(super) fn frame(&self) -> &Frame {
@@ -103,16 +91,17 @@ impl Session {
     /// invariant is violated, the history is not linearizable, or a store stops. A store may stop
     /// at a corrupt row only if the user has corrupted its disk.
     pub(super) fn run_ms(&mut self, ms: u64) -> Result<()> {
-        self.sim.run_ms(ms);
+        self.conductor.sim.run_ms(ms);
         let last_frame = self.frame().now;
         self.send_frame();
         if self.page.cluster().leader().is_some() {
             self.leader_us += self.frame().now.since(last_frame);
         }
-        if let Some(violation) = self.sim.conductor().violation() {
+        if let Some(violation) = self.conductor.sim.conductor().violation() {
             bail!("{violation}");
         }
-        self.check_history()?;
+        let verdict = &self.frame().checks.history.verdict;
+        ensure!(*verdict == HistoryVerdict::Linearizable, "not linearizable: {verdict:?}");
         (self.frame_check)(self)?;
         for store in &self.frame().stores {
             if let ProcessStatus::Stopped(stop) = &store.status
@@ -122,19 +111,6 @@ impl Session {
             }
         }
         Ok(())
-    }
-
-    fn check_history(&mut self) -> Result<()> {
-        for event in &self.sim.conductor_mut().take_history().events {
-            self.history.observe(event);
-            if let HistoryEvent::Returned { state: OperationState::Done { .. }, .. } = event {
-                self.completed_operations += 1;
-            }
-        }
-        match self.history.check().verdict {
-            HistoryVerdict::Linearizable => Ok(()),
-            verdict => bail!("the history is not linearizable: {verdict:?}"),
-        }
     }
 
     pub(super) fn has_corrupted(&self, disk: StoreId) -> bool {
@@ -166,11 +142,11 @@ impl Session {
         }
         self.page = page;
         for (id, action) in actions {
-            let result = self.sim.act(action.clone());
-            if result.is_ok() {
-                self.actions.push((self.sim.conductor().now(), Some(action)));
+            self.conductor.handle(ToConductor::Act { id, action: action.clone() });
+            if let Some(FromConductor::Acted { result: Ok(_), .. }) = self.conductor.outbox.back() {
+                self.actions.push((self.conductor.sim.conductor().now(), Some(action)));
             }
-            self.deliver_to_page(FromConductor::Acted { id, result });
+            self.deliver_outbox();
         }
         true
     }
@@ -204,8 +180,8 @@ impl Session {
 
     /// Performs an action without going through the page.
     pub(super) fn act(&mut self, action: Action) -> Result<ActionOutcome> {
-        let outcome = self.sim.act(action.clone())?;
-        self.actions.push((self.sim.conductor().now(), Some(action)));
+        let outcome = self.conductor.sim.act(action.clone())?;
+        self.actions.push((self.conductor.sim.conductor().now(), Some(action)));
         Ok(outcome)
     }
 
@@ -213,17 +189,17 @@ impl Session {
     pub(super) fn show_region(&mut self, index: usize) {
         let region = self.frame().regions[index].region.id;
         self.page.update(Event::Msg(RegionMsg::Show(region).into()), 0.0);
-        self.sim.conductor_mut().select_region(region);
+        self.conductor.sim.conductor_mut().select_region(region);
         self.send_frame();
     }
 
     /// Heals all recoverable faults and turns off automatic scheduling.
     pub(super) fn heal_faults(&mut self) {
-        self.sim.heal(&self.initial_settings);
+        self.conductor.sim.heal(&self.initial_settings);
         let off = |name: &str| Action::Set { name: name.to_owned(), value: 0 };
         let mut actions = Vec::from(["repair", "balance_region", "balance_leader"].map(off));
         actions.push(Action::Workload(None));
-        for store in self.sim.conductor().stores() {
+        for store in self.conductor.sim.conductor().stores() {
             let request = OperatorRequest::BringOnline { store };
             actions.extend([
                 Action::CrashAt { store, moment: None },
@@ -234,7 +210,7 @@ impl Session {
         for action in actions {
             // Ignore errors, because many of these actions do not apply, such as starting a running
             // store.
-            self.sim.act(action).ok();
+            self.conductor.sim.act(action).ok();
         }
     }
 
@@ -246,9 +222,11 @@ impl Session {
             Some(action) => format!("{at}: {action:?}"),
             None => format!("{at}: reload"),
         }));
-        lines.push(format!("{}: end", self.sim.conductor().now()));
+        lines.push(format!("{}: end", self.conductor.sim.conductor().now()));
         lines.extend(self.frame().admin.iter().map(|request| format!("{request:?}")));
-        if let Some(scheduler) = self.sim.node(StoreId::SCHEDULER).and_then(Server::scheduler) {
+        if let Some(scheduler) =
+            self.conductor.sim.node(StoreId::SCHEDULER).and_then(Server::scheduler)
+        {
             let operators = scheduler.operators();
             lines.extend(
                 scheduler.cluster().map().iter().map(|info| format!("scheduler: {info:?}")),
@@ -257,8 +235,8 @@ impl Session {
             lines.extend(operators.running().map(|operator| format!("scheduler: {operator:?}")));
             lines.push(format!("scheduler: refused {:?}", scheduler.refusal_counts()));
         }
-        for store in self.sim.conductor().stores() {
-            let node = self.sim.node(store).and_then(|node| node.store());
+        for store in self.conductor.sim.conductor().stores() {
+            let node = self.conductor.sim.node(store).and_then(|node| node.store());
             lines.extend(node.map(|node| format!("{store}: refused {:?}", node.refusal_counts())));
             for (region, raft) in node.into_iter().flat_map(raftstore::Store::groups) {
                 let peer = raft.id();
@@ -275,8 +253,14 @@ impl Session {
     }
 
     fn send_frame(&mut self) {
-        let frame = self.sim.conductor_mut().frame();
-        self.deliver_to_page(FromConductor::Frame(Box::new(frame)));
+        self.conductor.send_frame();
+        self.deliver_outbox();
+    }
+
+    fn deliver_outbox(&mut self) {
+        while let Some(message) = self.conductor.outbox.pop_front() {
+            self.deliver_to_page(message);
+        }
     }
 
     fn deliver_to_page(&mut self, message: FromConductor) {

@@ -68,7 +68,7 @@ fn check_seed(seed: u64) -> Result<usize> {
     let mut user = User::new(seed);
     let mut session = Session::open_with(user.random_settings(seed), true);
     run_phases(&mut user, &mut session)?;
-    let recording = Recording::decode(session.sim.recording())?;
+    let recording = Recording::decode(session.conductor.sim.recording())?;
     let mut playback = Playback::<Server>::new(recording, mutants::RULE_REGISTRIES);
     playback.seek(Goal::End)?;
 

@@ -165,7 +165,7 @@ fn only_a_corrupted_store_may_stop() -> Result<()> {
         if is_by_user {
             session.act(corruption)?;
         } else {
-            session.sim.act(corruption)?;
+            session.conductor.sim.act(corruption)?;
         }
         session.act(Action::Start { store: S1 })?;
         assert_eq!(session.run_ms(1_000).is_ok(), is_by_user);

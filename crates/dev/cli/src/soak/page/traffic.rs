@@ -72,7 +72,7 @@ impl ClientTraffic {
 
     /// Sends a form's action directly. Updating the page for each one would double the run time.
     fn run_interval(&mut self, session: &mut Session) -> Result<()> {
-        let conductor = session.sim.conductor();
+        let conductor = session.conductor.sim.conductor();
         self.open.retain(|operation| {
             matches!(conductor.operation_state(UI_CLIENT, *operation), Some(OperationState::Open))
         });
@@ -82,7 +82,7 @@ impl ClientTraffic {
                 self.open.push(operation);
             }
         }
-        session.sim.run_ms(INTERVAL_MS);
+        session.conductor.sim.run_ms(INTERVAL_MS);
         Ok(())
     }
 
@@ -95,7 +95,7 @@ impl ClientTraffic {
     fn random_form(&mut self, session: &Session) -> ClientForm {
         self.commands += 1;
         let rng = &mut self.rng;
-        let running = session.sim.conductor().running_stores();
+        let running = session.conductor.sim.conductor().running_stores();
         let mut stores: Vec<StoreId> = running.into_iter().map(|(store, _)| store).collect();
         stores.retain(|store| *store != StoreId::SCHEDULER);
         let store = rng.pick(&stores);

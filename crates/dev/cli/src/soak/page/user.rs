@@ -6,13 +6,13 @@ use app_logic::{
     cluster::messages,
     commands::{self, Command, all_commands},
     features::{
-        inspector::StoreMsg,
+        inspector::InspectorMsg,
         map::{MapControls, ReplicaMove, StageMode},
         operations::commands::region::move_peer_action,
         playback::PlayerMsg,
         regions::RegionMsg,
-        settings::ClusterMsg,
-        stage::{NetworkMsg, Tool},
+        settings::SettingsMsg,
+        stage::{StageMsg, Tool},
     },
 };
 use cluster::rng::Rng;
@@ -90,7 +90,7 @@ impl User {
             5..=7 => self.client.submit_through_page(session),
             8..=13 => drop(self.send_random_request(session)),
             14 if self.destroys_data => self.wipe_or_corrupt_disk(session),
-            15 | 16 => self.recover_region(session),
+            15 => self.crash_random_stores(session),
             17 => self.toggle_pause(session),
             18 => self.click_in_the_past(session)?,
             19 => self.use_map(session),
@@ -209,7 +209,7 @@ impl User {
 
     /// Switches one of the scheduler's policies on the region map, or moves a replica to a cell.
     fn use_map(&mut self, session: &mut Session) {
-        let open_map = Msg::Stage(StageMode::Map);
+        let open_map = Msg::StageMode(StageMode::Map);
         if self.rng.chance(300) {
             let controls = MapControls::new(&session.page);
             let policies = controls.iter().flat_map(|controls| &controls.policies);
@@ -238,13 +238,10 @@ impl User {
         session.click(self.pick(&[&commands::WIPE, &commands::CORRUPT_ROW]).on(store));
     }
 
-    /// Runs an unsafe recovery if the page offers one. Otherwise crashes some stores, so that a
-    /// later step may find a region without a quorum.
-    fn recover_region(&mut self, session: &mut Session) {
-        if !session.click(commands::RECOVER.command()) {
-            for store in self.random_stores(session) {
-                session.click(commands::CRASH.on(store));
-            }
+    /// Often takes the quorum away from a region.
+    fn crash_random_stores(&mut self, session: &mut Session) {
+        for store in self.random_stores(session) {
+            session.click(commands::CRASH.on(store));
         }
     }
 
@@ -257,14 +254,14 @@ impl User {
     fn partition_network(&mut self, session: &mut Session) {
         let far_side = self.random_stores(session);
         let one_way = self.rng.chance(300);
-        let apply = NetworkMsg::Partition { one_way };
+        let apply = StageMsg::Partition { one_way };
         apply_tool_to_stores(session, Tool::Partition, far_side, apply.into());
     }
 
     fn change_random_setting(&mut self, session: &mut Session) {
         let (name, max) = self.pick(&CHANGEABLE_SETTINGS);
         let value = self.rng.between(0, max);
-        session.send_inputs([ClusterMsg::Set(vec![(name, value)]).into()]);
+        session.send_inputs([SettingsMsg::Set(vec![(name, value)]).into()]);
     }
 
     fn random_stores(&mut self, session: &Session) -> Vec<StoreId> {
@@ -283,7 +280,7 @@ pub(super) fn change_voters(session: &mut Session, voters: &[StoreId]) -> bool {
     let current = session.page.cluster().voting_stores();
     let mut toggled = session.page.cluster().stores();
     toggled.retain(|store| voters.contains(store) != current.contains(store));
-    apply_tool_to_stores(session, Tool::Voters, toggled, NetworkMsg::ChangeVoters.into())
+    apply_tool_to_stores(session, Tool::Voters, toggled, StageMsg::ChangeVoters.into())
 }
 
 /// Splits the selected region at `key`, or in half if `key` is empty. Returns whether the page sent
@@ -305,8 +302,8 @@ fn apply_tool_to_stores(
     clicked: Vec<StoreId>,
     apply: Msg,
 ) -> bool {
-    let mut inputs = vec![NetworkMsg::SelectTool(tool).into()];
-    inputs.extend(clicked.into_iter().map(|store| Msg::from(StoreMsg::Select(Some(store)))));
+    let mut inputs = vec![StageMsg::SelectTool(tool).into()];
+    inputs.extend(clicked.into_iter().map(|store| Msg::from(InspectorMsg::Select(Some(store)))));
     inputs.push(apply);
     session.send_inputs(inputs)
 }

@@ -1,7 +1,7 @@
 //! Reads the disks of stores that are down when the cluster is reopened, and so report nothing.
 //!
-//! The result is only displayed. It stays out of the regions' views, from which unsafe recoveries
-//! are planned, so that the run does not depend on it.
+//! The result is only displayed. It stays out of the regions' views, so that the run does not
+//! depend on it.
 
 use raftstore::Store;
 use types::{

@@ -45,7 +45,7 @@ pub(super) enum AdminKind {
         key: Option<Bytes>,
     },
     Merge,
-    /// Starts an election, in order to transfer leadership or to recover.
+    /// Starts an election, in order to transfer leadership.
     Election,
     Other,
 }
@@ -164,7 +164,6 @@ impl AdminKind {
                 OperatorRequest::TransferLeader { .. } => Self::Election,
                 _ => Self::Other,
             },
-            Action::Recover { .. } => Self::Election,
             _ => Self::Other,
         }
     }

@@ -62,12 +62,6 @@ impl SoakRun {
         for known in self.scheduler_memberships() {
             all.entry(known.region.id).or_insert(known);
         }
-        self.add_wiped_generations(&mut all);
-        // A recovery or a later merge has taken over these keys, even if no tombstone is left.
-        let known: Vec<Region> = all.values().map(|membership| membership.region.clone()).collect();
-        let is_current = |old: &Region| !known.iter().any(|region| has_taken_over(region, old));
-        all.retain(|_, membership| is_current(&membership.region));
-        in_core.retain(|_, membership| is_current(&membership.region));
         let merged = self.merged_regions();
         in_core.retain(|id, _| !merged.contains_key(id));
         all.retain(|id, _| !merged.contains_key(id));
@@ -88,37 +82,6 @@ impl SoakRun {
             .collect();
         let expected_unavailable = unavailable.get(&region.id).copied();
         LatestRegion { region, stores_with_peer, expected_unavailable }
-    }
-
-    /// Adds the ranges of recovered regions that are on no remaining disk. Only a lost disk
-    /// explains that, so the voters are the peers on lost disks and those that can still catch up.
-    fn add_wiped_generations(&self, all: &mut Memberships) {
-        for region in self.recoveries.regions.iter().rev() {
-            let version = region.epoch.range_version();
-            if all
-                .get(&region.id)
-                .is_some_and(|known| known.region.epoch.range_version() >= version)
-            {
-                continue;
-            }
-            let can_catch_up = |store| {
-                self.region_states(store).any(|state| {
-                    state.region.epoch.generation == region.epoch.generation
-                        && !state.region.peers.is_empty()
-                        && state.region.overlaps(region)
-                })
-            };
-            let voters = region
-                .peers
-                .iter()
-                .filter(|peer| {
-                    self.plan.lost_disks.contains(&peer.store) || can_catch_up(peer.store)
-                })
-                .map(|peer| peer.id)
-                .collect();
-            let members = ConfState::from_voters(voters);
-            insert_membership_if_newer(all, region, &members);
-        }
     }
 
     /// Finds the unavailable regions. To elect a leader, a region needs a quorum in the
@@ -240,18 +203,10 @@ impl SoakRun {
     }
 }
 
-/// Whether a recovery, or a merge after one, has given the start key of `old` to `region`.
-fn has_taken_over(region: &Region, old: &Region) -> bool {
-    let is_newer =
-        region.epoch.generation > 0 && region.epoch.range_version() > old.epoch.range_version();
-    let has_absorbed = is_newer && region.id != old.id && region.contains(&old.start);
-    has_absorbed || region.supersedes(old.epoch, &old.start)
-}
-
 /// Stores the membership of `region` in `all` unless `all` already has the same or a newer epoch.
 /// Uninitialized regions, which have no peers, are ignored.
 fn insert_membership_if_newer(all: &mut Memberships, region: &Region, members: &ConfState) {
-    let epoch_of = |region: &Region| (region.epoch.range_version(), region.epoch.conf_ver);
+    let epoch_of = |region: &Region| (region.epoch.version, region.epoch.conf_ver);
     let known = all.get(&region.id);
     let is_newer = known.is_none_or(|known| epoch_of(&known.region) < epoch_of(region));
     if is_newer && !region.peers.is_empty() {

@@ -8,7 +8,7 @@ use raftstore::rows::PeerState;
 use types::{
     id::RegionId,
     scheduler::{OperatorReason, OperatorRequest, OperatorStep, OperatorView},
-    store::{AdminCommand, PeerMeta, Region},
+    store::{AdminCommand, PeerMeta},
 };
 
 use super::{SoakRun, operator::RegionLeader};
@@ -51,22 +51,13 @@ impl SoakRun {
         }
     }
 
-    /// Maps each merged region to its target, according to the tombstones on all disks. A recovery
-    /// can undo a merge.
+    /// Maps each merged region to its target, according to the tombstones on all disks.
     pub(super) fn merged_regions(&self) -> BTreeMap<RegionId, RegionId> {
-        let is_undone =
-            |old: &Region| {
-                self.sim.conductor().recovery_reports().flat_map(|report| &report.regions).any(
-                    |region| region.id == old.id && region.epoch.generation > old.epoch.generation,
-                )
-            };
         self.store_ids()
             .into_iter()
             .flat_map(|store| self.region_states(store))
             .filter_map(|row| match row.state {
-                PeerState::Merged { target } if !is_undone(&row.region) => {
-                    Some((row.region.id, target))
-                }
+                PeerState::Merged { target } => Some((row.region.id, target)),
                 _ => None,
             })
             .collect()

@@ -61,16 +61,13 @@ impl SoakRun {
         if let Some(steps) = self.plan.fixed_steps.take() {
             return self.run_steps(steps);
         }
-        let is_idle = self.message_faults.kinds.is_empty()
-            && self.operator.has_no_commands()
-            && !self.plan.recovers;
+        let is_idle = self.message_faults.kinds.is_empty() && self.operator.has_no_commands();
         while !is_idle && self.now() < self.plan.until {
             let pause = self.message_faults.random_in_range(FAULT_INTERVAL_RANGE_MS) * US_PER_MS;
             self.advance_to(self.now().plus(pause).min(self.plan.until))?;
             self.chosen_steps.push((self.now(), None));
             self.inject_message_fault();
             self.issue_random_command();
-            self.maybe_recover();
             // An action can violate an invariant before time passes.
             self.check_invariants()?;
         }

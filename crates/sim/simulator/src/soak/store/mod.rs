@@ -11,7 +11,6 @@ mod plan;
 mod progress;
 mod quorum_loss;
 mod reason;
-mod recovery;
 mod regions;
 mod settle;
 mod shrink;
@@ -100,7 +99,6 @@ struct SoakRun {
     client_history: cluster::History,
     message_faults: MessageFaults,
     operator: Operator,
-    recoveries: recovery::Recoveries,
     scheduler_changes: quorum_loss::SchedulerChanges,
     /// Number of times each kind of fault took effect during the fault phase, or `None` until that
     /// phase has ended.
@@ -134,7 +132,6 @@ impl SoakRun {
         let mut soak_run = Self {
             message_faults,
             operator,
-            recoveries: recovery::Recoveries::new(seed),
             scheduler_changes: quorum_loss::SchedulerChanges::default(),
             plan,
             sim,
@@ -183,7 +180,7 @@ impl SoakRun {
         self.effective_faults = Some(crate::effective_faults(&self.sim));
         self.returned_stores = self.count_replaced_stores();
         self.heal();
-        if self.is_multi_region() || self.plan.recovers {
+        if self.is_multi_region() {
             self.wait_for_all_regions()
         } else {
             self.wait_for_convergence()
@@ -251,9 +248,6 @@ impl SoakRun {
     fn check_invariants(&mut self) -> Result<(), Reason> {
         let observed = self.sim.take_observed();
         self.metrics.record(&observed);
-        if self.plan.recovers {
-            self.recoveries.record(&observed);
-        }
         check_events(&mut self.checker, &observed).map_err(Reason::Violation)?;
         if self.is_multi_region() {
             self.check_scheduler_keeps_quorums(&observed)?;
@@ -325,7 +319,6 @@ impl SoakRun {
             let is_bare = core == stores / 2 + 1;
             report.add_event_count(RareEvent::BareQuorum, u64::from(is_bare));
         }
-        self.add_recovery_counts(report);
         report.run_hash = self.sim.conductor().run_hash();
     }
 
@@ -375,7 +368,6 @@ impl SoakRun {
 
     /// Checks that the client history is linearizable (R16).
     fn check_history(&self, report: &mut SeedReport) -> Result<(), Reason> {
-        self.check_recovery_reports()?;
         let invalid = |error: &dyn Display| Reason::History {
             region: None,
             what: format!("invalid history: {error}"),

@@ -52,8 +52,6 @@ pub(in super::super) struct Plan {
     pub(super) clients: WorkloadPlan,
     /// A fixed list of faults, instead of random ones.
     pub(super) fixed_steps: Option<Vec<Step>>,
-    /// Whether the run crashes majorities, and recovers regions that lose their quorum.
-    pub(super) recovers: bool,
 }
 
 /// A permanent fault for the stores that are not healed.
@@ -121,7 +119,6 @@ impl Plan {
             lasting_fault,
             clients,
             fixed_steps: None,
-            recovers: false,
         }
     }
 
@@ -135,9 +132,6 @@ impl Plan {
         let mut plan = Self::generate(seed, profile);
         if let Some(raft) = bug.and_then(|bug| bug.raft) {
             plan.config.cluster.settings.preset = raft.preset;
-        }
-        if bug.is_none() {
-            plan.add_quorum_losses(seed);
         }
         plan
     }

@@ -55,7 +55,6 @@ impl SoakRun {
         let mut writes: BTreeMap<RegionId, FinalWrite> = BTreeMap::new();
         for poll in 0.. {
             self.advance_one_poll()?;
-            self.recover_all();
             let latest = self.latest_regions();
             self.attempt_final_writes(&latest, &mut writes, poll);
             match self.check_cluster_converged(&latest, &writes) {
@@ -188,11 +187,6 @@ impl SoakRun {
             !targets.any(|id| unavailable(id).is_some())
         });
         let lost = latest.values().filter(|latest| latest.expected_unavailable.is_some());
-        // Replicas from before a recovery are removed peers too, even if their region's ID is gone.
-        peers.retain(|ReportedPeer { shape, .. }| {
-            shape.peers.is_empty()
-                || !lost.clone().any(|latest| latest.region.supersedes(shape.epoch, &shape.start))
-        });
         // Include unavailable regions, because their key ranges must not count as gaps.
         peers.extend(lost.filter_map(|latest| {
             let peer = latest.region.peers.first()?;

@@ -21,7 +21,7 @@ use super::{
     reason::StuckCause,
     *,
 };
-use crate::shrink::{Reproduction, Step};
+use crate::shrink::Reproduction;
 
 /// Returns a run in which the faults have just ended on all stores, and no disk is corrupted or
 /// wiped.
@@ -150,28 +150,6 @@ fn replaying_recorded_steps_gives_same_run_hash() {
             let (hash, run) = hash_and_steps(plan.clone());
             assert_eq!(hash_and_steps(plan.with_faults(&run)).0, hash, "{profile} {seed}");
         }
-    }
-}
-
-#[test]
-#[ignore = "slow: a long search"]
-fn replay_keeps_the_delay_of_a_crash_during_recovery() {
-    // Unlike a planned crash, this one is followed by an immediate restart.
-    let crashes_survivor = |steps: &[Step]| {
-        let action = |nth: usize| steps[nth].script_step.as_ref();
-        matches!(action(0), Some(ScriptStep::Act(Action::Recover { .. })))
-            && matches!(action(1), Some(ScriptStep::Act(Action::Crash { .. })))
-            && matches!(action(2), Some(ScriptStep::Act(Action::Start { .. })))
-            && steps[2].pause_us.is_none()
-    };
-    let plans = (0..1_000).map(|seed| Plan::for_seed(seed, Profile::Store, None));
-    let mut runs =
-        plans.filter(|plan| plan.recovers).map(|plan| (hash_and_steps(plan.clone()), plan));
-    // A single run may have a delay of zero.
-    for _ in 0..2 {
-        let found = runs.find(|((_, run), _)| run.steps.windows(3).any(crashes_survivor));
-        let ((hash, run), plan) = found.expect("a survivor should crash in some run");
-        assert_eq!(hash_and_steps(plan.with_faults(&run)).0, hash);
     }
 }
 
@@ -434,7 +412,6 @@ fn quiet_run(bug: Option<InjectedBug>) -> SoakRun {
     };
     plan.lost_disks.clear();
     plan.core = (1..=5).map(StoreId::new).collect();
-    plan.recovers = true;
     let mut soak_run = SoakRun::new(plan, bug);
     soak_run.run_ms(3_000).expect("invariant violated");
     soak_run
@@ -458,23 +435,5 @@ fn quorum_that_the_scheduler_destroys_is_a_failure() {
         let is_reported =
             matches!(end, Err(Reason::Stuck { cause: StuckCause::QuorumDestroyed, .. }));
         assert_eq!((is_reported, end.is_ok()), (bug.is_some(), bug.is_none()), "{end:?}");
-    }
-}
-
-#[test]
-fn recovery_is_known_even_if_only_a_restart_reports_it() {
-    let survivor = StoreId::new(1);
-    for delay_ms in 0..40 {
-        let mut soak_run = quiet_run(None);
-        for store in [2, 3].map(StoreId::new) {
-            soak_run.act(Action::Crash { store });
-        }
-        soak_run.act(Action::Recover { region: RegionId::new(1) });
-        soak_run.run_ms(delay_ms).expect("invariant violated");
-        soak_run.act(Action::Crash { store: survivor });
-        soak_run.act(Action::Start { store: survivor });
-        soak_run.run_ms(50).expect("invariant violated");
-        let is_recovered = soak_run.sim.conductor().recovery_reports().next().is_some();
-        assert_eq!(!soak_run.recoveries.regions.is_empty(), is_recovered, "{delay_ms} ms");
     }
 }

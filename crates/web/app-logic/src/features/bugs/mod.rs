@@ -1,17 +1,15 @@
 //! Runs that demonstrate an injected bug.
 
-pub mod comparison;
-
 mod update;
 
 use frames::action::Action;
-use protocol::{BUG_DEMOS, Demo, OtherRun};
-use types::{id::StoreId, view::FactBody};
+use protocol::{BUG_DEMOS, OtherRun};
+use types::view::FactBody;
 
 use crate::{
     Msg, Page,
-    features::{bugs::comparison::Comparison, playback::PlayerMsg},
-    run::{Session, Source, history::feed::What, queries::Purpose},
+    features::playback::PlayerMsg,
+    run::{Session, Source, history::feed::What},
 };
 
 pub use self::update::BugMsg;
@@ -20,10 +18,6 @@ pub use self::update::BugMsg;
 #[derive(Debug, Clone, PartialEq, Default)]
 pub struct Bugs {
     quiz: Option<Quiz>,
-    /// The open side-by-side comparison of the run with and without its bug.
-    pub comparison: Option<Box<Comparison>>,
-    /// The stores whose state differs from the other run in a comparison.
-    pub(crate) different_stores: Vec<StoreId>,
 }
 
 /// The user is to guess which bug a demo has.
@@ -50,28 +44,18 @@ pub struct Guess {
 /// The controls of the displayed bug demo.
 #[derive(Debug, Clone, PartialEq)]
 pub struct DemoView {
-    pub demo: Box<Demo>,
     pub has_bug: bool,
     pub quiz: Option<Quiz>,
-    /// Whether another schedule could violate the same invariant.
-    pub has_violation: bool,
-    pub is_searching: bool,
 }
 
 impl DemoView {
     /// Returns `None` unless a bug demo is displayed.
     pub fn new(page: &Page) -> Option<Self> {
         let session = &page.session;
-        let Source::Bug { demo, has_bug } = session.source()? else {
+        let Source::Bug { has_bug, .. } = session.source()? else {
             return None;
         };
-        Some(Self {
-            demo: demo.clone(),
-            has_bug: *has_bug,
-            quiz: page.bugs.quiz(session).cloned(),
-            has_violation: session.violation().is_some(),
-            is_searching: session.queries.is_pending(&Purpose::Schedule),
-        })
+        Some(Self { has_bug: *has_bug, quiz: page.bugs.quiz(session).cloned() })
     }
 }
 
@@ -82,14 +66,13 @@ pub fn has_demo(bug: &str) -> bool {
 
 /// The message that opens the demo of the bug with this name.
 pub fn open_demo(bug: &str) -> Msg {
-    PlayerMsg::Open(OtherRun::Bug { demo: Box::new(Demo::new(bug)), has_bug: true }).into()
+    PlayerMsg::Open(OtherRun::Bug { bug: bug.to_owned(), has_bug: true }).into()
 }
 
 impl Bugs {
     fn quiz(&self, session: &Session) -> Option<&Quiz> {
         let quiz = self.quiz.as_ref()?;
-        matches!(session.source()?, Source::Bug { demo, .. } if demo.bug == quiz.bug)
-            .then_some(quiz)
+        matches!(session.source()?, Source::Bug { bug, .. } if *bug == quiz.bug).then_some(quiz)
     }
 
     /// Whether the user is still guessing the bug, in which case the UI must not reveal it.

@@ -21,9 +21,9 @@ mod tests;
 mod write;
 
 use frames::{WhyTopic, steps::Subject};
-use types::id::StoreId;
+use types::{id::StoreId, time::VirtualTime};
 
-pub use self::{fit::TextArea, narrate::has_authored_text};
+pub use self::fit::TextArea;
 use crate::text::{Message, variants::store_message};
 
 /// How long an event is news, in virtual microseconds.
@@ -62,6 +62,8 @@ pub enum Offer {
     Restart(StoreId),
     /// Reconnect the stores that a quorum needs.
     Heal,
+    /// The quorum is lost for good. Start over, or go back to the `earlier` moment if it is known.
+    StartOver { earlier: Option<VirtualTime> },
     /// Open the details of the violation, or continue despite it.
     Violation,
 }

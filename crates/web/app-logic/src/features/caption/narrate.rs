@@ -5,8 +5,8 @@ use i18n::message;
 use super::{Caption, Offer, Tone, damage};
 use crate::{
     Page,
-    features::{challenges::shows_challenge, checks::verdicts::invariant_key},
-    run::{Phase, StageText},
+    features::checks::verdicts::invariant_key,
+    run::{Phase, WaypointText},
     text::Message,
 };
 
@@ -39,7 +39,7 @@ impl Caption {
             };
         }
         // A demo's captions would give away the answer to the quiz.
-        let stage = session.stage_text().filter(|_| !page.bugs.is_guessing(session));
+        let stage = session.waypoint_text().filter(|_| !page.bugs.is_guessing(session));
         // Until the first move, the latest action belongs to the challenge's hidden setup.
         let is_unplayed = session.is_challenge() && session.startup.moves == 0;
         let mut caption = if is_unplayed && !session.shows_recording() {
@@ -48,8 +48,8 @@ impl Caption {
             Self::of_frame(frame, session.is_running())
         };
         match stage {
-            Some(StageText::Step { title, note }) => return Self::new(title).details(note),
-            Some(StageText::Authored { label, caption }) => {
+            Some(WaypointText::Step { title, note }) => return Self::new(title).details(note),
+            Some(WaypointText::Authored { label, caption }) => {
                 return Self::authored(label.as_deref(), page.appearance.text(&caption));
             }
             None if session.is_captioned_figure() => {
@@ -57,19 +57,11 @@ impl Caption {
             }
             None => {}
         }
-        // Without a panel, the caption states the task.
-        if let Some(goal) = session.setup.options.goal.clone().filter(|_| !shows_challenge(page)) {
-            let task = session.startup.file.as_ref().and_then(|file| file.caption.as_ref());
-            caption.details = vec![match task {
-                Some(task) => {
-                    message!("caption-authored", text = page.appearance.text(task))
-                }
-                None => message!("challenge-raw-goal", goal),
-            }];
-        }
         // Challenges crash majorities on purpose.
         if session.is_challenge() || session.setup.embed || !session.can_act() {
-            caption.offer.take_if(|offer| matches!(offer, Offer::Restart(_) | Offer::Heal));
+            caption.offer.take_if(|offer| {
+                matches!(offer, Offer::Restart(_) | Offer::Heal | Offer::StartOver { .. })
+            });
         }
         caption
     }
@@ -85,9 +77,4 @@ impl Caption {
         let sentence = |text: &str| message!("caption-authored", text);
         Self::new(sentence(&title)).details((!rest.is_empty()).then(|| sentence(rest)))
     }
-}
-
-/// Whether the displayed run has an author's text at any moment. Such text needs more space.
-pub fn has_authored_text(page: &Page) -> bool {
-    page.session.has_authored_stages() || page.session.is_challenge() && !shows_challenge(page)
 }

@@ -1,14 +1,14 @@
 //! Lost quorums, and the way to get them back.
 
-use frames::{Frame, ProcessStatus, recovery::Outage};
-use i18n::{key, message};
-use types::id::StoreId;
+use frames::{Frame, Outage, ProcessStatus};
+use i18n::message;
+use types::{id::StoreId, time::VirtualTime};
 
 use super::{
     Caption, Offer,
     leadership::{Leadership, find_store},
 };
-use crate::text::{Message, format::join_stores};
+use crate::text::format::join_stores;
 
 /// Adds what `caption` does not say about regions without a quorum, and offers a repair.
 pub(super) fn add_outage(
@@ -16,7 +16,7 @@ pub(super) fn add_outage(
     frame: &Frame,
     leadership: Leadership<'_>,
 ) -> Caption {
-    let outages = &frame.recovery.outages;
+    let outages = &frame.outages;
     let outage = outages
         .iter()
         .rev()
@@ -27,8 +27,18 @@ pub(super) fn add_outage(
     }
 
     if let Some(outage) = outage {
-        let is_in_title = is_shown_stuck && outage.region == frame.region.id;
-        let mut sentences = describe(outage, is_in_title);
+        let is_shown = is_shown_stuck && outage.region == frame.region.id;
+        let region = outage.region.to_string();
+        let mut sentences = Vec::new();
+        if outage.is_permanent && is_shown {
+            // The usual advice, to restart stores, no longer applies.
+            caption = Caption::new(message!("outage-permanent", region));
+            sentences.push(message!("outage-cause", stores = join_stores(&outage.missing, ", ")));
+        } else if outage.is_permanent {
+            sentences.push(message!("outage-permanent", region));
+        } else if !is_shown {
+            sentences.push(message!("outage-temporary", region));
+        }
         if outages.len() > 1 {
             sentences.push(message!("outage-others", count = outages.len() - 1));
         }
@@ -36,7 +46,9 @@ pub(super) fn add_outage(
     }
     let is_partitioned = !frame.cut.is_empty() || !frame.blocked.is_empty();
     let repair = match outage {
-        Some(outage) if outage.is_permanent => None,
+        Some(outage) if outage.is_permanent => {
+            Some(Offer::StartOver { earlier: moment_before_loss(frame, outage) })
+        }
         Some(outage) => restartable_store(frame, outage).map(Offer::Restart),
         None => is_partitioned.then_some(Offer::Heal),
     };
@@ -44,26 +56,22 @@ pub(super) fn add_outage(
     caption.warning()
 }
 
-fn describe(outage: &Outage, is_in_title: bool) -> Vec<Message> {
-    let about = |key| message!(key, region = outage.region.to_string());
-    if !outage.is_permanent {
-        return Vec::from_iter((!is_in_title).then(|| about(key!("outage-temporary"))));
-    }
-    let way_out = match outage.survivor {
-        Some(_) => message!("outage-recovery"),
-        None => about(key!("misuse-no-survivor")),
-    };
-    vec![
-        message!(about(key!("outage-permanent")), stores = join_stores(&outage.missing, ", ")),
-        way_out,
-    ]
+/// The last moment at which all voters that `outage` lacks still had their disks.
+fn moment_before_loss(frame: &Frame, outage: &Outage) -> Option<VirtualTime> {
+    frame
+        .incidents
+        .iter()
+        .filter(|incident| incident.kind.lost_disk().is_some_and(|id| outage.missing.contains(&id)))
+        .map(|incident| incident.moment.at.prev())
+        .min()
 }
 
 fn restartable_store(frame: &Frame, outage: &Outage) -> Option<StoreId> {
     outage.missing.iter().copied().find(|id| {
-        !frame.recovery.corrupt.contains(id)
-            && find_store(frame, *id).is_some_and(|store| {
-                matches!(store.status, ProcessStatus::Crashed | ProcessStatus::Stopped(_))
-            })
+        find_store(frame, *id).is_some_and(|store| {
+            let is_down =
+                matches!(store.status, ProcessStatus::Crashed | ProcessStatus::Stopped(_));
+            is_down && !store.is_corrupt
+        })
     })
 }

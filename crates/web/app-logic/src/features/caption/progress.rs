@@ -77,7 +77,6 @@ impl Report<'_> {
                 OperatorRequest::Merge { target, .. } => merging(target.to_string()),
                 _ => return self.describe_request(),
             },
-            Action::Recover { .. } => self.message(key!("caption-recovering")),
             _ => return self.describe_request(),
         };
         Caption::new(title)
@@ -138,7 +137,6 @@ impl Report<'_> {
                 _ if has_changed => message!("caption-request-applying"),
                 _ => store_message(key!("caption-request-at-store"), *store),
             },
-            Action::Recover { .. } => message!("caption-recovery-rule"),
             _ if has_changed => message!("caption-request-reporting"),
             _ => message!("caption-request-at-scheduler"),
         }

@@ -115,11 +115,6 @@ impl Report<'_> {
                 }
                 _ => None,
             },
-            Action::Recover { .. } => {
-                let caption = Caption::new(self.message(key!("caption-recovered")))
-                    .detail(message!("caption-recovery-report"));
-                Some(caption.details(self.describe_voters()?.details))
-            }
             _ => None,
         }
     }

@@ -1,19 +1,18 @@
 //! Tests of what the caption says about a frame. The `page` soak has tests with real runs.
 
 use frames::{
-    ActionReport, BeforeAction, EntrySummary, Frame, LoggedOperation, Members, OperationFrame,
-    OperationState, ProcessStatus,
+    ActionReport, BeforeAction, EntrySummary, Frame, Incident, IncidentKind, LoggedOperation,
+    Members, OperationFrame, OperationState, Outage, ProcessStatus,
     action::{Action, AdminOperation},
-    recovery::Outage,
 };
-use i18n::message;
 use types::{
     admin::{AdminError, AdminId, AdminState},
     id::{OperationId, RegionId, StoreId},
     raft::{LogIndex, LogPosition, Role, Term},
-    recovery::RecoveryPlan,
     scheduler::OperatorStep,
     store::{AdminCommand, AdminRequest, Command, CommandResult},
+    time::VirtualTime,
+    verdict::Moment,
 };
 
 use super::{Caption, Offer};
@@ -171,18 +170,25 @@ fn lost_quorum_offers_restart_unless_disks_are_gone() {
     for store in &mut frame.stores[2..] {
         store.status = ProcessStatus::Crashed;
     }
-    frame.recovery.outages.push(Outage {
+    frame.outages.push(Outage {
         region: frame.region.id,
         is_permanent: false,
         missing: stores(&[3, 4, 5]),
-        survivor: Some(StoreId::new(1)),
+        critical: stores(&[]),
     });
     assert_eq!(Caption::of_frame(&frame, true).offer, Some(Offer::Restart(StoreId::new(3))));
     assert_starts_with(&frame, "No quorum, so no write can commit. 2 of the 5 stores are running.");
 
-    frame.recovery.outages[0].is_permanent = true;
-    assert_eq!(Caption::of_frame(&frame, true).offer, None);
-    assert!(narrate(&frame).contains("S3, S4, S5 is gone. Unsafe recovery is under More."));
+    frame.outages[0].is_permanent = true;
+    frame.incidents = [2, 4, 3]
+        .map(|store| Incident {
+            moment: Moment { at: VirtualTime::new(store * 10), ..Moment::default() },
+            kind: IncidentKind::Removed { store: StoreId::new(store) },
+        })
+        .to_vec();
+    let earlier = Some(VirtualTime::new(29));
+    assert_eq!(Caption::of_frame(&frame, true).offer, Some(Offer::StartOver { earlier }));
+    assert_starts_with(&frame, "R1 has lost its quorum for good. The data on S3, S4, S5 is gone");
 }
 
 #[test]
@@ -237,17 +243,6 @@ fn merge_reports_its_failure_or_the_range_of_its_target() {
     frame.regions[0].region.id = target;
     assert_starts_with(&frame, "R1 merged into R2.");
     assert!(narrate(&frame).contains("all keys"), "{}", narrate(&frame));
-}
-
-#[test]
-fn recovery_names_the_remaining_voters() {
-    let plan = RecoveryPlan { source: frame(0).region, regions: Vec::new() };
-    let mut frame = frame_with_request(AdminCommand::Recover(Box::new(plan)), AdminState::Done);
-    frame.latest_action.as_mut().expect("an action").action =
-        Action::Recover { region: frame.region.id };
-    frame.regions[0].region.peers.truncate(1);
-    let voters = message!("caption-voters", new = "S1", quorum = 1_usize);
-    assert!(narrate(&frame).contains(&english().translate(&voters)), "{}", narrate(&frame));
 }
 
 #[test]

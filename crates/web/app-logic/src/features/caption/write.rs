@@ -51,11 +51,6 @@ impl<'a> Write<'a> {
     pub(super) fn describe(self, leadership: Leadership<'_>) -> Option<Caption> {
         Some(match &self.operation.state {
             OperationState::Open => self.describe_progress(leadership)?,
-            OperationState::Done { .. } if self.frame.is_lost(self.operation.id) => {
-                Caption::new(self.message(key!("caption-write-lost")))
-                    .detail(message!("caption-recovery-report"))
-                    .warning()
-            }
             OperationState::Done {
                 result: CommandResult::CompareAndSet { swapped: false, .. },
                 ..

@@ -5,7 +5,7 @@ mod view;
 use frames::Frame;
 use protocol::{
     OtherRun, ReplayJob, Run,
-    challenge::{Challenge, ChallengeVerdict, Damage, Judgment, file_address},
+    challenge::{ChallengeVerdict, Damage, Judgment, file_address},
     lesson::GoalResult,
 };
 use types::codec;
@@ -182,13 +182,9 @@ fn decide(verdict: ChallengeVerdict, session: &Session, requests: &mut Requests)
     requests.push(HostMsg::Decided { is_reached: verdict.is_won() });
 }
 
-/// Whether the page shows the panel of a challenge. An embed whose file has no `[challenge]` texts
-/// shows the task in its caption instead.
-pub fn shows_challenge(page: &Page) -> bool {
-    let session = &page.session;
-    let texts = session.startup.file.as_ref().and_then(|file| file.challenge.as_ref());
-    let has_texts = texts.is_some_and(|texts| *texts != Challenge::default());
-    session.is_challenge() && (session.setup.is_sandbox() || has_texts) && !page.presenter.on
+/// Whether the page shows the panel of a challenge.
+pub const fn shows_challenge(page: &Page) -> bool {
+    page.session.is_challenge() && !page.presenter.on
 }
 
 /// The URL of the built-in challenge `id`.

@@ -9,7 +9,8 @@ use crate::{Page, run::Source};
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ChallengeView {
-    pub title: Text,
+    /// `None` if only the URL states the goal.
+    pub title: Option<Text>,
     /// The rule that the injected bug removes, if there is such a bug.
     pub rule: Option<Text>,
     pub task: Option<Text>,
@@ -56,9 +57,11 @@ impl ChallengeView {
     pub fn new(page: &Page) -> Option<Self> {
         let Page { session, attempt, .. } = page;
         let goal = session.setup.options.goal.as_ref()?;
-        let file = session.startup.file.as_ref()?;
+        let file = session.startup.file.as_deref();
         // The texts describe the file's goal, which the URL can replace.
-        let texts = file.challenge.as_ref().filter(|_| file.goal.as_ref() == Some(goal));
+        let texts = file
+            .filter(|file| file.goal.as_ref() == Some(goal))
+            .and_then(|file| file.challenge.as_ref());
         let conditions = match texts {
             Some(texts) if !texts.progress.is_empty() => texts.progress.clone(),
             _ => goal
@@ -89,13 +92,17 @@ impl ChallengeView {
         let options = &session.setup.options;
         let may_campaign = options.allows(Permission::Campaign);
         Some(Self {
-            title: options.title.as_deref().map_or_else(|| file.title.clone(), Text::untranslated),
+            title: options
+                .title
+                .as_deref()
+                .map(Text::untranslated)
+                .or_else(|| Some(file?.title.clone())),
             rule: texts.and_then(|texts| texts.rule.clone()),
             task: options
                 .caption
                 .as_deref()
                 .map(Text::untranslated)
-                .or_else(|| file.caption.clone()),
+                .or_else(|| file?.caption.clone()),
             explanation: texts.and_then(|texts| texts.explanation.clone()),
             can_replay: matches!(session.startup.verdict, Some(ChallengeVerdict::Won(Some(_)))),
             state,
@@ -103,7 +110,7 @@ impl ChallengeView {
             hints: hints.iter().take(attempt.hints).cloned().collect(),
             hints_left: hints.len().saturating_sub(attempt.hints),
             candidates: if may_campaign { page.cluster().stores() } else { Vec::new() },
-            next_url: file.address.as_deref().and_then(|address| next_url(page, address)),
+            next_url: file.and_then(|file| next_url(page, file.address.as_deref()?)),
         })
     }
 }

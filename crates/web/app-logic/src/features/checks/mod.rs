@@ -1,6 +1,6 @@
 //! The results of the invariant and linearizability checks, and the damage that the user asked for.
 
-mod damage;
+mod incident;
 mod report;
 mod status;
 pub mod verdicts;
@@ -13,7 +13,7 @@ use frames::Frame;
 use crate::Page;
 
 pub use self::{
-    damage::{IncidentView, RecoveryView, WriteList},
+    incident::IncidentView,
     report::{Coverage, Field, Report, StallView, Step, ViolationView, WitnessView},
     status::{Severity, Status},
 };
@@ -24,17 +24,13 @@ pub fn has_report(page: &Page) -> bool {
     Status::new(page).is_some_and(|status| status.severity != Severity::Pass)
 }
 
-/// Whether `frame` has a recovery or a non-linearizable operation that the `previous` frame lacks.
+/// Whether `frame` has a non-linearizable operation that the `previous` frame lacks.
 pub(crate) fn has_new_finding(previous: &Frame, frame: &Frame) -> bool {
-    let findings = |frame: &Frame| {
-        let witness = frame.checks.history.witness().map(|(witness, _)| &witness.operation);
-        let recovery = frame.recovery.reports.last().map(|report| report.regions.clone());
-        (witness.map(|operation| (operation.client, operation.operation)), recovery)
+    let finding = |frame: &Frame| {
+        let (witness, _) = frame.checks.history.witness()?;
+        Some((witness.operation.client, witness.operation.operation))
     };
-    let (witness, recovery) = findings(frame);
-    let (known_witness, known_recovery) = findings(previous);
-    (witness.is_some() && witness != known_witness)
-        || (recovery.is_some() && recovery != known_recovery)
+    finding(frame).is_some() && finding(frame) != finding(previous)
 }
 
 /// The frame whose results the page reports. The checks cover the whole run, also while its past is

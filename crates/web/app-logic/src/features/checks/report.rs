@@ -9,11 +9,7 @@ use types::{
     verdict::{Cause, HistoryCheck, HistoryVerdict, NonLinearizable, TraceStep, Violation},
 };
 
-use super::{
-    checked_frame,
-    damage::{IncidentView, RecoveryView, WriteList},
-    verdicts,
-};
+use super::{checked_frame, incident::IncidentView, verdicts};
 use crate::{
     Page,
     cluster::stalls::{Need, Stall},
@@ -38,9 +34,6 @@ const MAX_TRACE_STEPS: usize = 60;
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Report {
     pub witness: Option<WitnessView>,
-    /// Newest first.
-    pub recoveries: Vec<RecoveryView>,
-    pub lost_operations: Option<WriteList>,
     /// Newest first.
     pub incidents: Vec<IncidentView>,
     pub stall: Option<StallView>,
@@ -124,14 +117,15 @@ impl Report {
             }
             IncidentKind::NotLinearizable { key, cause } => witness
                 .is_some_and(|(shown, shown_cause)| shown.key == key && shown_cause == *cause),
-            IncidentKind::Wipe { .. } | IncidentKind::BugInjected { .. } => false,
+            IncidentKind::Wipe { .. }
+            | IncidentKind::Corrupted { .. }
+            | IncidentKind::Removed { .. }
+            | IncidentKind::BugInjected { .. } => false,
         };
-        let incidents = frame.damage.incidents.iter().rev();
+        let incidents = frame.incidents.iter().rev();
         let stall = page.session.history().stalls.longest_stall(frame.now);
         Self {
             witness: witness.map(|(witness, cause)| WitnessView::new(witness, cause)),
-            recoveries: frame.recovery.reports.iter().rev().map(RecoveryView::new).collect(),
-            lost_operations: WriteList::of_lost_operations(frame),
             incidents: incidents
                 .filter(|incident| !has_details(incident))
                 .map(IncidentView::new)
@@ -153,7 +147,7 @@ impl Coverage {
             if checks.broken.is_some() { key!("checks-stopped") } else { key!("checks-hold") };
         Some(Self {
             invariants: message!(key, count = Arg::Count(checks.checked)),
-            history: describe_history(&checks.history, !frame.recovery.reports.is_empty()),
+            history: describe_history(&checks.history),
             history_note: match checks.history.verdict {
                 HistoryVerdict::Undecided { .. } => key!("history-undecided-explained"),
                 HistoryVerdict::Unchecked => key!("history-unwatched-explained"),
@@ -165,7 +159,7 @@ impl Coverage {
     }
 }
 
-fn describe_history(check: &HistoryCheck, is_recovered: bool) -> Message {
+fn describe_history(check: &HistoryCheck) -> Message {
     let count = |key, count| message!(key, count = Arg::Count(count));
     match &check.verdict {
         HistoryVerdict::Linearizable if check.attributed.is_some() => {
@@ -175,9 +169,6 @@ fn describe_history(check: &HistoryCheck, is_recovered: bool) -> Message {
             count(key!("history-behind"), check.behind)
         }
         HistoryVerdict::Linearizable if check.checked == 0 => message!("history-none"),
-        HistoryVerdict::Linearizable if is_recovered => {
-            count(key!("history-recovered"), check.checked)
-        }
         HistoryVerdict::Linearizable => count(key!("history-yes"), check.checked),
         HistoryVerdict::Undecided { cf, key } => {
             message!("history-undecided", key = display_key(*cf, key))

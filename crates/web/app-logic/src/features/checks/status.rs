@@ -5,10 +5,7 @@ use i18n::{key, message};
 use types::verdict::{HistoryVerdict, Invariant};
 
 use super::{checked_frame, verdicts};
-use crate::{
-    Page,
-    text::{Arg, Message},
-};
+use crate::{Page, text::Message};
 
 /// How much attention a result needs.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, strum::IntoStaticStr)]
@@ -38,8 +35,8 @@ impl Status {
         let broken = frame.checks.broken.map(|broken| broken.invariant).or(shown);
         let (severity, label) = if let Some(label) = violation_label(frame, broken) {
             (Severity::Violation, label)
-        } else if let Some(label) = damage_label(frame) {
-            (Severity::Exception, label)
+        } else if has_stale_read(frame) {
+            (Severity::Exception, message!("checks-stale-read"))
         } else if page.session.shows_recording() {
             return None;
         } else if let Some(label) = exception_label(page, frame) {
@@ -58,7 +55,7 @@ impl Status {
 }
 
 fn violation_label(frame: &Frame, broken: Option<Invariant>) -> Option<Message> {
-    let earlier = frame.damage.incidents.iter().rev().find_map(|incident| match incident.kind {
+    let earlier = frame.incidents.iter().rev().find_map(|incident| match incident.kind {
         IncidentKind::Violation { invariant, .. } => Some(invariant),
         IncidentKind::NotLinearizable { cause: None, .. } => Some(Invariant::Linearizable),
         _ => None,
@@ -72,26 +69,10 @@ fn violation_label(frame: &Frame, broken: Option<Invariant>) -> Option<Message> 
     })
 }
 
-/// The worst of the damage that the user has asked for.
-fn damage_label(frame: &Frame) -> Option<Message> {
-    let reports = &frame.recovery.reports;
-    let counted: u64 = reports.iter().map(|report| report.lost.count).sum();
-    // A report does not count the writes from before a reload.
-    let lost = counted.max(frame.damage.lost_operations.len() as u64);
-    let has_stale_read = frame.checks.history.attributed.is_some()
-        || has_incident(frame, |kind| matches!(kind, IncidentKind::NotLinearizable { .. }));
-    // A reload can come between a recovery and its report.
-    let is_recovered =
-        !reports.is_empty() || frame.regions.iter().any(|shown| shown.region.epoch.generation > 0);
-    if reports.iter().any(|report| report.rival.is_some()) {
-        Some(message!("checks-split-brain"))
-    } else if lost > 0 {
-        Some(message!("checks-lost", count = Arg::Count(lost)))
-    } else if is_recovered {
-        Some(message!("checks-recovered"))
-    } else {
-        has_stale_read.then(|| message!("checks-stale-read"))
-    }
+/// Whether a stale read, which the user has asked for, has returned an outdated value.
+fn has_stale_read(frame: &Frame) -> bool {
+    frame.checks.history.attributed.is_some()
+        || has_incident(frame, |kind| matches!(kind, IncidentKind::NotLinearizable { .. }))
 }
 
 /// What limits the meaning of checks that pass.
@@ -115,14 +96,14 @@ fn exception_label(page: &Page, frame: &Frame) -> Option<Message> {
 }
 
 fn has_incident(frame: &Frame, is_wanted: impl Fn(&IncidentKind) -> bool) -> bool {
-    frame.damage.incidents.iter().any(|incident| is_wanted(&incident.kind))
+    frame.incidents.iter().any(|incident| is_wanted(&incident.kind))
 }
 
 #[cfg(test)]
 mod tests {
-    use frames::{Incident, action::Identity, recovery::RecoveryReport};
+    use frames::{Incident, action::Identity};
     use types::{
-        id::{OperationId, StoreId},
+        id::StoreId,
         verdict::{Cause, Moment},
     };
 
@@ -138,23 +119,13 @@ mod tests {
 
     fn status_after_incident(kind: IncidentKind) -> (Severity, Message) {
         status_after(|frame| {
-            frame.damage.incidents.push(Incident { moment: Moment::default(), kind });
+            frame.incidents.push(Incident { moment: Moment::default(), kind });
         })
     }
 
     #[test]
     fn undamaged_cluster_passes() {
         assert_eq!(status_after(|_| ()), (Severity::Pass, message!("checks-pass")));
-    }
-
-    #[test]
-    fn lost_write_counts_even_if_the_report_misses_it() {
-        let (severity, label) = status_after(|frame| {
-            frame.recovery.reports.push(RecoveryReport::default());
-            frame.damage.lost_operations.push(OperationId::new(1));
-        });
-        let expected = message!("checks-lost", count = Arg::Count(1));
-        assert_eq!((severity, label), (Severity::Exception, expected));
     }
 
     #[test]

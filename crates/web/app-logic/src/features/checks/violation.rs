@@ -24,15 +24,6 @@ use crate::{
 /// Maximum number of events shown as causes of a violation.
 const MAX_CAUSES: usize = 6;
 
-/// Why a store is marked on the stage.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Mark {
-    /// The store violated an invariant.
-    Violation,
-    /// The store's state differs between the two runs that are being compared.
-    Difference,
-}
-
 impl Line {
     /// The time of the most recent event that this feed line reports.
     #[must_use]
@@ -44,9 +35,9 @@ impl Line {
     }
 }
 
-/// The reason to highlight `store` on the stage, if any.
+/// Whether `store` has violated an invariant, or shows the damage that won a challenge.
 #[must_use]
-pub fn store_mark(page: &Page, store: StoreId) -> Option<Mark> {
+pub fn is_violating(page: &Page, store: StoreId) -> bool {
     let is_damaged = match page.session.visible_damage() {
         Some(Damage::LostEntry { leader, .. }) => store == leader,
         Some(Damage::TwoLeaders { first, second, .. }) => store == first || store == second,
@@ -54,13 +45,9 @@ pub fn store_mark(page: &Page, store: StoreId) -> Option<Mark> {
         Some(Damage::WrongResult) | None => false,
     };
     let violation = page.session.visible_violation();
-    if is_damaged || violation.is_some_and(|violation| violation.store == store) {
-        return Some(Mark::Violation);
-    }
-    if page.session.is_violating_server(store) {
-        return Some(Mark::Violation);
-    }
-    page.bugs.different_stores.contains(&store).then_some(Mark::Difference)
+    is_damaged
+        || violation.is_some_and(|violation| violation.store == store)
+        || page.session.is_violating_server(store)
 }
 
 /// The log index of the visible violation, if it concerns an entry of the shown region.

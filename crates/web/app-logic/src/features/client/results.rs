@@ -56,9 +56,7 @@ impl OperationView {
     }
 
     fn new(page: &Page, frame: &Frame, operation: &OperationFrame) -> Self {
-        let is_lost = frame.is_lost(operation.id);
         let (outcome, status) = match &operation.state {
-            _ if is_lost => (Outcome::Failed, message!("result-lost").into()),
             OperationState::Open => {
                 (Outcome::Waiting, describe_wait(page, frame, operation).into())
             }
@@ -76,7 +74,7 @@ impl OperationView {
         Self {
             id: operation.id,
             kind: command_name(&operation.command),
-            state: if is_lost { "lost" } else { variants::operation_state_name(&operation.state) },
+            state: variants::operation_state_name(&operation.state),
             command: truncate(&variants::command_text(&operation.command), MAX_COMMAND_CHARS),
             outcome,
             status,

@@ -145,15 +145,8 @@ fn describe_window(table: &DataTable, totals: &DataSummary) -> Message {
     )
 }
 
-/// The generation of a store's peer. Indexes of different generations cannot be compared.
-fn generation(frame: &Frame, store: StoreId) -> u64 {
-    frame.stores.iter().find(|found| found.id == store).map_or(0, |found| found.generation)
-}
-
 fn newest_replica(frame: &Frame) -> Option<&ReplicaFrame> {
-    frame.replicas().iter().rev().max_by_key(|replica| {
-        (generation(frame, replica.store), replica.applied, replica.role.is_some())
-    })
+    frame.replicas().iter().rev().max_by_key(|replica| (replica.applied, replica.role.is_some()))
 }
 
 impl Row {
@@ -174,12 +167,11 @@ impl Row {
             value: value.as_ref().map(display_excerpt),
             differs: value != expected,
         });
-        let is_comparable = store.generation == generation(frame, newest.store);
         Self {
             store: store.id,
             is_down: replica.role.is_none(),
             applied: Some(replica.applied.get()),
-            behind: if is_comparable { newest.applied.since(replica.applied) } else { 0 },
+            behind: newest.applied.since(replica.applied),
             contents: if replica.standing == Standing::Uninitialized {
                 Contents::Note(message!("data-awaits-snapshot"))
             } else if values.is_empty() {

@@ -41,14 +41,6 @@ fn crashed_store_shows_its_disk_or_is_unknown() {
 }
 
 #[test]
-fn recovered_replica_is_not_behind_replaced_one() {
-    let mut frame = frame_with_data(&["x"], &[(90, &["1"]), (7, &["2"])]);
-    frame.stores[1].generation = 1;
-    let view = view(&frame);
-    assert_eq!((view.newest_row(), view.lag()), (Some(&view.rows[1]), None));
-}
-
-#[test]
 fn window_is_described_only_if_keys_are_hidden() {
     let mut frame = frame_with_data(&["x"], &[(2, &["1"])]);
     assert_eq!(view(&frame).window, None);

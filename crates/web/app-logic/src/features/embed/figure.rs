@@ -18,6 +18,8 @@ pub struct Figure {
     pub title: Option<String>,
     /// The author's text, which replaces the narration. An empty string hides the caption.
     pub caption: Option<String>,
+    /// Whether the figure has yet to open. The idle cluster behind it stays hidden.
+    pub is_loading: bool,
     pub has_stage: bool,
     pub has_logs: bool,
     pub has_long_logs: bool,
@@ -38,18 +40,31 @@ impl Figure {
     pub fn new(page: &Page) -> Self {
         let options = &page.session.setup.options;
         let startup = &page.session.startup;
-        let title = startup.file.as_ref().map(|file| &file.title).or(startup.stages.title.as_ref());
+        // Built-in figures are placed under the host page's own heading.
+        let is_built_in = options.scenario.is_some();
+        let linked_title = page.session.recording().and_then(|run| run.title.as_ref());
+        let title = startup.file.as_ref().map(|file| &file.title);
+        let title = title.or(linked_title.filter(|_| !is_built_in));
         let title = options.title.clone().or(title.map(|title| page.appearance.text(title).into()));
         let has_challenge = shows_challenge(page);
-        let needs = |panel| options.parts.is_empty() && page.session.needs_panel(panel);
+        let needs = |panel| {
+            let mut stages = startup.script.iter().flat_map(|script| &script.stages);
+            let is_in_file = stages.any(|stage| stage.panel == Some(panel));
+            options.parts.is_empty() && (is_in_file || page.session.needs_panel(panel))
+        };
         let mut stores = page.session.frame().into_iter().flat_map(|frame| &frame.stores);
         // The report of a failed check is in the side panel.
         let shows_report = page.side_panel.tab == Some(Tab::Checks) && checks::has_report(page);
-        let can_step =
-            options.parts.is_empty() && !has_challenge || page.session.stage_position().is_some();
+        let can_step = options.parts.is_empty() && !has_challenge
+            || page.session.waypoint_position().is_some();
         Self {
             title: title.filter(|title| !title.is_empty() && !has_challenge),
-            caption: if has_challenge { None } else { options.caption.clone() },
+            caption: if has_challenge {
+                None
+            } else {
+                options.caption.clone().or(file_caption(page))
+            },
+            is_loading: startup.is_loading_figure(),
             has_stage: options.shows(Part::Stage) || options.shows(Part::Map),
             has_logs: options.shows(Part::Log) && !needs(Panel::Map) && !needs(Panel::Timeline),
             has_long_logs: stores.any(|store| store.entries.len() > MAX_LABELED_ENTRIES),
@@ -75,6 +90,16 @@ impl Figure {
     pub const fn is_quiet(&self) -> bool {
         !self.has_toolbar && !self.has_lesson && !self.has_side_panel
     }
+}
+
+/// The caption of a file that only prepares a cluster. It applies until the reader acts.
+fn file_caption(page: &Page) -> Option<String> {
+    let startup = &page.session.startup;
+    let [stage] = &startup.script.as_ref()?.stages[..] else {
+        return None;
+    };
+    let applies = startup.moves == 0 && !stage.caption.is_empty();
+    applies.then(|| page.appearance.text(&stage.caption).to_owned())
 }
 
 /// What a figure's *Reset* button does. It asks first only if the reader has something to lose.

@@ -1,13 +1,13 @@
 //! A figure that is embedded in another page, and its connection to that page.
 
+mod captions;
 mod figure;
 pub mod host;
-mod stages;
 mod update;
 
 pub use self::{
+    captions::{CaptionsView, FigureCaption},
     figure::{Figure, FullPage, reset_figure},
-    stages::{StageCaption, StagesView},
     update::HostMsg,
 };
 use crate::features::embed::host::RateLimiter;

@@ -1,7 +1,7 @@
 //! Answers the requests of the host page, and tells it what happens.
 
 use frames::action::{Action, Misuse};
-use protocol::{Goal, ReplayError, RequestId, ScriptFailure, lesson::ToLesson};
+use protocol::{Goal, ReplayError, RequestId, Run, ScriptFailure, lesson::ToLesson};
 use serde_json::{Value, json};
 
 use crate::{
@@ -11,7 +11,7 @@ use crate::{
             Host,
             host::{self, HostCommand, Rejection, format_event, state_json},
         },
-        playback::PlayerMsg,
+        playback::{PlaybackMsg, PlayerMsg},
         request::{Context, Request, Requests},
         share::update::encode_link,
     },
@@ -165,6 +165,10 @@ fn execute(
             requests.push(PlayerMsg::GoLive);
             requests.push(success(id));
         }
+        HostCommand::Run(run) if session.shows_figure() => {
+            control_player(run, session, requests);
+            requests.push(success(id));
+        }
         HostCommand::Run(run) => {
             requests.push(PlayerMsg::GoLive);
             requests.push(Request::Run(run));
@@ -173,14 +177,26 @@ fn execute(
     }
 }
 
+fn control_player(run: Run, session: &Session, requests: &mut Requests) {
+    match run {
+        Run::Play if session.is_playing() => {}
+        Run::Play => requests.push(PlayerMsg::PlayOrPause),
+        Run::Pause => requests.push(Request::StopPlaying),
+        Run::Step => requests.push(PlaybackMsg::Step),
+        Run::Until(until) => requests.push(PlaybackMsg::Until(until)),
+        Run::Speed(_) | Run::AutoSpeed => requests.push(Request::Run(run)),
+    }
+}
+
 /// Performs the actions of one request, unless one of them is not allowed.
 fn perform(id: RequestId, actions: Vec<Action>, session: &Session, requests: &mut Requests) {
+    let can_act = session.can_act() || session.shows_figure();
     if actions.is_empty() {
         requests.push(success(id));
     } else if !actions.iter().all(|action| session.allows(action)) {
         requests.push(Request::Notify(PageNotice::NotAllowed));
         requests.push(Effect::RejectHostRequest(id, PageNotice::NotAllowed));
-    } else if !session.is_open() || !session.can_act() || session.is_preparing_scenario() {
+    } else if !session.is_open() || !can_act || session.is_preparing_scenario() {
         reject(id, "the cluster cannot be changed now", requests);
     } else {
         for action in actions {
@@ -208,7 +224,7 @@ mod tests {
     use super::*;
     use crate::{
         Event, Model,
-        features::playback::TimeMsg,
+        features::playback::PlaybackMsg,
         fixtures::frame,
         run::Phase,
         testing::{
@@ -271,7 +287,7 @@ mod tests {
     fn embed_pauses_when_hidden_and_resumes_when_visible() {
         let mut model = embed();
         let until = UntilEvent::Leader.anywhere();
-        dispatch(&mut model, TimeMsg::Until(until));
+        dispatch(&mut model, PlaybackMsg::Until(until));
         assert_eq!(set_visible(&mut model, false), [Run::Pause]);
         assert_eq!(set_visible(&mut model, false), []);
         assert_eq!(set_visible(&mut model, true), [Run::Until(until)]);
@@ -365,7 +381,6 @@ mod tests {
             sequel: vec!["crash S1".to_owned()],
             line_numbers: Vec::new(),
             at: None,
-            stages: vec![2, 0],
         };
         assert_eq!(receive_opened(&mut model), [Effect::send(script)]);
         assert!(!model.session.startup.is_ready);

@@ -100,9 +100,6 @@ fn region_fields(page: &Page, store: &StoreFrame, peer: &PeerView) -> Vec<Field>
     }
     fields.push(Field::new(key!("field-conf-ver"), region.epoch.conf_ver));
     fields.push(Field::new(key!("field-version"), region.epoch.version));
-    if region.epoch.generation > 0 {
-        fields.push(Field::new(key!("field-generation"), region.epoch.generation));
-    }
     fields
 }
 

@@ -34,7 +34,7 @@ pub use self::{
     field::{Field, FieldGroup},
     summary::{Badge, PeerList, PeerListKind, PeerStatus, StoreHeader, StoreSummary},
     tables::{DataTable, LogTable, LogTableEntry, Pair, RegionTable, Replica, Replication},
-    update::StoreMsg,
+    update::InspectorMsg,
 };
 
 /// The polling interval while virtual time is running, in real milliseconds.
@@ -251,8 +251,8 @@ mod tests {
     #[test]
     fn stale_response_is_ignored() {
         let mut model = open_page(frame(1_000));
-        let stale = dispatch(&mut model, StoreMsg::Watch(Some(Tab::Disk)));
-        let latest = dispatch(&mut model, StoreMsg::Invalidate);
+        let stale = dispatch(&mut model, InspectorMsg::Watch(Some(Tab::Disk)));
+        let latest = dispatch(&mut model, InspectorMsg::Invalidate);
         for (query, counted) in [(&stale, 0), (&latest, 1), (&latest, 1)] {
             time_out(&mut model, query);
             assert_eq!(model.inspector.missed_queries, counted);
@@ -262,7 +262,7 @@ mod tests {
     #[test]
     fn store_is_unresponsive_after_repeated_timeouts() {
         let mut model = open_page(frame(1_000));
-        let mut query = dispatch(&mut model, StoreMsg::Watch(Some(Tab::Disk)));
+        let mut query = dispatch(&mut model, InspectorMsg::Watch(Some(Tab::Disk)));
         for missed in 0..=MAX_MISSED_QUERIES {
             assert_eq!(model.inspector.error, None, "after {missed}");
             time_out(&mut model, &query);

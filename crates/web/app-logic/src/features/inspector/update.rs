@@ -12,7 +12,7 @@ use crate::{
         inspector::{Inspector, Section},
         request::{Context, Request, Requests},
         side_panel::{SidePanelMsg, Tab},
-        stage::{NetworkMsg, Tool},
+        stage::{StageMsg, Tool},
     },
     run::{Capability, Session, queries::Purpose},
 };
@@ -22,7 +22,7 @@ const MAX_COMMIT_TO_READ_ALL_DISKS: LogIndex = LogIndex::new(1_000);
 
 /// A user action on a store.
 #[derive(Debug, Clone, PartialEq)]
-pub enum StoreMsg {
+pub enum InspectorMsg {
     /// Selects a store, and opens the inspector. A tool on the stage takes this message instead.
     Select(Option<StoreId>),
     /// Crashes a running store, or starts one that is down.
@@ -51,27 +51,27 @@ pub enum StoreMsg {
 }
 
 impl Inspector {
-    pub(crate) fn update(&mut self, msg: StoreMsg, context: &Context, requests: &mut Requests) {
+    pub(crate) fn update(&mut self, msg: InspectorMsg, context: &Context, requests: &mut Requests) {
         let session = context.session;
         match msg {
-            StoreMsg::Select(None) => requests.close_overlay(),
-            StoreMsg::Select(Some(store)) => {
+            InspectorMsg::Select(None) => requests.close_overlay(),
+            InspectorMsg::Select(Some(store)) => {
                 let tab = self.visible_tab.unwrap_or(Tab::Store);
-                requests.push(StoreMsg::Inspect(store, tab));
+                requests.push(InspectorMsg::Inspect(store, tab));
             }
-            StoreMsg::Inspect(store, tab) => {
+            InspectorMsg::Inspect(store, tab) => {
                 self.refresh();
-                requests.push(NetworkMsg::SelectTool(Tool::Select));
+                requests.push(StageMsg::SelectTool(Tool::Select));
                 requests.push(SidePanelMsg::Open(tab));
                 requests.push(Request::Select(Some(store)));
-                requests.push(StoreMsg::Poll);
+                requests.push(InspectorMsg::Poll);
             }
-            StoreMsg::ShowSection(store, section) => {
+            InspectorMsg::ShowSection(store, section) => {
                 self.sections = [section].into();
                 self.revealed = Some(section);
-                requests.push(StoreMsg::Inspect(store, Tab::Store));
+                requests.push(InspectorMsg::Inspect(store, Tab::Store));
             }
-            StoreMsg::ToggleSection(section) => {
+            InspectorMsg::ToggleSection(section) => {
                 if !self.sections.remove(&section) {
                     self.sections.insert(section);
                 }
@@ -79,16 +79,18 @@ impl Inspector {
                 self.refresh();
                 self.poll(context, requests);
             }
-            StoreMsg::Watch(tab) => {
+            InspectorMsg::Watch(tab) => {
                 self.visible_tab = tab;
                 self.clear();
                 self.poll(context, requests);
             }
-            StoreMsg::CrashOrStart(store) if session.cluster().is_down(store) => {
+            InspectorMsg::CrashOrStart(store) if session.cluster().is_down(store) => {
                 requests.push(Request::Act(Action::Start { store }));
             }
-            StoreMsg::CrashOrStart(store) => requests.push(Request::Act(Action::Crash { store })),
-            StoreMsg::InjectBugHere(name) => {
+            InspectorMsg::CrashOrStart(store) => {
+                requests.push(Request::Act(Action::Crash { store }))
+            }
+            InspectorMsg::InjectBugHere(name) => {
                 let store = match context.overlay {
                     Some(Overlay::StoreMenu(store)) => Some(*store),
                     _ => session.selected(),
@@ -97,15 +99,15 @@ impl Inspector {
                     requests.push(Request::Act(Action::Rule { store, name }));
                 }
             }
-            StoreMsg::Poll => self.poll(context, requests),
-            StoreMsg::Invalidate => {
+            InspectorMsg::Poll => self.poll(context, requests),
+            InspectorMsg::Invalidate => {
                 self.clear();
                 requests.push(Request::Discard(Purpose::Inspect));
                 self.poll(context, requests);
             }
-            StoreMsg::Answered(result) => self.on_response(*result, session),
-            StoreMsg::BeforeAction(action) => self.read_disks_before(action, session, requests),
-            StoreMsg::RowsBefore(rows) => {
+            InspectorMsg::Answered(result) => self.on_response(*result, session),
+            InspectorMsg::BeforeAction(action) => self.read_disks_before(action, session, requests),
+            InspectorMsg::RowsBefore(rows) => {
                 if let Some(before) = &mut self.before {
                     before.disks.push(rows);
                 }

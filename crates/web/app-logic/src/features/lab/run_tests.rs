@@ -15,7 +15,7 @@ use crate::{
     features::{
         lab::LabMsg,
         playback::PlayerMsg,
-        stage::{NetworkMsg, Tool},
+        stage::{StageMsg, Tool},
         steps::StepsMsg,
         why::WhyMsg,
     },
@@ -195,7 +195,7 @@ fn closing_run_clears_pending_actions_and_tool() {
     let mut model = page_with_lab_run(Some((3, 7)));
     let store = model.cluster().stores()[0];
     dispatch(&mut model, Msg::Run(commands::CRASH.on(store)));
-    dispatch(&mut model, NetworkMsg::SelectTool(Tool::Partition).into());
+    dispatch(&mut model, StageMsg::SelectTool(Tool::Partition).into());
     assert!(model.cluster().is_down(store));
     close_run_from_lab(&mut model);
     assert_eq!(model.cluster().find_pending_action(Some), None);
@@ -231,7 +231,6 @@ fn trace_offers_only_what_its_servers_can_do() {
     let simulator = commands::SCHEDULER_COMMANDS.iter().copied().chain([
         &commands::WORKLOAD,
         &commands::MERGE,
-        &commands::RECOVER,
         &commands::ADD_STORE,
         &commands::CHANGE_VOTERS,
         &commands::RESET,

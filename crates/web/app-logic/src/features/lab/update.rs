@@ -240,7 +240,8 @@ mod tests {
             tests::open_page,
         },
         features::{
-            inspector::StoreMsg, settings::AppearanceMsg, side_panel::SidePanelMsg, steps::StepsMsg,
+            inspector::InspectorMsg, settings::AppearanceMsg, side_panel::SidePanelMsg,
+            steps::StepsMsg,
         },
         fixtures::frame,
         testing::sent_runs,
@@ -292,8 +293,8 @@ mod tests {
         let mut model = open_page(frame(1_000));
         dispatch(&mut model, Msg::Lab(LabMsg::Open(None)));
         for msg in [
-            Msg::Store(StoreMsg::Watch(None)),
-            Msg::Store(StoreMsg::Select(None)),
+            Msg::Inspector(InspectorMsg::Watch(None)),
+            Msg::Inspector(InspectorMsg::Select(None)),
             Msg::SidePanel(SidePanelMsg::Close),
             Msg::Steps(StepsMsg::Close),
         ] {

@@ -60,7 +60,6 @@ const fn icon(task: &Task) -> &'static str {
         Task::Balance => "balance",
         Task::RemovePeer(_) | Task::Drop { .. } => "minus",
         Task::Merge => "merge",
-        Task::Recover => "warn",
         Task::InjectBug(_) => "bolt",
         Task::Release { .. } => "deliver",
         Task::Split => "split",
@@ -92,7 +91,6 @@ fn label(task: &Task) -> Message {
         Task::AddStore => message!("task-add-store"),
         Task::Balance => message!("task-balance"),
         Task::Merge => message!("task-merge"),
-        Task::Recover => message!("task-recover"),
         Task::InjectBug(store) => about(key!("task-inject-bug"), &[*store]),
         Task::Drop { from, to } => link(key!("task-drop"), from, to),
         Task::Release { from, to } => link(key!("task-release"), from, to),
@@ -120,7 +118,7 @@ mod tests {
     fn only_the_next_task_is_ready() {
         let model = with_lesson_step(StepState::Open);
         let mut view = Rc::unwrap_or_clone(model.lessons.open.clone().expect("a lesson is open"));
-        view.tasks = vec![Task::Heal, Task::Merge, Task::Recover];
+        view.tasks = vec![Task::Heal, Task::Merge, Task::Split];
         view.tasks_done = 1;
         let states: Vec<_> = TaskButton::all(&view).iter().map(|task| task.state).collect();
         assert_eq!(states, [TaskState::Done, TaskState::Ready, TaskState::Waiting]);

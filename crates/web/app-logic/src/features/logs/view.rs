@@ -174,7 +174,7 @@ impl LogsView {
             .stores
             .iter()
             .filter(|store| standing(store) == Standing::Leader)
-            .max_by_key(|store| (store.generation, store.term));
+            .max_by_key(|store| store.term);
         Self {
             region: (frame.regions.len() > 1).then_some(frame.region.id),
             rows: frame

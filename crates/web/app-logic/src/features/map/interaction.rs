@@ -6,10 +6,10 @@ use super::{MapCell, RegionGrid};
 use crate::{
     Msg, Overlay,
     features::{
-        inspector::StoreMsg,
+        inspector::InspectorMsg,
         logs::Direction,
         regions::RegionMsg,
-        stage::{NetworkMsg, Pick, Selection, Tool},
+        stage::{Pick, Selection, StageMsg, Tool},
     },
 };
 
@@ -63,11 +63,11 @@ impl RegionGrid {
         let Some(store) = at.store else {
             return vec![show.unwrap_or(Msg::Open(Overlay::RegionMenu))];
         };
-        let select = StoreMsg::Select(Some(store)).into();
+        let select = InspectorMsg::Select(Some(store)).into();
         match (selection.prompt.as_ref().map(|prompt| prompt.tool), show) {
             // The command acts on the displayed region, which changes only with the next frame.
             (Some(Tool::Pick(Pick::Snapshot)), Some(show)) => {
-                vec![show, NetworkMsg::Aim(store).into()]
+                vec![show, StageMsg::Aim(store).into()]
             }
             (Some(_), _) => vec![select],
             (None, _) if self.cell(at).is_some_and(|cell| cell.replica.is_none()) => {
@@ -99,7 +99,7 @@ impl RegionGrid {
             return Vec::new();
         };
         let show = if pick == Pick::Snapshot { self.show(at) } else { None };
-        show.into_iter().chain(at.store.map(|store| NetworkMsg::Aim(store).into())).collect()
+        show.into_iter().chain(at.store.map(|store| StageMsg::Aim(store).into())).collect()
     }
 
     /// The message that displays the position's region, unless it is displayed already.

@@ -17,7 +17,7 @@ use crate::{
     features::{
         logs::Direction,
         regions::RegionMsg,
-        stage::{NetworkMsg, Pick, Scene, Selection, Tool},
+        stage::{Pick, Scene, Selection, StageMsg, Tool},
     },
     fixtures::frame,
 };
@@ -85,7 +85,7 @@ fn map_is_offered_with_second_region_or_store_without_replica() {
 #[test]
 fn chosen_mode_survives_reload() {
     let mut model = open_page(two_regions());
-    dispatch_actions(&mut model, Msg::Stage(StageMode::Map));
+    dispatch_actions(&mut model, Msg::StageMode(StageMode::Map));
     let mut reloaded = Model::default();
     assert_eq!(StageMode::shown(&reloaded), StageMode::Ring);
     reloaded.restore_view_state(model.view_state().expect("the page has a frame"));
@@ -181,9 +181,9 @@ fn arrow_keys_stop_at_edges_and_skip_corner() {
 #[test]
 fn snapshot_tool_does_not_act_on_previous_region() {
     let mut model = open_page(two_regions());
-    dispatch_actions(&mut model, NetworkMsg::SelectTool(Tool::Pick(Pick::Snapshot)).into());
+    dispatch_actions(&mut model, StageMsg::SelectTool(Tool::Pick(Pick::Snapshot)).into());
     let grid = RegionGrid::new(&two_regions(), CellDetail::Keys);
-    let expected = [RegionMsg::Show(R2).into(), NetworkMsg::Aim(StoreId::new(4)).into()];
+    let expected = [RegionMsg::Show(R2).into(), StageMsg::Aim(StoreId::new(4)).into()];
     assert_eq!(grid.activate(at(4, R2), &Selection::new(&model)), expected);
 }
 

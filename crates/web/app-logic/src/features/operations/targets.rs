@@ -66,7 +66,7 @@ mod tests {
             TRANSFER_LEADER, WIPE,
             tests::{dispatch_actions, open_page},
         },
-        features::stage::{NetworkMsg, targets::default_isolated_store},
+        features::stage::{StageMsg, targets::default_isolated_store},
         fixtures::frame,
     };
 
@@ -91,7 +91,7 @@ mod tests {
         let mut model = open_page(fresh_frame());
         model.session.selected = Some(StoreId::new(5));
         dispatch_actions(&mut model, Msg::Run(PARTITION.command()));
-        let apply = Msg::Network(NetworkMsg::Partition { one_way: false });
+        let apply = Msg::Stage(StageMsg::Partition { one_way: false });
         let groups = vec![(1..5).map(StoreId::new).collect(), vec![StoreId::new(5)]];
         assert_eq!(dispatch_actions(&mut model, apply), [Action::Partition { groups }]);
     }

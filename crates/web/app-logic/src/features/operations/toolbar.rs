@@ -6,7 +6,7 @@ use types::id::StoreId;
 use crate::{
     Msg, Overlay, Page,
     commands::{self, Command, DisabledReason},
-    features::stage::{NetworkMsg, Pick, Tool},
+    features::stage::{Pick, StageMsg, Tool},
 };
 
 /// A button of the toolbar.
@@ -135,7 +135,7 @@ impl Operation {
         let operation = Self::new(page, pick.command().on(target));
         let is_active = page.stage.partition.tool == Tool::Pick(pick);
         let tool = if is_active { Tool::Select } else { Tool::Pick(pick) };
-        let action = operation.action.map(|_| NetworkMsg::SelectTool(tool).into());
+        let action = operation.action.map(|_| StageMsg::SelectTool(tool).into());
         Self { is_active, action, ..operation }
     }
 }

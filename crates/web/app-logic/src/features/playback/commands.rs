@@ -8,7 +8,7 @@ use crate::{
     Msg,
     commands::{Definition, Toggled},
     features::{
-        playback::{PlayerMsg, TimeMsg},
+        playback::{PlaybackMsg, PlayerMsg},
         share::ShareMsg,
         why::WhyMsg,
     },
@@ -24,7 +24,7 @@ macro_rules! until {
             icon: $icon,
             label: key!($id),
             capability: None,
-            ..Definition::new(|_, ()| Ok(Msg::Time(TimeMsg::$msg(UntilEvent::$until.anywhere()))))
+            ..Definition::new(|_, ()| Ok(Msg::Playback(PlaybackMsg::$msg(UntilEvent::$until.anywhere()))))
         },)*]
     };
 }
@@ -73,7 +73,7 @@ pub static STEP: Definition = Definition {
     icon: "step",
     label: key!("transport-step"),
     shortcut: ".",
-    ..Definition::new(|_, ()| Ok(Msg::Time(TimeMsg::Step)))
+    ..Definition::new(|_, ()| Ok(Msg::Playback(PlaybackMsg::Step)))
 };
 
 /// Goes back by one event.
@@ -93,7 +93,7 @@ pub static SLOWER: Definition = Definition {
     icon: "minus",
     label: key!("command-slower"),
     shortcut: "[",
-    ..Definition::new(|_, ()| Ok(Msg::Time(TimeMsg::Slower)))
+    ..Definition::new(|_, ()| Ok(Msg::Playback(PlaybackMsg::Slower)))
 };
 
 /// Speeds virtual time up.
@@ -103,7 +103,7 @@ pub static FASTER: Definition = Definition {
     icon: "plus",
     label: key!("command-faster"),
     shortcut: "]",
-    ..Definition::new(|_, ()| Ok(Msg::Time(TimeMsg::Faster)))
+    ..Definition::new(|_, ()| Ok(Msg::Playback(PlaybackMsg::Faster)))
 };
 
 /// Explains why the selected store has its role.

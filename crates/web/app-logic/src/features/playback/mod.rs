@@ -14,7 +14,7 @@ pub use self::{
     heading::{Heading, RunKind},
     player::PlayerMsg,
     scrubber::{Scrubber, Segment},
-    time::{SPEEDS, TimeMsg},
+    time::{PlaybackMsg, SPEEDS},
     view::{PastKind, PastView, RunStatus},
 };
 

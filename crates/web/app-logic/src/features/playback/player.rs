@@ -8,12 +8,12 @@ use types::time::VirtualTime;
 pub enum PlayerMsg {
     /// Starts or pauses whatever is displayed.
     PlayOrPause,
-    /// Shows the previous stage.
+    /// Shows the previous waypoint.
     Back,
-    /// Shows the next stage.
+    /// Shows the next waypoint.
     Next,
-    /// Shows the stage with this index.
-    ShowStage(usize),
+    /// Shows the waypoint with this index.
+    ShowWaypoint(usize),
     /// Seeks to another point in the run.
     GoTo(Goal),
     /// Seeks to a time on the scrubber. The end of a live run is the present.

@@ -25,7 +25,7 @@ pub struct Scrubber {
     pub now: VirtualTime,
     /// They cover the run from `begin` to `end`, in order.
     pub segments: Vec<Segment>,
-    /// The times of the stages, or those that a test result points out.
+    /// The times of the waypoints, or those that a test result points out.
     pub key_moments: Vec<VirtualTime>,
     /// Whether the run continues after `end`.
     pub is_growing: bool,

@@ -19,7 +19,7 @@ const NOMINAL_AUTO_SPEED: u32 = 30;
 
 /// A user action that controls virtual time.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum TimeMsg {
+pub enum PlaybackMsg {
     /// Delivers one event. If a past moment is shown, seeks to the next event instead.
     Step,
 
@@ -41,19 +41,19 @@ pub enum TimeMsg {
 }
 
 impl Playback {
-    pub(crate) fn update(&mut self, msg: TimeMsg, context: &Context, requests: &mut Requests) {
+    pub(crate) fn update(&mut self, msg: PlaybackMsg, context: &Context, requests: &mut Requests) {
         let session = context.session;
         match msg {
-            TimeMsg::Step if session.shows_state_before_reload() => {
+            PlaybackMsg::Step if session.shows_state_before_reload() => {
                 requests.push(PlayerMsg::GoLive);
                 requests.push(Request::Run(Run::Step));
             }
-            TimeMsg::Step if session.is_present() => requests.push(Request::Run(Run::Step)),
-            TimeMsg::Step => requests.push(PlayerMsg::GoTo(Goal::Forward)),
-            TimeMsg::Speed(permille) => requests.push(Request::Run(Run::Speed(permille))),
-            TimeMsg::AutoSpeed => requests.push(Request::Run(Run::AutoSpeed)),
-            TimeMsg::Faster | TimeMsg::Slower => {
-                let speed = if msg == TimeMsg::Faster {
+            PlaybackMsg::Step if session.is_present() => requests.push(Request::Run(Run::Step)),
+            PlaybackMsg::Step => requests.push(PlayerMsg::GoTo(Goal::Forward)),
+            PlaybackMsg::Speed(permille) => requests.push(Request::Run(Run::Speed(permille))),
+            PlaybackMsg::AutoSpeed => requests.push(Request::Run(Run::AutoSpeed)),
+            PlaybackMsg::Faster | PlaybackMsg::Slower => {
+                let speed = if msg == PlaybackMsg::Faster {
                     next_faster_speed(session)
                 } else {
                     next_slower_speed(session)
@@ -62,7 +62,7 @@ impl Playback {
                     requests.push(Request::Run(Run::Speed(permille)));
                 }
             }
-            TimeMsg::Until(until) => {
+            PlaybackMsg::Until(until) => {
                 requests.close_overlay();
                 if session.is_present() || session.shows_state_before_reload() {
                     requests.push(PlayerMsg::GoLive);
@@ -71,11 +71,11 @@ impl Playback {
                     requests.push(PlayerMsg::GoTo(seek_target(session, until, true)));
                 }
             }
-            TimeMsg::Last(until) => {
+            PlaybackMsg::Last(until) => {
                 requests.close_overlay();
                 requests.push(PlayerMsg::GoTo(seek_target(session, until, false)));
             }
-            TimeMsg::ChooseUntil(until) => self.until = Some(until),
+            PlaybackMsg::ChooseUntil(until) => self.until = Some(until),
         }
     }
 }

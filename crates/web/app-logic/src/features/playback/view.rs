@@ -109,7 +109,7 @@ impl Scrubber {
                 page.session
                     .player()
                     .into_iter()
-                    .flat_map(Player::stages)
+                    .flat_map(Player::waypoints)
                     .filter(|stage| stage.text.is_some())
                     .map(|stage| stage.at),
             )

@@ -30,7 +30,7 @@ impl Presenter {
     pub(crate) fn update(&mut self, msg: PresenterMsg, context: &Context, requests: &mut Requests) {
         let session = context.session;
         let now = session.frame().map(|frame| frame.now).unwrap_or_default();
-        let has_stages = session.stage_position().is_some();
+        let has_stages = session.waypoint_position().is_some();
         let times = || session.history().headlines().map(|line| line.at);
         let newest = || session.history().headlines().next().map(|line| line.number);
         match msg {

@@ -34,8 +34,7 @@ impl RegionStatus {
     pub fn of(frame: &Frame, entry: &RegionFrame) -> Self {
         let is_divided =
             !frame.cut.is_empty() && !frame.cut.iter().any(|side| frame.has_quorum(entry, side));
-        let has_outage =
-            frame.recovery.outages.iter().any(|outage| outage.region == entry.region.id);
+        let has_outage = frame.outages.iter().any(|outage| outage.region == entry.region.id);
         let leader = frame.stores.iter().find(|store| Some(store.id) == entry.leader);
         match leader {
             _ if has_outage || is_divided => Self::NoQuorum,

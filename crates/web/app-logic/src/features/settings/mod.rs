@@ -19,7 +19,7 @@ pub use self::{
     fields::{FieldView, GroupView},
     lifecycle::LifecycleMsg,
     shortcuts::Shortcut,
-    update::{ClusterMsg, election_warning},
+    update::{SettingsMsg, election_warning},
 };
 
 /// The input in the dialogs for the settings and for a new cluster. It is reset whenever a dialog

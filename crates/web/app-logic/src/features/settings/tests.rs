@@ -10,7 +10,7 @@ use types::settings::Settings;
 use crate::{
     Effect, Event, Model, Msg, Overlay, commands,
     features::settings::{
-        AppearanceMsg, ClusterMsg, LifecycleMsg,
+        AppearanceMsg, LifecycleMsg, SettingsMsg,
         appearance::{Lang, Theme},
     },
     fixtures::frame,
@@ -52,11 +52,11 @@ fn type_setting(model: &mut Model, name: &str, text: &str) -> Vec<Effect> {
     for end in 1..=text.len() {
         let part = text[..end].to_owned();
         assert_eq!(
-            dispatch(model, Msg::Cluster(ClusterMsg::EditSetting(name.to_owned(), part))),
+            dispatch(model, Msg::Settings(SettingsMsg::EditSetting(name.to_owned(), part))),
             []
         );
     }
-    dispatch(model, Msg::Cluster(ClusterMsg::ApplySetting(name.to_owned(), text.to_owned())))
+    dispatch(model, Msg::Settings(SettingsMsg::ApplySetting(name.to_owned(), text.to_owned())))
 }
 
 #[test]
@@ -212,7 +212,7 @@ fn changing_preset_resets_derived_settings() {
     let mut choose = |name: &str, text: &str| {
         dispatch(
             &mut model,
-            Msg::Cluster(ClusterMsg::EditSetting(name.to_owned(), text.to_owned())),
+            Msg::Settings(SettingsMsg::EditSetting(name.to_owned(), text.to_owned())),
         );
         model.settings.form_settings(&model.context()).map(|settings| settings.replicas)
     };

@@ -17,7 +17,7 @@ use crate::{
 
 /// A user action in the form of the settings or of a new cluster.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum ClusterMsg {
+pub enum SettingsMsg {
     /// Updates a field of the settings form. Carries the setting's name and the new text.
     EditSetting(String, String),
     /// Commits a field when it loses focus. Carries the setting's name and the final text. The
@@ -53,29 +53,29 @@ impl SettingsDialog {
         }
     }
 
-    pub(crate) fn update(&mut self, msg: ClusterMsg, context: &Context, requests: &mut Requests) {
+    pub(crate) fn update(&mut self, msg: SettingsMsg, context: &Context, requests: &mut Requests) {
         match msg {
             // A partially typed number would also be valid, so it is not applied yet.
-            ClusterMsg::EditSetting(name, text) => self.form.edit(name, text),
-            ClusterMsg::ApplySetting(name, text) => {
+            SettingsMsg::EditSetting(name, text) => self.form.edit(name, text),
+            SettingsMsg::ApplySetting(name, text) => {
                 self.form.edit(name, text);
                 self.apply_edits(context, requests);
             }
-            ClusterMsg::Set(settings) => {
+            SettingsMsg::Set(settings) => {
                 for (name, value) in settings {
                     requests.push(Request::Act(Action::Set { name: name.to_owned(), value }));
                 }
             }
-            ClusterMsg::Name(text) => self.new_name = text,
-            ClusterMsg::KeepCurrent(on) => self.keeps_cluster = on,
-            ClusterMsg::Start => self.start_cluster(context, requests),
-            ClusterMsg::Rejected(name) => self.form.discard(name),
-            ClusterMsg::Advanced => {
+            SettingsMsg::Name(text) => self.new_name = text,
+            SettingsMsg::KeepCurrent(on) => self.keeps_cluster = on,
+            SettingsMsg::Start => self.start_cluster(context, requests),
+            SettingsMsg::Rejected(name) => self.form.discard(name),
+            SettingsMsg::Advanced => {
                 if let Some(frame) = context.session.frame() {
                     self.form.drop_unchanged(frame.settings);
                 }
             }
-            ClusterMsg::Clear => *self = Self::default(),
+            SettingsMsg::Clear => *self = Self::default(),
         }
     }
 

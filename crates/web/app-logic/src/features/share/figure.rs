@@ -15,7 +15,7 @@ use super::{SharedMoment, update::encode_link};
 use crate::{
     Page,
     features::{caption::Caption, map::StageMode},
-    run::StageText,
+    run::WaypointText,
     text::{Locale, Message, variants::describe_action},
 };
 
@@ -74,9 +74,9 @@ impl DraftStage {
             return text.clone();
         }
         // A figure that was opened from its link keeps its captions.
-        let mut stages = page.session.recording().into_iter().flat_map(|shown| &shown.stages);
-        if let Some(stage) = stages.find(|stage| stage.at == self.at)
-            && let Some(StageText::Authored { caption, .. }) = &stage.text
+        let mut waypoints = page.session.recording().into_iter().flat_map(|shown| &shown.waypoints);
+        if let Some(waypoint) = waypoints.find(|waypoint| waypoint.at == self.at)
+            && let Some(WaypointText::Authored { caption, .. }) = &waypoint.text
         {
             return page.appearance.text(caption).to_owned();
         }

@@ -2,7 +2,6 @@
 
 use frames::{
     Frame, OperationFrame, OperationState, ProcessStatus, SchedulerCommand, SchedulerCommandKind,
-    action::Action,
 };
 use i18n::{key, message};
 use types::{id::StoreId, scheduler::OperatorStep, store::CommandResult};
@@ -48,25 +47,22 @@ impl ClientScene {
         let Some(operation) = overtaking.or(pending).or_else(|| recent_operation(frame)) else {
             return Self::default();
         };
-        Self::of_operation(frame, operation)
+        Self::of_operation(operation)
     }
 
     /// A figure shows only its latest request, because older ones may be from its hidden setup.
     pub(super) fn in_figure(frame: &Frame) -> Self {
         match recent_operation(frame) {
-            Some(operation) => Self::of_operation(frame, operation),
+            Some(operation) => Self::of_operation(operation),
             None if frame.load.running.is_some() => Self::new(frame),
             None => Self::default(),
         }
     }
 
-    pub(crate) fn of_operation(frame: &Frame, operation: &OperationFrame) -> Self {
+    pub(crate) fn of_operation(operation: &OperationFrame) -> Self {
         let is_pending = operation.state == OperationState::Open;
-        let (status, severity) = if frame.is_lost(operation.id) {
-            (message!("client-write-lost"), Severity::Danger)
-        } else {
-            describe_operation(operation)
-        };
+        let (status, severity) = describe_operation(operation);
+
         Self {
             operation: Some(variants::command_text(&operation.command)),
             status: Some(status),
@@ -92,8 +88,7 @@ fn recent_operation(frame: &Frame) -> Option<&OperationFrame> {
     let operation = frame.operations.last()?;
     let report = frame.latest_action.as_ref()?;
     let is_recent = report.operation == Some(operation.id)
-        || operation.state.end().is_some_and(|end| end > report.at)
-        || matches!(report.action, Action::Recover { .. }) && frame.is_lost(operation.id);
+        || operation.state.end().is_some_and(|end| end > report.at);
     is_recent.then_some(operation)
 }
 

@@ -203,7 +203,7 @@ mod tests {
 
     fn partition(stores: &[StoreId], minority: usize) -> Vec<Group> {
         let voters = Tally { running: 1, total: 5 };
-        let quorum = Quorum { voters, outgoing: None, is_superseded: false };
+        let quorum = Quorum { voters, outgoing: None };
         [&stores[..minority], &stores[minority..]]
             .map(|stores| Group { stores: stores.to_vec(), quorum })
             .to_vec()

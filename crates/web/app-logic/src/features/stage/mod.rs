@@ -37,7 +37,7 @@ pub use self::{
     layout::Layout,
     message::{MessageMsg, inspected_message, selected_message},
     motion::{Dot, FlowLine, Motion, Picture, TimerRing},
-    network::NetworkMsg,
+    network::StageMsg,
     scene::{Group, JointScene, LinkScene, Scene},
     selection::Selection,
     store::{Note, ReplicaChip, Shape, StoreScene},

@@ -21,7 +21,7 @@ use crate::{
 
 /// A user action on the network.
 #[derive(Debug, Clone, PartialEq)]
-pub enum NetworkMsg {
+pub enum StageMsg {
     /// Blocks all links between a store and all others.
     Isolate(StoreId),
     /// Removes every partition and unblocks every link.
@@ -52,20 +52,20 @@ pub enum NetworkMsg {
 }
 
 impl Stage {
-    pub(crate) fn update(&mut self, msg: NetworkMsg, context: &Context, requests: &mut Requests) {
+    pub(crate) fn update(&mut self, msg: StageMsg, context: &Context, requests: &mut Requests) {
         let session = context.session;
         let cluster = session.cluster();
         match msg {
-            NetworkMsg::Isolate(store) => {
+            StageMsg::Isolate(store) => {
                 if let Some(groups) = cluster.split_partition_groups(|other| *other == store) {
                     requests.push(Request::Act(Action::Partition { groups }));
                 }
             }
-            NetworkMsg::Heal if cluster.is_partitioned() => {
+            StageMsg::Heal if cluster.is_partitioned() => {
                 requests.push(Request::Act(Action::Heal));
             }
-            NetworkMsg::Heal => {}
-            NetworkMsg::SelectTool(tool) => {
+            StageMsg::Heal => {}
+            StageMsg::SelectTool(tool) => {
                 requests.close_overlay();
                 // In a challenge, healing in between would let a heartbeat spoil the plan.
                 self.partition = PartitionTool {
@@ -77,24 +77,24 @@ impl Stage {
                     self.partition.voters = cluster.voting_stores().into_iter().collect();
                 }
             }
-            NetworkMsg::Partition { one_way } => self.apply_partition(session, one_way, requests),
-            NetworkMsg::ChooseSide(stores) => {
+            StageMsg::Partition { one_way } => self.apply_partition(session, one_way, requests),
+            StageMsg::ChooseSide(stores) => {
                 self.partition.far_side = stores.into_iter().collect();
             }
-            NetworkMsg::Aim(store) => self.partition.aimed = Some(store),
-            NetworkMsg::ChangeLinks(links, change) => {
+            StageMsg::Aim(store) => self.partition.aimed = Some(store),
+            StageMsg::ChangeLinks(links, change) => {
                 for action in cluster.link_change_actions(links, change) {
                     requests.push(Request::Send(action, Purpose::Act));
                 }
             }
-            NetworkMsg::UseTool(store) => self.use_tool_on(store, requests),
-            NetworkMsg::ChangeVoters => self.change_voters(session, requests),
-            NetworkMsg::StoresChanged => {
+            StageMsg::UseTool(store) => self.use_tool_on(store, requests),
+            StageMsg::ChangeVoters => self.change_voters(session, requests),
+            StageMsg::StoresChanged => {
                 for chosen in [&mut self.partition.far_side, &mut self.partition.voters] {
                     chosen.retain(|store| cluster.store(*store).is_some());
                 }
             }
-            NetworkMsg::Reset => self.partition = PartitionTool::default(),
+            StageMsg::Reset => self.partition = PartitionTool::default(),
         }
     }
 

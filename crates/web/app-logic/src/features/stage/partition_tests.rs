@@ -9,7 +9,7 @@ use crate::{
         self, DisabledReason,
         shortcuts::{self, Focus, KeyPress},
     },
-    features::stage::{Group, NetworkMsg, Tool},
+    features::stage::{Group, StageMsg, Tool},
     fixtures::frame,
     run::{Phase, setup::Setup},
     testing::frame_mut,
@@ -50,7 +50,7 @@ fn isolated_store_cannot_be_isolated_again() {
     let model = partitioned_page(&[&[2], &[1, 3, 4, 5]]);
     let isolate = |store| commands::ISOLATE.on(StoreId::new(store)).view(&model).availability;
     assert_eq!(isolate(2), Err(DisabledReason::AlreadyIsolated));
-    assert_eq!(isolate(1), Ok(Msg::Network(NetworkMsg::Isolate(StoreId::new(1)))));
+    assert_eq!(isolate(1), Ok(Msg::Stage(StageMsg::Isolate(StoreId::new(1)))));
 }
 
 #[test]
@@ -82,7 +82,7 @@ fn partition_tool_requires_open_cluster() {
         held: false,
         focus: Focus::Page,
     };
-    let partition = Some(Msg::Network(NetworkMsg::SelectTool(Tool::Partition)));
+    let partition = Some(Msg::Stage(StageMsg::SelectTool(Tool::Partition)));
     assert_eq!(shortcuts::msg_for_key(&press, &model), partition);
     model.session.phase = Phase::Opening;
     assert_eq!(shortcuts::msg_for_key(&press, &model), None);
@@ -92,7 +92,7 @@ fn partition_tool_requires_open_cluster() {
 fn label_says_what_it_counts_if_a_store_is_down() {
     let label = |running| {
         let voters = Tally { running, total: 5 };
-        let quorum = Quorum { voters, outgoing: None, is_superseded: false };
+        let quorum = Quorum { voters, outgoing: None };
         let group = Group { stores: (1..=4).map(StoreId::new).collect(), quorum };
         english().translate(&group.label())
     };

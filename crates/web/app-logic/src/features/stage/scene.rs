@@ -1,5 +1,5 @@
 //! Everything that the stage draws, as plain data. A scene does not say whether it comes from a
-//! live cluster, a recording, a comparison or a student's trace.
+//! live cluster, a recording or a student's trace.
 
 use std::{cmp::Reverse, rc::Rc};
 
@@ -18,7 +18,7 @@ use crate::{
         log::{Slot, slot},
         voters::JointProgress,
     },
-    features::checks::violation::{Mark, store_mark, violated_index},
+    features::checks::violation::{is_violating, violated_index},
     run::{Capability, Session, history::ring::Ring},
     text::Message,
 };
@@ -43,11 +43,7 @@ impl Group {
 
     #[must_use]
     pub fn verdict(&self) -> Message {
-        Message::new(match (self.quorum.is_reached(), self.quorum.is_superseded) {
-            (true, false) => key!("side-quorum"),
-            (true, true) => key!("side-old-quorum"),
-            (false, _) => key!("side-no-quorum"),
-        })
+        if self.quorum.is_reached() { message!("side-quorum") } else { message!("side-no-quorum") }
     }
 
     /// The verdict with the counts behind it.
@@ -163,15 +159,7 @@ fn store_scene(page: &Page, frame: &Frame, store: &StoreFrame) -> StoreScene {
     if page.bugs.is_guessing(&page.session) {
         scene.notes.retain(|note| note.id != Note::BUG_ID);
     }
-    scene.mark = store_mark(page, store.id);
-    if scene.mark == Some(Mark::Difference) {
-        let text = message!(
-            "store-indexes",
-            last = store.last.index.to_string(),
-            commit = store.commit.to_string()
-        );
-        scene.notes.insert(0, Note::plain("store-indexes", text));
-    }
+    scene.is_violating = is_violating(page, store.id);
     if let Some(Slot::Entry(entry)) = violated_index(&page.session).map(|index| slot(store, index))
     {
         let text = message!(

@@ -13,7 +13,7 @@ use types::{
 use super::actors::Severity;
 use crate::{
     cluster::{is_alive, store_state},
-    features::{checks::violation::Mark, regions::region_color},
+    features::regions::region_color,
     text::{Message, injected_bugs, variants},
 };
 
@@ -107,7 +107,7 @@ pub struct StoreScene {
     pub votes: Option<Votes>,
     /// The most severe note comes first.
     pub notes: Vec<Note>,
-    pub mark: Option<Mark>,
+    pub is_violating: bool,
     /// The store's replicas, in key order. Empty while the cluster has only one region.
     pub chips: Vec<ReplicaChip>,
 }
@@ -124,7 +124,7 @@ impl StoreScene {
         });
         let mut notes = fault_notes(store);
         if shape != Shape::Down {
-            notes.extend(replica_notes(store, frame));
+            notes.extend(replica_notes(store));
         }
         if let Some(Votes { granted, voters }) = votes {
             let text = message!("store-votes", granted, voters);
@@ -146,7 +146,7 @@ impl StoreScene {
             applied: store.applied,
             votes,
             notes,
-            mark: None,
+            is_violating: false,
             chips: chips(store, frame),
         }
     }
@@ -213,11 +213,8 @@ fn fault_notes(store: &StoreFrame) -> Vec<Note> {
     notes
 }
 
-fn replica_notes(store: &StoreFrame, frame: &Frame) -> Vec<Note> {
+fn replica_notes(store: &StoreFrame) -> Vec<Note> {
     let mut notes = Vec::new();
-    if store.peer.is_some() && store.generation < frame.region.epoch.generation {
-        notes.push(Note::danger("superseded", "warn", message!("store-superseded")));
-    }
     if store.is_frozen {
         notes.push(Note::warning("frozen", "merge", message!("store-frozen")));
     }

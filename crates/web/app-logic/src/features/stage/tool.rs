@@ -3,7 +3,7 @@
 use i18n::{Key, key, message};
 use types::id::StoreId;
 
-use super::{NetworkMsg, scene::Group};
+use super::{StageMsg, scene::Group};
 use crate::{
     Msg, Page,
     commands::{self, DisabledReason, StoreCommand},
@@ -201,14 +201,14 @@ fn pick_target(page: &Page, pick: Pick) -> StoreId {
 pub(crate) fn apply_tool(page: &Page) -> Vec<Msg> {
     match page.stage.partition.tool {
         Tool::Select => Vec::new(),
-        Tool::Partition => vec![NetworkMsg::Partition { one_way: false }.into()],
-        Tool::Voters => vec![NetworkMsg::ChangeVoters.into()],
+        Tool::Partition => vec![StageMsg::Partition { one_way: false }.into()],
+        Tool::Voters => vec![StageMsg::ChangeVoters.into()],
         Tool::Pick(pick) => {
             let store = pick_target(page, pick);
             if refusal(page, pick, store).is_some() {
                 return Vec::new();
             }
-            vec![NetworkMsg::SelectTool(Tool::Select).into(), Msg::Run(pick.command().on(store))]
+            vec![StageMsg::SelectTool(Tool::Select).into(), Msg::Run(pick.command().on(store))]
         }
     }
 }
@@ -225,7 +225,7 @@ mod tests {
             shortcuts::{Focus, KeyPress, msg_for_key},
             tests::{dispatch_actions, open_page},
         },
-        features::inspector::StoreMsg,
+        features::inspector::InspectorMsg,
         fixtures::frame,
         text::english,
     };
@@ -235,7 +235,7 @@ mod tests {
 
     fn with_tool(tool: Tool) -> Model {
         let mut model = open_page(frame(1_000));
-        dispatch_actions(&mut model, NetworkMsg::SelectTool(tool).into());
+        dispatch_actions(&mut model, StageMsg::SelectTool(tool).into());
         model
     }
 
@@ -264,7 +264,7 @@ mod tests {
     fn crash_offers_leader_until_user_aims_elsewhere() {
         let mut model = with_tool(Tool::Pick(Pick::Crash));
         assert_eq!(action_label(&model), "Crash S1 (leader)");
-        dispatch_actions(&mut model, NetworkMsg::Aim(S2).into());
+        dispatch_actions(&mut model, StageMsg::Aim(S2).into());
         assert_eq!(action_label(&model), "Crash S2");
         assert_eq!(press_enter(&mut model, Focus::Page), [Action::Crash { store: S2 }]);
         assert_eq!(Prompt::new(&model), None);
@@ -287,7 +287,7 @@ mod tests {
     #[test]
     fn click_on_ineligible_store_says_why() {
         let mut model = with_tool(Tool::Pick(Pick::Snapshot));
-        assert_eq!(dispatch_actions(&mut model, StoreMsg::Select(Some(S1)).into()), []);
+        assert_eq!(dispatch_actions(&mut model, InspectorMsg::Select(Some(S1)).into()), []);
         let problem = Prompt::new(&model).and_then(|prompt| prompt.warning());
         assert_eq!(problem, Some(DisabledReason::IsLeader));
     }

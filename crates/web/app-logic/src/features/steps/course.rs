@@ -59,7 +59,6 @@ const CHANGE: Job = job("RawNode.ApplyConfChange", "", "raftstore/src/peer/chang
 const SPLIT: Job = job("HandleRaftReady", "", "raftstore/src/peer/split.rs");
 const SAVE_REGION: Job = job("meta.WriteRegionState", "", "raftstore/src/storage.rs");
 const MERGE: Job = job("", "", "raftstore/src/peer/merge.rs");
-const RECOVER: Job = job("", "", "raftstore/src/store/recovery.rs");
 const CREATE: Job = job("createPeer", "", "raftstore/src/store/lifecycle.rs");
 const REPLICATE: Job = job("maybeCreatePeer", "", "raftstore/src/store/route.rs");
 const DESTROY: Job = job("destroyPeer", "", "raftstore/src/store/lifecycle.rs");
@@ -67,7 +66,7 @@ const ELECT: Job = job("Raft.becomeLeader", "RequestVote", "raft/src/election.rs
 const START: Job = job("Raftstore.loadPeers", "Raft.readPersist", "raftstore/src/boot.rs");
 
 #[cfg(test)]
-pub(super) const JOBS: [Job; 27] = [
+pub(super) const JOBS: [Job; 26] = [
     ACCEPT,
     ASK_FOR_IDS,
     PROPOSE,
@@ -89,7 +88,6 @@ pub(super) const JOBS: [Job; 27] = [
     SPLIT,
     SAVE_REGION,
     MERGE,
-    RECOVER,
     CREATE,
     REPLICATE,
     DESTROY,
@@ -149,7 +147,6 @@ fn job_of(step: &Step, steps: &Steps) -> Option<Job> {
             RegionChange::Split => SPLIT,
             RegionChange::Membership => CHANGE,
             RegionChange::Snapshot => INSTALL,
-            RegionChange::Recovery => RECOVER,
             RegionChange::PrepareMerge
             | RegionChange::CommitMerge
             | RegionChange::RollbackMerge => MERGE,

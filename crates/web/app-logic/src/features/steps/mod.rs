@@ -1,4 +1,4 @@
-//! *Step by step*: follows one operation through the stores. Its steps are the player's stages.
+//! *Step by step*: follows one operation through the stores. Its steps are the player's waypoints.
 
 mod course;
 mod crash;
@@ -46,7 +46,7 @@ struct OpenSubject {
     /// `None` until the replay worker has returned the steps of a finished operation, or until the
     /// page has stopped waiting for it to finish.
     steps: Option<Rc<Steps>>,
-    /// The steps that are the player's stages, in the same order.
+    /// The steps that are the player's waypoints, in the same order.
     listed: Vec<ListedStep>,
     /// The store whose steps are listed, or `None` for all stores.
     side: Option<StoreId>,
@@ -89,10 +89,10 @@ impl Stepper {
 }
 
 impl OpenSubject {
-    /// The index of the player's current stage among the listed steps.
+    /// The index of the player's current waypoint among the listed steps.
     fn current(&self, session: &Session) -> Option<usize> {
         let player = session.player().filter(|player| player.has_steps())?;
-        player.current_stage().filter(|index| *index < self.listed.len())
+        player.current_waypoint().filter(|index| *index < self.listed.len())
     }
 
     /// The index of the current step among all steps.

@@ -161,7 +161,7 @@ fn write_is_pending_while_its_transaction_is_in_progress() {
         page.steps.pending_write(&page.session, &store).is_some()
     };
     assert!(!is_pending(&page, Some(cycle)));
-    send(&mut page, PlayerMsg::ShowStage(2));
+    send(&mut page, PlayerMsg::ShowWaypoint(2));
     assert!(is_pending(&page, Some(cycle)));
     assert!(!is_pending(&page, None));
 }

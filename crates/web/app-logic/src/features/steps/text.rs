@@ -259,7 +259,6 @@ const fn region_keys(by: RegionChange) -> (Key, Key) {
         RegionChange::RollbackMerge => {
             (key!("steps-region-unfrozen"), key!("steps-region-epoch-note"))
         }
-        RegionChange::Recovery => (key!("steps-region-recovered"), key!("steps-region-epoch-note")),
     }
 }
 

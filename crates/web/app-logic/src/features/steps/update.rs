@@ -18,7 +18,9 @@ use crate::{
         steps::{describe_step, list::listed_steps},
         why::WhyMsg,
     },
-    run::{Capability, Session, Source, Stage, StageText, notices::PageNotice, queries::Purpose},
+    run::{
+        Capability, Session, Source, Waypoint, WaypointText, notices::PageNotice, queries::Purpose,
+    },
 };
 
 /// How often the steps of an unfinished operation are requested again, in real milliseconds.
@@ -40,7 +42,7 @@ pub enum StepsMsg {
     WatchBranch,
     /// Runs the cluster, so that an unfinished operation takes more steps.
     RunFurther,
-    /// Restores the stages of a recording, or else returns to the present.
+    /// Restores the waypoints of a recording, or else returns to the present.
     Close,
     /// Shows the step that a lesson's text is about, or closes the tab for `None`.
     FollowLesson(Option<Inside>),
@@ -198,8 +200,9 @@ impl OpenSubject {
         };
         self.listed = listed_steps(steps, self.side, self.is_unfolded);
         let stages = self.listed.iter().map(|listed| {
-            let text = StageText::Step { title: listed.title.clone(), note: listed.note.clone() };
-            Stage::of_step(&steps.steps[listed.position], steps.region, text)
+            let text =
+                WaypointText::Step { title: listed.title.clone(), note: listed.note.clone() };
+            Waypoint::of_step(&steps.steps[listed.position], steps.region, text)
         });
         let start = self
             .listed
@@ -227,8 +230,8 @@ impl OpenSubject {
             return;
         };
         let stages = branch.steps.iter().chain(&branch.ending).map(|step| {
-            let text = StageText::Step { title: title(step), note: describe_step(step).note };
-            Stage::of_step(step, steps.region, text)
+            let text = WaypointText::Step { title: title(step), note: describe_step(step).note };
+            Waypoint::of_step(step, steps.region, text)
         });
         let run = OtherRun::Recording(branch.recording.clone());
         requests.push(Request::Open(run, Source::Crash(stages.collect())));

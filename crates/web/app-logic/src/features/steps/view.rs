@@ -34,7 +34,7 @@ pub struct StepsView {
     pub counterpart: Option<Counterpart>,
     /// `None` if the step's store cannot be crashed.
     pub crash: Option<CrashView>,
-    /// Whether there are stages of a recording to return to.
+    /// Whether there are waypoints of a recording to return to.
     pub can_close: bool,
     /// Remarks on the operation as a whole.
     pub remarks: Vec<String>,
@@ -112,9 +112,6 @@ fn remarks(page: &Page, locale: &Locale, steps: &Steps, is_last: bool) -> Vec<St
     if stores.any(|store| cluster.injected_bug(store).is_some()) {
         remarks.push(locale.t(key!("steps-injected-bug")));
     }
-    if is_lost_in_recovery(page, steps) {
-        remarks.push(locale.t(key!("why-lost")));
-    }
     if !steps.is_complete {
         remarks.push(locale.t(key!("steps-incomplete")));
     }
@@ -130,13 +127,4 @@ fn remarks(page: &Page, locale: &Locale, steps: &Steps, is_last: bool) -> Vec<St
         remarks.push(describe_entry(page, locale, &entry));
     }
     remarks
-}
-
-fn is_lost_in_recovery(page: &Page, steps: &Steps) -> bool {
-    let Some(frame) = page.session.newest_frame() else {
-        return false;
-    };
-    frame.operations.iter().any(|operation| {
-        frame.is_lost(operation.id) && frame.subject_of(operation) == steps.subject
-    })
 }

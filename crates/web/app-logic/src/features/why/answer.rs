@@ -166,7 +166,6 @@ fn conclusion(page: &Page, locale: &Locale, why: &Why, items: &[TimelineItem]) -
     let (store, index) = match why.topic {
         WhyTopic::Role(_) => return Some(locale.t(role_note(frame, why.store.as_ref()?)?)),
         WhyTopic::Entry(store, index) => (store, index),
-        WhyTopic::Operation(id) if frame.is_lost(id) => return Some(locale.t(key!("why-lost"))),
         WhyTopic::Operation(id) => {
             let Some((store, at)) = items.iter().rev().find_map(proposal) else {
                 return Some(locale.t(missing_entry_note(frame, id)));

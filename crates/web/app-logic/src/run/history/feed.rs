@@ -323,10 +323,7 @@ fn is_listed(body: &FactBody) -> bool {
         | FactBody::Merged { .. }
         | FactBody::RulesChanged { .. }
         | FactBody::Crashed(_) => true,
-        FactBody::Recovering(_)
-        | FactBody::Data(_)
-        | FactBody::Ready(_)
-        | FactBody::AppliedWithoutEffect { .. } => false,
+        FactBody::Data(_) | FactBody::Ready(_) | FactBody::AppliedWithoutEffect { .. } => false,
         FactBody::Raft(fact) => match fact {
             RaftFact::RoleChanged { .. }
             | RaftFact::VoteDecided { .. }

@@ -1,4 +1,4 @@
-//! The important events of a run that has no author to choose its stages.
+//! The important events of a run that has no author to choose its waypoints.
 
 use crate::run::history::{
     History,

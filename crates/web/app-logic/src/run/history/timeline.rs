@@ -350,10 +350,7 @@ fn is_milestone(what: &What) -> bool {
             FactBody::Raft(RaftFact::SnapshotRestored { .. })
                 | FactBody::Crashed(_)
                 | FactBody::RegionChanged {
-                    by: RegionChange::Split
-                        | RegionChange::Membership
-                        | RegionChange::CommitMerge
-                        | RegionChange::Recovery,
+                    by: RegionChange::Split | RegionChange::Membership | RegionChange::CommitMerge,
                     ..
                 }
         ),

@@ -15,16 +15,6 @@ guess-wrong = Incorrect. With that bug, you would see this: { $effect }
 guess-right = Correct.
 guess-back = Back to the causes
 
-compare-open = Compare
-compare-bug = With the bug
-compare-correct = Same run, correct rules
-compare-first = First difference at { $at } s
-compare-nothing = Nothing happens in this run at that time.
-compare-same = The runs are identical.
-compare-title = With and without the bug
-compare-time = Time in both runs
-compare-timeline = Timeline
-
 bug-stale-requests-ignored = stale requests get no reply
     .symptom = A stale leader never steps down, and a candidate with a higher term never rejoins.
 bug-vote-cleared-in-same-term = vote forgotten in the same term

@@ -13,7 +13,7 @@ use crate::{
     ui::{Button, Variant},
 };
 
-/// The ways to vary the displayed bug demo, or its quiz. Renders nothing for any other run.
+/// The switch for the bug of the displayed demo, or its quiz. Renders nothing for any other run.
 #[function_component]
 pub fn BugControls() -> Html {
     let t = use_translation();
@@ -27,23 +27,13 @@ pub fn BugControls() -> Html {
     }
     html! {
         <div class="bug-demo__actions" data-testid="shown-bug"
-             data-has-bug={view.has_bug.to_string()}
-             data-seed={view.demo.seed.map(|seed| seed.to_string())}>
+             data-has-bug={view.has_bug.to_string()}>
             if view.quiz.is_some() {
                 <b role="status">{ t.t(key!("guess-right")) }</b>
             }
             <Button small=true test_id="bug-switch" onclick={dispatch.on(BugMsg::Switch)}>
                 { t.t(if view.has_bug { key!("shown-bug-off") } else { key!("shown-bug-on") }) }
             </Button>
-            <Button small=true test_id="bug-compare" onclick={dispatch.on(BugMsg::Compare)}>
-                { t.t(key!("compare-open")) }
-            </Button>
-            if view.has_bug && view.has_violation {
-                <Button small=true test_id="bug-schedule" disabled={view.is_searching}
-                        onclick={dispatch.on(BugMsg::OtherSchedule)}>
-                    { t.t(key!("shown-bug-schedule")) }
-                </Button>
-            }
             <BackToCauses />
         </div>
     }

@@ -1,6 +1,6 @@
 //! The bug that is injected into a store.
 
-use app_logic::{cluster::is_alive, features::inspector::StoreMsg, text::injected_bugs};
+use app_logic::{cluster::is_alive, features::inspector::InspectorMsg, text::injected_bugs};
 use i18n::key;
 use types::id::StoreId;
 use web_sys::HtmlSelectElement;
@@ -51,7 +51,7 @@ pub fn BugSelect(props: &BugSelectProps) -> Html {
         return Html::default();
     };
     let onchange = dispatch.callback(|event: Event| {
-        StoreMsg::InjectBugHere(Some(field_value(&event)).filter(|bug| !bug.is_empty()))
+        InspectorMsg::InjectBugHere(Some(field_value(&event)).filter(|bug| !bug.is_empty()))
     });
     html! {
         <div class="bug-select">

@@ -15,16 +15,6 @@ guess-wrong = 不对。如果是那个 Bug，你会看到：{ $effect }
 guess-right = 答对了。
 guess-back = 回到原因列表
 
-compare-open = 对比
-compare-bug = 有这个缺陷
-compare-correct = 同一次运行，规则正确
-compare-first = 第一处不同，在 { $at } 秒
-compare-nothing = 此时这次运行中没有任何事件。
-compare-same = 两次运行完全相同。
-compare-title = 有缺陷与无缺陷的对比
-compare-time = 两次运行的时间
-compare-timeline = 时间线
-
 bug-stale-requests-ignored = 不响应过期请求
     .symptom = 旧 Leader 永远不会退位，任期更高的 Candidate 也永远不会跟随。
 bug-vote-cleared-in-same-term = 同一任期内清空投票

@@ -12,7 +12,7 @@ use i18n::{key, message};
 use yew::prelude::*;
 
 use crate::{
-    features::{steps::StepsButton, why::WhyButton},
+    features::{commands::CommandButton, steps::StepsButton, why::WhyButton},
     hooks::{use_dispatch, use_translation},
     ui::Button,
 };
@@ -41,6 +41,17 @@ pub(super) fn OfferButton(OfferButtonProps { offer }: &OfferButtonProps) -> Html
                 onclick={dispatch.on(Msg::Run(commands::HEAL.command()))}>
                 { t.t(key!("caption-heal")) }
             </Button>
+        },
+        Offer::StartOver { earlier } => html! {
+            <>
+                if let Some(earlier) = *earlier {
+                    <Button small=true test_id="caption-rewind"
+                        onclick={dispatch.on(PlayerMsg::Scrub(earlier))}>
+                        { t.t(key!("outage-rewind")) }
+                    </Button>
+                }
+                <CommandButton command={commands::RESET.command()} small=true />
+            </>
         },
         Offer::Violation => html! {
             <>

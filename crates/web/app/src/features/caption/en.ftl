@@ -68,7 +68,6 @@ caption-write-error = Reason: { $reason }
 caption-write-gave-up = The client found no leader in time, and gave up.
 caption-write-unknown = The result of { $write } is unknown.
 caption-write-may-commit = The client received no definite reply. The write may or may not take effect.
-caption-write-lost = { $write } was lost in an unsafe recovery.
 
 ## Reads
 
@@ -98,8 +97,6 @@ caption-leaving = { $store } is leaving { $region }.
 caption-changing-voters = The voters are changing to { $new }.
 caption-splitting = { $region } is splitting.
 caption-merging = { $region } is merging into { $target }.
-caption-recovering = { $region } is being recovered by force.
-caption-recovery-rule = A surviving replica starts a new group from its own log.
 caption-transfer-rule = The leader brings its successor up to date, and has it start an election.
 caption-request-at-store = The request goes to { $store } first.
 caption-request-at-scheduler = The request goes to the scheduler, which sends each step to the leader.
@@ -177,8 +174,6 @@ caption-voter-removed = { $store } is no longer a voter.
 caption-voters = The voters are { $new }, so a majority is { $quorum }.
 caption-replica-moved = A replica of { $region } moved from { $from } to { $to }.
 caption-first-entry-compacted = Entry 1 was compacted, so that any new replica starts from a snapshot.
-caption-recovered = { $region } was recovered by force.
-caption-recovery-report = The checks panel lists the consequences.
 
 ## Regions
 
@@ -220,11 +215,11 @@ caption-authored = { $text }
 
 shown-bug-off = Same run without the bug
 shown-bug-on = Same run with the bug
-shown-bug-schedule = Find another schedule
 
-outage-permanent = { $region } cannot recover by itself, because the data on { $stores } is gone.
+outage-permanent = { $region } has lost its quorum for good.
+outage-cause = The data on { $stores } is gone, and changing the voters also needs a majority.
+outage-rewind = Go back
 outage-temporary = { $region } has no quorum.
-outage-recovery = Unsafe recovery is under More.
 outage-others = { $count ->
         [one] One other region has no quorum either.
        *[other] { $count } other regions have no quorum either.

@@ -25,7 +25,7 @@ pub struct CaptionProps {
 pub fn Caption(&CaptionProps { compact }: &CaptionProps) -> Html {
     let t = use_translation();
     let caption = use_selector(caption::Caption::narrate);
-    let is_tall = use_selector(caption::has_authored_text);
+    let is_tall = use_selector(|page| page.session.has_authored_waypoints());
     let is_expanded = use_state(|| false);
     let window_ref = use_node_ref();
     let text_ref = use_node_ref();

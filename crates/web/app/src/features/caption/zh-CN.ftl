@@ -63,7 +63,6 @@ caption-write-error = 原因：{ $reason }
 caption-write-gave-up = 客户端没能及时找到 Leader，已放弃。
 caption-write-unknown = { $write } 的结果未知。
 caption-write-may-commit = 客户端没有收到明确的回复，这次写入可能生效，也可能不生效。
-caption-write-lost = { $write } 在有损恢复中丢失了。
 
 ## Reads
 
@@ -90,8 +89,6 @@ caption-leaving = { $store } 正在离开 { $region }。
 caption-changing-voters = 投票者正在变更为 { $new }。
 caption-splitting = { $region } 正在分裂。
 caption-merging = { $region } 正在合并到 { $target }。
-caption-recovering = { $region } 正在被强制恢复。
-caption-recovery-rule = 一个幸存的副本以自己的日志为准组建新的 Raft 组。
 caption-transfer-rule = Leader 先让继任者追上日志，再让它发起选举。
 caption-request-at-store = 请求先发给 { $store }。
 caption-request-at-scheduler = 请求先发给调度器，再由它把每一步发给 Leader。
@@ -166,8 +163,6 @@ caption-voter-removed = { $store } 不再是投票者。
 caption-voters = 投票者现在是 { $new }，多数派为 { $quorum } 个。
 caption-replica-moved = { $region } 的一个副本从 { $from } 移到了 { $to }。
 caption-first-entry-compacted = 第 1 条日志已被压缩，这样新副本都会从快照开始。
-caption-recovered = { $region } 已被强制恢复。
-caption-recovery-report = 检查面板列出了后果。
 
 ## Regions
 
@@ -206,10 +201,10 @@ caption-authored = { $text }
 
 shown-bug-off = 同样的步骤，去掉缺陷
 shown-bug-on = 同样的步骤，带上缺陷
-shown-bug-schedule = 换一种时序再找一次
 
-outage-permanent = { $stores } 上的数据已丢失，{ $region } 无法自行恢复。
+outage-permanent = { $region } 已永久失去多数派。
+outage-cause = { $stores } 上的数据已丢失，而成员变更同样需要多数派。
+outage-rewind = 回到丢失之前
 outage-temporary = { $region } 没有多数派。
-outage-recovery = 有损恢复位于“更多”菜单中。
 outage-others = 另有 { $count } 个 Region 也没有多数派。
 caption-installing = { $store } 正在安装快照。

@@ -19,7 +19,6 @@ challenge-skipped = { $count ->
    *[other] { $count } moves were not possible in this run and were skipped.
 }
 challenge-next = Next challenge
-challenge-raw-goal = Goal: { $goal }
 challenge-undo = Undo
 challenge-no-move = There is no move to undo.
 challenge-not-caused = The goal holds, but not because of the missing rule. Undo a move, or start over.

@@ -4,8 +4,6 @@ mod goal;
 mod moves;
 mod outcome;
 
-pub use self::goal::{Goal, UndoButton};
-
 use std::rc::Rc;
 
 use app_logic::{
@@ -17,6 +15,7 @@ use i18n::{key, message};
 use yew::prelude::*;
 
 use self::{
+    goal::{Goal, UndoButton},
     moves::{Elections, Hints},
     outcome::Outcome,
 };
@@ -40,14 +39,18 @@ pub fn ChallengePanel() -> Html {
         return Html::default();
     };
     let is_playing = !matches!(view.state, ChallengeState::Won | ChallengeState::Replaying { .. });
+    let title = match &view.title {
+        Some(title) => localize(&t, title),
+        None => t.t(key!("challenge-label")),
+    };
     html! {
         <section class="lesson" data-testid="challenge" aria-label={t.t(key!("challenge-label"))}>
             <header class="lesson__header" translate="no">
-                <h2 class="lesson__title">{ localize(&t, &view.title) }</h2>
+                <h2 class="lesson__title">{ &title }</h2>
             </header>
             <div class="lesson__body" tabindex="0" role="group" data-scrolls=""
                 aria-label={t.t(key!("challenge-label"))}>
-                <Translatable version={format!("{} {:?}", view.title.en, view.state)}>
+                <Translatable version={format!("{title} {:?}", view.state)}>
                     if let Some(rule) = &view.rule {
                         <p class="challenge__rule">
                             <b>{ t.t(key!("challenge-rule")) }</b>{ " " }

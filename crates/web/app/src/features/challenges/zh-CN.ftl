@@ -16,7 +16,6 @@ challenge-harmless = 检查全部通过，运行结束时目标没有达成：
 challenge-harmful = 仍然达成了目标或未通过检查，所以原因不是缺少这条规则：
 challenge-skipped = 有 { $count } 步操作在这次运行中无法执行，已跳过。
 challenge-next = 下一个挑战
-challenge-raw-goal = 目标：{ $goal }
 challenge-undo = 撤销
 challenge-no-move = 没有可撤销的操作。
 challenge-not-caused = 目标成立了，但原因不是缺少的那条规则。请撤销一步，或重新开始。

@@ -2,19 +2,12 @@ checks-pass = Checks pass
 checks-pass-with-bug = Checks pass, with a bug injected
 checks-pass-with-wipe = Checks pass, with a disk wiped
 checks-undecided = History undecided
-checks-split-brain = Split brain
-checks-lost = { $count ->
-    [one] 1 write lost
-   *[other] { $count } writes lost
-}
-checks-recovered = Unsafely recovered
 checks-stale-read = Stale read
 checks-stopped = Stopped at the violation
 checks-stalled = A replica is stalled
 checks-invariants = Invariants
 checks-history = Client history
 checks-incidents = Earlier in this cluster
-checks-your-lost-writes = Your writes that were acknowledged, and then lost:
 checks-recording = A recording is not checked while it plays.
 checks-hold = Held in { $count ->
     [one] 1 check
@@ -25,7 +18,6 @@ checks-explained = Raft’s safety rules, checked against each store’s state, 
 
 history-none = No new operations to check
 history-yes = Linearizable · { $count } checked
-history-recovered = Linearizable apart from the effects of unsafe recovery · { $count } checked
 history-behind = { $count ->
     [one] Checking 1 event
    *[other] Checking { $count } events
@@ -61,16 +53,9 @@ verdict-not-placed = No ordering explains this reply
 verdict-stopped = You can continue, but invariant checks are off, because this violation could cause others.
 verdict-go-on = Continue
 
-recovery-done = Recovered { $regions } from { $store }
-recovery-lost = Acknowledged writes lost: { $count }
-recovery-committed = Unacknowledged writes committed: { $count }
-recovery-writes-omitted = { $count } earlier
-recovery-inexact = These lists may be incomplete or include acknowledged writes, because the page did not track all earlier writes, for example before a reload.
-recovery-split-brain = Split brain: the old replicas have formed a second quorum, led by { $store }. Every write that it acknowledges will be lost.
-recovery-stale = Replicas from before the recovery remain on { $stores }.
-recovery-tombstoned = The old replicas on { $stores } received the new epoch and were tombstoned.
-
 incident-wipe = The disk of { $store } was wiped, and the store was replaced.
+incident-corrupt = The disk of { $store } was corrupted.
+incident-removed = { $store } was removed, and its disk was deleted.
 incident-wipe-kept = The disk of { $store } was wiped. The store kept its ID, but forgot its votes and its log.
 incident-bug = A bug was injected into { $store }: { $rule }
 incident-violation = { $store } violated an invariant: { $name }
@@ -153,7 +138,7 @@ invariant-routes-forward = Routes never regress
 invariant-batch-whole = Write batches are atomic
     .rule = If a crash loses a write batch, it is lost for every region in the batch.
 invariant-pairs-conserved = Region changes keep the data
-    .rule = A split or merge keeps exactly the original keys and values. An unsafe recovery keeps the survivor's, and adds only the writes in its log.
+    .rule = A split or merge keeps exactly the original keys and values.
 invariant-merge-safety = A merge has one outcome
     .rule = A merge joins a frozen region to its neighbor, and is never both committed and rolled back.
 invariant-liveness = Liveness

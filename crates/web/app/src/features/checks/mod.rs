@@ -1,7 +1,7 @@
 //! The results of the invariant and linearizability checks, and the damage that the user asked for.
 
-mod damage;
 mod finding;
+mod incidents;
 mod panel;
 mod status;
 mod violation;

@@ -4,12 +4,7 @@ use app_logic::features::checks::{Coverage, Report, Severity};
 use i18n::key;
 use yew::prelude::*;
 
-use super::{
-    damage::{Incidents, Recovery, Writes},
-    finding::Finding,
-    violation::Violation,
-    witness::Witness,
-};
+use super::{finding::Finding, incidents::Incidents, violation::Violation, witness::Witness};
 use crate::hooks::{use_selector, use_translation};
 
 /// Lists the violations, then the damage that the user asked for, then what has been checked.
@@ -30,12 +25,6 @@ pub fn ChecksPanel() -> Html {
                     </p>
                 </Finding>
             }
-            if let Some(writes) = report.lost_operations.clone() {
-                <Writes {writes} />
-            }
-            { for report.recoveries.iter().cloned().map(|recovery| html! {
-                <Recovery {recovery} />
-            }) }
             if !report.incidents.is_empty() {
                 <Incidents incidents={report.incidents.clone()} />
             }

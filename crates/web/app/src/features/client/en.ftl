@@ -79,7 +79,6 @@ result-committed = committed at index { $index }
 result-committed-in = committed at index { $index } of { $region }
 result-waiting = waiting for { $store }
 result-merging = retrying: { $region } is merging
-result-lost = acknowledged, but lost in an unsafe recovery
 result-started = started at { $seconds } s
 workload-acknowledged = acknowledged operations
 workload-throughput = operations per second

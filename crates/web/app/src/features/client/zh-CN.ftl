@@ -76,7 +76,6 @@ result-committed = 已在索引 { $index } 提交
 result-committed-in = 已在 { $region } 的索引 { $index } 提交
 result-waiting = 等待 { $store } 响应
 result-merging = 重试中：{ $region } 正在合并
-result-lost = 已确认，但在有损恢复中丢失
 result-started = 开始于 { $seconds } 秒
 workload-acknowledged = 已确认的操作
 workload-throughput = 每秒操作数

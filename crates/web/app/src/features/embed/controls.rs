@@ -1,18 +1,16 @@
 use app_logic::{
     Msg,
     features::{
-        challenges::shows_challenge,
-        embed::{FullPage, StagesView, reset_figure},
-        playback::{PlayerMsg, TimeMsg},
+        embed::{FullPage, reset_figure},
+        playback::{PlaybackMsg, PlayerMsg},
     },
 };
 use i18n::key;
 use yew::prelude::*;
 
 use crate::{
-    features::{
-        challenges::{Goal, UndoButton},
-        playback::{PastActions, PlayButton, RunStatus, Slowdown, SpeedButton, StageButtons},
+    features::playback::{
+        PastActions, PlayButton, RunStatus, Slowdown, SpeedButton, WaypointButtons,
     },
     hooks::{use_dispatch, use_selector, use_translation},
     platform::browser,
@@ -35,9 +33,8 @@ pub(super) fn FigureControls(
     let dispatch = use_dispatch();
     let is_open = *use_selector(|page| page.session.is_open());
     let reset = use_selector(reset_figure);
-    let has_stages = *use_selector(|page| page.session.stage_position().is_some());
-    let is_figure = *use_selector(|page| StagesView::new(page).is_some());
-    let has_panel = *use_selector(shows_challenge);
+    let has_stages = *use_selector(|page| page.session.waypoint_position().is_some());
+    let is_figure = *use_selector(|page| page.session.shows_figure());
     let href = match &*use_selector(FullPage::new) {
         FullPage::Query(query) => query.clone(),
         FullPage::Run { recording } => browser::current_run_url(recording.as_deref()),
@@ -46,23 +43,19 @@ pub(super) fn FigureControls(
         <footer class="figure-controls">
             <PlayButton labeled=true />
             if has_steps && has_stages {
-                <StageButtons />
+                <WaypointButtons />
             } else if has_steps {
                 <Button test_id="past-back" disabled={!is_open}
                     onclick={dispatch.on(PlayerMsg::GoTo(protocol::Goal::Back))}>
                     { t.t(key!("player-back")) }
                 </Button>
                 <Button test_id="transport-step" disabled={!is_open}
-                    onclick={dispatch.on(TimeMsg::Step)}>
+                    onclick={dispatch.on(PlaybackMsg::Step)}>
                     { t.t(key!("player-next")) }
                 </Button>
             }
             if !is_figure {
                 <PastActions />
-            }
-            if !has_panel {
-                <UndoButton />
-                <Goal />
             }
             <Slowdown />
             <RunStatus />

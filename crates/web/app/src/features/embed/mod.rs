@@ -1,15 +1,15 @@
 //! The page in an iframe (`?embed=1`): a figure for a textbook or a slide.
 
+mod captions;
 mod controls;
-mod stages;
 
 use std::rc::Rc;
 
-use app_logic::features::embed::{Figure, StagesView};
+use app_logic::features::embed::{CaptionsView, Figure};
 use i18n::key;
 use yew::prelude::*;
 
-use self::{controls::FigureControls, stages::StageCaptions};
+use self::{captions::FigureCaptions, controls::FigureControls};
 use crate::{
     features::{
         caption::Caption,
@@ -36,7 +36,7 @@ pub fn FigurePage() -> Html {
     let has_aside =
         figure.has_lesson || figure.has_logs || figure.has_data || figure.has_side_panel;
     html! {
-        <main class="figure">
+        <main class={classes!("figure", figure.is_loading.then_some("figure--loading"))}>
             if let Some(title) = figure.title.clone() {
                 <h1 class="figure__title" translate="no" data-testid="figure-title">{ title }</h1>
             } else {
@@ -94,7 +94,7 @@ struct FooterProps {
 /// The caption and the controls. They stay visible in a frame that is too low for the figure.
 #[function_component]
 fn Footer(FooterProps { figure }: &FooterProps) -> Html {
-    let stages = use_selector(|page| StagesView::new(page).map(Rc::new));
+    let view = use_selector(|page| CaptionsView::new(page).map(Rc::new));
     let class = classes!("figure__footer", figure.is_quiet().then_some("figure__footer--quiet"));
     html! {
         <div {class} translate="no">
@@ -103,8 +103,8 @@ fn Footer(FooterProps { figure }: &FooterProps) -> Html {
                     if !caption.is_empty() {
                         <p class="figure__text">{ caption }</p>
                     }
-                } else if let Some(stages) = (*stages).clone() {
-                    <StageCaptions {stages} />
+                } else if let Some(view) = (*view).clone() {
+                    <FigureCaptions {view} />
                 } else if !figure.has_lesson {
                     <Caption compact=true />
                 }

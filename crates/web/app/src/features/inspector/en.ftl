@@ -13,7 +13,6 @@ heading-pending = Transaction in progress
 pending-note = not on disk yet
 
 field-range = keys
-field-generation = epoch generation
 field-conf-ver = epoch conf_ver
 field-version = epoch version
 field-voters = voters

@@ -1,7 +1,7 @@
 //! The frame that the *Store* and *Disk* tabs share.
 
 use app_logic::features::{
-    inspector::{StoreHeader, StoreMsg},
+    inspector::{InspectorMsg, StoreHeader},
     side_panel::{SidePanelMsg, Tab},
     why::WhyMsg,
 };
@@ -27,9 +27,9 @@ pub(super) fn Inspector(props: &InspectorProps) -> Html {
     let dispatch = use_dispatch();
     let header = use_selector(StoreHeader::new);
     use_effect_with((dispatch.clone(), props.tab), |(dispatch, tab)| {
-        dispatch.send(StoreMsg::Watch(Some(*tab)));
+        dispatch.send(InspectorMsg::Watch(Some(*tab)));
         let dispatch = dispatch.clone();
-        move || dispatch.send(StoreMsg::Watch(None))
+        move || dispatch.send(InspectorMsg::Watch(None))
     });
     let Some(header) = &*header else {
         return html! { <p class="muted">{ t.t(key!("inspector-empty")) }</p> };

@@ -1,6 +1,6 @@
 //! The collapsible sections of the *Store* tab.
 
-use app_logic::features::inspector::{Section, StoreMsg, unavailable_reason};
+use app_logic::features::inspector::{InspectorMsg, Section, unavailable_reason};
 use web_sys::HtmlElement;
 use yew::prelude::*;
 
@@ -34,7 +34,7 @@ pub(super) fn Collapsible(props: &CollapsibleProps) -> Html {
             <h3>
                 <button type="button" class="inspector__toggle" aria-expanded={is_open.to_string()}
                     data-testid={format!("section-{}", section.name())}
-                    onclick={dispatch.on(StoreMsg::ToggleSection(section))}>
+                    onclick={dispatch.on(InspectorMsg::ToggleSection(section))}>
                     { t.t(section.label()) }
                     <Icon name="chevron" />
                 </button>

@@ -13,7 +13,6 @@ heading-pending = 进行中的事务
 pending-note = 尚未写入磁盘
 
 field-range = 键
-field-generation = epoch generation
 field-conf-ver = epoch conf_ver
 field-version = epoch version
 field-voters = 投票者

@@ -80,7 +80,7 @@ fn StepItem(StepItemProps { step, number, is_current }: &StepItemProps) -> Html 
                     has_failed.then_some("test-steps__step--failed"))}
                 data-failed={has_failed.to_string()} aria-current={is_current.then_some("step")}
                 disabled={!step.is_reached}
-                onclick={dispatch.on(PlayerMsg::ShowStage(number - 1))}>
+                onclick={dispatch.on(PlayerMsg::ShowWaypoint(number - 1))}>
                 { localize(&t, &step.text) }
                 if let Some(message) = &step.failure {
                     <b class="test-steps__verdict">{ t.t(key!("course-fails")) }</b>

@@ -91,7 +91,6 @@ task-add-store = Add a store
 task-balance = Switch on balancing
 task-split = Split the region
 task-merge = Merge the regions
-task-recover = Run an unsafe recovery
 task-inject-bug = Inject the bug into { $stores }
 task-drop = Drop the messages from { $from } to { $to }
 task-release = Release the message from { $from } to { $to }

@@ -88,7 +88,6 @@ task-add-store = 添加节点
 task-balance = 开启均衡
 task-split = 分裂 Region
 task-merge = 合并 Region
-task-recover = 执行有损恢复
 task-inject-bug = 向 { $stores } 注入缺陷
 task-drop = 丢弃 { $from } 发给 { $to } 的消息
 task-release = 放行 { $from } 发给 { $to } 的消息

@@ -27,7 +27,7 @@ pub fn StageSwitch() -> Html {
         Choice { value: "map".into(), label: t.t(key!("map-switch-map")).into() },
     ];
     let onchange = dispatch.callback(|value: String| {
-        Msg::Stage(if value == "map" { StageMode::Map } else { StageMode::Ring })
+        Msg::StageMode(if value == "map" { StageMode::Map } else { StageMode::Ring })
     });
     html! {
         <Segmented class="stage-switch" label={t.t(key!("map-switch"))} test_id="stage-mode"

@@ -59,7 +59,6 @@ notice-disk-refused = A disk write on { $store } failed and will be retried: { $
 notice-unsaved = This cluster cannot be saved now: { $reason }
 notice-store-stopped = { $store } shut itself down.
 notice-no-file = The file could not be created.
-notice-no-schedule = No other schedule violates this rule (30 tried).
 notice-no-moment = This moment cannot be shown: { $reason }.
 notice-crashed-vote = { $store } crashed before its vote reached the disk. It will restart without that vote.
 notice-crashed-append = { $store } crashed after an append. The entries are on its disk but were not acknowledged.
@@ -95,9 +94,6 @@ misuse-bad-voters = Choose at least one voter, and list each store only once.
 misuse-fixed-membership = Membership is fixed. Create a cluster with fixed_membership off.
 misuse-under-lease = { $setting } cannot be changed with lease reads. Create a cluster with another read mode.
 misuse-no-such-bug = Unknown injected bug “{ $rule }”.
-misuse-has-quorum = { $region } has a quorum of running stores and needs no recovery.
-misuse-no-survivor = No running store has the data of { $region }. Restart one that does, or reset the cluster.
-misuse-recovering = { $region } is already being recovered. If that store has crashed, restart or wipe it first.
 misuse-bad-workload = Workload { $name } must be { $min } to { $max }.
 
 setup-bad-cluster = “{ $text }” is not a valid cluster name. Use 1 to 64 characters: a–z, 0–9 and -.

@@ -59,7 +59,6 @@ notice-disk-refused = 写入 { $store } 的磁盘失败，正在重试：{ $reas
 notice-unsaved = 此集群目前无法保存：{ $reason }
 notice-store-stopped = { $store } 自行停止。
 notice-no-file = 无法生成文件。
-notice-no-schedule = 之后的 30 种时序都没有违反同一条规则。
 notice-no-moment = 无法显示这一时刻：{ $reason }。
 notice-crashed-vote = { $store } 投了票，但在选票落盘之前宕机了。它启动时不会记得这张选票。
 notice-crashed-append = { $store } 在追加之后宕机了。条目已在它的磁盘上，但它还没有确认它们。
@@ -95,9 +94,6 @@ misuse-bad-voters = 请至少选择一个投票成员，且每个节点只能出
 misuse-fixed-membership = 这个集群的成员是固定的。请新建一个 fixed_membership 为 off 的集群。
 misuse-under-lease = 读使用租约时，{ $setting } 不能改变。请新建一个以其他方式读的集群。
 misuse-no-such-bug = 没有名为“{ $rule }”的缺陷。
-misuse-has-quorum = { $region } 的多数派正在运行，无需恢复。
-misuse-no-survivor = 运行中的节点都没有 { $region } 的数据。请重启有数据的节点，或重置集群。
-misuse-recovering = { $region } 正在恢复中。如果执行恢复的节点已崩溃，请先重启它或清空它的磁盘。
 misuse-bad-workload = 负载的 { $name } 应在 { $min } 到 { $max } 之间。
 
 setup-bad-cluster = “{ $text }”不是有效的集群名。请用 1 到 64 个 a–z、0–9 和 -。

@@ -1,4 +1,4 @@
-//! The confirmation of a destructive command, such as an unsafe recovery.
+//! The confirmation of a destructive command.
 
 use app_logic::{
     Msg,

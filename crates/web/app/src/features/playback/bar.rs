@@ -11,7 +11,7 @@ use super::{
     scrubber::RunScrubber,
 };
 use crate::{
-    features::{commands::CommandMenuItem, playback::StageButtons, timeline::Timeline},
+    features::{commands::CommandMenuItem, playback::WaypointButtons, timeline::Timeline},
     hooks::{use_dispatch, use_element_size, use_preference, use_selector, use_translation},
     ui::{Button, IconButton, MenuItem, Variant},
 };
@@ -29,7 +29,7 @@ pub fn PlaybackBar() -> Html {
     let is_past = *use_selector(|page| page.session.player().is_some());
     // A lesson has its own *Back* and *Next*.
     let has_stages =
-        *use_selector(|page| page.session.stage_position().is_some() && !shows_lesson(page));
+        *use_selector(|page| page.session.waypoint_position().is_some() && !shows_lesson(page));
     let (prefers_timeline, set_prefers_timeline) = use_preference("timeline", false);
     // A scenario about the load graphs opens the timeline without changing the preference.
     let needs_timeline = *use_selector(|page| page.session.needs_timeline());
@@ -58,7 +58,7 @@ pub fn PlaybackBar() -> Html {
             <div ref={bar} {class}>
                 <PlayButton />
                 if has_stages {
-                    <StageButtons />
+                    <WaypointButtons />
                 } else {
                     if shows_past {
                         <IconButton icon="earlier" test_id="past-back"

@@ -24,7 +24,7 @@ pub use self::{
     past::PastActions,
     run_heading::RunHeading,
     speed::SpeedButton,
-    stages::StageButtons,
+    stages::WaypointButtons,
     transport::{PlayButton, StepButton},
 };
 use self::{job::JobProgress, until::UntilMenu};

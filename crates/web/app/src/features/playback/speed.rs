@@ -1,6 +1,6 @@
 use app_logic::{
     Msg, Overlay,
-    features::playback::{SPEEDS, TimeMsg},
+    features::playback::{PlaybackMsg, SPEEDS},
     text::format::format_speed,
 };
 use i18n::key;
@@ -56,13 +56,13 @@ pub fn SpeedButton(SpeedButtonProps { compact, children }: &SpeedButtonProps) ->
                     // Choosing any item closes the menu.
                     <div onclick={close.reform(|_| ())}>
                         <MenuItem test_id="speed-auto" checked={Some(fixed_speed.is_none())}
-                            onclick={dispatch.on(TimeMsg::AutoSpeed)}>
+                            onclick={dispatch.on(PlaybackMsg::AutoSpeed)}>
                             { t.t(key!("speed-auto-item")) }
                         </MenuItem>
                         for permille in SPEEDS {
                             <MenuItem test_id={format!("speed-{permille}")}
                                 checked={Some(fixed_speed == Some(permille))}
-                                onclick={dispatch.on(TimeMsg::Speed(permille))}>
+                                onclick={dispatch.on(PlaybackMsg::Speed(permille))}>
                                 if permille == 1_000 {
                                     { t.t(key!("speed-real-time")) }
                                 } else {

@@ -10,10 +10,10 @@ use crate::{
 };
 
 #[function_component]
-pub fn StageButtons() -> Html {
+pub fn WaypointButtons() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
-    let Some(position) = *use_selector(|page| page.session.stage_position()) else {
+    let Some(position) = *use_selector(|page| page.session.waypoint_position()) else {
         return Html::default();
     };
     let number = position.current.map(|index| index + 1);

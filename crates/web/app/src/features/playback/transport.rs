@@ -1,6 +1,6 @@
 //! The buttons that start, pause and step virtual time.
 
-use app_logic::features::playback::{PlayerMsg, TimeMsg};
+use app_logic::features::playback::{PlaybackMsg, PlayerMsg};
 use i18n::key;
 use yew::prelude::*;
 
@@ -44,6 +44,6 @@ pub fn StepButton() -> Html {
     let is_open = *use_selector(|page| page.session.is_open());
     html! {
         <IconButton icon="step" label={t.t(key!("transport-step"))}
-            test_id="transport-step" disabled={!is_open} onclick={dispatch.on(TimeMsg::Step)} />
+            test_id="transport-step" disabled={!is_open} onclick={dispatch.on(PlaybackMsg::Step)} />
     }
 }

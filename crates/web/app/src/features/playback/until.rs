@@ -5,7 +5,7 @@ use std::mem::discriminant;
 use app_logic::{
     Msg, commands,
     features::playback::{
-        TimeMsg,
+        PlaybackMsg,
         until::{can_still_occur, selectable_stop_events},
     },
     text::variants::message_key,
@@ -66,7 +66,7 @@ fn CustomEvent() -> Html {
         }))
         .collect();
     let choose_store = dispatch.callback(move |value: String| {
-        TimeMsg::ChooseUntil(Until { store: value.parse().ok().map(StoreId::new), ..until })
+        PlaybackMsg::ChooseUntil(Until { store: value.parse().ok().map(StoreId::new), ..until })
     });
     let event_choices: Vec<Choice> =
         events.map(|(key, _)| Choice { value: key.as_str().into(), label: t.t(key).into() }).into();
@@ -74,7 +74,8 @@ fn CustomEvent() -> Html {
         .iter()
         .find(|(_, event)| discriminant(event) == discriminant(&until.event))
         .map_or(events[0].0, |(key, _)| *key);
-    let set_event = dispatch.callback(move |event| TimeMsg::ChooseUntil(Until { event, ..until }));
+    let set_event =
+        dispatch.callback(move |event| PlaybackMsg::ChooseUntil(Until { event, ..until }));
     let choose_event = set_event.reform(move |value: String| {
         events
             .iter()
@@ -91,13 +92,13 @@ fn CustomEvent() -> Html {
             <EventArgument label={t.t(event_key)} event={until.event} onchange={set_event} />
             <div class="until-form__actions">
                 <Button small=true icon="earlier" test_id="until-last"
-                    onclick={dispatch.on(TimeMsg::Last(until))}>
+                    onclick={dispatch.on(PlaybackMsg::Last(until))}>
                     { t.t(key!("until-last")) }
                 </Button>
                 <Button small=true icon="play" test_id="until-next"
                     disabled_reason={(!can_occur)
                         .then(|| AttrValue::from(t.t(key!("until-reached"))))}
-                    onclick={dispatch.on(TimeMsg::Until(until))}>
+                    onclick={dispatch.on(PlaybackMsg::Until(until))}>
                     { t.t(key!("until-next")) }
                 </Button>
             </div>

@@ -31,7 +31,6 @@ region-snapshot = Snapshot
 region-compact = Compact
 region-membership = Members
 region-split = Split
-region-recover = Unsafe recovery…
 # Menus, panels and replays
 region-add = Add a peer
 region-remove = Remove the peer

@@ -28,7 +28,6 @@ region-snapshot = 快照
 region-compact = 压缩日志
 region-membership = 成员变更
 region-split = 分裂
-region-recover = 有损恢复…
 # What a click or a replay brings up
 region-add = 添加 Peer
 region-remove = 移除 Peer
@@ -37,5 +36,3 @@ region-move = 把 Peer 迁移到
 region-voters-change = 更改投票成员（联合共识）
 region-merge = 与相邻 Region 合并
 region-cancel = 取消调度器的 Operator
-
-

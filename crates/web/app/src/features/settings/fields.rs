@@ -1,7 +1,7 @@
 //! The fields of the settings forms, in collapsed groups.
 
 use app_logic::{
-    features::settings::{ClusterMsg, FieldView, GroupView},
+    features::settings::{FieldView, GroupView, SettingsMsg},
     text::variants,
 };
 use i18n::message;
@@ -46,9 +46,9 @@ fn Field(FieldProps { field }: &FieldProps) -> Html {
     let name = field.name;
     let id = format!("field-{name}");
     let key = field.label_key();
-    let apply = dispatch.callback(move |text| ClusterMsg::ApplySetting(name.to_owned(), text));
+    let apply = dispatch.callback(move |text| SettingsMsg::ApplySetting(name.to_owned(), text));
     let edit = dispatch.callback(move |event: InputEvent| {
-        ClusterMsg::EditSetting(name.to_owned(), field_value(&event))
+        SettingsMsg::EditSetting(name.to_owned(), field_value(&event))
     });
     let options: Vec<_> = field
         .options

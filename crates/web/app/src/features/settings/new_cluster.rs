@@ -1,6 +1,6 @@
 //! The form for a new cluster: a preset and a number of stores, with the other settings collapsed.
 
-use app_logic::{Msg, features::settings::ClusterMsg, text::variants};
+use app_logic::{Msg, features::settings::SettingsMsg, text::variants};
 use i18n::{key, message};
 use types::raft::Preset;
 use yew::prelude::*;
@@ -22,7 +22,7 @@ pub(super) fn NewCluster() -> Html {
     let keeps_current = *use_selector(|page| page.settings.keeps_cluster);
     let is_persisted = *use_selector(|page| page.session.is_cluster_persisted());
     let obstacle = *use_selector(|page| page.settings.new_cluster_obstacle(&page.context()));
-    let rename = dispatch.callback(|event: InputEvent| ClusterMsg::Name(field_value(&event)));
+    let rename = dispatch.callback(|event: InputEvent| SettingsMsg::Name(field_value(&event)));
     html! {
         <Dialog class="settings" test_id="new-cluster" title={t.t(key!("menu-new-cluster"))}
             onclose={dispatch.on(Msg::Close)}>
@@ -47,11 +47,11 @@ pub(super) fn NewCluster() -> Html {
                     } else {
                         key!("dialog-separate")
                     })}
-                    onchange={dispatch.callback(ClusterMsg::KeepCurrent)} />
+                    onchange={dispatch.callback(SettingsMsg::KeepCurrent)} />
                 <Button test_id="dialog-cancel" onclick={dispatch.on(Msg::Close)}>
                     { t.t(key!("settings-cancel")) }
                 </Button>
-                <Button icon="play" test_id="dialog-apply" onclick={dispatch.on(ClusterMsg::Start)}
+                <Button icon="play" test_id="dialog-apply" onclick={dispatch.on(SettingsMsg::Start)}
                     variant={if keeps_current { Variant::Primary } else { Variant::Danger }}
                     disabled_reason={obstacle.map(|key| AttrValue::from(t.t(key)))}>
                     { t.t(if keeps_current {
@@ -65,8 +65,8 @@ pub(super) fn NewCluster() -> Html {
     }
 }
 
-fn edit(setting: &str, text: &str) -> ClusterMsg {
-    ClusterMsg::EditSetting(setting.to_owned(), text.to_owned())
+fn edit(setting: &str, text: &str) -> SettingsMsg {
+    SettingsMsg::EditSetting(setting.to_owned(), text.to_owned())
 }
 
 #[function_component]

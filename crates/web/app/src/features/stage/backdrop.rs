@@ -2,15 +2,10 @@
 
 use std::rc::Rc;
 
-use app_logic::features::stage::{Annotations, Group, Layout, Subjects, path_data, runs};
+use app_logic::features::stage::{Annotations, Layout, Subjects, path_data, runs};
 use yew::prelude::*;
 
 use crate::hooks::use_translation;
-
-/// Whether the group has a quorum that counts, unlike that of replicas which a recovery replaced.
-fn is_healthy(group: &Group) -> bool {
-    group.quorum.is_reached() && !group.quorum.is_superseded
-}
 
 #[derive(Properties, PartialEq)]
 pub(super) struct BackdropProps {
@@ -33,7 +28,7 @@ pub(super) fn Backdrop(props: &BackdropProps) -> Html {
     let tints = subjects.groups.iter().map(|group| {
         let runs = runs(layout, &group.stores);
         html! {
-            <g class={classes!("partition", is_healthy(group).then_some("partition--quorum"))}>
+            <g class={classes!("partition", group.quorum.is_reached().then_some("partition--quorum"))}>
                 <path class="partition__bridge" d={path_data(&runs.concat())} />
                 <path class="partition__tint"
                     d={runs.iter().map(|run| path_data(run)).collect::<String>()} />
@@ -68,7 +63,7 @@ pub(super) fn GroupLabels(props: &GroupLabelsProps) -> Html {
             Some(_) => classes!(
                 "stage__label",
                 "partition__label",
-                is_healthy(group).then_some("partition__label--quorum")
+                group.quorum.is_reached().then_some("partition__label--quorum")
             ),
             None => classes!("visually-hidden"),
         };

@@ -7,14 +7,11 @@ stage-leader = { $store } is the leader of term { $term }.
 stage-no-leader = There is no leader.
 stage-cut = The network is partitioned into { $groups } groups.
 
-
 role-leader = Leader
 role-follower = Follower
 role-pre-candidate = Pre-candidate
 role-candidate = Candidate
 role-learner = Learner
-
-
 
 process-starting = starting
 process-up = running
@@ -75,7 +72,6 @@ tool-select = Select
 tool-partition = Partition
 tool-heal = Heal
 
-
 partition-apply = Partition
 partition-one-way = One way
 partition-one-way-explained = The selected stores can receive messages but not send them.
@@ -116,13 +112,11 @@ store-crash-vote = crashes on vote
 store-crash-append = crashes on append
 store-crash-snapshot = crashes on snapshot
 store-bug = bug: { $rule }
-store-superseded = replaced by a recovery
 store-frozen = frozen
 store-outgoing = outgoing voter
 store-incoming = incoming voter
 store-old-and-new = old and new voter
 store-regions = has { $count } of the regions, and leads { $leads }
-store-indexes = last { $last }, commit { $commit }
 store-entry = entry { $index }: term { $term }
 store-gone-voter = wiped { $store } is still a voter
 
@@ -130,7 +124,6 @@ client-read = returned { $value }
 client-not-swapped = not written
 client-waits-for = waiting for { $store }
 client-workload-runs = running a workload
-client-write-lost = lost in a recovery
 client-outcome-unknown = outcome unknown
 
 scheduler-step-destroy = destroy { $region } on { $store }
@@ -142,7 +135,6 @@ scheduler-step-split = split { $region }
 scheduler-step-merge = merge { $region }
 
 side-quorum = quorum
-side-old-quorum = old quorum
 side-no-quorum = no quorum
 side-count = { $votes } of { $voters }: { $verdict }
 side-count-up = { $votes } of { $voters } voters up: { $verdict }

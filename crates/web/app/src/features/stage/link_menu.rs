@@ -4,7 +4,7 @@ use app_logic::{
     Msg, Overlay,
     cluster::links::{LinkChange, Links},
     commands,
-    features::stage::NetworkMsg,
+    features::stage::StageMsg,
     text::Locale,
 };
 use i18n::{Key, key, message};
@@ -113,7 +113,7 @@ fn PropertyRow(&PropertyRowProps { links, property }: &PropertyRowProps) -> Html
             <span class="stage-menu__name">{ t.t(property.label) }</span>
             { for property.values.into_iter().map(|value| html! {
                 <Button small=true test_id="link-value" pressed={*applied == Some(value)}
-                    onclick={dispatch.on(NetworkMsg::ChangeLinks(links, Some(value)))}>
+                    onclick={dispatch.on(StageMsg::ChangeLinks(links, Some(value)))}>
                     { format_value(value) }
                 </Button>
             }) }

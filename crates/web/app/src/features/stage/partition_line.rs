@@ -2,7 +2,7 @@ use std::rc::Rc;
 
 use app_logic::{
     Msg,
-    features::stage::{Layout, NetworkMsg, Point, Segment, path_data},
+    features::stage::{Layout, Point, Segment, StageMsg, path_data},
 };
 use types::id::StoreId;
 use web_sys::Element;
@@ -55,7 +55,7 @@ pub(super) fn PartitionLine(props: &PartitionLineProps) -> Html {
             dragged.replace(Some(line));
             rerender.force_update();
             if line.length() >= MIN_LENGTH {
-                onaction.emit(NetworkMsg::ChooseSide(layout.minority_side(line, leader)).into());
+                onaction.emit(StageMsg::ChooseSide(layout.minority_side(line, leader)).into());
             }
         }
     };
@@ -67,7 +67,7 @@ pub(super) fn PartitionLine(props: &PartitionLineProps) -> Html {
             let line = dragged.take().filter(|line| line.length() >= MIN_LENGTH);
             rerender.force_update();
             if line.is_some_and(|line| !layout.minority_side(line, None).is_empty()) {
-                onaction.emit(NetworkMsg::Partition { one_way: event.shift_key() }.into());
+                onaction.emit(StageMsg::Partition { one_way: event.shift_key() }.into());
             }
         }
     };
@@ -75,7 +75,7 @@ pub(super) fn PartitionLine(props: &PartitionLineProps) -> Html {
         let (dragged, onaction) = (dragged.clone(), props.onaction.clone());
         move |_| {
             dragged.take();
-            onaction.emit(NetworkMsg::ChooseSide(Vec::new()).into());
+            onaction.emit(StageMsg::ChooseSide(Vec::new()).into());
             rerender.force_update();
         }
     };

@@ -1,6 +1,6 @@
 use app_logic::{
     Msg,
-    features::stage::{NetworkMsg, Prompt, Rect, Tool},
+    features::stage::{Prompt, Rect, StageMsg, Tool},
 };
 use i18n::key;
 use wasm_bindgen::JsCast;
@@ -42,7 +42,7 @@ pub fn ToolPrompt(props: &ToolPromptProps) -> Html {
             event.stop_propagation();
         }
     };
-    let cut_one_way = onaction.reform(|_| NetworkMsg::Partition { one_way: true }.into());
+    let cut_one_way = onaction.reform(|_| StageMsg::Partition { one_way: true }.into());
     html! {
         <div class="prompt" style={props.rect.style()} role="group" data-testid="prompt"
             aria-labelledby="tool-hint" {onkeydown}>
@@ -65,7 +65,7 @@ pub fn ToolPrompt(props: &ToolPromptProps) -> Html {
                     </Button>
                 }
                 <Button small=true variant={Variant::Quiet} test_id={format!("{name}-cancel")}
-                    onclick={onaction.reform(|_| NetworkMsg::SelectTool(Tool::Select).into())}>
+                    onclick={onaction.reform(|_| StageMsg::SelectTool(Tool::Select).into())}>
                     { t.t(key!("partition-cancel")) }
                 </Button>
             </div>

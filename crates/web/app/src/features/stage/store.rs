@@ -4,9 +4,8 @@ use app_logic::{
     Msg, Overlay,
     commands::DisabledReason,
     features::{
-        checks::violation::Mark,
-        inspector::StoreMsg,
-        stage::{Layout, NetworkMsg, Rect, Selection, Severity, Shape, StoreScene, Tool},
+        inspector::InspectorMsg,
+        stage::{Layout, Rect, Selection, Severity, Shape, StageMsg, StoreScene, Tool},
     },
     text::{Locale, variants},
 };
@@ -144,10 +143,7 @@ fn StoreButton(props: &StoreButtonProps) -> Html {
         shape_class(store.shape),
         term_class(store.term),
         props.refusal.map(|_| "store--ineligible"),
-        store.mark.map(|mark| match mark {
-            Mark::Violation => "store--violation",
-            Mark::Difference => "store--different",
-        }),
+        store.is_violating.then_some("store--violation"),
     );
     let description = describe(store, props.refusal, &t);
     let badge = store.notes.iter().find_map(|note| Some((note.icon?, note.severity)));
@@ -157,12 +153,12 @@ fn StoreButton(props: &StoreButtonProps) -> Html {
         move |_| {
             onfocus.emit(id);
             if is_picking {
-                onaction.emit(NetworkMsg::Aim(id).into());
+                onaction.emit(StageMsg::Aim(id).into());
             }
         }
     };
     let ondblclick = (*tool == Tool::Select)
-        .then(|| onaction.reform(move |_| StoreMsg::CrashOrStart(id).into()));
+        .then(|| onaction.reform(move |_| InspectorMsg::CrashOrStart(id).into()));
 
     html! {
         <button type="button" id={element_id(id)} {class} style={props.rect.style()}
@@ -170,11 +166,11 @@ fn StoreButton(props: &StoreButtonProps) -> Html {
             aria-pressed={props.is_pressed.to_string()}
             data-testid="store" data-store={id.get().to_string()} data-role={store.role}
             data-status={variants::process_state_name(&store.status)}
-            data-mark={(store.mark == Some(Mark::Violation)).then_some("violation")}
+            data-mark={store.is_violating.then_some("violation")}
             data-term={store.term.get().to_string()} data-last={store.last.to_string()}
             data-vote={store.vote.map(|vote| vote.get().to_string()).unwrap_or_default()}
             data-commit={store.commit.to_string()} data-applied={store.applied.to_string()}
-            onclick={onaction.reform(move |_| StoreMsg::Select(Some(id)).into())}
+            onclick={onaction.reform(move |_| InspectorMsg::Select(Some(id)).into())}
             oncontextmenu={onaction.reform(move |event| open_menu(id, &event))}
             {onfocus} {ondblclick}>
             <StoreShape shape={store.shape} />

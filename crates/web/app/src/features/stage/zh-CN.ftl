@@ -7,14 +7,11 @@ stage-leader = { $store } 是任期 { $term } 的 Leader。
 stage-no-leader = 当前没有 Leader。
 stage-cut = 网络被分成 { $groups } 组。
 
-
 role-leader = Leader
 role-follower = Follower
 role-pre-candidate = Pre-Candidate
 role-candidate = Candidate
 role-learner = Learner
-
-
 
 process-starting = 启动中
 process-up = 运行中
@@ -75,7 +72,6 @@ tool-select = 选择
 tool-partition = 网络分区
 tool-heal = 恢复网络
 
-
 partition-apply = 分区
 partition-one-way = 单向
 partition-one-way-explained = 所选节点仍能收到消息，但发出的消息会丢失。
@@ -116,13 +112,11 @@ store-crash-vote = 投票时将宕机
 store-crash-append = 追加时将宕机
 store-crash-snapshot = 安装快照时将宕机
 store-bug = 缺陷：{ $rule }
-store-superseded = 已被恢复取代
 store-frozen = 已冻结
 store-outgoing = 即将退出的投票者
 store-incoming = 即将加入的投票者
 store-old-and-new = 新旧配置的投票者
 store-regions = 有 { $count } 个 Region 的副本，领导其中 { $leads } 个
-store-indexes = 最新 { $last }，已提交 { $commit }
 store-entry = 条目 { $index }：任期 { $term }
 store-gone-voter = 已清空的 { $store } 仍是投票者
 
@@ -130,7 +124,6 @@ client-read = 返回 { $value }
 client-not-swapped = 未写入
 client-waits-for = 等待 { $store }
 client-workload-runs = 正在运行负载
-client-write-lost = 已在恢复中丢失
 client-outcome-unknown = 结果未知
 
 scheduler-step-destroy = 销毁 { $store } 上的 { $region }
@@ -142,7 +135,6 @@ scheduler-step-split = 分裂 { $region }
 scheduler-step-merge = 合并 { $region }
 
 side-quorum = 多数派
-side-old-quorum = 旧多数派
 side-no-quorum = 无多数派
 side-count = { $votes }/{ $voters }：{ $verdict }
 side-count-up = 在线投票者 { $votes }/{ $voters }：{ $verdict }

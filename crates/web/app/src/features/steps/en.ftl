@@ -152,7 +152,6 @@ steps-region-members-note = The change takes effect when it is applied, and rais
 steps-region-frozen = { $store } freezes { $region }
 steps-region-merged = { $store } extends { $region } by its neighbor
 steps-region-unfrozen = { $store } unfreezes { $region }
-steps-region-recovered = { $store } forces new members on { $region }
 steps-region-epoch-note = The epoch changes, so requests with the old one are rejected.
 steps-write-region = { $store } writes the region state
 steps-write-region-note = RegionLocalState and the other records are one transaction. The peer does not continue until it completes.

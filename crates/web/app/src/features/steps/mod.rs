@@ -135,7 +135,7 @@ fn Item(ItemProps { item, index, current, children }: &ItemProps) -> Html {
         <li ref={node} {class} data-testid="operation-step" data-step={item.name.clone()}
             aria-current={is_current.then_some("step")}>
             <button type="button" class="step__title"
-                onclick={dispatch.on(PlayerMsg::ShowStage(*index))}>
+                onclick={dispatch.on(PlayerMsg::ShowWaypoint(*index))}>
                 <span class="step__marker">{ index + 1 }</span>
                 { t.translate(&item.title) }
             </button>

@@ -152,7 +152,6 @@ steps-region-members-note = 成员变更在应用时生效，并增大 epoch 中
 steps-region-frozen = { $store } 冻结 { $region }
 steps-region-merged = { $store } 把相邻的 Region 并入 { $region }
 steps-region-unfrozen = { $store } 解冻 { $region }
-steps-region-recovered = { $store } 强制修改 { $region } 的成员
 steps-region-epoch-note = epoch 随之改变，携带旧 epoch 的请求会被拒绝。
 steps-write-region = { $store } 写入 Region 状态
 steps-write-region-note = RegionLocalState 和其他记录在同一个事务中。事务完成之前，Peer 不会继续。

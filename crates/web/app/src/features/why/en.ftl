@@ -19,7 +19,6 @@ why-no-member = The store is not a member of the region.
 why-first-term = As in TinyKV, a region’s log starts at term 5, so its first election is for term 6.
 why-operation = What happened to { $command }?
 why-replaced = The command had no effect: another entry was committed at its index.
-why-lost = The write was acknowledged, but an unsafe recovery has lost it.
 why-overwritten = Another leader overwrote the entry.
 why-not-taken = No leader has appended the command yet.
 why-read-outside-log = Follower reads and stale reads have no log entry. The chosen replica serves them from its applied state.

@@ -19,7 +19,6 @@ why-first-term = 与 TinyKV 一样，Region 的日志从任期 5 开始，所以
 why-operation = { $command } 的经过
 why-down = 为什么 { $store } 未运行？
 why-replaced = 它的位置上提交了另一个条目，因此它没有生效。
-why-lost = 这次写入已被确认，但在有损恢复中丢失了。
 why-overwritten = 在此日志中，另一个 Leader 的条目占了它的位置。
 why-not-taken = 还没有 Leader 把它写入日志。
 why-read-outside-log = Follower Read 和 Stale Read 没有日志条目，由所选副本根据已应用的状态处理。

@@ -144,7 +144,6 @@ impl Tracer {
             FactBody::RegionChanged { region, by, .. } => {
                 let is_step = match by {
                     RegionChange::Snapshot => is_receiver,
-                    RegionChange::Recovery => self.holds_election(context, region.id),
                     _ => is_effect && self.proposed_commands().any(|command| causes(command, *by)),
                 };
                 is_step.then(|| StepKind::RegionChanged { region: region.clone(), by: *by })

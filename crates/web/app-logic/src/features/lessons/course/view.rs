@@ -51,7 +51,7 @@ impl TestView {
             has_bug: *has_bug,
             is_running: session.is_opening_run(),
             steps: steps.collect(),
-            current: session.stage_position()?.current.filter(|_| !has_steps),
+            current: session.waypoint_position()?.current.filter(|_| !has_steps),
         })
     }
 }

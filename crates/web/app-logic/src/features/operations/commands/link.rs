@@ -11,7 +11,7 @@ use crate::{
         links::{LinkChange, Links, Way},
     },
     commands::{Definition, DisabledReason, StoreCommand},
-    features::stage::NetworkMsg,
+    features::stage::StageMsg,
 };
 
 /// A command that targets links.
@@ -80,7 +80,7 @@ pub static RESET_LINK: LinkCommand = LinkCommand {
         if page.cluster().link_change_actions(links, None).is_empty() {
             Err(DisabledReason::LinkUnchanged)
         } else {
-            Ok(Msg::Network(NetworkMsg::ChangeLinks(links, None)))
+            Ok(Msg::Stage(StageMsg::ChangeLinks(links, None)))
         }
     })
 };
@@ -102,7 +102,7 @@ fn msg_for_link_change(
     if cluster.is_link_change_applied(links, change) {
         Err(DisabledReason::LinkUnchanged)
     } else {
-        Ok(Msg::Network(NetworkMsg::ChangeLinks(links, Some(change))))
+        Ok(Msg::Stage(StageMsg::ChangeLinks(links, Some(change))))
     }
 }
 

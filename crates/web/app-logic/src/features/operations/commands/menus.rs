@@ -6,16 +6,16 @@ use crate::{
     Page,
     commands::{
         ADD_STORE, CANCEL_OPERATOR, CHANGE_VOTERS, COMPACT, Command, Definition, MEMBERSHIP, MERGE,
-        RECOVER, REGION_MENU, RESET, SPLIT, WORKLOAD,
+        REGION_MENU, RESET, SPLIT, WORKLOAD,
     },
     features::{
-        client::situations::reset_prompt_key, operations::commands::recovery::quorum_warning,
+        client::situations::reset_prompt_key, operations::commands::quorum_warning::quorum_warning,
     },
     text::Message,
 };
 
 /// The operations that have no button in the toolbar.
-pub static MORE_OPERATIONS: &[&Definition] = &[&WORKLOAD, &MERGE, &REGION_MENU, &RECOVER];
+pub static MORE_OPERATIONS: &[&Definition] = &[&WORKLOAD, &MERGE, &REGION_MENU];
 
 /// The commands below the list of stores in the membership menu.
 pub static MEMBERSHIP_MENU_COMMANDS: &[&Definition] = &[&CHANGE_VOTERS, &ADD_STORE];

@@ -4,7 +4,7 @@ pub mod link;
 pub mod menus;
 pub mod merge;
 pub mod network;
-pub mod recovery;
+pub mod quorum_warning;
 pub mod region;
 #[cfg(test)]
 pub(crate) mod region_tests;

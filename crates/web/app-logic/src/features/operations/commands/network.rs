@@ -8,7 +8,7 @@ use crate::{
     Msg,
     cluster::Cluster,
     commands::{Definition, DisabledReason, Group, LINK_MENU, StoreCommand, Toggled},
-    features::stage::{NetworkMsg, Tool},
+    features::stage::{StageMsg, Tool},
     run::Capability,
 };
 
@@ -32,7 +32,7 @@ pub static PARTITION: Definition = Definition {
             Tool::Partition => Tool::Select,
             Tool::Select | Tool::Voters | Tool::Pick(_) => Tool::Partition,
         };
-        Ok(Msg::Network(NetworkMsg::SelectTool(tool)))
+        Ok(Msg::Stage(StageMsg::SelectTool(tool)))
     })
 };
 
@@ -46,7 +46,7 @@ pub static HEAL: Definition = Definition {
     shortcut: "H",
     ..Definition::new(|page, ()| {
         if page.cluster().is_partitioned() {
-            Ok(Msg::Network(NetworkMsg::Heal))
+            Ok(Msg::Stage(StageMsg::Heal))
         } else {
             Err(DisabledReason::NoPartition)
         }
@@ -81,7 +81,7 @@ pub static ISOLATE: StoreCommand = StoreCommand {
     shortcut: "X",
     ..Definition::new(|page, store| {
         match page.cluster().split_partition_groups(|other| *other == store) {
-            Some(_) => Ok(Msg::Network(NetworkMsg::Isolate(store))),
+            Some(_) => Ok(Msg::Stage(StageMsg::Isolate(store))),
             None if page.cluster().stores().len() < 2 => Err(DisabledReason::LastStore),
             None => Err(DisabledReason::AlreadyIsolated),
         }

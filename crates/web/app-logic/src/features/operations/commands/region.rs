@@ -23,15 +23,8 @@ use crate::{
 };
 
 /// The commands for the whole region.
-pub static REGION_COMMANDS: &[&Definition] = &[
-    &MEMBERSHIP,
-    &CHANGE_VOTERS,
-    &SPLIT,
-    &crate::commands::MERGE,
-    &COMPACT,
-    &CANCEL_OPERATOR,
-    &crate::commands::RECOVER,
-];
+pub static REGION_COMMANDS: &[&Definition] =
+    &[&MEMBERSHIP, &CHANGE_VOTERS, &SPLIT, &crate::commands::MERGE, &COMPACT, &CANCEL_OPERATOR];
 /// The commands for a store that has a peer of the region, most common first.
 pub static PEER_COMMANDS: &[&StoreCommand] =
     &[&TRANSFER_LEADER, &CAMPAIGN, &SEND_SNAPSHOT, &REMOVE_PEER];

@@ -18,7 +18,7 @@ use crate::{
         tests::open_page,
     },
     features::{
-        inspector::StoreMsg,
+        inspector::InspectorMsg,
         operations::commands::region::{move_peer_action, split_action},
         regions::RegionMsg,
     },
@@ -274,7 +274,7 @@ fn crash_or_start_applies_to_scheduler() {
         let mut frame = frame_with_two_regions();
         frame.scheduler = Some(status);
         let mut model = open_page(frame);
-        let sent = dispatch(&mut model, Msg::Store(StoreMsg::CrashOrStart(store)));
+        let sent = dispatch(&mut model, Msg::Inspector(InspectorMsg::CrashOrStart(store)));
         assert!(matches!(&sent[..], [ToConductor::Act { action, .. }] if *action == expected));
     }
 }

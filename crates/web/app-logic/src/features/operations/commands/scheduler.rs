@@ -8,7 +8,7 @@ use crate::{
     Msg, Page,
     cluster::is_alive,
     commands::{Definition, DisabledReason, ISOLATE_SCHEDULER, StoreCommand, Toggled},
-    features::{inspector::StoreMsg, settings::ClusterMsg},
+    features::{inspector::InspectorMsg, settings::SettingsMsg},
 };
 
 /// The scheduler's menu.
@@ -32,7 +32,7 @@ pub static TOGGLE_SCHEDULER: Definition = Definition {
     }),
     ..Definition::new(|page, ()| match page.cluster().scheduler_status() {
         None => Err(DisabledReason::NoScheduler),
-        Some(_) => Ok(Msg::Store(StoreMsg::CrashOrStart(StoreId::SCHEDULER))),
+        Some(_) => Ok(Msg::Inspector(InspectorMsg::CrashOrStart(StoreId::SCHEDULER))),
     })
 };
 
@@ -128,7 +128,7 @@ fn is_balancing(page: &Page) -> bool {
 }
 
 fn change_settings_msg<const N: usize>(settings: [(&'static str, u64); N]) -> Msg {
-    Msg::Cluster(ClusterMsg::Set(settings.to_vec()))
+    Msg::Settings(SettingsMsg::Set(settings.to_vec()))
 }
 
 fn operator_msg(request: OperatorRequest) -> Msg {

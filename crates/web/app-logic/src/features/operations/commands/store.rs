@@ -12,7 +12,7 @@ use crate::{
     Msg, Page,
     commands::{DRAIN_STORE, Definition, DisabledReason, Group, ISOLATE, Toggled, UNDRAIN_STORE},
     features::{
-        inspector::{Section, StoreMsg},
+        inspector::{InspectorMsg, Section},
         side_panel::Tab,
     },
     run::Capability,
@@ -148,7 +148,7 @@ pub static SHOW_DISK: StoreCommand = StoreCommand {
     id: "inspect",
     icon: "read",
     label: key!("action-rows"),
-    ..Definition::new(|_, store| Ok(Msg::Store(StoreMsg::Inspect(store, Tab::Disk))))
+    ..Definition::new(|_, store| Ok(Msg::Inspector(InspectorMsg::Inspect(store, Tab::Disk))))
 };
 
 /// Shows the list of bugs that can be injected into a store.
@@ -157,7 +157,9 @@ pub static INJECT_BUG: StoreCommand = StoreCommand {
     allowed_by: Some(Permission::Bugs),
     icon: "shield",
     label: key!("action-inject-bug"),
-    ..Definition::new(|_, store| Ok(Msg::Store(StoreMsg::ShowSection(store, Section::Commands))))
+    ..Definition::new(|_, store| {
+        Ok(Msg::Inspector(InspectorMsg::ShowSection(store, Section::Commands)))
+    })
 };
 
 /// Fills a store's disk, or frees space again.

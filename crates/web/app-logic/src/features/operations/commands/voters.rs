@@ -10,7 +10,7 @@ use crate::{
     commands::{Definition, DisabledReason},
     features::{
         operations::commands::region::admin_action,
-        stage::{NetworkMsg, Stage, Tool},
+        stage::{Stage, StageMsg, Tool},
     },
     run::Session,
 };
@@ -30,7 +30,7 @@ pub static CHANGE_VOTERS: Definition = Definition {
                 Tool::Voters
             }
         };
-        Ok(Msg::Network(NetworkMsg::SelectTool(tool)))
+        Ok(Msg::Stage(StageMsg::SelectTool(tool)))
     })
 };
 
@@ -53,8 +53,9 @@ pub fn change_voters_action(session: &Session, stage: &Stage) -> Result<Action, 
         return Err(DisabledReason::NoQuorum);
     }
     // The region could neither complete nor revert a change to voters that cannot start.
-    let corrupt = session.frame().into_iter().flat_map(|frame| &frame.recovery.corrupt);
-    if 2 * corrupt.filter(|store| chosen.contains(store)).count() >= chosen.len() {
+    let stores = session.frame().into_iter().flat_map(|frame| &frame.stores);
+    let corrupt = stores.filter(|store| store.is_corrupt && chosen.contains(&store.id));
+    if 2 * corrupt.count() >= chosen.len() {
         return Err(DisabledReason::VotersGone);
     }
     let remaining: Vec<StoreId> = old.into_iter().filter(|store| chosen.contains(store)).collect();

@@ -8,7 +8,7 @@ use crate::{
     Msg, Page,
     cluster::split_keys::default_split_key,
     commands::{Definition, DisabledReason, StoreCommand},
-    features::stage::{NetworkMsg, Pick, Tool},
+    features::stage::{Pick, StageMsg, Tool},
 };
 
 /// The keys that successive writes use. They are spread over the alphabet, so that a split divides
@@ -26,7 +26,7 @@ pub static WRITE: Definition = Definition {
     label: key!("operation-write"),
     ..Definition::new(|page, ()| {
         if page.cluster().leaders().count() > 1 {
-            return Ok(NetworkMsg::SelectTool(Tool::Pick(Pick::Write)).into());
+            return Ok(StageMsg::SelectTool(Tool::Pick(Pick::Write)).into());
         }
         Ok(Msg::Act(Action::Submit { command: next_write(page)?, via: None }))
     })

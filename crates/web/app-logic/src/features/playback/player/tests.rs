@@ -16,14 +16,14 @@ use crate::{
         tests::{dispatch_actions, open_page},
     },
     features::{
-        playback::TimeMsg,
+        playback::PlaybackMsg,
         presenter::PresenterMsg,
         side_panel::Tab,
         timeline::{TimelineMsg, viewport::ViewportChange},
         why::WhyMsg,
     },
     fixtures::frame,
-    run::StageText,
+    run::WaypointText,
     testing::{
         answer, dispatch, finish_seek, frame_mut, moment, open_page_at_url, open_run, receive,
         receive_frame, recorded_run, request_id, sent, sent_runs, sent_seek, shown_time,
@@ -83,8 +83,8 @@ fn page_with_shared_run() -> Model {
     model
 }
 
-fn current_stage(model: &Model) -> Option<usize> {
-    model.session.stage_position()?.current
+fn current_waypoint(model: &Model) -> Option<usize> {
+    model.session.waypoint_position()?.current
 }
 
 /// Presses *Play*, and returns the displayed time after each tenth of a second until it stops.
@@ -163,7 +163,7 @@ fn read_only_shortcuts_work_while_viewing_past() {
         command.availability(&model).ok()
     };
     assert_eq!(shortcut(","), Some(PlayerMsg::GoTo(Goal::Back).into()));
-    assert_eq!(shortcut("."), Some(TimeMsg::Step.into()));
+    assert_eq!(shortcut("."), Some(PlaybackMsg::Step.into()));
     assert_eq!(shortcut("Y"), Some(WhyMsg::AskAboutSelected.into()));
 }
 
@@ -181,7 +181,7 @@ fn failed_seek_notifies_and_stays_live() {
 #[test]
 fn scenario_opens_paused_at_the_moment_of_interest() {
     let model = page_with_scenario();
-    assert_eq!((shown_time(&model), current_stage(&model)), (400_000, Some(1)));
+    assert_eq!((shown_time(&model), current_waypoint(&model)), (400_000, Some(1)));
     assert_eq!((model.session.selected(), model.side_panel.tab), (Some(S2), Some(Tab::Data)));
     assert!(!model.session.is_running());
 }
@@ -208,8 +208,8 @@ fn back_and_next_move_between_stages_and_stop_at_the_ends() {
             shown_time(&model)
         });
         assert_eq!(times, [1_000, 1_000, 400_000, 901_000, 901_000]);
-        let last = StageText::Authored { label: None, caption: Text::untranslated("last") };
-        assert_eq!(model.session.stage_text(), Some(last));
+        let last = WaypointText::Authored { label: None, caption: Text::untranslated("last") };
+        assert_eq!(model.session.waypoint_text(), Some(last));
     }
 }
 
@@ -228,7 +228,7 @@ fn play_gives_each_stage_time_to_be_read() {
     let mut model = page_with_scenario();
     let times = play(&mut model);
     assert!(times[0] > 400_000, "the user has already read the first stage");
-    assert_eq!((shown_time(&model), current_stage(&model)), (901_000, Some(2)));
+    assert_eq!((shown_time(&model), current_waypoint(&model)), (901_000, Some(2)));
 
     // From the end, it starts over.
     let times = play(&mut model);
@@ -244,14 +244,14 @@ fn back_stops_playing() {
     go(&mut model, PlayerMsg::PlayOrPause);
     go(&mut model, PlayerMsg::Back);
     assert_eq!(model.update(Event::AdvancePlayback, 60_000.0), []);
-    assert_eq!(current_stage(&model), Some(0));
+    assert_eq!(current_waypoint(&model), Some(0));
 }
 
 #[test]
 fn shared_run_opens_at_its_end_and_plays_from_its_start() {
     let mut model = page_with_shared_run();
     assert_eq!(shown_time(&model), 901_000);
-    dispatch(&mut model, TimeMsg::Speed(100));
+    dispatch(&mut model, PlaybackMsg::Speed(100));
     let times = play(&mut model);
     assert_eq!(times[..2], [11_000, 21_000]);
     assert_eq!(times.last(), Some(&901_000));
@@ -276,7 +276,7 @@ fn jump_to_end_stays_in_recording() {
 #[test]
 fn recording_speed_is_independent_of_cluster() {
     let mut model = page_with_scenario();
-    assert_eq!(dispatch(&mut model, TimeMsg::Speed(500)), []);
+    assert_eq!(dispatch(&mut model, PlaybackMsg::Speed(500)), []);
     assert_eq!(model.session.speed(), 500);
     dispatch(&mut model, PlayerMsg::GoLive);
     assert!(model.session.is_auto_speed());

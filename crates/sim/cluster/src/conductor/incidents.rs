@@ -1,16 +1,17 @@
 //! Keeps the record of destructive actions and failed checks.
 
-use frames::{Damage, Incident, IncidentKind, action::Action};
+use frames::{Incident, IncidentKind, action::Action};
 use types::verdict::HistoryCheck;
 
 use super::Conductor;
-use crate::saved::{MAX_INCIDENTS, SavedDamage};
+use crate::saved::MAX_INCIDENTS;
 
 /// Appends `incident`. If the list is full, drops the oldest action, and keeps the failed checks.
 fn add_incident(incidents: &mut Vec<Incident>, incident: Incident) {
     if incidents.len() == MAX_INCIDENTS {
         let is_action = |incident: &Incident| {
-            matches!(incident.kind, IncidentKind::Wipe { .. } | IncidentKind::BugInjected { .. })
+            let kind = &incident.kind;
+            kind.lost_disk().is_some() || matches!(kind, IncidentKind::BugInjected { .. })
         };
         incidents.remove(incidents.iter().position(is_action).unwrap_or_default());
     }
@@ -24,6 +25,8 @@ impl Conductor {
             Action::Wipe { store, identity } => {
                 IncidentKind::Wipe { store: *store, identity: *identity }
             }
+            Action::CorruptRow { store, .. } => IncidentKind::Corrupted { store: *store },
+            Action::RemoveStore { store } => IncidentKind::Removed { store: *store },
             Action::Rule { store, name: Some(name) } => {
                 IncidentKind::BugInjected { store: *store, name: name.clone() }
             }
@@ -48,7 +51,7 @@ impl Conductor {
         is_new
     }
 
-    fn all_incidents(&self) -> Vec<Incident> {
+    pub(super) fn all_incidents(&self) -> Vec<Incident> {
         let mut incidents = self.incidents.clone();
         if let Some(violation) = self.violation() {
             let kind =
@@ -57,16 +60,5 @@ impl Conductor {
             incidents.sort_by_key(|incident| incident.moment.event);
         }
         incidents
-    }
-
-    pub(super) fn damage_frame(&self) -> Damage {
-        Damage {
-            incidents: self.all_incidents(),
-            lost_operations: self.recovery.ui_writes.lost_operations(),
-        }
-    }
-
-    pub(super) fn saved_damage(&self) -> SavedDamage {
-        SavedDamage::new(self.all_incidents(), self.recovery.reports(), &self.recovery.ui_writes)
     }
 }

@@ -1,7 +1,7 @@
-//! Tests merge, replica reads and unsafe recovery together, on real workers and disks.
+//! Tests merge and replica reads together, on real workers and disks.
 
 use anyhow::{Context, Result, ensure};
-use frames::{ProcessStatus, action::Action};
+use frames::ProcessStatus;
 use serde_json::{Value, json};
 use tests::harness::{Page, by, run_parallel};
 use types::id::StoreId;
@@ -52,7 +52,7 @@ pub(crate) async fn crash_all(page: &Page, stores: &[StoreId]) -> Result<()> {
 }
 
 #[tokio::test]
-async fn merged_region_is_recovered_and_survives_reload() -> Result<()> {
+async fn merged_region_serves_follower_reads_and_survives_reload() -> Result<()> {
     run_parallel(|fixture| async move {
         let params = format!("{MULTI_REGION}&stores=3");
         let page = &fixture.live_page(&params).await?;
@@ -78,28 +78,16 @@ async fn merged_region_is_recovered_and_survives_reload() -> Result<()> {
         for store in running_members(page, &[]).await? {
             wait_for_key_on_disk((&fixture, page), store, "pear").await?;
         }
-        let (survivor, others) = write_without_follower(page, "zebra").await?;
-        crash_all(page, &others).await?;
-        page.click(&by("more-menu")).await?;
-        page.click(&by("menu-recover")).await?;
-        page.click(&by("confirm-yes")).await?;
-        wait_for_text(page, "recovery-writes", "put zebra = new").await?;
-        wait_for_text(page, "recovery-report", &format!("from {survivor}")).await?;
-        page.act(Action::Heal).await?;
-        page.put("plum", "new").await?;
 
         page.session.driver.refresh().await?;
         page.wait_until_open().await?;
-        for (key, expected) in [("apple", "old"), ("zebra", "old"), ("plum", "new")] {
+        for (key, expected) in [("apple", "old"), ("zebra", "old"), ("pear", "old")] {
             let value = page.get(key).await?;
             ensure!(value.as_deref() == Some(expected), "{key} is {value:?}");
         }
         for (check, state) in [("check-invariants", "hold"), ("check-history", "yes")] {
             page.wait_for_data(&by(check), "state", state).await?;
         }
-        wait_for_text(page, "check-invariants", "1 write lost").await?;
-        page.click(&by("check-invariants")).await?;
-        wait_for_text(page, "recovery-writes", "put zebra = new").await?;
         Ok(())
     })
     .await

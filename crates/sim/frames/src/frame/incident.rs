@@ -3,24 +3,14 @@
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 use types::{
-    id::{OperationId, StoreId},
+    id::StoreId,
     verdict::{Cause, Invariant, Moment},
 };
 
-use super::Frame;
 use crate::action::Identity;
 
-/// The damage since the cluster was created, apart from the reports of unsafe recoveries. Unlike
-/// the checks, which start over, it survives a reload.
-#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
-pub struct Damage {
-    /// Oldest first.
-    pub incidents: Vec<Incident>,
-    /// The UI client's recent writes that were acknowledged, and then lost in an unsafe recovery.
-    pub lost_operations: Vec<OperationId>,
-}
-
-/// A destructive action or a failed check.
+/// A destructive action or a failed check. Unlike the checks, which start over, it survives a
+/// reload.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Incident {
     pub moment: Moment,
@@ -33,6 +23,12 @@ pub enum IncidentKind {
     Wipe {
         store: StoreId,
         identity: Identity,
+    },
+    Corrupted {
+        store: StoreId,
+    },
+    Removed {
+        store: StoreId,
     },
     BugInjected {
         store: StoreId,
@@ -50,10 +46,15 @@ pub enum IncidentKind {
     },
 }
 
-impl Frame {
-    /// Whether an unsafe recovery has lost an acknowledged write of the UI client.
+impl IncidentKind {
+    /// The store whose disk the user has destroyed, if any.
     #[must_use]
-    pub fn is_lost(&self, operation: OperationId) -> bool {
-        self.damage.lost_operations.contains(&operation)
+    pub const fn lost_disk(&self) -> Option<StoreId> {
+        match *self {
+            Self::Wipe { store, .. } | Self::Corrupted { store } | Self::Removed { store } => {
+                Some(store)
+            }
+            _ => None,
+        }
     }
 }

@@ -1,0 +1,44 @@
+//! Finds the regions that have no quorum, and whether restarting stores can restore it.
+
+use frames::Outage;
+use types::{
+    id::{RegionId, StoreId},
+    io::Stop,
+};
+
+use super::Conductor;
+use crate::slot::{ProcessState, Slot};
+
+impl Conductor {
+    pub(crate) fn is_alive(&self, store: StoreId) -> bool {
+        self.slots.get(&store).is_some_and(Slot::is_alive)
+    }
+
+    /// Whether the store exists and can start from its disk.
+    pub(super) fn has_disk(&self, store: StoreId) -> bool {
+        self.slots.get(&store).is_some_and(|slot| match slot.state {
+            ProcessState::Stopped(Stop::CorruptRow { .. } | Stop::InconsistentDisk { .. }) => false,
+            _ => !slot.is_corrupted,
+        })
+    }
+
+    /// Partitioned and paused stores count as running.
+    pub(super) fn find_outage(&self, region: RegionId) -> Option<Outage> {
+        let down = self.projection.missing_voters(region, &|store| self.is_alive(store))?;
+        let gone = self.projection.missing_voters(region, &|store| self.has_disk(store));
+        if let Some(missing) = gone {
+            return Some(Outage { region, is_permanent: true, missing, critical: Vec::new() });
+        }
+        let critical = self
+            .stores()
+            .filter(|store| !self.is_alive(*store) && self.needs_disk_of(region, *store))
+            .collect();
+        Some(Outage { region, is_permanent: false, missing: down, critical })
+    }
+
+    /// Whether `region` could never form a quorum again without the disk of `store`.
+    fn needs_disk_of(&self, region: RegionId, store: StoreId) -> bool {
+        let keeps_disk = |other| other != store && self.has_disk(other);
+        self.projection.missing_voters(region, &keeps_disk).is_some()
+    }
+}
