@@ -234,11 +234,7 @@ fn split_ends_scheduler_command_and_explains_new_log() {
     assert_eq!(ClientScene::new(&run.frame()).operation, None);
 
     let has_command = |frame: &Frame| SchedulerScene::new(frame, false, false).is_some();
-    assert!(
-        run.conductor
-            .sim
-            .run_until_condition(1_000, |sim| has_command(&sim.conductor_mut().frame()))
-    );
+    assert!(run.sim.run_until_condition(1_000, |sim| has_command(&sim.conductor_mut().frame())));
     let phases = ["R1 is splitting", "log entry", "R1 split into R1 and R2", "index 6 and term 6"];
     assert_phases(&run.watch_ms(500), &phases);
     assert!(!has_command(&run.frame()));
