@@ -14,7 +14,7 @@ use tokio::process::Command;
 
 use crate::{rows::press, screens::audit_page};
 
-/// The failure cards expected for `crates/lab/fixtures/lab/failures`, as `(title, text that the card contains)`.
+/// The failure cards expected for the lab's `failures` package, as `(title, text in the card)`.
 const EXPECTED_FAILURE_CARDS: [(&str, &str); 9] = [
     ("A server panics", "return rf.log[len(rf.log)+3].Term"),
     ("Deadlock", "applyUnderLock is blocked sending on a channel"),

@@ -83,4 +83,4 @@ submissions-several-links = 有多个链接。请每行只放一个。
 submissions-damaged = 链接已损坏，或其运行部分在 { $length } 个字符后被截断。
 submissions-other-engine = 链接由引擎 { $found } 生成，而这里是引擎 { $current }。请用引擎 { $found } 检查。
 submissions-too-long = 运行太长，无法检查。
-submissions-panicked = 这次运行中有 Store 发生 panic，或内存已耗尽。
+submissions-panicked = 这次运行中有节点发生 panic，或内存已耗尽。

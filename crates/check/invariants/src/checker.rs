@@ -267,6 +267,11 @@ impl Checker {
         self.groups.values().next().expect("no group was observed")
     }
 
+    #[cfg(test)]
+    pub(crate) fn only_group_mut(&mut self) -> &mut Group {
+        self.groups.values_mut().next().expect("no group was observed")
+    }
+
     fn on_down(&mut self, moment: Moment, store: StoreId) -> Result<(), Box<Violation>> {
         self.observe_for_region_checks(moment, store, Observation::Down)?;
         self.follower_reads.on_down(store);

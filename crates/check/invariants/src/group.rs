@@ -1,8 +1,8 @@
 //! The observed state of one Raft group. Dispatches each observation to the relevant checks.
 
 use types::raft::{
-    CommitEvidence, ConfState, LogIndex, Message, MessageBody, RaftFact, ReadEvidence, Role, Term,
-    TransferEnd, VoteVerdict,
+    CommitEvidence, ConfState, HardState, LogIndex, Message, MessageBody, RaftFact, ReadEvidence,
+    Role, Term, TransferEnd, VoteVerdict,
 };
 use types::view::FactBody;
 use types::{
@@ -54,6 +54,8 @@ pub(crate) struct Group {
     now: VirtualTime,
     /// The persisted log of each removed peer at the time of its removal.
     removed: SortedMap<PeerId, LogMirror>,
+    /// The persisted term and vote of each store's removed peer, until it gets a new one.
+    tombstones: SortedMap<StoreId, HardState>,
     transfers: SortedMap<PeerId, Transfer>,
     /// Whether a leader was elected in the current joint configuration.
     has_elected_jointly: bool,
@@ -145,6 +147,7 @@ impl Group {
     pub(crate) fn discard_store(&mut self, store: StoreId) {
         self.on_down(store);
         self.replicas.remove(&store);
+        self.tombstones.remove(&store);
     }
 
     fn disks(&self) -> Disks<'_> {
@@ -158,10 +161,11 @@ impl Group {
     /// Removes a peer but keeps its persisted log. A leader that has not yet applied the removal
     /// may still count the entries that the peer acknowledged.
     pub(crate) fn remove_peer(&mut self, store: StoreId) {
-        if let Some(replica) = self.replicas.get(&store) {
-            self.removed.insert(replica.peer, replica.disk.log.clone());
+        self.on_down(store);
+        if let Some(replica) = self.replicas.remove(&store) {
+            self.removed.insert(replica.peer, replica.disk.log);
+            self.tombstones.insert(store, replica.disk.hard_state);
         }
-        self.discard_store(store);
     }
 }
 
@@ -328,6 +332,9 @@ impl Group {
                 self.counts.restarts += 1;
             }
             None => {}
+        }
+        if let Some(tombstone) = self.tombstones.remove(&store) {
+            one_vote::check_inherited(tombstone, start.hard_state)?;
         }
         order::check_start(start)?;
         log_matching::check_start(start, &mut self.ledger)?;

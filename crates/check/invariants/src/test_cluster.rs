@@ -30,7 +30,7 @@ pub(crate) struct TestPeer {
     pub(crate) log: Vec<EntryBrief>,
     pub(crate) truncated: LogPosition,
     pub(crate) applied: u64,
-    durable: HardState,
+    pub(crate) durable: HardState,
     durable_log: Vec<EntryBrief>,
     durable_truncated: LogPosition,
 }

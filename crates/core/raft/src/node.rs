@@ -204,15 +204,6 @@ impl<O: Instrumentation> RawNode<O> {
         self.peer.propose_no_op()
     }
 
-    /// Appends a no-op entry, whose acknowledgments show which peers can persist entries.
-    ///
-    /// # Errors
-    ///
-    /// See [`RawNode::propose_no_op`].
-    pub fn append_no_op(&mut self) -> Result<(), ProposeError> {
-        self.peer.append_no_op()
-    }
-
     /// Appends a membership change to the leader's log (thesis, chapter 4). It takes effect on each
     /// peer when that peer's host applies the entry with [`RawNode::apply_conf_change`].
     ///

@@ -76,12 +76,6 @@ impl<O: Instrumentation> Peer<O> {
         Ok(())
     }
 
-    pub(crate) fn append_no_op(&mut self) -> Result<(), ProposeError> {
-        self.check_accepts_proposals()?;
-        self.append_as_leader(EntryKind::NoOp, Bytes::new());
-        Ok(())
-    }
-
     fn count_uncommitted_bytes(&self) -> usize {
         self.log
             .entries(self.hard_state.commit.next(), self.log.last_index())

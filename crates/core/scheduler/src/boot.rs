@@ -14,6 +14,7 @@ use types::{
 use crate::{
     cluster::Cluster,
     ids::Ids,
+    operator::Operator,
     operators::Operators,
     patrol::PatrolTimers,
     region::RegionInfo,
@@ -95,7 +96,6 @@ impl Scheduler {
                 .then(|| RegionIds::starting_at(config.first_region.id.next())),
             operators: Operators::default(),
             orphan_peers: SortedMap::new(),
-            interrupted: SortedMap::new(),
             split_parents: SortedMap::new(),
             recently_resized: Vec::new(),
             rng: Rng::new(config.seed),
@@ -153,8 +153,8 @@ impl Scheduler {
             // The row is not rewritten when a peer recovers or catches up.
             info.pending.clear();
             info.down.clear();
-            if !requested.is_empty() {
-                self.interrupted.insert(region, requested);
+            if let Some(saved) = requested {
+                self.operators.start(Operator::resume(saved, &info, &self.options, self.now));
             }
             self.skip_ids_used_by_region(&info.region);
             let displaced = self.cluster.put(info, self.now);

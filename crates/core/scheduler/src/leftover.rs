@@ -4,12 +4,7 @@
 //! interrupted the operator. A user's request to add or move a replica is persisted, so that a
 //! restart does not undo it.
 
-use types::{
-    id::RegionId,
-    io::Output,
-    scheduler::{OperatorReason, OperatorStep},
-    store::PeerMeta,
-};
+use types::{id::RegionId, io::Output, scheduler::OperatorReason, store::PeerMeta};
 
 use crate::{
     inherit, operator::Operator, operators::LatestOperator, region::RegionInfo, repair,
@@ -67,27 +62,6 @@ impl Scheduler {
 
     fn max_replicas(&self) -> usize {
         usize::try_from(self.options.max_replicas).unwrap_or(usize::MAX)
-    }
-
-    /// The steps to persist with `region`, which are empty unless the user requested a new replica.
-    pub(crate) fn requested_steps(&self, region: RegionId) -> Vec<OperatorStep> {
-        match self.operators.get(region) {
-            Some(operator) if operator.adds_requested_peer() => operator.steps().to_vec(),
-            _ => Vec::new(),
-        }
-    }
-
-    /// Resumes a user's request that a restart interrupted after its replica was added.
-    pub(crate) fn resume_requested_steps(&mut self, info: &RegionInfo, output: &mut Output) {
-        let Some(steps) = self.interrupted.remove(&info.id()) else {
-            return;
-        };
-        self.changed_regions.insert(info.id());
-        if self.operators.get(info.id()).is_none()
-            && let Some(steps) = inherit::plan_child_steps(&self.plan_context(), &steps, info)
-        {
-            self.start_operator(info, OperatorReason::Manual, steps, output);
-        }
     }
 
     /// Starts an operator that removes the replica added by a canceled operator, or a learner that

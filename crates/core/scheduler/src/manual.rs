@@ -29,7 +29,7 @@ pub fn plan_steps(
     // but only after its first step had been sent.
     let check_reachable = |store: StoreId| match ctx.unreachable_at(store) {
         Some(at) if ctx.now < at => Ok(()),
-        _ => Err(AdminError::TargetUnreachable),
+        _ => Err(AdminError::PeerDown(store)),
     };
     let peer_on = |store| info.region.peer_on(store).ok_or(AdminError::NoPeer(store));
     let new_peer = |store: StoreId| {

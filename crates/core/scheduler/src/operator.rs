@@ -2,8 +2,9 @@
 
 use serde::Serialize;
 use types::{
+    admin::{AdminError, AdminState},
     event::EventId,
-    id::RegionId,
+    id::{Cycle, RegionId},
     scheduler::{OperatorEnd, OperatorReason, OperatorStep, OperatorView, SchedulerOptions},
     store::{PeerMeta, RegionEpoch},
     time::StoreTime,
@@ -11,6 +12,7 @@ use types::{
 
 use crate::{
     region::RegionInfo,
+    rows::SavedOperator,
     rules::{ChangeCheck, Rules},
     steps::PlanContext,
 };
@@ -42,6 +44,9 @@ pub struct Operator {
     awaits_split_report: bool,
     /// The user requests that get a response when this operator ends.
     requests: Vec<EventId>,
+    /// The write that will persist the operator, if it is not durable yet. No step is sent before
+    /// then, because a restart would forget a replica that it has added.
+    pub(crate) unsaved_until: Option<Cycle>,
 }
 
 /// The action to take for an operator after a region heartbeat.
@@ -84,9 +89,47 @@ impl Operator {
             deadline: overall_deadline,
             awaits_split_report: false,
             requests: Vec::new(),
+            unsaved_until: None,
         };
         operator.reset_step_deadline(now);
         operator
+    }
+
+    /// Continues an operator after a restart. It keeps the epoch for which it was planned, so that
+    /// it ends if the membership has changed in the meantime.
+    pub(crate) fn resume(
+        saved: SavedOperator,
+        info: &RegionInfo,
+        options: &SchedulerOptions,
+        now: StoreTime,
+    ) -> Self {
+        let operator = Self::new(info, OperatorReason::Manual, saved.steps, options, now);
+        Self { epoch: saved.epoch, ..operator }
+    }
+
+    /// What to persist, or `None` if a restart may drop the operator.
+    pub(crate) fn to_saved(&self) -> Option<SavedOperator> {
+        self.adds_requested_peer()
+            .then(|| SavedOperator { epoch: self.epoch, steps: self.steps.clone() })
+    }
+
+    /// The result for the user who requested the operator. The leader may still execute a step that
+    /// it has received, unless it refuses the step for the same reason.
+    pub(crate) fn result(&self, end: OperatorEnd) -> AdminState {
+        AdminState::Interrupted(match (end, self.remaining_steps().first(), self.target()) {
+            (OperatorEnd::Finished, ..) => return AdminState::Done,
+            (OperatorEnd::Unsafe, ..) => return AdminState::Failed(AdminError::UnsafeChange),
+            (OperatorEnd::TimedOut, Some(OperatorStep::TransferLeader { to }), _) => {
+                AdminError::TransferFailed(to.store)
+            }
+            (OperatorEnd::TimedOut, Some(OperatorStep::Split { key: None }), _) => {
+                AdminError::TooFewKeys
+            }
+            (OperatorEnd::Unreachable, _, Some(target)) => AdminError::PeerDown(target.store),
+            (OperatorEnd::TimedOut | OperatorEnd::Unreachable, ..) => AdminError::TimedOut,
+            (OperatorEnd::Canceled, ..) => AdminError::Canceled,
+            (OperatorEnd::Superseded | OperatorEnd::RegionGone, ..) => AdminError::RegionChanged,
+        })
     }
 
     #[must_use]
@@ -342,20 +385,22 @@ impl Operator {
     /// If the region's `conf_ver` has increased by more than this count, the operator is canceled.
     fn count_own_changes(&self, info: &RegionInfo) -> u64 {
         let is_member = |id| info.region.peer(id).is_some();
-        let steps = self.steps.iter().take(self.done as usize + 1).chain(&self.replaced_steps);
-        let changed = steps.filter(|step| match step {
+        // `None` for the steps that leave the membership as it is.
+        let is_applied = |step: &OperatorStep| match step {
             OperatorStep::AddPeer { peer } | OperatorStep::AddLearner { peer } => {
-                is_member(peer.id)
+                Some(is_member(peer.id))
             }
             OperatorStep::PromoteLearner { peer } => {
-                is_member(peer.id) && !info.is_learner(peer.id)
+                Some(is_member(peer.id) && !info.is_learner(peer.id))
             }
-            OperatorStep::RemovePeer { peer } => !is_member(peer.id),
+            OperatorStep::RemovePeer { peer } => Some(!is_member(peer.id)),
             OperatorStep::TransferLeader { .. }
             | OperatorStep::Split { .. }
-            | OperatorStep::Merge { .. } => false,
-        });
-        changed.count() as u64
+            | OperatorStep::Merge { .. } => None,
+        };
+        let own = self.steps.iter().filter_map(is_applied).take_while(|is_applied| *is_applied);
+        let replaced = self.replaced_steps.iter().filter(|step| is_applied(step) == Some(true));
+        (own.count() + replaced.count()) as u64
     }
 
     /// Returns a summary of the operator. `end` is `None` while it is running.

@@ -4,9 +4,9 @@ use std::collections::VecDeque;
 
 use serde::Serialize;
 use types::{
-    admin::{AdminError, AdminReply, AdminState},
+    admin::AdminReply,
     event::EventId,
-    id::{RegionId, StoreId},
+    id::{Cycle, RegionId, StoreId},
     scheduler::{FromScheduler, OperatorEnd, OperatorReason, OperatorStep, OperatorView},
     sorted::SortedMap,
     time::StoreTime,
@@ -132,16 +132,7 @@ impl Operators {
         if operator.adds_requested_peer() {
             self.changed.push(region);
         }
-        let state = match end {
-            OperatorEnd::Finished => AdminState::Done,
-            OperatorEnd::TimedOut => AdminState::Failed(AdminError::TimedOut),
-            OperatorEnd::Unreachable => AdminState::Failed(AdminError::TargetUnreachable),
-            OperatorEnd::Unsafe => AdminState::Failed(AdminError::UnsafeStep),
-            OperatorEnd::Canceled => AdminState::Failed(AdminError::Canceled),
-            OperatorEnd::Superseded | OperatorEnd::RegionGone => {
-                AdminState::Failed(AdminError::RegionChanged)
-            }
-        };
+        let state = operator.result(end);
         let requests = operator.take_requests().into_iter();
         self.replies.extend(requests.map(|request| AdminReply { request, state }));
         if self.ended.len() == MAX_ENDED_OPERATORS {
@@ -156,6 +147,17 @@ impl Operators {
     pub(crate) fn take_requests(&mut self, region: RegionId) -> Vec<EventId> {
         let operator = self.running.get_mut(&region);
         operator.map(Operator::take_requests).unwrap_or_default()
+    }
+
+    /// Releases the operators that the write `cycle` has persisted, and returns their regions.
+    pub(crate) fn on_durable(&mut self, cycle: Cycle) -> Vec<RegionId> {
+        let mut saved = Vec::new();
+        for (region, operator) in self.running.iter_mut() {
+            if operator.unsaved_until.take_if(|until| *until <= cycle).is_some() {
+                saved.push(*region);
+            }
+        }
+        saved
     }
 
     pub(crate) fn take_replies(&mut self) -> Vec<AdminReply> {
@@ -177,6 +179,7 @@ impl Operators {
         let operator = self.running.get_mut(&info.id())?;
         operator.set_awaits_split_report(false);
         match operator.next_action(info, rules, now) {
+            NextAction::Send(_) if operator.unsaved_until.is_some() => None,
             NextAction::Send(step) => {
                 let message = FromScheduler::Step {
                     region: info.id(),

@@ -11,6 +11,7 @@ use types::{
     id::{RegionId, StoreId},
     io::Stop,
     scheduler::{OperatorStep, StoreState},
+    store::RegionEpoch,
     view::{RowView, RowsView},
 };
 
@@ -32,8 +33,16 @@ pub(crate) struct StoreRow {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RegionRow {
     pub info: RegionInfo,
-    /// The steps of a user's running request to add or move a replica, if there is one.
-    pub requested: Vec<OperatorStep>,
+    /// A user's running request to add or move a replica, if there is one.
+    pub requested: Option<SavedOperator>,
+}
+
+/// What a restarted scheduler needs to continue an operator.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SavedOperator {
+    /// The region's epoch when the steps were planned.
+    pub epoch: RegionEpoch,
+    pub steps: Vec<OperatorStep>,
 }
 
 /// The decoded contents of the scheduler's disk.

@@ -69,8 +69,6 @@ pub struct Scheduler {
     /// Replicas that a canceled operator may have added. When such a replica appears in a region
     /// heartbeat, `remove_leftover_peer` decides whether to remove it.
     pub(crate) orphan_peers: SortedMap<RegionId, PeerMeta>,
-    /// The steps of the user requests that a restart interrupted, until their regions report.
-    pub(crate) interrupted: SortedMap<RegionId, Vec<OperatorStep>>,
     /// Maps the child region of each requested split to its parent. An entry is removed when the
     /// child sends its first heartbeat.
     pub(crate) split_parents: SortedMap<RegionId, RegionId>,
@@ -163,7 +161,7 @@ impl Scheduler {
     fn handle_input(&mut self, delivered: &Delivered, output: &mut Output) -> Result<(), Refused> {
         match &delivered.input {
             Input::Wake => Ok(()),
-            Input::Durable(cycle) => self.on_durable(*cycle),
+            Input::Durable(cycle) => self.on_durable(*cycle, output),
             Input::ToScheduler { from, message } => self.handle_message(*from, message, output),
             Input::FindRoute(request) => {
                 output.routes.push(self.find_route(request));
@@ -196,7 +194,7 @@ impl Scheduler {
         Ok(())
     }
 
-    fn on_durable(&mut self, cycle: Cycle) -> Result<(), Refused> {
+    fn on_durable(&mut self, cycle: Cycle, output: &mut Output) -> Result<(), Refused> {
         if cycle != self.written || self.written == self.durable {
             return Err(Refused::UnknownCycle);
         }
@@ -204,6 +202,12 @@ impl Scheduler {
         self.ids.on_durable();
         if let Some(region_ids) = &mut self.region_ids {
             region_ids.on_durable();
+        }
+        for region in self.operators.on_durable(cycle) {
+            if let Some(info) = self.cluster.map().get(region) {
+                let step = self.operators.advance_operator(info, self.table, self.now);
+                output.from_scheduler.extend(step);
+            }
         }
         Ok(())
     }
@@ -304,7 +308,6 @@ impl Scheduler {
         let parent = self.split_parents.remove(&info.id());
         for evicted in displaced.evicted {
             self.changed_regions.insert(evicted.id());
-            self.interrupted.remove(&evicted.id());
             self.finish_merge(&evicted, &info);
             if parent == Some(evicted.id()) {
                 // The evicted region is the parent of a split. Its next heartbeat will report its
@@ -324,7 +327,6 @@ impl Scheduler {
         }
         let step = self.operators.advance_operator(&info, self.table, self.now);
         output.from_scheduler.extend(step);
-        self.resume_requested_steps(&info, output);
         self.remove_leftover_peer(&info, output);
         self.check_merge(&info, output);
         Ok(())
@@ -509,9 +511,10 @@ impl Scheduler {
     pub(crate) fn register_and_dispatch_operator(
         &mut self,
         info: &RegionInfo,
-        operator: Operator,
+        mut operator: Operator,
         output: &mut Output,
     ) {
+        operator.unsaved_until = operator.adds_requested_peer().then(|| self.written.next());
         self.mark_orphan_peer(info.id(), operator.added_peer());
         self.operators.start(operator);
         let step = self.operators.advance_operator(info, self.table, self.now);
@@ -546,7 +549,8 @@ impl Scheduler {
         for id in std::mem::take(&mut self.changed_regions) {
             ops.push(match self.cluster.map().get(id).cloned() {
                 Some(info) => {
-                    rows::put_region_op(&RegionRow { info, requested: self.requested_steps(id) })
+                    let requested = self.operators.get(id).and_then(Operator::to_saved);
+                    rows::put_region_op(&RegionRow { info, requested })
                 }
                 None => rows::delete_region_op(id),
             });

@@ -51,7 +51,11 @@ fn ids_are_not_allocated_before_reservation() {
     let message = rig.request_split(&first_region(), "m").expect("IDs should be reserved");
     // IDs up to 4 are already used by stores 1 to 4, peers 1 to 3 and region 1.
     assert_eq!(allocated_ids(&message), [6, 7, 8, 5]);
-    assert_eq!(rig.request_operator(request).len(), 1);
+    // The first step waits until the request is on disk.
+    assert_eq!(rig.request_operator(request), []);
+    assert_eq!(rig.send_heartbeat(&heartbeat(&first_region())), []);
+    rig.complete_write();
+    assert_eq!(rig.send_heartbeat(&heartbeat(&first_region())).len(), 1);
 }
 
 /// Requests IDs while crashing the scheduler at write `crash_at` and again two writes later. The

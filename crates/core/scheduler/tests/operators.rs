@@ -558,9 +558,12 @@ fn addition_is_canceled_when_replaced_operator_adds_to_same_store() {
 }
 
 #[test]
-fn restart_drops_running_operators() {
-    let mut rig = scheduler_with_five_stores(passive_options());
-    rig.request_operator(add_peer_request(4));
-    rig.restart().expect("restart should succeed");
-    assert_eq!(rig.send_heartbeat(&heartbeat(&first_region())), []);
+fn restart_keeps_only_operators_that_add_a_replica() {
+    let remove = OperatorRequest::RemovePeer { region: first_region().id, store: store(3) };
+    for (request, steps) in [(add_peer_request(4), 1), (remove, 0)] {
+        let mut rig = scheduler_with_five_stores(passive_options());
+        rig.request_operator(request);
+        rig.restart().expect("restart should succeed");
+        assert_eq!(rig.send_heartbeat(&heartbeat(&first_region())).len(), steps);
+    }
 }

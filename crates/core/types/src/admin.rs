@@ -15,7 +15,7 @@ number! {
     AdminId, "admin "
 }
 
-/// How long a request may stay pending before it fails with [`AdminError::TimedOut`] or
+/// How long a request may run before it ends with [`AdminError::TimedOut`] or
 /// [`AdminError::Expired`], in milliseconds of virtual time.
 pub const ADMIN_TIMEOUT_MS: u64 = 20_000;
 
@@ -25,7 +25,28 @@ pub enum AdminState {
     Pending,
     /// The request has taken effect.
     Done,
+    /// The request has not taken effect, and never will.
     Failed(AdminError),
+    /// The request cannot finish now, but may still take effect. It becomes `Done` or `Failed` once
+    /// that is known.
+    Interrupted(AdminError),
+}
+
+impl AdminState {
+    /// Whether the state can no longer change.
+    #[must_use]
+    pub const fn is_final(self) -> bool {
+        matches!(self, Self::Done | Self::Failed(_))
+    }
+
+    /// Why the request has not taken effect, if it has ended without doing so.
+    #[must_use]
+    pub const fn error(self) -> Option<AdminError> {
+        match self {
+            Self::Failed(error) | Self::Interrupted(error) => Some(error),
+            Self::Pending | Self::Done => None,
+        }
+    }
 }
 
 /// A store's or the scheduler's response to an administrative request.
@@ -37,8 +58,7 @@ pub struct AdminReply {
     pub state: AdminState,
 }
 
-/// Why an administrative request did not complete. It had no effect, unless
-/// [`AdminError::may_take_effect`] is true.
+/// Why an administrative request did not complete.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
 pub enum AdminError {
     #[error("{0} is not running; restart it")]
@@ -69,9 +89,21 @@ pub enum AdminError {
     Busy,
     #[error("too few healthy voters would remain; check their stores, links and disks")]
     UnsafeChange,
-    /// Like [`AdminError::UnsafeChange`], but after the scheduler has sent steps.
-    #[error("too few healthy voters would remain; check their stores, links and disks")]
-    UnsafeStep,
+    /// The voters after a change would have a majority only with a peer that the change adds.
+    #[error("{0} has no data yet, so a majority cannot depend on it; add it first")]
+    EmptyVoter(StoreId),
+    #[error("the disk of {0} is full; free it")]
+    DiskFull(StoreId),
+    #[error("{0} is cut off from the majority; heal the network")]
+    CutOff(StoreId),
+    #[error("no majority of the voters is running, connected and able to write; restore one")]
+    NoQuorum,
+    #[error("{0} lost its leadership before the request took effect; try again")]
+    LeaderChanged(StoreId),
+    #[error("{0} did not win its election; check that it can reach a majority")]
+    TransferFailed(StoreId),
+    #[error("a reload restarted the cluster; check the region and try again")]
+    Reloaded,
     #[error("{0} does not respond to the leader or cannot write; check it, its links and its disk")]
     PeerDown(StoreId),
     /// The leader of a two-peer region was asked to remove itself, and transferred leadership
@@ -92,15 +124,9 @@ pub enum AdminError {
     Unsupported,
     #[error("the region changed while the request was in progress; try again")]
     RegionChanged,
-    #[error("the target store is unreachable or cannot write; check it, its links and its disk")]
-    TargetUnreachable,
     #[error("a later request for the region canceled this one")]
     Canceled,
-    /// The page was reloaded, the scheduler restarted and lost its operators, or a store crashed
-    /// before it responded.
-    #[error("a restart interrupted the request; check the region and try again")]
-    Interrupted,
-    #[error("the request did not complete in time; check that the region has a quorum")]
+    #[error("the request did not complete in time; check for paused stores and slow links")]
     TimedOut,
     #[error("the target is not the region's right neighbor; choose adjacent regions")]
     NotAdjacent,
@@ -118,17 +144,13 @@ pub enum AdminError {
 }
 
 impl AdminError {
-    /// Whether the request, or some of its steps, may have taken effect or may still do so.
+    /// The error for a store or the scheduler that is not running.
     #[must_use]
-    pub const fn may_take_effect(self) -> bool {
-        matches!(
-            self,
-            Self::RegionChanged
-                | Self::TargetUnreachable
-                | Self::UnsafeStep
-                | Self::Canceled
-                | Self::Interrupted
-                | Self::TimedOut
-        )
+    pub fn down(process: StoreId) -> Self {
+        if process == StoreId::SCHEDULER {
+            Self::SchedulerUnavailable
+        } else {
+            Self::StoreDown(process)
+        }
     }
 }

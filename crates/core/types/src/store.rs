@@ -392,6 +392,8 @@ pub enum Proposal {
         /// The index of the `PrepareMerge` entry.
         prepare: LogIndex,
     },
+    /// Changes nothing. Its acknowledgments show the leader which peers can persist entries now.
+    Probe,
 }
 
 /// A region split. The range before `key` keeps the region's ID, and the rest becomes a new region.

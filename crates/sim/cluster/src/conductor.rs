@@ -16,6 +16,7 @@ mod merge;
 mod messages;
 mod ordering;
 mod outages;
+mod outcomes;
 mod pace;
 mod planned_crash;
 mod rounds;
@@ -200,7 +201,7 @@ impl Conductor {
             actors: Actors::default(),
             deliveries: Deliveries::default(),
             incidents: saved.incidents.clone(),
-            admin: AdminTracker::resume(saved.pending_admin.clone(), saved.now),
+            admin: AdminTracker::default(),
             history: History::default(),
             invariant_monitor: None,
             counter: FaultCounter::new(settings),
@@ -211,6 +212,7 @@ impl Conductor {
         };
         conductor.projection.restore(&saved.regions);
         conductor.restore_stores(&saved.stores);
+        conductor.restore_admin_requests(&saved.pending_admin);
         conductor.restore_clients(saved);
         conductor
     }

@@ -14,6 +14,7 @@
 
 #![deny(clippy::float_arithmetic)]
 
+mod admin_goal;
 mod admin_tracker;
 pub mod checker_adapter;
 mod client;
@@ -59,3 +60,4 @@ pub use crate::workload::{
     MAX_HISTORY_LENGTH, MAX_OPEN_OPERATIONS, MAX_WORKLOAD_CLIENTS, MAX_WORKLOAD_KEYS,
     MAX_WORKLOAD_THINK_MS, WorkloadPlan, decode_key,
 };
+pub use admin_goal::AdminGoal;

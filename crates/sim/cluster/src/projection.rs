@@ -250,21 +250,31 @@ impl Projection {
         self.regions.get(&region).map(|view| &view.region)
     }
 
+    /// The state of a region, without that of its replicas.
+    pub(crate) fn region_frame(&self, region: RegionId) -> Option<RegionFrame> {
+        Some(self.summarize_region(self.regions.get(&region)?))
+    }
+
+    fn summarize_region(&self, view: &RegionView) -> RegionFrame {
+        let leader = view.leader();
+        RegionFrame {
+            region: view.region.clone(),
+            leader: leader.map(|leader| leader.id),
+            term: leader.map(|leader| leader.term).unwrap_or_default(),
+            size: view.size,
+            learners: view.learners.clone(),
+            joint: view.joint.clone(),
+            is_frozen: self.is_frozen(&view.region),
+            replicas: Vec::new(),
+        }
+    }
+
     /// All regions, in the order of their keys.
     pub(crate) fn region_frames(&self) -> Vec<RegionFrame> {
         let count = self.region_count();
-        let frame = |view: &RegionView| {
-            let leader = view.leader();
-            RegionFrame {
-                region: view.region.clone(),
-                leader: leader.map(|leader| leader.id),
-                term: leader.map(|leader| leader.term).unwrap_or_default(),
-                size: view.size,
-                learners: view.learners.clone(),
-                joint: view.joint.clone(),
-                is_frozen: self.is_frozen(&view.region),
-                replicas: self.replica_frames(view.region.id, count),
-            }
+        let frame = |view: &RegionView| RegionFrame {
+            replicas: self.replica_frames(view.region.id, count),
+            ..self.summarize_region(view)
         };
         let mut frames: Vec<RegionFrame> = self.current_views().map(frame).collect();
         frames.sort_by(|a, b| a.region.start.cmp(&b.region.start));

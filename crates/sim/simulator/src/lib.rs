@@ -14,9 +14,11 @@
 mod frame_data;
 pub mod golden;
 pub mod group;
+mod request_oracle;
 mod runs;
 pub mod soak;
 
 pub use faults::{FaultKind, FaultTiming, random_script, shrink};
 pub use frame_data::check_frame_data;
+pub use request_oracle::{RequestOracle, WrongResult};
 pub use runs::{effective_faults, random_config, run_hash};

@@ -35,6 +35,18 @@ pub(crate) fn check_write(replica: &Replica, next: HardState) -> CheckResult {
     }
 }
 
+/// Checks that a new peer starts with the term and vote of the store's destroyed peer.
+pub(crate) fn check_inherited(tombstone: HardState, start: HardState) -> CheckResult {
+    let Some(vote) = tombstone.vote else {
+        return Ok(());
+    };
+    if start.term > tombstone.term || (start.term == tombstone.term && start.vote == Some(vote)) {
+        return Ok(());
+    }
+    let message = format!("its destroyed peer voted for {vote}, but the new one could vote again");
+    Err(failure(Invariant::OneVotePerTerm, tombstone.term, LogIndex::ZERO, message))
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -58,6 +70,16 @@ mod tests {
             .expect("the same vote may be rewritten");
         cluster.elect(3, 2, &[1, 2]);
         assert_eq!(cluster.checker.counts().elections, 2);
+    }
+
+    #[test]
+    fn detects_vote_lost_with_destroyed_peer() {
+        let mut cluster = TestCluster::new(3);
+        cluster.elect(1, 1, &[2]);
+        cluster.checker.only_group_mut().remove_peer(types::id::StoreId::new(2));
+        cluster.clone().start(2).expect("the new peer has the vote");
+        cluster.peer_mut(2).durable = HardState::default();
+        assert_eq!(expect_violation(cluster.start(2)), Invariant::OneVotePerTerm);
     }
 
     #[test]

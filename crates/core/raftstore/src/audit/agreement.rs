@@ -141,7 +141,7 @@ fn replay_log(replica: &Replica, to: LogIndex) -> (Data, LogIndex) {
                 | Proposal::CommitMerge(_)
                 | Proposal::RollbackMerge { .. },
             ) => break,
-            Some(Proposal::CompactLog { .. }) | None => {}
+            Some(Proposal::CompactLog { .. } | Proposal::Probe) | None => {}
         }
         reached = entry.index;
     }

@@ -123,6 +123,7 @@ impl Peer {
                 return Ok(Some(result));
             }
             Proposal::CompactLog { to } => self.apply_compaction(to),
+            Proposal::Probe => {}
             Proposal::Split(split) => self.apply_split(&split, ctx),
             Proposal::PrepareMerge(merge) => self.apply_prepare_merge(&merge, ctx),
             Proposal::CommitMerge(merge) => self.apply_commit_merge(merge, ctx),

@@ -1,18 +1,17 @@
 //! Holds back a membership change or a leadership transfer until the peers that it relies on are
 //! known to be [usable](super::usable).
 //!
-//! If the leader does not know, it appends a no-op entry, unless the peers still lack earlier ones.
-//! Each peer then either makes progress or soon counts as down, so a request is held for at most a
-//! few election timeouts.
+//! The leader appends a probe entry. Each peer then either persists it or soon counts as down, so a
+//! request is held for at most a few election timeouts.
 
 use serde::Serialize;
 use types::{
     admin::{AdminError, AdminReply, AdminState},
     event::EventId,
-    id::PeerId,
-    raft::{ConfChange, SingleChange},
+    id::{PeerId, StoreId},
+    raft::{ConfChange, LogIndex, SingleChange},
     scheduler::OperatorStep,
-    store::PeerMeta,
+    store::{PeerMeta, Proposal},
 };
 
 use super::{Peer, PeerContext, usable::Usability};
@@ -30,8 +29,8 @@ pub(super) struct HeldStep {
     step: GuardedStep,
     /// The event that delivered the user's request, or `None` for a scheduler's step.
     request: Option<EventId>,
-    /// The tick at which the step arrived.
-    requested_at: u64,
+    /// The leader's last index when the step arrived.
+    tested_after: LogIndex,
     conf_ver: u64,
 }
 
@@ -59,11 +58,10 @@ impl Peer {
         }
         self.observe_members(ctx.ticks);
         let conf_ver = self.region.epoch.conf_ver;
-        let held = HeldStep { step, request, requested_at: ctx.ticks, conf_ver };
+        let tested_after = self.raft.log().last_index();
+        let held = HeldStep { step, request, tested_after, conf_ver };
         if self.attempt_step(&held, ctx)? == StepAttempt::Held {
-            if self.has_untested_member(ctx) {
-                self.raft.append_no_op().map_err(|error| self.to_admin_error(&error))?;
-            }
+            self.propose_internal(&Proposal::Probe)?;
             self.held_steps.push(held);
         }
         Ok(())
@@ -93,18 +91,56 @@ impl Peer {
         }
         let to = match &held.step {
             GuardedStep::Change { steps, jointly } => {
-                return self.attempt_change(steps, *jointly, held.requested_at, ctx);
+                return self.attempt_change(steps, *jointly, held.tested_after, ctx);
             }
             GuardedStep::Transfer { to } => *to,
         };
         if !self.raft.conf_state().is_voter(to.id) {
             return Err(AdminError::NotVoter);
         }
-        match self.usability(to.id, held.requested_at, ctx) {
+        match self.usability(to.id, held.tested_after, ctx) {
             Usability::Usable => self.transfer_leader(to.id).map(|()| StepAttempt::Started),
             Usability::Unknown => Ok(StepAttempt::Held),
             Usability::Unusable => Err(AdminError::PeerDown(to.store)),
         }
+    }
+
+    /// Why [`Peer::quorum_after`] has found `steps` unsafe.
+    pub(super) fn unsafe_change_error(
+        &self,
+        steps: &[OperatorStep],
+        change: &ConfChange,
+        ctx: &PeerContext<'_>,
+    ) -> AdminError {
+        let added: Vec<StoreId> = steps
+            .iter()
+            .filter_map(|step| match step {
+                OperatorStep::AddPeer { peer } => Some(peer.store),
+                _ => None,
+            })
+            .collect();
+        let kept = self.known_voters_after(change);
+        let up = kept.iter().filter(|peer| !self.is_down(**peer, ctx)).count();
+        let needs_new_peers = up + added.len() >= raft::quorum::majority(kept.len() + added.len());
+        match added.first() {
+            Some(store) if needs_new_peers => AdminError::EmptyVoter(*store),
+            _ => AdminError::UnsafeChange,
+        }
+    }
+
+    /// The voters after `change`, without the peers that it adds.
+    fn known_voters_after(&self, change: &ConfChange) -> Vec<PeerId> {
+        let members = self.raft.conf_state();
+        let mut voters = members.voters.clone();
+        for change in &change.changes {
+            voters.retain(|voter| *voter != change.peer());
+            if let SingleChange::AddVoter(peer) = *change
+                && members.contains(peer)
+            {
+                voters.push(peer);
+            }
+        }
+        voters
     }
 
     /// Whether a quorum of the voters would be usable after `change` (TiKV: `check_conf_change`).
@@ -117,21 +153,13 @@ impl Peer {
     pub(super) fn quorum_after(
         &self,
         change: &ConfChange,
-        requested_at: u64,
+        tested_after: LogIndex,
         ctx: &PeerContext<'_>,
     ) -> Usability {
         let members = self.raft.conf_state();
-        let mut voters: Vec<PeerId> = members.voters.clone();
-        for change in &change.changes {
-            voters.retain(|voter| *voter != change.peer());
-            if let SingleChange::AddVoter(peer) = *change
-                && members.contains(peer)
-            {
-                voters.push(peer);
-            }
-        }
+        let voters = self.known_voters_after(change);
         let count = |wanted: Usability| {
-            voters.iter().filter(|id| self.usability(**id, requested_at, ctx) == wanted).count()
+            voters.iter().filter(|id| self.usability(**id, tested_after, ctx) == wanted).count()
         };
         let quorum = raft::quorum::majority(voters.len());
         let usable = count(Usability::Usable);

@@ -5,7 +5,7 @@ use types::{
     admin::AdminError,
     codec,
     id::PeerId,
-    raft::{ConfChange, LogPosition, Role, SingleChange, Transition},
+    raft::{ConfChange, LogIndex, LogPosition, Role, SingleChange, Transition},
     scheduler::OperatorStep,
     store::{BusyReason, ChangeContext, PeerMeta, Proposal, ReadMode, ReplyError, Request},
     view::FactBody,
@@ -119,13 +119,13 @@ impl Peer {
         }
     }
 
-    /// Proposes a membership change that arrived at tick `requested_at`, if that is known to be
+    /// Proposes a membership change that arrived after entry `tested_after`, if that is known to be
     /// safe.
     pub(super) fn attempt_change(
         &mut self,
         steps: &[OperatorStep],
         jointly: bool,
-        requested_at: u64,
+        tested_after: LogIndex,
         ctx: &mut PeerContext<'_>,
     ) -> Result<StepAttempt, AdminError> {
         self.check_not_merging()?;
@@ -137,12 +137,12 @@ impl Peer {
         if self.removes_last_voter(&change) {
             return Err(AdminError::NoSuccessor);
         }
-        match self.quorum_after(&change, requested_at, ctx) {
+        match self.quorum_after(&change, tested_after, ctx) {
             Usability::Usable => {}
             Usability::Unknown => return Ok(StepAttempt::Held),
             Usability::Unusable => {
                 ctx.effects.push(Effect::Refused(Refused::UnsafeChange));
-                return Err(AdminError::UnsafeChange);
+                return Err(self.unsafe_change_error(steps, &change, ctx));
             }
         }
         // If the leader of a two-peer region removes itself and the other peer misses the commit,

@@ -1,8 +1,9 @@
 //! Decides which peers a leader can rely on.
 //!
-//! A peer is usable if it has recently persisted an entry. Responding to heartbeats is not enough,
-//! because a store with a full disk does that too. In an idle region, the peers are neither usable
-//! nor known to be down, until the leader [tests them](super::guard).
+//! A peer is usable for a request if it has persisted an entry that was appended after the request
+//! arrived. Earlier entries say nothing about a fault since then, and responding to heartbeats is
+//! not enough, because a store with a full disk does that too. The leader therefore
+//! [probes its peers](super::guard).
 
 use raft::progress::{Progress, ProgressState};
 use serde::Serialize;
@@ -22,7 +23,7 @@ const PERSIST_ELECTION_TIMEOUTS: u64 = 2;
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Usability {
     Usable,
-    /// The peer has not persisted an entry recently, but is not overdue either.
+    /// The peer has not persisted a new entry yet, but is not overdue either.
     Unknown,
     /// The peer is down or needs a snapshot.
     Unusable,
@@ -40,8 +41,6 @@ pub(super) struct MemberActivity {
 struct Activity {
     /// The last index that the member has persisted.
     matched: LogIndex,
-    /// When `matched` last advanced.
-    persisted_at: Option<u64>,
     /// Since when the member has lacked entries without making progress.
     behind_since: Option<u64>,
     /// When the member last responded, or when the leader began to send it messages.
@@ -50,13 +49,12 @@ struct Activity {
 
 impl Activity {
     const fn new(matched: LogIndex, ticks: u64) -> Self {
-        Self { matched, persisted_at: None, behind_since: None, responded_at: ticks }
+        Self { matched, behind_since: None, responded_at: ticks }
     }
 
     fn observe(&mut self, matched: LogIndex, last: LogIndex, ticks: u64) {
         if matched > self.matched {
             self.matched = matched;
-            self.persisted_at = Some(ticks);
             self.behind_since = None;
         }
         if matched < last {
@@ -147,13 +145,12 @@ impl Peer {
         down.collect()
     }
 
-    /// Whether a request that arrived at tick `requested_at` can rely on the member `peer`. An
-    /// entry counts as recent if it was persisted at most one election timeout before that. A peer
-    /// that lacks entries may have failed since then, so it must make progress first.
+    /// Whether a request can rely on the member `peer`. `tested_after` is the last index that the
+    /// leader had when the request arrived.
     pub(super) fn usability(
         &self,
         peer: PeerId,
-        requested_at: u64,
+        tested_after: LogIndex,
         ctx: &PeerContext<'_>,
     ) -> Usability {
         if self.is_down(peer, ctx) {
@@ -168,24 +165,9 @@ impl Peer {
             Some(_) => return Usability::Unknown,
             None => {}
         }
-        let Some(activity) = self.activity.members.get(&peer) else {
-            return Usability::Unknown;
-        };
-        let oldest = match activity.behind_since {
-            Some(_) => requested_at,
-            None => requested_at.saturating_sub(u64::from(ctx.options.election_ticks)),
-        };
-        match activity.persisted_at {
-            Some(at) if at >= oldest => Usability::Usable,
+        match self.activity.members.get(&peer) {
+            Some(activity) if activity.matched > tested_after => Usability::Usable,
             _ => Usability::Unknown,
         }
-    }
-
-    /// Whether only a new entry can show if some member is usable, because it has all others.
-    pub(super) fn has_untested_member(&self, ctx: &PeerContext<'_>) -> bool {
-        self.activity.members.iter().any(|(id, activity)| {
-            activity.behind_since.is_none()
-                && self.usability(*id, ctx.ticks, ctx) == Usability::Unknown
-        })
     }
 }

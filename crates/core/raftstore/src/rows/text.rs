@@ -229,6 +229,7 @@ fn push_entry(out: &mut String, entry: &Entry) {
         Ok(Proposal::CommitMerge(merge)) => {
             push_display(out, &format_args!("commit merge of {}", merge.source.id));
         }
+        Ok(Proposal::Probe) => out.push_str("probe"),
         Ok(Proposal::RollbackMerge { .. }) => out.push_str("roll back merge"),
         Err(_) => push_display(out, &format_args!("{} unreadable bytes", entry.data.len())),
     }

@@ -158,7 +158,8 @@ fn removed_peer_helps_elect_leader_before_it_is_destroyed() {
         region: R1,
         command: AdminCommand::Step(OperatorStep::RemovePeer { peer: peer(removed_id) }),
     };
-    let change = env.node(leader).view().last.index.next();
+    // The probe comes first.
+    let change = env.node(leader).view().last.index.plus(2);
     // Drop the messages that would let the followers learn that the change is committed.
     env.intercept = Some(Box::new(move |message| match unwrap_raft(message).body {
         MessageBody::Append { commit, .. } | MessageBody::Heartbeat { commit, .. } => {
@@ -383,8 +384,9 @@ fn new_leader_gets_commit_index_from_removed_peer() {
     let old_leader = env.wait_for_leader_of(R1);
     let new_leader = old_leader % 3 + 1;
     let voter = new_leader % 3 + 1;
-    // Only the old leader learns that the end of the joint change is committed.
-    let leave_joint = env.node(old_leader).view().last.index.next().next();
+    // Only the old leader learns that the end of the joint change is committed. It follows
+    // the probe and the start of the change.
+    let leave_joint = env.node(old_leader).view().last.index.plus(3);
     env.intercept = Some(Box::new(move |message| match unwrap_raft(message).body {
         MessageBody::Append { commit, .. } | MessageBody::Heartbeat { commit, .. } => {
             commit < leave_joint

@@ -23,8 +23,8 @@ const LAB_PREFIXES: [&str; 2] = ["lab.", "lab-worker"];
 struct Manifest<'a> {
     /// The build ID, derived from the hashes of all files.
     build: String,
-    /// The hashes of the files, in Subresource Integrity format. `index.html` has none, because some
-    /// hosts add an analytics tag to it.
+    /// The hashes of the files, in Subresource Integrity format. `index.html` has none, because
+    /// some hosts add an analytics tag to it.
     files: BTreeMap<&'a str, String>,
 }
 

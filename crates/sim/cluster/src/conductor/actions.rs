@@ -30,6 +30,12 @@ impl Conductor {
     ///
     /// Returns [`Misuse`] if the action is not valid in the current state, which is left unchanged.
     pub fn act(&mut self, action: Action) -> Result<ActionOutcome, Misuse> {
+        let outcome = self.execute_action(action)?;
+        self.review_requests();
+        Ok(outcome)
+    }
+
+    fn execute_action(&mut self, action: Action) -> Result<ActionOutcome, Misuse> {
         let settings = self.check_action(&action)?;
         if let Action::Crash { store } | Action::RemoveStore { store } = action {
             self.record_received_output(store);
@@ -56,7 +62,6 @@ impl Conductor {
                 let before = std::mem::replace(&mut self.settings, settings);
                 self.broadcast_options(&before);
             }
-            Action::Operator { request } => self.send_operator_request(request),
             Action::Block { ways } => self.network.set_blocked_links(ways),
             Action::Rule { store, name } => {
                 let due = ceil_ms(self.now);
@@ -67,7 +72,7 @@ impl Conductor {
             Action::Message { id, duplicate, action } => {
                 self.apply_message_action((id, duplicate), action);
             }
-            Action::Admin { store, request } => self.send_admin_request(store, request),
+            Action::Admin { .. } | Action::Operator { .. } => self.submit_request(action),
             Action::Wipe { store, identity } => {
                 return Ok(ActionOutcome::StoreAssigned(self.wipe_disk(store, identity)));
             }

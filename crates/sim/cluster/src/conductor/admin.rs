@@ -2,19 +2,18 @@
 //!
 //! [`AdminTracker`]: crate::admin_tracker::AdminTracker
 
-use frames::action::{Action, Misuse};
+use frames::action::{Action, AdminOperation, Misuse};
 use types::{
-    admin::{AdminError, AdminReply, AdminState},
-    event::EventId,
+    admin::{AdminError, AdminId, AdminReply, AdminState},
     id::StoreId,
     io::{Delivered, Input},
     scheduler::{OperatorRequest, OperatorStep, VoterChange},
     sorted::SortedSet,
-    store::{AdminCommand, AdminRequest, MAX_KEY_BYTES},
+    store::{AdminCommand, MAX_KEY_BYTES},
 };
 
 use super::{Conductor, actions::check_length};
-use crate::queue::Event;
+use crate::{admin_goal::AdminGoal, admin_tracker::Progress, queue::Event};
 
 impl Conductor {
     pub(super) fn check_admin_command(
@@ -67,73 +66,118 @@ impl Conductor {
         Ok(())
     }
 
-    pub(super) fn send_admin_request(&mut self, store: StoreId, request: AdminRequest) {
-        let action = Action::Admin { store, request: request.clone() };
-        let id = self.admin.submit(action, self.now);
+    /// Tracks an [`Action::Admin`] or [`Action::Operator`], and sends it to its recipient.
+    pub(super) fn submit_request(&mut self, action: Action) {
+        let id = self.admin.submit(action.clone(), self.now);
         self.projection.on_action_request(id);
-        self.schedule_with_client_latency(Event::Admin { id, store, request: Box::new(request) });
+        self.send_request(id, action);
     }
 
-    pub(super) fn send_operator_request(&mut self, request: OperatorRequest) {
-        let action = Action::Operator { request: request.clone() };
-        let id = self.admin.submit(action, self.now);
-        self.projection.on_action_request(id);
-        self.schedule_with_client_latency(Event::Operator {
-            id: Some(id),
-            request: Box::new(request),
+    fn send_request(&mut self, id: AdminId, action: Action) {
+        self.schedule_with_client_latency(match action {
+            Action::Admin { store, request } => {
+                Event::Admin { id, store, request: Box::new(request) }
+            }
+            Action::Operator { request } => {
+                Event::Operator { id: Some(id), request: Box::new(request) }
+            }
+            other => unreachable!("not an administrative request: {other:?}"),
         });
     }
 
-    /// Checks an input immediately before its recipient processes it, and withdraws it if it is an
-    /// administrative request that must not run anymore. A paused store can receive a request long
-    /// after it was validated.
-    pub(super) fn review_input(&mut self, delivered: &mut Delivered) {
-        let event = delivered.event;
-        let is_withdrawn = match &mut delivered.input {
-            Input::Admin(_) | Input::Operator(_) if !self.admin.hand_over(event, self.now) => true,
-            Input::Admin(request) => {
-                let review = self.review_admin_request(request);
-                if let Err(error) = review {
-                    self.reject_admin_request(event, error);
-                }
-                review.is_err()
+    /// Ends the requests that were pending before a reload. One that was waiting had not started.
+    pub(super) fn restore_admin_requests(&mut self, pending: &[Action]) {
+        let now = self.now;
+        let ids: Vec<_> =
+            pending.iter().map(|action| self.admin.submit(action.clone(), now)).collect();
+        for (id, action) in ids.into_iter().zip(pending) {
+            let progress = self.start_progress(action);
+            let request = self.admin.get_mut(id).expect("the request was just submitted");
+            if request.operation.is_waiting || progress.is_none() {
+                request.report(AdminState::Failed(AdminError::Reloaded), now);
+            } else {
+                request.progress = progress;
+                request.report(AdminState::Interrupted(AdminError::Reloaded), now);
             }
-            _ => false,
+        }
+    }
+
+    /// Readdresses a request that has waited for its turn to the current leader, and returns it.
+    pub(super) fn follow_leader(&mut self, id: AdminId) -> Option<StoreId> {
+        let tracked = self.admin.get_mut(id).filter(|request| request.has_waited())?;
+        let Action::Admin { store, request } = &mut tracked.operation.action else {
+            return None;
         };
-        if is_withdrawn {
+        *store = self.projection.leader_of(request.region)?.id;
+        Some(*store)
+    }
+
+    /// Starts tracking the effect of a request immediately before its recipient processes it, or
+    /// withdraws the request if it must not run anymore. A paused store can receive a request long
+    /// after it was sent.
+    pub(super) fn review_input(&mut self, delivered: &mut Delivered) {
+        if !matches!(delivered.input, Input::Admin(_) | Input::Operator(_)) {
+            return;
+        }
+        let Some(request) = self.admin.delivered_by(delivered.event) else {
+            return;
+        };
+        let AdminOperation { id, action, .. } = request.operation.clone();
+        if !request.hand_over(self.now) {
             delivered.input = Input::Wake;
+            return;
         }
-    }
-
-    fn review_admin_request(&self, request: &AdminRequest) -> Result<(), AdminError> {
-        match &request.command {
+        match self.start_progress(&action) {
             // The leader notices a crash only after an election timeout.
-            AdminCommand::SendSnapshot { to } => {
-                let region = self.projection.newest_region(request.region);
-                match region.and_then(|region| region.peer(*to)) {
-                    Some(peer) if self.check_store_is_alive(peer.store).is_err() => {
-                        Err(AdminError::StoreDown(peer.store))
-                    }
-                    _ => Ok(()),
-                }
+            Some(Progress { goal: AdminGoal::Snapshot(store) | AdminGoal::Leader(store), .. })
+                if !self.is_alive(store) =>
+            {
+                self.report_request(id, AdminState::Failed(AdminError::StoreDown(store)));
+                delivered.input = Input::Wake;
             }
-            _ => Ok(()),
+            progress => self.admin.get_mut(id).expect("the request is tracked").progress = progress,
         }
     }
 
-    fn reject_admin_request(&mut self, request: EventId, error: AdminError) {
-        self.on_admin_reply(AdminReply { request, state: AdminState::Failed(error) });
+    fn start_progress(&self, action: &Action) -> Option<Progress> {
+        let region = self.projection.newest_region(action.region()?)?;
+        let owner = match action {
+            Action::Admin { store, .. } => self.projection.replica_on(region.id, *store),
+            _ => None,
+        };
+        Some(Progress {
+            goal: AdminGoal::of(action, region)?,
+            region: region.clone(),
+            term: owner.map(|owner| owner.term).unwrap_or_default(),
+            truncated: owner.map(|owner| owner.truncated.index).unwrap_or_default(),
+            steady: None,
+        })
+    }
+
+    /// Records the result of a request, or sends it again if an earlier one was in its way.
+    pub(super) fn report_request(&mut self, id: AdminId, result: AdminState) {
+        let Some(request) = self.admin.get_mut(id) else {
+            return;
+        };
+        if request.retry_after(result, self.now) {
+            let action = request.operation.action.clone();
+            self.send_request(id, action);
+        } else {
+            request.report(result, self.now);
+        }
     }
 
     pub(super) fn on_admin_reply(&mut self, reply: AdminReply) {
-        self.admin.on_reply(reply, self.now, |action| {
-            self.projection.newest_region(action.region()?).cloned()
-        });
+        if let Some(request) = self.admin.delivered_by(reply.request) {
+            let id = request.operation.id;
+            self.report_request(id, reply.state);
+        }
     }
 
     /// Fails a membership change because the request for its new peer IDs, or the response, was
     /// lost.
     pub(super) fn on_peer_id_request_failed(&mut self, change: &VoterChange, error: AdminError) {
-        self.reject_admin_request(change.request, error);
+        let state = AdminState::Failed(error);
+        self.on_admin_reply(AdminReply { request: change.request, state });
     }
 }

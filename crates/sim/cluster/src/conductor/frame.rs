@@ -2,7 +2,7 @@
 
 use frames::{
     ClientMessage, FactFrame, Frame, MAX_FRAME_OPERATIONS, MessageFrame, OperationFrame,
-    OperationState, Pace, ProcessStatus, StoreFrame,
+    OperationState, Pace, ProcessStatus, StoreFrame, action::AdminOperation,
 };
 use types::{
     id::{OperationId, RegionId, StoreId},
@@ -108,6 +108,11 @@ impl Conductor {
 
     pub(crate) fn ui_operation_state(&self, operation: OperationId) -> Option<&OperationState> {
         self.clients[&UI_CLIENT].operation_state(operation)
+    }
+
+    /// The administrative requests that a frame would list, oldest first.
+    pub fn admin_operations(&self) -> impl Iterator<Item = AdminOperation> {
+        self.admin.operations(self.now)
     }
 
     pub(crate) const fn admin_requests(&self) -> &AdminTracker {

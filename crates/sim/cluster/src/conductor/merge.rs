@@ -93,7 +93,7 @@ impl Conductor {
         if let FactBody::Data(report) = fact.body {
             return self.projection.on_data_report(store, fact.region, report, self.now);
         }
-        self.admin.on_fact(store, &fact, self.now);
+        self.review_fact(store, &fact);
         let is_local = |peer| self.projection.store_of(peer) == Some(store);
         let unanswered = &self.clients[&UI_CLIENT].unanswered;
         self.costs.on_fact(store, &fact, unanswered, &is_local);

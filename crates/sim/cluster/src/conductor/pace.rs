@@ -233,7 +233,7 @@ impl Conductor {
                 .is_some_and(|store| self.projection.can_reach_quorum(region.id, store, &reaches))
     }
 
-    fn is_responsive(&self, store: StoreId) -> bool {
+    pub(super) fn is_responsive(&self, store: StoreId) -> bool {
         self.is_up(store) && self.slots[&store].pause.is_none()
     }
 

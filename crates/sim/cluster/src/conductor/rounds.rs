@@ -3,7 +3,7 @@
 
 use frames::{LossReason, PendingIo};
 use types::{
-    admin::AdminError,
+    admin::{AdminError, AdminState},
     event::EventId,
     id::{Cycle, StoreId},
     io::{Delivered, Envelope, Input, Output},
@@ -173,6 +173,11 @@ impl Conductor {
                     pending_requests.insert(store, PendingRequest::Inputs(waiting));
                 }
             }
+            Event::Admin { id, .. } | Event::Operator { id: Some(id), .. }
+                if self.admin.wait_for_turn(id, self.now) || self.waits_for_write(id) =>
+            {
+                self.postpone(event);
+            }
             Event::ToScheduler { .. }
             | Event::FromScheduler { .. }
             | Event::FindRoute { .. }
@@ -185,15 +190,14 @@ impl Conductor {
                     self.deliver_input(store, Input::Rules(rules), pending_requests);
                 }
             }
-            Event::Admin { id, .. } if self.waits_for_write(id) => {
-                self.postpone(event);
-            }
-            Event::Admin { id, store, request } if self.is_up(store) => {
-                self.admin.mark_delivered(id, self.event);
-                self.deliver_input(store, Input::Admin(*request), pending_requests);
-            }
-            Event::Admin { id, store, .. } => {
-                self.admin.fail_request(id, AdminError::StoreDown(store), self.now);
+            Event::Admin { id, store, request } => {
+                let store = self.follow_leader(id).unwrap_or(store);
+                if self.is_up(store) {
+                    self.admin.mark_delivered(id, self.event);
+                    self.deliver_input(store, Input::Admin(*request), pending_requests);
+                } else {
+                    self.report_request(id, AdminState::Failed(AdminError::StoreDown(store)));
+                }
             }
         }
     }
@@ -281,6 +285,9 @@ impl Conductor {
                 }
             }
             Event::FromScheduler { to, message } => {
+                if let FromScheduler::Step { region, .. } = *message {
+                    self.admin.on_scheduler_step(region);
+                }
                 let error = if self.network.is_blocked(scheduler, to) {
                     self.counter.fault_counts.scheduler_unreached += 1;
                     AdminError::SchedulerUnavailable
@@ -306,7 +313,7 @@ impl Conductor {
                     }
                     self.deliver_input(scheduler, Input::Operator(*request), pending_requests);
                 } else if let Some(id) = id {
-                    self.admin.fail_request(id, AdminError::SchedulerUnavailable, self.now);
+                    self.report_request(id, AdminState::Failed(AdminError::SchedulerUnavailable));
                 }
             }
             other => unreachable!("not a scheduler event: {other:?}"),
@@ -477,6 +484,7 @@ impl Conductor {
             let output = pending.output.expect("all outputs arrived");
             self.merge_output(store, pending.incarnation, pending.event, output);
         }
+        self.review_requests();
     }
 
     pub(super) fn slot_mut(&mut self, store: StoreId) -> &mut Slot {

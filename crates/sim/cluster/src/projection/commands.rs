@@ -78,6 +78,7 @@ pub(crate) fn summarize(entry: &Entry, store_of: &StoreOfPeer) -> Option<EntrySu
             }
             Proposal::PrepareMerge(merge) => EntrySummary::PrepareMerge { target: merge.target.id },
             Proposal::CommitMerge(merge) => EntrySummary::CommitMerge { source: merge.source.id },
+            Proposal::Probe => EntrySummary::Probe,
             Proposal::RollbackMerge { .. } => EntrySummary::RollbackMerge,
         },
     })

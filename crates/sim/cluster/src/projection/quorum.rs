@@ -30,7 +30,7 @@ impl PeerProjection {
 
 impl RegionView {
     /// The initialized peer on `store`, if it belongs to the newest membership.
-    fn member_on(&self, store: StoreId) -> Option<&PeerProjection> {
+    pub(super) fn member_on(&self, store: StoreId) -> Option<&PeerProjection> {
         let peer = self.peers.get(&store)?;
         let is_member = peer.frame.peer == Some(self.region.peer_on(store)?.id);
         (peer.is_initialized() && is_member).then_some(peer)

@@ -1,6 +1,6 @@
 //! Finds out what the regions are waiting for, so that the automatic speed can skip it.
 
-use frames::MessageFrame;
+use frames::{MessageFrame, StoreFrame};
 use types::{
     id::{RegionId, StoreId},
     raft::{LogIndex, Role},
@@ -48,6 +48,20 @@ impl Projection {
 
     fn peer_on(&self, region: RegionId, store: StoreId) -> Option<&PeerProjection> {
         self.regions.get(&region)?.peers.get(&store)
+    }
+
+    pub(crate) fn replica_on(&self, region: RegionId, store: StoreId) -> Option<&StoreFrame> {
+        Some(&self.peer_on(region, store)?.frame)
+    }
+
+    /// Whether `store` has a peer of `region` that has received its data.
+    pub(crate) fn has_replica(&self, region: RegionId, store: StoreId) -> bool {
+        self.regions.get(&region).is_some_and(|view| view.member_on(store).is_some())
+    }
+
+    /// The leader with the highest term.
+    pub(crate) fn leader_of(&self, region: RegionId) -> Option<&StoreFrame> {
+        self.regions.get(&region)?.leader()
     }
 
     pub(crate) fn is_leader(&self, region: RegionId, store: StoreId) -> bool {

@@ -12,6 +12,8 @@ use super::StoreFrame;
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum EntrySummary {
     NoOp,
+    /// The entry with which a leader checks its peers before it relies on them.
+    Probe,
     Put {
         key: String,
         value: String,

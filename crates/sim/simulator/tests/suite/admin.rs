@@ -57,13 +57,12 @@ fn wait_for_results<const N: usize>(sim: &mut Sim) -> [AdminState; N] {
 }
 
 #[test]
-fn compaction_fails_when_its_peer_is_removed_first() {
+fn compaction_completes_while_its_leader_is_removed() {
     let mut sim = five_store_cluster(false);
     let peer = PeerMeta { id: PeerId::new(1), store: S1 };
     send_admin_command(&mut sim, S1, AdminCommand::Step(OperatorStep::RemovePeer { peer }));
     send_admin_command(&mut sim, S1, AdminCommand::CompactLog { keep: 0 });
-    let expected = [AdminState::Done, AdminState::Failed(AdminError::RegionChanged)];
-    assert_eq!(wait_for_results(&mut sim), expected);
+    assert_eq!(wait_for_results(&mut sim), [AdminState::Done; 2]);
 }
 
 #[test]
@@ -103,7 +102,7 @@ fn store_rejects_admin_command_with_reason() {
         (S1, change_voters_command(&[3, 4]), AdminError::UnsafeChange),
         (S1, AdminCommand::AddVoter { store: s2 }, AdminError::HasPeer(s2)),
         (S1, split_command(""), AdminError::BadSplitKey),
-        (S1, AdminCommand::TransferLeader { to: PeerId::new(3) }, AdminError::TimedOut),
+        (S1, AdminCommand::TransferLeader { to: PeerId::new(3) }, AdminError::StoreDown(s3)),
     ] {
         let mut sim = five_store_cluster(true);
         crash(&mut sim, s3);
@@ -160,29 +159,30 @@ fn first_split_does_not_complete_second_split_request() {
 }
 
 #[test]
-fn timed_out_membership_change_can_still_complete() {
-    let mut sim = five_store_cluster(false);
+fn interrupted_membership_change_can_still_complete() {
+    let mut sim = five_store_cluster(true);
     crash(&mut sim, store(4));
     send_admin_command(&mut sim, S1, change_voters_command(&[1, 4]));
-    assert_eq!(wait_for_results(&mut sim), [AdminState::Pending]);
-    send_admin_command(&mut sim, S1, change_voters_command(&[1, 5]));
+    assert_eq!(wait_for_results(&mut sim), [AdminState::Interrupted(AdminError::NoQuorum)]);
     sim.run_ms(ADMIN_TIMEOUT_MS);
-    let expected = [AdminError::TimedOut, AdminError::ChangeInProgress];
-    assert_eq!(wait_for_results(&mut sim), expected.map(AdminState::Failed));
     start_store(&mut sim, store(4));
-    assert_eq!(wait_for_results::<2>(&mut sim)[0], AdminState::Done);
+    assert_eq!(wait_for_results(&mut sim), [AdminState::Done]);
 }
 
 #[test]
 fn restart_interrupts_pending_admin_request() {
-    let restarts: [fn(&mut Sim); 2] = [Sim::reload, |sim| crash(sim, SCHEDULER)];
-    for restart in restarts {
+    let reload: fn(&mut Sim) = Sim::reload;
+    let crash_scheduler: fn(&mut Sim) = |sim| crash(sim, SCHEDULER);
+    for (restart, cause) in
+        [(reload, AdminError::Reloaded), (crash_scheduler, AdminError::SchedulerUnavailable)]
+    {
         let mut sim = five_store_cluster(true);
-        isolate(&mut sim, &[store(4)]);
+        act(&mut sim, Action::Pause { store: store(4) });
         send_operator_request(&mut sim, OperatorRequest::AddPeer { region: R1, store: store(4) });
         assert_eq!(wait_for_results(&mut sim), [AdminState::Pending]);
         restart(&mut sim);
-        assert_eq!(wait_for_results(&mut sim), [AdminState::Failed(AdminError::Interrupted)]);
+        let state = sim.conductor().admin_operations().last().map(|request| request.state);
+        assert_eq!(state, Some(AdminState::Interrupted(cause)));
     }
 }
 

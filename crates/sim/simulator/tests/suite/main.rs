@@ -13,6 +13,7 @@ mod faults;
 mod frames;
 mod golden;
 mod group;
+mod interruptions;
 mod invariant_monitor;
 mod links;
 mod machines;

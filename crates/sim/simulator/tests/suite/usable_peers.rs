@@ -177,7 +177,7 @@ fn earlier_write_does_not_vouch_for_disk_that_has_just_filled() {
     fill_disk(&mut sim, store(3));
     write(&mut sim, "a", "2");
     request(&mut sim, OperatorRequest::RemovePeer { region: R1, store: store(2) });
-    assert_eq!(result_within(&mut sim, 2_000), AdminState::Failed(AdminError::UnsafeStep));
+    assert_eq!(result_within(&mut sim, 2_000), AdminState::Failed(AdminError::UnsafeChange));
     write(&mut sim, "a", "3");
 }
 

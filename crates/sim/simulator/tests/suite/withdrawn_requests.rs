@@ -1,4 +1,4 @@
-//! A request that is reported as failed never takes effect, unless its error says that it may.
+//! A request that is reported as failed never takes effect.
 
 use frames::action::Action;
 use types::{
@@ -21,7 +21,7 @@ fn last_state(sim: &mut Sim) -> AdminState {
 
 fn assert_failed_for_good(sim: &mut Sim) {
     let state = last_state(sim);
-    assert!(matches!(state, AdminState::Failed(error) if !error.may_take_effect()), "{state:?}");
+    assert!(matches!(state, AdminState::Failed(_)), "{state:?}");
 }
 
 #[test]

@@ -20,14 +20,11 @@ use crate::{
 pub fn describe_page_notice(notice: &PageNotice) -> Vec<Message> {
     let sentence = match notice {
         PageNotice::Notice(inner) => return describe_notice(inner),
-        PageNotice::AdminFailed(_, action, error) => {
-            return admin::describe_failure(action, *error);
-        }
+        PageNotice::AdminFailed(request) => return admin::describe_failure(request),
         PageNotice::NoFile(error) => {
             return vec![message!("notice-no-file"), describe_query_error(error)];
         }
         PageNotice::Misuse(error) => describe_misuse(error),
-        PageNotice::Waits(why) => message!("notice-waits", why = Message::new(why.key())),
         PageNotice::Unreadable(reason) => with_reason(key!("notice-unreadable"), reason),
         PageNotice::NotAllowed => message!("notice-not-allowed"),
         PageNotice::Crashed(store, moment) => store_message(crash_notice_key(*moment), *store),

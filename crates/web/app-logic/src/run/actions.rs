@@ -31,14 +31,8 @@ impl Session {
             history.feed.record_action(frame.now, action, &blocked);
             history.timeline.add_marks(&history.feed);
         }
-        match action {
-            Action::Set { name, value } => self.update_url_setting(name, *value),
-            Action::Operator { .. } => {
-                if let Err(reason) = self.cluster().ensure_scheduler_can_act() {
-                    self.notify(PageNotice::Waits(reason));
-                }
-            }
-            _ => {}
+        if let Action::Set { name, value } = action {
+            self.update_url_setting(name, *value);
         }
     }
 

@@ -1,7 +1,6 @@
 //! Reports administrative requests that failed.
 
 use frames::{Frame, action::AdminOperation};
-use types::admin::AdminState;
 
 use crate::run::{Session, notices::PageNotice};
 
@@ -10,11 +9,11 @@ use crate::run::{Session, notices::PageNotice};
 const MAX_FAILURE_AGE_US: u64 = 1_000_000;
 
 impl Session {
-    /// Shows a notice for each failure that is new in `frame`. Removes the notice of a request that
-    /// completed after its timeout.
+    /// Shows a notice for each failure that is new in `frame`. Corrects or removes the notice of an
+    /// interrupted request once its outcome is known.
     pub(crate) fn report_admin_results(&mut self, frame: &Frame) {
-        let previous =
-            self.live.newest.as_deref().filter(|last| last.event.segment == frame.event.segment);
+        let newest = self.live.newest.clone();
+        let previous = newest.as_deref().filter(|last| last.event.segment == frame.event.segment);
         let is_new = |operation: &&AdminOperation| match previous {
             Some(previous) => !previous.admin.contains(operation),
             None => frame.now.since(operation.updated_at) <= MAX_FAILURE_AGE_US,
@@ -27,21 +26,17 @@ impl Session {
         {
             self.notices.retain(|notice| !notice.what.is_failure_of(shown));
         }
-        for AdminOperation { id, action, state, .. } in changed {
-            match *state {
-                AdminState::Pending => {}
-                AdminState::Failed(error) => {
-                    self.notify(PageNotice::AdminFailed(*id, action.clone(), error));
-                }
-                AdminState::Done => self.notices.retain(|notice| !notice.what.is_failure_of(*id)),
+        for operation in changed {
+            // A correction must not bring back a notice that the user has closed.
+            let is_correction = previous.is_some_and(|previous| {
+                let mut ended = previous.admin.iter().filter(|old| old.state.error().is_some());
+                ended.any(|old| old.id == operation.id)
+            });
+            let is_shown = self.notices.iter().any(|shown| shown.what.is_failure_of(operation.id));
+            self.notices.retain(|notice| !notice.what.is_failure_of(operation.id));
+            if operation.state.error().is_some() && (is_shown || !is_correction) {
+                self.notify(PageNotice::AdminFailed(operation.clone()));
             }
-        }
-    }
-
-    /// Removes the notices about blocked operators once the scheduler is able to run them.
-    pub(crate) fn clear_blocked_operator_notices(&mut self) {
-        if self.cluster().ensure_scheduler_can_act().is_ok() {
-            self.notices.retain(|notice| !matches!(notice.what, PageNotice::Waits(_)));
         }
     }
 }
@@ -51,7 +46,7 @@ mod tests {
     use frames::action::Action;
     use protocol::FromConductor;
     use types::{
-        admin::{AdminError, AdminId},
+        admin::{AdminError, AdminId, AdminState},
         id::RegionId,
         scheduler::OperatorRequest,
         time::VirtualTime,
@@ -66,6 +61,7 @@ mod tests {
         let mut frame = frame(0);
         frame.now = VirtualTime::new(now_us);
         frame.admin.push(AdminOperation {
+            is_waiting: false,
             id: AdminId::new(1),
             action: Action::Operator { request },
             state,
@@ -80,7 +76,7 @@ mod tests {
         page.session.notices.len()
     }
 
-    const TIMED_OUT: AdminState = AdminState::Failed(AdminError::TimedOut);
+    const TIMED_OUT: AdminState = AdminState::Interrupted(AdminError::TimedOut);
 
     #[test]
     fn failure_is_reported_once() {

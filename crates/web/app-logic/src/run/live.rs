@@ -39,7 +39,6 @@ impl Session {
         }
         self.pause_behind_lab();
         if self.is_present() {
-            self.clear_blocked_operator_notices();
             self.ensure_selection();
         }
     }

@@ -2,19 +2,16 @@
 
 use frames::{
     Frame,
-    action::{Action, Misuse},
+    action::{AdminOperation, Misuse},
 };
 use protocol::Notice;
 use types::{
-    admin::{AdminError, AdminId},
+    admin::AdminId,
     id::StoreId,
     view::{CrashMoment, FactBody},
 };
 
-use crate::{
-    cluster::disabled_reason::DisabledReason,
-    run::{Session, setup::SetupError},
-};
+use crate::run::{Session, setup::SetupError};
 
 /// A notice that stays until the user closes it.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -31,10 +28,8 @@ pub enum PageNotice {
     Notice(Notice),
     /// An action was rejected.
     Misuse(Misuse),
-    /// The scheduler received a request, but cannot act on it yet for this reason.
-    Waits(DisabledReason),
-    /// An administrative request failed.
-    AdminFailed(AdminId, Action, AdminError),
+    /// An administrative request has failed or was interrupted.
+    AdminFailed(AdminOperation),
     /// A store reached its scheduled crash point.
     Crashed(StoreId, CrashMoment),
     /// A message from a worker could not be decoded.
@@ -62,7 +57,7 @@ pub enum PageNotice {
 impl PageNotice {
     #[must_use]
     pub fn is_failure_of(&self, request: AdminId) -> bool {
-        matches!(self, Self::AdminFailed(failed, ..) if *failed == request)
+        matches!(self, Self::AdminFailed(failed) if failed.id == request)
     }
 }
 

@@ -36,7 +36,7 @@ pub struct Player {
     pub(super) next_seek: Option<Seek>,
 }
 
-/// The waypoint that the player was sent to. The position cannot tell, because waypoints can share one.
+/// The waypoint that the player was sent to. Several can have the same position.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct Cursor {
     pub(super) index: usize,
@@ -87,8 +87,8 @@ impl Player {
         self.recording.is_some() || self.has_steps() || self.until.is_some()
     }
 
-    /// The waypoint that the run is at or is moving toward. Steps describe only their own moments, and
-    /// no waypoint describes the time before the first one.
+    /// The waypoint that the run is at or is moving toward. Steps describe only their own moments,
+    /// and no waypoint describes the time before the first one.
     pub(crate) fn current_waypoint(&self) -> Option<usize> {
         if let Some(cursor) = self.cursor {
             return Some(cursor.index);

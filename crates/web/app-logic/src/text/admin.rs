@@ -1,9 +1,9 @@
 //! The text of administrative requests and of their errors.
 
-use frames::action::Action;
+use frames::action::AdminOperation;
 use i18n::{key, message};
 use types::{
-    admin::AdminError,
+    admin::{AdminError, AdminState},
     id::{RegionId, StoreId},
     scheduler::{OperatorRequest, OperatorStep},
     store::{AdminCommand, PeerMeta},
@@ -102,15 +102,17 @@ fn describe_operator_step(step: &OperatorStep, store: StoreId) -> Message {
     }
 }
 
-/// The notice for a failed request: what was requested, and why it failed.
-pub(crate) fn describe_failure(action: &Action, error: AdminError) -> Vec<Message> {
-    let outcome = if error.may_take_effect() {
-        message!("admin-unconfirmed")
-    } else {
-        message!("admin-rejected")
-    };
-    let request = variants::describe_action(action);
-    vec![message!(outcome, request), describe_error(error)]
+/// Says what was requested, why it did not happen, and whether it still can. Empty for a request
+/// that is pending or done.
+pub(crate) fn describe_failure(operation: &AdminOperation) -> Vec<Message> {
+    let request = variants::describe_action(&operation.action);
+    match operation.state {
+        AdminState::Failed(error) => vec![message!("admin-failed", request), describe_error(error)],
+        AdminState::Interrupted(error) => {
+            vec![message!("admin-interrupted", request), describe_error(error)]
+        }
+        AdminState::Pending | AdminState::Done => Vec::new(),
+    }
 }
 
 pub(crate) fn describe_error(error: AdminError) -> Message {
@@ -127,7 +129,7 @@ pub(crate) fn describe_error(error: AdminError) -> Message {
         AdminError::ChangeInProgress => message!("admin-change-in-progress"),
         AdminError::TransferInProgress => message!("admin-transfer-in-progress"),
         AdminError::Busy => message!("admin-busy"),
-        AdminError::UnsafeChange | AdminError::UnsafeStep => message!("admin-unsafe-change"),
+        AdminError::UnsafeChange => message!("admin-unsafe-change"),
         AdminError::PeerDown(store) => store_message(key!("admin-peer-down"), store),
         AdminError::TransferredFirst(store) => {
             store_message(key!("admin-transferred-first"), store)
@@ -140,9 +142,14 @@ pub(crate) fn describe_error(error: AdminError) -> Message {
         AdminError::NoOperator => message!("admin-no-operator"),
         AdminError::Unsupported => message!("admin-unsupported"),
         AdminError::RegionChanged => message!("admin-region-changed"),
-        AdminError::TargetUnreachable => message!("admin-target-unreachable"),
         AdminError::Canceled => message!("admin-canceled"),
-        AdminError::Interrupted => message!("admin-interrupted"),
+        AdminError::EmptyVoter(store) => store_message(key!("admin-empty-voter"), store),
+        AdminError::DiskFull(store) => store_message(key!("admin-disk-full"), store),
+        AdminError::CutOff(store) => store_message(key!("admin-cut-off"), store),
+        AdminError::NoQuorum => message!("admin-no-quorum"),
+        AdminError::LeaderChanged(store) => store_message(key!("admin-leader-changed"), store),
+        AdminError::TransferFailed(store) => store_message(key!("admin-transfer-failed"), store),
+        AdminError::Reloaded => message!("admin-reloaded"),
         AdminError::TimedOut => message!("admin-timed-out"),
         AdminError::NotAdjacent => message!("admin-not-adjacent"),
         AdminError::NotAligned => message!("admin-not-aligned"),

@@ -17,12 +17,17 @@ use app_logic::{
     run::{Source, notices::PageNotice, setup::Setup},
     text::injected_bugs,
 };
+use frames::action::AdminOperation;
 use protocol::{
     BUG_DEMOS, BUILT_IN_SCENARIOS, OtherRun, ReplayError,
     lesson::{Index, StepState},
 };
 use symptoms::{Cause, Course};
-use types::{admin::AdminError, id::StoreId, time::VirtualTime};
+use types::{
+    admin::{AdminError, AdminState},
+    id::StoreId,
+    time::VirtualTime,
+};
 
 use super::{browser::Browser, screen::Screen};
 
@@ -67,7 +72,10 @@ fn check_no_error(browser: &Browser) -> Result<()> {
             notice,
             PageNotice::Crashed(..)
                 | PageNotice::NoMoment(ReplayError::NotFound { .. })
-                | PageNotice::AdminFailed(_, _, AdminError::NoOperator)
+                | PageNotice::AdminFailed(AdminOperation {
+                    state: AdminState::Failed(AdminError::NoOperator),
+                    ..
+                })
         )
     };
     let error = page.session.notices.iter().find(|notice| !is_news(&notice.what));

@@ -4,10 +4,10 @@ use anyhow::{Result, bail, ensure};
 use app_logic::run::notices::PageNotice;
 use frames::{
     Frame, OperationState, ProcessStatus, RegionFrame,
-    action::{Action, ActionOutcome},
+    action::{Action, ActionOutcome, AdminOperation},
 };
 use types::{
-    admin::{ADMIN_TIMEOUT_MS, AdminError, AdminState},
+    admin::{AdminError, AdminState},
     id::{PeerId, RegionId, StoreId},
     raft::Role,
     store::{Command, Region},
@@ -63,7 +63,7 @@ impl Goal {
 
 /// Checks that every pending admin request eventually finishes.
 pub(super) fn check_no_pending_requests(session: &mut Session) -> Result<()> {
-    let has_ended = run_until(session, ADMIN_TIMEOUT_MS + POLL_INTERVAL_MS, |session| {
+    let has_ended = run_until(session, RECOVERY_TIMEOUT_MS, |session| {
         session.frame().admin.iter().all(|request| request.state != AdminState::Pending)
     })?;
     ensure!(has_ended, "a request never completed: {:?}", session.frame().admin);
@@ -88,8 +88,8 @@ pub(super) fn check_requests_complete(session: &mut Session, mut goals: Vec<Goal
     ensure!(is_resolved, "a request was silently dropped: {goals:?}");
     check_no_pending_requests(session)?;
     for notice in &session.notices {
-        if let PageNotice::AdminFailed(_, action, AdminError::TimedOut | AdminError::Expired) =
-            notice
+        if let PageNotice::AdminFailed(AdminOperation { action, state, .. }) = notice
+            && matches!(state.error(), Some(AdminError::TimedOut | AdminError::Expired))
         {
             bail!("a request timed out in a healthy cluster: {action:?}");
         }

@@ -14,6 +14,7 @@ use frames::{
     action::{Action, ActionOutcome},
 };
 use protocol::{FromConductor, ReplayError, ToConductor};
+use simulator::RequestOracle;
 use types::{
     id::StoreId, io::Stop, scheduler::OperatorRequest, settings::Settings, time::VirtualTime,
     verdict::HistoryVerdict,
@@ -31,6 +32,7 @@ pub(super) struct Session {
     pub(super) leader_us: u64,
     /// An additional check that runs after each frame.
     pub(super) frame_check: fn(&Self) -> Result<()>,
+    oracle: RequestOracle,
     initial_settings: Settings,
     events_before_reload: u64,
     is_recorded: bool,
@@ -49,6 +51,7 @@ impl Session {
             actions: Vec::new(),
             leader_us: 0,
             frame_check: |_| Ok(()),
+            oracle: RequestOracle::default(),
             initial_settings: settings,
             events_before_reload: 0,
             is_recorded,
@@ -91,7 +94,7 @@ impl Session {
     /// invariant is violated, the history is not linearizable, or a store stops. A store may stop
     /// at a corrupt row only if the user has corrupted its disk.
     pub(super) fn run_ms(&mut self, ms: u64) -> Result<()> {
-        self.conductor.sim.run_ms(ms);
+        self.run_without_frame(ms)?;
         let last_frame = self.frame().now;
         self.send_frame();
         if self.page.cluster().leader().is_some() {
@@ -111,6 +114,11 @@ impl Session {
             }
         }
         Ok(())
+    }
+
+    /// Advances virtual time by `ms`. Fails if a request reports a wrong result.
+    pub(super) fn run_without_frame(&mut self, ms: u64) -> Result<()> {
+        Ok(self.oracle.run_ms(&mut self.conductor.sim, ms)?)
     }
 
     pub(super) fn has_corrupted(&self, disk: StoreId) -> bool {

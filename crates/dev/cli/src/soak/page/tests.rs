@@ -8,11 +8,7 @@ use app_logic::{
     run::notices::PageNotice,
 };
 use frames::action::Action;
-use types::{
-    id::{RegionId, StoreId},
-    settings::Settings,
-    store::Command,
-};
+use types::{id::{RegionId, StoreId}, settings::Settings, store::Command, admin::{AdminError, AdminState}};
 
 use super::{
     checks::{self, Goal},
@@ -119,7 +115,8 @@ fn split_waits_until_joint_consensus_ends() -> Result<()> {
     assert!(session.page.cluster().joint().is_some());
     assert!(split_region(&mut session, "m"));
     session.run_ms(1_000)?;
-    assert_eq!(session.notices, [PageNotice::Waits(DisabledReason::NoQuorum)]);
+    let interrupted = AdminState::Interrupted(AdminError::NoQuorum);
+    assert_eq!(session.frame().admin.last().map(|request| request.state), Some(interrupted));
     session.notices.clear();
     session.click(commands::START.on(S4));
     wait_for_goals(&mut session, &[voters, Goal::Boundary("m".to_owned())])

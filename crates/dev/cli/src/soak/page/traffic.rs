@@ -82,8 +82,7 @@ impl ClientTraffic {
                 self.open.push(operation);
             }
         }
-        session.conductor.sim.run_ms(INTERVAL_MS);
-        Ok(())
+        session.run_without_frame(INTERVAL_MS)
     }
 
     fn random_kind(&mut self) -> CommandKind {

@@ -64,7 +64,7 @@ impl Request {
             _ => Self::Admin {
                 id: conductor.admin_requests().last_id(),
                 kind: AdminKind::of(action, conductor),
-                status: AdminStatus { state: AdminState::Pending, is_final: false, delivery: None },
+                status: AdminStatus { state: AdminState::Pending, delivery: None },
             },
         }
     }
@@ -91,7 +91,7 @@ impl Request {
         match self {
             Self::Operation { state: OperationState::Open, .. } => self.refresh(resumed),
             Self::Admin { status, .. } if status.state == AdminState::Pending => {
-                status.state = AdminState::Failed(AdminError::Interrupted);
+                status.state = AdminState::Interrupted(AdminError::Reloaded);
             }
             _ => {}
         }
@@ -101,7 +101,7 @@ impl Request {
     pub(super) fn has_timed_out(&self) -> bool {
         match self {
             Self::Operation { state, .. } => matches!(state, OperationState::Unknown { .. }),
-            Self::Admin { status, .. } => status.state != AdminState::Pending && !status.is_final,
+            Self::Admin { status, .. } => matches!(status.state, AdminState::Interrupted(_)),
             Self::Entry(_) | Self::Crash(_) | Self::PlannedCrash(_) | Self::Restart(_) => false,
         }
     }
@@ -170,7 +170,7 @@ impl AdminKind {
 
     fn is_carried_out_by(&self, entry: &Entry) -> bool {
         match (self, entry.kind) {
-            // The leader may first test its followers with a no-op entry.
+            // After a transfer, the new leader's no-op comes first.
             (Self::Membership, EntryKind::ConfChange | EntryKind::NoOp) => true,
             // A follower accepts only a snapshot that is ahead of it, so the leader adds an entry.
             (Self::Snapshot { .. }, EntryKind::NoOp) => true,
@@ -180,6 +180,7 @@ impl AdminKind {
                     key.as_ref().is_none_or(|key| *key == split.key)
                 }
                 (Self::Compaction, Some(Proposal::CompactLog { .. }))
+                | (Self::Membership, Some(Proposal::Probe))
                 | (
                     Self::Merge,
                     Some(

@@ -12,7 +12,6 @@ use frames::{
 };
 use raftstore::SnapshotSize;
 use types::{
-    admin::AdminState,
     id::{Cycle, RegionId, StoreId},
     io::Input,
     raft::{AppendResult, MessageBody, MessageKind},
@@ -224,9 +223,10 @@ impl Tracer {
             return;
         };
         let output = &context.call.output;
-        let is_accepted = output.admin_replies.iter().any(|reply| {
-            Some(reply.request) == status.delivery && !matches!(reply.state, AdminState::Failed(_))
-        });
+        let is_accepted = output
+            .admin_replies
+            .iter()
+            .any(|reply| Some(reply.request) == status.delivery && reply.state.error().is_none());
         let is_first = self.steps.iter().all(|step| step.kind != StepKind::Accepted);
         if is_accepted && is_first {
             self.add(context, StepKind::Accepted);
@@ -239,7 +239,7 @@ impl Tracer {
         });
         // The scheduler repeats its request until the entry is applied, which is not a new step.
         let is_repeated = self.entries.iter().any(|entry| entry.fate() == EntryFate::Undecided);
-        if asks_for_ids && !is_repeated && status.delivery.is_some() && !status.is_final {
+        if asks_for_ids && !is_repeated && status.delivery.is_some() && !status.state.is_final() {
             self.add(context, StepKind::AskedForIds);
         }
     }
@@ -410,7 +410,7 @@ impl Tracer {
             // A late response can still replace a timeout.
             Request::Operation { state: OperationState::Unknown { .. }, .. } => false,
             Request::Operation { .. } => are_entries_decided,
-            Request::Admin { status, .. } => status.is_final,
+            Request::Admin { status, .. } => status.state.is_final(),
             Request::Entry(_) => {
                 !self.entries.is_empty() && are_entries_decided && self.attempts.is_empty()
             }

@@ -270,8 +270,11 @@ const BUG_CASES: [(&str, &str, Script); 5] = [
     }),
     ("merge_without_epoch_check", "merge: M11", |env| {
         env.propose_prepare_merge();
-        env.drop_messages(|message| message.region == R2);
+        // The probe gets through, so that the removal is in the log before `CommitMerge`.
+        env.drop_messages(|message| message.region == R1 || carries_conf_change(message));
         env.run_step(R2, OperatorStep::RemovePeer { peer: member(13, 3) });
+        env.drop_messages(|message| message.region == R2);
+        env.run_ms(200);
         env.heal();
     }),
     ("merge_rolled_back_without_proof", "merge: M11", |env| {
@@ -293,6 +296,19 @@ const BUG_CASES: [(&str, &str, Script); 5] = [
         assert!(value.as_deref() == Some("1+"), "applied twice: {value:?}");
     }),
 ];
+
+fn carries_conf_change(message: &types::store::StoreMessage) -> bool {
+    use types::{
+        raft::{EntryKind, Message, MessageBody},
+        store::PeerMessage,
+    };
+    let PeerMessage::Raft(Message { body: MessageBody::Append { entries, .. }, .. }) =
+        &message.body
+    else {
+        return false;
+    };
+    entries.iter().any(|entry| entry.kind == EntryKind::ConfChange)
+}
 
 #[test]
 fn injected_merge_bugs_are_detected() {

@@ -23,7 +23,9 @@ impl LivenessRun<'_> {
     /// Runs for at least `ms`. Fails if a membership change leaves a region without a quorum.
     pub(super) fn run_ms(&mut self, ms: u64) -> Result<(), Stall> {
         for _ in 0..ms.div_ceil(POLL_INTERVAL_MS) {
-            self.sim.run_ms(POLL_INTERVAL_MS);
+            self.oracle
+                .run_ms(&mut self.sim, POLL_INTERVAL_MS)
+                .map_err(|wrong| Stall { region: None, what: wrong.to_string() })?;
             for frame in self.regions() {
                 let voters = voters(&frame);
                 if !has_majority(&voters, |store| self.faults.is_working(store)) {
@@ -110,10 +112,10 @@ impl LivenessRun<'_> {
         let what = format!("{action:?}");
         let timeout_ms = self.settings().store_down_ms + REQUEST_TIMEOUT_MS;
         match self.send_request(action, timeout_ms)? {
-            state @ (AdminState::Pending | AdminState::Failed(AdminError::TimedOut)) => {
+            state @ (AdminState::Pending | AdminState::Interrupted(AdminError::TimedOut)) => {
                 Err(Stall { region, what: format!("{what} was not refused, but is {state:?}") })
             }
-            AdminState::Done | AdminState::Failed(_) => Ok(()),
+            _ => Ok(()),
         }
     }
 

@@ -24,6 +24,8 @@ use types::{
 
 use super::{Activity, Failure, Profile, SeedReport, failure::Location};
 
+use crate::RequestOracle;
+
 /// The number of faults and requests in a run.
 const STEP_COUNT: u64 = 6;
 
@@ -36,6 +38,7 @@ struct Stall {
 
 struct LivenessRun<'a> {
     sim: Simulation<Server>,
+    oracle: RequestOracle,
     rng: Rng,
     stores: Vec<StoreId>,
     faults: Faults,
@@ -59,6 +62,7 @@ pub(super) fn run(seed: u64, report: &mut SeedReport) {
     let Settings { stores, replicas, repair, via_learner, hibernate_above, .. } = settings;
     let mut run = LivenessRun {
         sim,
+        oracle: RequestOracle::default(),
         rng,
         stores: (1..=stores).map(StoreId::new).collect(),
         faults: Faults::default(),

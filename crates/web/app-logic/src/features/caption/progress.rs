@@ -20,6 +20,9 @@ impl Report<'_> {
     pub(super) fn describe_progress(self, leadership: Leadership<'_>) -> Caption {
         let leader = leadership.leader().filter(|_| self.is_region_shown());
         let caption = self.describe_goal();
+        if self.frame.latest_request().is_some_and(|request| request.is_waiting) {
+            return caption.detail(message!("caption-request-waiting"));
+        }
         if let Some(transfer) = snapshot::describe_transfer(self.frame) {
             if self.snapshot_receiver().is_some() {
                 return caption.detail(message!("caption-snapshot-under-way"));
@@ -29,6 +32,9 @@ impl Report<'_> {
         if let Some(leader) = leader
             && let Some(index) = self.uncommitted_entry(leader)
         {
+            if leader.summaries.contains(&(index, EntrySummary::Probe)) {
+                return caption.detail(store_message(key!("caption-probing"), leader.id));
+            }
             return caption
                 .detail(self.describe_entry(index))
                 .details(describe_replication(self.frame, leader, index));

@@ -29,7 +29,9 @@ pub(super) fn describe_loss(frame: &Frame, report: Option<Report<'_>>) -> Option
             let RegionEventKind::Overwritten { entries } = &event.kind else {
                 return None;
             };
-            let lost = entries.iter().find(|entry| entry.summary != Some(EntrySummary::NoOp))?;
+            let lost = entries.iter().find(|entry| {
+                !matches!(entry.summary, Some(EntrySummary::NoOp | EntrySummary::Probe))
+            })?;
             Some((event, lost))
         })?;
     let index = lost.position.index.get();

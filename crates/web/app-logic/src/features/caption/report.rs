@@ -18,7 +18,10 @@ use super::{
     leadership::{Leadership, find_store, is_running},
     snapshot, store_message,
 };
-use crate::text::{Message, admin::describe_failure};
+use crate::text::{
+    Message,
+    admin::{describe_error, describe_failure},
+};
 
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Report<'a> {
@@ -127,11 +130,9 @@ impl<'a> Report<'a> {
 
     pub(super) fn describe_failure(self) -> Option<Caption> {
         let request = self.frame.latest_request()?;
-        let AdminState::Failed(error) = request.state else {
-            return None;
-        };
-        let sentences = describe_failure(&request.action, error).into_iter().rev();
-        Some(Caption::new(message!("caption-failed")).details(sentences).warning())
+        let cause = describe_error(request.state.error()?);
+        let title = describe_failure(request).into_iter().next()?;
+        Some(Caption::new(title).detail(cause).warning())
     }
 
     /// The store that the action has asked to start an election, while it waits for votes.

@@ -204,7 +204,13 @@ fn frame_with_request(command: AdminCommand, state: AdminState) -> Frame {
     let id = AdminId::new(1);
     let request = AdminRequest { region: frame.region.id, command };
     let action = Action::Admin { store: StoreId::new(2), request };
-    frame.admin.push(AdminOperation { id, action: action.clone(), state, updated_at: frame.now });
+    frame.admin.push(AdminOperation {
+        id,
+        action: action.clone(),
+        state,
+        is_waiting: false,
+        updated_at: frame.now,
+    });
     frame.latest_action = Some(ActionReport {
         action,
         at: frame.now,
@@ -237,7 +243,7 @@ fn merge_reports_its_failure_or_the_range_of_its_target() {
     let merge =
         |state| frame_with_request(AdminCommand::Step(OperatorStep::Merge { target }), state);
     let failed = narrate(&merge(AdminState::Failed(AdminError::TimedOut)));
-    assert!(failed.contains("timed out") && !failed.contains("merged"), "{failed}");
+    assert!(failed.contains("no progress") && !failed.contains("merged"), "{failed}");
     let mut frame = merge(AdminState::Done);
     frame.region.id = target;
     frame.regions[0].region.id = target;

@@ -368,8 +368,8 @@ mod tests {
     }
 
     #[test]
-    fn scenario_applies_settings_and_script_then_waits() {
-        let mut model = page_at_url("embed=1&scenario=figure-8");
+    fn scenario_with_until_runs_its_script_on_the_cluster() {
+        let mut model = page_at_url("embed=1&scenario=figure-8&until=vote");
         assert_eq!(receive_hello(&mut model), [Effect::FetchScenario("figure-8")]);
         let text = "settings = { stores = 3 }\nbefore = ['campaign S1']\n\
             stages = [{ caption = 'one' }, { caption = 'two', script = ['crash S1'] }]";
@@ -385,7 +385,7 @@ mod tests {
         assert_eq!(receive_opened(&mut model), [Effect::send(script)]);
         assert!(!model.session.startup.is_ready);
         let effects = receive(&mut model, FromConductor::Scripted(Ok(false)));
-        assert_eq!(sent_runs(&effects).last(), Some(&Run::Pause));
+        assert!(matches!(sent_runs(&effects).last(), Some(Run::Until(_))));
         assert!(model.session.startup.is_ready);
     }
 }

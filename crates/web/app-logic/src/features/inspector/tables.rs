@@ -94,6 +94,7 @@ fn describe_entry(store: &StoreFrame, view: &LogEntryView) -> Arg {
         Some(Proposal::CommitMerge(merge)) => {
             message!("entry-commit-merge", region = merge.source.id.to_string())
         }
+        Some(Proposal::Probe) => message!("entry-probe"),
         Some(Proposal::RollbackMerge { .. }) => message!("entry-rollback-merge"),
         None => {
             // The frame says which member changes, but may already have another entry here.

@@ -37,6 +37,7 @@ pub(super) fn short(summary: &EntrySummary) -> Arg {
         EntrySummary::ConfChange => word(key!("cell-conf-change")),
         EntrySummary::PrepareMerge { .. } => word(key!("cell-prepare-merge")),
         EntrySummary::CommitMerge { .. } => word(key!("cell-commit-merge")),
+        EntrySummary::Probe => word(key!("cell-probe")),
         EntrySummary::RollbackMerge => word(key!("cell-rollback-merge")),
     }
 }
@@ -78,6 +79,7 @@ pub(crate) fn full(summary: &EntrySummary) -> Arg {
         EntrySummary::CommitMerge { source } => {
             message!("entry-commit-merge", region = source.to_string())
         }
+        EntrySummary::Probe => message!("entry-probe"),
         EntrySummary::RollbackMerge => message!("entry-rollback-merge"),
     };
     message.into()

@@ -24,7 +24,7 @@ macro_rules! until {
             icon: $icon,
             label: key!($id),
             capability: None,
-            ..Definition::new(|_, ()| Ok(Msg::Playback(PlaybackMsg::$msg(UntilEvent::$until.anywhere()))))
+            ..Definition::new(|_, ()| Ok(PlaybackMsg::$msg(UntilEvent::$until.anywhere()).into()))
         },)*]
     };
 }

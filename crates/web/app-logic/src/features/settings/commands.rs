@@ -64,7 +64,7 @@ pub static RESET: Definition = Definition {
     label: key!("action-reset"),
     question: Some(key!("confirm-reset")),
     ..Definition::new(|page, ()| {
-        if page.session.shows_recording() {
+        if page.session.shows_recording() && !page.session.shows_figure() {
             Err(DisabledReason::InThePast)
         } else {
             Ok(Msg::Lifecycle(LifecycleMsg::Reset { use_url_settings: false }))

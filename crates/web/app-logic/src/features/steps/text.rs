@@ -120,7 +120,7 @@ pub(crate) fn title(step: &Step) -> Message {
         StepKind::RequestEnded(state) => Message::new(match state {
             AdminState::Pending => key!("steps-request-pending"),
             AdminState::Done => key!("steps-request-done"),
-            AdminState::Failed(error) if error.may_take_effect() => {
+            AdminState::Interrupted(_) => {
                 key!("steps-request-unconfirmed")
             }
             AdminState::Failed(_) => key!("steps-request-failed"),
@@ -196,7 +196,9 @@ pub(super) fn note(kind: &StepKind) -> Option<Message> {
         StepKind::OperationEnded(OperationState::Unknown { .. }) => {
             key!("steps-client-unknown-note")
         }
-        StepKind::RequestEnded(AdminState::Failed(error)) => return Some(describe_error(*error)),
+        StepKind::RequestEnded(AdminState::Failed(error) | AdminState::Interrupted(error)) => {
+            return Some(describe_error(*error));
+        }
         StepKind::OperationEnded(_) | StepKind::RequestEnded(_) => return None,
     }))
 }

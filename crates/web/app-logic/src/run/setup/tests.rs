@@ -237,7 +237,7 @@ fn prepared_content_never_gets_a_conductor_with_storage() {
         "cluster=challenge&disks=real&goal=connected",
         "cluster=copy-2&lesson=partition",
     ] {
-        assert_eq!(parse_query(query).worker_role(), "simulated", "{query}");
+        assert_ne!(parse_query(query).worker_role(), "conductor", "{query}");
     }
 }
 

@@ -101,6 +101,8 @@ caption-transfer-rule = The leader brings its successor up to date, and has it s
 caption-request-at-store = The request goes to { $store } first.
 caption-request-at-scheduler = The request goes to the scheduler, which sends each step to the leader.
 caption-request-entry = The change is log entry { $index }.
+caption-probing = { $store } first appends a probe, to see which voters can save entries.
+caption-request-waiting = It waits until the earlier request for this region has ended.
 caption-request-applying = The replicas are applying the change.
 caption-request-reporting = A step is done. The scheduler continues when the leader reports that the replicas are ready.
 caption-step-add = The scheduler asks { $leader } to add { $store } as a voter.
@@ -126,7 +128,6 @@ caption-snapshot-for-compacted = { $store } was behind, and the leader had compa
 
 caption-action = Latest action: { $what }.
 caption-paused = Press play to continue.
-caption-failed = The request did not succeed.
 caption-crashed = { $store } crashed.
 caption-lost-memory = The store kept only what was on its disk.
 caption-restarting = { $store } is restarting.

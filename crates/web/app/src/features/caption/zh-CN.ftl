@@ -93,6 +93,8 @@ caption-transfer-rule = Leader 先让继任者追上日志，再让它发起选�
 caption-request-at-store = 请求先发给 { $store }。
 caption-request-at-scheduler = 请求先发给调度器，再由它把每一步发给 Leader。
 caption-request-entry = 这项变更是第 { $index } 条日志。
+caption-probing = { $store } 先追加一条探测日志，以确认哪些投票者能保存日志。
+caption-request-waiting = 它在等待该 Region 的前一个请求结束。
 caption-request-applying = 各副本正在应用这项变更。
 caption-request-reporting = 一步已完成。Leader 报告副本就绪后，调度器会继续。
 caption-step-add = 调度器请 { $leader } 把 { $store } 添加为投票者。
@@ -118,7 +120,6 @@ caption-snapshot-for-compacted = { $store } 落后了，而 Leader 已把日志�
 
 caption-action = 最近的操作：{ $what }。
 caption-paused = 按播放继续。
-caption-failed = 请求未成功。
 caption-crashed = { $store } 宕机了。
 caption-lost-memory = 该节点只保留了磁盘上的内容。
 caption-restarting = { $store } 正在重启。

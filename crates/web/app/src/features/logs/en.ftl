@@ -23,6 +23,7 @@ entry-conf-change = membership change
 entry-prepare-merge = PrepareMerge into { $region }
 entry-commit-merge = CommitMerge of { $region }
 entry-rollback-merge = RollbackMerge
+entry-probe = probe: checks which voters can save entries
 
 log-heading = Logs
 log-title-of = Logs of { $region }
@@ -51,6 +52,7 @@ cell-conf-change = config
 cell-prepare-merge = prepare
 cell-commit-merge = merge
 cell-rollback-merge = rollback
+cell-probe = probe
 entry-add-voter = add { $store } as a voter
 entry-add-learner = add { $store } as a learner
 entry-remove = remove { $store }

@@ -20,6 +20,7 @@ entry-conf-change = 成员变更
 entry-prepare-merge = PrepareMerge：准备并入 { $region }
 entry-commit-merge = CommitMerge：并入 { $region }
 entry-rollback-merge = RollbackMerge：回滚合并
+entry-probe = 探测：检查哪些投票者能保存日志
 
 log-heading = 日志
 log-title-of = { $region } 的日志
@@ -48,6 +49,7 @@ cell-conf-change = 成员
 cell-prepare-merge = 准备合并
 cell-commit-merge = 合并
 cell-rollback-merge = 回滚
+cell-probe = 探测
 entry-add-voter = 添加投票者 { $store }
 entry-add-learner = 添加 Learner { $store }
 entry-remove = 移除 { $store }

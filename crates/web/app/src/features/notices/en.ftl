@@ -45,7 +45,6 @@ blocked-no-worker = The engine did not start
 blocked-no-worker-text = The browser refused to run a web worker or its WebAssembly program.
 
 notice-refused = The engine could not read a message from this page: { $reason }
-notice-waits = The scheduler is waiting: { $why }.
 notice-unreadable = This page could not read a message from the engine: { $reason }
 notice-not-allowed = This page does not allow that action.
 notice-other-engine = This is a new cluster. The one that you saved with engine { $engine } is still in this browser, but only a release with that engine can open it.

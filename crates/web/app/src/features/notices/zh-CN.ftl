@@ -45,7 +45,6 @@ blocked-no-worker = 引擎没有启动
 blocked-no-worker-text = 浏览器拒绝运行 Web Worker 或其 WebAssembly 程序。
 
 notice-refused = 引擎无法读取本页的消息：{ $reason }
-notice-waits = 调度器需要等待：{ $why }。
 notice-unreadable = 本页无法读取引擎的消息：{ $reason }
 notice-not-allowed = 本页面不允许此操作。
 notice-other-engine = 这是一个新集群。你用引擎 { $engine } 保存的集群仍在此浏览器中，但只有使用该引擎的版本才能打开。

@@ -32,7 +32,8 @@ pub fn Toolbar(props: &ToolbarProps) -> Html {
     let operations = use_selector(Operation::all);
     let is_more_open = use_selector(|page| page.overlay == Some(Overlay::MoreMenu));
     let is_restricted = use_selector(|page| page.session.setup.options.allowed.is_some());
-    let is_recording = use_selector(|page| page.session.shows_recording());
+    let is_recording =
+        use_selector(|page| page.session.shows_recording() && !page.session.shows_figure());
     let is_phone = use_is_phone();
     let is_horizontal = is_phone || props.horizontal;
     let node = use_node_ref();

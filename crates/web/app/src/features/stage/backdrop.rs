@@ -28,7 +28,10 @@ pub(super) fn Backdrop(props: &BackdropProps) -> Html {
     let tints = subjects.groups.iter().map(|group| {
         let runs = runs(layout, &group.stores);
         html! {
-            <g class={classes!("partition", group.quorum.is_reached().then_some("partition--quorum"))}>
+            <g class={classes!(
+                "partition",
+                group.quorum.is_reached().then_some("partition--quorum"),
+            )}>
                 <path class="partition__bridge" d={path_data(&runs.concat())} />
                 <path class="partition__tint"
                     d={runs.iter().map(|run| path_data(run)).collect::<String>()} />

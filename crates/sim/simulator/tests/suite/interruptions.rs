@@ -1,0 +1,285 @@
+//! A request ends exactly once, promptly and truthfully, whatever interrupts it.
+
+use cluster::sim::{Simulation, SimulationConfig};
+use frames::action::Action;
+use simulator::RequestOracle;
+use types::{
+    admin::{AdminError, AdminState},
+    id::{RegionId, StoreId},
+    raft::Preset,
+    scheduler::OperatorRequest,
+    settings::Settings,
+    store::{AdminCommand, AdminRequest},
+};
+
+use crate::support::{Sim, act, crash, frame, isolate, start_store, store, write};
+
+const R1: RegionId = RegionId::new(1);
+const SCHEDULER: StoreId = StoreId::SCHEDULER;
+
+/// Allows for two elections, or for the leader to notice that a peer cannot write.
+const MAX_RUNNING_MS: u64 = 3_000;
+
+#[derive(Clone)]
+struct Run {
+    sim: Sim,
+    oracle: RequestOracle,
+}
+
+impl Run {
+    /// Five stores, of which S1 leads.
+    fn new(replicas: u64) -> Self {
+        let mut config = SimulationConfig::without_faults(1);
+        config.cluster.settings =
+            Settings { preset: Preset::Raft, scheduler: true, replicas, ..Settings::default() };
+        let mut sim = Simulation::new(config);
+        sim.conductor_mut().enable_invariant_checks();
+        sim.conductor_mut().stop_recording();
+        sim.run_ms(20);
+        let mut run = Self { sim, oracle: RequestOracle::with_deadline(MAX_RUNNING_MS) };
+        run.act(to_s1(AdminCommand::Campaign));
+        run.wait(1_000);
+        write(&mut run.sim, "a", "1");
+        run.wait(50);
+        run
+    }
+
+    fn act(&mut self, action: Action) {
+        act(&mut self.sim, action);
+        self.wait(0);
+    }
+
+    #[track_caller]
+    fn wait(&mut self, ms: u64) {
+        if let Err(wrong) = self.oracle.run_ms(&mut self.sim, ms) {
+            panic!("{wrong}");
+        }
+    }
+
+    /// The results of the last `count` requests.
+    fn results(&self, count: usize) -> Vec<AdminState> {
+        let all: Vec<_> = self.sim.conductor().admin_operations().map(|at| at.state).collect();
+        all[all.len() - count..].to_vec()
+    }
+
+    fn members(&mut self) -> Vec<u64> {
+        let region = frame(&mut self.sim).regions.remove(0).region;
+        let mut stores: Vec<_> = region.peers.iter().map(|peer| peer.store.get()).collect();
+        stores.sort_unstable();
+        stores
+    }
+
+    fn snapshot(&mut self, to: u64) -> Action {
+        let peer = frame(&mut self.sim).region.peer_on(store(to)).expect("the store has a peer");
+        to_s1(AdminCommand::SendSnapshot { to: peer.id })
+    }
+}
+
+fn to_s1(command: AdminCommand) -> Action {
+    Action::Admin { store: store(1), request: AdminRequest { region: R1, command } }
+}
+
+fn to_scheduler(request: OperatorRequest) -> Action {
+    Action::Operator { request }
+}
+
+fn remove(id: u64) -> Action {
+    to_scheduler(OperatorRequest::RemovePeer { region: R1, store: store(id) })
+}
+
+fn move_s3_to_s4() -> Action {
+    to_scheduler(OperatorRequest::MovePeer { region: R1, from: store(3), to: store(4) })
+}
+
+fn change_voters(ids: &[u64]) -> Action {
+    to_s1(AdminCommand::ChangeVoters { voters: ids.iter().copied().map(store).collect() })
+}
+
+#[test]
+fn second_request_waits_for_the_first() {
+    let pairs = [
+        [remove(5), remove(4)],
+        [change_voters(&[1, 2, 3, 4]), change_voters(&[1, 2, 3])],
+        [remove(5), change_voters(&[1, 2, 3])],
+    ];
+    for [first, second] in pairs {
+        let mut run = Run::new(5);
+        run.act(first);
+        run.wait(20);
+        run.act(second);
+        run.wait(2_000);
+        assert_eq!(run.results(2), [AdminState::Done; 2]);
+        assert_eq!(run.members(), [1, 2, 3]);
+    }
+}
+
+#[test]
+fn snapshot_ends_at_once_and_names_the_fault() {
+    let s3 = store(3);
+    let faults = [
+        (Action::Crash { store: s3 }, AdminError::StoreDown(s3)),
+        (Action::Crash { store: store(1) }, AdminError::StoreDown(store(1))),
+        (Action::FillDisk { store: s3, full: true }, AdminError::DiskFull(s3)),
+        (
+            Action::Partition { groups: vec![vec![s3], [1, 2, 4, 5].map(store).to_vec()] },
+            AdminError::CutOff(s3),
+        ),
+    ];
+    for (fault, cause) in faults {
+        let mut run = Run::new(5);
+        let snapshot = run.snapshot(3);
+        run.act(snapshot);
+        run.wait(20);
+        run.act(fault);
+        assert_eq!(run.results(1), [AdminState::Interrupted(cause)]);
+    }
+}
+
+#[test]
+fn removal_relies_only_on_evidence_from_after_the_request() {
+    let groups = vec![[1, 2, 3].map(store).to_vec(), [4, 5].map(store).to_vec()];
+    let fill = |id| Action::FillDisk { store: store(id), full: true };
+    for faults in [vec![Action::Partition { groups }], vec![fill(4), fill(5)]] {
+        for gap_ms in [0, 100, 300] {
+            let mut run = Run::new(5);
+            faults.iter().for_each(|fault| run.act(fault.clone()));
+            run.wait(gap_ms);
+            run.act(remove(2));
+            run.wait(2_000);
+            assert_eq!(run.results(1), [AdminState::Failed(AdminError::UnsafeChange)]);
+            write(&mut run.sim, "b", "2");
+        }
+    }
+}
+
+#[test]
+fn move_that_the_membership_has_overtaken_is_dropped() {
+    let mut run = Run::new(3);
+    run.act(move_s3_to_s4());
+    while run.members().len() < 4 {
+        run.wait(1);
+    }
+    crash(&mut run.sim, SCHEDULER);
+    run.wait(500);
+    run.act(change_voters(&[1, 3, 4]));
+    run.wait(500);
+    start_store(&mut run.sim, SCHEDULER);
+    run.wait(5_000);
+    assert_eq!(run.members(), [1, 3, 4]);
+    let dropped = AdminState::Failed(AdminError::SchedulerUnavailable);
+    assert_eq!(run.results(2), [dropped, AdminState::Done]);
+}
+
+#[test]
+fn change_that_needs_an_empty_voter_says_so() {
+    let mut run = Run::new(3);
+    crash(&mut run.sim, store(3));
+    run.wait(2_000);
+    run.act(change_voters(&[1, 3, 4]));
+    run.wait(1_000);
+    assert_eq!(run.results(1), [AdminState::Failed(AdminError::EmptyVoter(store(4)))]);
+}
+
+#[derive(Debug, Clone)]
+enum Interruption {
+    Request(Action),
+    Crash(StoreId),
+    Isolate(StoreId),
+    FillDisk(StoreId),
+    Reload,
+}
+
+/// Two regions on S1 to S3, and a request of each kind for R1, with the store that it is about.
+fn sweep_start() -> (Run, Vec<(Action, StoreId)>) {
+    let mut run = Run::new(3);
+    let split = |key: &'static str| OperatorRequest::Split { region: R1, key: Some(key.into()) };
+    run.act(to_scheduler(split("x")));
+    run.wait(2_000);
+    let target = frame(&mut run.sim).regions[1].region.id;
+    let requests = vec![
+        (run.snapshot(2), store(2)),
+        (to_s1(AdminCommand::CompactLog { keep: 0 }), store(2)),
+        (to_scheduler(OperatorRequest::AddPeer { region: R1, store: store(5) }), store(5)),
+        (remove(2), store(2)),
+        (move_s3_to_s4(), store(4)),
+        (change_voters(&[1, 2, 5]), store(5)),
+        (to_scheduler(OperatorRequest::TransferLeader { region: R1, to: store(2) }), store(2)),
+        (to_scheduler(split("m")), store(2)),
+        (to_scheduler(OperatorRequest::Merge { region: R1, target }), store(2)),
+    ];
+    (run, requests)
+}
+
+fn check_pair(
+    mut run: Run,
+    first: &Action,
+    gap_ms: u64,
+    second: &Interruption,
+) -> Result<(), String> {
+    let wait = |run: &mut Run, ms| run.oracle.run_ms(&mut run.sim, ms).map_err(|at| at.to_string());
+    run.act(first.clone());
+    wait(&mut run, gap_ms)?;
+    match second.clone() {
+        Interruption::Request(action) => run.act(action),
+        Interruption::Crash(id) => crash(&mut run.sim, id),
+        Interruption::Isolate(id) => isolate(&mut run.sim, &[id]),
+        Interruption::FillDisk(store) => run.act(Action::FillDisk { store, full: true }),
+        Interruption::Reload => run.sim.reload(),
+    }
+    wait(&mut run, MAX_RUNNING_MS + 100)?;
+    let settings = *run.sim.conductor().settings();
+    run.sim.heal(&settings);
+    if let Interruption::Crash(id) = *second {
+        start_store(&mut run.sim, id);
+    }
+    wait(&mut run, 5_000)?;
+
+    let is_pair = matches!(second, Interruption::Request(_));
+    let results: Vec<_> = run.sim.conductor().admin_operations().map(|at| at.state).collect();
+    if !results.iter().all(|state| state.is_final()) {
+        return Err(format!("an outcome is still open: {results:?}"));
+    }
+    if is_pair && run.results(2)[0] != AdminState::Done {
+        return Err(format!("the second request has disturbed the first: {results:?}"));
+    }
+    if !is_pair && *first == move_s3_to_s4() && run.members().len() != 3 {
+        return Err(format!("the move has left the members {:?}", run.members()));
+    }
+    run.sim.conductor().violation().map_or(Ok(()), |violation| Err(violation.to_string()))
+}
+
+fn sweep(gaps_ms: &[u64]) {
+    let (start, requests) = sweep_start();
+    let mut failures = Vec::new();
+    for (first, target) in &requests {
+        let others = requests.iter().map(|(action, _)| Interruption::Request(action.clone()));
+        let faults = [
+            Interruption::Crash(store(1)),
+            Interruption::Crash(*target),
+            Interruption::Crash(SCHEDULER),
+            Interruption::Isolate(store(1)),
+            Interruption::Isolate(*target),
+            Interruption::FillDisk(*target),
+            Interruption::Reload,
+        ];
+        for second in others.chain(faults) {
+            for gap_ms in gaps_ms {
+                if let Err(problem) = check_pair(start.clone(), first, *gap_ms, &second) {
+                    failures.push(format!("{first:?}, {gap_ms} ms, {second:?}: {problem}"));
+                }
+            }
+        }
+    }
+    assert!(failures.is_empty(), "{} failures:\n{}", failures.len(), failures.join("\n"));
+}
+
+#[test]
+fn each_request_survives_each_interruption() {
+    sweep(&[30]);
+}
+
+#[test]
+#[ignore = "slow: runs 1,300 clusters"]
+fn each_request_survives_each_interruption_at_any_gap() {
+    sweep(&[0, 10, 20, 45, 60, 90, 130, 250, 500]);
+}
