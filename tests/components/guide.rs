@@ -14,7 +14,6 @@ async fn steps_tick_off_until_the_guide_is_finished() {
 
     for (step, result) in [
         ("write", "x = 1 is committed"),
-        ("crash", "now the leader"),
         ("partition", "now the leader"),
     ] {
         let button = by(&format!("guide-{step}"));
@@ -27,7 +26,9 @@ async fn steps_tick_off_until_the_guide_is_finished() {
     }
     assert!(page.text(&by("report-details")).contains("still acts as the leader"));
 
-    for step in ["heal", "write-more", "write-more", "compact", "snapshot", "membership", "split"] {
+    let steps =
+ ["heal", "crash", "write-more", "write-more", "compact", "snapshot", "membership", "split"];
+    for step in steps {
         assert!(!page.has_element(&by("guide-finished")), "{step}");
         page.click(&by(&format!("guide-{step}"))).await;
         page.run_ms(5_000).await;

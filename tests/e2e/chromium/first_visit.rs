@@ -34,8 +34,6 @@ async fn first_minute_leads_from_election_to_lessons() -> Result<()> {
         page.click(&by("do-write")).await?;
         wait_for_title(page, "x = 1 is committed").await?;
         page.wait_for_data(&by("guide-write"), "done", "true").await?;
-        page.click(&by("guide-crash")).await?;
-        wait_for_title(page, "is now the leader").await?;
         page.click(&by("guide-partition")).await?;
         page.wait_for_data(&by("guide-partition"), "done", "true").await?;
         wait_for_title(page, "is now the leader").await?;

@@ -115,9 +115,9 @@ async fn guide_leads_through_six_operations() -> Result<()> {
         page.wait_for_leader().await?;
         let steps: [&[&str]; 9] = [
             &["guide-write"],
-            &["guide-crash"],
             &["guide-partition"],
             &["guide-heal"],
+            &["guide-crash"],
             &["guide-write-more", "guide-write-more"],
             &["guide-compact"],
             &["guide-snapshot"],

@@ -17,7 +17,7 @@ use serde::{Deserialize, Serialize};
 pub use self::{
     actors::{ClientMessage, SchedulerCommand, SchedulerCommandKind},
     data::{
-        DataRow, DataTable, MAX_REGIONS_WITH_PAIRS, MAX_TABLE_KEYS, Median, ReplicaFrame,
+        DataRow, DataTable, NeighborTable, MAX_REGIONS_WITH_PAIRS, MAX_TABLE_KEYS, Median, ReplicaFrame,
         SnapshotFrame, Standing,
     },
     delivery::{Decision, DeliveredMessage, MAX_FRAME_DELIVERIES, MessageFields},

@@ -25,8 +25,7 @@ impl Conductor {
         let (facts, facts_skipped) = self.projection.take_facts();
         let regions = self.projection.region_frames();
         let region = self.projection.shown_region().unwrap_or(&self.region).clone();
-        let shown = regions.iter().find(|frame| frame.region.id == region.id);
-        let data = self.projection.data_table(&region, shown.map_or(&[], |frame| &frame.replicas));
+        let data = self.projection.data_table(&region, &regions);
         let messages = self.message_frames();
         let reaches =
             |from, to| self.is_up(from) && self.is_up(to) && !self.network.is_cut(from, to);
@@ -113,6 +112,15 @@ impl Conductor {
     /// The administrative requests that a frame would list, oldest first.
     pub fn admin_operations(&self) -> impl Iterator<Item = AdminOperation> {
         self.admin.operations(self.now)
+    }
+
+    pub(crate) fn region_start(&self, region: RegionId) -> Option<&[u8]> {
+        Some(&self.projection.newest_region(region)?.start)
+    }
+
+    pub(crate) fn region_with_key(&self, key: &[u8]) -> Option<RegionId> {
+        let mut regions = self.projection.region_frames().into_iter().map(|frame| frame.region);
+        Some(regions.find(|region| !region.peers.is_empty() && region.contains(key))?.id)
     }
 
     pub(crate) const fn admin_requests(&self) -> &AdminTracker {

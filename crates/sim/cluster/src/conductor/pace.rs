@@ -3,15 +3,8 @@
 //! The speed depends only on the cluster's state, and can change only at an event. A host that asks
 //! again after every round therefore never skips the start of a message.
 
-use frames::{MessageDetail, MessageFrame, OperationState, RegionFrame};
-use types::{
-    admin::AdminState,
-    id::{OperationId, StoreId},
-    raft::MessageKind,
-    settings::Settings,
-    store::{PeerMessage, RequestId, TransferMessage},
-    time::US_PER_MS,
-};
+use frames::{MessageDetail, MessageFrame, OperationState, RegionFrame, action::Action};
+use types::{admin::AdminState, id::{OperationId, StoreId, RegionId}, raft::MessageKind, settings::Settings, store::{PeerMessage, RequestId, TransferMessage}, time::US_PER_MS};
 
 use super::{Conductor, UI_CLIENT};
 use crate::queue::{Event, Flight};
@@ -27,7 +20,16 @@ const REAL_TIME_PERMILLE: u64 = 1_000;
 const TIMEOUT_PERMILLE: u64 = 2_000;
 const MAX_PERMILLE: u64 = 10_000;
 
-/// More regions than this, or more messages in flight, are too many to follow.
+/// How many times slower a snapshot travels and is installed, and how many times faster the
+/// messages travel with which the leader finds out that it is needed.
+const SNAPSHOT_SLOWDOWN: u64 = 3;
+const SNAPSHOT_WAIT_SPEEDUP: u64 = 4;
+
+/// For how many election timeouts after a fault the user is watching its effects.
+const ATTENTION_TIMEOUTS: u64 = 4;
+
+/// More regions than this, or more messages in flight, are too many to follow. Only the region that
+/// the user is acting on then sets the pace.
 const MAX_REGIONS: usize = 6;
 const MAX_MESSAGES: usize = 64;
 /// A snapshot's later chunks, and an operation's later attempts, repeat the first ones.
@@ -86,14 +88,68 @@ impl Conductor {
     /// real time.
     #[must_use]
     pub fn auto_speed_permille(&self) -> u32 {
-        u32::try_from(self.activity().speed_permille(&self.settings)).unwrap_or(u32::MAX)
+        let activity = self.activity();
+        let usual = activity.speed_permille(&self.settings);
+        let is_watched = matches!(activity, Activity::Messages { .. } | Activity::BetweenHeartbeats);
+        let speed = match self.acted_on_region().filter(|_| is_watched) {
+            Some(region) if self.is_delivering_snapshot(region) => usual / SNAPSHOT_SLOWDOWN,
+            Some(region) if self.will_send_snapshot(region) => usual * SNAPSHOT_WAIT_SPEEDUP,
+            _ => usual,
+        };
+        u32::try_from(speed.clamp(1, MAX_PERMILLE)).unwrap_or(u32::MAX)
+    }
+
+    /// The region of the user's latest action, while its effects are unfolding.
+    fn acted_on_region(&self) -> Option<RegionId> {
+        let (action, at) = self.projection.latest_action()?;
+        let timeout_us = self.settings.election_ticks * self.settings.tick_ms * US_PER_MS;
+        let is_recent = self.now.since(at) < ATTENTION_TIMEOUTS * timeout_us;
+        let is_watched = is_recent && !matches!(action, Action::Set { .. } | Action::AddStore);
+        if !is_watched && !self.has_open_request() {
+            return None;
+        }
+        action.region().or(self.projection.shown_region().map(|region| region.id))
+    }
+
+    /// Whether a snapshot of `region` is in flight, or a running store is installing one.
+    fn is_delivering_snapshot(&self, region: RegionId) -> bool {
+        let is_in_flight = self.queue.events().any(|event| {
+            matches!(event, Event::Message(flight) if flight.frame.region == region
+                && flight.frame.kind == MessageKind::Snapshot
+                && !self.is_routine(&flight.frame))
+        });
+        is_in_flight
+            || self.stores().filter(|store| self.is_responsive(*store)).any(|store| {
+                let replica = self.projection.replica_on(region, store);
+                replica.is_some_and(|replica| replica.applied < replica.truncated.index)
+            })
+    }
+
+    /// Whether a restarted store lacks entries that the leader has compacted, and is not fetching
+    /// a snapshot yet.
+    fn will_send_snapshot(&self, region: RegionId) -> bool {
+        let Some((Action::Start { store }, _)) = self.projection.latest_action() else {
+            return false;
+        };
+        let (Some(leader), Some(replica)) =
+            (self.projection.leader_of(region), self.projection.replica_on(region, *store))
+        else {
+            return false;
+        };
+        let is_fetching = self.queue.events().any(|event| {
+            matches!(event, Event::Message(flight)
+                if matches!(flight.message.body, PeerMessage::Transfer { .. }))
+        });
+        replica.last.index < leader.truncated.index && !is_fetching
     }
 
     fn activity(&self) -> Activity {
-        if self.has_workload() || self.projection.region_count() > MAX_REGIONS {
+        let is_crowded = self.projection.region_count() > MAX_REGIONS;
+        let only = self.acted_on_region().filter(|_| is_crowded);
+        if self.has_workload() || is_crowded && only.is_none() {
             return Activity::Dense;
         }
-        let traffic = self.traffic();
+        let traffic = self.traffic(only);
         let has = |wanted| traffic.iter().any(|(interest, _)| *interest == wanted);
         if traffic.len() > MAX_MESSAGES || has(Interest::Bulk) {
             return Activity::Dense;
@@ -114,12 +170,13 @@ impl Conductor {
         }
     }
 
-    /// Everything that is in flight, with its latency.
-    fn traffic(&self) -> Vec<(Interest, u64)> {
+    /// Everything that is in flight, with its latency. Ignores the messages of regions other than
+    /// `only`.
+    fn traffic(&self, only: Option<RegionId>) -> Vec<(Interest, u64)> {
         let shortest_us = self.settings.latency_ms_min * US_PER_MS;
         let longest_us = self.settings.latency_ms_max * US_PER_MS;
         let queued = self.queue.schedule().filter_map(|(due, event)| match event {
-            Event::Message(flight) => {
+            Event::Message(flight) if only.is_none_or(|only| only == flight.frame.region) => {
                 Some((self.interest_in(flight), due.since(flight.frame.sent)))
             }
             // A disk write is a step between two messages, unless the disk is slow.

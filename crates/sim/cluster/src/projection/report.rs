@@ -38,6 +38,11 @@ struct LatestAction {
 }
 
 impl Projection {
+    /// The user's latest action, and its time.
+    pub(crate) fn latest_action(&self) -> Option<(&Action, VirtualTime)> {
+        self.reports.latest.as_ref().map(|latest| (&latest.action, latest.at))
+    }
+
     /// Starts the report on an action that is about to take effect.
     pub(crate) fn on_action(&mut self, action: Action, at: VirtualTime, cut: &[Vec<StoreId>]) {
         let before = self.current_views().map(|view| {

@@ -163,9 +163,9 @@ impl OperationGenerator {
         }
     }
 
-    /// Generates a random command. Written values include the client and event IDs, so they are
-    /// unique.
-    pub(crate) fn generate_command(&mut self, client: ClientId, event: EventId) -> Command {
+    /// Generates a random command. An event starts at most one operation, so values that are named
+    /// after it are unique.
+    pub(crate) fn generate_command(&mut self, event: EventId) -> Command {
         let key = self.random_key();
         let mut left = self.rng.below(1_000);
         // Pick a command type by subtracting each share from the random number in turn.
@@ -175,7 +175,10 @@ impl OperationGenerator {
             left = left.saturating_sub(share);
             hit
         };
-        let name = format!("{client}@{event}");
+        let name = match event.segment {
+            1 => format!("v{}", event.seq),
+            segment => format!("v{}-{segment}", event.seq),
+        };
         if picks(self.plan.put_permille) {
             let size = self.value_bytes.unwrap_or(0) as usize;
             let value = Bytes::from(format!("{name:.<size$}"));

@@ -31,6 +31,16 @@ pub struct DataTable {
     pub rows: Vec<DataRow>,
     /// The median key of the most advanced replica, or `None` if no key would divide its data.
     pub median: Option<Median>,
+    /// The adjacent regions whose keys also fit, in key order.
+    pub neighbors: Vec<NeighborTable>,
+}
+
+/// All data of a region beside the displayed one.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct NeighborTable {
+    pub region: RegionId,
+    pub keys: Vec<DataKey>,
+    pub rows: Vec<DataRow>,
 }
 
 /// The values that one replica has for [`DataTable::keys`].

@@ -49,6 +49,7 @@ impl Model {
             }
             SessionChange::Opened => {
                 self.request(TimelineMsg::FitRun);
+                self.apply_shared_view();
                 self.restore_playback_position();
             }
             SessionChange::Rewound => self.request(TimelineMsg::Pin),

@@ -228,8 +228,11 @@ impl Model {
 
     /// Wipes every disk and restarts the cluster with `settings`.
     fn reset_cluster(&mut self, settings: Settings) {
-        let Page { session, overlay, .. } = &mut self.page;
+        let Page { session, overlay, guide, .. } = &mut self.page;
         *overlay = None;
+        if !session.setup.is_sandbox() {
+            guide.done.clear();
+        }
         session.clear_live_run();
         session.selected = None;
         session.storage.resumed = false;

@@ -1,11 +1,6 @@
 //! Brings a cluster that has just opened to the state that the URL asks for.
 
-use crate::{
-    Effect, Model,
-    features::{embed::HostMsg, request::Request},
-    model::reload::Standing,
-    run::{DeferredAction, Source, notices::PageNotice, queries::Purpose, speed::Speed},
-};
+use crate::{Effect, Model, features::{embed::HostMsg, request::Request, map::StageMode}, model::reload::Standing, run::{DeferredAction, Source, notices::PageNotice, queries::Purpose, speed::Speed, SharedView}, Msg};
 use protocol::{Run, ScriptFailure, ToConductor, lesson::ToLesson};
 
 /// The default speed for a scenario, in thousandths of real time. Slow enough to follow messages.
@@ -102,6 +97,19 @@ impl Model {
         }
     }
 
+    /// Selects what the author of the link had selected.
+    pub(super) fn apply_shared_view(&mut self) {
+        let SharedView { region, store, is_map } =
+            std::mem::take(&mut self.page.session.setup.shared_view);
+        self.requests.extend(region.map(Request::ShowRegion));
+        if let Some(store) = store.filter(|store| self.cluster().store(*store).is_some()) {
+            self.request(Request::Select(Some(store)));
+        }
+        if is_map {
+            self.request(Msg::StageMode(StageMode::Map));
+        }
+    }
+
     fn perform_first_actions(&mut self) {
         for DeferredAction { action, purpose } in
             std::mem::take(&mut self.page.session.startup.actions)
@@ -113,6 +121,9 @@ impl Model {
     /// Applies the region, speed, goal and pause state from the URL, and marks the cluster as
     /// ready.
     fn apply_url_options(&mut self) {
+        if self.session.setup.embed {
+            self.apply_shared_view();
+        }
         let options = self.reload.start_options(&self.session);
         let starts_paused = self.starts_paused();
         let restored = self.reload.challenge.as_ref().filter(|_| self.reload.replays_challenge);

@@ -32,6 +32,9 @@ impl Session {
         }
         self.report_admin_results(&frame);
         self.live.history.track_late_stores(&frame, real_ms);
+        if self.storage.resumed && self.live.history.known_since.is_none() {
+            self.live.history.feed.record_reload(frame.now);
+        }
         self.live.history.record(&frame);
         self.live.newest = Some(Rc::new(frame));
         if self.phase == Phase::Opening {

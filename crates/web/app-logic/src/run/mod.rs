@@ -41,6 +41,7 @@ mod recording;
 mod sandbox;
 mod seek;
 pub mod setup;
+mod shared_view;
 pub mod speed;
 mod startup;
 mod storage;
@@ -57,6 +58,7 @@ pub use self::{
     player::Player,
     recording::{Recording, Source},
     sandbox::Sandbox,
+    shared_view::SharedView,
     startup::Startup,
     storage::Storage,
     trace::{TracePlayer, TraceRun},

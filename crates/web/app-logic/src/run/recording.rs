@@ -9,7 +9,7 @@ use protocol::{
 };
 use types::{id::StoreId, time::VirtualTime};
 
-use crate::run::{RunState, Session, TraceRun, Waypoint, history::History};
+use crate::{run::{RunState, Session, TraceRun, Waypoint, history::History}, cluster::stalls::Stalls};
 
 #[derive(Debug, Clone, PartialEq)]
 pub struct Recording {
@@ -78,10 +78,14 @@ impl Recording {
         cluster_selection: Option<StoreId>,
     ) -> Option<Self> {
         let begin = result.frames.first()?.now;
-        let history = History::of_frames(&result.frames, &result.happenings);
+        let mut history = History::of_frames(&result.frames, &result.happenings);
         let newest = result.frames.pop()?;
         if source == Source::Shared && !result.stages.all.is_empty() {
             source = Source::Scenario(None);
+        }
+        // An author's script holds replicas back on purpose.
+        if source != Source::Shared {
+            history.stalls = Stalls::default();
         }
         let waypoints = match &mut source {
             Source::Scenario(_) | Source::Bug { .. } => Waypoint::all_of_figure(&result.stages),

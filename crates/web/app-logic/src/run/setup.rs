@@ -10,14 +10,7 @@ use protocol::{
 };
 use types::settings::{SettingError, SettingSpec, Settings, TABLE};
 
-use crate::{
-    run::{
-        options::{self, Options},
-        theme::Theme,
-        url::{is_custom_file, url_param},
-    },
-    text::format::truncate,
-};
+use crate::{run::{options::{self, Options}, theme::Theme, url::{is_custom_file, url_param}, SharedView}, text::format::truncate};
 
 /// The parsed URL parameters.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -54,6 +47,8 @@ pub struct Setup {
     pub welcome: Option<bool>,
     /// The scenario or recording to open.
     pub run: Option<OtherRun>,
+    /// What to select in the run of a share link. Cleared once the run opens.
+    pub shared_view: SharedView,
     /// The id or URL of the lesson to open.
     pub lesson: Option<String>,
     /// The step of the lesson , counted from 0.
@@ -160,6 +155,7 @@ impl Setup {
             theme: None,
             welcome: None,
             run: None,
+            shared_view: SharedView::default(),
             lesson: None,
             step: 0,
             path: None,
@@ -181,7 +177,10 @@ impl Setup {
     /// Takes the run from the URL's fragment, if it is that of a share link.
     pub fn read_fragment(&mut self, fragment: &str) {
         match decode_fragment(fragment) {
-            Some(Ok(run)) => self.run = Some(OtherRun::Recording(run)),
+            Some(Ok(run)) => {
+                self.run = Some(OtherRun::Recording(run));
+                self.shared_view = SharedView::parse(fragment);
+            }
             Some(Err(error)) => {
                 // The goal is about that run.
                 self.options.goal = None;

@@ -3,10 +3,7 @@
 use std::collections::BTreeSet;
 
 use bytes::Bytes;
-use frames::{
-    DataRow, DataTable, MAX_REGIONS_WITH_PAIRS, MAX_TABLE_KEYS, MessageFrame, ReplicaFrame,
-    SnapshotFrame,
-};
+use frames::{DataRow, DataTable, MAX_REGIONS_WITH_PAIRS, MAX_TABLE_KEYS, MessageFrame, ReplicaFrame, SnapshotFrame, NeighborTable, RegionFrame};
 use types::{
     data::{DataKey, MAX_SUMMARY_PAIRS},
     id::{RegionId, StoreId},
@@ -52,8 +49,40 @@ impl Projection {
         })
     }
 
+    /// The data of `region` and, while their keys fit, that of the nearest others in `regions`.
+    pub(crate) fn data_table(&self, region: &Region, regions: &[RegionFrame]) -> Option<DataTable> {
+        let Some(shown) = regions.iter().position(|frame| frame.region.id == region.id) else {
+            return self.region_table(region, &[]);
+        };
+        let mut table = self.region_table(region, &regions[shown].replicas)?;
+        // A region without keys takes one column.
+        let width = |table: &DataTable| table.keys.len().max(1);
+        let mut columns = width(&table);
+        let mut add = |frame: &RegionFrame| {
+            if columns >= MAX_TABLE_KEYS {
+                return None;
+            }
+            let other = self.region_table(&frame.region, &frame.replicas)?;
+            if columns + width(&other) > MAX_TABLE_KEYS {
+                return None;
+            }
+            columns += width(&other);
+            Some(NeighborTable { region: frame.region.id, keys: other.keys, rows: other.rows })
+        };
+        // Each side starts with its nearest region.
+        let (before, after) = (&regions[..shown], &regions[shown + 1..]);
+        let next = after.first().and_then(&mut add);
+        table.neighbors = before.iter().rev().map_while(&mut add).collect();
+        table.neighbors.reverse();
+        if let Some(next) = next {
+            table.neighbors.push(next);
+            table.neighbors.extend(after[1..].iter().map_while(&mut add));
+        }
+        Some(table)
+    }
+
     /// The data of `region`, which has the replicas `frames`.
-    pub(crate) fn data_table(&self, region: &Region, frames: &[ReplicaFrame]) -> Option<DataTable> {
+    fn region_table(&self, region: &Region, frames: &[ReplicaFrame]) -> Option<DataTable> {
         if self.data.is_ignored {
             return None;
         }

@@ -51,6 +51,9 @@ impl Narrator<'_> {
                 .unwrap_or_else(|| self.describe_status());
         };
         let mut caption = self.describe_report(report);
+        if let Some(done) = report.describe_earlier_result() {
+            caption.details.insert(caption.details.len().min(1), done);
+        }
         if let Some(subject) = report.subject() {
             caption.offer = Some(Offer::Steps(subject));
         }
@@ -189,6 +192,8 @@ impl Narrator<'_> {
         let other_leaders = self.leadership.describe_other_leaders(self.frame);
         let mut caption = self.leadership.describe(self.frame);
         let Some(leader) = self.leadership.leader() else {
+            let is_reloaded = self.frame.event.segment > 1 && self.frame.latest_action.is_none();
+            caption.details.splice(..0, is_reloaded.then(|| message!("caption-reloaded")));
             let caption = caption.details(other_leaders).details(self.describe_waiting_write());
             return self.name_region(caption);
         };

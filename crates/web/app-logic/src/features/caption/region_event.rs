@@ -7,7 +7,7 @@ use frames::{
 use i18n::{key, message};
 use types::id::StoreId;
 
-use super::{Caption, NEWS_US, report::Report, snapshot, store_message};
+use super::{Caption, NEWS_US, report::Report, snapshot, store_message, result::describe_split};
 use crate::{
     features::logs::labels,
     text::{Arg, Message, format::join_stores},
@@ -29,9 +29,7 @@ pub(super) fn describe_loss(frame: &Frame, report: Option<Report<'_>>) -> Option
             let RegionEventKind::Overwritten { entries } = &event.kind else {
                 return None;
             };
-            let lost = entries.iter().find(|entry| {
-                !matches!(entry.summary, Some(EntrySummary::NoOp | EntrySummary::Probe))
-            })?;
+            let lost = entries.iter().find(|entry| is_worth_reporting(frame, entry))?;
             Some((event, lost))
         })?;
     let index = lost.position.index.get();
@@ -49,6 +47,23 @@ pub(super) fn describe_loss(frame: &Frame, report: Option<Report<'_>>) -> Option
         .details(describe_client(frame, lost))
         .why(WhyTopic::Role(event.store));
     Some(caption.warning())
+}
+
+/// Whether `entry` is a write that the user may miss. A workload retries its own, and the result of
+/// an administrative request is reported with the request.
+fn is_worth_reporting(frame: &Frame, entry: &OverwrittenEntry) -> bool {
+    let is_write = matches!(
+        entry.summary,
+        None | Some(
+            EntrySummary::Put { .. }
+                | EntrySummary::Delete { .. }
+                | EntrySummary::Append { .. }
+                | EntrySummary::CompareAndSet { .. }
+                | EntrySummary::Batch { .. }
+        )
+    );
+    let is_own = frame.logged.iter().any(|logged| logged.at == entry.position);
+    is_write && (is_own || frame.load.running.is_none())
 }
 
 fn name(summary: &EntrySummary) -> Arg {
@@ -107,8 +122,7 @@ fn describe(event: &RegionEvent, frame: &Frame) -> Option<Caption> {
                 message!(about(key!("caption-members")), stores = join_stores(&stores, ", "));
             Caption::new(about(key!("caption-members-changed"))).detail(members)
         }
-        RegionEventKind::Split => Caption::new(about(key!("caption-was-split")))
-            .detail(message!("caption-independent-regions")),
+        RegionEventKind::Split => describe_split(frame, event.region)?,
         RegionEventKind::Merged => Caption::new(about(key!("caption-took-over"))),
         RegionEventKind::MergeRolledBack => Caption::new(about(key!("caption-rolled-back")))
             .detail(message!("caption-rollback-entry")),

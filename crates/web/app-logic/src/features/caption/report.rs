@@ -18,10 +18,7 @@ use super::{
     leadership::{Leadership, find_store, is_running},
     snapshot, store_message,
 };
-use crate::text::{
-    Message,
-    admin::{describe_error, describe_failure},
-};
+use crate::text::{Message, admin::{describe_error, describe_failure}, variants::describe_action};
 
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Report<'a> {
@@ -133,6 +130,16 @@ impl<'a> Report<'a> {
         let cause = describe_error(request.state.error()?);
         let title = describe_failure(request).into_iter().next()?;
         Some(Caption::new(title).detail(cause).warning())
+    }
+
+    /// Reports an earlier request that has completed since the action.
+    pub(super) fn describe_earlier_result(self) -> Option<Message> {
+        let done = self.frame.admin.iter().rfind(|request| {
+            request.state == AdminState::Done
+                && Some(request.id) != self.latest.request
+                && request.updated_at > self.latest.at
+        })?;
+        Some(message!("caption-earlier-done", request = describe_action(&done.action)))
     }
 
     /// The store that the action has asked to start an election, while it waits for votes.

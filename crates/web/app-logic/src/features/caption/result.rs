@@ -1,16 +1,8 @@
 //! The sentences that state what the latest action has changed.
 
-use frames::{
-    ProcessStatus, RegionEventKind,
-    action::{Action, MessageAction},
-};
+use frames::{ProcessStatus, RegionEventKind, action::{Action, MessageAction}, Frame};
 use i18n::{format::display_bytes, key, message};
-use types::{
-    admin::AdminState,
-    id::{PeerId, RegionId, StoreId},
-    scheduler::{OperatorRequest, OperatorStep},
-    store::{AdminCommand, Region},
-};
+use types::{admin::AdminState, id::{PeerId, RegionId, StoreId}, scheduler::{OperatorRequest, OperatorStep}, store::{AdminCommand, Region}, data::DataKey};
 
 use super::{
     Caption,
@@ -18,10 +10,7 @@ use super::{
     report::Report,
     snapshot, store_message,
 };
-use crate::{
-    features::regions::describe_range,
-    text::{Message, format::join_stores, variants::describe_action},
-};
+use crate::{features::regions::describe_range, text::{Message, format::join_stores, variants::describe_action, Arg}};
 
 impl Report<'_> {
     /// The result in one short sentence.
@@ -176,23 +165,7 @@ impl Report<'_> {
     }
 
     fn describe_split(self) -> Option<Caption> {
-        let left = &self.region()?.region;
-        let right =
-            self.frame.regions.iter().find(|entry| left.is_left_neighbor_of(&entry.region))?;
-        let about = |key| message!(self.message(key), new = right.region.id.to_string());
-        let ranges =
-            message!(about(key!("caption-split-ranges")), key = display_bytes(&right.region.start));
-        let election = match right.leader {
-            Some(leader) => {
-                message!(about(key!("caption-split-leader")), store = leader.to_string())
-            }
-            None => about(key!("caption-split-electing")),
-        };
-        let caption = Caption::new(about(key!("caption-split")))
-            .detail(ranges)
-            .detail(election)
-            .detail(message!("caption-initial-log"));
-        Some(caption)
+        describe_split(self.frame, self.region_id())
     }
 
     fn describe_merge(self, target: RegionId) -> Option<Caption> {
@@ -211,6 +184,9 @@ impl Report<'_> {
         let title = match (&added[..], &removed[..]) {
             ([], []) => return None,
             ([store], []) => store_message(key!("caption-voter-added"), **store),
+            ([], [store]) if current.replicas.iter().any(|replica| replica.store == **store) => {
+                store_message(key!("caption-voter-removed-unaware"), **store)
+            }
             ([], [store]) => store_message(key!("caption-voter-removed"), **store),
             ([to], [from]) => message!(
                 self.message(key!("caption-replica-moved")),
@@ -227,6 +203,36 @@ impl Report<'_> {
         let compaction =
             self.has_compacted_first_entry().then(|| message!("caption-first-entry-compacted"));
         Some(Caption::new(title).detail(change).details(compaction))
+    }
+}
+
+/// Describes the split that has cut off the right neighbor of `parent`.
+pub(super) fn describe_split(frame: &Frame, parent: RegionId) -> Option<Caption> {
+    let mut regions = frame.regions.iter().map(|entry| &entry.region);
+    let left = regions.find(|region| region.id == parent)?;
+    let right = regions.find(|region| left.is_left_neighbor_of(region))?;
+    let (key, new) = (display_bytes(&right.start), right.id.to_string());
+    let title = message!("caption-split", region = parent.to_string(), key = key.clone());
+    let moved = match listed_keys(frame, right.id) {
+        keys @ [_, ..] => {
+            let names = keys.iter().map(|key| display_bytes(&key.key));
+            message!("caption-split-keys", new, keys = Arg::join(key!("list-comma"), names))
+        }
+        [] => message!("caption-split-range", new, key),
+    };
+    Some(Caption::new(title).detail(moved).detail(message!("caption-split-map")))
+}
+
+/// All keys of `region` if the data table shows them, and otherwise none.
+fn listed_keys(frame: &Frame, region: RegionId) -> &[DataKey] {
+    match &frame.data {
+        Some(table) if table.has_earlier || table.has_later => &[],
+        Some(table) if frame.region.id == region => &table.keys,
+        Some(table) => {
+            let neighbor = table.neighbors.iter().find(|neighbor| neighbor.region == region);
+            neighbor.map_or(&[], |neighbor| &neighbor.keys)
+        }
+        None => &[],
     }
 }
 

@@ -1,28 +1,81 @@
 //! The replicas and leaders that the scheduler moves by itself.
 
 use frames::{Frame, RegionFrame, SchedulerCommand, SchedulerCommandKind};
-use i18n::{Key, key, message};
+use i18n::{key, message};
 use types::{id::StoreId, scheduler::OperatorStep};
 
 use super::{
-    Caption, NEWS_US, leadership::find_store, report::Report, result::voters, store_message,
+    Caption, NEWS_US,
+    leadership::{find_store, is_running},
+    report::Report,
+    result::voters,
+    store_message,
 };
 use crate::text::Message;
 
-/// Describes the scheduler's latest move, if it has taken a step since the latest action.
+/// The scheduler has finished once it has sent no step for this long, in virtual microseconds.
+const QUIET_US: u64 = 1_000_000;
+
+/// Describes the scheduler's own work since the latest action as a whole. Single moves follow each
+/// other too quickly to be read.
 pub(super) fn describe(frame: &Frame, report: Option<Report<'_>>) -> Option<Caption> {
     let since = report.and_then(Report::end).unwrap_or_default();
-    let recent = frame
-        .scheduler_commands
-        .iter()
-        .filter(|command| command.sent > since && frame.now.since(command.last_sent) < NEWS_US);
-    // Several regions can move at once. The shown one wins while its step is outstanding.
-    let command =
-        recent.filter(|command| automatic_step(command).is_some()).max_by_key(|command| {
-            (command.region == frame.region.id && frame.is_outstanding(command), command.sent)
-        })?;
-    let region = frame.regions.iter().find(|entry| entry.region.id == command.region)?;
-    Move { frame, command, region }.describe()
+    let commands = frame.scheduler_commands.iter().filter(|command| command.sent > since);
+    let latest = commands
+        .filter(|command| automatic_step(command).is_some())
+        .max_by_key(|command| command.last_sent)?;
+    let quiet_us = frame.now.since(latest.last_sent);
+    if quiet_us >= QUIET_US + 2 * NEWS_US {
+        return None;
+    }
+    let is_working = quiet_us < QUIET_US;
+    let settings = &frame.settings;
+    let is_balancing = settings.balance_region || settings.balance_leader;
+    let damaged = frame.regions.iter().filter(|region| needs_repair(frame, region)).count();
+    let has_lost_store = !frame.stores.iter().all(is_running);
+    if settings.repair && (damaged > 0 || has_lost_store) {
+        Some(describe_repair(frame, damaged, is_working))
+    } else if is_balancing {
+        let title = if is_working { key!("caption-balancing") } else { key!("caption-balanced") };
+        Some(Caption::new(Message::new(title)).detail(describe_spread(frame)))
+    } else {
+        let title = if is_working { key!("caption-adjusting") } else { key!("caption-adjusted") };
+        Some(Caption::new(Message::new(title)).detail(describe_spread(frame)))
+    }
+}
+
+/// Whether the region has fewer running voters than it should have, or a voter that is down.
+fn needs_repair(frame: &Frame, region: &RegionFrame) -> bool {
+    let voters = voters(&region.region, &region.learners);
+    let is_lost = |store: &StoreId| !find_store(frame, *store).is_some_and(is_running);
+    (voters.len() as u64) < frame.settings.scheduler_options().max_replicas
+        || voters.iter().any(is_lost)
+}
+
+fn describe_repair(frame: &Frame, damaged: usize, is_working: bool) -> Caption {
+    if damaged == 0 {
+        let count = frame.settings.scheduler_options().max_replicas;
+        return Caption::new(message!("caption-repaired"))
+            .detail(message!("caption-repaired-replicas", count));
+    }
+    let title = if is_working { key!("caption-repairing") } else { key!("caption-repair-waits") };
+    Caption::new(Message::new(title)).detail(message!("caption-repair-left", count = damaged))
+}
+
+/// Says how many replicas and leaders the running stores have.
+fn describe_spread(frame: &Frame) -> Message {
+    let spread = |counts: &dyn Fn(&RegionFrame, StoreId) -> bool| {
+        let stores = frame.stores.iter().filter(|store| is_running(store));
+        let totals = stores
+            .map(|store| frame.regions.iter().filter(|region| counts(region, store.id)).count());
+        let (min, max) = (totals.clone().min().unwrap_or(0), totals.max().unwrap_or(0));
+        if min == max { min.to_string() } else { format!("{min}–{max}") }
+    };
+    message!(
+        "caption-spread",
+        replicas = spread(&|region, store| region.region.peer_on(store).is_some()),
+        leaders = spread(&|region, store| region.leader == Some(store))
+    )
 }
 
 /// Says what the scheduler has asked `leader` to do for a request of the user.
@@ -47,116 +100,5 @@ const fn automatic_step(command: &SchedulerCommand) -> Option<&OperatorStep> {
     match &command.kind {
         SchedulerCommandKind::Step { step, is_automatic: true } => Some(step),
         _ => None,
-    }
-}
-
-/// An operator, as far as its latest command reveals it.
-#[derive(Debug, Clone, Copy)]
-struct Move<'a> {
-    frame: &'a Frame,
-    command: &'a SchedulerCommand,
-    region: &'a RegionFrame,
-}
-
-impl Move<'_> {
-    fn describe(self) -> Option<Caption> {
-        let step = automatic_step(self.command)?;
-        let is_outstanding = self.frame.is_outstanding(self.command);
-        let progress = is_outstanding.then(|| describe_step(step, self.command.store));
-        let caption = match step {
-            OperatorStep::AddPeer { peer }
-            | OperatorStep::AddLearner { peer }
-            | OperatorStep::PromoteLearner { peer } => self.describe_addition(peer.store)?,
-            OperatorStep::RemovePeer { peer } => self.describe_removal(peer.store)?,
-            // A leader hands over before its own replica is removed.
-            OperatorStep::TransferLeader { .. } if self.has_extra_replica() => {
-                Caption::new(self.on(key!("caption-scheduler-moving-to"), self.destination()?))
-            }
-            OperatorStep::TransferLeader { to } if self.region.leader == Some(to.store) => {
-                Caption::new(self.on(key!("caption-scheduler-transferred"), to.store))
-            }
-            OperatorStep::TransferLeader { to } if is_outstanding => {
-                Caption::new(self.on(key!("caption-scheduler-transferring"), to.store))
-            }
-            _ => return None,
-        };
-        Some(caption.details(progress).detail(message!("caption-scheduler-role")))
-    }
-
-    fn describe_addition(self, store: StoreId) -> Option<Caption> {
-        let is_member = self.region.region.peer_on(store).is_some();
-        if !is_member && !self.frame.is_outstanding(self.command) {
-            return None;
-        }
-        let replicas = self.region.region.peers.len() as u64 + u64::from(!is_member);
-        let is_voter = voters(&self.region.region, &self.region.learners).contains(&store);
-        let title = if replicas > self.frame.settings.scheduler_options().max_replicas {
-            self.on(key!("caption-scheduler-moving-to"), store)
-        } else if is_voter {
-            self.on(key!("caption-scheduler-added"), store)
-        } else {
-            self.on(key!("caption-scheduler-adding"), store)
-        };
-        let is_catching_up = is_member && !is_voter && !self.frame.is_outstanding(self.command);
-        Some(
-            Caption::new(title).details(
-                is_catching_up.then(|| store_message(key!("caption-step-learner"), store)),
-            ),
-        )
-    }
-
-    fn describe_removal(self, from: StoreId) -> Option<Caption> {
-        let is_done = self.region.region.peer_on(from).is_none();
-        if !is_done && !self.frame.is_outstanding(self.command) {
-            return None;
-        }
-        let Some(to) = self.destination() else {
-            let key = if is_done {
-                key!("caption-scheduler-removed")
-            } else {
-                key!("caption-scheduler-removing")
-            };
-            return Some(Caption::new(self.on(key, from)));
-        };
-        let key = if is_done {
-            key!("caption-scheduler-moved")
-        } else {
-            key!("caption-scheduler-moving")
-        };
-        let count = |store| find_store(self.frame, store).map(|store| store.regions);
-        let counts = count(from).zip(count(to)).map(|(from_count, to_count)| {
-            message!(
-                store_message(key!("caption-replica-counts"), to),
-                count = to_count,
-                from = from.to_string(),
-                others = from_count
-            )
-        });
-        Some(Caption::new(message!(self.on(key, to), from = from.to_string())).details(counts))
-    }
-
-    fn has_extra_replica(self) -> bool {
-        self.region.region.peers.len() as u64 > self.frame.settings.scheduler_options().max_replicas
-    }
-
-    /// The store that has gained a replica earlier in the same operator.
-    fn destination(self) -> Option<StoreId> {
-        let earlier =
-            self.frame.scheduler_commands.iter().rev().filter(|other| {
-                other.region == self.command.region && other.sent < self.command.sent
-            });
-        match earlier
-            .filter_map(automatic_step)
-            .find(|step| !matches!(step, OperatorStep::TransferLeader { .. }))?
-        {
-            OperatorStep::AddPeer { peer }
-            | OperatorStep::AddLearner { peer }
-            | OperatorStep::PromoteLearner { peer } => Some(peer.store),
-            _ => None,
-        }
-    }
-
-    fn on(self, key: Key, store: StoreId) -> Message {
-        message!(store_message(key, store), region = self.command.region.to_string())
     }
 }

@@ -65,7 +65,11 @@ impl<'a> Write<'a> {
                     .warning()
             }
             OperationState::Unknown { .. } => {
+                let cut_off = self.proposer().filter(|store| !reaches_quorum(self.frame, store));
                 Caption::new(self.message(key!("caption-write-unknown")))
+                    .details(cut_off.map(|store| {
+                        store_message(key!("caption-write-no-majority"), store.id)
+                    }))
                     .detail(message!("caption-write-may-commit"))
                     .warning()
             }

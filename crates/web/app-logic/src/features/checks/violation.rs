@@ -119,7 +119,7 @@ fn is_violation_cause(page: &Page, what: &What, violation: &Violation) -> bool {
         What::Action(Action::Set { .. } | Action::Message { .. }) => return false,
         What::Action(Action::Rule { .. }) => return !page.bugs.reveals_bug(&page.session, what),
         What::Action(_) | What::Links { .. } => return true,
-        What::Late(_) | What::Skipped(_) => return false,
+        What::Late(_) | What::Skipped(_) | What::Reloaded => return false,
         What::Fact(fact) => &fact.fact,
     };
     let is_about_votes =

@@ -1,5 +1,6 @@
 //! The table of each replica's keys and values.
 
+mod neighbor;
 mod strip;
 #[cfg(test)]
 mod tests;
@@ -11,18 +12,19 @@ use types::{
     id::{RegionId, StoreId},
 };
 
-pub use self::strip::Strip;
-use crate::text::{
-    Arg, Message,
-    data::display_excerpt,
-    format::{column_family_prefix, display_bytes, format_size, group_digits},
-};
+pub use self::{neighbor::Neighbor, strip::Strip};
+use crate::{text::{Arg, Message, data::display_excerpt, format::{column_family_prefix, display_bytes, format_size, group_digits}}, features::regions::region_color};
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct DataView {
-    /// The displayed region, if there are others, whose keys the table does not show.
+    /// The displayed region, if there are others.
     pub region: Option<RegionId>,
+    /// The index of the displayed region's color.
+    pub color: usize,
     pub columns: Vec<Column>,
+    /// The regions whose keys are shown before and after those of the displayed one.
+    pub before: Vec<Neighbor>,
+    pub after: Vec<Neighbor>,
     /// One row for each store, as in the table of logs.
     pub rows: Vec<Row>,
     /// Says how many keys the region has, if they do not all fit.
@@ -82,7 +84,15 @@ impl DataView {
             key: display_bytes(&key.key),
             is_latest: latest == Some((key.cf, &key.key)),
         });
+        let (before, after) = table
+            .neighbors
+            .iter()
+            .filter_map(|neighbor| Neighbor::new(frame, neighbor))
+            .partition(|neighbor| neighbor.is_before);
         Some(Self {
+            before,
+            after,
+            color: region_color(frame, frame.region.id),
             region: (frame.regions.len() > 1).then_some(frame.region.id),
             columns: columns.collect(),
             rows: frame.stores.iter().map(|store| Row::new(frame, table, store, newest)).collect(),
@@ -99,6 +109,32 @@ impl DataView {
     #[must_use]
     pub fn newest_row(&self) -> Option<&Row> {
         self.rows.get(self.newest?)
+    }
+
+    pub fn neighbors(&self) -> impl Iterator<Item = &Neighbor> {
+        self.before.iter().chain(&self.after)
+    }
+
+    /// The stores that have a replica of none of the regions. They share one row, unless there is
+    /// only one.
+    #[must_use]
+    pub fn stores_without_replica(&self) -> Vec<StoreId> {
+        let note = Contents::Note(message!("log-no-replica"));
+        let is_empty = |row: &&Row| {
+            row.contents == note && self.neighbors().all(|other| !other.has_replica(row.store))
+        };
+        let stores: Vec<_> = self.rows.iter().filter(is_empty).map(|row| row.store).collect();
+        if stores.len() > 1 { stores } else { Vec::new() }
+    }
+
+    /// Explains the highlighted cells, if there are any.
+    #[must_use]
+    pub fn difference(&self) -> Option<Message> {
+        let differs = |row: &Row| match &row.contents {
+            Contents::Cells(cells) => cells.iter().any(|cell| cell.differs),
+            Contents::Note(_) => false,
+        };
+        self.rows.iter().any(differs).then(|| message!("data-differs"))
     }
 
     /// Names the running replicas that are behind.

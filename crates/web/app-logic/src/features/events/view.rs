@@ -92,6 +92,7 @@ impl EventView {
                 (actor, variants::describe_link_change(blocked, unblocked))
             }
             What::Late(store) => (Author::LateStore(*store), message!("feed-late")),
+            What::Reloaded => (Author::Page, message!("feed-reloaded")),
             What::Skipped(count) => {
                 (Author::Page, message!("feed-skipped", count = Arg::Count(*count)))
             }

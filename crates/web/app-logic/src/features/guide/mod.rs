@@ -6,6 +6,7 @@ mod tests;
 
 use std::rc::Rc;
 
+use i18n::Key;
 use frames::Frame;
 
 use crate::{
@@ -30,6 +31,8 @@ pub struct Guide {
 pub struct StepView {
     pub step: Step,
     pub is_done: bool,
+    /// What to watch for.
+    pub hint: Key,
     /// What performs the step, or why it is not possible now.
     pub action: Result<Msg, DisabledReason>,
 }
@@ -84,6 +87,7 @@ pub fn steps(page: &Page) -> [StepView; Step::ALL.len()] {
     Step::ALL.map(|step| StepView {
         step,
         is_done: page.guide.done.contains(&step),
+        hint: step.hint(page),
         action: step.action(page),
     })
 }

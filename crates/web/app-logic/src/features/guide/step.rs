@@ -16,14 +16,14 @@ use crate::{
 /// The number of writes after which a split has keys for both sides.
 const WRITES_FOR_SPLIT: usize = 3;
 
-/// A step of the guide. The store that crashes early misses the later writes and their
-/// compaction, so it needs a snapshot.
+/// A step of the guide, which is the README's tour. The store that crashes misses the later writes
+/// and their compaction, so it needs a snapshot.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Step {
     Write,
-    Crash,
     Partition,
     Heal,
+    Crash,
     WriteMore,
     Compact,
     Snapshot,
@@ -34,9 +34,9 @@ pub enum Step {
 impl Step {
     pub(super) const ALL: [Self; 9] = [
         Self::Write,
-        Self::Crash,
         Self::Partition,
         Self::Heal,
+        Self::Crash,
         Self::WriteMore,
         Self::Compact,
         Self::Snapshot,
@@ -61,12 +61,19 @@ impl Step {
     }
 
     /// The locale key of what to watch for.
-    #[must_use]
-    pub const fn hint(self) -> Key {
+    pub(super) fn hint(self, page: &Page) -> Key {
+        let cluster = page.cluster();
+        let down = cluster.voting_stores().into_iter().find(|store| cluster.is_down(*store));
+        let last = down.and_then(|store| cluster.store(store)).map(|store| store.last.index);
+        let compacted = cluster.leader().map(|leader| leader.truncated.index);
         match self {
+            Self::WriteMore if down.is_none() => key!("guide-write-more-hint-all-up"),
+            Self::Snapshot if down.is_none() => key!("guide-snapshot-hint-all-up"),
+            Self::Snapshot if last >= compacted => key!("guide-snapshot-hint-not-behind"),
             Self::Write => key!("guide-write-hint"),
             Self::Crash => key!("guide-crash-hint"),
             Self::Partition => key!("guide-partition-hint"),
+            Self::Heal if !has_two_leaders(page) => key!("guide-heal-hint-one-leader"),
             Self::Heal => key!("guide-heal-hint"),
             Self::WriteMore => key!("guide-write-more-hint"),
             Self::Compact => key!("guide-compact-hint"),
@@ -83,10 +90,7 @@ impl Step {
         let mut events = frame.region_events.iter().map(|event| &event.kind);
         match self {
             Self::Write => count_writes(frame) > 0,
-            Self::Crash => previous.stores.iter().zip(&frame.stores).any(|(before, now)| {
-                let was_leader = before.role == Role::Leader && before.status != now.status;
-                was_leader && before.id == now.id && now.status == ProcessStatus::Crashed
-            }),
+            Self::Crash => frame.stores.iter().any(|store| store.status == ProcessStatus::Crashed),
             Self::Partition => frame.cut.len() > 1,
             Self::Heal => previous.cut.len() > 1 && frame.cut.len() <= 1,
             Self::WriteMore => count_writes(frame) >= WRITES_FOR_SPLIT,
@@ -100,7 +104,7 @@ impl Step {
     pub(super) fn action(self, page: &Page) -> Result<Msg, DisabledReason> {
         match self {
             Self::Write | Self::WriteMore => WRITE.command().availability(page),
-            Self::Crash => CRASH.on(page.cluster().region_leader()?).availability(page),
+            Self::Crash => CRASH.on(last_follower(page)?).availability(page),
             Self::Partition => {
                 PARTITION.command().availability(page)?;
                 Ok(Msg::Act(cut_off_leader(page)?))
@@ -108,10 +112,15 @@ impl Step {
             Self::Heal => HEAL.command().availability(page),
             Self::Compact => COMPACT.command().availability(page),
             Self::Snapshot => cause_snapshot(page),
-            Self::Membership => remove_follower(page),
+            Self::Membership => REMOVE_PEER.on(last_follower(page)?).availability(page),
             Self::Split => SPLIT.command().availability(page),
         }
     }
+}
+
+fn has_two_leaders(page: &Page) -> bool {
+    let stores = page.session.frame().into_iter().flat_map(|frame| &frame.stores);
+    stores.filter(|store| store.role == Role::Leader).count() > 1
 }
 
 fn count_writes(frame: &Frame) -> usize {
@@ -132,11 +141,11 @@ fn cause_snapshot(page: &Page) -> Result<Msg, DisabledReason> {
     }
 }
 
-fn remove_follower(page: &Page) -> Result<Msg, DisabledReason> {
+fn last_follower(page: &Page) -> Result<StoreId, DisabledReason> {
     let cluster = page.cluster();
     let leader = cluster.region_leader()?;
     let follower = cluster.voting_stores().into_iter().rfind(|store| *store != leader);
-    REMOVE_PEER.on(follower.ok_or(DisabledReason::OnlyPeer)?).availability(page)
+    follower.ok_or(DisabledReason::OnlyPeer)
 }
 
 /// Puts the leader into a minority, together with as many of the next stores on the ring as the

@@ -11,12 +11,26 @@ fn with_crashed(index: usize) -> Frame {
 }
 
 #[test]
-fn only_crash_of_leader_completes_its_step() {
+fn crash_of_a_follower_completes_its_step() {
     let mut guide = Guide::default();
     guide.record(&frame(1_000), &with_crashed(1));
-    assert_eq!(guide.done, []);
-    guide.record(&frame(1_000), &with_crashed(0));
     assert_eq!(guide.done, [Step::Crash]);
+}
+
+#[test]
+fn hint_mentions_a_crashed_store_only_if_there_is_one() {
+    let hint = |frame| Step::WriteMore.hint(&open_page(frame));
+    assert_eq!(hint(frame(1_000)), i18n::key!("guide-write-more-hint-all-up"));
+    assert_eq!(hint(with_crashed(1)), i18n::key!("guide-write-more-hint"));
+}
+
+#[test]
+fn starting_over_clears_the_ticks() {
+    let mut model = open_page(frame(1_000));
+    crate::testing::receive_frame(&mut model, with_crashed(1));
+    assert_eq!(model.guide.done, [Step::Crash]);
+    crate::testing::dispatch(&mut model, Msg::Confirm(crate::commands::RESET.command()));
+    assert_eq!(model.guide.done, []);
 }
 
 #[test]

@@ -183,6 +183,7 @@ fn followers(page: &Page, leader: &StoreFrame) -> PeerList {
 fn follower_status(page: &Page, leader: &StoreFrame, store: StoreId) -> PeerStatus {
     let progress = leader.progress.iter().find(|(id, ..)| *id == store);
     let matched = progress.map_or(LogIndex::ZERO, |(_, matched, _)| *matched);
+    let next = progress.map_or(LogIndex::ZERO, |(.., next)| *next);
     let silence_us = page.cluster().silence_us(leader, store);
     let status = match silence_us {
         Some(us) => message!(
@@ -191,7 +192,7 @@ fn follower_status(page: &Page, leader: &StoreFrame, store: StoreId) -> PeerStat
         ),
         // A new leader starts with 0 for every follower.
         None if matched == LogIndex::ZERO => message!("progress-unknown"),
-        None => message!("progress-match", index = matched.to_string()),
+        None => message!("progress-match", index = matched.to_string(), next = next.to_string()),
     };
     PeerStatus { store, status, matched: Some(matched), is_warning: silence_us.is_some() }
 }

@@ -120,6 +120,14 @@ pub enum Cell<'a> {
 }
 
 impl LogsView {
+    /// The stores that have no replica. They share one row, unless there is only one.
+    #[must_use]
+    pub fn stores_without_replica(&self) -> Vec<StoreId> {
+        let rows = self.rows.iter().filter(|row| row.standing == Standing::NoReplica);
+        let stores: Vec<_> = rows.map(|row| row.store).collect();
+        if stores.len() > 1 { stores } else { Vec::new() }
+    }
+
     /// The logs of the displayed frame, with the entry of a violation highlighted.
     #[must_use]
     pub fn new(page: &Page) -> Self {

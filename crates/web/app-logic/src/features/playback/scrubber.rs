@@ -23,7 +23,7 @@ pub struct Scrubber {
     /// The latest time of the run.
     pub end: VirtualTime,
     pub now: VirtualTime,
-    /// They cover the run from `begin` to `end`, in order.
+    /// They cover the run in order, except for the time before a reload, whose leaders are unknown.
     pub segments: Vec<Segment>,
     /// The times of the waypoints, or those that a test result points out.
     pub key_moments: Vec<VirtualTime>,

@@ -114,11 +114,12 @@ impl Scrubber {
                     .map(|stage| stage.at),
             )
             .collect();
+        let known_since = page.session.history().known_since.unwrap_or(begin);
         Self {
             begin,
             end,
             now,
-            segments: segments(&leaderships, begin, end),
+            segments: segments(&leaderships, known_since.clamp(begin, end.max(begin)), end),
             key_moments,
             is_growing: !page.session.shows_recording() || page.session.is_trace_live(),
         }

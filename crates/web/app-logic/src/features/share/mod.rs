@@ -5,7 +5,7 @@ pub(crate) mod update;
 
 use self::figure::{Draft, Edits};
 pub use self::{figure::FigureForm, update::ShareMsg};
-use crate::Page;
+use crate::{Page, run::SharedView, features::map::StageMode};
 pub use crate::run::effect::Picture;
 
 /// The state of the *Share* dialog.
@@ -39,7 +39,7 @@ impl SharedMoment {
             Some(id) => {
                 Some(Self::Scenario { id: id.to_owned(), at: page.session.time_parameter() })
             }
-            None => page.share.link.clone().map(Self::Recording),
+            None => Some(Self::Recording(page.share.link.clone()? + &view_suffix(page))),
         }
     }
 
@@ -86,6 +86,18 @@ impl SharedMoment {
     fn link_html(&self, base: &str, title: &str) -> String {
         format!(r#"<a href="{}">{}</a>"#, escape_html(&self.url(base)), escape_html(title))
     }
+}
+
+/// The parts of the view that differ from how a run opens, for the end of a link.
+fn view_suffix(page: &Page) -> String {
+    let frame = page.session.frame().filter(|frame| frame.regions.len() > 1);
+    let leader = page.cluster().leader().map(|leader| leader.id);
+    let view = SharedView {
+        region: frame.map(|frame| frame.region.id),
+        store: page.session.selected().filter(|store| Some(*store) != leader),
+        is_map: StageMode::shown(page) == StageMode::Map,
+    };
+    view.to_suffix()
 }
 
 /// `data-external` keeps Pandoc from inlining the playground.

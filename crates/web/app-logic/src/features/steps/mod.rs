@@ -75,6 +75,21 @@ impl Stepper {
         self.open.is_some()
     }
 
+    /// Whether the current step changes a replica's data.
+    pub fn changes_data(&self, session: &Session) -> bool {
+        let open = self.open.as_ref();
+        let step = open.and_then(|open| open.steps.as_ref()?.steps.get(open.position(session)?));
+        step.is_some_and(|step| {
+            matches!(
+                step.kind,
+                StepKind::Applied { .. }
+                    | StepKind::RegionChanged { .. }
+                    | StepKind::Write(_)
+                    | StepKind::PeerDestroyed { .. }
+            )
+        })
+    }
+
     /// The step that began the transaction which `store` has in progress at the shown step.
     pub(crate) fn pending_write(&self, session: &Session, store: &StoreFrame) -> Option<&Step> {
         let open = self.open.as_ref()?;

@@ -102,7 +102,7 @@ impl Line {
             What::Fact(fact) => Some(fact.store),
             What::Late(store) => Some(*store),
             // User actions can affect any store, so they always match.
-            What::Action(_) | What::Links { .. } | What::Skipped(_) => filter.store,
+            What::Action(_) | What::Links { .. } | What::Skipped(_) | What::Reloaded => filter.store,
         };
         let is_kind = filter.kind.is_none_or(|kind| self.kind() == kind);
         is_kind && (filter.store.is_none() || store == filter.store)
@@ -180,6 +180,8 @@ pub enum What {
     Late(StoreId),
     /// The number of facts dropped because there were too many.
     Skipped(u64),
+    /// The page was reloaded, which restarted every store.
+    Reloaded,
 }
 
 /// The list of events, and the recent disk activity of the stores.
@@ -207,6 +209,10 @@ impl Feed {
         }
         self.sample_writes(frame);
         self.record_peers(frame);
+    }
+
+    pub(crate) fn record_reload(&mut self, now: VirtualTime) {
+        self.push_line(now, What::Reloaded);
     }
 
     /// Adds up consecutive gaps. Under load every frame has one, and they would fill the feed.
@@ -270,7 +276,7 @@ impl Feed {
                 What::Fact(before) => before,
                 // These lines only reflect CPU load on the user's machine, so events on both sides
                 // of them can still be merged.
-                What::Late(_) | What::Skipped(_) => continue,
+                What::Late(_) | What::Skipped(_) | What::Reloaded => continue,
                 What::Action(_) | What::Links { .. } => break,
             };
             let old = group_key(before);

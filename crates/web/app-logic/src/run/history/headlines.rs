@@ -23,7 +23,7 @@ impl History {
             }
             What::Action(_) | What::Links { .. } => true,
             What::Fact(fact) => self.is_headline(&fact.fact.body),
-            What::Late(_) | What::Skipped(_) => false,
+            What::Late(_) | What::Skipped(_) | What::Reloaded => false,
         })
     }
 

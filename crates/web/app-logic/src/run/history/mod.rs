@@ -9,7 +9,7 @@ pub mod timeline;
 use std::collections::BTreeMap;
 
 use frames::{Frame, ProcessStatus, StoreFrame, TimelineItem, action::Action};
-use types::{id::StoreId, time::US_PER_MS};
+use types::{id::StoreId, time::{US_PER_MS, VirtualTime}};
 
 use self::{feed::Feed, timeline::Timeline};
 use crate::{
@@ -28,6 +28,8 @@ pub struct History {
     pub stalls: Stalls,
     /// The order of the stores on the stage.
     pub ring: Ring,
+    /// The time of the first frame. What happened earlier, as before a reload, is not known here.
+    pub known_since: Option<VirtualTime>,
     /// The stores whose workers have not responded in time.
     pub(crate) late_stores: BTreeMap<StoreId, Lateness>,
 }
@@ -48,18 +50,19 @@ impl History {
                 }
             }
             blocked.clone_from(&frame.blocked);
-            history.record_events(frame);
+            history.record(frame);
         }
         history
     }
 
-    /// Adds what happened in a live cluster since the previous frame.
+    /// Adds what happened since the previous frame.
     pub(crate) fn record(&mut self, frame: &Frame) {
         self.record_events(frame);
         self.stalls.record(frame);
     }
 
     pub(super) fn record_events(&mut self, frame: &Frame) {
+        self.known_since.get_or_insert(frame.now);
         self.feed.record(frame);
         self.timeline.record(frame);
         self.timeline.add_marks(&self.feed);

@@ -354,7 +354,7 @@ fn is_milestone(what: &What) -> bool {
                     ..
                 }
         ),
-        What::Skipped(_) | What::Late(_) => false,
+        What::Skipped(_) | What::Late(_) | What::Reloaded => false,
     }
 }
 

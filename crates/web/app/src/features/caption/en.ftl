@@ -101,6 +101,26 @@ caption-transfer-rule = The leader brings its successor up to date, and has it s
 caption-request-at-store = The request goes to { $store } first.
 caption-request-at-scheduler = The request goes to the scheduler, which sends each step to the leader.
 caption-request-entry = The change is log entry { $index }.
+caption-balancing = The scheduler is balancing the stores.
+caption-balanced = The scheduler has finished balancing.
+caption-adjusting = The scheduler is adjusting the replicas.
+caption-adjusted = The scheduler has adjusted the replicas.
+caption-spread = Replicas per store: { $replicas }. Leaders per store: { $leaders }.
+caption-repairing = The scheduler is replacing lost replicas.
+caption-repair-waits = The scheduler has paused its repair.
+caption-repair-left = Regions that still lack a replica: { $count }.
+caption-repaired = The scheduler has replaced the lost replicas.
+caption-repaired-replicas = Each region has { $count } running replicas again.
+caption-split = { $region } split at { $key }.
+caption-split-keys = { $new } now has { $keys }, and its own Raft group.
+caption-split-range = { $new } now has the keys from { $key } on, and its own Raft group.
+caption-split-map = The map shows both regions.
+caption-voter-removed = { $store } left the region, and deleted its data.
+caption-voter-removed-unaware = { $store } left the region, but has not deleted its data yet.
+caption-entry-lost = { $store } discarded the write { $entry }.
+caption-write-no-majority = { $store } could not reach a majority, so it did not reply.
+caption-earlier-done = Meanwhile, this has completed: { $request }.
+caption-reloaded = The reload restarted every store from its disk.
 caption-probing = { $store } first appends a probe, to see which voters can save entries.
 caption-request-waiting = It waits until the earlier request for this region has ended.
 caption-request-applying = The replicas are applying the change.
@@ -157,7 +177,6 @@ caption-other-leaders-lost = { $count ->
     }
 caption-deposed = { $store } stepped down as leader.
 caption-overwritten = The leader's log replaced the entries of { $store } from index { $index } on.
-caption-entry-lost = { $store } lost { $entry }.
 caption-loss = The new leader’s log overwrote it at index { $index }.
 caption-loss-uncommitted = It was not committed, so the new leader’s log overwrote it at index { $index }.
 caption-loss-unconfirmed = The client never got a confirmation.
@@ -171,19 +190,12 @@ caption-compact-entry = The other replicas do the same.
 caption-discarded = The entries are gone, but the data stays.
 caption-needs-snapshot = { $store } lacks some of them, so it will need a snapshot.
 caption-voter-added = { $store } is now a voter.
-caption-voter-removed = { $store } is no longer a voter.
 caption-voters = The voters are { $new }, so a majority is { $quorum }.
 caption-replica-moved = A replica of { $region } moved from { $from } to { $to }.
 caption-first-entry-compacted = Entry 1 was compacted, so that any new replica starts from a snapshot.
 
 ## Regions
 
-caption-split = { $region } split into { $region } and { $new }.
-caption-split-ranges = { $region } keeps the keys before { $key }, and { $new } gets the rest.
-caption-split-leader = { $store } leads { $new }.
-caption-split-electing = { $new } is electing a leader.
-caption-was-split = The key range of { $region } comes from a split.
-caption-independent-regions = Each region has its own log and elects its own leader.
 caption-frozen = { $region } is frozen while it merges into { $target }.
 caption-prepare-entry = It has applied PrepareMerge, so it rejects writes until the merge ends.
 caption-merged = { $region } merged into { $target }.
@@ -198,20 +210,8 @@ caption-members = Its members are now { $stores }.
 caption-destroyed = { $store } destroyed its replica of { $region }.
 caption-not-member = { $store } is no longer a member of the region.
 caption-scheduler-destroyed = The scheduler had { $store } destroy its replica of { $region }.
-caption-scheduler-adding = The scheduler is adding a replica of { $region } on { $store }.
-caption-scheduler-added = The scheduler added a replica of { $region } on { $store }.
-caption-scheduler-removing = The scheduler is removing { $store } from { $region }.
-caption-scheduler-removed = The scheduler removed { $store } from { $region }.
-caption-scheduler-moving-to = The scheduler is moving a replica of { $region } to { $store }.
 caption-scheduler-moving = The scheduler is moving a replica of { $region } from { $from } to { $store }.
-caption-scheduler-moved = The scheduler moved a replica of { $region } from { $from } to { $store }.
 caption-scheduler-transferring = The scheduler is making { $store } the leader of { $region }.
-caption-scheduler-transferred = The scheduler made { $store } the leader of { $region }.
-caption-replica-counts = { $others ->
-        [one] { $from } has 1 replica,
-       *[other] { $from } has { $others } replicas,
-    } and { $store } has { $count }.
-caption-scheduler-role = The scheduler balances the stores and replaces lost replicas.
 caption-authored = { $text }
 
 shown-bug-off = Same run without the bug

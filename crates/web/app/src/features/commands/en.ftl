@@ -4,7 +4,6 @@ why-crash-planned = this crash is already scheduled
 why-no-crash-planned = no crash is scheduled
 why-no-workload = no workload is running
 why-in-the-present = click the timeline to go back in time first
-why-in-the-past = the past is read-only; go live, or continue in a copy
 why-no-scheduler = this cluster has no scheduler
 why-scheduler-down = the scheduler is down; restart it first
 why-scheduler-starting = the scheduler is starting

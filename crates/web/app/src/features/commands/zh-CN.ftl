@@ -4,7 +4,6 @@ why-crash-planned = 已计划这次宕机
 why-no-crash-planned = 没有计划中的宕机
 why-no-workload = 没有正在运行的负载
 why-in-the-present = 请先回到某一刻，比如点击时间线
-why-in-the-past = 过去是只读的；请回到实时，或在拷贝中继续
 why-no-scheduler = 此集群没有调度器
 why-scheduler-down = 调度器已停；请先重启它
 why-scheduler-starting = 调度器正在启动

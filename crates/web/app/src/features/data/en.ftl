@@ -1,5 +1,7 @@
 data-label = Keys and values of each replica
 data-explained = Each store applies its log to its own copy of the data.
+data-one-region = These are the keys of { $region }. Choose another region to see its keys.
+data-differs = An amber cell differs from the newest replica.
 data-behind = { $count ->
     [one] { $store } is 1 entry behind.
    *[other] { $store } is { $count } entries behind.
@@ -18,4 +20,3 @@ data-from-disk = down; data on disk
 data-is-behind = behind:
 data-of-store = Data on { $store }
 data-of-replica = { $region } on { $store }
-data-one-region = These are the keys of { $region }. Choose another region to see its keys.

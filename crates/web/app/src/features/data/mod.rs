@@ -25,13 +25,21 @@ pub fn DataTab() -> Html {
     }
 }
 
-/// The table under the logs, for a layout without the *Data* tab. It appears with the first write.
+#[derive(Debug, Properties, PartialEq)]
+pub struct PinnedDataProps {
+    /// Whether a low window may hide the table.
+    #[prop_or_default]
+    pub is_optional: bool,
+}
+
+/// The table under the logs, while the *Data* tab is not open. It appears with the first write.
 #[function_component]
-pub fn PinnedData() -> Html {
+pub fn PinnedData(&PinnedDataProps { is_optional }: &PinnedDataProps) -> Html {
     let is_shown = *use_selector(|page| page.cluster().frame.is_some_and(has_data));
+    let class = classes!("data-pinned", is_optional.then_some("data-pinned--optional"));
     html! {
         if is_shown {
-            <div class="data-pinned"><DataTable /></div>
+            <div {class}><DataTable /></div>
         }
     }
 }
@@ -41,11 +49,11 @@ fn Explanation() -> Html {
     let t = use_translation();
     let notes = use_selector(|page| {
         let view = DataView::new(page.cluster().frame?)?;
-        let scope =
-            view.region.map(|region| message!("data-one-region", region = region.to_string()));
-        Some([view.outage().or(scope), view.lag()])
+        let alone = view.region.filter(|_| view.neighbors().next().is_none());
+        let scope = alone.map(|region| message!("data-one-region", region = region.to_string()));
+        Some([view.outage().or(scope), view.lag(), view.difference()])
     });
-    let Some([note, lag]) = &*notes else {
+    let Some([note, lag, difference]) = &*notes else {
         return Html::default();
     };
     html! {
@@ -57,6 +65,9 @@ fn Explanation() -> Html {
             }
             if let Some(lag) = lag {
                 { " " }<span class="data-explanation__lag">{ t.translate(lag) }</span>
+            }
+            if let Some(difference) = difference {
+                { " " }{ t.translate(difference) }
             }
         </p>
     }

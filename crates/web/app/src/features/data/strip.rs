@@ -1,13 +1,10 @@
 //! The data in one line, for a phone, where the table is in a closed sheet.
 
-use app_logic::features::{
-    data::{Contents, DataView, Strip},
-    side_panel::{SidePanelMsg, Tab},
-};
+use app_logic::features::{data::{Contents, DataView, Strip, Neighbor}, side_panel::{SidePanelMsg, Tab}};
 use i18n::message;
 use yew::prelude::*;
 
-use crate::hooks::{use_dispatch, use_selector, use_translation};
+use crate::{hooks::{use_dispatch, use_selector, use_translation}, features::regions::region_class};
 
 /// The pairs of the most advanced replica. A tap opens the table.
 #[function_component]
@@ -38,6 +35,16 @@ pub fn DataStrip() -> Html {
         Some(Contents::Note(note)) => t.translate(note).into(),
         None => Html::default(),
     };
+    let other = |other: &Neighbor| {
+        html! {
+            <span class={classes!("data-strip__region", region_class(other.color))}>
+                { other.region.to_string() }
+                for pair in Strip::new(&other.columns, &other.newest).pairs {
+                    <span class="data__cell data__cell--value mono">{ pair }</span>
+                }
+            </span>
+        }
+    };
     let label = match (newest.map(|row| row.store.to_string()), view.region) {
         (Some(store), Some(region)) => {
             message!("data-of-replica", store, region = region.to_string())
@@ -52,6 +59,7 @@ pub fn DataStrip() -> Html {
                 { t.t(label) }
             </span>
             { pairs }
+            { for view.neighbors().map(other) }
         </button>
     }
 }

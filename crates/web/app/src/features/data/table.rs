@@ -1,13 +1,19 @@
 //! The table with a row for each store and a column for each key.
 
-use app_logic::features::data::{Cell, Contents, DataView, Row};
-use i18n::key;
+use std::rc::Rc;
+
+use app_logic::{
+    features::{
+        data::{Cell, Column, Contents, DataView, Neighbor, Row},
+        regions::RegionMsg,
+    },
+    text::format::join_stores,
+};
+use i18n::{key, message};
+use types::id::RegionId;
 use yew::prelude::*;
 
-use crate::{
-    hooks::{use_selector, use_translation},
-    ui::Icon,
-};
+use crate::{hooks::{use_selector, use_translation, use_dispatch}, ui::Icon, features::regions::region_class};
 
 /// With more stores than this, the rows are lower, as in the table of logs.
 const MAX_TALL_ROWS: usize = 5;
@@ -16,13 +22,17 @@ const MAX_TALL_ROWS: usize = 5;
 #[function_component]
 pub fn DataTable() -> Html {
     let t = use_translation();
-    let view = use_selector(|page| DataView::new(page.cluster().frame?));
+    let view = use_selector(|page| DataView::new(page.cluster().frame?).map(Rc::new));
     let Some(view) = &*view else {
         return Html::default();
     };
+    let without_replica = view.stores_without_replica();
+    let rows: Vec<_> = view.rows.iter().filter(|row| !without_replica.contains(&row.store)).collect();
+    let width = view.columns.len().max(1)
+        + view.neighbors().map(|other| other.columns.len().max(1)).sum::<usize>();
     let class = classes!(
         "data",
-        (view.rows.len() > MAX_TALL_ROWS).then_some("data--many-stores"),
+        (rows.len() > MAX_TALL_ROWS).then_some("data--many-stores"),
         view.is_busy.then_some("data--busy"),
     );
     html! {
@@ -30,34 +40,18 @@ pub fn DataTable() -> Html {
             if let Some(window) = &view.window {
                 <caption data-testid="data-window">{ t.translate(window) }</caption>
             }
-            <thead>
-                <tr>
-                    <th scope="col" class="data__corner">
-                        if let Some(region) = view.region {
-                            { region.to_string() }
-                        } else {
-                            { t.t(key!("column-key")) }
-                        }
-                    </th>
-                    for column in &view.columns {
-                        <th scope="col" class="data__key mono" data-testid="data-key"
-                            title={format!("{}{}", column.prefix, column.key)}>
-                            if !column.prefix.is_empty() {
-                                <span class="data__family">{ &column.prefix }</span>
-                            }
-                            { &column.key }
-                        </th>
-                    }
-                    if view.columns.is_empty() {
-                        <td />
-                    }
-                    <th scope="col" class="data__applied">{ t.t(key!("column-applied")) }</th>
-                </tr>
-            </thead>
+            <Head {view} />
             <tbody>
-                for row in &view.rows {
-                    <StoreRow key={row.store.get()} row={row.clone()}
-                        columns={view.columns.len().max(1)} />
+                for row in rows {
+                    <StoreRow key={row.store.get()} {view} row={row.clone()} />
+                }
+                if !without_replica.is_empty() {
+                    <tr data-testid="data-no-replica">
+                        <td class="data__others" colspan={(width + 2).to_string()}>
+                            { t.t(message!("log-no-replicas",
+                                stores = join_stores(&without_replica, ", "))) }
+                        </td>
+                    </tr>
                 }
             </tbody>
         </table>
@@ -65,30 +59,117 @@ pub fn DataTable() -> Html {
 }
 
 #[derive(Debug, Properties, PartialEq)]
-struct StoreRowProps {
-    row: Row,
-    columns: usize,
+struct HeadProps {
+    view: Rc<DataView>,
+}
+
+/// The keys and, if they belong to several regions, a colored bar over those of each.
+#[function_component]
+fn Head(HeadProps { view }: &HeadProps) -> Html {
+    let t = use_translation();
+    let has_neighbors = view.neighbors().next().is_some();
+    let heading = |other: &Neighbor| {
+        html! {
+            <RegionHeading region={other.region} color={other.color} keys={other.columns.len()} />
+        }
+    };
+    html! {
+        <thead>
+            if let Some(region) = view.region.filter(|_| has_neighbors) {
+                <tr>
+                    <td class="data__store" />
+                    { for view.before.iter().map(heading) }
+                    <RegionHeading {region} color={view.color} keys={view.columns.len()}
+                        is_shown=true />
+                    { for view.after.iter().map(heading) }
+                    <td class="data__applied" />
+                </tr>
+            }
+            <tr>
+                <th scope="col" class="data__corner">
+                    if let Some(region) = view.region.filter(|_| !has_neighbors) {
+                        { region.to_string() }
+                    } else {
+                        { t.t(key!("column-key")) }
+                    }
+                </th>
+                { for view.before.iter().map(|other| keys(&other.columns, "data-other-key")) }
+                { keys(&view.columns, "data-key") }
+                { for view.after.iter().map(|other| keys(&other.columns, "data-other-key")) }
+                <th scope="col" class="data__applied">{ t.t(key!("column-applied")) }</th>
+            </tr>
+        </thead>
+    }
+}
+
+fn keys(columns: &[Column], test_id: &'static str) -> Html {
+    html! {
+        <>
+            for column in columns {
+                <th scope="col" class="data__key mono" data-testid={test_id}
+                    title={format!("{}{}", column.prefix, column.key)}>
+                    if !column.prefix.is_empty() {
+                        <span class="data__family">{ &column.prefix }</span>
+                    }
+                    { &column.key }
+                </th>
+            }
+            if columns.is_empty() {
+                <td />
+            }
+        </>
+    }
+}
+
+#[derive(Debug, Properties, PartialEq)]
+struct RegionHeadingProps {
+    region: RegionId,
+    color: usize,
+    keys: usize,
+    #[prop_or_default]
+    is_shown: bool,
 }
 
 #[function_component]
-fn StoreRow(StoreRowProps { row, columns }: &StoreRowProps) -> Html {
+fn RegionHeading(&RegionHeadingProps { region, color, keys, is_shown }: &RegionHeadingProps) -> Html {
+    let dispatch = use_dispatch();
+    html! {
+        <th scope="colgroup" colspan={keys.max(1).to_string()}>
+            <button type="button" class={classes!("data__region", region_class(color))}
+                data-testid="data-region" aria-pressed={is_shown.to_string()}
+                onclick={dispatch.on(RegionMsg::Show(region))}>
+                { region.to_string() }
+            </button>
+        </th>
+    }
+}
+
+#[derive(Debug, Properties, PartialEq)]
+struct StoreRowProps {
+    view: Rc<DataView>,
+    row: Row,
+}
+
+#[function_component]
+fn StoreRow(StoreRowProps { view, row }: &StoreRowProps) -> Html {
     let t = use_translation();
     let class = classes!(
         row.is_down.then_some("data__row--down"),
         (row.behind > 0).then_some("data__row--behind"),
     );
-    let contents = match &row.contents {
+    let cells = |contents: &Contents, keys: usize, is_other: bool| match contents {
         Contents::Cells(cells) => html! {
             for cell in cells {
-                <Value cell={cell.clone()} />
+                <Value cell={cell.clone()} {is_other} />
             }
         },
         Contents::Note(note) => html! {
-            <td colspan={columns.to_string()}>
+            <td colspan={keys.max(1).to_string()}>
                 <span class="data__cell data__cell--note">{ t.translate(note) }</span>
             </td>
         },
     };
+    let other = |other: &Neighbor| cells(&other.contents(row.store), other.columns.len(), true);
     html! {
         <tr {class} data-testid="data-row" data-store={row.store.get().to_string()}
             data-behind={row.behind.to_string()}>
@@ -99,10 +180,12 @@ fn StoreRow(StoreRowProps { row, columns }: &StoreRowProps) -> Html {
                     <span class="visually-hidden">{ t.t(key!("data-from-disk")) }</span>
                 }
             </th>
-            { contents }
+            { for view.before.iter().map(other) }
+            { cells(&row.contents, view.columns.len(), false) }
+            { for view.after.iter().map(other) }
             <td class="data__applied">
                 if row.behind > 0 {
-                    <Icon name="hourglass" />
+                    <Icon name="earlier" />
                     <span class="visually-hidden">{ t.t(key!("data-is-behind")) }</span>
                 }
                 { row.applied }
@@ -114,21 +197,25 @@ fn StoreRow(StoreRowProps { row, columns }: &StoreRowProps) -> Html {
 #[derive(Debug, Properties, PartialEq)]
 struct ValueProps {
     cell: Cell,
+    /// Whether the key belongs to another region than the displayed one.
+    is_other: bool,
 }
 
 #[function_component]
-fn Value(ValueProps { cell }: &ValueProps) -> Html {
+fn Value(ValueProps { cell, is_other }: &ValueProps) -> Html {
     let t = use_translation();
     let class = classes!(
         "data__cell",
         if cell.value.is_some() { "data__cell--value mono" } else { "data__cell--missing" },
+        is_other.then_some("data__cell--other"),
         cell.differs.then_some("data__cell--differs"),
     );
     let text = cell.value.clone().unwrap_or_else(|| t.t(key!("data-missing")));
     // A new value has a new key, which replaces the element and so restarts its highlight.
     html! {
         <td>
-            <span key={text.clone()} {class} title={cell.value.clone()} data-testid="data-cell">
+            <span key={text.clone()} {class} title={cell.value.clone()}
+                data-testid={if *is_other { "data-other-cell" } else { "data-cell" }}>
                 { &text }
             </span>
         </td>

@@ -1,5 +1,7 @@
 data-label = 各副本的键与值
 data-explained = 每个节点把日志应用到自己的那份数据上。
+data-one-region = 这些是 { $region } 的键。选择其他 Region 可查看它的键。
+data-differs = 琥珀色的单元格与最新的副本不同。
 data-behind = { $store } 落后 { $count } 个条目。
 data-several-behind = { $stores } 落后。
 data-down = { $stores } 已停机，显示的是其磁盘上的数据。
@@ -12,4 +14,3 @@ data-from-disk = 已停机；磁盘上的数据
 data-is-behind = 落后：
 data-of-store = { $store } 的数据
 data-of-replica = { $store } 上的 { $region }
-data-one-region = 这些是 { $region } 的键。选择其他 Region 可查看它的键。

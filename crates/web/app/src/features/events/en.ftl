@@ -9,6 +9,7 @@ feed-all-kinds = all events
 feed-you = You
 feed-someone = Someone
 feed-late = replied late because this computer is busy. This may trigger an election.
+feed-reloaded = The reload restarted every store. Earlier events are not listed, but you can still rewind to them.
 feed-skipped = { $count ->
     [one] 1 more event is not shown
    *[other] { $count } more events are not shown

@@ -9,6 +9,7 @@ feed-all-kinds = 所有事件
 feed-you = 你
 feed-someone = 有人
 feed-late = 响应太慢，因为这台电脑很忙。其他节点可能会选出新的 Leader。
+feed-reloaded = 重新加载页面重启了所有节点。更早的事件未列出，但仍可回退查看。
 feed-skipped = 另有 { $count } 个事件未显示
 feed-campaigned = 发起了 { $count } 次选举，任期 { $from } 到 { $to }
 feed-repeated = { $words }（{ $count } 次，直到 { $until } s）

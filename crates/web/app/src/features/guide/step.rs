@@ -23,7 +23,7 @@ pub(super) fn GuideStep(GuideStepProps { view, number, is_current }: &GuideStepP
     let item = use_reveal(is_current.then_some(()));
 
     let hint = match &view.action {
-        Ok(_) => t.t(view.step.hint()),
+        Ok(_) => t.t(view.hint),
         Err(reason) => t.t(message!("guide-unavailable", reason = Message::new(reason.key()))),
     };
     let class = classes!(

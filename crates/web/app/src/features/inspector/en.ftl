@@ -42,6 +42,7 @@ field-rows = rows
 
 progress-silent = no reply, { $seconds } s
 progress-unknown = unknown
+progress-match = match { $index } · next { $next }
 progress-quorum = quorum { $quorum } of { $voters }
 
 vote-self = self
@@ -107,6 +108,5 @@ section-commands = Actions and bugs
 heading-followers = Followers
 field-ticks = { $elapsed } of { $ticks } ticks
 field-transactions = disk transactions/s
-progress-match = match { $index }
 column-region = region
 column-applied = applied

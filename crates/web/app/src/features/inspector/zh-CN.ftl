@@ -42,6 +42,7 @@ field-rows = 行数
 
 progress-silent = { $seconds } 秒无响应
 progress-unknown = 未知
+progress-match = match { $index } · next { $next }
 progress-quorum = 多数派 { $quorum }/{ $voters }
 
 vote-self = 自己
@@ -107,6 +108,5 @@ section-commands = 操作与 Bug
 heading-followers = Follower
 field-ticks = { $elapsed } / { $ticks } tick
 field-transactions = 磁盘事务/秒
-progress-match = match { $index }
 column-region = Region
 column-applied = 已应用

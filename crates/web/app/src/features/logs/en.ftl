@@ -39,6 +39,7 @@ log-show-later = Show later entries
 log-cell-omitted = An older entry. See Log entries in the Store tab.
 log-store-down = down
 log-no-replica = no replica of this region
+log-no-replicas = { $stores } have no replica
 log-ends-at = behind: the log ends at index { $index }
 log-entry = { $store }, index { $index }, term { $term }: { $details }
 log-entry-list = { $head }, { $tail }

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use app_logic::features::logs::{Columns, Direction, EntryId, LogsView, Space};
+use app_logic::{features::logs::{Columns, Direction, EntryId, LogsView, Space}, text::format::join_stores};
 use frames::WhyTopic;
 use i18n::{key, message};
 use wasm_bindgen::JsCast;
@@ -71,10 +71,12 @@ pub fn LogsTable(props: &LogsTableProps) -> Html {
         Some(region) => t.t(message!("log-title-of", region = region.to_string())),
         None => t.t(key!("log-heading")),
     };
+    let without_replica = logs.stores_without_replica();
+    let rows: Vec<_> = logs.rows.iter().filter(|row| !without_replica.contains(&row.store)).collect();
     let class = classes!(
         "logs",
         columns.terms_only.then_some("logs--terms-only"),
-        (logs.rows.len() > MAX_TALL_ROWS).then_some("logs--many-stores"),
+        (rows.len() > MAX_TALL_ROWS).then_some("logs--many-stores"),
     );
     html! {
         <section ref={root} id={props.id.clone()} {class} data-testid="logs">
@@ -100,7 +102,7 @@ pub fn LogsTable(props: &LogsTableProps) -> Html {
             <table class="logs__table" aria-label={title}>
                 <Head logs={logs.clone()} {columns} shows_progress={*shows_progress} />
                 <tbody>
-                    for row in &logs.rows {
+                    for row in rows {
                         <Row key={row.store.get()} row={row.clone()} {columns}
                             shows_progress={*shows_progress} onmove={onmove.clone()}
                             tab_stop={tab_stop.filter(|entry| entry.store == row.store)}
@@ -108,6 +110,12 @@ pub fn LogsTable(props: &LogsTableProps) -> Html {
                     }
                 </tbody>
             </table>
+            if !without_replica.is_empty() {
+                <p class="logs__others" data-testid="logs-no-replica">
+                    { t.t(message!("log-no-replicas",
+                        stores = join_stores(&without_replica, ", "))) }
+                </p>
+            }
             if !props.heading {
                 <Pager {columns} {onscroll} />
             }

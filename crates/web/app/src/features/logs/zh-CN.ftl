@@ -36,6 +36,7 @@ log-show-later = 显示更新的条目
 log-cell-omitted = 较早的条目，见“节点”页的“日志条目”。
 log-store-down = 已停机
 log-no-replica = 没有此 Region 的副本
+log-no-replicas = { $stores } 没有副本
 log-ends-at = 落后：日志止于索引 { $index }
 log-entry = { $store }，索引 { $index }，任期 { $term }：{ $details }
 log-entry-list = { $head }，{ $tail }

@@ -27,6 +27,7 @@ map-snapshot = receiving a snapshot from { $store } ({ $contents })
 map-outage = No quorum: { $regions }
 map-outage-count = No quorum in { $count } regions
 map-legend-count = Numbers count keys
+map-regions = { $count } regions
 map-legend-move = Click an empty cell to move a replica there
 map-add-store = Add a store
 map-store = Store

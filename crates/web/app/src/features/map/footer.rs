@@ -16,6 +16,7 @@ const MAX_NAMED_REGIONS: usize = 8;
 #[derive(Properties, PartialEq)]
 pub(super) struct MapLegendProps {
     pub detail: CellDetail,
+    pub regions: usize,
     pub roles: Vec<ReplicaRole>,
     pub without_quorum: Vec<RegionId>,
     /// Whether to say how to move a replica.
@@ -25,7 +26,7 @@ pub(super) struct MapLegendProps {
 /// Names the regions without a quorum, and explains the marks in cells that have no room for words.
 #[function_component]
 pub(super) fn MapLegend(props: &MapLegendProps) -> Html {
-    let MapLegendProps { detail, roles, without_quorum, can_move } = props;
+    let MapLegendProps { detail, regions, roles, without_quorum, can_move } = props;
     let t = use_translation();
     let outage = if without_quorum.len() > MAX_NAMED_REGIONS {
         t.t(message!("map-outage-count", count = without_quorum.len()))
@@ -41,6 +42,7 @@ pub(super) fn MapLegend(props: &MapLegendProps) -> Html {
                 </li>
             }
             if *detail < CellDetail::Keys {
+                <li data-testid="map-count">{ t.t(message!("map-regions", count = *regions)) }</li>
                 for role in roles {
                     <li>
                         if *detail == CellDetail::Bar {

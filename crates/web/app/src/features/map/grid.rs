@@ -120,7 +120,8 @@ pub fn RegionMap(RegionMapProps { onaction }: &RegionMapProps) -> Html {
                             rect={Rect::new(0.0, 0.0, size.width, PROMPT_HEIGHT)} />
                     </div>
                 } else {
-                    <MapLegend {detail} roles={grid.roles()} without_quorum={grid.without_quorum()}
+                    <MapLegend {detail} regions={grid.columns.len()} roles={grid.roles()}
+                        without_quorum={grid.without_quorum()}
                         can_move={is_interactive && has_scheduler && has_empty_cell} />
                 }
             </div>

@@ -21,6 +21,7 @@ map-snapshot = 正在接收 { $store } 的快照（{ $contents }）
 map-outage = 无多数派：{ $regions }
 map-outage-count = { $count } 个 Region 无多数派
 map-legend-count = 数字是键的个数
+map-regions = { $count } 个 Region
 map-legend-move = 点击空白单元格可把副本迁移过去
 map-add-store = 添加节点
 map-store = 节点

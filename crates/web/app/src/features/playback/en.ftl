@@ -57,7 +57,6 @@ past-reload = Paused before the reload.
 past-reload-note = The stores restart from their disks when you continue.
 past-recording = Recording, { $seconds } s before its end
 past-back = Previous event
-past-live = Go live
 past-copy = Continue in a copy
 
 job-running = Replaying the run…
@@ -78,7 +77,6 @@ player-at-last = This is the last stage.
 past-act-title = You are looking at the past
 past-act-recording = You are watching a recording
 past-act-copy = It cannot be changed. You can try this in a copy that starts at this moment. Your own cluster stays as it is.
-past-act-no-copy = It cannot be changed. Go live, and then try again.
 past-act-try = Try it in a copy
 run-kind-figure = Figure
 run-kind-bug-demo = Bug demo

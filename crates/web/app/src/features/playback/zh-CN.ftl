@@ -57,7 +57,6 @@ past-reload = 刷新前暂停的时刻。
 past-reload-note = 继续时，节点会从磁盘重启。
 past-recording = 录制，距结尾 { $seconds } 秒
 past-back = 后退一个事件
-past-live = 回到实时
 past-copy = 在拷贝中继续
 
 job-running = 正在重放运行过程…
@@ -78,7 +77,6 @@ player-at-last = 这已是最后一个阶段。
 past-act-title = 你正在查看过去
 past-act-recording = 你正在观看一段记录
 past-act-copy = 它无法更改。你可以在从此刻开始的集群拷贝中尝试这个操作，你自己的集群保持不变。
-past-act-no-copy = 它无法更改。请先回到实时，然后重试。
 past-act-try = 在拷贝中尝试
 run-kind-figure = 图解
 run-kind-bug-demo = Bug 演示

@@ -20,7 +20,7 @@ use crate::{
 /// Above this number of regions, the gaps between them shrink.
 const MAX_SPACED_REGIONS: usize = 12;
 
-/// The row above the stage. It has no height while it has no contents.
+/// The row above the stage.
 #[function_component]
 pub fn RegionBar() -> Html {
     let mode = *use_selector(StageMode::shown);

@@ -191,7 +191,6 @@ choice-uniform = uniform
 choice-long-tail = mostly short, some long
 
 key-letters = Enable single-key shortcuts
-key-live = go live
 key-pick = select a store
 key-partition = partition the network as drawn
 key-region = previous or next region

@@ -188,7 +188,6 @@ choice-uniform = 均匀
 choice-long-tail = 多数短，少数长
 
 key-letters = 字母、数字和符号用作快捷键
-key-live = 回到实时
 key-pick = 选择节点
 key-partition = 按所划的线分区
 key-region = 上一个或下一个 Region

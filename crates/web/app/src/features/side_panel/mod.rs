@@ -30,6 +30,8 @@ pub fn SidePanel() -> Html {
     let dispatch = use_dispatch();
     let is_phone = use_is_phone();
     let view = use_selector(move |page| SidePanelView::new(page, is_phone));
+    let step_changes_data = *use_selector(|page| page.steps.changes_data(&page.session));
+    let needs_data = step_changes_data || view.selected == Some(Tab::Start);
     let panel = use_node_ref();
     let (width, set_width) = use_preference("side-panel-width", DEFAULT_WIDTH);
 
@@ -56,11 +58,11 @@ pub fn SidePanel() -> Html {
             if !view.is_sheet {
                 <div class="side-panel__logs">
                     <Logs />
-                    if view.selected == Some(Tab::Start) {
-                        <PinnedData />
+                    if view.selected != Some(Tab::Data) {
+                        <PinnedData is_optional={!needs_data} />
                     }
                 </div>
-            } else if is_phone && view.selected.is_none() {
+            } else if is_phone && (view.selected.is_none() || step_changes_data) {
                 <DataStrip />
             }
             <div class="side-panel__tabs">

@@ -98,7 +98,7 @@ fn HomeButton() -> Html {
         if is_away {
             <Button variant={Variant::Primary} icon="earlier" class="top-bar__home" test_id="home"
                     onclick={dispatch.on(PlayerMsg::GoHome)}>
-                { t.t(if is_own_past { key!("home-present") } else { key!("home") }) }
+                { t.t(if is_own_past { key!("past-live") } else { key!("home") }) }
             </Button>
         }
     }

@@ -92,7 +92,7 @@ fn describe(what: &What, source: &DiagramSource<'_>) -> Option<Message> {
         }
         What::Links { blocked, unblocked } => variants::describe_link_change(blocked, unblocked),
         What::Fact(fact) => facts::describe(fact, source.frame, &source.history.feed.peers),
-        What::Skipped(_) | What::Late(_) => return None,
+        What::Skipped(_) | What::Late(_) | What::Reloaded => return None,
     })
 }
 
