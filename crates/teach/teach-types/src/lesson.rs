@@ -104,6 +104,8 @@ pub struct Lesson {
     pub reading: Text,
     /// A follow-up exercise.
     pub follow_up: Text,
+    /// A short answer to `follow_up`, which the reader can reveal.
+    pub follow_up_answer: Option<Text>,
     /// Whether the stage starts as the region map instead of the ring.
     #[serde(default)]
     pub map: bool,

@@ -57,6 +57,7 @@ lesson-votes = vote in memory
 lesson-vote = for { $candidate }
 lesson-summary = Summary
 lesson-alone = Try it yourself
+lesson-show-answer = Show the answer
 lesson-after = Next lesson
 lesson-right = Correct
 lesson-wrong = Incorrect

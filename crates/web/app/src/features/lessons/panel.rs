@@ -154,6 +154,12 @@ fn Ending(StepProps { view }: &StepProps) -> Html {
         <>
             <h3 class="lesson__heading">{ t.t(key!("lesson-alone")) }</h3>
             <Paragraphs text={localize(&t, &view.lesson.follow_up)} />
+            if let Some(answer) = &view.lesson.follow_up_answer {
+                <details class="lesson__answer" data-testid="follow-up-answer">
+                    <summary>{ t.t(key!("lesson-show-answer")) }</summary>
+                    <Paragraphs text={localize(&t, answer)} />
+                </details>
+            }
             <p class="muted">
                 <RichText text={localize(&t, &view.lesson.reading)} />
             </p>

@@ -54,6 +54,7 @@ lesson-votes = 内存中的投票
 lesson-vote = 投给 { $candidate }
 lesson-summary = 小结
 lesson-alone = 自己试试
+lesson-show-answer = 显示答案
 lesson-after = 下一课
 lesson-right = 正确
 lesson-wrong = 错误
