@@ -12,10 +12,7 @@ async fn steps_tick_off_until_the_guide_is_finished() {
     let mut page = Page::with_leader("preset=raft&welcome=1").await;
     assert!(page.text(&by("guide-about")).contains("in memory"));
 
-    for (step, result) in [
-        ("write", "x = 1 is committed"),
-        ("partition", "now the leader"),
-    ] {
+    for (step, result) in [("write", "x = 1 is committed"), ("partition", "now the leader")] {
         let button = by(&format!("guide-{step}"));
         assert_eq!(page.data_attr(&button, "done"), "false");
         page.click(&button).await;
@@ -27,7 +24,7 @@ async fn steps_tick_off_until_the_guide_is_finished() {
     assert!(page.text(&by("report-details")).contains("still acts as the leader"));
 
     let steps =
- ["heal", "crash", "write-more", "write-more", "compact", "snapshot", "membership", "split"];
+        ["heal", "crash", "write-more", "write-more", "compact", "snapshot", "membership", "split"];
     for step in steps {
         assert!(!page.has_element(&by("guide-finished")), "{step}");
         page.click(&by(&format!("guide-{step}"))).await;

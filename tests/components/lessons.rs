@@ -19,7 +19,7 @@ fn first_step() -> LessonView {
             minutes: 5,
             reading: text.clone(),
             follow_up: text.clone(),
- follow_up_answer: None,
+            follow_up_answer: None,
             map: false,
         },
         steps: 3,

@@ -29,7 +29,7 @@ pub(crate) fn run(options: &Serve, steps: &mut Steps) -> Result<()> {
     TcpListener::bind((Ipv4Addr::LOCALHOST, port))
         .with_context(|| format!("port {port} is in use: choose another with --port"))?;
     let profile = if options.release { Profile::Release } else { Profile::Quick };
-    println!("Building the playground. On two cores, the first build takes about 5 minutes.");
+    println!("Building the playground. On two cores, the first build takes 5 to 10 minutes.");
     let mut trunk = Trunk::prepare(profile, steps)?.command("serve")?;
     steps.print_times();
     trunk.args(["--port", &port.to_string()]);

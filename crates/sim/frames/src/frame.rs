@@ -17,8 +17,8 @@ use serde::{Deserialize, Serialize};
 pub use self::{
     actors::{ClientMessage, SchedulerCommand, SchedulerCommandKind},
     data::{
-        DataRow, DataTable, NeighborTable, MAX_REGIONS_WITH_PAIRS, MAX_TABLE_KEYS, Median, ReplicaFrame,
-        SnapshotFrame, Standing,
+        DataRow, DataTable, MAX_REGIONS_WITH_PAIRS, MAX_TABLE_KEYS, Median, NeighborTable,
+        ReplicaFrame, SnapshotFrame, Standing,
     },
     delivery::{Decision, DeliveredMessage, MAX_FRAME_DELIVERIES, MessageFields},
     incident::{Incident, IncidentKind},

@@ -25,6 +25,8 @@ mod figures;
 #[cfg(test)]
 mod lessons;
 #[cfg(test)]
+mod narration;
+#[cfg(test)]
 mod positions;
 #[cfg(test)]
 mod screen;

@@ -4,7 +4,14 @@
 //! again after every round therefore never skips the start of a message.
 
 use frames::{MessageDetail, MessageFrame, OperationState, RegionFrame, action::Action};
-use types::{admin::AdminState, id::{OperationId, StoreId, RegionId}, raft::MessageKind, settings::Settings, store::{PeerMessage, RequestId, TransferMessage}, time::US_PER_MS};
+use types::{
+    admin::AdminState,
+    id::{OperationId, RegionId, StoreId},
+    raft::MessageKind,
+    settings::Settings,
+    store::{PeerMessage, RequestId, TransferMessage},
+    time::US_PER_MS,
+};
 
 use super::{Conductor, UI_CLIENT};
 use crate::queue::{Event, Flight};
@@ -90,7 +97,8 @@ impl Conductor {
     pub fn auto_speed_permille(&self) -> u32 {
         let activity = self.activity();
         let usual = activity.speed_permille(&self.settings);
-        let is_watched = matches!(activity, Activity::Messages { .. } | Activity::BetweenHeartbeats);
+        let is_watched =
+            matches!(activity, Activity::Messages { .. } | Activity::BetweenHeartbeats);
         let speed = match self.acted_on_region().filter(|_| is_watched) {
             Some(region) if self.is_delivering_snapshot(region) => usual / SNAPSHOT_SLOWDOWN,
             Some(region) if self.will_send_snapshot(region) => usual * SNAPSHOT_WAIT_SPEEDUP,

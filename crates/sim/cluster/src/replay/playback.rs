@@ -367,6 +367,10 @@ impl<N: Node> Playback<N> {
         Some(SegmentEnd::new(conductor, |store| machines.get(&store)?.node()))
     }
 
+    pub(super) fn current_conductor(&self) -> Option<&Conductor> {
+        self.current.as_ref().map(|(_, current)| &current.conductor)
+    }
+
     /// The UI state at the current position, showing `region` if it exists at that point.
     pub fn frame(&mut self, region: Option<RegionId>) -> Option<Frame> {
         let (_, current) = self.current.as_mut()?;

@@ -136,7 +136,7 @@ impl Playback<Server> {
 
         let request = Request::after(action, &replayer.conductor);
         // The displayed region may have been split off since. Its keys were then in its parent.
-        let key = self.current.as_ref().and_then(|now| now.conductor.region_start(region));
+        let key = self.current_conductor().and_then(|now| now.region_start(region));
         let then = key.and_then(|key| replayer.conductor.region_with_key(key));
         let mut tracer = Tracer::new(request, action.region().or(then).unwrap_or(region));
         tracer.on_action(action, action_moment(&replayer, at));

@@ -12,8 +12,8 @@ use types::{
 };
 
 use crate::support::{
-    Sim, act, change_setting, crash, frame, isolate, send_admin_command, split_command,
-    start_store, store, write,
+    Sim, act, change_setting, crash, frame, send_admin_command, split_command, start_store, store,
+    write,
 };
 
 const R1: RegionId = RegionId::new(1);

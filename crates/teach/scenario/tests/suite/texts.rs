@@ -56,7 +56,9 @@ fn lesson_texts_follow_style_rules() {
             }
         };
         let answer = lesson.follow_up_answer.as_ref().expect("the follow-up has an answer");
-        for (text, words) in [(title, 8), (summary, 20), (reading, 15), (follow_up, 25), (answer, 30)] {
+        for (text, words) in
+            [(title, 8), (summary, 20), (reading, 15), (follow_up, 25), (answer, 30)]
+        {
             check("about it".to_owned(), text, (words, 60));
         }
         for (nth, step) in (1..).zip(&scenario.steps) {

@@ -23,10 +23,6 @@ pub enum DisabledReason {
     SchedulerDown,
     /// The scheduler is loading its disk.
     SchedulerStarting,
-    /// The scheduler is paused.
-    SchedulerPaused,
-    /// The network between the scheduler and the region's leader is blocked.
-    SchedulerCut,
     /// The region has no leader.
     NoLeader,
     /// The leader cannot reach a quorum.
@@ -122,7 +118,7 @@ impl DisabledReason {
     pub fn why_topic(self, store: Option<StoreId>) -> Option<WhyTopic> {
         match self {
             Self::NoLeader => Some(WhyTopic::NoLeader),
-            Self::SchedulerDown | Self::SchedulerPaused => Some(WhyTopic::Role(StoreId::SCHEDULER)),
+            Self::SchedulerDown => Some(WhyTopic::Role(StoreId::SCHEDULER)),
             Self::Down | Self::Paused | Self::NoPeer | Self::IsLeader => store.map(WhyTopic::Role),
             Self::AlreadyIsolated => store.map(WhyTopic::Cut),
             _ => None,
@@ -141,8 +137,6 @@ impl DisabledReason {
             Self::NoScheduler => key!("why-no-scheduler"),
             Self::SchedulerDown => key!("why-scheduler-down"),
             Self::SchedulerStarting => key!("why-scheduler-starting"),
-            Self::SchedulerPaused => key!("why-scheduler-paused"),
-            Self::SchedulerCut => key!("why-scheduler-cut"),
             Self::NoLeader => key!("why-no-leader"),
             Self::NoQuorum => key!("why-no-quorum"),
             Self::EnoughReplicas => key!("why-enough-replicas"),

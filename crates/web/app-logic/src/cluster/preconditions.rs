@@ -72,27 +72,6 @@ impl<'a> Cluster<'a> {
         }
     }
 
-    /// Checks that the scheduler can act now: it must reach the leader, and the region must be able
-    /// to commit.
-    ///
-    /// # Errors
-    ///
-    /// Returns the reason why the scheduler cannot act.
-    pub(crate) fn ensure_scheduler_can_act(self) -> Result<(), DisabledReason> {
-        if self.process_state(StoreId::SCHEDULER) == Some(ProcessStatus::Paused) {
-            return Err(DisabledReason::SchedulerPaused);
-        }
-        if self.is_scheduler_isolated() {
-            return Err(DisabledReason::SchedulerCut);
-        }
-        let leader = self.region_leader()?;
-        let ways = [(leader, StoreId::SCHEDULER), (StoreId::SCHEDULER, leader)];
-        if ways.iter().any(|way| self.blocked_links().contains(way)) {
-            return Err(DisabledReason::SchedulerCut);
-        }
-        self.ensure_leader_has_quorum(leader)
-    }
-
     pub(crate) fn ensure_leader_has_quorum(self, leader: StoreId) -> Result<(), DisabledReason> {
         let all = self.stores();
         let group = self.active_partition().iter().find(|group| group.contains(&leader));

@@ -1,6 +1,13 @@
 //! Brings a cluster that has just opened to the state that the URL asks for.
 
-use crate::{Effect, Model, features::{embed::HostMsg, request::Request, map::StageMode}, model::reload::Standing, run::{DeferredAction, Source, notices::PageNotice, queries::Purpose, speed::Speed, SharedView}, Msg};
+use crate::{
+    Effect, Model, Msg,
+    features::{embed::HostMsg, map::StageMode, request::Request},
+    model::reload::Standing,
+    run::{
+        DeferredAction, SharedView, Source, notices::PageNotice, queries::Purpose, speed::Speed,
+    },
+};
 use protocol::{Run, ScriptFailure, ToConductor, lesson::ToLesson};
 
 /// The default speed for a scenario, in thousandths of real time. Slow enough to follow messages.

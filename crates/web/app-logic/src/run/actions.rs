@@ -2,7 +2,7 @@
 
 use crate::{
     Effect,
-    run::{Session, notices::PageNotice, queries::Purpose},
+    run::{Session, queries::Purpose},
 };
 use frames::action::Action;
 use lab_protocol::{StageRequest, ToLab};

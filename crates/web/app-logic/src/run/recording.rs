@@ -9,7 +9,10 @@ use protocol::{
 };
 use types::{id::StoreId, time::VirtualTime};
 
-use crate::{run::{RunState, Session, TraceRun, Waypoint, history::History}, cluster::stalls::Stalls};
+use crate::{
+    cluster::stalls::Stalls,
+    run::{RunState, Session, TraceRun, Waypoint, history::History},
+};
 
 #[derive(Debug, Clone, PartialEq)]
 pub struct Recording {

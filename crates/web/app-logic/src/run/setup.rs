@@ -10,7 +10,15 @@ use protocol::{
 };
 use types::settings::{SettingError, SettingSpec, Settings, TABLE};
 
-use crate::{run::{options::{self, Options}, theme::Theme, url::{is_custom_file, url_param}, SharedView}, text::format::truncate};
+use crate::{
+    run::{
+        SharedView,
+        options::{self, Options},
+        theme::Theme,
+        url::{is_custom_file, url_param},
+    },
+    text::format::truncate,
+};
 
 /// The parsed URL parameters.
 #[derive(Debug, Clone, PartialEq, Eq)]

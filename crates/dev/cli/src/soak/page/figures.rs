@@ -8,14 +8,21 @@ use app_logic::{
         caption::Caption,
         challenges::ChallengeView,
         embed::{CaptionsView, Figure, reset_figure},
+        map::StageMode,
         playback::PlayerMsg,
+        regions::RegionMsg,
+        share::{ShareMsg, SharedMoment},
         stage::Scene,
     },
     run::setup::Setup,
 };
 use frames::action::Action;
 use protocol::BUILT_IN_SCENARIOS;
-use types::{id::StoreId, time::VirtualTime};
+use types::{
+    id::{RegionId, StoreId},
+    scheduler::OperatorRequest,
+    time::VirtualTime,
+};
 
 use super::{
     browser::Browser,
@@ -136,4 +143,29 @@ fn goal_in_url_gets_the_challenge_panel() {
     let browser = open_embed("goal=leads(S2)");
     assert!(Figure::new(&browser.page).has_challenge);
     assert!(ChallengeView::new(&browser.page).is_some());
+}
+
+#[test]
+fn link_opens_with_the_view_and_selection_of_its_author() {
+    let mut author = Browser::open(Setup::default());
+    author.wait_ms(2_000);
+    let request = OperatorRequest::Split { region: RegionId::new(1), key: Some("m".into()) };
+    author.send(Msg::Act(Action::Operator { request }));
+    author.wait_ms(2_000);
+    author.send(RegionMsg::Show(RegionId::new(2)));
+    author.send(Msg::StageMode(StageMode::Map));
+    author.send(ShareMsg::CreateLink);
+    let link = SharedMoment::new(&author.page).expect("the link is ready").url("");
+
+    for query in ["", "embed=1"] {
+        let mut setup = Setup::from_query(query);
+        setup.read_fragment(&link);
+        let reader = Browser::open(setup);
+        assert_eq!(StageMode::shown(&reader.page), StageMode::Map, "{query}");
+        // The stand-in does not continue the run in an embed.
+        if query.is_empty() {
+            assert_eq!(reader.page.session.frame().map(|frame| frame.region.id.get()), Some(2));
+            assert_eq!(reader.page.session.selected(), author.page.session.selected());
+        }
+    }
 }

@@ -3,12 +3,14 @@
 use std::collections::BTreeSet;
 
 use anyhow::{Result, ensure};
-use app_logic::{
-    commands::{self, DisabledReason},
-    run::notices::PageNotice,
-};
+use app_logic::commands;
 use frames::action::Action;
-use types::{id::{RegionId, StoreId}, settings::Settings, store::Command, admin::{AdminError, AdminState}};
+use types::{
+    admin::{AdminError, AdminState},
+    id::{RegionId, StoreId},
+    settings::Settings,
+    store::Command,
+};
 
 use super::{
     checks::{self, Goal},

@@ -3,7 +3,10 @@
 use std::collections::BTreeSet;
 
 use bytes::Bytes;
-use frames::{DataRow, DataTable, MAX_REGIONS_WITH_PAIRS, MAX_TABLE_KEYS, MessageFrame, ReplicaFrame, SnapshotFrame, NeighborTable, RegionFrame};
+use frames::{
+    DataRow, DataTable, MAX_REGIONS_WITH_PAIRS, MAX_TABLE_KEYS, MessageFrame, NeighborTable,
+    RegionFrame, ReplicaFrame, SnapshotFrame,
+};
 use types::{
     data::{DataKey, MAX_SUMMARY_PAIRS},
     id::{RegionId, StoreId},

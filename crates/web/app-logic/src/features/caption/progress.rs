@@ -1,6 +1,8 @@
 //! The phases of an administrative request that is in progress.
 
-use frames::{EntrySummary, OperationState, SchedulerCommandKind, StoreFrame, action::Action};
+use frames::{
+    EntrySummary, OperationState, ProcessStatus, SchedulerCommandKind, StoreFrame, action::Action,
+};
 use i18n::{key, message};
 use types::{
     id::StoreId,
@@ -143,6 +145,9 @@ impl Report<'_> {
                 _ if has_changed => message!("caption-request-applying"),
                 _ => store_message(key!("caption-request-at-store"), *store),
             },
+            _ if self.frame.scheduler == Some(ProcessStatus::Paused) => {
+                message!("caption-scheduler-paused")
+            }
             _ if has_changed => message!("caption-request-reporting"),
             _ => message!("caption-request-at-scheduler"),
         }

@@ -7,7 +7,7 @@ use frames::{
 use i18n::{key, message};
 use types::id::StoreId;
 
-use super::{Caption, NEWS_US, report::Report, snapshot, store_message, result::describe_split};
+use super::{Caption, NEWS_US, report::Report, result::describe_split, snapshot, store_message};
 use crate::{
     features::logs::labels,
     text::{Arg, Message, format::join_stores},

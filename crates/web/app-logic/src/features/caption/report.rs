@@ -18,7 +18,11 @@ use super::{
     leadership::{Leadership, find_store, is_running},
     snapshot, store_message,
 };
-use crate::text::{Message, admin::{describe_error, describe_failure}, variants::describe_action};
+use crate::text::{
+    Message,
+    admin::{describe_error, describe_failure},
+    variants::describe_action,
+};
 
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Report<'a> {

@@ -1,8 +1,17 @@
 //! The sentences that state what the latest action has changed.
 
-use frames::{ProcessStatus, RegionEventKind, action::{Action, MessageAction}, Frame};
+use frames::{
+    Frame, ProcessStatus, RegionEventKind,
+    action::{Action, MessageAction},
+};
 use i18n::{format::display_bytes, key, message};
-use types::{admin::AdminState, id::{PeerId, RegionId, StoreId}, scheduler::{OperatorRequest, OperatorStep}, store::{AdminCommand, Region}, data::DataKey};
+use types::{
+    admin::AdminState,
+    data::DataKey,
+    id::{PeerId, RegionId, StoreId},
+    scheduler::{OperatorRequest, OperatorStep},
+    store::{AdminCommand, Region},
+};
 
 use super::{
     Caption,
@@ -10,7 +19,10 @@ use super::{
     report::Report,
     snapshot, store_message,
 };
-use crate::{features::regions::describe_range, text::{Message, format::join_stores, variants::describe_action, Arg}};
+use crate::{
+    features::regions::describe_range,
+    text::{Arg, Message, format::join_stores, variants::describe_action},
+};
 
 impl Report<'_> {
     /// The result in one short sentence.

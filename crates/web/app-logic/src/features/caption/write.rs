@@ -67,9 +67,11 @@ impl<'a> Write<'a> {
             OperationState::Unknown { .. } => {
                 let cut_off = self.proposer().filter(|store| !reaches_quorum(self.frame, store));
                 Caption::new(self.message(key!("caption-write-unknown")))
-                    .details(cut_off.map(|store| {
-                        store_message(key!("caption-write-no-majority"), store.id)
-                    }))
+                    .details(
+                        cut_off.map(|store| {
+                            store_message(key!("caption-write-no-majority"), store.id)
+                        }),
+                    )
                     .detail(message!("caption-write-may-commit"))
                     .warning()
             }

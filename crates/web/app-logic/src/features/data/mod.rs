@@ -13,7 +13,14 @@ use types::{
 };
 
 pub use self::{neighbor::Neighbor, strip::Strip};
-use crate::{text::{Arg, Message, data::display_excerpt, format::{column_family_prefix, display_bytes, format_size, group_digits}}, features::regions::region_color};
+use crate::{
+    features::regions::region_color,
+    text::{
+        Arg, Message,
+        data::display_excerpt,
+        format::{column_family_prefix, display_bytes, format_size, group_digits},
+    },
+};
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct DataView {

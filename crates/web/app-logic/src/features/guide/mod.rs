@@ -6,8 +6,8 @@ mod tests;
 
 use std::rc::Rc;
 
-use i18n::Key;
 use frames::Frame;
+use i18n::Key;
 
 use crate::{
     Effect, Msg, Page,

@@ -88,7 +88,7 @@ pub(crate) mod tests {
                 minutes: 3,
                 reading: text(),
                 follow_up: text(),
- follow_up_answer: None,
+                follow_up_answer: None,
                 map: false,
             },
             steps: 6,

@@ -5,8 +5,8 @@ pub(crate) mod update;
 
 use self::figure::{Draft, Edits};
 pub use self::{figure::FigureForm, update::ShareMsg};
-use crate::{Page, run::SharedView, features::map::StageMode};
 pub use crate::run::effect::Picture;
+use crate::{Page, features::map::StageMode, run::SharedView};
 
 /// The state of the *Share* dialog.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -94,7 +94,7 @@ fn view_suffix(page: &Page) -> String {
     let leader = page.cluster().leader().map(|leader| leader.id);
     let view = SharedView {
         region: frame.map(|frame| frame.region.id),
-        store: page.session.selected().filter(|store| Some(*store) != leader),
+        store: page.session.selected().filter(|store| frame.is_some() || Some(*store) != leader),
         is_map: StageMode::shown(page) == StageMode::Map,
     };
     view.to_suffix()

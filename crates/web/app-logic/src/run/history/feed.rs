@@ -102,7 +102,9 @@ impl Line {
             What::Fact(fact) => Some(fact.store),
             What::Late(store) => Some(*store),
             // User actions can affect any store, so they always match.
-            What::Action(_) | What::Links { .. } | What::Skipped(_) | What::Reloaded => filter.store,
+            What::Action(_) | What::Links { .. } | What::Skipped(_) | What::Reloaded => {
+                filter.store
+            }
         };
         let is_kind = filter.kind.is_none_or(|kind| self.kind() == kind);
         is_kind && (filter.store.is_none() || store == filter.store)

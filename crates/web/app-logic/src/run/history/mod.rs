@@ -9,7 +9,10 @@ pub mod timeline;
 use std::collections::BTreeMap;
 
 use frames::{Frame, ProcessStatus, StoreFrame, TimelineItem, action::Action};
-use types::{id::StoreId, time::{US_PER_MS, VirtualTime}};
+use types::{
+    id::StoreId,
+    time::{US_PER_MS, VirtualTime},
+};
 
 use self::{feed::Feed, timeline::Timeline};
 use crate::{

@@ -101,6 +101,7 @@ caption-transfer-rule = The leader brings its successor up to date, and has it s
 caption-request-at-store = The request goes to { $store } first.
 caption-request-at-scheduler = The request goes to the scheduler, which sends each step to the leader.
 caption-request-entry = The change is log entry { $index }.
+caption-scheduler-paused = The scheduler is paused, so the request waits.
 caption-balancing = The scheduler is balancing the stores.
 caption-balanced = The scheduler has finished balancing.
 caption-adjusting = The scheduler is adjusting the replicas.

@@ -93,6 +93,7 @@ caption-transfer-rule = Leader 先让继任者追上日志，再让它发起选�
 caption-request-at-store = 请求先发给 { $store }。
 caption-request-at-scheduler = 请求先发给调度器，再由它把每一步发给 Leader。
 caption-request-entry = 这项变更是第 { $index } 条日志。
+caption-scheduler-paused = 调度器已暂停，所以请求在等待。
 caption-balancing = 调度器正在均衡各节点。
 caption-balanced = 调度器已完成均衡。
 caption-adjusting = 调度器正在调整副本。

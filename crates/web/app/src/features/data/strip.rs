@@ -1,10 +1,16 @@
 //! The data in one line, for a phone, where the table is in a closed sheet.
 
-use app_logic::features::{data::{Contents, DataView, Strip, Neighbor}, side_panel::{SidePanelMsg, Tab}};
+use app_logic::features::{
+    data::{Contents, DataView, Neighbor, Strip},
+    side_panel::{SidePanelMsg, Tab},
+};
 use i18n::message;
 use yew::prelude::*;
 
-use crate::{hooks::{use_dispatch, use_selector, use_translation}, features::regions::region_class};
+use crate::{
+    features::regions::region_class,
+    hooks::{use_dispatch, use_selector, use_translation},
+};
 
 /// The pairs of the most advanced replica. A tap opens the table.
 #[function_component]

@@ -13,7 +13,11 @@ use i18n::{key, message};
 use types::id::RegionId;
 use yew::prelude::*;
 
-use crate::{hooks::{use_selector, use_translation, use_dispatch}, ui::Icon, features::regions::region_class};
+use crate::{
+    features::regions::region_class,
+    hooks::{use_dispatch, use_selector, use_translation},
+    ui::Icon,
+};
 
 /// With more stores than this, the rows are lower, as in the table of logs.
 const MAX_TALL_ROWS: usize = 5;
@@ -27,7 +31,8 @@ pub fn DataTable() -> Html {
         return Html::default();
     };
     let without_replica = view.stores_without_replica();
-    let rows: Vec<_> = view.rows.iter().filter(|row| !without_replica.contains(&row.store)).collect();
+    let rows: Vec<_> =
+        view.rows.iter().filter(|row| !without_replica.contains(&row.store)).collect();
     let width = view.columns.len().max(1)
         + view.neighbors().map(|other| other.columns.len().max(1)).sum::<usize>();
     let class = classes!(
@@ -131,7 +136,9 @@ struct RegionHeadingProps {
 }
 
 #[function_component]
-fn RegionHeading(&RegionHeadingProps { region, color, keys, is_shown }: &RegionHeadingProps) -> Html {
+fn RegionHeading(
+    &RegionHeadingProps { region, color, keys, is_shown }: &RegionHeadingProps,
+) -> Html {
     let dispatch = use_dispatch();
     html! {
         <th scope="colgroup" colspan={keys.max(1).to_string()}>

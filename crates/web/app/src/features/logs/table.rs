@@ -2,7 +2,10 @@
 
 use std::rc::Rc;
 
-use app_logic::{features::logs::{Columns, Direction, EntryId, LogsView, Space}, text::format::join_stores};
+use app_logic::{
+    features::logs::{Columns, Direction, EntryId, LogsView, Space},
+    text::format::join_stores,
+};
 use frames::WhyTopic;
 use i18n::{key, message};
 use wasm_bindgen::JsCast;
@@ -72,7 +75,8 @@ pub fn LogsTable(props: &LogsTableProps) -> Html {
         None => t.t(key!("log-heading")),
     };
     let without_replica = logs.stores_without_replica();
-    let rows: Vec<_> = logs.rows.iter().filter(|row| !without_replica.contains(&row.store)).collect();
+    let rows: Vec<_> =
+        logs.rows.iter().filter(|row| !without_replica.contains(&row.store)).collect();
     let class = classes!(
         "logs",
         columns.terms_only.then_some("logs--terms-only"),

@@ -23,7 +23,6 @@ use crate::{
         regions::RegionMsg,
     },
     fixtures::{frame, store},
-    run::notices::PageNotice,
 };
 
 const S1: StoreId = StoreId::new(1);
@@ -349,27 +348,6 @@ fn add_peer_is_disabled_at_replica_target() {
     kept(&mut frame);
     let model = open_page(frame);
     assert!(move_peer_action(model.cluster(), S2, S4).is_ok());
-}
-
-#[test]
-fn blocked_operator_reports_reason() {
-    let notice_for = |change: &dyn Fn(&mut Frame)| {
-        let mut frame = frame_with_two_regions();
-        change(&mut frame);
-        let mut model = open_page(frame);
-        assert_eq!(dispatch(&mut model, Msg::Run(commands::ADD_PEER.on(S4))).len(), 1);
-        model.session.notices.pop().map(|notice| notice.what)
-    };
-    assert_eq!(notice_for(&|_| {}), None);
-    let waits = |reason| Some(PageNotice::Waits(reason));
-    let cut_off = |frame: &mut Frame| frame.blocked = vec![(S1, StoreId::SCHEDULER)];
-    assert_eq!(notice_for(&cut_off), waits(DisabledReason::SchedulerCut));
-    let paused = |frame: &mut Frame| frame.scheduler = Some(ProcessStatus::Paused);
-    assert_eq!(notice_for(&paused), waits(DisabledReason::SchedulerPaused));
-    let alone = |frame: &mut Frame| frame.cut = vec![vec![S1, S4], vec![S2, StoreId::new(3)]];
-    assert_eq!(notice_for(&alone), waits(DisabledReason::NoQuorum));
-    let leaderless = |frame: &mut Frame| frame.stores[0].role = Role::Follower;
-    assert_eq!(notice_for(&leaderless), waits(DisabledReason::NoLeader));
 }
 
 #[test]
