@@ -1,5 +1,5 @@
 //! The main user journeys. `cargo xtask test` runs those that are not ignored, and `.ci/release`
-//! runs all of them in both browsers.
+//! runs all of them in Chromium, Firefox and WebKit.
 
 mod accessibility;
 mod basics;
@@ -15,3 +15,4 @@ mod operations;
 mod share_link;
 mod submissions;
 mod tour;
+mod webkit;

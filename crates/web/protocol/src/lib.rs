@@ -668,15 +668,9 @@ pub enum FromConductor {
 pub enum Notice {
     /// The cluster could not be opened.
     CannotOpen(OpenError),
-    /// A disk write failed. The store will retry.
-    DiskRefused {
-        /// The affected store.
-        store: StoreId,
-        /// The browser's error.
-        reason: String,
-    },
-    /// Saving the cluster failed. The stores keep running, and the conductor will retry.
-    Unsaved {
+    /// The browser has refused a write, which is being retried. If it has lost its connection to
+    /// IndexedDB, only a reload helps.
+    StorageFailed {
         /// The browser's error.
         reason: String,
     },

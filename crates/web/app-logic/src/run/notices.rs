@@ -55,6 +55,15 @@ pub enum PageNotice {
 }
 
 impl PageNotice {
+    /// The browser's error, if its storage has failed. Every store then reports its own.
+    #[must_use]
+    pub fn storage_error(&self) -> Option<&str> {
+        match self {
+            Self::Notice(Notice::StorageFailed { reason }) => Some(reason),
+            _ => None,
+        }
+    }
+
     #[must_use]
     pub fn is_failure_of(&self, request: AdminId) -> bool {
         matches!(self, Self::AdminFailed(failed) if failed.id == request)
@@ -67,7 +76,10 @@ impl Session {
         if matches!(what, PageNotice::Host(_)) {
             self.notices.retain(|notice| !matches!(notice.what, PageNotice::Host(_)));
         }
-        if self.notices.iter().any(|notice| notice.what == what) {
+        let is_repeat = |shown: &ShownNotice| {
+            shown.what == what || shown.what.storage_error().and(what.storage_error()).is_some()
+        };
+        if self.notices.iter().any(is_repeat) {
             return;
         }
         let number = self.next_notice;

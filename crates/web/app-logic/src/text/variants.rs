@@ -414,13 +414,7 @@ pub fn describe_open_error(error: &OpenError) -> Message {
 pub(crate) fn describe_notice(notice: &Notice) -> Vec<Message> {
     match notice {
         Notice::CannotOpen(error) => vec![describe_open_error(error)],
-        Notice::DiskRefused { store, reason } => {
-            vec![message!(
-                store_message(key!("notice-disk-refused"), *store),
-                reason = reason.clone()
-            )]
-        }
-        Notice::Unsaved { reason } => vec![with_reason(key!("notice-unsaved"), reason)],
+        Notice::StorageFailed { .. } => vec![message!("notice-storage-failed")],
         Notice::SavedByOtherEngine { engine } => {
             vec![message!("notice-other-engine", engine = u64::from(*engine))]
         }

@@ -167,7 +167,7 @@ impl Live {
                     self.set_storage_full(None, true);
                 } else if autosave.reported_error.as_ref() != Some(&reason) {
                     autosave.reported_error = Some(reason.clone());
-                    send_notice(Notice::Unsaved { reason });
+                    send_notice(Notice::StorageFailed { reason });
                 }
             }
         }

@@ -118,7 +118,7 @@ impl Live {
                 if error.into_stop().is_some() {
                     break;
                 }
-                send_notice(Notice::DiskRefused { store, reason });
+                send_notice(Notice::StorageFailed { reason });
                 TimeoutFuture::new(RETRY_DELAY_MS).await;
             }
             if let Some(host) = host.upgrade() {

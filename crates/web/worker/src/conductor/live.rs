@@ -318,7 +318,7 @@ impl Live {
             }
             FromStore::StorageFull => self.set_storage_full(Some(store), true),
             FromStore::DiskLocked => send_notice(Notice::DiskLocked),
-            FromStore::DiskRefused { reason } => send_notice(Notice::DiskRefused { store, reason }),
+            FromStore::DiskRefused { reason } => send_notice(Notice::StorageFailed { reason }),
             FromStore::Ended(stop) => self.on_store_worker_exit(store, stop),
             FromStore::View(question, view) => self.queries.on_view_response(question, view),
             FromStore::Hash(question, hash) => self.queries.on_hash_response(question, hash),

@@ -5,12 +5,7 @@ mod notice;
 mod waits;
 mod warnings;
 
-use app_logic::{
-    Msg, Page,
-    features::notices::{describe_page_notice, describe_setup_error},
-    run::notices::{PageNotice, ShownNotice},
-    text::format::{MAX_MESSAGE_CHARS, elide_middle},
-};
+use app_logic::{Msg, Page, features::notices::{describe_page_notice, describe_setup_error}, run::notices::{PageNotice, ShownNotice}, text::format::{MAX_MESSAGE_CHARS, elide_middle}, LifecycleMsg};
 use i18n::{Locale, key};
 use protocol::ReplayError;
 use yew::prelude::*;
@@ -20,10 +15,7 @@ use self::{
     waits::{OpenAnotherCluster, SlowStorageWarning},
     warnings::{ElectionWarning, SettingsWarning, StorageWarning},
 };
-use crate::{
-    hooks::{use_dispatch, use_selector, use_translation},
-    platform::browser,
-};
+use crate::{hooks::{use_dispatch, use_selector, use_translation}, platform::browser, ui::Button};
 
 pub use self::{blocking_screen::BlockingScreen, waits::DownloadWarning};
 
@@ -48,6 +40,13 @@ pub fn Notices() -> Html {
                 { elide_middle(&notice_text(&t, what), MAX_MESSAGE_CHARS) }
                 if *what == PageNotice::Notice(protocol::Notice::DiskLocked) {
                     <OpenAnotherCluster />
+                }
+                if let Some(error) = what.storage_error() {
+                    { " " }
+                    <Button small=true test_id="storage-failed-reload" title={error.to_owned()}
+                        onclick={dispatch.on(LifecycleMsg::Reload)}>
+                        { t.t(key!("blocked-reload")) }
+                    </Button>
                 }
             </Notice>
         }

@@ -1,5 +1,6 @@
 //! Exports part of the page as an image for slides: an SVG file, or a PNG file at twice the size.
 
+use gloo_timers::future::TimeoutFuture;
 use app_logic::{features::share::Picture, text::decimals::px};
 use js_sys::{Array, Function, Promise, encode_uri_component};
 use wasm_bindgen::prelude::*;
@@ -20,6 +21,8 @@ const TITLE_HEIGHT: f64 = 36.0;
 const MARGIN: f64 = 16.0;
 /// Image pixels per CSS pixel in a PNG file.
 const PNG_SCALE: f64 = 2.0;
+const NESTED_IMAGE_DELAY_MS: u32 = 200;
+
 /// Selects the controls, which are omitted from the image.
 const CONTROLS: &str = ".button, .stage__menu-button";
 const PAGE_STYLE: &str =
@@ -149,7 +152,13 @@ async fn download_png(name: &str, svg: &Svg) -> Result<(), JsValue> {
     canvas.set_height(height as u32);
     let context = canvas.get_context("2d")?.ok_or("no canvas context")?;
     let context: CanvasRenderingContext2d = context.unchecked_into();
-    context.draw_image_with_html_image_element_and_dw_and_dh(&image, 0.0, 0.0, width, height)?;
+    let draw =
+        || context.draw_image_with_html_image_element_and_dw_and_dh(&image, 0.0, 0.0, width, height);
+    // WebKit loads the images inside an SVG image only after `decode` has resolved, and has no
+    // event for that (WebKit bug 39059).
+    draw()?;
+    TimeoutFuture::new(NESTED_IMAGE_DELAY_MS).await;
+    draw()?;
 
     let mut started = Ok(());
     let blob = Promise::new(&mut |resolve, _| started = canvas.to_blob(&resolve));

@@ -1,0 +1,68 @@
+//! Behavior in which WebKit differs from the other browsers.
+
+use std::collections::BTreeMap;
+
+use anyhow::{Result, ensure};
+use tests::harness::{Hosting, Options, Page, TIMEOUT, by, run_parallel, until};
+
+/// iOS ends the process that serves IndexedDB while a tab is in the background.
+#[tokio::test]
+async fn lost_indexed_db_asks_for_one_reload() -> Result<()> {
+    run_parallel(|fixture| async move {
+        let page = fixture.live_page("").await?;
+        page.put("a", "1").await?;
+        page.session.kill_network_process()?;
+        page.click(&by("do-write")).await?;
+        page.find(&by("storage-failed-reload")).await?;
+        let count = "return document.querySelectorAll('[data-testid=notice]').length";
+        ensure!(page.eval::<u64>(count, &[]).await? == 1, "errors pile up");
+        page.open().await?;
+        page.put("b", "2").await
+    })
+    .await
+}
+
+#[tokio::test]
+async fn embed_starts_in_a_sandbox_with_its_origin() -> Result<()> {
+    run_parallel(|fixture| async move {
+        let html = format!(
+            "<!doctype html><title>Course</title><iframe width=\"800\" height=\"600\" \
+             sandbox=\"allow-scripts allow-same-origin\" src=\"{}\"></iframe>",
+            fixture.page_url("&embed=1&scenario=figure-8").replace('&', "&amp;")
+        );
+        let pages = BTreeMap::from([("/course.html".to_owned(), html.into_bytes())]);
+        let host = fixture.serve(Hosting { pages, ..Hosting::default() }).await?;
+        let session = fixture.browser(&Options::default()).await?;
+        let page = Page::new(session, &host.url("/course.html"));
+        page.session.driver.goto(page.url.as_str()).await?;
+        page.session.driver.enter_frame(0).await?;
+        page.find(&by("stage-caption")).await.map(drop)
+    })
+    .await
+}
+
+/// Messages and timers are on a canvas, which the export nests in an SVG image.
+#[tokio::test]
+async fn first_png_export_is_complete() -> Result<()> {
+    const KEEP_EXPORTS: &str = "window.exports = [];
+        HTMLCanvasElement.prototype.toBlob = function () { exports.push(this.toDataURL()); };";
+    run_parallel(|fixture| async move {
+        let page = fixture.live_page("").await?;
+        page.wait_for_leader().await?;
+        page.pause().await?;
+        page.eval::<()>(KEEP_EXPORTS, &[]).await?;
+        page.click(&by("share-open")).await?;
+        page.find(&by("share-link")).await?;
+        for count in 1..=2 {
+            page.click(&by("picture-stage-png")).await?;
+            until("the picture is drawn", TIMEOUT, || async {
+                Ok((page.eval::<u64>("return exports.length", &[]).await? == count).then_some(()))
+            })
+            .await?;
+        }
+        let is_same = page.eval::<bool>("return exports[0] === exports[1]", &[]).await?;
+        ensure!(is_same, "the first export lacks something");
+        Ok(())
+    })
+    .await
+}
