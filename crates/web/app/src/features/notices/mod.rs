@@ -5,7 +5,7 @@ mod notice;
 mod waits;
 mod warnings;
 
-use app_logic::{Msg, Page, features::notices::{describe_page_notice, describe_setup_error}, run::notices::{PageNotice, ShownNotice}, text::format::{MAX_MESSAGE_CHARS, elide_middle}, LifecycleMsg};
+use app_logic::{Msg, Page, features::{notices::{describe_page_notice, describe_setup_error}, settings::LifecycleMsg}, run::notices::{PageNotice, ShownNotice}, text::format::{MAX_MESSAGE_CHARS, elide_middle}};
 use i18n::{Locale, key};
 use protocol::ReplayError;
 use yew::prelude::*;
