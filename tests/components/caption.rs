@@ -102,7 +102,7 @@ async fn split_and_removal_report_ranges_and_voters() {
     let request = OperatorRequest::Split { region, key };
     let text = perform(&mut page, Msg::Act(Action::Operator { request })).await;
     let new = page.frame().regions[1].region.id;
-    let expected = format!("R1 split into R1 and {new}. R1 keeps the keys before m");
+    let expected = format!("R1 split at m. A new Raft group, {new}, now holds");
     assert!(text.starts_with(&expected), "{text}");
     page.inspect(page.followers()[0], "raft").await;
     assert_eq!(changed_field(&page, "range"), "all keys → [\"\", m)");
@@ -111,7 +111,8 @@ async fn split_and_removal_report_ranges_and_voters() {
     let text = perform(&mut page, Msg::Run(commands::REMOVE_PEER.on(store))).await;
     let others = ["S1", "S2", "S3"].into_iter().filter(|name| *name != store.to_string());
     let others = Vec::from_iter(others).join(" ");
-    let expected = format!("{store} is no longer a voter. The voters are {others},");
+    let expected =
+        format!("{store} left the region, and deleted its data. The voters are {others},");
     assert!(text.starts_with(&expected), "{text}");
 }
 
@@ -151,10 +152,7 @@ async fn replica_that_scheduler_moves_is_narrated() {
     page.act(Action::Crash { store }).await;
     page.run_until(|frame| frame.region.peer_on(store).is_none().then_some(())).await;
     let title = page.text(&by("report-title"));
-    assert!(
-        title.starts_with(&format!("The scheduler moved a replica of R1 from {store}")),
-        "{title}"
-    );
+    assert!(title.starts_with("The scheduler has replaced the lost replicas"), "{title}");
 
     page.act(Action::Start { store }).await;
     page.wait_for_store(store, |store| store.peer.is_none() && store.status == ProcessStatus::Up)

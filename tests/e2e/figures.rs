@@ -86,13 +86,14 @@ async fn iframe_survives_allowlist_and_steps_through_stages() -> Result<()> {
         for (button, letter, leader) in [
             ("player-next", 'b', "5"),
             ("player-back", 'a', "1"),
-            ("transport-play", 'b', "5"),
+            ("player-next", 'b', "5"),
             ("do-reset", 'a', "1"),
-            ("transport-play", 'b', "5"),
         ] {
             page.click(&by(button)).await?;
             wait_for_stage(&page, letter, leader).await?;
         }
+        page.click(&by("transport-play")).await?;
+        page.wait_for_data(&by("store").with("store", "5"), "role", "leader").await?;
 
         // The allowlist has removed `loading="lazy"`, but the second figure waits anyway.
         driver.enter_default_frame().await?;

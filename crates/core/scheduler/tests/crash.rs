@@ -55,6 +55,7 @@ fn ids_are_not_allocated_before_reservation() {
     assert_eq!(rig.request_operator(request), []);
     assert_eq!(rig.send_heartbeat(&heartbeat(&first_region())), []);
     rig.complete_write();
+    rig.complete_write();
     assert_eq!(rig.send_heartbeat(&heartbeat(&first_region())).len(), 1);
 }
 

@@ -699,7 +699,7 @@ impl Client {
         else {
             return;
         };
-        let command = generator.generate_command(event);
+        let command = generator.generate_command(self.id, event);
         if let Some(open_max) = generator.max_open_operations() {
             self.schedule_next_operation(ctx);
             let open = self.operations.values().filter(|operation| operation.is_open()).count();

@@ -129,9 +129,7 @@ impl Conductor {
         }
         match self.start_progress(&action) {
             // The leader notices a crash only after an election timeout.
-            Some(Progress {
-                goal: AdminGoal::Snapshot(store) | AdminGoal::Leader(store), ..
-            }) if !self.is_alive(store) => {
+            Some(Progress { goal: AdminGoal::Snapshot(store), .. }) if !self.is_alive(store) => {
                 self.report_request(id, AdminState::Failed(AdminError::StoreDown(store)));
                 delivered.input = Input::Wake;
             }

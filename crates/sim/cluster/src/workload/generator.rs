@@ -163,9 +163,9 @@ impl OperationGenerator {
         }
     }
 
-    /// Generates a random command. An event starts at most one operation, so values that are named
-    /// after it are unique.
-    pub(crate) fn generate_command(&mut self, event: EventId) -> Command {
+    /// Generates a random command. Written values include the event ID, so they are
+    /// unique.
+    pub(crate) fn generate_command(&mut self, client: ClientId, event: EventId) -> Command {
         let key = self.random_key();
         let mut left = self.rng.below(1_000);
         // Pick a command type by subtracting each share from the random number in turn.
@@ -175,9 +175,11 @@ impl OperationGenerator {
             left = left.saturating_sub(share);
             hit
         };
-        let name = match event.segment {
-            1 => format!("v{}", event.seq),
-            segment => format!("v{}-{segment}", event.seq),
+        // The user's values must fit in a table cell. An event starts at most one operation.
+        let name = match (self.value_bytes, event.segment) {
+            (None, _) => format!("{client}@{event}"),
+            (Some(_), 1) => format!("v{}", event.seq),
+            (Some(_), segment) => format!("v{}-{segment}", event.seq),
         };
         if picks(self.plan.put_permille) {
             let size = self.value_bytes.unwrap_or(0) as usize;

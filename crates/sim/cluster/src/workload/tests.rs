@@ -21,7 +21,7 @@ fn new_generator(plan: WorkloadPlan) -> OperationGenerator {
 fn generate_commands(plan: WorkloadPlan) -> Vec<Command> {
     let mut generator = new_generator(plan);
     let event = |seq| EventId { segment: 1, seq };
-    let draw = |seq| generator.generate_command(event(seq));
+    let draw = |seq| generator.generate_command(ClientId::new(2), event(seq));
     (1..=1_000).map(draw).collect()
 }
 
@@ -138,7 +138,7 @@ fn compare_and_set_expects_last_seen_value() {
     let mut seq = 0;
     let mut next = |generator: &mut OperationGenerator| {
         seq += 1;
-        generator.generate_command(EventId { segment: 1, seq })
+        generator.generate_command(ClientId::new(2), EventId { segment: 1, seq })
     };
     let expected = |command: &Command| match command {
         Command::CompareAndSet { expected, .. } => expected.clone(),

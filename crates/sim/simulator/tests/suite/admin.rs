@@ -102,7 +102,6 @@ fn store_rejects_admin_command_with_reason() {
         (S1, change_voters_command(&[3, 4]), AdminError::UnsafeChange),
         (S1, AdminCommand::AddVoter { store: s2 }, AdminError::HasPeer(s2)),
         (S1, split_command(""), AdminError::BadSplitKey),
-        (S1, AdminCommand::TransferLeader { to: PeerId::new(3) }, AdminError::StoreDown(s3)),
     ] {
         let mut sim = five_store_cluster(true);
         crash(&mut sim, s3);

@@ -149,11 +149,15 @@ fn isolated_candidate_does_not_keep_the_cluster_fast() {
 }
 
 #[test]
-fn many_regions_run_in_real_time() {
+fn many_regions_run_in_real_time_unless_the_user_acts() {
     let (mut sim, leader) = quiet_cluster(1, Preset::Raft);
     for key in ["w", "t", "q", "m", "h", "d"] {
         send_admin_command(&mut sim, leader, split_command(key));
         sim.run_ms(500);
     }
+    sim.run_ms(2_000);
     assert_eq!(frame(&mut sim).pace.auto_permille, 1_000);
+    send_admin_command(&mut sim, leader, split_command("b"));
+    sim.run_ms(15);
+    assert!(frame(&mut sim).pace.auto_permille < 100);
 }

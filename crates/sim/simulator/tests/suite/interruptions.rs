@@ -136,6 +136,19 @@ fn snapshot_ends_at_once_and_names_the_fault() {
 }
 
 #[test]
+fn transfer_to_crashed_store_is_corrected_to_failed() {
+    let mut run = Run::new(3);
+    let to = frame(&mut run.sim).region.peer_on(store(3)).expect("S3 has a peer").id;
+    crash(&mut run.sim, store(3));
+    run.act(to_s1(AdminCommand::TransferLeader { to }));
+    run.wait(50);
+    let cause = AdminError::StoreDown(store(3));
+    assert_eq!(run.results(1), [AdminState::Interrupted(cause)]);
+    run.wait(3_000);
+    assert_eq!(run.results(1), [AdminState::Failed(cause)]);
+}
+
+#[test]
 fn removal_relies_only_on_evidence_from_after_the_request() {
     let groups = vec![[1, 2, 3].map(store).to_vec(), [4, 5].map(store).to_vec()];
     let fill = |id| Action::FillDisk { store: store(id), full: true };

@@ -259,25 +259,3 @@ mod nightly {
         });
     }
 }
-
-#[test]
-#[ignore = "TEMP"]
-fn temp_find_seeds() {
-    for test in load_tests() {
-        let bug = test.bug.as_ref().unwrap();
-        let ok = |seed| {
-            let run = run_test_with_bug_and_seed(&test, Some(&bug.name), seed, RULE_REGISTRIES)
-                .unwrap()
-                .run;
-            run.step_starts.len() == bug.step
-                && run.failure.is_some_and(|f| !f.contains("stopped: panic"))
-        };
-        if std::env::var("ONLY")
-            .unwrap()
-            .split(' ')
-            .any(|n| normalize_name(n) == normalize_name(&test.name))
-        {
-            println!("SEED {} {} {:?}", test.name, bug.seed, (1..120).find(|s| ok(*s)));
-        }
-    }
-}

@@ -26,7 +26,7 @@ fn play(id: &str, goal: &str, moves: &[&str]) -> Played {
 fn figure_8_is_not_won_without_violation() {
     let moves = ["campaign S5", "put drink = juice via S5", "campaign S4", "campaign S5"];
     assert!(matches!(play("figure-8", "", &moves).ending, Ending::Unmet(_)));
-    let weak_goal = "disks(2@2) >= S5; op(juice) = done; leads(S5, term >= 4)";
+    let weak_goal = "disks(2@3) >= S5; op(juice) = done; leads(S5, term >= 5)";
     assert_eq!(play("figure-8", weak_goal, &moves).ending, Ending::NotCausedByBug);
 }
 
@@ -52,7 +52,7 @@ fn figure_8_is_won_by_sequence_of_paper() {
     let Some(Damage::LostEntry { leader, entry, .. }) = played.damage else {
         panic!("{played:?}");
     };
-    assert_eq!((leader.get(), entry.index.get(), entry.term.get()), (5, 2, 1));
+    assert_eq!((leader.get(), entry.index.get(), entry.term.get()), (5, 2, 2));
 }
 
 #[test]

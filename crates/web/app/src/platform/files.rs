@@ -38,18 +38,44 @@ extern "C" {
 
 /// Fetches a URL relative to the page, and stops once it has more than `limit` bytes. Returns
 /// `None` if the response has an error status.
-async fn fetch(url: &str, limit: usize) -> Result<Option<Blob>, JsValue> {
-    let response = JsFuture::from(fetch_file(&browser::resolve_url(url)?, limit)).await?;
-    let response: Response = response.unchecked_into();
+async fn fetch(url: &str, limit: usize) -> Result<Fetched, JsValue> {
+    let url = browser::resolve_url(url)?;
+    let response: Response = JsFuture::from(fetch_file(&url, limit)).await?.unchecked_into();
     if !response.ok() {
-        return Ok(None);
+        return Ok(Fetched::Refused(HttpError { url, status: response.status() }));
     }
-    Ok(Some(JsFuture::from(response.blob()?).await?.unchecked_into()))
+    Ok(Fetched::File(JsFuture::from(response.blob()?).await?.unchecked_into()))
+}
+
+enum Fetched {
+    File(Blob),
+    Refused(HttpError),
+}
+
+/// A response with a status other than success.
+#[derive(Debug, thiserror::Error)]
+#[error("{url} could not be loaded: the server responded with status {status}. Check the path.")]
+pub struct HttpError {
+    url: String,
+    status: u16,
+}
+
+/// Fetches a text file. Returns `None` if there is no response that the page may read.
+///
+/// # Errors
+///
+/// Fails if the server responds with an error.
+pub async fn try_fetch_text(url: &str) -> Result<Option<String>, HttpError> {
+    match fetch(url, MAX_TEXT_BYTES).await {
+        Ok(Fetched::File(file)) => Ok(read_text(&file).await),
+        Ok(Fetched::Refused(error)) => Err(error),
+        Err(_) => Ok(None),
+    }
 }
 
 /// Fetches a text file relative to the page. Returns `None` on failure.
 pub async fn fetch_text(url: &str) -> Option<String> {
-    read_text(&fetch(url, MAX_TEXT_BYTES).await.ok()??).await
+    try_fetch_text(url).await.ok()?
 }
 
 /// Fetches a recording, possibly from another origin. Returns `None` if the URL has no recording.
@@ -58,7 +84,7 @@ pub async fn fetch_text(url: &str) -> Option<String> {
 ///
 /// Returns the browser's error if the request fails.
 pub async fn fetch_recording(url: &str) -> Result<Option<Vec<u8>>, port::Error> {
-    let Some(file) = fetch(url, MAX_BYTES).await? else { return Ok(None) };
+    let Fetched::File(file) = fetch(url, MAX_BYTES).await? else { return Ok(None) };
     Ok(read_recording(&file).await?)
 }
 

@@ -66,9 +66,14 @@ impl Runtime {
     /// Passes an instructor's file to the worker.
     pub(super) fn fetch_custom_file(&self, url: String) {
         self.spawn_task(async move {
-            let text = fetch_custom(&url).await;
-            let address = (url != LOCAL_FILE_URL).then_some(url);
-            Input::ToLesson(ToLesson::Read { address, text })
+            if url == LOCAL_FILE_URL {
+                let text = preferences::LOCAL_FILE.load();
+                return Input::ToLesson(ToLesson::Read { address: None, text });
+            }
+            match files::try_fetch_text(&url).await {
+                Ok(text) => Input::ToLesson(ToLesson::Read { address: Some(url), text }),
+                Err(error) => Input::Event(Event::Lesson(FromLesson::Refused(error.to_string()))),
+            }
         });
     }
 

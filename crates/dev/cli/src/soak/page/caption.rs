@@ -216,8 +216,7 @@ fn compaction_of_other_region_names_it() {
 fn membership_change_explains_compaction() {
     let mut run = Run::new(Settings { replicas: 3, ..Settings::default() });
     let request = OperatorRequest::RemovePeer { region: R1, store: S2 };
-    let phases =
-        ["S2 is leaving R1", "log entry", "S2 is no longer a voter", "Entry 1 was compacted"];
+    let phases = ["S2 is leaving R1", "log entry", "S2 left the region", "Entry 1 was compacted"];
     assert_phases(&run.watch(Action::Operator { request }), &phases);
 
     let request = OperatorRequest::AddPeer { region: R1, store: S4 };
@@ -235,12 +234,13 @@ fn split_ends_scheduler_command_and_explains_new_log() {
 
     let has_command = |frame: &Frame| SchedulerScene::new(frame, false, false).is_some();
     assert!(run.sim.run_until_condition(1_000, |sim| has_command(&sim.conductor_mut().frame())));
-    let phases = ["R1 is splitting", "log entry", "R1 split into R1 and R2", "index 6 and term 6"];
+    let phases = ["R1 is splitting", "log entry", "R1 split at m"];
     assert_phases(&run.watch_ms(500), &phases);
     assert!(!has_command(&run.frame()));
 
     run.sim.run_ms(2_000);
     run.sim.conductor_mut().select_region(RegionId::new(2));
+    assert_phases(&run.watch_ms(1), &["index 6 and term 6"]);
     let first = run.frame().stores[0].entries[0];
     assert_eq!((first.index.get(), first.term.get()), (6, 6));
 }
@@ -260,7 +260,10 @@ fn heal_strikes_out_write_to_old_leader() {
     run.act(isolate_s1());
     assert_phases(&run.watch_ms(3_000), &["The majority has no leader", "is now the leader"]);
     assert_phases(&run.watch(put(Some(S1))), &["S1 cannot commit x = 1"]);
-    assert_phases(&run.watch(Action::Heal), &["healed", "S1 lost x = 1. It was not committed"]);
+    assert_phases(
+        &run.watch(Action::Heal),
+        &["healed", "S1 discarded the write x = 1. It was not committed"],
+    );
     let logs = LogsView::from_frame(&run.frame());
     let lost: Vec<_> = logs.rows.iter().map(|row| row.overwritten.len()).collect();
     assert_eq!(lost, [1, 0, 0, 0, 0]);
@@ -275,16 +278,15 @@ fn read_reports_value() {
 }
 
 #[test]
-fn scheduler_move_is_narrated() {
+fn repair_is_narrated_as_a_whole() {
     let settings =
         Settings { replicas: 3, repair: true, store_down_ms: 2_000, ..Settings::default() };
     let mut run = Run::new(settings);
     run.act(Action::Crash { store: S2 });
     let phases = [
         "S2 crashed",
-        "The scheduler is moving a replica of R1 to S",
-        "The scheduler is moving a replica of R1 from S2 to S",
-        "The scheduler moved a replica of R1 from S2 to S",
+        "The scheduler is replacing lost replicas",
+        "The scheduler has replaced the lost replicas",
     ];
     assert_phases(&run.watch_ms(5_000), &phases);
 }

@@ -62,8 +62,12 @@ impl Narrator<'_> {
 
     /// Describes what has happened by itself, unless the user is waiting for a request or a leader.
     fn describe_news(&self, report: Option<Report<'_>>) -> Option<Caption> {
-        if self.leadership.leader().is_none() || report.is_some_and(Report::is_pending) {
+        if report.is_some_and(Report::is_pending) {
             return None;
+        }
+        if self.leadership.leader().is_none() {
+            let is_planned = scheduler::is_moving_leader(self.frame);
+            return scheduler::describe(self.frame, report).filter(|_| is_planned);
         }
         region_event::describe_loss(self.frame, report)
             .or_else(|| scheduler::describe(self.frame, report))

@@ -232,7 +232,12 @@ pub(super) fn describe_split(frame: &Frame, parent: RegionId) -> Option<Caption>
         }
         [] => message!("caption-split-range", new, key),
     };
-    Some(Caption::new(title).detail(moved).detail(message!("caption-split-map")))
+    let note = if frame.region.id == right.id {
+        message!("caption-initial-log")
+    } else {
+        message!("caption-split-map")
+    };
+    Some(Caption::new(title).detail(moved).detail(note))
 }
 
 /// All keys of `region` if the data table shows them, and otherwise none.

@@ -44,6 +44,15 @@ pub(super) fn describe(frame: &Frame, report: Option<Report<'_>>) -> Option<Capt
     }
 }
 
+/// Whether the scheduler has just asked the leader of the shown region to hand over.
+pub(super) fn is_moving_leader(frame: &Frame) -> bool {
+    frame.scheduler_commands.iter().any(|command| {
+        matches!(automatic_step(command), Some(OperatorStep::TransferLeader { .. }))
+            && command.region == frame.region.id
+            && frame.now.since(command.last_sent) < QUIET_US
+    })
+}
+
 /// Whether the region has fewer running voters than it should have, or a voter that is down.
 fn needs_repair(frame: &Frame, region: &RegionFrame) -> bool {
     let voters = voters(&region.region, &region.learners);

@@ -159,7 +159,7 @@ pub(super) fn describe_replication(
         |voter| find_store(frame, voter).is_some_and(|store| store.has_persisted(leader, index));
     let count = quorum.count(has_saved);
     let progress = if quorum.is_reached(has_saved) {
-        message!("caption-write-acknowledging", count, store = leader.id.to_string())
+        message!("caption-write-acknowledging", store = leader.id.to_string())
     } else {
         message!("caption-write-saved", count)
     };

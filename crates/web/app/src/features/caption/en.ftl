@@ -56,7 +56,6 @@ caption-write-saved = { $count ->
         [one] So far, 1 has.
        *[other] So far, { $count } have.
     }
-caption-write-acknowledging = So far, { $count } have, and { $store } is waiting for their replies.
 caption-write-committed-by = { $store } has committed { $write }.
 caption-write-replying = A majority has saved it. The client is waiting for the reply.
 caption-write-committed = { $write } is committed.
@@ -67,6 +66,7 @@ caption-write-not-swapped = Its entry is committed, but the key did not have the
 caption-write-error = Reason: { $reason }
 caption-write-gave-up = The client found no leader in time, and gave up.
 caption-write-unknown = The result of { $write } is unknown.
+caption-write-acknowledging = Enough have, and { $store } is waiting for their replies.
 caption-write-may-commit = The client received no definite reply. The write may or may not take effect.
 
 ## Reads
@@ -113,8 +113,8 @@ caption-repair-left = Regions that still lack a replica: { $count }.
 caption-repaired = The scheduler has replaced the lost replicas.
 caption-repaired-replicas = Each region has { $count } running replicas again.
 caption-split = { $region } split at { $key }.
-caption-split-keys = { $new } now has { $keys }, and its own Raft group.
-caption-split-range = { $new } now has the keys from { $key } on, and its own Raft group.
+caption-split-range = A new Raft group, { $new }, now holds the keys from { $key } on.
+caption-split-keys = A new Raft group, { $new }, now holds { $keys }.
 caption-split-map = The map shows both regions.
 caption-voter-removed = { $store } left the region, and deleted its data.
 caption-voter-removed-unaware = { $store } left the region, but has not deleted its data yet.

@@ -51,7 +51,6 @@ caption-write-replicating = { $store } 正在复制 { $write }。
 caption-write-stuck = { $store } 无法提交 { $write }。
 caption-write-needs = 由{ $quorum }保存后即提交。
 caption-write-saved = 目前已有 { $count } 个节点保存。
-caption-write-acknowledging = 目前已有 { $count } 个节点保存，{ $store } 正在等待它们的回复。
 caption-write-committed-by = { $store } 已提交 { $write }。
 caption-write-replying = 多数派已保存，客户端正在等待回复。
 caption-write-committed = { $write } 已提交。
@@ -62,6 +61,7 @@ caption-write-not-swapped = 它的条目已提交，但键的值与预期不符�
 caption-write-error = 原因：{ $reason }
 caption-write-gave-up = 客户端没能及时找到 Leader，已放弃。
 caption-write-unknown = { $write } 的结果未知。
+caption-write-acknowledging = 已有足够的节点保存，{ $store } 在等待它们的回复。
 caption-write-may-commit = 客户端没有收到明确的回复，这次写入可能生效，也可能不生效。
 
 ## Reads
@@ -105,8 +105,8 @@ caption-repair-left = 仍缺少副本的 Region 数：{ $count }。
 caption-repaired = 调度器已补上丢失的副本。
 caption-repaired-replicas = 每个 Region 又有了 { $count } 个正在运行的副本。
 caption-split = { $region } 在 { $key } 处分裂。
-caption-split-keys = { $keys } 现在属于 { $new }，它有自己的 Raft 组。
-caption-split-range = 从 { $key } 起的键现在属于 { $new }，它有自己的 Raft 组。
+caption-split-range = 新的 Raft 组 { $new } 现在持有从 { $key } 起的键。
+caption-split-keys = 新的 Raft 组 { $new } 现在持有 { $keys }。
 caption-split-map = 分布图显示这两个 Region。
 caption-voter-removed = { $store } 离开了 Region，并删除了它的数据。
 caption-voter-removed-unaware = { $store } 离开了 Region，但尚未删除它的数据。

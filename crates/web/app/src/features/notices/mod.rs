@@ -5,7 +5,15 @@ mod notice;
 mod waits;
 mod warnings;
 
-use app_logic::{Msg, Page, features::{notices::{describe_page_notice, describe_setup_error}, settings::LifecycleMsg}, run::notices::{PageNotice, ShownNotice}, text::format::{MAX_MESSAGE_CHARS, elide_middle}};
+use app_logic::{
+    Msg, Page,
+    features::{
+        notices::{describe_page_notice, describe_setup_error},
+        settings::LifecycleMsg,
+    },
+    run::notices::{PageNotice, ShownNotice},
+    text::format::{MAX_MESSAGE_CHARS, elide_middle},
+};
 use i18n::{Locale, key};
 use protocol::ReplayError;
 use yew::prelude::*;
@@ -15,7 +23,11 @@ use self::{
     waits::{OpenAnotherCluster, SlowStorageWarning},
     warnings::{ElectionWarning, SettingsWarning, StorageWarning},
 };
-use crate::{hooks::{use_dispatch, use_selector, use_translation}, platform::browser, ui::Button};
+use crate::{
+    hooks::{use_dispatch, use_selector, use_translation},
+    platform::browser,
+    ui::Button,
+};
 
 pub use self::{blocking_screen::BlockingScreen, waits::DownloadWarning};
 

@@ -1,7 +1,7 @@
 //! Exports part of the page as an image for slides: an SVG file, or a PNG file at twice the size.
 
-use gloo_timers::future::TimeoutFuture;
 use app_logic::{features::share::Picture, text::decimals::px};
+use gloo_timers::future::TimeoutFuture;
 use js_sys::{Array, Function, Promise, encode_uri_component};
 use wasm_bindgen::prelude::*;
 use wasm_bindgen_futures::{JsFuture, spawn_local};
@@ -152,8 +152,9 @@ async fn download_png(name: &str, svg: &Svg) -> Result<(), JsValue> {
     canvas.set_height(height as u32);
     let context = canvas.get_context("2d")?.ok_or("no canvas context")?;
     let context: CanvasRenderingContext2d = context.unchecked_into();
-    let draw =
-        || context.draw_image_with_html_image_element_and_dw_and_dh(&image, 0.0, 0.0, width, height);
+    let draw = || {
+        context.draw_image_with_html_image_element_and_dw_and_dh(&image, 0.0, 0.0, width, height)
+    };
     // WebKit loads the images inside an SVG image only after `decode` has resolved, and has no
     // event for that (WebKit bug 39059).
     draw()?;
