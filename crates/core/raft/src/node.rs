@@ -456,6 +456,12 @@ impl<O: Instrumentation> RawNode<O> {
         self.peer.membership.state()
     }
 
+    /// Whether a leader's log may hold a membership change that it has not applied yet.
+    #[must_use]
+    pub fn has_pending_conf_change(&self) -> bool {
+        self.peer.applied < self.peer.pending_change
+    }
+
     /// The voters, sorted by ID. Includes both voter sets of a joint configuration.
     #[must_use]
     pub fn voters(&self) -> Vec<PeerId> {

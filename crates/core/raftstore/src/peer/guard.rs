@@ -52,7 +52,8 @@ impl Peer {
         if request.is_none() {
             // The scheduler repeats its current step, which replaces any earlier one.
             self.held_steps.retain(|held| held.request.is_some() || held.step == step);
-            if self.held_steps.iter().any(|held| held.request.is_none()) {
+            let is_held = self.held_steps.iter().any(|held| held.request.is_none());
+            if is_held || self.raft.has_pending_conf_change() {
                 return Ok(());
             }
         }

@@ -52,7 +52,7 @@ impl Narrator<'_> {
         };
         let mut caption = self.describe_report(report);
         if let Some(done) = report.describe_earlier_result() {
-            caption.details.insert(caption.details.len().min(1), done);
+            caption.details.insert(0, done);
         }
         if let Some(subject) = report.subject() {
             caption.offer = Some(Offer::Steps(subject));
