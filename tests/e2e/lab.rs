@@ -22,7 +22,7 @@ const EXPECTED_FAILURE_CARDS: [(&str, &str); 9] = [
     ("The test times out", "waitForCommit sleeps in a loop"),
     ("Out of memory", "copies = append(copies, make([]Entry, 1<<18))"),
     ("Infinite recursion", "recurseForever"),
-    ("The test fails", "TestStandstill3B"),
+    ("", "servers failed to agree on 9"),
     ("The test times out", "spin never returns"),
     ("A server exits with a fatal error", "log.Fatalf(\"server %d has no entries"),
 ];

@@ -3,12 +3,33 @@
 use i18n::{Arg, Message, format::format_seconds, key, message};
 use trace_check::Code;
 
-use crate::{Bug, BugTest, InconclusiveReason, Program, SearchProgress, part::TestOrder};
+use crate::{Bug, BugTest, Cause, InconclusiveReason, Program, SearchProgress, part::TestOrder};
 
 /// Number of schedules listed for each test of a bug.
 const MAX_SCHEDULES_SHOWN: usize = 4;
+const MAX_TITLE_CHARS: usize = 80;
 
 impl Bug {
+    /// The test's failure message, if nothing else is known about the bug.
+    #[must_use]
+    pub fn unexplained_message(&self) -> Option<&str> {
+        let message = self.tests.iter().find_map(|test| test.reason.as_deref());
+        message.filter(|_| matches!(self.cause, Cause::Failed { .. }))
+    }
+
+    /// What happened, or else the start of the test's message.
+    #[must_use]
+    pub fn title(&self) -> Message {
+        let Some(line) = self.unexplained_message().and_then(|message| message.lines().next())
+        else {
+            return self.cause.title();
+        };
+        match line.char_indices().nth(MAX_TITLE_CHARS) {
+            Some((end, _)) => message!("text-verbatim", text = format!("{}…", &line[..end])),
+            None => message!("text-verbatim", text = line),
+        }
+    }
+
     /// Whether one of the course's tests has failed as written in a run with this bug.
     #[must_use]
     pub fn fails_as_written(&self) -> bool {

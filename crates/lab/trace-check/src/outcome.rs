@@ -149,6 +149,12 @@ impl TraceViolation {
         matches!(self.anomaly(), Some(Anomaly::TimerRestarted { .. } | DUPLICATE_RESPONSE))
     }
 
+    /// Whether a server has become leader without a majority. Nothing else that a run shows is
+    /// worth fixing before that.
+    pub(crate) const fn is_false_election(&self) -> bool {
+        matches!(self.anomaly(), Some(Anomaly::LeadsWithoutVotes { .. }))
+    }
+
     /// Whether a server has needlessly reset its election timer, which cannot affect safety.
     #[must_use]
     pub const fn is_timer_reset(&self) -> bool {

@@ -90,7 +90,8 @@ impl TraceOutcome {
         self.broken
             .iter()
             .chain(&self.later)
-            .any(|violation| !violation.is_minor() && !violation.is_over_at(failure_us))
+            .filter(|violation| !violation.is_minor())
+            .any(|violation| violation.is_false_election() || !violation.is_over_at(failure_us))
     }
 
     /// Whether the reported violation loses data, or can have caused a later one that does.

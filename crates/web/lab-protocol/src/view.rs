@@ -104,6 +104,8 @@ pub struct Bug {
     /// Identifies the bug. The key stays the same while the search adds and reorders bugs.
     pub key: String,
     pub title: Text,
+    /// The test's message, to look up in *My test fails* if the bug has no other explanation.
+    pub symptom: Option<String>,
     pub watch: Command,
     pub quotes: Vec<Quote>,
     pub detail: Option<Text>,

@@ -161,7 +161,7 @@ fn summarize_bug(bug: &Bug, locale: &Locale) -> BugSummary {
     let code = bug.cause.code();
     BugSummary {
         kind: translate(bug.cause.kind()),
-        title: translate(bug.cause.title()),
+        title: translate(bug.title()),
         detail: translate(bug.cause.detail()),
         messages: bug.tests.iter().filter_map(|test| test.reason.clone()).collect(),
         fails_as_written: bug.fails_as_written(),

@@ -300,6 +300,12 @@ fn needless_elections_are_not_blamed_for_a_failed_test() {
 }
 
 #[test]
+fn unexplained_failure_is_titled_with_the_message_of_the_test() {
+    let bugs = search(&["Fatal: no agreement\n--- FAIL: TestA\n"]);
+    assert_eq!(en(&bugs[0].title()), "Fatal: no agreement");
+}
+
+#[test]
 fn harmless_violation_is_not_blamed_for_a_failed_test() {
     let output = [SECOND_RESPONSE, "--- FAIL: TestA\n"].concat();
     assert_eq!(describe(&run(1, &output)), "The test fails");

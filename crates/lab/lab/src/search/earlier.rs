@@ -118,12 +118,18 @@ impl EarlierBug {
 }
 
 impl SearchProgress {
+    /// The same bug in the current build. It may now show in another function.
+    #[must_use]
+    pub fn recurrence(&self, bug: &EarlierBug) -> Option<&Bug> {
+        self.bugs.iter().find(|found| bug.matches(&found.cause))
+    }
+
     /// The status of a bug in [`SearchProgress::earlier`].
     #[must_use]
     pub fn status(&self, bug: &EarlierBug) -> BugStatus {
         let count = |result| bug.schedules(result).count();
         let is_selected = |run: Schedule| !self.skipped.contains(&run.test);
-        if self.bugs.iter().any(|found| bug.matches(&found.cause)) {
+        if self.recurrence(bug).is_some() {
             return BugStatus::Failing(count(Rerun::SameBug));
         }
         if bug.schedules(Rerun::Pending).any(is_selected) {

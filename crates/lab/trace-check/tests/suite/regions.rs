@@ -25,6 +25,7 @@ fn election_quorum_uses_known_members() {
     with_members(&[1, 2, 3]).assert_no_violation();
     let (title, ..) = with_members(&[1, 2, 3, 4, 5]).explanation();
     assert_eq!(title, "S1 becomes leader in term 1 with at most 2 of 5 votes");
+    assert!(with_members(&[1, 2, 3, 4, 5]).outcome().can_explain_failure(60_000_000));
     // Replica 69 is the fifth peer created on store 5. The trace omits the votes of such peers, so
     // the quorum cannot be checked.
     with_members(&[1, 2, 3, 4, 69]).assert_no_violation();

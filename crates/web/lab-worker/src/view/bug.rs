@@ -29,7 +29,8 @@ pub(super) fn bug_view(build: &Build, bug: &Bug) -> view::Bug {
     };
     view::Bug {
         key: format!("{}-{}", bug.first.test, bug.first.number),
-        title: cause.title().into(),
+        title: bug.title().into(),
+        symptom: bug.unexplained_message().map(str::to_owned),
         watch: Command::Show(schedule_id(bug.shortest.1)),
         quotes,
         detail,

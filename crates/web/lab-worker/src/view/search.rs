@@ -152,7 +152,11 @@ fn changes_since_last_build(progress: &SearchProgress) -> Vec<Status> {
             }
             BugStatus::Fixed(runs) => (("gone", "check"), of_all(key!("earlier-gone"), runs)),
         };
-        new_status(style, name(&bug.cause, bug.code.as_ref()), summary)
+        let name = match progress.recurrence(bug) {
+            Some(found) => name(&found.cause, found.cause.code()),
+            None => name(&bug.cause, bug.code.as_ref()),
+        };
+        new_status(style, name, summary)
     });
     let new = progress.new_bugs().map(|bug| {
         let name = name(&bug.cause, bug.cause.code());

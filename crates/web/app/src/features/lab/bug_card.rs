@@ -1,5 +1,6 @@
 //! One bug on the results page.
 
+use app_logic::features::search::SearchMsg;
 use i18n::{key, message};
 use lab_protocol::view::{Bug, BugTest};
 use yew::prelude::*;
@@ -37,6 +38,14 @@ pub(super) fn BugCard(props: &BugCardProps) -> Html {
                 <SourceExcerpt quote={quote.clone()} />
             }
             <Paragraph text={bug.detail.clone()} />
+            if let Some(symptom) = bug.symptom.clone() {
+                <div>
+                    <Button small=true icon="search" test_id="lab-checklist"
+                        onclick={dispatch.on(SearchMsg::Lookup(symptom))}>
+                        { t.t(key!("bug-checklist")) }
+                    </Button>
+                </div>
+            }
             <div>
                 for event in &bug.events {
                     <p class="lab__remark">{ t.format_arg(event) }</p>

@@ -113,6 +113,7 @@ memory-full = Low on memory.
 memory-full-more = Fewer schedules run in parallel, so testing takes longer. Close other tabs to free memory.
 
 bug-watch = Watch it happen
+bug-checklist = See the likely causes
 
 more-tests = { $count ->
     [one] 1 more test

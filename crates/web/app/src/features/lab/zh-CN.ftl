@@ -89,6 +89,7 @@ memory-full = 内存不足。
 memory-full-more = 同时运行的调度变少，所以需要更久。关闭其他标签页可以腾出内存。
 
 bug-watch = 看它如何发生
+bug-checklist = 查看可能的原因
 
 more-tests = 还有 { $count } 个测试
 
