@@ -18,6 +18,8 @@
     /^(id|class|style|slot|part|is|hidden|role|dir|tabindex|link|src|(on|aria-|data-).*)$/;
   // Height in pixels until the iframe reports its content height.
   const INITIAL_HEIGHT = 420;
+  // A width in pixels that fits between the margins of A4 and Letter paper.
+  const PRINT_WIDTH = 640;
   const [MIN_HEIGHT, MAX_HEIGHT] = [100, 2000];
   /** @type {(keyof RaftPlaygroundEvents)[]} */
   const EVENTS = ["ready", "state", "goal", "answer", "step"];
@@ -102,6 +104,8 @@
     #messageListener = (event) => this.#onMessage(event);
     // Ignore the synthetic events that we dispatch ourselves.
     #onResize = (event) => event.isTrusted && this.#fit();
+    #onRecolor = () => this.#followTheme();
+    #onPrint = () => this.#preparePrint();
 
     connectedCallback() {
       if (!this.style.display) this.style.display = "block";
@@ -109,12 +113,17 @@
       this.style.minHeight = `${INITIAL_HEIGHT}px`;
       addEventListener("message", this.#messageListener);
       addEventListener("resize", this.#onResize);
+      addEventListener("beforeprint", this.#onPrint);
+      // However the page switches its theme, the inherited color changes and ends this transition.
+      this.style.transition = "color 1ms";
+      this.addEventListener("transitionend", this.#onRecolor);
       this.#observer.observe(this);
     }
 
     disconnectedCallback() {
       removeEventListener("message", this.#messageListener);
       removeEventListener("resize", this.#onResize);
+      removeEventListener("beforeprint", this.#onPrint);
       this.#observer.disconnect();
       this.#rejectPending("the element was removed");
       this.#frame?.remove();
@@ -181,6 +190,44 @@
         this.#send(0, isVisible ? "back" : "away");
         if (isVisible) this.#fit();
       }
+    }
+
+    #followTheme() {
+      if (!this.#isReady || this.#hasOwnTheme()) return;
+      this.#send(0, isOnDarkPage(this) ? "theme dark" : "theme light");
+    }
+
+    #hasOwnTheme() {
+      return this.hasAttribute("theme") || /[?&]theme=/.test(this.getAttribute("link"));
+    }
+
+    // No script runs while the browser lays out a printed page, so the frame cannot redraw for the
+    // paper. It keeps its size and is scaled instead. Without a frame, a title and a link print.
+    #preparePrint() {
+      const frame = this.#frame;
+      const { cssText } = this.style;
+      const children = [...this.childNodes];
+      this.style.breakInside = "avoid";
+      this.style.minHeight = "";
+      if (frame) {
+        const [width, height] = [frame.offsetWidth, frame.offsetHeight];
+        const scale = Math.min(PRINT_WIDTH / width, 1);
+        this.style.cssText += `height: ${height * scale}px; overflow: clip`;
+        frame.style.cssText += `width: ${width}px; max-width: none; scale: ${scale}`;
+        frame.style.transformOrigin = "0 0";
+      } else {
+        const title = this.title || this.textContent.trim() || "Raft Playground";
+        const link = Object.assign(document.createElement("a"), { href: this.address });
+        link.append(link.href);
+        link.style.overflowWrap = "anywhere";
+        this.replaceChildren(`${title}: `, link);
+      }
+      const restore = () => {
+        this.style.cssText = cssText;
+        if (frame) Object.assign(frame.style, { width: "100%", maxWidth: "", scale: "" });
+        else if (!this.#frame) this.replaceChildren(...children);
+      };
+      addEventListener("afterprint", restore, { once: true });
     }
 
     // Sizes the frame to its content, limited to the available space because slides do not scroll.
@@ -291,6 +338,7 @@
         this.#isReady = true;
         for (const [id, { line }] of this.#pending) this.#send(id, line);
         if (!this.#isVisible) this.#send(0, "away");
+        this.#followTheme();
       }
       const link = () => this.ask(`link ${time}`);
       this.dispatchEvent(new CustomEvent(event, { detail: { ...detail, time, link } }));

@@ -53,7 +53,7 @@ async fn write_to_old_leader_is_struck_out_after_heal() {
     page.click(&store_selector(old)).await;
     page.run_ms(500).await;
     let text = perform(&mut page, Msg::Act(Action::Heal)).await;
-    assert!(text.starts_with(&format!("{old} lost ")), "{text}");
+    assert!(text.starts_with(&format!("{old} discarded the write ")), "{text}");
     assert_eq!(page.find_all(&by("cell-overwritten")).len(), 1);
 }
 
@@ -111,8 +111,7 @@ async fn split_and_removal_report_ranges_and_voters() {
     let text = perform(&mut page, Msg::Run(commands::REMOVE_PEER.on(store))).await;
     let others = ["S1", "S2", "S3"].into_iter().filter(|name| *name != store.to_string());
     let others = Vec::from_iter(others).join(" ");
-    let expected =
-        format!("{store} left the region, and deleted its data. The voters are {others},");
+    let expected = format!("{store} left, and deleted its data. The voters are {others},");
     assert!(text.starts_with(&expected), "{text}");
 }
 

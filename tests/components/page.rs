@@ -479,6 +479,7 @@ impl Page {
 /// Replay jobs are slow, so they stay pending unless a test enables them.
 fn new_conductor() -> FakeConductor {
     let mut conductor = FakeConductor::default();
+    conductor.disks = protocol::DiskKind::Simulated;
     conductor.answers_jobs = false;
     conductor
 }

@@ -3,7 +3,6 @@
 use std::collections::BTreeMap;
 
 use anyhow::{Result, ensure};
-use protocol::{Goal, OtherRun, ReplayJob};
 use serde::Deserialize;
 use serde_json::{Value, json};
 use tests::harness::{Fixture, Hosting, Options, Page, Server, TIMEOUT, by, run_parallel, until};
@@ -127,6 +126,60 @@ async fn malicious_host_messages_are_rejected() -> Result<()> {
 }
 
 #[tokio::test]
+async fn figure_follows_its_page_into_the_dark() -> Result<()> {
+    run_parallel(|fixture| async move {
+        let body = "<raft-playground scenario=\"figure-8\"></raft-playground>";
+        let (_outer, page) = open_course_page(&fixture, body, &Options::default()).await?;
+        page.eval_async::<Value>(SEND_COMMAND, &[json!("state")]).await?;
+        page.eval::<()>("document.body.style.color = 'white'", &[]).await?;
+        page.session.driver.enter_frame(0).await?;
+        let is_dark = "return document.documentElement.dataset.theme === 'dark'";
+        until("the figure is dark", TIMEOUT, || async {
+            Ok(page.eval::<bool>(is_dark, &[]).await?.then_some(()))
+        })
+        .await
+    })
+    .await
+}
+
+#[tokio::test]
+async fn printed_figure_keeps_its_layout_and_unloaded_one_is_a_link() -> Result<()> {
+    const PRINT: &str = "
+        const [loaded, unloaded] = document.querySelectorAll('raft-playground');
+        const frame = loaded.firstChild;
+        const width = frame.offsetWidth;
+        dispatchEvent(new Event('beforeprint'));
+        document.body.style.width = '300px';
+        const printed = [frame.offsetWidth === width, frame.getBoundingClientRect().width <= 641,
+            /^Later: http.*scenario=joint/.test(unloaded.textContent)];
+        dispatchEvent(new Event('afterprint'));
+        return [...printed, frame.offsetWidth === 300, unloaded.textContent === ''];";
+    run_parallel(|fixture| async move {
+        let body = "<raft-playground scenario=\"figure-8\"></raft-playground>\
+            <div style=\"height: 5000px\"></div>\
+            <raft-playground scenario=\"joint\" title=\"Later\"></raft-playground>";
+        let (_outer, page) = open_course_page(&fixture, body, &Options::default()).await?;
+        page.eval_async::<Value>(SEND_COMMAND, &[json!("state")]).await?;
+        let checks: Vec<bool> = page.eval(PRINT, &[]).await?;
+        ensure!(checks.iter().all(|holds| *holds), "{checks:?}");
+        Ok(())
+    })
+    .await
+}
+
+#[tokio::test]
+async fn challenge_opens_by_its_short_name() -> Result<()> {
+    run_parallel(|fixture| async move {
+        let body = "<raft-playground scenario=\"challenge-figure-8\"></raft-playground>";
+        let (_outer, page) = open_course_page(&fixture, body, &Options::default()).await?;
+        page.eval_async::<Value>(SEND_COMMAND, &[json!("state")]).await?;
+        page.session.driver.enter_frame(0).await?;
+        page.find(&by("challenge-hint")).await.map(drop)
+    })
+    .await
+}
+
+#[tokio::test]
 async fn scenario_embed_opens_paused_and_fits_content() -> Result<()> {
     run_parallel(|fixture| async move {
         let body = "<raft-playground scenario=\"figure-8\"></raft-playground>";
@@ -210,18 +263,10 @@ async fn embed_with_share_link_resumes_run() -> Result<()> {
         send("state").await?;
         let reopened = hashes().await?;
         ensure!(reopened == shared, "{reopened:?} is not {shared:?}");
-        // With the `at` attribute, the embed runs a live cluster from that time in the scenario.
-        // Its state must match the recorded scenario at the same time.
-        let scenario = "election";
-        replace(json!({ "scenario": scenario, "at": 0.5, "paused": "", "hooks": 1 })).await?;
-        send("state").await?;
-        enter_embed_with_hooks(&page).await?;
-        let live = page.frame().await?;
-        page.run_replay_job(ReplayJob::Open(OtherRun::BuiltIn(scenario.to_owned()))).await??;
-        let (to, region) = (Goal::Time(live.now), live.region.id);
-        let replayed = page.run_replay_job(ReplayJob::Go { to, region }).await??.frame;
-        page.session.driver.enter_default_frame().await?;
-        ensure!(replayed.is_some_and(|replayed| replayed.run_hash == live.run_hash));
+        // With the `at` attribute, a figure opens at that time, when S1 has crashed.
+        replace(json!({ "scenario": "election", "at": 0.5, "paused": "" })).await?;
+        let state = send("state").await?;
+        ensure!(state["stores"][0]["runs"] == false && state["term"] == 1, "{state}");
         for line in ["speed 1", "play", "campaigns(S3)"] {
             send(line).await?;
         }

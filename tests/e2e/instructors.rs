@@ -137,8 +137,7 @@ async fn challenge_works_on_host_without_cors() -> Result<()> {
             send_command(&page, line).await?;
         }
         enter_embed(&page).await?;
-        wait_for_text(&page, "[data-testid=figure-title]", "Two leaders").await?;
-        wait_for_text(&page, "[data-testid=figure-caption]", "S4 or S5").await?;
+        wait_for_text(&page, "[data-testid=challenge]", "Two leaders").await?;
         page.click(&by("share-submit")).await?;
         let link = page.find(&by("share-link")).await?.value().await?;
         ensure!(link.is_some_and(|link| link.contains("#run=")));

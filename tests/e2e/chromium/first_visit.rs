@@ -30,7 +30,7 @@ async fn first_minute_leads_from_election_to_lessons() -> Result<()> {
         page.wait_for_phase("open").await?;
 
         wait_for_title(page, "is the leader").await?;
-        ensure!(!page.is_visible(&by("region-bar")).await?);
+        ensure!(!page.is_visible(&by("stage-mode-map")).await?);
         page.click(&by("do-write")).await?;
         wait_for_title(page, "x = 1 is committed").await?;
         page.wait_for_data(&by("guide-write"), "done", "true").await?;

@@ -28,6 +28,8 @@ pub struct FakeConductor {
     pub pace: Pace,
     /// The highest speed that frames report as reached, in thousandths of real time.
     pub max_permille: u32,
+    /// Where the page is told that the disks are.
+    pub disks: DiskKind,
     /// If `false`, replay jobs stay pending.
     pub answers_jobs: bool,
     /// Checks the history since the last reload, as the replay worker does.
@@ -56,6 +58,7 @@ impl FakeConductor {
     pub fn with_simulation(sim: Simulation<Server>) -> Self {
         Self {
             outbox: VecDeque::new(),
+            disks: DiskKind::IndexedDb,
             history: HistoryChecker::new(sim.conductor().event().seq == 0),
             sim,
             pace: Pace { requested_permille: 1_000, ..Pace::default() },
@@ -192,6 +195,7 @@ impl FakeConductor {
         *self = Self {
             outbox: std::mem::take(&mut self.outbox),
             name: self.name.take(),
+            disks: self.disks.clone(),
             answers_jobs: self.answers_jobs,
             ..Self::with_simulation(simulate(settings))
         };
@@ -201,7 +205,7 @@ impl FakeConductor {
 
     fn report_opened(&mut self, resumed: bool) {
         let cluster = self.name.clone().expect("the page has named the cluster");
-        let disks = DiskKind::IndexedDb;
+        let disks = self.disks.clone();
         self.outbox.push_back(FromConductor::Opened { cluster, resumed, disks });
     }
 

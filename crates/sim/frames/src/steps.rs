@@ -8,7 +8,7 @@ use strum::IntoStaticStr;
 use types::{
     admin::AdminState,
     event::EventId,
-    id::{Cycle, RegionId, StoreId},
+    id::{Cycle, PeerId, RegionId, StoreId},
     raft::{LogIndex, LogPosition, MessageKind, Term},
     store::{CommandResult, Region, ReplyError},
     time::VirtualTime,
@@ -83,6 +83,8 @@ pub struct Step {
     pub moment: StepMoment,
     /// The store that took the step, or `None` for the user, the client and the scheduler.
     pub store: Option<StoreId>,
+    /// The region that the request was addressed to. A retry after a split may go to another one.
+    pub region: RegionId,
     pub kind: StepKind,
     /// The store's own report of the step, if it makes one.
     pub fact: Option<Box<Fact>>,
@@ -191,6 +193,7 @@ pub enum StepKind {
     SnapshotGenerated {
         to: StoreId,
         last: LogPosition,
+        voters: Vec<PeerId>,
         chunks: u32,
         bytes: u64,
     },

@@ -15,7 +15,7 @@ use scenario::{
 };
 use teach_types::{
     assignment::Assignment,
-    challenge::built_in_file,
+    challenge::{address_of_name, built_in_file},
     link::decode_fragment,
     shared_figure::LinkPayload,
     submissions::{File, Task},
@@ -187,7 +187,7 @@ impl Embed {
             match name.as_str() {
                 "goal" => embed.goal = Some(value),
                 "allow" => embed.allow = Some(value),
-                "scenario" => embed.scenario = Some(value),
+                "scenario" => embed.scenario = address_of_name(&value).or(Some(value)),
                 "recording" => embed.recording = Some(value),
                 "link" => {
                     let run = value.find('#').and_then(|at| decode_fragment(&value[at..])?.ok());

@@ -18,6 +18,12 @@ pub fn file_address(id: &str) -> String {
     format!("scenarios/challenges/{id}.toml")
 }
 
+/// The [`file_address`] of the built-in challenge with a short name such as `challenge-figure-8`.
+#[must_use]
+pub fn address_of_name(name: &str) -> Option<String> {
+    name.strip_prefix("challenge-").filter(|id| CHALLENGES.contains(id)).map(file_address)
+}
+
 /// The content of the file at this [`file_address`].
 #[must_use]
 pub fn built_in_file(address: &str) -> Option<&'static str> {

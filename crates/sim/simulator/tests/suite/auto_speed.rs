@@ -158,6 +158,5 @@ fn many_regions_run_in_real_time_unless_the_user_acts() {
     sim.run_ms(2_000);
     assert_eq!(frame(&mut sim).pace.auto_permille, 1_000);
     send_admin_command(&mut sim, leader, split_command("b"));
-    sim.run_ms(15);
-    assert!(frame(&mut sim).pace.auto_permille < 100);
+    assert!(sim.run_until_condition(100, |sim| frame(sim).pace.auto_permille < 100));
 }

@@ -539,6 +539,8 @@ fn request_with_stale_epoch_shows_the_rejection() {
         "{first:?}"
     );
     assert_ne!(steps.region, REGION, "the retry goes to the new region");
+    let rejection = steps.steps.iter().find(|step| step.kind == *first);
+    assert_eq!(rejection.map(|step| step.region), Some(REGION));
 }
 
 #[test]

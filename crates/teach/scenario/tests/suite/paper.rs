@@ -116,13 +116,14 @@ fn figure_8e_continues_from_stage_c() {
 
 /// Figures 10 and 11 have no logs, so this compares the configurations.
 #[test]
-fn joint_consensus_grows_three_servers_to_five() {
+fn joint_consensus_needs_both_majorities() {
     let frames = stage_frames(&built_in("joint"));
     let joint = Condition::try_from("joint(R1)".to_owned()).expect("invalid condition");
     let is_joint: Vec<bool> = frames.iter().map(|frame| joint.holds(frame)).collect();
     assert_eq!(is_joint, [false, true, false]);
     assert_holds("members(R1) = S1 S2 S3 and leads(S1, term = 1)", &frames[0]);
-    assert_holds("members(R1) = S1 S2 S3 S4 S5", &frames[2]);
+    assert_holds("disks(5@1) = S1 S2 S3 and op(juice) = open", &frames[1]);
+    assert_holds("members(R1) = S1 S4 S5 and op(juice) = done", &frames[2]);
 }
 
 #[test]

@@ -152,7 +152,7 @@ impl Model {
         let session = &mut self.page.session;
         match (session.queries.pending.remove(&id), result) {
             (Some(Purpose::Inspect), result) => {
-                self.request(InspectorMsg::Answered(Box::new(result)))
+                self.request(InspectorMsg::Answered(Box::new(result)));
             }
             (Some(Purpose::RowsBefore), Ok(Answer::Rows(rows))) => {
                 self.request(InspectorMsg::RowsBefore(rows));
@@ -200,7 +200,7 @@ impl Model {
                 self.request(StepsMsg::Answered(Box::new(result)));
             }
             (Purpose::Copy(_) | Purpose::Figure | Purpose::Moves | Purpose::Undo, Err(error)) => {
-                session.notify(PageNotice::NoMoment(error))
+                session.notify(PageNotice::NoMoment(error));
             }
             (Purpose::Copy(actions), Ok(result)) => self.open_copy(result, actions),
             (Purpose::Figure, Ok(result)) => self.request(ShareMsg::Drafted(Box::new(result))),

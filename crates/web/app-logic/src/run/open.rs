@@ -95,7 +95,7 @@ impl Session {
         match (self.setup.options.at.take(), waypoint) {
             (Some(at), _) => self.seek(Goal::Time(at), None),
             (None, Some(waypoint)) if waypoint.at == shown => {
-                self.point_out_waypoint(index, &waypoint)
+                self.point_out_waypoint(index, &waypoint);
             }
             (None, Some(_)) => self.show_waypoint(index),
             (None, None) => {}

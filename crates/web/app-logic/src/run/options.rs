@@ -4,7 +4,7 @@ use frames::{
     permission::{self, Permission},
     until::{Until, UntilEvent},
 };
-use protocol::BUILT_IN_SCENARIOS;
+use protocol::{BUILT_IN_SCENARIOS, challenge::address_of_name};
 use types::{id::RegionId, time::VirtualTime};
 
 use crate::{
@@ -158,7 +158,10 @@ impl Setup {
             || Some(truncate(text, MAX_TEXT_CHARS)).filter(|text| !text.is_empty());
         match name {
             "scenario" if is_custom_file(text) => self.options.file = Some(text.to_owned()),
-
+            "scenario" if text.starts_with("challenge-") => {
+                let choices = "challenge-second-vote, challenge-figure-8, …";
+                self.options.file = self.parse(name, text, address_of_name, choices);
+            }
             "scenario" => {
                 let parse =
                     |text: &str| BUILT_IN_SCENARIOS.into_iter().find(|scenario| *scenario == text);
@@ -375,6 +378,13 @@ mod tests {
         for text in ["", "0", "0.001", "-1", "11", "NaN", "inf", "1e99", "fast", "1.", ".5"] {
             assert_eq!(parse_speed(text), None, "{text}");
         }
+    }
+
+    #[test]
+    fn challenge_has_a_short_name() {
+        let setup = parse(&[("scenario", "challenge-figure-8"), ("embed", "1")]);
+        assert_eq!(setup.options.file.as_deref(), Some("scenarios/challenges/figure-8.toml"));
+        assert_eq!(parse(&[("scenario", "challenge-figure-9")]).errors.len(), 1);
     }
 
     #[test]

@@ -61,14 +61,14 @@ impl Waypoint {
         Self { at, goal: Goal::Time(at), text: None, store: None, region: None, panel: None }
     }
 
-    pub(crate) fn of_step(step: &Step, region: RegionId, text: WaypointText) -> Self {
+    pub(crate) fn of_step(step: &Step, text: WaypointText) -> Self {
         let moment = step.moment;
         Self {
             at: moment.shown_at.unwrap_or(moment.at),
             goal: Goal::Step(moment),
             text: Some(text),
             store: step.store,
-            region: Some(region),
+            region: Some(step.region),
             panel: None,
         }
     }

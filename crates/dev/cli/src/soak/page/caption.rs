@@ -216,7 +216,7 @@ fn compaction_of_other_region_names_it() {
 fn membership_change_explains_compaction() {
     let mut run = Run::new(Settings { replicas: 3, ..Settings::default() });
     let request = OperatorRequest::RemovePeer { region: R1, store: S2 };
-    let phases = ["S2 is leaving R1", "log entry", "S2 left the region", "Entry 1 was compacted"];
+    let phases = ["S2 is leaving R1", "log entry", "S2 left, and deleted", "Entry 1 was compacted"];
     assert_phases(&run.watch(Action::Operator { request }), &phases);
 
     let request = OperatorRequest::AddPeer { region: R1, store: S4 };

@@ -5,15 +5,17 @@ use app_logic::{
     Msg, Overlay,
     commands::{self, Command},
     features::{
+        inspector::InspectorMsg,
+        map::StageMode,
         playback::PlayerMsg,
         regions::RegionMsg,
-        share::ShareMsg,
+        share::{ShareMsg, SharedMoment},
         stage::{Fate, Scene},
     },
     run::setup::{Setup, default_settings},
 };
 use cluster::rng::Rng;
-use protocol::{Goal, OtherRun, link::decode_fragment};
+use protocol::Goal;
 use types::{event::EventId, id::StoreId};
 
 use super::{
@@ -87,17 +89,24 @@ fn check_rewinding_and_stepping(browser: &mut Browser, live: &Screen) -> Result<
     Ok(())
 }
 
-/// Opens a link to the position in another browser.
-fn check_link(browser: &mut Browser, live: &Screen) -> Result<()> {
+/// Opens a link to the position in another browser, with a random view and selection.
+fn check_link(browser: &mut Browser, live: &Screen, rng: &mut Rng) -> Result<()> {
     rewind_to(browser, live);
+    let stores = browser.page.cluster().stores();
+    let store = stores[rng.index(stores.len())];
+    let mode = [StageMode::Ring, StageMode::Map][rng.index(2)];
+    browser.send(InspectorMsg::Select(Some(store)));
+    browser.send(Msg::StageMode(mode));
     browser.send(ShareMsg::CreateLink);
-    let link = browser.page.share.link.as_deref().and_then(decode_fragment);
-    let link = link.with_context(|| format!("no link: {:?}", browser.page.session.notices))??;
+    let link = SharedMoment::new(&browser.page);
+    let link = link.with_context(|| format!("no link: {:?}", browser.page.session.notices))?;
     browser.send(Msg::Close);
 
-    let mut other =
-        Browser::open(Setup { run: Some(OtherRun::Recording(link)), ..Setup::default() });
-    other.send(RegionMsg::Show(live.scene.traffic.region));
+    let mut setup = Setup::default();
+    setup.read_fragment(&link.url(""));
+    let other = Browser::open(setup);
+    ensure!(StageMode::shown(&other.page) == StageMode::shown(&browser.page), "another view");
+    ensure!(other.page.session.selected() == Some(store), "{store} is not selected");
     live.check_shown_by(&other.page).context("through a link")
 }
 
@@ -111,7 +120,7 @@ fn check_other_ways(session: &mut Session, mut screens: Vec<Screen>) -> Result<(
         let at = live.scene.traffic.now;
         check_rewinding_and_stepping(&mut browser, &live).with_context(|| format!("at {at}"))?;
         if screens.len() < LINKS {
-            check_link(&mut browser, &live).with_context(|| format!("at {at}"))?;
+            check_link(&mut browser, &live, &mut rng).with_context(|| format!("at {at}"))?;
         }
     }
     browser.send(PlayerMsg::GoHome);

@@ -298,8 +298,10 @@ impl Tracer {
         };
         let to = message.to.store;
         let SnapshotSize { chunks, bytes } = SnapshotSize::of(raft)?;
-        (message.region == self.region && self.snapshot_receivers.contains(&to))
-            .then_some(StepKind::SnapshotGenerated { to, last: snapshot.last, chunks, bytes })
+        let voters = snapshot.conf_state.voters.clone();
+        (message.region == self.region && self.snapshot_receivers.contains(&to)).then_some(
+            StepKind::SnapshotGenerated { to, last: snapshot.last, voters, chunks, bytes },
+        )
     }
 
     /// Whether `message` requests or carries a chunk, or acknowledges an installed snapshot.
@@ -395,7 +397,8 @@ impl Tracer {
             return;
         }
         let store = store.filter(|store| *store != StoreId::SCHEDULER);
-        self.steps.push(Step { moment, store, kind, fact: fact.cloned().map(Box::new) });
+        let fact = fact.cloned().map(Box::new);
+        self.steps.push(Step { moment, store, region: self.region, kind, fact });
     }
 
     fn are_entries_decided(&self) -> bool {
@@ -464,7 +467,7 @@ impl Tracer {
             let decided = self.decided.or(timed_out).unwrap_or(end);
             let moment =
                 if decided.event > last.event || decided.at > last.at { decided } else { last };
-            self.steps.push(Step { moment, store: None, kind, fact: None });
+            self.steps.push(Step { moment, store: None, region: self.region, kind, fact: None });
         }
         let fate = self.fate_since(VirtualTime::ZERO);
         Some(Steps {

@@ -1,13 +1,14 @@
 //! The damage with which the user has won a challenge.
 
-use frames::Frame;
+use frames::{Frame, ProcessStatus, StoreFrame};
 use i18n::message;
 use protocol::challenge::Damage;
+use types::io::Stop;
 
 use super::{Caption, Tone};
 use crate::{
     features::checks::verdicts::{format_operation, invariant_key},
-    text::Message,
+    text::{Message, format::join_stores},
 };
 
 pub(super) fn describe(damage: Damage, frame: &Frame) -> Caption {
@@ -41,5 +42,13 @@ pub(super) fn describe(damage: Damage, frame: &Frame) -> Caption {
             Caption::new(message!("challenge-violated", name, store = store.to_string()))
         }
     };
-    Caption { tone: Tone::Danger, ..caption }
+    Caption { tone: Tone::Danger, ..caption.details(describe_stopped_stores(frame)) }
+}
+
+fn describe_stopped_stores(frame: &Frame) -> Option<Message> {
+    let has_refused = |store: &&StoreFrame| {
+        matches!(store.status, ProcessStatus::Stopped(Stop::CommittedOverwritten { .. }))
+    };
+    let stores: Vec<_> = frame.stores.iter().filter(has_refused).map(|store| store.id).collect();
+    (!stores.is_empty()).then(|| message!("challenge-stopped", stores = join_stores(&stores, ", ")))
 }

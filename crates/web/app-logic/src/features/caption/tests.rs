@@ -234,7 +234,7 @@ fn request_that_a_quorum_has_saved_waits_for_replies() {
         narrate(&frame)
     };
     assert!(narrate_saved(2).ends_with("So far, 2 have."));
-    assert!(narrate_saved(4).ends_with("4 have, and S1 is waiting for their replies."));
+    assert!(narrate_saved(4).ends_with("Enough have, and S1 is waiting for their replies."));
 }
 
 #[test]

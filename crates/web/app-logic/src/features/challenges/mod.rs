@@ -16,6 +16,7 @@ use crate::{
         embed::HostMsg,
         playback::PlayerMsg,
         request::{Context, Request, Requests},
+        share::ShareMsg,
         side_panel::{SidePanelMsg, Tab},
     },
     run::{Session, queries::Purpose, setup::Setup},
@@ -61,6 +62,8 @@ pub enum ChallengeMsg {
     JudgingFailed,
     /// The checker will not answer.
     JobsCanceled,
+    /// Returns to the user's own run, and creates the link to it.
+    Submit,
     /// Takes back the last move.
     Undo,
     /// The cluster has started over, or from a saved run.
@@ -113,6 +116,10 @@ impl Attempt {
             ChallengeMsg::JobsCanceled => {
                 self.judged = None;
                 requests.push(Request::Discard(Purpose::Judge));
+            }
+            ChallengeMsg::Submit => {
+                requests.push(PlayerMsg::GoLive);
+                requests.push(ShareMsg::CreateLink);
             }
             ChallengeMsg::Undo if context.session.can_undo() => {
                 requests.push(PlayerMsg::GoLive);

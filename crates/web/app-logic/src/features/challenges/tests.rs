@@ -157,3 +157,16 @@ fn goal_in_url_replaces_the_texts_about_the_files_goal() {
         [Milestone { text: Text::untranslated("`down(S1)`"), is_met: false }]
     );
 }
+
+#[test]
+fn win_can_be_submitted_from_another_moment() {
+    let mut model = page_with_challenge();
+    let effects = model.update(Event::Lesson(FromLesson::Goal(GoalResult::Reached)), 0.0);
+    judge(&mut model, &effects, ChallengeVerdict::Won(None));
+    model.update(Event::Msg(PlayerMsg::Scrub(VirtualTime::new(1)).into()), 0.0);
+    let effects = model.update(Event::Msg(ChallengeMsg::Submit.into()), 0.0);
+    let shares_present = |message: &ToConductor| {
+        matches!(message, ToConductor::Replay { job: ReplayJob::Share { is_live: true }, .. })
+    };
+    assert!(sent(&effects).iter().any(shares_present), "{effects:?}");
+}

@@ -15,7 +15,7 @@ use types::{
 
 use crate::{
     cluster::is_alive,
-    run::{Session, options},
+    run::{Session, options, theme::Theme},
     text::variants::role_name,
 };
 
@@ -47,6 +47,8 @@ pub enum HostCommand {
     GoLive,
     /// Reports whether the embed is in the viewport.
     InView(bool),
+    /// Reports that the host page has changed its theme.
+    Theme(Theme),
     /// Reads the state of the cluster.
     State,
     /// Creates a link to the given time, or to the present for `None`.
@@ -109,6 +111,8 @@ fn parse_command(line: &str) -> Result<HostCommand, RequestError> {
         ("live", "") => HostCommand::GoLive,
         ("back", "") => HostCommand::InView(true),
         ("away", "") => HostCommand::InView(false),
+        ("theme", "light") => HostCommand::Theme(Theme::Light),
+        ("theme", "dark") => HostCommand::Theme(Theme::Dark),
         ("state", "") => HostCommand::State,
         ("link", "") => HostCommand::Link(None),
         ("link", time) => HostCommand::Link(Some(parse_time(time)?)),

@@ -13,6 +13,7 @@ use crate::{
         },
         playback::{PlaybackMsg, PlayerMsg},
         request::{Context, Request, Requests},
+        settings::AppearanceMsg,
         share::update::encode_link,
     },
     run::{Session, notices::PageNotice, queries::Purpose},
@@ -146,6 +147,7 @@ fn execute(
 ) {
     match command {
         HostCommand::InView(is_visible) => requests.push(Request::SetVisible(is_visible)),
+        HostCommand::Theme(theme) => requests.push(AppearanceMsg::HostTheme(theme)),
         _ if !session.is_open() || !session.startup.is_ready || session.frame().is_none() => {
             reject(id, "the cluster is not ready", requests);
         }

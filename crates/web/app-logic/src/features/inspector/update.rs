@@ -88,7 +88,7 @@ impl Inspector {
                 requests.push(Request::Act(Action::Start { store }));
             }
             InspectorMsg::CrashOrStart(store) => {
-                requests.push(Request::Act(Action::Crash { store }))
+                requests.push(Request::Act(Action::Crash { store }));
             }
             InspectorMsg::InjectBugHere(name) => {
                 let store = match context.overlay {

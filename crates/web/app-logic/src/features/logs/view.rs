@@ -169,11 +169,19 @@ impl LogsView {
     /// Whether an uncommitted entry in `columns` conflicts with the leader's log.
     #[must_use]
     pub fn shows_conflict(&self, columns: &Columns) -> bool {
+        self.visible_entries(columns).any(|entry| entry.is_conflicting && !entry.is_committed)
+    }
+
+    #[must_use]
+    pub fn shows_uncommitted(&self, columns: &Columns) -> bool {
+        self.visible_entries(columns).any(|entry| !entry.is_committed)
+    }
+
+    fn visible_entries(&self, columns: &Columns) -> impl Iterator<Item = &LogEntry> {
         self.rows
             .iter()
             .flat_map(|row| &row.entries)
             .filter(|entry| columns.indexes().contains(&entry.index))
-            .any(|entry| entry.is_conflicting && !entry.is_committed)
     }
 
     #[must_use]

@@ -42,6 +42,7 @@ impl Appearance {
                 requests.push(Effect::Theme(theme));
                 requests.push(Request::UrlAppearance(self.lang, theme));
             }
+            AppearanceMsg::HostTheme(theme) => self.theme = theme,
             AppearanceMsg::NextTheme => requests.push(AppearanceMsg::Theme(self.theme.next())),
             AppearanceMsg::Lang(lang) => {
                 self.lang = lang;
@@ -65,6 +66,8 @@ impl Appearance {
 pub enum AppearanceMsg {
     /// Changes the theme.
     Theme(Theme),
+    /// Follows the page that hosts the embed. This is not the reader's preference, so is not saved.
+    HostTheme(Theme),
     /// Switches to the next theme.
     NextTheme,
     /// Changes the language.

@@ -51,11 +51,10 @@ impl ClientScene {
     }
 
     /// A figure shows only its latest request, because older ones may be from its hidden setup.
-    pub(super) fn in_figure(frame: &Frame) -> Self {
+    pub(super) fn in_figure(frame: &Frame) -> Option<Self> {
         match recent_operation(frame) {
-            Some(operation) => Self::of_operation(operation),
-            None if frame.load.running.is_some() => Self::new(frame),
-            None => Self::default(),
+            Some(operation) => Some(Self::of_operation(operation)),
+            None => frame.load.running.is_some().then(|| Self::new(frame)),
         }
     }
 

@@ -42,7 +42,7 @@ pub use self::{
     selection::Selection,
     store::{Note, ReplicaChip, Shape, StoreScene},
     tool::{Pick, Prompt, Tool},
-    traffic::{Fate, Glyph, Traffic},
+    traffic::{Fate, Flight, Glyph, Traffic},
 };
 
 /// The active stage tool and its current selection.

@@ -14,7 +14,7 @@ use crate::{
     features::{
         operations::commands::{network::block_links_action, voters::change_voters_action},
         request::{Context, Request, Requests},
-        stage::{PartitionTool, Stage, Tool, targets::default_isolated_store},
+        stage::{PartitionTool, Pick, Stage, Tool, targets::default_isolated_store},
     },
     run::{Session, queries::Purpose},
 };
@@ -45,7 +45,7 @@ pub enum StageMsg {
     UseTool(StoreId),
     /// Makes the chosen stores the voters, and pauses in the joint configuration.
     ChangeVoters,
-    /// A store may have left the cluster.
+    /// A store may have left the cluster, or stepped down.
     StoresChanged,
     /// Another run is displayed.
     Reset,
@@ -92,6 +92,10 @@ impl Stage {
             StageMsg::StoresChanged => {
                 for chosen in [&mut self.partition.far_side, &mut self.partition.voters] {
                     chosen.retain(|store| cluster.store(*store).is_some());
+                }
+                let asks_for_leader = self.partition.tool == Tool::Pick(Pick::Write);
+                if asks_for_leader && cluster.leaders().count() < 2 {
+                    self.partition = PartitionTool::default();
                 }
             }
             StageMsg::Reset => self.partition = PartitionTool::default(),

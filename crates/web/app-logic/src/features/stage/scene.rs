@@ -123,7 +123,7 @@ impl Scene {
         let client = if page.session.is_captioned_figure() {
             ClientScene::in_figure(frame)
         } else {
-            ClientScene::new(frame)
+            Some(ClientScene::new(frame))
         };
         let is_pinned = page.overlay == Some(Overlay::SchedulerMenu);
         Self {
@@ -134,7 +134,7 @@ impl Scene {
                 voters: voters.clone(),
                 progress: page.cluster().joint_progress(),
             }),
-            client: has_client.then_some(client),
+            client: client.filter(|_| has_client),
             scheduler: SchedulerScene::new(
                 frame,
                 page.cluster().is_scheduler_isolated(),

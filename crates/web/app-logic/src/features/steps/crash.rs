@@ -282,7 +282,13 @@ mod tests {
 
     #[test]
     fn snapshot_is_explained_by_what_its_receiver_has_saved() {
-        let generated = StepKind::SnapshotGenerated { to: S2, last: AT, chunks: 2, bytes: 9 };
+        let generated = StepKind::SnapshotGenerated {
+            to: S2,
+            last: AT,
+            voters: Vec::new(),
+            chunks: 2,
+            bytes: 9,
+        };
         let kinds = [
             (S1, proposed(EntrySummary::NoOp)),
             (S1, generated),

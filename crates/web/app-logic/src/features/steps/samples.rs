@@ -20,7 +20,7 @@ const REGION: RegionId = RegionId::new(1);
 
 pub(super) fn step(seq: u64, store: Option<StoreId>, kind: StepKind) -> Step {
     let moment = StepMoment::new(EventId { segment: 1, seq }, VirtualTime::new(seq), None);
-    Step { moment, store, kind, fact: None }
+    Step { moment, store, region: REGION, kind, fact: None }
 }
 
 /// Each step is in a round of its own.

@@ -47,7 +47,7 @@ fn put_steps() -> Steps {
     let steps = (0..).zip(kinds).map(|(seq, (store, kind))| {
         let event = EventId { segment: 1, seq };
         let moment = StepMoment::new(event, VirtualTime::new(seq), None);
-        Step { moment, store, kind, fact: None }
+        Step { moment, store, region: types::id::RegionId::new(1), kind, fact: None }
     });
     Steps {
         subject: Subject::Action { action, near: VirtualTime::ZERO, repeats: 0 },
@@ -132,7 +132,8 @@ fn snapshot_starts_on_the_side_of_its_receiver() {
         *action = Action::Admin { store: S1, request };
     }
     let last = LogPosition::default();
-    steps.steps[3].kind = StepKind::SnapshotGenerated { to: S2, last, chunks: 1, bytes: 1 };
+    steps.steps[3].kind =
+        StepKind::SnapshotGenerated { to: S2, last, voters: Vec::new(), chunks: 1, bytes: 1 };
     let mut page = open_page(frame(1_000));
     handle(&mut page, Event::Msg(StepsMsg::Open(Subject::LatestAction).into()), &steps);
     let expected = ["requested", "appended", "snapshot-generated", "operation-ended"];

@@ -280,14 +280,17 @@ fn fields(kind: &StepKind) -> Vec<(&'static str, Arg)> {
             vec![("quorum", join_stores(quorum, ", ").into())]
         }
         StepKind::ReadConfirmed { index } => vec![("read_index", index.get().into())],
-        StepKind::SnapshotGenerated { last, chunks, bytes, .. } => vec![
+        StepKind::SnapshotGenerated { last, voters, chunks, bytes, .. } => vec![
             ("metadata.index", last.index.get().into()),
             ("metadata.term", last.term.get().into()),
+            ("metadata.conf_state", join_peers(voters).into()),
             ("size", format_size(*bytes).into()),
             ("chunks", u64::from(*chunks).into()),
         ],
         StepKind::RegionChanged { region, .. } => region_fields(region),
-
+        StepKind::Responded(Err(ReplyError::EpochNotMatch { current })) => {
+            current.first().map(region_fields).unwrap_or_default()
+        }
         _ => Vec::new(),
     }
 }
@@ -336,6 +339,10 @@ fn describe_message(SentMessage { to, kind, detail }: &SentMessage) -> Arg {
         _ => String::new(),
     };
     format!("{kind:?}{detail} → {to}").into()
+}
+
+fn join_peers(peers: &[PeerId]) -> String {
+    peers.iter().map(PeerId::to_string).collect::<Vec<_>>().join(", ")
 }
 
 fn region_fields(region: &Region) -> Vec<(&'static str, Arg)> {

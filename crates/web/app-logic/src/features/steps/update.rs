@@ -202,7 +202,7 @@ impl OpenSubject {
         let stages = self.listed.iter().map(|listed| {
             let text =
                 WaypointText::Step { title: listed.title.clone(), note: listed.note.clone() };
-            Waypoint::of_step(&steps.steps[listed.position], steps.region, text)
+            Waypoint::of_step(&steps.steps[listed.position], text)
         });
         let start = self
             .listed
@@ -225,13 +225,12 @@ impl OpenSubject {
     }
 
     fn watch_branch(&self, requests: &mut Requests) {
-        let (Some(steps), Some(Crash { branch: Some(branch), .. })) = (&self.steps, &self.crash)
-        else {
+        let Some(Crash { branch: Some(branch), .. }) = &self.crash else {
             return;
         };
         let stages = branch.steps.iter().chain(&branch.ending).map(|step| {
             let text = WaypointText::Step { title: title(step), note: describe_step(step).note };
-            Waypoint::of_step(step, steps.region, text)
+            Waypoint::of_step(step, text)
         });
         let run = OtherRun::Recording(branch.recording.clone());
         requests.push(Request::Open(run, Source::Crash(stages.collect())));

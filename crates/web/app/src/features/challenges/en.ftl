@@ -26,6 +26,7 @@ challenge-changed = Your moves do not fit this challenge, whose file may have ch
 
 challenge-lost-entry = Committed entry { $index } is lost.
 challenge-lost-entry-more = { $store } won term { $term } without that entry, which is from term { $from }.
+challenge-stopped = { $stores } shut down rather than overwrite a committed entry.
 challenge-two-leaders = { $first } and { $second } both won term { $term }.
 challenge-wrong-result = A client got a wrong result.
 challenge-wrong-result-more = No order of the requests explains { $operation }.

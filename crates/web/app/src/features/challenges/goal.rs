@@ -1,6 +1,6 @@
 //! Whether the goal has been reached, and the way back if not.
 
-use app_logic::features::{challenges::ChallengeMsg, share::ShareMsg};
+use app_logic::features::challenges::ChallengeMsg;
 use i18n::key;
 use protocol::challenge::ChallengeVerdict;
 use yew::prelude::*;
@@ -14,9 +14,7 @@ use crate::{
 #[function_component]
 pub fn Goal() -> Html {
     let t = use_translation();
-    let dispatch = use_dispatch();
     let outcome = *use_selector(|page| page.session.startup.verdict.map(ChallengeVerdict::is_won));
-    let can_submit = *use_selector(|page| page.session.can_submit());
     let Some(is_reached) = outcome else {
         return Html::default();
     };
@@ -27,13 +25,22 @@ pub fn Goal() -> Html {
                 <Icon name={if is_reached { "check" } else { "x" }} />
                 { t.t(if is_reached { key!("goal-reached") } else { key!("goal-missed") }) }
             </b>
-            if can_submit {
-                <Button small=true variant={Variant::Primary} test_id="share-submit"
-                    onclick={dispatch.on(ShareMsg::CreateLink)}>
-                    { t.t(key!("goal-submit")) }
-                </Button>
+            if is_reached {
+                <Submit />
             }
         </>
+    }
+}
+
+#[function_component]
+pub(super) fn Submit() -> Html {
+    let t = use_translation();
+    let dispatch = use_dispatch();
+    html! {
+        <Button small=true variant={Variant::Primary} test_id="share-submit"
+            onclick={dispatch.on(ChallengeMsg::Submit)}>
+            { t.t(key!("goal-submit")) }
+        </Button>
     }
 }
 

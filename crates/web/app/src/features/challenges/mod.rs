@@ -15,7 +15,7 @@ use i18n::{key, message};
 use yew::prelude::*;
 
 use self::{
-    goal::{Goal, UndoButton},
+    goal::{Goal, Submit, UndoButton},
     moves::{Elections, Hints},
     outcome::Outcome,
 };
@@ -115,8 +115,9 @@ fn Footer(ViewProps { view }: &ViewProps) -> Html {
     html! {
         <footer class="lesson__footer challenge__footer" translate="no">
             if is_replaying {
+                <Submit />
                 if let Some(url) = view.next_url.clone() {
-                    <PageLink class="button button--primary" test_id="challenge-next" {url}>
+                    <PageLink class="button" test_id="challenge-next" {url}>
                         { t.t(key!("challenge-next")) }
                     </PageLink>
                 }

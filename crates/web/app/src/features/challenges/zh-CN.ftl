@@ -23,6 +23,7 @@ challenge-changed = 你的操作与这个挑战不符，挑战的文件可能已
 
 challenge-lost-entry = 已提交的第 { $index } 条日志丢失了。
 challenge-lost-entry-more = { $store } 没有这条来自任期 { $from } 的日志，却赢得了任期 { $term }。
+challenge-stopped = { $stores } 不愿覆盖已提交的日志，已自行停止。
 challenge-two-leaders = { $first } 和 { $second } 都赢得了任期 { $term }。
 challenge-wrong-result = 客户端得到了错误的结果。
 challenge-wrong-result-more = 请求的任何顺序都无法解释 { $operation }。

@@ -36,10 +36,17 @@ pub struct PinnedDataProps {
 #[function_component]
 pub fn PinnedData(&PinnedDataProps { is_optional }: &PinnedDataProps) -> Html {
     let is_shown = *use_selector(|page| page.cluster().frame.is_some_and(has_data));
+    let t = use_translation();
+    let difference = use_selector(|page| DataView::new(page.cluster().frame?)?.difference());
     let class = classes!("data-pinned", is_optional.then_some("data-pinned--optional"));
     html! {
         if is_shown {
-            <div {class}><DataTable /></div>
+            <div {class}>
+                <DataTable />
+                <p class="data-pinned__key" data-testid="data-key">
+                    { difference.as_ref().as_ref().map(|text| t.translate(text)) }
+                </p>
+            </div>
         }
     }
 }

@@ -172,7 +172,9 @@ fn StoreRow(StoreRowProps { view, row }: &StoreRowProps) -> Html {
         },
         Contents::Note(note) => html! {
             <td colspan={keys.max(1).to_string()}>
-                <span class="data__cell data__cell--note">{ t.translate(note) }</span>
+                <span class="data__cell data__cell--note" title={t.translate(note)}>
+                    { t.translate(note) }
+                </span>
             </td>
         },
     };

@@ -210,7 +210,7 @@ fn Entry(props: &EntryProps) -> Html {
                 </span>
             }
             if !entry.is_durable && !props.terms_only {
-                <Icon name="hourglass" />
+                <Icon name="memory" />
             }
         </button>
     }

@@ -122,6 +122,14 @@ pub fn LogsTable(props: &LogsTableProps) -> Html {
             }
             if !props.heading {
                 <Pager {columns} {onscroll} />
+                <p class="logs__footnote" data-testid="logs-footnote">
+                    if logs.shows_uncommitted(&columns) {
+                        <span>{ t.t(key!("log-legend-dashed")) }</span>
+                    }
+                    if logs.shows_conflict(&columns) {
+                        <span>{ t.t(key!("log-legend-conflict")) }</span>
+                    }
+                </p>
             }
         </section>
     }

@@ -157,6 +157,7 @@ legend-other = Other request
 legend-reply = Reply
 legend-refusal = Refusal
 legend-lost = Lost
+legend-minor = Other region
 
 partition-replace-hint = Click the stores on one side of the new partition.
 partition-map-hint = Click the stores to cut off.

@@ -1,6 +1,6 @@
 use std::{collections::BTreeSet, rc::Rc};
 
-use app_logic::features::stage::{Fate, Glyph, Rect, Traffic};
+use app_logic::features::stage::{Fate, Flight, Glyph, Rect, Traffic};
 use i18n::key;
 use yew::prelude::*;
 
@@ -22,6 +22,9 @@ pub(super) fn Legend(props: &LegendProps) -> Html {
         Fate::Lost { .. } => Glyph::Lost,
         Fate::InFlight | Fate::Blocked | Fate::Arrived => Glyph::of(&flight.message),
     }));
+    let has_seen_minor = use_mut_ref(|| false);
+    let is_minor = |flight: &Flight| flight.message.region != props.traffic.region;
+    *has_seen_minor.borrow_mut() |= props.traffic.flights.iter().any(is_minor);
     if props.is_hidden {
         return Html::default();
     }
@@ -37,6 +40,14 @@ pub(super) fn Legend(props: &LegendProps) -> Html {
                 </li>
             }
             { for glyphs.into_iter().map(|glyph| html! { <LegendItem {glyph} /> }) }
+            if *has_seen_minor.borrow() {
+                <li class="legend__item" data-testid="legend-minor">
+                    <svg class="legend__symbol" viewBox="-4 -4 24 24" aria-hidden="true">
+                        <circle class="legend__minor" cx="8" cy="8" r="5" />
+                    </svg>
+                    { t.t(key!("legend-minor")) }
+                </li>
+            }
         </ul>
     }
 }

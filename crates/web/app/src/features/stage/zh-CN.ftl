@@ -157,6 +157,7 @@ legend-other = 其他请求
 legend-reply = 回复
 legend-refusal = 拒绝
 legend-lost = 丢失
+legend-minor = 其他 Region
 
 partition-replace-hint = 点击新分区其中一侧的节点。
 partition-map-hint = 点击要隔离的节点。
