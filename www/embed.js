@@ -18,8 +18,6 @@
     /^(id|class|style|slot|part|is|hidden|role|dir|tabindex|link|src|(on|aria-|data-).*)$/;
   // Height in pixels until the iframe reports its content height.
   const INITIAL_HEIGHT = 420;
-  // A width in pixels that fits between the margins of A4 and Letter paper.
-  const PRINT_WIDTH = 640;
   const [MIN_HEIGHT, MAX_HEIGHT] = [100, 2000];
   /** @type {(keyof RaftPlaygroundEvents)[]} */
   const EVENTS = ["ready", "state", "goal", "answer", "step"];
@@ -177,7 +175,7 @@
           return;
         }
         this.#frame = document.createElement("iframe");
-        this.#frame.title = this.title || this.textContent.trim() || "Raft Playground";
+        this.#frame.title = this.#name();
         this.#frame.allow = "clipboard-write";
         this.#frame.style.cssText =
           `display: block; width: 100%; height: ${INITIAL_HEIGHT}px; border: 0`;
@@ -202,32 +200,43 @@
     }
 
     // No script runs while the browser lays out a printed page, so the frame cannot redraw for the
-    // paper. It keeps its size and is scaled instead. Without a frame, a title and a link print.
+    // paper. It keeps its size and is scaled instead. Until it is ready, a title and a link print.
     #preparePrint() {
       const frame = this.#frame;
-      const { cssText } = this.style;
-      const children = [...this.childNodes];
+      const [ownStyle, frameStyle] = [this.style.cssText, frame?.style.cssText];
+      const fallback = [...this.childNodes];
+      const note = document.createElement("span");
       this.style.breakInside = "avoid";
       this.style.minHeight = "";
-      if (frame) {
+      if (this.#isReady) {
         const [width, height] = [frame.offsetWidth, frame.offsetHeight];
-        const scale = Math.min(PRINT_WIDTH / width, 1);
-        this.style.cssText += `height: ${height * scale}px; overflow: clip`;
+        // The ratio of two lengths. Not every browser can divide them.
+        const scale = `tan(atan2(100cqw, ${width}px))`;
+        this.style.cssText += `container-type: size; overflow: clip; max-width: ${width}px`;
+        this.style.aspectRatio = `${width} / ${height}`;
         frame.style.cssText += `width: ${width}px; max-width: none; scale: ${scale}`;
         frame.style.transformOrigin = "0 0";
       } else {
-        const title = this.title || this.textContent.trim() || "Raft Playground";
         const link = Object.assign(document.createElement("a"), { href: this.address });
         link.append(link.href);
-        link.style.overflowWrap = "anywhere";
-        this.replaceChildren(`${title}: `, link);
+        note.style.overflowWrap = "anywhere";
+        note.append(`${frame?.title ?? this.#name()}: `, link);
+        if (frame) frame.style.display = "none";
+        else this.replaceChildren();
+        this.append(note);
       }
       const restore = () => {
-        this.style.cssText = cssText;
-        if (frame) Object.assign(frame.style, { width: "100%", maxWidth: "", scale: "" });
-        else if (!this.#frame) this.replaceChildren(...children);
+        note.remove();
+        this.style.cssText = ownStyle;
+        if (frame) frame.style.cssText = frameStyle;
+        else if (!this.#frame) this.append(...fallback);
+        this.#fit();
       };
       addEventListener("afterprint", restore, { once: true });
+    }
+
+    #name() {
+      return this.title || this.textContent.trim() || "Raft Playground";
     }
 
     // Sizes the frame to its content, limited to the available space because slides do not scroll.

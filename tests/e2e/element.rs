@@ -150,7 +150,7 @@ async fn printed_figure_keeps_its_layout_and_unloaded_one_is_a_link() -> Result<
         const width = frame.offsetWidth;
         dispatchEvent(new Event('beforeprint'));
         document.body.style.width = '300px';
-        const printed = [frame.offsetWidth === width, frame.getBoundingClientRect().width <= 641,
+        const printed = [frame.offsetWidth === width, frame.getBoundingClientRect().width <= 301,
             /^Later: http.*scenario=joint/.test(unloaded.textContent)];
         dispatchEvent(new Event('afterprint'));
         return [...printed, frame.offsetWidth === 300, unloaded.textContent === ''];";
