@@ -91,7 +91,11 @@ impl Conductor {
         let ids: Vec<_> =
             pending.iter().map(|action| self.admin.submit(action.clone(), now)).collect();
         for (id, action) in ids.into_iter().zip(pending) {
-            let progress = self.start_progress(action);
+            let mut progress = self.start_progress(action);
+            if let (Action::Operator { .. }, Some(progress)) = (action, &mut progress) {
+                // The operator may have changed the members before the reload.
+                progress.region.epoch.conf_ver = 0;
+            }
             let request = self.admin.get_mut(id).expect("the request was just submitted");
             if request.operation.is_waiting || progress.is_none() {
                 request.report(AdminState::Failed(AdminError::Reloaded), now);
