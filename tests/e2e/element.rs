@@ -266,10 +266,11 @@ async fn embed_with_share_link_resumes_run() -> Result<()> {
         // With the `at` attribute, a figure opens at that time, when S1 has crashed.
         replace(json!({ "scenario": "election", "at": 0.5, "paused": "" })).await?;
         let state = send("state").await?;
-        ensure!(state["stores"][0]["runs"] == false && state["term"] == 1, "{state}");
-        for line in ["speed 1", "play", "campaigns(S3)"] {
+        ensure!(state["stores"][0]["runs"] == false && state["leader"].is_null(), "{state}");
+        for line in ["speed 1", "play"] {
             send(line).await?;
         }
+        ensure!(page.eval_async::<u64>(WAIT_FOR_NEW_LEADER, &[json!(1)]).await? == 3);
         let times: Vec<f64> = page.eval("return window.times", &[]).await?;
         ensure!(times.iter().all(|time| *time >= 0.5), "{times:?}");
         Ok(())
