@@ -1,7 +1,6 @@
 //! Tests of the client's form and results.
 
-use frames::{OperationState, action::Action};
-use types::id::RegionId;
+use frames::OperationState;
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use crate::{

@@ -20,7 +20,7 @@ use frames::{Frame, OperationState, ProcessStatus, StoreFrame, action::Action};
 use gloo_timers::future::TimeoutFuture;
 use js_sys::{Promise, Reflect};
 use protocol::{FromConductor, ToConductor};
-use types::{id::StoreId, raft::Role, settings::Settings, store::Command};
+use types::{id::StoreId, raft::Role, store::Command};
 use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::JsFuture;
 use web_sys::{Element, HtmlElement, KeyboardEventInit, MouseEventInit};
