@@ -21,7 +21,7 @@ pub struct PeerMeta {
 }
 
 /// The version of a region's metadata. A store rejects a client request whose
-/// [range version](Self::range_version) differs from its own.
+/// [`version`](Self::version) differs from its own.
 #[derive(
     Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Serialize, Deserialize,
 )]
