@@ -265,8 +265,14 @@ async fn embed_with_share_link_resumes_run() -> Result<()> {
         ensure!(reopened == shared, "{reopened:?} is not {shared:?}");
         // With the `at` attribute, a figure opens at that time, when S1 has crashed.
         replace(json!({ "scenario": "election", "at": 0.5, "paused": "" })).await?;
+        // Known bug (issue 96): it reports its first stage before it reaches that time.
+        until("the figure shows that time", TIMEOUT, || async {
+            Ok(page.eval::<bool>("return window.times.includes(0.5)", &[]).await?.then_some(()))
+        })
+        .await?;
         let state = send("state").await?;
         ensure!(state["stores"][0]["runs"] == false && state["leader"].is_null(), "{state}");
+        page.eval::<()>("window.times = []", &[]).await?;
         for line in ["speed 1", "play"] {
             send(line).await?;
         }
