@@ -28,7 +28,7 @@ pub struct FakeConductor {
     pub pace: Pace,
     /// The highest speed that frames report as reached, in thousandths of real time.
     pub max_permille: u32,
-    /// Where the page is told that the disks are.
+    /// The kind of disks that [`FromConductor::Opened`] reports.
     pub disks: DiskKind,
     /// If `false`, replay jobs stay pending.
     pub answers_jobs: bool,
