@@ -360,7 +360,8 @@ pub struct Request {
     pub command: Command,
     /// The operation's sequence number in the client's session, or `None` without sessions. Retries
     /// reuse the number, so the operation is executed at most once. A client has only one
-    /// outstanding operation at a time (MIT 6.824, lab 3).
+    /// outstanding operation at a time (MIT 6.824, lab 3). The upper 32 bits are the client's
+    /// incarnation, and the lower ones count its operations.
     pub session: Option<u64>,
 }
 

@@ -125,7 +125,8 @@ pub(super) fn fields(key: &RowKey, content: &Content) -> Vec<Field> {
         Content::Session(session) => {
             let result = format!("{:?}", session.result);
             vec![
-                number_field("seq", session.seq),
+                number_field("seq", session.seq & u64::from(u32::MAX)),
+                number_field("incarnation", session.seq >> 32),
                 text_field("result", result.chars().take(MAX_TEXT_CHARS).collect()),
             ]
         }
