@@ -265,7 +265,8 @@ impl<O: Instrumentation> RawNode<O> {
     }
 
     /// Makes the leader send a snapshot to a follower even if it could catch up from the log. Does
-    /// nothing if this peer is not the leader or the follower is already waiting for a snapshot.
+    /// nothing if this peer is not the leader or the host has yet to provide a snapshot for the
+    /// follower. One that was sent does not count, because the follower may have installed it.
     ///
     /// A follower ignores a snapshot that covers only entries it has committed, so the leader
     /// appends a no-op entry and withholds it from this follower. If the other voters do not commit

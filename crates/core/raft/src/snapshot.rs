@@ -11,7 +11,6 @@ use crate::error::{CompactError, SnapshotError, StepError};
 use crate::instrumentation::Instrumentation;
 use crate::membership::Membership;
 use crate::peer::Peer;
-use crate::progress::ProgressState;
 use crate::rules::{SnapshotCheck, SnapshotVerdict};
 
 // Sending snapshots, on the leader.
@@ -36,7 +35,7 @@ impl<O: Instrumentation> Peer<O> {
             return;
         }
         if let Some(at) = self.find_follower_position(to)
-            && !matches!(self.followers[at].state(), ProgressState::Snapshot { .. })
+            && !self.followers[at].is_awaiting_snapshot()
         {
             self.followers[at].force_snapshot_after(self.log.last_index());
             self.report_follower_progress(at);

@@ -1,7 +1,5 @@
 //! Leadership transfer (thesis, section 3.10).
 
-use std::cmp::Reverse;
-
 use serde::Serialize;
 use types::id::PeerId;
 use types::raft::{MessageBody, RaftFact, TransferEnd};
@@ -53,27 +51,27 @@ impl<O: Instrumentation> Peer<O> {
     /// serve requests in this state.
     ///
     /// After a failed transfer, the leader accepts entries for another election timeout, so that an
-    /// unusable transferee falls behind and is not chosen again.
+    /// unusable transferee falls behind. Without new entries, it tries the voters in turn.
     pub(crate) fn transfer_leader_if_disk_stalls(&mut self, ticks: u32) {
-        let persisted = self.log.persisted();
-        let best = self
-            .followers
-            .iter()
-            .filter(|follower| follower.voter_sets.incoming && follower.matched() > persisted)
-            .max_by_key(|follower| (follower.matched(), Reverse(follower.id())));
-        if !self.is_leader() || best.is_none() || self.transfer.is_some() {
+        let voters = self.followers.iter().filter(|follower| follower.voter_sets.incoming);
+        let newest = voters.clone().map(Progress::matched).max().unwrap_or_default();
+        if !self.is_leader() || newest <= self.log.persisted() {
             self.disk_stalled_ticks = 0;
             return;
         }
-        self.disk_stalled_ticks = self.disk_stalled_ticks.saturating_add(ticks);
-        if self.disk_stalled_ticks < self.config.election_ticks {
+        if self.transfer.is_some() {
             return;
         }
-        self.disk_stalled_ticks = 0;
-        if let Some(to) = best.map(Progress::id) {
-            // The transfer request cannot be rejected, because the chosen follower is a voter.
-            let _ = self.transfer_leader(to);
+        let attempts = self.disk_stalled_ticks / self.config.election_ticks;
+        self.disk_stalled_ticks = self.disk_stalled_ticks.saturating_add(ticks);
+        if self.disk_stalled_ticks / self.config.election_ticks == attempts {
+            return;
         }
+        let mut best: Vec<PeerId> =
+            voters.filter(|voter| voter.matched() == newest).map(Progress::id).collect();
+        best.sort();
+        // The transfer request cannot be rejected, because the chosen follower is a voter.
+        let _ = self.transfer_leader(best[attempts as usize % best.len()]);
     }
 
     /// Sends `TimeoutNow` once the transferee has caught up. The transferee may be elected before

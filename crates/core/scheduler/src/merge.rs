@@ -6,7 +6,6 @@
 
 use types::{
     admin::AdminError,
-    event::EventId,
     id::{RegionId, StoreId},
     io::Output,
     scheduler::{OperatorEnd, OperatorReason, OperatorStep},
@@ -97,10 +96,10 @@ impl Scheduler {
         }
         match self.plan_merge(info, target) {
             Ok(plan) => {
-                let requests: Vec<EventId> = self.operators.take_requests(info.id());
+                let request = self.operators.get_mut(info.id()).and_then(Operator::take_request);
                 self.operators.end_operator(info.id(), OperatorEnd::Finished);
                 let next = Operator::new(info, reason, plan, &self.options, self.now);
-                self.register_and_dispatch_operator(info, next.with_requests(requests), output);
+                self.register_and_dispatch_operator(info, next.with_request(request), output);
             }
             Err(_) => {
                 self.operators.end_operator(info.id(), OperatorEnd::Superseded);

@@ -42,8 +42,8 @@ pub struct Operator {
     /// Whether the region was split and only the new region has sent a heartbeat so far. The
     /// operator's region is then missing from the map, but the operator must keep running.
     awaits_split_report: bool,
-    /// The user requests that get a response when this operator ends.
-    requests: Vec<EventId>,
+    /// The user request that gets a response when this operator ends.
+    request: Option<EventId>,
     /// The write that will persist the operator, if it is not durable yet. No step is sent before
     /// then, because a restart would forget a replica that it has added.
     pub(crate) unsaved_until: Option<Cycle>,
@@ -88,7 +88,7 @@ impl Operator {
             leader_step_us: options.leader_operator_us,
             deadline: overall_deadline,
             awaits_split_report: false,
-            requests: Vec::new(),
+            request: None,
             unsaved_until: None,
         };
         operator.reset_step_deadline(now);
@@ -133,12 +133,12 @@ impl Operator {
     }
 
     #[must_use]
-    pub(crate) fn with_requests(self, requests: Vec<EventId>) -> Self {
-        Self { requests, ..self }
+    pub(crate) fn with_request(self, request: Option<EventId>) -> Self {
+        Self { request, ..self }
     }
 
-    pub(crate) fn take_requests(&mut self) -> Vec<EventId> {
-        std::mem::take(&mut self.requests)
+    pub(crate) const fn take_request(&mut self) -> Option<EventId> {
+        self.request.take()
     }
 
     /// Records the current step of the replaced operator `other`, which the leader may still

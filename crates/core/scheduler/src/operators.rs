@@ -5,7 +5,6 @@ use std::collections::VecDeque;
 use serde::Serialize;
 use types::{
     admin::AdminReply,
-    event::EventId,
     id::{Cycle, RegionId, StoreId},
     scheduler::{FromScheduler, OperatorEnd, OperatorReason, OperatorStep, OperatorView},
     sorted::SortedMap,
@@ -133,20 +132,12 @@ impl Operators {
             self.changed.push(region);
         }
         let state = operator.result(end);
-        let requests = operator.take_requests().into_iter();
-        self.replies.extend(requests.map(|request| AdminReply { request, state }));
+        self.replies.extend(operator.take_request().map(|request| AdminReply { request, state }));
         if self.ended.len() == MAX_ENDED_OPERATORS {
             self.ended.pop_front();
         }
         self.ended.push_back(operator.view(Some(end)));
         true
-    }
-
-    /// Removes and returns the user requests of a region's operator, so that the operator that
-    /// replaces it can respond to them.
-    pub(crate) fn take_requests(&mut self, region: RegionId) -> Vec<EventId> {
-        let operator = self.running.get_mut(&region);
-        operator.map(Operator::take_requests).unwrap_or_default()
     }
 
     /// Releases the operators that the write `cycle` has persisted, and returns their regions.

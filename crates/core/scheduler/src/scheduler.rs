@@ -461,25 +461,18 @@ impl Scheduler {
             OperatorRequest::Merge { target, .. } => self.plan_merge(&info, target)?,
             _ => manual::plan_steps(&self.plan_context(), &info, request, new.flatten())?,
         };
-        let mut requests = vec![event];
-        if matches!(request, OperatorRequest::Split { .. }) {
-            // A split does not cancel a running replica move. The move continues in both regions
-            // after the split.
-            if let Some(running) = self.operators.get(region)
-                && running.merge_target().is_none()
-            {
-                let moves = running
-                    .steps()
-                    .iter()
-                    .filter(|step| !matches!(step, OperatorStep::Split { .. }));
-                steps.extend(moves.cloned());
-            }
-            if steps.len() > 1 {
-                requests.extend(self.operators.take_requests(region));
-            }
+        // A split does not cancel a running replica move. The move continues in both regions after
+        // the split.
+        if matches!(request, OperatorRequest::Split { .. })
+            && let Some(running) = self.operators.get(region)
+            && running.merge_target().is_none()
+        {
+            let moves =
+                running.steps().iter().filter(|step| !matches!(step, OperatorStep::Split { .. }));
+            steps.extend(moves.cloned());
         }
         let operator = Operator::new(&info, OperatorReason::Manual, steps, &self.options, self.now);
-        self.register_and_dispatch_operator(&info, operator.with_requests(requests), output);
+        self.register_and_dispatch_operator(&info, operator.with_request(Some(event)), output);
         Ok(AdminState::Pending)
     }
 

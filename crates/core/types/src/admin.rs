@@ -141,6 +141,8 @@ pub enum AdminError {
     /// The request was still waiting for a paused process at its deadline, and was withdrawn.
     #[error("the request expired before it was processed; resume the store and try again")]
     Expired,
+    #[error("the snapshot did not reach {0}, which caught up from the log instead; try again")]
+    SnapshotLost(StoreId),
 }
 
 impl AdminError {

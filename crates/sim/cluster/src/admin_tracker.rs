@@ -6,6 +6,7 @@
 //! corrected. The conductor decides this in `conductor/outcomes.rs`.
 
 use frames::action::{Action, AdminOperation};
+use serde::{Deserialize, Serialize};
 use types::{
     admin::{ADMIN_TIMEOUT_MS, AdminError, AdminId, AdminState},
     event::EventId,
@@ -53,14 +54,27 @@ pub(crate) struct TrackedRequest {
 #[derive(Debug, Clone)]
 pub(crate) struct Progress {
     pub(crate) goal: AdminGoal,
-    /// The newest known version of the region at the start.
-    pub(crate) region: Region,
-    /// The term of the region's leader at the start.
-    pub(crate) term: Term,
-    /// The last index that the recipient had compacted at the start.
-    pub(crate) truncated: LogIndex,
+    pub(crate) start: RequestStart,
     /// `None` while the region has no working leader.
     pub(crate) steady: Option<SteadyPeriod>,
+}
+
+/// The state in which a request started, against which its effect shows. The term and the indexes
+/// are the recipient's, or zero for the scheduler.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct RequestStart {
+    /// The newest version that any store had reported.
+    pub(crate) region: Region,
+    pub(crate) term: Term,
+    pub(crate) truncated: LogIndex,
+    pub(crate) last: LogIndex,
+}
+
+impl Progress {
+    /// Returns `None` if `action` only needs a response.
+    pub(crate) fn new(action: &Action, start: RequestStart) -> Option<Self> {
+        Some(Self { goal: AdminGoal::of(action, &start.region)?, start, steady: None })
+    }
 }
 
 /// A period in which one leader has had a quorum, and has received no step from the scheduler.
@@ -188,7 +202,7 @@ impl AdminTracker {
     /// Records that the scheduler is still working on `region`.
     pub(crate) fn on_scheduler_step(&mut self, region: RegionId) {
         for progress in self.requests.iter_mut().filter_map(|request| request.progress.as_mut()) {
-            if progress.region.id == region {
+            if progress.start.region.id == region {
                 progress.steady = None;
             }
         }
@@ -269,6 +283,20 @@ impl TrackedRequest {
         self.is_handed_over = false;
         self.progress = None;
         true
+    }
+
+    /// Corrects the reason of a refusal that the scheduler has based on outdated members.
+    pub(crate) fn explain_refusal(&self, result: AdminState) -> AdminState {
+        let Some(progress) = self.progress.as_ref().filter(|_| self.is_for_scheduler()) else {
+            return result;
+        };
+        let has_peer = |store| progress.start.region.peer_on(store).is_some();
+        let is_outdated = match result {
+            AdminState::Failed(AdminError::HasPeer(store)) => !has_peer(store),
+            AdminState::Failed(AdminError::NoPeer(store)) => has_peer(store),
+            _ => false,
+        };
+        if is_outdated { AdminState::Failed(AdminError::SchedulerNotReady) } else { result }
     }
 
     fn apply_timeout(&mut self, now: VirtualTime) {

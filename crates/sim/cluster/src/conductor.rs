@@ -31,7 +31,6 @@ use frames::{
 use invariants::{Counts, Moment, Violation};
 use serde::Serialize;
 use types::{
-    admin::AdminState,
     codec,
     event::EventId,
     id::{ClientId, Cycle, Incarnation, PeerId, RegionId, StoreId},
@@ -56,10 +55,7 @@ use crate::{
     request_costs::RequestCosts,
     rng::Rng,
     round::{HostEffect, Round},
-    saved::{
-        MAX_PENDING_ADMIN, MAX_SAVED_REGIONS, SavedCluster, SavedProcessState, SavedStore,
-        newest_operations,
-    },
+    saved::{MAX_SAVED_REGIONS, SavedCluster, SavedProcessState, SavedStore, newest_operations},
     slot::{Load, ProcessState, Slot},
     workload::{History, HistoryEvent, KeyTable, LoadMeter, OperationGenerator, WorkloadPlan},
 };
@@ -288,13 +284,6 @@ impl Conductor {
     #[must_use]
     pub fn saved_state(&self) -> SavedCluster {
         let ui_client = &self.clients[&UI_CLIENT];
-        let pending_admin = self
-            .admin
-            .operations(self.now)
-            .filter(|operation| operation.state == AdminState::Pending)
-            .map(|operation| operation.action)
-            .take(MAX_PENDING_ADMIN)
-            .collect();
         SavedCluster {
             segment: self.event.segment,
             settings: self.settings,
@@ -309,7 +298,7 @@ impl Conductor {
             operations: newest_operations(ui_client.operations()),
             last_operation: ui_client.last_operation(),
             ids: self.ids,
-            pending_admin,
+            pending_admin: self.saved_requests(),
             regions: self.projection.saved_regions().take(MAX_SAVED_REGIONS).collect(),
             incidents: self.all_incidents(),
         }

@@ -250,6 +250,11 @@ impl Projection {
         self.regions.get(&region).map(|view| &view.region)
     }
 
+    /// Whether another region has taken over the keys of `region`.
+    pub(crate) fn is_merged_away(&self, region: RegionId) -> bool {
+        self.regions.get(&region).is_some_and(|view| view.is_replaced)
+    }
+
     /// The state of a region, without that of its replicas.
     pub(crate) fn region_frame(&self, region: RegionId) -> Option<RegionFrame> {
         Some(self.summarize_region(self.regions.get(&region)?))

@@ -20,7 +20,10 @@ use types::{
 
 pub(crate) use self::regions::MAX_SAVED_REGIONS;
 pub use self::regions::SavedRegion;
-use crate::{id_allocator::IdAllocator, recording::MAX_INSTANT, workload::WorkloadPlan};
+use crate::{
+    admin_tracker::RequestStart, id_allocator::IdAllocator, recording::MAX_INSTANT,
+    workload::WorkloadPlan,
+};
 
 /// The state needed to resume a cluster, excluding its disks. In-flight messages are not saved.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -51,10 +54,18 @@ pub struct SavedCluster {
     pub ids: IdAllocator,
     /// Admin requests that were still pending. They are reported as interrupted when the cluster
     /// resumes.
-    pub pending_admin: Vec<Action>,
+    pub pending_admin: Vec<SavedRequest>,
     pub regions: Vec<SavedRegion>,
     /// Oldest first. They are saved for the page, and do not affect the run.
     pub incidents: Vec<Incident>,
+}
+
+/// An administrative request that was pending.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SavedRequest {
+    pub(crate) action: Action,
+    /// `None` if the request is not about a known region.
+    pub(crate) start: Option<RequestStart>,
 }
 
 /// The saved state of a store, excluding its disk.

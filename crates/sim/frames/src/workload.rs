@@ -12,8 +12,8 @@ pub struct Workload {
     pub write_percent: u32,
     /// The number of keys, named `k000`, `k001` and so on. Keys are chosen uniformly at random.
     pub keys: u32,
-    /// The size in bytes that values are padded to. Each value starts with a unique `client@event`
-    /// tag, which is never truncated, so a value can exceed this size.
+    /// The size in bytes that values are padded to. Each value starts with a unique tag, which
+    /// is never truncated, so a value can exceed this size.
     pub value_bytes: u32,
 }
 

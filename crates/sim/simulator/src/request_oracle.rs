@@ -7,11 +7,12 @@ use std::collections::BTreeMap;
 
 use cluster::{AdminGoal, Server, sim::Simulation};
 use frames::action::{Action, AdminOperation};
+use scheduler::operator::Operator;
 use types::{
     admin::{AdminId, AdminState},
     id::{RegionId, StoreId},
     raft::{LogIndex, Role},
-    store::Region,
+    store::{AdminCommand, Region},
     time::{US_PER_MS, VirtualTime},
 };
 
@@ -32,6 +33,8 @@ pub struct RequestOracle {
     /// Request IDs start over at a reload.
     segment: u32,
     requests: BTreeMap<AdminId, Watched>,
+    /// The goals of the interrupted requests that a reload has unlisted. They can still take effect.
+    unlisted: Vec<AdminGoal>,
 }
 
 #[derive(Debug, Clone)]
@@ -42,6 +45,8 @@ struct Watched {
     /// `None` if there is no effect to look for.
     start: Option<Start>,
     has_had_effect: bool,
+    /// Whether anything else could have had the same effect since the request started.
+    has_rival: bool,
 }
 
 /// The state of a request's region when the request started.
@@ -88,6 +93,11 @@ impl RequestOracle {
         if std::mem::replace(&mut self.segment, conductor.event().segment) != self.segment {
             before_reload.extend(std::mem::take(&mut self.requests).into_values());
         }
+        for old in &before_reload {
+            if let (AdminState::Interrupted(_), Some(start)) = (old.state, &old.start) {
+                self.unlisted.push(start.goal.clone());
+            }
+        }
         let mut listed = BTreeMap::new();
         for operation in conductor.admin_operations() {
             let is_same =
@@ -104,25 +114,41 @@ impl RequestOracle {
     }
 
     /// Checks that no failed request has taken effect, unless something else could have had it.
-    fn check_failures(&self, sim: &Simulation<Server>) -> Result<(), WrongResult> {
-        let settings = sim.conductor().settings();
-        if settings.repair || settings.balance_region {
-            return Ok(());
-        }
-        for (id, request) in &self.requests {
-            let (AdminState::Failed(_), Some(start)) = (request.state, &request.start) else {
+    fn check_failures(&mut self, sim: &Simulation<Server>) -> Result<(), WrongResult> {
+        let goals: BTreeMap<AdminId, AdminGoal> = self
+            .requests
+            .iter()
+            .filter_map(|(id, request)| Some((*id, request.start.as_ref()?.goal.clone())))
+            .collect();
+        let has_unknown_cause =
+            is_scheduling_by_itself(sim) || self.requests.values().any(Watched::has_unknown_goal);
+        for (id, request) in &mut self.requests {
+            let Some(start) = &request.start else {
                 continue;
             };
-            let has_rival = self.requests.iter().any(|(other_id, other)| {
-                let goal = other.start.as_ref().map(|start| &start.goal);
-                other_id != id && goal.is_none_or(|goal| can_coincide(goal, &start.goal))
-            });
-            if !has_rival && is_deliberate(&start.goal) && start.is_in_effect(sim) {
+            let is_rival = |goal| can_coincide(goal, &start.goal);
+            request.has_rival |= has_unknown_cause
+                || self.unlisted.iter().any(is_rival)
+                || goals.iter().any(|(other, goal)| other != id && is_rival(goal));
+            let has_failed = matches!(request.state, AdminState::Failed(_));
+            if has_failed
+                && !request.has_rival
+                && is_deliberate(&start.goal)
+                && start.is_in_effect(sim)
+            {
                 return Err(request.error("it took effect"));
             }
         }
         Ok(())
     }
+}
+
+/// Whether the scheduler may move replicas without a request. Its operators outlast the settings.
+fn is_scheduling_by_itself(sim: &Simulation<Server>) -> bool {
+    let settings = sim.conductor().settings();
+    let scheduler = sim.node(StoreId::SCHEDULER).and_then(Server::scheduler);
+    let mut operators = scheduler.into_iter().flat_map(|at| at.operators().running());
+    settings.repair || settings.balance_region || operators.any(Operator::is_automatic)
 }
 
 /// Whether only a request can have this effect. Elections, snapshots and compactions also happen by
@@ -145,6 +171,7 @@ impl Watched {
             started_at: sim.conductor().now(),
             start: Start::new(sim, action),
             has_had_effect: false,
+            has_rival: false,
         }
     }
 
@@ -174,6 +201,13 @@ impl Watched {
             return Err(self.error(format!("it had no result for {running_ms} ms")));
         }
         Ok(())
+    }
+
+    /// Whether the request may change a region in a way that the oracle does not follow.
+    fn has_unknown_goal(&self) -> bool {
+        let is_election = matches!(&self.action, Action::Admin { request, .. }
+            if request.command == AdminCommand::Campaign);
+        self.start.is_none() && !is_election
     }
 
     fn error(&self, problem: impl Into<String>) -> WrongResult {

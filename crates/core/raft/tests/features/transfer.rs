@@ -366,6 +366,11 @@ fn stalled_disk_transfers_to_voter_after_election_timeout() {
     assert_eq!(node.transferee(), None);
     node.advance_ticks(1);
     assert_eq!(node.transferee(), Some(peer(3)));
+    // That voter may be gone, for example after a removal that this leader cannot apply.
+    for _ in 0..2 * ELECTION_TICKS {
+        node.advance_ticks(1);
+    }
+    assert_eq!(node.transferee(), Some(peer(4)));
 }
 
 #[test]

@@ -13,7 +13,12 @@ use types::{
 };
 
 use super::{Conductor, actions::check_length};
-use crate::{admin_goal::AdminGoal, admin_tracker::Progress, queue::Event};
+use crate::{
+    admin_goal::AdminGoal,
+    admin_tracker::{Progress, RequestStart, TrackedRequest},
+    queue::Event,
+    saved::{MAX_PENDING_ADMIN, SavedRequest},
+};
 
 impl Conductor {
     pub(super) fn check_admin_command(
@@ -85,24 +90,40 @@ impl Conductor {
         });
     }
 
-    /// Ends the requests that were pending before a reload. One that was waiting had not started.
-    pub(super) fn restore_admin_requests(&mut self, pending: &[Action]) {
-        let now = self.now;
-        let ids: Vec<_> =
-            pending.iter().map(|action| self.admin.submit(action.clone(), now)).collect();
-        for (id, action) in ids.into_iter().zip(pending) {
-            let mut progress = self.start_progress(action);
-            if let (Action::Operator { .. }, Some(progress)) = (action, &mut progress) {
-                // The operator may have changed the members before the reload.
-                progress.region.epoch.conf_ver = 0;
-            }
+    /// The pending requests, for [`Conductor::restore_admin_requests`].
+    pub(super) fn saved_requests(&self) -> Vec<SavedRequest> {
+        let save = |request: &TrackedRequest| {
+            let action = request.operation.action.clone();
+            let start = match &request.progress {
+                Some(progress) => Some(progress.start.clone()),
+                None => self.request_start(&action),
+            };
+            SavedRequest { action, start }
+        };
+        self.admin
+            .unresolved()
+            .filter(|request| request.state(self.now) == AdminState::Pending)
+            .take(MAX_PENDING_ADMIN)
+            .map(save)
+            .collect()
+    }
+
+    /// Interrupts the requests that were pending before a reload. Even one that was waiting may
+    /// have started after the cluster was last saved.
+    pub(super) fn restore_admin_requests(&mut self, pending: &[SavedRequest]) {
+        for SavedRequest { action, start } in pending {
+            let id = self.admin.submit(action.clone(), self.now);
             let request = self.admin.get_mut(id).expect("the request was just submitted");
-            if request.operation.is_waiting || progress.is_none() {
-                request.report(AdminState::Failed(AdminError::Reloaded), now);
-            } else {
-                request.progress = progress;
-                request.report(AdminState::Interrupted(AdminError::Reloaded), now);
-            }
+            // A region that was merged away is not saved.
+            request.progress = start
+                .clone()
+                .filter(|start| self.projection.newest_region(start.region.id).is_some())
+                .and_then(|start| Progress::new(action, start));
+            let state = match request.progress {
+                Some(_) => AdminState::Interrupted(AdminError::Reloaded),
+                None => AdminState::Failed(AdminError::Reloaded),
+            };
+            request.report(state, self.now);
         }
     }
 
@@ -131,28 +152,47 @@ impl Conductor {
             delivered.input = Input::Wake;
             return;
         }
-        match self.start_progress(&action) {
-            // The leader notices a crash only after an election timeout.
-            Some(Progress { goal: AdminGoal::Snapshot(store), .. }) if !self.is_alive(store) => {
-                self.report_request(id, AdminState::Failed(AdminError::StoreDown(store)));
-                delivered.input = Input::Wake;
-            }
-            progress => self.admin.get_mut(id).expect("the request is tracked").progress = progress,
+        let progress = self.request_start(&action).and_then(|start| Progress::new(&action, start));
+        if let Some(error) = progress.as_ref().and_then(|progress| self.refusal(&action, progress))
+        {
+            self.report_request(id, AdminState::Failed(error));
+            delivered.input = Input::Wake;
+        } else {
+            self.admin.get_mut(id).expect("the request is tracked").progress = progress;
         }
     }
 
-    fn start_progress(&self, action: &Action) -> Option<Progress> {
+    /// Why a request cannot start, although its recipient may not know that yet. A leader notices a
+    /// crash only after an election timeout, and the scheduler learns the members from a leader.
+    fn refusal(&self, action: &Action, progress: &Progress) -> Option<AdminError> {
+        match (action, &progress.goal) {
+            (_, &AdminGoal::Snapshot(store)) if !self.is_alive(store) => {
+                Some(AdminError::StoreDown(store))
+            }
+            (Action::Operator { .. }, _)
+                if self.projection.is_merged_away(progress.start.region.id) =>
+            {
+                Some(AdminError::RegionChanged)
+            }
+            (
+                Action::Operator { .. },
+                &(AdminGoal::NoPeer(store) | AdminGoal::Moved { from: store, .. }),
+            ) if progress.start.region.peer_on(store).is_none() => Some(AdminError::NoPeer(store)),
+            _ => None,
+        }
+    }
+
+    fn request_start(&self, action: &Action) -> Option<RequestStart> {
         let region = self.projection.newest_region(action.region()?)?;
         let owner = match action {
             Action::Admin { store, .. } => self.projection.replica_on(region.id, *store),
             _ => None,
         };
-        Some(Progress {
-            goal: AdminGoal::of(action, region)?,
+        Some(RequestStart {
             region: region.clone(),
             term: owner.map(|owner| owner.term).unwrap_or_default(),
             truncated: owner.map(|owner| owner.truncated.index).unwrap_or_default(),
-            steady: None,
+            last: owner.map(|owner| owner.last.index).unwrap_or_default(),
         })
     }
 
@@ -172,7 +212,8 @@ impl Conductor {
     pub(super) fn on_admin_reply(&mut self, reply: AdminReply) {
         if let Some(request) = self.admin.delivered_by(reply.request) {
             let id = request.operation.id;
-            self.report_request(id, reply.state);
+            let state = request.explain_refusal(reply.state);
+            self.report_request(id, state);
         }
     }
 

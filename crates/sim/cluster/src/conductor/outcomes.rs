@@ -33,7 +33,7 @@ struct Running<'a> {
 
 impl Running<'_> {
     const fn region_id(&self) -> RegionId {
-        self.progress.region.id
+        self.progress.start.region.id
     }
 
     /// The store on which the request depends. Any leader can carry out an operator, or complete a
@@ -79,14 +79,14 @@ impl Conductor {
     fn running_request(&self, id: AdminId) -> Option<Running<'_>> {
         let request = self.admin.get(id)?;
         let progress = request.progress.as_ref()?;
-        let region = self.projection.region_frame(progress.region.id)?;
+        let region = self.projection.region_frame(progress.start.region.id)?;
         Some(Running { request, progress, region })
     }
 
     fn outcome(&self, running: &Running<'_>, steady: Option<SteadyPeriod>) -> AdminState {
         let Running { request, progress, region } = running;
         let state = request.state(self.now);
-        let is_shown = progress.goal.is_shown_by(&progress.region, region);
+        let is_shown = progress.goal.is_shown_by(&progress.start.region, region);
         if is_shown && self.is_effect_lasting(running, state) {
             return AdminState::Done;
         }
@@ -94,13 +94,18 @@ impl Conductor {
             return AdminState::Failed(state.error().unwrap_or(error));
         }
         let AdminState::Interrupted(cause) = state else {
-            return match self.obstacle(running) {
+            return match self.obstacle(running).or_else(|| self.lost_snapshot(running)) {
                 // Only the scheduler's response is missing.
                 Some(_) if is_shown && progress.goal.new_member().is_none() => AdminState::Done,
                 Some(cause) => AdminState::Interrupted(cause),
                 None => AdminState::Pending,
             };
         };
+        // No store reports a merge that it applied between the last save and a reload.
+        if self.projection.is_merged_away(running.region_id()) {
+            let is_goal = matches!(progress.goal, AdminGoal::MergedInto(_));
+            return if is_goal { AdminState::Done } else { AdminState::Failed(cause) };
+        }
         let settings = &self.settings;
         let ticks = settings.election_ticks.max(settings.region_heartbeat_ticks);
         let wait_us = STEADY_TIMEOUTS * ticks * settings.tick_ms * US_PER_MS;
@@ -134,7 +139,7 @@ impl Conductor {
     ) -> Option<AdminError> {
         let Running { progress, region, .. } = running;
         let owner = running.owner()?;
-        let (before, now) = (progress.region.epoch, region.region.epoch);
+        let (before, now) = (progress.start.region.epoch, region.region.epoch);
         let is_outdated = match &progress.goal {
             AdminGoal::Split(_) => now != before,
             AdminGoal::Snapshot(store) => region.region.peer_on(*store).is_none(),
@@ -143,7 +148,7 @@ impl Conductor {
         if is_outdated {
             return Some(AdminError::RegionChanged);
         }
-        let steady = steady.filter(|steady| steady.term > progress.term)?;
+        let steady = steady.filter(|steady| steady.term > progress.start.term)?;
         self.has_applied(running, steady).then_some(match progress.goal {
             AdminGoal::Leader(store) => AdminError::TransferFailed(store),
             _ => AdminError::LeaderChanged(owner),
@@ -160,6 +165,11 @@ impl Conductor {
         }
         if self.needs_scheduler(running) && !self.is_alive(StoreId::SCHEDULER) {
             return Some(AdminError::SchedulerUnavailable);
+        }
+        let goal = &running.progress.goal;
+        let changes_epoch = goal.changes_members() || matches!(goal, AdminGoal::Split(_));
+        if running.region.is_frozen && changes_epoch && running.request.is_for_scheduler() {
+            return Some(AdminError::MergeInProgress);
         }
         let targets = self.needed_stores(running);
         for store in targets.iter().copied() {
@@ -189,6 +199,17 @@ impl Conductor {
             .into_iter()
             .find(|store| !self.are_connected(leader, *store))
             .map(AdminError::CutOff)
+    }
+
+    /// A follower commits no new entry before a requested snapshot, unless the leader has given up.
+    fn lost_snapshot(&self, running: &Running<'_>) -> Option<AdminError> {
+        let AdminGoal::Snapshot(store) = running.progress.goal else {
+            return None;
+        };
+        let start = &running.progress.start;
+        let follower = self.projection.replica_on(running.region_id(), store)?;
+        let has_caught_up = follower.term == start.term && follower.commit > start.last;
+        has_caught_up.then_some(AdminError::SnapshotLost(store))
     }
 
     /// The stores that the request needs, besides a quorum.
@@ -265,20 +286,20 @@ impl Conductor {
 /// The result of `request`, if a fact that `store` reported decides it.
 fn fact_outcome(request: &TrackedRequest, store: StoreId, fact: &Fact) -> Option<AdminState> {
     let progress =
-        request.progress.as_ref().filter(|progress| progress.region.id == fact.region)?;
-    let before = progress.region.epoch;
+        request.progress.as_ref().filter(|progress| progress.start.region.id == fact.region)?;
+    let before = progress.start.region.epoch;
     let error = match (&progress.goal, &fact.body) {
         (AdminGoal::MergedInto(goal), FactBody::Merged { target }) if goal == target => {
             return Some(AdminState::Done);
         }
         (AdminGoal::Compacted, FactBody::Raft(RaftFact::Compacted { to })) => {
-            return (to.index > progress.truncated).then_some(AdminState::Done);
+            return (to.index > progress.start.truncated).then_some(AdminState::Done);
         }
         (AdminGoal::Snapshot(goal), FactBody::Raft(RaftFact::SnapshotRestored { .. })) => {
             return (*goal == store).then_some(AdminState::Done);
         }
         (AdminGoal::Leader(goal), FactBody::Raft(RaftFact::TransferEnded { to, end }))
-            if !request.is_for_scheduler() && progress.region.peer(*to)?.store == *goal =>
+            if !request.is_for_scheduler() && progress.start.region.peer(*to)?.store == *goal =>
         {
             // The transferee may have been asked to campaign, and can still win.
             return Some(AdminState::Interrupted(match end {
@@ -296,7 +317,8 @@ fn fact_outcome(request: &TrackedRequest, store: StoreId, fact: &Fact) -> Option
             match by {
                 // The scheduler tries again after the rollback of a merge that preceded its own.
                 RegionChange::RollbackMerge
-                    if is_retried && region.epoch.version == before.version + 1 =>
+                    if is_retried
+                        && region.epoch.version.checked_sub(1) == Some(before.version) =>
                 {
                     return None;
                 }

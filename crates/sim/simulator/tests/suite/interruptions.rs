@@ -1,12 +1,15 @@
 //! A request ends exactly once, promptly and truthfully, whatever interrupts it.
 
-use cluster::sim::{Simulation, SimulationConfig};
-use frames::action::Action;
+use cluster::{
+    rng::Rng,
+    sim::{Simulation, SimulationConfig},
+};
+use frames::action::{Action, MessageAction};
 use simulator::RequestOracle;
 use types::{
     admin::{AdminError, AdminState},
     id::{RegionId, StoreId},
-    raft::Preset,
+    raft::{MessageKind, Preset},
     scheduler::OperatorRequest,
     settings::Settings,
     store::{AdminCommand, AdminRequest},
@@ -113,6 +116,33 @@ fn second_request_waits_for_the_first() {
     }
 }
 
+/// A region whose leader has removed itself reports nothing until the next election.
+#[test]
+fn outdated_scheduler_causes_no_false_result() {
+    let add = to_scheduler(OperatorRequest::AddPeer { region: R1, store: store(1) });
+    for (second, error) in
+        [(remove(1), AdminError::NoPeer(store(1))), (add, AdminError::SchedulerNotReady)]
+    {
+        let mut run = Run::new(3);
+        run.act(change_voters(&[2, 3, 4]));
+        run.act(second);
+        run.wait(3_000);
+        assert_eq!(run.results(2), [AdminState::Done, AdminState::Failed(error)]);
+    }
+}
+
+#[test]
+fn merge_after_the_last_save_is_reported_as_done() {
+    let (mut run, mut requests) = sweep_start();
+    let (merge, _) = requests.pop().expect("the merge comes last");
+    run.act(merge);
+    let saved = run.sim.conductor().saved_state();
+    run.sim.run_ms(2_000);
+    run.sim.reload_from(saved);
+    run.sim.run_ms(3_000);
+    assert_eq!(run.results(1), [AdminState::Done]);
+}
+
 #[test]
 fn snapshot_ends_at_once_and_names_the_fault() {
     let s3 = store(3);
@@ -132,6 +162,51 @@ fn snapshot_ends_at_once_and_names_the_fault() {
         run.wait(20);
         run.act(fault);
         assert_eq!(run.results(1), [AdminState::Interrupted(cause)]);
+    }
+}
+
+#[test]
+fn second_snapshot_is_sent_however_far_the_first_has_come() {
+    let start = Run::new(3);
+    for gap_ms in (0..200).step_by(5) {
+        let mut run = start.clone();
+        let snapshot = run.snapshot(2);
+        run.act(snapshot.clone());
+        run.wait(gap_ms);
+        run.act(snapshot);
+        run.wait(1_000);
+        assert_eq!(run.results(2), [AdminState::Done; 2], "{gap_ms} ms");
+    }
+}
+
+#[test]
+fn dropped_snapshot_ends_its_request() {
+    let mut run = Run::new(3);
+    let snapshot = run.snapshot(2);
+    run.act(snapshot);
+    let id = loop {
+        run.wait(1);
+        let messages = frame(&mut run.sim).messages;
+        if let Some(message) = messages.iter().find(|at| at.kind == MessageKind::Snapshot) {
+            break message.id;
+        }
+    };
+    run.act(Action::Message { id, duplicate: false, action: MessageAction::Drop });
+    run.wait(6_000);
+    assert_eq!(run.results(1), [AdminState::Failed(AdminError::SnapshotLost(store(2)))]);
+}
+
+#[test]
+fn result_after_a_reload_refers_to_the_start_of_the_request() {
+    let start = Run::new(3);
+    for request in [change_voters(&[1, 2, 4]), remove(5)] {
+        for gap_ms in (0..200).step_by(10) {
+            let mut run = start.clone();
+            run.act(request.clone());
+            run.wait(gap_ms);
+            run.sim.reload();
+            run.wait(4_000);
+        }
     }
 }
 
@@ -235,6 +310,10 @@ fn check_pair(
     match second.clone() {
         Interruption::Request(action) => run.act(action),
         Interruption::Crash(id) => crash(&mut run.sim, id),
+        Interruption::Isolate(SCHEDULER) => {
+            let ways = (1..=5).map(store).flat_map(|id| [(id, SCHEDULER), (SCHEDULER, id)]);
+            run.act(Action::Block { ways: ways.collect() });
+        }
         Interruption::Isolate(id) => isolate(&mut run.sim, &[id]),
         Interruption::FillDisk(store) => run.act(Action::FillDisk { store, full: true }),
         Interruption::Reload => run.sim.reload(),
@@ -273,6 +352,7 @@ fn sweep(gaps_ms: &[u64]) -> Vec<String> {
             Interruption::Crash(SCHEDULER),
             Interruption::Isolate(store(1)),
             Interruption::Isolate(*target),
+            Interruption::Isolate(SCHEDULER),
             Interruption::FillDisk(*target),
             Interruption::Reload,
         ];
@@ -293,13 +373,70 @@ fn each_request_survives_each_interruption() {
 }
 
 #[test]
-#[ignore = "slow: runs 1,300 clusters"]
+#[ignore = "slow: runs 1,400 clusters"]
 fn each_request_survives_each_interruption_at_any_gap() {
-    let failures = sweep(&[0, 10, 20, 45, 60, 90, 130, 250, 500]);
-    // Known bug (issue 97): the leader ignores a request for a snapshot that arrives after the
-    // follower has installed the previous one, but before the leader has learned of that.
-    let [known] = &failures[..] else {
-        panic!("{failures:#?}");
+    assert_eq!(sweep(&[0, 10, 20, 45, 60, 90, 130, 250, 500]), [""; 0]);
+}
+
+/// Sends a request, and then a few more requests, faults and repairs in quick succession.
+fn check_random_series(mut run: Run, requests: &[Action], seed: u64) -> Result<(), String> {
+    let mut rng = Rng::new(&seed);
+    let mut trace = Vec::new();
+    let wait = |run: &mut Run, ms, trace: &[String]| {
+        run.oracle.run_ms(&mut run.sim, ms).map_err(|wrong| format!("{wrong}, after {trace:?}"))
     };
-    assert!(known.matches("SendSnapshot").count() == 3 && known.contains("130 ms"), "{known}");
+    let mut crashed = SCHEDULER;
+    for step in 0..rng.between(3, 5) {
+        let victim = store(rng.between(1, 5));
+        let action = match if step == 0 { 0 } else { rng.below(9) } {
+            0 | 1 => Some(requests[rng.index(requests.len())].clone()),
+            2 | 3 => {
+                crashed = store(rng.below(5));
+                Some(Action::Crash { store: crashed })
+            }
+            4 => Some(Action::Start { store: crashed }),
+            5 => {
+                let (near, far) = (1..=5).map(store).partition(|_| rng.chance(500));
+                Some(Action::Partition { groups: vec![near, far] })
+            }
+            6 => Some(Action::Heal),
+            7 => Some(Action::FillDisk { store: victim, full: true }),
+            _ => None,
+        };
+        let gap_ms = if rng.chance(750) { rng.below(100) } else { rng.below(1_500) };
+        trace.push(format!("{action:?}, {gap_ms} ms"));
+        match action {
+            // Some actions do not apply, such as starting a store that is running.
+            Some(action) => drop(run.sim.act(action)),
+            None => run.sim.reload(),
+        }
+        wait(&mut run, gap_ms, &trace)?;
+    }
+    wait(&mut run, 6_000, &trace)?;
+    let settings = *run.sim.conductor().settings();
+    run.sim.heal(&settings);
+    for store in (0..=5).map(store) {
+        drop(run.sim.act(Action::Start { store }));
+    }
+    wait(&mut run, 8_000, &trace)?;
+    match run.sim.conductor().admin_operations().find(|request| !request.state.is_final()) {
+        Some(open) => Err(format!("{open:?} is still open, after {trace:?}")),
+        None => Ok(()),
+    }
+}
+
+#[test]
+#[ignore = "slow: runs 1,000 clusters"]
+fn each_request_survives_a_series_of_interruptions() {
+    let (start, requests) = sweep_start();
+    let requests: Vec<_> = requests.into_iter().map(|(action, _)| action).collect();
+    let failures: Vec<_> = (0..1_000)
+        .filter_map(|seed| {
+            Some(format!(
+                "seed {seed}: {}",
+                check_random_series(start.clone(), &requests, seed).err()?
+            ))
+        })
+        .collect();
+    assert!(failures.is_empty(), "{}", failures.join("\n"));
 }

@@ -149,6 +149,7 @@ pub(crate) fn describe_error(error: AdminError) -> Message {
         AdminError::NoQuorum => message!("admin-no-quorum"),
         AdminError::LeaderChanged(store) => store_message(key!("admin-leader-changed"), store),
         AdminError::TransferFailed(store) => store_message(key!("admin-transfer-failed"), store),
+        AdminError::SnapshotLost(store) => store_message(key!("admin-snapshot-lost"), store),
         AdminError::Reloaded => message!("admin-reloaded"),
         AdminError::TimedOut => message!("admin-timed-out"),
         AdminError::NotAdjacent => message!("admin-not-adjacent"),

@@ -216,6 +216,15 @@ fn page_displays_the_true_state_of_the_stores() {
     check_display_with_seeds(0..25);
 }
 
+#[test]
+fn seeds_that_had_a_false_result_pass() {
+    // A removal that the scheduler planned for outdated members, a request that a reload had
+    // unlisted, and a split that got the result of the split that replaced it.
+    for seed in [2_000_043, 2_000_120, 3_000_037] {
+        check_display_with_seeds(seed..seed + 1);
+    }
+}
+
 fn check_display_with_seeds(seeds: std::ops::Range<u64>) {
     let check = |seed| {
         let mut user = User::new(seed);

@@ -4,6 +4,7 @@ use frames::{OperationState, RegionFrame, action::Action};
 use types::{
     admin::{AdminError, AdminState},
     id::{ClientId, RegionId, StoreId},
+    scheduler::OperatorEnd,
     store::Command,
     time::US_PER_MS,
 };
@@ -96,14 +97,28 @@ impl LivenessRun<'_> {
         Ok(())
     }
 
-    /// Sends a request that must succeed.
+    /// Sends a request that must succeed, unless an operator that the scheduler starts while the
+    /// request is in flight changes the region first.
     pub(super) fn check_request(&mut self, action: Action) -> Result<(), Stall> {
         let region = action.region();
         let what = format!("{action:?}");
+        let canceled = self.canceled_operators(region);
         match self.send_request(action, REQUEST_TIMEOUT_MS)? {
             AdminState::Done => Ok(()),
+            AdminState::Interrupted(AdminError::RegionChanged)
+                if self.canceled_operators(region) > canceled =>
+            {
+                Ok(())
+            }
             state => Err(Stall { region, what: format!("the feasible {what} is {state:?}") }),
         }
+    }
+
+    fn canceled_operators(&self, region: Option<RegionId>) -> usize {
+        let ended = self.scheduler().operators().ended();
+        ended
+            .filter(|at| Some(at.region) == region && at.end == Some(OperatorEnd::Canceled))
+            .count()
     }
 
     /// Sends a request that may be impossible. It must succeed, or fail with a reason.

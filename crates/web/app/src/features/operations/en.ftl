@@ -118,6 +118,7 @@ admin-cut-off = A partition cut off { $store }. Try again when it is connected.
 admin-no-quorum = No majority of the voters was running, connected and able to write.
 admin-leader-changed = { $store } lost its leadership first. Try again.
 admin-transfer-failed = { $store } did not win its election. Check that it can reach a majority.
+admin-snapshot-lost = The snapshot did not reach { $store }, which caught up from the log instead. Try again.
 admin-reloaded = The reload restarted every store.
 admin-canceled = A later request for this region canceled it.
 admin-timed-out = It made no progress in time. Check for paused stores and slow links.

@@ -118,6 +118,7 @@ admin-cut-off = 网络分区隔断了 { $store }。请在它恢复连接后再�
 admin-no-quorum = 当时正在运行、彼此连通且能写入的投票者不足多数。
 admin-leader-changed = { $store } 先失去了 Leader 身份。请再试一次。
 admin-transfer-failed = { $store } 没有赢得选举。请检查它能否连到多数派。
+admin-snapshot-lost = 快照没有送达 { $store }，它已改为通过日志追上。请再试一次。
 admin-reloaded = 重新加载页面重启了所有节点。
 admin-canceled = 针对该 Region 的后续请求取消了它。
 admin-timed-out = 它未能及时完成。请检查是否有暂停的节点或缓慢的链路。
