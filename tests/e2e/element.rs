@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use anyhow::{Result, ensure};
+use protocol::{Goal, OtherRun, ReplayJob};
 use serde::Deserialize;
 use serde_json::{Value, json};
 use tests::harness::{Fixture, Hosting, Options, Page, Server, TIMEOUT, by, run_parallel, until};
@@ -145,6 +146,8 @@ async fn figure_follows_its_page_into_the_dark() -> Result<()> {
 #[tokio::test]
 async fn printed_figure_keeps_its_layout_and_unloaded_one_is_a_link() -> Result<()> {
     const PRINT: &str = "
+        for (const wait of [requestAnimationFrame, requestAnimationFrame, setTimeout])
+            await new Promise((done) => wait(done));
         const [loaded, unloaded] = document.querySelectorAll('raft-playground');
         const frame = loaded.firstChild;
         const width = frame.offsetWidth;
@@ -160,7 +163,7 @@ async fn printed_figure_keeps_its_layout_and_unloaded_one_is_a_link() -> Result<
             <raft-playground scenario=\"joint\" title=\"Later\"></raft-playground>";
         let (_outer, page) = open_course_page(&fixture, body, &Options::default()).await?;
         page.eval_async::<Value>(SEND_COMMAND, &[json!("state")]).await?;
-        let checks: Vec<bool> = page.eval(PRINT, &[]).await?;
+        let checks: Vec<bool> = page.eval_async(PRINT, &[]).await?;
         ensure!(checks.iter().all(|holds| *holds), "{checks:?}");
         Ok(())
     })
@@ -264,21 +267,26 @@ async fn embed_with_share_link_resumes_run() -> Result<()> {
         let reopened = hashes().await?;
         ensure!(reopened == shared, "{reopened:?} is not {shared:?}");
         // With the `at` attribute, a figure opens at that time, when S1 has crashed.
-        replace(json!({ "scenario": "election", "at": 0.5, "paused": "" })).await?;
-        // Known bug (issue 96): it reports its first stage before it reaches that time.
-        until("the figure shows that time", TIMEOUT, || async {
-            Ok(page.eval::<bool>("return window.times.includes(0.5)", &[]).await?.then_some(()))
-        })
-        .await?;
+        let scenario = "election";
+        replace(json!({ "scenario": scenario, "at": 0.5, "paused": "" })).await?;
         let state = send("state").await?;
         ensure!(state["stores"][0]["runs"] == false && state["leader"].is_null(), "{state}");
-        page.eval::<()>("window.times = []", &[]).await?;
-        for line in ["speed 1", "play"] {
+        let link = send("link").await?;
+        for line in ["speed 1", "play", "campaigns(S3)"] {
             send(line).await?;
         }
-        ensure!(page.eval_async::<u64>(WAIT_FOR_NEW_LEADER, &[json!(1)]).await? == 3);
         let times: Vec<f64> = page.eval("return window.times", &[]).await?;
         ensure!(times.iter().all(|time| *time >= 0.5), "{times:?}");
+        // A cluster that continues from that moment must match the recorded scenario.
+        replace(json!({ "link": link, "paused": "", "hooks": 1 })).await?;
+        send("state").await?;
+        enter_embed_with_hooks(&page).await?;
+        let live = page.frame().await?;
+        page.run_replay_job(ReplayJob::Open(OtherRun::BuiltIn(scenario.to_owned()))).await??;
+        let (to, region) = (Goal::Time(live.now), live.region.id);
+        let replayed = page.run_replay_job(ReplayJob::Go { to, region }).await??.frame;
+        ensure!(live.now.get() == 500_000, "the link opens at {}", live.now);
+        ensure!(replayed.is_some_and(|replayed| replayed.run_hash == live.run_hash));
         Ok(())
     })
     .await

@@ -3,7 +3,7 @@
 //! The worker parses a lesson file and observes a live cluster. The page forwards messages between
 //! the worker and the conductor without decoding them.
 
-use frames::action::Action;
+use frames::{Frame, action::Action};
 use serde::{Deserialize, Serialize};
 pub use teach_types::challenge::{Challenge, ChallengeEntry, CorrectRun};
 pub use teach_types::lesson::{
@@ -52,6 +52,14 @@ pub enum ToLesson {
         id: RequestId,
         /// The script command, for example `crash S2`.
         line: String,
+    },
+    /// The displayed frame of an embed's figure. Script commands refer to it instead of the idle
+    /// cluster, until a cluster has taken over from the figure.
+    Figure {
+        /// `None` while the player seeks.
+        frame: Option<Box<Frame>>,
+        /// Whether the figure has ended, so that waiting is pointless.
+        is_last: bool,
     },
     /// Sets the goal of an embedded challenge, as semicolon-separated conditions.
     Goal(String),

@@ -4,7 +4,10 @@ use protocol::lesson::{FromLesson, ToLesson};
 use scenario::ReadError;
 use types::codec::{self, DecodeError};
 
-use crate::{LessonPlayer, Reaction, requests::Requests};
+use crate::{
+    LessonPlayer, Reaction,
+    requests::{FrameSource, Requests},
+};
 
 const PAGE: port::Server<ToLesson, FromLesson> = port::Server::NEW;
 
@@ -72,6 +75,10 @@ impl LessonWorker {
                 responses
             }
             ToLesson::Line { id, line } => self.requests.submit_line(id, line),
+            ToLesson::Figure { frame, is_last } => {
+                let source = if is_last { FrameSource::FigureEnd } else { FrameSource::Figure };
+                self.requests.on_frame(frame, source)
+            }
             ToLesson::Goal(text) => self.requests.set_goal(&text),
         })
     }

@@ -32,9 +32,20 @@ enum LineError {
     UnknownStore(StoreId),
     #[error("the cluster was reset")]
     ClusterReset,
+    #[error("the figure has ended; play it again, or go to an earlier time")]
+    FigureEnded,
 }
 
-/// A line that arrived before the first frame.
+/// What the embed displays.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
+pub(crate) enum FrameSource {
+    #[default]
+    Cluster,
+    Figure,
+    FigureEnd,
+}
+
+/// A line that arrived while there was no frame.
 #[derive(Debug)]
 struct EarlyLine {
     id: RequestId,
@@ -52,6 +63,7 @@ struct WaitingLine {
 #[derive(Debug, Default)]
 pub(crate) struct Requests {
     frame: Option<Box<Frame>>,
+    source: FrameSource,
     early: Vec<EarlyLine>,
     waiting: Vec<WaitingLine>,
     goal: Option<Goal>,
@@ -107,16 +119,12 @@ impl Requests {
 
     /// Handles a message from the conductor to the page.
     pub(crate) fn on_message(&mut self, message: &FromConductor) -> Vec<FromLesson> {
+        let shows_figure = self.source != FrameSource::Cluster;
         match message {
-            FromConductor::Frame(frame) => {
-                self.frame = Some(frame.clone());
-                let mut responses = Vec::new();
-                for line in std::mem::take(&mut self.early) {
-                    responses.extend(self.submit_line(line.id, line.text));
-                }
-                responses.extend(self.evaluate());
-                responses
-            }
+            // A cluster has replayed the figure and continues it, so the lines keep waiting.
+            FromConductor::Scripted(_) if shows_figure => self.on_frame(None, FrameSource::Cluster),
+            _ if shows_figure => Vec::new(),
+            FromConductor::Frame(frame) => self.on_frame(Some(frame.clone()), FrameSource::Cluster),
             FromConductor::Opened { .. } => {
                 // The cluster was reset. Clear the goal so that the old cluster cannot satisfy it.
                 // The page sets it again once the new cluster is prepared.
@@ -131,6 +139,21 @@ impl Requests {
         }
     }
 
+    pub(crate) fn on_frame(
+        &mut self,
+        frame: Option<Box<Frame>>,
+        source: FrameSource,
+    ) -> Vec<FromLesson> {
+        self.frame = frame;
+        self.source = source;
+        let mut responses = Vec::new();
+        for line in std::mem::take(&mut self.early) {
+            responses.extend(self.submit_line(line.id, line.text));
+        }
+        responses.extend(self.evaluate());
+        responses
+    }
+
     /// Evaluates the pending lines and the goal against the latest frame.
     fn evaluate(&mut self) -> Vec<FromLesson> {
         let Some(frame) = &self.frame else {
@@ -139,6 +162,9 @@ impl Requests {
         let mut responses = Vec::new();
         self.waiting.retain_mut(|line| {
             let result = match line.script.next(frame) {
+                Ok(ScriptStep::Advance(_)) if self.source == FrameSource::FigureEnd => {
+                    Err(LineError::FigureEnded)
+                }
                 Ok(ScriptStep::Advance(_)) => return true,
                 Ok(ScriptStep::Act(_) | ScriptStep::End) => Ok(Vec::new()),
                 Err(error) => Err(error.into()),

@@ -182,7 +182,10 @@ impl Model {
             return;
         };
         match (purpose, result) {
-            (Purpose::Moment, result) => session.on_seek_result(id, result),
+            (Purpose::Moment, result) => {
+                session.on_seek_result(id, result);
+                self.finish_loading_figure();
+            }
             (Purpose::OpenRun, result) => {
                 session.on_run_opened(result);
                 self.finish_loading_figure();

@@ -3,7 +3,7 @@
 use crate::{
     Model, Overlay, Page,
     features::{inspector::InspectorMsg, request::Request, why::WhyMsg},
-    run::{DeferredAction, notices::PageNotice, queries::Purpose},
+    run::{DeferredAction, Takeover, notices::PageNotice, queries::Purpose},
 };
 use frames::action::Action;
 
@@ -62,6 +62,9 @@ impl Model {
         }
         if session.shows_figure() {
             // The reader takes over: a cluster continues from the displayed moment.
+            let speed = if session.is_auto_speed() { None } else { Some(session.chosen_speed()) };
+            let takeover = Takeover { speed, was_playing: session.is_playing() };
+            session.startup.takeover.get_or_insert(takeover);
             session.stop_playing();
             session.startup.actions.push(DeferredAction { action, purpose });
             return session.request_copy(Vec::new());

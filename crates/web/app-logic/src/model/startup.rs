@@ -97,9 +97,10 @@ impl Model {
         }
     }
 
-    /// Starts an embed whose figure has opened, or has failed to.
+    /// Starts an embed whose figure has reached its first position, or has failed to.
     pub(super) fn finish_loading_figure(&mut self) {
-        if self.session.startup.is_loading_figure() && !self.session.is_opening_run() {
+        let is_busy = self.session.is_opening_run() || self.session.is_seeking();
+        if self.session.startup.is_loading_figure() && !is_busy {
             self.apply_url_options();
         }
     }
@@ -148,12 +149,14 @@ impl Model {
         let is_scripted = session.startup.script.is_some() || session.startup.figure.is_some();
         let is_slow = is_scripted && session.is_present();
         let default = if is_slow { Speed::Fixed(SCENARIO_SPEED) } else { Speed::Auto };
-        session.run(options.speed.unwrap_or(default).into());
+        let takeover = session.startup.takeover.take().unwrap_or_default();
+        session.run(takeover.speed.or(options.speed).unwrap_or(default).into());
 
         // Playing would replace the first caption before the reader has read it.
         let waits_for_reader = session.setup.embed && is_scripted && !options.invites_action();
         let run = match options.until {
             Some(until) => Run::Until(until),
+            None if takeover.was_playing => Run::Play,
             None if options.is_paused || waits_for_reader => Run::Pause,
             None => Run::Play,
         };

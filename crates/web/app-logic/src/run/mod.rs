@@ -65,7 +65,10 @@ pub use self::{
     wait::{DownloadProblem, DownloadProblemKind},
     waypoints::{Waypoint, WaypointPosition, WaypointText},
 };
-pub(crate) use self::{player::is_same_instant, startup::DeferredAction};
+pub(crate) use self::{
+    player::is_same_instant,
+    startup::{DeferredAction, Takeover},
+};
 
 /// What the page shows. State that belongs to a mode lives in its variant, so leaving the mode
 /// drops it.

@@ -1,6 +1,6 @@
 //! How the cluster gets to the state that the URL asks for.
 
-use crate::run::{Session, Source, queries::Purpose, setup::Setup};
+use crate::run::{Session, Source, queries::Purpose, setup::Setup, speed::Speed};
 use frames::action::Action;
 use protocol::{
     OtherRun,
@@ -18,6 +18,8 @@ pub struct Startup {
     pub(crate) script: Option<ScenarioScript>,
     /// The run that an embed shows in the player. Its cluster is idle until the reader acts.
     pub(crate) figure: Option<OtherRun>,
+    /// Set while a cluster takes over from the figure.
+    pub(crate) takeover: Option<Takeover>,
     /// What the user wanted to try in this copy. It is sent once the copy is ready.
     pub(crate) actions: Vec<DeferredAction>,
     /// The recording that this copy continues, if it is not saved in the browser.
@@ -28,6 +30,14 @@ pub struct Startup {
     pub verdict: Option<ChallengeVerdict>,
     /// The number of the user's actions that the cluster has accepted.
     pub(crate) moves: usize,
+}
+
+/// What a cluster keeps of the player whose figure it continues.
+#[derive(Debug, Clone, Copy, PartialEq, Default)]
+pub(crate) struct Takeover {
+    /// `None` for the automatic speed, which follows the figure's stages.
+    pub(crate) speed: Option<Speed>,
+    pub(crate) was_playing: bool,
 }
 
 #[derive(Debug, Clone, PartialEq)]

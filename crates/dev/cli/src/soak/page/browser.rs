@@ -26,6 +26,8 @@ pub(super) struct Browser {
     pub(super) page: Model,
     /// The URL for which the browser would have left the page.
     pub(super) destination: Option<String>,
+    /// The messages to the page around an embed.
+    pub(super) host_messages: Vec<String>,
     conductor: FakeConductor,
     parked: Option<FakeConductor>,
     lesson: LessonWorker,
@@ -64,6 +66,7 @@ impl Browser {
         Self {
             page,
             destination: None,
+            host_messages: Vec::new(),
             conductor,
             parked: None,
             lesson: LessonWorker::default(),
@@ -102,7 +105,7 @@ impl Browser {
         }
     }
 
-    fn handle(&mut self, event: Event) {
+    pub(super) fn handle(&mut self, event: Event) {
         self.inputs.push_back(Input::Event(event));
         while let Some(input) = self.inputs.pop_front().or_else(|| self.receive()) {
             match input {
@@ -151,6 +154,7 @@ impl Browser {
             Effect::UnparkWorker => self.conductor = self.parked.take().expect("one is parked"),
             Effect::AdvancePlayback => self.is_playback_due = true,
             Effect::Navigate(url) => self.destination = Some(url),
+            Effect::PostToHost(message) => self.host_messages.push(message),
             Effect::Finder(question) => {
                 self.inputs.push_back(Input::Event(Event::Finder(Ok(SYMPTOMS.answer(&question)))));
             }
@@ -159,7 +163,7 @@ impl Browser {
                 self.is_lesson_connected = false;
             }
             Effect::Lesson(message) => {
-                if matches!(*message, ToLesson::Goal(_)) {
+                if matches!(*message, ToLesson::Line { .. } | ToLesson::Goal(_)) {
                     self.connect_lesson();
                 }
                 self.inputs.push_back(Input::ToLesson(*message));

@@ -1,7 +1,7 @@
 //! Goes through every figure, and compares its captions and what it displays with its transcript.
 
 use app_logic::{
-    Msg, Page,
+    Event, Msg, Page,
     cluster::is_alive,
     commands,
     features::{
@@ -136,6 +136,47 @@ fn reader_takes_over_a_figure_until_reset() {
     assert!(!browser.page.cluster().store(store).is_some_and(|store| is_alive(&store.status)));
     browser.send(Msg::Confirm(commands::RESET.command()));
     assert_eq!(current_waypoint(&browser), Some(0));
+}
+
+/// Sends a command as the host page, and returns whether it succeeds within a minute.
+fn ask(browser: &mut Browser, line: &str) -> bool {
+    browser.host_messages.clear();
+    browser.handle(Event::Host(format!("raft-playground/1 7 {line}")));
+    for _ in 0..600 {
+        if browser.host_messages.iter().any(|message| message.contains("\"answer\":7")) {
+            return true;
+        }
+        browser.wait_ms(100);
+    }
+    false
+}
+
+#[test]
+fn host_waits_for_a_condition_until_the_figure_ends() {
+    let mut browser = open_embed("scenario=election");
+    for line in ["play", "campaigns(S3)"] {
+        assert!(ask(&mut browser, line), "{line}");
+    }
+    assert!(browser.page.session.shows_figure());
+    assert!(!ask(&mut browser, "run 100 s"));
+    assert!(format!("{:?}", browser.page.session.notices).contains("the figure has ended"));
+}
+
+#[test]
+fn cluster_that_takes_over_a_playing_figure_keeps_running() {
+    let mut browser = open_embed("scenario=election");
+    for line in ["speed 1", "play", "crash S2", "run 2 s"] {
+        assert!(ask(&mut browser, line), "{line}");
+    }
+    assert!(browser.page.session.is_present());
+    assert_eq!(browser.page.session.speed(), 1_000);
+}
+
+#[test]
+fn figure_reports_nothing_before_its_time() {
+    let messages = open_embed("scenario=election&at=0.5").host_messages;
+    assert!(!messages.is_empty());
+    assert!(messages.iter().all(|message| message.contains("\"time\":0.5")), "{messages:?}");
 }
 
 #[test]

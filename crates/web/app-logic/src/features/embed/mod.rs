@@ -22,6 +22,8 @@ pub struct Host {
     last_report: Option<serde_json::Value>,
     /// The lesson step that was last reported to the host page.
     step: Option<usize>,
+    /// The number of script lines that the lesson worker has not answered.
+    open_lines: usize,
     /// Whether the host page knows that the cluster is ready.
     has_reported_ready: bool,
 }

@@ -1,6 +1,9 @@
 //! Answers the requests of the host page, and tells it what happens.
 
-use frames::action::{Action, Misuse};
+use frames::{
+    Frame,
+    action::{Action, Misuse},
+};
 use protocol::{Goal, ReplayError, RequestId, Run, ScriptFailure, lesson::ToLesson};
 use serde_json::{Value, json};
 
@@ -59,8 +62,13 @@ impl Host {
         let event = |name, detail: &Value| Effect::PostToHost(format_event(session, name, detail));
         match msg {
             HostMsg::Request(message) => self.on_request(&message, context, requests),
-            HostMsg::Parsed(id, Ok(actions)) => perform(id, actions, session, requests),
-            HostMsg::Parsed(id, Err(error)) => reject(id, &error.to_string(), requests),
+            HostMsg::Parsed(id, result) => {
+                self.open_lines = self.open_lines.saturating_sub(1);
+                match result {
+                    Ok(actions) => perform(id, actions, session, requests),
+                    Err(error) => reject(id, &error.to_string(), requests),
+                }
+            }
             // A request with several actions fails with the first one that fails, or succeeds with
             // the last.
             HostMsg::Acted(id, Ok(())) if session.queries.is_pending(&Purpose::HostAct(id)) => {}
@@ -79,6 +87,9 @@ impl Host {
             HostMsg::Sync => self.report_ready(session, requests),
             HostMsg::Advanced => {
                 self.report_ready(session, requests);
+                if self.open_lines > 0 && session.shows_figure() {
+                    requests.push(forward_figure(session));
+                }
                 let state = state_json(session);
                 if session.startup.is_ready && self.last_report.as_ref() != Some(&state) {
                     requests.push(event("state", &state));
@@ -119,7 +130,7 @@ impl Host {
             return;
         };
         match (self.limiter.acquire(context.real_ms), request) {
-            (Ok(()), Ok(request)) => execute(request, context.session, requests),
+            (Ok(()), Ok(request)) => self.execute(request, context.session, requests),
             (Ok(()), Err(Rejection { id: Some(id), reason })) => {
                 reject(id, &reason.to_string(), requests);
             }
@@ -138,45 +149,61 @@ impl Host {
             }
         }
     }
-}
 
-fn execute(
-    host::Request { id, command }: host::Request,
-    session: &Session,
-    requests: &mut Requests,
-) {
-    match command {
-        HostCommand::InView(is_visible) => requests.push(Request::SetVisible(is_visible)),
-        HostCommand::Theme(theme) => requests.push(AppearanceMsg::HostTheme(theme)),
-        _ if !session.is_open() || !session.startup.is_ready || session.frame().is_none() => {
-            reject(id, "the cluster is not ready", requests);
-        }
-        HostCommand::State => {
-            requests.push(Effect::PostToHost(host::response(id, state_json(session))));
-        }
-        HostCommand::Link(at) => requests.push(Request::HostLink(id, at)),
-        HostCommand::Line(line) => {
-            requests.push(PlayerMsg::GoLive);
-            requests.push(Effect::Lesson(Box::new(ToLesson::Line { id, line })));
-        }
-        HostCommand::Go(at) => {
-            requests.push(PlayerMsg::GoTo(Goal::Time(at)));
-            requests.push(success(id));
-        }
-        HostCommand::GoLive => {
-            requests.push(PlayerMsg::GoLive);
-            requests.push(success(id));
-        }
-        HostCommand::Run(run) if session.shows_figure() => {
-            control_player(run, session, requests);
-            requests.push(success(id));
-        }
-        HostCommand::Run(run) => {
-            requests.push(PlayerMsg::GoLive);
-            requests.push(Request::Run(run));
-            requests.push(success(id));
+    fn execute(
+        &mut self,
+        host::Request { id, command }: host::Request,
+        session: &Session,
+        requests: &mut Requests,
+    ) {
+        match command {
+            HostCommand::InView(is_visible) => requests.push(Request::SetVisible(is_visible)),
+            HostCommand::Theme(theme) => requests.push(AppearanceMsg::HostTheme(theme)),
+            _ if !session.is_open() || !session.startup.is_ready || session.frame().is_none() => {
+                reject(id, "the cluster is not ready", requests);
+            }
+            HostCommand::State => {
+                requests.push(Effect::PostToHost(host::response(id, state_json(session))));
+            }
+            HostCommand::Link(at) => requests.push(Request::HostLink(id, at)),
+            HostCommand::Line(line) => {
+                self.open_lines += 1;
+                if session.shows_figure() {
+                    requests.push(forward_figure(session));
+                } else {
+                    requests.push(PlayerMsg::GoLive);
+                }
+                requests.push(Effect::Lesson(Box::new(ToLesson::Line { id, line })));
+            }
+            HostCommand::Go(at) => {
+                requests.push(PlayerMsg::GoTo(Goal::Time(at)));
+                requests.push(success(id));
+            }
+            HostCommand::GoLive => {
+                requests.push(PlayerMsg::GoLive);
+                requests.push(success(id));
+            }
+            HostCommand::Run(run) if session.shows_figure() => {
+                control_player(run, session, requests);
+                requests.push(success(id));
+            }
+            HostCommand::Run(run) => {
+                requests.push(PlayerMsg::GoLive);
+                requests.push(Request::Run(run));
+                requests.push(success(id));
+            }
         }
     }
+}
+
+/// Sends the figure's displayed frame to the lesson worker, which evaluates the script lines.
+fn forward_figure(session: &Session) -> Effect {
+    let frame = match session.frame() {
+        Some(frame) if !session.is_seeking() => Some(Box::new(Frame::clone(frame))),
+        _ => None,
+    };
+    let is_last = session.waypoint_position().is_some_and(|position| !position.has_next);
+    Effect::Lesson(Box::new(ToLesson::Figure { frame, is_last }))
 }
 
 fn control_player(run: Run, session: &Session, requests: &mut Requests) {
