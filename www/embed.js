@@ -99,6 +99,11 @@
       (entries) => this.#setVisible(entries.at(-1).isIntersecting),
       { rootMargin: "100px" },
     );
+    // A browser does not draw a frame that is off screen, even if it has loaded.
+    #isDrawn = false;
+    #drawnObserver = new IntersectionObserver((entries) => {
+      this.#isDrawn ||= entries.some((entry) => entry.isIntersecting);
+    });
     #messageListener = (event) => this.#onMessage(event);
     // Ignore the synthetic events that we dispatch ourselves.
     #onResize = (event) => event.isTrusted && this.#fit();
@@ -200,7 +205,7 @@
     }
 
     // No script runs while the browser lays out a printed page, so the frame cannot redraw for the
-    // paper. It keeps its size and is scaled instead. Until it is ready, a title and a link print.
+    // paper. It keeps its size and is scaled instead. Until it is drawn, a title and a link print.
     #preparePrint() {
       const frame = this.#frame;
       const [ownStyle, frameStyle] = [this.style.cssText, frame?.style.cssText];
@@ -208,7 +213,7 @@
       const note = document.createElement("span");
       this.style.breakInside = "avoid";
       this.style.minHeight = "";
-      if (this.#isReady) {
+      if (this.#isDrawn) {
         const [width, height] = [frame.offsetWidth, frame.offsetHeight];
         // The ratio of two lengths. Not every browser can divide them.
         const scale = `tan(atan2(100cqw, ${width}px))`;
@@ -286,6 +291,8 @@
 
     #rejectPending(reason) {
       this.#isReady = false;
+      this.#isDrawn = false;
+      this.#drawnObserver.disconnect();
       for (const { reject } of this.#pending.values()) reject(new Error(reason));
       this.#pending.clear();
     }
@@ -345,6 +352,7 @@
     #emit({ event, time, detail }) {
       if (event === "ready" && !this.#isReady) {
         this.#isReady = true;
+        this.#drawnObserver.observe(this);
         for (const [id, { line }] of this.#pending) this.#send(id, line);
         if (!this.#isVisible) this.#send(0, "away");
         this.#followTheme();

@@ -23,7 +23,7 @@ use crate::{
         stage::{Stage, StagePicture},
         timeline::Timeline,
     },
-    hooks::{use_selector, use_translation},
+    hooks::{use_element_size, use_selector, use_translation},
 };
 
 /// The stage, the logs, a caption and a few controls. The URL opts in to anything else.
@@ -35,8 +35,11 @@ pub fn FigurePage() -> Html {
     let figure = use_selector(Figure::new);
     let has_aside =
         figure.has_lesson || figure.has_logs || figure.has_data || figure.has_side_panel;
+    let root = use_node_ref();
+    let size = use_element_size(&root);
     html! {
-        <main class={classes!("figure", figure.is_loading.then_some("figure--loading"))}>
+        <main ref={&root} class={classes!("figure", figure.is_loading.then_some("figure--loading"))}
+            style={format!("--screen-width:{}px", size.width)}>
             if let Some(title) = figure.title.clone() {
                 <h1 class="figure__title" translate="no" data-testid="figure-title">{ title }</h1>
             } else {
