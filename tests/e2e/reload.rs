@@ -50,6 +50,7 @@ async fn reopened_tab_restores_cluster() -> Result<()> {
         wait_until_actions_saved(&page).await?;
         reopen_tab(&page).await?;
         let after = page.frame().await?;
+        page.find(&by("before-reload")).await?;
         ensure!(after.event.segment == before.event.segment + 1, "segment {}", after.event);
         ensure!(
             after.now >= before.now,

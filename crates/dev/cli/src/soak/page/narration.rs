@@ -137,6 +137,17 @@ fn tour_matches_transcript() {
 }
 
 #[test]
+fn phone_shows_the_data_of_the_restarted_store() {
+    let mut viewer = Viewer::new(default_settings());
+    let store = viewer.followers()[1];
+    viewer.prepare(Action::Crash { store });
+    viewer.prepare(write("x", "1"));
+    viewer.watch("Restart", Action::Start { store }, 0);
+    let data = DataView::new(&viewer.frame()).expect("the data is known");
+    assert_eq!(data.featured_row().map(|row| row.store), Some(store));
+}
+
+#[test]
 fn balancing_and_repair_match_transcript() {
     let settings = Settings { stores: 7, replicas: 3, store_down_ms: 3_000, ..default_settings() };
     let mut viewer = Viewer::new(settings);

@@ -52,3 +52,25 @@ fn describe_stopped_stores(frame: &Frame) -> Option<Message> {
     let stores: Vec<_> = frame.stores.iter().filter(has_refused).map(|store| store.id).collect();
     (!stores.is_empty()).then(|| message!("challenge-stopped", stores = join_stores(&stores, ", ")))
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::{fixtures::frame, text::english};
+
+    #[test]
+    fn stores_that_the_damage_has_stopped_are_explained() {
+        let mut frame = frame(1_000);
+        let (leader, entry) = (frame.stores[0].id, frame.stores[0].last);
+        let stop = Stop::CommittedOverwritten {
+            region: frame.region.id,
+            index: entry.index,
+            term: entry.term,
+        };
+        frame.stores[1].status = ProcessStatus::Stopped(stop);
+        frame.stores[2].status = ProcessStatus::Crashed;
+        let caption = describe(Damage::LostEntry { leader, term: entry.term, entry }, &frame);
+        let reason = english().translate(caption.details.last().expect("there is a reason"));
+        assert_eq!(reason, "S2 shut down rather than overwrite a committed entry.");
+    }
+}

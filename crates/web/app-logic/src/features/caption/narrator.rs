@@ -51,9 +51,7 @@ impl Narrator<'_> {
                 .unwrap_or_else(|| self.describe_status());
         };
         let mut caption = self.describe_report(report);
-        if let Some(done) = report.describe_earlier_result() {
-            caption.details.insert(0, done);
-        }
+        caption.details.splice(..0, report.describe_earlier_results());
         if let Some(subject) = report.subject() {
             caption.offer = Some(Offer::Steps(subject));
         }

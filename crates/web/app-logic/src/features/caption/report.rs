@@ -17,6 +17,7 @@ use super::{
     Caption, NEWS_US,
     leadership::{Leadership, find_store, is_running},
     snapshot, store_message,
+    write::Write,
 };
 use crate::text::{
     Message,
@@ -136,14 +137,25 @@ impl<'a> Report<'a> {
         Some(Caption::new(title).detail(cause).warning())
     }
 
-    /// Reports an earlier request that has completed since the action.
-    pub(super) fn describe_earlier_result(self) -> Option<Message> {
-        let done = self.frame.admin.iter().rfind(|request| {
+    /// Reports the earlier requests that have ended since the action. A notice reports an
+    /// administrative one that has failed.
+    pub(super) fn describe_earlier_results(self) -> Vec<Message> {
+        let mut sentences = Vec::new();
+        if let Some(done) = self.frame.admin.iter().rfind(|request| {
             request.state == AdminState::Done
                 && Some(request.id) != self.latest.request
                 && request.updated_at > self.latest.at
-        })?;
-        Some(message!("caption-earlier-done", request = describe_action(&done.action)))
+        }) {
+            sentences
+                .push(message!("caption-earlier-done", request = describe_action(&done.action)));
+        }
+        if let Some(write) = Write::latest(self.frame)
+            && Some(write.operation.id) != self.latest.operation
+            && write.operation.state.end() > Some(self.latest.at)
+        {
+            sentences.extend(write.describe(Leadership::new(self.frame)).map(|end| end.title));
+        }
+        sentences
     }
 
     /// The store that the action has asked to start an election, while it waits for votes.

@@ -5,7 +5,7 @@ mod strip;
 #[cfg(test)]
 mod tests;
 
-use frames::{DataTable, Frame, ReplicaFrame, Standing, StoreFrame};
+use frames::{DataTable, Frame, ReplicaFrame, Standing, StoreFrame, action::Action};
 use i18n::{key, message};
 use types::{
     data::DataSummary,
@@ -38,8 +38,8 @@ pub struct DataView {
     pub window: Option<Message>,
     /// Whether values change too often for a highlight to help.
     pub is_busy: bool,
-    /// The position in `rows` of the replica that has applied the most.
-    newest: Option<usize>,
+    /// The position in `rows` of [`DataView::featured_row`].
+    featured: Option<usize>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -96,6 +96,10 @@ impl DataView {
             .iter()
             .filter_map(|neighbor| Neighbor::new(frame, neighbor))
             .partition(|neighbor| neighbor.is_before);
+        let featured = match frame.latest_action.as_ref().map(|latest| &latest.action) {
+            Some(&Action::Start { store }) if frame.region.peer_on(store).is_some() => Some(store),
+            _ => newest.map(|newest| newest.store),
+        };
         Some(Self {
             before,
             after,
@@ -105,17 +109,15 @@ impl DataView {
             rows: frame.stores.iter().map(|store| Row::new(frame, table, store, newest)).collect(),
             window: totals.map(|totals| describe_window(table, totals)),
             is_busy: frame.load.running.is_some(),
-            newest: frame
-                .stores
-                .iter()
-                .position(|store| newest.is_some_and(|newest| newest.store == store.id)),
+            featured: frame.stores.iter().position(|store| Some(store.id) == featured),
         })
     }
 
-    /// The row of the replica that has applied the most.
+    /// The row to show where only one fits: that of a store that the user has just restarted, so
+    /// that they see it catch up, or else that of the replica that has applied the most.
     #[must_use]
-    pub fn newest_row(&self) -> Option<&Row> {
-        self.rows.get(self.newest?)
+    pub fn featured_row(&self) -> Option<&Row> {
+        self.rows.get(self.featured?)
     }
 
     pub fn neighbors(&self) -> impl Iterator<Item = &Neighbor> {

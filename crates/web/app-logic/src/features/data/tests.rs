@@ -23,7 +23,7 @@ fn replica_behind_is_marked_where_it_differs() {
     let cell = |value: Option<&str>, differs| Cell { value: value.map(str::to_owned), differs };
     let cells = vec![cell(Some("1"), true), cell(None, true), cell(Some("2"), false)];
     assert_eq!(view.rows[0].contents, Contents::Cells(cells));
-    assert_eq!(view.newest_row(), Some(&view.rows[1]));
+    assert_eq!(view.featured_row(), Some(&view.rows[1]));
     let lag = message!("data-behind", store = "S1", count = 3_u64);
     assert_eq!(view.lag(), Some(lag));
 }

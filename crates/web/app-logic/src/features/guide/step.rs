@@ -66,8 +66,11 @@ impl Step {
         let down = cluster.voting_stores().into_iter().find(|store| cluster.is_down(*store));
         let last = down.and_then(|store| cluster.store(store)).map(|store| store.last.index);
         let compacted = cluster.leader().map(|leader| leader.truncated.index);
+        let mut voters = cluster.voting_stores().into_iter().filter_map(|id| cluster.store(id));
+        let is_any_behind = voters.any(|store| Some(store.applied) < compacted);
         match self {
             Self::WriteMore if down.is_none() => key!("guide-write-more-hint-all-up"),
+            Self::Snapshot if down.is_none() && is_any_behind => key!("guide-snapshot-hint-watch"),
             Self::Snapshot if down.is_none() => key!("guide-snapshot-hint-all-up"),
             Self::Snapshot if last >= compacted => key!("guide-snapshot-hint-not-behind"),
             Self::Write => key!("guide-write-hint"),

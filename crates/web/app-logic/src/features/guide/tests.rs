@@ -25,6 +25,13 @@ fn hint_mentions_a_crashed_store_only_if_there_is_one() {
 }
 
 #[test]
+fn hint_asks_for_no_click_while_a_snapshot_is_due() {
+    let mut frame = frame(1_000);
+    frame.stores[0].truncated.index = frame.stores[1].applied.next();
+    assert_eq!(Step::Snapshot.hint(&open_page(frame)), i18n::key!("guide-snapshot-hint-watch"));
+}
+
+#[test]
 fn starting_over_clears_the_ticks() {
     let mut model = open_page(frame(1_000));
     crate::testing::receive_frame(&mut model, with_crashed(1));

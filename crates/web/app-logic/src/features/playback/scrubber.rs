@@ -25,6 +25,8 @@ pub struct Scrubber {
     pub now: VirtualTime,
     /// They cover the run in order, except for the time before a reload, whose leaders are unknown.
     pub segments: Vec<Segment>,
+    /// When the page was reloaded, if the run had begun by then.
+    pub reloaded_at: Option<VirtualTime>,
     /// The times of the waypoints, or those that a test result points out.
     pub key_moments: Vec<VirtualTime>,
     /// Whether the run continues after `end`.
@@ -115,6 +117,7 @@ mod tests {
             end: seconds(end),
             now: seconds(end),
             segments: Vec::new(),
+            reloaded_at: None,
             key_moments: Vec::new(),
             is_growing,
         }

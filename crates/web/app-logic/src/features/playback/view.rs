@@ -115,11 +115,13 @@ impl Scrubber {
             )
             .collect();
         let known_since = page.session.history().known_since.unwrap_or(begin);
+        let is_resumed = page.session.storage.resumed && !page.session.shows_recording();
         Self {
             begin,
             end,
             now,
             segments: segments(&leaderships, known_since.clamp(begin, end.max(begin)), end),
+            reloaded_at: (is_resumed && known_since > begin).then_some(known_since),
             key_moments,
             is_growing: !page.session.shows_recording() || page.session.is_trace_live(),
         }

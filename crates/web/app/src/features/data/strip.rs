@@ -12,7 +12,7 @@ use crate::{
     hooks::{use_dispatch, use_selector, use_translation},
 };
 
-/// The pairs of the most advanced replica. A tap opens the table.
+/// The pairs of one replica. A tap opens the table.
 #[function_component]
 pub fn DataStrip() -> Html {
     let t = use_translation();
@@ -21,8 +21,8 @@ pub fn DataStrip() -> Html {
     let Some(view) = &*view else {
         return Html::default();
     };
-    let newest = view.newest_row();
-    let pairs = match newest.map(|row| &row.contents) {
+    let featured = view.featured_row();
+    let pairs = match featured.map(|row| &row.contents) {
         Some(Contents::Cells(cells)) => {
             let strip = Strip::new(&view.columns, cells);
             html! {
@@ -51,7 +51,7 @@ pub fn DataStrip() -> Html {
             </span>
         }
     };
-    let label = match (newest.map(|row| row.store.to_string()), view.region) {
+    let label = match (featured.map(|row| row.store.to_string()), view.region) {
         (Some(store), Some(region)) => {
             message!("data-of-replica", store, region = region.to_string())
         }

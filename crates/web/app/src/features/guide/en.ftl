@@ -16,6 +16,7 @@ guide-write-more-hint = Click twice. The crashed store misses both.
 guide-compact = Compact the log
 guide-compact-hint = The logs get shorter, and the data stays.
 guide-snapshot = Catch up from a snapshot
+guide-snapshot-hint-watch = A store is behind. Watch its log and data as it catches up.
 guide-snapshot-hint = Restart the crashed store. The entries that it needs are gone.
 guide-membership = Remove a member
 guide-membership-hint = The change goes through the log, and then the store deletes its copy.

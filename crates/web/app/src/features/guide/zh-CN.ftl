@@ -16,6 +16,7 @@ guide-write-more-hint = 点击两次。宕机的节点会错过这两次写入�
 guide-compact = 压缩日志
 guide-compact-hint = 日志变短，数据不变。
 guide-snapshot = 通过快照追上进度
+guide-snapshot-hint-watch = 有节点落后了。观察它追赶时日志和数据的变化。
 guide-snapshot-hint = 重启宕机的节点。它需要的日志条目已被删除。
 guide-membership = 移除一个成员
 guide-membership-hint = 变更先写入日志，随后该节点删除自己的副本。

@@ -11,6 +11,7 @@ run-status-stopped = Stopped
 
 scrubber-label = Time in this run
 scrubber-value = { $now } of { $end } seconds
+scrubber-before-reload = before the reload
 scrubber-term = term { $term }
 
 speed-label = Speed

@@ -63,6 +63,9 @@ pub(super) fn RunScrubber(RunScrubberProps { ondrag }: &RunScrubberProps) -> Htm
     };
     let seconds = |at: VirtualTime| format_seconds(at.get());
     let left = |at: VirtualTime| format!("left: {}%", px(100.0 * scrubber.position(at)));
+    let span = |begin, end| {
+        format!("{}; right: {}%", left(begin), px(100.0 - 100.0 * scrubber.position(end)))
+    };
     let value_text =
         t.t(message!("scrubber-value", now = seconds(scrubber.now), end = seconds(scrubber.end)));
     html! {
@@ -71,11 +74,16 @@ pub(super) fn RunScrubber(RunScrubberProps { ondrag }: &RunScrubberProps) -> Htm
             aria-valuemin={seconds(scrubber.begin)} aria-valuemax={seconds(scrubber.end)}
             aria-valuenow={seconds(scrubber.now)} {onpointerdown} {onpointermove} {onkeydown}
             onlostpointercapture={ondrag.reform(|_| false)}>
+            if let Some(at) = scrubber.reloaded_at {
+                <span class="scrubber__segment scrubber__segment--unknown"
+                    data-testid="before-reload" style={span(scrubber.begin, at)}>
+                    <span class="scrubber__note">{ t.t(key!("scrubber-before-reload")) }</span>
+                </span>
+            }
             for &Segment { begin, end, term } in &scrubber.segments {
                 <span class={classes!("scrubber__segment", term.map(term_class))}
                     data-term={term.map(|term| term.get().to_string())}
-                    style={format!("{}; right: {}%", left(begin),
-                        px(100.0 - 100.0 * scrubber.position(end)))}>
+                    style={span(begin, end)}>
                     if let Some(term) = term {
                         <span class="scrubber__term">
                             { t.t(message!("scrubber-term", term = term.get().to_string())) }

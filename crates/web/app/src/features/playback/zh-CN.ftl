@@ -11,6 +11,7 @@ run-status-stopped = 已停止
 
 scrubber-label = 运行中的时刻
 scrubber-value = 第 { $now } 秒，共 { $end } 秒
+scrubber-before-reload = 刷新之前
 scrubber-term = 任期 { $term }
 
 speed-label = 速度

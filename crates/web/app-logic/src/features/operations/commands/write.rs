@@ -85,8 +85,26 @@ fn key(region: &Region, number: usize) -> String {
 
 #[cfg(test)]
 mod tests {
+    use types::raft::Role;
+
     use super::*;
-    use crate::fixtures::frame;
+    use crate::{
+        commands::tests::open_page,
+        fixtures::frame,
+        testing::{dispatch, receive_frame},
+    };
+
+    #[test]
+    fn choice_of_leader_closes_once_only_one_is_left() {
+        let mut two_leaders = frame(1_000);
+        two_leaders.stores[1].role = Role::Leader;
+        let mut page = open_page(two_leaders.clone());
+        dispatch(&mut page, Msg::Run(WRITE.command()));
+        receive_frame(&mut page, two_leaders);
+        assert_eq!(page.stage.partition.tool, Tool::Pick(Pick::Write));
+        receive_frame(&mut page, frame(2_000));
+        assert_eq!(page.stage.partition.tool, Tool::Select);
+    }
 
     #[test]
     fn first_writes_spread_out_and_overwrite() {
