@@ -14,10 +14,11 @@ const TRANSCRIPTS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/transcripts/less
 struct Window {
     width: u32,
     height: u32,
+    lang: &'static str,
 }
 
-const LAPTOP: Window = Window { width: 1280, height: 640 };
-const PHONE: Window = Window { width: 390, height: 664 };
+const LAPTOP: Window = Window { width: 1280, height: 640, lang: "en" };
+const PHONE: Window = Window { width: 390, height: 664, lang: "en" };
 
 /// Where the lesson waits for the reader.
 #[derive(Debug, PartialEq, Eq, Deserialize)]
@@ -48,7 +49,7 @@ async fn complete(page: &Page, id: &str, window: Window) -> Result<Vec<String>> 
     let mut problems = Vec::new();
     let mut position = wait_for_next_position(page, None).await?;
     loop {
-        let name = format!("{id}-{}-{:02}", window.width, position.step + 1);
+        let name = format!("{id}-{}-{}-{:02}", window.width, window.lang, position.step + 1);
         if page.is_visible(&by("lesson-answer")).await? {
             page.click(&by("lesson-answer").with("answer", "0")).await?;
         }
@@ -82,7 +83,10 @@ async fn complete_all(fixture: &Fixture, ids: &[String], window: Window) -> Resu
     session.driver.cdp().send_raw("Emulation.setDeviceMetricsOverride", metrics).await?;
     let mut problems = Vec::new();
     for id in ids {
-        let page = Page::new(session.clone(), &fixture.page_url(&format!("&lesson={id}")));
+        let page = Page::new(
+            session.clone(),
+            &fixture.page_url(&format!("&lesson={id}&lang={}", window.lang)),
+        );
         page.open().await?;
         problems.extend(complete(&page, id, window).await.with_context(|| id.clone())?);
     }
@@ -117,5 +121,12 @@ mod nightly {
     #[ignore = "slow: more lessons"]
     async fn every_lesson_is_completed_on_a_phone() -> Result<()> {
         complete_every_lesson(PHONE).await
+    }
+
+    #[tokio::test]
+    #[ignore = "slow: more lessons"]
+    async fn every_lesson_is_completed_in_chinese() -> Result<()> {
+        complete_every_lesson(Window { lang: "zh", ..LAPTOP }).await?;
+        complete_every_lesson(Window { lang: "zh", ..PHONE }).await
     }
 }

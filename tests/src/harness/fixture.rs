@@ -86,7 +86,9 @@ async fn run_with_locks(exclusive: bool, body: Body<'_>) -> Result<()> {
     } else {
         (Some(MACHINE_LOCK.read().await), None)
     };
-    let _permit = TEST_SLOTS.acquire().await.context("the semaphore is closed")?;
+    // WebKit draws in software at the full frame rate, which needs both cores.
+    let slots = if Kind::from_env()? == Kind::WebKit { 2 } else { 1 };
+    let _permit = TEST_SLOTS.acquire_many(slots).await.context("the semaphore is closed")?;
     drop(waiting);
     in_shared_runtime(run_with_fixture(exclusive, body)).await
 }

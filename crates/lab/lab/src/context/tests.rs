@@ -306,6 +306,19 @@ fn unexplained_failure_is_titled_with_the_message_of_the_test() {
 }
 
 #[test]
+fn recurring_violation_is_located_in_the_function_that_fails_now() {
+    let program = program();
+    let mut before = Search::new(&program, None);
+    before.record(run(1, TERM_DECREASES), 1);
+    let mut after = Search::new(&program, Some((&program, &before)));
+    after.record(run(1, &TERM_DECREASES.replace("raft.go:2", "raft.go:12")), 1);
+    let progress = after.progress();
+    let earlier = progress.earlier.iter().flatten().next().expect("the first build had a bug");
+    let code = progress.recurrence(earlier).and_then(|bug| bug.cause.code());
+    assert_eq!(code.map(|code| code.line), Some(12));
+}
+
+#[test]
 fn harmless_violation_is_not_blamed_for_a_failed_test() {
     let output = [SECOND_RESPONSE, "--- FAIL: TestA\n"].concat();
     assert_eq!(describe(&run(1, &output)), "The test fails");
