@@ -33,7 +33,7 @@ pub struct RequestOracle {
     /// Request IDs start over at a reload.
     segment: u32,
     requests: BTreeMap<AdminId, Watched>,
-    /// The goals of the interrupted requests that a reload has unlisted. They can still take effect.
+    /// The goals of the interrupted requests that a reload has unlisted.
     unlisted: Vec<AdminGoal>,
 }
 
