@@ -247,10 +247,11 @@ impl Start {
     }
 
     fn from_file(file: &File) -> Result<Self, TaskError> {
-        // Detect the file type: a recording is binary and always contains a NUL byte, whereas a
-        // scenario is text and never does.
-        if file.bytes.contains(&0) {
-            return Ok(Self::Recorded(Recording::decode_any(&file.bytes)?));
+        match Recording::decode_any(&file.bytes) {
+            Ok(recording) => return Ok(Self::Recorded(recording)),
+            // A scenario is text, so this is a damaged recording.
+            Err(error) if file.bytes.contains(&0) => return Err(error.into()),
+            Err(_) => {}
         }
         let scenario = Scenario::read(&file.name, &String::from_utf8_lossy(&file.bytes))?;
         if scenario.lesson.is_some() {

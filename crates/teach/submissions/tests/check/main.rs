@@ -501,7 +501,7 @@ fn challenge_with_bug_cannot_start_after_reload() {
     let mut run = student_run(CHALLENGE, &[]);
     run.sim_mut().reload();
     execute_lines(&mut run, &["run 100 ms"]);
-    assert!(open(&mut run).is_none());
+    assert_eq!(open(&mut run).map(|error| error.to_string()), None);
     execute_lines(&mut run, &inject);
     assert!(matches!(open(&mut run), Some(TaskError::BugAfterReload)));
 }
