@@ -114,11 +114,11 @@ impl Operator {
     }
 
     /// The result for the user who requested the operator. The leader may still execute a step that
-    /// it has received, unless it refuses the step for the same reason.
+    /// it has received.
     pub(crate) fn result(&self, end: OperatorEnd) -> AdminState {
         AdminState::Interrupted(match (end, self.remaining_steps().first(), self.target()) {
             (OperatorEnd::Finished, ..) => return AdminState::Done,
-            (OperatorEnd::Unsafe, ..) => return AdminState::Failed(AdminError::UnsafeChange),
+            (OperatorEnd::Unsafe, ..) => AdminError::UnsafeChange,
             (OperatorEnd::TimedOut, Some(OperatorStep::TransferLeader { to }), _) => {
                 AdminError::TransferFailed(to.store)
             }

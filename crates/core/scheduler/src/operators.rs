@@ -171,6 +171,10 @@ impl Operators {
         operator.set_awaits_split_report(false);
         match operator.next_action(info, rules, now) {
             NextAction::Send(_) if operator.unsaved_until.is_some() => None,
+            // The patrol is about to cancel the operator, so the step would outlive it.
+            NextAction::Send(OperatorStep::RemovePeer { peer }) if info.needs_for_quorum(peer) => {
+                None
+            }
             NextAction::Send(step) => {
                 let message = FromScheduler::Step {
                     region: info.id(),

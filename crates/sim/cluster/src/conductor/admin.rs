@@ -212,7 +212,14 @@ impl Conductor {
     pub(super) fn on_admin_reply(&mut self, reply: AdminReply) {
         if let Some(request) = self.admin.delivered_by(reply.request) {
             let id = request.operation.id;
-            let state = request.explain_refusal(reply.state);
+            let state = match request.explain_refusal(reply.state) {
+                AdminState::Interrupted(error @ AdminError::UnsafeChange)
+                    if !self.is_change_under_way(id) =>
+                {
+                    AdminState::Failed(error)
+                }
+                state => state,
+            };
             self.report_request(id, state);
         }
     }

@@ -8,7 +8,8 @@ use frames::{RegionFrame, StoreFrame};
 use types::{
     admin::{AdminError, AdminId, AdminState},
     id::{RegionId, StoreId},
-    raft::{RaftFact, TransferEnd},
+    raft::{EntryKind, RaftFact, TransferEnd},
+    scheduler::FromScheduler,
     time::US_PER_MS,
     view::{Fact, FactBody, RegionChange},
 };
@@ -17,6 +18,7 @@ use super::Conductor;
 use crate::{
     admin_goal::AdminGoal,
     admin_tracker::{Progress, SteadyPeriod, TrackedRequest},
+    queue::Event,
 };
 
 /// How long a region must be steady before an interrupted request has failed, in election timeouts
@@ -74,6 +76,27 @@ impl Conductor {
         for (id, outcome) in outcomes {
             self.report_request(id, outcome);
         }
+    }
+
+    /// Whether the membership change of request `id` is on its way to the leader, in the leader's
+    /// log, or already applied. It can then take effect although the scheduler has given it up.
+    pub(super) fn is_change_under_way(&self, id: AdminId) -> bool {
+        let Some(running) = self.running_request(id) else {
+            return false;
+        };
+        let Running { progress, region, .. } = &running;
+        let region_id = running.region_id();
+        let is_sent = self.queue.events().any(|event| match event {
+            Event::FromScheduler { message, .. } => {
+                matches!(**message, FromScheduler::Step { region, .. } if region == region_id)
+            }
+            _ => false,
+        });
+        let is_proposed = self.projection.leader_of(region_id).is_some_and(|leader| {
+            let mut unapplied = leader.entries.iter().filter(|entry| entry.index > leader.applied);
+            unapplied.any(|entry| entry.kind == EntryKind::ConfChange)
+        });
+        is_sent || is_proposed || progress.goal.is_shown_by(&progress.start.region, region)
     }
 
     fn running_request(&self, id: AdminId) -> Option<Running<'_>> {

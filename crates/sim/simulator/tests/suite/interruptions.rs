@@ -4,12 +4,15 @@ use cluster::{
     rng::Rng,
     sim::{Simulation, SimulationConfig},
 };
-use frames::action::{Action, MessageAction};
+use frames::{
+    StoreFrame,
+    action::{Action, MessageAction},
+};
 use simulator::RequestOracle;
 use types::{
     admin::{AdminError, AdminState},
     id::{RegionId, StoreId},
-    raft::{MessageKind, Preset},
+    raft::{EntryKind, MessageKind, Preset},
     scheduler::OperatorRequest,
     settings::Settings,
     store::{AdminCommand, AdminRequest},
@@ -238,6 +241,43 @@ fn removal_relies_only_on_evidence_from_after_the_request() {
             write(&mut run.sim, "b", "2");
         }
     }
+}
+
+/// The scheduler gives up a removal when a heartbeat reports that too many peers are down. They may
+/// be back by the time its last step arrives.
+#[test]
+fn refused_removal_does_not_happen_after_a_heal() {
+    let mut start = Run::new(5);
+    isolate(&mut start.sim, &[store(4), store(5)]);
+    start.act(remove(2));
+    while start.results(1) == [AdminState::Pending] {
+        let mut run = start.clone();
+        run.act(Action::Heal);
+        run.wait(1_000);
+        start.wait(2);
+    }
+    assert_eq!(start.results(1), [AdminState::Failed(AdminError::UnsafeChange)]);
+}
+
+#[test]
+fn removal_that_is_in_the_log_is_not_reported_as_refused() {
+    let mut run = Run::new(5);
+    run.act(remove(2));
+    let has_change = |leader: &StoreFrame| {
+        leader.entries.last().is_some_and(|entry| entry.kind == EntryKind::ConfChange)
+    };
+    while !has_change(&frame(&mut run.sim).stores[0]) {
+        run.wait(1);
+    }
+    // A store with a full disk still responds, so the leader reports only S4 and S5 as down.
+    run.act(Action::FillDisk { store: store(3), full: true });
+    isolate(&mut run.sim, &[store(4), store(5)]);
+    run.wait(1_500);
+    assert_eq!(run.results(1), [AdminState::Interrupted(AdminError::NoQuorum)]);
+    run.act(Action::FillDisk { store: store(3), full: false });
+    run.act(Action::Heal);
+    run.wait(3_000);
+    assert_eq!(run.results(1), [AdminState::Done]);
 }
 
 #[test]
