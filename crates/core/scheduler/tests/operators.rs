@@ -2,6 +2,7 @@
 //! timeout.
 
 use types::{
+    admin::{AdminError, AdminState},
     id::{PeerId, RegionId},
     scheduler::{
         DownPeer, FromScheduler, OperatorEnd, OperatorReason, OperatorRequest, OperatorStep,
@@ -13,8 +14,8 @@ use types::{
 use scheduler::Refused;
 
 use crate::support::{
-    Harness, SECOND_US, epoch, expect_single_step, first_region, heartbeat, passive_options, peer,
-    region, store,
+    Harness, SECOND_US, epoch, expect_single_step, first_region, heartbeat, heartbeat_input,
+    passive_options, peer, region, store,
 };
 
 const R1: RegionId = RegionId::new(1);
@@ -284,8 +285,10 @@ fn each_successor_is_tried_once_if_it_loses_its_election() {
     message.term = message.term.next();
     assert_eq!(expect_single_step(&rig.send_heartbeat(&message)).1, transfer_to(3));
     message.term = message.term.next();
-    assert_eq!(rig.send_heartbeat(&message), []);
-    assert_eq!(last_operator_outcome(&rig), Some(OperatorEnd::TimedOut));
+    let output = rig.deliver(vec![heartbeat_input(&message)]);
+    assert_eq!(output.from_scheduler, []);
+    let cause = AdminError::TransferFailed(store(3));
+    assert_eq!(output.admin_replies[0].state, AdminState::Interrupted(cause));
 }
 
 #[test]

@@ -524,9 +524,6 @@ impl Store {
 
     /// Adds the region that now contains the key to an `EpochNotMatch` error. After a split, it may
     /// differ from the requested region.
-    ///
-    /// A crash can undo a recovery that is not durable. A client that had cached its generation
-    /// would then reject the real region forever.
     fn add_key_owner_to_error(&self, error: ReplyError, request: &Request) -> ReplyError {
         let ReplyError::EpochNotMatch { mut current } = error else {
             return error;

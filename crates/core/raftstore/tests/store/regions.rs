@@ -98,6 +98,22 @@ fn removed_peer_leaves_only_tombstone() {
     env.assert_consistent();
 }
 
+/// Otherwise the store could vote twice in one term.
+#[test]
+fn new_peer_inherits_the_vote_of_a_destroyed_one() {
+    let mut env = four_store_cluster(3);
+    env.write(R1, "a", "1");
+    let target = if env.wait_for_leader_of(R1) == 2 { 3 } else { 2 };
+    let vote = |env: &mut TestEnv| env.node(target).raft_state()?.hard_state.vote;
+    let before = vote(&mut env).expect("the follower has voted");
+    env.run_step(R1, OperatorStep::RemovePeer { peer: peer(target) });
+    env.run_ms(500);
+    env.restart(target);
+    env.run_step(R1, OperatorStep::AddPeer { peer: peer_at(7, target) });
+    env.run_ms(1_000);
+    assert_eq!(vote(&mut env), Some(before));
+}
+
 #[test]
 fn partitioned_leader_detects_removal_on_heartbeat() {
     let mut env = four_store_cluster(3);

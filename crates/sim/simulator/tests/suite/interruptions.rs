@@ -35,9 +35,13 @@ struct Run {
 impl Run {
     /// Five stores, of which S1 leads.
     fn new(replicas: u64) -> Self {
+        Self::with_preset(replicas, Preset::Raft)
+    }
+
+    fn with_preset(replicas: u64, preset: Preset) -> Self {
         let mut config = SimulationConfig::without_faults(1);
         config.cluster.settings =
-            Settings { preset: Preset::Raft, scheduler: true, replicas, ..Settings::default() };
+            Settings { preset, scheduler: true, replicas, ..Settings::default() };
         let mut sim = Simulation::new(config);
         sim.conductor_mut().enable_invariant_checks();
         sim.conductor_mut().stop_recording();
@@ -202,7 +206,7 @@ fn dropped_snapshot_ends_its_request() {
 #[test]
 fn result_after_a_reload_refers_to_the_start_of_the_request() {
     let start = Run::new(3);
-    for request in [change_voters(&[1, 2, 4]), remove(5)] {
+    for request in [change_voters(&[1, 2, 4]), remove(2), remove(5)] {
         for gap_ms in (0..200).step_by(10) {
             let mut run = start.clone();
             run.act(request.clone());
@@ -246,14 +250,16 @@ fn removal_relies_only_on_evidence_from_after_the_request() {
 /// The scheduler gives up a removal when a heartbeat reports that too many peers are down. They may
 /// be back by the time its last step arrives.
 #[test]
-fn refused_removal_does_not_happen_after_a_heal() {
-    let mut start = Run::new(5);
-    isolate(&mut start.sim, &[store(4), store(5)]);
+fn refused_removal_does_not_happen_when_peers_return() {
+    // With pre-vote, the returning peers do not depose the leader.
+    let mut start = Run::with_preset(5, Preset::Etcd);
+    let paused = [4, 5].map(store);
+    paused.into_iter().for_each(|store| start.act(Action::Pause { store }));
     start.act(remove(2));
     while start.results(1) == [AdminState::Pending] {
         let mut run = start.clone();
-        run.act(Action::Heal);
-        run.wait(1_000);
+        paused.into_iter().for_each(|store| run.act(Action::Resume { store }));
+        run.wait(500);
         start.wait(2);
     }
     assert_eq!(start.results(1), [AdminState::Failed(AdminError::UnsafeChange)]);

@@ -448,8 +448,14 @@ fn restart_does_not_claim_a_later_split() {
     let split = AdminCommand::Step(OperatorStep::Split { key: Some("m".into()) });
     send_admin_command(&mut cluster.sim, cluster.leader, split);
     cluster.sim.run_ms(2_000);
-    let steps = new_playback(&mut cluster.sim).steps(&subject, REGION).expect("no steps");
-    assert_eq!(names(&steps, cluster.follower), "started");
+    // The displayed region may be the one that did not exist yet.
+    let mut playback = new_playback(&mut cluster.sim);
+    playback.seek(Goal::End).expect("the run replays");
+    for shown in frame(&mut cluster.sim).regions {
+        let steps = playback.steps(&subject, shown.region.id).expect("no steps");
+        assert_eq!(steps.region, REGION);
+        assert_eq!(names(&steps, cluster.follower), "started");
+    }
 }
 
 #[test]
