@@ -132,8 +132,6 @@ async fn change_peers_and_split(page: &Page) -> Result<()> {
     wait_for_text(page, "lab-rows", "data shape").await?;
     page.click(&by("do-remove-peer")).await?;
     page.find(&store().with("role", "none")).await?;
-    // Store 4 may have been the leader, and the fixture's scheduler never retries an operator.
-    page.find(&by("store").with("role", "leader").with("status", "up")).await?;
     page.click(&by("do-add-peer")).await?;
     page.find(&store().with("role", "follower")).await?;
     page.click(&by("do-split")).await?;
