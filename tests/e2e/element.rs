@@ -389,6 +389,24 @@ mod chromium {
     use super::*;
 
     #[tokio::test]
+    async fn printed_challenge_has_no_buttons() -> Result<()> {
+        const COUNT_BUTTONS: &str = "return Array.from(document.querySelectorAll('.button'))
+            .filter((button) => button.checkVisibility({ visibilityProperty: true })).length";
+        run_parallel(|fixture| async move {
+            let page = fixture.page("&embed=1&scenario=challenge-figure-8").await?;
+            page.find(&by("challenge-reset")).await?;
+            let cdp = page.session.driver.cdp();
+            cdp.send_raw("Emulation.setEmulatedMedia", json!({ "media": "print" })).await?;
+            let count: u64 = page.eval(COUNT_BUTTONS, &[]).await?;
+            // Other tests reuse this tab.
+            cdp.send_raw("Emulation.setEmulatedMedia", json!({ "media": "" })).await?;
+            ensure!(count == 0, "{count} buttons would be printed");
+            Ok(())
+        })
+        .await
+    }
+
+    #[tokio::test]
     async fn embed_enforces_allow_list() -> Result<()> {
         run_parallel(|fixture| async move {
             let body = "<raft-playground stores=\"3\" allow=\"crash\"></raft-playground>";
