@@ -212,6 +212,8 @@ pub enum Table {
     Votes,
     /// The applied index on each store's disk.
     Flushed,
+    /// The leader's next index and match index for each follower.
+    Progress,
 }
 
 /// One thing that a step asks the reader to do. The page shows a button for each task.

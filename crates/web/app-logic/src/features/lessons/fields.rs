@@ -27,6 +27,7 @@ impl FieldRow {
         let rows = view.tables.iter().filter_map(|table| match table {
             Table::Votes => Some(Self::new(key!("lesson-votes"), &frame.stores, vote)),
             Table::Flushed => Some(Self::new(key!("field-flushed"), &frame.stores, flushed)),
+            Table::Progress => page.cluster().leader().map(Self::progress),
             Table::Logs | Table::Data | Table::Client => None,
         });
         rows.collect()
@@ -38,6 +39,15 @@ impl FieldRow {
             message!("lesson-field", store = store.id.to_string(), value = value(store))
         });
         Self { label, values: values.collect() }
+    }
+
+    fn progress(leader: &StoreFrame) -> Self {
+        let followers = leader.progress.iter().filter(|(store, ..)| *store != leader.id);
+        let values = followers.map(|(store, matched, next)| {
+            let value = format!("{} / {}", next.get(), matched.get());
+            message!("lesson-field", store = store.to_string(), value)
+        });
+        Self { label: key!("lesson-progress"), values: values.collect() }
     }
 }
 

@@ -53,6 +53,7 @@ lesson-back = Back
 lesson-next = Next
 lesson-skip = Skip
 lesson-field = { $store }: { $value }
+lesson-progress = nextIndex / matchIndex
 lesson-votes = vote in memory
 lesson-vote = for { $candidate }
 lesson-summary = Summary

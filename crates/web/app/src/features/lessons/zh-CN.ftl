@@ -50,6 +50,7 @@ lesson-back = 上一步
 lesson-next = 下一步
 lesson-skip = 跳过
 lesson-field = { $store }：{ $value }
+lesson-progress = nextIndex / matchIndex
 lesson-votes = 内存中的投票
 lesson-vote = 投给 { $candidate }
 lesson-summary = 小结
