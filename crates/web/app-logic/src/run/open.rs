@@ -69,10 +69,14 @@ impl Session {
     pub(super) fn show_recording(&mut self, source: Source, mut result: ReplayResult) {
         let opening_frame = result.frame.take();
         let selection = self.recording().map_or(self.selected, |shown| shown.cluster_selection);
-        let Some(recording) = Recording::new(source, result, selection) else {
+        let Some(mut recording) = Recording::new(source, result, selection) else {
             self.send(ToConductor::EndWatch);
             return self.go_live();
         };
+        // The region that a figure's author had selected may not exist at its first stages.
+        for stage in recording.waypoints.iter_mut().filter(|waypoint| waypoint.text.is_some()) {
+            stage.region = stage.region.or(self.setup.shared_view.region);
+        }
         let Some(newest) = recording.run.newest.clone() else {
             return;
         };

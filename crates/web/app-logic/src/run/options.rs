@@ -41,6 +41,18 @@ pub const PARAMETERS: [&str; 19] = [
     "until",
 ];
 
+/// The figures that are downloaded from `www/examples/figures` instead of being built in.
+const GALLERY_FIGURES: [&str; 8] = [
+    "compaction",
+    "deposed-leader-read",
+    "figure-8e",
+    "first-election",
+    "follower-crash",
+    "install-snapshot",
+    "replace-member",
+    "terms",
+];
+
 /// A part of the page that an embed can show.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Part {
@@ -162,6 +174,9 @@ impl Setup {
                 let choices = "challenge-second-vote, challenge-figure-8, …";
                 self.options.file = self.parse(name, text, address_of_name, choices);
             }
+            "scenario" if GALLERY_FIGURES.contains(&text) => {
+                self.options.file = Some(format!("examples/figures/{text}.toml"));
+            }
             "scenario" => {
                 let parse =
                     |text: &str| BUILT_IN_SCENARIOS.into_iter().find(|scenario| *scenario == text);
@@ -174,7 +189,8 @@ impl Setup {
                 self.options.at = self.parse(name, text, parse, "0.5, 12, …");
             }
             "show" => {
-                let all = "stage, timeline, log, client, inspector, operations, controls";
+                let all =
+                    "stage, map, timeline, log, data, client, inspector, operations, controls";
                 let parts = self.parse(name, text, |text| parse_names(&PARTS, text), all);
                 self.options.parts = parts.unwrap_or_default();
             }

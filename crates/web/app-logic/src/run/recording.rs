@@ -83,12 +83,12 @@ impl Recording {
         let begin = result.frames.first()?.now;
         let mut history = History::of_frames(&result.frames, &result.happenings);
         let newest = result.frames.pop()?;
-        if source == Source::Shared && !result.stages.all.is_empty() {
-            source = Source::Scenario(None);
-        }
         // An author's script holds replicas back on purpose.
         if source != Source::Shared {
             history.stalls = Stalls::default();
+        }
+        if source == Source::Shared && !result.stages.all.is_empty() {
+            source = Source::Scenario(None);
         }
         let waypoints = match &mut source {
             Source::Scenario(_) | Source::Bug { .. } => Waypoint::all_of_figure(&result.stages),

@@ -11,7 +11,7 @@ use app_logic::{
         map::StageMode,
         playback::PlayerMsg,
         regions::RegionMsg,
-        share::{ShareMsg, SharedMoment},
+        share::{FigureForm, ShareMsg, SharedMoment},
         stage::Scene,
     },
     run::setup::Setup,
@@ -92,7 +92,7 @@ fn example_figures_match_transcripts() {
     for path in glob::glob(pattern).expect("the pattern is valid") {
         let path = path.expect("a readable path");
         let name = path.file_stem().expect("a file").to_string_lossy();
-        check_figure(&name, &format!("examples/figures/{name}.toml"));
+        check_figure(&name, &name);
     }
     check_figure("lost-write", "examples/lost-write.toml");
 }
@@ -197,6 +197,15 @@ fn link_opens_with_the_view_and_selection_of_its_author() {
     author.send(Msg::StageMode(StageMode::Map));
     author.send(ShareMsg::CreateLink);
     let link = SharedMoment::new(&author.page).expect("the link is ready").url("");
+
+    author.send(ShareMsg::CreateFigure);
+    let form = FigureForm::new(&author.page, &ENGLISH).expect("the figure is drafted");
+    let figure = form.link.expect("the figure has a link").url("");
+    let mut setup = Setup::default();
+    setup.read_fragment(&figure);
+    let mut reader = Browser::open(setup);
+    reader.send(PlayerMsg::Next);
+    assert_eq!(reader.page.session.frame().map(|frame| frame.region.id.get()), Some(2));
 
     for query in ["", "embed=1"] {
         let mut setup = Setup::from_query(query);

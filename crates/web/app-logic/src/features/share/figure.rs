@@ -118,7 +118,7 @@ impl FigureForm {
         let figure = SharedFigure { title: title.trim().to_owned(), panel, stages };
         let link = match encode_link(&figure.encode(&draft.recording)) {
             _ if figure.stages.is_empty() => Err(message!("share-figure-empty")),
-            Some(fragment) => Ok(SharedMoment::Recording(fragment)),
+            Some(fragment) => Ok(SharedMoment::Recording(fragment + &super::view_suffix(page))),
             None => Err(message!("share-figure-too-long")),
         };
         Some(Self { title, captions, link })
