@@ -61,6 +61,26 @@ async fn isolated_replica_is_marked_as_behind() {
 }
 
 #[wasm_bindgen_test]
+async fn table_and_its_legend_stay_beside_the_inspector() {
+    let mut page = mount_and_write(1).await;
+    let follower = page.followers()[0];
+    page.act(Action::Pause { store: follower }).await;
+    page.put("a", "2").await;
+    page.click(&by("tab-store")).await;
+    assert_eq!(values(&page, follower), ["none", "1"]);
+    assert!(!page.text(&by("data-legend")).is_empty());
+}
+
+#[wasm_bindgen_test]
+async fn stores_without_a_replica_share_one_row() {
+    let mut page = Page::with_leader("preset=raft&stores=6&replicas=3&scheduler=on").await;
+    page.click(&by("tab-data")).await;
+    page.put("a", "1").await;
+    assert_eq!(page.find_all(&by("data-row")).len(), 3);
+    assert!(page.text(&by("data-no-replica")).contains("S6"));
+}
+
+#[wasm_bindgen_test]
 async fn compaction_shortens_the_log_and_keeps_the_data() {
     let mut page = mount_and_write(2).await;
     let store = page.wait_for_leader().await;

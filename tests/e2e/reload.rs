@@ -51,6 +51,8 @@ async fn reopened_tab_restores_cluster() -> Result<()> {
         reopen_tab(&page).await?;
         let after = page.frame().await?;
         page.find(&by("before-reload")).await?;
+        page.click(&by("tab-events")).await?;
+        crate::lab::wait_for_text(&page, "feed", "The reload restarted every store").await?;
         ensure!(after.event.segment == before.event.segment + 1, "segment {}", after.event);
         ensure!(
             after.now >= before.now,

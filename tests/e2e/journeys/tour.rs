@@ -52,7 +52,7 @@ fn has_installed_snapshot(frame: &Frame, store: StoreId) -> bool {
 
 async fn follow_readme_tour(pause: Duration) -> Result<()> {
     run_parallel(|fixture| async move {
-        let visitor = Visitor { page: fixture.live_page("&scheduler=on").await?, pause };
+        let visitor = Visitor { page: fixture.live_page("&scheduler=on&welcome=1").await?, pause };
         let page = &visitor.page;
         let first = page.wait_for_leader().await?;
         visitor.click_operation("write").await?;
@@ -85,6 +85,8 @@ async fn follow_readme_tour(pause: Duration) -> Result<()> {
                 && frame.regions.iter().all(|entry| entry.region.peers.len() == 4)
         };
         visitor.wait_until("there are two regions with four peers", is_done).await?;
+        page.click(&by("tab-start")).await?;
+        page.find(&by("guide-finished")).await?;
 
         let frame = page.frame().await?;
         ensure!(frame.regions[1].region.start == "m", "the split is not at the median key");

@@ -93,7 +93,7 @@ pub enum Msg {
     Events(EventsMsg),
     /// Changes the theme or the language.
     Appearance(AppearanceMsg),
-    /// Varies or compares the run that demonstrates an injected bug.
+    /// Switches the bug of a demo on or off, or answers its quiz.
     Bug(BugMsg),
 
     /// Shares or exports the displayed run.

@@ -5,7 +5,7 @@ use i18n::{key, message};
 use types::{raft::LogIndex, view::FIRST_TERM};
 
 use super::{
-    Caption, Offer,
+    Caption, Offer, Tone,
     leadership::{Leadership, Quorum, describe_candidate, describe_later_term},
     outage::add_outage,
     read::describe_read,
@@ -82,7 +82,9 @@ impl Narrator<'_> {
             }
             return describe_read(self.frame, operation).details(self.describe_missing_leader());
         }
-        if let Some(transition) = self.describe_transition() {
+        if !report.is_waiting()
+            && let Some(transition) = self.describe_transition()
+        {
             return transition.details((!report.is_admin()).then(|| report.describe_title()));
         }
         if report.is_pending() {
@@ -135,6 +137,10 @@ impl Narrator<'_> {
             Some(caption) if self.leadership.leader().is_some() => {
                 caption.details(report.describe_new_leader()).details(report.describe_effects())
             }
+            // Why a write has failed matters more than the lack of a leader.
+            Some(caption) if caption.tone == Tone::Warning => {
+                caption.details(self.describe_missing_leader())
+            }
             Some(caption) => self.describe_status().detail(caption.title),
             None => self.describe_status(),
         }
@@ -172,7 +178,8 @@ impl Narrator<'_> {
             return describe_candidate(self.frame, candidate);
         }
         if let Some(installed) = report.describe_installed_snapshot() {
-            return installed.detail(report.describe_title());
+            let is_cause = matches!(report.action(), Action::Start { .. } | Action::Heal);
+            return installed.details((!is_cause).then(|| report.describe_title()));
         }
         let caption = report
             .describe_action()

@@ -22,7 +22,7 @@ impl Report<'_> {
     pub(super) fn describe_progress(self, leadership: Leadership<'_>) -> Caption {
         let leader = leadership.leader().filter(|_| self.is_region_shown());
         let caption = self.describe_goal();
-        if self.frame.latest_request().is_some_and(|request| request.is_waiting) {
+        if self.is_waiting() {
             return caption.detail(message!("caption-request-waiting"));
         }
         if let Some(transfer) = snapshot::describe_transfer(self.frame) {

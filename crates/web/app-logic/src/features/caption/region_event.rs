@@ -49,7 +49,7 @@ pub(super) fn describe_loss(frame: &Frame, report: Option<Report<'_>>) -> Option
     Some(caption.warning())
 }
 
-/// Whether `entry` is a write that the user may miss. A workload retries its own, and the result of
+/// Whether `entry` is one of the user's own writes. A workload retries its own, and the result of
 /// an administrative request is reported with the request.
 fn is_worth_reporting(frame: &Frame, entry: &OverwrittenEntry) -> bool {
     let is_write = matches!(
@@ -62,8 +62,7 @@ fn is_worth_reporting(frame: &Frame, entry: &OverwrittenEntry) -> bool {
                 | EntrySummary::Batch { .. }
         )
     );
-    let is_own = frame.logged.iter().any(|logged| logged.at == entry.position);
-    is_write && (is_own || frame.load.running.is_none())
+    is_write && frame.logged.iter().any(|logged| logged.at == entry.position)
 }
 
 fn name(summary: &EntrySummary) -> Arg {

@@ -16,6 +16,7 @@ use types::{
 use super::{
     Caption, NEWS_US,
     leadership::{Leadership, find_store, is_running},
+    scheduler::latest_automatic_step,
     snapshot, store_message,
     write::Write,
 };
@@ -86,6 +87,11 @@ impl<'a> Report<'a> {
         self.end().is_none()
     }
 
+    /// Whether the action is a request that waits for an earlier one.
+    pub(super) fn is_waiting(self) -> bool {
+        self.frame.latest_request().is_some_and(|request| request.is_waiting)
+    }
+
     /// Whether `event` happened soon enough to be reported with the action.
     pub(super) fn covers(self, event: &RegionEvent) -> bool {
         self.end().is_none_or(|end| event.at.since(end) <= EFFECT_WINDOW_US)
@@ -111,6 +117,7 @@ impl<'a> Report<'a> {
             .iter()
             .any(|event| event.kind == RegionEventKind::Elected && !self.covers(event));
         let is_lasting = self.frame.load.running.is_none()
+            && latest_automatic_step(self.frame, end).is_none()
             && (self.action().has_steps()
                 || matches!(
                     self.action(),

@@ -1,8 +1,8 @@
 //! The replicas and leaders that the scheduler moves by itself.
 
-use frames::{Frame, RegionFrame, SchedulerCommand, SchedulerCommandKind};
+use frames::{Frame, RegionFrame, SchedulerCommand, SchedulerCommandKind, action::Action};
 use i18n::{key, message};
-use types::{id::StoreId, scheduler::OperatorStep};
+use types::{id::StoreId, scheduler::OperatorStep, time::VirtualTime};
 
 use super::{
     Caption, NEWS_US,
@@ -20,10 +20,7 @@ const QUIET_US: u64 = 1_000_000;
 /// other too quickly to be read.
 pub(super) fn describe(frame: &Frame, report: Option<Report<'_>>) -> Option<Caption> {
     let since = report.and_then(Report::end).unwrap_or_default();
-    let commands = frame.scheduler_commands.iter().filter(|command| command.sent > since);
-    let latest = commands
-        .filter(|command| automatic_step(command).is_some())
-        .max_by_key(|command| command.last_sent)?;
+    let latest = latest_automatic_step(frame, since)?;
     let quiet_us = frame.now.since(latest.last_sent);
     if quiet_us >= QUIET_US + 2 * NEWS_US {
         return None;
@@ -32,8 +29,10 @@ pub(super) fn describe(frame: &Frame, report: Option<Report<'_>>) -> Option<Capt
     let settings = &frame.settings;
     let is_balancing = settings.balance_region || settings.balance_leader;
     let damaged = frame.regions.iter().filter(|region| needs_repair(frame, region)).count();
-    let has_lost_store = !frame.stores.iter().all(is_running);
-    if settings.repair && (damaged > 0 || has_lost_store) {
+    // A store that is still down does not mean that the current work is its repair.
+    let is_crash = report.is_some_and(|report| matches!(report.action(), Action::Crash { .. }));
+    let is_repair = !frame.stores.iter().all(is_running) && (is_crash || !is_balancing);
+    if settings.repair && (damaged > 0 || is_repair) {
         Some(describe_repair(frame, damaged, is_working))
     } else if is_balancing {
         let title = if is_working { key!("caption-balancing") } else { key!("caption-balanced") };
@@ -42,6 +41,18 @@ pub(super) fn describe(frame: &Frame, report: Option<Report<'_>>) -> Option<Capt
         let title = if is_working { key!("caption-adjusting") } else { key!("caption-adjusted") };
         Some(Caption::new(Message::new(title)).detail(describe_spread(frame)))
     }
+}
+
+/// The newest of the steps that the scheduler has chosen by itself after `since`.
+pub(super) fn latest_automatic_step(
+    frame: &Frame,
+    since: VirtualTime,
+) -> Option<&SchedulerCommand> {
+    frame
+        .scheduler_commands
+        .iter()
+        .filter(|command| command.sent > since && automatic_step(command).is_some())
+        .max_by_key(|command| command.last_sent)
 }
 
 /// Whether the scheduler has just asked the leader of the shown region to hand over.

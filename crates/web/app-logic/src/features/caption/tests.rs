@@ -2,12 +2,14 @@
 
 use frames::{
     ActionReport, BeforeAction, EntrySummary, Frame, Incident, IncidentKind, LoggedOperation,
-    Members, OperationFrame, OperationState, Outage, ProcessStatus,
+    Members, OperationFrame, OperationState, Outage, OverwrittenEntry, ProcessStatus, RegionEvent,
+    RegionEventKind, SchedulerCommand, SchedulerCommandKind,
     action::{Action, AdminOperation},
 };
 use types::{
     admin::{AdminError, AdminId, AdminState},
     id::{OperationId, RegionId, StoreId},
+    joint::JointVoters,
     raft::{LogIndex, LogPosition, Role, Term},
     scheduler::OperatorStep,
     store::{AdminCommand, AdminRequest, Command, CommandResult},
@@ -136,6 +138,31 @@ fn write_to_minority_cannot_commit() {
 }
 
 #[test]
+fn unknown_result_names_the_isolated_store_after_it_steps_down() {
+    let mut frame = frame_with_write(1);
+    frame.cut = vec![stores(&[1]), stores(&[2, 3, 4, 5])];
+    frame.stores[0].role = Role::Follower;
+    frame.operations[0].state = OperationState::Unknown { since: frame.now };
+    assert_starts_with(&frame, "The result of x = 1 is unknown. S1 could not reach a majority");
+}
+
+#[test]
+fn only_the_users_own_discarded_write_is_reported() {
+    let mut frame = frame_with_write(0);
+    frame.latest_action = None;
+    let entries = vec![OverwrittenEntry { position: frame.logged[0].at, summary: None }];
+    frame.region_events.push(RegionEvent {
+        region: frame.region.id,
+        store: StoreId::new(2),
+        at: frame.now,
+        kind: RegionEventKind::Overwritten { entries },
+    });
+    assert_starts_with(&frame, "The leader's log replaced the entries of S2");
+    frame.logged.clear();
+    assert_starts_with(&frame, "S1 is the leader.");
+}
+
+#[test]
 fn leader_that_gets_no_replies_is_still_called_the_leader() {
     let mut frame = frame(1_000);
     frame.blocked = (2..=5).map(|from| (StoreId::new(from), StoreId::new(1))).collect();
@@ -235,6 +262,36 @@ fn request_that_a_quorum_has_saved_waits_for_replies() {
     };
     assert!(narrate_saved(2).ends_with("So far, 2 have."));
     assert!(narrate_saved(4).ends_with("Enough have, and S1 is waiting for their replies."));
+}
+
+#[test]
+fn waiting_request_says_so_during_a_joint_change() {
+    let mut frame = frame_with_request(AdminCommand::CompactLog { keep: 0 }, AdminState::Pending);
+    frame.admin[0].is_waiting = true;
+    frame.regions[0].joint = Some(JointVoters { old: stores(&[1, 2]), new: stores(&[1, 3]) });
+    assert_starts_with(&frame, "S2 is compacting its log. It waits until the earlier request");
+}
+
+#[test]
+fn balancing_after_a_repair_is_not_called_a_repair() {
+    let mut frame = frame_with_write(0);
+    frame.operations.clear();
+    frame.regions.clear();
+    frame.stores[4].status = ProcessStatus::Crashed;
+    frame.settings.repair = true;
+    frame.settings.balance_leader = true;
+    frame.latest_action.as_mut().expect("there is an action").at = VirtualTime::ZERO;
+    let step = OperatorStep::TransferLeader { to: frame.region.peers[1] };
+    frame.scheduler_commands.push(SchedulerCommand {
+        region: frame.region.id,
+        store: StoreId::new(1),
+        kind: SchedulerCommandKind::Step { step, is_automatic: true },
+        epoch: frame.region.epoch,
+        sent: frame.now,
+        due: frame.now,
+        last_sent: frame.now,
+    });
+    assert_starts_with(&frame, "The scheduler is balancing");
 }
 
 #[test]

@@ -65,7 +65,9 @@ impl<'a> Write<'a> {
                     .warning()
             }
             OperationState::Unknown { .. } => {
-                let cut_off = self.proposer().filter(|store| !reaches_quorum(self.frame, store));
+                let cut_off = self
+                    .asked()
+                    .filter(|store| is_running(store) && !reaches_quorum(self.frame, store));
                 Caption::new(self.message(key!("caption-write-unknown")))
                     .details(
                         cut_off.map(|store| {
@@ -86,8 +88,7 @@ impl<'a> Write<'a> {
     fn describe_progress(self, leadership: Leadership<'_>) -> Option<Caption> {
         let Some((entry, proposer)) = self.entry().zip(self.proposer()) else {
             leadership.leader()?;
-            let asked = self.operation.asked.and_then(|id| find_store(self.frame, id));
-            let detail = match asked.filter(|store| !is_running(store)) {
+            let detail = match self.asked().filter(|store| !is_running(store)) {
                 Some(store) => store_message(key!("caption-write-to-stopped"), store.id),
                 None => message!("caption-write-to-leader"),
             };
@@ -123,6 +124,11 @@ impl<'a> Write<'a> {
         let logged =
             self.frame.logged.iter().rfind(|logged| logged.operation == self.operation.id)?;
         (logged.region == self.frame.region.id).then_some(logged.at)
+    }
+
+    /// The store to which the client last sent the write.
+    fn asked(self) -> Option<&'a StoreFrame> {
+        find_store(self.frame, self.operation.asked?)
     }
 
     /// The store that appended the entry, if it still acts as the leader of that term.

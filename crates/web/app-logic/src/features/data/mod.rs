@@ -139,9 +139,13 @@ impl DataView {
     /// Explains the highlighted cells, if there are any.
     #[must_use]
     pub fn difference(&self) -> Option<Message> {
-        let differs = |row: &Row| match &row.contents {
+        let has_difference = |contents: &Contents| match contents {
             Contents::Cells(cells) => cells.iter().any(|cell| cell.differs),
             Contents::Note(_) => false,
+        };
+        let differs = |row: &Row| {
+            has_difference(&row.contents)
+                || self.neighbors().any(|other| has_difference(&other.contents(row.store)))
         };
         self.rows.iter().any(differs).then(|| message!("data-differs"))
     }

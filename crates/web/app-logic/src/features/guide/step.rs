@@ -1,9 +1,12 @@
 //! The steps of the guide: what performs each, and how to tell that it has happened.
 
-use frames::{Frame, OperationState, ProcessStatus, RegionEventKind, action::Action};
+use frames::{
+    Frame, OperationState, ProcessStatus, RegionEventKind,
+    action::{Action, AdminOperation},
+};
 use i18n::{Key, key};
 use serde::{Deserialize, Serialize};
-use types::{id::StoreId, raft::Role};
+use types::{admin::AdminState, id::StoreId, raft::Role, store::AdminCommand};
 
 use crate::{
     Msg, Page,
@@ -88,7 +91,7 @@ impl Step {
 
     /// Whether the step has happened by the time of `frame`, which follows `previous`.
     pub(super) fn has_happened(self, previous: &Frame, frame: &Frame) -> bool {
-        use RegionEventKind::{Compacted, MembersChanged, SnapshotInstalled, Split};
+        use RegionEventKind::{MembersChanged, SnapshotInstalled, Split};
 
         let mut events = frame.region_events.iter().map(|event| &event.kind);
         match self {
@@ -97,7 +100,8 @@ impl Step {
             Self::Partition => frame.cut.len() > 1,
             Self::Heal => previous.cut.len() > 1 && frame.cut.len() <= 1,
             Self::WriteMore => count_writes(frame) >= WRITES_FOR_SPLIT,
-            Self::Compact => events.any(|kind| matches!(kind, Compacted { .. })),
+            // Not the event, because the first membership change also compacts an entry.
+            Self::Compact => frame.admin.iter().any(is_completed_compaction),
             Self::Snapshot => events.any(|kind| matches!(kind, SnapshotInstalled { .. })),
             Self::Membership => events.any(|kind| *kind == MembersChanged),
             Self::Split => events.any(|kind| *kind == Split),
@@ -124,6 +128,14 @@ impl Step {
 fn has_two_leaders(page: &Page) -> bool {
     let stores = page.session.frame().into_iter().flat_map(|frame| &frame.stores);
     stores.filter(|store| store.role == Role::Leader).count() > 1
+}
+
+fn is_completed_compaction(operation: &AdminOperation) -> bool {
+    let Action::Admin { request, .. } = &operation.action else {
+        return false;
+    };
+    operation.state == AdminState::Done
+        && matches!(request.command, AdminCommand::CompactLog { .. })
 }
 
 fn count_writes(frame: &Frame) -> usize {

@@ -1,5 +1,5 @@
-use frames::{ProcessStatus, action::Action};
-use types::id::StoreId;
+use frames::{ProcessStatus, RegionEvent, RegionEventKind, action::Action};
+use types::{id::StoreId, raft::LogIndex};
 
 use super::{step::cut_off_leader, *};
 use crate::{commands::tests::open_page, fixtures::frame};
@@ -15,6 +15,18 @@ fn crash_of_a_follower_completes_its_step() {
     let mut guide = Guide::default();
     guide.record(&frame(1_000), &with_crashed(1));
     assert_eq!(guide.done, [Step::Crash]);
+}
+
+#[test]
+fn removal_does_not_complete_the_compaction_step() {
+    let mut frame = frame(2_000);
+    let kinds =
+        [RegionEventKind::Compacted { to: LogIndex::new(1) }, RegionEventKind::MembersChanged];
+    let (region, store, at) = (frame.region.id, StoreId::new(1), frame.now);
+    frame.region_events = kinds.map(|kind| RegionEvent { region, store, at, kind }).to_vec();
+    let mut guide = Guide::default();
+    guide.record(&frame, &frame);
+    assert_eq!(guide.done, [Step::Membership]);
 }
 
 #[test]

@@ -207,7 +207,7 @@ impl ReplicaRole {
             Self::Follower => "r-follower",
             Self::Candidate => "r-candidate",
             Self::Learner => "r-learner",
-            Self::Pending => "hourglass",
+            Self::Pending => "download",
             Self::OnDisk => "disk",
             Self::Missing => "x",
         }

@@ -110,8 +110,8 @@ impl Scrubber {
                     .player()
                     .into_iter()
                     .flat_map(Player::waypoints)
-                    .filter(|stage| stage.text.is_some())
-                    .map(|stage| stage.at),
+                    .filter(|waypoint| waypoint.text.is_some())
+                    .map(|waypoint| waypoint.at),
             )
             .collect();
         let known_since = page.session.history().known_since.unwrap_or(begin);

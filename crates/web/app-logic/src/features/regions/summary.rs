@@ -135,7 +135,7 @@ pub fn region_color(frame: &Frame, region: RegionId) -> usize {
     frame.regions.iter().filter(|entry| entry.region.id < region).count() % COLORS
 }
 
-/// Describes a key range in words, such as "start to m".
+/// Describes a key range in words, such as "before m".
 #[must_use]
 pub fn describe_range(region: &Region) -> Message {
     let key = match (region.start.is_empty(), region.end.is_empty()) {

@@ -183,7 +183,7 @@ fn fault_notes(store: &StoreFrame) -> Vec<Note> {
     let status = Message::new(variants::process_state_key(&store.status));
     let mut notes = Vec::from_iter(match &store.status {
         ProcessStatus::Paused => Some(Note::warning("paused", "pause", status)),
-        ProcessStatus::Late => Some(Note::warning("late", "hourglass", status)),
+        ProcessStatus::Late => Some(Note::warning("late", "warn", status)),
         ProcessStatus::Stopped(stop) => {
             Some(Note::danger("stopped", "warn", variants::describe_stop_reason(stop)))
         }

@@ -43,7 +43,7 @@ pub fn PinnedData(&PinnedDataProps { is_optional }: &PinnedDataProps) -> Html {
         if is_shown {
             <div {class}>
                 <DataTable />
-                <p class="data-pinned__key" data-testid="data-key">
+                <p class="data-pinned__key" data-testid="data-legend">
                     { difference.as_ref().as_ref().map(|text| t.translate(text)) }
                 </p>
             </div>
