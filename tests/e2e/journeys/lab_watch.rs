@@ -9,7 +9,8 @@ use std::{
 use anyhow::{Context, Result, ensure};
 use serde_json::Value;
 use tests::harness::{
-    Options, Page, SIMULATED_DISKS, TIMEOUT, by, copy_dir, log_line, repo_root, run_parallel, until,
+    Kind, Options, Page, SIMULATED_DISKS, TIMEOUT, by, copy_dir, log_line, repo_root, run_parallel,
+    until,
 };
 use tokio::{
     io::{AsyncBufReadExt, BufReader, Lines},
@@ -100,6 +101,26 @@ impl Source {
     }
 }
 
+/// Saves `raftkit.go` in `lab`. WebKit's driver has no download directory, so the test reads the
+/// file that the page offers.
+async fn download_kit(page: &Page, lab: &Path) -> Result<()> {
+    const INTERCEPT_DOWNLOAD: &str = "window.download = new Promise((done) => {
+        const create = URL.createObjectURL;
+        URL.createObjectURL = (blob) => {
+            if (!blob.type.includes('javascript')) done(blob);
+            return create(blob);
+        };
+        HTMLAnchorElement.prototype.click = () => {};
+    });";
+    if page.session.kind != Kind::WebKit {
+        return page.click(&by("lab-kit")).await;
+    }
+    page.eval::<()>(INTERCEPT_DOWNLOAD, &[]).await?;
+    page.click(&by("lab-kit")).await?;
+    let text: String = page.eval_async("return (await download).text();", &[]).await?;
+    Ok(std::fs::write(lab.join("raftkit.go"), text)?)
+}
+
 async fn wait_for_fate(page: &Page, fate: &str) -> Result<()> {
     let status = by("lab-earlier").with("fate", fate);
     page.find_within(&status, BUILD_TIMEOUT).await.map(drop)
@@ -119,7 +140,7 @@ async fn saving_a_file_retests_its_bugs() -> Result<()> {
         let url = fixture.page_url(&format!("{SIMULATED_DISKS}&lab=1"));
         let page = Page::new(fixture.browser(&options).await?, &url);
         page.open().await?;
-        page.click(&by("lab-kit")).await?;
+        download_kit(&page, lab).await?;
         Kit::compile(lab).await?;
         let (mut kit, link) = Kit::start(lab).await?;
         page.session.driver.goto(link.as_str()).await?;

@@ -10,10 +10,12 @@ use crate::{
     offline::{WAIT_FOR_CACHE, reload_offline},
 };
 
-/// Script that skips the delay after which `boot.js` caches the page.
+/// Script that skips the delay after which `boot.js` caches the page. WebKit's driver times out
+/// its scripts with a longer timer in the same page.
 const SKIP_CACHE_DELAY: &str = "
     const setRealTimeout = setTimeout;
-    self.setTimeout = (task, ms, ...rest) => setRealTimeout(task, ms > 30000 ? 0 : ms, ...rest);";
+    const isSkipped = (ms) => ms > 30000 && ms < 60000;
+    self.setTimeout = (task, ms, ...rest) => setRealTimeout(task, isSkipped(ms) ? 0 : ms, ...rest);";
 
 #[tokio::test]
 async fn page_opens_offline_after_one_visit() -> Result<()> {

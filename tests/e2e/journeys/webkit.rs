@@ -3,21 +3,28 @@
 use std::collections::BTreeMap;
 
 use anyhow::{Result, ensure};
-use tests::harness::{Hosting, Options, Page, TIMEOUT, by, run_parallel, until};
+use tests::harness::{Hosting, Options, Page, Server, TIMEOUT, by, run_parallel, until};
 
-/// iOS ends the process that serves IndexedDB while a tab is in the background.
+/// iOS ends the process that serves IndexedDB while a tab is in the background. That also ends a
+/// WebDriver session, so a script in the page plays the user, and reports to the server.
 #[tokio::test]
 async fn lost_indexed_db_asks_for_one_reload() -> Result<()> {
     run_parallel(|fixture| async move {
-        let page = fixture.live_page("").await?;
-        page.put("a", "1").await?;
-        page.session.kill_network_process()?;
-        page.click(&by("do-write")).await?;
-        page.find(&by("storage-failed-reload")).await?;
-        let count = "return document.querySelectorAll('[data-testid=notice]').length";
-        ensure!(page.eval::<u64>(count, &[]).await? == 1, "errors pile up");
-        page.open().await?;
-        page.put("b", "2").await
+        let prelude = Some(include_str!("lost_storage.js").to_owned());
+        let server = fixture.serve(Hosting { prelude, ..Hosting::default() }).await?;
+        let session = fixture.browser(&Options::default()).await?;
+        session.driver.goto(server.url("/?stores=3&speed=1&welcome=0")).await?;
+        wait_for_request(&server, "/written").await?;
+        session.kill_network_process()?;
+        wait_for_request(&server, "/notices/1").await?;
+        wait_for_request(&server, "/written-after-reload").await
+    })
+    .await
+}
+
+async fn wait_for_request(server: &Server, path: &str) -> Result<()> {
+    until(format!("the page requests {path}"), TIMEOUT * 2, || async {
+        Ok(server.requests().iter().any(|request| request.path == path).then_some(()))
     })
     .await
 }

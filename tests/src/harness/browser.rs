@@ -314,7 +314,8 @@ impl Session {
         Ok(())
     }
 
-    /// Kills WebKit's network process, which also hosts IndexedDB.
+    /// Kills WebKit's network process, which also hosts IndexedDB. The browser keeps running, but
+    /// no longer accepts commands from its driver.
     ///
     /// # Errors
     ///
