@@ -214,7 +214,7 @@ impl Report<'_> {
         );
         let compaction =
             self.has_compacted_first_entry().then(|| message!("caption-first-entry-compacted"));
-        Some(Caption::new(title).detail(change).details(compaction))
+        Some(self.name_other_region(Caption::new(title).detail(change).details(compaction)))
     }
 }
 

@@ -295,6 +295,15 @@ fn balancing_after_a_repair_is_not_called_a_repair() {
 }
 
 #[test]
+fn removal_names_its_region_while_another_is_shown() {
+    let command = AdminCommand::ChangeVoters { voters: stores(&[1, 2]) };
+    let mut frame = frame_with_request(command, AdminState::Done);
+    frame.regions[0].region.peers.pop();
+    frame.region.id = RegionId::new(2);
+    assert_starts_with(&frame, "R1: S");
+}
+
+#[test]
 fn merge_reports_its_failure_or_the_range_of_its_target() {
     let target = RegionId::new(2);
     let merge =

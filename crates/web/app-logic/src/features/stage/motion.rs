@@ -281,12 +281,10 @@ impl Motion {
                 pulse: if has_pulse { pulse } else { 0.0 },
             })
         });
-        Picture {
-            flows: flows.collect(),
-            dots: losses.chain(dots).chain(actor_dots).collect(),
-            rings: rings.collect(),
-            labels,
-        }
+        let mut dots: Vec<Dot> = losses.chain(dots).chain(actor_dots).collect();
+        // Draw snapshots last, or a heartbeat on the same link would cover one and take its label.
+        dots.sort_by_key(|dot| dot.glyph == Glyph::Snapshot);
+        Picture { flows: flows.collect(), dots, rings: rings.collect(), labels }
     }
 
     /// Applies the arrivals, losses and timer resets up to `time`.
@@ -413,6 +411,16 @@ mod tests {
             push(&mut motion, &frame, 20, 0.0);
             assert_eq!(picture(&mut motion, 0.0).labels.len(), labels);
         }
+    }
+
+    #[test]
+    fn snapshot_is_drawn_over_a_later_heartbeat() {
+        let mut frame = with_message(1_000);
+        frame.messages = (0..2).map(|nth| message(nth, 0, 10_000)).collect();
+        frame.messages[0].kind = MessageKind::Snapshot;
+        let mut motion = Motion::default();
+        push(&mut motion, &frame, 20, 0.0);
+        assert_eq!(picture(&mut motion, 0.0).dots[1].glyph, Glyph::Snapshot);
     }
 
     #[test]
