@@ -14,8 +14,8 @@ use crate::{
 /// its scripts with a longer timer in the same page.
 const SKIP_CACHE_DELAY: &str = "
     const setRealTimeout = setTimeout;
-    const isSkipped = (ms) => ms > 30000 && ms < 60000;
-    self.setTimeout = (task, ms, ...rest) => setRealTimeout(task, isSkipped(ms) ? 0 : ms, ...rest);";
+    const shorten = (ms) => (ms > 30000 && ms < 60000 ? 0 : ms);
+    self.setTimeout = (task, ms, ...rest) => setRealTimeout(task, shorten(ms), ...rest);";
 
 #[tokio::test]
 async fn page_opens_offline_after_one_visit() -> Result<()> {
