@@ -157,5 +157,5 @@ async fn replica_that_scheduler_moves_is_narrated() {
     page.wait_for_store(store, |store| store.peer.is_none() && store.status == ProcessStatus::Up)
         .await;
     let title = page.text(&by("report-title"));
-    assert!(title.contains(&store.to_string()) && title.contains("destroy"), "{title}");
+    assert!(title.starts_with(&format!("{store} left R1, and deleted its data")), "{title}");
 }
