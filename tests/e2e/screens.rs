@@ -389,7 +389,7 @@ async fn stale_read_and_lost_quorum_pass_axe_and_fit_all_windows() -> Result<()>
         audit("outage").await?;
 
         page.click(&by("caption-rewind")).await?;
-        page.find(&by("home")).await?;
+        wait_for_position_after(page, 0).await?;
         ensure!(!page.text(&by("report-title")).await?.contains("for good"));
         Ok(())
     })
