@@ -34,7 +34,8 @@ jobs:
         if: success() || failure()
         run: |
           rustup target add x86_64-pc-windows-gnu
-          cargo check --workspace --all-targets --test e2e --target x86_64-pc-windows-gnu
+          cargo check --workspace --all-targets --target x86_64-pc-windows-gnu
+          cargo check --workspace --test e2e --target x86_64-pc-windows-gnu
       - name: Soak new seeds
         if: success() || failure()
         run: |

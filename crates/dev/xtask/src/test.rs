@@ -183,7 +183,8 @@ pub(crate) fn run(options: &Test, steps: &mut Steps) -> Result<()> {
     let (native_reports, mut reports) = steps.run_concurrently(
         |steps| {
             if groups.contains(&Group::Native) {
-                compile_native_tests(environment.site.is_some(), steps)?;
+                let mut command = workspace_test_command();
+                steps.run_command("compile", command.args(["--no-run", "--tests"]))?;
             }
             // End-to-end tests are often idle, so run the native tests alongside them.
             steps.run_concurrently(
@@ -198,15 +199,6 @@ pub(crate) fn run(options: &Test, steps: &mut Steps) -> Result<()> {
         Err(error) => drop(reports.insert(Group::Native, Err(error))),
     }
     print_summary(options, reports, steps)
-}
-
-fn compile_native_tests(with_e2e: bool, steps: &mut Steps) -> Result<()> {
-    let mut command = workspace_test_command();
-    command.args(["--no-run", "--tests"]);
-    if with_e2e {
-        command.args(["--test", "e2e"]);
-    }
-    steps.run_command("compile", &mut command)
 }
 
 /// Runs the native workspace tests.
