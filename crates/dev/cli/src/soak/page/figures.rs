@@ -7,6 +7,7 @@ use app_logic::{
     features::{
         caption::Caption,
         challenges::ChallengeView,
+        checks::{Report, Status},
         embed::{CaptionsView, Figure, reset_figure},
         map::StageMode,
         playback::PlayerMsg,
@@ -21,6 +22,7 @@ use protocol::BUILT_IN_SCENARIOS;
 use types::{
     id::{RegionId, StoreId},
     scheduler::OperatorRequest,
+    store::Command,
     time::VirtualTime,
 };
 
@@ -217,5 +219,45 @@ fn link_opens_with_the_view_and_selection_of_its_author() {
             assert_eq!(reader.page.session.frame().map(|frame| frame.region.id.get()), Some(2));
             assert_eq!(reader.page.session.selected(), author.page.session.selected());
         }
+    }
+}
+
+#[test]
+fn link_and_figure_report_the_stall_that_their_author_saw() {
+    let mut author = Browser::open(Setup::default());
+    author.wait_ms(2_000);
+    let store = StoreId::new(3);
+    for msg in [
+        Msg::Act(Action::Rule { store, name: Some("snapshot_ignored".to_owned()) }),
+        Msg::Act(Action::Crash { store }),
+        Msg::Act(Action::Submit { command: Command::put("x", "1"), via: None }),
+        Msg::Run(commands::COMPACT.command()),
+        Msg::Act(Action::Start { store }),
+    ] {
+        author.send(msg);
+        author.wait_ms(2_000);
+    }
+    author.wait_ms(8_000);
+    let status = |page: &Page| Status::new(page).map(|status| ENGLISH.translate(&status.label));
+    assert_eq!(status(&author.page).as_deref(), Some("S3 is stalled"));
+
+    author.send(ShareMsg::CreateLink);
+    let link = SharedMoment::new(&author.page).expect("the link is ready").url("");
+    author.send(ShareMsg::CreateFigure);
+    let form = FigureForm::new(&author.page, &ENGLISH).expect("the figure is drafted");
+    let figure = form.link.expect("the figure has a link").url("");
+    let end = now(&author);
+
+    let readers = [link, figure].map(|url| {
+        let mut setup = Setup::default();
+        setup.read_fragment(&url);
+        let mut reader = Browser::open(setup);
+        reader.send(PlayerMsg::Scrub(end));
+        reader
+    });
+    for reader in &readers {
+        assert!(reader.page.session.shows_recording());
+        assert_eq!(status(&reader.page), status(&author.page));
+        assert!(Report::new(&reader.page).stall.is_some());
     }
 }

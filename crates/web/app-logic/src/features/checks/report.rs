@@ -130,9 +130,7 @@ impl Report {
                 .filter(|incident| !has_details(incident))
                 .map(IncidentView::new)
                 .collect(),
-            stall: stall
-                .filter(|_| !page.session.shows_recording())
-                .map(|stall| StallView::new(stall, frame.now)),
+            stall: stall.map(|stall| StallView::new(stall, frame.now)),
         }
     }
 }

@@ -37,6 +37,8 @@ impl Status {
             (Severity::Violation, label)
         } else if has_stale_read(frame) {
             (Severity::Exception, message!("checks-stale-read"))
+        } else if let Some(stall) = page.session.history().stalls.longest_stall(frame.now) {
+            (Severity::Exception, message!("progress-none", store = stall.store.to_string()))
         } else if page.session.shows_recording() {
             return None;
         } else if let Some(label) = exception_label(page, frame) {
@@ -77,9 +79,6 @@ fn has_stale_read(frame: &Frame) -> bool {
 
 /// What limits the meaning of checks that pass.
 fn exception_label(page: &Page, frame: &Frame) -> Option<Message> {
-    if let Some(stall) = page.session.history().stalls.longest_stall(frame.now) {
-        return Some(message!("progress-none", store = stall.store.to_string()));
-    }
     // The checker is downloaded on first use.
     let lacks_checker = page.session.download_problem.is_some() && frame.checks.history.behind > 0;
     let key = match frame.checks.history.verdict {
