@@ -27,7 +27,7 @@ async fn leader_lists_its_followers_and_which_are_silent() {
     page.put("x", "1").await;
     page.run_ms(500).await;
     assert_eq!([field(&page, "commit"), field(&page, "applied")], ["2", "2"]);
-    assert_eq!(page.text(&by("inspector")).matches("match 2").count(), 4);
+    assert_eq!(page.text(&by("inspector")).matches("match 2 · next 3").count(), 4);
 
     page.act(Action::Crash { store: page.followers()[0] }).await;
     page.run_ms(2_000).await;

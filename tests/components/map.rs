@@ -153,6 +153,18 @@ async fn region_operations_act_on_clicked_column() {
 }
 
 #[wasm_bindgen_test]
+async fn crowded_map_counts_its_regions() {
+    let (mut page, _) = mount_map().await;
+    for key in 'b'..='l' {
+        let key = Some(key.to_string().into());
+        let region = page.frame().regions.iter().rev().nth(1).expect("m is a boundary").region.id;
+        page.act(Action::Operator { request: OperatorRequest::Split { region, key } }).await;
+        page.run_ms(1_500).await;
+    }
+    assert_eq!(page.text(&by("map-count")), "13 regions");
+}
+
+#[wasm_bindgen_test]
 async fn region_operations_act_on_column_chosen_by_keyboard() {
     let (mut page, right) = mount_map().await;
     let follower = follower_of(&page, right);

@@ -162,11 +162,11 @@ impl Quorum {
         message!(key, count, total = self.members.voters.len()).into()
     }
 
-    /// Says how many voters are running, or returns `None` if all are.
-    pub(super) fn describe_running(&self, frame: &Frame) -> Option<Message> {
+    /// The message `key` with the number of running voters, or `None` if all are running.
+    pub(super) fn describe_running(&self, frame: &Frame, key: Key) -> Option<Message> {
         let running = self.count(|voter| find_store(frame, voter).is_some_and(is_running));
         (running < self.members.voters.len())
-            .then(|| message!("caption-running", count = running, running = self.fraction(running)))
+            .then(|| message!(key, count = running, running = self.fraction(running)))
     }
 }
 
@@ -250,7 +250,7 @@ fn describe_lost_quorum(frame: &Frame) -> Caption {
     let reason = if is_quorum_running {
         Some(message!("caption-disconnected"))
     } else {
-        quorum.describe_running(frame)
+        quorum.describe_running(frame, key!("caption-running"))
     };
     Caption::new(message!("caption-no-quorum"))
         .details(reason)

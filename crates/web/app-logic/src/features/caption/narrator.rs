@@ -153,9 +153,12 @@ impl Narrator<'_> {
             return result.details(self.describe_missing_leader());
         }
         let mut caption = self.describe_status();
-        let position =
-            if let Leadership::Waiting = self.leadership { 0 } else { caption.details.len() };
-        caption.details.insert(position, report.describe_title());
+        match self.leadership {
+            Leadership::Waiting => caption.details.insert(0, report.describe_title()),
+            // The caption has named the action while the timers were running.
+            Leadership::Candidate(_) => {}
+            _ => caption.details.push(report.describe_title()),
+        }
         caption.details(report.describe_other_regions()).details(report.describe_lost_commit())
     }
 
@@ -170,7 +173,6 @@ impl Narrator<'_> {
                 .details(other_leaders)
                 .detail(report.describe_title())
                 .details(report.describe_effects())
-                .details(self.describe_running(leader))
                 .details(self.describe_waiting_write());
             return self.name_region(caption.why(WhyTopic::Role(leader.id)));
         }
@@ -181,18 +183,20 @@ impl Narrator<'_> {
             let is_cause = matches!(report.action(), Action::Start { .. } | Action::Heal);
             return installed.details((!is_cause).then(|| report.describe_title()));
         }
-        let caption = report
-            .describe_action()
-            .details(report.describe_effects())
-            .details(report.describe_lost_commit());
+        let effects = report.describe_effects();
+        let reassurance = effects.is_empty().then(|| {
+            self.describe_running(leader)
+                .unwrap_or_else(|| store_message(key!("caption-same-leader"), leader.id))
+        });
+        let caption =
+            report.describe_action().details(effects).details(report.describe_lost_commit());
         if report.is_admin() || matches!(report.action(), Action::Set { .. }) {
             return caption;
         }
         caption
-            .detail(store_message(key!("caption-same-leader"), leader.id))
+            .details(reassurance)
             .details(describe_later_term(self.frame, leader))
             .details(other_leaders)
-            .details(self.describe_running(leader))
             .details(self.describe_waiting_write())
     }
 
@@ -203,7 +207,10 @@ impl Narrator<'_> {
         let Some(leader) = self.leadership.leader() else {
             let is_reloaded = self.frame.event.segment > 1 && self.frame.latest_action.is_none();
             caption.details.splice(..0, is_reloaded.then(|| message!("caption-reloaded")));
-            let caption = caption.details(other_leaders).details(self.describe_waiting_write());
+            // An election needs the whole caption.
+            if matches!(self.leadership, Leadership::NoQuorum) {
+                caption = caption.details(other_leaders).details(self.describe_waiting_write());
+            }
             return self.name_region(caption);
         };
         if let Some(workload) = self.frame.load.running {
@@ -221,14 +228,11 @@ impl Narrator<'_> {
         self.name_region(caption)
     }
 
-    /// Says how many voters are running, if some are not.
-    fn describe_running(&self, leader: &StoreFrame) -> Vec<Message> {
-        match Quorum::new(self.frame, leader).describe_running(self.frame) {
-            Some(running) if self.frame.cut.is_empty() => {
-                vec![running, message!("caption-still-quorum")]
-            }
-            _ => Vec::new(),
-        }
+    /// Says that enough voters are running, if some are not.
+    fn describe_running(&self, leader: &StoreFrame) -> Option<Message> {
+        let quorum = Quorum::new(self.frame, leader);
+        let running = quorum.describe_running(self.frame, key!("caption-still-quorum"));
+        running.filter(|_| self.frame.cut.is_empty())
     }
 
     fn describe_waiting_write(&self) -> Option<Message> {

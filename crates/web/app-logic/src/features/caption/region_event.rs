@@ -5,7 +5,7 @@ use frames::{
     SchedulerCommandKind, WhyTopic,
 };
 use i18n::{key, message};
-use types::id::StoreId;
+use types::{admin::AdminState, id::StoreId};
 
 use super::{Caption, NEWS_US, report::Report, result::describe_split, snapshot, store_message};
 use crate::{
@@ -113,7 +113,10 @@ fn describe(event: &RegionEvent, frame: &Frame) -> Option<Caption> {
                 .detail(about(key!("caption-not-member")))
                 .why(WhyTopic::Role(event.store))
         }
-        RegionEventKind::MembersChanged => {
+        // While a request is in progress, this is only one of its steps.
+        RegionEventKind::MembersChanged
+            if frame.admin.iter().all(|request| request.state != AdminState::Pending) =>
+        {
             let mut stores: Vec<StoreId> =
                 frame.region.peers.iter().map(|peer| peer.store).collect();
             stores.sort();

@@ -153,13 +153,16 @@ impl Report<'_> {
         let lagging = self.frame.region.peers.iter().find_map(|peer| {
             self.peer_on(peer.store).filter(|follower| follower.last.index < index)
         });
+        let consequence = match lagging {
+            Some(store) => store_message(key!("caption-needs-snapshot"), store.id),
+            None => message!("caption-compact-entry"),
+        };
         let caption = Caption::new(message!(
             store_message(key!("caption-compacted"), store),
             index = index.get()
         ))
         .detail(message!("caption-discarded"))
-        .detail(message!("caption-compact-entry"))
-        .details(lagging.map(|store| store_message(key!("caption-needs-snapshot"), store.id)));
+        .detail(consequence);
         Some(self.name_other_region(caption))
     }
 

@@ -24,7 +24,7 @@ caption-write-rule = A write commits when { $quorum } have saved it.
 caption-initial-log = As in TiKV, a new region starts its log at index 6 and term 6.
 caption-new-leader = { $store } is now the leader, in term { $term }.
 caption-same-leader = { $store } is still the leader.
-caption-later-term = But { $store } is in a later term, which will make the leader step down.
+caption-later-term = { $store } is in a later term, which will make the leader step down.
 caption-stale-leader = { $store } still acts as the leader of term { $term }, but it cannot reach a majority.
 caption-other-leader = { $store } also still acts as a leader, in term { $term }.
 caption-running = { $count ->
@@ -32,7 +32,7 @@ caption-running = { $count ->
         [one] { $running } is running.
        *[other] { $running } are running.
     }
-caption-still-quorum = That is still a majority.
+caption-still-quorum = { $running } are running, which is still a majority.
 caption-no-quorum = No quorum, so no write can commit.
 caption-disconnected = Too few of the running stores can reach each other.
 caption-quorum-rule = Electing a leader and committing a write both take { $quorum }.

@@ -24,14 +24,14 @@ caption-write-rule = 写入由{ $quorum }保存后即提交。
 caption-initial-log = 与 TiKV 一样，新 Region 的日志从索引 6、任期 6 开始。
 caption-new-leader = { $store } 现在是 Leader，任期 { $term }。
 caption-same-leader = { $store } 仍是 Leader。
-caption-later-term = 但 { $store } 的任期更大，这会让 Leader 退位。
+caption-later-term = { $store } 的任期更大，这会让 Leader 退位。
 caption-stale-leader = { $store } 仍以任期 { $term } 的 Leader 身份运行，但联系不到多数派。
 caption-other-leader = { $store } 也仍以 Leader 身份运行，任期 { $term }。
 caption-running = { $count ->
         [0] 没有投票者在运行。
        *[other] { $running }正在运行。
     }
-caption-still-quorum = 仍构成多数派。
+caption-still-quorum = { $running }正在运行，仍构成多数派。
 caption-no-quorum = 没有多数派，写入无法提交。
 caption-disconnected = 能互相通信的运行中节点太少。
 caption-quorum-rule = 选举 Leader 和提交写入都需要{ $quorum }。
