@@ -44,6 +44,13 @@ impl Visitor {
     }
 }
 
+/// The tool isolates the first leader, which a slow browser may have deposed already.
+fn has_leader_in_majority(frame: &Frame) -> bool {
+    let majority = frame.cut.iter().find(|group| group.len() > 1);
+    let mut leaders = frame.stores.iter().filter(|store| store.role == Role::Leader);
+    majority.is_some_and(|majority| leaders.any(|leader| majority.contains(&leader.id)))
+}
+
 fn has_installed_snapshot(frame: &Frame, store: StoreId) -> bool {
     frame.region_events.iter().any(|event| {
         event.store == store && matches!(event.kind, RegionEventKind::SnapshotInstalled { .. })
@@ -54,16 +61,13 @@ async fn follow_readme_tour(pause: Duration) -> Result<()> {
     run_parallel(|fixture| async move {
         let visitor = Visitor { page: fixture.live_page("&scheduler=on&welcome=1").await?, pause };
         let page = &visitor.page;
-        let first = page.wait_for_leader().await?;
+        page.wait_for_leader().await?;
         visitor.click_operation("write").await?;
         page.find(&by("data-cell")).await?;
 
         visitor.click_operation("partition").await?;
         visitor.click(&by("partition-apply")).await?;
-        let is_replaced = |frame: &Frame| {
-            frame.stores.iter().any(|store| store.role == Role::Leader && store.term > first.term)
-        };
-        visitor.wait_until("the majority elects a leader", is_replaced).await?;
+        visitor.wait_until("the majority has a leader", has_leader_in_majority).await?;
         visitor.click_operation("heal").await?;
 
         let crashed = visitor.wait_for_followers().await?[0];
