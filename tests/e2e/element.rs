@@ -390,7 +390,8 @@ mod chromium {
 
     #[tokio::test]
     async fn printed_challenge_has_no_buttons() -> Result<()> {
-        const COUNT_BUTTONS: &str = "return Array.from(document.querySelectorAll('.button'))
+        const COUNT_BUTTONS: &str = "
+            return Array.from(document.querySelectorAll('.button, [role=tab], [aria-haspopup]'))
             .filter((button) => button.checkVisibility({ visibilityProperty: true })).length";
         run_parallel(|fixture| async move {
             let page = fixture.page("&embed=1&scenario=challenge-figure-8").await?;
