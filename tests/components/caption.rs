@@ -111,7 +111,7 @@ async fn split_and_removal_report_ranges_and_voters() {
     let text = perform(&mut page, Msg::Run(commands::REMOVE_PEER.on(store))).await;
     let others = ["S1", "S2", "S3"].into_iter().filter(|name| *name != store.to_string());
     let others = Vec::from_iter(others).join(" ");
-    let expected = format!("{store} left, and deleted its data. The voters are {others},");
+    let expected = format!("R1: {store} left, and deleted its data. The voters are {others},");
     assert!(text.starts_with(&expected), "{text}");
 }
 

@@ -20,8 +20,12 @@ mod snapshot;
 mod tests;
 mod write;
 
-use frames::{WhyTopic, steps::Subject};
-use types::{id::StoreId, time::VirtualTime};
+use frames::{Frame, WhyTopic, steps::Subject};
+use i18n::message;
+use types::{
+    id::{RegionId, StoreId},
+    time::VirtualTime,
+};
 
 pub use self::fit::TextArea;
 use crate::text::{Message, variants::store_message};
@@ -80,6 +84,15 @@ impl Caption {
     fn details(mut self, sentences: impl IntoIterator<Item = Message>) -> Self {
         self.details.extend(sentences);
         self
+    }
+
+    /// Prefixes the title with `region`, once there are several.
+    fn in_region(self, frame: &Frame, region: RegionId) -> Self {
+        if frame.regions.len() < 2 {
+            return self;
+        }
+        let title = message!("caption-in-region", region = region.to_string(), title = self.title);
+        Self { title, ..self }
     }
 
     fn warning(self) -> Self {

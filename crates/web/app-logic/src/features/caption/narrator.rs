@@ -243,17 +243,8 @@ impl Narrator<'_> {
         self.leadership.leader().is_none().then(|| self.describe_status().title)
     }
 
-    /// Prefixes the title with the shown region, once there are several.
     fn name_region(&self, caption: Caption) -> Caption {
-        if self.frame.regions.len() < 2 {
-            return caption;
-        }
-        let title = message!(
-            "caption-in-region",
-            region = self.frame.region.id.to_string(),
-            title = caption.title
-        );
-        Caption { title, ..caption }
+        caption.in_region(self.frame, self.frame.region.id)
     }
 }
 

@@ -136,15 +136,6 @@ impl Report<'_> {
         Some(self.before().region.as_ref()?.peer(to)?.store)
     }
 
-    /// Prefixes the title with the action's region, if the logs beside it are those of another.
-    fn name_other_region(self, caption: Caption) -> Caption {
-        if self.region_id() == self.frame.region.id {
-            return caption;
-        }
-        let title = message!(self.message(key!("caption-in-region")), title = caption.title);
-        Caption { title, ..caption }
-    }
-
     fn describe_compaction(self, store: StoreId) -> Option<Caption> {
         let index = self.events().find_map(|event| match event.kind {
             RegionEventKind::Compacted { to } if event.store == store => Some(to),
@@ -163,7 +154,7 @@ impl Report<'_> {
         ))
         .detail(message!("caption-discarded"))
         .detail(consequence);
-        Some(self.name_other_region(caption))
+        Some(caption.in_region(self.frame, self.region_id()))
     }
 
     fn describe_requested_snapshot(self) -> Option<Caption> {
@@ -176,7 +167,7 @@ impl Report<'_> {
             .detail(message!("caption-snapshot-replaced"))
             .detail(message!("caption-snapshot-no-op-done"))
             .detail(message!("caption-snapshot-usual"));
-        Some(self.name_other_region(caption))
+        Some(caption.in_region(self.frame, self.region_id()))
     }
 
     fn describe_split(self) -> Option<Caption> {
@@ -217,7 +208,8 @@ impl Report<'_> {
         );
         let compaction =
             self.has_compacted_first_entry().then(|| message!("caption-first-entry-compacted"));
-        Some(self.name_other_region(Caption::new(title).detail(change).details(compaction)))
+        let caption = Caption::new(title).detail(change).details(compaction);
+        Some(caption.in_region(self.frame, self.region_id()))
     }
 }
 

@@ -295,11 +295,12 @@ fn balancing_after_a_repair_is_not_called_a_repair() {
 }
 
 #[test]
-fn removal_names_its_region_while_another_is_shown() {
+fn removal_names_its_region_among_several() {
     let command = AdminCommand::ChangeVoters { voters: stores(&[1, 2]) };
     let mut frame = frame_with_request(command, AdminState::Done);
+    frame.regions.push(frame.regions[0].clone());
+    frame.regions[1].region.id = RegionId::new(2);
     frame.regions[0].region.peers.pop();
-    frame.region.id = RegionId::new(2);
     assert_starts_with(&frame, "R1: S");
 }
 

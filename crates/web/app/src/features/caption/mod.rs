@@ -103,5 +103,6 @@ pub fn Caption(&CaptionProps { compact }: &CaptionProps) -> Html {
 }
 
 fn join(sentences: &[String]) -> String {
-    sentences.join(" ").replace("。 ", "。")
+    let trimmed: Vec<&str> = sentences.iter().map(|sentence| sentence.trim()).collect();
+    trimmed.join(" ").replace("。 ", "。")
 }
