@@ -423,13 +423,16 @@ fn violation_banner_stays_after_closing_details() {
 }
 
 #[test]
-fn leaderless_warning_is_hidden_in_lessons() {
+fn leaderless_warning_is_hidden_in_lessons_and_figures() {
     let mut model = opened_page();
     let mut slow = frame(2_000);
     slow.settings.election_ticks = 1_000;
     slow.stores.iter_mut().for_each(|store| store.role = Role::Follower);
     receive_frame(&mut model, slow);
     assert!(election_warning(&model).is_some());
+    model.session.startup.figure = Some(protocol::OtherRun::BuiltIn("minority".to_owned()));
+    assert_eq!(election_warning(&model), None);
+    model.session.startup.figure = None;
     model.session.setup.lesson = Some("partition".to_owned());
     assert_eq!(election_warning(&model), None);
 }
