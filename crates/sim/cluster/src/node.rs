@@ -216,6 +216,9 @@ pub(crate) struct Machine<N> {
     disk: MemoryDisk,
     /// Writes that are not on disk yet, in order.
     writing: Vec<Arc<DiskWrite>>,
+    /// Rows to corrupt once it is known which pending writes have survived the crash. A replay
+    /// learns that only when the store restarts.
+    corruptions: Vec<u64>,
 }
 
 /// The error returned when the conductor expects a write that the node has not requested.
@@ -232,7 +235,7 @@ impl<N: Node> Machine<N> {
     }
 
     pub(crate) const fn with_disk(disk: MemoryDisk) -> Self {
-        Self { node: None, disk, writing: Vec::new() }
+        Self { node: None, disk, writing: Vec::new(), corruptions: Vec::new() }
     }
 
     /// Returns the node, or `None` while it is down.
@@ -273,7 +276,11 @@ impl<N: Node> Machine<N> {
 
     /// Flips one bit of a row on disk. Returns `false` if the disk is empty.
     pub(crate) fn corrupt_row(&mut self, nth: u64) -> bool {
-        self.disk.corrupt_row(nth)
+        if self.writing.is_empty() {
+            return self.disk.corrupt_row(nth);
+        }
+        self.corruptions.push(nth);
+        true
     }
 
     /// Passes `request` to the node with [`call_node`]. If `output` contains a disk write, the
@@ -354,6 +361,9 @@ impl<N: Node> Machine<N> {
     ) -> Vec<Arc<DiskWrite>> {
         let lost = self.writing.split_off(durable.min(self.writing.len()));
         self.flush_all(done);
+        for nth in self.corruptions.drain(..) {
+            self.disk.corrupt_row(nth);
+        }
         self.node = None;
         lost
     }

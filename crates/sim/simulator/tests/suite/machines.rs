@@ -205,6 +205,23 @@ fn write_blocked_by_full_disk_is_lost_on_crash() {
 }
 
 #[test]
+fn row_that_is_corrupted_after_a_crash_during_a_write_is_replayed() {
+    for seed in 0..20 {
+        let (mut sim, _) = cluster_with_leader(seed);
+        let store = any_follower(&sim);
+        submit(&mut sim, put("key", "value"), None);
+        while store_frame(&mut sim, store).is_some_and(|store| store.writing.is_none()) {
+            sim.step();
+        }
+        crash(&mut sim, store);
+        act(&mut sim, Action::CorruptRow { store, nth: seed });
+        start_store(&mut sim, store);
+        sim.run_ms(100);
+        check_replay(&mut sim);
+    }
+}
+
+#[test]
 fn corrupt_row_prevents_start_until_wipe() {
     let rows = {
         let (mut sim, _) = cluster_with_leader(4);
