@@ -23,7 +23,8 @@ impl Conductor {
     pub(super) fn record_destructive_action(&mut self, action: &Action) {
         let kind = match action {
             Action::Wipe { store, identity } => {
-                IncidentKind::Wipe { store: *store, identity: *identity }
+                let replacement = self.id_after_wipe(*store, *identity);
+                IncidentKind::Wipe { store: *store, replacement }
             }
             Action::CorruptRow { store, .. } => IncidentKind::Corrupted { store: *store },
             Action::RemoveStore { store } => IncidentKind::Removed { store: *store },

@@ -94,14 +94,8 @@ impl Conductor {
     /// Wipes a store's disk and restarts the store. Returns its ID, which is new if `identity` is
     /// [`Identity::New`]. Injected faults persist: clock drift, a partition and a full disk.
     pub(super) fn wipe_disk(&mut self, store: StoreId, identity: Identity) -> StoreId {
-        let replacement = match identity {
-            Identity::Kept => store,
-            Identity::New => {
-                let replacement = self.next_store;
-                self.next_store = replacement.next();
-                replacement
-            }
-        };
+        let replacement = self.id_after_wipe(store, identity);
+        self.next_store = self.next_store.max(replacement.next());
         let old = self.slots.remove(&store).expect("`check_wipe` found the store");
         let incarnation = if replacement == store { old.incarnation } else { Incarnation::ZERO };
         let slot = Slot {
@@ -118,6 +112,13 @@ impl Conductor {
         let due = self.sample_write_completion_time();
         self.start_store(replacement, due);
         replacement
+    }
+
+    pub(super) const fn id_after_wipe(&self, store: StoreId, identity: Identity) -> StoreId {
+        match identity {
+            Identity::Kept => store,
+            Identity::New => self.next_store,
+        }
     }
 
     /// Notifies the scheduler that a store was removed (PD's `store delete`). Otherwise, the

@@ -7,8 +7,6 @@ use types::{
     verdict::{Cause, Invariant, Moment},
 };
 
-use crate::action::Identity;
-
 /// A destructive action or a failed check. Unlike the checks, which start over, it survives a
 /// reload.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -22,7 +20,8 @@ pub struct Incident {
 pub enum IncidentKind {
     Wipe {
         store: StoreId,
-        identity: Identity,
+        /// The ID with which the store restarts. It is `store` if the ID was kept.
+        replacement: StoreId,
     },
     Corrupted {
         store: StoreId,

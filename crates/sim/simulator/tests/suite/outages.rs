@@ -68,7 +68,8 @@ fn wipe_is_remembered() {
     crash(&mut sim, store);
     sim.act(Action::Wipe { store, identity }).expect("the store is down");
     sim.reload();
-    assert_eq!(frame(&mut sim).incidents[0].kind, IncidentKind::Wipe { store, identity });
+    let replacement = StoreId::new(4);
+    assert_eq!(frame(&mut sim).incidents[0].kind, IncidentKind::Wipe { store, replacement });
 }
 
 #[test]

@@ -64,8 +64,9 @@ fn check_rewinding_and_stepping(browser: &mut Browser, live: &Screen) -> Result<
     browser.send(PlayerMsg::Scrub(traffic.now.prev()));
     browser.send(RegionMsg::Show(traffic.region));
     let event = |browser: &Browser| browser.page.session.frame().map(|frame| frame.event);
-    if event(browser) == Some(traffic.event) {
-        // Nothing has happened at this time, because the timer that was due had been canceled.
+    if event(browser) == Some(traffic.event) || traffic.event.seq == 0 {
+        // Nothing has happened at this time, because the timer that was due had been canceled, or
+        // because every store has been down since the reload.
         return Ok(());
     }
     while event(browser) < Some(traffic.event) {

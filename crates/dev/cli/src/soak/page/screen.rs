@@ -33,7 +33,9 @@ impl Screen {
         traffic.speed_permille = 0;
         // Only the present offers to repair the cluster.
         let mut caption = Caption::narrate(page);
-        caption.offer.take_if(|offer| matches!(offer, Offer::Restart(_) | Offer::Heal));
+        caption.offer.take_if(|offer| {
+            matches!(offer, Offer::Restart(_) | Offer::Heal | Offer::StartOver { .. })
+        });
         Self {
             scene,
             logs: LogsView::new(page),

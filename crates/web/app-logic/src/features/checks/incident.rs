@@ -1,6 +1,6 @@
 //! Describes the damage that the user has asked for, and the violations from before a reload.
 
-use frames::{Incident, IncidentKind, action::Identity};
+use frames::{Incident, IncidentKind};
 use i18n::{Key, key, message};
 use types::{id::StoreId, time::VirtualTime};
 
@@ -18,12 +18,10 @@ pub struct IncidentView {
 impl IncidentView {
     pub(super) fn new(incident: &Incident) -> Self {
         let text = match &incident.kind {
-            IncidentKind::Wipe { store, identity: Identity::Kept } => {
+            IncidentKind::Wipe { store, replacement } if replacement == store => {
                 about_store(key!("incident-wipe-kept"), *store)
             }
-            IncidentKind::Wipe { store, identity: Identity::New } => {
-                about_store(key!("incident-wipe"), *store)
-            }
+            IncidentKind::Wipe { store, .. } => about_store(key!("incident-wipe"), *store),
             IncidentKind::Corrupted { store } => about_store(key!("incident-corrupt"), *store),
             IncidentKind::Removed { store } => about_store(key!("incident-removed"), *store),
             IncidentKind::BugInjected { store, name } => {

@@ -100,7 +100,7 @@ fn has_incident(frame: &Frame, is_wanted: impl Fn(&IncidentKind) -> bool) -> boo
 
 #[cfg(test)]
 mod tests {
-    use frames::{Incident, action::Identity};
+    use frames::Incident;
     use types::{
         id::StoreId,
         verdict::{Cause, Moment},
@@ -132,7 +132,7 @@ mod tests {
         let store = StoreId::new(1);
         let read = |cause| IncidentKind::NotLinearizable { key: "x".into(), cause };
         for (kind, expected) in [
-            (IncidentKind::Wipe { store, identity: Identity::Kept }, Severity::Exception),
+            (IncidentKind::Wipe { store, replacement: store }, Severity::Exception),
             (read(Some(Cause::StaleRead)), Severity::Exception),
             (read(None), Severity::Violation),
             (IncidentKind::Violation { invariant: Invariant::Order, store }, Severity::Violation),

@@ -3,7 +3,7 @@
 
 use std::{cmp::Reverse, rc::Rc};
 
-use frames::{Frame, Quorum, StoreFrame, Tally};
+use frames::{Frame, IncidentKind, Quorum, StoreFrame, Tally};
 use i18n::{key, message};
 use types::{id::StoreId, joint::JointVoters, link::LinkPlan};
 
@@ -19,7 +19,7 @@ use crate::{
         voters::JointProgress,
     },
     features::checks::violation::{is_violating, violated_index},
-    run::{Capability, Session, history::ring::Ring},
+    run::Capability,
     text::Message,
 };
 
@@ -110,12 +110,13 @@ pub struct JointScene {
 impl Scene {
     #[must_use]
     pub fn new(page: &Page) -> Self {
-        let ring = ring_order(&page.session);
         let Some(frame) = page.session.frame() else {
-            let starting = |&id| StoreScene { id, ..StoreScene::default() };
-            return Self { stores: ring.order().iter().map(starting).collect(), ..Self::default() };
+            let starting = |id| StoreScene { id, ..StoreScene::default() };
+            let stores = page.cluster().stores().into_iter().map(starting).collect();
+            return Self { stores, ..Self::default() };
         };
-        let stores = ring.order().iter().filter_map(|id| page.cluster().store(*id));
+        let mut stores: Vec<&StoreFrame> = frame.stores.iter().collect();
+        stores.sort_by_key(|store| original_id(frame, store.id));
         // Automatic speed slows down for every message, unless a workload keeps it at real time.
         let is_always_slow = frame.pace.is_auto && frame.load.running.is_none();
         let speed = if is_always_slow { 1 } else { page.session.speed() };
@@ -127,7 +128,7 @@ impl Scene {
         };
         let is_pinned = page.overlay == Some(Overlay::SchedulerMenu);
         Self {
-            stores: stores.map(|store| store_scene(page, frame, store)).collect(),
+            stores: stores.into_iter().map(|store| store_scene(page, frame, store)).collect(),
             groups: Group::all(frame, page.cluster().active_partition()),
             links: link_scenes(page),
             joint: page.cluster().joint().map(|voters| JointScene {
@@ -172,7 +173,7 @@ fn store_scene(page: &Page, frame: &Frame, store: &StoreFrame) -> StoreScene {
     // A voter whose disk was wiped still counts toward the quorum. Its successor has its place.
     for voter in page.cluster().voting_stores() {
         if page.cluster().store(voter).is_none()
-            && ring_order(&page.session).successor_of(voter) == Some(store.id)
+            && original_id(frame, voter) == original_id(frame, store.id)
         {
             let text = message!("store-gone-voter", store = voter.to_string());
             scene.notes.push(Note::warning("gone-voter", "wipe", text));
@@ -228,9 +229,10 @@ fn describe_overrides(plan: LinkPlan, default: LinkPlan) -> Vec<Message> {
     properties.into_iter().filter_map(|(differs, text)| differs.then_some(text)).collect()
 }
 
-/// The order of the stores on the ring, for the displayed frame.
-fn ring_order(session: &Session) -> Ring {
-    let mut ring = session.history().ring.clone();
-    ring.sync(&session.cluster().stores());
-    ring
+/// The ID that `store` had before it was first wiped, which gives it its place on the ring.
+fn original_id(frame: &Frame, store: StoreId) -> StoreId {
+    frame.incidents.iter().rfold(store, |id, incident| match incident.kind {
+        IncidentKind::Wipe { store, replacement } if replacement == id => store,
+        _ => id,
+    })
 }

@@ -3,7 +3,6 @@
 pub mod feed;
 pub mod flight;
 mod headlines;
-pub mod ring;
 pub mod timeline;
 
 use std::collections::BTreeMap;
@@ -15,10 +14,7 @@ use types::{
 };
 
 use self::{feed::Feed, timeline::Timeline};
-use crate::{
-    cluster::{pending::Lateness, stalls::Stalls},
-    run::history::ring::Ring,
-};
+use crate::cluster::{pending::Lateness, stalls::Stalls};
 
 /// The recent past of the shown run.
 #[derive(Debug, Clone, PartialEq, Default)]
@@ -29,8 +25,6 @@ pub struct History {
     pub timeline: Timeline,
     /// Replicas that make no progress.
     pub stalls: Stalls,
-    /// The order of the stores on the stage.
-    pub ring: Ring,
     /// The time of the first frame. What happened earlier, as before a reload, is not known here.
     pub known_since: Option<VirtualTime>,
     /// The stores whose workers have not responded in time.
@@ -69,7 +63,6 @@ impl History {
         self.feed.record(frame);
         self.timeline.record(frame);
         self.timeline.add_marks(&self.feed);
-        self.ring.sync(&frame.stores.iter().map(|store| store.id).collect::<Vec<_>>());
     }
 
     /// Starts a new history. The numbers of the feed's lines keep increasing.

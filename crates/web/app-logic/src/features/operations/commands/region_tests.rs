@@ -1,13 +1,14 @@
 //! Tests of the region commands.
 
 use bytes::Bytes;
-use frames::{Frame, ProcessStatus, RegionFrame, action::Action};
-use protocol::{FromConductor, ToConductor};
+use frames::{Frame, Incident, IncidentKind, ProcessStatus, RegionFrame, action::Action};
+use protocol::ToConductor;
 use types::{
     id::{PeerId, RegionId, StoreId},
     raft::{Role, Term},
     scheduler::OperatorRequest,
     store::{AdminCommand, Region},
+    verdict::Moment,
 };
 
 use crate::{
@@ -21,6 +22,7 @@ use crate::{
         inspector::InspectorMsg,
         operations::commands::region::{move_peer_action, split_action},
         regions::RegionMsg,
+        stage::Scene,
     },
     fixtures::{frame, store},
 };
@@ -382,14 +384,17 @@ fn split_key_typed_before_render_is_kept() {
 #[test]
 fn wiped_store_keeps_diagram_position_and_stays_voter() {
     let mut frame = frame_with_two_regions();
-    let mut model = open_page(frame.clone());
     frame.stores.remove(1);
-    frame.stores.push(store(6));
-    model.update(Event::Conductor(Box::new(FromConductor::Frame(Box::new(frame)))), 0.0);
-    let ring = &model.session.history().ring;
-    assert_eq!(ring.order(), [1, 6, 3, 4, 5].map(StoreId::new));
-    assert!(model.cluster().voting_stores().contains(&S2));
-    assert_eq!(ring.successor_of(S2), Some(StoreId::new(6)));
+    frame.stores.extend([store(7), store(8)]);
+    frame.incidents = [[2, 6], [6, 8]]
+        .map(|ids| ids.map(StoreId::new))
+        .map(|[store, replacement]| IncidentKind::Wipe { store, replacement })
+        .map(|kind| Incident { moment: Moment::default(), kind })
+        .to_vec();
+    let stores = Scene::new(&open_page(frame)).stores;
+    let order: Vec<u64> = stores.iter().map(|store| store.id.get()).collect();
+    assert_eq!(order, [1, 8, 3, 4, 5, 7]);
+    assert!(stores[1].notes.iter().any(|note| note.id == "gone-voter"));
 }
 
 #[test]
