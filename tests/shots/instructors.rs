@@ -76,6 +76,7 @@ async fn capture_course_pages() -> Result<()> {
         let page = open_browser(&fixture, (940, 680)).await?;
         let _site = open_course_page(&fixture, &page, FIGURE).await?;
         capture(&page, "course-page").await?;
+        resize(&page, (940, 930)).await?;
         let content = format!("<h2>Challenge for week 5</h2>{}", challenge(&fixture, ""));
         let _site = open_course_page(&fixture, &page, &content).await?;
         capture(&page, "challenge").await
