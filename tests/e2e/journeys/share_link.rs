@@ -43,12 +43,12 @@ async fn share_link_opens_at_same_event() -> Result<()> {
         // A copy continues the run from the shared position as a new cluster.
         create_copy(&student).await?;
         student.wait_until_open().await?;
-        let frame = student
-            .wait_for_frame("the run continues", |frame| {
-                (frame.now > moment.now).then(|| frame.clone())
+        // Until the copy has sent a frame, the latest one is that of the student's three stores.
+        student
+            .wait_for_frame("the shared run continues", |frame| {
+                (frame.stores.len() == 5 && frame.now > moment.now).then_some(())
             })
             .await?;
-        ensure!(frame.stores.len() == 5, "{} stores", frame.stores.len());
         student.wait_for_state(first, &ProcessStatus::Crashed).await?;
         student.put("key", "1").await
     })
