@@ -22,10 +22,15 @@ pub enum Speed {
 }
 
 impl Speed {
-    /// The choice that `pace` reflects.
+    /// The choice that `pace` reflects. A cluster that is still replaying its recording has no
+    /// requested speed yet, so the default applies.
     #[must_use]
     pub const fn of(pace: &Pace) -> Self {
-        if pace.is_auto { Self::Auto } else { Self::Fixed(pace.requested_permille) }
+        if pace.is_auto || pace.requested_permille == 0 {
+            Self::Auto
+        } else {
+            Self::Fixed(pace.requested_permille)
+        }
     }
 
     /// The choice that `run` makes, if any.

@@ -1,6 +1,6 @@
 //! Tests for restoring the view state and challenges after a page reload.
 
-use frames::{Frame, action::Action};
+use frames::{Frame, Pace, action::Action};
 use protocol::{
     DiskKind, FromConductor, ReplayResult, Run, ToConductor,
     lesson::{FromLesson, StepState},
@@ -104,6 +104,14 @@ fn reload_restores_paused_moment_and_accepts_commands() {
     let crash = dispatch_actions(&mut model, Msg::Run(commands::CRASH.on(S3)));
     assert_eq!(crash, [Action::Crash { store: S3 }]);
     assert!(model.session.is_present());
+}
+
+#[test]
+fn replaying_copy_shows_and_saves_default_speed() {
+    let old = open_page(Frame { pace: Pace::default(), ..frame(1_000) });
+    assert_eq!(old.session.chosen_speed(), Speed::Auto);
+    let messages = open_cluster(&mut load_page("", old.view_state()), true, frame(5_000));
+    assert!(messages.contains(&ToConductor::Run(Run::AutoSpeed)));
 }
 
 #[test]
