@@ -11,6 +11,11 @@ use tokio::process::{Child, Command};
 
 use super::wait::{TIMEOUT, until};
 
+/// How hot a WebAssembly function must be before WebKit compiles it. On two cores, WebKit has one
+/// compiler thread. At the default threshold, the app's functions fill its queue at startup, and on
+/// a busy machine the next module waits behind them for longer than [`TIMEOUT`].
+const JIT_THRESHOLD: &str = "100000";
+
 /// An X server. It is killed on drop.
 #[derive(Debug)]
 pub(crate) struct Display {
@@ -43,6 +48,7 @@ impl Display {
         let mut command = Command::new(driver);
         command.arg(format!("--port={}", address.port()));
         command.env("DISPLAY", &self.name).env_remove("WAYLAND_DISPLAY").env("HOME", home);
+        command.env("JSC_thresholdForBBQOptimizeAfterWarmUp", JIT_THRESHOLD);
         command.stdin(Stdio::null()).stdout(log.try_clone()?).stderr(log).kill_on_drop(true);
         let process = command.spawn().context("failed to start the WebKit driver")?;
         until("the WebKit driver listens", TIMEOUT, async || Ok(TcpStream::connect(address).ok()))
