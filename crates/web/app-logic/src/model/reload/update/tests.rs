@@ -108,7 +108,10 @@ fn reload_restores_paused_moment_and_accepts_commands() {
 
 #[test]
 fn replaying_copy_shows_and_saves_default_speed() {
-    let old = open_page(Frame { pace: Pace::default(), ..frame(1_000) });
+    let replayed = |now| Frame { pace: Pace::default(), ..frame(now) };
+    let mut old = open_page(replayed(1_000));
+    // Until its second frame, the page shows the speed that it requested at startup.
+    receive(&mut old, FromConductor::Frame(Box::new(replayed(2_000))));
     assert_eq!(old.session.chosen_speed(), Speed::Auto);
     let messages = open_cluster(&mut load_page("", old.view_state()), true, frame(5_000));
     assert!(messages.contains(&ToConductor::Run(Run::AutoSpeed)));
