@@ -12,13 +12,13 @@ import (
 // lateReplyDelay is the maximum extra delay of a reply in microseconds, as in labrpc.
 const lateReplyDelay = 2_000_000
 
-// executeCommands runs the commands of the user or a fault plan, one per line.
+// executeCommands runs the commands of a fault plan, one per line.
 func executeCommands(commands string) {
 	for _, text := range strings.Split(commands, "\n") {
 		c := control.ParseCommand(text)
 		switch {
-		case control.IsGenerated && executePlanCommand(c):
-		case tinykv.WrapCluster != nil:
+		case executePlanCommand(c):
+		case tinykv.IsGeneratedRun():
 			tinykv.ExecuteCommand(c)
 		default:
 			mit.ExecuteCommand(c)
@@ -34,11 +34,6 @@ func executePlanCommand(c control.Command) bool {
 		control.LostReplyPermille = c.First
 	case "late-replies":
 		setLateReplies(c.First > 0)
-	case "take-over":
-		control.IsGenerated = false
-		control.LostReplyPermille = 0
-		tinykv.DroppedKind = 0
-		setLateReplies(false)
 	default:
 		return false
 	}

@@ -31,7 +31,7 @@ func stepVirtualTime(microseconds int32) {
 // maxCommandBytes is the maximum number of command bytes read at once.
 const maxCommandBytes = 4096
 
-// readCommands reads the user's commands from standard input. They run during the next step.
+// readCommands reads a plan's commands from standard input. They run during the next step.
 //
 //go:wasmexport raftkit_read_commands
 func readCommands() {

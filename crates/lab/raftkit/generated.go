@@ -11,17 +11,13 @@ type Test interface {
 	Skip(args ...any)
 }
 
-// AwaitVerdict returns or fails the test once a generated run ends. It blocks forever if the user
-// controls the cluster.
+// AwaitVerdict returns or fails the test once a generated run ends.
 func AwaitVerdict(t Test) {
 	check := <-control.FinalCheck
 	if mit.HasUnobservedServers() {
 		t.Skip("the kit cannot read the state of every server")
 	}
 	failure := check()
-	if !control.IsGenerated {
-		select {}
-	}
 	if failure != "" && control.IsInconclusive {
 		t.Skip("a removed peer was the leader, so no solution can guarantee progress")
 	}

@@ -16,7 +16,6 @@ import (
 	"raftkit/hooks/clients"
 	"raftkit/hooks/mit"
 	"raftkit/hooks/tinykv"
-	"raftkit/internal/control"
 	"raftkit/internal/host"
 	"raftkit/internal/trace"
 )
@@ -101,10 +100,6 @@ func emitMITLabTrace() {
 	mit.Saved(disk)
 	mit.StartReturned(raft, `say "hi"`, 1, 3, true)
 	call := mit.CallStarted(ends[1], "Raft.AppendEntries", appendArgs{3, 0, raft.log[1:], math.NaN()})
-	controls := control.NewMessages()
-	for _, command := range []string{"hold", "release", "postpone"} {
-		controls.ApplyCommand(command, call, 50)
-	}
 	mit.DeliverRequest(call)
 	mit.DeliverReply(call)
 	mit.CallFinished(call, true, struct{ Success bool }{true})
@@ -138,7 +133,6 @@ func emitTinyKVTrace() {
 	rows := []tinykv.Row{{Key: []byte("default_b"), Value: []byte("1")}, {Key: []byte("default_c")}}
 	tinykv.RowsCommitted(data,
 		append(rows, tinykv.Row{Key: []byte(applyStateKey), Value: []byte(applyState)}))
-	tinykv.RowsChanged(data, rows)
 	peer := &tinykv.Peer{
 		Read: func() tinykv.PeerState {
 			return tinykv.PeerState{ID: 2, Term: 5, Commit: 6, Applied: 6, Last: 6}

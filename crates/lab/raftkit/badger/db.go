@@ -125,24 +125,11 @@ func (db *DB) IngestExternalFiles(files []*os.File) (int, error) {
 	db.mutex.Lock()
 	defer db.mutex.Unlock()
 	db.version++
-	changed := make([]tinykv.Row, 0, len(rows))
 	for _, added := range rows {
 		added.version = db.version
 		db.rows = db.rows.withRow(added)
-		changed = append(changed, tinykv.Row{Key: added.key, Value: added.value})
 	}
-	tinykv.RowsChanged(db, changed)
 	return len(files), nil
-}
-
-// RaftkitRows returns all rows, for the trace.
-func (db *DB) RaftkitRows() (rows []tinykv.Row) {
-	all := cursor{}
-	all.seek(db.rows, nil)
-	for r := all.next(); r != nil; r = all.next() {
-		rows = append(rows, tinykv.Row{Key: r.key, Value: r.value})
-	}
-	return rows
 }
 
 // RaftkitDigest returns the digest of the rows in [from, to), for the trace.

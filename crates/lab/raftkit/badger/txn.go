@@ -135,7 +135,6 @@ func (txn *Txn) Commit() error {
 		db.rows = entry.applyTo(db.rows, db.version)
 		entry.Key = binary.BigEndian.AppendUint64(slices.Clip(entry.Key), math.MaxUint64-db.version)
 	}
-	tinykv.RowsChanged(db, changed)
 	tinykv.RowsCommitted(db, changed)
 	return nil
 }

@@ -61,7 +61,7 @@ func instrumentedFiles(t *testing.T, dir string, disabled instrument.DisabledHoo
 		if err != nil {
 			t.Fatal(err)
 		}
-		if !strings.HasPrefix(path, lab.GOROOT) && filepath.Base(path) != instrument.InteractiveTestFile {
+		if !strings.HasPrefix(path, lab.GOROOT) && filepath.Base(path) != instrument.GeneratedTestFile {
 			texts[path] = string(text)
 		}
 	}

@@ -74,9 +74,9 @@ func TestEditionsRunRaftLab(t *testing.T) {
 		if len(trace.linesWith("snapshot")) == 0 {
 			t.Error("no snapshot was traced")
 		}
-		interactive := runWasm(t, program, interactiveTestPattern, 1, "@100=end")
-		if starts := interactive.linesWith("start"); len(starts) != 5 {
-			t.Errorf("interactive mode started %d servers, want 5", len(starts))
+		generated := runWasm(t, program, generatedTestPattern, 1, "@100=end")
+		if starts := generated.linesWith("start"); len(starts) != 5 {
+			t.Errorf("the generated run started %d servers, want 5", len(starts))
 		}
 	})
 }
@@ -196,7 +196,7 @@ func TestUnknownNetworkIsNotTraced(t *testing.T) {
 	}
 	text, _ := os.ReadFile(overlay.Copies[filepath.Join(src, "labrpc", "labrpc.go")])
 	if !strings.Contains(strings.Join(overlay.Notes, ""), "Network.Enable") ||
-		strings.Contains(string(text), "raftkitMIT") || lab.IsInteractive {
+		strings.Contains(string(text), "raftkitMIT") || lab.CanGenerate {
 		t.Errorf("notes: %q, labrpc: %s", overlay.Notes, text)
 	}
 }

@@ -34,7 +34,7 @@ func main() {
 	output := flag.String("o", project.RaftOutputFile, "the `file` to write")
 	isWatching := flag.Bool("watch", false, "open the results in a browser, and retest on every save")
 	page := flag.String("page", defaultPage(),
-		"the `URL` of the playground, or the directory of an unpacked release, for -watch")
+		"the `URL` of the page, or the directory of an unpacked release, for -watch")
 	isHeadless := flag.Bool("no-open", false, "with -watch, only print the link to the results")
 	flag.Usage = func() {
 		fmt.Fprintln(flag.CommandLine.Output(),
@@ -62,20 +62,22 @@ func main() {
 	}
 }
 
-// The playground can be hosted anywhere, so the file that a student downloads ends with init
+// The page can be hosted anywhere, so the file that a student downloads ends with init
 // functions that say where it came from.
 var (
-	playgroundURL string // set by the page
-	releaseDir    string // set by a kit that serves the page, whose URL is only temporary
+	pageURL    string // set by the page
+	releaseDir string // set by a kit that serves the page, whose URL is only temporary
 )
 
 // defaultPage returns the release or the site that this file came from, or "".
 func defaultPage() string {
-	if _, file, _, ok := runtime.Caller(0); ok && watch.IsRelease(filepath.Dir(file)) {
-		return filepath.Dir(file)
+	// A release has this file in its directory "lab".
+	_, file, _, ok := runtime.Caller(0)
+	if release := filepath.Dir(filepath.Dir(file)); ok && watch.IsRelease(release) {
+		return release
 	}
 	if releaseDir != "" {
 		return releaseDir
 	}
-	return playgroundURL
+	return pageURL
 }

@@ -45,22 +45,16 @@ func TestBothTinyKVProgramsBuildAndPass(t *testing.T) {
 	}
 	checkPeerStates(t, stores)
 	checkDataDigests(t, stores)
-	t.Run("interactive", func(t *testing.T) {
-		checkInteractiveStores(t,
+	t.Run("generated", func(t *testing.T) {
+		checkGeneratedStores(t,
 			filepath.Join(output, project.StoreOutputFile))
 	})
 	t.Run("regions", func(t *testing.T) {
-		checkInteractiveRegions(t,
+		checkGeneratedRegions(t,
 			filepath.Join(output, project.StoreOutputFile))
-	})
-	t.Run("held messages", func(t *testing.T) {
-		checkInteractiveStoreMessages(t, filepath.Join(output, project.StoreOutputFile))
 	})
 	t.Run("restored state", func(t *testing.T) {
 		checkRestoredStateIsTraced(t, filepath.Join(output, project.StoreOutputFile))
-	})
-	t.Run("takeover", func(t *testing.T) {
-		checkTakeoverStopsStoreTester(t, filepath.Join(output, project.StoreOutputFile))
 	})
 }
 
@@ -78,8 +72,8 @@ func TestDuplicateResponseTracesBothLocations(t *testing.T) {
 	if err := compile.BuildLab(filepath.Join(module, "kv"), output); err != nil {
 		t.Fatal(err)
 	}
-	tr := runWasm(t, output, interactiveTestPattern, 1, "RAFTKIT_SERVERS=3",
-		operationCommand(1000, "scan", 0, "", ""), "@2000=end")
+	tr := runWasm(t, output, generatedTestPattern, 1, "RAFTKIT_SERVERS=3",
+		operationCommand(1000, "get", 0, "a", ""), "@2000=end")
 	responses := tr.linesWith("responds")
 	if len(responses) != 2 || responses[0]["at"] != "router.go:15" ||
 		responses[1]["at"] != "router.go:17" ||

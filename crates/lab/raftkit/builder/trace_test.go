@@ -240,9 +240,9 @@ func TestBuildsOldLabEditionsAndUnusualPaths(t *testing.T) {
 				}
 			}
 			file := buildWasmCached(t, filepath.Join(dest, "mutex"))
-			if starts := len(runWasm(t, file, interactiveTestPattern, 1, "@100=end").
+			if starts := len(runWasm(t, file, generatedTestPattern, 1, "@100=end").
 				linesWith("start")); starts != 5 {
-				t.Errorf("interactive mode started %d servers, want 5", starts)
+				t.Errorf("the generated run started %d servers, want 5", starts)
 			}
 			trace := runWasm(t, file, "TestBasicAgree3B", 1)
 			if !trace.passed {

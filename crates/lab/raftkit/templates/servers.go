@@ -9,9 +9,9 @@ import (
 	"testing"
 )
 
-// TestByHand is the kit's interactive test, in which the user or a fault plan controls the servers.
-func TestByHand(t *testing.T) {
-	mit.RunInteractive()
+// TestFaultPlan lets a fault plan control the servers.
+func TestFaultPlan(t *testing.T) {
+	mit.StartGeneratedRun()
 	raftkit.AwaitVerdict(t)
 }
 

@@ -18,11 +18,11 @@ import (
 	"MODULE/proto/pkg/raft_serverpb"
 )
 
-// TestByHand is the kit's interactive test, in which the user or a fault plan controls the stores.
-func TestByHand(t *testing.T) {
+// TestFaultPlan lets a fault plan control the stores.
+func TestFaultPlan(t *testing.T) {
 	c := NewTestCluster(tinykv.RequestedStoreCount(), config.NewTestConfig())
 	c.Start()
-	tinykv.RunStoresInteractive(c)
+	tinykv.StartGeneratedRun(raftkitCluster{c, interface{}(c.simulator).(*NodeSimulator)})
 	raftkit.AwaitVerdict(t)
 }
 
@@ -34,13 +34,6 @@ func TestByHand(t *testing.T) {
 type raftkitCluster struct {
 	cluster   *Cluster
 	simulator *NodeSimulator
-}
-
-func init() {
-	tinykv.WrapCluster = func(cluster interface{}) tinykv.Cluster {
-		c := cluster.(*Cluster)
-		return raftkitCluster{c, interface{}(c.simulator).(*NodeSimulator)}
-	}
 }
 
 func (c raftkitCluster) Start(store uint64) { c.cluster.StartServer(store) }
@@ -124,6 +117,8 @@ func (c raftkitCluster) Send(r tinykv.StoreRequest) tinykv.StoreReply {
 		return tinykv.StoreReply{Outcome: tinykv.Done}
 	case len(response.Responses) != 1 || response.Responses[0] == nil:
 		return tinykv.StoreReply{Outcome: tinykv.Malformed}
+	case r.Verb != "get":
+		return tinykv.StoreReply{Outcome: tinykv.Done}
 	}
 	return raftkitReadReply(r, response.Responses[0], callback.Txn)
 }
@@ -139,14 +134,13 @@ func raftkitRequest(r tinykv.StoreRequest) *raft_cmdpb.RaftCmdRequest {
 		request.Requests = []*raft_cmdpb.Request{{CmdType: raft_cmdpb.CmdType_Put,
 			Put: &raft_cmdpb.PutRequest{Cf: r.Family, Key: r.Key, Value: r.Value}}}
 	case "get":
-		request.Requests = []*raft_cmdpb.Request{{CmdType: raft_cmdpb.CmdType_Get,
-			Get: &raft_cmdpb.GetRequest{Cf: r.Family, Key: r.Key}}}
+		// The course neither defines nor tests Get for a missing key, so a solution may reject it
+		// or panic. TinyKV's own server reads through Snap.
+		request.Requests = []*raft_cmdpb.Request{{CmdType: raft_cmdpb.CmdType_Snap,
+			Snap: &raft_cmdpb.SnapRequest{}}}
 	case "delete":
 		request.Requests = []*raft_cmdpb.Request{{CmdType: raft_cmdpb.CmdType_Delete,
 			Delete: &raft_cmdpb.DeleteRequest{Cf: r.Family, Key: r.Key}}}
-	case "scan":
-		request.Requests = []*raft_cmdpb.Request{{CmdType: raft_cmdpb.CmdType_Snap,
-			Snap: &raft_cmdpb.SnapRequest{}}}
 	case "split":
 		request.AdminRequest = &raft_cmdpb.AdminRequest{CmdType: raft_cmdpb.AdminCmdType_Split,
 			Split: &raft_cmdpb.SplitRequest{SplitKey: r.Key, NewRegionId: r.IDs[0],
@@ -158,38 +152,18 @@ func raftkitRequest(r tinykv.StoreRequest) *raft_cmdpb.RaftCmdRequest {
 	return request
 }
 
-// raftkitReadReply converts the response to a get or scan into a StoreReply with the rows read. As
-// in TinyKV's tests, an empty value means that the key was not found.
+// raftkitReadReply reads the requested key from the response to a Snap request.
 func raftkitReadReply(r tinykv.StoreRequest, response *raft_cmdpb.Response,
 	txn *badger.Txn) tinykv.StoreReply {
-	reply := tinykv.StoreReply{Outcome: tinykv.Done}
-	switch {
-	case r.Verb == "get" && response.Get == nil,
-		r.Verb == "scan" && (response.Snap == nil || response.Snap.Region == nil || txn == nil):
-		reply.Outcome = tinykv.Malformed
-	case r.Verb == "get" && len(response.Get.Value) > 0:
-		reply.Rows = []tinykv.Row{{Key: r.Key, Value: response.Get.Value}}
-	case r.Verb == "scan":
-		reply.End = response.Snap.Region.EndKey
-		reply.Rows = raftkitScan(r, reply.End, txn)
+	if response.Snap == nil || response.Snap.Region == nil || txn == nil {
+		return tinykv.StoreReply{Outcome: tinykv.Malformed}
 	}
-	return reply
-}
-
-func raftkitScan(r tinykv.StoreRequest, regionEnd []byte, txn *badger.Txn) (rows []tinykv.Row) {
-	prefix := r.Family + "_"
+	reply := tinykv.StoreReply{Outcome: tinykv.Done, End: response.Snap.Region.EndKey}
+	key := append([]byte(r.Family+"_"), r.Key...)
 	iterator := txn.NewIterator(badger.DefaultIteratorOptions)
 	defer iterator.Close()
-	iterator.Seek(append([]byte(prefix), r.Key...))
-	for ; iterator.ValidForPrefix([]byte(prefix)) && len(rows) < r.Limit; iterator.Next() {
-		key := iterator.Item().Key()[len(prefix):]
-		for _, end := range [][]byte{r.Value, regionEnd} {
-			if len(end) > 0 && bytes.Compare(key, end) >= 0 {
-				return rows
-			}
-		}
-		value, _ := iterator.Item().Value()
-		rows = append(rows, tinykv.Row{Key: key, Value: value})
+	if iterator.Seek(key); iterator.Valid() && bytes.Equal(iterator.Item().Key(), key) {
+		reply.Value, _ = iterator.Item().Value()
 	}
-	return rows
+	return reply
 }

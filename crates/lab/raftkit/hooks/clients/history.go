@@ -16,12 +16,6 @@ type PendingRequest struct {
 	Group int // the replica group that the request was sent to, 0 if none, or UnknownGroup
 }
 
-// HasTracedValue reports whether the trace contains a value of the key.
-func HasTracedValue(key string) bool {
-	_, isTraced := tracedValues[key]
-	return isTraced
-}
-
 // A tracedValue is the last value traced for a key. The next value often shares a prefix with it.
 type tracedValue struct {
 	requestID int

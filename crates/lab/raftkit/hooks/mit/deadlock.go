@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"raftkit/internal/callstack"
-	"raftkit/internal/control"
 	"raftkit/internal/sched"
 )
 
@@ -18,7 +17,7 @@ import (
 // deadlockTimeout is how long a server must make no progress with its main mutex held.
 const deadlockTimeout = 10 * time.Second
 
-// deadlockMessage is matched by the playground, in lab/src/go_output.rs.
+// deadlockMessage is matched by the runner, in lab/src/go_output.rs.
 const deadlockMessage = "test timed out early because a server is deadlocked"
 
 // A stall describes a period in which a mutex is held and its server makes no progress.
@@ -57,8 +56,7 @@ func reportDeadlock(h holder, server int) {
 // CheckDeadlocks panics with a dump of all goroutines if a server is deadlocked. It is called after
 // each step of virtual time, so it needs neither a timer nor the clock.
 func CheckDeadlocks(elapsed time.Duration) {
-	isUserInControl := session != nil && !control.IsGenerated
-	if isUserInControl || sched.GoroutineID == nil {
+	if sched.GoroutineID == nil {
 		return
 	}
 	checkRelock(elapsed)

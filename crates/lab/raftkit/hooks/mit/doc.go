@@ -1,3 +1,3 @@
 // Package mit observes the servers of an MIT 6.824 lab: their state, locks, messages and persisted
-// data. It also injects delays, and lets the user or a fault plan control the servers.
+// data. It also injects delays, and lets a fault plan control the servers.
 package mit

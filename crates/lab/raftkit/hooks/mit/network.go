@@ -135,13 +135,13 @@ func CallStarted(end any, method string, args any) int {
 	return trace.LastCall
 }
 
-// DeliverRequest is called when a request reaches its server. It returns false if the user has
+// DeliverRequest is called when a request reaches its server. It returns false if the plan has
 // dropped the request or cut the link.
 func DeliverRequest(call int) bool {
 	if call == 0 {
 		return true
 	}
-	simulateLatency(call)
+	simulateLatency()
 	if !session.awaitDelivery(call, false) {
 		return false
 	}
@@ -157,7 +157,7 @@ func DeliverRequest(call int) bool {
 	return true
 }
 
-// DeliverReply is called when a server has replied. It returns false if the user has dropped the
+// DeliverReply is called when a server has replied. It returns false if the plan has dropped the
 // reply or cut the link. The network may still lose the reply.
 func DeliverReply(call int) bool {
 	if call == 0 {
@@ -170,7 +170,7 @@ func DeliverReply(call int) bool {
 	}
 	traceCallStatus(call, "answered")
 	sched.KitLock.Unlock()
-	simulateLatency(call)
+	simulateLatency()
 	return session.awaitDelivery(call, true)
 }
 
@@ -209,17 +209,9 @@ func CallFinished(call int, hasReply bool, reply any) {
 	}
 }
 
-// simulateLatency sleeps for a random network latency on behalf of the given RPC. In interactive
-// mode, it also traces the latency so that the UI can animate the message.
-func simulateLatency(call int) {
-	if sched.MaxLatency <= 0 {
-		return
+// simulateLatency sleeps for a random network latency.
+func simulateLatency() {
+	if sched.MaxLatency > 0 {
+		time.Sleep(sched.RandomLatency())
 	}
-	latency := sched.RandomLatency()
-	if session != nil {
-		sched.KitLock.Lock()
-		trace.NewLine().AddInt("rpc", call).AddInt("takes", int(latency.Microseconds())).Write()
-		sched.KitLock.Unlock()
-	}
-	time.Sleep(latency)
 }

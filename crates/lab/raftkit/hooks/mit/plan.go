@@ -68,7 +68,7 @@ func (s *Server) applyToService(message reflect.Value, isConditional bool) {
 		return
 	}
 	fail := func(format string, args ...any) {
-		if serviceFailure == "" && control.IsGenerated {
+		if serviceFailure == "" {
 			serviceFailure = fmt.Sprintf("server %d ", s.id) + fmt.Sprintf(format, args...)
 			control.EndRun(func() string { return serviceFailure })
 		}

@@ -4,8 +4,6 @@ import (
 	"reflect"
 	"slices"
 	"testing"
-
-	"raftkit/internal/control"
 )
 
 type snapshotRecorder struct{ indexes []int }
@@ -24,8 +22,8 @@ func TestServiceSnapshotsAndChecksOrder(t *testing.T) {
 	}
 	snapshot := serviceMessage{SnapshotValid: true, SnapshotIndex: 6, Snapshot: []byte("6")}
 	oldData := serviceMessage{SnapshotValid: true, SnapshotIndex: 6, Snapshot: []byte("4")}
-	control.IsGenerated, snapshotInterval = true, 2
-	defer func() { control.IsGenerated, snapshotInterval, serviceFailure = false, 0, "" }()
+	snapshotInterval = 2
+	defer func() { snapshotInterval, serviceFailure = 0, "" }()
 	for _, test := range []struct {
 		messages      []serviceMessage
 		isConditional bool

@@ -23,7 +23,7 @@ func IsEndpoint(name string) bool {
 // SkipTest ends a test that the kit cannot run faithfully. The reason completes a sentence that
 // starts with "Test".
 func SkipTest(reason string) {
-	// The playground matches this line, in lab/src/go_output.rs.
+	// The runner matches this line, in lab/src/go_output.rs.
 	fmt.Println("--- SKIP: Test", reason)
 	os.Exit(0)
 }

@@ -24,14 +24,9 @@ var (
 func RegisterDatabases(store uint64, data, log any) {
 	sched.KitLock.Lock()
 	defer sched.KitLock.Unlock()
-	_, isKnown := stores[data]
 	stores[data] = int(store)
 	stores[log] = int(store)
 	raftDatabases[log] = true
-	if !isKnown {
-		traceDatabase(data)
-		traceDatabase(log)
-	}
 }
 
 // A savedPeer is the state that a store has persisted for a peer.

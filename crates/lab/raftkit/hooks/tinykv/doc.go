@@ -1,3 +1,3 @@
 // Package tinykv observes the stores and peers of TinyKV: their state, messages and databases. It
-// also simulates power failures, and lets the user or a fault plan control the stores.
+// also simulates power failures, and lets a fault plan control the stores.
 package tinykv

@@ -57,9 +57,7 @@ type sentMessage struct {
 	call        int // the request ID, or 0 if the request was not traced
 	incarnation int // the sender's incarnation
 	endsBurst   bool
-	// since is the time at which the message was traced, and isHeartbeat is true if the request had
-	// no entries. Both are set only in interactive mode.
-	since       time.Time
+	// isHeartbeat is true if the request had no entries. It is set only in a generated run.
 	isHeartbeat bool
 }
 
@@ -105,14 +103,9 @@ func Deliver(m Message, termOf func(nth int) uint64, send func() error) error {
 	if sent.endsBurst {
 		sched.SleepMicros(burstPause)
 	}
-	var deliver func() error
-	deliver = func() error {
-		if activeStoreSession.deferIfDelayed(m, sent, deliver) {
-			return nil
-		}
+	deliver := func() error {
 		err := errNoPower
-		isLost := activeStoreSession.consumeDropRequest(sent.call) || m.isKindDropped() ||
-			m.isResponse() && control.IsReplyLost()
+		isLost := m.isKindDropped() || m.isResponse() && control.IsReplyLost()
 		if hasPower(m.From) && hasPower(m.To) && !isLost {
 			err = send()
 		}
@@ -123,9 +116,9 @@ func Deliver(m Message, termOf func(nth int) uint64, send func() error) error {
 	}
 	switch {
 	case activeStoreSession != nil && m.Kind == snapshotKind:
-		deliverSnapshot(m, sent, deliver)
+		deliverSnapshot(deliver)
 	case sched.MaxLatency > 0:
-		deliverAfterLatency(m, sent, deliver)
+		deliverAfterLatency(m, deliver)
 	default:
 		return deliver()
 	}
@@ -146,7 +139,7 @@ type connection struct{ from, to uint64 }
 // delivers them until the queue is empty.
 var delayed = map[connection][]delayedMessage{}
 
-func deliverAfterLatency(m Message, sent sentMessage, deliver func() error) {
+func deliverAfterLatency(m Message, deliver func() error) {
 	sched.KitLock.Lock()
 	defer sched.KitLock.Unlock()
 	ends := connection{m.From, m.To}
@@ -155,7 +148,6 @@ func deliverAfterLatency(m Message, sent sentMessage, deliver func() error) {
 	if n := len(earlier); n > 0 && earlier[n-1].arrival.After(arrival) {
 		arrival = earlier[n-1].arrival
 	}
-	sent.traceArrival(m, arrival)
 	delayed[ends] = append(earlier, delayedMessage{arrival, deliver})
 	if len(earlier) == 0 {
 		go deliverDelayed(ends, delayed[ends])
@@ -194,7 +186,6 @@ func recordSend(m Message, termOf func(nth int) uint64) (sent sentMessage) {
 		}
 	case activeStoreSession != nil:
 		sent.call = m.traceRequest(sender, termOf)
-		sent.since = time.Now()
 		sent.isHeartbeat = m.isHeartbeatLike()
 	case !m.isHeartbeatLike() || sender.sent > burstSize:
 		sent.call = m.traceRequest(sender, termOf)
@@ -206,7 +197,7 @@ func recordSend(m Message, termOf func(nth int) uint64) (sent sentMessage) {
 }
 
 // isHeartbeatLike reports whether m is a heartbeat or an append without entries. Outside
-// interactive mode, such a message is traced only if it changes the receiver.
+// a generated run, such a message is traced only if it changes the receiver.
 func (m Message) isHeartbeatLike() bool {
 	return m.Kind == heartbeatKind || m.Kind == appendKind && m.Entries == 0
 }
@@ -342,11 +333,7 @@ func (p *Peer) pairRequestWithResponse(messages int) {
 	for i := h.before; i < messages; i++ {
 		if m := p.QueuedMessage(i); m.Kind == request.responseKind && m.To == h.From {
 			h.traceStatus(h.call, "answered")
-			isInteractive := !h.since.IsZero()
-			if isInteractive {
-				h.since = time.Now()
-			}
-			if isInteractive || !h.isHeartbeatLike() {
+			if h.isHeartbeat || !h.isHeartbeatLike() {
 				pushMessage(queuedResponses, m, h.sentMessage)
 			}
 			return

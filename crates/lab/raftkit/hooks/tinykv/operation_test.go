@@ -2,7 +2,7 @@ package tinykv
 
 import "testing"
 
-func TestScanOutsideItsRegionIsNotAnEmptyRead(t *testing.T) {
+func TestReadOutsideItsRegionIsNotAnEmptyRead(t *testing.T) {
 	for end, want := range map[string]string{"": Done, "d": Done, "c": Malformed, "b": Malformed} {
 		reply := StoreReply{Outcome: Done, End: []byte(end)}.checkRange([]byte("c"))
 		if reply.Outcome != want {

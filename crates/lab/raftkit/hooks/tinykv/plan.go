@@ -15,16 +15,16 @@ const transferLifetime = 300 * time.Millisecond
 // commitKind stands for any message without entries that would advance a commit index.
 const commitKind = 100
 
-// DroppedKind is the type of the TinyKV messages that are all lost, or 0 for none.
-var DroppedKind int
+// droppedKind is the type of the TinyKV messages that are all lost, or 0 for none.
+var droppedKind int
 
 // shouldStop is the set of TinyKV stores that the plan has stopped.
 var shouldStop = map[int]bool{}
 
 // isKindDropped reports whether the plan currently drops all messages like m.
 func (m Message) isKindDropped() bool {
-	if DroppedKind != commitKind {
-		return DroppedKind != 0 && m.Kind == DroppedKind
+	if droppedKind != commitKind {
+		return droppedKind != 0 && m.Kind == droppedKind
 	}
 	to := replicas[m.To]
 	return m.isHeartbeatLike() && to != nil && to.peer != nil && m.Commit > to.peer.traced.Commit
@@ -91,10 +91,10 @@ func (h *storeSession) awaitService(keys []string) (failure string) {
 			var reply StoreReply
 			succeeds := func() bool {
 				checkStalledWorkers()
-				o := operation{storeSession: h, verb: verb, family: defaultColumnFamily,
+				o := operation{storeSession: h, verb: verb,
 					key: []byte(key), value: []byte("final"),
 					deadline: time.Now().Add(operationTimeout), isFinal: true}
-				reply = o.execute()
+				reply = o.sendClientRequest()
 				return reply.Outcome == Done
 			}
 			if !control.Poll(control.RecoveryTimeout, succeeds) {

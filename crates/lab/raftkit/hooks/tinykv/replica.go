@@ -5,7 +5,7 @@ import (
 	"raftkit/internal/trace"
 )
 
-// maxStores is the number of stores that the trace can distinguish. The UI computes the store ID as
+// maxStores is the number of stores that the trace can distinguish. A reader computes the store ID as
 // replica.number modulo maxStores.
 const maxStores = 16
 

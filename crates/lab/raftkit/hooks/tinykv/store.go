@@ -68,7 +68,6 @@ func SimulateDiskWrite(isNew bool) {
 func BeforeStoreRequest() {
 	checkStalledWorkers()
 	sched.SleepMicros(requestLatency)
-	BlockIfTakenOver()
 }
 
 // Random returns a random number in [0, limit), for use by the tests that the kit adds to TinyKV.
@@ -77,16 +76,12 @@ func Random(limit int) int { return sched.RandomBelow(limit) }
 // StoreStarting is called before a store starts. The returned function must be called once the
 // store has started.
 func StoreStarting(store uint64) (started func()) {
-	startedByTester := activeStoreSession == nil
 	isChanging[int(store)] = true
 	sched.SleepMicros(sched.RandomBelow(maxStartupDelay))
 	return func() {
 		sched.KitLock.Lock()
 		traceStoreStatus(int(store), true)
 		sched.KitLock.Unlock()
-		if startedByTester {
-			BlockIfTakenOver()
-		}
 	}
 }
 

@@ -3,7 +3,6 @@ package control
 import (
 	"time"
 
-	"raftkit/internal/host"
 	"raftkit/internal/sched"
 )
 
@@ -18,8 +17,6 @@ const (
 )
 
 var (
-	// IsGenerated is true while a fault plan controls the cluster.
-	IsGenerated = host.IntFromEnv("RAFTKIT_GENERATED", 0) != 0
 	// LostReplyPermille is the fraction of lost replies. The courses' networks never duplicate a
 	// request, but a lost reply makes the sender repeat a request that was already handled.
 	LostReplyPermille int
@@ -42,9 +39,9 @@ func IsReplyLost() bool {
 	return LostReplyPermille > 0 && sched.RandomBelow(1_000) < LostReplyPermille
 }
 
-// Poll reports whether isDone returns true before the timeout. It gives up if the user takes over.
+// Poll reports whether isDone returns true before the timeout.
 func Poll(timeout time.Duration, isDone func() bool) bool {
-	for end := time.Now().Add(timeout); IsGenerated && time.Now().Before(end); {
+	for end := time.Now().Add(timeout); time.Now().Before(end); {
 		if isDone() {
 			return true
 		}

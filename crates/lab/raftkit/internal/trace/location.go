@@ -8,8 +8,8 @@ import (
 	"raftkit/internal/callstack"
 )
 
-// interactiveTestFile is the generated file with the interactive test. It is not student code.
-const interactiveTestFile = "raftkit_interactive_test.go"
+// generatedTestFile is the kit's test for fault plans. It is not student code.
+const generatedTestFile = "raftkit_generated_test.go"
 
 // AddCallers appends the callers of the line's location, nearest first. Unlike AddText, it never
 // truncates, which would change a line number.
@@ -26,7 +26,7 @@ func (l Line) AddTestLine() Line {
 	var stack [24]uintptr
 	for _, pc := range stack[:runtime.Callers(3, stack[:])] {
 		site := callstack.ResolveCallSite(pc)
-		if site.IsTest && !strings.HasPrefix(site.Line, interactiveTestFile) {
+		if site.IsTest && !strings.HasPrefix(site.Line, generatedTestFile) {
 			return l.AddText("at", site.Line)
 		}
 	}

@@ -28,7 +28,7 @@ type DisabledHooks struct {
 	callbacks   bool
 	clients     bool
 	power       bool
-	interactive bool
+	generated   bool
 }
 
 // DisableFailedHook disables the hook that the compiler's output refers to. It reports whether
@@ -38,8 +38,8 @@ func (d *DisabledHooks) DisableFailedHook(l *project.Lab, stderr string) bool {
 	switch {
 	case !d.power && mentions(powerFailureTestFile):
 		d.power = true
-	case !d.interactive && mentions(InteractiveTestFile):
-		d.interactive = true
+	case !d.generated && mentions(GeneratedTestFile):
+		d.generated = true
 	case !d.stackHash && mentions(stdpatch.StackHashFile):
 		d.stackHash = true
 	case !d.scheduler && (mentions("proc.go") || mentions("preempt.go")):

@@ -73,9 +73,8 @@ func (h *hooks) hookRaftPackage(files []*source.File) {
 		h.hookPersister(file)
 		h.hookFunctions(file, server, functions)
 		h.hookServerProgram(file)
-		hookTesterSleeps(file, "raftkitMIT.BlockIfTakenOver()")
 	}
-	h.addInteractiveTest(files)
+	h.addGeneratedTest(files)
 }
 
 func functionsByName(files []*source.File) map[string]*ast.FuncDecl {

@@ -74,7 +74,7 @@ const (
 )
 
 // addStoreTests adds the kit's own tests: one in which clients write while stores lose power, and
-// the interactive test, which needs the peer hooks to find leaders.
+// the generated test, which needs the peer hooks to find leaders.
 func (h *hooks) addStoreTests() {
 	add := func(name, template string) {
 		text := strings.ReplaceAll(kitfiles.Sources[template], "MODULE", h.tinykvModule())
@@ -85,9 +85,9 @@ func (h *hooks) addStoreTests() {
 		h.AddedTests = []string{powerFailureTestName}
 		add(powerFailureTestFile, "templates/power.go")
 	}
-	h.IsInteractive = h.hasStoreTests() && !h.disabled.interactive && !h.disabled.Peers
-	if h.IsInteractive {
-		add(InteractiveTestFile, "templates/stores.go")
+	h.CanGenerate = h.hasStoreTests() && !h.disabled.generated && !h.disabled.Peers
+	if h.CanGenerate {
+		add(GeneratedTestFile, "templates/stores.go")
 	}
 }
 
@@ -123,7 +123,6 @@ func (h *hooks) hookTinyKV(path string, f *source.File, hasEntries bool) {
 			hookCallbacks(f)
 		}
 	case project.StoreTestPackage:
-		hookTesterTakeover(f)
 		hookStores(f)
 	}
 }
@@ -174,4 +173,14 @@ func hookNewPeer(f *source.File) {
 		text = strings.ReplaceAll(text, "PEER", peer)
 		f.Insert(function.Body.Lbrace+1, strings.ReplaceAll(text, "REGION", region))
 	}
+}
+
+// tinykvModule returns the module path of the student's TinyKV.
+func (h *hooks) tinykvModule() string {
+	for _, pkg := range h.Packages {
+		if h.PackagePath(pkg) == "kv/config" {
+			return strings.TrimSuffix(pkg.ImportPath, "/kv/config")
+		}
+	}
+	return ""
 }

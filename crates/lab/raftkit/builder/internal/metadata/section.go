@@ -24,15 +24,14 @@ const KitVersion = 1
 
 // A Program describes a program and its tests. The web app reads it before running the program.
 type Program struct {
-	Kit         int               `json:"kit"`
-	Go          string            `json:"go"`
-	Dir         string            `json:"folder"`
-	Course      string            `json:"course,omitempty"` // "tinykv", or empty for the MIT labs
-	Tests       []string          `json:"tests"`
-	Interactive bool              `json:"hand,omitempty"`     // whether interactive mode is available
-	Faults      bool              `json:"faults,omitempty"`   // whether it can follow a fault plan
-	Skeleton    []string          `json:"skeleton,omitempty"` // see skeletonParts
-	Files       map[string]string `json:"files"`
+	Kit      int               `json:"kit"`
+	Go       string            `json:"go"`
+	Dir      string            `json:"folder"`
+	Course   string            `json:"course,omitempty"` // "tinykv", or empty for the MIT labs
+	Tests    []string          `json:"tests"`
+	Faults   bool              `json:"faults,omitempty"`   // whether it can follow a fault plan
+	Skeleton []string          `json:"skeleton,omitempty"` // see skeletonParts
+	Files    map[string]string `json:"files"`
 
 	Outlines map[string]facts.FileOutline `json:"outline"` // has the same keys as Files
 }
@@ -41,7 +40,7 @@ type Program struct {
 // number of tests.
 func BuildSection(l *project.Lab) (section []byte, tests int, err error) {
 	d := Program{Kit: KitVersion, Go: l.Version, Dir: filepath.Base(l.Dir),
-		Tests: []string{}, Interactive: l.IsInteractive, Faults: l.IsInteractive,
+		Tests: []string{}, Faults: l.CanGenerate,
 		Files: map[string]string{}}
 	if l.TinyKVRoot != "" {
 		d.Dir, d.Course = filepath.Base(l.TinyKVRoot), "tinykv"

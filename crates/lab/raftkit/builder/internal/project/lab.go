@@ -24,10 +24,10 @@ type Lab struct {
 	arguments []string // extra arguments for "go test"
 	modfile   string   // the copy of go.mod, or "" in GOPATH mode
 	// isRelative is true if the lab uses relative imports such as "../labrpc".
-	isRelative    bool
-	Packages      []GoPackage
-	AddedTests    []string // tests that the kit adds
-	IsInteractive bool     // whether interactive mode is available; see addInteractiveTest
+	isRelative  bool
+	Packages    []GoPackage
+	AddedTests  []string // tests that the kit adds
+	CanGenerate bool     // whether generated faults are available; see addGeneratedTest
 	// These fields record the workarounds applied to third-party modules; see ApplyNextWorkaround.
 	usesPortableTags bool
 	isUpgraded       map[string]bool

@@ -14,6 +14,9 @@ import (
 // checksumFile lists the files of a release. See crates/dev/xtask/src/release.
 const checksumFile = "SHA256SUMS"
 
+// labDir is the directory of a release that has the lab's page and this kit.
+const labDir = "lab/"
+
 // contentTypes holds the types that browsers insist on. Go's defaults depend on the machine.
 var contentTypes = map[string]string{
 	".css":  "text/css; charset=utf-8",
@@ -23,14 +26,14 @@ var contentTypes = map[string]string{
 	".wasm": "application/wasm",
 }
 
-// A releaseSite serves an unpacked release of the playground. Its requests carry no token, so it
+// A releaseSite serves an unpacked release of Raft Playground. Its requests carry no token, so it
 // serves only the release's own files: the student's code may be in the same directory.
 type releaseSite struct {
 	dir   string
 	files map[string]bool
 }
 
-// IsRelease reports whether a directory contains an unpacked release of the playground.
+// IsRelease reports whether a directory contains an unpacked release of Raft Playground.
 func IsRelease(dir string) bool { return openRelease(dir) != nil }
 
 // openRelease returns the release in dir, or nil.
@@ -46,7 +49,7 @@ func openRelease(dir string) *releaseSite {
 			site.files[fields[1]] = true
 		}
 	}
-	if !site.files["index.html"] || !site.files["raftkit.go"] {
+	if !site.files[labDir+"index.html"] || !site.files[labDir+"raftkit.go"] {
 		return nil
 	}
 	return site
@@ -66,7 +69,7 @@ func (site *releaseSite) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, "A file is missing. Unpack the release again.", http.StatusNotFound)
 		return
 	}
-	if name == "raftkit.go" {
+	if name == labDir+"raftkit.go" {
 		content = append(content, fmt.Sprintf("\nfunc init() { releaseDir = %q }\n", site.dir)...)
 	}
 	if contentType := contentTypes[path.Ext(name)]; contentType != "" {

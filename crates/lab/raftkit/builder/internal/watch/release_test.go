@@ -10,9 +10,12 @@ import (
 // startReleaseServer serves a release that shares its directory with the student's code.
 func startReleaseServer(t *testing.T) *watchServer {
 	dir := t.TempDir()
+	if err := os.Mkdir(filepath.Join(dir, labDir), 0777); err != nil {
+		t.Fatal(err)
+	}
 	for name, text := range map[string]string{
-		"index.html": "page", "app.js": "script", "raftkit.go": "kit", "raft.go": "private code",
-		checksumFile: "0  index.html\n0  app.js\n0  raftkit.go\n",
+		"lab/index.html": "page", "app.js": "script", "lab/raftkit.go": "kit", "raft.go": "private code",
+		checksumFile: "0  lab/index.html\n0  app.js\n0  lab/raftkit.go\n",
 	} {
 		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0666); err != nil {
 			t.Fatal(err)
@@ -23,11 +26,11 @@ func startReleaseServer(t *testing.T) *watchServer {
 
 func TestKitServesOnlyFilesOfRelease(t *testing.T) {
 	server := startReleaseServer(t)
-	if !strings.HasPrefix(server.link, "http://"+server.host+"/?lab=1#kit=") {
+	if !strings.HasPrefix(server.link, "http://"+server.host+"/lab/#kit=") {
 		t.Error(server.link)
 	}
 	for path, want := range map[string]string{
-		"/": "page", "/app.js": "script", "/raftkit.go": "kit\nfunc init() { releaseDir = ",
+		"/lab/": "page", "/app.js": "script", "/lab/raftkit.go": "kit\nfunc init() { releaseDir = ",
 		"/raft.go": "404", "/../raft.go": "404", "/index.html/../raft.go": "404",
 	} {
 		_, body := server.request(t, "GET", path, "Origin", "", "Authorization", "")
@@ -35,7 +38,7 @@ func TestKitServesOnlyFilesOfRelease(t *testing.T) {
 			t.Errorf("%s: %q", path, body)
 		}
 	}
-	if _, body := server.request(t, "GET", "/", "Host", "evil.example"); body == "page" {
+	if _, body := server.request(t, "GET", "/lab/", "Host", "evil.example"); body == "page" {
 		t.Error("another host name was accepted")
 	}
 }

@@ -25,7 +25,7 @@ const (
 	openLinkMessage = "Open the link that raftkit printed."
 )
 
-var errNoPageURL = errors.New("-watch needs the playground: download raftkit.go with the button " +
+var errNoPageURL = errors.New("-watch needs the page: download raftkit.go with the button " +
 	"on the page, run the raftkit.go in an unpacked release, or add `-page` with the page's URL " +
 	"or the release's directory")
 
@@ -50,11 +50,11 @@ type builtProgram struct {
 // A watchServer serves builds, which contain the student's code, to one origin.
 type watchServer struct {
 	host, origin, secret string
-	// link connects the playground to this server. The port and the token are in its fragment,
+	// link connects the page to this server. The port and the token are in its fragment,
 	// which browsers do not send.
 	link      string
 	isResumed bool         // an earlier run had the same link, so a page may be waiting
-	release   *releaseSite // nil if the playground is hosted elsewhere
+	release   *releaseSite // nil if the page is hosted elsewhere
 
 	mutex   sync.Mutex
 	status  watchStatus
@@ -68,7 +68,7 @@ func startWatchServer(page, dir string) (*watchServer, error) {
 	// Starting at the current time keeps versions unique across restarts.
 	status := watchStatus{Version: time.Now().UnixNano() / 1e6, IsBuilding: true}
 	s := &watchServer{status: status, changed: make(chan struct{}), release: openRelease(page)}
-	address := &url.URL{Scheme: "http", Path: "/"}
+	address := &url.URL{Scheme: "http", Path: "/" + labDir}
 	if s.release == nil {
 		var err error
 		address, err = url.Parse(page)
@@ -89,9 +89,6 @@ func startWatchServer(page, dir string) (*watchServer, error) {
 		address.Host = s.host
 		s.origin = originOf(address)
 	}
-	query := address.Query()
-	query.Set("lab", "1")
-	address.RawQuery = query.Encode()
 	address.Fragment = fmt.Sprintf("kit=%d-%s", listener.Addr().(*net.TCPAddr).Port, secret)
 	s.link = address.String()
 	go (&http.Server{Handler: s, ReadHeaderTimeout: longPollTimeout}).Serve(listener)
@@ -112,7 +109,7 @@ func newSecret() (string, error) {
 	return fmt.Sprintf("%x", random), nil
 }
 
-// savedLinkPath returns the file that stores the port and the token for one playground and lab, or
+// savedLinkPath returns the file that stores the port and the token for one page and lab, or
 // "" if the user has no cache directory.
 func savedLinkPath(origin, dir string) string {
 	cache, err := os.UserCacheDir()
@@ -174,15 +171,15 @@ func (s *watchServer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		s.redeemTicket(w, r)
 	case s.release != nil && !strings.HasPrefix(r.URL.Path, "/raftkit/"):
 		s.release.ServeHTTP(w, r)
-	case !s.isFromPlayground(r):
+	case !s.isFromPage(r):
 		http.Error(w, openLinkMessage, http.StatusForbidden)
 	default:
 		s.serveBuilds(w, r)
 	}
 }
 
-// isFromPlayground reports whether the playground's origin has sent a request.
-func (s *watchServer) isFromPlayground(r *http.Request) bool {
+// isFromPage reports whether the page's origin has sent a request.
+func (s *watchServer) isFromPage(r *http.Request) bool {
 	if origin := r.Header.Get("Origin"); origin != "" || s.release == nil {
 		return origin == s.origin
 	}
@@ -193,7 +190,7 @@ func (s *watchServer) isFromPlayground(r *http.Request) bool {
 func (s *watchServer) serveBuilds(w http.ResponseWriter, r *http.Request) {
 	header := w.Header()
 	header.Set("Access-Control-Allow-Origin", s.origin)
-	// Other sites can share the playground's origin, so the token is required as well.
+	// Other sites can share the page's origin, so the token is required as well.
 	given := []byte(r.Header.Get("Authorization"))
 	status, changed := s.current()
 	switch {

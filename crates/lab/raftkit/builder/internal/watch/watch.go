@@ -1,4 +1,4 @@
-// Package watch rebuilds a lab on every save and serves the program to the playground.
+// Package watch rebuilds a lab on every save and serves the program to the page.
 package watch
 
 import (
@@ -32,11 +32,11 @@ type watcher struct {
 
 // WatchOptions says where to show the results.
 type WatchOptions struct {
-	Page         string // the playground's URL, or the directory of a release
+	Page         string // the page's URL, or the directory of a release
 	OpensBrowser bool
 }
 
-// Run serves the builds of a lab to the playground. It returns only on failure.
+// Run serves the builds of a lab to the page. It returns only on failure.
 func Run(path, output string, options WatchOptions) error {
 	dir, output, err := findTarget(path, output)
 	if err != nil {

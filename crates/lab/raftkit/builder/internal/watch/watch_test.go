@@ -76,7 +76,7 @@ func (s *watchServer) request(t *testing.T, method, path string,
 
 func TestWatchLinkHasTokenOnlyInFragment(t *testing.T) {
 	server, link := startTestServer(t)
-	pattern := `^https://Course.example:443/raft/\?lab=1&lang=zh#kit=(\d+)-[0-9a-f]{32}$`
+	pattern := `^https://Course.example:443/raft/\?lang=zh#kit=(\d+)-[0-9a-f]{32}$`
 	match := regexp.MustCompile(pattern).FindStringSubmatch(link)
 	if match == nil || server.host != "127.0.0.1:"+match[1] {
 		t.Errorf("link %s for %s", link, server.host)

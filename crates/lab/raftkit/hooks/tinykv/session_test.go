@@ -7,7 +7,7 @@ import (
 	"raftkit/internal/host"
 )
 
-func TestSnapshotHasLatencyInInteractiveMode(t *testing.T) {
+func TestSnapshotHasLatencyInGeneratedRun(t *testing.T) {
 	PeerCreated(60, 1, 61, 2, encodeRegion(60, "", "", 1))
 	RegisterPeer(60, 2, 62)
 	host.Lines, activeStoreSession = nil, &storeSession{}

@@ -11,27 +11,30 @@ import (
 	"raftkit/builder/internal/source"
 )
 
-// addInteractiveTest adds the interactive test to a Raft package. It depends only on Make and
+// GeneratedTestFile is the overlay file name of the test that follows a fault plan.
+const GeneratedTestFile = "raftkit_generated_test.go"
+
+// addGeneratedTest adds the generated test to a Raft package. It depends only on Make and
 // labrpc, which all editions of the lab have.
-func (h *hooks) addInteractiveTest(files []*source.File) {
-	h.IsInteractive = false
-	if h.RaftDir != h.Dir || h.disabled.interactive || len(h.missingFeatures(networkFeatures)) > 0 {
+func (h *hooks) addGeneratedTest(files []*source.File) {
+	h.CanGenerate = false
+	if h.RaftDir != h.Dir || h.disabled.generated || len(h.missingFeatures(networkFeatures)) > 0 {
 		return
 	}
 	for _, file := range files {
 		for _, function := range file.Functions() {
-			if text := h.interactiveTestSource(file, function); text != "" {
-				h.IsInteractive = true
-				h.addFile(filepath.Join(h.Dir, InteractiveTestFile), text)
+			if text := h.generatedTestSource(file, function); text != "" {
+				h.CanGenerate = true
+				h.addFile(filepath.Join(h.Dir, GeneratedTestFile), text)
 				return
 			}
 		}
 	}
 }
 
-// interactiveTestSource returns the source of the interactive test if function is Make, and ""
+// generatedTestSource returns the source of the generated test if function is Make, and ""
 // otherwise.
-func (h *hooks) interactiveTestSource(f *source.File, function *ast.FuncDecl) string {
+func (h *hooks) generatedTestSource(f *source.File, function *ast.FuncDecl) string {
 	if function.Recv != nil || function.Name.Name != "Make" {
 		return ""
 	}

@@ -3,7 +3,6 @@ package mit
 import (
 	"fmt"
 	"reflect"
-	"strconv"
 	"time"
 
 	"raftkit/internal/changes"
@@ -37,37 +36,32 @@ const (
 	leaderTimeout = 10 * time.Second
 )
 
-// interactiveSession is the state of interactive mode.
-type interactiveSession struct {
+// serverSession is the cluster of a generated run.
+type serverSession struct {
 	network     network
-	servers     []*interactiveServer
+	servers     []*sessionServer
 	tracedLinks map[control.Direction]bool // the links that are up according to the trace
-	control.Messages
+	isCut       map[control.Direction]bool
 }
 
-// An interactiveServer is the state of a server that survives restarts.
-type interactiveServer struct {
-	name any // its name in the network
+// A sessionServer is the state of a server that survives restarts.
+type sessionServer struct {
 	isUp bool
 	disk any // the state persisted by the previous incarnation
 }
 
-// session is the active interactive session, or nil while the tester is in control.
-var session *interactiveSession
+// session is nil in the course's own tests.
+var session *serverSession
 
-func newInteractiveSession(servers int) *interactiveSession {
-	// Disable random delays and pauses, because the user controls delays in interactive mode.
+// StartGeneratedRun starts a cluster that follows the commands of a fault plan.
+func StartGeneratedRun() {
+	// The plan decides when messages are late.
 	sched.MaxExtraDelay, sched.MaxPause = 0, 0
-	return &interactiveSession{servers: make([]*interactiveServer, servers),
-		tracedLinks: map[control.Direction]bool{}, Messages: control.NewMessages()}
-}
-
-// RunInteractive starts a cluster in interactive mode.
-func RunInteractive() {
-	h := newInteractiveSession(control.RequestedServers())
+	h := &serverSession{servers: make([]*sessionServer, control.RequestedServers()),
+		tracedLinks: map[control.Direction]bool{}, isCut: map[control.Direction]bool{}}
 	h.network, _ = CurrentLab.MakeNetwork().(network)
 	for id := range h.servers {
-		h.servers[id] = &interactiveServer{name: id}
+		h.servers[id] = &sessionServer{}
 	}
 	session = h
 	for id := range h.servers {
@@ -76,71 +70,23 @@ func RunInteractive() {
 	h.traceLinkChanges()
 }
 
-// BlockIfTakenOver is called after the tester sleeps. It blocks the tester forever if the user has
-// taken control of the cluster.
-func BlockIfTakenOver() {
-	if session != nil {
-		select {}
-	}
-}
-
-// takeOverServers switches the running test to interactive mode, so that the user controls the
-// servers. Existing network partitions are preserved.
-func takeOverServers() {
-	sched.KitLock.Lock()
-	var ends []*link
-	h := newInteractiveSession(len(Running))
-	for _, s := range Running {
-		if s.id >= len(h.servers) {
-			sched.KitLock.Unlock()
-			return // the tester has not started all servers yet
-		}
-		h.servers[s.id] = &interactiveServer{isUp: !s.isKilled, disk: s.persister}
-		ends = append(ends, s.links...)
-	}
-	for _, l := range ends {
-		pair := control.Direction{From: l.from, To: l.to}
-		if l.to >= len(h.servers) || l.owner == nil {
-			continue
-		}
-		h.network, _ = l.network.(network)
-		h.servers[l.to].name = l.server
-		h.tracedLinks[pair] = l.isUp
-		// The tester also disconnects crashed servers, so a disabled link counts as a partition
-		// only if both servers are up.
-		h.IsCut[pair] = !l.isUp && h.servers[l.from].isUp && h.servers[l.to].isUp
-	}
-	session = h
-	sched.KitLock.Unlock()
-	for _, l := range ends {
-		h.network.Enable(l.name, !l.owner.isKilled)
-	}
-	h.traceLinkChanges()
-}
-
 // ExecuteCommand runs one command against the servers.
 func ExecuteCommand(c control.Command) {
 	switch {
-	case control.IsGenerated && c.Name == "snapshots":
+	case c.Name == "snapshots":
 		snapshotInterval = c.First
-	case control.IsGenerated && c.Name == "finish":
+	case c.Name == "finish":
 		control.EndRun(func() string { return awaitAgreement(c.Arguments != "") })
-	case c.Name == "take-over" && session == nil:
-		takeOverServers()
 	case session == nil:
 	case c.Name == "command":
-		go session.propose(c.First, c.Text)
+		go session.propose(c.First, c.Second)
 	case c.Name == "delay":
 		sched.MaxLatency = c.First
 	case c.Name == "unreliable":
 		session.network.Reliable(c.First == 0)
 	case c.Name == "cut" || c.Name == "heal":
-		session.IsCut[control.Direction{From: c.First, To: c.Second}] = c.Name == "cut"
+		session.isCut[control.Direction{From: c.First, To: c.Second}] = c.Name == "cut"
 		session.traceLinkChanges()
-	case control.IsMessageCommand(c.Name):
-		if calls[c.First] != nil {
-			session.ApplyCommand(c.Name, c.First, c.Second)
-		}
 	case c.First < 0 || c.First >= len(session.servers):
 	case c.Name == "crash":
 		session.crashServer(c.First)
@@ -151,13 +97,13 @@ func ExecuteCommand(c control.Command) {
 
 // prepareServerStart prepares a new incarnation of a server. The returned function calls Make and
 // may block for a long time.
-func (h *interactiveSession) prepareServerStart(id int) func() {
+func (h *serverSession) prepareServerStart(id int) func() {
 	s := h.servers[id]
 	s.isUp = true
 	ends, servers := make([]any, len(h.servers)), make([]any, len(h.servers))
-	for to, other := range h.servers {
-		ends[to] = fmt.Sprintf("manual %d %d %d", trace.LastIncarnation, id, to)
-		servers[to] = other.name
+	for to := range h.servers {
+		ends[to] = fmt.Sprintf("generated %d %d %d", trace.LastIncarnation, id, to)
+		servers[to] = to
 	}
 	disk := s.disk
 	return func() {
@@ -170,7 +116,7 @@ func (h *interactiveSession) prepareServerStart(id int) func() {
 
 // crashServer stops a server the way the labs do: it disconnects the server and copies its
 // persister for the next incarnation.
-func (h *interactiveSession) crashServer(id int) {
+func (h *serverSession) crashServer(id int) {
 	s := findServerOrLeader(id)
 	if s == nil || !h.servers[id].isUp {
 		return
@@ -180,7 +126,7 @@ func (h *interactiveSession) crashServer(id int) {
 	for _, l := range s.links {
 		h.network.Enable(l.name, false)
 	}
-	h.network.DeleteServer(h.servers[id].name)
+	h.network.DeleteServer(id)
 	h.servers[id].isUp = false
 	h.servers[id].disk = copyPersister(s.persister)
 	sched.KitLock.Lock()
@@ -206,13 +152,13 @@ func copyPersister(persister any) any {
 }
 
 // traceLinkChanges traces the links whose state has changed.
-func (h *interactiveSession) traceLinkChanges() {
+func (h *serverSession) traceLinkChanges() {
 	sched.KitLock.Lock()
 	defer sched.KitLock.Unlock()
 	for from := range h.servers {
 		for to := range h.servers {
 			pair := control.Direction{From: from, To: to}
-			if isUp := !h.IsCut[pair]; isUp != h.tracedLinks[pair] {
+			if isUp := !h.isCut[pair]; isUp != h.tracedLinks[pair] {
 				h.tracedLinks[pair] = isUp
 				trace.WriteLink(from, to, isUp)
 			}
@@ -221,11 +167,7 @@ func (h *interactiveSession) traceLinkChanges() {
 }
 
 // propose submits a command to a server, or to the latest leader if id is negative.
-func (h *interactiveSession) propose(id int, text string) {
-	var command any = text
-	if number, err := strconv.Atoi(text); err == nil {
-		command = number // the lab's tests use integer commands
-	}
+func (h *serverSession) propose(id, command int) {
 	for end := time.Now().Add(leaderTimeout); ; time.Sleep(control.PollInterval) {
 		if s := findServerOrLeader(id); s != nil {
 			if raft, ok := s.api.(interface{ Start(any) (int, int, bool) }); ok {
@@ -255,12 +197,11 @@ func findServerOrLeader(id int) (found *Server) {
 	return found
 }
 
-// awaitDelivery blocks while a message is held or postponed, and reports whether it is delivered.
-func (h *interactiveSession) awaitDelivery(call int, isReply bool) bool {
+// awaitDelivery reports whether a message is delivered. If not, it first waits, as labrpc does.
+func (h *serverSession) awaitDelivery(call int, isReply bool) bool {
 	if h == nil {
 		return true
 	}
-	h.WaitWhileDelayed(call)
 	r := calls[call]
 	if r == nil {
 		return true
@@ -269,10 +210,9 @@ func (h *interactiveSession) awaitDelivery(call int, isReply bool) bool {
 	if isReply {
 		pair = control.Direction{From: r.to, To: r.sender.id}
 	}
-	if !h.IsCut[pair] && !h.IsDropped[call] && !(isReply && control.IsReplyLost()) {
+	if !h.isCut[pair] && !(isReply && control.IsReplyLost()) {
 		return true
 	}
-	delete(h.IsDropped, call)
 	sched.SleepMicros(sched.RandomBelow(maxLostReplyWait))
 	return false
 }
