@@ -9,7 +9,12 @@ fn main() {
         return;
     }
     let mut text = String::new();
-    for pattern in ["../www/styles/tokens.css", "../crates/web/app/src/**/[!.]*.css"] {
+    for pattern in [
+        "../www/styles/tokens.css",
+        "../crates/web/ui/src/base.css",
+        "../crates/web/app/src/**/[!.]*.css",
+        "../crates/web/ui/src/style.css",
+    ] {
         for sheet in glob::glob(pattern).expect("the pattern is valid").flatten() {
             println!("cargo::rerun-if-changed={}", sheet.display());
             text += &std::fs::read_to_string(sheet).expect("the stylesheet is readable");

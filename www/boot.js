@@ -15,6 +15,11 @@ const isEmbed = query.get("embed") === "1";
 
 self.loadAsset = loadAsset;
 self.siteUrl = new URL("./", location.href).href;
+self.workerRoles = {
+  "cluster-worker": ["conductor", "simulated", "store"],
+  "replay-worker": ["replay", "continued", "submissions", "checker"],
+  "teach-worker": ["lesson", "finder"],
+};
 
 let frameScript;
 // Browsers remember a failed import, so each retry needs another URL.
@@ -37,10 +42,10 @@ self.fetchFile = async (url, limit) => {
   });
 };
 
-// If the page is already open, pasting a share link or the link from `raftkit.go -watch` may change
-// only the fragment, which the page reads at startup.
+// If the page is already open, pasting a share link may change only the fragment, which the page
+// reads at startup.
 addEventListener("hashchange", () => {
-  if (!/^#(kit=|run=|run%3D)/.test(location.hash)) return;
+  if (!/^#(run=|run%3D)/.test(location.hash)) return;
   // The user may cancel the reload, so this marks only the URL, not the page.
   root.dataset.pastedUrl = location.href;
   location.reload();

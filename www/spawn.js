@@ -1,12 +1,6 @@
 // Defines `startWorker`. The page imports this file, and the build appends it to the script of each
-// worker, together with worker.js. Both provide `loadAsset` and `siteUrl`.
+// worker, together with worker.js. Both provide `loadAsset`, `siteUrl` and `workerRoles`.
 {
-  const ROLES = {
-    "cluster-worker": ["conductor", "simulated", "store"],
-    "replay-worker": ["replay", "continued", "submissions", "checker"],
-    "teach-worker": ["lesson", "finder"],
-    "lab-worker": ["runner", "trace"],
-  };
   const RETRY_DELAY_MS = 2_000;
   const scriptUrls = {};
 
@@ -26,7 +20,7 @@
     }
 
     async #start(role) {
-      const program = Object.keys(ROLES).find((name) => ROLES[name].includes(role));
+      const program = Object.keys(workerRoles).find((name) => workerRoles[name].includes(role));
       const [script, module] = await Promise.all([
         loadAsset(`${program}.js`),
         loadAsset(`${program}_bg.wasm`),
@@ -34,11 +28,11 @@
       if (this.#isTerminated) return;
       scriptUrls[program] ??= script instanceof Blob ? URL.createObjectURL(script) : script;
       const worker = (this.#worker = new Worker(scriptUrls[program], { name: role }));
-      worker.postMessage({ program, script, module, siteUrl });
+      worker.postMessage({ program, script, module, siteUrl, workerRoles });
       const sendBytes = async () => {
         this.#needsBytes = true;
         const bytes = await this.#loadForWorker(`${program}_bg.wasm`);
-        worker.postMessage({ program, script, module: bytes, siteUrl });
+        worker.postMessage({ program, script, module: bytes, siteUrl, workerRoles });
       };
       worker.onmessage = worker.onmessageerror = (event) =>
         event.data?.needsBytes ? sendBytes() : this.#receive(event);

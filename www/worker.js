@@ -1,5 +1,5 @@
 // The entry point of all workers. The build appends it to the bindings of each program, which
-// define `wasm_bindgen`. `check-raft` runs such a script in Node, where this part does nothing.
+// define `wasm_bindgen`. Outside a worker, such as in Node, this part does nothing.
 if (globalThis.WorkerGlobalScope) {
   const assets = new Map();
   const requests = new Map();
@@ -25,8 +25,8 @@ if (globalThis.WorkerGlobalScope) {
   self.onmessage = self.onmessageerror = ({ data }) => {
     // A browser that cannot pass a compiled program sends `messageerror`, which has no data.
     if (!data) return postMessage({ needsBytes: true });
-    const { program, script, module, siteUrl } = data;
-    self.siteUrl = siteUrl;
+    const { program, script, module, siteUrl, workerRoles } = data;
+    Object.assign(self, { siteUrl, workerRoles });
     assets.set(`${program}.js`, Promise.resolve(script));
     assets.set(`${program}_bg.wasm`, Promise.resolve(module));
     wasm_bindgen({ module_or_path: module }).then(

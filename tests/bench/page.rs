@@ -2,7 +2,6 @@
 
 use std::{
     collections::BTreeMap,
-    path::{Path, PathBuf},
     sync::{
         Arc,
         atomic::{AtomicU32, Ordering},
@@ -10,14 +9,11 @@ use std::{
     time::Duration,
 };
 
-use anyhow::{Context, Result, ensure};
+use anyhow::Result;
 use frames::{ProcessStatus, action::Action};
 use serde::Deserialize;
 use serde_json::{Value, json};
-use tests::harness::{
-    Fixture, Hosting, ONE_REGION, Options, Page, SIMULATED_DISKS, Server, Session, build_lab,
-    build_patched_lab, by, choose_file, run_exclusive,
-};
+use tests::harness::{Fixture, Hosting, ONE_REGION, Options, Page, Server, Session, run_exclusive};
 use types::store::Command;
 
 use crate::{Measurement, save_measurements};
@@ -104,37 +100,6 @@ const GET_LONG_TASKS: &str = "
     observer.disconnect();
     const early = (task) => task.startTime > 1000 && task.startTime < 10000;
     return tasks.filter(early).map((task) => task.duration);";
-
-/// Script that sets `window.opened` to a promise of the milliseconds from choosing a saved run
-/// until it is rendered.
-const MEASURE_RUN_LOAD: &str = "
-    window.opened = new Promise((resolve) => document.addEventListener('change', async () => {
-        const started = performance.now();
-        const isDrawn = () => document.querySelector('[data-testid=scrubber]');
-        while (!isDrawn()) await new Promise(requestAnimationFrame);
-        setTimeout(() => resolve(performance.now() - started));
-    }, { capture: true }));";
-
-/// Script that clicks the scrubber at each offset in `a[0]`, given in seconds before the end of a
-/// run of `a[1]` seconds. Returns the milliseconds that each seek took.
-const MEASURE_TIMELINE_SEEKS: &str = "
-    const scrubber = document.querySelector('[data-testid=scrubber]');
-    const now = () => document.querySelector('[data-testid=past]').dataset.now;
-    const times = [];
-    for (const seconds of a[0]) {
-        const [{ right, width }, before] = [scrubber.getBoundingClientRect(), now()];
-        const pointer = { bubbles: true, pointerId: 1, clientX: right - width * seconds / a[1] };
-        const started = performance.now();
-        scrubber.dispatchEvent(new PointerEvent('pointerdown', pointer));
-        scrubber.dispatchEvent(new PointerEvent('pointerup', pointer));
-        while (now() === before) {
-            if (performance.now() > started + 30000) throw new Error(`not at -${seconds} s`);
-            await new Promise(requestAnimationFrame);
-        }
-        await new Promise((resolve) => setTimeout(resolve));
-        times.push(performance.now() - started);
-    }
-    return times;";
 
 /// When each stage of the page load completed, in milliseconds since navigation.
 #[derive(Debug, Deserialize)]
@@ -362,104 +327,6 @@ async fn measure_paused_and_hidden_cost() -> Result<()> {
             cpu_percent("CPU, hidden", hidden),
         ];
         save_measurements(&fixture, "-rest", &figures)
-    })
-    .await
-}
-
-#[tokio::test]
-async fn measure_frame_rate_during_student_tests() -> Result<()> {
-    run_exclusive(|fixture| async move {
-        let dir = tempfile::tempdir()?;
-        let program = build_lab(dir.path(), None).await?;
-        let page = fixture.page("&lab=1").await?;
-        choose_file(&page, &program).await?;
-        page.find_within(&by("lab-stop"), SAMPLE_WINDOW).await?;
-        page.eval_async::<Value>(START_FRAME_COUNTER, &[]).await?;
-        tokio::time::sleep(SAMPLE_WINDOW).await;
-        let frames: f64 = page.eval(GET_FRAME_COUNT, &[]).await?;
-        let name = "frames, during student tests";
-        save_measurements(
-            &fixture,
-            "-lab",
-            &[per_second(name, frames / SAMPLE_WINDOW.as_secs_f64())],
-        )
-    })
-    .await
-}
-
-/// Records a five-server test run of `seconds` virtual seconds and returns the file's path. The
-/// test is `TestFigure8Unreliable3C` with extra rounds: a command every few milliseconds,
-/// partitions, and an unreliable network.
-async fn record_long_run(dir: &Path, seconds: u32) -> Result<PathBuf> {
-    let rounds = format!(
-        "for round, end := 0, time.Now().Add({seconds} * time.Second); time.Now().Before(end); \
-         round++ {{"
-    );
-    let change = ("for round := 0; round < 300; round++ {", rounds.as_str());
-    let program = build_patched_lab(dir, "mutex/test_test.go", Some(change)).await?;
-    let tools = std::env::var("E2E_TOOLS").context("E2E_TOOLS is not set")?;
-    let page = std::env::var("E2E_DIST").context("E2E_DIST is not set")?;
-    let file = dir.join(format!("{seconds}.run"));
-    let mut command = tokio::process::Command::new(tools);
-    command.arg("check-raft").arg(program).arg("--save").arg(&file);
-    command.args(["--runner", &page, "--test", "TestFigure8Unreliable3C"]);
-    let output = command.args(["--schedule", "1"]).output().await?;
-    ensure!(file.exists(), "{output:?}");
-    Ok(file)
-}
-
-/// Opens a saved run in a new browser, using the same code path as a run that has just finished.
-/// Returns the page and the milliseconds until the run is drawn.
-async fn open_saved_run(fixture: &Fixture, file: &Path) -> Result<(Page, f64)> {
-    // A shared browser would retain memory from other tests.
-    let session = start_chromium(fixture).await?.session;
-    let page = Page::new(session, &fixture.page_url(&format!("{SIMULATED_DISKS}&lab=1")));
-    page.open().await?;
-    page.find(&by("lab-file")).await?;
-    page.eval_async::<Value>(MEASURE_RUN_LOAD, &[]).await?;
-    choose_file(&page, file).await?;
-    let opened = page.eval_async("return await window.opened;", &[]).await?;
-    Ok((page, opened))
-}
-
-/// Returns the 95th percentile time, in milliseconds, to seek to scattered positions in a run that
-/// lasts `seconds`.
-async fn measure_timeline_seeks(page: &Page, seconds: u64) -> Result<f64> {
-    let offset = |i: u64| seconds - i * 79_190 % (seconds * 1_000) / 1_000;
-    let moments: Vec<_> = (1..=SEEK_COUNT).map(offset).collect();
-    Ok(percentile_95(
-        page.eval_async(MEASURE_TIMELINE_SEEKS, &[json!(moments), json!(seconds)]).await?,
-    ))
-}
-
-#[tokio::test]
-async fn measure_long_student_run_playback() -> Result<()> {
-    run_exclusive(|fixture| async move {
-        let dir = tempfile::tempdir()?;
-        let minute = record_long_run(dir.path(), 60).await?;
-        let two_minutes = record_long_run(dir.path(), 120).await?;
-        let (page, opened) = open_saved_run(&fixture, &minute).await?;
-        // The last seek lands far enough from the end of the run to measure playback from there.
-        let any_moment = measure_timeline_seeks(&page, 60).await?;
-        page.click(&by("speed-menu")).await?;
-        page.click(&by("speed-1000")).await?;
-        page.click(&by("transport-play")).await?;
-        page.eval_async::<Value>(START_FRAME_COUNTER, &[]).await?;
-        let frames = PageCost::sample(&page, &page.session).await?.frames;
-        let memory = page.session.page_memory().unwrap_or_default();
-        page.click(&by("transport-play")).await?;
-        let (long, _) = open_saved_run(&fixture, &two_minutes).await?;
-        let figures = [
-            Measurement::ms("student run of 60 s, open", opened),
-            Measurement::new("student run of 60 s, memory", memory, "MB"),
-            Measurement::new("student run of 60 s, frames", frames, "per second, more is better"),
-            Measurement::ms("student run of 60 s, random seek", any_moment),
-            Measurement::ms(
-                "student run of 120 s, random seek",
-                measure_timeline_seeks(&long, 120).await?,
-            ),
-        ];
-        save_measurements(&fixture, "-stage", &figures)
     })
     .await
 }

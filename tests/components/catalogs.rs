@@ -55,11 +55,10 @@ async fn figures_are_listed_even_if_the_lessons_fail_to_load() {
 #[wasm_bindgen_test]
 async fn debug_leads_to_the_finder_and_to_the_lab() {
     let mut page = Page::mount("").await;
-    for (entry, destination) in [("finder-open", "finder-text"), ("lab-open", "lab-page")] {
-        page.click(&by("debug-open")).await;
-        page.click(&by(entry)).await;
-        assert!(page.has_element(&by(destination)) && !page.has_element(&by("debug")), "{entry}");
-    }
+    page.click(&by("debug-open")).await;
+    assert_eq!(page.find(&by("lab-open")).get_attribute("href").as_deref(), Some("lab/"));
+    page.click(&by("finder-open")).await;
+    assert!(page.has_element(&by("finder-text")) && !page.has_element(&by("debug")));
 }
 
 #[wasm_bindgen_test]

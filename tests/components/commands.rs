@@ -223,8 +223,7 @@ async fn partition_tool_separates_selected_store() {
             Some(button) => page.click(&by(button)).await,
             // A synthetic key press does not activate a button, so click the one that Enter would.
             None => {
-                let focused =
-                    app::platform::browser::focused_element().expect("the prompt has the focus");
+                let focused = ui::browser::focused_element().expect("the prompt has the focus");
                 let id = focused.get_attribute("data-testid").unwrap_or_default();
                 page.click(&by(&id)).await;
             }

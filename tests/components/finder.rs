@@ -91,6 +91,5 @@ async fn unknown_symptom_suggests_catalog_and_lab() {
     page.click(&symptom_selector("too-slow")).await;
     assert_eq!(page.data_attr(&by("finder-found"), "symptom"), "too-slow");
 
-    page.click(&by("finder-lab")).await;
-    assert!(page.has_element(&by("lab-page")));
+    assert_eq!(page.find(&by("finder-lab")).get_attribute("href").as_deref(), Some("lab/"));
 }

@@ -1,6 +1,6 @@
 //! Tests that the keyboard focus stays on a control when the page changes its mode.
 
-use app::platform::browser;
+use ui::browser;
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use crate::{
@@ -42,9 +42,8 @@ async fn focus_survives_a_lesson() {
 }
 
 #[wasm_bindgen_test]
-async fn focus_survives_the_lab_and_the_presentation_view() {
+async fn focus_survives_the_presentation_view() {
     let mut page = mount("stores=3").await;
-    activate_all(&mut page, &["debug-open", "lab-open", "home"]).await;
     activate_all(&mut page, &["settings-open", "menu-present", "present-leave"]).await;
 }
 

@@ -8,7 +8,6 @@ use std::{
 
 use app::{
     app::{Root, RootProps},
-    platform::browser,
     shared_model::SharedModel,
 };
 use app_logic::{
@@ -21,6 +20,7 @@ use gloo_timers::future::TimeoutFuture;
 use js_sys::{Promise, Reflect};
 use protocol::{FromConductor, ToConductor};
 use types::{id::StoreId, raft::Role, store::Command};
+use ui::browser;
 use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::JsFuture;
 use web_sys::{Element, HtmlElement, KeyboardEventInit, MouseEventInit};

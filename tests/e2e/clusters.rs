@@ -9,7 +9,7 @@ use frames::{ProcessStatus, StoreFrame, action::Action};
 use serde_json::{Value, json};
 use tests::harness::{
     Hosting, ONE_REGION, Options, Page, TIMEOUT, asset_dir, by, dist_dir, run_parallel,
-    storage_name, until,
+    storage_name, until, wait_for_text,
 };
 use types::{
     id::StoreId,
@@ -160,7 +160,7 @@ async fn stale_tab_does_not_overwrite_cluster() -> Result<()> {
         // Each action triggers an immediate save, which must be rejected.
         page.put("late", "1").await?;
         page.put("later", "2").await?;
-        crate::lab::wait_for_text(&page, "notice", "cannot be saved now").await?;
+        wait_for_text(&page, "notice", "cannot be saved now").await?;
         let (segment, _): (u32, Value) = page.eval_async(READ_SAVED_CLUSTER, &database).await?;
         ensure!(segment == 99, "segment {segment} is saved");
         Ok(())

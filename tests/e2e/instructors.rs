@@ -6,10 +6,10 @@ use std::collections::BTreeMap;
 use anyhow::{Context, Result, ensure};
 use serde_json::{Value, json};
 use tests::harness::{
-    Fixture, Hosting, Kind, Options, Page, Server, TIMEOUT, by, run_parallel, until,
+    Fixture, Hosting, Kind, Options, Page, Server, TIMEOUT, audit_page, by, run_parallel, until,
 };
 
-use crate::{chromium::scenarios::open_scenario, rows::press, screens};
+use crate::{chromium::scenarios::open_scenario, rows::press};
 
 pub(crate) const INSTRUCTOR_GUIDE: &str = include_str!("../../docs/guide/instructors.md");
 const PLACEHOLDER_PLAYGROUND_URL: &str = "https://your.host/playground/";
@@ -214,7 +214,7 @@ async fn own_run_becomes_figure_in_link_and_embed() -> Result<()> {
         page.find(&by("share-link")).await?;
         page.click(&by("share-figure")).await?;
         page.fill(&by("share-caption").with("stage", "0"), "All is <b>well</b>").await?;
-        screens::audit_page(&page, fixture.kind, "the figure editor").await?;
+        audit_page(&page, fixture.kind, "the figure editor").await?;
         let link = field_value(&page, "share-figure-link").await?;
         let site =
             serve_course_page(&fixture, &field_value(&page, "share-html").await?, &[]).await?;
@@ -315,10 +315,10 @@ mod chromium {
             page.crash(types::id::StoreId::new(2)).await?;
             page.wait_for_data(&by("goal"), "reached", "true").await?;
             page.pause().await?;
-            screens::audit_page(&page, Kind::from_env()?, "a challenge").await?;
+            audit_page(&page, Kind::from_env()?, "a challenge").await?;
             page.click(&by("share-submit")).await?;
             page.find(&by("share-link")).await?;
-            screens::audit_page(&page, Kind::from_env()?, "a submission link").await?;
+            audit_page(&page, Kind::from_env()?, "a submission link").await?;
 
             let example = "/?hooks=1&scenario=examples/week5.toml&disks=simulated";
             page.session.driver.goto(fixture.server.url(example)).await?;

@@ -68,7 +68,7 @@ async fn new_build_replaces_cached_build_atomically() -> Result<()> {
         server.reconfigure(Hosting { faults, ..deployed(&next) });
         page.eval_async::<Value>(FILL_CACHE_NOW, &[]).await?;
         wait_for_cache_count(&page, 2).await?;
-        page.run_replay_job(ReplayJob::Frames).await??;
+        page.run_replay_job(ReplayJob::Share { is_live: true }).await??;
         reload_offline(&page, server).await?;
         wait_for_build(&page, &asset_dir(&dist_dir())?).await?;
 

@@ -5,7 +5,9 @@ use anyhow::{Context, Result, ensure};
 use frames::{ProcessStatus, action::Action};
 use protocol::Run;
 use serde_json::{Value, json};
-use tests::harness::{Database, Page, by, run_exclusive, run_parallel, storage_name};
+use tests::harness::{
+    Database, Page, by, run_exclusive, run_parallel, storage_name, wait_for_text,
+};
 use types::{disk::Table, id::StoreId, io::Stop, time::US_PER_MS};
 
 use crate::clusters::wait_until_saved;
@@ -52,7 +54,7 @@ async fn reopened_tab_restores_cluster() -> Result<()> {
         let after = page.frame().await?;
         page.find(&by("before-reload")).await?;
         page.click(&by("tab-events")).await?;
-        crate::lab::wait_for_text(&page, "feed", "The reload restarted every store").await?;
+        wait_for_text(&page, "feed", "The reload restarted every store").await?;
         ensure!(after.event.segment == before.event.segment + 1, "segment {}", after.event);
         ensure!(
             after.now >= before.now,

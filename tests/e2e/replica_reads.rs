@@ -3,15 +3,12 @@
 use anyhow::{Context, Result, ensure};
 use frames::ProcessStatus;
 use serde_json::{Value, json};
-use tests::harness::{Page, by, run_parallel};
+use tests::harness::{Page, by, run_parallel, wait_for_text};
 use types::id::StoreId;
 
-use crate::{
-    lab::wait_for_text,
-    rows::{
-        MULTI_REGION, SPLIT_KEY, running_members, split_region, wait_for_key_on_disk,
-        wait_for_stable_leader,
-    },
+use crate::rows::{
+    MULTI_REGION, SPLIT_KEY, running_members, split_region, wait_for_key_on_disk,
+    wait_for_stable_leader,
 };
 
 /// Reads `key` through the client form. `replica` is an option of the replica list.

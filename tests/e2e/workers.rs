@@ -237,7 +237,7 @@ async fn replay_job_fails_when_its_worker_cannot_load() -> Result<()> {
             ..Hosting::default()
         });
         let page = fixture.page("").await?;
-        let result = page.run_replay_job(ReplayJob::Frames).await?;
+        let result = page.run_replay_job(ReplayJob::Share { is_live: true }).await?;
         ensure!(matches!(result, Err(ReplayError::Ended { .. })), "{result:?}");
         Ok(())
     })

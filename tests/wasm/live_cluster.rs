@@ -53,8 +53,6 @@ pub(crate) fn spawn_worker(role: &str) -> Worker {
 pub fn start_worker() {
     match port::worker_role().as_str() {
         "replay" => worker::start_replay(),
-        "trace" => lab_worker::start(),
-        "runner" => crate::lab_recovery::start_crashing_runner(),
         _ => worker::start(),
     }
 }

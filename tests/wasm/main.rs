@@ -8,7 +8,6 @@
 mod data;
 mod disk;
 mod golden;
-mod lab_recovery;
 mod live_cluster;
 mod operations;
 mod playback;

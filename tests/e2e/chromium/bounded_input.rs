@@ -2,9 +2,7 @@
 
 use anyhow::{Result, ensure};
 use serde_json::{Value, json};
-use tests::harness::{Hosting, Options, Page, by, run_parallel};
-
-use crate::lab::wait_for_text;
+use tests::harness::{Hosting, Options, Page, by, run_parallel, wait_for_text};
 
 /// Serves 200 MB as `huge.toml`, and counts the bytes that the page reads in `window.consumed`.
 const COUNT_BYTES: &str = "

@@ -4,14 +4,12 @@
 
 use anyhow::{Context as _, Result, ensure};
 use frames::{Frame, ProcessStatus};
-use tests::harness::{Database, Page, TIMEOUT, by, run_parallel, until};
+use tests::harness::{Database, Page, TIMEOUT, audit_page, by, run_parallel, until, wait_for_text};
 use types::store::Command;
 
 use crate::{
     chromium::lessons::wait_for_lesson_step,
-    lab::wait_for_text,
     rows::{press, select_store},
-    screens::audit_page,
 };
 
 /// Waits until the explanation panel contains every string in `expected`.

@@ -2,9 +2,7 @@
 
 use anyhow::Result;
 use serde::Deserialize;
-use tests::harness::{Page, TIMEOUT, by, run_parallel, until};
-
-use crate::{lab::wait_for_text, screens::audit_page};
+use tests::harness::{Page, TIMEOUT, audit_page, by, run_parallel, until, wait_for_text};
 
 /// The data attributes of the current lesson step.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]

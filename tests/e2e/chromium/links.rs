@@ -2,9 +2,7 @@
 
 use anyhow::{Result, ensure};
 use frames::Frame;
-use tests::harness::{Page, by, run_parallel};
-
-use crate::lab::wait_for_text;
+use tests::harness::{Page, by, run_parallel, wait_for_text};
 
 #[tokio::test]
 async fn url_with_different_settings_offers_to_reset_cluster() -> Result<()> {

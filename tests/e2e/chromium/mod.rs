@@ -11,8 +11,6 @@ pub(crate) mod explanations;
 pub(crate) mod finder;
 pub(crate) mod first_visit;
 pub(crate) mod forms;
-pub(crate) mod lab_bugs;
-pub(crate) mod lab_tinykv;
 mod lesson_runs;
 pub(crate) mod lessons;
 pub(crate) mod links;

@@ -4,9 +4,7 @@ use anyhow::{Result, ensure};
 use cluster::Recording;
 use protocol::link::encode_fragment;
 use serde_json::{Value, json};
-use tests::harness::{Options, Page, by, run_parallel};
-
-use crate::lab::DROP_FILE;
+use tests::harness::{Options, Page, by, drop_file, run_parallel};
 
 const OTHER_ENGINE: u32 = 7;
 
@@ -50,8 +48,7 @@ async fn share_link_names_required_engine() -> Result<()> {
 async fn dropped_recording_names_required_engine() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.page("").await?;
-        let file = [json!("run"), json!(recording_of_other_engine()?.encode())];
-        page.eval_async::<Value>(DROP_FILE, &file).await?;
+        drop_file(&page, "run", &recording_of_other_engine()?.encode()).await?;
         expect_engine_notice(&page, "NoRecording").await
     })
     .await

@@ -9,7 +9,7 @@ use frames::{
     until::{Until, UntilEvent},
 };
 use protocol::Run;
-use tests::harness::{Page, TIMEOUT, by, run_parallel, until};
+use tests::harness::{Page, TIMEOUT, by, run_parallel, until, wait_for_text};
 use types::{
     id::StoreId,
     raft::{LogIndex, Role},
@@ -20,7 +20,6 @@ use types::{
 use crate::{
     chromium::forms::select_option,
     clusters::{LONG_TIMEOUTS, elect_leader, wait_until_saved},
-    lab::wait_for_text,
     rows::{SPLIT_KEY, press, select_store},
 };
 

@@ -16,13 +16,10 @@ use cluster::{
 use frames::{Frame, permission::PERMISSIONS};
 use mutants::RULE_REGISTRIES;
 use serde_json::{Value, json};
-use tests::harness::{Page, Selector, TIMEOUT, by, run_parallel, until};
+use tests::harness::{Page, Selector, TIMEOUT, by, resize_window, run_parallel, until};
 use types::id::StoreId;
 
-use crate::{
-    rows::{find_follower, find_leader, press, store_selector, wait_for_leader},
-    screens::resize_window,
-};
+use crate::rows::{find_follower, find_leader, press, store_selector, wait_for_leader};
 
 /// The crash, clock, link and workload commands, ordered so that each is enabled when its turn
 /// comes and none crashes `store`.

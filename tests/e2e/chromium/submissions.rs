@@ -7,9 +7,11 @@ use mutants::RULE_REGISTRIES;
 use scenario::Scenario;
 use serde::Deserialize;
 use serde_json::{Value, json};
-use tests::harness::{Fixture, Options, Page, TIMEOUT, by, run_parallel, until};
+use tests::harness::{
+    Fixture, Options, Page, TIMEOUT, audit_page, by, run_parallel, until, wait_for_text,
+};
 
-use crate::{element::open_course_page, lab::wait_for_text, screens};
+use crate::element::open_course_page;
 
 /// Script that replaces the embed with the element `a[0]`, and sends it the commands `a[1]`.
 /// Returns the link if the last command requests one. Otherwise, returns the outcome and link of
@@ -181,7 +183,7 @@ async fn many_different_runs_are_checked_in_list_order() -> Result<()> {
         let is_missed = |cells: &Vec<String>| cells[1] == "未达到" && !cells[3].contains("相同");
         ensure!(rows[0][3].contains("panic"), "{rows:?}");
         ensure!(rows[1..].iter().all(is_missed), "{rows:?}");
-        screens::audit_page(&page, fixture.kind, "submissions in Chinese").await
+        audit_page(&page, fixture.kind, "submissions in Chinese").await
     })
     .await
 }

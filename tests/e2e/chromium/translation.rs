@@ -1,9 +1,9 @@
 //! Tests of the page under a browser's translator.
 
 use anyhow::{Result, ensure};
-use tests::harness::{Fixture, Hosting, Options, Page, TIMEOUT, by, run_parallel, until};
-
-use crate::lab::wait_for_text;
+use tests::harness::{
+    Fixture, Hosting, Options, Page, TIMEOUT, by, run_parallel, until, wait_for_text,
+};
 
 fn switch_on_translator(fixture: &Fixture) {
     let prelude = Some(include_str!("translator.js").to_owned());

@@ -2,9 +2,7 @@
 
 use anyhow::{Result, ensure};
 use serde_json::json;
-use tests::harness::{Options, Page, by, run_parallel};
-
-use crate::screens::{RUN_AXE, inject_axe};
+use tests::harness::{Options, Page, RUN_AXE, by, inject_axe, run_parallel};
 
 /// Pages that show a prerecorded run or an embed, as `(test ID to wait for, query parameters)`.
 const REPLAY_AND_EMBED_PAGES: [(&str, &str); 5] = [

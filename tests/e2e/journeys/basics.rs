@@ -2,7 +2,7 @@
 
 use anyhow::{Result, ensure};
 use serde::Deserialize;
-use tests::harness::{Page, TIMEOUT, by, log_line, run_parallel, until};
+use tests::harness::{Page, TIMEOUT, by, dist_dir, log_line, run_parallel, until, wait_for_text};
 
 /// An operation in the client's list.
 #[derive(Debug, Deserialize)]
@@ -45,6 +45,21 @@ async fn cluster_elects_leader_and_serves_put_and_get() -> Result<()> {
         ensure!(text.contains("hello"), "the get shows {text:?}");
         ensure!(page.get("greeting").await?.as_deref() == Some("hello"));
         Ok(())
+    })
+    .await
+}
+
+#[tokio::test]
+async fn lab_link_opens_the_lab_or_says_how_to_start_it() -> Result<()> {
+    run_parallel(|fixture| async move {
+        let page = fixture.page("").await?;
+        page.click(&by("debug-open")).await?;
+        page.click(&by("lab-open")).await?;
+        let is_built = dist_dir().join("lab/raftkit.go").exists();
+        let text = if is_built { "raftkit.go" } else { "cargo xtask serve lab" };
+        wait_for_text(&page, "lab-page", text).await?;
+        page.click(&by("home")).await?;
+        page.wait_for_phase("open").await
     })
     .await
 }

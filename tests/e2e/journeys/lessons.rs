@@ -1,10 +1,9 @@
 //! A student completes a lesson.
 
 use anyhow::{Result, ensure};
-use tests::harness::{by, run_parallel};
+use tests::harness::{by, run_parallel, wait_for_text};
 
 use crate::chromium::lessons::wait_for_lesson_step;
-use crate::lab::wait_for_text;
 
 #[tokio::test]
 async fn completing_lesson_offers_next_one() -> Result<()> {

@@ -7,8 +7,6 @@ mod element;
 mod finder;
 mod full_scenario;
 mod keyboard;
-mod lab;
-mod lab_watch;
 mod lessons;
 mod offline;
 mod operations;

@@ -2,12 +2,12 @@
 
 use anyhow::{Result, ensure};
 use serde_json::{Value, json};
-use tests::harness::{Options, Page, TIMEOUT, by, run_parallel};
+use tests::harness::{Options, Page, TIMEOUT, audit_page, by, run_parallel, wait_for_text};
 
 use crate::chromium::submissions::{
     Submission, column_cells, fill_form, open_checker, run_check, solve_challenge,
 };
-use crate::{element::open_course_page, lab::wait_for_text, screens};
+use crate::element::open_course_page;
 
 /// Copies the result table, and then opens the run of the first submission.
 async fn check_copy_table_and_open_run(page: &Page) -> Result<()> {
@@ -64,7 +64,7 @@ async fn challenge_is_solved_submitted_and_checked() -> Result<()> {
         fill_form(&page, json!({ "list": list, "embed": embed }), json!({})).await?;
         page.click(&by("check")).await?;
         wait_for_text(&page, "error", "Choose that file").await?;
-        screens::audit_page(&page, fixture.kind, "the list of submissions").await?;
+        audit_page(&page, fixture.kind, "the list of submissions").await?;
         fill_form(&page, json!({}), json!({ "week5.toml": CHALLENGE_FILE })).await?;
         wait_for_text(&page, "file-name", "week5.toml").await?;
         let rows = run_check(&page, TIMEOUT).await?;
@@ -76,7 +76,7 @@ async fn challenge_is_solved_submitted_and_checked() -> Result<()> {
             ensure!(rows[index][3].contains(text), "{rows:?}");
         }
         ensure!(page.text(&by("summary")).await? == "2 of 5 reached the goal, 1 not checked");
-        screens::audit_page(&page, fixture.kind, "checked submissions").await?;
+        audit_page(&page, fixture.kind, "checked submissions").await?;
 
         check_copy_table_and_open_run(&page).await?;
 

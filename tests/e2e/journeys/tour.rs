@@ -4,10 +4,8 @@ use std::time::Duration;
 
 use anyhow::{Result, ensure};
 use frames::{Frame, ProcessStatus, RegionEventKind};
-use tests::harness::{Page, Selector, by, run_parallel};
+use tests::harness::{Page, Selector, audit_page, by, run_parallel};
 use types::{id::StoreId, raft::Role};
-
-use crate::screens::audit_page;
 
 /// Longer than the time in which the caption attributes events to an action.
 const LONG_PAUSE: Duration = Duration::from_secs(4);

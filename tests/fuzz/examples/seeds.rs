@@ -6,13 +6,6 @@ use mutants::RULE_REGISTRIES;
 use scenario::{Changes, Run, BUILT_IN_FILES, Scenario};
 use types::{codec, id::StoreId};
 
-const TRACES: [&str; 4] = [
-    "lab/trace/tests/golden.jsonl",
-    "web/lab-worker/tests/election.jsonl",
-    "web/lab-worker/tests/regions.jsonl",
-    "web/lab-worker/tests/stores.jsonl",
-];
-
 fn main() -> Result<(), Box<dyn Error>> {
     let root = Path::new(env!("CARGO_MANIFEST_DIR"));
     let write = |target: &str, name: &str, bytes: &[u8]| {
@@ -41,10 +34,6 @@ fn main() -> Result<(), Box<dyn Error>> {
         let lesson = lesson?;
         let name = lesson.file_name();
         write("scenario", &name.to_string_lossy(), &fs::read(lesson.path())?)?;
-    }
-    for path in TRACES {
-        let bytes = fs::read(root.join("../../crates").join(path))?;
-        write("trace", &path.replace('/', "-"), &bytes)?;
     }
     Ok(())
 }

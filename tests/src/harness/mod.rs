@@ -4,11 +4,12 @@
 //! Tests poll for conditions with a timeout. They sleep for a fixed time only when that duration is
 //! itself under test.
 
+mod audit;
 mod browser;
 mod database;
 mod deploy;
 mod fixture;
-mod lab;
+mod helpers;
 mod page;
 mod pool;
 mod processes;
@@ -17,13 +18,17 @@ mod user;
 mod wait;
 mod webkit;
 
+pub use audit::{
+    DEFAULT_WINDOW, DISABLE_ANIMATIONS, LAPTOP, PHONE, RUN_AXE, SMALL_LAPTOP, SMALL_PHONE, TABLET,
+    WAIT_THREE_FRAMES, audit_page, emulate_viewport, find_layout_issues, inject_axe, resize_window,
+};
 pub use browser::{Kind, LAN_HOST, Options, Profile, Session};
 pub use database::{Database, StoredRow, storage_name};
 pub use deploy::{NextBuild, asset_dir};
 pub use fixture::{
     Fixture, ONE_REGION, SIMULATED_DISKS, dist_dir, log_line, run_exclusive, run_parallel,
 };
-pub use lab::{build_lab, build_patched_lab, choose_file, copy_dir, run_raftkit};
+pub use helpers::{copy_dir, drop_file, wait_for_text};
 pub use page::Page;
 pub use server::{CSP_REPORT_PATH, FileFault, Hosting, Request, SUB_PATH, Server};
 pub use user::{Dot, Selector, by};

@@ -8,7 +8,6 @@
 
 mod check_disk;
 mod check_links;
-mod check_raft;
 mod progress;
 mod replay;
 mod soak;
@@ -28,18 +27,14 @@ enum Command {
     /// Check which submissions reach the goal of a challenge. Exits with 0 if all do, 1 if any does
     /// not, and 2 if a link, the list or the challenge cannot be checked.
     CheckLinks(check_links::CheckLinks),
-    /// Run the tests of your own Raft over many schedules. Exit codes: 0 passed, 1 a test failed
-    /// as written, 2 inconclusive, 3 not every test has run, 4 passed as written but has a bug.
-    CheckRaft(check_raft::CheckRaft),
     /// Run and check simulator seeds on all cores, and report coverage.
     Soak(soak::Soak),
 }
 
 fn main() -> ExitCode {
     let result = match Command::parse() {
-        // These commands report their verdict in the exit code.
+        // This command reports its verdict in the exit code.
         Command::CheckLinks(command) => return check_links::run(&command),
-        Command::CheckRaft(command) => return check_raft::run(&command),
         Command::Replay(command) => replay::run(&command),
         Command::CheckDisk(command) => check_disk::run(&command),
         Command::Soak(command) => soak::run(&command),

@@ -9,7 +9,6 @@ use anyhow::{Context, Result, ensure};
 use clap::Args;
 
 use crate::exec;
-use crate::page::{Profile, Trunk};
 use crate::steps::Steps;
 
 /// The name of the package and its binary.
@@ -24,42 +23,37 @@ pub(crate) struct Arguments {
     args: Vec<OsString>,
 }
 
+impl Arguments {
+    /// Runs `program` with these arguments, and returns its exit code. File arguments are relative
+    /// to the current directory, so `program` must not change it.
+    pub(crate) fn forward_to(&self, program: &mut Command) -> Result<ExitCode> {
+        let status = program.args(&self.args).status().context("cannot start the CLI")?;
+        let code = status.code().and_then(|code| u8::try_from(code).ok());
+        Ok(code.map_or(ExitCode::FAILURE, ExitCode::from))
+    }
+}
+
 /// Builds the CLI if needed and runs `command` in the current directory. Returns its exit code,
-/// which is the verdict for `check-links` and `check-raft`.
+/// which is the verdict for `check-links`.
 pub(crate) fn run(command: &str, arguments: &Arguments) -> Result<ExitCode> {
     let build_status = cargo_build_command().status().context("cannot start cargo")?;
     ensure!(build_status.success(), "failed to build the CLI");
-    // Keep the working directory, because file arguments are relative to it.
-    let status = Command::new(binary_path())
-        .arg(command)
-        .args(&arguments.args)
-        .status()
-        .context("cannot start the CLI")?;
-    let code = status.code().and_then(|code| u8::try_from(code).ok());
-    Ok(code.map_or(ExitCode::FAILURE, ExitCode::from))
+    arguments.forward_to(Command::new(binary_path(PACKAGE)).arg(command))
 }
 
-/// Builds the page, then runs `check-raft`, which executes the page's test runner in Node.
-pub(crate) fn check_raft(mut arguments: Arguments, steps: &mut Steps) -> Result<ExitCode> {
-    let runner = exec::report_dir("page/quick")?;
-    Trunk::prepare(Profile::Quick, steps)?.build(&runner, steps)?;
-    arguments.args.splice(0..0, ["--runner".into(), runner.into()]);
-    run("check-raft", &arguments)
-}
-
-/// Builds the CLI, reusing the crates compiled for the native tests.
-pub(crate) fn build(steps: &mut Steps) -> Result<PathBuf> {
-    steps.run_command(PACKAGE, &mut cargo_build_command())?;
-    Ok(binary_path())
+/// Builds the CLI, reusing the crates compiled for the native tests of `packages`.
+pub(crate) fn build(packages: &[&str], steps: &mut Steps) -> Result<PathBuf> {
+    steps.run_command(PACKAGE, cargo_build_command().args(packages))?;
+    Ok(binary_path(PACKAGE))
 }
 
 fn cargo_build_command() -> Command {
     let mut cargo = exec::cargo();
-    cargo.args(["build", "--workspace", "--bin", PACKAGE]);
+    cargo.args(["build", "--bin", PACKAGE]);
     cargo
 }
 
-fn binary_path() -> PathBuf {
-    let name = format!("{PACKAGE}{}", std::env::consts::EXE_SUFFIX);
+pub(crate) fn binary_path(name: &str) -> PathBuf {
+    let name = format!("{name}{}", std::env::consts::EXE_SUFFIX);
     exec::target_dir().join("debug").join(name)
 }

@@ -16,7 +16,7 @@ use serde::{Deserialize, Serialize};
 use crate::browsers::Browser;
 use crate::files::{find_sources, read_text};
 use crate::steps::Steps;
-use crate::{engine_tools, exec, go_tests, page, test};
+use crate::{exec, page, test};
 
 /// A Node script that prints each file's size after gzip compression.
 const COMPRESS_SCRIPT: &str = "const { gzipSync } = require('zlib'); \
@@ -164,12 +164,6 @@ fn benchmark_command(filter: Option<&str>, steps: &mut Steps) -> Result<Command>
     let chromium = Browser::Chromium.prepare(steps)?;
     let mut command = test::e2e_command(["--bench", "page"]);
     chromium.configure(&mut command);
-    // Only the `page` benchmarks run student programs.
-    if filter.is_none_or(|filter| filter.starts_with("page")) {
-        let go = go_tests::prepare(steps)?;
-        go_tests::add_to_path(go.as_deref(), &mut command)?;
-        command.env("E2E_TOOLS", engine_tools::build(steps)?);
-    }
     match filter {
         Some(name) if name.contains("::") => command.args(["--", name]),
         Some(module) => command.arg("--").arg(format!("{module}::")),

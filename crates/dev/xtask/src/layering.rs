@@ -27,6 +27,8 @@ const BUILD_TOOLS: [&str; 2] = ["xtask", "bindgen"];
 /// The page's crate. It only renders frames, so it must not link [`ENGINE`].
 const PAGE: &str = "app";
 
+/// The crates of the playground's page and workers, which the lab must not use.
+const PAGE_CRATES: [&str; 4] = [PAGE, "app-logic", "protocol", "worker"];
 /// The crate that everything that runs a store depends on.
 const ENGINE: &str = "raft";
 
@@ -38,10 +40,10 @@ enum Family {
     Sim,
     I18n,
     Teach,
-    Lab,
     Web,
     Dev,
     Tests,
+    Lab,
 }
 
 impl Family {
@@ -129,9 +131,9 @@ impl Workspace {
     fn broken_rule(&self, package: &Package, dependency: &Dependency) -> Option<&'static str> {
         let from = self.family(package)?;
         let Some(target) = self.package(&dependency.name) else {
-            let may_use_browser = matches!(from, Family::Web | Family::Tests);
+            let may_use_browser = matches!(from, Family::Web | Family::Tests | Family::Lab);
             return (is_browser_crate(&dependency.name) && !may_use_browser)
-                .then_some("only crates/web and tests may use browser crates");
+                .then_some("only crates/web, crates/lab and tests may use browser crates");
         };
         let to = self.family(target)?;
         let is_test_helper = TEST_HELPERS.contains(&target.name.as_str());
@@ -139,9 +141,12 @@ impl Workspace {
             None
         } else if BUILD_TOOLS.contains(&package.name.as_str()) {
             Some("build tools must not depend on workspace crates")
-        } else if matches!((from, to), (Family::Lab, Family::Teach) | (Family::Teach, Family::Lab))
+        } else if to == Family::Lab && from != Family::Lab {
+            Some("nothing outside crates/lab may depend on the lab")
+        } else if from == Family::Lab
+            && (to == Family::Teach || PAGE_CRATES.contains(&&*target.name))
         {
-            Some("crates/lab and crates/teach must not depend on each other")
+            Some("the lab must not depend on the playground's page or lessons")
         } else if to > from {
             Some("a family may only depend on the families above it in ARCHITECTURE.md")
         } else {
@@ -252,13 +257,17 @@ mod tests {
         assert!(!is_allowed("scenario", "lab"));
         assert!(is_allowed("lab", "i18n"));
         assert!(!is_allowed("lab", "protocol"));
+        assert!(!is_allowed("lab", "app"));
+        for outside in ["app", "cli", "tests"] {
+            assert!(!is_allowed(outside, "lab"), "{outside}");
+        }
     }
 
     #[test]
     fn only_web_and_tests_use_browser_crates() {
         assert!(is_allowed("app", "yew"));
         assert!(is_allowed("tests", "web-sys"));
-        assert!(!is_allowed("lab", "js-sys"));
+        assert!(is_allowed("lab", "js-sys"));
         assert!(!is_allowed("cli", "gloo-timers"));
         assert!(!is_allowed_in_tests("cluster", "wasm-bindgen-test"));
         assert!(is_allowed("bindgen", "wasm-bindgen-cli-support"));

@@ -5,10 +5,13 @@ use anyhow::{Result, ensure};
 use clap::Args;
 
 use crate::exec;
-use crate::go_lint;
 use crate::steps::Steps;
 use crate::style_checks;
 use crate::tools::{self, TYPESCRIPT};
+use crate::{go, lab};
+
+/// Go verifies this module against its checksum database.
+const ACTIONLINT: &str = "github.com/rhysd/actionlint/cmd/actionlint@v1.7.7";
 
 /// Options of `lint`.
 #[derive(Debug, Args)]
@@ -37,7 +40,14 @@ pub(crate) fn run(options: &Lint, steps: &mut Steps) -> Result<()> {
             failed.push(name);
         }
     }
-    failed.extend(go_lint::run(options.fix, steps)?);
+    failed.extend(lab::go_lint::run(options.fix, steps)?);
+    let mut actionlint = exec::command("go");
+    // Disable the optional linters, so that the result does not depend on what is installed.
+    actionlint.args(["run", ACTIONLINT, "-shellcheck=", "-pyflakes="]);
+    go::add_to_path(go::prepare(steps)?.as_deref(), &mut actionlint)?;
+    if steps.run_command("actionlint", &mut actionlint).is_err() {
+        failed.push("actionlint");
+    }
     if steps.run("tidy", style_checks::run).is_err() {
         failed.push("tidy");
     }

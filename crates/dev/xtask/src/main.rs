@@ -17,8 +17,8 @@ mod examples;
 mod exec;
 mod figures;
 mod files;
-mod go_lint;
-mod go_tests;
+mod go;
+mod lab;
 mod layering;
 mod links;
 mod lint;
@@ -59,7 +59,7 @@ enum Command {
     Serve(serve::Serve),
     /// Run the native, WebAssembly and end-to-end tests.
     Test(test::Test),
-    /// Install the missing tools, then build the release page and the documentation into `dist/`.
+    /// Install the missing tools, then build the playground, the lab and the book into `dist/`.
     Build,
     /// Pack the page as an archive and an npm package in `target/release-files/`.
     Release(release::Release),
@@ -72,8 +72,8 @@ enum Command {
     /// Check which submissions reach the goal of a challenge. Exits with 0 if all do, 1 if any does
     /// not, and 2 if a link, the list or the challenge cannot be checked.
     CheckLinks(engine_tools::Arguments),
-    /// Run the tests of your own Raft over many schedules. Exit codes: 0 passed, 1 a test failed
-    /// as written, 2 inconclusive, 3 not every test has run, 4 passed as written but has a bug.
+    /// Run the tests of your own Raft over many schedules. Exits with 1 if it finds a bug, with 0
+    /// if it finds none, and with 2 if the check is incomplete.
     CheckRaft(engine_tools::Arguments),
     /// Run and check simulator seeds on all cores, and report coverage.
     Soak(engine_tools::Arguments),
@@ -91,6 +91,9 @@ enum Command {
     /// Trunk's `post_build` hook: adds the generated files.
     #[command(hide = true)]
     FinishPage,
+    /// The same hook for the lab's page.
+    #[command(hide = true)]
+    FinishLab,
     /// Cargo's runner for WebAssembly tests.
     #[command(hide = true)]
     WasmRunner(wasm_runner::WasmRunner),
@@ -117,10 +120,11 @@ fn run(options: Options, steps: &mut Steps) -> Result<ExitCode> {
         Command::Replay(arguments) => return engine_tools::run("replay", &arguments),
         Command::CheckDisk(arguments) => return engine_tools::run("check-disk", &arguments),
         Command::CheckLinks(arguments) => return engine_tools::run("check-links", &arguments),
-        Command::CheckRaft(arguments) => return engine_tools::check_raft(arguments, steps),
+        Command::CheckRaft(arguments) => return lab::check_raft(&arguments, steps),
         Command::Soak(arguments) => return engine_tools::run("soak", &arguments),
         Command::WasmRunner(command) => return wasm_runner::run(&command, steps),
         Command::FinishPage => page::post_process_page(),
+        Command::FinishLab => lab::finish_page(),
         Command::PreparePage => page::trunk_cache::provide_tools(steps),
         Command::Serve(command) => serve::run(&command, steps),
         Command::Test(command) => test::run(&command, steps),

@@ -1,18 +1,35 @@
 //! `cargo xtask serve`: installs the missing tools and runs `trunk serve`.
 
-use std::net::{Ipv4Addr, TcpListener};
+use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr, TcpListener, TcpStream};
+use std::time::Duration;
 
 use anyhow::{Context, Result, ensure};
-use clap::Args;
+use clap::{Args, ValueEnum};
 
+use crate::lab;
 use crate::page::{Profile, Trunk};
 use crate::steps::Steps;
+
+const POLL_INTERVAL: Duration = Duration::from_millis(200);
+
+#[derive(Debug, Clone, Copy, ValueEnum)]
+enum Page {
+    Playground,
+    /// Run your own Raft.
+    Lab,
+}
 
 /// Options of `serve`.
 #[derive(Debug, Args)]
 pub(crate) struct Serve {
-    /// The port to serve on.
-    #[arg(long, default_value_t = 8080)]
+    /// The page to open, and to rebuild after each change.
+    #[arg(value_enum, default_value_t = Page::Playground)]
+    page: Page,
+    /// The address to listen on. In a container, use 0.0.0.0.
+    #[arg(long, default_value_t = Ipv4Addr::LOCALHOST.into())]
+    address: IpAddr,
+    /// The port to serve on. For the lab, the default is 8081.
+    #[arg(long, default_value_t = 8080, default_value_if("page", "lab", "8081"))]
     port: u16,
     /// Serve the release page, which is smaller and faster but takes minutes longer to build.
     #[arg(long)]
@@ -24,21 +41,44 @@ pub(crate) struct Serve {
 
 /// Serves the page until the user interrupts the program.
 pub(crate) fn run(options: &Serve, steps: &mut Steps) -> Result<()> {
-    let port = options.port;
+    let socket = SocketAddr::new(options.address, options.port);
     // Fail early, because Trunk only reports a port conflict after the build.
-    TcpListener::bind((Ipv4Addr::LOCALHOST, port))
-        .with_context(|| format!("port {port} is in use: choose another with --port"))?;
+    TcpListener::bind(socket).with_context(|| {
+        format!("cannot listen on {socket}: if the port is in use, choose another with --port")
+    })?;
     let profile = if options.release { Profile::Release } else { Profile::Quick };
     println!("Building the playground. On two cores, the first build takes 5 to 10 minutes.");
-    let mut trunk = Trunk::prepare(profile, steps)?.command("serve")?;
+    let trunk = Trunk::prepare(profile, steps)?;
+    let (mut command, path) = match options.page {
+        Page::Playground => (trunk.command("serve")?, String::new()),
+        Page::Lab => (lab::serve_command(&trunk, steps)?, format!("{}/", lab::SITE_DIR)),
+    };
     steps.print_times();
-    trunk.args(["--port", &port.to_string()]);
-    if !options.no_open && has_display() {
-        trunk.arg("--open");
-    }
-    let status = trunk.status().context("cannot start Trunk")?;
+    command.args(["--address", &socket.ip().to_string(), "--port", &socket.port().to_string()]);
+    let opens_browser = !options.no_open && has_display();
+    std::thread::spawn(move || {
+        let url = format!("http://{}/{path}", wait_for_server(socket));
+        println!("The page is at {url}");
+        if opens_browser && let Err(error) = open::that_detached(&url) {
+            println!("Cannot open a browser: {error}");
+        }
+    });
+    let status = command.status().context("cannot start Trunk")?;
     ensure!(status.success(), "`trunk serve` failed ({status})");
     Ok(())
+}
+
+/// Waits until Trunk has built the page, and returns the address at which this machine reaches it.
+fn wait_for_server(mut socket: SocketAddr) -> SocketAddr {
+    match socket.ip() {
+        IpAddr::V4(Ipv4Addr::UNSPECIFIED) => socket.set_ip(Ipv4Addr::LOCALHOST.into()),
+        IpAddr::V6(Ipv6Addr::UNSPECIFIED) => socket.set_ip(Ipv6Addr::LOCALHOST.into()),
+        _ => {}
+    }
+    while TcpStream::connect(socket).is_err() {
+        std::thread::sleep(POLL_INTERVAL);
+    }
+    socket
 }
 
 fn has_display() -> bool {

@@ -47,11 +47,11 @@ const BANNED_TYPES: [&str; 6] = [
 const LOCALES: [&str; 2] = ["en", "zh-CN"];
 /// File name prefixes of the shared locale files. Each must exist in every language. `app-logic`
 /// tests the files of the page's features.
-const LOCALE_FILE_PREFIXES: [&str; 3] = ["checker.", "scripts.", "submissions."];
+const LOCALE_FILE_PREFIXES: [&str; 2] = ["scripts.", "submissions."];
 
 /// Checks all rules and prints the violations.
 pub(crate) fn run(progress: &StepDisplay) -> Result<()> {
-    let problems = find_problems(&exec::root())?;
+    let problems = [find_problems(&exec::root())?, crate::lab::find_style_problems()?].concat();
     for problem in &problems {
         progress.println(&format!("  {problem}"));
     }
@@ -74,8 +74,8 @@ fn find_problems(root: &Path) -> Result<Vec<String>> {
     for name in CORE_CRATES {
         problems.extend(check_determinism_lints(root, name));
     }
-    problems.extend(check_locales(&root.join("www/locales"))?);
-    problems.extend(check_css_classes(root)?);
+    problems.extend(check_locales(&root.join("www/locales"), &LOCALE_FILE_PREFIXES)?);
+    problems.extend(check_playground_css(root)?);
     problems.extend(crate::links::find_problems(root)?);
     Ok(problems)
 }
@@ -110,12 +110,12 @@ fn check_line_lengths(text: &str) -> Vec<String> {
 }
 
 /// Reports locale keys that are missing in some language.
-fn check_locales(dir: &Path) -> Result<Vec<String>> {
+pub(crate) fn check_locales(dir: &Path, prefixes: &[&str]) -> Result<Vec<String>> {
     let mut problems = Vec::new();
-    for prefix in LOCALE_FILE_PREFIXES {
+    for prefix in prefixes {
         let [first, others @ ..] = LOCALES.map(|language| format!("{prefix}{language}.ftl"));
         if let Some(name) = others.iter().chain([&first]).find(|name| !dir.join(name).exists()) {
-            problems.push(format!("www/locales/{name} is missing"));
+            problems.push(format!("{} is missing", dir.join(name).display()));
             continue;
         }
         let known = parse_fluent_keys(&read_text(&dir.join(&first))?);
@@ -133,17 +133,22 @@ fn check_locales(dir: &Path) -> Result<Vec<String>> {
 }
 
 /// Reports CSS classes that neither the page nor its scripts use.
-fn check_css_classes(root: &Path) -> Result<Vec<String>> {
+fn check_playground_css(root: &Path) -> Result<Vec<String>> {
     let www = root.join("www");
     let mut sources = find_sources(&www, "js")?;
     // Scripts in subdirectories belong to other pages.
     sources.retain(|file| file.parent() == Some(&www));
     sources.extend([root.join("index.html"), www.join("icons.svg")]);
-    for dir in ["web/app", "web/app-logic", "web/lab-worker"] {
+    for dir in ["web/app", "web/app-logic", "web/ui"] {
         sources.extend(find_sources(&root.join("crates").join(dir), "rs")?);
     }
-    let sheets = read_concatenated(&crate::page::styles::stylesheets()?)?;
-    let usages = read_concatenated(&sources)?;
+    check_css_classes(&crate::page::styles::stylesheets(&root.join("crates/web/app"))?, &sources)
+}
+
+/// Reports the classes in `sheets` that none of the `sources` uses.
+pub(crate) fn check_css_classes(sheets: &[PathBuf], sources: &[PathBuf]) -> Result<Vec<String>> {
+    let sheets = read_concatenated(sheets)?;
+    let usages = read_concatenated(sources)?;
     Ok(unused_classes(&sheets, &usages)
         .into_iter()
         .map(|class| format!("unused CSS class `{class}`"))

@@ -14,7 +14,8 @@ use clap::{Args, ValueEnum};
 use crate::browsers::{Browser, InstalledBrowser};
 use crate::engine_tools;
 use crate::exec;
-use crate::go_tests;
+use crate::go;
+use crate::lab::{self, go_tests};
 use crate::page::{self, Profile, Trunk};
 use crate::results::{FailedTest, Results};
 use crate::steps::Steps;
@@ -38,7 +39,7 @@ const NATIVE_COMMAND: &str = "cargo xtask test --only native";
 /// Options of `test`.
 #[derive(Debug, Args)]
 pub(crate) struct Test {
-    /// Also run the ignored tests, the Go tests, the other end-to-end tests in Chromium, and the
+    /// Also run the ignored tests, the lab's tests, the other end-to-end tests in Chromium, and the
     /// workers' tests in Firefox.
     #[arg(long)]
     all: bool,
@@ -47,7 +48,7 @@ pub(crate) struct Test {
     #[arg(long, requires = "all")]
     extended: bool,
     /// Run the end-to-end tests on the release page, which takes minutes longer to build. Includes
-    /// the ignored journeys.
+    /// the lab's journeys.
     #[arg(long)]
     release: bool,
     /// Run only these groups.
@@ -156,12 +157,15 @@ struct TestSite {
 }
 
 impl TestSite {
-    fn build(tools: &InstalledTools, steps: &mut Steps) -> Result<Self> {
+    fn build(options: &Test, tools: &InstalledTools, steps: &mut Steps) -> Result<Self> {
         let trunk = Trunk::prepare(Profile::Quick, steps)?;
         let page = exec::report_dir("page/quick")?;
         // Trunk comes last, because its hooks need the Cargo lock that the test runner may hold.
         trunk.build_test_hooks(steps)?;
         trunk.build(&page, steps)?;
+        if options.all {
+            lab::add_to_site(&trunk, &page, steps)?;
+        }
         let asset_paths = vec![
             ("E2E_EXAMPLES", examples::build(&page, tools, steps)?),
             ("E2E_TRUNK", trunk.program()?),
@@ -183,7 +187,7 @@ pub(crate) fn run(options: &Test, steps: &mut Steps) -> Result<()> {
     let (native_reports, mut reports) = steps.run_concurrently(
         |steps| {
             if groups.contains(&Group::Native) {
-                let mut command = workspace_test_command();
+                let mut command = options.native_test_command();
                 steps.run_command("compile", command.args(["--no-run", "--tests"]))?;
             }
             // End-to-end tests are often idle, so run the native tests alongside them.
@@ -203,8 +207,8 @@ pub(crate) fn run(options: &Test, steps: &mut Steps) -> Result<()> {
 
 /// Runs the native workspace tests.
 fn run_native_tests(options: &Test, go: Option<&Path>, steps: &mut Steps) -> Result<TestReport> {
-    let mut command = workspace_test_command();
-    go_tests::add_to_path(go, &mut command)?;
+    let mut command = options.native_test_command();
+    go::add_to_path(go, &mut command)?;
     if cfg!(unix) && exec::find_program("nice").is_some() {
         // Lower the priority of the native tests in favor of the browser tests. Native tests use
         // virtual time, so running slowly does not affect their results.
@@ -220,7 +224,7 @@ fn run_go_tests(options: &Test, go: Option<&Path>, steps: &mut Steps) -> Result<
     if !options.extended {
         command.arg("-short");
     }
-    go_tests::add_to_path(go, &mut command)?;
+    go::add_to_path(go, &mut command)?;
     let log = exec::report_dir("logs")?.join("go.log");
     let result = steps.run("go", |progress| exec::run_logged(&mut command, &log, progress));
     Ok(TestReport {
@@ -244,7 +248,7 @@ impl TestEnvironment {
             }
         }
         let needs_go = options.includes_ignored() || has(&[Group::Go]);
-        let go = if needs_go { go_tests::prepare(steps)? } else { None };
+        let go = if needs_go { go::prepare(steps)? } else { None };
 
         let needs_page = has(&E2E_GROUPS);
         let mut needed = Vec::new();
@@ -257,7 +261,7 @@ impl TestEnvironment {
         let tools = tools::prepare(&needed, steps)?;
         let needs_runner = has(&[Group::Chromium, Group::Core, Group::Firefox]);
         let (site, runner) = steps.run_concurrently(
-            |steps| needs_page.then(|| TestSite::build(&tools, steps)),
+            |steps| needs_page.then(|| TestSite::build(options, &tools, steps)),
             |steps| needs_runner.then(|| InstalledTools::default().with_test_runner(steps)),
         )?;
         let site = site.transpose()?;
@@ -322,12 +326,16 @@ impl TestEnvironment {
     fn run_e2e_tests(&self, group: Group, options: &Test, steps: &mut Steps) -> Result<TestReport> {
         let site = self.site.as_ref().context("the page was not built")?;
         let page = if options.release { page::dist_dir() } else { site.page.clone() };
-        let cli = engine_tools::build(steps)?;
+        let cli = engine_tools::build(options.packages(), steps)?;
         let mut command = e2e_command(["--test", "e2e"]);
+        command.args(options.packages()).arg("--no-fail-fast");
+        if options.includes_ignored() {
+            command.env("E2E_CHECK_RAFT", lab::build_cli(steps)?);
+        }
         command.env("E2E_DIST", &page).env("E2E_TOOLS", &cli);
         command.envs(site.asset_paths.iter().cloned());
         self.browser(group)?.configure(&mut command);
-        go_tests::add_to_path(self.go.as_deref(), &mut command)?;
+        go::add_to_path(self.go.as_deref(), &mut command)?;
         // `--show-output` puts each test's duration in the log.
         command.args(["--", "--show-output"]);
         command.args(options.test_binary_args());
@@ -372,6 +380,19 @@ impl Test {
         groups
     }
 
+    /// Selects the packages of every native build: the playground, or the lab too. A narrower
+    /// selection could change the enabled features and trigger a rebuild.
+    fn packages(&self) -> &'static [&'static str] {
+        if self.includes_ignored() { &["--workspace"] } else { &[] }
+    }
+
+    fn native_test_command(&self) -> Command {
+        let mut command = exec::cargo();
+        command.arg("test").args(self.packages());
+        command
+    }
+
+    /// Whether the ignored tests and the lab's tests run.
     fn includes_ignored(&self) -> bool {
         self.all || self.release
     }
@@ -390,19 +411,10 @@ impl Test {
     }
 }
 
-/// Returns the base command for all native tests, including the end-to-end suites. It always
-/// selects the whole workspace, because a different selection could change the enabled features and
-/// trigger a rebuild.
-fn workspace_test_command() -> Command {
-    let mut command = exec::cargo();
-    command.args(["test", "--workspace"]);
-    command
-}
-
 /// Returns the command for an end-to-end suite.
 pub(crate) fn e2e_command(target: [&str; 2]) -> Command {
-    let mut command = workspace_test_command();
-    command.args(target);
+    let mut command = exec::cargo();
+    command.arg("test").args(target);
     command
         // Start all tests at once, because the suite limits its own concurrency.
         .env("RUST_TEST_THREADS", "200")

@@ -481,7 +481,7 @@ impl InstalledTools {
             let mut cargo = exec::cargo();
             // `--workspace` resolves the same features for both programs and the native tests, so
             // that the libraries they share are compiled once.
-            cargo.args(["build", "--workspace", "--bin", WASM_BINDGEN.program, "--bin", name]);
+            cargo.args(["build", "--bin", WASM_BINDGEN.program, "--bin", name]);
             exec::run_logged(&mut cargo, &log, progress)?;
             Ok(compiled)
         })?;

@@ -11,13 +11,26 @@ use fluent_syntax::{
     parser,
 };
 
-/// Returns the Fluent files of the page's features, and the shared ones, in the language `tag`.
+/// Returns the `locales` directory next to the crate that is being compiled. A family that has one
+/// is a product of its own, and does not use the playground's texts.
+pub(crate) fn family_locales() -> Option<PathBuf> {
+    let package = PathBuf::from(std::env::var_os("CARGO_MANIFEST_DIR")?);
+    Some(package.with_file_name("locales")).filter(|dir| dir.is_dir())
+}
+
+/// Returns the Fluent files in the language `tag` that the crate being compiled may use.
 pub(crate) fn find_files(tag: &str) -> Vec<PathBuf> {
     let workspace = glob::Pattern::escape(concat!(env!("CARGO_MANIFEST_DIR"), "/../../.."));
-    let patterns = [
-        format!("{workspace}/crates/web/app/src/**/{tag}.ftl"),
-        format!("{workspace}/www/locales/[!.]*.{tag}.ftl"),
-    ];
+    let patterns = match family_locales() {
+        Some(dir) => [
+            format!("{workspace}/crates/web/ui/src/{tag}.ftl"),
+            format!("{}/[!.]*.{tag}.ftl", glob::Pattern::escape(&dir.to_string_lossy())),
+        ],
+        None => [
+            format!("{workspace}/crates/web/*/src/**/{tag}.ftl"),
+            format!("{workspace}/www/locales/[!.]*.{tag}.ftl"),
+        ],
+    };
     let paths = patterns.iter().flat_map(|pattern| glob::glob(pattern).expect("a valid pattern"));
     paths.map(|path| path.expect("a readable directory")).collect()
 }

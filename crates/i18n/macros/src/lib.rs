@@ -3,13 +3,15 @@
 
 mod catalog;
 
-use std::sync::LazyLock;
+use std::{collections::BTreeMap, path::PathBuf, sync::Mutex};
 
 use proc_macro::TokenStream;
 
 use self::catalog::Catalog;
 
-static CATALOG: LazyLock<Catalog> = LazyLock::new(Catalog::read);
+/// By [`catalog::family_locales`], because an editor expands the macros of all crates in one
+/// process.
+static CATALOGS: Mutex<BTreeMap<Option<PathBuf>, Catalog>> = Mutex::new(BTreeMap::new());
 
 /// `check!("key", a, b)` compiles only if the message `key` has the variables `a` and `b`. With `_`
 /// for a key that is chosen at run time, some message must have them.
@@ -18,7 +20,9 @@ pub fn check(input: TokenStream) -> TokenStream {
     let input = input.to_string();
     let mut words = input.split(',').map(str::trim);
     let key = words.next().filter(|key| *key != "_").map(|key| key.trim_matches('"'));
-    let code = match CATALOG.check(key, words) {
+    let mut catalogs = CATALOGS.lock().expect("no expansion has panicked");
+    let catalog = catalogs.entry(catalog::family_locales()).or_insert_with(Catalog::read);
+    let code = match catalog.check(key, words) {
         // Cargo compiles the caller again when an included file changes.
         Ok(Some(file)) => format!("const _: &str = include_str!({file:?});"),
         Ok(None) => String::new(),

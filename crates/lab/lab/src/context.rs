@@ -2,7 +2,7 @@
 
 use i18n::{Message, key, message};
 use serde::{Deserialize, Serialize};
-use trace_check::{Code, Stall};
+use trace_check::Code;
 
 use crate::{Cause, PrecedingEvent};
 
@@ -11,8 +11,8 @@ use crate::{Cause, PrecedingEvent};
 pub struct FailureContext {
     /// The location to show if the cause has none.
     pub(crate) fallback: Option<Fallback>,
-    /// How the cluster was stuck at the end of a test that failed without a violation.
-    pub(crate) stall: Option<Box<Stall>>,
+    /// The state of the cluster at the end of a test that failed without a violation.
+    pub end: Option<Message>,
     /// The latest restart, snapshot and injected delays before the failure, oldest first.
     pub lead_up: Vec<PrecedingEvent>,
 }
@@ -35,16 +35,6 @@ impl FailureContext {
             Fallback::Tester(code) => (key!("location-tester"), code),
         };
         Some((code, message!(key, function = code.function.as_str())))
-    }
-
-    /// Describes what preceded the failure. None of it need be the cause, so it belongs to the
-    /// replay of one run, and not to the report of a bug.
-    pub fn observations(&self) -> impl Iterator<Item = Message> {
-        let stall = self
-            .stall
-            .iter()
-            .map(|stall| message!("before-end", title = stall.title(), detail = stall.detail()));
-        self.lead_up.iter().map(PrecedingEvent::describe).chain(stall)
     }
 }
 

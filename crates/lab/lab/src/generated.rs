@@ -1,6 +1,7 @@
 //! Generated fault schedules. Each part of a lab gets one extra test, whose runs follow a random
 //! [`Plan`] instead of the course's tester.
 
+mod commands;
 mod driver;
 mod plan;
 mod story;

@@ -88,12 +88,12 @@ impl KitStatus {
     }
 }
 
-/// Adds the playground's URL to `raftkit.go`, which needs it for the link and to reject other
+/// Adds the page's URL to `raftkit.go`, which needs it for the link and to reject other
 /// websites. Returns `None` if `kit` is another file, such as an error page.
 #[must_use]
 pub fn kit_for_page(kit: &[u8], page_url: &str) -> Option<Vec<u8>> {
     // A JSON string is also a Go string literal.
-    let setting = format!("\nfunc init() {{ playgroundURL = {} }}\n", json!(page_url));
+    let setting = format!("\nfunc init() {{ pageURL = {} }}\n", json!(page_url));
     kit.starts_with(KIT_HEADER).then(|| [kit, setting.as_bytes()].concat())
 }
 
@@ -127,7 +127,7 @@ mod tests {
     fn downloaded_kit_names_its_page() {
         let kit = include_bytes!("../../raftkit/builder/main.go");
         let kit = kit_for_page(kit, "https://a.example/\"/").expect("this is the kit");
-        assert!(kit.ends_with(b"playgroundURL = \"https://a.example/\\\"/\" }\n"));
+        assert!(kit.ends_with(b"pageURL = \"https://a.example/\\\"/\" }\n"));
         assert_eq!(kit_for_page(b"<html>", "https://a.example/"), None);
     }
 }

@@ -65,6 +65,8 @@ pub(crate) struct LeadUp {
     restartable: BTreeSet<Peer>,
     /// The last entry that each service has received since its server started.
     applied: BTreeMap<Peer, u64>,
+    /// The last term in which each peer led. It is `None` once the peer has stepped down.
+    leaders: BTreeMap<Peer, Option<u64>>,
 }
 
 impl LeadUp {
@@ -75,6 +77,9 @@ impl LeadUp {
     pub(crate) fn record(&mut self, timed: &Timed<'_>) {
         let peer = |server| Peer { group: timed.group, server };
         match timed.line {
+            Line::State(ref state) => {
+                self.leaders.insert(peer(state.server), state.is_leader().then_some(state.term));
+            }
             // A test can reuse the ID of a group for new servers.
             Line::Shard(ShardEvent::GroupStarted) => {
                 self.restartable.retain(|peer| peer.group != timed.group);
@@ -136,6 +141,25 @@ impl LeadUp {
         self.events.push(RecordedEvent { kind, us, peer: Peer { group, server }, text });
     }
 
+    /// Says who was the last leader, or returns `None` if no server has run. The tester stops all
+    /// servers at the end, so a leader that has crashed counts too.
+    pub(crate) fn describe_leaders(&self) -> Option<Message> {
+        let (peer, term) = self.leaders.iter().max_by_key(|(_, term)| **term)?;
+        let Some(term) = *term else {
+            return Some(message!("end-no-leader"));
+        };
+        let server = format!("S{}", store_of(peer.server));
+        Some(match peer.group {
+            0 => message!("end-leader", server, term),
+            group => message!(
+                "end-group-leader",
+                server,
+                term,
+                group = raft_group_name(group, self.is_tinykv)
+            ),
+        })
+    }
+
     /// Returns the latest event of each kind before `cause`, oldest first. If `cause` is a
     /// violation by certain servers, only their events count. `rollback` is a lowered applied index
     /// that was still in effect when the run ended at `end_us`.
@@ -181,4 +205,10 @@ impl LeadUp {
         events.sort_by_key(|event| event.us);
         events
     }
+}
+
+/// Names a TinyKV region, or a group of the sharding labs.
+#[must_use]
+pub fn raft_group_name(group: u32, is_tinykv: bool) -> Message {
+    if is_tinykv { message!("text-region", region = group.to_string()) } else { group_name(group) }
 }

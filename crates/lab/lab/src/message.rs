@@ -32,6 +32,8 @@ pub enum FromRunner {
 /// Why a file was rejected.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Refusal {
+    /// The file exceeds the page's limit.
+    TooLarge,
     /// The file is not a WebAssembly module.
     NoModule,
     /// The module was not built by raftkit.

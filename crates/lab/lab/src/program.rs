@@ -32,9 +32,6 @@ pub struct Program {
     pub course: String,
     /// The names of all tests, in the order of the files, followed by the generated tests.
     pub tests: Vec<String>,
-    /// Whether the program supports interactive control. See [`Live`](crate::Live).
-    #[serde(default, rename = "hand")]
-    pub is_interactive: bool,
     /// Whether the program can follow a generated [`Plan`](crate::Plan).
     #[serde(default, rename = "faults")]
     pub can_generate: bool,

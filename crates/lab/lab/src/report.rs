@@ -9,6 +9,21 @@ use crate::{Bug, BugTest, Cause, InconclusiveReason, Program, SearchProgress, pa
 const MAX_SCHEDULES_SHOWN: usize = 4;
 const MAX_TITLE_CHARS: usize = 80;
 
+impl Cause {
+    /// What happened. If only the test's failure message `reason` says that, its start.
+    #[must_use]
+    pub fn headline(&self, reason: Option<&str>) -> Message {
+        let first_line = reason.and_then(|reason| reason.lines().next());
+        let (Self::Failed { .. }, Some(line)) = (self, first_line) else {
+            return self.title();
+        };
+        match line.char_indices().nth(MAX_TITLE_CHARS) {
+            Some((end, _)) => message!("text-verbatim", text = format!("{}…", &line[..end])),
+            None => message!("text-verbatim", text = line),
+        }
+    }
+}
+
 impl Bug {
     /// The test's failure message, if nothing else is known about the bug.
     #[must_use]
@@ -20,27 +35,14 @@ impl Bug {
     /// What happened, or else the start of the test's message.
     #[must_use]
     pub fn title(&self) -> Message {
-        let Some(line) = self.unexplained_message().and_then(|message| message.lines().next())
-        else {
-            return self.cause.title();
-        };
-        match line.char_indices().nth(MAX_TITLE_CHARS) {
-            Some((end, _)) => message!("text-verbatim", text = format!("{}…", &line[..end])),
-            None => message!("text-verbatim", text = line),
-        }
+        self.cause.headline(self.unexplained_message())
     }
 
-    /// Whether one of the course's tests has failed as written in a run with this bug.
-    #[must_use]
-    pub fn fails_as_written(&self) -> bool {
-        self.tests.iter().any(|test| test.failed_as_written > 0)
-    }
-
-    /// Says whether `go test` fails in the runs with this bug.
+    /// Says whether a test of the course fails here. Time is simulated, so `go test` can disagree.
     #[must_use]
     pub fn describe_scope(&self) -> Message {
-        if self.fails_as_written() {
-            message!("scope-as-written")
+        if self.tests.iter().any(|test| test.failed_without_delays > 0) {
+            message!("scope-fails-here")
         } else if self.cause.is_sandbox_limit() {
             InconclusiveReason::SandboxLimit.describe()
         } else {
@@ -53,8 +55,8 @@ impl Bug {
         self.context.fallback_location(&self.cause).map(|_| self.shortest.1.test)
     }
 
-    /// Describes the events that prove the violation in the shortest run, and then the other lines
-    /// that show the bug.
+    /// Describes the events that prove the violation in the shortest run, or else how that run
+    /// ended, and then the other lines that show the bug.
     pub fn describe_evidence(&self) -> impl Iterator<Item = Message> {
         let events = self.cause.moments().iter().map(|moment| {
             let event = with_place(moment.title(), moment.code.as_ref());
@@ -65,7 +67,7 @@ impl Bug {
             self.places.iter().filter(|place| Some(*place) != shown.as_ref()).cloned().collect();
         let elsewhere = (!others.is_empty())
             .then(|| message!("report-elsewhere", places = Arg::join(key!("text-list"), others)));
-        events.chain(elsewhere)
+        events.chain(self.context.end.clone()).chain(elsewhere)
     }
 
     /// Names the shrunk run, if there is one and it needs any steps.
@@ -99,9 +101,9 @@ impl SearchProgress {
             all = Arg::Count(all.runs().into()),
             schedules = Arg::join(key!("text-list"), schedules.chain(more))
         );
-        match test.failed_as_written {
+        match test.failed_without_delays {
             0 => runs,
-            count => message!("runs-as-written", runs, count = Arg::Count(count.into())),
+            count => message!("runs-without-delays", runs, count = Arg::Count(count.into())),
         }
     }
 
@@ -129,12 +131,12 @@ fn with_place(text: Message, code: Option<&Code>) -> Message {
     }
 }
 
-/// Bugs that lose data come first, and then those that fail the course's tests as written. Each
+/// Bugs that lose data come first, and then those that fail the course's tests without delays. Each
 /// group follows the order of the tests in the lab, and so do the tests of each bug.
 pub(crate) fn rank_bugs(bugs: &mut [Bug], order: &[TestOrder]) {
     let position = |test: &BugTest| {
         let part = order.get(usize::from(test.test)).map(|order| order.part);
-        (test.failed_as_written == 0, part, test.test)
+        (test.failed_without_delays == 0, part, test.test)
     };
     for bug in bugs.iter_mut() {
         // The first message on a card must belong to the line above it.

@@ -2,6 +2,7 @@
 
 use std::mem;
 
+use i18n::message;
 use serde::{Deserialize, Serialize};
 use trace::{Code, Line, Timed};
 use trace_check::{Stall, TestActions, TraceChecker, TraceOutcome, TraceViolation};
@@ -225,12 +226,16 @@ impl<'a> Observer<'a> {
                 _ if self.program.generated_part(self.schedule.test).is_some() => None,
                 _ => tester_line.map(Fallback::Tester),
             };
+            let end = match &outcome.standstill {
+                _ if cause.is_certain() && !is_harness_failure(cause) => None,
+                Some(stall) => {
+                    Some(message!("end-stall", title = stall.title(), detail = stall.detail()))
+                }
+                None => self.lead_up.describe_leaders(),
+            };
             FailureContext {
                 fallback,
-                stall: outcome
-                    .standstill
-                    .filter(|_| !cause.is_certain() || is_harness_failure(cause))
-                    .map(Box::new),
+                end,
                 lead_up: self.lead_up.finish(cause, outcome.rollback.as_ref(), end_us),
             }
         });

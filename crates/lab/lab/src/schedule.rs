@@ -33,11 +33,8 @@ const TINYKV_DELAY_PROFILES: [DelayProfile; 5] = [
     DelayProfile::network_delay(2_000),
     DelayProfile::overloaded(5_000),
 ];
-/// Go's test timeout for an interactive session, in virtual seconds. It must have as many digits as
-/// the other timeouts, because the length of the command line affects how a run executes.
-const LIVE_TIMEOUT_SECS: u32 = 999;
-/// The test that starts servers for interactive control.
-const LIVE_TEST_NAME: &str = "TestByHand";
+/// The test that the kit adds for generated runs.
+const PLAN_TEST_NAME: &str = "TestFaultPlan";
 /// Probability, in percent, that a goroutine yields to another one at a lock operation.
 const YIELD_PERCENT: u32 = 10;
 /// Write latency in microseconds for one in four TinyKV runs. Fast writes let clients send many
@@ -126,33 +123,14 @@ impl Schedule {
     }
 }
 
-/// Adapts the settings of a run for taking it over. The run is identical until the takeover.
-pub(crate) fn settings_for_takeover(mut settings: Settings) -> Settings {
-    settings.arguments.pop();
-    settings.arguments.push(timeout_flag(LIVE_TIMEOUT_SECS));
-    settings.time_limit_ns = u64::MAX;
-    settings
-}
-
-/// Settings for running servers without a test.
-pub(crate) fn settings_without_test(seed: u32, servers: u32, delay_us: u32) -> Settings {
-    let environment = [("RAFTKIT_SERVERS", servers), ("RAFTKIT_DELAY", delay_us)];
-    Settings {
-        time_limit_ns: u64::MAX,
-        // A timeout of 0 disables Go's test timeout.
-        ..build_settings(seed, LIVE_TEST_NAME, 0, &environment)
-    }
-}
-
 /// Settings for a generated run.
 pub(crate) fn generated_settings(seed: u32, servers: u32, delay_us: u32) -> Settings {
     let environment = [
-        ("RAFTKIT_GENERATED", 1),
         ("RAFTKIT_SERVERS", servers),
         ("RAFTKIT_DELAY", delay_us),
         ("RAFTKIT_SHUFFLE", YIELD_PERCENT),
     ];
-    build_settings(seed, LIVE_TEST_NAME, DELAYED_TEST_TIMEOUT_SECS, &environment)
+    build_settings(seed, PLAN_TEST_NAME, DELAYED_TEST_TIMEOUT_SECS, &environment)
 }
 
 fn build_settings(seed: u32, test: &str, timeout_secs: u32, variables: &[(&str, u32)]) -> Settings {
@@ -166,16 +144,12 @@ fn build_settings(seed: u32, test: &str, timeout_secs: u32, variables: &[(&str, 
             "raft.test".to_owned(),
             format!("-test.run=^{test}$"),
             "-test.v".to_owned(),
-            timeout_flag(timeout_secs),
+            format!("-test.timeout={timeout_secs}s"),
         ],
         environment,
         time_limit_ns: MAX_RUN_TIME_NS,
         memory_limit: MAX_MEMORY.into(),
     }
-}
-
-fn timeout_flag(timeout_secs: u32) -> String {
-    format!("-test.timeout={timeout_secs}s")
 }
 
 #[cfg(test)]

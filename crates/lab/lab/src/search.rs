@@ -39,11 +39,6 @@ pub struct TestCount {
     pub passed: u32,
     /// Runs in which the test failed.
     pub failed: u32,
-    /// Those of `failed` in which one of the course's tests failed as written.
-    pub failed_as_written: u32,
-    /// Those of `failed` that ended at a limit of the sandbox without injected delays. They may
-    /// fail with `go test` too.
-    pub aborted: u32,
     /// Runs in which the test passed although an invariant was violated.
     pub broken: u32,
     /// Runs that neither passed nor exposed a bug.
@@ -59,10 +54,7 @@ impl TestCount {
         self.passed + self.failed + self.broken + self.inconclusive
     }
 
-    fn record(&mut self, result: &RunResult, fails_as_written: bool) {
-        self.failed_as_written += u32::from(fails_as_written);
-        let is_at_limit = result.inconclusive == Some(InconclusiveReason::SandboxLimit);
-        self.aborted += u32::from(is_at_limit && !result.schedule.has_delays());
+    fn record(&mut self, result: &RunResult) {
         match (&result.cause, result.has_passed) {
             (None, true) => self.passed += 1,
             (None, false) => {
@@ -107,10 +99,10 @@ pub struct BugTest {
     pub runs: u32,
     /// Number of those runs in which the test still passed.
     pub passed: u32,
-    /// Number of those runs in which one of the course's tests failed as written.
-    pub failed_as_written: u32,
+    /// Number of those runs in which one of the course's tests failed without delays.
+    pub failed_without_delays: u32,
     /// The test's failure message. It is from the run whose failing line the card quotes, from the
-    /// shrunk run or from a failure as written, if there is one.
+    /// shrunk run or from a failure without delays, if there is one.
     pub reason: Option<String>,
     /// The [`Schedule::number`] of each run that exposed the bug, up to `MAX_SCHEDULES`.
     pub schedules: Vec<u32>,
@@ -468,14 +460,15 @@ impl Search {
         }
         progress.virtual_ms += result.virtual_ms;
         progress.spent_ms += real_ms;
-        let fails_as_written = result.fails_as_written() && progress.course_tests.contains(&index);
-        progress.tests[index].record(&result, fails_as_written);
+        let fails_without_delays =
+            result.fails_without_delays() && progress.course_tests.contains(&index);
+        progress.tests[index].record(&result);
         if let Some(violation) = result.unblamed.take()
             && progress.unblamed.iter().all(|known| known.summary() != violation.summary())
         {
             progress.unblamed.push(*violation);
         }
-        progress.record_failure(result, fails_as_written);
+        progress.record_failure(result, fails_without_delays);
         rank_bugs(&mut progress.bugs, &self.order);
         self.progress.reserved_ms = self.reserved_ms();
     }
@@ -513,7 +506,7 @@ impl SearchProgress {
     }
 
     /// Adds a failed run to the bug with the same cause, creating the bug if it is new.
-    fn record_failure(&mut self, result: RunResult, fails_as_written: bool) {
+    fn record_failure(&mut self, result: RunResult, fails_without_delays: bool) {
         let schedule = result.schedule;
         let Some(cause) = result.cause else {
             return;
@@ -546,13 +539,13 @@ impl SearchProgress {
         let is_quoted = bug.quoted_test() == Some(schedule.test);
         let is_shown = bug.shortest.1 == schedule;
         let test = bug.test_mut(schedule.test);
-        let is_first_as_written = fails_as_written && test.failed_as_written == 0;
-        let is_better = is_first_as_written || (test.reason.is_none() && !is_shrunk);
+        let is_first_without_delays = fails_without_delays && test.failed_without_delays == 0;
+        let is_better = is_first_without_delays || (test.reason.is_none() && !is_shrunk);
         let replaces_reason = if is_quoted { is_shown } else { is_better };
         if replaces_reason {
             test.reason = result.reason;
         }
-        test.failed_as_written += u32::from(fails_as_written);
+        test.failed_without_delays += u32::from(fails_without_delays);
         test.runs += 1;
         test.passed += u32::from(result.has_passed);
         if test.schedules.len() < MAX_SCHEDULES {

@@ -28,7 +28,7 @@ impl Verdict {
     }
 }
 
-/// Why a test has neither passed nor failed as it would with `go test`.
+/// Why the failure of a test need not mean a bug.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum InconclusiveReason {
@@ -56,7 +56,7 @@ impl InconclusiveReason {
 impl RunResult {
     /// Whether the test failed on its own terms, without injected delays or a limit of the sandbox.
     #[must_use]
-    pub const fn fails_as_written(&self) -> bool {
+    pub const fn fails_without_delays(&self) -> bool {
         !self.has_passed && self.inconclusive.is_none()
     }
 
@@ -85,33 +85,9 @@ impl TestCount {
             Verdict::NotRun
         }
     }
-
-    /// The verdict that `go test` would give. It ignores violations, and failures that need
-    /// injected delays.
-    #[must_use]
-    pub const fn course_verdict(self) -> Verdict {
-        if self.failed_as_written > 0 {
-            Verdict::Failed
-        } else if self.passed + self.broken > 0 && self.aborted == 0 {
-            Verdict::Passed
-        } else if self.runs() > 0 {
-            Verdict::Inconclusive
-        } else {
-            Verdict::NotRun
-        }
-    }
 }
 
 impl SearchProgress {
-    /// The verdict on the course's tests as written, or `None` if none of them is selected.
-    #[must_use]
-    pub fn course_verdict(&self) -> Option<Verdict> {
-        self.selected_tests()
-            .filter(|(test, _)| self.course_tests.contains(test))
-            .map(|(_, count)| count.course_verdict())
-            .max()
-    }
-
     /// The verdict over all selected tests.
     #[must_use]
     pub fn verdict(&self) -> Verdict {

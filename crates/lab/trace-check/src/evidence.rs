@@ -8,8 +8,8 @@ use trace::{
 };
 
 use self::lines::Lines;
-use crate::history::{SavedDifference, diff_saved_state};
 use crate::outcome::{Event, Moment};
+use crate::persisted::{SavedDifference, diff_saved_state};
 use crate::rpc::{Position, Rpc};
 
 /// Number of apply messages shown before the one that an event refers to.
@@ -41,8 +41,8 @@ pub struct Evidence {
     pub sent: Option<TracedMessage>,
     /// The part of the evidence to highlight.
     pub subject: Subject,
-    /// The index of the log entry that the event refers to, if any.
-    pub entry: Option<u64>,
+    /// The index of the event among [`trace::events`].
+    pub position: usize,
 }
 
 /// The part of an [`Evidence`] that the UI highlights as the event being explained.
@@ -112,6 +112,16 @@ pub struct TermRuns {
 }
 
 impl TermRuns {
+    /// The log of a server, or `None` if the kit could not read it.
+    #[must_use]
+    pub fn of(state: &trace::ServerState) -> Option<Self> {
+        let log = state.known_log()?;
+        // A peer's log starts with a term 0 placeholder for its snapshot.
+        let runs: Vec<_> = log.reported_spans().filter(|(.., term)| *term > 0).collect();
+        let snapshot = runs.first().map_or(log.last, |(first, ..)| first.saturating_sub(1));
+        Some(Self { snapshot, runs })
+    }
+
     /// The index of the last entry.
     #[must_use]
     pub fn last(&self) -> u64 {
@@ -152,7 +162,7 @@ pub fn extract_evidence(trace: &[u8], moments: &[Moment]) -> Vec<Option<Evidence
     let mut shown_arrivals: Vec<Position> = Vec::new();
     let for_moment = |moment: &Moment| {
         let mut reader = Reader::for_moment(&lines, &names, moment)?;
-        let mut evidence = reader.read_evidence(&moment.event);
+        let mut evidence = reader.read_evidence();
         // If two events were triggered by the same message, show that message only once.
         if reader.arrival.is_some_and(|arrival| shown_arrivals.contains(&arrival)) {
             evidence.received = None;
@@ -162,7 +172,6 @@ pub fn extract_evidence(trace: &[u8], moments: &[Moment]) -> Vec<Option<Evidence
             Event::LogEnds { .. } => evidence.subject = Subject::Log,
             Event::Votes { .. } if compares_logs => {
                 evidence.subject = Subject::VoteAndLog;
-                evidence.entry = evidence.log.as_ref().map(TermRuns::last);
             }
             _ => {}
         }
@@ -225,20 +234,6 @@ const fn event_source(event: &Event) -> Source {
         Event::Applies { .. } | Event::AppliesSnapshot { .. } => Source::Applied,
         Event::Saves { .. } => Source::Store,
         _ => Source::State(Field::Term),
-    }
-}
-
-const fn event_entry_index(event: &Event) -> Option<u64> {
-    match *event {
-        Event::HasEntry { index, .. }
-        | Event::Loses { index, .. }
-        | Event::LogEnds { index, .. }
-        | Event::TakesSnapshot { index }
-        | Event::Commits { index }
-        | Event::Applies { index }
-        | Event::AppliesSnapshot { index }
-        | Event::SetsMatchIndex { index, .. } => Some(index),
-        _ => None,
     }
 }
 
@@ -338,23 +333,12 @@ impl<'a> Reader<'a> {
         }
     }
 
-    fn read_evidence(&mut self, event: &Event) -> Evidence {
+    fn read_evidence(&mut self) -> Evidence {
         let lines = self.lines;
-        let mut evidence = Evidence {
-            effect: self.side_effect(),
-            entry: event_entry_index(event),
-            ..Evidence::default()
-        };
+        let mut evidence = Evidence { effect: self.side_effect(), ..Evidence::default() };
         match lines.line(self.place) {
             Some(Line::Request(request)) => {
                 let sent = build_traced_request(lines.time_us(self.place), &request, request.to);
-                let newest = sent
-                    .entries
-                    .iter()
-                    .flat_map(|entries| &entries.runs)
-                    .rev()
-                    .max_by_key(|(.., term)| *term);
-                evidence.entry = newest.map(|(first, ..)| *first);
                 evidence.sent = Some(sent);
                 evidence.subject = Subject::Sent;
             }
@@ -391,7 +375,7 @@ impl<'a> Reader<'a> {
             evidence.subject = Subject::Effect;
         }
         self.read_state(&mut evidence);
-        evidence.entry = evidence.entry.filter(|index| *index > 0);
+        evidence.position = self.place;
         evidence
     }
 
@@ -405,7 +389,7 @@ impl<'a> Reader<'a> {
             return;
         }
         evidence.role = Some((now.term, now.leads));
-        evidence.log = log_to_term_runs(now);
+        evidence.log = TermRuns::of(now);
         let disk = self.lines.persisted_state_before(self.place, self.server);
         evidence.saved = disk.map_or_else(Vec::new, |disk| diff_saved_state(disk, now, self.names));
         let (Some(before), Some(now), Source::State(subject)) = (&before, &own, self.source) else {
@@ -415,8 +399,8 @@ impl<'a> Reader<'a> {
             .leads
             .zip(now.leads)
             .filter(|(led, leads)| led != leads || *leads && before.term != now.term);
-        evidence.old_log = log_to_term_runs(before)
-            .filter(|old| evidence.log.as_ref().is_some_and(|log| log != old));
+        evidence.old_log =
+            TermRuns::of(before).filter(|old| evidence.log.as_ref().is_some_and(|log| log != old));
         evidence.changes = [Field::Term, Field::Vote, Field::Commit, Field::Applied]
             .into_iter()
             .filter_map(|field| {
@@ -495,14 +479,6 @@ fn format_new_value(field: Field, state: &StateLine<'_>) -> Option<String> {
     };
     let dots = if between.is_some() { "… → " } else { "" };
     Some(format!("{dots}{}", state.format_field(field)?))
-}
-
-fn log_to_term_runs(state: &StateLine<'_>) -> Option<TermRuns> {
-    let log = state.known_log()?;
-    // A peer's log starts with a term 0 placeholder for its snapshot.
-    let runs: Vec<_> = log.reported_spans().filter(|(.., term)| *term > 0).collect();
-    let snapshot = runs.first().map_or(log.last, |(first, ..)| first.saturating_sub(1));
-    Some(TermRuns { snapshot, runs })
 }
 
 fn build_traced_request(us: u64, request: &Request<'_>, other: u32) -> TracedMessage {

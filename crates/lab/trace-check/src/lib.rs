@@ -16,13 +16,13 @@ mod describe;
 mod deviation;
 mod evidence;
 mod explain;
-mod history;
 mod lagging;
 mod members;
 mod messages;
 mod outages;
 mod outcome;
 mod outline;
+mod persisted;
 mod request;
 mod requests;
 mod rollback;
@@ -53,9 +53,9 @@ pub use trace::{Applied, Code};
 pub use self::evidence::{
     Change, Effect, Evidence, Subject, TermRuns, TracedMessage, extract_evidence,
 };
-pub use self::history::{FieldHistory, LogEntry, SavedDifference, ServerField};
 pub use self::outcome::{Moment, Stall, TraceOutcome, TraceViolation};
 pub use self::outline::{FileOutline, FunctionOutline, Outline};
+pub use self::persisted::SavedDifference;
 pub use self::shards::group_name;
 pub use self::test_actions::{Fault, TestAction, TestActions};
 pub use self::text::locale;
@@ -285,7 +285,7 @@ impl TraceChecker {
     }
 
     /// Checks the client history for linearizability, unless a violation was already found.
-    pub fn check_history(&mut self) {
+    fn check_history(&mut self) {
         if self.first_violation().is_none() {
             self.violation = self.requests.check_linearizability();
         }

@@ -193,7 +193,6 @@ impl Cluster {
                     }
                 }
             }
-            Step::Latency(_) | Step::Delayed(_) | Step::Held(_) => {}
             Step::Responded => self.on_response_sent(rpc, text),
             Step::Unsaved => {
                 if let Some(message) = self.messages.get_mut(&rpc) {

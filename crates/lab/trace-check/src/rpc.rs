@@ -39,7 +39,6 @@ impl<'a> Rpc<'a> {
             Step::Returned(fields) => self.reply = Some((at, fields.clone())),
             Step::Lost => self.lost = Some(at),
             Step::Unsaved => self.is_unsaved = true,
-            Step::Latency(_) | Step::Delayed(_) | Step::Held(_) => {}
         }
     }
 }

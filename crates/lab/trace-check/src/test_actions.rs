@@ -29,7 +29,7 @@ pub struct TestAction {
     /// Virtual microseconds since the start of the run.
     pub us: u64,
     pub fault: Fault,
-    /// The source location in the test, or `None` for a manual action.
+    /// The source location in the test, or `None` in a generated run.
     pub code: Option<Code>,
 }
 

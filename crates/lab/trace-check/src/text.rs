@@ -1,12 +1,9 @@
-//! The checker's translated text, which is in `www/locales/checker.*.ftl`.
+//! The lab's translated text, which is in `crates/lab/locales`.
 
-use i18n::{Lang, Locale};
+use i18n::{Lang, Locale, include_texts};
 
-/// Returns the checker's translations, which are embedded in native binaries. The web app fetches
-/// them instead.
+/// Returns all texts of the lab in one language.
 #[must_use]
 pub fn locale(lang: Lang) -> Locale {
-    let en = include_str!("../../../../www/locales/checker.en.ftl");
-    let zh = include_str!("../../../../www/locales/checker.zh-CN.ftl");
-    Locale::parse(lang, lang.pick(en, zh))
+    Locale::parse(lang, lang.pick(include_texts!("en"), include_texts!("zh-CN")))
 }

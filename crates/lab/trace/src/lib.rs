@@ -15,7 +15,7 @@ mod parse;
 mod shard;
 mod state;
 
-pub use self::client::{Call, Completion, Invocation, OperationOutcome, OperationStep, Row, Text};
+pub use self::client::{Call, Completion, Invocation, Text};
 pub use self::code::{Causes, Code};
 pub use self::line::{
     Applied, DelayKind, Line, Request, Response, ResponseFlaw, Saved, Step, StoreLine, Timed,

@@ -3,8 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 use crate::{
-    Causes, Code, Completion, Disk, FieldNames, Fields, Invocation, OperationStep, Row, ShardEvent,
-    StateLine,
+    Causes, Code, Completion, Disk, FieldNames, Fields, Invocation, ShardEvent, StateLine,
 };
 
 /// An event with its timestamp.
@@ -191,22 +190,6 @@ pub enum Line<'a> {
         /// Whether the store is now running.
         is_up: bool,
     },
-    /// A TinyKV store writes to one of its two databases.
-    DiskWrite {
-        store: u32,
-        /// Whether this is the Raft log database rather than the key/value database.
-        is_raft: bool,
-        /// The changed rows.
-        rows: Vec<Row<'a>>,
-        /// Whether `rows` is the entire content of the database.
-        is_whole: bool,
-    },
-    /// An operation that the user submitted to a TinyKV cluster reaches a new stage.
-    Operation {
-        /// The operation's sequence number, starting at 1.
-        number: usize,
-        step: OperationStep<'a>,
-    },
     /// The program is about to call `log.Fatal`, `t.Fatal` or `os.Exit` at this location.
     Fatal(Causes<'a>),
     /// A TinyKV peer's `Advance` marks an entry as applied that no `Ready` contained.
@@ -246,8 +229,6 @@ impl Line<'_> {
                 | Self::DataRace(_)
                 | Self::BrokenRule { .. }
                 | Self::StoreStatus { .. }
-                | Self::DiskWrite { .. }
-                | Self::Operation { .. }
                 | Self::Unknown
         )
     }
@@ -406,13 +387,6 @@ pub enum Step<'a> {
     Unsaved,
     /// The receiver has responded.
     Responded,
-    /// The message is in flight and will arrive after this many microseconds. Only traced in
-    /// interactive mode.
-    Latency(u64),
-    /// The user delays the message by this many microseconds.
-    Delayed(u64),
-    /// The user holds (`true`) or releases (`false`) the message.
-    Held(bool),
     /// The sender has received the response.
     Returned(Fields<'a>),
     /// The request or its response is lost.

@@ -3,8 +3,8 @@
 use crate::json::{Object, Raw};
 use crate::{
     Applied, Causes, Completion, DelayKind, Disk, Field, FieldNames, Fields, Invocation, Line, Log,
-    Members, OperationStep, Request, Response, ResponseFlaw, Saved, ServerState, ShardEvent,
-    StateLine, Step, StoreLine, Text, Timed, Unserved, WaitingWorker,
+    Members, Request, Response, ResponseFlaw, Saved, ServerState, ShardEvent, StateLine, Step,
+    StoreLine, Text, Timed, Unserved, WaitingWorker,
 };
 
 impl<'a> Timed<'a> {
@@ -182,15 +182,6 @@ fn parse_tinykv_event<'a>(key: &str, tag: Raw<'a>, fields: &Object<'a>) -> Optio
         },
         "shared" => Line::SharedId,
         "store" => Line::StoreStatus { store: tag.scalar()?, is_up: fields.get("up")? },
-        "disk" => Line::DiskWrite {
-            store: tag.scalar()?,
-            is_raft: fields.get("raft")?,
-            rows: fields.decode("rows")?,
-            is_whole: fields.get("whole").unwrap_or(false),
-        },
-        "operation" => {
-            Line::Operation { number: tag.scalar()?, step: parse_operation_step(fields)? }
-        }
         _ => return None,
     })
 }
@@ -248,12 +239,7 @@ fn parse_rpc<'a>(rpc: u64, fields: &Object<'a>) -> Option<Line<'a>> {
         "back" => Step::Returned(Fields::from_json(fields.raw("reply"))),
         "lost" => Step::Lost,
         "unsaved" => Step::Unsaved,
-        "held" => Step::Held(true),
-        "released" => Step::Held(false),
-        _ => match fields.get("takes") {
-            Some(us) => Step::Latency(us),
-            None => Step::Delayed(fields.get("later")?),
-        },
+        _ => return None,
     };
     Some(Line::Progress { rpc, step })
 }
@@ -330,18 +316,6 @@ fn parse_saved_data<'a>(key: &str, fields: &Object<'a>) -> Option<Saved<'a>> {
             members: fields.decode("members").unwrap_or_default(),
             stores: fields.decode("stores"),
             is_removed: fields.get("removed")?,
-        },
-    })
-}
-
-fn parse_operation_step<'a>(fields: &Object<'a>) -> Option<OperationStep<'a>> {
-    Some(match (fields.raw("order"), fields.get("sent")) {
-        (Some(order), _) => OperationStep::Begin(order.text()?),
-        (_, Some(store)) => OperationStep::Sent(store),
-        _ => OperationStep::End {
-            outcome: fields.decode("outcome")?,
-            error: fields.text("error"),
-            rows: fields.decode("rows").unwrap_or_default(),
         },
     })
 }

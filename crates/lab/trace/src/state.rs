@@ -56,18 +56,6 @@ impl ServerState {
         }
     }
 
-    /// Applies a newer state, keeping the last known indexes and log if it omits them. The vote and
-    /// the role are always replaced, because they are only valid for one term.
-    pub fn update(&mut self, newer: Self) {
-        let old = std::mem::replace(self, newer);
-        self.commit = self.commit.or(old.commit);
-        self.applied = self.applied.or(old.applied);
-        if self.last.is_none() {
-            self.last = old.last;
-            self.log = old.log;
-        }
-    }
-
     /// Discards the state that is lost in a restart: the role and the commit and applied indexes.
     pub const fn clear_volatile_state(&mut self) {
         self.leads = None;
@@ -227,16 +215,6 @@ mod tests {
 
     const LEADER_FIELDS: &str =
         r#""term":2,"vote":0,"leads":true,"commit":3,"last":4,"log":[[1,2]]"#;
-
-    #[test]
-    fn update_keeps_last_known_indexes_and_log() {
-        let mut known = parse_state(LEADER_FIELDS);
-        known.update(parse_state(r#""term":3"#));
-        assert_eq!((known.term, known.vote, known.leads), (3, None, None));
-        assert_eq!((known.commit, known.log.term(4)), (Some(3), Some(2)));
-        known.update(parse_state(r#""term":3,"last":0"#));
-        assert_eq!((known.last, known.log.term(4)), (Some(0), None));
-    }
 
     #[test]
     fn clear_volatile_state_keeps_term_vote_and_log() {

@@ -72,8 +72,6 @@ fn parses_network_and_client_events() {
             && request.fields.term() == Some(3),
         Line::Request(request) if request.fields.entries() == [(1, 3)]
             && request.fields.prev_log_index() == Some(0),
-        Line::Progress { rpc: 1, step: Step::Held(true) },
-        Line::Progress { rpc: 1, step: Step::Delayed(50) },
         Line::Progress { rpc: 1, step: Step::Returned(reply) } if reply.has_boolean_field(),
         Line::Progress { rpc: 2, step: Step::Lost },
         Line::Invocation(Invocation {
@@ -94,7 +92,6 @@ fn parses_tinykv_events() {
         Line::PeerCreated(StoreLine { saved: Saved::Region { version: 2, .. }, .. }),
         Line::Store(StoreLine { saved: Saved::Applied { index: Some(6), rows: 1, .. }, .. }),
         Line::StoreStatus { store: 1, is_up: false },
-        Line::DiskWrite { store: 1, is_raft: false, rows, .. } if rows[1].1.is_none(),
         Line::Undeliverable { call: "MsgHeartbeat" },
         Line::Response(Response { flaw: None, ago: 9, .. }),
         Line::Response(Response { flaw: Some(ResponseFlaw::Second), .. }),

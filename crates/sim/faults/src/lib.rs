@@ -1,6 +1,6 @@
 //! Generates fault schedules from seeds, and shrinks the schedules that fail.
 //!
-//! The simulator applies them to our stores, and *Run your own Raft* to a student's servers.
+//! A schedule names only stores and links, so it can be applied to any implementation of Raft.
 
 #![deny(clippy::float_arithmetic)]
 

@@ -335,12 +335,6 @@ pub enum Misuse {
         /// The setting's name.
         name: String,
     },
-    /// The cluster runs the user's own Raft implementation, which does not support this action.
-    #[error("not supported for your own Raft")]
-    OwnServers,
-    /// The cluster runs the user's own Raft implementation, and its execution has already ended.
-    #[error("this run has ended; rewind or start over")]
-    RunEnded,
     #[error("workload {name} must be {min} to {max}")]
     BadWorkload { name: String, min: u32, max: u32 },
     /// The setting cannot be changed on a running cluster.

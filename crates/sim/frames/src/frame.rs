@@ -68,7 +68,7 @@ pub struct Frame {
     pub scheduler: Option<ProcessStatus>,
     /// The stores, sorted by ID. Their Raft state refers to the displayed region.
     pub stores: Vec<StoreFrame>,
-    /// The data of the displayed region, or `None` if it is unknown, as in a student's trace.
+    /// The data of the displayed region, or `None` if the conductor does not track data.
     pub data: Option<DataTable>,
     /// The snapshots of all regions that are being transferred, sorted by region and receiver.
     pub snapshots: Vec<SnapshotFrame>,

@@ -1,6 +1,8 @@
 //! The root components: the context providers and the router.
 
 use app_logic::{Msg, Page};
+use i18n::{Lang, include_texts};
+use ui::{DialogBanner, IconSprite};
 use yew::prelude::*;
 
 use crate::{
@@ -9,7 +11,6 @@ use crate::{
         embed::FigurePage,
         finder::FinderDialog,
         glossary::GlossaryTooltip,
-        lab::LabPage,
         lessons::LessonDialogs,
         notices::{BlockingScreen, DownloadWarning, Notices},
         operations::OperationDialogs,
@@ -30,7 +31,6 @@ use crate::{
     route::Route,
     runtime::{self, Runtime},
     shared_model::SharedModel,
-    ui::{DialogBanner, IconSprite},
 };
 
 /// The page, connected to its workers.
@@ -66,6 +66,12 @@ pub fn Root(props: &RootProps) -> Html {
     }
 }
 
+/// Parses all texts of the page.
+#[must_use]
+pub fn translator(lang: Lang) -> Translator {
+    Translator::new(lang, lang.pick(include_texts!("en"), include_texts!("zh-CN")))
+}
+
 #[derive(Properties, PartialEq)]
 struct TranslationProviderProps {
     children: Html,
@@ -74,7 +80,7 @@ struct TranslationProviderProps {
 #[function_component]
 fn TranslationProvider(props: &TranslationProviderProps) -> Html {
     let lang = use_selector(|model: &Page| model.appearance.lang);
-    let translator = use_memo(*lang, |lang| Translator::new(*lang));
+    let translator = use_memo(*lang, |lang| translator(*lang));
     html! {
         <ContextProvider<Translator> context={Translator::clone(&translator)}>
             { props.children.clone() }
@@ -93,7 +99,6 @@ fn Router() -> Html {
         Route::Lesson => html! { <LessonPage /> },
         Route::Figure => html! { <FigurePage /> },
         Route::Presenter => html! { <PresenterPage /> },
-        Route::Lab => html! { <LabPage /> },
         Route::Submissions => {
             return html! {
                 <div class="contents" translate="no"><SubmissionsPage /><Notices /></div>

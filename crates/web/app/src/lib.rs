@@ -4,12 +4,12 @@
 //! * [`app`] and [`route`]: the context providers, and which page is shown.
 //! * [`pages`]: the layouts.
 //! * [`features`]: one directory per feature, with its components, styles and texts.
-//! * [`ui`]: buttons, dialogs, menus and tabs, which know nothing about Raft.
 //! * [`hooks`]: how components read the model, send messages and observe the browser.
 //! * [`shared_model`] and [`runtime`]: hold the model, and perform its effects.
 //! * [`platform`]: wrappers around browser APIs.
 //!
-//! The model and its update functions need no browser, and are in the `app_logic` crate.
+//! The model and its update functions need no browser, and are in the `app_logic` crate. Buttons,
+//! dialogs, menus and tabs are in the `ui` crate.
 
 pub mod app;
 pub mod features;
@@ -19,9 +19,8 @@ pub mod platform;
 pub mod route;
 pub mod runtime;
 pub mod shared_model;
-pub mod ui;
 
-use platform::browser;
+use ui::browser;
 
 /// Renders the page into the element `#app`.
 ///

@@ -13,8 +13,6 @@ pub enum Route {
     Figure,
     /// The cluster enlarged for a lecture.
     Presenter,
-    /// *Run your own Raft*.
-    Lab,
     /// The instructor's checker for homework.
     Submissions,
 }
@@ -28,7 +26,6 @@ impl Route {
             _ if setup.submissions => Self::Submissions,
             _ if model.presenter.on => Self::Presenter,
             _ if setup.embed => Self::Figure,
-            Displayed::Trace(_) => Self::Lab,
             Displayed::Sandbox(_) | Displayed::Recorded(_) if has_side_panel(model) => Self::Lesson,
             Displayed::Sandbox(_) | Displayed::Recorded(_) | Displayed::Live => Self::Playground,
         }

@@ -4,7 +4,6 @@
 //! queries, and displays the responses.
 
 mod error;
-pub mod lab;
 pub mod lesson;
 pub mod storage;
 pub mod submissions;
@@ -272,8 +271,6 @@ pub enum ReplayJob {
         /// Whether to use the live state instead of the current replay position.
         is_live: bool,
     },
-    /// Returns frames spanning the whole recording.
-    Frames,
     /// Replaces the recording with that of another run, and returns frames spanning the whole run.
     Open(OtherRun),
     /// Answers a query at the position of the last [`ReplayJob::Go`].
@@ -312,11 +309,6 @@ pub enum ReplayJob {
 pub enum Goal {
     /// The given virtual time, after all events scheduled for that time.
     Time(VirtualTime),
-    /// Like [`Goal::Time`], but stops first at each zero-latency message, to show it in flight. The
-    /// two differ only for runs of the user's own servers.
-    Toward(VirtualTime),
-    /// The position just after the step that the given server took at the given time.
-    AfterStep(VirtualTime, StoreId),
     /// The end of the round that contains this event.
     Event(EventId),
     /// The exact position of an earlier frame, including the user's actions up to that position.
@@ -368,9 +360,9 @@ pub struct ReplayResult {
     /// For [`ReplayJob::Share`]: the link payload, which [`ToConductor::Watch`] accepts.
     /// For an [`UNSAVED_COPY`]: its recording.
     pub link: Vec<u8>,
-    /// For [`ReplayJob::Frames`]: the frames, oldest first.
+    /// For [`ReplayJob::Open`]: the frames, oldest first.
     pub frames: Vec<Frame>,
-    /// For [`ReplayJob::Why`]: the chain of causes. For [`ReplayJob::Frames`]: the user's actions.
+    /// For [`ReplayJob::Why`]: the chain of causes. For [`ReplayJob::Open`]: the user's actions.
     /// Both are ordered oldest first.
     pub happenings: Vec<TimelineItem>,
     /// For [`ReplayJob::Query`]: the answer.

@@ -18,8 +18,8 @@ const PUBLIC_PREFIXES: [&str; 10] = [
     "embed.js",
     "examples/",
     "favicon.svg",
+    "lab/",
     "offline.js",
-    "raftkit.go",
     "scripts.",
     "texts.js",
 ];
@@ -29,7 +29,7 @@ const WORKER_ENTRY_POINT: &str = "worker.js";
 
 impl Files {
     /// Returns the site with its assets in their own directory.
-    pub(super) fn with_hashed_assets(&self) -> Result<Self> {
+    pub(crate) fn with_hashed_assets(&self) -> Result<Self> {
         let mut site = Self::default();
         for (name, bytes) in self.iter() {
             if is_public(name) || name.starts_with(SCENARIO_PREFIX) {
@@ -38,13 +38,17 @@ impl Files {
         }
         let assets = self.collect_assets()?;
         let hash = hex_digest(assets.list_checksums().as_bytes());
-        let mut page = self.text(INDEX_HTML)?.to_owned();
+        let path = |name: &str| format!("assets/{}/{name}", &hash[..HASH_LEN]);
         for (name, bytes) in assets.iter() {
-            let path = format!("assets/{}/{name}", &hash[..HASH_LEN]);
-            page = page.replace(&format!("./{name}"), &format!("./{path}"));
-            site.add(&path, bytes.to_vec());
+            site.add(&path(name), bytes.to_vec());
         }
-        site.add(INDEX_HTML, page.into_bytes());
+        for page in self.names().filter(|name| name.ends_with(INDEX_HTML)) {
+            let mut html = self.text(page)?.to_owned();
+            for name in assets.names() {
+                html = html.replace(&format!("./{name}"), &format!("./{}", path(name)));
+            }
+            site.add(page, html.into_bytes());
+        }
         Ok(site)
     }
 

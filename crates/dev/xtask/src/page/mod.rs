@@ -3,7 +3,6 @@
 mod assets;
 mod book;
 mod offline;
-mod raftkit;
 pub(crate) mod styles;
 pub(crate) mod trunk_cache;
 
@@ -13,10 +12,10 @@ use std::process::Command;
 
 use anyhow::{Context, Result};
 
-use crate::exec;
 use crate::files::Files;
 use crate::steps::Steps;
 use crate::tools::{self, BINARYEN, InstalledTools, TRUNK, WASM_TARGET};
+use crate::{exec, lab};
 
 const INDEX_HTML: &str = "index.html";
 
@@ -37,23 +36,27 @@ pub(crate) enum Profile {
 /// An installation of Trunk and its helper tools, which Trunk would otherwise download from GitHub.
 pub(crate) struct Trunk {
     tools: InstalledTools,
-    profile: Profile,
+    pub(crate) profile: Profile,
 }
 
 impl Trunk {
     /// Installs the missing tools, and compiles the page's programs at the same time.
     pub(crate) fn prepare(profile: Profile, steps: &mut Steps) -> Result<Self> {
         tools::prepare(&[], steps)?;
+        let (compiled, trunk) = steps.run_concurrently(
+            |steps| compile_programs("programs", profile, steps),
+            |steps| Self::install(profile, steps),
+        )?;
+        compiled.and(trunk)
+    }
+
+    /// Installs the missing tools.
+    pub(crate) fn install(profile: Profile, steps: &mut Steps) -> Result<Self> {
         let needed = match profile {
             Profile::Quick => &[TRUNK][..],
             Profile::Release => &[TRUNK, BINARYEN],
         };
-        let (compiled, tools) = steps.run_concurrently(
-            |steps| compile_programs(profile, steps),
-            |steps| tools::prepare(needed, steps)?.with_wasm_bindgen(steps),
-        )?;
-        compiled?;
-        Ok(Self { tools: tools?, profile })
+        Ok(Self { tools: tools::prepare(needed, steps)?.with_wasm_bindgen(steps)?, profile })
     }
 
     /// Creates a `trunk build` or `trunk serve` command.
@@ -95,13 +98,13 @@ impl Trunk {
 
 /// Compiles the page's WebAssembly binaries in parallel before Trunk runs, because Trunk would link
 /// them one at a time.
-pub(crate) fn compile_programs(profile: Profile, steps: &mut Steps) -> Result<()> {
+pub(crate) fn compile_programs(package: &str, profile: Profile, steps: &mut Steps) -> Result<()> {
     let name = match profile {
         Profile::Quick => "quick",
         Profile::Release => "release",
     };
     let mut cargo = cargo_build_command(name);
-    steps.run_command(&format!("compile-{name}"), cargo.args(["--package", "programs"]))
+    steps.run_command(&format!("{package}-{name}"), cargo.args(["--package", package]))
 }
 
 fn cargo_build_command(profile: &str) -> Command {
@@ -135,14 +138,31 @@ fn list_features(packages: &[&str]) -> Result<BTreeSet<String>> {
     Ok(text.lines().map(|line| line.replace(" (*)", "")).collect())
 }
 
-/// `cargo xtask build`: installs the missing tools, runs `trunk build --release` and adds the book.
+/// `cargo xtask build`: runs `trunk build --release`, and adds the lab and the book.
 pub(crate) fn build_release(steps: &mut Steps) -> Result<()> {
-    Trunk::prepare(Profile::Release, steps)?.build(&dist_dir(), steps)?;
+    let trunk = Trunk::prepare(Profile::Release, steps)?;
+    trunk.build(&dist_dir(), steps)?;
+    lab::add_to_site(&trunk, &dist_dir(), steps)?;
     book::build(&dist_dir(), steps)
 }
 
 /// Trunk's `post_build` hook. Adds the generated files to Trunk's staging directory.
 pub(crate) fn post_process_page() -> Result<()> {
+    rewrite_staged_files(|mut files| {
+        // Trunk's `copy-dir` would fail on the dangling link with which Emacs locks a file.
+        let www = exec::root().join("www");
+        for dir in ["examples", lab::SITE_DIR, "scenarios"] {
+            files.add_dir(&www.join(dir), &www)?;
+        }
+        files.add_stylesheet(&exec::root().join("crates/web/app"))?;
+        let mut site = files.with_hashed_assets()?;
+        site.add_offline_manifest()?;
+        Ok(site)
+    })
+}
+
+/// Replaces the files that Trunk has built with the result of `finish`.
+pub(crate) fn rewrite_staged_files(finish: impl FnOnce(Files) -> Result<Files>) -> Result<()> {
     let dir: PathBuf =
         std::env::var_os("TRUNK_STAGING_DIR").context("this command must be run by Trunk")?.into();
     let mut files = Files::from_dir(&dir)?;
@@ -150,14 +170,7 @@ pub(crate) fn post_process_page() -> Result<()> {
         // Relax the content security policy for the inline reload script that `trunk serve` adds.
         files.replace_text(INDEX_HTML, "script-src ", "script-src 'unsafe-inline' ")?;
     }
-    // Trunk's `copy-dir` would fail on the dangling link with which Emacs locks a file.
-    let www = exec::root().join("www");
-    files.add_dir(&www.join("examples"), &www)?;
-    files.add_dir(&www.join("scenarios"), &www)?;
-    files.add_stylesheet()?;
-    files.add_raftkit()?;
-    let mut site = files.with_hashed_assets()?;
-    site.add_offline_manifest()?;
+    let site = finish(files)?;
     exec::remove_dir(&dir)?;
     site.write(&dir)
 }

@@ -16,8 +16,6 @@ const BUILD_ID_LEN: usize = 16;
 const MANIFEST_FILE: &str = "files.json";
 /// The files that the page needs besides its assets.
 const PAGE_FILES: [&str; 3] = [INDEX_HTML, "early.js", "favicon.svg"];
-/// Prefixes of the assets of *Run your own Raft*, which are large and not cached.
-const LAB_PREFIXES: [&str; 2] = ["lab.", "lab-worker"];
 
 #[derive(Serialize)]
 struct Manifest<'a> {
@@ -33,7 +31,7 @@ impl Files {
     pub(crate) fn add_offline_manifest(&mut self) -> Result<()> {
         let mut files = BTreeMap::new();
         for (name, bytes) in self.iter() {
-            if is_cached(name) {
+            if name.starts_with("assets/") || PAGE_FILES.contains(&name) {
                 let digest = BASE64_STANDARD.encode(Sha256::digest(bytes));
                 files.insert(name, format!("sha256-{digest}"));
             }
@@ -46,13 +44,6 @@ impl Files {
         let manifest = serde_json::to_vec(&manifest).context("cannot serialize the manifest")?;
         self.add(MANIFEST_FILE, manifest);
         Ok(())
-    }
-}
-
-fn is_cached(path: &str) -> bool {
-    match path.strip_prefix("assets/").and_then(|rest| rest.split_once('/')) {
-        Some((_, name)) => !LAB_PREFIXES.iter().any(|prefix| name.starts_with(prefix)),
-        None => PAGE_FILES.contains(&path),
     }
 }
 
@@ -84,7 +75,6 @@ mod tests {
             ("examples/course.html", ""),
             ("embed.js", ""),
             ("offline.js", ""),
-            ("assets/0/lab-worker.js", ""),
         ]);
         // The standard SHA-256 test vector for "abc".
         let abc = "sha256-ungWv48Bz+pBQUDeXa4iI7ADYaOWF3qctBD/YfIAFa0=";

@@ -214,7 +214,7 @@ fn search_with_tests(tests: &[&str]) -> Search {
 }
 
 #[test]
-fn lost_data_comes_first_and_then_failures_as_written_in_the_order_of_the_lab() {
+fn lost_data_comes_first_and_then_failures_without_delays_in_the_order_of_the_lab() {
     let mut search = search_with_tests(&["TestC2C", "TestB2B", "TestA2A", "TestGeneratedFaults2A"]);
     record(&mut search, 3, 1, EARLY_APPLY);
     record(&mut search, 2, 2, STALE_READ);
@@ -230,16 +230,13 @@ fn lost_data_comes_first_and_then_failures_as_written_in_the_order_of_the_lab() 
 }
 
 #[test]
-fn course_verdict_ignores_delays_generated_faults_and_violations() {
+fn only_failure_of_course_test_without_delays_fails_here() {
     let mut search = search_with_tests(&["TestA2A", "TestGeneratedFaults2A"]);
     record(&mut search, 1, 1, &student_panic());
     record(&mut search, 0, 2, &student_panic());
-    assert_eq!(search.progress().course_verdict(), Some(Verdict::Inconclusive));
-    search.record(RunResult { has_passed: true, ..run(1, TERM_DECREASES) }, 1);
-    assert_eq!(search.progress().course_verdict(), Some(Verdict::Passed));
-    assert_eq!(search.progress().verdict(), Verdict::Failed);
+    assert_eq!(search.progress().bugs[0].describe_scope().key, "scope-extra");
     record(&mut search, 0, 3, &student_panic());
-    assert_eq!(search.progress().course_verdict(), Some(Verdict::Failed));
+    assert_eq!(search.progress().bugs[0].describe_scope().key, "scope-fails-here");
 }
 
 #[test]
@@ -537,17 +534,6 @@ fn first_message_belongs_to_the_quoted_line() {
     let bug = &search.progress().bugs[0];
     assert_eq!(bug.context.fallback_location(&bug.cause).map(|(code, _)| code.line), Some(2));
     assert_eq!(bug.tests[0].reason.as_deref(), Some("test_test.go:2: no leader"));
-}
-
-#[test]
-fn test_that_sometimes_hangs_does_not_pass_as_written() {
-    let mut search = search_with_tests(&["TestA2A"]);
-    search.record(RunResult { has_passed: true, cause: None, ..run(1, "") }, 1);
-    search.record(RunResult::hung(Schedule { test: 0, number: 2 }, 1), 1);
-    assert_eq!(search.progress().course_verdict(), Some(Verdict::Passed));
-    search.record(RunResult::hung(Schedule { test: 0, number: 3 }, 1), 1);
-    assert_eq!(search.progress().course_verdict(), Some(Verdict::Inconclusive));
-    assert!(en(&search.progress().bugs[0].describe_scope()).contains("ended at a limit"));
 }
 
 #[test]

@@ -1,4 +1,4 @@
-//! Executes a [`Plan`] through the kit's manual controls.
+//! Executes a [`Plan`] by sending commands to the kit.
 
 use std::collections::BTreeMap;
 
@@ -12,25 +12,17 @@ use types::{
 use wasi_host::Settings;
 
 use super::{
-    Part, Plan, Story,
-    plan::{BASE_LATENCY_MS, DROPPED_KIND, KEYS, LEADER, LOST_SERVER, SNAPSHOT_INTERVAL},
+    Part, Plan, Story, commands,
+    plan::{BASE_LATENCY_MS, KEYS, LEADER, LOST_SERVER},
 };
-use crate::{Machine, SLICE_US, encode_order, schedule::generated_settings};
+use crate::{Machine, SLICE_US, schedule::generated_settings};
 
 /// The time between the last step and the end of all faults. It exceeds an election timeout.
 const REST_US: u64 = 1_500_000;
 /// The minimum time between two steps, which keeps the kit from reordering them.
 const MIN_PAUSE_US: u32 = 1_000;
-/// A story dates each step this much later than it was sent, so that seeking shows its effect.
+/// A story dates each step this much later than it was sent, so that a report shows its effect.
 const EFFECT_US: u64 = 200;
-/// The planner's settings that only a generated run supports, and the kit's commands for them.
-const PLAN_COMMANDS: [(&str, &str); 5] = [
-    ("duplicate_permille", "lose-replies"),
-    ("reorder_permille", "late-replies"),
-    (SNAPSHOT_INTERVAL, "snapshots"),
-    (DROPPED_KIND, "drop-kind"),
-    (LOST_SERVER, "crash"),
-];
 
 /// Sends the steps of a plan when they are due, and records what they did as a [`Story`].
 #[derive(Debug)]
@@ -127,7 +119,7 @@ impl Driver {
 
     /// Sends the next step if it is due. Returns for how many microseconds the program should run
     /// before the next call.
-    pub(crate) fn act(&mut self, machine: &mut (impl Machine + ?Sized)) -> u32 {
+    pub(crate) fn act(&mut self, machine: &mut impl Machine) -> u32 {
         let now = machine.now_us();
         if self.starts < self.story.plan.servers || self.story.recovery_us.is_some() {
             return SLICE_US;
@@ -143,7 +135,7 @@ impl Driver {
             self.done += 1;
             self.last_us = Some(due);
             if let Some(action) = self.resolve(action)
-                && let Some(orders) = self.encode(&action)
+                && let Some(orders) = commands::encode(&action, &self.story.plan)
             {
                 self.story.steps.push((now + EFFECT_US, action));
                 machine.send_orders(&orders);
@@ -155,17 +147,10 @@ impl Driver {
         MIN_PAUSE_US
     }
 
-    /// The IDs that the course gives its servers.
-    fn servers(&self) -> impl Iterator<Item = StoreId> + use<> {
-        let plan = &self.story.plan;
-        let first = u64::from(plan.part.is_tinykv());
-        (first..).take(plan.servers as usize).map(StoreId::new)
-    }
-
     /// Translates a server of the plan into the course's numbering.
     fn server(&self, planned: StoreId) -> Option<StoreId> {
         if planned != LEADER {
-            return self.servers().nth(usize::try_from(planned.get() - 1).ok()?);
+            return self.story.plan.server_ids().nth(usize::try_from(planned.get() - 1).ok()?);
         }
         let first_group = self.groups.first()?;
         let ((_, peer), _) = self
@@ -195,7 +180,9 @@ impl Driver {
     fn nearest(&self, planned: StoreId, region: RegionId, has_peer: bool) -> Option<StoreId> {
         let planned = self.server(planned)?;
         let stores = &self.members.get(&region)?.stores;
-        self.servers()
+        self.story
+            .plan
+            .server_ids()
             .filter(|server| stores.contains(&server.get()) == has_peer)
             .min_by_key(|server| (*server < planned, *server))
     }
@@ -218,7 +205,7 @@ impl Driver {
                 self.down.retain(|server| server != store);
             }
             Action::Partition { groups } => {
-                let mut rest: Vec<StoreId> = self.servers().collect();
+                let mut rest: Vec<StoreId> = self.story.plan.server_ids().collect();
                 for group in groups.iter_mut() {
                     let servers: Vec<StoreId> =
                         group.iter().map(|planned| self.server(*planned)).collect::<Option<_>>()?;
@@ -263,17 +250,6 @@ impl Driver {
         Some(action)
     }
 
-    fn encode(&self, action: &Action) -> Option<String> {
-        if let Action::Set { name, value } = action
-            && let Some((_, command)) = PLAN_COMMANDS.iter().find(|(setting, _)| setting == name)
-        {
-            return Some(format!("{command} {value}"));
-        }
-        let is_tinykv = self.story.plan.part.is_tinykv();
-        let ids = self.story.plan.servers as usize + usize::from(is_tinykv);
-        encode_order(action, is_tinykv, ids, None).ok()
-    }
-
     /// Ends all faults, and asks the kit to check that the cluster recovers.
     fn recovery_commands(&self) -> String {
         let mut lines: Vec<String> = self
@@ -281,7 +257,7 @@ impl Driver {
             .iter()
             .map(|&store| Action::Start { store })
             .chain([Action::Heal])
-            .filter_map(|action| self.encode(&action))
+            .filter_map(|action| commands::encode(&action, &self.story.plan))
             .collect();
         let delay = BASE_LATENCY_MS * US_PER_MS;
         let goal = match self.story.plan.part {

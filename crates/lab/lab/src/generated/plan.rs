@@ -63,6 +63,12 @@ pub struct Plan {
 }
 
 impl Plan {
+    /// The IDs that the course gives its servers.
+    pub(super) fn server_ids(&self) -> impl Iterator<Item = StoreId> + use<> {
+        let first = u64::from(self.part.is_tinykv());
+        (first..).take(self.servers as usize).map(StoreId::new)
+    }
+
     /// Generates the plan with this [`Schedule::number`](crate::Schedule::number).
     pub(crate) fn generate(part: Part, number: u32) -> Self {
         let mut rng = Rng::new(&("generated", part, number));
@@ -195,7 +201,7 @@ fn set(name: &str, value: u64) -> Action {
     Action::Set { name: name.to_owned(), value }
 }
 
-/// A 6.824 command is represented as a put without a value, as in manual control.
+/// A 6.824 command is represented as a put without a value.
 fn random_command(part: Part, value: String, rng: &mut Rng) -> Command {
     let cf = ColumnFamily::Default;
     let key = KEYS[rng.index(KEYS.len())].into();

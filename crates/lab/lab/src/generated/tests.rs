@@ -7,7 +7,7 @@ use types::{
 use wasi_host::{End, Settings};
 
 use super::*;
-use crate::{Begin, Executor, Live, Machine, RunResult, Schedule, Search, ToRunner};
+use crate::{Executor, Machine, RunResult, Search, ToRunner};
 
 const MIT_TESTS: &str = r#""tests":["TestA2A","TestB2B","TestC2C","TestD2D"],"faults":true"#;
 
@@ -96,7 +96,7 @@ impl Machine for FakeCluster {
             self.output = format!("{delay}\npanic: lost the log after {steps} steps\n");
             self.end = Some(End::Exit(2));
         } else if lines.contains("finish") {
-            self.output += "--- PASS: TestByHand\n";
+            self.output += "--- PASS: TestFaultPlan\n";
             self.end = Some(End::Exit(0));
         }
         self.orders.push((self.now_us, lines.to_owned()));
@@ -168,20 +168,6 @@ fn next_build_reruns_shrunk_plan_and_then_full_plan() {
     let (progress, earlier) = (fixed.progress(), fixed.progress().earlier.iter().flatten());
     let statuses = Vec::from_iter(earlier.map(|bug| progress.status(bug)));
     assert!(matches!(statuses[..], [crate::BugStatus::Fixed(_)]), "{statuses:?}");
-}
-
-#[test]
-fn takeover_replays_the_plan_up_to_that_time() {
-    let schedule = Schedule { test: PERSISTENCE_TEST, number: 1 };
-    let mut machine = FakeCluster::default();
-    let result = execute(&mut machine, ToRunner { schedule, ..ToRunner::default() });
-    let (plan, us) = (result.story.map(|story| story.plan), 4_000_500);
-    let begin = Begin::Test { schedule, plan, us };
-    let mut live = Live::new(Box::new(FakeCluster::default()), program(MIT_TESTS), begin);
-    while live.now_us() < 2 * us && live.step() {}
-    machine.orders.retain(|(at, _)| *at < us);
-    machine.orders.push((us, "take-over".to_owned()));
-    assert_eq!(live.into_parts().0.orders, machine.orders);
 }
 
 #[test]

@@ -45,18 +45,13 @@ impl SearchProgress {
         self.selected_tests().map(|(_, count)| count.passed).min().unwrap_or(0)
     }
 
-    /// Says how thoroughly the tests have run, if the result could be taken for an all-clear:
-    /// there is no bug, or none that fails the course's tests as written.
+    /// Says how thoroughly the tests have run, if they have shown no bug.
     pub(crate) fn describe_coverage(&self, program: &Program) -> Option<Message> {
-        let is_clear = self.verdict() == Verdict::Passed;
-        if !is_clear && self.course_verdict() != Some(Verdict::Passed) {
+        if self.verdict() != Verdict::Passed {
             return None;
         }
-        let passes: Vec<_> = self
-            .selected_tests()
-            .filter(|(test, _)| is_clear || self.course_tests.contains(test))
-            .map(|(test, count)| (count.passed + count.broken, test))
-            .collect();
+        let passes: Vec<_> =
+            self.selected_tests().map(|(test, count)| (count.passed, test)).collect();
         let &(count, test) = passes.iter().min()?;
         let test = program.tests.get(test)?.as_str();
         Some(message!("coverage", tests = passes.len(), test, count = Arg::Count(count.into())))

@@ -210,7 +210,7 @@ mod tests {
 
     #[test]
     fn tinykv_advice_never_mentions_locks_or_goroutines() {
-        let file = include_str!("../../../../../www/locales/checker.en.ftl");
+        let file = include_str!("../../../locales/checker.en.ftl");
         let keys = file.lines().filter_map(|line| line.split(" = ").next());
         let locale = locale(Lang::En);
         for key in keys.filter(|key| key.starts_with(concat!("advice", "-"))) {

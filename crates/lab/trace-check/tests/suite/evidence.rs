@@ -1,8 +1,6 @@
 //! Tests the evidence for a violation: what a server receives, changes, persists and sends.
 
-use trace_check::{
-    Applied, Effect, Evidence, FieldHistory, Subject, TracedMessage, extract_evidence,
-};
+use trace_check::{Applied, Effect, Evidence, Subject, TracedMessage, extract_evidence};
 
 use crate::support::{Trace, new_cluster};
 
@@ -77,7 +75,7 @@ fn lost_entry_is_highlighted_in_old_log() {
     let entries = lost.received.and_then(|message| message.entries);
     let runs = [entries, lost.old_log, lost.log].map(|log| log.expect("expected entries").runs);
     assert_eq!(runs, [[(1, 1, 1)], [(1, 2, 1)], [(1, 1, 1)]]);
-    assert_eq!((lost.subject, lost.entry), (Subject::Log, Some(2)));
+    assert_eq!(lost.subject, Subject::Log);
 }
 
 #[test]
@@ -92,14 +90,11 @@ fn shows_persisted_vote_only_while_it_differs_from_memory() {
         server.term = 1;
     });
     trace.request_vote(0, 1, true);
-    let unsaved_us = trace.us;
     trace.wait(1).emit_event(&saved(0));
-    let history = FieldHistory::from_trace(&trace.to_bytes());
-    let on_disk = history.saved_differences_at(1, unsaved_us);
-    assert_eq!((&*on_disk[0].name, &*on_disk[0].value), ("vote", "-1"));
-    assert_eq!(history.saved_differences_at(1, trace.us), []);
     let all = collect_evidence(&trace);
-    assert!(all.iter().all(|moment| moment.saved == on_disk));
+    let on_disk = &all[0].saved;
+    assert_eq!((&*on_disk[0].name, &*on_disk[0].value), ("vote", "-1"));
+    assert!(all.iter().all(|moment| moment.saved == *on_disk));
     // Both events refer to the same RPC, so the request and the response are each shown only once.
     let messages =
         all.iter().map(|evidence| (evidence.received.is_some(), evidence.sent.is_some()));
@@ -138,5 +133,5 @@ fn highlights_sent_entry_absent_from_state_lines() {
     let [sends] = &collect_evidence(&trace)[..] else {
         panic!("expected one moment, got {:?}", trace.explanation());
     };
-    assert_eq!((sends.subject, sends.entry), (Subject::Sent, Some(3)));
+    assert_eq!(sends.subject, Subject::Sent);
 }

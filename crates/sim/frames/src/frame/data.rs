@@ -70,7 +70,7 @@ pub struct ReplicaFrame {
     pub role: Option<Role>,
     pub standing: Standing,
     pub applied: LogIndex,
-    /// `None` if the data is unknown, as in a student's trace. A replica that has not applied a
+    /// `None` if the conductor does not track data. A replica that has not applied a
     /// split yet still has the keys of both regions.
     pub data: Option<DataSummary>,
 }

@@ -13,7 +13,7 @@ use super::MessageFrame;
 pub const MAX_FRAME_DELIVERIES: usize = 24;
 
 /// The arguments and results of the RPCs in the paper's Figures 2 and 13. A field is `None` if the
-/// message does not have it, or if a trace does not report it.
+/// message does not have it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct MessageFields {
     /// `prevLogIndex`, `lastLogIndex` or `lastIncludedIndex`, depending on the kind of message.

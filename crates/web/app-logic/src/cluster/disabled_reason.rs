@@ -13,9 +13,7 @@ pub enum DisabledReason {
     InThePast,
     /// The command requires a past state, but the user is viewing the present.
     InThePresent,
-    /// The displayed kind of run never supports the command.
-    Unsupported,
-    /// The embed's `allow` parameter forbids the command.
+    /// An embed, a lesson or a challenge forbids the command.
     NotAllowed,
     /// The cluster has no scheduler.
     NoScheduler,
@@ -109,7 +107,7 @@ pub enum DisabledReason {
 impl DisabledReason {
     /// Whether the command is not offered at all, because nothing that the user does enables it.
     pub const fn hides_command(self) -> bool {
-        matches!(self, Self::NotAllowed | Self::Unsupported)
+        matches!(self, Self::NotAllowed)
     }
 
     /// Returns the topic in the *Why?* panel that explains how this state came about, or `None` if
@@ -132,7 +130,6 @@ impl DisabledReason {
             Self::NotOpen => key!("menu-not-open"),
             Self::InThePast => key!("why-in-the-past"),
             Self::InThePresent => key!("why-in-the-present"),
-            Self::Unsupported => key!("misuse-own-servers"),
             Self::NotAllowed => key!("why-not-allowed"),
             Self::NoScheduler => key!("why-no-scheduler"),
             Self::SchedulerDown => key!("why-scheduler-down"),

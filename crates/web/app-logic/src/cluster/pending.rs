@@ -65,10 +65,6 @@ impl Pending {
     pub(crate) fn drop_applied(&mut self) {
         self.actions.retain(|pending| !pending.is_done);
     }
-
-    pub(crate) fn drop_since(&mut self, first: RequestId) {
-        self.actions.retain(|pending| pending.request_id < first);
-    }
 }
 
 impl<'a> Cluster<'a> {
@@ -84,7 +80,6 @@ impl<'a> Cluster<'a> {
     /// process is reported as `Up` until its delay is long enough to be shown.
     #[must_use]
     pub fn process_state(self, machine: StoreId) -> Option<ProcessStatus> {
-        // In a student's cluster, the first server has the same id as the scheduler.
         let status = match self.store(machine) {
             Some(store) => &store.status,
             None => self.scheduler_status().filter(|_| machine == StoreId::SCHEDULER)?,

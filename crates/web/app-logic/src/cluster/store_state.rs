@@ -24,8 +24,8 @@ pub fn joint(store: &StoreFrame) -> Option<&JointVoters> {
 }
 
 impl Cluster<'_> {
-    /// The voters in the configuration of the store's peer. Falls back to the region's voters for a
-    /// student's servers, whose traces do not report a configuration.
+    /// The voters in the configuration of the store's peer. Falls back to the region's voters if
+    /// the store has no configuration.
     #[must_use]
     pub fn voters_seen_by(self, store: &StoreFrame) -> Vec<StoreId> {
         store

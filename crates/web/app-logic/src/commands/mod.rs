@@ -19,7 +19,6 @@ use types::id::StoreId;
 use crate::{
     Msg, Overlay, Page,
     cluster::{links::Links, messages::MessageKey},
-    run::Capability,
 };
 
 pub use self::page::*;
@@ -56,9 +55,6 @@ pub struct Definition<T = ()> {
     pub allowed_by: Option<Permission>,
     /// The precondition for running the command.
     pub needs: Needs,
-    /// What the displayed run must be able to do, or `None` if any run can. Otherwise the command
-    /// is not offered.
-    pub capability: Option<Capability>,
     /// Returns the message to dispatch, or why the command is disabled.
     pub run: fn(&Page, T) -> Result<Msg, DisabledReason>,
 }
@@ -124,7 +120,6 @@ impl<T> Definition<T> {
             toggled: None,
             allowed_by: None,
             needs: Needs::OpenCluster,
-            capability: Some(Capability::Internals),
             run,
         }
     }
@@ -352,13 +347,8 @@ fn msg_if_enabled<T>(
     if definition.allowed_by.is_some_and(|needed| !session.setup.options.allows(needed)) {
         return Err(DisabledReason::NotAllowed);
     }
-    if definition.needs == Needs::OpenCluster {
-        if !session.is_open() {
-            return Err(DisabledReason::NotOpen);
-        }
-        if definition.capability.is_some_and(|needed| !session.can(needed)) {
-            return Err(DisabledReason::Unsupported);
-        }
+    if definition.needs == Needs::OpenCluster && !session.is_open() {
+        return Err(DisabledReason::NotOpen);
     }
     (definition.run)(page, target)
 }

@@ -7,7 +7,6 @@ use crate::{
     Msg, Overlay, Page,
     commands::{CONTINUE_FROM_PAST, Definition, DisabledReason, Needs, USE_REAL_DISKS},
     features::{
-        lab::LabMsg,
         presenter::PresenterMsg,
         settings::AppearanceMsg,
         side_panel::{SidePanelMsg, Tab},
@@ -64,7 +63,7 @@ pub static FIND_SYMPTOM: Definition = Definition {
     ..Definition::new(|_, ()| Ok(Msg::Open(Overlay::Finder)))
 };
 
-/// Opens *Run your own Raft*. Not available in embeds, which are too small for it.
+/// Follows the link to *Run your own Raft*, so that search finds that page.
 pub static LAB: Definition = Definition {
     id: "lab",
     icon: "play",
@@ -74,7 +73,7 @@ pub static LAB: Definition = Definition {
         if page.session.setup.embed {
             Err(DisabledReason::NotAllowed)
         } else {
-            Ok(Msg::Lab(LabMsg::Open(None)))
+            Ok(Msg::Navigate(page.session.setup.lab_url()))
         }
     })
 };
@@ -100,7 +99,6 @@ pub static DEBUG: Definition = Definition {
 /// Opens the presenter view.
 pub static OPEN_PRESENTER_VIEW: Definition = Definition {
     id: "present",
-    capability: None,
     icon: "read",
     label: key!("key-present"),
     shortcut: "F",
@@ -128,7 +126,6 @@ pub static EVENTS: Definition = Definition {
 /// Opens the menu of the region that is shown.
 pub static REGION_MENU: Definition = Definition {
     id: "region-menu",
-    capability: None,
     icon: "cluster",
     label: key!("command-region-menu"),
     shortcut: "G",

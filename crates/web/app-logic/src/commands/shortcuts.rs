@@ -54,11 +54,6 @@ pub fn msg_for_key(press: &KeyPress, page: &Page) -> Option<Msg> {
         return None;
     }
     let is_search = press.modified && !press.alt && press.key.eq_ignore_ascii_case("k");
-    // While the *Run your own Raft* view hides the cluster, shortcuts must not change the cluster.
-    let is_hidden = page.session.shows_lab() && page.session.trace().is_none();
-    if is_hidden && page.overlay.is_none() && !is_search {
-        return None;
-    }
     let is_plain = !press.modified && press.focus != Focus::Text && page.overlay.is_none();
     if let Some(msg) = msg_for_presenter_shortcut(press, page).filter(|_| is_plain) {
         return Some(msg);

@@ -108,16 +108,6 @@ fn destructive_commands_require_confirmation() {
 }
 
 #[test]
-fn student_server_0_is_not_treated_as_scheduler() {
-    let (mut frame, store) = (frame(1_000), StoreId::new(0));
-    (frame.stores[0].id, frame.stores[0].status) = (store, ProcessStatus::Crashed);
-    let start = commands::START.on(store).availability(&open_page(frame));
-    assert!(start.is_ok(), "{start:?}");
-    let message = variants::describe_student_cluster_action(&Action::Crash { store });
-    assert_eq!(message.args, [("store".into(), "S0".into())]);
-}
-
-#[test]
 fn pause_toggles_to_resume() {
     let mut frame = frame_with_scheduler();
     let pause = commands::PAUSE.on(S1).availability(&open_page(frame.clone()));

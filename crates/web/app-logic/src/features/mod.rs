@@ -12,7 +12,6 @@ pub mod finder;
 pub mod glossary;
 pub mod guide;
 pub mod inspector;
-pub mod lab;
 pub mod layer;
 pub mod lessons;
 pub mod logs;

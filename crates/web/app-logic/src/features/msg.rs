@@ -14,7 +14,6 @@ use crate::{
         finder::FinderMsg,
         guide::GuideMsg,
         inspector::InspectorMsg,
-        lab::LabMsg,
         lessons::{LessonMsg, course::CourseMsg},
         map::StageMode,
         playback::{PlaybackMsg, PlayerMsg},
@@ -106,8 +105,6 @@ pub enum Msg {
     Challenge(ChallengeMsg),
     /// Loads or plays course tests.
     Course(CourseMsg),
-    /// An action in *Run your own Raft*.
-    Lab(LabMsg),
     /// An action in the search dialog.
     Search(SearchMsg),
     /// An action in the presenter view.
@@ -120,9 +117,7 @@ impl Msg {
         match self {
             Self::Navigate(url) => Setup::from_query(url).is_sandbox(),
             Self::Player(PlayerMsg::Open(run)) => !Source::of(run).is_derived(),
-            Self::Player(PlayerMsg::GoHome | PlayerMsg::Copy(_)) | Self::Lab(LabMsg::Open(_)) => {
-                true
-            }
+            Self::Player(PlayerMsg::GoHome | PlayerMsg::Copy(_)) => true,
             _ => false,
         }
     }
@@ -144,60 +139,6 @@ impl Msg {
                 | Self::Steps(StepsMsg::Open(_))
                 | Self::Share(ShareMsg::CreateLink | ShareMsg::CreateFigure)
         )
-    }
-
-    /// Whether the message requires the cluster view, so that the page must leave *Run your own
-    /// Raft* first.
-    ///
-    /// Only the user's requests are listed. Components also send messages when they are unmounted
-    /// or resized, which opening the lab causes.
-    pub(crate) fn requires_cluster_view(&self) -> bool {
-        match self {
-            Self::Open(overlay) => matches!(
-                overlay,
-                Overlay::StoreMenu(..)
-                    | Overlay::MessageMenu(_)
-                    | Overlay::RegionMenu
-                    | Overlay::MembershipMenu
-                    | Overlay::SchedulerMenu
-                    | Overlay::UntilMenu
-            ),
-            // The cluster still sends frames behind the lab.
-            Self::Region(RegionMsg::Advanced(_)) => false,
-            Self::Act(_)
-            | Self::ApplyTool
-            | Self::Client(ClientMsg::Submit(_))
-            | Self::Settings(
-                SettingsMsg::ApplySetting(..) | SettingsMsg::Set(_) | SettingsMsg::Start,
-            )
-            | Self::Lifecycle(
-                LifecycleMsg::Reset { .. } | LifecycleMsg::SaveRecording | LifecycleMsg::SaveDisks,
-            )
-            | Self::Message(_)
-            | Self::Stage(
-                StageMsg::Isolate(_)
-                | StageMsg::Heal
-                | StageMsg::SelectTool(_)
-                | StageMsg::Partition { .. }
-                | StageMsg::ChangeLinks(..),
-            )
-            | Self::Player(PlayerMsg::GoTo(_) | PlayerMsg::Copy(_) | PlayerMsg::OnRealDisks)
-            | Self::Presenter(PresenterMsg::Enter)
-            | Self::Region(_)
-            | Self::Share(ShareMsg::CreateLink | ShareMsg::CreateFigure)
-            | Self::SidePanel(SidePanelMsg::Open(_))
-            | Self::Steps(StepsMsg::Open(_))
-            | Self::Inspector(
-                InspectorMsg::Select(Some(_))
-                | InspectorMsg::CrashOrStart(_)
-                | InspectorMsg::InjectBugHere(_)
-                | InspectorMsg::Inspect(..)
-                | InspectorMsg::ShowSection(..),
-            )
-            | Self::Playback(_)
-            | Self::Why(WhyMsg::Ask(_) | WhyMsg::AskAboutSelected) => true,
-            _ => false,
-        }
     }
 }
 
@@ -236,6 +177,5 @@ msg_from! {
     Lesson: LessonMsg;
     Challenge: ChallengeMsg;
     Course: CourseMsg;
-    Lab: LabMsg;
     Search: SearchMsg;
 }

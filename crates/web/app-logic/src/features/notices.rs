@@ -45,6 +45,7 @@ pub fn describe_page_notice(notice: &PageNotice) -> Vec<Message> {
         PageNotice::FileTooLarge { max_mb } => {
             message!("notice-file-too-large", limit = max_mb.to_string())
         }
+        PageNotice::UnknownFile(name) => message!("notice-unknown-file", file = name.as_str()),
         PageNotice::Value(error) => describe_setup_error(error),
     };
     vec![sentence]

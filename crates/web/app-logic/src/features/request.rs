@@ -66,10 +66,6 @@ pub(crate) enum Request {
     StopPlaying,
     /// Keeps the cluster paused when the player closes.
     StayPaused,
-    /// Opens *Run your own Raft*.
-    EnterLab,
-    /// Plays the events that led to the failure of a student's run.
-    PlayKeyMoments,
     /// Pauses or resumes an embed that has left or entered the viewport.
     SetVisible(bool),
     /// Asks for a link on behalf of the host page, to this time or else to the displayed one.

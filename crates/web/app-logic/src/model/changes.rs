@@ -8,7 +8,6 @@ use crate::{
         client::ClientMsg,
         embed::HostMsg,
         inspector::InspectorMsg,
-        lab::LabMsg,
         lessons::{LessonMsg, course::CourseMsg},
         share::ShareMsg,
         side_panel::{SidePanelMsg, Tab},
@@ -68,7 +67,6 @@ impl Model {
                 self.request(StepsMsg::JobsCanceled);
                 self.request(WhyMsg::JobsCanceled);
             }
-            SessionChange::Lab => self.request(LabMsg::Toggled),
         }
     }
 }

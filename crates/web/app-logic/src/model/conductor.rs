@@ -220,7 +220,6 @@ impl Model {
                 session.notices.clear();
                 self.request(ChallengeMsg::Recorded(result.link));
             }
-            (Purpose::ReloadFrames, Ok(result)) => session.on_trace_reloaded(result),
             (Purpose::Autosave, Ok(result)) => self.on_challenge_saved(result.link),
             _ => {}
         }

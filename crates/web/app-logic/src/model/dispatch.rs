@@ -16,7 +16,7 @@ use crate::{
         stage::{StageMsg, Tool, message::update_message, tool::apply_tool},
         why::WhyMsg,
     },
-    run::{Capability, Source},
+    run::Source,
 };
 
 impl Model {
@@ -26,10 +26,6 @@ impl Model {
             return;
         }
         let session = &mut self.page.session;
-        // Leave whatever would hide or replace the result.
-        if msg.requires_cluster_view() && session.trace().is_none() {
-            session.leave_lab();
-        }
         if msg.cancels_view_jobs() && session.has_pending_view_job() {
             session.cancel_jobs();
         }
@@ -63,7 +59,6 @@ impl Model {
             Msg::Finder(msg) => page.finder.update(msg, context, requests),
             Msg::Guide(msg) => page.guide.update(msg, context, requests),
             Msg::Host(msg) => page.host.update(msg, context, requests),
-            Msg::Lab(msg) => page.lab.update(msg, context, requests),
             Msg::Lesson(msg) => page.lessons.update(msg, context, requests),
             Msg::Message(msg) => update_message(msg, context, requests),
             Msg::Stage(msg) => page.stage.update(msg, context, requests),
@@ -118,7 +113,6 @@ impl Model {
             Overlay::Finder => self.request(FinderMsg::Refresh),
             Overlay::Learn => self.request(LessonMsg::FetchIndex),
             Overlay::Debug => self.request(CourseMsg::Fetch),
-            Overlay::StoreMenu(_) if !self.session.can(Capability::Faults) => return,
             Overlay::StoreMenu(store) if self.stage.partition.tool == Tool::Select => {
                 self.page.session.selected = Some(store);
             }

@@ -1,6 +1,5 @@
 //! The inputs of [`Model::update`](crate::Model::update).
 
-use lab_protocol::FromLab;
 use protocol::{FetchError, FromConductor, WorkerError, lesson::FromLesson};
 use symptoms::Answer;
 
@@ -27,10 +26,6 @@ pub enum Event {
     AdvancePlayback,
     /// The symptom finder's answer, or why it could not be loaded.
     Finder(Result<Answer, WorkerError>),
-    /// Replies of the lab worker, or why it failed.
-    Lab(Result<Vec<FromLab>, WorkerError>),
-    /// The timer of `Effect::StartLabTimer` has expired.
-    LabTimeout(u32),
     /// A message from the lesson worker.
     Lesson(FromLesson),
     /// The content of a scenario file. Empty if loading failed.

@@ -1,7 +1,6 @@
 //! Tests of leaving the user's cluster, and of returning to it.
 
 use frames::{Frame, action::Action};
-use lab_protocol::{FromLab, Watch};
 use protocol::{
     ClusterName, FromConductor, Goal, OtherRun, ReplayResult, Run, ToConductor, UNSAVED_COPY,
 };
@@ -11,12 +10,11 @@ use types::{
 };
 
 use crate::{
-    Effect, Event, Model, Msg, Overlay,
+    Effect, Model, Msg, Overlay,
     commands::tests::actions,
     features::{
         challenges::challenge_url,
         inspector::InspectorMsg,
-        lab::LabMsg,
         playback::{Heading, PlayerMsg, RunKind},
     },
     fixtures::frame,
@@ -85,12 +83,6 @@ fn copy_named(model: &mut Model, name: &str) -> Vec<Effect> {
     [rewind, start_sandbox(model, effects)].concat()
 }
 
-fn lab(model: &mut Model) -> Vec<Effect> {
-    let effects = dispatch(model, LabMsg::Open(None));
-    let run = FromLab::Watch(Watch::default(), Box::new(Ok(recorded_run())));
-    [effects, model.update(Event::Lab(Ok(vec![run])), 0.0)].concat()
-}
-
 /// Follows what the page asks of the worker that runs the user's cluster.
 struct OwnWorker {
     is_running: bool,
@@ -122,13 +114,8 @@ impl OwnWorker {
 
 #[test]
 fn home_returns_to_the_cluster_as_it_was_left() {
-    let trips: [(&str, Trip); 5] = [
-        ("recording", recording),
-        ("lesson", lesson),
-        ("challenge", challenge),
-        ("copy", copy),
-        ("lab", lab),
-    ];
+    let trips: [(&str, Trip); 4] =
+        [("recording", recording), ("lesson", lesson), ("challenge", challenge), ("copy", copy)];
     let mut routes: Vec<_> = trips.iter().map(|trip| vec![*trip]).collect();
     for first in trips {
         // Only a recording and a copy can be copied.
@@ -180,12 +167,11 @@ fn home_opens_the_default_cluster_if_the_page_was_loaded_with_a_lesson() {
 
 #[test]
 fn leaving_an_unsaved_copy_asks_first() {
-    let exits: [Msg; 5] = [
+    let exits: [Msg; 4] = [
         PlayerMsg::GoHome.into(),
         PlayerMsg::Open(OtherRun::Recording(Vec::new())).into(),
         PlayerMsg::Copy(Vec::new()).into(),
         Msg::Navigate("?cluster=lesson&lesson=partition".to_owned()),
-        LabMsg::Open(None).into(),
     ];
     for exit in exits {
         let mut model = own_cluster(true);

@@ -10,8 +10,7 @@ use types::settings::Settings;
 use crate::{
     Effect, Model, Page,
     features::{
-        challenges::ChallengeMsg, lab::LabMsg, lessons::LessonMsg, search::SearchMsg,
-        settings::LifecycleMsg,
+        challenges::ChallengeMsg, lessons::LessonMsg, search::SearchMsg, settings::LifecycleMsg,
     },
     run::{
         DeferredAction, Phase, Session, Storage,
@@ -35,9 +34,6 @@ impl Model {
         let symptom = setup.symptom.clone();
         self.request(Effect::StartWorker);
         self.requests.extend(symptom.map(|text| SearchMsg::Lookup(text).into()));
-        if self.session.shows_lab() {
-            self.request(LabMsg::Toggled);
-        }
     }
 
     /// The role with which the conductor's worker is started. See `Setup::worker_role`.

@@ -23,7 +23,7 @@ use crate::{
     Effect, Event, Page,
     features::{
         challenges::ChallengeMsg, embed::HostMsg, finder::FinderMsg, inspector::InspectorMsg,
-        lab::LabMsg, request::Request, settings::appearance::Appearance,
+        request::Request, settings::appearance::Appearance,
     },
     model::reload::Reload,
     run::{Phase, Session, notices::PageNotice, setup::Setup},
@@ -69,7 +69,6 @@ impl Model {
         self.finish_restore();
         self.autosave_challenge();
         self.request(ChallengeMsg::Sync);
-        self.request(LabMsg::Sync);
         self.request(HostMsg::Sync);
         self.drain_requests();
         std::mem::take(&mut self.page.session.effects)
@@ -105,9 +104,6 @@ impl Model {
             Event::ConductorExited(error) => self.on_worker_exit(error),
             Event::Download(problem) => session.download_problem = problem,
             Event::Unreadable(reason) => session.notify(PageNotice::Unreadable(reason)),
-            Event::Lab(Ok(replies)) => self.on_lab_replies(replies),
-            Event::Lab(Err(error)) => self.request(LabMsg::Failed(error.to_string())),
-            Event::LabTimeout(reply_count) => self.request(LabMsg::TimedOut(reply_count)),
             Event::Finder(answer) => self.request(FinderMsg::Answered(Box::new(answer))),
             Event::Lesson(message) => self.on_lesson_message(message),
             Event::Host(message) => self.request(HostMsg::Request(message)),

@@ -9,7 +9,7 @@ use frames::action::Action;
 
 impl Model {
     pub(super) fn perform(&mut self, request: Request) {
-        let Page { session, overlay, real_ms, .. } = &mut self.page;
+        let Page { session, overlay, .. } = &mut self.page;
         match request {
             Request::Effect(effect) => session.effects.push(effect),
             Request::Msg(msg) => self.dispatch(msg),
@@ -42,8 +42,6 @@ impl Model {
             Request::CloseSteps => session.close_steps(),
             Request::StopPlaying => session.stop_playing(),
             Request::StayPaused => session.set_resumes(false),
-            Request::EnterLab => session.enter_lab(),
-            Request::PlayKeyMoments => session.play_key_moments(*real_ms),
             Request::SetVisible(is_visible) => session.set_visible(is_visible),
             Request::HostLink(id, at) => session.request_host_link(id, at),
             Request::UrlAppearance(lang, theme) => session.update_url_appearance(lang, theme),
@@ -74,16 +72,13 @@ impl Model {
             match overlay {
                 // One click can lead to several actions.
                 Some(Overlay::InThePast(actions)) => actions.push(action),
-                _ if session.trace().is_some() => {}
                 _ => *overlay = Some(Overlay::InThePast(vec![action])),
             }
             return;
         }
 
         // The disks must be read from the present, and before the action reaches them.
-        if session.trace().is_none() {
-            session.go_live();
-        }
+        session.go_live();
         if purpose == Purpose::Act {
             self.request(WhyMsg::Close);
         }

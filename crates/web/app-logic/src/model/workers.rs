@@ -1,19 +1,17 @@
-//! Handles messages from the lesson worker and from the lab worker.
+//! Handles messages from the lesson worker.
 
 use std::rc::Rc;
 
-use lab_protocol::FromLab;
 use protocol::{
-    FromConductor, Notice,
+    Notice,
     lesson::{FromLesson, GoalResult, LessonView, StepState},
 };
 
 use crate::{
-    Effect, Model,
+    Model,
     features::{
         challenges::ChallengeMsg,
         embed::HostMsg,
-        lab::LabMsg,
         lessons::{LessonMsg, course::CourseMsg},
     },
     run::notices::PageNotice,
@@ -62,41 +60,5 @@ impl Model {
         });
         session.startup.is_ready = view.state != StepState::Preparing;
         self.request(LessonMsg::Show(Rc::new(view)));
-    }
-
-    pub(super) fn on_lab_replies(&mut self, replies: Vec<FromLab>) {
-        self.request(LabMsg::Replied);
-        for reply in replies {
-            match reply {
-                FromLab::View(view) => self.request(LabMsg::View(Rc::from(view))),
-                FromLab::Watch(watch, result) => {
-                    self.request(LabMsg::Staged(watch.run, watch.server));
-                    self.page.session.open_trace(watch, *result, self.page.real_ms);
-                }
-                FromLab::Conductor(response) => self.on_trace_response(*response),
-                FromLab::Close => self.request(LabMsg::Unstaged),
-                FromLab::Save { name, bytes } => self.request(Effect::Save { name, bytes }),
-                FromLab::Remember(choices) => self.request(Effect::StoreLabChoices(choices)),
-            }
-            self.drain_requests();
-        }
-    }
-
-    /// The lab worker answers in place of the conductor. One worker serves all runs, so a response
-    /// may belong to a run that is already closed.
-    fn on_trace_response(&mut self, response: FromConductor) {
-        let Some(first) = self.session.trace().map(|trace| trace.request_id) else {
-            return;
-        };
-        match response {
-            FromConductor::Replay { id, result } if id >= first => self.on_job_result(id, result),
-            FromConductor::Acted { id, result } if id >= first => {
-                if result.is_ok() {
-                    self.page.session.reload_trace();
-                }
-                self.on_action_result(id, result.map(drop));
-            }
-            _ => {}
-        }
     }
 }

@@ -5,19 +5,21 @@ use crate::{
     run::{Session, queries::Purpose},
 };
 use frames::action::Action;
-use lab_protocol::{StageRequest, ToLab};
 use protocol::{Goal, ReplayJob, RequestId, ToConductor, lesson::ToLesson};
 use types::{settings::TABLE, store::ReadMode, time::VirtualTime};
 
 impl Session {
+    /// Whether an action takes effect at the displayed moment.
+    pub fn can_act(&self) -> bool {
+        self.is_present() || self.shows_state_before_reload()
+    }
+
     /// Sends an action. The caller has checked [`Session::can_act`].
     pub(crate) fn act(&mut self, action: Action, purpose: Purpose) {
-        if self.trace().is_none() {
-            self.record_action(&action);
-        }
+        self.record_action(&action);
         let id = self.queries.add(purpose);
         self.pending.add(id, action.clone());
-        self.send_to_displayed_run(ToConductor::Act { id, action: action.clone() });
+        self.send(ToConductor::Act { id, action: action.clone() });
         if self.setup.lesson.is_some() {
             self.effects.push(Effect::Lesson(Box::new(ToLesson::Acted(action))));
         }
@@ -33,17 +35,6 @@ impl Session {
         }
         if let Action::Set { name, value } = action {
             self.update_url_setting(name, *value);
-        }
-    }
-
-    /// Sends a message to the conductor, or to the lab worker if a student's run is displayed.
-    pub(super) fn send_to_displayed_run(&mut self, message: ToConductor) {
-        match self.trace() {
-            Some(trace) => {
-                let request = StageRequest::Conductor(Box::new(message));
-                self.effects.push(Effect::Lab(ToLab::Stage(trace.number, request)));
-            }
-            None => self.send(message),
         }
     }
 

@@ -1,8 +1,6 @@
 //! The outputs of [`Model::update`](crate::Model::update).
 
 use i18n::Lang;
-use js_sys::Object;
-use lab_protocol::ToLab;
 use protocol::{ClusterName, RequestId, ToConductor, lesson::ToLesson};
 use symptoms::Question;
 
@@ -25,15 +23,6 @@ pub enum Effect {
     StopLessonWorker,
     /// Send a query to the symptom finder.
     Finder(Question),
-    /// Send a request to the lab worker.
-    Lab(ToLab),
-    /// Pass this `File` to the lab worker.
-    LabFile(Object),
-    /// Schedule an `Event::LabTimeout` with this reply count, for when the lab worker's reply is
-    /// overdue.
-    StartLabTimer(u32),
-    /// Terminate the lab worker. The next request starts a new one.
-    StopLabWorker,
     /// Export a part of the page as an image.
     Picture(Picture),
     /// Schedule an `Event::AdvancePlayback` for the next playback step.
@@ -67,8 +56,6 @@ pub enum Effect {
     /// Save the text of a file in local storage, to be loaded as
     /// [`LOCAL_FILE_URL`](crate::run::url::LOCAL_FILE_URL).
     StoreFile(String),
-    /// Store the choice of tests in *Run your own Raft*.
-    StoreLabChoices(String),
     /// Replace the page's URL without reloading.
     ReplaceUrl(String),
     /// Save a file.

@@ -31,7 +31,7 @@ impl Purpose {
 impl Session {
     pub(crate) fn start_job(&mut self, purpose: Purpose, job: ReplayJob) -> RequestId {
         let id = self.queries.add(purpose);
-        self.send_to_displayed_run(ToConductor::Replay { id, job });
+        self.send(ToConductor::Replay { id, job });
         id
     }
 

@@ -40,7 +40,6 @@ impl Session {
         if self.phase == Phase::Opening {
             self.phase = Phase::Open;
         }
-        self.pause_behind_lab();
         if self.is_present() {
             self.ensure_selection();
         }
@@ -60,11 +59,9 @@ impl Session {
     /// Replaces the conductor's worker. Whatever it was asked is lost.
     pub(crate) fn restart_worker(&mut self) {
         self.phase = Phase::Booting;
-        if self.trace().is_none() {
-            self.queries.pending.clear();
-            self.replace_player(None);
-            self.changes.push(SessionChange::Live);
-        }
+        self.queries.pending.clear();
+        self.replace_player(None);
+        self.changes.push(SessionChange::Live);
         self.pending = Pending::default();
         self.effects.push(Effect::StartWorker);
     }

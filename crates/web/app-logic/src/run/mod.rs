@@ -23,7 +23,6 @@ use crate::{
 
 mod actions;
 mod admin;
-mod capability;
 mod challenge;
 pub(crate) mod effect;
 pub mod history;
@@ -47,13 +46,11 @@ mod startup;
 mod storage;
 pub mod theme;
 mod time;
-mod trace;
 pub mod url;
 mod wait;
 mod waypoints;
 
 pub use self::{
-    capability::Capability,
     phase::Phase,
     player::Player,
     recording::{Recording, Source},
@@ -61,7 +58,6 @@ pub use self::{
     shared_view::SharedView,
     startup::Startup,
     storage::Storage,
-    trace::{TracePlayer, TraceRun},
     wait::{DownloadProblem, DownloadProblemKind},
     waypoints::{Waypoint, WaypointPosition, WaypointText},
 };
@@ -81,8 +77,6 @@ pub enum Displayed {
     Recorded(Player),
     /// A lesson, a challenge or a copy. It is a cluster of its own, in memory.
     Sandbox(Sandbox),
-    /// *Run your own Raft*.
-    Trace(TracePlayer),
 }
 
 /// What is known about a run, up to its newest frame.
@@ -114,8 +108,6 @@ pub(crate) enum SessionChange {
     Panel(Panel),
     /// The replay worker has been terminated, so its jobs will not be answered.
     JobsCanceled,
-    /// *Run your own Raft* has been opened or closed.
-    Lab,
 }
 
 /// The cluster that the conductor runs, and what the page displays instead of it or on top of it.
@@ -146,9 +138,7 @@ pub struct Session {
 impl Session {
     /// The session of a page that has just loaded.
     pub fn new(setup: Setup) -> Self {
-        let displayed = if setup.lab {
-            Displayed::Trace(TracePlayer::default())
-        } else if setup.is_sandbox() {
+        let displayed = if setup.is_sandbox() {
             Displayed::Sandbox(Sandbox::default())
         } else {
             Displayed::Live
@@ -172,8 +162,7 @@ impl Session {
         match &self.displayed {
             Displayed::Live => None,
             Displayed::Recorded(player) => Some(player),
-            Displayed::Sandbox(Sandbox { player, .. })
-            | Displayed::Trace(TracePlayer { player, .. }) => player.as_ref(),
+            Displayed::Sandbox(Sandbox { player, .. }) => player.as_ref(),
         }
     }
 
@@ -181,16 +170,14 @@ impl Session {
         match &mut self.displayed {
             Displayed::Live => None,
             Displayed::Recorded(player) => Some(player),
-            Displayed::Sandbox(Sandbox { player, .. })
-            | Displayed::Trace(TracePlayer { player, .. }) => player.as_mut(),
+            Displayed::Sandbox(Sandbox { player, .. }) => player.as_mut(),
         }
     }
 
     /// Opens, replaces or closes the player, and returns the previous one.
     pub(crate) fn replace_player(&mut self, new: Option<Player>) -> Option<Player> {
         match &mut self.displayed {
-            Displayed::Sandbox(Sandbox { player, .. })
-            | Displayed::Trace(TracePlayer { player, .. }) => std::mem::replace(player, new),
+            Displayed::Sandbox(Sandbox { player, .. }) => std::mem::replace(player, new),
             displayed => {
                 match std::mem::replace(displayed, new.map_or(Displayed::Live, Displayed::Recorded))
                 {
@@ -215,9 +202,9 @@ impl Session {
         self.player().is_none()
     }
 
-    /// Whether there is a run to display. A student's trace needs no conductor.
+    /// Whether the conductor has opened its cluster.
     pub fn is_open(&self) -> bool {
-        self.phase == Phase::Open || self.trace().is_some()
+        self.phase == Phase::Open
     }
 
     fn displayed_run(&self) -> &RunState {

@@ -50,6 +50,8 @@ pub enum PageNotice {
     File(String),
     /// A file was not read because of its size.
     FileTooLarge { max_mb: u32 },
+    /// The file with this name is neither a recording nor a scenario.
+    UnknownFile(String),
     /// The `allow` parameter forbids the action.
     NotAllowed,
 }

@@ -21,9 +21,7 @@ impl Session {
             // An embed has exactly one run, and the replay of its challenge.
             return self.notify(PageNotice::NotAllowed);
         }
-        if !source.is_derived()
-            && matches!(self.displayed, Displayed::Sandbox(_) | Displayed::Trace(_))
-        {
+        if !source.is_derived() && matches!(self.displayed, Displayed::Sandbox(_)) {
             self.go_home();
         }
         if self.phase != Phase::Open || self.live.newest.is_none() {
@@ -66,7 +64,7 @@ impl Session {
     }
 
     /// Opens the player at the recording's moment of interest.
-    pub(super) fn show_recording(&mut self, source: Source, mut result: ReplayResult) {
+    fn show_recording(&mut self, source: Source, mut result: ReplayResult) {
         let opening_frame = result.frame.take();
         let selection = self.recording().map_or(self.selected, |shown| shown.cluster_selection);
         let Some(mut recording) = Recording::new(source, result, selection) else {

@@ -255,7 +255,7 @@ impl Setup {
                 self.errors.push(SetupError::Requires(name, needed));
             }
         }
-        let others = ["bug", "lab", "test"].into_iter();
+        let others = ["bug", "test"].into_iter();
         let others = others.filter(|other| names.iter().any(|name| name == other));
         self.errors.extend(others.map(SetupError::NotEmbedded));
     }

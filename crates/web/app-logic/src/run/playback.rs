@@ -1,7 +1,5 @@
 //! Plays a run: from waypoint to waypoint, with time to read each one.
 
-use std::ops::Range;
-
 use frames::Pace;
 use protocol::{Goal, Run};
 use types::time::VirtualTime;
@@ -71,10 +69,7 @@ impl Session {
     pub(crate) fn play_or_pause(&mut self, real_ms: f64) {
         if self.is_playing() {
             self.stop_playing();
-        } else if self
-            .player()
-            .is_some_and(|player| player.recording.is_some() || player.has_steps())
-        {
+        } else if self.player().is_some_and(Player::is_playback) {
             self.play(real_ms);
         } else if self.is_present() {
             self.run(if self.is_running() { Run::Pause } else { Run::Play });
@@ -86,7 +81,7 @@ impl Session {
 
     /// Plays from the displayed moment, or from the start if that moment is the end.
     pub(crate) fn play(&mut self, real_ms: f64) {
-        let end = self.newest_frame().filter(|_| !self.is_trace_live()).map(|newest| newest.now);
+        let end = self.newest_frame().map(|newest| newest.now);
         let Some(player) = self.player_mut() else {
             return;
         };
@@ -107,16 +102,6 @@ impl Session {
         }
     }
 
-    /// Plays a part of the displayed run.
-    pub(crate) fn play_period(&mut self, period: Range<VirtualTime>, real_ms: f64) {
-        self.seek(Goal::Time(period.start), None);
-        if let Some(player) = self.player_mut() {
-            player.until = Some(period.end);
-            player.playing =
-                Some(Playing { last_ms: real_ms, reading_until_ms: real_ms, is_scheduled: false });
-        }
-    }
-
     pub(super) fn schedule_playback(&mut self) {
         if let Some(Player { playing: Some(playing), .. }) = self.player_mut()
             && !std::mem::replace(&mut playing.is_scheduled, true)
@@ -127,8 +112,7 @@ impl Session {
 
     /// Advances by the real time that has passed since the previous step.
     pub(crate) fn advance_playback(&mut self, real_ms: f64) {
-        let end = self.newest_frame().filter(|_| !self.is_trace_live()).map(|newest| newest.now);
-        let is_trace = self.trace().is_some();
+        let end = self.newest_frame().map(|newest| newest.now);
         let Some(player) = self.player_mut() else {
             return;
         };
@@ -157,14 +141,10 @@ impl Session {
         // The automatic speed holds only until the next event, which may send a message.
         let next_event =
             pace.next_event.filter(|at| player.speed == Speed::Auto && *at > player.frame.now);
-        for limit in [player.until.or(end), next_event].into_iter().flatten() {
+        for limit in [end, next_event].into_iter().flatten() {
             next = next.min(limit);
         }
-        // A trace's messages take no time, so show them one by one below real-time speed.
-        self.seek(
-            if is_trace && permille < 1_000 { Goal::Toward(next) } else { Goal::Time(next) },
-            None,
-        );
+        self.seek(Goal::Time(next), None);
     }
 
     fn advance_toward_waypoint(&mut self, index: usize, next: VirtualTime, real_ms: f64) {

@@ -26,8 +26,6 @@ pub struct Player {
     pub(super) cursor: Option<Cursor>,
     /// `None` while paused.
     pub(crate) playing: Option<Playing>,
-    /// The time at which playing stops, or `None` for the end of the run.
-    pub(super) until: Option<VirtualTime>,
     pub(crate) speed: Speed,
     /// Whether the cluster continues when the player closes.
     pub(crate) resumes: bool,
@@ -58,7 +56,6 @@ impl Player {
             steps: Vec::new(),
             cursor: None,
             playing: None,
-            until: None,
             speed: Speed::Auto,
             resumes,
             pending_seek: None,
@@ -84,7 +81,7 @@ impl Player {
 
     /// Whether *Play* and the speed apply to the player instead of the cluster.
     pub(crate) const fn is_playback(&self) -> bool {
-        self.recording.is_some() || self.has_steps() || self.until.is_some()
+        self.recording.is_some() || self.has_steps()
     }
 
     /// The waypoint that the run is at or is moving toward. Steps describe only their own moments,

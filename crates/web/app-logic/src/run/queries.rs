@@ -68,8 +68,6 @@ pub enum Purpose {
     OpenRun,
     /// To fast-forward through a script.
     Script,
-    /// To reload the frames of a run after the user has changed it.
-    ReloadFrames,
     /// To create a share link for the displayed time.
     Share,
     /// To save a challenge's run so that it survives a page reload.

@@ -11,7 +11,7 @@ use types::{id::StoreId, time::VirtualTime};
 
 use crate::{
     cluster::stalls::Stalls,
-    run::{RunState, Session, TraceRun, Waypoint, history::History},
+    run::{RunState, Session, Waypoint, history::History},
 };
 
 #[derive(Debug, Clone, PartialEq)]
@@ -47,8 +47,6 @@ pub enum Source {
     WithoutBug(Option<Box<CorrectRun>>),
     /// *Crash here*, with the waypoints of the crash and the restart.
     Crash(Vec<Waypoint>),
-    /// A run of a student's own Raft.
-    Trace(TraceRun),
 }
 
 impl Source {
@@ -102,7 +100,6 @@ impl Recording {
                 Waypoint::all_of_correct_run(outcome.as_deref()?, newest.now)
             }
             Source::Shared => Waypoint::all_of_history(&history, newest.now),
-            Source::Trace(_) => Vec::new(),
         };
         let last_waypoint = waypoints.len().saturating_sub(1);
         let first_waypoint = match &source {

@@ -55,7 +55,6 @@ impl Session {
     fn park(&mut self) -> Option<Box<Home>> {
         let resumes = self.resumes_at_home();
         self.set_resumes(false);
-        self.leave_lab_paused();
         self.go_live();
         if self.phase != Phase::Open {
             return None;
@@ -68,18 +67,13 @@ impl Session {
 
     /// Whether the cluster runs when the user returns to it.
     pub(crate) fn resumes_at_home(&self) -> bool {
-        match (&self.displayed, self.player()) {
-            (Displayed::Trace(lab), _) => lab.resumes,
-            (_, Some(player)) => player.resumes,
-            (_, None) => self.is_running(),
-        }
+        self.player().map_or(self.is_running(), |player| player.resumes)
     }
 
     /// Returns to the present of the user's own cluster.
     pub(crate) fn go_home(&mut self) {
         match &mut self.displayed {
             Displayed::Live | Displayed::Recorded(_) => self.go_live(),
-            Displayed::Trace(_) => self.leave_lab(),
             Displayed::Sandbox(sandbox) => {
                 let home = sandbox.home.take();
                 self.leave_sandbox(home);

@@ -9,7 +9,7 @@ use protocol::{
 use types::{id::RegionId, time::VirtualTime};
 
 use crate::run::{
-    Player, Session, SessionChange, Source,
+    Player, Session, SessionChange,
     notices::PageNotice,
     player::{Cursor, Seek},
     queries::Purpose,
@@ -94,10 +94,7 @@ impl Session {
         player.pending_seek = None;
         let next = player.next_seek.take();
         match result {
-            Ok(ReplayResult { frame: Some(frame), violation, .. }) => {
-                self.on_trace_frame(&frame, violation);
-                self.show_frame(*frame);
-            }
+            Ok(ReplayResult { frame: Some(frame), .. }) => self.show_frame(*frame),
             Ok(_) => {}
             Err(ReplayError::NotFound { .. }) if next.is_some() => {}
             Err(error) => return self.on_seek_failed(error),
@@ -130,14 +127,11 @@ impl Session {
         let Some(newest) = self.newest_frame().cloned() else {
             return;
         };
-        let is_growing = self.is_trace_live();
         let Some(player) = self.player_mut() else {
             return;
         };
-        let has_ended = frame.now >= player.until.unwrap_or(newest.now) && !is_growing;
-        if has_ended && player.narrated_target().is_none() {
+        if frame.now >= newest.now && player.narrated_target().is_none() {
             player.playing = None;
-            player.until.take_if(|_| player.recording.is_some());
         }
         frame.pace = Pace {
             running: player.playing.is_some(),
@@ -193,10 +187,7 @@ impl Session {
         };
         self.changes.push(SessionChange::Live);
         if let Some(recording) = player.recording {
-            match recording.source {
-                Source::Trace(trace) => self.drop_requests_since(trace.request_id),
-                _ => self.send(ToConductor::EndWatch),
-            }
+            self.send(ToConductor::EndWatch);
             self.selected = recording.cluster_selection;
             self.ensure_selection();
             self.changes.push(SessionChange::Run);

@@ -69,12 +69,8 @@ pub struct Setup {
     pub symptom: Option<String>,
     /// The name of the injected bug to demonstrate. Cleared once its run opens.
     pub bug: Option<String>,
-    /// Whether the page shows *Run your own Raft* instead of the cluster.
-    pub lab: bool,
     /// Whether to show the submission checker, which runs no cluster.
     pub submissions: bool,
-    /// Whether *Run your own Raft* starts with its lesson.
-    pub lab_lesson: bool,
     /// Errors found in the URL.
     pub errors: Vec<SetupError>,
 }
@@ -138,8 +134,8 @@ impl Default for Setup {
 /// The cluster to open if the URL names none.
 pub const DEFAULT_CLUSTER: &str = "default";
 /// Parameters that are neither settings nor embed options.
-const PAGE_PARAMETERS: [&str; 9] =
-    ["bug", "cluster", "embed", "hooks", "new", "lab", "take_over", "test", "welcome"];
+const PAGE_PARAMETERS: [&str; 8] =
+    ["bug", "cluster", "embed", "hooks", "new", "take_over", "test", "welcome"];
 
 /// What the error for an invalid `bug` parameter suggests.
 const BUG_EXAMPLE: &str = "commit_quorum_too_small, …";
@@ -170,9 +166,7 @@ impl Setup {
             test: None,
             symptom: None,
             bug: None,
-            lab: false,
             submissions: false,
-            lab_lesson: false,
             errors: Vec::new(),
         }
     }
@@ -224,8 +218,6 @@ impl Setup {
                 "path" => setup.path = setup.parse(&name, &text, parse_position, "1, 2, …"),
                 "test" => setup.test = Some(truncate(&text, 80)),
                 "bug" => setup.bug = setup.parse(&name, &text, parse_bug_name, BUG_EXAMPLE),
-                "lab" if text == "lesson" => (setup.lab, setup.lab_lesson) = (true, true),
-                "lab" => setup.lab = setup.parse_flag(&name, &text),
                 "view" if text == "submissions" => setup.submissions = true,
                 "new" => setup.is_new = setup.parse_flag(&name, &text),
                 "take_over" => setup.take_over = setup.parse_flag(&name, &text),
@@ -375,7 +367,6 @@ impl Setup {
     #[must_use]
     pub fn url(&self, cluster: &ClusterName, settings: Settings) -> String {
         let mut text = url(cluster.as_str(), settings);
-        let lab = if self.lab_lesson { "lesson" } else { "1" };
         let allow = self.options.allow_parameter();
         let show = self.options.show_parameter();
         let parameters = [
@@ -384,7 +375,6 @@ impl Setup {
             ("lang", self.lang.map(Lang::tag)),
             ("theme", self.theme.map(Theme::name)),
             ("hooks", self.hooks.then_some("1")),
-            ("lab", self.lab.then_some(lab)),
             ("allow", allow.as_deref()),
             ("show", show.as_deref()),
         ];
@@ -414,7 +404,7 @@ impl Setup {
 
     fn url_with_default_settings(&self, name: &str) -> String {
         let cluster = parse_cluster_name(name).unwrap_or_else(|_| self.named.clone());
-        Self { lab: false, ..self.without_challenge() }.url(&cluster, default_settings())
+        self.without_challenge().url(&cluster, default_settings())
     }
 
     /// The settings in the URL that differ from `in_force`, with their values from the URL.

@@ -46,9 +46,7 @@ impl Speed {
     #[must_use]
     pub const fn permille(self, pace: &Pace) -> u32 {
         match self {
-            Self::Auto if pace.auto_permille > 0 => pace.auto_permille,
-            // The frames of a student's servers have no automatic speed.
-            Self::Auto => 100,
+            Self::Auto => pace.auto_permille,
             Self::Fixed(permille) => permille,
         }
     }

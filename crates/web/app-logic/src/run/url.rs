@@ -162,6 +162,15 @@ impl Setup {
         self.lesson_url(Some(lesson)) + &path_parameter(path)
     }
 
+    /// The URL of *Run your own Raft*. That page reads the saved language and theme itself, so only
+    /// those that this page's URL names are passed on.
+    #[must_use]
+    pub fn lab_url(&self) -> String {
+        let parameters = url_param("lang", self.lang.map(Lang::tag))
+            + &url_param("theme", self.theme.map(Theme::name));
+        format!("lab/{}", parameters.replacen('&', "?", 1))
+    }
+
     /// Whether the URL's scenario initializes the page's own cluster. Otherwise it is played as a
     /// recording and the cluster is unchanged.
     #[must_use]
@@ -172,6 +181,12 @@ impl Setup {
     /// Whether the URL names a lesson, a challenge or a copy instead of a cluster of the user.
     pub fn is_sandbox(&self) -> bool {
         !self.embed && (self.lesson.is_some() || self.is_scenario_live() || self.cluster.is_copy())
+    }
+
+    /// Whether the user may continue in a copy, which has neither the text of a lesson nor the goal
+    /// of a challenge.
+    pub const fn allows_copy(&self) -> bool {
+        self.lesson.is_none() && self.options.goal.is_none()
     }
 
     /// The URL that opens the challenge in `file`.

@@ -16,7 +16,7 @@ static ZH: LazyLock<String> = LazyLock::new(|| read_texts(Lang::Zh));
 
 /// The Fluent files of all features.
 fn read_texts(lang: Lang) -> String {
-    read_files(&format!("../app/src/**/{}.ftl", lang.tag()))
+    read_files(&format!("../*/src/**/{}.ftl", lang.tag()))
 }
 
 fn read_files(pattern: &str) -> String {
@@ -87,7 +87,7 @@ fn both_languages_use_same_variables() {
 }
 
 /// The source directories that reference locale keys.
-const SOURCE_DIRS: [&str; 4] = ["../lab-worker/src", "../lab-protocol/src", "src", "../app/src"];
+const SOURCE_DIRS: [&str; 3] = ["src", "../app/src", "../ui/src"];
 
 /// The locale keys of all terms that need an explanation: fields, columns, roles, messages and
 /// settings.

@@ -244,8 +244,6 @@ pub fn describe_misuse(misuse: &Misuse) -> Message {
             max = max.to_string()
         ),
         Misuse::Setting(error) => describe_setting_error(error),
-        Misuse::OwnServers => message!("misuse-own-servers"),
-        Misuse::RunEnded => message!("misuse-run-ended"),
         Misuse::FixedMembership => message!("misuse-fixed-membership"),
         Misuse::NamesNewIds => message!("misuse-names-new-ids"),
         Misuse::BadVoters => message!("misuse-bad-voters"),
@@ -514,32 +512,13 @@ pub fn describe_link_change(blocked: &[Way], unblocked: &[Way]) -> Message {
     match blocked {
         [] if are_scheduler_links(unblocked) => message!("done-join-scheduler"),
         blocked if are_scheduler_links(blocked) => message!("done-cut-scheduler"),
-        blocked => describe_student_cluster_links(blocked),
-    }
-}
-
-/// Like [`describe_link_change`], but for a student's cluster, where id 0 is a regular server
-/// rather than the scheduler.
-#[must_use]
-pub fn describe_student_cluster_links(blocked: &[Way]) -> Message {
-    let way = |(from, to): &Way| format!("{from} → {to}");
-    let ways: Vec<String> = blocked.iter().map(way).collect();
-    match blocked {
         [] => message!("done-unblock"),
-        _ => message!("done-block", ways = ways.join(", ")),
+        blocked => {
+            let ways: Vec<String> =
+                blocked.iter().map(|(from, to)| format!("{from} → {to}")).collect();
+            message!("done-block", ways = ways.join(", "))
+        }
     }
-}
-
-/// Like [`describe_action`], but for a student's cluster, where id 0 is a regular server rather
-/// than the scheduler.
-#[must_use]
-pub fn describe_student_cluster_action(action: &Action) -> Message {
-    let mut sentence = describe_action(action);
-    let stores = sentence.args.iter_mut().filter(|(name, _)| *name == "store");
-    for ((_, name), store) in stores.zip(action.store()) {
-        *name = store.to_string().into();
-    }
-    sentence
 }
 
 /// Describes a user action on a message.

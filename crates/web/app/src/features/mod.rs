@@ -14,7 +14,6 @@ pub mod finder;
 pub mod glossary;
 pub mod guide;
 pub mod inspector;
-pub mod lab;
 pub mod lessons;
 pub mod logs;
 pub mod map;

@@ -1,14 +1,12 @@
 //! Keeps the keyboard focus on the page when a change of the model removes the focused control.
 
 use gloo_timers::callback::Timeout;
+use ui::browser;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement};
 use yew::prelude::*;
 
-use crate::{
-    hooks::{use_shared_model, use_window_event},
-    platform::browser,
-};
+use crate::hooks::{use_shared_model, use_window_event};
 
 /// The controls that can take the focus, best first. One of them exists in every mode.
 const FALLBACKS: [&str; 4] = ["player-next", "lesson-next", "transport-play", "settings-open"];

@@ -2,9 +2,8 @@
 
 use std::str::FromStr;
 
+use ui::storage;
 use yew::prelude::*;
-
-use crate::platform::storage;
 
 /// Like `use_state`, but the value is saved in local storage under `key`. Returns the value and its
 /// setter.

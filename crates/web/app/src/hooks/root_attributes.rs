@@ -1,10 +1,11 @@
 //! Mirrors the model in attributes of `<html>`, for the stylesheets, the scripts and the tests.
 
 use app_logic::{Page, text::variants};
+use ui::browser;
 use yew::prelude::*;
 
 use super::use_selector;
-use crate::{platform::browser, route::Route};
+use crate::route::Route;
 
 /// Keeps the attributes of `<html>` up to date, and removes the loading screen.
 #[hook]

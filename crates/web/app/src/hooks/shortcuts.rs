@@ -1,12 +1,12 @@
 //! The global keyboard shortcuts.
 
 use app_logic::commands::shortcuts::{self, Focus, KeyPress};
+use ui::browser;
 use wasm_bindgen::JsCast;
 use web_sys::HtmlElement;
 use yew::prelude::*;
 
 use super::{use_dispatch, use_shared_model, use_window_event};
-use crate::platform::browser;
 
 /// Runs the shortcut for each key press that no control has handled.
 #[hook]

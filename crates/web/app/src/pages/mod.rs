@@ -1,4 +1,4 @@
-//! The layouts that arrange several features. A feature that is a page of its own, such as the lab,
+//! The layouts that arrange several features. A feature that is a page of its own, such as a figure,
 //! has its layout in its directory.
 
 mod cluster_area;

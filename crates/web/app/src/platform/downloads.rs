@@ -2,10 +2,9 @@
 
 use app_logic::run::DownloadProblem;
 use gloo_events::EventListener;
+use ui::browser::{property, window};
 use web_sys::Event;
 use yew::Callback;
-
-use super::browser::{property, window};
 
 /// Passes the current problem to `receiver`, and then each change.
 pub fn subscribe(receiver: Callback<Option<DownloadProblem>>) -> EventListener {

@@ -1,19 +1,12 @@
 //! Fetches, reads and saves files.
 
-use app_logic::{
-    Msg,
-    features::{lab::LabMsg, playback::PlayerMsg},
-    run::notices::PageNotice,
-};
-use gloo_timers::callback::Timeout;
-use js_sys::{Array, Promise, Uint8Array};
+use app_logic::{Msg, features::playback::PlayerMsg, run::notices::PageNotice};
+use js_sys::{Promise, Uint8Array};
 use protocol::{OtherRun, scenario::MAX_FILE_BYTES};
+use ui::browser;
 use wasm_bindgen::prelude::*;
 use wasm_bindgen_futures::JsFuture;
-use web_sys::{Blob, Event, File, FileList, HtmlAnchorElement, HtmlInputElement, Response, Url};
-use yew::TargetCast;
-
-use super::browser;
+use web_sys::{Blob, File, Response};
 
 /// Maximum size of any file that the page opens, in megabytes. `www/embed.js` has the same limit.
 pub const MAX_MEGABYTES: u32 = 100;
@@ -25,9 +18,6 @@ const MAX_TEXT_BYTES: usize = MAX_FILE_BYTES + 4;
 
 /// The bytes at the start of a recording file.
 const RECORDING_MAGIC: &[u8] = b"RPrc";
-
-/// How long the browser has to start a download, in milliseconds.
-const DOWNLOAD_TIMEOUT_MS: u32 = 60_000;
 
 #[wasm_bindgen]
 extern "C" {
@@ -118,9 +108,11 @@ async fn read_recording(file: &Blob) -> Result<Option<Vec<u8>>, JsValue> {
     read_bytes(file).await.map(Some)
 }
 
-/// Returns the message that opens `file`. The lab worker receives whatever is neither a recording
-/// nor a scenario, and explains what is wrong with it.
+/// Returns the message that opens `file` as a recording or a scenario.
 pub async fn open(file: File) -> Msg {
+    if is_too_large(&file) {
+        return Msg::Notify(Box::new(PageNotice::FileTooLarge { max_mb: MAX_MEGABYTES }));
+    }
     if let Ok(Some(recording)) = read_recording(&file).await {
         return PlayerMsg::Open(OtherRun::Recording(recording)).into();
     }
@@ -129,58 +121,5 @@ pub async fn open(file: File) -> Msg {
     {
         return PlayerMsg::OpenFile(scenario).into();
     }
-    open_in_lab(file)
-}
-
-/// Returns the message that passes `file` to the lab worker, unless it is too large.
-#[must_use]
-pub fn open_in_lab(file: File) -> Msg {
-    if is_too_large(&file) {
-        return Msg::Notify(Box::new(PageNotice::FileTooLarge { max_mb: MAX_MEGABYTES }));
-    }
-    LabMsg::Open(Some(file.into())).into()
-}
-
-/// Takes the files from the file input of a `change` event. The input is cleared, because choosing
-/// a rebuilt file with the same name would otherwise fire no event.
-#[must_use]
-pub fn take_chosen(event: &Event) -> Vec<File> {
-    let input: HtmlInputElement = event.target_unchecked_into();
-    let files = to_vec(input.files());
-    input.set_value("");
-    files
-}
-
-/// Copies a live list of files.
-#[must_use]
-pub fn to_vec(list: Option<FileList>) -> Vec<File> {
-    let Some(list) = list else { return Vec::new() };
-    (0..list.length()).filter_map(|index| list.get(index)).collect()
-}
-
-/// Saves `bytes` as a file.
-///
-/// # Errors
-///
-/// Returns the browser's error, for example in a frame that may not download.
-pub fn download_bytes(name: &str, bytes: &[u8]) -> Result<(), JsValue> {
-    let options = web_sys::BlobPropertyBag::new();
-    options.set_type("application/octet-stream");
-    let parts = Array::of1(&Uint8Array::from(bytes));
-    download_blob(name, &Blob::new_with_u8_array_sequence_and_options(&parts, &options)?)
-}
-
-/// Saves `blob` as a file.
-///
-/// # Errors
-///
-/// Returns the browser's error, for example in a frame that may not download.
-pub fn download_blob(name: &str, blob: &Blob) -> Result<(), JsValue> {
-    let url = Url::create_object_url_with_blob(blob)?;
-    let link: HtmlAnchorElement = browser::document().create_element("a")?.unchecked_into();
-    link.set_href(&url);
-    link.set_download(name);
-    link.click();
-    Timeout::new(DOWNLOAD_TIMEOUT_MS, move || drop(Url::revoke_object_url(&url))).forget();
-    Ok(())
+    Msg::Notify(Box::new(PageNotice::UnknownFile(file.name())))
 }

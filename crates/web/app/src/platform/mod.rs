@@ -1,6 +1,5 @@
 //! Wrappers around browser APIs. Any of them may fail, and the page must keep working.
 
-pub mod browser;
 pub mod downloads;
 pub mod files;
-pub mod storage;
+pub mod links;

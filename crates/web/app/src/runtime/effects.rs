@@ -3,13 +3,15 @@
 use app_logic::{Effect, Event, Model, features::embed::host, run::setup::Setup};
 use gloo_timers::future::TimeoutFuture;
 use protocol::FetchError;
+use ui::browser;
 use yew::platform::spawn_local;
 
 use super::{Input, Parked, Runtime, preferences};
 use crate::{
+    app::translator,
     features::{notices::notice_text, timeline::picture},
-    hooks::Translator,
-    platform::{browser, files},
+    platform::files,
+    platform::links,
 };
 
 /// The time between two steps of a replay, in milliseconds.
@@ -47,11 +49,6 @@ impl Runtime {
             }),
             Effect::Finder(question) => self.finder.request(question),
 
-            Effect::Lab(request) => self.lab.send(&request),
-            Effect::LabFile(file) => self.lab.open(&file),
-            Effect::StartLabTimer(reply_count) => self.lab.start_timer(reply_count),
-            Effect::StopLabWorker => self.lab.terminate(),
-
             Effect::Lesson(message) => self.send_to_lesson(&message),
             Effect::FetchLessons => self.fetch_lesson_list(),
             Effect::FetchTests => self.fetch_course_tests(),
@@ -65,11 +62,11 @@ impl Runtime {
 
             Effect::PostToHost(message) => self.post_to_host(&message),
             Effect::RejectHostRequest(id, notice) => {
-                let t = Translator::new(self.shared.read(|model| model.appearance.lang));
+                let t = translator(self.shared.read(|model| model.appearance.lang));
                 self.post_to_host(&host::error_response(id, &notice_text(&t, &notice)));
             }
             Effect::SendLinkToHost(id, fragment) => {
-                let link = browser::permanent_url() + &fragment;
+                let link = links::permanent_url() + &fragment;
                 self.post_to_host(&host::response(id, link));
             }
 
@@ -78,7 +75,7 @@ impl Runtime {
             Effect::Navigate(url) => drop(browser::window().location().assign(&url)),
             Effect::PushUrl(url) => push_url(&url),
             Effect::ReplaceUrl(url) => browser::replace_url(&url),
-            Effect::Save { name, bytes } => drop(files::download_bytes(&name, &bytes)),
+            Effect::Save { name, bytes } => drop(ui::files::download_bytes(&name, &bytes)),
             Effect::Picture(picture) => picture::download(picture),
 
             Effect::Theme(theme) => preferences::THEME.save(theme.name()),
@@ -87,7 +84,6 @@ impl Runtime {
             Effect::Projector(is_on) => preferences::PROJECTOR.save_flag(is_on),
             Effect::DismissGuide => preferences::GUIDE.save_flag(false),
             Effect::StoreFile(text) => preferences::LOCAL_FILE.save(&text),
-            Effect::StoreLabChoices(text) => preferences::LAB_CHOICES.save(&text),
         }
     }
 

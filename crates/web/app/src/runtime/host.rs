@@ -3,11 +3,10 @@
 
 use app_logic::{Event, features::embed::host::PREFIX};
 use gloo_events::EventListener;
+use ui::browser;
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{MessageEvent, Window};
 use yew::Callback;
-
-use crate::platform::browser;
 
 pub(super) struct HostWindow {
     /// The host page's window, or `None` if the embed was opened in its own tab.

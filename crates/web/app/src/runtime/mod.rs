@@ -7,7 +7,6 @@ mod conductor;
 mod effects;
 mod frame_clock;
 mod host;
-mod lab;
 mod lessons;
 mod preferences;
 pub mod test_hooks;
@@ -22,18 +21,16 @@ use protocol::{
     ClusterName, FromConductor, ToConductor,
     lesson::{FromLesson, ToLesson},
 };
+use ui::browser;
 use wasm_bindgen::JsCast;
 use web_sys::PageTransitionEvent;
 use yew::{Callback, platform::spawn_local};
 
 use self::{
-    conductor::Conductor, frame_clock::FrameClock, host::HostWindow, lab::LabWorker,
-    test_hooks::TestHooks, worker::LazyWorker,
+    conductor::Conductor, frame_clock::FrameClock, host::HostWindow, test_hooks::TestHooks,
+    worker::LazyWorker,
 };
-use crate::{
-    platform::{browser, downloads},
-    shared_model::SharedModel,
-};
+use crate::{platform::downloads, shared_model::SharedModel};
 
 pub use self::preferences::initial_model;
 
@@ -70,7 +67,6 @@ pub struct Runtime {
     frames: FrameClock,
     finder: LazyWorker<symptoms::Question, symptoms::Answer>,
     lesson: LazyWorker<ToLesson, FromLesson>,
-    lab: LabWorker,
     /// The host page, if this page is an embed.
     host: Option<HostWindow>,
     _listeners: [EventListener; 4],
@@ -105,7 +101,6 @@ impl Runtime {
             frames: FrameClock::new(inputs.clone()),
             finder: LazyWorker::new("finder", events.reform(Event::Finder)),
             lesson: LazyWorker::new("lesson", inputs.reform(lessons::to_input)),
-            lab: LabWorker::new(events.clone()),
             _download_listener: downloads::subscribe(events.reform(Event::Download)),
             _unload_guard: guard_unsaved_data(shared.clone()),
             host: is_embed.then(|| HostWindow::listen(events)),
@@ -161,7 +156,6 @@ impl Runtime {
                 _ => {}
             },
             Event::Finder(_) => self.finder.on_response(),
-            Event::Lab(replies) => self.lab.on_reply(replies.is_err()),
             Event::Lesson(FromLesson::Refused(reason)) => browser::warn(reason),
             Event::PageHide => {
                 self.shared.read(view_state::save);

@@ -6,22 +6,19 @@ use app_logic::{
     model::Preferences,
     run::setup::Setup,
 };
-use i18n::Lang;
+use ui::{browser, storage};
 
 use super::view_state;
-use crate::platform::{browser, storage};
 
 /// A key in local storage.
 pub(super) struct Preference(&'static str);
 
-/// `www/early.js` also reads this one, before the first paint.
-pub(super) const THEME: Preference = Preference("theme");
-pub(super) const LANGUAGE: Preference = Preference("lang");
+pub(super) const THEME: Preference = Preference(storage::THEME_KEY);
+pub(super) const LANGUAGE: Preference = Preference(storage::LANGUAGE_KEY);
 pub(super) const LETTER_SHORTCUTS: Preference = Preference("letter-shortcuts");
 pub(super) const PROJECTOR: Preference = Preference("projector");
 pub(super) const GUIDE: Preference = Preference("guide");
 pub(super) const LOCAL_FILE: Preference = Preference("local-file");
-pub(super) const LAB_CHOICES: Preference = Preference("lab-choices");
 
 impl Preference {
     pub(super) fn load(&self) -> Option<String> {
@@ -49,11 +46,7 @@ pub fn initial_model() -> Model {
     let preferred =
         || if setup.embed { Some(Theme::Light) } else { Theme::from_name(&THEME.load()?) };
     let theme = setup.theme.or_else(preferred).unwrap_or_default();
-    let lang = setup
-        .lang
-        .or_else(|| Lang::from_tag(&LANGUAGE.load()?))
-        .or_else(|| Lang::from_tag(&browser::window().navigator().language()?))
-        .unwrap_or_default();
+    let lang = setup.lang.unwrap_or_else(storage::preferred_language);
     let is_embed = setup.embed;
     let is_large = if is_embed { setup.options.is_large } else { PROJECTOR.load_flag(false) };
     // Tests see the guide only if they ask for it.

@@ -4,10 +4,9 @@
 use js_sys::{ArrayBuffer, Function, Object, Uint8Array};
 use port::memory;
 use protocol::{FromConductor, RequestId};
+use ui::browser::{self, property, set_property};
 use wasm_bindgen::{JsCast, JsValue, closure::Closure};
 use yew::Callback;
-
-use crate::platform::browser::{self, property, set_property};
 
 /// The first request id used by hooks. The page uses lower ids.
 pub const FIRST_REQUEST_ID: RequestId = 0x8000_0000;

@@ -3,9 +3,8 @@
 
 use app_logic::{Model, model::reload::ViewState};
 use js_sys::Reflect;
+use ui::browser::window;
 use web_sys::Storage;
-
-use crate::platform::browser::window;
 
 fn session_storage_and_key() -> Option<(Storage, String)> {
     let key = format!("raft-playground-view {}", window().location().href().ok()?);

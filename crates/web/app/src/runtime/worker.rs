@@ -5,7 +5,6 @@ use std::{cell::Cell, rc::Rc};
 use port::Client;
 use protocol::WorkerError;
 use serde::{Serialize, de::DeserializeOwned};
-use wasm_bindgen::JsValue;
 use yew::Callback;
 
 /// A worker that starts on the first message, and again on the next message after it has failed.
@@ -34,11 +33,6 @@ impl<Req: Serialize, Resp: DeserializeOwned + 'static> LazyWorker<Req, Resp> {
 
     pub fn send(&mut self, message: &Req) {
         self.start().send(message);
-    }
-
-    /// Sends a JavaScript value that cannot be serialized, such as a compiled program.
-    pub fn send_value(&mut self, value: &JsValue) {
-        self.start().send_value(value);
     }
 
     /// Sends a request, or queues it until the previous one completes. Only the latest request is

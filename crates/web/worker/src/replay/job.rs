@@ -179,7 +179,7 @@ pub fn run_job(
         ReplayJob::OnRealDisks { is_live, .. } => seek_to_end_if_live(playback, is_live)?,
         ReplayJob::Copy { .. } => {}
         ReplayJob::Follow => catch_up_with_recording(playback)?,
-        ReplayJob::Frames | ReplayJob::Open(_) => {
+        ReplayJob::Open(_) => {
             return build_overview(playback, found, on_progress);
         }
         ReplayJob::Query(query) => result.answer = Some(Box::new(answer_query(playback, query))),
@@ -214,9 +214,7 @@ fn build_overview(
 
 const fn to_seek_goal(to: protocol::Goal) -> Goal {
     match to {
-        protocol::Goal::Time(now)
-        | protocol::Goal::Toward(now)
-        | protocol::Goal::AfterStep(now, _) => Goal::Time(now),
+        protocol::Goal::Time(now) => Goal::Time(now),
         protocol::Goal::Event(event) => Goal::Event { event, now: None },
         protocol::Goal::Moment(moment) => moment_to_seek_goal(moment),
         protocol::Goal::Step(moment) => Goal::Step(moment),

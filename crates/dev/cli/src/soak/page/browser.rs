@@ -141,7 +141,7 @@ impl Browser {
         }
     }
 
-    /// Ignores the effects on the browser itself, and the lab worker, which needs a student's code.
+    /// Ignores the effects on the browser itself.
     fn perform(&mut self, effect: Effect) {
         match effect {
             Effect::Send(message) => self.conductor.handle(*message),

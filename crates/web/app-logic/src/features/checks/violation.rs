@@ -45,9 +45,7 @@ pub fn is_violating(page: &Page, store: StoreId) -> bool {
         Some(Damage::WrongResult) | None => false,
     };
     let violation = page.session.visible_violation();
-    is_damaged
-        || violation.is_some_and(|violation| violation.store == store)
-        || page.session.is_violating_server(store)
+    is_damaged || violation.is_some_and(|violation| violation.store == store)
 }
 
 /// The log index of the visible violation, if it concerns an entry of the shown region.

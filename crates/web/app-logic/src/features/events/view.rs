@@ -12,10 +12,7 @@ use types::{
 use crate::{
     Page,
     features::lessons::shows_lesson,
-    run::{
-        Capability,
-        history::feed::{Line, Repeats, What},
-    },
+    run::history::feed::{Line, Repeats, What},
     text::{
         Arg, Message, facts,
         format::{format_seconds, group_digits},
@@ -114,9 +111,7 @@ impl EventView {
                 .filter(|_| frame.regions.len() > 1),
             why: fact.and_then(|fact| why_topic(fact, frame)),
             subject: match &line.what {
-                What::Action(action)
-                    if action.has_steps() && page.session.can(Capability::Internals) =>
-                {
+                What::Action(action) if action.has_steps() => {
                     let repeats = count_later_repeats(page, line, action);
                     Some(Subject::Action { action: action.clone(), near: line.at, repeats })
                 }

@@ -14,7 +14,7 @@ use crate::{
         side_panel::{SidePanelMsg, Tab},
         stage::{StageMsg, Tool},
     },
-    run::{Capability, Session, queries::Purpose},
+    run::{Session, queries::Purpose},
 };
 
 /// Above this commit index, the disks may be large, so only one of them is read before an action.
@@ -126,7 +126,7 @@ impl Inspector {
         else {
             return;
         };
-        if !session.is_open() || !session.can(Capability::Internals) {
+        if !session.is_open() {
             return;
         }
         let process = session
@@ -170,9 +170,7 @@ impl Inspector {
         requests.push(Request::Discard(Purpose::RowsBefore));
         self.before = None;
         // These actions either write no rows themselves, or would race with the read.
-        if matches!(action.permission(), Bugs | Client | Disks | Messages | Settings | Stores)
-            || !session.can(Capability::Internals)
-        {
+        if matches!(action.permission(), Bugs | Client | Disks | Messages | Settings | Stores) {
             return;
         }
         let cluster = session.cluster();

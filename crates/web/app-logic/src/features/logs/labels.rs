@@ -6,7 +6,7 @@ use types::raft::EntryKind;
 
 use crate::text::{Arg, Message, format::display_bytes};
 
-/// The summary of an entry whose payload is unknown, as in a student's trace.
+/// The summary of an entry whose payload is not in the frame.
 pub(super) const fn from_kind(kind: EntryKind) -> Option<EntrySummary> {
     match kind {
         EntryKind::NoOp => Some(EntrySummary::NoOp),

@@ -24,7 +24,7 @@ pub struct LogsView {
     /// The region, or `None` if the cluster has only one.
     pub region: Option<RegionId>,
     pub rows: Vec<Rc<LogRow>>,
-    /// The index that a violation or a lab result is about.
+    /// The index that a violation is about.
     pub highlighted: Option<u64>,
     missing_majorities: Vec<MissingMajority>,
     /// Whether a short log gets wider cells instead of room to grow, because a text quotes them.
@@ -136,12 +136,11 @@ impl LogsView {
         };
         let mut logs = Self::from_frame(frame);
         logs.prefers_wide_cells = page.lessons.open.is_some() || page.session.is_challenge();
-        match (page.session.visible_violation(), violated_index(&page.session)) {
-            (Some(violation), Some(index)) => {
-                let is_mismatch = violation.invariant == Invariant::LogMatching;
-                logs.highlight_violation(violation.store, index.get(), is_mismatch);
-            }
-            _ => logs.highlighted = page.session.key_moment_log_index().map(LogIndex::get),
+        if let Some(violation) = page.session.visible_violation()
+            && let Some(index) = violated_index(&page.session)
+        {
+            let is_mismatch = violation.invariant == Invariant::LogMatching;
+            logs.highlight_violation(violation.store, index.get(), is_mismatch);
         }
         if let Some(Damage::LostEntry { leader, entry, .. }) = page.session.visible_damage() {
             logs.highlight_violation(leader, entry.index.get(), true);
@@ -246,7 +245,7 @@ fn prefix(frame: &Frame, store: &StoreFrame) -> Prefix {
     /// Where the log of a new region starts, as in TiKV.
     const INITIAL: LogPosition = LogPosition { index: LogIndex::new(5), term: Term::new(5) };
     let started_empty = frame.settings.dialect().empty_log_at_start && frame.region.id.get() == 1;
-    if frame.data.is_some() && store.applied < store.truncated.index {
+    if store.applied < store.truncated.index {
         Prefix::Installing
     } else if store.truncated == INITIAL && !started_empty {
         Prefix::Initial

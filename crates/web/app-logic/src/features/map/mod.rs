@@ -33,9 +33,6 @@ impl StageMode {
     /// The user's choice, or else that of the lesson or the figure.
     #[must_use]
     pub fn shown(page: &Page) -> Self {
-        if !has_replicas(page) {
-            return Self::Ring;
-        }
         let is_map_lesson = page.lessons.open.as_ref().is_some_and(|open| open.lesson.map);
         let options = &page.session.setup.options;
         let is_map_figure = options.parts.is_empty() && page.session.needs_panel(Panel::Map);
@@ -46,7 +43,7 @@ impl StageMode {
     /// Whether to show the switch. The map adds nothing while every store has the same one region.
     #[must_use]
     pub fn is_offered(page: &Page) -> bool {
-        let Some(frame) = page.cluster().frame.filter(|_| has_replicas(page)) else {
+        let Some(frame) = page.cluster().frame else {
             return false;
         };
         if is_quiet_figure(page) {
@@ -57,11 +54,6 @@ impl StageMode {
             || frame.stores.iter().any(|store| frame.region.peer_on(store.id).is_none())
             || Self::shown(page) == Self::Map
     }
-}
-
-/// A student's trace does not report its replicas' data.
-fn has_replicas(page: &Page) -> bool {
-    page.cluster().frame.is_none_or(|frame| frame.data.is_some())
 }
 
 fn is_quiet_figure(page: &Page) -> bool {

@@ -79,7 +79,6 @@ fn map_is_offered_with_second_region_or_store_without_replica() {
     assert!(!is_offered(frame_with_regions(&[&[1, 2, 3, 4, 5]])));
     assert!(is_offered(frame_with_regions(&[&[1, 2, 3]])));
     assert!(is_offered(frame_with_regions(&[&[1, 2, 3, 4, 5], &[1, 2, 3, 4, 5]])));
-    assert!(!is_offered(Frame { data: None, ..two_regions() }));
 }
 
 #[test]

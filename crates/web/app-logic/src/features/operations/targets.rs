@@ -41,7 +41,6 @@ impl Command {
             Err(Reason::Up) => self.id() != START.id,
             Err(
                 Reason::NotAllowed
-                | Reason::Unsupported
                 | Reason::Down
                 | Reason::IsLeader
                 | Reason::Learner

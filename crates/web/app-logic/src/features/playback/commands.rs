@@ -23,7 +23,6 @@ macro_rules! until {
             id: $id,
             icon: $icon,
             label: key!($id),
-            capability: None,
             ..Definition::new(|_, ()| Ok(PlaybackMsg::$msg(UntilEvent::$until.anywhere()).into()))
         },)*]
     };
@@ -53,7 +52,6 @@ pub static SEEK_BACK_TO: &[&Definition] = until! {
 /// Starts or pauses virtual time.
 pub static PLAY: Definition = Definition {
     id: "play",
-    capability: None,
     icon: "play",
     label: key!("transport-play"),
     shortcut: "Space",
@@ -69,7 +67,6 @@ pub static PLAY: Definition = Definition {
 /// Advances the cluster by one event.
 pub static STEP: Definition = Definition {
     id: "step",
-    capability: None,
     icon: "step",
     label: key!("transport-step"),
     shortcut: ".",
@@ -79,7 +76,6 @@ pub static STEP: Definition = Definition {
 /// Goes back by one event.
 pub static STEP_BACK: Definition = Definition {
     id: "step-back",
-    capability: None,
     icon: "earlier",
     label: key!("past-back"),
     shortcut: ",",
@@ -89,7 +85,6 @@ pub static STEP_BACK: Definition = Definition {
 /// Slows virtual time down.
 pub static SLOWER: Definition = Definition {
     id: "slower",
-    capability: None,
     icon: "minus",
     label: key!("command-slower"),
     shortcut: "[",
@@ -99,7 +94,6 @@ pub static SLOWER: Definition = Definition {
 /// Speeds virtual time up.
 pub static FASTER: Definition = Definition {
     id: "faster",
-    capability: None,
     icon: "plus",
     label: key!("command-faster"),
     shortcut: "]",

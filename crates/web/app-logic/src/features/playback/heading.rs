@@ -56,7 +56,7 @@ impl Heading {
             Source::CourseTest { test, .. } => (RunKind::CourseTest, test.title().into()),
             Source::Shared => (RunKind::Recording, message!("run-shared").into()),
             Source::Crash(_) => (RunKind::Recording, message!("run-crash").into()),
-            Source::WithoutBug(_) | Source::Trace(_) => return None,
+            Source::WithoutBug(_) => return None,
         };
         Some(Self { kind, title })
     }

@@ -27,8 +27,8 @@ pub struct Scrubber {
     pub segments: Vec<Segment>,
     /// When the page was reloaded, if the run had begun by then.
     pub reloaded_at: Option<VirtualTime>,
-    /// The times of the waypoints, or those that a test result points out.
-    pub key_moments: Vec<VirtualTime>,
+    /// The times of the waypoints that have a text.
+    pub waypoints: Vec<VirtualTime>,
     /// Whether the run continues after `end`.
     pub is_growing: bool,
 }
@@ -118,7 +118,7 @@ mod tests {
             now: seconds(end),
             segments: Vec::new(),
             reloaded_at: None,
-            key_moments: Vec::new(),
+            waypoints: Vec::new(),
             is_growing,
         }
     }

@@ -6,7 +6,7 @@ use super::scrubber::{Scrubber, segments};
 use crate::{
     Page,
     features::lessons::is_preparing_step,
-    run::{Capability, Displayed, Player},
+    run::{Displayed, Player},
 };
 
 /// Whether time runs.
@@ -81,7 +81,7 @@ impl PastView {
             now,
             before_end_us: session.newest_frame()?.now.since(now),
             is_seeking: session.is_seeking(),
-            can_copy: session.can(Capability::Copy),
+            can_copy: session.setup.allows_copy(),
             has_own_present: session.setup.embed
                 || matches!(session.displayed(), Displayed::Sandbox(_)),
         })
@@ -99,20 +99,13 @@ impl Scrubber {
             .frame()
             .map(|frame| page.session.history().timeline.leaderships(frame.region.id))
             .unwrap_or_default();
-        let key_moments = page
+        let waypoints = page
             .session
-            .trace()
+            .player()
             .into_iter()
-            .flat_map(|trace| &trace.moments)
-            .map(|moment| moment.at)
-            .chain(
-                page.session
-                    .player()
-                    .into_iter()
-                    .flat_map(Player::waypoints)
-                    .filter(|waypoint| waypoint.text.is_some())
-                    .map(|waypoint| waypoint.at),
-            )
+            .flat_map(Player::waypoints)
+            .filter(|waypoint| waypoint.text.is_some())
+            .map(|waypoint| waypoint.at)
             .collect();
         let known_since = page.session.history().known_since.unwrap_or(begin);
         let is_resumed = page.session.storage.resumed && !page.session.shows_recording();
@@ -122,8 +115,8 @@ impl Scrubber {
             now,
             segments: segments(&leaderships, known_since.clamp(begin, end.max(begin)), end),
             reloaded_at: (is_resumed && known_since > begin).then_some(known_since),
-            key_moments,
-            is_growing: !page.session.shows_recording() || page.session.is_trace_live(),
+            waypoints,
+            is_growing: !page.session.shows_recording(),
         }
     }
 }

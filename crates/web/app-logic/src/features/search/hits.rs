@@ -9,7 +9,7 @@ use symptoms::MatchQuality;
 use super::{SearchMsg, command_score, match_score};
 use crate::{
     Msg, Page,
-    commands::{self, Command, DisabledReason, all_commands},
+    commands::{self, Command, all_commands},
     features::{
         glossary::{self, Explanation},
         lessons::course::CourseMsg,
@@ -92,10 +92,7 @@ impl Query<'_> {
         let mut stores = self.page.cluster().stores();
         stores.sort_by_key(|store| Some(*store) != self.page.session.selected());
         let mut commands = all_commands(&stores);
-        commands.retain(|command| {
-            *command != commands::SEARCH.command()
-                && command.availability(self.page) != Err(DisabledReason::Unsupported)
-        });
+        commands.retain(|command| *command != commands::SEARCH.command());
         commands
     }
 

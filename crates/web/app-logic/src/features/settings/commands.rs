@@ -14,7 +14,6 @@ use crate::{
         OPEN_PRESENTER_VIEW, PARTITION, SHORTCUTS, WORKLOAD,
     },
     features::{playback::PlayerMsg, settings::LifecycleMsg},
-    run::Capability,
 };
 
 /// The commands for the cluster as a whole, and for the page's dialogs.
@@ -88,7 +87,6 @@ pub static RELOAD: Definition = Definition {
     icon: "reset",
     label: key!("blocked-reload"),
     question: Some(key!("confirm-reload")),
-    capability: None,
     needs: Needs::Nothing,
     ..Definition::new(|_, ()| Ok(Msg::Lifecycle(LifecycleMsg::Reload)))
 };
@@ -108,9 +106,10 @@ pub static CONTINUE_FROM_PAST: Definition = Definition {
     id: "continue",
     icon: "move",
     label: key!("past-copy"),
-    capability: Some(Capability::Copy),
     ..Definition::new(|page, ()| {
-        if page.session.is_present() {
+        if !page.session.setup.allows_copy() {
+            Err(DisabledReason::NotAllowed)
+        } else if page.session.is_present() {
             Err(DisabledReason::InThePresent)
         } else {
             Ok(PlayerMsg::Copy(Vec::new()).into())

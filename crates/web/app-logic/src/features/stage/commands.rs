@@ -12,7 +12,7 @@ use crate::{
     cluster::messages::MessageKey,
     commands::{Definition, DisabledReason, Toggled},
     features::stage::MessageMsg,
-    run::{Capability, Session},
+    run::Session,
 };
 
 /// A command that targets an in-flight message.
@@ -42,7 +42,6 @@ pub enum Handling {
 /// Delivers a message at once, or releases one that is held.
 pub static DELIVER: MessageCommand = MessageCommand {
     id: "deliver",
-    capability: Some(Capability::Faults),
     allowed_by: Some(Permission::Messages),
     icon: "deliver",
     label: key!("action-deliver"),
@@ -61,7 +60,6 @@ pub static DELIVER: MessageCommand = MessageCommand {
 /// Holds a message until it is released.
 pub static HOLD: MessageCommand = MessageCommand {
     id: "hold",
-    capability: Some(Capability::Faults),
     allowed_by: Some(Permission::Messages),
     icon: "pause",
     label: key!("action-hold"),
@@ -74,7 +72,6 @@ pub static HOLD: MessageCommand = MessageCommand {
 /// delays.
 pub static DELAY: MessageCommand = MessageCommand {
     id: "delay",
-    capability: Some(Capability::Faults),
     allowed_by: Some(Permission::Messages),
     icon: "hourglass",
     label: key!("action-delay"),
@@ -98,7 +95,6 @@ pub static DUPLICATE: MessageCommand = MessageCommand {
 /// Drops a message.
 pub static DROP: MessageCommand = MessageCommand {
     id: "drop",
-    capability: Some(Capability::Faults),
     allowed_by: Some(Permission::Messages),
     icon: "x",
     label: key!("action-drop"),
@@ -134,11 +130,6 @@ pub(crate) fn message_actions(
     let actions = match (handling, holder) {
         (Handling::Deliver, Some(HoldReason::Link)) => return Err(DisabledReason::Clogged),
         (Handling::Deliver, Some(HoldReason::User)) => vec![MessageAction::Release],
-        // Early delivery is not supported when the cluster runs the user's own Raft
-        // implementation.
-        (Handling::Deliver, None) if !session.can(Capability::Internals) => {
-            return Err(DisabledReason::Unsupported);
-        }
         (Handling::Deliver, None) => vec![MessageAction::Hold, MessageAction::Release],
         (Handling::Hold | Handling::Delay(_), Some(HoldReason::User)) => {
             return Err(DisabledReason::AlreadyHeld);

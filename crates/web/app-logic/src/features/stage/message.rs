@@ -15,7 +15,7 @@ use crate::{
         request::{Context, Request, Requests},
         stage::{InspectedMessage, commands::message_actions},
     },
-    run::{Capability, Session, queries::Purpose},
+    run::{Session, queries::Purpose},
 };
 
 /// A user action on in-flight messages.
@@ -62,12 +62,7 @@ fn delivery_condition(session: &Session, message: MessageKey) -> Option<Until> {
     let MessageFrame { from, to, kind, region, .. } = *cluster.message(message)?;
     let is_cut = cluster.blocked_links().contains(&(from, to))
         || cluster.active_partition().iter().any(|side| side.contains(&from) != side.contains(&to));
-    if is_cut
-        || !cluster.is_up(to)
-        || !session.can(Capability::Internals)
-        || session.is_running()
-        || !session.is_present()
-    {
+    if is_cut || !cluster.is_up(to) || session.is_running() || !session.is_present() {
         return None;
     }
     Some(Until { event: UntilEvent::Received(kind), store: Some(to), region: Some(region) })

@@ -1,5 +1,5 @@
 //! Everything that the stage draws, as plain data. A scene does not say whether it comes from a
-//! live cluster, a recording or a student's trace.
+//! live cluster or a recording.
 
 use std::{cmp::Reverse, rc::Rc};
 
@@ -19,7 +19,6 @@ use crate::{
         voters::JointProgress,
     },
     features::checks::violation::{is_violating, violated_index},
-    run::Capability,
     text::Message,
 };
 
@@ -120,7 +119,6 @@ impl Scene {
         // Automatic speed slows down for every message, unless a workload keeps it at real time.
         let is_always_slow = frame.pace.is_auto && frame.load.running.is_none();
         let speed = if is_always_slow { 1 } else { page.session.speed() };
-        let has_client = page.session.can(Capability::Internals) || !frame.operations.is_empty();
         let client = if page.session.is_captioned_figure() {
             ClientScene::in_figure(frame)
         } else {
@@ -135,7 +133,7 @@ impl Scene {
                 voters: voters.clone(),
                 progress: page.cluster().joint_progress(),
             }),
-            client: client.filter(|_| has_client),
+            client,
             scheduler: SchedulerScene::new(
                 frame,
                 page.cluster().is_scheduler_isolated(),

@@ -8,7 +8,6 @@ use crate::{
     Page,
     cluster::messages::MessageKey,
     features::{guide, side_panel::Tab, stage::message::selected_message},
-    run::Capability,
 };
 
 #[derive(Debug, Clone, PartialEq, Default)]
@@ -18,8 +17,6 @@ pub struct Selection {
     pub message: Option<MessageKey>,
     pub prompt: Option<Prompt>,
     pub can_edit_links: bool,
-    /// Whether the run supports any command for a store.
-    pub has_store_menu: bool,
 }
 
 impl Selection {
@@ -30,9 +27,7 @@ impl Selection {
             store: page.session.selected().filter(|_| !is_following_guide(page)),
             message: selected_message(page.overlay.as_ref()),
             can_edit_links: prompt.is_none()
-                && page.session.can(Capability::Internals)
                 && page.session.setup.options.allows(Permission::Messages),
-            has_store_menu: page.session.can(Capability::Faults),
             prompt,
         }
     }
@@ -57,7 +52,7 @@ impl Subjects {
             is_preview: preview.is_some(),
             links: scene.links.clone(),
             joint_voters: joint.map(|voters| voters.old.len().max(voters.new.len())),
-            selected: selection.store.filter(|_| prompt.is_none() && selection.has_store_menu),
+            selected: selection.store.filter(|_| prompt.is_none()),
         }
     }
 }

@@ -18,9 +18,7 @@ use crate::{
         steps::{describe_step, list::listed_steps},
         why::WhyMsg,
     },
-    run::{
-        Capability, Session, Source, Waypoint, WaypointText, notices::PageNotice, queries::Purpose,
-    },
+    run::{Session, Source, Waypoint, WaypointText, notices::PageNotice, queries::Purpose},
 };
 
 /// How often the steps of an unfinished operation are requested again, in real milliseconds.
@@ -60,7 +58,6 @@ impl Stepper {
     pub(crate) fn update(&mut self, msg: StepsMsg, context: &Context, requests: &mut Requests) {
         let session = context.session;
         match (msg, &mut self.open) {
-            (StepsMsg::Open(_), _) if !session.can(Capability::Internals) => {}
             (StepsMsg::Open(subject), _) => self.open(subject, None, context, requests),
             (StepsMsg::FollowLesson(focus), _) => {
                 // The lesson decides when the cluster runs.

@@ -85,11 +85,8 @@ impl TimelineView {
         let Some(recording) = session.recording() else {
             return;
         };
-        let (edge, length) = match session.trace() {
-            Some(trace) => (trace.span().end.min(end), trace.length_us()),
-            None => (end, end.since(recording.begin)),
-        };
-        self.viewport.set_right_edge(edge);
+        let length = end.since(recording.begin);
+        self.viewport.set_right_edge(end);
         if length < ZOOM_THRESHOLD_US {
             self.viewport.zoom_in_to_fit(length, TYPICAL_WIDTH);
         } else {
@@ -115,9 +112,7 @@ impl Diagram {
             speed: scale_speed(&page.session),
             end: page.session.player().and(page.session.newest_frame()).map(|newest| newest.now),
             filter: page.timeline.filter,
-            key_moments: page.session.trace().map_or(&[], |run| &run.moments),
             hides_bug: page.bugs.is_guessing(&page.session),
-            has_servers: page.session.trace().is_some(),
             is_overloaded: page.session.slowdown().is_some(),
         }))
     }

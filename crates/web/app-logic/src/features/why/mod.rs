@@ -7,7 +7,7 @@ use protocol::{ReplayError, ReplayJob};
 
 use crate::{
     features::request::{Context, Request, Requests},
-    run::{Capability, Session, notices::PageNotice, queries::Purpose},
+    run::{Session, notices::PageNotice, queries::Purpose},
 };
 
 pub use self::answer::{Answer, Reason, WhyView};
@@ -69,7 +69,7 @@ impl WhyDialog {
     }
 
     fn ask(&mut self, topic: WhyTopic, session: &Session, requests: &mut Requests) {
-        let Some(frame) = session.frame().filter(|_| session.can(Capability::Internals)) else {
+        let Some(frame) = session.frame() else {
             return;
         };
         let store = match topic {

@@ -96,16 +96,14 @@ impl Model {
         let Some(saved) = self.reload.pending.take() else {
             return;
         };
-        presenter.on |= saved.is_presenting && !session.shows_lab();
+        presenter.on |= saved.is_presenting;
         session.selected = saved
             .selected
             .filter(|store| session.cluster().store(*store).is_some())
             .or(session.selected);
 
         // Another tab may have advanced or reset the cluster since the view state was saved.
-        let is_same_run = is_same_instant(saved.now, frame.now)
-            && !session.is_opening_run()
-            && !session.shows_lab();
+        let is_same_run = is_same_instant(saved.now, frame.now) && !session.is_opening_run();
         if let Some(moment) = saved.moment.filter(|_| is_same_run) {
             let is_present = (moment.event, moment.now) == (frame.event, frame.now);
             if moment.event <= frame.event && moment.now <= frame.now && !is_present {

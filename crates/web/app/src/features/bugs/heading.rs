@@ -5,13 +5,10 @@ use app_logic::{
     features::bugs::{BugMsg, DemoView, Quiz},
 };
 use i18n::{key, message};
+use ui::{Button, RichText, Variant};
 use yew::prelude::*;
 
-use crate::{
-    features::lessons::RichText,
-    hooks::{use_dispatch, use_selector, use_translation},
-    ui::{Button, Variant},
-};
+use crate::hooks::{use_dispatch, use_selector, use_translation};
 
 /// The switch for the bug of the displayed demo, or its quiz. Renders nothing for any other run.
 #[function_component]

@@ -3,13 +3,11 @@
 use app_logic::{cluster::is_alive, features::inspector::InspectorMsg, text::injected_bugs};
 use i18n::key;
 use types::id::StoreId;
+use ui::field_value;
 use web_sys::HtmlSelectElement;
 use yew::prelude::*;
 
-use crate::{
-    hooks::{use_dispatch, use_selector, use_translation},
-    ui::field_value,
-};
+use crate::hooks::{use_dispatch, use_selector, use_translation};
 
 #[derive(Properties, PartialEq)]
 pub struct BugSelectProps {

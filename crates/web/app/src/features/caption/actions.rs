@@ -9,12 +9,12 @@ use app_logic::{
     },
 };
 use i18n::{key, message};
+use ui::Button;
 use yew::prelude::*;
 
 use crate::{
     features::{commands::CommandButton, steps::StepsButton, why::WhyButton},
     hooks::{use_dispatch, use_translation},
-    ui::Button,
 };
 
 #[derive(Properties, PartialEq)]

@@ -4,13 +4,11 @@ mod actions;
 
 use app_logic::features::caption::{self, Offer};
 use i18n::key;
+use ui::IconButton;
 use yew::prelude::*;
 
 use self::actions::OfferButton;
-use crate::{
-    hooks::{use_element_size, use_selector, use_translation},
-    ui::IconButton,
-};
+use crate::hooks::{use_element_size, use_selector, use_translation};
 
 #[derive(Properties, PartialEq)]
 pub struct CaptionProps {

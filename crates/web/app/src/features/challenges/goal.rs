@@ -3,12 +3,10 @@
 use app_logic::features::challenges::ChallengeMsg;
 use i18n::key;
 use protocol::challenge::ChallengeVerdict;
+use ui::{Button, Icon, Variant};
 use yew::prelude::*;
 
-use crate::{
-    hooks::{use_dispatch, use_selector, use_translation},
-    ui::{Button, Icon, Variant},
-};
+use crate::hooks::{use_dispatch, use_selector, use_translation};
 
 /// The outcome of a challenge, and the button that submits it.
 #[function_component]

@@ -12,6 +12,7 @@ use app_logic::{
     text::localize,
 };
 use i18n::{key, message};
+use ui::{Button, Icon, RichText, Translatable, Variant};
 use yew::prelude::*;
 
 use self::{
@@ -20,9 +21,8 @@ use self::{
     outcome::Outcome,
 };
 use crate::{
-    features::lessons::{PageLink, RichText},
+    features::lessons::PageLink,
     hooks::{use_dispatch, use_selector, use_translation},
-    ui::{Button, Icon, Translatable, Variant},
 };
 
 #[derive(Properties, PartialEq)]

@@ -3,14 +3,11 @@
 use app_logic::{Msg, commands, text::localize};
 use i18n::{key, message};
 use types::id::StoreId;
+use ui::{Button, RichText};
 use yew::prelude::*;
 
 use super::ViewProps;
-use crate::{
-    features::lessons::RichText,
-    hooks::{use_dispatch, use_reveal, use_selector, use_translation},
-    ui::Button,
-};
+use crate::hooks::{use_dispatch, use_reveal, use_selector, use_translation};
 
 #[function_component]
 pub(super) fn Hints(ViewProps { view }: &ViewProps) -> Html {

@@ -5,13 +5,13 @@ use app_logic::{
     text::localize,
 };
 use i18n::{key, message};
+use ui::{Button, RichText, Variant};
 use yew::prelude::*;
 
 use super::{Milestones, ViewProps};
 use crate::{
-    features::lessons::{PageLink, RichText},
+    features::lessons::PageLink,
     hooks::{use_dispatch, use_reveal, use_translation},
-    ui::{Button, Variant},
 };
 
 #[function_component]

@@ -1,9 +1,10 @@
 //! The parts that all findings share.
 
 use app_logic::features::checks::{Field, Severity};
+use ui::Icon;
 use yew::prelude::*;
 
-use crate::{hooks::use_translation, ui::Icon};
+use crate::hooks::use_translation;
 
 #[derive(Properties, PartialEq)]
 pub(super) struct FindingProps {

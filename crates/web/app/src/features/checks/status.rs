@@ -4,12 +4,10 @@ use app_logic::features::{
     checks::{Severity, Status},
     side_panel::{SidePanelMsg, Tab},
 };
+use ui::Icon;
 use yew::prelude::*;
 
-use crate::{
-    hooks::{use_dispatch, use_selector, use_translation},
-    ui::Icon,
-};
+use crate::hooks::{use_dispatch, use_selector, use_translation};
 
 /// Opens the *Checks* tab.
 #[function_component]

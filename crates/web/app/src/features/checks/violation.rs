@@ -9,13 +9,13 @@ use app_logic::{
 };
 use i18n::{key, message};
 use protocol::Goal;
+use ui::{Button, Variant};
 use yew::prelude::*;
 
 use super::finding::{Fields, Finding};
 use crate::{
     features::why::Cause,
     hooks::{use_dispatch, use_selector, use_translation},
-    ui::{Button, Variant},
 };
 
 #[function_component]

@@ -9,13 +9,12 @@ use app_logic::{
     text::variants,
 };
 use i18n::{Key, key};
+use ui::{self, Button, Choice, Select, Variant, browser};
 use yew::prelude::*;
 
 use crate::{
     features::commands::CommandButton,
     hooks::{use_dispatch, use_selector, use_translation},
-    platform::browser,
-    ui::{self, Button, Choice, Select, Variant},
 };
 
 #[function_component]

@@ -6,12 +6,12 @@ use app_logic::{
 };
 use frames::WhyTopic;
 use i18n::{key, message};
+use ui::ArrowKeyGroup;
 use yew::prelude::*;
 
 use crate::{
     features::{steps::StepsButton, why::WhyButton},
     hooks::{use_selector, use_translation},
-    ui::ArrowKeyGroup,
 };
 
 #[function_component]

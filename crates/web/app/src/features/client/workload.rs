@@ -7,12 +7,12 @@ use app_logic::{
 };
 use frames::workload::WORKLOAD_PARAMETERS;
 use i18n::{Key, key, message};
+use ui::{Button, Choice, Dialog, Select, Variant};
 use yew::prelude::*;
 
 use crate::{
     features::commands::CommandButton,
     hooks::{use_dispatch, use_selector, use_translation},
-    ui::{Button, Choice, Dialog, Select, Variant},
 };
 
 /// The locale keys of the names of [`WORKLOAD_PARAMETERS`].

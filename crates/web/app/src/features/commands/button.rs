@@ -1,12 +1,10 @@
 //! A command as a button.
 
 use app_logic::{Msg, commands::Command};
+use ui::{Button, Variant};
 use yew::prelude::*;
 
-use crate::{
-    hooks::{use_dispatch, use_selector, use_translation},
-    ui::{Button, Variant},
-};
+use crate::hooks::{use_dispatch, use_selector, use_translation};
 
 #[derive(Properties, PartialEq)]
 pub struct CommandButtonProps {

@@ -2,12 +2,12 @@
 
 use app_logic::{Msg, commands::Command};
 use types::id::StoreId;
+use ui::MenuItem;
 use yew::prelude::*;
 
 use crate::{
     features::why::WhyButton,
     hooks::{use_dispatch, use_selector, use_translation},
-    ui::MenuItem,
 };
 
 #[derive(Properties, PartialEq)]

@@ -11,12 +11,12 @@ use app_logic::{
 };
 use i18n::{key, message};
 use types::id::RegionId;
+use ui::Icon;
 use yew::prelude::*;
 
 use crate::{
     features::regions::region_class,
     hooks::{use_dispatch, use_selector, use_translation},
-    ui::Icon,
 };
 
 /// With more stores than this, the rows are lower, as in the table of logs.

@@ -6,6 +6,7 @@ use app_logic::{
     },
 };
 use i18n::key;
+use ui::{Button, Icon, Variant};
 use yew::prelude::*;
 
 use crate::{
@@ -13,8 +14,7 @@ use crate::{
         PastActions, PlayButton, RunStatus, Slowdown, SpeedButton, WaypointButtons,
     },
     hooks::{use_dispatch, use_selector, use_translation},
-    platform::browser,
-    ui::{Button, Icon, Variant},
+    platform::links,
 };
 
 #[derive(Properties, PartialEq)]
@@ -37,7 +37,7 @@ pub(super) fn FigureControls(
     let is_figure = *use_selector(|page| page.session.shows_figure());
     let href = match &*use_selector(FullPage::new) {
         FullPage::Query(query) => query.clone(),
-        FullPage::Run { recording } => browser::current_run_url(recording.as_deref()),
+        FullPage::Run { recording } => links::current_run_url(recording.as_deref()),
     };
     html! {
         <footer class="figure-controls">

@@ -3,12 +3,10 @@
 use app_logic::features::events::{EventsMsg, Kind};
 use i18n::key;
 use types::id::StoreId;
+use ui::{Choice, Select};
 use yew::prelude::*;
 
-use crate::{
-    hooks::{use_dispatch, use_selector, use_translation},
-    ui::{Choice, Select},
-};
+use crate::hooks::{use_dispatch, use_selector, use_translation};
 
 #[function_component]
 pub(super) fn Filters() -> Html {

@@ -11,13 +11,13 @@ use app_logic::{
 };
 use i18n::key;
 use protocol::Goal;
+use ui::{ArrowKeyGroup, ShowMore, use_list_limit};
 use yew::prelude::*;
 
 use self::filters::Filters;
 use crate::{
     features::{steps::StepsButton, term_class, why::WhyButton},
     hooks::{use_dispatch, use_selector, use_translation},
-    ui::{ArrowKeyGroup, ShowMore, use_list_limit},
 };
 
 #[function_component]

@@ -11,12 +11,12 @@ use app_logic::{
 use i18n::{key, message};
 use protocol::OtherRun;
 use symptoms::Cause;
+use ui::{Button, Icon, RichText, is_checked};
 use yew::prelude::*;
 
 use crate::{
-    features::lessons::{PageLink, RichText},
+    features::lessons::PageLink,
     hooks::{use_dispatch, use_selector, use_translation},
-    ui::{Button, Icon, is_checked},
 };
 
 #[derive(Properties, PartialEq)]

@@ -5,12 +5,10 @@ use std::rc::Rc;
 use app_logic::features::finder::FinderMsg;
 use i18n::{key, message};
 use symptoms::{Answer, Course, MatchQuality};
+use ui::{Button, field_value};
 use yew::prelude::*;
 
-use crate::{
-    hooks::{use_dispatch, use_translation},
-    ui::{Button, field_value},
-};
+use crate::hooks::{use_dispatch, use_translation};
 
 #[derive(Properties, PartialEq)]
 pub(super) struct AnswerProps {

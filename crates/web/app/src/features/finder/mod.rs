@@ -4,18 +4,16 @@ mod cause;
 mod filters;
 mod symptom;
 
-use app_logic::{Msg, Overlay, commands, features::finder::FinderMsg};
+use app_logic::{Msg, Overlay, features::finder::FinderMsg};
 use i18n::{key, message};
+use ui::{Dialog, Icon, field_value};
 use yew::prelude::*;
 
 use self::{
     filters::{Filters, MatchStatus},
     symptom::Symptoms,
 };
-use crate::{
-    hooks::{use_dispatch, use_selector, use_translation},
-    ui::{Button, Dialog, Icon, field_value},
-};
+use crate::hooks::{use_dispatch, use_selector, use_translation};
 
 /// The dialog, while it is open.
 #[function_component]
@@ -52,31 +50,23 @@ fn Finder() -> Html {
             } else {
                 <p class="muted" role="status">{ t.t(key!("finder-loading")) }</p>
             }
-            <LabOffer />
+            <LabLink />
         </Dialog>
     }
 }
 
-/// Offers to run the user's code. An embed cannot do that, so it links to the full page.
+/// Links to *Run your own Raft*. An embed is too small for that page, so it opens a new tab.
 #[function_component]
-fn LabOffer() -> Html {
+fn LabLink() -> Html {
     let t = use_translation();
-    let dispatch = use_dispatch();
-    let is_embed = *use_selector(|page| page.session.setup.embed);
+    let url = use_selector(|page| AttrValue::from(page.session.setup.lab_url()));
+    let target = *use_selector(|page| page.session.setup.embed.then_some("_blank"));
     html! {
         <footer class="finder__footer">
             <p class="finder__offer">{ t.t(key!("finder-lab")) }</p>
-            if is_embed {
-                <a class="button" data-testid="finder-lab" target="_blank" rel="noopener"
-                    href={format!("?lab=1&lang={}", t.lang.tag())}>
-                    <Icon name="full" />{ t.t(key!("lab-title")) }
-                </a>
-            } else {
-                <Button icon="play" test_id="finder-lab"
-                    onclick={dispatch.on(Msg::Run(commands::LAB.command()))}>
-                    { t.t(key!("lab-title")) }
-                </Button>
-            }
+            <a class="button" data-testid="finder-lab" href={&*url} {target}>
+                <Icon name="play" />{ t.t(key!("lab-title")) }
+            </a>
         </footer>
     }
 }

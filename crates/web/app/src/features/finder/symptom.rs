@@ -5,14 +5,11 @@ use std::rc::Rc;
 use app_logic::features::finder::FinderMsg;
 use i18n::{key, message};
 use symptoms::{Answer, Found};
+use ui::{Button, Icon, RichText};
 use yew::prelude::*;
 
 use super::cause::CauseItem;
-use crate::{
-    features::lessons::RichText,
-    hooks::{use_dispatch, use_selector, use_translation},
-    ui::{Button, Icon},
-};
+use crate::hooks::{use_dispatch, use_selector, use_translation};
 
 #[derive(Properties, PartialEq)]
 pub(super) struct SymptomsProps {

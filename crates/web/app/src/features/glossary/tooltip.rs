@@ -4,14 +4,12 @@ use app_logic::features::glossary::{Explanation, Topic};
 use gloo_events::{EventListener, EventListenerOptions, EventListenerPhase};
 use gloo_timers::callback::Timeout;
 use types::{id::StoreId, raft::LogIndex};
+use ui::browser;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement};
 use yew::prelude::*;
 
-use crate::{
-    hooks::{use_selector, use_translation, use_window_event},
-    platform::browser,
-};
+use crate::hooks::{use_selector, use_translation, use_window_event};
 
 /// Long enough that a passing pointer opens nothing, and that it can cross the gap to the tooltip.
 const DELAY_MS: u32 = 350;

@@ -8,13 +8,11 @@ use app_logic::{
 };
 use i18n::key;
 use protocol::DiskKind;
+use ui::{Button, Variant};
 use yew::prelude::*;
 
 use self::step::GuideStep;
-use crate::{
-    hooks::{use_dispatch, use_reveal, use_selector, use_translation},
-    ui::{Button, Variant},
-};
+use crate::hooks::{use_dispatch, use_reveal, use_selector, use_translation};
 
 #[function_component]
 pub fn Guide() -> Html {

@@ -2,12 +2,10 @@
 
 use app_logic::{features::guide::StepView, text::Message};
 use i18n::{key, message};
+use ui::Icon;
 use yew::prelude::*;
 
-use crate::{
-    hooks::{use_dispatch, use_reveal, use_translation},
-    ui::Icon,
-};
+use crate::hooks::{use_dispatch, use_reveal, use_translation};
 
 #[derive(Properties, PartialEq)]
 pub(super) struct GuideStepProps {

@@ -1,12 +1,12 @@
 //! The commands that apply to the selected store.
 
 use app_logic::features::inspector::StoreCommandGroups;
+use ui::ArrowKeyGroup;
 use yew::prelude::*;
 
 use crate::{
     features::{bugs::BugSelect, commands::CommandButton},
     hooks::{use_selector, use_translation},
-    ui::ArrowKeyGroup,
 };
 
 #[function_component]

@@ -5,6 +5,7 @@ use app_logic::features::{
     side_panel::Tab,
 };
 use i18n::{key, message};
+use ui::{RichText, ShowMore, use_list_limit};
 use yew::prelude::*;
 
 use super::{
@@ -13,9 +14,8 @@ use super::{
     header::Inspector,
 };
 use crate::{
-    features::{glossary::Term, lessons::RichText},
+    features::glossary::Term,
     hooks::{use_selector, use_translation},
-    ui::{ShowMore, use_list_limit},
 };
 
 #[function_component]

@@ -6,12 +6,10 @@ use app_logic::features::{
     why::WhyMsg,
 };
 use i18n::key;
+use ui::{Button, Icon};
 use yew::prelude::*;
 
-use crate::{
-    hooks::{use_dispatch, use_selector, use_translation},
-    ui::{Button, Icon},
-};
+use crate::hooks::{use_dispatch, use_selector, use_translation};
 
 #[derive(Debug, Properties, PartialEq)]
 pub(super) struct InspectorProps {

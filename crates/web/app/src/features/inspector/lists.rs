@@ -7,13 +7,13 @@ use app_logic::features::{
 };
 use frames::WhyTopic;
 use i18n::{Key, key, message};
+use ui::{ArrowKeyGroup, Icon, ShowMore, use_list_limit};
 use yew::prelude::*;
 
 use super::section::Unavailable;
 use crate::{
     features::glossary::Term,
     hooks::{use_dispatch, use_selector, use_translation},
-    ui::{ArrowKeyGroup, Icon, ShowMore, use_list_limit},
 };
 
 /// The locale keys of the headings in the table of regions.

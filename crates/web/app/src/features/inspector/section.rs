@@ -1,13 +1,11 @@
 //! The collapsible sections of the *Store* tab.
 
 use app_logic::features::inspector::{InspectorMsg, Section, unavailable_reason};
+use ui::Icon;
 use web_sys::HtmlElement;
 use yew::prelude::*;
 
-use crate::{
-    hooks::{use_dispatch, use_selector, use_translation},
-    ui::Icon,
-};
+use crate::hooks::{use_dispatch, use_selector, use_translation};
 
 #[derive(Debug, Properties, PartialEq)]
 pub(super) struct CollapsibleProps {

@@ -4,6 +4,7 @@ use app_logic::features::{
     inspector::{self, FieldGroup, Section, StoreSummary},
     side_panel::Tab,
 };
+use ui::ArrowKeyGroup;
 use yew::prelude::*;
 
 use super::{
@@ -14,10 +15,7 @@ use super::{
     peers::Peers,
     section::{Collapsible, Unavailable},
 };
-use crate::{
-    hooks::{use_selector, use_translation},
-    ui::ArrowKeyGroup,
-};
+use crate::hooks::{use_selector, use_translation};
 
 #[function_component]
 pub fn StoreTab() -> Html {

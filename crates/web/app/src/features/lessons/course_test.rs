@@ -8,13 +8,12 @@ use app_logic::{
     text::{injected_bugs, localize},
 };
 use i18n::key;
+use ui::{Button, RichText, Variant};
 use yew::prelude::*;
 
-use super::rich_text::RichText;
 use crate::{
     features::bugs::BackToCauses,
     hooks::{use_dispatch, use_reveal, use_selector, use_translation},
-    ui::{Button, Variant},
 };
 
 #[function_component]

@@ -1,8 +1,7 @@
 //! *Debug my lab*: the tools for a failing test, the course tests, and the demos of bugs.
 
 use app_logic::{
-    Msg,
-    commands::{self, Definition},
+    Msg, commands,
     features::{
         bugs::{has_demo, open_demo},
         lessons::course::CourseMsg,
@@ -10,27 +9,26 @@ use app_logic::{
     text::injected_bugs,
 };
 use i18n::key;
+use ui::Dialog;
 use yew::prelude::*;
 
 use super::catalog::{Entry, Opens, Section};
-use crate::{
-    hooks::{use_dispatch, use_selector, use_translation},
-    ui::Dialog,
-};
+use crate::hooks::{use_dispatch, use_selector, use_translation};
 
 #[function_component]
 pub(super) fn DebugMyLab() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
-    let run = |command: &'static Definition| Opens::Msg(Msg::Run(command.command()));
+    let finder = Opens::Msg(Msg::Run(commands::FIND_SYMPTOM.command()));
+    let lab = use_selector(|page| Opens::Url(page.session.setup.lab_url().into()));
     html! {
         <Dialog wide=true class="catalog-dialog" test_id="debug" title={t.t(key!("debug-title"))}
                 onclose={dispatch.on(Msg::Close)}>
             <ul class="catalog__list">
-                <Entry opens={run(&commands::FIND_SYMPTOM)} test_id="finder-open"
+                <Entry opens={finder} test_id="finder-open"
                        title={t.t(key!("finder-title"))} detail={t.t(key!("debug-finder"))} />
-                <Entry opens={run(&commands::LAB)} test_id="lab-open"
-                       title={t.t(key!("debug-lab-title"))} detail={t.t(key!("debug-lab"))} />
+                <Entry opens={Opens::clone(&lab)} test_id="lab-open"
+                       title={t.t(key!("lab-title"))} detail={t.t(key!("debug-lab"))} />
             </ul>
             <CourseTests />
             <BugDemos />

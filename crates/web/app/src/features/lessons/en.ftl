@@ -1,5 +1,3 @@
-
-
 scenario-election = Election
 scenario-election-summary = The leader crashes, and a follower takes over.
 scenario-split-vote = Split vote
@@ -35,8 +33,6 @@ lessons-gallery-more = Live figures of the Raft paper, with their HTML
 lessons-submissions = Check submissions
 lessons-submissions-more = Paste the students' links, and get a table of results
 lessons-guide = Read the guide for instructors
-lessons-find = Find the line
-lessons-find-more = Locate a one-line bug in Go Raft code
 
 lesson-label = Lesson
 lesson-loading = Loading lesson
@@ -101,8 +97,8 @@ learn-title = Learn
 learn-figures = Figures
 debug-title = Debug my lab
 debug-finder = Paste the output of a failing test, and see its possible causes
-debug-lab-title = Your own Raft
-debug-lab = Run your Go lab over many schedules, and watch where it goes wrong
+lab-title = Run your own Raft
+debug-lab = Run your Go lab over many schedules, and see where it goes wrong
 debug-bugs = Bug demos
 debug-bugs-summary = Watch what goes wrong when one Raft rule is missing.
 lessons-challenge = Try a sample challenge

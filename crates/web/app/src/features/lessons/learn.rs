@@ -13,13 +13,11 @@ use protocol::{
     BUILT_IN_SCENARIOS, OtherRun,
     lesson::{self, Index, Path},
 };
+use ui::{Dialog, Tab, Tabs};
 use yew::prelude::*;
 
 use super::catalog::{Entry, Opens, Section};
-use crate::{
-    hooks::{use_dispatch, use_selector, use_translation},
-    ui::{Dialog, Tab, Tabs},
-};
+use crate::hooks::{use_dispatch, use_selector, use_translation};
 
 const LESSONS_TAB: &str = "lessons";
 const FIGURES_TAB: &str = "figures";
@@ -107,11 +105,6 @@ fn Lessons(IndexProps { index }: &IndexProps) -> Html {
                     { for chapter.lessons.iter().map(lesson) }
                 </Section>
             }
-            <Section title={t.t(key!("lab-title"))}>
-                <Entry opens={Opens::Url(format!("{}&lab=lesson", setup.lesson_url(None)).into())}
-                    title={t.t(key!("lessons-find"))} detail={t.t(key!("lessons-find-more"))}
-                    note={minutes(5)} />
-            </Section>
         </>
     }
 }

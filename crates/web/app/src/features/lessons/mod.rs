@@ -8,7 +8,6 @@ mod learn;
 mod page_link;
 mod panel;
 mod question;
-mod rich_text;
 mod tasks;
 mod views;
 
@@ -16,8 +15,7 @@ use app_logic::Overlay;
 use yew::prelude::*;
 
 pub use self::{
-    controls::LessonControls, page_link::PageLink, panel::LessonPanel, rich_text::RichText,
-    views::StepViews,
+    controls::LessonControls, page_link::PageLink, panel::LessonPanel, views::StepViews,
 };
 use self::{debug::DebugMyLab, learn::Learn};
 use crate::hooks::use_selector;

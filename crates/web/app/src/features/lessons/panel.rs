@@ -5,18 +5,17 @@ use std::rc::Rc;
 use app_logic::{features::lessons::LessonMsg, run::Source, text::localize};
 use i18n::{key, message};
 use protocol::lesson::{LessonView, Press, StepState, Text};
+use ui::{Button, Choice, Paragraphs, RichText, Select, Translatable, Variant};
 use yew::prelude::*;
 
 use super::{
     course_test::CourseTestPanel,
     question::{Prediction, Question},
-    rich_text::{Paragraphs, RichText},
     tasks::{OffScript, Tasks},
 };
 use crate::{
     features::lessons::PageLink,
     hooks::{use_dispatch, use_selector, use_translation},
-    ui::{Button, Choice, Select, Translatable, Variant},
 };
 
 /// The open lesson or course test.

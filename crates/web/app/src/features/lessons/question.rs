@@ -3,13 +3,11 @@
 use app_logic::{features::lessons::LessonMsg, text::localize};
 use i18n::key;
 use protocol::lesson::{Answer, Press};
+use ui::{Icon, RichText};
 use yew::prelude::*;
 
-use super::{panel::StepProps, rich_text::RichText};
-use crate::{
-    hooks::{use_dispatch, use_translation},
-    ui::Icon,
-};
+use super::panel::StepProps;
+use crate::hooks::{use_dispatch, use_translation};
 
 /// The possible answers. Nothing here says which one is right, because the experiment does.
 #[function_component]

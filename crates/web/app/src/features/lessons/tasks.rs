@@ -6,13 +6,11 @@ use app_logic::features::{
 };
 use i18n::key;
 use protocol::lesson::{Press, StepState};
+use ui::{Button, Variant};
 use yew::prelude::*;
 
 use super::panel::StepProps;
-use crate::{
-    hooks::{use_dispatch, use_selector, use_translation},
-    ui::{Button, Variant},
-};
+use crate::hooks::{use_dispatch, use_selector, use_translation};
 
 /// One button for each task, of which the next one is highlighted.
 #[function_component]

@@ -1,5 +1,3 @@
-
-
 scenario-election = 选举
 scenario-election-summary = Leader 宕机，一个 Follower 接任。
 scenario-split-vote = 选票瓜分
@@ -32,8 +30,6 @@ lessons-gallery-more = Raft 论文的动态图示及其 HTML
 lessons-submissions = 检查作业
 lessons-submissions-more = 粘贴学生的链接，得到结果表格
 lessons-guide = 阅读教师指南
-lessons-find = 找出那一行
-lessons-find-more = 找出 Go 版 Raft 中的一行缺陷
 
 lesson-label = 教程
 lesson-loading = 正在加载教程
@@ -98,7 +94,7 @@ learn-title = 学习
 learn-figures = 图解
 debug-title = 调试我的实验
 debug-finder = 粘贴失败测试的输出，查看可能的原因
-debug-lab-title = 你自己的 Raft
+lab-title = 运行自己的 Raft
 debug-lab = 在多种调度下运行你的 Go 实验，观察它在哪里出错
 debug-bugs = Bug 演示
 debug-bugs-summary = 观察缺少一条 Raft 规则时会出什么问题。

@@ -3,18 +3,13 @@
 mod row;
 mod table;
 
-use app_logic::{
-    features::{logs::LogsView, why::WhyMsg},
-    run::Capability,
-};
+use app_logic::features::{logs::LogsView, why::WhyMsg};
 use frames::WhyTopic;
 use i18n::key;
+use ui::{IconButton, Menu, MenuItem};
 use yew::prelude::*;
 
-use crate::{
-    hooks::{use_dispatch, use_selector, use_translation},
-    ui::{IconButton, Menu, MenuItem},
-};
+use crate::hooks::{use_dispatch, use_selector, use_translation};
 
 pub use self::table::LogsTable;
 
@@ -38,7 +33,6 @@ pub fn Logs(&LogsProps { compact, heading }: &LogsProps) -> Html {
     let is_menu_open = use_state(|| false);
     let terms_only = use_state(|| false);
     let shows_progress = use_state(|| false);
-    let can_ask = *use_selector(|page| page.session.can(Capability::Internals));
     let onwhy = use_callback((), move |topic: WhyTopic, ()| {
         dispatch.send(WhyMsg::Ask(topic));
     });
@@ -56,7 +50,7 @@ pub fn Logs(&LogsProps { compact, heading }: &LogsProps) -> Html {
         move |()| is_menu_open.set(false)
     };
     html! {
-        <LogsTable id="logs" {logs} onwhy={can_ask.then_some(onwhy)}
+        <LogsTable id="logs" {logs} {onwhy}
             compact={compact || *terms_only}
             heading={heading && !compact} shows_progress={*shows_progress}>
             <IconButton id={OPTIONS_BUTTON_ID} icon="chevron" label={t.t(key!("log-options"))}

@@ -6,9 +6,10 @@ use app_logic::features::logs::{Cell, Columns, Direction, EntryId, LogEntry, Log
 use frames::WhyTopic;
 use i18n::{Key, key};
 use types::raft::LogIndex;
+use ui::Icon;
 use yew::prelude::*;
 
-use crate::{features::term_class, hooks::use_translation, ui::Icon};
+use crate::{features::term_class, hooks::use_translation};
 
 #[derive(Debug, Properties, PartialEq)]
 pub(super) struct RowProps {

@@ -8,6 +8,7 @@ use app_logic::{
 };
 use frames::WhyTopic;
 use i18n::{key, message};
+use ui::{Button, Variant};
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement};
 use yew::prelude::*;
@@ -16,7 +17,6 @@ use super::row::Row;
 use crate::{
     features::glossary::Term,
     hooks::{use_element_size, use_translation},
-    ui::{Button, Variant},
 };
 
 /// With more stores than this, the rows are lower.

@@ -5,12 +5,12 @@ use app_logic::{
     features::map::{MapControls, SchedulerPolicy, StageMode},
 };
 use i18n::{key, message};
+use ui::{Button, Choice, IconButton, Segmented, Variant};
 use yew::prelude::*;
 
 use crate::{
     features::stage::{SCHEDULER_ID, severity_class},
     hooks::{use_dispatch, use_selector, use_translation},
-    ui::{Button, Choice, IconButton, Segmented, Variant},
 };
 
 /// Renders nothing while the map would add nothing to the ring.

@@ -2,9 +2,10 @@
 
 use app_logic::features::map::{CellDetail, MapCell, MapReplica, Transfer, describe_contents};
 use types::id::StoreId;
+use ui::Icon;
 use yew::prelude::*;
 
-use crate::{features::regions::region_class, hooks::use_translation, ui::Icon};
+use crate::{features::regions::region_class, hooks::use_translation};
 
 /// The ID of a store's cell in the displayed region, to which a menu is anchored.
 pub(super) fn element_id(store: StoreId) -> String {

@@ -6,9 +6,10 @@ use app_logic::{
 };
 use i18n::{key, message};
 use types::id::RegionId;
+use ui::Icon;
 use yew::prelude::*;
 
-use crate::{hooks::use_translation, ui::Icon};
+use crate::hooks::use_translation;
 
 /// More regions than this are counted instead of named.
 const MAX_NAMED_REGIONS: usize = 8;

@@ -3,13 +3,13 @@
 use app_logic::{Msg, commands, features::map::ReplicaMove};
 use i18n::message;
 use types::id::{RegionId, StoreId};
+use ui::{Menu, MenuItem};
 use yew::prelude::*;
 
 use super::cell::element_id;
 use crate::{
     features::commands::CommandMenuItem,
     hooks::{use_dispatch, use_selector, use_translation},
-    ui::{Menu, MenuItem},
 };
 
 #[derive(Properties, PartialEq)]

@@ -12,13 +12,13 @@ use app_logic::{
 };
 use i18n::{key, message};
 use types::id::RegionId;
+use ui::Icon;
 use yew::prelude::*;
 
 use super::cell::ReplicaCell;
 use crate::{
     features::{regions::region_class, stage::store_element_id},
     hooks::use_translation,
-    ui::Icon,
 };
 
 #[derive(Properties, PartialEq)]

@@ -11,13 +11,11 @@ use app_logic::{
 };
 use i18n::{Key, Locale, key};
 use protocol::OpenError;
+use ui::{Button, Variant};
 use web_sys::HtmlElement;
 use yew::prelude::*;
 
-use crate::{
-    hooks::{use_dispatch, use_selector, use_translation},
-    ui::{Button, Variant},
-};
+use crate::hooks::{use_dispatch, use_selector, use_translation};
 
 /// A way out of the blocking screen.
 struct Remedy {
@@ -89,11 +87,9 @@ pub fn BlockingScreen() -> Html {
 }
 
 impl BlockingScreen {
-    /// *Run your own Raft* works without a cluster, so only an invalid URL blocks it.
     #[must_use]
     pub fn is_shown(page: &Page) -> bool {
-        page.session.phase == Phase::BadUrl
-            || (page.session.phase.is_blocked() && !page.session.shows_lab())
+        page.session.phase.is_blocked()
     }
 }
 

@@ -16,6 +16,7 @@ use app_logic::{
 };
 use i18n::{Locale, key};
 use protocol::ReplayError;
+use ui::{Button, browser};
 use yew::prelude::*;
 
 use self::{
@@ -23,11 +24,7 @@ use self::{
     waits::{OpenAnotherCluster, SlowStorageWarning},
     warnings::{ElectionWarning, SettingsWarning, StorageWarning},
 };
-use crate::{
-    hooks::{use_dispatch, use_selector, use_translation},
-    platform::browser,
-    ui::Button,
-};
+use crate::hooks::{use_dispatch, use_selector, use_translation};
 
 pub use self::{blocking_screen::BlockingScreen, waits::DownloadWarning};
 
@@ -37,8 +34,7 @@ pub fn Notices() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
     let notices = use_selector(open_notices);
-    let is_cluster_shown =
-        *use_selector(|page| page.session.is_open() && !page.session.shows_lab());
+    let is_cluster_shown = *use_selector(|page| page.session.is_open());
     let waits_for_storage = *use_selector(|page| page.session.waits_for_storage());
     let has_overlay = *use_selector(|page| page.overlay.is_some());
     use_console_errors();

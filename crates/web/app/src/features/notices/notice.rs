@@ -1,12 +1,10 @@
 //! The frame of one notice.
 
 use i18n::key;
+use ui::{Icon, IconButton};
 use yew::prelude::*;
 
-use crate::{
-    hooks::use_translation,
-    ui::{Icon, IconButton},
-};
+use crate::hooks::use_translation;
 
 #[derive(Properties, PartialEq)]
 pub(super) struct NoticeProps {

@@ -7,13 +7,13 @@ use app_logic::{
 };
 use gloo_timers::callback::Timeout;
 use i18n::key;
+use ui::Button;
 use yew::prelude::*;
 
 use super::{notice::Notice, warnings::use_dismissal};
 use crate::{
     hooks::{use_dispatch, use_selector, use_translation},
     platform::downloads,
-    ui::Button,
 };
 
 /// How long opening a cluster may take before the page explains it, in milliseconds.

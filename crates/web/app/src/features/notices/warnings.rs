@@ -10,14 +10,13 @@ use app_logic::{
 };
 use i18n::{key, message};
 use protocol::{ClusterName, DiskKind, StorageUse};
+use ui::{Button, Variant, browser};
 use yew::prelude::*;
 
 use super::{notice::Notice, waits::use_reload};
 use crate::{
     features::commands::CommandButton,
     hooks::{use_dispatch, use_selector, use_translation},
-    platform::browser,
-    ui::{Button, Variant},
 };
 
 /// Maximum number of other clusters that are offered for deletion.

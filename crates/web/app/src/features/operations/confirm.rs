@@ -5,12 +5,10 @@ use app_logic::{
     commands::{self, Command},
 };
 use i18n::key;
+use ui::{Button, Dialog, Variant};
 use yew::prelude::*;
 
-use crate::{
-    hooks::{use_dispatch, use_selector, use_translation},
-    ui::{Button, Dialog, Variant},
-};
+use crate::hooks::{use_dispatch, use_selector, use_translation};
 
 #[derive(Properties, PartialEq)]
 pub(super) struct ConfirmDialogProps {

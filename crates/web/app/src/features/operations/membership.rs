@@ -5,12 +5,12 @@ use app_logic::{
     features::operations::{Member, Membership},
 };
 use i18n::{key, message};
+use ui::{Icon, Menu, MenuItem, MenuSeparator};
 use yew::prelude::*;
 
 use crate::{
     features::commands::CommandMenuItem,
     hooks::{use_dispatch, use_selector, use_translation},
-    ui::{Icon, Menu, MenuItem, MenuSeparator},
 };
 
 #[function_component]

@@ -6,13 +6,13 @@ use app_logic::{
     features::operations::Operation,
 };
 use i18n::key;
+use ui::{Menu, MenuGroup, MenuItem};
 use yew::prelude::*;
 
 use super::toolbar::MORE_ID;
 use crate::{
     features::commands::CommandMenuItem,
     hooks::{use_dispatch, use_selector, use_translation},
-    ui::{Menu, MenuGroup, MenuItem},
 };
 
 #[derive(Properties, PartialEq)]

@@ -2,13 +2,11 @@
 
 use app_logic::{Msg, Overlay, features::operations::Operation};
 use i18n::key;
+use ui::{ArrowKeyGroup, Button, Variant};
 use yew::prelude::*;
 
 use super::more::MoreMenu;
-use crate::{
-    hooks::{use_dispatch, use_element_size, use_is_phone, use_selector, use_translation},
-    ui::{ArrowKeyGroup, Button, Variant},
-};
+use crate::hooks::{use_dispatch, use_element_size, use_is_phone, use_selector, use_translation};
 
 /// The space that a button needs on average along the toolbar, in pixels.
 const BUTTON_WIDTH: f64 = 48.0;

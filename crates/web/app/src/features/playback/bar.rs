@@ -4,6 +4,7 @@ use app_logic::{
 };
 use i18n::key;
 use protocol::Goal;
+use ui::{Button, IconButton, MenuItem, Variant};
 use yew::prelude::*;
 
 use super::{
@@ -13,7 +14,6 @@ use super::{
 use crate::{
     features::{commands::CommandMenuItem, playback::WaypointButtons, timeline::Timeline},
     hooks::{use_dispatch, use_element_size, use_preference, use_selector, use_translation},
-    ui::{Button, IconButton, MenuItem, Variant},
 };
 
 /// In a narrower bar, the less common actions move into the speed menu.

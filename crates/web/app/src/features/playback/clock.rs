@@ -8,12 +8,10 @@ use app_logic::{
     },
 };
 use i18n::{key, message};
+use ui::Icon;
 use yew::prelude::*;
 
-use crate::{
-    hooks::{use_selector, use_translation},
-    ui::Icon,
-};
+use crate::hooks::{use_selector, use_translation};
 
 /// The displayed virtual time.
 #[function_component]

@@ -1,11 +1,9 @@
 use app_logic::{features::playback::PlayerMsg, text::format::format_seconds};
 use i18n::{key, message};
+use ui::Button;
 use yew::prelude::*;
 
-use crate::{
-    hooks::{use_dispatch, use_selector, use_translation},
-    ui::Button,
-};
+use crate::hooks::{use_dispatch, use_selector, use_translation};
 
 /// The progress of a replay that the user waits for. The style sheet hides it for a second, so
 /// that short jobs do not flash it.

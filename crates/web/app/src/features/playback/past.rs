@@ -3,12 +3,10 @@ use app_logic::{
     text::format::format_seconds,
 };
 use i18n::{key, message};
+use ui::Button;
 use yew::prelude::*;
 
-use crate::{
-    hooks::{use_dispatch, use_selector, use_translation},
-    ui::Button,
-};
+use crate::hooks::{use_dispatch, use_selector, use_translation};
 
 /// Says that the past is displayed. In a sandbox or an embed, it also leads back to the present.
 /// The way back to the user's own cluster is in the top bar.

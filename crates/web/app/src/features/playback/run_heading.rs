@@ -2,10 +2,11 @@
 
 use app_logic::features::playback::Heading;
 use i18n::key;
+use ui::RichText;
 use yew::prelude::*;
 
 use crate::{
-    features::{bugs::BugControls, lessons::RichText},
+    features::bugs::BugControls,
     hooks::{use_selector, use_translation},
 };
 

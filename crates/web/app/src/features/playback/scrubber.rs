@@ -91,7 +91,7 @@ pub(super) fn RunScrubber(RunScrubberProps { ondrag }: &RunScrubberProps) -> Htm
                     }
                 </span>
             }
-            for at in &scrubber.key_moments {
+            for at in &scrubber.waypoints {
                 <span class="scrubber__moment" style={left(*at)} />
             }
             <span class="scrubber__thumb" style={left(scrubber.now)} />

@@ -4,12 +4,10 @@ use app_logic::{
     text::format::format_speed,
 };
 use i18n::key;
+use ui::{Button, Menu, MenuItem, MenuSeparator, Variant};
 use yew::prelude::*;
 
-use crate::{
-    hooks::{use_dispatch, use_selector, use_translation},
-    ui::{Button, Menu, MenuItem, MenuSeparator, Variant},
-};
+use crate::hooks::{use_dispatch, use_selector, use_translation};
 
 /// The element ID of the button, to which menus are anchored.
 pub(super) const BUTTON_ID: &str = "speed-button";

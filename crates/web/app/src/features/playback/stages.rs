@@ -2,12 +2,10 @@
 
 use app_logic::features::playback::PlayerMsg;
 use i18n::{key, message};
+use ui::Button;
 use yew::prelude::*;
 
-use crate::{
-    hooks::{use_dispatch, use_selector, use_translation},
-    ui::Button,
-};
+use crate::hooks::{use_dispatch, use_selector, use_translation};
 
 #[function_component]
 pub fn WaypointButtons() -> Html {

@@ -2,12 +2,10 @@
 
 use app_logic::features::playback::{PlaybackMsg, PlayerMsg};
 use i18n::key;
+use ui::{Icon, IconButton};
 use yew::prelude::*;
 
-use crate::{
-    hooks::{use_dispatch, use_selector, use_translation},
-    ui::{Icon, IconButton},
-};
+use crate::hooks::{use_dispatch, use_selector, use_translation};
 
 #[derive(Properties, PartialEq)]
 pub struct PlayButtonProps {

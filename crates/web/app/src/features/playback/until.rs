@@ -16,13 +16,13 @@ use types::{
     id::StoreId,
     raft::{LogIndex, MessageKind, Term},
 };
+use ui::{Button, Choice, Menu, MenuGroup, MenuSeparator, Select, field_value};
 use yew::prelude::*;
 
 use super::speed::BUTTON_ID;
 use crate::{
     features::commands::CommandMenuItem,
     hooks::{use_dispatch, use_selector, use_translation},
-    ui::{Button, Choice, Menu, MenuGroup, MenuSeparator, Select, field_value},
 };
 
 #[function_component]

@@ -5,6 +5,7 @@ use app_logic::{
     features::{playback::Heading, presenter::PresenterMsg},
 };
 use i18n::key;
+use ui::IconButton;
 use yew::prelude::*;
 
 use crate::{
@@ -17,7 +18,6 @@ use crate::{
         timeline::Timeline,
     },
     hooks::{use_dispatch, use_selector, use_translation},
-    ui::IconButton,
 };
 
 /// The whole page while the user presents. A presentation remote steps through events or stages.

@@ -8,13 +8,13 @@ use app_logic::{
     },
 };
 use i18n::key;
+use ui::IconButton;
 use yew::prelude::*;
 
 use super::segment::{RegionSegment, element_id};
 use crate::{
     features::map::{MapBar, StageSwitch},
     hooks::{use_dispatch, use_selector, use_translation},
-    ui::IconButton,
 };
 
 /// Above this number of regions, the gaps between them shrink.

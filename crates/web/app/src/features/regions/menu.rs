@@ -6,12 +6,12 @@ use app_logic::{
     text::format::format_size,
 };
 use i18n::{key, message};
+use ui::{Menu, MenuItem, MenuSeparator};
 use yew::prelude::*;
 
 use crate::{
     features::commands::CommandMenuItem,
     hooks::{use_dispatch, use_selector, use_translation},
-    ui::{Menu, MenuItem, MenuSeparator},
 };
 
 #[function_component]

@@ -7,13 +7,11 @@ use app_logic::{
 };
 use i18n::{format::display_bytes, key, message};
 use types::id::RegionId;
+use ui::Icon;
 use yew::prelude::*;
 
 use super::region_class;
-use crate::{
-    hooks::{use_dispatch, use_translation},
-    ui::Icon,
-};
+use crate::hooks::{use_dispatch, use_translation};
 
 pub(super) fn element_id(region: RegionId) -> String {
     format!("region-{}", region.get())

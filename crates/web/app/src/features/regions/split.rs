@@ -9,12 +9,10 @@ use app_logic::{
 };
 use i18n::{key, message};
 use types::store::Region;
+use ui::{self, Button, Dialog, Variant};
 use yew::prelude::*;
 
-use crate::{
-    hooks::{use_dispatch, use_selector, use_translation},
-    ui::{self, Button, Dialog, Variant},
-};
+use crate::hooks::{use_dispatch, use_selector, use_translation};
 
 /// Suggests a key, so that Enter alone splits the region.
 #[function_component]

@@ -7,16 +7,13 @@ use app_logic::{
     features::search::{SearchMsg, search},
 };
 use i18n::key;
+use ui::{Dialog, browser, field_value};
 use wasm_bindgen::JsCast;
 use web_sys::DataTransfer;
 use yew::prelude::*;
 
 use self::result::{SearchResult, result_id};
-use crate::{
-    hooks::{use_dispatch, use_selector, use_translation},
-    platform::browser,
-    ui::{Dialog, field_value},
-};
+use crate::hooks::{use_dispatch, use_selector, use_translation};
 
 /// The dialog, while it is open.
 #[function_component]

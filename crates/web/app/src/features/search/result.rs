@@ -1,10 +1,9 @@
 //! One result of the search.
 
 use app_logic::{Msg, features::search::Hit};
+use ui::Icon;
 use web_sys::{Element, ScrollIntoViewOptions, ScrollLogicalPosition};
 use yew::prelude::*;
-
-use crate::ui::Icon;
 
 /// The element id of the result at this position.
 pub(super) fn result_id(position: usize) -> String {

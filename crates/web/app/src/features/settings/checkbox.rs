@@ -1,8 +1,7 @@
 //! A checkbox with a label.
 
+use ui::is_checked;
 use yew::prelude::*;
-
-use crate::ui::is_checked;
 
 #[derive(Properties, PartialEq)]
 pub(super) struct CheckboxProps {

@@ -2,13 +2,13 @@
 
 use app_logic::{Msg, commands};
 use i18n::key;
+use ui::Dialog;
 use yew::prelude::*;
 
 use super::fields::{SettingGroups, Validation};
 use crate::{
     features::commands::CommandButton,
     hooks::{use_dispatch, use_translation},
-    ui::Dialog,
 };
 
 #[function_component]

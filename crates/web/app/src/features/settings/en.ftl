@@ -1,9 +1,4 @@
-language-label = Language
 
-theme-auto = System
-theme-light = Light
-theme-dark = Dark
-theme-label = Theme
 
 menu-is-down = the store is down
 menu-is-up = the store is running

@@ -5,12 +5,10 @@ use app_logic::{
     text::variants,
 };
 use i18n::message;
+use ui::{Choice, Icon, Select, field_value};
 use yew::prelude::*;
 
-use crate::{
-    hooks::{use_dispatch, use_selector, use_translation},
-    ui::{Choice, Icon, Select, field_value},
-};
+use crate::hooks::{use_dispatch, use_selector, use_translation};
 
 /// The settings of the open form.
 #[function_component]

@@ -10,13 +10,13 @@ use app_logic::{
 };
 use i18n::key;
 use protocol::DiskKind;
+use ui::{Choice, Icon, Menu, MenuSeparator, Segmented};
 use yew::prelude::*;
 
 use super::{checkbox::Checkbox, open_file::OpenFile};
 use crate::{
     features::commands::CommandMenuItem,
     hooks::{use_dispatch, use_selector, use_translation},
-    ui::{Choice, Icon, Menu, MenuSeparator, Segmented},
 };
 
 #[function_component]

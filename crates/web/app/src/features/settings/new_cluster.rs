@@ -3,16 +3,14 @@
 use app_logic::{Msg, features::settings::SettingsMsg, text::variants};
 use i18n::{key, message};
 use types::raft::Preset;
+use ui::{Button, Choice, Dialog, Segmented, Variant, field_value};
 use yew::prelude::*;
 
 use super::{
     checkbox::Checkbox,
     fields::{SettingGroups, Validation},
 };
-use crate::{
-    hooks::{use_dispatch, use_selector, use_translation},
-    ui::{Button, Choice, Dialog, Segmented, Variant, field_value},
-};
+use crate::hooks::{use_dispatch, use_selector, use_translation};
 
 #[function_component]
 pub(super) fn NewCluster() -> Html {

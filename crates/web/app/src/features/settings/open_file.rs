@@ -2,13 +2,13 @@
 
 use app_logic::Msg;
 use i18n::key;
+use ui::FileButton;
 use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
 
 use crate::{
     hooks::{use_dispatch, use_translation},
     platform::files,
-    ui::FileButton,
 };
 
 #[derive(Properties, PartialEq)]

@@ -5,13 +5,13 @@ use app_logic::{
     features::settings::{AppearanceMsg, Shortcut},
 };
 use i18n::key;
+use ui::Dialog;
 use yew::prelude::*;
 
 use super::checkbox::Checkbox;
 use crate::{
     features::stage::StageDescription,
     hooks::{use_dispatch, use_selector, use_translation},
-    ui::Dialog,
 };
 
 #[function_component]

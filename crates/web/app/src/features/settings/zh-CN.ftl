@@ -1,9 +1,4 @@
-language-label = 语言
 
-theme-auto = 跟随系统
-theme-light = 浅色
-theme-dark = 深色
-theme-label = 主题
 
 menu-is-down = 节点未运行
 menu-is-up = 节点正在运行

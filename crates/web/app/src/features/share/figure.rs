@@ -4,14 +4,14 @@ use std::rc::Rc;
 
 use app_logic::features::share::{FigureForm, ShareMsg, SharedMoment};
 use i18n::{key, message};
+use ui::{Variant, field_value};
 use web_sys::HtmlElement;
 use yew::prelude::*;
 
 use super::CopyField;
 use crate::{
     hooks::{use_dispatch, use_translation},
-    platform::browser,
-    ui::{Variant, field_value},
+    platform::links,
 };
 
 #[derive(Properties, PartialEq)]
@@ -48,7 +48,7 @@ pub(super) fn FigureEditor(FigureEditorProps { form }: &FigureEditorProps) -> Ht
             <>
                 <p>{ t.t(key!("share-figure-link")) }</p>
                 <CopyField name={key!("share-figure-link")} variant={Variant::Primary}
-                    text={moment.url(&browser::permanent_url())} />
+                    text={moment.url(&links::permanent_url())} />
                 <Snippets moment={moment.clone()} {name} />
             </>
         },
@@ -77,7 +77,7 @@ pub(super) struct SnippetsProps {
 #[function_component]
 pub(super) fn Snippets(SnippetsProps { moment, name }: &SnippetsProps) -> Html {
     let t = use_translation();
-    let page_url = browser::permanent_url();
+    let page_url = links::permanent_url();
     let title = t.t(message!("share-embed-title", name = name.as_str()));
     html! {
         <>

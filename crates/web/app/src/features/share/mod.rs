@@ -9,14 +9,14 @@ use app_logic::{
     features::share::{FigureForm, ShareMsg, SharedMoment},
 };
 use i18n::{Key, key};
+use ui::{Button, CopyButton, Dialog, Variant};
 use yew::prelude::*;
 
 use self::figure::{FigureEditor, Snippets};
 use crate::{
     features::timeline::PictureButtons,
     hooks::{use_dispatch, use_selector, use_translation},
-    platform::browser,
-    ui::{Button, CopyButton, Dialog, Variant},
+    platform::links,
 };
 
 /// The dialog, while it is open.
@@ -61,7 +61,7 @@ fn Share() -> Html {
                 <p>{ t.t(intro) }</p>
                 if let Some(moment) = &*moment {
                     <CopyField name={key!("share-link")} variant={Variant::Primary}
-                        text={moment.url(&browser::permanent_url())} />
+                        text={moment.url(&links::permanent_url())} />
                 } else {
                     <p class="muted" role="status">{ t.t(key!("share-wait")) }</p>
                 }

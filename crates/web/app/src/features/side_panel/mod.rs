@@ -5,6 +5,7 @@ mod resize_handle;
 
 use app_logic::features::side_panel::{SidePanelMsg, SidePanelView, Tab};
 use i18n::key;
+use ui::{self, IconButton, Tabs};
 use yew::prelude::*;
 
 use self::resize_handle::{DEFAULT_WIDTH, ResizeHandle};
@@ -19,7 +20,6 @@ use crate::{
         steps::StepsTab,
     },
     hooks::{use_dispatch, use_is_phone, use_preference, use_selector, use_translation},
-    ui::{self, IconButton, Tabs},
 };
 
 const CONTENT_ID: &str = "side-panel-content";

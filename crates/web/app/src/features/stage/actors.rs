@@ -8,10 +8,11 @@ use app_logic::{
     text::variants,
 };
 use i18n::key;
+use ui::Icon;
 use yew::prelude::*;
 
 use super::store::severity_class;
-use crate::{hooks::use_translation, ui::Icon};
+use crate::hooks::use_translation;
 
 /// The ID of the scheduler's button, to which its menu is anchored.
 pub const SCHEDULER_ID: &str = "scheduler";

@@ -13,15 +13,13 @@ use app_logic::{
 };
 use gloo_events::EventListener;
 use gloo_render::{AnimationFrame, request_animation_frame};
+use ui::browser::now_ms;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlCanvasElement};
 use yew::prelude::*;
 
 use super::{painter::Painter, partition_line::pointer_position};
-use crate::{
-    hooks::{use_media_query, use_pixel_ratio, use_reduced_motion, use_selector},
-    platform::browser::now_ms,
-};
+use crate::hooks::{use_media_query, use_pixel_ratio, use_reduced_motion, use_selector};
 
 /// How far from a moving message's edge a press still selects the message, in pixels.
 const HIT_MARGIN: f64 = 6.0;

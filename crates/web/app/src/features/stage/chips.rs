@@ -1,9 +1,10 @@
 //! A store's replicas, beside the store on the ring.
 
 use app_logic::features::stage::ReplicaChip;
+use ui::Icon;
 use yew::prelude::*;
 
-use crate::{features::regions::region_class, ui::Icon};
+use crate::features::regions::region_class;
 
 /// The widths in pixels of a chip with the region's name, of one without, and of the count.
 const NAMED_WIDTH: f64 = 44.0;

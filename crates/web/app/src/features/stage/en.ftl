@@ -92,10 +92,6 @@ link-clogged = clogged
 links-title = Links
 links-of = all of { $store }
 
-lab-hand-label = Your servers
-lab-hand-command = Command
-lab-hand-broken = { $store } violates a rule: { $rule }
-
 stage-stores = Stores
 stage-messages = Messages in flight
 stage-client = Client

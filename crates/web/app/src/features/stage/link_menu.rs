@@ -9,13 +9,13 @@ use app_logic::{
 };
 use i18n::{Key, key, message};
 use types::id::StoreId;
+use ui::{Button, Icon, Menu, MenuSeparator};
 use yew::prelude::*;
 
 use super::store::element_id;
 use crate::{
     features::commands::CommandMenuItem,
     hooks::{use_dispatch, use_selector, use_translation},
-    ui::{Button, Icon, Menu, MenuSeparator},
 };
 
 /// A property of a link, and the values that the menu offers for it.

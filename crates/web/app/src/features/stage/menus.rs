@@ -7,18 +7,17 @@ use app_logic::{
         operations::commands::region::move_peer_action,
         stage::{Scene, StoreScene},
     },
-    run::Capability,
 };
 use frames::permission::Permission;
 use i18n::{key, message};
 use types::id::StoreId;
+use ui::{Menu, MenuGroup, MenuItem, MenuSeparator};
 use yew::prelude::*;
 
 use super::{actors::SCHEDULER_ID, link_menu::LinkMenu, message_menu::MessageMenu, store};
 use crate::{
     features::{bugs::BugSelect, commands::CommandMenuItem, map::PlacementMenu},
     hooks::{use_dispatch, use_selector, use_translation},
-    ui::{Menu, MenuGroup, MenuItem, MenuSeparator},
 };
 
 /// The open menu of a store, a message, a link or the scheduler.
@@ -48,15 +47,10 @@ fn StoreMenu(&StoreProps { store }: &StoreProps) -> Html {
     let title = use_selector(move |page| {
         Scene::new(page).stores.iter().find(|shown| shown.id == store).map(StoreScene::title_key)
     });
-    let region = use_selector(|page| {
-        let region = page.cluster().region()?;
-        page.session.can(Capability::Regions).then_some(region.id)
-    });
+    let region = use_selector(|page| page.cluster().region().map(|region| region.id));
     let is_member = *use_selector(move |page| page.cluster().is_member(store));
     let can_inject_bugs = *use_selector(|page| {
-        page.session.setup.options.allows(Permission::Bugs)
-            && page.session.can(Capability::Internals)
-            && !page.bugs.is_guessing(&page.session)
+        page.session.setup.options.allows(Permission::Bugs) && !page.bugs.is_guessing(&page.session)
     });
     let groups = use_selector(move |page| {
         let is_offered = |command: &&'static commands::StoreCommand| {

@@ -6,13 +6,13 @@ use app_logic::{
     text::{format::format_seconds, variants},
 };
 use i18n::{key, message};
+use ui::{Button, Icon, Menu, MenuItem};
 use yew::prelude::*;
 
 use super::{messages::element_id, store};
 use crate::{
     features::commands::CommandMenuItem,
     hooks::{use_dispatch, use_selector, use_translation},
-    ui::{Button, Icon, Menu, MenuItem},
 };
 
 #[derive(Properties, PartialEq)]

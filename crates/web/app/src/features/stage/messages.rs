@@ -9,9 +9,10 @@ use app_logic::{
     text::variants,
 };
 use i18n::key;
+use ui::focus::move_with_arrows;
 use yew::prelude::*;
 
-use crate::{hooks::use_translation, ui::focus::move_with_arrows};
+use crate::hooks::use_translation;
 
 /// The ID of a message's button, to which its menu is anchored.
 pub(super) fn element_id(key: MessageKey) -> String {

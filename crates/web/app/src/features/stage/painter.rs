@@ -10,10 +10,9 @@ use app_logic::features::stage::{
     CargoLabel, Dot, FlowLine, Glyph, Layout, Picture, Point, Rect, TimerRing,
 };
 use types::raft::Term;
+use ui::browser::window;
 use wasm_bindgen::JsCast;
 use web_sys::{CanvasRenderingContext2d, HtmlCanvasElement, Path2d};
-
-use crate::platform::browser::window;
 
 /// The distance between the beads of a flow, in pixels.
 const BEAD_SPACING: f64 = 24.0;

@@ -3,15 +3,13 @@ use app_logic::{
     features::stage::{Prompt, Rect, StageMsg, Tool},
 };
 use i18n::key;
+use ui::browser::document;
+use ui::{Button, Variant};
 use wasm_bindgen::JsCast;
 use web_sys::HtmlElement;
 use yew::prelude::*;
 
-use crate::{
-    hooks::use_translation,
-    platform::browser::document,
-    ui::{Button, Variant},
-};
+use crate::hooks::use_translation;
 
 const CONFIRM_ID: &str = "tool-confirm";
 

@@ -11,14 +11,11 @@ use app_logic::{
 };
 use i18n::{key, message};
 use types::id::StoreId;
+use ui::{Icon, focus::move_with_arrows};
 use yew::prelude::*;
 
 use super::chips::ReplicaChips;
-use crate::{
-    features::term_class,
-    hooks::use_translation,
-    ui::{Icon, focus::move_with_arrows},
-};
+use crate::{features::term_class, hooks::use_translation};
 
 /// The ID of a store's button, to which menus are anchored.
 pub fn element_id(store: StoreId) -> String {

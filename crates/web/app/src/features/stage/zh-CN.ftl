@@ -92,10 +92,6 @@ link-clogged = 堵塞
 links-title = 链路
 links-of = { $store } 的全部
 
-lab-hand-label = 你的服务器
-lab-hand-command = 命令
-lab-hand-broken = { $store } 违反了规则：{ $rule }
-
 stage-stores = 节点
 stage-messages = 传输中的消息
 stage-client = 客户端

@@ -2,13 +2,11 @@
 
 use app_logic::features::steps::{CrashView, StepsMsg};
 use i18n::{key, message};
+use ui::Button;
 use yew::prelude::*;
 
 use super::details::MemoryAndDisk;
-use crate::{
-    hooks::{use_dispatch, use_reveal, use_translation},
-    ui::Button,
-};
+use crate::hooks::{use_dispatch, use_reveal, use_translation};
 
 #[derive(Properties, PartialEq)]
 pub(super) struct CrashHereProps {

@@ -5,12 +5,10 @@ use app_logic::{
     text::Arg,
 };
 use i18n::{key, message};
+use ui::RichText;
 use yew::prelude::*;
 
-use crate::{
-    features::{inspector::ChangedRows, lessons::RichText},
-    hooks::use_translation,
-};
+use crate::{features::inspector::ChangedRows, hooks::use_translation};
 
 #[derive(Properties, PartialEq)]
 pub(super) struct DetailsProps {

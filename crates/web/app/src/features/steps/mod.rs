@@ -11,6 +11,7 @@ use app_logic::features::{
 };
 use i18n::{key, message};
 use types::id::StoreId;
+use ui::{ArrowKeyGroup, Button, Choice, IconButton, Select};
 use yew::prelude::*;
 
 pub use self::{button::StepsButton, current::CurrentStep};
@@ -18,10 +19,7 @@ use self::{
     crash::CrashHere,
     details::{Details, InTheCourse},
 };
-use crate::{
-    hooks::{use_dispatch, use_reveal, use_selector, use_translation},
-    ui::{ArrowKeyGroup, Button, Choice, IconButton, Select},
-};
+use crate::hooks::{use_dispatch, use_reveal, use_selector, use_translation};
 
 #[function_component]
 pub fn StepsTab() -> Html {

@@ -4,6 +4,7 @@ use std::rc::Rc;
 
 use i18n::{Key, Locale, key, message};
 use protocol::submissions::{self, Job, Task};
+use ui::{Button, FileButton, Variant, field_value};
 use wasm_bindgen::prelude::wasm_bindgen;
 use web_sys::{File, HtmlElement};
 use yew::{platform::spawn_local, prelude::*};
@@ -11,7 +12,6 @@ use yew::{platform::spawn_local, prelude::*};
 use crate::{
     hooks::{use_file_drop, use_translation},
     platform::files,
-    ui::{Button, FileButton, Variant, field_value},
 };
 
 #[wasm_bindgen]

@@ -7,6 +7,7 @@ mod form;
 mod results;
 
 use i18n::key;
+use ui::browser;
 use yew::prelude::*;
 
 use self::{
@@ -14,7 +15,7 @@ use self::{
     form::SubmissionsForm,
     results::Results,
 };
-use crate::{hooks::use_translation, platform::browser};
+use crate::hooks::use_translation;
 
 #[function_component]
 pub fn SubmissionsPage() -> Html {

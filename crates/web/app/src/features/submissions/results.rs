@@ -4,14 +4,11 @@ use std::rc::Rc;
 
 use i18n::key;
 use protocol::submissions::{Report, Row, Status};
+use ui::{Button, Icon, Variant, browser};
 use web_sys::{HtmlElement, UrlSearchParams};
 use yew::{platform::spawn_local, prelude::*};
 
-use crate::{
-    hooks::use_translation,
-    platform::browser,
-    ui::{Button, Icon, Variant},
-};
+use crate::hooks::use_translation;
 
 #[derive(Properties, PartialEq)]
 pub(super) struct ResultsProps {

@@ -10,7 +10,7 @@ use yew::prelude::*;
 
 use super::{
     load_graphs::{LoadBars, LoadLabels},
-    shapes::{EventMark, Leader, Messages, MomentMarker, StoreRow, TimeAxis},
+    shapes::{EventMark, Leader, Messages, StoreRow, TimeAxis},
 };
 use crate::hooks::use_translation;
 
@@ -83,9 +83,6 @@ pub fn SpaceTimeDiagram(
                         }
                         if let Some(at) = diagram.playhead {
                             <Playhead {at} x={projection.x(at)} {edge} {height} />
-                        }
-                        for moment in &diagram.key_moments {
-                            <MomentMarker moment={*moment} />
                         }
                     </g>
                 </g>

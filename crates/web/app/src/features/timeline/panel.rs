@@ -9,14 +9,12 @@ use app_logic::features::{
 };
 use i18n::key;
 use protocol::Goal;
+use ui::{Button, Choice, IconButton, Select, Variant};
 use web_sys::HtmlElement;
 use yew::prelude::*;
 
 use super::SpaceTimeDiagram;
-use crate::{
-    hooks::{use_dispatch, use_selector, use_translation},
-    ui::{Button, Choice, IconButton, Select, Variant},
-};
+use crate::hooks::{use_dispatch, use_selector, use_translation};
 
 /// How far the arrow keys and the button scroll, in pixels.
 const KEY_SCROLL: f64 = 80.0;

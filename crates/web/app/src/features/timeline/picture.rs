@@ -10,7 +10,7 @@ use web_sys::{
     HtmlImageElement, XmlSerializer,
 };
 
-use crate::platform::{
+use ui::{
     browser::{document, property, window},
     files::{download_blob, download_bytes},
 };

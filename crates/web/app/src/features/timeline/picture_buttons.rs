@@ -1,12 +1,10 @@
 use app_logic::features::share::{Picture, ShareMsg};
 use i18n::{Key, key};
+use ui::Button;
+use ui::browser::document;
 use yew::prelude::*;
 
-use crate::{
-    hooks::{use_dispatch, use_translation},
-    platform::browser::document,
-    ui::Button,
-};
+use crate::hooks::{use_dispatch, use_translation};
 
 /// The IDs of the elements that can be exported.
 const PARTS: [(&str, Key); 3] = [

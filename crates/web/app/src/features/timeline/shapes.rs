@@ -1,7 +1,7 @@
 //! The parts of the space-time diagram.
 
 use app_logic::{
-    features::timeline::{Axis, Bar, BarKind, LeaderBand, Mark, MessageLayer, NumberedMoment, Row},
+    features::timeline::{Axis, Bar, BarKind, LeaderBand, Mark, MessageLayer, Row},
     text::decimals::px,
 };
 use i18n::message;
@@ -143,23 +143,6 @@ pub(super) fn EventMark(EventMarkProps { mark }: &EventMarkProps) -> Html {
             <title>{ title }</title>
             <circle r="8" />
             <use href={format!("#i-{}", mark.icon)} x="-5.5" y="-5.5" width="11" height="11" />
-        </g>
-    }
-}
-
-#[derive(Properties, PartialEq)]
-pub(super) struct MomentMarkerProps {
-    pub moment: NumberedMoment,
-}
-
-#[function_component]
-pub(super) fn MomentMarker(MomentMarkerProps { moment }: &MomentMarkerProps) -> Html {
-    html! {
-        <g class={classes!("moment-marker", moment.is_proof.then_some("moment-marker--proof"))}
-            transform={format!("translate({} {})", px(moment.x), px(moment.y))}
-            data-testid="timeline-moment">
-            <circle r="8.5" />
-            <text y="4">{ moment.number }</text>
         </g>
     }
 }

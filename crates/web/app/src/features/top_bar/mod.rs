@@ -9,6 +9,7 @@ use app_logic::{
     run::{Displayed, setup::DEFAULT_CLUSTER},
 };
 use i18n::key;
+use ui::{Button, IconButton, Variant};
 use yew::prelude::*;
 
 use self::navigation::Navigation;
@@ -16,7 +17,6 @@ use crate::{
     features::checks::CheckStatus,
     hooks::{use_dispatch, use_is_phone, use_selector, use_translation},
     route::Route,
-    ui::{Button, IconButton, Variant},
 };
 
 #[function_component]
@@ -42,9 +42,7 @@ pub fn TopBar() -> Html {
             <Navigation />
             <HomeButton />
             <div class="top-bar__actions">
-                if route != Route::Lab {
-                    <CheckStatus />
-                }
+                <CheckStatus />
                 if can_start_over {
                     <Button variant={Variant::Quiet} icon="wipe" test_id="start-over"
                             label={t.t(key!("action-reset"))} title={t.t(key!("action-reset"))}
@@ -54,7 +52,7 @@ pub fn TopBar() -> Html {
                 }
                 <IconButton icon="search" label={t.t(key!("search-title"))} id="search-button"
                     test_id="search-open" onclick={run(commands::SEARCH.command())} />
-                if route != Route::Lab && !is_phone {
+                if !is_phone {
                     <Button id="share-button" test_id="share-open" disabled={!can_share}
                         onclick={run(commands::SHARE.command())}>
                         { t.t(key!("share-open")) }

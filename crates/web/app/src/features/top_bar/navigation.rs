@@ -5,12 +5,10 @@ use app_logic::{
     commands::{self, Definition},
 };
 use i18n::{Key, key};
+use ui::{Button, Menu, MenuItem, Variant};
 use yew::prelude::*;
 
-use crate::{
-    hooks::{use_dispatch, use_is_phone, use_translation},
-    ui::{Button, Menu, MenuItem, Variant},
-};
+use crate::hooks::{use_dispatch, use_is_phone, use_translation};
 
 struct Destination {
     /// The start of the element ID and of the test ID.

@@ -2,6 +2,7 @@
 
 use app_logic::features::why::{Answer, WhyMsg, WhyView};
 use i18n::key;
+use ui::{IconButton, browser};
 use web_sys::HtmlElement;
 use yew::prelude::*;
 
@@ -9,8 +10,6 @@ use super::Cause;
 use crate::{
     features::steps::StepsButton,
     hooks::{use_dispatch, use_selector, use_translation},
-    platform::browser,
-    ui::IconButton,
 };
 
 /// The dialog is not modal, so that the stage stays visible while the user seeks to each event.

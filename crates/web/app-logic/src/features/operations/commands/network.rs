@@ -9,7 +9,6 @@ use crate::{
     cluster::Cluster,
     commands::{Definition, DisabledReason, Group, LINK_MENU, StoreCommand, Toggled},
     features::stage::{StageMsg, Tool},
-    run::Capability,
 };
 
 /// The commands for a store's links.
@@ -22,7 +21,6 @@ pub static LINKS: Group = Group {
 /// Toggles the partition tool.
 pub static PARTITION: Definition = Definition {
     id: "partition",
-    capability: Some(Capability::Faults),
     allowed_by: Some(Permission::Partition),
     icon: "partition",
     label: key!("tool-partition"),
@@ -39,7 +37,6 @@ pub static PARTITION: Definition = Definition {
 /// Removes every partition and unblocks every link.
 pub static HEAL: Definition = Definition {
     id: "heal",
-    capability: Some(Capability::Faults),
     allowed_by: Some(Permission::Partition),
     icon: "heal",
     label: key!("tool-heal"),
@@ -74,7 +71,6 @@ pub static ISOLATE_SCHEDULER: Definition = Definition {
 /// Isolates a store by blocking its links to all other stores.
 pub static ISOLATE: StoreCommand = StoreCommand {
     id: "isolate",
-    capability: Some(Capability::Faults),
     allowed_by: Some(Permission::Partition),
     icon: "partition",
     label: key!("action-isolate"),
@@ -91,7 +87,6 @@ pub static ISOLATE: StoreCommand = StoreCommand {
 /// Drops all outgoing messages of a store. Incoming messages are unaffected.
 pub static DROP_OUTGOING: StoreCommand = StoreCommand {
     id: "mute",
-    capability: Some(Capability::Faults),
     allowed_by: Some(Permission::Partition),
     icon: "mute",
     label: key!("action-mute"),
@@ -103,7 +98,6 @@ pub static DROP_OUTGOING: StoreCommand = StoreCommand {
 /// Drops all incoming messages of a store. Outgoing messages are unaffected.
 pub static DROP_INCOMING: StoreCommand = StoreCommand {
     id: "deafen",
-    capability: Some(Capability::Faults),
     allowed_by: Some(Permission::Partition),
     icon: "deaf",
     label: key!("action-deafen"),

@@ -19,7 +19,6 @@ use crate::{
     cluster::{Cluster, preconditions::peer_on},
     commands::{CANCEL_OPERATOR, CHANGE_VOTERS, Definition, DisabledReason, StoreCommand},
     features::stage::targets::default_snapshot_receiver,
-    run::Capability,
 };
 
 /// The commands for the whole region.
@@ -50,7 +49,6 @@ pub static MEMBERSHIP: Definition = Definition {
 /// Opens the form that asks for a split key.
 pub static SPLIT: Definition = Definition {
     id: "split",
-    capability: Some(Capability::Regions),
     allowed_by: Some(Permission::Regions),
     icon: "split",
     label: key!("region-split"),
@@ -64,7 +62,6 @@ pub static SPLIT: Definition = Definition {
 /// Compacts the log: removes every applied entry.
 pub static COMPACT: Definition = Definition {
     id: "compact",
-    capability: Some(Capability::Regions),
     allowed_by: Some(Permission::Regions),
     icon: "compact",
     label: key!("region-compact"),
@@ -80,7 +77,6 @@ pub static COMPACT: Definition = Definition {
 /// Transfers leadership to the peer on a store.
 pub static TRANSFER_LEADER: StoreCommand = StoreCommand {
     id: "lead",
-    capability: Some(Capability::Regions),
     allowed_by: Some(Permission::Transfer),
     icon: "transfer",
     label: key!("region-lead"),
@@ -145,7 +141,6 @@ pub static SEND_SNAPSHOT: StoreCommand = StoreCommand {
 /// Adds a peer on a store.
 pub static ADD_PEER: StoreCommand = StoreCommand {
     id: "add-peer",
-    capability: Some(Capability::Regions),
     allowed_by: Some(Permission::Regions),
     icon: "plus",
     label: key!("region-add"),
@@ -167,7 +162,6 @@ pub static ADD_PEER: StoreCommand = StoreCommand {
 /// Starts moving a peer by opening its store's menu, where the user picks the target store.
 pub static MOVE_PEER: StoreCommand = StoreCommand {
     id: "move-peer",
-    capability: Some(Capability::Regions),
     allowed_by: Some(Permission::Regions),
     icon: "move",
     label: key!("region-move-from"),
@@ -191,7 +185,6 @@ pub static MOVE_PEER: StoreCommand = StoreCommand {
 /// Removes the peer on a store.
 pub static REMOVE_PEER: StoreCommand = StoreCommand {
     id: "remove-peer",
-    capability: Some(Capability::Regions),
     allowed_by: Some(Permission::Regions),
     icon: "x",
     label: key!("region-remove"),

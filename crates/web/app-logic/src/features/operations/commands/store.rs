@@ -15,7 +15,6 @@ use crate::{
         inspector::{InspectorMsg, Section},
         side_panel::Tab,
     },
-    run::Capability,
 };
 
 /// A command that targets a store.
@@ -56,7 +55,6 @@ pub static REMOVAL: Group = Group {
 /// Crashes a store by killing its process.
 pub static CRASH: StoreCommand = StoreCommand {
     id: "crash",
-    capability: Some(Capability::Faults),
     allowed_by: Some(Permission::Crash),
     icon: "power",
     label: key!("action-crash"),
@@ -109,7 +107,6 @@ pub static CANCEL_CRASH: StoreCommand = StoreCommand {
 /// Starts a store from its disk.
 pub static START: StoreCommand = StoreCommand {
     id: "start",
-    capability: Some(Capability::Faults),
     allowed_by: Some(Permission::Restart),
     icon: "restart",
     label: key!("action-start"),

@@ -1,7 +1,6 @@
 //! Icons that mark the user's actions and major events.
 
 use frames::action::Action;
-use protocol::lab::KeyMoment;
 use types::{
     id::StoreId,
     raft::RaftFact,
@@ -19,8 +18,6 @@ use crate::{
 
 /// The y coordinate of marks that concern the whole cluster.
 const CLUSTER_Y: f64 = 25.0;
-/// The diameter of a key moment's marker.
-const MOMENT_DIAMETER: f64 = 18.0;
 
 #[derive(Debug, Clone, PartialEq)]
 pub struct Mark {
@@ -33,15 +30,6 @@ pub struct Mark {
     pub store: Option<StoreId>,
     pub icon: &'static str,
     pub text: Message,
-}
-
-/// The marker of a [`KeyMoment`].
-#[derive(Debug, Clone, Copy, PartialEq)]
-pub struct NumberedMoment {
-    pub number: u32,
-    pub x: f64,
-    pub y: f64,
-    pub is_proof: bool,
 }
 
 pub(super) fn marks(source: &DiagramSource<'_>, projection: &Projection) -> Vec<Mark> {
@@ -83,39 +71,11 @@ fn mark(line: &Line, source: &DiagramSource<'_>, projection: &Projection) -> Opt
 
 fn describe(what: &What, source: &DiagramSource<'_>) -> Option<Message> {
     Some(match what {
-        What::Action(action) if source.has_servers => {
-            variants::describe_student_cluster_action(action)
-        }
         What::Action(action) => variants::describe_action(action),
-        What::Links { blocked, .. } if source.has_servers => {
-            variants::describe_student_cluster_links(blocked)
-        }
         What::Links { blocked, unblocked } => variants::describe_link_change(blocked, unblocked),
         What::Fact(fact) => facts::describe(fact, source.frame, &source.history.feed.peers),
         What::Skipped(_) | What::Late(_) | What::Reloaded => return None,
     })
-}
-
-/// Markers move left as far as needed to clear the right edge and the next marker in their row.
-pub(super) fn numbered_moments(
-    moments: &[KeyMoment],
-    projection: &Projection,
-) -> Vec<NumberedMoment> {
-    let mut markers: Vec<NumberedMoment> = Vec::new();
-    for moment in moments.iter().rev().filter(|moment| projection.is_drawn(moment.at)) {
-        let Some(y) = moment.server.map_or(Some(CLUSTER_Y), |server| projection.y(server)) else {
-            continue;
-        };
-        let mut x = projection.x(moment.at);
-        if x <= 0.0 {
-            x = x.min(-MOMENT_DIAMETER / 2.0);
-        }
-        if let Some(next) = markers.last().filter(|next| (next.y - y).abs() < 1.0) {
-            x = x.min(next.x - MOMENT_DIAMETER);
-        }
-        markers.push(NumberedMoment { number: moment.number, x, y, is_proof: moment.is_proof });
-    }
-    markers
 }
 
 /// The store in whose row an action is marked.

@@ -10,13 +10,12 @@ mod rows;
 mod tests;
 
 use frames::Frame;
-use protocol::lab::KeyMoment;
 use types::time::VirtualTime;
 
 pub use self::{
     axis::{Axis, Tick},
     load::{LoadGraphs, LoadLimit, Series},
-    marks::{Mark, NumberedMoment},
+    marks::Mark,
     messages::{MessageLayer, MessageLines},
     projection::{HEADER_HEIGHT, Projection, ROW_HEIGHT, Span},
     rows::{Bar, BarKind, LeaderBand, Row},
@@ -38,11 +37,8 @@ pub struct DiagramSource<'a> {
     /// The end of the run if an earlier moment may be displayed, or `None` for the present.
     pub end: Option<VirtualTime>,
     pub filter: Option<MessageFilter>,
-    pub key_moments: &'a [KeyMoment],
     /// Whether to omit the marks that name an injected bug, during a quiz.
     pub hides_bug: bool,
-    /// Whether the run is of the user's own implementation, whose stores are called servers.
-    pub has_servers: bool,
     /// Whether this computer cannot keep up with the requested speed.
     pub is_overloaded: bool,
 }
@@ -58,9 +54,7 @@ impl<'a> DiagramSource<'a> {
             speed: 1_000,
             end: None,
             filter: None,
-            key_moments: &[],
             hides_bug: false,
-            has_servers: false,
             is_overloaded: false,
         }
     }
@@ -78,7 +72,6 @@ pub struct Diagram {
     pub rows: Vec<Row>,
     pub messages: MessageLines,
     pub marks: Vec<Mark>,
-    pub key_moments: Vec<NumberedMoment>,
     /// `None` before the first workload.
     pub load: Option<LoadGraphs>,
 }
@@ -95,7 +88,6 @@ impl Diagram {
             rows: rows::rows(source, &projection),
             messages: MessageLines::new(source, &projection),
             marks: marks::marks(source, &projection),
-            key_moments: marks::numbered_moments(source.key_moments, &projection),
             load: LoadGraphs::new(source, &projection),
             projection,
         }

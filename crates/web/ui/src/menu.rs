@@ -1,0 +1,159 @@
+//! Menus.
+
+use web_sys::HtmlElement;
+use yew::prelude::*;
+
+use super::{
+    Icon,
+    dialog::use_modal,
+    focus,
+    placement::{self, Anchor},
+};
+use crate::{browser, hooks::use_element_size};
+
+#[derive(Properties, PartialEq)]
+pub struct MenuProps {
+    /// The accessible name.
+    pub label: AttrValue,
+    /// Called for Escape, and for a click outside the menu.
+    pub onclose: Callback<()>,
+    /// The ID of the element beside which the menu opens.
+    #[prop_or_default]
+    pub anchor: Option<AttrValue>,
+    /// The point of the window at which the menu opens. With no anchor either, it is centered.
+    #[prop_or_default]
+    pub at: Option<(f64, f64)>,
+    /// Whether the menu holds a form, which needs more padding than a list of items.
+    #[prop_or_default]
+    pub panel: bool,
+    #[prop_or(AttrValue::Static("menu"))]
+    pub test_id: AttrValue,
+    #[prop_or_default]
+    pub class: Classes,
+    pub children: Html,
+}
+
+/// A menu that is open for as long as it is mounted. On a phone, it is a bottom sheet.
+///
+/// It is a `<dialog>`, because the ARIA role `menu` allows neither fields nor collapsible groups.
+#[function_component]
+pub fn Menu(props: &MenuProps) -> Html {
+    let modal = use_modal(&props.onclose);
+    let size = use_element_size(&modal.node);
+    let is_placed = props.at.is_some() || find_anchor(props.anchor.as_deref()).is_some();
+
+    let node = modal.node.clone();
+    use_effect_with((props.anchor.clone(), props.at, size), move |(id, at, _)| {
+        let anchor = at.map(|(x, y)| Anchor::point(x, y)).or_else(|| find_anchor(id.as_deref()));
+        if let Some(menu) = node.cast::<HtmlElement>()
+            && let Some(anchor) = anchor
+        {
+            placement::place(&menu, anchor);
+        }
+    });
+
+    let node = modal.node.clone();
+    let onkeydown = modal.onkeydown.reform(move |event: KeyboardEvent| {
+        focus::move_with_arrows(&event, &node, ".menu__item");
+        event
+    });
+    let class = classes!(
+        "menu",
+        is_placed.then_some("menu--placed"),
+        props.panel.then_some("menu--panel"),
+        props.class.clone(),
+    );
+    html! {
+        <dialog ref={modal.node} {class} data-testid={&props.test_id} aria-label={&props.label}
+            tabindex="-1" {onkeydown} oncancel={modal.oncancel}
+            onmousedown={modal.onmousedown} onclick={modal.onclick}>
+            { props.children.clone() }
+        </dialog>
+    }
+}
+
+fn find_anchor(id: Option<&str>) -> Option<Anchor> {
+    Some(Anchor::element(&browser::document().get_element_by_id(id?)?))
+}
+
+#[derive(Properties, PartialEq)]
+pub struct MenuItemProps {
+    pub onclick: Callback<MouseEvent>,
+    #[prop_or_default]
+    pub icon: Option<AttrValue>,
+    #[prop_or_default]
+    pub shortcut: Option<AttrValue>,
+    /// Disables the item, and is shown below its label.
+    #[prop_or_default]
+    pub disabled_reason: Option<AttrValue>,
+    /// The state of an item that selects or toggles something.
+    #[prop_or_default]
+    pub checked: Option<bool>,
+    #[prop_or_default]
+    pub test_id: Option<AttrValue>,
+    #[prop_or_default]
+    pub class: Classes,
+    pub children: Html,
+}
+
+#[function_component]
+pub fn MenuItem(props: &MenuItemProps) -> Html {
+    let is_enabled = props.disabled_reason.is_none();
+    html! {
+        <button type="button" class={classes!("menu__item", props.class.clone())}
+            data-testid={&props.test_id} aria-disabled={(!is_enabled).to_string()}
+            aria-pressed={props.checked.map(|checked| checked.to_string())}
+            onclick={is_enabled.then(|| props.onclick.clone())}>
+            if let Some(icon) = &props.icon {
+                <Icon name={icon} />
+            }
+            <span class="menu__label">
+                { props.children.clone() }
+                if let Some(reason) = &props.disabled_reason {
+                    <small class="menu__reason">{ reason }</small>
+                }
+            </span>
+            if let Some(key) = props.shortcut.as_ref().filter(|key| !key.is_empty()) {
+                <kbd>{ key }</kbd>
+            }
+            if props.checked == Some(true) {
+                <Icon name="check" class="menu__check" />
+            }
+        </button>
+    }
+}
+
+#[derive(Properties, PartialEq)]
+pub struct MenuGroupProps {
+    pub label: AttrValue,
+    #[prop_or_default]
+    pub icon: Option<AttrValue>,
+    #[prop_or_default]
+    pub test_id: Option<AttrValue>,
+    #[prop_or_default]
+    pub class: Classes,
+    pub children: Html,
+}
+
+/// A collapsed group of rarely used items. Opening one group closes the others.
+#[function_component]
+pub fn MenuGroup(props: &MenuGroupProps) -> Html {
+    html! {
+        <details class={classes!("menu__group", props.class.clone())} name="menu-group"
+            data-testid={&props.test_id}>
+            <summary class="menu__item">
+                if let Some(icon) = &props.icon {
+                    <Icon name={icon} />
+                }
+                <span class="menu__label">{ &props.label }</span>
+                <Icon name="chevron" class="menu__chevron" />
+            </summary>
+            <div class="menu__group-items">{ props.children.clone() }</div>
+        </details>
+    }
+}
+
+#[function_component]
+pub fn MenuSeparator() -> Html {
+    html! { <hr /> }
+}

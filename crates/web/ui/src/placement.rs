@@ -1,0 +1,62 @@
+//! Positions a floating element beside its anchor, inside the window.
+
+use web_sys::{Element, HtmlElement};
+
+use crate::browser;
+
+/// The distance from the anchor and from the edges of the window, in pixels.
+const GAP: f64 = 6.0;
+
+/// A rectangle in the coordinates of the window.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Anchor {
+    left: f64,
+    right: f64,
+    top: f64,
+    bottom: f64,
+}
+
+impl Anchor {
+    pub(super) const fn point(x: f64, y: f64) -> Self {
+        Self { left: x, right: x, top: y, bottom: y }
+    }
+
+    pub(super) fn element(element: &Element) -> Self {
+        let bounds = element.get_bounding_client_rect();
+        Self {
+            left: bounds.left(),
+            right: bounds.right(),
+            top: bounds.top(),
+            bottom: bounds.bottom(),
+        }
+    }
+}
+
+/// Sets the CSS variables `--left` and `--top` of `floating`, so that it is below `anchor`, or
+/// else above it, or else beside it.
+pub(super) fn place(floating: &HtmlElement, anchor: Anchor) {
+    let window = browser::window();
+    let pixels =
+        |value: Result<wasm_bindgen::JsValue, _>| value.ok().and_then(|value| value.as_f64());
+    let window_width = pixels(window.inner_width()).unwrap_or_default();
+    let window_height = pixels(window.inner_height()).unwrap_or_default();
+    let bounds = floating.get_bounding_client_rect();
+
+    let max_top = window_height - bounds.height() - GAP;
+    let below = anchor.bottom + GAP;
+    let above = anchor.top - GAP - bounds.height();
+    let (left, top) = if below <= max_top {
+        (anchor.left, below)
+    } else if above >= GAP {
+        (anchor.left, above)
+    } else {
+        (anchor.right + GAP, max_top)
+    };
+    let left = left.min(window_width - bounds.width() - GAP);
+
+    // Projector mode zooms the page, and the zoom also applies to these lengths.
+    let zoom = bounds.width() / f64::from(floating.offset_width().max(1));
+    for (name, value) in [("--left", left), ("--top", top)] {
+        let _ = floating.style().set_property(name, &format!("{:.0}px", value.max(GAP) / zoom));
+    }
+}
