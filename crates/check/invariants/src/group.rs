@@ -54,7 +54,7 @@ pub(crate) struct Group {
     now: VirtualTime,
     /// The persisted log of each removed peer at the time of its removal.
     removed: SortedMap<PeerId, LogMirror>,
-    /// The persisted term and vote of each store's removed peer, until it gets a new one.
+    /// The persisted term and vote of each store's removed peer, until a new one is on disk.
     tombstones: SortedMap<StoreId, HardState>,
     transfers: SortedMap<PeerId, Transfer>,
     /// Whether a leader was elected in the current joint configuration.
@@ -164,7 +164,10 @@ impl Group {
         self.on_down(store);
         if let Some(replica) = self.replicas.remove(&store) {
             self.removed.insert(replica.peer, replica.disk.log);
-            self.tombstones.insert(store, replica.disk.hard_state);
+            // A peer that never reached the disk has only inherited its vote, from memory.
+            if !replica.awaits_creation {
+                self.tombstones.insert(store, replica.disk.hard_state);
+            }
         }
     }
 }
@@ -180,6 +183,7 @@ impl Group {
             return Ok(());
         }
         replica.awaits_creation = false;
+        self.tombstones.remove(&store);
         monotonic::check_write(replica, change)?;
         let committed = committed_immutable::last_durable_commit(replica, &self.ledger);
         if let Some(hard_state) = change.hard_state {
@@ -333,7 +337,7 @@ impl Group {
             }
             None => {}
         }
-        if let Some(tombstone) = self.tombstones.remove(&store) {
+        if let Some(&tombstone) = self.tombstones.get(&store) {
             one_vote::check_inherited(tombstone, start.hard_state)?;
         }
         order::check_start(start)?;

@@ -73,6 +73,24 @@ mod tests {
     }
 
     #[test]
+    fn only_saved_vote_outlives_peer_that_never_reached_disk() {
+        let store = types::id::StoreId::new(2);
+        let mut cluster = TestCluster::new(3);
+        cluster.elect(1, 1, &[2]);
+        let saved = cluster.peer_mut(2).durable;
+        cluster.checker.only_group_mut().remove_peer(store);
+        cluster.peer_mut(2).durable.term = saved.term.next();
+        cluster.start(2).expect("the new peer inherits a later vote from memory");
+        cluster.checker.only_group_mut().mark_creation_pending(store);
+        cluster.checker.only_group_mut().remove_peer(store);
+
+        cluster.peer_mut(2).durable = saved;
+        cluster.clone().start(2).expect("a crash may lose the later vote");
+        cluster.peer_mut(2).durable = HardState::default();
+        assert_eq!(expect_violation(cluster.start(2)), Invariant::OneVotePerTerm);
+    }
+
+    #[test]
     fn detects_vote_lost_with_destroyed_peer() {
         let mut cluster = TestCluster::new(3);
         cluster.elect(1, 1, &[2]);
