@@ -91,5 +91,6 @@ async fn unknown_symptom_suggests_catalog_and_lab() {
     page.click(&symptom_selector("too-slow")).await;
     assert_eq!(page.data_attr(&by("finder-found"), "symptom"), "too-slow");
 
-    assert_eq!(page.find(&by("finder-lab")).get_attribute("href").as_deref(), Some("lab/"));
+    let link = page.find(&by("finder-lab")).get_attribute("href");
+    assert_eq!(link.as_deref(), Some("lab/?lang=zh-CN"));
 }

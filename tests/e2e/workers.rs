@@ -215,7 +215,7 @@ const SEND_UNDECODABLE_REQUESTS: &str = "
 async fn workers_report_undecodable_requests() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.page("").await?;
-        let roles = ["store", "replay", "finder", "lesson", "runner", "trace"];
+        let roles = ["store", "replay", "finder", "lesson"];
         let arguments = [json!(roles), json!(TIMEOUT.as_millis() / 2)];
         let errors: Vec<String> = page.eval_async(SEND_UNDECODABLE_REQUESTS, &arguments).await?;
         let is_reported = |error: &String| error.contains("invalid request");

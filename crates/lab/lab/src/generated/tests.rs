@@ -215,7 +215,7 @@ fn membership_change_targets_server_on_which_it_has_effect() {
     ];
     let steps = requests.map(|request| (0, Action::Operator { request }));
     let orders = orders_for_region(steps.into());
-    let orders = orders.lines().filter_map(|order| Some(order.split_once(" 0 default")?.0));
+    let orders = orders.lines().filter_map(|order| order.strip_suffix("  "));
     assert_eq!(
         Vec::from_iter(orders),
         ["operation add 7 3", "operation remove 7 2", "operation remove 7 1"]

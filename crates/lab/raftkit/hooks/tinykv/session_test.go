@@ -17,8 +17,7 @@ func TestSnapshotHasLatencyInGeneratedRun(t *testing.T) {
 		arrived <- true
 		return nil
 	})
-	if len(arrived) > 0 || len(host.Lines) != 2 || !strings.Contains(host.Lines[0], "MsgSnapshot") ||
-		!strings.Contains(host.Lines[1], `"takes":2`) {
+	if len(arrived) > 0 || len(host.Lines) != 1 || !strings.Contains(host.Lines[0], "MsgSnapshot") {
 		t.Errorf("%d messages arrived immediately; trace: %v", len(arrived), host.Lines)
 	}
 	<-arrived

@@ -44,7 +44,7 @@ impl Kit {
     async fn compile(lab: &Path) -> Result<()> {
         until("the kit has been downloaded", TIMEOUT, || async {
             let text = std::fs::read_to_string(lab.join("raftkit.go")).unwrap_or_default();
-            Ok(text.contains("playgroundURL = \"http").then_some(()))
+            Ok(text.contains("pageURL = \"http").then_some(()))
         })
         .await?;
         let mut go = Command::new("go");

@@ -23,7 +23,7 @@ fn start(server: u32, incarnation: u64) -> String {
 }
 
 fn crash(server: u32) -> String {
-    format!(r#""crash":{server},"incarnation":1"#)
+    format!(r#""kill":{server},"incarnation":1"#)
 }
 
 fn state(server: u32, term: u64, vote: i64, leads: bool, commit: u64) -> String {

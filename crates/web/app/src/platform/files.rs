@@ -110,9 +110,6 @@ async fn read_recording(file: &Blob) -> Result<Option<Vec<u8>>, JsValue> {
 
 /// Returns the message that opens `file` as a recording or a scenario.
 pub async fn open(file: File) -> Msg {
-    if is_too_large(&file) {
-        return Msg::Notify(Box::new(PageNotice::FileTooLarge { max_mb: MAX_MEGABYTES }));
-    }
     if let Ok(Some(recording)) = read_recording(&file).await {
         return PlayerMsg::Open(OtherRun::Recording(recording)).into();
     }
@@ -120,6 +117,9 @@ pub async fn open(file: File) -> Msg {
         && let Some(scenario) = read_text(&file).await
     {
         return PlayerMsg::OpenFile(scenario).into();
+    }
+    if is_too_large(&file) {
+        return Msg::Notify(Box::new(PageNotice::FileTooLarge { max_mb: MAX_MEGABYTES }));
     }
     Msg::Notify(Box::new(PageNotice::UnknownFile(file.name())))
 }

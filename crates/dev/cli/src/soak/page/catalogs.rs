@@ -252,6 +252,8 @@ fn every_cause_of_every_symptom_opens() -> Result<()> {
 /// The commands of all menus, on the first store and on a message in flight.
 fn menu_commands(page: &Page) -> Vec<Command> {
     let mut all = all_commands(&page.cluster().stores()[..1]);
+    // This one is a link to another page.
+    all.retain(|command| *command != commands::LAB.command());
     if let Some(message) = page.session.frame().and_then(|frame| frame.messages.first()) {
         all.extend(commands::MESSAGE_COMMANDS.iter().map(|on| on.on(messages::key(message))));
     }
