@@ -41,7 +41,6 @@ mod stage;
 mod steps;
 mod store_state;
 mod timeline;
-mod why;
 mod workloads;
 
 wasm_bindgen_test::wasm_bindgen_test_configure!(run_in_browser);

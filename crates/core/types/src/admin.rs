@@ -33,6 +33,11 @@ pub enum AdminState {
 }
 
 impl AdminState {
+    /// Whether the request has no result yet, and nothing but time stands in its way.
+    #[must_use]
+    pub const fn is_pending(self) -> bool {
+        matches!(self, Self::Pending)
+    }
     /// Whether the state can no longer change.
     #[must_use]
     pub const fn is_final(self) -> bool {

@@ -134,22 +134,7 @@ pub struct ReadyReport {
     pub messages_after_persist: Vec<MessageKind>,
 }
 
-impl FactBody {
-    /// Whether the page's *Why?* feature can explain this fact: a campaign, a won election, a vote
-    /// decision, a rejected append, or a destroyed peer.
-    #[must_use]
-    pub const fn is_explainable(&self) -> bool {
-        match self {
-            Self::PeerRemoved { .. } => true,
-            Self::Raft(fact) => match fact {
-                RaftFact::RoleChanged { role, .. } => !matches!(role, Role::Follower),
-                RaftFact::VoteDecided { .. } | RaftFact::AppendRefused { .. } => true,
-                _ => false,
-            },
-            _ => false,
-        }
-    }
-}
+impl FactBody {}
 
 /// The cause of a change to a region's range or peers.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]

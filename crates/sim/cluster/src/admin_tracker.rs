@@ -5,7 +5,10 @@
 //! [interrupted](AdminState::Interrupted) stays tracked until its outcome is known, and is then
 //! corrected. The conductor decides this in `conductor/outcomes.rs`.
 
-use frames::action::{Action, AdminOperation};
+use frames::{
+    AdminGoal,
+    action::{Action, AdminOperation},
+};
 use serde::{Deserialize, Serialize};
 use types::{
     admin::{ADMIN_TIMEOUT_MS, AdminError, AdminId, AdminState},
@@ -16,8 +19,6 @@ use types::{
     store::{AdminCommand, Region},
     time::{US_PER_MS, VirtualTime},
 };
-
-use crate::admin_goal::AdminGoal;
 
 /// The number of finished requests retained for display.
 const MAX_FINISHED_REQUESTS: usize = 16;

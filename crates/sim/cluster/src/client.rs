@@ -70,9 +70,6 @@ pub(crate) struct ClientContext<'a> {
     pub(crate) queue: &'a mut Queue,
     pub(crate) rng: &'a mut Rng,
     pub(crate) history: &'a mut History,
-    /// The client sets this to `Some(Some(store))` when an operation ends, where `store` received
-    /// the last attempt. It sets `Some(None)` if the operation ended without being sent.
-    pub(crate) ended: Option<Option<StoreId>>,
     /// The latency of an operation that was just acknowledged. Set only for the user's workload.
     pub(crate) latency_us: Option<u64>,
 }
@@ -641,9 +638,6 @@ impl Client {
         let was_open = operation.is_open();
         // With a session, each attempt can get a reply. The history has only the first result.
         let was_resolved = operation.is_resolved();
-        if was_open {
-            ctx.ended = Some(operation.frame.asked);
-        }
         for key in [operation.deadline.take(), operation.retry.take()].into_iter().flatten() {
             ctx.queue.remove(key);
         }

@@ -24,10 +24,7 @@ mod workload;
 
 use buffer_pool::BufferPool;
 use bytes::Bytes;
-use frames::{
-    Incident, OperationState,
-    until::{Until, UntilEvent},
-};
+use frames::{Incident, OperationState, until::Until};
 use invariants::{Counts, Moment, Violation};
 use serde::Serialize;
 use types::{
@@ -554,15 +551,11 @@ impl Conductor {
             queue: &mut self.queue,
             rng: &mut self.rng,
             history: &mut self.history,
-            ended: None,
             latency_us: None,
         };
         let result = call(client, &mut ctx);
         if let Some(latency_us) = ctx.latency_us {
             self.meter.record_acknowledgment(self.now, latency_us);
-        }
-        if let Some(store) = ctx.ended.filter(|_| id == UI_CLIENT) {
-            self.projection.check_stop_event(Until { store, ..UntilEvent::Operation.anywhere() });
         }
         self.meter.sample_at(self.now).shed += self.history.shed - shed_before;
         if id == UI_CLIENT {

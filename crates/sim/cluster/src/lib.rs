@@ -14,7 +14,6 @@
 
 #![deny(clippy::float_arithmetic)]
 
-mod admin_goal;
 mod admin_tracker;
 pub mod checker_adapter;
 mod client;
@@ -60,4 +59,3 @@ pub use crate::workload::{
     MAX_HISTORY_LENGTH, MAX_OPEN_OPERATIONS, MAX_WORKLOAD_CLIENTS, MAX_WORKLOAD_KEYS,
     MAX_WORKLOAD_THINK_MS, WorkloadPlan, decode_key,
 };
-pub use admin_goal::AdminGoal;

@@ -159,6 +159,15 @@ impl Network {
         self.plans.get(&link_id).copied().unwrap_or_else(|| LinkPlan::from_settings(settings))
     }
 
+    /// Whether messages pass in both directions. A partition does not separate the scheduler.
+    pub(crate) fn are_connected(&self, first: StoreId, second: StoreId) -> bool {
+        if first == StoreId::SCHEDULER || second == StoreId::SCHEDULER {
+            return !self.is_blocked(first, second) && !self.is_blocked(second, first);
+        }
+        let passes = |from, to| !self.is_cut(from, to) && !self.is_clogged(from, to);
+        passes(first, second) && passes(second, first)
+    }
+
     pub(crate) fn is_clogged(&self, from: StoreId, to: StoreId) -> bool {
         self.plans.get(&(from, to)).is_some_and(|plan| plan.clogged)
     }

@@ -14,18 +14,16 @@ mod waiting;
 use std::collections::VecDeque;
 
 use frames::{
-    FactFrame, LOST_RETENTION_US, LoggedOperation, LossReason, LostMessage, MAX_FRAME_ARRIVALS,
-    MAX_FRAME_ENTRIES, MAX_FRAME_FACTS, MAX_FRAME_OPERATIONS, Members, MessageFrame, RegionFrame,
-    StoreFrame,
-    until::{Occurrence, Until, UntilEvent},
+    EntryOutcome, FactFrame, LOST_RETENTION_US, LoggedOperation, LossReason, LostMessage,
+    MAX_FRAME_ARRIVALS, MAX_FRAME_ENTRIES, MAX_FRAME_FACTS, MAX_FRAME_OPERATIONS, Members,
+    MessageFrame, RegionFrame, StoreFrame, until::Until,
 };
 use types::{
     event::EventId,
     id::{Cycle, PeerId, RegionId, StoreId},
     joint::JointVoters,
     raft::{
-        ConfState, EntryBrief, LogIndex, LogPosition, MessageKind, RaftFact, Role, Term,
-        VoteVerdict,
+        ConfState, EntryBrief, LogIndex, LogPosition, MessageKind, RaftFact, Role, VoteVerdict,
     },
     scheduler::RegionHeartbeat,
     sorted::{SortedMap, SortedSet},
@@ -270,6 +268,7 @@ impl Projection {
             learners: view.learners.clone(),
             joint: view.joint.clone(),
             is_frozen: self.is_frozen(&view.region),
+            without_quorum: Vec::new(),
             replicas: Vec::new(),
         }
     }
@@ -294,7 +293,6 @@ impl Projection {
         fact: Fact,
     ) {
         self.record_event(store, at, &fact);
-        let before = self.max_term_and_commit(fact.region);
         let is_newest = match &fact.body {
             FactBody::Started { region, .. } | FactBody::RegionChanged { region, .. } => {
                 self.record_reported_region(region)
@@ -305,6 +303,9 @@ impl Projection {
             FactBody::RulesChanged { name } => drop(self.rules.insert(store, name.clone())),
             FactBody::RegionChanged { region, by: RegionChange::PrepareMerge, .. } => {
                 self.on_frozen(region);
+            }
+            FactBody::Raft(RaftFact::Committed { to, .. }) => {
+                self.decide_logged(fact.region, store, *to);
             }
             FactBody::PeerRemoved { .. } => {
                 self.logs.remove(&(fact.region, store));
@@ -323,8 +324,7 @@ impl Projection {
         }
         self.evict_fact_if_full();
         let fact = FactFrame { store, at, fact };
-        let fact_before = Occurrence::Fact { fact: &fact, before };
-        self.is_reached |= self.until.is_some_and(|until| until.is_met(&fact_before));
+        self.is_reached |= self.until.is_some_and(|until| until.matches_fact(&fact));
         self.facts.push_back(fact);
     }
 
@@ -372,29 +372,6 @@ impl Projection {
         }
     }
 
-    /// The highest term and commit index in `region`, considering only the peers that the stop
-    /// condition applies to. Returns zeros if there is no stop condition. Used for
-    /// [`Occurrence::Fact`].
-    fn max_term_and_commit(&self, region: RegionId) -> (Term, LogIndex) {
-        let Some((until, view)) = self.until.zip(self.regions.get(&region)) else {
-            return Default::default();
-        };
-        view.peers
-            .values()
-            .map(|entry| &entry.frame)
-            .filter(|peer| until.store.is_none_or(|store| peer.id == store))
-            .fold(Default::default(), |(term, index), peer| {
-                (peer.term.max(term), peer.commit.max(index))
-            })
-    }
-
-    /// Marks the stop condition as reached if `event` meets it. Used for events that stores do not
-    /// report as facts, such as sending a message.
-    pub(crate) fn check_stop_event(&mut self, event: Until) {
-        let occurrence = Occurrence::Other(event);
-        self.is_reached |= self.until.is_some_and(|until| until.is_met(&occurrence));
-    }
-
     /// Updates the region size from a leader's heartbeat to the scheduler.
     pub(crate) fn on_region_heartbeat(&mut self, heartbeat: &RegionHeartbeat) {
         let Some(view) = self.regions.get_mut(&heartbeat.region.id) else {
@@ -427,6 +404,27 @@ impl Projection {
         self.logged.push_back(logged);
     }
 
+    /// Decides the UI client's entries by the log that `store` has committed up to `commit`.
+    fn decide_logged(&mut self, region: RegionId, store: StoreId, commit: LogIndex) {
+        let Some(peer) = self.regions.get(&region).and_then(|view| view.peers.get(&store)) else {
+            return;
+        };
+        for logged in &mut self.logged {
+            if logged.region != region || logged.outcome != EntryOutcome::Undecided {
+                continue;
+            }
+            let index = commit.min(logged.at.index);
+            let Some(entry) = peer.frame.entries.iter().rfind(|entry| entry.index == index) else {
+                continue;
+            };
+            if index == logged.at.index && entry.term == logged.at.term {
+                logged.outcome = EntryOutcome::Committed;
+            } else if index == logged.at.index || entry.term > logged.at.term {
+                logged.outcome = EntryOutcome::Lost;
+            }
+        }
+    }
+
     /// The UI client's newest operations and their log positions.
     pub(crate) fn logged_operations(&self) -> Vec<LoggedOperation> {
         self.logged.iter().copied().collect()
@@ -451,11 +449,7 @@ impl Projection {
                 received_at.push((message.from, at));
             }
         }
-        self.check_stop_event(Until {
-            event: UntilEvent::Received(message.kind),
-            store: Some(message.to),
-            region: Some(message.region),
-        });
+        self.is_reached |= self.until.is_some_and(|until| until.matches_arrival(&message));
         if self.arrived.len() == MAX_FRAME_ARRIVALS {
             self.arrived.pop_front();
         }

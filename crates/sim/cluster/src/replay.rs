@@ -8,7 +8,6 @@ mod continuation;
 mod observation;
 mod playback;
 mod steps;
-mod why;
 
 use std::fmt::Display;
 
@@ -35,7 +34,6 @@ use crate::{
 
 pub use continuation::{Continuation, Continued};
 pub use playback::{Goal, Playback, SeekError};
-pub use why::MAX_CHAIN_LENGTH;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Replayed {

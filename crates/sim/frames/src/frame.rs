@@ -201,6 +201,9 @@ pub struct RegionFrame {
     pub joint: Option<JointVoters>,
     /// Whether the region rejects requests until its merge commits or is rolled back.
     pub is_frozen: bool,
+    /// The stores that cannot exchange messages with a quorum of voters that are running and able
+    /// to write. Only members and stores with a peer are listed.
+    pub without_quorum: Vec<StoreId>,
     /// The peers that exist on the stores, sorted by store. A new member has none until a message
     /// reaches it, and a removed member keeps its peer until it learns of the removal. A store
     /// with an unreadable disk is missing too.
@@ -360,56 +363,11 @@ pub enum LossReason {
     User,
 }
 
-/// A store's state change or a user action, as shown on the timeline and in *Why?* explanations.
+/// An action in a recording.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub enum TimelineItem {
-    Fact(Box<FactFrame>),
-    Act {
-        at: VirtualTime,
-        /// The last event before the action.
-        event: EventId,
-        action: Action,
-    },
-}
-
-/// What the user asks the page to explain with a *Why?* button.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-pub enum WhyTopic {
-    /// Why a store has its current role, is down, or has no replica.
-    Role(StoreId),
-    /// Why a store voted as it did in its current term, or why it has not voted.
-    Vote(StoreId),
-    /// Why a store changed its state during this event, for example by becoming a leader or
-    /// candidate, voting, rejecting a message or destroying its peer.
-    Report(StoreId, EventId),
-    /// Why the region has no leader.
-    NoLeader,
-    /// Why a store cannot reach other stores over the network.
-    Cut(StoreId),
-    /// Why an entry in a store's log is in its current state.
-    Entry(StoreId, LogIndex),
-    /// An operation of the UI's key-value client.
-    Operation(OperationId),
-}
-
-impl WhyTopic {
-    /// What to step through for a question about an entry or an operation in `frame`.
-    #[must_use]
-    pub fn subject(self, frame: &Frame) -> Option<Subject> {
-        match self {
-            Self::Entry(store, index) => {
-                let store = frame.stores.iter().find(|found| found.id == store)?;
-                let entry = store.entries.iter().find(|entry| entry.index == index)?;
-                let at = LogPosition { index, term: entry.term };
-                Some(Subject::Entry { at, seen: frame.now })
-            }
-            Self::Operation(id) => {
-                let operation = frame.operations.iter().find(|operation| operation.id == id)?;
-                Some(frame.subject_of(operation))
-            }
-            _ => None,
-        }
-    }
+pub struct TimedAction {
+    pub at: VirtualTime,
+    pub action: Action,
 }
 
 /// An operation of the UI's key-value client.
@@ -457,6 +415,16 @@ pub struct LoggedOperation {
     pub region: RegionId,
     /// The entry's position. A later leader can still overwrite it.
     pub at: LogPosition,
+    pub outcome: EntryOutcome,
+}
+
+/// What the cluster has decided about an entry, whether or not its client knows.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub enum EntryOutcome {
+    Undecided,
+    Committed,
+    /// A log without the entry was committed.
+    Lost,
 }
 
 /// The state of an operation from the client's point of view.

@@ -6,10 +6,11 @@
 #![deny(clippy::float_arithmetic)]
 
 pub mod action;
+mod admin_goal;
 mod frame;
 pub mod permission;
 pub mod steps;
 pub mod until;
 pub mod workload;
 
-pub use self::frame::*;
+pub use self::{admin_goal::AdminGoal, frame::*};

@@ -5,8 +5,11 @@
 
 use std::collections::BTreeMap;
 
-use cluster::{AdminGoal, Server, sim::Simulation};
-use frames::action::{Action, AdminOperation};
+use cluster::{Server, sim::Simulation};
+use frames::{
+    AdminGoal,
+    action::{Action, AdminOperation},
+};
 use scheduler::operator::Operator;
 use types::{
     admin::{AdminId, AdminState},

@@ -144,6 +144,7 @@ pub(crate) fn frame_with_data(keys: &[&'static str], rows: &[(u64, &[&'static st
         learners: Vec::new(),
         joint: None,
         is_frozen: false,
+        without_quorum: Vec::new(),
         replicas,
     }];
     frame

@@ -21,7 +21,6 @@ use crate::{
         share::ShareDialog,
         stage::StageDialogs,
         submissions::SubmissionsPage,
-        why::WhyDialog,
     },
     hooks::{
         Dispatch, Translator, use_dropped_files, use_focus_recovery, use_root_attributes,
@@ -138,7 +137,6 @@ fn Overlays() -> Html {
             <SettingsDialogs />
             <ShareDialog />
             <StageDialogs />
-            <WhyDialog />
             <GlossaryTooltip />
             <Notices />
             <FocusRecovery />

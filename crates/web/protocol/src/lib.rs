@@ -11,7 +11,7 @@ pub mod submissions;
 use course::{CourseRun, CourseTest};
 pub use error::{FetchError, ScriptFailure, WorkerError};
 use frames::{
-    Frame, TimelineItem, WhyTopic,
+    Frame, TimedAction,
     action::{Action, ActionOutcome, Misuse},
     steps::{Branch, CrashPoint, StepMoment, Steps, Subject},
     until::Until,
@@ -275,15 +275,6 @@ pub enum ReplayJob {
     Open(OtherRun),
     /// Answers a query at the position of the last [`ReplayJob::Go`].
     Query(Query),
-    /// Explains part of a region's state, either live or at the current replay position.
-    Why {
-        /// What to explain.
-        topic: WhyTopic,
-        /// The region to inspect.
-        region: RegionId,
-        /// Whether to use the live state instead of the current replay position.
-        is_live: bool,
-    },
     /// Lists the steps of an operation inside the stores.
     Steps {
         /// The operation, request or entry.
@@ -319,13 +310,8 @@ pub enum Goal {
     Back,
     /// The end of the next round of events.
     Forward,
-    /// The previous or next moment that matches a condition.
-    Search {
-        /// The condition to match.
-        until: Until,
-        /// Whether to search forward.
-        is_later: bool,
-    },
+    /// The next moment that matches a condition.
+    Search(Until),
 }
 
 /// An exact position in a recording: an event, and optionally a virtual time after it.
@@ -362,9 +348,8 @@ pub struct ReplayResult {
     pub link: Vec<u8>,
     /// For [`ReplayJob::Open`]: the frames, oldest first.
     pub frames: Vec<Frame>,
-    /// For [`ReplayJob::Why`]: the chain of causes. For [`ReplayJob::Open`]: the user's actions.
-    /// Both are ordered oldest first.
-    pub happenings: Vec<TimelineItem>,
+    /// For [`ReplayJob::Open`]: the user's actions, oldest first.
+    pub actions: Vec<TimedAction>,
     /// For [`ReplayJob::Query`]: the answer.
     pub answer: Option<Box<Result<Answer, QueryError>>>,
     /// For [`ReplayJob::Steps`]: the steps.
@@ -413,12 +398,7 @@ pub enum ReplayError {
     },
     /// [`Goal::Search`] found no match.
     #[error("that time is not in the recording")]
-    NotFound {
-        /// The search condition.
-        until: Until,
-        /// Whether the search went forward.
-        is_later: bool,
-    },
+    NotFound(Until),
     /// The operation to step through began before the recording.
     #[error("the recording does not contain the start of this operation")]
     NoSuchSubject,

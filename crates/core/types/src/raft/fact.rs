@@ -1,5 +1,4 @@
-//! Facts: records of what a peer did and why. They feed the invariant checkers, the UI and its
-//! *Why?* explanations.
+//! Facts: records of what a peer did and why. They feed the invariant checkers and the UI.
 
 use serde::{Deserialize, Serialize};
 

@@ -64,7 +64,6 @@ impl Fixture {
             queue: &mut self.queue,
             rng: &mut self.rng,
             history: &mut self.history,
-            ended: None,
             latency_us: None,
         };
         call(&mut self.client, &mut ctx)

@@ -2,7 +2,10 @@
 //!
 //! [`AdminTracker`]: crate::admin_tracker::AdminTracker
 
-use frames::action::{Action, AdminOperation, Misuse};
+use frames::{
+    AdminGoal,
+    action::{Action, AdminOperation, Misuse},
+};
 use types::{
     admin::{AdminError, AdminId, AdminReply, AdminState},
     id::StoreId,
@@ -14,7 +17,6 @@ use types::{
 
 use super::{Conductor, actions::check_length};
 use crate::{
-    admin_goal::AdminGoal,
     admin_tracker::{Progress, RequestStart, TrackedRequest},
     queue::Event,
     saved::{MAX_PENDING_ADMIN, SavedRequest},

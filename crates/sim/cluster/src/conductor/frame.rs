@@ -23,7 +23,10 @@ impl Conductor {
     /// caller must complete the `pace` field, because it depends on real time.
     pub fn frame(&mut self) -> Frame {
         let (facts, facts_skipped) = self.projection.take_facts();
-        let regions = self.projection.region_frames();
+        let mut regions = self.projection.region_frames();
+        for entry in &mut regions {
+            entry.without_quorum = self.stores_without_quorum(entry.region.id);
+        }
         let region = self.projection.shown_region().unwrap_or(&self.region).clone();
         let data = self.projection.data_table(&region, &regions);
         let messages = self.message_frames();
@@ -129,11 +132,6 @@ impl Conductor {
 
     pub(crate) const fn projection(&self) -> &Projection {
         &self.projection
-    }
-
-    /// Takes the facts since the last call, oldest first. Used by replay.
-    pub(crate) fn take_facts(&mut self) -> Vec<FactFrame> {
-        self.projection.take_facts().0
     }
 
     /// Whether the buffer of facts or of arrived messages is half full. The caller should then call

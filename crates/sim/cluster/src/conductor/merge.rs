@@ -1,9 +1,6 @@
 //! Applies a store's output: sends its messages, starts its disk write, and sets its timer.
 
-use frames::{
-    LoggedOperation,
-    until::{Until, UntilEvent},
-};
+use frames::LoggedOperation;
 use invariants::Moment;
 use types::{
     disk::{DiskWrite, RowOp},
@@ -101,7 +98,12 @@ impl Conductor {
         if let FactBody::Proposed { request, at } = fact.body
             && let Some(operation) = self.ui_operation_for_request(request)
         {
-            let logged = LoggedOperation { operation, region: fact.region, at };
+            let logged = LoggedOperation {
+                operation,
+                region: fact.region,
+                at,
+                outcome: frames::EntryOutcome::Undecided,
+            };
             self.projection.on_operation_logged(logged);
         }
         if let FactBody::Raft(RaftFact::Appended { entries, .. }) = &fact.body {
@@ -131,11 +133,6 @@ impl Conductor {
 
     fn send_message(&mut self, message: StoreMessage, id: OutputId) {
         self.deliveries.on_sent(&message, id);
-        self.projection.check_stop_event(Until {
-            event: UntilEvent::Sent(message.body.kind()),
-            store: Some(message.from.store),
-            region: Some(message.region),
-        });
         match self.network.send(message, id, self.now, &self.settings, &mut self.rng) {
             Sent::InFlight(first, second) => {
                 self.counter.on_sent(&first.frame, self.now, &self.settings);

@@ -22,6 +22,21 @@ impl Conductor {
         })
     }
 
+    /// The one definition of a quorum, for [`frames::RegionFrame::without_quorum`] and for requests.
+    pub(super) fn stores_without_quorum(&self, region: RegionId) -> Vec<StoreId> {
+        let is_working = |store| self.is_alive(store) && self.slots[&store].pause.is_none();
+        let mut stores = self.projection.stores_of_region(region);
+        stores.retain(|&store| {
+            let counts = |voter| {
+                is_working(voter)
+                    && !self.is_disk_full(voter)
+                    && self.network.are_connected(store, voter)
+            };
+            !is_working(store) || self.projection.missing_voters(region, &counts).is_some()
+        });
+        stores
+    }
+
     /// Partitioned and paused stores count as running.
     pub(super) fn find_outage(&self, region: RegionId) -> Option<Outage> {
         let down = self.projection.missing_voters(region, &|store| self.is_alive(store))?;

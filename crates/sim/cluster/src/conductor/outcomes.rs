@@ -4,7 +4,7 @@
 //! The stores cannot say this, because the one that accepted a request may have crashed. The
 //! conductor sees all of them, and the faults too.
 
-use frames::{RegionFrame, StoreFrame};
+use frames::{AdminGoal, RegionFrame, StoreFrame};
 use types::{
     admin::{AdminError, AdminId, AdminState},
     id::{RegionId, StoreId},
@@ -16,7 +16,6 @@ use types::{
 
 use super::Conductor;
 use crate::{
-    admin_goal::AdminGoal,
     admin_tracker::{Progress, SteadyPeriod, TrackedRequest},
     queue::Event,
 };

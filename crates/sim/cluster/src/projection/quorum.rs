@@ -56,6 +56,15 @@ impl RegionView {
 }
 
 impl Projection {
+    /// The members of `region`, and the stores that still have a removed peer of it.
+    pub(crate) fn stores_of_region(&self, region: RegionId) -> Vec<StoreId> {
+        let Some(view) = self.regions.get(&region) else {
+            return Vec::new();
+        };
+        let members = view.region.peers.iter().map(|peer| peer.store);
+        let stores: SortedSet<StoreId> = members.chain(view.peers.keys().copied()).collect();
+        stores.into_iter().collect()
+    }
     /// Returns the voters that are missing for a quorum among the selected stores, or `None` if
     /// there is a quorum. Committing needs a majority of the newest configuration, and an election
     /// needs a candidate with data and a majority of the configuration that it has applied.

@@ -43,8 +43,13 @@ impl Projection {
         self.reports.latest.as_ref().map(|latest| (&latest.action, latest.at))
     }
 
-    /// Starts the report on an action that is about to take effect.
+    /// Starts the report on an action that is about to take effect. Handling a single message only
+    /// steers the operation in progress, whose report continues.
     pub(crate) fn on_action(&mut self, action: Action, at: VirtualTime, cut: &[Vec<StoreId>]) {
+        if matches!(action, Action::Message { .. }) {
+            return;
+        }
+
         let before = self.current_views().map(|view| {
             let peers = view
                 .peers

@@ -8,7 +8,7 @@ mod search;
 
 use std::collections::BTreeMap;
 
-use frames::{Frame, TimelineItem, steps::StepMoment, until::Until};
+use frames::{Frame, TimedAction, steps::StepMoment, until::Until};
 use types::{
     disk::DiskImage,
     event::EventId,
@@ -60,13 +60,8 @@ pub enum Goal {
     Forward,
     /// The end of the recording.
     End,
-    /// The previous or next event that matches `until`.
-    Search {
-        /// The event to look for.
-        until: Until,
-        /// `true` to search forward, `false` to search backward.
-        is_later: bool,
-    },
+    /// The next event that matches the condition.
+    Search(Until),
 }
 
 /// An error from seeking in a recording.
@@ -75,9 +70,9 @@ pub enum SeekError {
     /// The event is past the end of its segment, or the segment does not exist.
     #[error("the recording has no event {event}")]
     NoSuchEvent { event: EventId },
-    /// [`Goal::Search`] found no matching event in that direction.
+    /// [`Goal::Search`] found no matching event.
     #[error("that time is not in the recording")]
-    NotFound { until: Until, is_later: bool },
+    NotFound(Until),
     /// The recording does not contain the action or the entry to step through.
     #[error("the recording does not contain the start of this operation")]
     NoSuchSubject,
@@ -178,7 +173,7 @@ impl<N: Node> Playback<N> {
             Goal::Forward => self.step_forward(),
             Goal::End => self.replay_to(self.recording.segments.len() - 1, Target::End),
             Goal::Back => self.step_back(),
-            Goal::Search { until, is_later } => self.search(until, is_later),
+            Goal::Search(until) => self.search(until),
         }
     }
 
@@ -213,16 +208,12 @@ impl<N: Node> Playback<N> {
 
     /// The recorded user actions, oldest first.
     #[must_use]
-    pub fn actions(&self) -> Vec<TimelineItem> {
+    pub fn actions(&self) -> Vec<TimedAction> {
         let mut actions = Vec::new();
         for segment in &self.recording.segments {
             for recorded in &segment.inputs {
                 if let ExternalInput::Act(action) = &recorded.input {
-                    actions.push(TimelineItem::Act {
-                        at: recorded.at.now,
-                        event: EventId { segment: segment.segment, seq: recorded.at.seq },
-                        action: action.clone(),
-                    });
+                    actions.push(TimedAction { at: recorded.at.now, action: action.clone() });
                 }
             }
         }

@@ -86,6 +86,9 @@ pub enum Standing {
     Leaving,
     /// The peer is waiting for its first snapshot, and knows no membership.
     Uninitialized,
+    /// The store has not applied the split that created the region. The keys are still in its
+    /// replica of the parent.
+    Unsplit,
 }
 
 /// A snapshot that is in flight, or that its receiver is fetching or installing.

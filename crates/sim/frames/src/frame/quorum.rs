@@ -52,7 +52,21 @@ impl Quorum {
     }
 }
 
+impl RegionFrame {
+    /// Whether some member could win an election and commit entries.
+    #[must_use]
+    pub fn has_quorum(&self) -> bool {
+        self.region.peers.iter().any(|peer| !self.without_quorum.contains(&peer.store))
+    }
+}
+
 impl Frame {
+    /// Whether the peer of the displayed region on `store` is connected to a quorum.
+    #[must_use]
+    pub fn reaches_quorum(&self, store: StoreId) -> bool {
+        let shown = self.regions.iter().find(|shown| shown.region.id == self.region.id);
+        shown.is_none_or(|shown| !shown.without_quorum.contains(&store))
+    }
     /// Counts the running voters among `stores`, such as one side of a partition.
     #[must_use]
     pub fn quorum_among(&self, stores: &[StoreId]) -> Quorum {
@@ -71,27 +85,6 @@ impl Frame {
             voters: tally(members.joint.as_ref().map_or(&members.voters, |joint| &joint.new)),
             outgoing: members.joint.as_ref().map(|joint| tally(&joint.old)),
         }
-    }
-
-    /// Whether the running stores among `stores` are a quorum of the region's newest membership.
-    #[must_use]
-    pub fn has_quorum(&self, region: &RegionFrame, stores: &[StoreId]) -> bool {
-        let counts = |voter: &&StoreId| {
-            stores.contains(voter)
-                && self.stores.iter().any(|store| {
-                    store.id == **voter
-                        && matches!(store.status, ProcessStatus::Up | ProcessStatus::Late)
-                })
-        };
-        let is_majority = |voters: &[StoreId]| {
-            Tally { running: voters.iter().filter(counts).count(), total: voters.len() }
-                .is_majority()
-        };
-        if let Some(joint) = &region.joint {
-            return is_majority(&joint.old) && is_majority(&joint.new);
-        }
-        let voters = region.region.peers.iter().filter(|peer| !region.learners.contains(&peer.id));
-        is_majority(&voters.map(|peer| peer.store).collect::<Vec<_>>())
     }
 
     fn newest_members(&self) -> Members {

@@ -162,6 +162,18 @@ impl Frame {
         self.operations.iter().find(|operation| operation.id == id)
     }
 
+    /// When the latest action completed or failed, or `None` while it is in progress.
+    #[must_use]
+    pub fn latest_action_end(&self) -> Option<VirtualTime> {
+        if let Some(request) = self.latest_request() {
+            return (!request.state.is_pending()).then_some(request.updated_at);
+        }
+        match self.latest_operation() {
+            Some(operation) => operation.state.end(),
+            None => Some(self.latest_action.as_ref()?.at),
+        }
+    }
+
     /// The entries of the displayed region that `store` has lost since the latest action.
     #[must_use]
     pub fn overwritten_entries(&self, store: StoreId) -> &[OverwrittenEntry] {

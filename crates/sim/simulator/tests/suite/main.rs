@@ -41,6 +41,5 @@ mod stores;
 mod summaries;
 mod support;
 mod usable_peers;
-mod why;
 mod withdrawn_requests;
 mod workloads;

@@ -6,14 +6,14 @@ use cluster::{
     sim::{HostConfig, SimulationConfig},
 };
 use frames::{
-    FactFrame, Frame, MessageFrame, OperationState, TimelineItem, WhyTopic,
-    action::{Action, ActionOutcome},
+    FactFrame, Frame,
+    action::Action,
     until::{Until, UntilEvent},
 };
 use types::{
     event::EventId,
-    id::{OperationId, RegionId, StoreId},
-    raft::{CommitEvidence, LogIndex, MessageKind, RaftFact, Role, Term, VoteVerdict},
+    id::{RegionId, StoreId},
+    raft::{MessageKind, RaftFact, VoteVerdict},
     store::Command,
     time::VirtualTime,
     view::FactBody,
@@ -159,44 +159,6 @@ fn leader(sim: &Sim) -> StoreId {
 }
 
 #[test]
-fn new_leader_is_traced_to_previous_leader_crash() {
-    for seed in 0..5 {
-        let mut sim = Sim::new(SimulationConfig::without_faults(seed));
-        sim.run_ms(2_000);
-        let first = leader(&sim);
-        crash(&mut sim, first);
-        sim.run_ms(2_000);
-        let second = leader(&sim);
-        let mut playback = new_playback(&mut sim);
-        playback.seek(Goal::Time(VirtualTime::new(4_000_000))).expect("seek failed");
-        let why = playback.explain(WhyTopic::Role(second), RegionId::new(1)).expect("seek failed");
-        let Some(TimelineItem::Act { action, .. }) = why.first() else {
-            panic!("seed {seed}: {why:?}");
-        };
-        assert_eq!(*action, Action::Crash { store: first });
-        let facts = why.iter().filter_map(|link| match link {
-            TimelineItem::Fact(fact) => Some((fact.store, &fact.fact.body)),
-            TimelineItem::Act { .. } => None,
-        });
-        let mut votes = 0;
-        let mut roles = Vec::new();
-        for (source, body) in facts {
-            assert_eq!(source, second);
-            match body {
-                FactBody::Raft(RaftFact::RoleChanged { role, .. }) => roles.push(*role),
-                FactBody::Raft(RaftFact::VoteCounted { granted: true, .. }) => votes += 1,
-                other => panic!("{other:?} is not a valid cause"),
-            }
-        }
-        assert_eq!(roles, [Role::Candidate, Role::Leader], "seed {seed}");
-        assert_eq!(votes, 2, "seed {seed}: expected two votes from other stores");
-        // The explanation for the crashed store's own state must contain only the crash.
-        let why = playback.explain(WhyTopic::Role(first), RegionId::new(1)).expect("seek failed");
-        assert_eq!(why.len(), 1, "{why:?}");
-    }
-}
-
-#[test]
 fn playback_with_appended_chunks_matches_fresh_playback() {
     for seed in 0..4 {
         let until = seconds(8);
@@ -252,147 +214,6 @@ fn divergence_is_detected_after_discarding_checked_hashes() {
     }
 }
 
-fn submit_put(sim: &mut Sim) -> OperationId {
-    let command = Command::put("colour", "red");
-    match sim.act(Action::Submit { command, via: None }) {
-        Ok(ActionOutcome::Submitted(id)) => id,
-        other => panic!("{other:?}"),
-    }
-}
-
-/// Returns the kind of each step in a causal chain, and the index of the proposed entry.
-fn step_labels_and_entry_index(
-    why: &[TimelineItem],
-) -> (Vec<(Option<StoreId>, &'static str)>, Option<LogIndex>) {
-    let mut index = None;
-    let kinds = why.iter().map(|link| match link {
-        TimelineItem::Act { .. } => (None, "requested"),
-        TimelineItem::Fact(fact) => {
-            let kind = match &fact.fact.body {
-                FactBody::Proposed { at, .. } => {
-                    index = Some(at.index);
-                    "proposed"
-                }
-                FactBody::Raft(RaftFact::Appended { .. }) => "appended",
-                FactBody::Raft(RaftFact::Committed { evidence, .. }) => match evidence {
-                    CommitEvidence::Quorum { .. } => "counted",
-                    _ => "learned",
-                },
-                other => panic!("{other:?} is not a valid cause"),
-            };
-            (Some(fact.store), kind)
-        }
-    });
-    let kinds = kinds.collect();
-    (kinds, index)
-}
-
-#[test]
-fn write_is_traced_from_request_to_commit() {
-    for seed in 0..5 {
-        let mut sim = Sim::new(SimulationConfig::without_faults(seed));
-        sim.run_ms(2_000);
-        let leader = leader(&sim);
-        let follower = store(if leader == store(1) { 2 } else { 1 });
-        let id = submit_put(&mut sim);
-        sim.run_ms(1_000);
-        let mut playback = new_playback(&mut sim);
-        let end = Goal::Time(VirtualTime::new(3_000_000));
-        playback.seek(end).expect("seek failed");
-        let explain = |topic| playback.explain(topic, RegionId::new(1)).expect("seek failed");
-        let why = explain(WhyTopic::Operation(id));
-        let (kinds, index) = step_labels_and_entry_index(&why);
-        let by_leader = |kind| (Some(leader), kind);
-        let wanted = [(None, "requested"), by_leader("proposed"), by_leader("counted")];
-        assert_eq!(kinds, wanted, "seed {seed}");
-        let index = index.expect("entry was not proposed");
-        let why = explain(WhyTopic::Entry(follower, index));
-        let by_follower = |kind| (Some(follower), kind);
-        let wanted = [
-            by_leader("proposed"),
-            by_follower("appended"),
-            by_leader("counted"),
-            by_follower("learned"),
-        ];
-        assert_eq!(step_labels_and_entry_index(&why).0, wanted, "seed {seed}");
-    }
-}
-
-#[test]
-fn explanation_omits_commit_without_quorum() {
-    let mut sim = Sim::new(SimulationConfig::without_faults(3));
-    sim.run_ms(2_000);
-    let leader = leader(&sim);
-    let others = (1..=5).map(store).filter(|id| *id != leader);
-    for follower in others.take(3).collect::<Vec<_>>() {
-        crash(&mut sim, follower);
-    }
-    let id = submit_put(&mut sim);
-    sim.run_ms(200);
-    let mut playback = new_playback(&mut sim);
-    let end = Goal::Time(VirtualTime::new(2_200_000));
-    playback.seek(end).expect("seek failed");
-    let why = playback.explain(WhyTopic::Operation(id), RegionId::new(1));
-    let why = why.expect("seek failed");
-    assert_eq!(
-        step_labels_and_entry_index(&why).0,
-        [(None, "requested"), (Some(leader), "proposed")]
-    );
-}
-
-/// Requests explanations of roles, votes, entries and operations in runs with faults. At least 90%
-/// must be non-empty, and none may cite a future event.
-#[test]
-fn explanations_are_rarely_empty_and_cite_only_past_events() {
-    let (mut queried, mut answered) = (0, 0);
-    for seed in 0..8 {
-        let mut config = simulator::random_config(seed, seconds(5));
-        config.host = HostConfig::unreliable(seed);
-        let mut sim = Sim::new(config);
-        sim.run_ms(5_000);
-        let mut playback = new_playback(&mut sim);
-        let end = Goal::Time(VirtualTime::new(5_000_000));
-        playback.seek(end).expect("seek failed");
-        let frame = playback.frame(None).expect("no position");
-        let stores = frame.stores.iter().filter(|store| store.peer.is_some());
-        let stores = stores.flat_map(|store| [WhyTopic::Role(store.id), WhyTopic::Vote(store.id)]);
-        let reports = sim.conductor_mut().frame().facts;
-        let reports = reports
-            .iter()
-            .rev()
-            .filter(|fact| fact.fact.region == frame.region.id && fact.fact.body.is_explainable());
-        let reports = reports.map(|fact| WhyTopic::Report(fact.store, fact.fact.cause)).take(5);
-        let entries = frame.stores.iter().flat_map(|store| {
-            let newest = store.entries.iter().rev().take(4);
-            newest.map(|entry| WhyTopic::Entry(store.id, entry.index))
-        });
-        let operations = frame.operations.iter();
-        let operations = operations.map(|operation| WhyTopic::Operation(operation.id));
-        for topic in stores.chain(reports).chain(entries).chain(operations) {
-            let why = playback.explain(topic, frame.region.id).expect("seek failed");
-            // A non-empty explanation of a reported fact must end with that fact. The explanation
-            // is empty if the fact occurs after the playback position.
-            if let (WhyTopic::Report(store, event), Some(last)) = (topic, why.last()) {
-                let TimelineItem::Fact(last) = last else {
-                    panic!("seed {seed}: {topic:?} has {why:?}");
-                };
-                let causes = [Some(last.fact.cause), last.fact.waited_for];
-                assert!(last.store == store && causes.contains(&Some(event)), "seed {seed}");
-            }
-            queried += 1;
-            answered += usize::from(!why.is_empty());
-            for link in &why {
-                let (at, event) = match link {
-                    TimelineItem::Fact(fact) => (fact.at, fact.fact.cause),
-                    TimelineItem::Act { at, event, .. } => (*at, *event),
-                };
-                assert!(at <= frame.now && event <= frame.event, "seed {seed}: {link:?}");
-            }
-        }
-    }
-    assert!(queried >= 200 && answered * 10 >= queried * 9, "{answered} of {queried}");
-}
-
 #[test]
 fn share_link_is_short_and_restores_position() {
     for seed in 0..5 {
@@ -430,7 +251,7 @@ fn share_link_is_short_and_restores_position() {
 type FramePredicate = fn(before: &Frame, frame: &Frame) -> bool;
 
 /// Search conditions, each with a predicate that recognizes the event in a frame.
-const SEARCH_CASES: [(UntilEvent, Option<StoreId>, FramePredicate); 6] = [
+const SEARCH_CASES: [(UntilEvent, Option<StoreId>, FramePredicate); 3] = [
     (UntilEvent::Vote, None, |_, frame| frame.facts.iter().any(is_granted_vote)),
     (UntilEvent::Vote, Some(StoreId::new(2)), |_, frame| {
         let mut facts = frame.facts.iter();
@@ -439,26 +260,6 @@ const SEARCH_CASES: [(UntilEvent, Option<StoreId>, FramePredicate); 6] = [
     (UntilEvent::Received(MessageKind::Append), Some(StoreId::new(3)), |_, frame| {
         let mut arrived = frame.arrived.iter();
         arrived.any(|message| message.to == StoreId::new(3) && message.kind == MessageKind::Append)
-    }),
-    (UntilEvent::Sent(MessageKind::RequestVote), None, |before, frame| {
-        let lost = frame.lost.iter().map(|lost| &lost.message);
-        let mut messages = frame.messages.iter().chain(lost);
-        let is_new = |message: &MessageFrame| message.id.event > before.event;
-        messages.any(|message| is_new(message) && message.kind == MessageKind::RequestVote)
-    }),
-    (UntilEvent::Term(Term::new(8)), None, |before, frame| {
-        let reaches = |frame: &Frame| frame.stores.iter().any(|store| store.term >= Term::new(8));
-        // Ignore stores that just restarted, because they had already reached their term before the
-        // crash.
-        let starts = |fact: &FactFrame| matches!(fact.fact.body, FactBody::Started { .. });
-        reaches(frame) && !reaches(before) && !frame.facts.iter().any(starts)
-    }),
-    (UntilEvent::Operation, None, |before, frame| {
-        let ended = |frame: &Frame| {
-            let ended = frame.operations.iter();
-            ended.filter(|operation| operation.state != OperationState::Open).count()
-        };
-        ended(frame) > ended(before)
     }),
 ];
 
@@ -491,7 +292,7 @@ fn run_with_crashes(seed: u64, reloads: bool) -> Sim {
 }
 
 #[test]
-fn search_finds_every_match_in_both_directions() {
+fn search_finds_every_match() {
     let start = Goal::Event { event: EventId { segment: 1, seq: 0 }, now: None };
     let mut playback = new_playback(&mut run_with_crashes(3, true));
     playback.seek(start).expect("seek failed");
@@ -510,23 +311,18 @@ fn search_finds_every_match_in_both_directions() {
         }
         before = frame;
     }
-    for ((event, store, _), mut events) in SEARCH_CASES.into_iter().zip(shown) {
+    for ((event, store, _), events) in SEARCH_CASES.into_iter().zip(shown) {
         assert!(!events.is_empty(), "{event:?} never happened");
         let region = None;
         let until = Until { event, store, region };
-        for is_later in [true, false] {
-            let from = if is_later { start } else { Goal::End };
-            playback.seek(from).expect("seek failed");
-            let search = Goal::Search { until, is_later };
-            for event in &events {
-                playback.seek(search).expect("search failed");
-                let found = playback.hashes().expect("no position").event;
-                assert_eq!(found, *event, "{until:?}, later: {is_later}");
-            }
-            let none = Err(SeekError::NotFound { until, is_later });
-            assert_eq!(playback.seek(search), none);
-            events.reverse();
+        playback.seek(start).expect("seek failed");
+        let search = Goal::Search(until);
+        for event in &events {
+            playback.seek(search).expect("search failed");
+            let found = playback.hashes().expect("no position").event;
+            assert_eq!(found, *event, "{until:?}");
         }
+        assert_eq!(playback.seek(search), Err(SeekError::NotFound(until)));
     }
 }
 
@@ -538,7 +334,7 @@ fn live_stop_event_fires_where_playback_search_stops() {
         let until = Until { event, store, region };
         let start = Goal::Time(VirtualTime::new(300_000));
         playback.seek(start).expect("seek failed");
-        let search = Goal::Search { until, is_later: true };
+        let search = Goal::Search(until);
         playback.seek(search).expect("search failed");
         let found = playback.hashes().expect("no position");
         playback.seek(Goal::Back).expect("step failed");

@@ -1,8 +1,6 @@
 //! Why a command is disabled.
 
-use frames::WhyTopic;
 use i18n::{Key, key};
-use types::id::StoreId;
 
 /// The reason for a disabled button or menu item, which the page shows beside it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -80,10 +78,6 @@ pub enum DisabledReason {
     HoldsPeers,
     /// The cluster already uses real disks instead of simulated ones.
     HasRealDisks,
-    /// This crash is already scheduled.
-    CrashPlanned,
-    /// No crash is scheduled.
-    NoCrashPlanned,
     /// No workload is running.
     NoWorkload,
     /// The key is outside the region.
@@ -108,19 +102,6 @@ impl DisabledReason {
     /// Whether the command is not offered at all, because nothing that the user does enables it.
     pub const fn hides_command(self) -> bool {
         matches!(self, Self::NotAllowed)
-    }
-
-    /// Returns the topic in the *Why?* panel that explains how this state came about, or `None` if
-    /// there is no such topic. `store` is the command's target.
-    #[must_use]
-    pub fn why_topic(self, store: Option<StoreId>) -> Option<WhyTopic> {
-        match self {
-            Self::NoLeader => Some(WhyTopic::NoLeader),
-            Self::SchedulerDown => Some(WhyTopic::Role(StoreId::SCHEDULER)),
-            Self::Down | Self::Paused | Self::NoPeer | Self::IsLeader => store.map(WhyTopic::Role),
-            Self::AlreadyIsolated => store.map(WhyTopic::Cut),
-            _ => None,
-        }
     }
 
     /// The locale key of the text that describes this reason.
@@ -164,8 +145,6 @@ impl DisabledReason {
             Self::NoOperation => key!("why-no-operation"),
             Self::HoldsPeers => key!("why-holds-peers"),
             Self::HasRealDisks => key!("why-has-real-disks"),
-            Self::CrashPlanned => key!("why-crash-planned"),
-            Self::NoCrashPlanned => key!("why-no-crash-planned"),
             Self::NoWorkload => key!("why-no-workload"),
             Self::KeyOutside => key!("why-key-outside"),
             Self::NoKeys => key!("why-no-keys"),

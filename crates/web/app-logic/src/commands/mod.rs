@@ -82,7 +82,7 @@ pub struct Group {
 }
 
 /// The groups of a store's menu. [`COMMON_COMMANDS`] and the peer commands appear above them.
-pub static STORE_GROUPS: [&Group; 5] = [&SCHEDULED_CRASHES, &LINKS, &DISK, &CLOCK, &REMOVAL];
+pub static STORE_GROUPS: [&Group; 4] = [&LINKS, &DISK, &CLOCK, &REMOVAL];
 
 /// All store commands.
 fn store_commands() -> impl Iterator<Item = &'static StoreCommand> {
@@ -301,8 +301,6 @@ pub fn all_commands(stores: &[StoreId]) -> Vec<Command> {
         REGION_COMMANDS,
         SCHEDULER_COMMANDS,
         TIME_COMMANDS,
-        RUN_UNTIL,
-        SEEK_BACK_TO,
         NON_MENU_COMMANDS,
         DIALOG_COMMANDS,
     ];

@@ -23,7 +23,6 @@ pub(crate) static NON_MENU_COMMANDS: &[&Definition] = &[
     &CLIENT,
     &EVENTS,
     &STEPS,
-    &REGION_MENU,
     &SELECT,
     &DEBUG,
     &SETTINGS,
@@ -58,7 +57,6 @@ pub static FIND_SYMPTOM: Definition = Definition {
     id: "finder",
     icon: "warn",
     label: key!("finder-title"),
-    shortcut: "W",
     needs: Needs::Nothing,
     ..Definition::new(|_, ()| Ok(Msg::Open(Overlay::Finder)))
 };
@@ -123,24 +121,11 @@ pub static EVENTS: Definition = Definition {
     ..Definition::new(|_, ()| Ok(Msg::SidePanel(SidePanelMsg::Open(Tab::Events))))
 };
 
-/// Opens the menu of the region that is shown.
-pub static REGION_MENU: Definition = Definition {
-    id: "region-menu",
-    icon: "cluster",
-    label: key!("command-region-menu"),
-    shortcut: "G",
-    ..Definition::new(|page, ()| match page.session.frame() {
-        Some(_) => Ok(Msg::Open(Overlay::RegionMenu)),
-        None => Err(DisabledReason::NotOpen),
-    })
-};
-
 /// Switches to the selection tool.
 pub static SELECT: Definition = Definition {
     id: "select",
     icon: "cursor",
     label: key!("tool-select"),
-    shortcut: "V",
     needs: Needs::Nothing,
     ..Definition::new(|_, ()| Ok(Msg::Stage(StageMsg::SelectTool(Tool::Select))))
 };

@@ -5,7 +5,7 @@ use types::{id::StoreId, time::VirtualTime};
 
 use crate::{
     Msg, Overlay, Page,
-    commands::{self, all_commands},
+    commands::all_commands,
     features::{
         embed::Figure,
         inspector::InspectorMsg,
@@ -13,7 +13,7 @@ use crate::{
         playback::PlayerMsg,
         presenter::PresenterMsg,
         regions::RegionMsg,
-        stage::{MessageMsg, Tool, selected_message},
+        stage::{MessageMsg, Tool},
     },
 };
 
@@ -84,9 +84,6 @@ pub fn msg_for_key(press: &KeyPress, page: &Page) -> Option<Msg> {
     if page.overlay == Some(Overlay::Shortcuts) && press.key != "?" {
         return None;
     }
-    if let Some(msg) = msg_for_message_shortcut(press, page) {
-        return Some(msg);
-    }
     let tool = page.stage.partition.tool;
     let has_stages = page.session.waypoint_position().is_some();
     match press.key.as_str() {
@@ -123,12 +120,10 @@ const fn blocks_shortcuts(overlay: &Overlay) -> bool {
         | Overlay::MessageMenu(_)
         | Overlay::MoreMenu
         | Overlay::PlacementMenu { .. }
-        | Overlay::RegionMenu
         | Overlay::SchedulerMenu
         | Overlay::SettingsMenu
         | Overlay::Shortcuts
-        | Overlay::StoreMenu(_)
-        | Overlay::UntilMenu => false,
+        | Overlay::StoreMenu(_) => false,
     }
 }
 
@@ -159,19 +154,6 @@ fn msg_for_character_shortcut(key: &str, page: &Page) -> Option<Msg> {
         Some(view) => view.availability.ok(),
         None => msg_for_digit_shortcut(&key, page),
     }
-}
-
-/// Returns the [`Msg`] for a shortcut that acts on the selected in-flight message, if one applies.
-fn msg_for_message_shortcut(press: &KeyPress, page: &Page) -> Option<Msg> {
-    let command = match press.key.as_str() {
-        "Enter" if press.focus == Focus::Page => &commands::DELIVER,
-        "d" | "D" if page.appearance.letters => &commands::DUPLICATE,
-        // The delete key of a Mac is `Backspace`.
-        "Delete" | "Backspace" => &commands::DROP,
-        _ => return None,
-    };
-    let message = selected_message(page.overlay.as_ref())?;
-    command.on(message).availability(page).ok()
 }
 
 fn msg_for_digit_shortcut(key: &str, page: &Page) -> Option<Msg> {
@@ -288,7 +270,7 @@ mod tests {
     #[test]
     fn region_shortcuts_require_open_cluster() {
         let mut model = page_with_selected_store();
-        for (key, overlay) in [("s", Overlay::Split), ("g", Overlay::RegionMenu)] {
+        for (key, overlay) in [("s", Overlay::Split), ("S", Overlay::Split)] {
             model.session.phase = Phase::Open;
             let press = make_key_press(key, Focus::Page);
             assert_eq!(msg_for_key(&press, &model), Some(Msg::Open(overlay)));

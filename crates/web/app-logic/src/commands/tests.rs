@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use frames::{
-    Frame, ProcessStatus, WhyTopic,
+    Frame, ProcessStatus,
     action::{Action, Identity},
 };
 use protocol::{FromConductor, ToConductor};
@@ -67,9 +67,6 @@ fn disabled_store_commands_have_reasons() {
     ] {
         assert_eq!(command.availability(&model), Err(reason), "{command:?}");
     }
-    let topic = |reason: DisabledReason| reason.why_topic(Some(S2));
-    assert_eq!(topic(DisabledReason::Down), Some(WhyTopic::Role(S2)));
-    assert_eq!(topic(DisabledReason::NoRepair), None, "no event causes this reason");
     let mut nine = frame_with_scheduler();
     nine.stores.extend((6..=9).map(store));
     let model = open_page(nine);
@@ -223,6 +220,7 @@ fn drain_requires_target_store_for_each_replica() {
         size: None,
         learners: Vec::new(),
         is_frozen: false,
+        without_quorum: Vec::new(),
         replicas: Vec::new(),
         joint: None,
     };
@@ -262,6 +260,7 @@ fn learner_is_not_counted_as_voter() {
         size: None,
         learners: vec![types::id::PeerId::new(15)],
         is_frozen: false,
+        without_quorum: Vec::new(),
         replicas: Vec::new(),
         joint: None,
     }];
@@ -398,10 +397,7 @@ fn no_command_is_in_two_menus() {
     let global = [
         commands::MORE_OPERATIONS,
         commands::MEMBERSHIP_MENU_COMMANDS,
-        commands::REGION_MENU_COMMANDS,
         commands::SCHEDULER_COMMANDS,
-        commands::RUN_UNTIL,
-        commands::SEEK_BACK_TO,
     ];
     let global = global.into_iter().chain(commands::SETTINGS_MENU_SECTIONS).flatten();
     let mut ids: Vec<_> = global.map(|command| command.id).collect();

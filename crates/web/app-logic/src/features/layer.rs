@@ -9,8 +9,6 @@ pub enum Layer {
     Overlay,
     /// An active stage tool: drawing a partition or selecting voters.
     Tool,
-    /// The answer to a *Why?* query.
-    Why,
     /// The presentation view.
     Presentation,
     /// A pending job that will change the view, such as loading a run. Escape cancels it.
@@ -26,7 +24,6 @@ pub fn top_layer(page: &Page) -> Option<Layer> {
     let topmost_first = [
         (Layer::Overlay, page.overlay.is_some()),
         (Layer::Tool, page.stage.partition.tool != Tool::Select),
-        (Layer::Why, page.why.query.is_some()),
         (Layer::Presentation, page.presenter.on),
         (Layer::Job, page.session.has_pending_view_job()),
         (Layer::Past, page.session.player().is_some() && !page.session.shows_recording()),
@@ -36,9 +33,8 @@ pub fn top_layer(page: &Page) -> Option<Layer> {
 
 #[cfg(test)]
 mod tests {
-    use frames::WhyTopic;
     use protocol::{Goal, OtherRun};
-    use types::{id::StoreId, time::VirtualTime};
+    use types::time::VirtualTime;
 
     use crate::{
         Event, Model, Msg, Overlay,
@@ -50,7 +46,6 @@ mod tests {
             playback::PlayerMsg,
             presenter::PresenterMsg,
             stage::{StageMsg, Tool},
-            why::WhyMsg,
         },
         fixtures::frame,
     };
@@ -64,7 +59,6 @@ mod tests {
         let all = [
             ("dialog", model.overlay.is_some()),
             ("partition", model.stage.partition.tool == Tool::Partition),
-            ("why", model.why.query.is_some()),
             ("presentation", model.presenter.on),
             ("run", model.session.is_opening_run()),
             ("past", model.session.player().is_some()),
@@ -82,7 +76,6 @@ mod tests {
                 "past" => Msg::Player(PlayerMsg::GoTo(Goal::Time(VirtualTime::new(4_000)))),
                 "run" => Msg::Player(PlayerMsg::Open(OtherRun::BuiltIn("election".to_owned()))),
                 "presentation" => Msg::Presenter(PresenterMsg::Enter),
-                "why" => Msg::Why(WhyMsg::Ask(WhyTopic::Role(StoreId::new(1)))),
                 "partition" => Msg::Stage(StageMsg::SelectTool(Tool::Partition)),
                 "dialog" => Msg::Open(Overlay::Shortcuts),
                 _ => unreachable!("unknown layer {name}"),
@@ -95,9 +88,9 @@ mod tests {
     #[test]
     fn escape_closes_layers_top_down() {
         let cases: [&[&str]; 4] = [
-            &["dialog", "partition", "why", "past"],
-            &["dialog", "why", "presentation", "past"],
-            &["why", "past"],
+            &["dialog", "partition", "past"],
+            &["dialog", "presentation", "past"],
+            &["past"],
             &["dialog", "run"],
         ];
         let mut failures = Vec::new();

@@ -32,6 +32,5 @@ pub mod side_panel;
 pub mod stage;
 pub mod steps;
 pub mod timeline;
-pub mod why;
 
 pub use self::{page::Page, request::Context};

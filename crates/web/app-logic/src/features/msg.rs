@@ -26,7 +26,6 @@ use crate::{
         stage::{MessageMsg, StageMsg},
         steps::StepsMsg,
         timeline::TimelineMsg,
-        why::WhyMsg,
     },
     run::{Source, notices::PageNotice, setup::Setup},
 };
@@ -84,8 +83,6 @@ pub enum Msg {
     Settings(SettingsMsg),
     /// Opens or closes a tab of the side panel.
     SidePanel(SidePanelMsg),
-    /// Asks a *Why?* question, or closes its answer.
-    Why(WhyMsg),
     /// Steps through an operation inside the stores.
     Steps(StepsMsg),
     /// Filters the list of events.
@@ -135,7 +132,6 @@ impl Msg {
                     | PlayerMsg::Copy(_)
                     | PlayerMsg::OnRealDisks
             ) | Self::Region(RegionMsg::Show(_) | RegionMsg::ShowAdjacent { .. })
-                | Self::Why(WhyMsg::Ask(_) | WhyMsg::AskAboutSelected)
                 | Self::Steps(StepsMsg::Open(_))
                 | Self::Share(ShareMsg::CreateLink | ShareMsg::CreateFigure)
         )
@@ -166,7 +162,6 @@ msg_from! {
     Client: ClientMsg;
     Settings: SettingsMsg;
     SidePanel: SidePanelMsg;
-    Why: WhyMsg;
     Steps: StepsMsg;
     Events: EventsMsg;
     Appearance: AppearanceMsg;

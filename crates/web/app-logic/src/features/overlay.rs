@@ -20,8 +20,6 @@ pub enum Overlay {
     Workload,
     /// The menu of a message in flight.
     MessageMenu(MessageKey),
-    /// The menu of the region that is shown, with the list of regions.
-    RegionMenu,
     /// The menu of membership changes for the region that is shown.
     MembershipMenu,
     /// The menu of an empty cell of the region map.
@@ -44,8 +42,6 @@ pub enum Overlay {
     SettingsMenu,
     /// The settings of the running cluster.
     Settings,
-    /// The menu of events at which virtual time can pause.
-    UntilMenu,
     /// The list of shortcuts.
     Shortcuts,
     /// The symptom finder.

@@ -13,7 +13,6 @@ use crate::{
         guide::Guide,
         inspector::Inspector,
         lessons::{Lessons, course::CourseTests},
-        playback::Playback,
         presenter::Presenter,
         regions::Regions,
         request::Context,
@@ -23,7 +22,6 @@ use crate::{
         side_panel::SidePanel,
         steps::Stepper,
         timeline::TimelineView,
-        why::WhyDialog,
     },
     run::Session,
 };
@@ -49,7 +47,6 @@ pub struct Page {
     pub host: Host,
     pub inspector: Inspector,
     pub lessons: Lessons,
-    pub playback: Playback,
     pub presenter: Presenter,
     pub regions: Regions,
     pub search: Search,
@@ -59,7 +56,6 @@ pub struct Page {
     pub stage: crate::features::stage::Stage,
     pub steps: Stepper,
     pub timeline: TimelineView,
-    pub why: WhyDialog,
 }
 
 impl Page {

@@ -14,7 +14,6 @@ use crate::{
         stage::StageMsg,
         steps::StepsMsg,
         timeline::TimelineMsg,
-        why::WhyMsg,
     },
     model::Reload,
     run::SessionChange,
@@ -37,7 +36,6 @@ impl Model {
                 self.request(BugMsg::RunChanged);
                 self.request(ShareMsg::RunChanged);
                 self.request(StageMsg::Reset);
-                self.request(WhyMsg::Close);
                 self.on_change(SessionChange::Live);
             }
             SessionChange::Live => {
@@ -65,7 +63,6 @@ impl Model {
                 self.request(ChallengeMsg::JobsCanceled);
                 self.request(ShareMsg::JobsCanceled);
                 self.request(StepsMsg::JobsCanceled);
-                self.request(WhyMsg::JobsCanceled);
             }
         }
     }

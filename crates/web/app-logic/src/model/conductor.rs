@@ -24,7 +24,6 @@ use crate::{
         side_panel::{SidePanelMsg, Tab},
         stage::{InspectedMessage, StageMsg, selected_message},
         steps::StepsMsg,
-        why::WhyMsg,
     },
     run::{Phase, notices::PageNotice, queries::Purpose},
 };
@@ -115,7 +114,7 @@ impl Model {
         }
         if let Some(previous) = previous {
             self.request(RegionMsg::Advanced(previous.clone()));
-            self.request(GuideMsg::Advanced(previous));
+            self.request(GuideMsg::Advanced);
         }
         self.request(SettingsMsg::Advanced);
         self.request(ClientMsg::StoresChanged);
@@ -195,9 +194,6 @@ impl Model {
             }
             (Purpose::HostLink(request), result) => {
                 self.request(HostMsg::Encoded(request, result.map(|result| result.link)));
-            }
-            (Purpose::Why, result) => {
-                self.request(WhyMsg::Answered(result.map(|result| result.happenings)));
             }
             (Purpose::Steps | Purpose::Crash, result) => {
                 self.request(StepsMsg::Answered(Box::new(result)));

@@ -14,7 +14,6 @@ use crate::{
         search::SearchMsg,
         settings::SettingsMsg,
         stage::{StageMsg, Tool, message::update_message, tool::apply_tool},
-        why::WhyMsg,
     },
     run::Source,
 };
@@ -70,9 +69,8 @@ impl Model {
             Msg::StageMode(mode) => page.stage.mode = Some(mode),
             Msg::Steps(msg) => page.steps.update(msg, context, requests),
             Msg::Inspector(msg) => page.inspector.update(msg, context, requests),
-            Msg::Playback(msg) => page.playback.update(msg, context, requests),
+            Msg::Playback(msg) => crate::features::playback::time::update(msg, context, requests),
             Msg::Timeline(msg) => page.timeline.update(msg, context, requests),
-            Msg::Why(msg) => page.why.update(msg, context, requests),
 
             Msg::Run(command) => self.requests.extend(command.availability(page).map(Request::Msg)),
             Msg::RunOnSelected(command) => self
@@ -125,7 +123,6 @@ impl Model {
         match top_layer(self) {
             Some(Layer::Overlay) => self.page.overlay = None,
             Some(Layer::Tool) => self.request(StageMsg::SelectTool(Tool::Select)),
-            Some(Layer::Why) => self.request(WhyMsg::Close),
             Some(Layer::Presentation) => self.request(PresenterMsg::Leave),
             Some(Layer::Job) => self.page.session.cancel_jobs(),
             Some(Layer::Past) => self.page.session.go_live(),

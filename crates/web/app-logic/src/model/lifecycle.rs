@@ -224,10 +224,11 @@ impl Model {
 
     /// Wipes every disk and restarts the cluster with `settings`.
     fn reset_cluster(&mut self, settings: Settings) {
-        let Page { session, overlay, guide, .. } = &mut self.page;
+        let Page { session, overlay, guide, stage, .. } = &mut self.page;
         *overlay = None;
         if !session.setup.is_sandbox() {
             guide.done.clear();
+            stage.mode = None;
         }
         session.clear_live_run();
         session.selected = None;

@@ -2,7 +2,7 @@
 
 use crate::{
     Model, Overlay, Page,
-    features::{inspector::InspectorMsg, request::Request, why::WhyMsg},
+    features::{inspector::InspectorMsg, request::Request},
     run::{DeferredAction, Takeover, notices::PageNotice, queries::Purpose},
 };
 use frames::action::Action;
@@ -79,9 +79,6 @@ impl Model {
 
         // The disks must be read from the present, and before the action reaches them.
         session.go_live();
-        if purpose == Purpose::Act {
-            self.request(WhyMsg::Close);
-        }
         self.request(InspectorMsg::BeforeAction(action.clone()));
         self.drain_requests();
         self.page.session.act(action, purpose);

@@ -261,7 +261,7 @@ fn hidden_inspector_sends_no_queries() {
     let mut model = opened_page();
     dispatch(&mut model, InspectorMsg::Watch(Some(Tab::Store)));
     assert_eq!(model.update(Event::Refresh, 5_000.0), [], "the summary comes from the frame");
-    model.inspector.sections.insert(Section::Log);
+    model.inspector.sections.insert(Section::Raft);
     dispatch(&mut model, InspectorMsg::Watch(None));
     assert_eq!(model.update(Event::Refresh, 10_000.0), []);
     let effects = dispatch(&mut model, InspectorMsg::Watch(Some(Tab::Store)));

@@ -71,8 +71,6 @@ pub enum Effect {
     Lang(Lang),
     /// Persist whether single-character shortcuts are enabled.
     Letters(bool),
-    /// Apply and persist projector mode.
-    Projector(bool),
     /// Persist that the guide was dismissed.
     DismissGuide,
 }

@@ -16,7 +16,6 @@ impl Purpose {
         let is_about_moment = matches!(
             self,
             Self::Moment
-                | Self::Why
                 | Self::Steps
                 | Self::Crash
                 | Self::Share

@@ -58,8 +58,6 @@ pub enum Purpose {
     Disks,
     /// To show a past state of the cluster.
     Moment,
-    /// To answer a *Why?* query.
-    Why,
     /// To list the steps of an operation.
     Steps,
     /// To crash a store at one of the steps.
@@ -110,7 +108,7 @@ mod tests {
         for next_id in [0, 0x7fff_ffff] {
             let mut queries = Queries { next_id, ..Queries::default() };
             for _ in 0..2 {
-                assert!((1..0x8000_0000).contains(&queries.add(Purpose::Why)));
+                assert!((1..0x8000_0000).contains(&queries.add(Purpose::Steps)));
             }
         }
     }

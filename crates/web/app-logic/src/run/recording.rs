@@ -79,7 +79,7 @@ impl Recording {
         cluster_selection: Option<StoreId>,
     ) -> Option<Self> {
         let begin = result.frames.first()?.now;
-        let mut history = History::of_frames(&result.frames, &result.happenings);
+        let mut history = History::of_frames(&result.frames, &result.actions);
         let newest = result.frames.pop()?;
         // An author's script holds replicas back on purpose.
         if source != Source::Shared {

@@ -107,8 +107,8 @@ impl Session {
 
     fn on_seek_failed(&mut self, error: ReplayError) {
         let mut keeps_view = false;
-        if let ReplayError::NotFound { until, is_later } = error {
-            if is_later && !self.shows_recording() {
+        if let ReplayError::NotFound(until) = error {
+            if !self.shows_recording() {
                 // The event may still occur in the live run.
                 self.go_live();
                 self.run(Run::Until(until));

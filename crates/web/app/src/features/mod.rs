@@ -31,7 +31,6 @@ pub mod steps;
 pub mod submissions;
 pub mod timeline;
 pub mod top_bar;
-pub mod why;
 
 use types::raft::Term;
 

@@ -28,7 +28,14 @@ fn attributes(model: &Page) -> [(&'static str, String); 8] {
     [
         ("lang", appearance.lang.tag()),
         ("data-theme", appearance.theme.name()),
-        ("data-scale", if appearance.projector { "projector" } else { "normal" }),
+        (
+            "data-scale",
+            if model.session.setup.options.is_large || model.presenter.on {
+                "projector"
+            } else {
+                "normal"
+            },
+        ),
         ("data-route", Route::of(model).name()),
         ("data-phase", model.session.phase.name()),
         ("data-time", if model.session.is_running() { "running" } else { "paused" }),

@@ -81,7 +81,6 @@ impl Runtime {
             Effect::Theme(theme) => preferences::THEME.save(theme.name()),
             Effect::Lang(lang) => preferences::LANGUAGE.save(lang.tag()),
             Effect::Letters(is_on) => preferences::LETTER_SHORTCUTS.save_flag(is_on),
-            Effect::Projector(is_on) => preferences::PROJECTOR.save_flag(is_on),
             Effect::DismissGuide => preferences::GUIDE.save_flag(false),
             Effect::StoreFile(text) => preferences::LOCAL_FILE.save(&text),
         }

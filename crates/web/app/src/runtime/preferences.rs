@@ -16,7 +16,6 @@ pub(super) struct Preference(&'static str);
 pub(super) const THEME: Preference = Preference(storage::THEME_KEY);
 pub(super) const LANGUAGE: Preference = Preference(storage::LANGUAGE_KEY);
 pub(super) const LETTER_SHORTCUTS: Preference = Preference("letter-shortcuts");
-pub(super) const PROJECTOR: Preference = Preference("projector");
 pub(super) const GUIDE: Preference = Preference("guide");
 pub(super) const LOCAL_FILE: Preference = Preference("local-file");
 
@@ -48,12 +47,10 @@ pub fn initial_model() -> Model {
     let theme = setup.theme.or_else(preferred).unwrap_or_default();
     let lang = setup.lang.unwrap_or_else(storage::preferred_language);
     let is_embed = setup.embed;
-    let is_large = if is_embed { setup.options.is_large } else { PROJECTOR.load_flag(false) };
     // Tests see the guide only if they ask for it.
     let shows_guide = setup.welcome.unwrap_or_else(|| !setup.hooks && GUIDE.load_flag(true));
 
-    let appearance =
-        Appearance { theme, lang, letters: LETTER_SHORTCUTS.load_flag(true), projector: is_large };
+    let appearance = Appearance { theme, lang, letters: LETTER_SHORTCUTS.load_flag(true) };
     let mut model = Model::new(setup, Preferences { appearance, shows_guide });
     if let Some(saved) = view_state::load(is_embed) {
         model.restore_view_state(saved);

@@ -155,10 +155,6 @@ pub fn run_job(
             seek(playback, to_seek_goal(to))?;
             result.frame = playback.frame(Some(region)).map(Box::new);
         }
-        ReplayJob::Why { topic, region, is_live } => {
-            seek_to_end_if_live(playback, is_live)?;
-            result.happenings = playback.explain(topic, region).map_err(to_replay_error)?;
-        }
         ReplayJob::Steps { ref subject, region, is_live } => {
             seek_to_end_if_live(playback, is_live)?;
             result.steps = Some(playback.steps(subject, region).map_err(to_replay_error)?.into());
@@ -207,7 +203,7 @@ fn build_overview(
         test: found.test,
         correct_run: found.correct_run,
         frames,
-        happenings: playback.actions(),
+        actions: playback.actions(),
         ..ReplayResult::default()
     })
 }
@@ -220,7 +216,7 @@ const fn to_seek_goal(to: protocol::Goal) -> Goal {
         protocol::Goal::Step(moment) => Goal::Step(moment),
         protocol::Goal::Back => Goal::Back,
         protocol::Goal::Forward => Goal::Forward,
-        protocol::Goal::Search { until, is_later } => Goal::Search { until, is_later },
+        protocol::Goal::Search(until) => Goal::Search(until),
     }
 }
 
@@ -249,7 +245,7 @@ fn seek(playback: &mut Playback<Server>, goal: Goal) -> Result<(), ReplayError> 
 fn to_replay_error(error: SeekError) -> ReplayError {
     match error {
         SeekError::NoSuchEvent { event } => ReplayError::NoSuchEvent { event },
-        SeekError::NotFound { until, is_later } => ReplayError::NotFound { until, is_later },
+        SeekError::NotFound(until) => ReplayError::NotFound(until),
         SeekError::BranchTooLong => ReplayError::BranchTooLong,
         SeekError::NoSuchSubject => ReplayError::NoSuchSubject,
         SeekError::Diverged(Divergence::EngineMismatch { found, known, .. }) => {

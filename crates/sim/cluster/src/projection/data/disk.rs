@@ -24,7 +24,7 @@ pub(super) struct Disk {
 
 #[derive(Debug, Clone)]
 pub(super) struct DiskPeer {
-    region: Region,
+    pub(super) region: Region,
     pub(super) standing: Standing,
 }
 

@@ -36,6 +36,17 @@ impl Projection {
         store_data: &StoreData,
         pairs: usize,
     ) -> Option<ReplicaFrame> {
+        let newest = self.newest_region(region)?;
+        if let Some(parent) = self.unsplit_parent(newest, store) {
+            return Some(ReplicaFrame {
+                store,
+                role: store_data.is_running.then_some(types::raft::Role::Follower),
+                standing: frames::Standing::Unsplit,
+                applied: types::raft::LogIndex::ZERO,
+                data: Some(parent.keys.within(&newest.start, &newest.end).summary(pairs)),
+            });
+        }
+
         let data = Some(store_data.replicas.get(&region)?.keys.summary(pairs));
         if !store_data.is_running {
             let standing = store_data.disk.peers.get(&region)?.standing;
@@ -50,6 +61,30 @@ impl Projection {
             applied: peer.frame.applied,
             data,
         })
+    }
+
+    /// The replica in which the member `store` still keeps the keys of `region`, if it has not
+    /// applied the split.
+    fn unsplit_parent(&self, region: &Region, store: StoreId) -> Option<&ReplicaData> {
+        region.peer_on(store)?;
+        let data = self.data.stores.get(&store)?;
+        let applied_region = |id: RegionId| {
+            let applied = if data.is_running {
+                self.regions.get(&id)?.peers.get(&store)?.region.as_ref()?
+            } else {
+                &data.disk.peers.get(&id)?.region
+            };
+            (!applied.peers.is_empty()).then_some(applied)
+        };
+        if applied_region(region.id).is_some() {
+            return None;
+        }
+
+        let is_parent =
+            |other: &Region| other.start < region.start && other.contains(&region.start);
+        let (_, parent) =
+            data.replicas.iter().find(|(id, _)| applied_region(**id).is_some_and(is_parent))?;
+        Some(parent)
     }
 
     /// The data of `region` and, while their keys fit, that of the nearest others in `regions`.
@@ -92,7 +127,8 @@ impl Projection {
         let mut replicas: Vec<(&ReplicaFrame, &ReplicaData)> = frames
             .iter()
             .filter_map(|frame| {
-                Some((frame, self.data.stores.get(&frame.store)?.replicas.get(&region.id)?))
+                let own = self.data.stores.get(&frame.store)?.replicas.get(&region.id);
+                Some((frame, self.unsplit_parent(region, frame.store).or(own)?))
             })
             .collect();
         replicas.sort_by_key(|(frame, _)| std::cmp::Reverse(frame.applied));

@@ -2,24 +2,16 @@
 
 use std::ops::RangeInclusive;
 
-use frames::until::{Until, UntilEvent};
+use frames::until::Until;
 
 use super::{
     Cursor, Keyframe, MAX_INSTANT, Node, Playback, SeekError, Target, check_engine_version,
 };
 
 impl<N: Node> Playback<N> {
-    /// Seeks to the next or previous event that matches `until`.
-    pub(super) fn search(&mut self, until: Until, is_later: bool) -> Result<(), SeekError> {
-        let found = if until.event == UntilEvent::Violation {
-            // A replay does not check invariants, so it can never find a violation.
-            None
-        } else if is_later {
-            self.find_next(until)?
-        } else {
-            self.find_previous(until)?
-        };
-        let (segment, seq) = found.ok_or(SeekError::NotFound { until, is_later })?;
+    /// Moves to the next event that matches `until`.
+    pub(super) fn search(&mut self, until: Until) -> Result<(), SeekError> {
+        let (segment, seq) = self.find_next(until)?.ok_or(SeekError::NotFound(until))?;
         self.replay_to(segment, Target::Event(seq, None))
     }
 
@@ -34,29 +26,6 @@ impl<N: Node> Playback<N> {
                 return Ok(Some((nth, seq)));
             }
             first = 0;
-        }
-        Ok(None)
-    }
-
-    /// Like [`Playback::find_next`], but searches backward. A replay only runs forward, so this
-    /// scans one keyframe interval at a time, starting with the latest. The match is usually
-    /// nearby.
-    fn find_previous(&self, until: Until) -> Result<Option<(usize, u64)>, SeekError> {
-        let current = self.cursor();
-        for nth in (0..=current.segment).rev() {
-            let mut last = if nth == current.segment {
-                current.seq.saturating_sub(1)
-            } else {
-                self.recording.segments[nth].end.seq
-            };
-            while last > 0 {
-                let (cursor, keyframe) = self.nearest_keyframe(nth, Target::Event(last, None));
-                let first = cursor.seq;
-                if let Some(seq) = self.scan_events(cursor, keyframe, first..=last, until, false)? {
-                    return Ok(Some((nth, seq)));
-                }
-                last = first;
-            }
         }
         Ok(None)
     }

@@ -1,6 +1,6 @@
 //! Who leads the shown region, judged by each store's own state and by the network.
 
-use frames::{Frame, Members, ProcessStatus, StoreFrame, WhyTopic};
+use frames::{Frame, Members, ProcessStatus, StoreFrame};
 use i18n::{Key, key, message};
 use types::{id::StoreId, raft::Role};
 
@@ -24,13 +24,13 @@ pub(super) enum Leadership<'a> {
 impl<'a> Leadership<'a> {
     pub(super) fn new(frame: &'a Frame) -> Self {
         let connected: Vec<&StoreFrame> =
-            peers(frame).filter(|store| reaches_quorum(frame, store)).collect();
+            peers(frame).filter(|store| frame.reaches_quorum(store.id)).collect();
         let newest = |roles: &[Role]| {
             connected
                 .iter()
                 .copied()
                 .filter(|store| roles.contains(&store.role))
-                .max_by_key(|store| (store.term, granted_votes(store)))
+                .max_by_key(|store| store.term)
         };
 
         if let Some(leader) = newest(&[Role::Leader]) {
@@ -62,7 +62,6 @@ impl<'a> Leadership<'a> {
                 Caption::new(store_message(key!("caption-leader"), leader.id))
                     .detail(message!("caption-elected", term))
                     .detail(Quorum::new(frame, leader).message(key!("caption-write-rule")))
-                    .why(WhyTopic::Role(leader.id))
             }
             Self::Candidate(candidate) => describe_candidate(frame, candidate),
             Self::Waiting if is_new_cluster(frame) => {
@@ -70,7 +69,7 @@ impl<'a> Leadership<'a> {
             }
             // If links fail in one direction only, the followers may still follow that leader.
             Self::Waiting if has_leader && frame.cut.is_empty() => {
-                Caption::new(message!("caption-leader-blocked")).why(WhyTopic::NoLeader)
+                Caption::new(message!("caption-leader-blocked"))
             }
             Self::Waiting => {
                 let title = if has_leader {
@@ -78,9 +77,7 @@ impl<'a> Leadership<'a> {
                 } else {
                     key!("caption-no-leader")
                 };
-                Caption::new(Message::new(title))
-                    .detail(message!("caption-timers"))
-                    .why(WhyTopic::NoLeader)
+                Caption::new(Message::new(title)).detail(message!("caption-timers"))
             }
             Self::Starting => Caption::new(message!("caption-starting")),
             Self::NoQuorum => describe_lost_quorum(frame),
@@ -93,7 +90,7 @@ impl<'a> Leadership<'a> {
         peers(frame)
             .filter(|store| store.role == Role::Leader && Some(store.id) != leader)
             .map(|store| {
-                let key = if reaches_quorum(frame, store) {
+                let key = if frame.reaches_quorum(store.id) {
                     key!("caption-other-leader")
                 } else {
                     key!("caption-stale-leader")
@@ -170,13 +167,6 @@ impl Quorum {
     }
 }
 
-/// Whether `store` can exchange messages with a quorum of the voters in its configuration.
-pub(super) fn reaches_quorum(frame: &Frame, store: &StoreFrame) -> bool {
-    Quorum::new(frame, store).is_reached(|voter| {
-        find_store(frame, voter).is_some_and(is_running) && are_connected(frame, store.id, voter)
-    })
-}
-
 /// Announces that `leader` is about to be deposed by a store with a higher term.
 pub(super) fn describe_later_term(frame: &Frame, leader: &StoreFrame) -> Option<Message> {
     let store = peers(frame).find(|store| {
@@ -223,24 +213,16 @@ fn is_new_cluster(frame: &Frame) -> bool {
     frame.stores.iter().all(|store| store.entries.is_empty() && store.role != Role::Leader)
 }
 
-fn granted_votes(candidate: &StoreFrame) -> usize {
-    candidate.votes.iter().filter(|(_, is_granted)| *is_granted).count()
-}
-
 pub(super) fn describe_candidate(frame: &Frame, candidate: &StoreFrame) -> Caption {
     let quorum = Quorum::new(frame, candidate);
-    let caption = if candidate.role == Role::PreCandidate {
+    if candidate.role == Role::PreCandidate {
         Caption::new(store_message(key!("caption-pre-candidate"), candidate.id))
             .detail(quorum.message(key!("caption-pre-votes-needed")))
     } else {
-        let votes = granted_votes(candidate);
         let needed =
             message!(quorum.message(key!("caption-votes-needed")), term = candidate.term.get());
-        Caption::new(store_message(key!("caption-candidate"), candidate.id))
-            .detail(needed)
-            .details((votes > 0).then(|| message!("caption-votes", count = votes)))
-    };
-    caption.why(WhyTopic::Role(candidate.id))
+        Caption::new(store_message(key!("caption-candidate"), candidate.id)).detail(needed)
+    }
 }
 
 fn describe_lost_quorum(frame: &Frame) -> Caption {

@@ -20,7 +20,7 @@ mod snapshot;
 mod tests;
 mod write;
 
-use frames::{Frame, WhyTopic, steps::Subject};
+use frames::{Frame, steps::Subject};
 use i18n::message;
 use types::{
     id::{RegionId, StoreId},
@@ -32,6 +32,8 @@ use crate::text::{Message, variants::store_message};
 
 /// How long an event is news, in virtual microseconds.
 const NEWS_US: u64 = 4_000_000;
+/// The most sentences below a title. Everything else is in *Events* and *Step by step*.
+const MAX_DETAILS: usize = 2;
 
 /// What the page says about the displayed frame.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -60,8 +62,6 @@ pub enum Tone {
 pub enum Offer {
     /// Step through the latest action.
     Steps(Subject),
-    /// Explain a store's role, or the lack of a leader.
-    Why(WhyTopic),
     /// Restart a store that a quorum needs.
     Restart(StoreId),
     /// Reconnect the stores that a quorum needs.
@@ -95,11 +95,12 @@ impl Caption {
         Self { title, ..self }
     }
 
-    fn warning(self) -> Self {
-        Self { tone: Tone::Warning, ..self }
+    fn shortened(mut self) -> Self {
+        self.details.truncate(MAX_DETAILS);
+        self
     }
 
-    fn why(self, topic: WhyTopic) -> Self {
-        Self { offer: Some(Offer::Why(topic)), ..self }
+    fn warning(self) -> Self {
+        Self { tone: Tone::Warning, ..self }
     }
 }

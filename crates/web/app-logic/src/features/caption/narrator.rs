@@ -1,6 +1,6 @@
 //! Chooses the most important thing to say about a frame.
 
-use frames::{Frame, StoreFrame, WhyTopic, action::Action};
+use frames::{Frame, StoreFrame, action::Action};
 use i18n::{key, message};
 use types::{raft::LogIndex, view::FIRST_TERM};
 
@@ -21,13 +21,13 @@ impl Caption {
     #[must_use]
     pub fn of_frame(frame: &Frame, is_running: bool) -> Self {
         let narrator = Narrator { frame, leadership: Leadership::new(frame), is_running };
-        add_outage(narrator.narrate(), frame, narrator.leadership)
+        add_outage(narrator.narrate(), frame, narrator.leadership).shortened()
     }
 
     /// Describes `frame` without the actions and events that led to it.
     pub(super) fn of_status(frame: &Frame) -> Self {
         let narrator = Narrator { frame, leadership: Leadership::new(frame), is_running: false };
-        add_outage(narrator.describe_status(), frame, narrator.leadership)
+        add_outage(narrator.describe_status(), frame, narrator.leadership).shortened()
     }
 }
 
@@ -51,7 +51,6 @@ impl Narrator<'_> {
                 .unwrap_or_else(|| self.describe_status());
         };
         let mut caption = self.describe_report(report);
-        caption.details.splice(..0, report.describe_earlier_results());
         if let Some(subject) = report.subject() {
             caption.offer = Some(Offer::Steps(subject));
         }
@@ -78,7 +77,7 @@ impl Narrator<'_> {
         }
         if let Some(operation) = self.frame.latest_operation() {
             if operation.command.is_write() {
-                return self.describe_write(report);
+                return self.describe_write();
             }
             return describe_read(self.frame, operation).details(self.describe_missing_leader());
         }
@@ -90,6 +89,9 @@ impl Narrator<'_> {
         if report.is_pending() {
             return self.describe_pending(report);
         }
+        if let Some(write) = self.describe_interrupted_write(report) {
+            return write;
+        }
         if let Some(transfer) = snapshot::describe_transfer(self.frame) {
             return transfer;
         }
@@ -100,9 +102,17 @@ impl Narrator<'_> {
     }
 
     fn describe_pending(&self, report: Report<'_>) -> Caption {
-        let mut caption = report.describe_progress(self.leadership);
-        caption.details.splice(0..0, self.describe_missing_leader());
-        caption.details((!self.is_running).then(|| message!("caption-paused")))
+        report.describe_progress().details((!self.is_running).then(|| message!("caption-paused")))
+    }
+
+    /// What became of a write that was in progress when a fault took its leader away.
+    fn describe_interrupted_write(&self, report: Report<'_>) -> Option<Caption> {
+        let write = Write::latest(self.frame)?;
+        if report.is_request() || write.operation.state.end().is_some_and(|end| end < report.at()) {
+            return None;
+        }
+        report.describe_new_leader()?;
+        write.describe_outcome(self.leadership)
     }
 
     /// Describes a merge or a joint configuration that is in progress.
@@ -128,15 +138,12 @@ impl Narrator<'_> {
         Some(Caption::new(message!("caption-joint")).detail(rule))
     }
 
-    fn describe_write(&self, report: Report<'_>) -> Caption {
+    fn describe_write(&self) -> Caption {
         let Some(write) = Write::latest(self.frame) else {
             return self.describe_status();
         };
         match write.describe(self.leadership) {
-            Some(caption) if write.is_open() => caption,
-            Some(caption) if self.leadership.leader().is_some() => {
-                caption.details(report.describe_new_leader()).details(report.describe_effects())
-            }
+            Some(caption) if write.is_open() || self.leadership.leader().is_some() => caption,
             // Why a write has failed matters more than the lack of a leader.
             Some(caption) if caption.tone == Tone::Warning => {
                 caption.details(self.describe_missing_leader())
@@ -165,16 +172,16 @@ impl Narrator<'_> {
     /// Describes the result of `report` and the leadership. Whichever matters more comes first.
     fn describe_result(&self, report: Report<'_>, leader: &StoreFrame) -> Caption {
         if let Some(result) = report.describe_region_change() {
-            return result.details(report.describe_new_leader()).details(report.describe_effects());
+            return result.details(report.describe_new_leader());
         }
         let other_leaders = self.leadership.describe_other_leaders(self.frame);
         if let Some(title) = report.describe_new_leader() {
             let caption = Caption::new(title)
                 .details(other_leaders)
                 .detail(report.describe_title())
-                .details(report.describe_effects())
-                .details(self.describe_waiting_write());
-            return self.name_region(caption.why(WhyTopic::Role(leader.id)));
+                .details(self.describe_waiting_write())
+                .details(report.describe_effects());
+            return self.name_region(caption);
         }
         if let Some(candidate) = report.candidate() {
             return describe_candidate(self.frame, candidate);
@@ -190,14 +197,14 @@ impl Narrator<'_> {
         });
         let caption =
             report.describe_action().details(effects).details(report.describe_lost_commit());
-        if report.is_admin() || matches!(report.action(), Action::Set { .. }) {
+        if report.is_admin() || matches!(report.action(), Action::Set { .. } | Action::Start { .. })
+        {
             return caption;
         }
         caption
-            .details(reassurance)
             .details(describe_later_term(self.frame, leader))
+            .details(reassurance)
             .details(other_leaders)
-            .details(self.describe_waiting_write())
     }
 
     /// Describes the region when there is no news.
@@ -207,10 +214,6 @@ impl Narrator<'_> {
         let Some(leader) = self.leadership.leader() else {
             let is_reloaded = self.frame.event.segment > 1 && self.frame.latest_action.is_none();
             caption.details.splice(..0, is_reloaded.then(|| message!("caption-reloaded")));
-            // An election needs the whole caption.
-            if matches!(self.leadership, Leadership::NoQuorum) {
-                caption = caption.details(other_leaders).details(self.describe_waiting_write());
-            }
             return self.name_region(caption);
         };
         if let Some(workload) = self.frame.load.running {

@@ -1,47 +1,24 @@
-//! The phases of an administrative request that is in progress.
+//! The steady text of an administrative request that is in progress.
 
-use frames::{
-    EntrySummary, OperationState, ProcessStatus, SchedulerCommandKind, StoreFrame, action::Action,
-};
+use frames::{AdminGoal, action::Action};
 use i18n::{key, message};
 use types::{
     id::StoreId,
-    raft::LogIndex,
     scheduler::{OperatorRequest, OperatorStep},
     store::AdminCommand,
 };
 
-use super::{
-    Caption, leadership::Leadership, report::Report, scheduler::describe_step, snapshot,
-    store_message, write::describe_replication,
-};
+use super::{Caption, report::Report, snapshot, store_message};
 use crate::text::{Message, format::join_stores};
 
 impl Report<'_> {
-    /// The title says what the request will do, and the details say how far it has come.
-    pub(super) fn describe_progress(self, leadership: Leadership<'_>) -> Caption {
-        let leader = leadership.leader().filter(|_| self.is_region_shown());
-        let caption = self.describe_goal();
+    /// The title says what the request does, and one sentence says how. The picture shows how far
+    /// it has come.
+    pub(super) fn describe_progress(self) -> Caption {
         if self.is_waiting() {
-            return caption.detail(message!("caption-request-waiting"));
+            return self.describe_goal().detail(message!("caption-request-waiting"));
         }
-        if let Some(transfer) = snapshot::describe_transfer(self.frame) {
-            if self.snapshot_receiver().is_some() {
-                return caption.detail(message!("caption-snapshot-under-way"));
-            }
-            return caption.detail(transfer.title).details(transfer.details);
-        }
-        if let Some(leader) = leader
-            && let Some(index) = self.uncommitted_entry(leader)
-        {
-            if leader.summaries.contains(&(index, EntrySummary::Probe)) {
-                return caption.detail(store_message(key!("caption-probing"), leader.id));
-            }
-            return caption
-                .detail(self.describe_entry(index))
-                .details(describe_replication(self.frame, leader, index));
-        }
-        caption.detail(self.describe_wait())
+        self.describe_goal().details(self.method().map(Message::new))
     }
 
     fn describe_goal(self) -> Caption {
@@ -90,66 +67,21 @@ impl Report<'_> {
         Caption::new(title)
     }
 
-    /// The index of the entry that the request is waiting for, if the leader has appended it.
-    fn uncommitted_entry(self, leader: &StoreFrame) -> Option<LogIndex> {
-        let is_snapshot = self.snapshot_receiver().is_some();
-        let (index, _) = leader.summaries.iter().find(|(index, summary)| {
-            let is_relevant = match summary {
-                EntrySummary::NoOp => is_snapshot,
-                EntrySummary::Put { .. }
-                | EntrySummary::Delete { .. }
-                | EntrySummary::Append { .. }
-                | EntrySummary::CompareAndSet { .. }
-                | EntrySummary::Get { .. }
-                | EntrySummary::Scan { .. }
-                | EntrySummary::Batch { .. } => false,
-                _ => !is_snapshot,
-            };
-            is_relevant && *index > leader.commit
-        })?;
-        Some(*index)
-    }
-
-    fn describe_entry(self, index: LogIndex) -> Message {
-        match self.snapshot_receiver() {
-            Some(receiver) => store_message(key!("caption-snapshot-no-op"), receiver),
-            None => message!("caption-request-entry", index = index.get()),
-        }
-    }
-
     /// What the request is waiting for while it has no entry in the log.
-    fn describe_wait(self) -> Message {
-        let step = self.frame.scheduler_commands.iter().rev().find_map(|command| {
-            let SchedulerCommandKind::Step { step, is_automatic: false } = &command.kind else {
-                return None;
-            };
-            let is_current =
-                command.region == self.region_id() && self.frame.is_outstanding(command);
-            is_current.then(|| describe_step(step, command.store))
-        });
-        if let Some(step) = step {
-            return step;
-        }
-        let has_open_write = self.frame.operations.iter().any(|operation| {
-            operation.state == OperationState::Open && operation.command.is_write()
-        });
-
-        let has_changed = self.region().map(|entry| &entry.region) != self.before().region.as_ref();
-        match self.action() {
-            Action::Admin { store, request } => match request.command {
-                AdminCommand::CompactLog { .. } if has_open_write => {
-                    message!("caption-compact-after-write")
-                }
-                AdminCommand::SendSnapshot { .. } => message!("caption-snapshot-preparing"),
-                AdminCommand::TransferLeader { .. } => message!("caption-transfer-rule"),
-                _ if has_changed => message!("caption-request-applying"),
-                _ => store_message(key!("caption-request-at-store"), *store),
-            },
-            _ if self.frame.scheduler == Some(ProcessStatus::Paused) => {
-                message!("caption-scheduler-paused")
+    fn method(self) -> Option<i18n::Key> {
+        Some(match AdminGoal::of(self.action(), self.before().region.as_ref()?)? {
+            AdminGoal::Member(_) | AdminGoal::Voter(_) => key!("caption-how-add"),
+            AdminGoal::NoPeer(_) => key!("caption-how-remove"),
+            AdminGoal::Moved { .. } => key!("caption-how-move"),
+            AdminGoal::Voters(_) => key!("caption-how-change"),
+            AdminGoal::Leader(_) => key!("caption-transfer-rule"),
+            AdminGoal::Split(_) => key!("caption-how-split"),
+            AdminGoal::MergedInto(_) => key!("caption-how-merge"),
+            AdminGoal::Compacted if self.frame.settings.dialect().own_compaction => {
+                key!("caption-compact-alone")
             }
-            _ if has_changed => message!("caption-request-reporting"),
-            _ => message!("caption-request-at-scheduler"),
-        }
+            AdminGoal::Compacted => key!("caption-how-compact"),
+            AdminGoal::Snapshot(_) => key!("caption-how-snapshot"),
+        })
     }
 }

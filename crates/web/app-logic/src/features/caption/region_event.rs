@@ -2,7 +2,7 @@
 
 use frames::{
     EntrySummary, Frame, OperationState, OverwrittenEntry, RegionEvent, RegionEventKind,
-    SchedulerCommandKind, WhyTopic,
+    SchedulerCommandKind,
 };
 use i18n::{key, message};
 use types::{admin::AdminState, id::StoreId};
@@ -42,10 +42,8 @@ pub(super) fn describe_loss(frame: &Frame, report: Option<Report<'_>>) -> Option
     let is_correct_raft = frame.stores.iter().all(|store| store.rules.is_none());
     let cause =
         if is_correct_raft { key!("caption-loss-uncommitted") } else { key!("caption-loss") };
-    let caption = Caption::new(title)
-        .detail(message!(cause, index))
-        .details(describe_client(frame, lost))
-        .why(WhyTopic::Role(event.store));
+    let caption =
+        Caption::new(title).detail(message!(cause, index)).details(describe_client(frame, lost));
     Some(caption.warning())
 }
 
@@ -109,9 +107,7 @@ fn describe(event: &RegionEvent, frame: &Frame) -> Option<Caption> {
             } else {
                 key!("caption-destroyed")
             };
-            Caption::new(about(title))
-                .detail(about(key!("caption-not-member")))
-                .why(WhyTopic::Role(event.store))
+            Caption::new(about(title)).detail(about(key!("caption-not-member")))
         }
         // While a request is in progress, this is only one of its steps.
         RegionEventKind::MembersChanged

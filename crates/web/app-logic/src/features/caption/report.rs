@@ -6,7 +6,6 @@ use frames::{
 };
 use i18n::{Key, key, message};
 use types::{
-    admin::AdminState,
     id::{RegionId, StoreId},
     raft::{LogIndex, Role},
     store::AdminCommand,
@@ -18,12 +17,10 @@ use super::{
     leadership::{Leadership, find_store, is_running},
     scheduler::latest_automatic_step,
     snapshot, store_message,
-    write::Write,
 };
 use crate::text::{
     Message,
     admin::{describe_error, describe_failure},
-    variants::describe_action,
 };
 
 #[derive(Debug, Clone, Copy)]
@@ -39,6 +36,10 @@ impl<'a> Report<'a> {
 
     pub(super) const fn action(self) -> &'a Action {
         &self.latest.action
+    }
+
+    pub(super) const fn at(self) -> VirtualTime {
+        self.latest.at
     }
 
     pub(super) const fn before(self) -> &'a BeforeAction {
@@ -74,13 +75,7 @@ impl<'a> Report<'a> {
 
     /// When the action completed or failed, or `None` while it is in progress.
     pub(super) fn end(self) -> Option<VirtualTime> {
-        if let Some(request) = self.frame.latest_request() {
-            return (request.state != AdminState::Pending).then_some(request.updated_at);
-        }
-        match self.frame.latest_operation() {
-            Some(operation) => operation.state.end(),
-            None => Some(self.latest.at),
-        }
+        self.frame.latest_action_end()
     }
 
     pub(super) fn is_pending(self) -> bool {
@@ -144,27 +139,6 @@ impl<'a> Report<'a> {
         Some(Caption::new(title).detail(cause).warning())
     }
 
-    /// Reports the earlier requests that have ended since the action. A notice reports an
-    /// administrative one that has failed.
-    pub(super) fn describe_earlier_results(self) -> Vec<Message> {
-        let mut sentences = Vec::new();
-        if let Some(done) = self.frame.admin.iter().rfind(|request| {
-            request.state == AdminState::Done
-                && Some(request.id) != self.latest.request
-                && request.updated_at > self.latest.at
-        }) {
-            sentences
-                .push(message!("caption-earlier-done", request = describe_action(&done.action)));
-        }
-        if let Some(write) = Write::latest(self.frame)
-            && Some(write.operation.id) != self.latest.operation
-            && write.operation.state.end() > Some(self.latest.at)
-        {
-            sentences.extend(write.describe(Leadership::new(self.frame)).map(|end| end.title));
-        }
-        sentences
-    }
-
     /// The store that the action has asked to start an election, while it waits for votes.
     pub(super) fn candidate(self) -> Option<&'a StoreFrame> {
         let Action::Admin { store, request } = self.action() else {
@@ -188,7 +162,7 @@ impl<'a> Report<'a> {
 
     /// What else has changed since the action. A workload or an earlier action may be the cause.
     pub(super) fn describe_effects(self) -> Vec<Message> {
-        let mut sentences = self.describe_other_regions();
+        let mut sentences = Vec::from_iter(self.describe_other_regions());
         sentences.extend(self.describe_deposed_leader());
         sentences.extend(self.events().find_map(|event| {
             let RegionEventKind::Overwritten { entries } = &event.kind else {
@@ -206,26 +180,20 @@ impl<'a> Report<'a> {
     }
 
     /// Describes the elections in the regions that are not the action's.
-    pub(super) fn describe_other_regions(self) -> Vec<Message> {
-        let mut sentences = Vec::new();
-        if let [first, ..] = self.latest.other_elections[..] {
-            let elected = message!(
-                "caption-other-elections",
-                region = first.to_string(),
-                count = self.latest.other_elections.len()
-            );
-            sentences.push(elected);
-        }
+    pub(super) fn describe_other_regions(self) -> Option<Message> {
         if let Action::Crash { store } = self.action() {
-            let is_orphaned = |entry: &&RegionFrame| {
-                entry.region.id != self.latest.region && entry.leader == Some(*store)
-            };
-            let count = self.frame.regions.iter().filter(is_orphaned).count();
-            if count > 0 {
-                sentences.push(message!("caption-other-leaders-lost", count));
+            let mut others =
+                self.frame.regions.iter().filter(|entry| entry.region.id != self.latest.region);
+            if others.any(|entry| entry.leader == Some(*store)) {
+                return Some(message!("caption-other-leaders-lost"));
             }
         }
-        sentences
+        let elections = &self.latest.other_elections;
+        Some(message!(
+            "caption-other-elections",
+            region = elections.first()?.to_string(),
+            count = elections.len()
+        ))
     }
 
     /// Explains why a restarted store shows fewer committed entries than before.

@@ -1,24 +1,15 @@
 //! The sentences that state what the latest action has changed.
 
-use frames::{
-    Frame, ProcessStatus, RegionEventKind,
-    action::{Action, MessageAction},
-};
+use frames::{Frame, RegionEventKind, action::Action};
 use i18n::{format::display_bytes, key, message};
 use types::{
-    admin::AdminState,
     data::DataKey,
     id::{PeerId, RegionId, StoreId},
     scheduler::{OperatorRequest, OperatorStep},
     store::{AdminCommand, Region},
 };
 
-use super::{
-    Caption,
-    leadership::{find_store, is_running},
-    report::Report,
-    snapshot, store_message,
-};
+use super::{Caption, leadership::find_store, report::Report, snapshot, store_message};
 use crate::{
     features::regions::describe_range,
     text::{Arg, Message, format::join_stores, variants::describe_action},
@@ -48,13 +39,6 @@ impl Report<'_> {
             Action::Heal => Caption::new(message!("caption-healed")),
             Action::AddStore => Caption::new(message!("caption-store-added"))
                 .detail(message!("caption-store-not-member")),
-            Action::Message { action, .. } => Caption::new(match action {
-                MessageAction::Hold => message!("caption-message-held"),
-                MessageAction::Release => message!("caption-message-released"),
-                MessageAction::Drop => message!("caption-message-dropped"),
-                MessageAction::Delay { .. } => message!("caption-message-delayed"),
-                MessageAction::Double => message!("caption-message-doubled"),
-            }),
             Action::Set { name, value } if name.starts_with("balance_") => {
                 self.describe_balancing(*value != 0)
             }
@@ -68,17 +52,8 @@ impl Report<'_> {
 
     fn describe_restart(self, store: StoreId) -> Caption {
         match find_store(self.frame, store) {
-            Some(found) if is_running(found) => {
+            Some(found) if crate::cluster::is_alive(&found.status) => {
                 Caption::new(store_message(key!("caption-restarted"), store))
-            }
-            Some(found) if found.status == ProcessStatus::Starting => {
-                let is_compacting = self.frame.admin.iter().any(|listed| {
-                    listed.state == AdminState::Pending
-                        && matches!(&listed.action, Action::Admin { request, .. }
-                            if matches!(request.command, AdminCommand::CompactLog { .. }))
-                });
-                Caption::new(store_message(key!("caption-restarting"), store))
-                    .details(is_compacting.then(|| message!("caption-compacting-meanwhile")))
             }
             _ => self.describe_request(),
         }
@@ -89,9 +64,7 @@ impl Report<'_> {
         if !settings.balance_region && !settings.balance_leader {
             Caption::new(message!("caption-balancing-off"))
         } else if is_switched_on {
-            Caption::new(message!("caption-balancing-on"))
-                .details(settings.balance_region.then(|| message!("caption-balances-replicas")))
-                .details(settings.balance_leader.then(|| message!("caption-balances-leaders")))
+            super::scheduler::describe_balancing(settings)
         } else {
             self.describe_request()
         }
@@ -146,6 +119,9 @@ impl Report<'_> {
         });
         let consequence = match lagging {
             Some(store) => store_message(key!("caption-needs-snapshot"), store.id),
+            None if self.frame.settings.dialect().own_compaction => {
+                message!("caption-compact-alone")
+            }
             None => message!("caption-compact-entry"),
         };
         let caption = Caption::new(message!(
@@ -165,7 +141,6 @@ impl Report<'_> {
             .find_map(|event| snapshot::describe_installed(event, self.frame))?;
         let caption = Caption::new(installed.title)
             .detail(message!("caption-snapshot-replaced"))
-            .detail(message!("caption-snapshot-no-op-done"))
             .detail(message!("caption-snapshot-usual"));
         Some(caption.in_region(self.frame, self.region_id()))
     }
@@ -225,7 +200,8 @@ pub(super) fn describe_split(frame: &Frame, parent: RegionId) -> Option<Caption>
             let names = keys.iter().map(|key| display_bytes(&key.key));
             message!("caption-split-keys", new, keys = Arg::join(key!("list-comma"), names))
         }
-        [] => message!("caption-split-range", new, key),
+        [] if right.end.is_empty() => message!("caption-split-range", new, key),
+        [] => message!("caption-split-bounded", new, key, end = display_bytes(&right.end)),
     };
     let note = if frame.region.id == right.id {
         message!("caption-initial-log")

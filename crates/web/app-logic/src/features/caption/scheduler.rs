@@ -9,7 +9,6 @@ use super::{
     leadership::{find_store, is_running},
     report::Report,
     result::voters,
-    store_message,
 };
 use crate::text::Message;
 
@@ -20,27 +19,44 @@ const QUIET_US: u64 = 1_000_000;
 /// other too quickly to be read.
 pub(super) fn describe(frame: &Frame, report: Option<Report<'_>>) -> Option<Caption> {
     let since = report.and_then(Report::end).unwrap_or_default();
-    let latest = latest_automatic_step(frame, since)?;
-    let quiet_us = frame.now.since(latest.last_sent);
+    let latest = latest_automatic_step(frame, since);
+    let settings = &frame.settings;
+    let crash = report.filter(|report| matches!(report.action(), Action::Crash { .. }));
+    if settings.repair
+        && (crash.is_some() || latest.is_some())
+        && let Some(damaged) = frame.regions.iter().find(|region| needs_repair(frame, region))
+    {
+        let title =
+            crash.map_or_else(|| message!("caption-replicas-missing"), Report::describe_title);
+        return Some(Caption::new(title).detail(describe_repair(frame, damaged)));
+    }
+
+    let quiet_us = frame.now.since(latest?.last_sent);
     if quiet_us >= QUIET_US + 2 * NEWS_US {
         return None;
     }
     let is_working = quiet_us < QUIET_US;
-    let settings = &frame.settings;
     let is_balancing = settings.balance_region || settings.balance_leader;
-    let damaged = frame.regions.iter().filter(|region| needs_repair(frame, region)).count();
     // A store that is still down does not mean that the current work is its repair.
-    let is_crash = report.is_some_and(|report| matches!(report.action(), Action::Crash { .. }));
-    let is_repair = !frame.stores.iter().all(is_running) && (is_crash || !is_balancing);
-    if settings.repair && (damaged > 0 || is_repair) {
-        Some(describe_repair(frame, damaged, is_working))
+    let is_repair = !frame.stores.iter().all(is_running) && (crash.is_some() || !is_balancing);
+    Some(if settings.repair && is_repair {
+        let count = settings.scheduler_options().max_replicas;
+        Caption::new(message!("caption-repaired"))
+            .detail(message!("caption-repaired-replicas", count))
+    } else if !is_working {
+        let title = if is_balancing { key!("caption-balanced") } else { key!("caption-adjusted") };
+        Caption::new(Message::new(title)).detail(describe_spread(frame))
     } else if is_balancing {
-        let title = if is_working { key!("caption-balancing") } else { key!("caption-balanced") };
-        Some(Caption::new(Message::new(title)).detail(describe_spread(frame)))
+        describe_balancing(settings)
     } else {
-        let title = if is_working { key!("caption-adjusting") } else { key!("caption-adjusted") };
-        Some(Caption::new(Message::new(title)).detail(describe_spread(frame)))
-    }
+        Caption::new(message!("caption-adjusting"))
+    })
+}
+
+pub(super) fn describe_balancing(settings: &types::settings::Settings) -> Caption {
+    Caption::new(message!("caption-balancing-on"))
+        .details(settings.balance_region.then(|| message!("caption-balances-replicas")))
+        .details(settings.balance_leader.then(|| message!("caption-balances-leaders")))
 }
 
 /// The newest of the steps that the scheduler has chosen by itself after `since`.
@@ -72,14 +88,18 @@ fn needs_repair(frame: &Frame, region: &RegionFrame) -> bool {
         || voters.iter().any(is_lost)
 }
 
-fn describe_repair(frame: &Frame, damaged: usize, is_working: bool) -> Caption {
-    if damaged == 0 {
-        let count = frame.settings.scheduler_options().max_replicas;
-        return Caption::new(message!("caption-repaired"))
-            .detail(message!("caption-repaired-replicas", count));
+/// Says when the scheduler repairs `damaged`, or why it cannot.
+fn describe_repair(frame: &Frame, damaged: &RegionFrame) -> Message {
+    let running = frame.stores.iter().filter(|store| is_running(store)).count() as u64;
+    if !matches!(frame.scheduler, Some(frames::ProcessStatus::Up | frames::ProcessStatus::Late)) {
+        message!("caption-repair-no-scheduler")
+    } else if !damaged.has_quorum() {
+        message!("caption-repair-no-quorum", region = damaged.region.id.to_string())
+    } else if running < frame.settings.scheduler_options().max_replicas {
+        message!("caption-repair-no-store")
+    } else {
+        message!("caption-repair-rule", seconds = frame.settings.store_down_ms.div_ceil(1_000))
     }
-    let title = if is_working { key!("caption-repairing") } else { key!("caption-repair-waits") };
-    Caption::new(Message::new(title)).detail(message!("caption-repair-left", count = damaged))
 }
 
 /// Says how many replicas and leaders the running stores have.
@@ -96,24 +116,6 @@ fn describe_spread(frame: &Frame) -> Message {
         replicas = spread(&|region, store| region.region.peer_on(store).is_some()),
         leaders = spread(&|region, store| region.leader == Some(store))
     )
-}
-
-/// Says what the scheduler has asked `leader` to do for a request of the user.
-pub(super) fn describe_step(step: &OperatorStep, leader: StoreId) -> Message {
-    let about = |key, store| message!(store_message(key, store), leader = leader.to_string());
-    match step {
-        OperatorStep::AddPeer { peer } => about(key!("caption-step-add"), peer.store),
-        OperatorStep::AddLearner { peer } => {
-            store_message(key!("caption-step-learner"), peer.store)
-        }
-        OperatorStep::PromoteLearner { peer } => {
-            store_message(key!("caption-step-promote"), peer.store)
-        }
-        OperatorStep::RemovePeer { peer } => about(key!("caption-step-remove"), peer.store),
-        OperatorStep::TransferLeader { to } => about(key!("caption-step-transfer"), to.store),
-        OperatorStep::Split { .. } => store_message(key!("caption-step-split"), leader),
-        OperatorStep::Merge { .. } => store_message(key!("caption-step-merge"), leader),
-    }
 }
 
 const fn automatic_step(command: &SchedulerCommand) -> Option<&OperatorStep> {

@@ -11,9 +11,14 @@ use super::{
 };
 use crate::text::Message;
 
-/// Describes a snapshot of the shown region that is on its way from the leader.
+/// Describes a snapshot of the shown region that is due, or on its way from the leader.
 pub(super) fn describe_transfer(frame: &Frame) -> Option<Caption> {
     let leader = Leadership::new(frame).leader()?;
+    let behind = frame.stores.iter().filter(|store| {
+        let is_member =
+            frame.region.peer_on(store.id).is_some_and(|peer| Some(peer.id) == store.peer);
+        is_member && store.last.index < leader.truncated.index
+    });
     let receiver = frame
         .messages
         .iter()
@@ -25,17 +30,21 @@ pub(super) fn describe_transfer(frame: &Frame) -> Option<Caption> {
             MessageKind::ChunkRequest if message.to == leader.id => find_store(frame, message.from),
             _ => None,
         })
-        .find(|store| is_running(store) && are_connected(frame, leader.id, store.id))?;
+        .chain(behind)
+        .find(|store| {
+            crate::cluster::is_alive(&store.status)
+                && store.status != frames::ProcessStatus::Paused
+                && !store.disk_full
+                && are_connected(frame, leader.id, store.id)
+        })?;
     let compacted = leader.truncated.index;
     let need = if receiver.members.as_ref().is_none_or(|members| members.voters.is_empty()) {
         Some(SnapshotNeed::NewReplica)
     } else {
         (receiver.commit < compacted).then_some(SnapshotNeed::Compacted(compacted))
     };
-    let caption = Caption::new(describe_sending(leader.id, receiver.id))
-        .details(need.map(|need| describe_need(need, receiver.id)))
-        .detail(message!("caption-snapshot-contents"));
-    Some(caption)
+    let title = store_message(key!("caption-installing"), receiver.id);
+    Some(Caption::new(title).details(need.map(|need| describe_need(need, receiver.id))))
 }
 
 pub(super) fn describe_sending(leader: StoreId, receiver: StoreId) -> Message {

@@ -1,15 +1,15 @@
 //! Follows a write from the client to the logs of a quorum and back.
 
-use frames::{Frame, OperationFrame, OperationState, StoreFrame};
+use frames::{EntryOutcome, Frame, OperationFrame, OperationState, StoreFrame};
 use i18n::{Key, key, message};
 use types::{
-    raft::{LogIndex, LogPosition, Role},
+    raft::Role,
     store::{ColumnFamily, Command, CommandResult},
 };
 
 use super::{
     Caption,
-    leadership::{Leadership, Quorum, find_store, is_running, peers, reaches_quorum},
+    leadership::{Leadership, Quorum, find_store, is_running},
     store_message,
 };
 use crate::text::{
@@ -44,20 +44,33 @@ impl<'a> Write<'a> {
 
     /// A sentence for a caption that is about something else.
     pub(super) fn describe_waiting(self) -> Option<Message> {
-        self.is_open().then(|| self.message(key!("caption-write-waiting")))
+        let is_undecided =
+            self.entry().is_some_and(|entry| entry.outcome == EntryOutcome::Undecided);
+        (self.is_open() || is_undecided).then(|| self.message(key!("caption-write-waiting")))
     }
 
     /// Returns `None` while the write only waits for a leader, which is then the bigger news.
     pub(super) fn describe(self, leadership: Leadership<'_>) -> Option<Caption> {
+        self.describe_outcome(leadership).or_else(|| self.describe_progress(leadership))
+    }
+
+    /// Says what the cluster did with the write, and then what the client knows. Returns `None`
+    /// while the cluster has not decided.
+    pub(super) fn describe_outcome(self, leadership: Leadership<'_>) -> Option<Caption> {
         Some(match &self.operation.state {
-            OperationState::Open => self.describe_progress(leadership)?,
+            // The proposer's reply is about to say whether the command had an effect.
+            OperationState::Open => {
+                self.describe_survival(leadership)?.detail(message!("caption-write-no-answer"))
+            }
             OperationState::Done {
                 result: CommandResult::CompareAndSet { swapped: false, .. },
                 ..
             } => Caption::new(self.message(key!("caption-write-failed")))
                 .detail(message!("caption-write-not-swapped"))
                 .warning(),
-            OperationState::Done { .. } => self.describe_commit(),
+            OperationState::Done { .. } => {
+                self.describe_survival(leadership).unwrap_or_else(|| self.describe_commit())
+            }
             OperationState::Failed { error, .. } => {
                 let reason = describe_reply_error(error);
                 Caption::new(self.message(key!("caption-write-failed")))
@@ -65,17 +78,7 @@ impl<'a> Write<'a> {
                     .warning()
             }
             OperationState::Unknown { .. } => {
-                let cut_off = self
-                    .asked()
-                    .filter(|store| is_running(store) && !reaches_quorum(self.frame, store));
-                Caption::new(self.message(key!("caption-write-unknown")))
-                    .details(
-                        cut_off.map(|store| {
-                            store_message(key!("caption-write-no-majority"), store.id)
-                        }),
-                    )
-                    .detail(message!("caption-write-may-commit"))
-                    .warning()
+                self.describe_unanswered(leadership)?.detail(message!("caption-write-no-answer"))
             }
             OperationState::NeverSent { .. } => {
                 Caption::new(self.message(key!("caption-write-failed")))
@@ -85,45 +88,69 @@ impl<'a> Write<'a> {
         })
     }
 
-    fn describe_progress(self, leadership: Leadership<'_>) -> Option<Caption> {
-        let Some((entry, proposer)) = self.entry().zip(self.proposer()) else {
-            leadership.leader()?;
-            let detail = match self.asked().filter(|store| !is_running(store)) {
-                Some(store) => store_message(key!("caption-write-to-stopped"), store.id),
-                None => message!("caption-write-to-leader"),
-            };
-            return Some(Caption::new(self.message(key!("caption-write-sending"))).detail(detail));
+    fn describe_unanswered(self, leadership: Leadership<'_>) -> Option<Caption> {
+        let failure = |reason| {
+            Caption::new(self.message(key!("caption-write-failed"))).detail(reason).warning()
         };
-        let by_proposer = |key| message!(store_message(key, proposer.id), write = self.text());
-        if proposer.commit >= entry.index {
-            let detail = message!("caption-write-replying");
-            return Some(
-                Caption::new(by_proposer(key!("caption-write-committed-by"))).detail(detail),
-            );
+        match self.entry().map(|entry| entry.outcome) {
+            Some(EntryOutcome::Committed) => self
+                .describe_survival(leadership)
+                .or_else(|| Some(Caption::new(self.message(key!("caption-write-committed"))))),
+            Some(EntryOutcome::Undecided) => None,
+            Some(EntryOutcome::Lost) => Some(failure(message!("caption-write-lost"))),
+            None => Some(failure(message!("caption-write-not-appended"))),
         }
+    }
 
-        let caption = if reaches_quorum(self.frame, proposer) {
-            Caption::new(by_proposer(key!("caption-write-replicating")))
+    /// Returns `None` unless the entry is committed, and has outlived the term of its leader.
+    fn describe_survival(self, leadership: Leadership<'_>) -> Option<Caption> {
+        let (entry, leader) = (self.entry()?, leadership.leader()?);
+        let is_inherited = entry.region == self.frame.region.id && entry.at.term < leader.term;
+        if entry.outcome != EntryOutcome::Committed || !is_inherited {
+            return None;
+        }
+        let reason = store_message(key!("caption-write-inherited"), leader.id);
+        Some(Caption::new(self.message(key!("caption-write-survived"))).detail(reason))
+    }
+
+    fn describe_progress(self, leadership: Leadership<'_>) -> Option<Caption> {
+        let leader = self.proposer().or(leadership.leader())?;
+        let caption = if self.frame.reaches_quorum(leader.id) {
+            Caption::new(self.message(key!("caption-writing")))
         } else {
-            Caption::new(by_proposer(key!("caption-write-stuck"))).warning()
+            let stuck = store_message(key!("caption-write-stuck"), leader.id);
+            Caption::new(message!(stuck, write = self.text())).warning()
         };
-        Some(caption.details(describe_replication(self.frame, proposer, entry.index)))
+
+        let client = if self.is_open() {
+            let stopped = self.asked().filter(|store| !is_running(store));
+            stopped.map(|store| store_message(key!("caption-write-to-stopped"), store.id))
+        } else {
+            Some(message!("caption-write-may-commit"))
+        };
+        Some(
+            caption
+                .detail(Quorum::new(self.frame, leader).message(key!("caption-write-needs")))
+                .details(client),
+        )
     }
 
     fn describe_commit(self) -> Caption {
         let position =
-            self.entry().map(|entry| message!("caption-write-index", index = entry.index.get()));
+            self.entry().map(|entry| message!("caption-write-index", index = entry.at.index.get()));
         let is_correct_raft = self.frame.stores.iter().all(|store| store.rules.is_none());
         Caption::new(self.message(key!("caption-write-committed")))
             .details(is_correct_raft.then(|| message!("caption-write-durable")))
             .details(position)
     }
 
-    /// The position of the write's newest entry, if it is in the log of the shown region.
-    fn entry(self) -> Option<LogPosition> {
-        let logged =
-            self.frame.logged.iter().rfind(|logged| logged.operation == self.operation.id)?;
-        (logged.region == self.frame.region.id).then_some(logged.at)
+    /// The write's committed entry, or else its newest one.
+    fn entry(self) -> Option<&'a frames::LoggedOperation> {
+        self.frame
+            .logged
+            .iter()
+            .filter(|logged| logged.operation == self.operation.id)
+            .max_by_key(|logged| logged.outcome == EntryOutcome::Committed)
     }
 
     /// The store to which the client last sent the write.
@@ -131,10 +158,9 @@ impl<'a> Write<'a> {
         find_store(self.frame, self.operation.asked?)
     }
 
-    /// The store that appended the entry, if it still acts as the leader of that term.
+    /// The store that has the request, if it acts as a leader.
     fn proposer(self) -> Option<&'a StoreFrame> {
-        let term = self.entry()?.term;
-        peers(self.frame).find(|store| store.role == Role::Leader && store.term == term)
+        self.asked().filter(|store| is_running(store) && store.role == Role::Leader)
     }
 
     fn message(self, key: Key) -> Message {
@@ -152,22 +178,4 @@ impl<'a> Write<'a> {
         };
         elide_middle(short, MAX_COMMAND_CHARS)
     }
-}
-
-/// Says how many voters must save the leader's uncommitted entry at `index`, and how many have.
-pub(super) fn describe_replication(
-    frame: &Frame,
-    leader: &StoreFrame,
-    index: LogIndex,
-) -> [Message; 2] {
-    let quorum = Quorum::new(frame, leader);
-    let has_saved =
-        |voter| find_store(frame, voter).is_some_and(|store| store.has_persisted(leader, index));
-    let count = quorum.count(has_saved);
-    let progress = if quorum.is_reached(has_saved) {
-        message!("caption-write-acknowledging", store = leader.id.to_string())
-    } else {
-        message!("caption-write-saved", count)
-    };
-    [quorum.message(key!("caption-write-needs")), progress]
 }

@@ -228,7 +228,7 @@ fn causes(page: &Page, frame: &Frame, violation: &Violation) -> Vec<Step> {
         .iter()
         .map(|line| {
             let EventView { author, text, .. } = EventView::new(page, frame, line);
-            Step { actor: author_name(author), text, at: line.latest_event_time() }
+            Step { actor: author_name(author), text, at: line.at }
         })
         .chain(last.map(|step| Step::of_trace(step, frame)))
         .collect()

@@ -7,7 +7,6 @@ use protocol::challenge::Damage;
 use types::{
     id::StoreId,
     raft::{CommitEvidence, LogIndex, RaftFact, Role, VoteVerdict},
-    time::VirtualTime,
     verdict::{Invariant, TraceEvent, Violation},
     view::FactBody,
 };
@@ -24,16 +23,7 @@ use crate::{
 /// Maximum number of events shown as causes of a violation.
 const MAX_CAUSES: usize = 6;
 
-impl Line {
-    /// The time of the most recent event that this feed line reports.
-    #[must_use]
-    pub fn latest_event_time(&self) -> VirtualTime {
-        match &self.what {
-            What::Fact(fact) => fact.at,
-            _ => self.at,
-        }
-    }
-}
+impl Line {}
 
 /// Whether `store` has violated an invariant, or shows the damage that won a challenge.
 #[must_use]
@@ -104,11 +94,11 @@ pub fn violation_causes(page: &Page) -> Vec<&Line> {
         .feed
         .lines
         .iter()
-        .filter(|line| line.latest_event_time() <= violation.moment.at)
+        .filter(|line| line.at <= violation.moment.at)
         .filter(|line| is_violation_cause(page, &line.what, violation))
         .take(MAX_CAUSES)
         .collect();
-    reasons.sort_by_key(|line| (line.latest_event_time(), line.number));
+    reasons.sort_by_key(|line| (line.at, line.number));
     reasons
 }
 
@@ -223,7 +213,7 @@ mod tests {
         model.session.live.history.feed.record(&earlier);
         model.session.live.history.feed.record_action(VirtualTime::new(4_500), &Action::Heal, &[]);
         let reasons = violation_causes(&model);
-        let times: Vec<u64> = reasons.iter().map(|line| line.latest_event_time().get()).collect();
+        let times: Vec<u64> = reasons.iter().map(|line| line.at.get()).collect();
         assert_eq!(times, [2_000, 2_900]);
     }
 }

@@ -56,6 +56,8 @@ pub struct Row {
     pub store: StoreId,
     /// Whether the row shows the store's disk instead of its memory.
     pub is_down: bool,
+    /// Whether the store has not applied the split that created one of the regions.
+    pub is_unsplit: bool,
     pub applied: Option<u64>,
     /// How many more entries the most advanced replica has applied.
     pub behind: u64,
@@ -136,9 +138,14 @@ impl DataView {
         if stores.len() > 1 { stores } else { Vec::new() }
     }
 
-    /// Explains the highlighted cells, if there are any.
+    /// Explains the rows and cells that are marked, if there are any.
     #[must_use]
     pub fn difference(&self) -> Option<Message> {
+        let unsplit: Vec<&Row> = self.rows.iter().filter(|row| row.is_unsplit).collect();
+        if !unsplit.is_empty() {
+            return Some(message!("data-unsplit", stores = store_list(&unsplit)));
+        }
+
         let has_difference = |contents: &Contents| match contents {
             Contents::Cells(cells) => cells.iter().any(|cell| cell.differs),
             Contents::Note(_) => false,
@@ -216,13 +223,22 @@ impl Row {
             value: value.as_ref().map(display_excerpt),
             differs: value != expected,
         });
+        // The indexes of the parent's log mean nothing in this region.
+        let applied = (replica.standing != Standing::Unsplit).then_some(replica.applied);
         Self {
             store: store.id,
             is_down: replica.role.is_none(),
-            applied: Some(replica.applied.get()),
-            behind: newest.applied.since(replica.applied),
+            is_unsplit: frame
+                .regions
+                .iter()
+                .filter_map(|region| region.replica_on(store.id))
+                .any(|replica| replica.standing == Standing::Unsplit),
+            applied: applied.map(types::raft::LogIndex::get),
+            behind: applied.map_or(0, |applied| newest.applied.since(applied)),
             contents: if replica.standing == Standing::Uninitialized {
                 Contents::Note(message!("data-awaits-snapshot"))
+            } else if replica.role.is_some() && store.applied < store.truncated.index {
+                Contents::Note(message!("data-installing"))
             } else if values.is_empty() {
                 Contents::Note(message!("data-no-keys"))
             } else {
@@ -242,6 +258,7 @@ impl Row {
         Self {
             store: store.id,
             is_down: false,
+            is_unsplit: false,
             applied: None,
             behind: 0,
             contents: Contents::Note(note),

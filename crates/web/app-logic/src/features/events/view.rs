@@ -1,6 +1,6 @@
 //! The lines of the *Events* tab as plain data.
 
-use frames::{FactFrame, Frame, WhyTopic, action::Action, steps::Subject};
+use frames::{FactFrame, Frame, action::Action, steps::Subject};
 use i18n::message;
 use types::{
     id::{RegionId, StoreId},
@@ -33,7 +33,6 @@ pub struct EventView {
     pub term: Option<Term>,
     /// The affected region, if the cluster has several.
     pub region: Option<RegionId>,
-    pub why: Option<WhyTopic>,
     /// What to step through, for an action that has steps.
     pub subject: Option<Subject>,
 }
@@ -109,7 +108,6 @@ impl EventView {
             region: fact
                 .and_then(|fact| fact.fact.affected_region())
                 .filter(|_| frame.regions.len() > 1),
-            why: fact.and_then(|fact| why_topic(fact, frame)),
             subject: match &line.what {
                 What::Action(action) if action.has_steps() => {
                     let repeats = count_later_repeats(page, line, action);
@@ -131,12 +129,6 @@ fn count_later_repeats(page: &Page, line: &Line, action: &Action) -> usize {
         .count()
 }
 
-fn why_topic(fact: &FactFrame, frame: &Frame) -> Option<WhyTopic> {
-    let is_displayed = fact.fact.region == frame.region.id && fact.at <= frame.now;
-    (is_displayed && fact.fact.body.is_explainable())
-        .then_some(WhyTopic::Report(fact.store, fact.fact.cause))
-}
-
 /// `text` describes `last`, the latest occurrence.
 fn describe_repeats(text: Message, last: &FactFrame, repeats: &Repeats) -> Message {
     let count = group_digits(repeats.count);
@@ -150,6 +142,11 @@ fn describe_repeats(text: Message, last: &FactFrame, repeats: &Repeats) -> Messa
             from = from.get().to_string(),
             to = to.get().to_string()
         ),
-        _ => message!("feed-repeated", words = text, count, until = format_seconds(last.at.get())),
+        _ => message!(
+            "feed-repeated",
+            words = text,
+            count,
+            since = format_seconds(repeats.first.at.get())
+        ),
     }
 }

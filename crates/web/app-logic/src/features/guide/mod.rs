@@ -4,8 +4,6 @@ mod step;
 #[cfg(test)]
 mod tests;
 
-use std::rc::Rc;
-
 use frames::Frame;
 use i18n::Key;
 
@@ -41,8 +39,12 @@ pub struct StepView {
 pub enum GuideMsg {
     /// Hides the guide permanently.
     Dismiss,
-    /// The cluster has sent a frame after this one.
-    Advanced(Rc<Frame>),
+    /// Performs a step, which consists of these messages.
+    Perform(Vec<Msg>),
+    /// The user has opened *Step by step*.
+    Stepped,
+    /// The cluster has sent a frame.
+    Advanced,
 }
 
 impl Guide {
@@ -52,22 +54,30 @@ impl Guide {
                 self.is_open = false;
                 requests.push(Effect::DismissGuide);
             }
-            GuideMsg::Advanced(previous) => {
+            GuideMsg::Perform(msgs) => msgs.into_iter().for_each(|msg| requests.push(msg)),
+            GuideMsg::Stepped => self.tick(Step::Inside),
+            // After *Start over*, frames of the old cluster can still arrive.
+            GuideMsg::Advanced if !context.session.startup.is_ready => {}
+            GuideMsg::Advanced => {
                 if let (Displayed::Live, Some(frame)) =
                     (context.session.displayed(), context.session.frame())
                 {
-                    self.record(&previous, frame);
+                    self.record(frame);
                 }
             }
         }
     }
 
     /// Ticks off the steps that have happened, in whichever way the user performed them.
-    fn record(&mut self, previous: &Frame, frame: &Frame) {
-        for step in Step::ALL {
-            if !self.done.contains(&step) && step.has_happened(previous, frame) {
-                self.done.push(step);
-            }
+    fn record(&mut self, frame: &Frame) {
+        for step in Step::ALL.into_iter().filter(|step| step.has_happened(frame)) {
+            self.tick(step);
+        }
+    }
+
+    fn tick(&mut self, step: Step) {
+        if !self.done.contains(&step) {
+            self.done.push(step);
         }
     }
 }
@@ -88,6 +98,12 @@ pub fn steps(page: &Page) -> [StepView; Step::ALL.len()] {
         step,
         is_done: page.guide.done.contains(&step),
         hint: step.hint(page),
-        action: step.action(page),
+        action: step.action(page).map(|msg| {
+            if !page.steps.is_open() {
+                return msg;
+            }
+            // The guide has led into the past, so it also leads back.
+            GuideMsg::Perform(vec![crate::features::playback::PlayerMsg::GoLive.into(), msg]).into()
+        }),
     })
 }

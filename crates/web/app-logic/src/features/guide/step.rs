@@ -1,7 +1,7 @@
 //! The steps of the guide: what performs each, and how to tell that it has happened.
 
 use frames::{
-    Frame, OperationState, ProcessStatus, RegionEventKind,
+    Frame, OperationState, RegionEventKind,
     action::{Action, AdminOperation},
 };
 use i18n::{Key, key};
@@ -24,6 +24,7 @@ const WRITES_FOR_SPLIT: usize = 3;
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Step {
     Write,
+    Inside,
     Partition,
     Heal,
     Crash,
@@ -35,8 +36,9 @@ pub enum Step {
 }
 
 impl Step {
-    pub(super) const ALL: [Self; 9] = [
+    pub(super) const ALL: [Self; 10] = [
         Self::Write,
+        Self::Inside,
         Self::Partition,
         Self::Heal,
         Self::Crash,
@@ -52,6 +54,7 @@ impl Step {
     pub const fn label(self) -> Key {
         match self {
             Self::Write => key!("guide-write"),
+            Self::Inside => key!("guide-inside"),
             Self::Crash => key!("guide-crash"),
             Self::Partition => key!("guide-partition"),
             Self::Heal => key!("guide-heal"),
@@ -77,6 +80,7 @@ impl Step {
             Self::Snapshot if down.is_none() => key!("guide-snapshot-hint-all-up"),
             Self::Snapshot if last >= compacted => key!("guide-snapshot-hint-not-behind"),
             Self::Write => key!("guide-write-hint"),
+            Self::Inside => key!("guide-inside-hint"),
             Self::Crash => key!("guide-crash-hint"),
             Self::Partition => key!("guide-partition-hint"),
             Self::Heal if !has_two_leaders(page) => key!("guide-heal-hint-one-leader"),
@@ -89,16 +93,20 @@ impl Step {
         }
     }
 
-    /// Whether the step has happened by the time of `frame`, which follows `previous`.
-    pub(super) fn has_happened(self, previous: &Frame, frame: &Frame) -> bool {
+    /// Whether the step has happened by the time of `frame`.
+    pub(super) fn has_happened(self, frame: &Frame) -> bool {
         use RegionEventKind::{MembersChanged, SnapshotInstalled, Split};
 
+        let latest = frame.latest_action.as_ref();
         let mut events = frame.region_events.iter().map(|event| &event.kind);
         match self {
             Self::Write => count_writes(frame) > 0,
-            Self::Crash => frame.stores.iter().any(|store| store.status == ProcessStatus::Crashed),
+            Self::Inside => false,
+            Self::Crash => latest.is_some_and(is_crash_of_follower),
             Self::Partition => frame.cut.len() > 1,
-            Self::Heal => previous.cut.len() > 1 && frame.cut.len() <= 1,
+            Self::Heal => {
+                latest.is_some_and(|latest| latest.before.cut.len() > 1 && frame.cut.len() <= 1)
+            }
             Self::WriteMore => count_writes(frame) >= WRITES_FOR_SPLIT,
             // Not the event, because the first membership change also compacts an entry.
             Self::Compact => frame.admin.iter().any(is_completed_compaction),
@@ -110,7 +118,11 @@ impl Step {
 
     pub(super) fn action(self, page: &Page) -> Result<Msg, DisabledReason> {
         match self {
-            Self::Write | Self::WriteMore => WRITE.command().availability(page),
+            Self::Write => write(page, 1),
+            Self::Inside => crate::commands::STEPS.command().availability(page),
+            Self::WriteMore => {
+                write(page, WRITES_FOR_SPLIT - 1)
+            }
             Self::Crash => CRASH.on(last_follower(page)?).availability(page),
             Self::Partition => {
                 PARTITION.command().availability(page)?;
@@ -120,9 +132,36 @@ impl Step {
             Self::Compact => COMPACT.command().availability(page),
             Self::Snapshot => cause_snapshot(page),
             Self::Membership => REMOVE_PEER.on(last_follower(page)?).availability(page),
-            Self::Split => SPLIT.command().availability(page),
+            Self::Split => {
+                SPLIT.command().availability(page)?;
+                let frame = page.session.frame().ok_or(DisabledReason::NotOpen)?;
+                crate::commands::split_action(
+                    page.cluster(),
+                    &crate::cluster::split_keys::suggested_split_key(frame),
+                )
+                .map(Msg::Act)
+            }
         }
     }
+}
+
+fn write(page: &Page, count: usize) -> Result<Msg, DisabledReason> {
+    WRITE.command().availability(page)?;
+    let mut writes = Vec::new();
+    for skipped in 0..count {
+        writes.push(Msg::Act(Action::Submit {
+            command: crate::commands::next_write(page, skipped)?,
+            via: None,
+        }));
+    }
+    Ok(super::GuideMsg::Perform(writes).into())
+}
+
+fn is_crash_of_follower(latest: &frames::ActionReport) -> bool {
+    let Action::Crash { store } = latest.action else {
+        return false;
+    };
+    latest.before.peer_on(store).is_some_and(|peer| peer.role != Role::Leader)
 }
 
 fn has_two_leaders(page: &Page) -> bool {
@@ -152,7 +191,7 @@ fn cause_snapshot(page: &Page) -> Result<Msg, DisabledReason> {
     let cluster = page.cluster();
     match cluster.voting_stores().into_iter().find(|store| cluster.is_down(*store)) {
         Some(store) => START.on(store).availability(page),
-        None => SEND_SNAPSHOT.on(cluster.region_leader()?).availability(page),
+        None => SEND_SNAPSHOT.on(last_follower(page)?).availability(page),
     }
 }
 

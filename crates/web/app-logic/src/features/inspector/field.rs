@@ -2,7 +2,6 @@
 
 use std::fmt::Display;
 
-use frames::WhyTopic;
 use i18n::{Key, message};
 
 use crate::text::{Arg, Message, variants};
@@ -18,8 +17,6 @@ pub struct Field {
     pub text: Arg,
     /// The text before the user's latest action, if the value has changed since.
     pub previous: Option<Arg>,
-    /// What a click on the value explains.
-    pub why: Option<WhyTopic>,
     /// Whether the field needs a line to itself.
     pub is_wide: bool,
 }
@@ -38,7 +35,6 @@ impl Field {
             value: value.to_string(),
             text: value.to_string().into(),
             previous: None,
-            why: None,
             is_wide: false,
         }
     }
@@ -53,10 +49,6 @@ impl Field {
 
     pub(crate) fn shown_as(self, text: impl Into<Arg>) -> Self {
         Self { text: text.into(), ..self }
-    }
-
-    pub(super) fn explained_by(self, topic: WhyTopic) -> Self {
-        Self { why: Some(topic), ..self }
     }
 
     pub(super) fn wide(self) -> Self {

@@ -2,13 +2,12 @@
 //! it.
 
 pub mod changes;
-mod commands;
 mod details;
 mod disk;
 mod field;
+mod regions;
 mod row_text;
 mod summary;
-mod tables;
 pub(crate) mod update;
 
 use std::collections::BTreeSet;
@@ -28,12 +27,11 @@ use types::{
 use crate::{Page, cluster::is_alive, features::side_panel::Tab, text::Message};
 
 pub use self::{
-    commands::{CommandGroup, StoreCommandGroups},
     details::{process_details, raft_details},
     disk::{ChangeKind, ChangedRow, DiskChanges, DiskRow, DiskView, SavedState, SavedValue},
     field::{Field, FieldGroup},
+    regions::{RegionTable, Replica},
     summary::{Badge, PeerList, PeerListKind, PeerStatus, StoreHeader, StoreSummary},
-    tables::{DataTable, LogTable, LogTableEntry, Pair, RegionTable, Replica, Replication},
     update::InspectorMsg,
 };
 
@@ -55,11 +53,8 @@ const MAX_MISSED_QUERIES: u32 = 8;
 #[strum(serialize_all = "kebab-case")]
 pub enum Section {
     Raft,
-    Log,
-    Data,
     Regions,
     Process,
-    Commands,
 }
 
 impl Section {
@@ -73,11 +68,8 @@ impl Section {
     pub const fn label(self) -> Key {
         match self {
             Self::Raft => key!("section-raft"),
-            Self::Log => key!("section-log"),
-            Self::Data => key!("section-data"),
             Self::Regions => key!("section-regions"),
             Self::Process => key!("section-process"),
-            Self::Commands => key!("section-commands"),
         }
     }
 }
@@ -86,8 +78,6 @@ impl Section {
 pub struct Inspector {
     /// The open sections.
     pub sections: BTreeSet<Section>,
-    /// The section that a command has opened, which the tab scrolls to.
-    pub revealed: Option<Section>,
     /// The tab that shows the store, or `None` while the inspector is hidden.
     visible_tab: Option<Tab>,
     /// The state that the store last reported.
@@ -153,8 +143,7 @@ impl Inspector {
         }
         self.polled_ms = real_ms;
         self.polled_version = Some(version);
-        self.is_waiting =
-            tab == Tab::Disk || self.sections.iter().any(|section| *section != Section::Commands);
+        self.is_waiting = tab == Tab::Disk || !self.sections.is_empty();
         if !self.is_waiting {
             // A response would be outdated by the time that a section shows it.
             self.view = None;

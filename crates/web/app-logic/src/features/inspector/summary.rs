@@ -1,6 +1,6 @@
 //! The top of the *Store* tab. It comes from the frame, so it needs no query and never lags.
 
-use frames::{ProcessStatus, StoreFrame, WhyTopic};
+use frames::{ProcessStatus, StoreFrame};
 use i18n::{Key, key, message};
 use protocol::DiskKind;
 use types::{
@@ -20,8 +20,6 @@ use crate::{
 pub struct StoreHeader {
     pub store: StoreId,
     pub badges: Vec<Badge>,
-    /// The locale key of the question about the store's role, such as "Why leader?".
-    pub question: Key,
     pub stop_reason: Option<Message>,
     pub query_error: Option<Message>,
     /// Whether the values are the last known ones, because the store is down or does not respond.
@@ -45,7 +43,6 @@ impl StoreHeader {
         Some(Self {
             store: store.id,
             badges: badges(page, store),
-            question: question(store),
             stop_reason: match &store.status {
                 ProcessStatus::Stopped(stop) => Some(variants::describe_stop_reason(stop)),
                 _ => None,
@@ -83,16 +80,6 @@ fn badges(page: &Page, store: &StoreFrame) -> Vec<Badge> {
     } else {
         let status = variants::process_state_key(&store.status);
         vec![badge(Some("power"), status, status), disk]
-    }
-}
-
-fn question(store: &StoreFrame) -> Key {
-    match store.role {
-        _ if !is_alive(&store.status) || store.peer.is_none() => key!("why-ask"),
-        _ if store_state::is_learner(store) => key!("why-ask"),
-        Role::Leader => key!("inspector-why-leader"),
-        Role::Follower => key!("inspector-why-follower"),
-        Role::Candidate | Role::PreCandidate => key!("inspector-why-candidate"),
     }
 }
 
@@ -151,10 +138,9 @@ fn summary_fields(store: &StoreFrame) -> Vec<Field> {
         ..Field::optional(key!("field-vote"), store.vote)
     };
     let mut fields = vec![
-        Field::new(key!("field-term"), store.term.get()).explained_by(WhyTopic::Vote(store.id)),
-        vote.explained_by(WhyTopic::Vote(store.id)),
-        Field::new(key!("field-commit"), store.commit)
-            .explained_by(WhyTopic::Entry(store.id, store.commit)),
+        Field::new(key!("field-term"), store.term.get()),
+        vote,
+        Field::new(key!("field-commit"), store.commit),
         Field::new(key!("field-applied"), store.applied),
     ];
     if store.is_frozen {

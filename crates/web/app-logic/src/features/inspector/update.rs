@@ -32,8 +32,6 @@ pub enum InspectorMsg {
     InjectBugHere(Option<String>),
     /// Selects a store, and opens its *Store* or *Disk* tab.
     Inspect(StoreId, Tab),
-    /// Selects a store, and opens a section of its *Store* tab.
-    ShowSection(StoreId, Section),
     /// Expands or collapses a section of the *Store* tab.
     ToggleSection(Section),
     /// The *Store* or the *Disk* tab has appeared, or neither is visible any more.
@@ -66,16 +64,10 @@ impl Inspector {
                 requests.push(Request::Select(Some(store)));
                 requests.push(InspectorMsg::Poll);
             }
-            InspectorMsg::ShowSection(store, section) => {
-                self.sections = [section].into();
-                self.revealed = Some(section);
-                requests.push(InspectorMsg::Inspect(store, Tab::Store));
-            }
             InspectorMsg::ToggleSection(section) => {
                 if !self.sections.remove(&section) {
                     self.sections.insert(section);
                 }
-                self.revealed = None;
                 self.refresh();
                 self.poll(context, requests);
             }

@@ -169,6 +169,7 @@ mod tests {
             size: None,
             learners: Vec::new(),
             is_frozen: false,
+            without_quorum: Vec::new(),
             replicas: Vec::new(),
             joint: None,
         });

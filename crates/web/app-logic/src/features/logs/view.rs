@@ -46,6 +46,8 @@ pub struct LogRow {
     pub standing: Standing,
     /// Whether the store is neither a member of the region nor has a leftover replica of it.
     is_outside_region: bool,
+    /// Whether the store has not applied the split that created the region.
+    is_unsplit: bool,
     /// The last index that a snapshot has replaced, or 0.
     pub compacted: u64,
     pub prefix: Prefix,
@@ -123,7 +125,8 @@ impl LogsView {
     /// The stores that have no replica. They share one row, unless there is only one.
     #[must_use]
     pub fn stores_without_replica(&self) -> Vec<StoreId> {
-        let rows = self.rows.iter().filter(|row| row.standing == Standing::NoReplica);
+        let rows =
+            self.rows.iter().filter(|row| row.standing == Standing::NoReplica && !row.is_unsplit);
         let stores: Vec<_> = rows.map(|row| row.store).collect();
         if stores.len() > 1 { stores } else { Vec::new() }
     }
@@ -262,6 +265,9 @@ impl LogRow {
             store: store.id,
             standing: standing(store),
             is_outside_region: store.peer.is_none() && frame.region.peer_on(store.id).is_none(),
+            is_unsplit: frame.replicas().iter().any(|replica| {
+                replica.store == store.id && replica.standing == frames::Standing::Unsplit
+            }),
             compacted: 0,
             prefix: prefix(frame, store),
             commit: store.commit.get(),
@@ -330,6 +336,9 @@ impl LogRow {
     /// The text that replaces the cells, if they would hide why the row is empty.
     #[must_use]
     pub fn note(&self, columns: &Columns) -> Option<Message> {
+        if self.is_unsplit {
+            return Some(message!("map-unsplit"));
+        }
         if self.standing == Standing::NoReplica || self.is_outside_region {
             return Some(message!("log-no-replica"));
         }

@@ -49,6 +49,8 @@ pub enum ReplicaRole {
     Learner,
     /// A member whose store has not initialized the replica yet.
     Pending,
+    /// The store has the keys, but has not applied the split yet.
+    Unsplit,
     /// The store is down, and its disk has the replica.
     OnDisk,
     /// The store is down, and its disk has no readable replica.
@@ -95,9 +97,10 @@ impl MapCell {
             None if is_member => Some(ReplicaRole::Missing),
             None => None,
         };
-        let is_cut_off = column.quorum_side.as_ref().is_some_and(|side| !side.contains(&store));
+        let is_cut_off =
+            entry.has_quorum() && entry.without_quorum.contains(&store) && !frame.cut.is_empty();
         let note = match found.map(|replica| replica.standing) {
-            None | Some(Standing::Uninitialized) => None,
+            None | Some(Standing::Uninitialized | Standing::Unsplit) => None,
             Some(_) if !is_member => Some(CellNote::Removed),
             Some(_) if is_cut_off && is_alive => Some(CellNote::CutOff),
             Some(Standing::Joining) => Some(CellNote::Joining),
@@ -178,6 +181,7 @@ fn is_asked_to_leave(frame: &Frame, replica_of: RegionId, replica_on: StoreId) -
 impl ReplicaRole {
     const fn of(replica: &ReplicaFrame) -> Self {
         match (replica.role, replica.standing) {
+            (_, Standing::Unsplit) => Self::Unsplit,
             (None, _) => Self::OnDisk,
             (Some(_), Standing::Uninitialized) => Self::Pending,
             (Some(Role::Leader), _) => Self::Leader,
@@ -195,6 +199,7 @@ impl ReplicaRole {
             Self::Candidate => message!("role-candidate"),
             Self::Learner => message!("role-learner"),
             Self::Pending => message!("map-pending"),
+            Self::Unsplit => message!("map-unsplit"),
             Self::OnDisk => message!("map-on-disk"),
             Self::Missing => message!("map-missing"),
         }
@@ -208,6 +213,7 @@ impl ReplicaRole {
             Self::Candidate => "r-candidate",
             Self::Learner => "r-learner",
             Self::Pending => "download",
+            Self::Unsplit => "hourglass",
             Self::OnDisk => "disk",
             Self::Missing => "x",
         }

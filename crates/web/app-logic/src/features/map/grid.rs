@@ -29,8 +29,6 @@ pub struct MapColumn {
     pub color: usize,
     pub detail: CellDetail,
     pub is_shown: bool,
-    /// During a partition, the side that has the region's quorum.
-    pub(super) quorum_side: Option<Vec<StoreId>>,
 }
 
 #[derive(Debug, Clone, PartialEq)]
@@ -91,7 +89,6 @@ impl MapColumn {
             color: region_color(frame, region),
             detail: if is_shown { CellDetail::Keys } else { detail },
             is_shown,
-            quorum_side: frame.cut.iter().find(|side| frame.has_quorum(entry, side)).cloned(),
         }
     }
 }

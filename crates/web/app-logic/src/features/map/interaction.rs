@@ -61,7 +61,7 @@ impl RegionGrid {
     pub fn activate(&self, at: GridPosition, selection: &Selection) -> Vec<Msg> {
         let show = self.show(at);
         let Some(store) = at.store else {
-            return vec![show.unwrap_or(Msg::Open(Overlay::RegionMenu))];
+            return show.into_iter().collect();
         };
         let select = InspectorMsg::Select(Some(store)).into();
         match (selection.prompt.as_ref().map(|prompt| prompt.tool), show) {
@@ -83,7 +83,7 @@ impl RegionGrid {
     #[must_use]
     pub fn open_menu(&self, at: GridPosition) -> Vec<Msg> {
         let menu = match (at.store, self.cell(at)) {
-            (None, _) => Overlay::RegionMenu,
+            (None, _) => return self.show(at).into_iter().collect(),
             (Some(store), Some(cell)) if cell.replica.is_none() => {
                 Overlay::PlacementMenu { region: cell.region, store }
             }

@@ -45,8 +45,7 @@ impl Command {
                 | Reason::IsLeader
                 | Reason::Learner
                 | Reason::AlreadyIsolated
-                | Reason::NoPartition
-                | Reason::NoCrashPlanned,
+                | Reason::NoPartition,
             ) => false,
             _ => true,
         }

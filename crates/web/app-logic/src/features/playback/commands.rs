@@ -1,6 +1,5 @@
 //! Commands that control virtual time and navigate the cluster's history.
 
-use frames::until::UntilEvent;
 use i18n::key;
 use protocol::Goal;
 
@@ -10,44 +9,11 @@ use crate::{
     features::{
         playback::{PlaybackMsg, PlayerMsg},
         share::ShareMsg,
-        why::WhyMsg,
     },
 };
 
 pub(crate) static TIME_COMMANDS: &[&Definition] =
-    &[&PLAY, &STEP, &STEP_BACK, &SLOWER, &FASTER, &WHY, &SHARE];
-
-macro_rules! until {
-    ($($id:literal, $icon:literal: $msg:ident($until:ident);)*) => {
-        &[$(&Definition {
-            id: $id,
-            icon: $icon,
-            label: key!($id),
-            ..Definition::new(|_, ()| Ok(PlaybackMsg::$msg(UntilEvent::$until.anywhere()).into()))
-        },)*]
-    };
-}
-
-/// The commands that run the cluster until an event occurs, one for each kind of event.
-pub static RUN_UNTIL: &[&Definition] = until! {
-    "until-leader", "transfer": Until(Leader);
-    "until-vote", "vote": Until(Vote);
-    "until-commit", "append": Until(Commit);
-    "until-snapshot", "snapshot": Until(Snapshot);
-    "until-members", "plus": Until(Members);
-    "until-split", "partition": Until(Split);
-};
-
-/// The commands that seek back to the most recent occurrence of an event, one for each kind of
-/// event.
-pub static SEEK_BACK_TO: &[&Definition] = until! {
-    "back-to-leader", "transfer": Last(Leader);
-    "back-to-vote", "vote": Last(Vote);
-    "back-to-commit", "append": Last(Commit);
-    "back-to-snapshot", "snapshot": Last(Snapshot);
-    "back-to-members", "plus": Last(Members);
-    "back-to-split", "partition": Last(Split);
-};
+    &[&PLAY, &STEP, &STEP_BACK, &SLOWER, &FASTER, &SHARE];
 
 /// Starts or pauses virtual time.
 pub static PLAY: Definition = Definition {
@@ -98,15 +64,6 @@ pub static FASTER: Definition = Definition {
     label: key!("command-faster"),
     shortcut: "]",
     ..Definition::new(|_, ()| Ok(Msg::Playback(PlaybackMsg::Faster)))
-};
-
-/// Explains why the selected store has its role.
-pub static WHY: Definition = Definition {
-    id: "why",
-    icon: "help",
-    label: key!("why-label"),
-    shortcut: "Y",
-    ..Definition::new(|_, ()| Ok(Msg::Why(WhyMsg::AskAboutSelected)))
 };
 
 /// Creates a share link to the displayed point in time.

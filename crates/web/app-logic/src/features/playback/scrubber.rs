@@ -82,8 +82,9 @@ pub(super) fn segments(
     boundaries.dedup();
     let mut segments: Vec<Segment> = Vec::new();
     for pair in boundaries.windows(2) {
-        let leader = leaderships.iter().rfind(|period| period.contains(pair[0]));
-        let term = leader.map(|period| period.term);
+        // A leader that has been succeeded does not count again, even if it has not noticed.
+        let newest = leaderships.iter().rfind(|period| period.begin <= pair[0]);
+        let term = newest.filter(|period| period.contains(pair[0])).map(|period| period.term);
         match segments.last_mut() {
             Some(last) if last.term == term => last.end = pair[1],
             _ => segments.push(Segment { begin: pair[0], end: pair[1], term }),

@@ -3,7 +3,6 @@
 use crate::features::{
     playback::PlayerMsg,
     request::{Context, Request, Requests},
-    why::WhyMsg,
 };
 use protocol::{Goal, Run};
 
@@ -37,7 +36,6 @@ impl Presenter {
             PresenterMsg::Enter | PresenterMsg::Leave => {
                 *self = Self { on: msg == PresenterMsg::Enter, until: None };
                 requests.close_overlay();
-                requests.push(WhyMsg::Close);
             }
             PresenterMsg::Previous if has_stages => requests.push(PlayerMsg::Back),
             PresenterMsg::Next if has_stages => requests.push(PlayerMsg::Next),

@@ -44,8 +44,6 @@ pub enum RegionMsg {
     TypeKey(String),
     /// Splits the current region, using the split key in the form.
     Split,
-    /// Splits the current region at this key, or in half if the key is empty.
-    SplitAt(String),
     /// The form has been opened.
     Reset,
     /// The live cluster has advanced from this frame.
@@ -66,9 +64,8 @@ impl Regions {
                 }
             }
             RegionMsg::TypeKey(text) => self.split_key = text,
-            RegionMsg::Split => requests.push(RegionMsg::SplitAt(self.split_form_key(cluster))),
-            RegionMsg::SplitAt(key) => {
-                if let Ok(action) = split_action(cluster, &key) {
+            RegionMsg::Split => {
+                if let Ok(action) = split_action(cluster, &self.split_form_key(cluster)) {
                     requests.push(Request::Act(action));
                 }
             }

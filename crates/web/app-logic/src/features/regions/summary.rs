@@ -1,6 +1,6 @@
-//! What the region bar and the region menu show about each region.
+//! What the region bar shows about each region.
 
-use frames::{Frame, RegionFrame, action::Action};
+use frames::{Frame, RegionFrame};
 use i18n::{key, message};
 use types::{
     id::{RegionId, StoreId},
@@ -9,9 +9,7 @@ use types::{
 
 use crate::{
     Overlay, Page,
-    cluster::{is_alive, split_keys::split_keys},
-    commands::{Command, MERGE, SPLIT},
-    features::operations::commands::merge::merge_action,
+    cluster::is_alive,
     text::{Message, format::truncated_bounds},
 };
 
@@ -32,12 +30,9 @@ pub enum RegionStatus {
 impl RegionStatus {
     #[must_use]
     pub fn of(frame: &Frame, entry: &RegionFrame) -> Self {
-        let is_divided =
-            !frame.cut.is_empty() && !frame.cut.iter().any(|side| frame.has_quorum(entry, side));
-        let has_outage = frame.outages.iter().any(|outage| outage.region == entry.region.id);
         let leader = frame.stores.iter().find(|store| Some(store.id) == entry.leader);
         match leader {
-            _ if has_outage || is_divided => Self::NoQuorum,
+            _ if !entry.has_quorum() => Self::NoQuorum,
             _ if entry.is_frozen => Self::Frozen,
             Some(leader) if is_alive(&leader.status) => Self::Led(leader.id),
             _ => Self::NoLeader,
@@ -69,10 +64,6 @@ pub struct RegionSummary {
     /// The number of the region's color.
     pub color: usize,
     pub is_shown: bool,
-    /// The keys at which a click splits the region. Only the shown region has any.
-    pub split_keys: Vec<String>,
-    /// Merges the region with its left neighbor. Only the shown region's boundaries offer this.
-    pub merge: Option<Action>,
 }
 
 impl RegionSummary {
@@ -105,11 +96,6 @@ impl RegionSummary {
         let status = RegionStatus::of(frame, entry);
 
         let is_shown = region.id == frame.region.id;
-        let is_enabled =
-            |command: Command| !page.presenter.on && command.availability(page).is_ok();
-        let can_split = is_shown && is_enabled(SPLIT.command());
-        let can_merge =
-            (is_shown || frame.region.is_left_neighbor_of(region)) && is_enabled(MERGE.command());
         Self {
             region: region.clone(),
             status,
@@ -122,8 +108,6 @@ impl RegionSummary {
             size: entry.size,
             color: region_color(frame, region.id),
             is_shown,
-            split_keys: if can_split { split_keys(region) } else { Vec::new() },
-            merge: can_merge.then(|| merge_action(&page.session, &region.start).ok()).flatten(),
         }
     }
 }

@@ -14,7 +14,6 @@ use crate::{
         glossary::{self, Explanation},
         lessons::course::CourseMsg,
         playback::PlayerMsg,
-        why::WhyMsg,
     },
     text::{Locale, localize},
 };
@@ -131,10 +130,7 @@ impl Query<'_> {
         };
         if let Err(reason) = view.availability {
             hit.detail = format!("{} {}", hit.detail, self.locale.t(reason.key()));
-            hit.msg = reason.why_topic(store).map(|topic| WhyMsg::Ask(topic).into());
-            if hit.msg.is_some() {
-                hit.detail = format!("{}. {}", hit.detail, self.locale.t(key!("why-ask")));
-            }
+            hit.msg = None;
         }
         hit
     }

@@ -18,13 +18,11 @@ pub struct Appearance {
     pub lang: Lang,
     /// Whether single-character shortcuts work without a modifier key.
     pub letters: bool,
-    /// Whether the page is enlarged for a projector.
-    pub projector: bool,
 }
 
 impl Default for Appearance {
     fn default() -> Self {
-        Self { theme: Theme::default(), lang: Lang::default(), letters: true, projector: false }
+        Self { theme: Theme::default(), lang: Lang::default(), letters: true }
     }
 }
 
@@ -53,10 +51,6 @@ impl Appearance {
                 self.letters = on;
                 requests.push(Effect::Letters(on));
             }
-            AppearanceMsg::Projector(on) => {
-                self.projector = on;
-                requests.push(Effect::Projector(on));
-            }
         }
     }
 }
@@ -74,6 +68,4 @@ pub enum AppearanceMsg {
     Lang(Lang),
     /// Enables or disables single-character shortcuts.
     Letters(bool),
-    /// Sets whether the page is enlarged for a projector.
-    Projector(bool),
 }

@@ -46,7 +46,6 @@ pub static ADD_STORE: Definition = Definition {
     allowed_by: Some(Permission::Stores),
     icon: "plus",
     label: key!("action-add-store"),
-    shortcut: "A",
     ..Definition::new(|page, ()| {
         if page.cluster().stores().len() as u64 >= MAX_STORES {
             Err(DisabledReason::TooManyStores)

@@ -3,7 +3,7 @@
 use i18n::{Key, group_digits, key, message};
 use types::settings::{Scope, SettingSpec, Settings};
 
-use super::setting_groups::GROUPS;
+use super::setting_groups::{GROUPS, WITHOUT_FIELD};
 use crate::{
     Overlay, Page,
     text::{Arg, Locale, Message, decimals::decimals, settings::value_label},
@@ -21,7 +21,8 @@ pub struct GroupView {
 }
 
 impl GroupView {
-    /// The groups of the open form. For a running cluster, they have only its live settings.
+    /// The groups of the open form. A setting is in one form only: in *Cluster settings* if it can
+    /// change while the cluster runs, and otherwise in *New cluster*.
     #[must_use]
     pub fn all(page: &Page) -> Vec<Self> {
         let settings = page
@@ -39,7 +40,8 @@ impl GroupView {
                     .settings
                     .iter()
                     .filter_map(|name| SettingSpec::by_name(name).ok())
-                    .filter(|spec| !is_live || spec.scope == Scope::Live)
+                    .filter(|spec| !WITHOUT_FIELD.contains(&spec.name))
+                    .filter(|spec| is_live == (spec.scope == Scope::Live))
                     .map(|spec| FieldView {
                         name: spec.name,
                         text: page.settings.setting_field_text(&page.context(), spec.name),
@@ -147,13 +149,8 @@ fn is_enabled_by_preset(spec: &SettingSpec, mut settings: Settings) -> bool {
     let dialect = settings.dialect();
     match spec.name {
         "no_op_on_election" => dialect.no_op_on_election,
-        "heartbeat_as_append" => dialect.heartbeat_as_append,
         "pre_vote" => dialect.pre_vote,
         "check_quorum" => dialect.check_quorum,
-        "step_down_on_removal" => dialect.step_down_on_removal,
-        "fixed_membership" => dialect.fixed_membership,
-        "own_compaction" => dialect.own_compaction,
-        "empty_log_at_start" => dialect.empty_log_at_start,
         _ => settings.has_sessions(),
     }
 }

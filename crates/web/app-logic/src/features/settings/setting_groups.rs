@@ -13,6 +13,28 @@ pub struct Group {
     pub settings: &'static [&'static str],
 }
 
+/// The settings that no form shows. Scenario files and URLs can still set them.
+pub const WITHOUT_FIELD: &[&str] = &[
+    // The preset chooses these.
+    "heartbeat_as_append",
+    "step_down_on_removal",
+    "own_compaction",
+    "empty_log_at_start",
+    "fixed_membership",
+    // The scheduler's menu and the map have switches for these.
+    "balance_region",
+    "balance_leader",
+    "repair",
+    // No lesson or course asks its reader to tune these.
+    "latency_shape",
+    "tick_ms",
+    "snapshot_chunk_bytes",
+    "split_check_ticks",
+    "split_merge_interval_ms",
+    "region_heartbeat_ticks",
+    "store_heartbeat_ticks",
+];
+
 /// All groups. The form shows the number of stores and the preset above them.
 pub const GROUPS: [Group; 7] = [
     Group {

@@ -12,15 +12,12 @@ pub struct Shortcut {
 }
 
 /// The keys that do not run a command.
-const OTHER_KEYS: [Shortcut; 10] = [
+const OTHER_KEYS: [Shortcut; 7] = [
     Shortcut { keys: "← →", label: key!("key-present-steps") },
     Shortcut { keys: "1 … 9", label: key!("key-pick") },
     Shortcut { keys: "Alt ← →", label: key!("key-region") },
     Shortcut { keys: "Enter", label: key!("key-partition") },
     Shortcut { keys: "N", label: key!("key-message") },
-    Shortcut { keys: "Enter", label: key!("key-message-deliver") },
-    Shortcut { keys: "D", label: key!("key-message-double") },
-    Shortcut { keys: "Del", label: key!("key-message-drop") },
     Shortcut { keys: "End", label: key!("key-live") },
     Shortcut { keys: "Esc", label: key!("key-close") },
 ];

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use frames::{Frame, TimelineItem};
+use frames::{Frame, TimedAction};
 use i18n::message;
 use protocol::{
     ReplayResult,
@@ -48,7 +48,7 @@ impl Draft {
         let mut stages: Vec<DraftStage> = Vec::new();
         for frame in &result.frames {
             let after = stages.last().map(|previous| previous.at);
-            stages.push(DraftStage::new(after, frame, &result.happenings));
+            stages.push(DraftStage::new(after, frame, &result.actions));
         }
         let has_operations = result.frames.iter().any(|frame| !frame.operations.is_empty());
         Self { recording: result.link, has_operations, stages }
@@ -56,12 +56,10 @@ impl Draft {
 }
 
 impl DraftStage {
-    fn new(after: Option<VirtualTime>, frame: &Frame, actions: &[TimelineItem]) -> Self {
+    fn new(after: Option<VirtualTime>, frame: &Frame, actions: &[TimedAction]) -> Self {
         let mut suggestion = Vec::new();
-        for item in actions {
-            if let TimelineItem::Act { at, action, .. } = item
-                && after.is_some_and(|after| after < *at && *at <= frame.now)
-            {
+        for TimedAction { at, action } in actions {
+            if after.is_some_and(|after| after < *at && *at <= frame.now) {
                 suggestion.push(message!("share-figure-action", action = describe_action(action)));
             }
         }

@@ -45,7 +45,6 @@ pub static DELIVER: MessageCommand = MessageCommand {
     allowed_by: Some(Permission::Messages),
     icon: "deliver",
     label: key!("action-deliver"),
-    shortcut: "Enter",
     toggled: Some(Toggled {
         when: |page, message| page.cluster().is_held_by_user(message),
         id: "release",
@@ -86,7 +85,6 @@ pub static DUPLICATE: MessageCommand = MessageCommand {
     allowed_by: Some(Permission::Messages),
     icon: "double",
     label: key!("action-double"),
-    shortcut: "D",
     ..Definition::new(|page, message| {
         msg_for_message_operation(&page.session, message, Handling::Duplicate)
     })
@@ -98,7 +96,6 @@ pub static DROP: MessageCommand = MessageCommand {
     allowed_by: Some(Permission::Messages),
     icon: "x",
     label: key!("action-drop"),
-    shortcut: "Del",
     ..Definition::new(|page, message| {
         msg_for_message_operation(&page.session, message, Handling::Drop)
     })

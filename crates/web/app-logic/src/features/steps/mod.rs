@@ -79,14 +79,14 @@ impl Stepper {
     pub fn changes_data(&self, session: &Session) -> bool {
         let open = self.open.as_ref();
         let step = open.and_then(|open| open.steps.as_ref()?.steps.get(open.position(session)?));
-        step.is_some_and(|step| {
-            matches!(
-                step.kind,
-                StepKind::Applied { .. }
-                    | StepKind::RegionChanged { .. }
-                    | StepKind::Write(_)
-                    | StepKind::PeerDestroyed { .. }
-            )
+        step.is_some_and(|step| match &step.kind {
+            StepKind::Applied { .. }
+            | StepKind::RegionChanged { .. }
+            | StepKind::PeerDestroyed { .. } => true,
+            kind => matches!(
+                kind.write_purpose(),
+                Some(frames::steps::WritePurpose::Clear | frames::steps::WritePurpose::Destroy)
+            ),
         })
     }
 

@@ -16,7 +16,6 @@ use crate::{
         request::{Context, Request, Requests},
         side_panel::{SidePanelMsg, Tab},
         steps::{describe_step, list::listed_steps},
-        why::WhyMsg,
     },
     run::{Session, Source, Waypoint, WaypointText, notices::PageNotice, queries::Purpose},
 };
@@ -30,6 +29,8 @@ const MAX_WAIT_MS: f64 = 8_000.0;
 #[derive(Debug, Clone, PartialEq)]
 pub enum StepsMsg {
     Open(Subject),
+    /// Opens the steps of an entry in the table of logs.
+    OpenEntry(crate::features::logs::EntryId),
     /// Lists the steps of one store, or of all.
     Side(Option<StoreId>),
     /// Lists the replication steps one by one.
@@ -59,6 +60,11 @@ impl Stepper {
         let session = context.session;
         match (msg, &mut self.open) {
             (StepsMsg::Open(subject), _) => self.open(subject, None, context, requests),
+            (StepsMsg::OpenEntry(entry), _) => {
+                if let Some(subject) = subject_of_entry(session, entry) {
+                    self.open(subject, None, context, requests);
+                }
+            }
             (StepsMsg::FollowLesson(focus), _) => {
                 // The lesson decides when the cluster runs.
                 requests.push(Request::StayPaused);
@@ -138,6 +144,7 @@ impl Stepper {
         // A lesson shows its one step in place of the tab.
         if focus.is_none() {
             requests.push(SidePanelMsg::Open(Tab::Steps));
+            requests.push(crate::features::guide::GuideMsg::Stepped);
         }
         let open = self.open.insert(OpenSubject {
             subject,
@@ -152,7 +159,6 @@ impl Stepper {
             retry_ms: None,
         });
         open.request(context.session, requests);
-        requests.push(WhyMsg::Close);
     }
 }
 
@@ -232,6 +238,13 @@ impl OpenSubject {
         let run = OtherRun::Recording(branch.recording.clone());
         requests.push(Request::Open(run, Source::Crash(stages.collect())));
     }
+}
+
+fn subject_of_entry(session: &Session, id: crate::features::logs::EntryId) -> Option<Subject> {
+    let store = session.cluster().store(id.store)?;
+    let entry = store.entries.iter().find(|entry| entry.index.get() == id.index)?;
+    let at = types::raft::LogPosition { index: entry.index, term: entry.term };
+    Some(Subject::Entry { at, seen: session.frame()?.now })
 }
 
 /// The store whose steps are listed at first: the receiver of a requested snapshot, or else the

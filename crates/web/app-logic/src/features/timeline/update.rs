@@ -24,10 +24,16 @@ const AUTO_SCALE_SPEED: u32 = 250;
 
 /// Runs that are shorter than this many microseconds need more than the usual zoom.
 const ZOOM_THRESHOLD_US: u64 = 600_000;
+/// How many messages a write takes one after the other, until the followers know of its commit.
+const HOPS_PER_WRITE: u64 = 5;
+/// How long the diagram stays with a request after it was sent, in virtual microseconds.
+const REQUEST_ATTENTION_US: u64 = 10_000_000;
 
 #[derive(Debug, Clone, Copy, Default, PartialEq)]
 pub struct TimelineView {
     pub viewport: Viewport,
+    /// Whether the user has zoomed or scrolled. Until then, the diagram fits the latest request.
+    is_adjusted: bool,
     /// The only type of message to draw, or `None` for all types.
     pub filter: Option<MessageFilter>,
 }
@@ -61,9 +67,16 @@ impl TimelineView {
             TimelineMsg::Viewport(ViewportChange::Live) if !session.is_present() => {
                 requests.push(PlayerMsg::GoLive);
             }
-            TimelineMsg::Viewport(change) => self.viewport.apply(change, end, scale_speed(session)),
+            TimelineMsg::Viewport(change) => {
+                self.viewport = self.shown_viewport(session);
+                self.is_adjusted = true;
+                self.viewport.apply(change, end, scale_speed(session));
+            }
             TimelineMsg::Filter(filter) => self.filter = filter,
-            TimelineMsg::Pin => self.viewport.pin_right_edge(end),
+            TimelineMsg::Pin => {
+                self.viewport = self.shown_viewport(session);
+                self.viewport.pin_right_edge(end);
+            }
             TimelineMsg::Follow => {
                 self.viewport.scroll_into_view(now, end, scale_speed(session), TYPICAL_WIDTH);
             }
@@ -77,8 +90,17 @@ impl TimelineView {
                     self.viewport.fit(length + length / 4, TYPICAL_WIDTH);
                 }
             }
-            TimelineMsg::Reset => self.viewport = Viewport::default(),
+            TimelineMsg::Reset => *self = Self { filter: self.filter, ..Self::default() },
         }
+    }
+
+    /// The part of the run that the diagram shows.
+    #[must_use]
+    pub fn shown_viewport(&self, session: &Session) -> Viewport {
+        if self.is_adjusted || !self.viewport.is_default() {
+            return self.viewport;
+        }
+        session.frame().and_then(|frame| fit_latest_request(frame)).unwrap_or_default()
     }
 
     fn fit_run(&mut self, session: &Session, end: VirtualTime) {
@@ -95,6 +117,25 @@ impl TimelineView {
     }
 }
 
+/// Spreads the user's latest request over the width, so that its messages can be told apart.
+fn fit_latest_request(frame: &frames::Frame) -> Option<Viewport> {
+    let latest = frame.latest_action.as_ref()?;
+    let is_request = latest.operation.is_some() || latest.request.is_some();
+    if !is_request
+        || frame.load.running.is_some()
+        || frame.now.since(latest.at) > REQUEST_ATTENTION_US
+    {
+        return None;
+    }
+
+    // Growing in steps keeps the scale from changing with every frame.
+    let write_us = HOPS_PER_WRITE * frame.settings.latency_ms_max.max(1) * types::time::US_PER_MS;
+    let taken_us = frame.latest_action_end().unwrap_or(frame.now).since(latest.at);
+    let length_us = write_us * taken_us.div_ceil(write_us).next_power_of_two();
+    let end = latest.at.plus(length_us);
+    Some(Viewport::of_period(length_us, (end < frame.now).then_some(end)))
+}
+
 /// The speed that determines the diagram's default scale.
 pub(crate) fn scale_speed(session: &Session) -> u32 {
     let has_workload = session.frame().is_some_and(|frame| frame.load.running.is_some());
@@ -108,7 +149,7 @@ impl Diagram {
         Some(Self::new(&DiagramSource {
             frame: page.session.frame()?,
             history: page.session.history(),
-            viewport: page.timeline.viewport,
+            viewport: page.timeline.shown_viewport(&page.session),
             speed: scale_speed(&page.session),
             end: page.session.player().and(page.session.newest_frame()).map(|newest| newest.now),
             filter: page.timeline.filter,

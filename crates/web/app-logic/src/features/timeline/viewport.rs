@@ -65,6 +65,11 @@ impl Viewport {
         self.scale = Some(scale.clamp(SCALE_RANGE.0, DEFAULT_SCALE * 10.0));
     }
 
+    /// Shows `length_us` microseconds up to `end`, or up to the latest time.
+    pub(super) fn of_period(length_us: u64, end: Option<VirtualTime>) -> Self {
+        Self { scale: Some(TYPICAL_WIDTH * US_PER_SECOND / length_us.max(1) as f64), end }
+    }
+
     /// Pins the right edge at `end`. Keeps the scale.
     pub fn set_right_edge(&mut self, end: VirtualTime) {
         self.end = Some(end);

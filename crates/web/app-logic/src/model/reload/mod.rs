@@ -32,6 +32,7 @@ pub struct ViewState {
     pub(crate) shows_deletion: bool,
     /// The steps of the guide that the user has completed.
     pub(crate) guide: Vec<guide::Step>,
+    pub(crate) actions: Vec<crate::run::history::feed::SavedAction>,
     /// Whether the cluster is paused. This field, `speed`, `region` and `now` describe the page's
     /// own cluster, even while a recording is shown.
     pub(crate) is_paused: bool,
@@ -173,6 +174,7 @@ impl Model {
             is_saved: session.is_cluster_persisted(),
             shows_deletion: session.shows_deleted_storage(),
             guide: self.guide.done.clone(),
+            actions: session.live.history.feed.saved_actions(),
             is_paused,
             speed: Speed::of(&live.pace),
             region: live.region.id,

@@ -96,6 +96,9 @@ impl Model {
         let Some(saved) = self.reload.pending.take() else {
             return;
         };
+        if session.storage.resumed || self.reload.replays_challenge {
+            session.live.history.feed.restore_actions(saved.actions);
+        }
         presenter.on |= saved.is_presenting;
         session.selected = saved
             .selected

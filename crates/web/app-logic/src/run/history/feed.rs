@@ -19,6 +19,8 @@ use crate::cluster::links::Way;
 
 /// Maximum number of lines kept.
 pub const MAX_LINES: usize = 4_000;
+/// Maximum number of the user's actions that are listed again after a reload.
+const MAX_SAVED_ACTIONS: usize = 100;
 /// Number of recent lines searched for a repeated event.
 const GROUP_WINDOW: usize = 12;
 /// Number of disk activity samples kept per store.
@@ -31,13 +33,20 @@ const SAMPLE_INTERVAL_US: u64 = 250_000;
 pub struct Line {
     /// A stable number for the line. Newer lines have higher numbers.
     pub number: u64,
-    /// The virtual time of the event.
+    /// The virtual time of the event. For a repeated event, that of the latest occurrence.
     pub at: VirtualTime,
     /// The event. For a repeated event, the latest occurrence.
     pub what: What,
     /// The repetitions of this event since the last unrelated event, or `None` if it occurred only
     /// once.
     pub repeats: Option<Repeats>,
+}
+
+/// A line that survives a reload.
+#[derive(Debug, Clone, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
+pub(crate) struct SavedAction {
+    at: VirtualTime,
+    what: What,
 }
 
 /// Repetitions of an event.
@@ -165,7 +174,7 @@ fn group_key(fact: &FactFrame) -> Option<(StoreId, RegionId, GroupKey)> {
 }
 
 /// The content of a line.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub enum What {
     /// A fact that the cluster reported.
     Fact(Box<FactFrame>),
@@ -251,7 +260,6 @@ impl Feed {
             these.iter().filter(|way| !others.contains(way)).copied().collect()
         };
         let what = match action {
-            Action::Submit { .. } => return,
             Action::Block { ways } => {
                 What::Links { blocked: only_in(ways, blocked), unblocked: only_in(blocked, ways) }
             }
@@ -270,30 +278,50 @@ impl Feed {
         *self = Self { next: self.next, ..Self::default() };
     }
 
-    /// Merges a fact into a recent line for the same kind of event, or adds a new line.
+    /// Adds a line for `fact`. It replaces a recent line for the same kind of event, and does not
+    /// take that line's place, because it must come after its own cause.
     fn record_fact(&mut self, fact: &FactFrame) {
-        let new = group_key(fact);
-        for line in self.lines.iter_mut().take(GROUP_WINDOW) {
-            let before = match &mut line.what {
-                What::Fact(before) => before,
-                // These lines only reflect CPU load on the user's machine, so events on both sides
-                // of them can still be merged.
-                What::Late(_) | What::Skipped(_) | What::Reloaded => continue,
+        let earlier = self.find_repeated(fact).and_then(|position| self.lines.remove(position));
+        self.push_line(fact.at, What::Fact(Box::new(fact.clone())));
+        if let Some(Line { what: What::Fact(first), repeats, .. }) = earlier {
+            let mut repeats = repeats.unwrap_or(Repeats { count: 1, first });
+            repeats.count += 1;
+            self.lines[0].repeats = Some(repeats);
+        }
+    }
+
+    /// The position of the recent line that `fact` repeats.
+    fn find_repeated(&self, fact: &FactFrame) -> Option<usize> {
+        let key = group_key(fact)?;
+        for (position, line) in self.lines.iter().enumerate().take(GROUP_WINDOW) {
+            match &line.what {
+                What::Fact(earlier) if group_key(earlier)? == key => return Some(position),
                 What::Action(_) | What::Links { .. } => break,
-            };
-            let old = group_key(before);
-            if new.is_none() || old.is_none() {
-                break;
-            }
-            if old == new {
-                let repeats =
-                    line.repeats.get_or_insert_with(|| Repeats { count: 1, first: before.clone() });
-                **before = fact.clone();
-                repeats.count += 1;
-                return;
+                What::Fact(_) | What::Late(_) | What::Skipped(_) | What::Reloaded => {}
             }
         }
-        self.push_line(fact.at, What::Fact(Box::new(fact.clone())));
+        None
+    }
+
+    /// The user's latest actions, newest first.
+    pub(crate) fn saved_actions(&self) -> Vec<SavedAction> {
+        self.lines
+            .iter()
+            .filter(|line| line.kind() == Kind::User)
+            .take(MAX_SAVED_ACTIONS)
+            .map(|line| SavedAction { at: line.at, what: line.what.clone() })
+            .collect()
+    }
+
+    /// Lists the result of [`Feed::saved_actions`] before all other lines.
+    pub(crate) fn restore_actions(&mut self, actions: Vec<SavedAction>) {
+        let later = std::mem::take(&mut self.lines);
+        for SavedAction { at, what } in actions.into_iter().rev() {
+            self.push_line(at, what);
+        }
+        for line in later.into_iter().rev().filter(|line| line.kind() != Kind::User) {
+            self.push_line(line.at, line.what);
+        }
     }
 
     fn push_line(&mut self, at: VirtualTime, what: What) {

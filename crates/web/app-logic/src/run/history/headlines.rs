@@ -21,6 +21,8 @@ impl History {
             {
                 false
             }
+            // So does the commit of a write.
+            What::Action(Action::Submit { .. }) => false,
             What::Action(_) | What::Links { .. } => true,
             What::Fact(fact) => self.is_headline(&fact.fact.body),
             What::Late(_) | What::Skipped(_) | What::Reloaded => false,

@@ -7,7 +7,7 @@ pub mod timeline;
 
 use std::collections::BTreeMap;
 
-use frames::{Frame, ProcessStatus, StoreFrame, TimelineItem, action::Action};
+use frames::{Frame, ProcessStatus, StoreFrame, TimedAction, action::Action};
 use types::{
     id::StoreId,
     time::{US_PER_MS, VirtualTime},
@@ -33,13 +33,13 @@ pub struct History {
 
 impl History {
     /// The history of a finished run, from frames that span it and from its actions.
-    pub(crate) fn of_frames(frames: &[Frame], actions: &[TimelineItem]) -> Self {
+    pub(crate) fn of_frames(frames: &[Frame], actions: &[TimedAction]) -> Self {
         let mut history = Self::default();
         let mut actions = actions.iter().peekable();
         let mut blocked = Vec::new();
         for frame in frames {
-            while let Some(TimelineItem::Act { at, action, .. }) = actions
-                .next_if(|next| matches!(next, TimelineItem::Act { at, .. } if *at <= frame.now))
+            while let Some(TimedAction { at, action }) =
+                actions.next_if(|next| next.at <= frame.now)
             {
                 history.feed.record_action(*at, action, &blocked);
                 if let Action::Block { ways } = action {
@@ -54,11 +54,7 @@ impl History {
 
     /// Adds what happened since the previous frame.
     pub(crate) fn record(&mut self, frame: &Frame) {
-        self.record_events(frame);
         self.stalls.record(frame);
-    }
-
-    pub(super) fn record_events(&mut self, frame: &Frame) {
         self.known_since.get_or_insert(frame.now);
         self.feed.record(frame);
         self.timeline.record(frame);

@@ -13,7 +13,7 @@ use ui::Button;
 use yew::prelude::*;
 
 use crate::{
-    features::{commands::CommandButton, steps::StepsButton, why::WhyButton},
+    features::{commands::CommandButton, steps::StepsButton},
     hooks::{use_dispatch, use_translation},
 };
 
@@ -29,7 +29,6 @@ pub(super) fn OfferButton(OfferButtonProps { offer }: &OfferButtonProps) -> Html
 
     match offer {
         Offer::Steps(subject) => html! { <StepsButton subject={subject.clone()} /> },
-        Offer::Why(topic) => html! { <WhyButton topic={*topic} /> },
         Offer::Restart(store) => html! {
             <Button small=true icon="restart" test_id="caption-restart"
                 onclick={dispatch.on(Msg::Run(commands::START.on(*store)))}>

@@ -34,7 +34,7 @@ caption-running = { $count ->
     }
 caption-still-quorum = { $running } are running, which is still a majority.
 caption-no-quorum = No quorum, so no write can commit.
-caption-disconnected = Too few of the running stores can reach each other.
+caption-disconnected = Too few of the running stores can reach each other and write to their disks.
 caption-quorum-rule = Electing a leader and committing a write both take { $quorum }.
 caption-of-stores = { $count } of the { $total } stores
 caption-of-voters = { $count } of the { $total } voters
@@ -44,10 +44,10 @@ caption-workload-rate = It is set to { $rate } operations per second. The timeli
 
 ## Writes
 
-caption-write-sending = The client is sending { $write }.
+caption-writing = Writing { $write }.
 caption-write-to-leader = Only the leader accepts writes. A follower redirects the client.
 caption-write-to-stopped = It is waiting for { $store }, which is not running.
-caption-write-waiting = The client is waiting for the result of { $write }.
+caption-write-waiting = The client has no answer for { $write }.
 caption-write-replicating = { $store } is replicating { $write }.
 caption-write-stuck = { $store } cannot commit { $write }.
 caption-write-needs = It commits when { $quorum } have saved it.
@@ -65,9 +65,13 @@ caption-write-failed = { $write } was not written.
 caption-write-not-swapped = Its entry is committed, but the key did not have the expected value.
 caption-write-error = Reason: { $reason }
 caption-write-gave-up = The client found no leader in time, and gave up.
-caption-write-unknown = The result of { $write } is unknown.
+caption-write-survived = { $write } survived, and is committed.
+caption-write-not-appended = No leader has appended it to its log.
+caption-write-lost = A store without the entry won the election.
+caption-write-no-answer = The client got no answer.
+caption-write-inherited = { $store } had the entry, and won the election.
 caption-write-acknowledging = Enough have, and { $store } is waiting for their replies.
-caption-write-may-commit = The client received no definite reply. The write may or may not take effect.
+caption-write-may-commit = The client has stopped waiting, but the write may still commit.
 
 ## Reads
 
@@ -107,13 +111,16 @@ caption-balanced = The scheduler has finished balancing.
 caption-adjusting = The scheduler is adjusting the replicas.
 caption-adjusted = The scheduler has adjusted the replicas.
 caption-spread = Replicas per store: { $replicas }. Leaders per store: { $leaders }.
-caption-repairing = The scheduler is replacing lost replicas.
-caption-repair-waits = The scheduler has paused its repair.
-caption-repair-left = Regions that still lack a replica: { $count }.
+caption-replicas-missing = Some regions lack a replica.
+caption-repair-rule = The scheduler replaces the replicas of a store that has been down for { $seconds } s.
+caption-repair-no-scheduler = No replica is replaced while the scheduler is not running.
+caption-repair-no-quorum = The scheduler cannot repair { $region }, because changing its members takes a quorum.
+caption-repair-no-store = The scheduler cannot repair this, because no other running store can take a replica.
 caption-repaired = The scheduler has replaced the lost replicas.
 caption-repaired-replicas = Each region has { $count } running replicas again.
 caption-split = { $region } split at { $key }.
 caption-split-range = A new Raft group, { $new }, now holds the keys from { $key } on.
+caption-split-bounded = A new Raft group, { $new }, now holds the keys from { $key } up to { $end }.
 caption-split-keys = A new Raft group, { $new }, now holds { $keys }.
 caption-split-map = The map shows both regions.
 caption-voter-removed = { $store } left, and deleted its data.
@@ -126,18 +133,18 @@ caption-probing = { $store } first appends a probe, to see which voters can save
 caption-request-waiting = It waits until the earlier request for this region has ended.
 caption-request-applying = The replicas are applying the change.
 caption-request-reporting = A step is done. The scheduler continues when the leader reports that the replicas are ready.
-caption-step-add = The scheduler asks { $leader } to add a replica on { $store }.
-caption-step-learner = { $store } gets a snapshot first, and then a vote.
-caption-step-promote = { $store } has caught up, and now becomes a voter.
-caption-step-remove = The scheduler asks { $leader } to remove { $store }.
-caption-step-transfer = { $leader } hands its leadership over to { $store }.
-caption-step-split = { $store } gets IDs for the new region from the scheduler, and then proposes the split.
-caption-step-merge = The scheduler asks { $store } to start the merge.
+caption-how-add = The change goes through the log, and then the new replica gets a snapshot.
+caption-how-move = The new replica joins and gets a snapshot before the old one leaves.
+caption-how-change = The change goes through the log, like a write.
+caption-how-remove = The change goes through the log, and then the store deletes its copy.
+caption-how-compact = The command goes through the log, so every replica drops the same entries.
+caption-how-split = The split goes through the log, so every replica makes the same cut.
+caption-how-merge = The region freezes, and then its neighbor takes over its keys.
 
 ## Snapshots
 
 caption-snapshot-sending = { $leader } is sending a snapshot to { $store }.
-caption-snapshot-preparing = The leader commits a no-op, and then copies its data.
+caption-how-snapshot = A snapshot must be newer than the follower’s log, so a no-op comes first.
 caption-snapshot-no-op = { $store } would ignore a snapshot with nothing new, so a no-op comes first.
 caption-snapshot-no-op-done = The no-op made the snapshot newer than its log.
 caption-snapshot-under-way = A copy of the leader’s data is on its way.
@@ -172,10 +179,7 @@ caption-other-elections = { $count ->
         [one] { $region } elected a new leader.
        *[other] { $count } other regions elected new leaders.
     }
-caption-other-leaders-lost = { $count ->
-        [one] 1 other region has lost its leader.
-       *[other] { $count } other regions have lost their leader.
-    }
+caption-other-leaders-lost = Each other region that it led needs a new leader.
 caption-deposed = { $store } stepped down as leader.
 caption-overwritten = The leader's log replaced the entries of { $store } from index { $index } on.
 caption-loss = The new leader’s log overwrote it at index { $index }.
@@ -188,6 +192,7 @@ caption-snapshot-replaced = The leader’s data replaced its own data and log.
 caption-snapshot-usual = Normally, only a follower that misses compacted entries gets one.
 caption-compacted = { $store } compacted its log up to index { $index }.
 caption-compact-entry = The other replicas do the same.
+caption-compact-alone = As in 6.824, each server takes its own snapshot, without a log entry.
 caption-discarded = The entries are gone, but the data stays.
 caption-needs-snapshot = { $store } lacks some of them, so it will need a snapshot.
 caption-voter-added = { $store } is now a voter.
@@ -226,4 +231,4 @@ outage-others = { $count ->
         [one] One other region has no quorum either.
        *[other] { $count } other regions have no quorum either.
     }
-caption-installing = { $store } is installing a snapshot.
+caption-installing = { $store } is catching up from a snapshot.

@@ -33,7 +33,7 @@ caption-running = { $count ->
     }
 caption-still-quorum = { $running }正在运行，仍构成多数派。
 caption-no-quorum = 没有多数派，写入无法提交。
-caption-disconnected = 能互相通信的运行中节点太少。
+caption-disconnected = 既能互相通信又能写盘的节点太少。
 caption-quorum-rule = 选举 Leader 和提交写入都需要{ $quorum }。
 caption-of-stores = { " " }{ $total } 个节点中的 { $count } 个
 caption-of-voters = { " " }{ $total } 个投票者中的 { $count } 个
@@ -43,10 +43,10 @@ caption-workload-rate = 负载设定为每秒 { $rate } 个操作。时间线显
 
 ## Writes
 
-caption-write-sending = 客户端正在发送 { $write }。
+caption-writing = 正在写入 { $write }。
 caption-write-to-leader = 只有 Leader 接受写入，Follower 会把客户端转给 Leader。
 caption-write-to-stopped = 它在等待 { $store }，但该节点没有运行。
-caption-write-waiting = 客户端正在等待 { $write } 的结果。
+caption-write-waiting = 客户端还没有收到 { $write } 的回复。
 caption-write-replicating = { $store } 正在复制 { $write }。
 caption-write-stuck = { $store } 无法提交 { $write }。
 caption-write-needs = 由{ $quorum }保存后即提交。
@@ -60,9 +60,13 @@ caption-write-failed = { $write } 未写入。
 caption-write-not-swapped = 它的条目已提交，但键的值与预期不符。
 caption-write-error = 原因：{ $reason }
 caption-write-gave-up = 客户端没能及时找到 Leader，已放弃。
-caption-write-unknown = { $write } 的结果未知。
+caption-write-survived = { $write } 保留了下来，并已提交。
+caption-write-not-appended = 没有 Leader 把它追加到日志中。
+caption-write-lost = 一个没有该条目的节点赢得了选举。
+caption-write-no-answer = 客户端没有收到回复。
+caption-write-inherited = { $store } 持有该条目，并赢得了选举。
 caption-write-acknowledging = 已有足够的节点保存，{ $store } 在等待它们的回复。
-caption-write-may-commit = 客户端没有收到明确的回复，这次写入可能生效，也可能不生效。
+caption-write-may-commit = 客户端已不再等待，但这次写入仍可能提交。
 
 ## Reads
 
@@ -99,13 +103,16 @@ caption-balanced = 调度器已完成均衡。
 caption-adjusting = 调度器正在调整副本。
 caption-adjusted = 调度器已调整完副本。
 caption-spread = 每个节点的副本数：{ $replicas }。每个节点的 Leader 数：{ $leaders }。
-caption-repairing = 调度器正在补上丢失的副本。
-caption-repair-waits = 调度器暂停了修复。
-caption-repair-left = 仍缺少副本的 Region 数：{ $count }。
+caption-replicas-missing = 有 Region 缺少副本。
+caption-repair-rule = 节点宕机 { $seconds } 秒后，调度器会替换它的副本。
+caption-repair-no-scheduler = 调度器没有运行，因此不会替换副本。
+caption-repair-no-quorum = 调度器无法修复 { $region }，因为变更成员需要多数派。
+caption-repair-no-store = 调度器无法修复，因为没有其他运行中的节点可以接收副本。
 caption-repaired = 调度器已补上丢失的副本。
 caption-repaired-replicas = 每个 Region 又有了 { $count } 个正在运行的副本。
 caption-split = { $region } 在 { $key } 处分裂。
 caption-split-range = 新的 Raft 组 { $new } 现在持有从 { $key } 起的键。
+caption-split-bounded = 新的 Raft 组 { $new } 现在负责从 { $key } 到 { $end } 之前的键。
 caption-split-keys = 新的 Raft 组 { $new } 现在持有 { $keys }。
 caption-split-map = 分布图显示这两个 Region。
 caption-voter-removed = { $store } 离开了 Region，并删除了它的数据。
@@ -118,18 +125,18 @@ caption-probing = { $store } 先追加一条探测日志，以确认哪些投票
 caption-request-waiting = 它在等待该 Region 的前一个请求结束。
 caption-request-applying = 各副本正在应用这项变更。
 caption-request-reporting = 一步已完成。Leader 报告副本就绪后，调度器会继续。
-caption-step-add = 调度器请 { $leader } 在 { $store } 上添加一个副本。
-caption-step-learner = { $store } 先接收快照，再获得投票权。
-caption-step-promote = { $store } 已追上，即将成为投票者。
-caption-step-remove = 调度器请 { $leader } 移除 { $store }。
-caption-step-transfer = { $leader } 把 Leader 身份移交给 { $store }。
-caption-step-split = { $store } 先从调度器获取新 Region 的 ID，再提议分裂。
-caption-step-merge = 调度器请 { $store } 开始合并。
+caption-how-add = 变更先写入日志，随后新副本会收到快照。
+caption-how-move = 新副本先加入并收到快照，旧副本随后才离开。
+caption-how-change = 变更和写入一样要经过日志。
+caption-how-remove = 变更先写入日志，随后该节点删除自己的副本。
+caption-how-compact = 该命令要经过日志，因此每个副本都删除相同的条目。
+caption-how-split = 分裂要经过日志，因此每个副本都在同一处切分。
+caption-how-merge = 该 Region 先冻结，随后相邻的 Region 接管它的键。
 
 ## Snapshots
 
 caption-snapshot-sending = { $leader } 正在向 { $store } 发送快照。
-caption-snapshot-preparing = Leader 先提交一条 no-op，再复制自己的数据。
+caption-how-snapshot = 快照必须比 Follower 的日志更新，因此先写入一条空条目。
 caption-snapshot-no-op = { $store } 会忽略没有新内容的快照，所以先追加一条 no-op。
 caption-snapshot-no-op-done = 那条 no-op 让快照比它的日志更新。
 caption-snapshot-under-way = Leader 数据的副本正在传输。
@@ -164,7 +171,7 @@ caption-other-elections = { $count ->
         [1] { $region } 选出了新 Leader。
        *[other] 另有 { $count } 个 Region 选出了新 Leader。
     }
-caption-other-leaders-lost = 另有 { $count } 个 Region 失去了 Leader。
+caption-other-leaders-lost = 它领导的其他 Region 都需要新的 Leader。
 caption-deposed = { $store } 不再是 Leader。
 caption-overwritten = { $store } 从索引 { $index } 起的条目被 Leader 的日志覆盖。
 caption-loss = 新 Leader 的日志在索引 { $index } 处覆盖了它。
@@ -177,6 +184,7 @@ caption-snapshot-replaced = Leader 的数据替换了它自己的数据和日志
 caption-snapshot-usual = 通常，只有缺少已压缩条目的 Follower 才会收到快照。
 caption-compacted = { $store } 把日志压缩到了索引 { $index }。
 caption-compact-entry = 其他副本也会压缩。
+caption-compact-alone = 和 6.824 一样，每个服务器各自生成快照，不需要日志条目。
 caption-discarded = 这些条目已删除，但数据仍在。
 caption-needs-snapshot = { $store } 缺少其中一些条目，因此将需要快照。
 caption-voter-added = { $store } 现在是投票者。
@@ -212,4 +220,4 @@ outage-cause = { $stores } 上的数据已丢失，而成员变更同样需要�
 outage-rewind = 回到丢失之前
 outage-temporary = { $region } 没有多数派。
 outage-others = 另有 { $count } 个 Region 也没有多数派。
-caption-installing = { $store } 正在安装快照。
+caption-installing = { $store } 正在通过快照追赶。

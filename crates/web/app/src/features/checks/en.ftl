@@ -179,3 +179,4 @@ seen-sent = sent { $store }: { $kind }, term { $term }, index { $index }
 seen-candidate = started an election in term { $term }
 seen-pre-candidate = started a pre-vote; its term stays { $term }
 seen-follower = is a follower in term { $term }
+cause-go = Show this moment

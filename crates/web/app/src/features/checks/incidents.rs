@@ -5,8 +5,9 @@ use i18n::key;
 use protocol::Goal;
 use yew::prelude::*;
 
+use super::cause::Cause;
 use super::finding::Finding;
-use crate::{features::why::Cause, hooks::use_translation};
+use crate::hooks::use_translation;
 
 #[derive(Properties, PartialEq)]
 pub(super) struct IncidentsProps {

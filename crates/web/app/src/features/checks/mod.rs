@@ -1,5 +1,6 @@
 //! The results of the invariant and linearizability checks, and the damage that the user asked for.
 
+mod cause;
 mod finding;
 mod incidents;
 mod panel;

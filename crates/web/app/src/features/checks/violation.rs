@@ -12,11 +12,9 @@ use protocol::Goal;
 use ui::{Button, Variant};
 use yew::prelude::*;
 
+use super::cause::Cause;
 use super::finding::{Fields, Finding};
-use crate::{
-    features::why::Cause,
-    hooks::{use_dispatch, use_selector, use_translation},
-};
+use crate::hooks::{use_dispatch, use_selector, use_translation};
 
 #[function_component]
 pub(super) fn Violation() -> Html {

@@ -163,3 +163,4 @@ seen-sent = 发给 { $store }：{ $kind }，任期 { $term }，索引 { $index }
 seen-candidate = 在任期 { $term } 发起选举
 seen-pre-candidate = 发起预投票；任期仍是 { $term }
 seen-follower = 在任期 { $term } 是 Follower
+cause-go = 显示这一刻

@@ -73,7 +73,6 @@ fn MoreCommands() -> Html {
             <div class="client__row">
                 <SendButton kind={CommandKind::Delete} name={key!("client-delete")} />
                 <SendButton kind={CommandKind::Append} name={key!("client-append")} />
-                <CommandButton command={commands::WORKLOAD.command()} />
             </div>
             <div class="client__row">
                 <TextInput field={Field::Expected} test_id="client-expected" />

@@ -4,13 +4,12 @@ use app_logic::{
     features::client::{OperationView, Outcome},
     text::format::find_duplicate_append,
 };
-use frames::WhyTopic;
 use i18n::{key, message};
 use ui::ArrowKeyGroup;
 use yew::prelude::*;
 
 use crate::{
-    features::{steps::StepsButton, why::WhyButton},
+    features::steps::StepsButton,
     hooks::{use_selector, use_translation},
 };
 
@@ -77,10 +76,6 @@ fn Operation(OperationProps { operation }: &OperationProps) -> Html {
             if *is_expanded {
                 <p class="results__details">
                     { details.join(" · ") }{ " " }
-                    // The steps say everything about an operation that has succeeded.
-                    if operation.state != "done" {
-                        <WhyButton topic={WhyTopic::Operation(operation.id)} />{ " " }
-                    }
                     <StepsButton subject={operation.subject.clone()} />
                 </p>
             }

@@ -5,10 +5,7 @@ use types::id::StoreId;
 use ui::MenuItem;
 use yew::prelude::*;
 
-use crate::{
-    features::why::WhyButton,
-    hooks::{use_dispatch, use_selector, use_translation},
-};
+use crate::hooks::{use_dispatch, use_selector, use_translation};
 
 #[derive(Properties, PartialEq)]
 pub struct CommandMenuItemProps {
@@ -40,18 +37,13 @@ pub fn CommandMenuItem(props: &CommandMenuItemProps) -> Html {
         None => format!("menu-{}", view.id),
     };
     html! {
-        <div class="command-item">
-            <MenuItem icon={view.icon} shortcut={view.shortcut} {test_id}
-                disabled_reason={reason.map(|reason| t.t(reason.key()))}
-                onclick={dispatch.on(Msg::Run(command))}>
-                if let Some(store) = store {
-                    { format!("{store}: ") }
-                }
-                { t.t(view.label) }
-            </MenuItem>
-            if let Some(topic) = reason.and_then(|reason| reason.why_topic(command.store())) {
-                <WhyButton {topic} />
+        <MenuItem icon={view.icon} shortcut={view.shortcut} {test_id}
+            disabled_reason={reason.map(|reason| t.t(reason.key()))}
+            onclick={dispatch.on(Msg::Run(command))}>
+            if let Some(store) = store {
+                { format!("{store}: ") }
             }
-        </div>
+            { t.t(view.label) }
+        </MenuItem>
     }
 }

@@ -2,6 +2,7 @@ data-label = Keys and values of each replica
 data-explained = Each store applies its log to its own copy of the data.
 data-one-region = These are the keys of { $region }. Choose another region to see its keys.
 data-differs = An amber cell differs from the newest replica.
+data-unsplit = Not split yet on { $stores }: the old region has these keys.
 data-behind = { $count ->
     [one] { $store } is 1 entry behind.
    *[other] { $store } is { $count } entries behind.
@@ -16,6 +17,7 @@ data-missing = none
 data-no-keys = no keys
 data-awaits-snapshot = empty: waiting for a snapshot
 data-unknown = unknown until the store starts
+data-installing = deleted: installing a snapshot
 data-from-disk = down; data on disk
 data-is-behind = behind:
 data-of-store = Data on { $store }

@@ -32,7 +32,7 @@ pub struct PinnedDataProps {
     pub is_optional: bool,
 }
 
-/// The table under the logs, while the *Data* tab is not open. It appears with the first write.
+/// The table alone, while the *Data* tab is not open. It appears with the first write.
 #[function_component]
 pub fn PinnedData(&PinnedDataProps { is_optional }: &PinnedDataProps) -> Html {
     let is_shown = *use_selector(|page| page.cluster().frame.is_some_and(has_data));

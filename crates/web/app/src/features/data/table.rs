@@ -170,6 +170,15 @@ fn StoreRow(StoreRowProps { view, row }: &StoreRowProps) -> Html {
                 <Value cell={cell.clone()} {is_other} />
             }
         },
+        // One column among several has no room for words.
+        Contents::Note(note) if keys <= 1 && view.neighbors().next().is_some() => html! {
+            <td>
+                <span class="data__cell data__cell--missing" title={t.translate(note)}>
+                    <span aria-hidden="true">{ "–" }</span>
+                    <span class="visually-hidden">{ t.translate(note) }</span>
+                </span>
+            </td>
+        },
         Contents::Note(note) => html! {
             <td colspan={keys.max(1).to_string()}>
                 <span class="data__cell data__cell--note" title={t.translate(note)}>
@@ -187,6 +196,9 @@ fn StoreRow(StoreRowProps { view, row }: &StoreRowProps) -> Html {
                 if row.is_down {
                     <Icon name="power" />
                     <span class="visually-hidden">{ t.t(key!("data-from-disk")) }</span>
+                } else if row.is_unsplit {
+                    <Icon name="hourglass" />
+                    <span class="visually-hidden">{ t.t(key!("map-unsplit")) }</span>
                 }
             </th>
             { for view.before.iter().map(other) }

@@ -15,7 +15,7 @@ feed-skipped = { $count ->
    *[other] { $count } more events are not shown
 }
 feed-campaigned = started { $count } elections, terms { $from } to { $to }
-feed-repeated = { $words } ({ $count } times, until { $until } s)
+feed-repeated = { $words } ({ $count } times since { $since } s)
 feed-show = Show this moment
 feed-kind-yours = actions
 feed-kind-elections = elections
@@ -116,7 +116,7 @@ fact-follows-change-learned = abandoned its election in term { $term } after lea
 fact-follows-quorum-lost = stepped down in term { $term } after losing contact with a quorum
 fact-follows-removed = stepped down in term { $term }: it is no longer a voter
 fact-follows-forgotten = forgot the leader of term { $term } on request
-fact-vote-granted = voted for { $candidate } in term { $term }
+fact-vote-granted = voted for { $candidate } in term { $term }; its log ends at { $own }, the candidate’s at { $theirs }
 fact-vote-already = refused { $candidate }: it voted for { $other } in term { $term }
 fact-vote-has-leader = refused { $candidate }: { $other } leads term { $term }
 fact-vote-log-behind = refused { $candidate } in term { $term }: its own last entry { $own } is newer than { $theirs }

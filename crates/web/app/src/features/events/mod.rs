@@ -16,7 +16,7 @@ use yew::prelude::*;
 
 use self::filters::Filters;
 use crate::{
-    features::{steps::StepsButton, term_class, why::WhyButton},
+    features::{steps::StepsButton, term_class},
     hooks::{use_dispatch, use_selector, use_translation},
 };
 
@@ -80,9 +80,6 @@ fn Line(LineProps { event }: &LineProps) -> Html {
                     <span class="badge">{ region.to_string() }</span>{ " " }
                 }
                 { t.translate(&event.text) }
-                if let Some(topic) = event.why {
-                    { " " }<WhyButton {topic} />
-                }
                 if let Some(subject) = event.subject.clone() {
                     { " " }<StepsButton {subject} />
                 }

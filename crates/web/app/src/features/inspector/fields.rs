@@ -1,6 +1,6 @@
 //! Lists of names and values.
 
-use app_logic::features::{inspector::Field, why::WhyMsg};
+use app_logic::features::inspector::Field;
 use i18n::key;
 use yew::prelude::*;
 
@@ -33,7 +33,6 @@ struct FieldItemProps {
 #[function_component]
 fn FieldItem(FieldItemProps { field }: &FieldItemProps) -> Html {
     let t = use_translation();
-    let dispatch = use_dispatch();
     let text = t.format_arg(&field.text);
     let class = classes!(
         "fields__item",
@@ -47,15 +46,7 @@ fn FieldItem(FieldItemProps { field }: &FieldItemProps) -> Html {
                 if let Some(previous) = &field.previous {
                     <del>{ t.format_arg(previous) }</del>{ " → " }
                 }
-                if let Some(topic) = field.why {
-                    <button type="button" class="fields__why" title={t.t(key!("why-ask"))}
-                        data-testid={format!("why-{}", field.id)}
-                        onclick={dispatch.on(WhyMsg::Ask(topic))}>
-                        { text }
-                    </button>
-                } else {
-                    { text }
-                }
+                { text }
             </dd>
         </div>
     }

@@ -3,7 +3,6 @@
 use app_logic::features::{
     inspector::{InspectorMsg, StoreHeader},
     side_panel::{SidePanelMsg, Tab},
-    why::WhyMsg,
 };
 use i18n::key;
 use ui::{Button, Icon};
@@ -46,10 +45,6 @@ pub(super) fn Inspector(props: &InspectorProps) -> Html {
                         { t.t(badge.label) }
                     </span>
                 }
-                <button type="button" class="inspector__link inspector__why" data-testid="why-ask"
-                    onclick={dispatch.on(WhyMsg::AskAboutSelected)}>
-                    { t.t(header.question) }
-                </button>
             </header>
             if let Some(reason) = &header.stop_reason {
                 <p class="inspector__note inspector__note--error" data-testid="inspector-stop">

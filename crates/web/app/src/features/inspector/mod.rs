@@ -1,12 +1,11 @@
 //! The inspector: the state of the selected store, and the rows on its disk.
 
 mod changed_rows;
-mod commands;
 mod disk_tab;
 mod fields;
 mod header;
-mod lists;
 mod peers;
+mod regions;
 mod section;
 mod store_tab;
 

@@ -20,15 +20,8 @@ pub(super) fn Collapsible(props: &CollapsibleProps) -> Html {
     let dispatch = use_dispatch();
     let section = props.section;
     let is_open = *use_selector(move |page| page.inspector.is_open(section));
-    let is_revealed = *use_selector(move |page| page.inspector.revealed == Some(section));
-    let node = use_node_ref();
-    use_effect_with((node.clone(), is_revealed), |(node, is_revealed)| {
-        if let Some(section) = node.cast::<HtmlElement>().filter(|_| *is_revealed) {
-            scroll_to(&section);
-        }
-    });
     html! {
-        <section ref={node} class="inspector__section">
+        <section class="inspector__section">
             <h3>
                 <button type="button" class="inspector__toggle" aria-expanded={is_open.to_string()}
                     data-testid={format!("section-{}", section.name())}
@@ -41,13 +34,6 @@ pub(super) fn Collapsible(props: &CollapsibleProps) -> Html {
                 <div class="inspector__section-content">{ props.children.clone() }</div>
             }
         </section>
-    }
-}
-
-/// Scrolls only the tab. `scrollIntoView` would also scroll a page that embeds this one.
-fn scroll_to(section: &HtmlElement) {
-    if let Some(tab) = section.offset_parent() {
-        tab.set_scroll_top(section.offset_top());
     }
 }
 

@@ -8,11 +8,10 @@ use ui::ArrowKeyGroup;
 use yew::prelude::*;
 
 use super::{
-    commands::StoreCommands,
     fields::Fields,
     header::Inspector,
-    lists::{DataList, LogList, RegionList},
     peers::Peers,
+    regions::RegionList,
     section::{Collapsible, Unavailable},
 };
 use crate::hooks::{use_selector, use_translation};
@@ -24,11 +23,8 @@ pub fn StoreTab() -> Html {
             <Summary />
             <div>
                 <Collapsible section={Section::Raft}><RaftDetails /></Collapsible>
-                <Collapsible section={Section::Log}><LogList /></Collapsible>
-                <Collapsible section={Section::Data}><DataList /></Collapsible>
                 <Collapsible section={Section::Regions}><RegionList /></Collapsible>
                 <Collapsible section={Section::Process}><ProcessDetails /></Collapsible>
-                <Collapsible section={Section::Commands}><StoreCommands /></Collapsible>
             </div>
         </Inspector>
     }
@@ -42,7 +38,7 @@ fn Summary() -> Html {
     };
     html! {
         <>
-            <ArrowKeyGroup><Fields fields={summary.fields.clone()} /></ArrowKeyGroup>
+            <Fields fields={summary.fields.clone()} />
             if let Some(peers) = &summary.peers {
                 <Peers peers={peers.clone()} />
             }

@@ -3,8 +3,7 @@
 mod row;
 mod table;
 
-use app_logic::features::{logs::LogsView, why::WhyMsg};
-use frames::WhyTopic;
+use app_logic::features::logs::LogsView;
 use i18n::key;
 use ui::{IconButton, Menu, MenuItem};
 use yew::prelude::*;
@@ -33,8 +32,8 @@ pub fn Logs(&LogsProps { compact, heading }: &LogsProps) -> Html {
     let is_menu_open = use_state(|| false);
     let terms_only = use_state(|| false);
     let shows_progress = use_state(|| false);
-    let onwhy = use_callback((), move |topic: WhyTopic, ()| {
-        dispatch.send(WhyMsg::Ask(topic));
+    let onopen = use_callback((), move |entry, ()| {
+        dispatch.send(app_logic::features::steps::StepsMsg::OpenEntry(entry));
     });
 
     let toggle = |option: &UseStateHandle<bool>| {
@@ -50,7 +49,7 @@ pub fn Logs(&LogsProps { compact, heading }: &LogsProps) -> Html {
         move |()| is_menu_open.set(false)
     };
     html! {
-        <LogsTable id="logs" {logs} {onwhy}
+        <LogsTable id="logs" {logs} {onopen}
             compact={compact || *terms_only}
             heading={heading && !compact} shows_progress={*shows_progress}>
             <IconButton id={OPTIONS_BUTTON_ID} icon="chevron" label={t.t(key!("log-options"))}

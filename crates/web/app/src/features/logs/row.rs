@@ -3,7 +3,6 @@
 use std::rc::Rc;
 
 use app_logic::features::logs::{Cell, Columns, Direction, EntryId, LogEntry, LogRow, Standing};
-use frames::WhyTopic;
 use i18n::{Key, key};
 use types::raft::LogIndex;
 use ui::Icon;
@@ -19,7 +18,7 @@ pub(super) struct RowProps {
     /// The table's tab stop, if it is in this row.
     pub tab_stop: Option<EntryId>,
     pub onmove: Callback<(EntryId, Direction)>,
-    pub onwhy: Option<Callback<WhyTopic>>,
+    pub onopen: Callback<EntryId>,
 }
 
 #[function_component]
@@ -32,7 +31,7 @@ pub(super) fn Row(props: &RowProps) -> Html {
             html! {
                 <Entry {id} entry={entry.clone()} terms_only={columns.terms_only}
                     is_tab_stop={props.tab_stop == Some(id)} onmove={props.onmove.clone()}
-                    onwhy={props.onwhy.clone()} />
+                    onopen={props.onopen.clone()} />
             }
         }
         Cell::Omitted => html! {
@@ -140,7 +139,7 @@ fn LogPrefix(LogPrefixProps { row }: &LogPrefixProps) -> Html {
     }
 }
 
-/// The value tells two writes to one key apart, so a narrow cell shortens the key first.
+/// A narrow cell leaves out the value, because part of one would be misread.
 fn command_parts(label: &str) -> Html {
     let (key, value) = label.split_at(label.find('=').unwrap_or(0));
     html! { <><span class="logs__key">{ key }</span><span class="logs__value">{ value }</span></> }
@@ -167,7 +166,7 @@ struct EntryProps {
     terms_only: bool,
     is_tab_stop: bool,
     onmove: Callback<(EntryId, Direction)>,
-    onwhy: Option<Callback<WhyTopic>>,
+    onopen: Callback<EntryId>,
 }
 
 #[function_component]
@@ -175,8 +174,7 @@ fn Entry(props: &EntryProps) -> Html {
     let t = use_translation();
     let EntryProps { entry, .. } = props;
     let id = props.id;
-    let topic = WhyTopic::Entry(id.store, LogIndex::new(id.index));
-    let onclick = props.onwhy.as_ref().map(|onwhy| onwhy.reform(move |_: MouseEvent| topic));
+    let onclick = props.onopen.reform(move |_: MouseEvent| id);
     let onkeydown = {
         let onmove = props.onmove.clone();
         move |event: KeyboardEvent| {
@@ -199,7 +197,7 @@ fn Entry(props: &EntryProps) -> Html {
     html! {
         <button type="button" {class} tabindex={if props.is_tab_stop { "0" } else { "-1" }}
             {onclick} {onkeydown}
-            data-testid="cell" data-about={props.onwhy.is_some().then_some("entry")}
+            data-testid="cell" data-about="entry"
             data-store={id.store.get().to_string()} data-index={id.index.to_string()}
             data-term={entry.term.get().to_string()}
             data-committed={entry.is_committed.to_string()}>

@@ -6,7 +6,6 @@ use app_logic::{
     features::logs::{Columns, Direction, EntryId, LogsView, Space},
     text::format::join_stores,
 };
-use frames::WhyTopic;
 use i18n::{key, message};
 use ui::{Button, Variant};
 use wasm_bindgen::JsCast;
@@ -33,9 +32,8 @@ pub struct LogsTableProps {
     /// Adds a column with the leader's `match` and `next` index for each store.
     #[prop_or_default]
     pub shows_progress: bool,
-    /// Called when the user asks *Why?* about an entry.
-    #[prop_or_default]
-    pub onwhy: Option<Callback<WhyTopic>>,
+    /// Called when the user clicks an entry.
+    pub onopen: Callback<EntryId>,
     #[prop_or_default]
     pub id: Option<AttrValue>,
     /// Controls at the end of the heading.
@@ -110,7 +108,7 @@ pub fn LogsTable(props: &LogsTableProps) -> Html {
                         <Row key={row.store.get()} row={row.clone()} {columns}
                             shows_progress={*shows_progress} onmove={onmove.clone()}
                             tab_stop={tab_stop.filter(|entry| entry.store == row.store)}
-                            onwhy={props.onwhy.clone()} />
+                            onopen={props.onopen.clone()} />
                     }
                 </tbody>
             </table>

@@ -43,7 +43,6 @@ pub fn MapBar() -> Html {
     let dispatch = use_dispatch();
     let controls = use_selector(MapControls::new);
     let add_store = use_selector(|page| commands::ADD_STORE.command().availability(page).err());
-    let is_menu_open = use_selector(|page| page.overlay == Some(Overlay::RegionMenu));
     let Some(controls) = &*controls else {
         return Html::default();
     };
@@ -70,9 +69,6 @@ pub fn MapBar() -> Html {
                     </span>
                 </Button>
             }
-            <IconButton id="region-menu" icon="more" label={t.t(key!("regions-menu"))}
-                class="map-bar__menu" expanded={Some(*is_menu_open)} test_id="region-menu"
-                onclick={dispatch.on(Msg::Open(Overlay::RegionMenu))} />
         </div>
     }
 }

@@ -17,6 +17,7 @@ map-contents = { $count ->
 map-blocked = links cut
 map-side = Side { $side } of the partition
 map-pending = No data yet
+map-unsplit = Not split yet
 map-on-disk = On disk
 map-missing = Unavailable
 map-cut-off = cut off

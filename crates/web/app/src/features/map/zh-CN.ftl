@@ -11,6 +11,7 @@ map-contents = { $count } 个键，{ $size }
 map-blocked = 链路断开
 map-side = 分区的 { $side } 侧
 map-pending = 尚无数据
+map-unsplit = 尚未分裂
 map-on-disk = 在磁盘上
 map-missing = 不可用
 map-cut-off = 被隔离

@@ -13,10 +13,7 @@ use self::{
     confirm::{ConfirmDialog, DiscardCopyDialog},
     membership::MembershipMenu,
 };
-use crate::{
-    features::regions::{RegionMenu, SplitDialog},
-    hooks::use_selector,
-};
+use crate::{features::regions::SplitDialog, hooks::use_selector};
 
 /// Renders the open menu or dialog, if it belongs to an operation.
 #[function_component]
@@ -25,7 +22,6 @@ pub fn OperationDialogs() -> Html {
 
     match *overlay {
         Some(Overlay::MembershipMenu) => html! { <MembershipMenu /> },
-        Some(Overlay::RegionMenu) => html! { <RegionMenu /> },
         Some(Overlay::Split) => html! { <SplitDialog /> },
         Some(Overlay::Confirm(command)) => html! { <ConfirmDialog {command} /> },
         Some(Overlay::DiscardCopy(_)) => html! { <DiscardCopyDialog /> },

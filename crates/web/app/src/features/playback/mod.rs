@@ -10,13 +10,13 @@ mod scrubber;
 mod speed;
 mod stages;
 mod transport;
-mod until;
 
 use app_logic::Overlay;
 use yew::prelude::*;
 
 use self::in_the_past::InThePast;
 
+use self::job::JobProgress;
 pub use self::{
     bar::PlaybackBar,
     clock::Clock,
@@ -27,15 +27,12 @@ pub use self::{
     stages::WaypointButtons,
     transport::{PlayButton, StepButton},
 };
-use self::{job::JobProgress, until::UntilMenu};
 use crate::hooks::use_selector;
 
-/// The *Run until…* menu, the question about an action in the past, and the progress of a long
-/// replay.
+/// The question about an action in the past, and the progress of a long replay.
 #[function_component]
 pub fn PlaybackDialogs() -> Html {
     let dialog = match &*use_selector(|page| page.overlay.clone()) {
-        Some(Overlay::UntilMenu) => html! { <UntilMenu /> },
         Some(Overlay::InThePast(actions)) => html! { <InThePast actions={actions.clone()} /> },
         _ => Html::default(),
     };

@@ -68,11 +68,6 @@ pub fn SpeedButton(SpeedButtonProps { compact, children }: &SpeedButtonProps) ->
                                 }
                             </MenuItem>
                         }
-                        <MenuSeparator />
-                        <MenuItem test_id="until-menu" icon="hourglass"
-                            onclick={dispatch.on(Msg::Open(Overlay::UntilMenu))}>
-                            { t.t(key!("until-menu")) }
-                        </MenuItem>
                         { children.clone() }
                     </div>
                 </Menu>

@@ -42,7 +42,6 @@ fn RegionList() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
     let regions = use_selector(RegionSummary::for_bar);
-    let is_menu_open = use_selector(|page| page.overlay == Some(Overlay::RegionMenu));
     if regions.is_empty() {
         return Html::default();
     }
@@ -64,31 +63,18 @@ fn RegionList() -> Html {
     });
 
     html! {
-        <>
-            <div
-                class={classes!(
-                    "region-bar__list",
-                    is_crowded.then_some("region-bar__list--crowded"),
-                )}
-                role="listbox"
-                tabindex="0"
-                aria-label={t.t(key!("regions-label"))}
-                aria-orientation="horizontal"
-                aria-activedescendant={shown.map(|summary| element_id(summary.region.id))}
-                data-testid="region-list"
-                {onkeydown}
-            >
-                { for segments }
-            </div>
-            <IconButton
-                id="region-menu"
-                icon="more"
-                label={t.t(key!("regions-menu"))}
-                expanded={Some(*is_menu_open)}
-                test_id="region-menu"
-                onclick={dispatch.on(Msg::Open(Overlay::RegionMenu))}
-            />
-        </>
+        <div
+            class={classes!("region-bar__list", is_crowded.then_some("region-bar__list--crowded"))}
+            role="listbox"
+            tabindex="0"
+            aria-label={t.t(key!("regions-label"))}
+            aria-orientation="horizontal"
+            aria-activedescendant={shown.map(|summary| element_id(summary.region.id))}
+            data-testid="region-list"
+            {onkeydown}
+        >
+            { for segments }
+        </div>
     }
 }
 
@@ -98,7 +84,6 @@ fn msg_for_key(event: &KeyboardEvent) -> Option<Msg> {
         _ if event.alt_key() => None,
         "ArrowRight" | "ArrowDown" => Some(RegionMsg::ShowAdjacent { next: true }.into()),
         "ArrowLeft" | "ArrowUp" => Some(RegionMsg::ShowAdjacent { next: false }.into()),
-        "Enter" => Some(Msg::Run(commands::SPLIT.command())),
         _ => None,
     }
 }

@@ -1,11 +1,10 @@
-//! The key space: the bar of regions, the region menu, and the split dialog.
+//! The key space: the bar of regions, and the split dialog.
 
 mod bar;
-mod menu;
 mod segment;
 mod split;
 
-pub use self::{bar::RegionBar, menu::RegionMenu, split::SplitDialog};
+pub use self::{bar::RegionBar, split::SplitDialog};
 
 const COLOR_CLASSES: [&str; 8] = [
     "region-color-0",

@@ -22,8 +22,6 @@ pub(super) struct RegionSegmentProps {
     pub(super) summary: RegionSummary,
 }
 
-/// An option of a list box cannot contain controls, so splitting and merging are for pointers
-/// here. The toolbar offers both to the keyboard.
 #[function_component]
 pub(super) fn RegionSegment(RegionSegmentProps { summary }: &RegionSegmentProps) -> Html {
     let t = use_translation();
@@ -40,12 +38,6 @@ pub(super) fn RegionSegment(RegionSegmentProps { summary }: &RegionSegmentProps)
         status = status.clone(),
         epoch = region.epoch.to_string()
     ));
-    let merge = summary.merge.clone().map(|action| {
-        dispatch.callback(move |event: MouseEvent| {
-            event.stop_propagation();
-            Msg::Act(action.clone())
-        })
-    });
 
     html! {
         <div
@@ -79,47 +71,6 @@ pub(super) fn RegionSegment(RegionSegmentProps { summary }: &RegionSegmentProps)
                 </span>
                 <span class="region__status">{ status }</span>
             </div>
-            if !summary.split_keys.is_empty() {
-                <SplitPoints keys={summary.split_keys.clone()} />
-            }
-            if let Some(onclick) = merge {
-                <span
-                    class="region__merge"
-                    title={t.t(key!("regions-merge"))}
-                    data-testid="merge-boundary"
-                    {onclick}
-                >
-                    <Icon name="merge" />
-                </span>
-            }
         </div>
     }
-}
-
-#[derive(Properties, PartialEq)]
-struct SplitPointsProps {
-    keys: Vec<String>,
-}
-
-/// Evenly spaced areas over a region, each of which splits it at one key.
-#[function_component]
-fn SplitPoints(SplitPointsProps { keys }: &SplitPointsProps) -> Html {
-    let t = use_translation();
-    let dispatch = use_dispatch();
-
-    let points = keys.iter().map(|key| {
-        let split: Callback<()> = dispatch.on(RegionMsg::SplitAt(key.clone()));
-        // The first click of a double click may have selected or already split the region.
-        let onclick = split.filter_reform(|event: MouseEvent| (event.detail() < 2).then_some(()));
-        html! {
-            <span
-                class="region__split-point"
-                data-key={key.clone()}
-                data-label={t.t(message!("regions-split-at", key = key.clone()))}
-                onclick={move |event| _ = onclick.emit(event)}
-            />
-        }
-    });
-
-    html! { <div class="region__split-points" title="">{ for points }</div> }
 }

@@ -88,9 +88,6 @@ fn Appearance() -> Html {
             <span>{ t.t(key!("theme-label")) }</span>
             <Segmented test_id="theme" label={t.t(key!("theme-label"))} options={themes}
                 value={appearance.theme.name()} onchange={set_theme} />
-            <Checkbox test_id="projector" label={t.t(key!("settings-projector"))}
-                checked={appearance.projector}
-                onchange={dispatch.callback(AppearanceMsg::Projector)} />
         </div>
     }
 }

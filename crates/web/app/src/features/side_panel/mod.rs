@@ -32,6 +32,7 @@ pub fn SidePanel() -> Html {
     let view = use_selector(move |page| SidePanelView::new(page, is_phone));
     let step_changes_data = *use_selector(|page| page.steps.changes_data(&page.session));
     let needs_data = step_changes_data || view.selected == Some(Tab::Start);
+    let offers_data = needs_data || view.selected != Some(Tab::Steps);
     let panel = use_node_ref();
     let (width, set_width) = use_preference("side-panel-width", DEFAULT_WIDTH);
 
@@ -56,12 +57,7 @@ pub fn SidePanel() -> Html {
             aria-label={t.t(key!("panels-label"))}
             style={(width != DEFAULT_WIDTH).then(|| format!("--side-panel-width: {width}px"))}>
             if !view.is_sheet {
-                <div class="side-panel__logs">
-                    <Logs />
-                    if view.selected != Some(Tab::Data) {
-                        <PinnedData is_optional={!needs_data} />
-                    }
-                </div>
+                <div class="side-panel__logs"><Logs /></div>
             } else if is_phone && (view.selected.is_none() || step_changes_data) {
                 <DataStrip />
             }
@@ -77,6 +73,9 @@ pub fn SidePanel() -> Html {
                 <TabContent {tab}  />
             }
             if !view.is_sheet {
+                if offers_data && view.selected != Some(Tab::Data) {
+                    <PinnedData is_optional={!needs_data} />
+                }
                 <ResizeHandle {panel} onresize={set_width} />
             }
         </aside>

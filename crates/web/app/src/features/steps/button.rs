@@ -17,7 +17,7 @@ pub fn StepsButton(props: &StepsButtonProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
     html! {
-        <button type="button" class="why-button" data-testid="steps-open"
+        <button type="button" class="steps-button" data-testid="steps-open"
             onclick={dispatch.on(StepsMsg::Open(props.subject.clone()))}>
             { t.t(key!("steps-title")) }
         </button>

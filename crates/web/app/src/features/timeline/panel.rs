@@ -42,7 +42,7 @@ fn Tools() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
     let filter = *use_selector(|page| page.timeline.filter);
-    let is_default = *use_selector(|page| page.timeline.viewport.is_default());
+    let is_default = *use_selector(|page| page.timeline.shown_viewport(&page.session).is_default());
     let is_recording = *use_selector(|page| page.session.shows_recording());
     let has_all_messages = *use_selector(|page| page.session.history().timeline.has_all_messages());
     let all = Choice { value: "".into(), label: t.t(key!("timeline-all-messages")).into() };

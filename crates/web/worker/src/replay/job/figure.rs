@@ -4,7 +4,6 @@ use cluster::{
     Server,
     replay::{Goal, Playback},
 };
-use frames::TimelineItem;
 use mutants::RULE_REGISTRIES;
 use protocol::{ReplayError, ReplayResult, shared_figure::MAX_STAGES};
 
@@ -20,16 +19,10 @@ pub(super) fn draft(
     let link = recording.encode_link();
     let mut excerpt = Playback::new(recording, RULE_REGISTRIES);
     let (begin, end) = excerpt.span();
-    let happenings = excerpt.actions();
+    let actions = excerpt.actions();
 
-    let mut times = Vec::new();
-    for happening in &happenings {
-        if let TimelineItem::Act { at, .. } = happening
-            && *at > begin
-        {
-            times.push(at.prev());
-        }
-    }
+    let mut times: Vec<_> =
+        actions.iter().filter(|action| action.at > begin).map(|action| action.at.prev()).collect();
     if times.is_empty() {
         times.push(begin);
     }
@@ -41,5 +34,5 @@ pub(super) fn draft(
         seek(&mut excerpt, Goal::Time(*at))?;
         frames.extend(excerpt.frame(None));
     }
-    Ok(ReplayResult { link, frames, happenings, ..ReplayResult::default() })
+    Ok(ReplayResult { link, frames, actions, ..ReplayResult::default() })
 }

@@ -5,8 +5,7 @@ use i18n::message;
 use crate::{
     Page,
     commands::{
-        ADD_STORE, CANCEL_OPERATOR, CHANGE_VOTERS, COMPACT, Command, Definition, MEMBERSHIP, MERGE,
-        REGION_MENU, RESET, SPLIT, WORKLOAD,
+        ADD_STORE, CANCEL_OPERATOR, CHANGE_VOTERS, Command, Definition, MERGE, RESET, WORKLOAD,
     },
     features::{
         client::situations::reset_prompt_key, operations::commands::quorum_warning::quorum_warning,
@@ -15,14 +14,10 @@ use crate::{
 };
 
 /// The operations that have no button in the toolbar.
-pub static MORE_OPERATIONS: &[&Definition] = &[&WORKLOAD, &MERGE, &REGION_MENU];
+pub static MORE_OPERATIONS: &[&Definition] = &[&WORKLOAD, &MERGE, &CANCEL_OPERATOR];
 
 /// The commands below the list of stores in the membership menu.
 pub static MEMBERSHIP_MENU_COMMANDS: &[&Definition] = &[&CHANGE_VOTERS, &ADD_STORE];
-
-/// The commands above the list of regions in the region menu.
-pub static REGION_MENU_COMMANDS: &[&Definition] =
-    &[&MEMBERSHIP, &SPLIT, &COMPACT, &CANCEL_OPERATOR];
 
 /// Describes what confirming `command` destroys.
 #[must_use]

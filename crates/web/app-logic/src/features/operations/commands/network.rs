@@ -74,7 +74,6 @@ pub static ISOLATE: StoreCommand = StoreCommand {
     allowed_by: Some(Permission::Partition),
     icon: "partition",
     label: key!("action-isolate"),
-    shortcut: "X",
     ..Definition::new(|page, store| {
         match page.cluster().split_partition_groups(|other| *other == store) {
             Some(_) => Ok(Msg::Stage(StageMsg::Isolate(store))),

@@ -80,7 +80,6 @@ pub static TRANSFER_LEADER: StoreCommand = StoreCommand {
     allowed_by: Some(Permission::Transfer),
     icon: "transfer",
     label: key!("region-lead"),
-    shortcut: "T",
     ..Definition::new(|page, to| {
         let cluster = page.cluster();
         let region = cluster.shown_region()?;
@@ -106,7 +105,6 @@ pub static CAMPAIGN: StoreCommand = StoreCommand {
     allowed_by: Some(Permission::Campaign),
     icon: "bolt",
     label: key!("region-campaign"),
-    shortcut: "E",
     ..Definition::new(|page, store| {
         let cluster = page.cluster();
         let region = cluster.shown_region()?;

@@ -48,6 +48,7 @@ fn frame_with_two_regions() -> Frame {
             size: Some(2_048),
             learners: Vec::new(),
             is_frozen: false,
+            without_quorum: Vec::new(),
             replicas: Vec::new(),
             joint: None,
         })
@@ -121,7 +122,7 @@ fn region_navigation_stops_at_ends() {
 #[test]
 fn selecting_region_closes_menu() {
     let mut model = open_page(frame_with_two_regions());
-    model.overlay = Some(Overlay::RegionMenu);
+    model.overlay = Some(Overlay::MoreMenu);
     let shown = dispatch(&mut model, Msg::Region(RegionMsg::Show(RegionId::new(1))));
     assert_eq!(shown, [ToConductor::Show(RegionId::new(1))]);
     assert_eq!(model.overlay, None);

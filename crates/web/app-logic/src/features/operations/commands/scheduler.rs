@@ -42,7 +42,6 @@ pub static BALANCE: Definition = Definition {
     allowed_by: Some(Permission::Settings),
     icon: "balance",
     label: key!("action-balance-on"),
-    shortcut: "B",
     toggled: Some(Toggled {
         when: |page, ()| is_balancing(page),
         id: "balance",

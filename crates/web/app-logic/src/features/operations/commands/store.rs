@@ -6,15 +6,12 @@ use frames::{
     permission::Permission,
 };
 use i18n::key;
-use types::{id::StoreId, time::ClockRate, view::CrashMoment};
+use types::{id::StoreId, time::ClockRate};
 
 use crate::{
     Msg, Page,
     commands::{DRAIN_STORE, Definition, DisabledReason, Group, ISOLATE, Toggled, UNDRAIN_STORE},
-    features::{
-        inspector::{InspectorMsg, Section},
-        side_panel::Tab,
-    },
+    features::{inspector::InspectorMsg, side_panel::Tab},
 };
 
 /// A command that targets a store.
@@ -28,12 +25,6 @@ pub static COMMON_COMMANDS: &[&StoreCommand] = &[&PAUSE, &CRASH, &START, &ISOLAT
 pub(crate) static COMMANDS_WITH_ARGUMENT: &[&StoreCommand] =
     &[&crate::commands::MOVE_PEER, &INJECT_BUG];
 
-/// The commands that schedule a crash at a critical point.
-pub static SCHEDULED_CRASHES: Group = Group {
-    icon: "power",
-    label: key!("group-crash-later"),
-    commands: &[&CRASH_BEFORE_VOTE, &CRASH_AFTER_APPEND, &CRASH_IN_SNAPSHOT, &CANCEL_CRASH],
-};
 /// The commands for a store's disk.
 pub static DISK: Group = Group {
     icon: "disk",
@@ -68,42 +59,6 @@ pub static CRASH: StoreCommand = StoreCommand {
     })
 };
 
-/// Crashes a store after it votes but before the vote is persisted.
-pub static CRASH_BEFORE_VOTE: StoreCommand = StoreCommand {
-    id: "crash-before-vote",
-    allowed_by: Some(Permission::Crash),
-    icon: "power",
-    label: key!("action-crash-before-vote"),
-    ..Definition::new(|page, store| schedule_crash_msg(page, store, Some(CrashMoment::BeforeVote)))
-};
-
-/// Crashes a store after it persists new entries but before it learns that they are committed.
-pub static CRASH_AFTER_APPEND: StoreCommand = StoreCommand {
-    id: "crash-after-append",
-    allowed_by: Some(Permission::Crash),
-    icon: "power",
-    label: key!("action-crash-after-append"),
-    ..Definition::new(|page, store| schedule_crash_msg(page, store, Some(CrashMoment::AfterAppend)))
-};
-
-/// Crashes a store halfway through installing a snapshot.
-pub static CRASH_IN_SNAPSHOT: StoreCommand = StoreCommand {
-    id: "crash-in-snapshot",
-    allowed_by: Some(Permission::Crash),
-    icon: "power",
-    label: key!("action-crash-in-snapshot"),
-    ..Definition::new(|page, store| schedule_crash_msg(page, store, Some(CrashMoment::InSnapshot)))
-};
-
-/// Cancels a scheduled crash.
-pub static CANCEL_CRASH: StoreCommand = StoreCommand {
-    id: "cancel-crash",
-    allowed_by: Some(Permission::Crash),
-    icon: "x",
-    label: key!("action-cancel-crash"),
-    ..Definition::new(|page, store| schedule_crash_msg(page, store, None))
-};
-
 /// Starts a store from its disk.
 pub static START: StoreCommand = StoreCommand {
     id: "start",
@@ -123,7 +78,6 @@ pub static PAUSE: StoreCommand = StoreCommand {
     allowed_by: Some(Permission::Pause),
     icon: "pause",
     label: key!("action-pause"),
-    shortcut: "Z",
     toggled: Some(Toggled {
         when: is_paused,
         id: "pause",
@@ -148,15 +102,13 @@ pub static SHOW_DISK: StoreCommand = StoreCommand {
     ..Definition::new(|_, store| Ok(Msg::Inspector(InspectorMsg::Inspect(store, Tab::Disk))))
 };
 
-/// Shows the list of bugs that can be injected into a store.
+/// Opens the store's menu, which lists the bugs that can be injected.
 pub static INJECT_BUG: StoreCommand = StoreCommand {
     id: "inject-bug",
     allowed_by: Some(Permission::Bugs),
     icon: "shield",
     label: key!("action-inject-bug"),
-    ..Definition::new(|_, store| {
-        Ok(Msg::Inspector(InspectorMsg::ShowSection(store, Section::Commands)))
-    })
+    ..Definition::new(|_, store| Ok(Msg::Open(crate::Overlay::StoreMenu(store))))
 };
 
 /// Fills a store's disk, or frees space again.
@@ -269,19 +221,6 @@ pub static REMOVE_STORE: StoreCommand = StoreCommand {
         Ok(Msg::Act(Action::RemoveStore { store }))
     })
 };
-
-fn schedule_crash_msg(
-    page: &Page,
-    store: StoreId,
-    moment: Option<CrashMoment>,
-) -> Result<Msg, DisabledReason> {
-    let planned = page.cluster().store(store).and_then(|store| store.crashes_at);
-    match (planned == moment, moment) {
-        (true, Some(_)) => Err(DisabledReason::CrashPlanned),
-        (true, None) => Err(DisabledReason::NoCrashPlanned),
-        (false, _) => Ok(Msg::Act(Action::CrashAt { store, moment })),
-    }
-}
 
 fn is_paused(page: &Page, store: StoreId) -> bool {
     page.cluster().process_state(store) == Some(ProcessStatus::Paused)

@@ -21,7 +21,6 @@ pub static CHANGE_VOTERS: Definition = Definition {
     allowed_by: Some(Permission::Regions),
     icon: "vote",
     label: key!("region-voters-change"),
-    shortcut: "J",
     ..Definition::new(|page, ()| {
         let tool = match page.stage.partition.tool {
             Tool::Voters => Tool::Select,
@@ -118,6 +117,7 @@ mod tests {
             size: None,
             learners: Vec::new(),
             is_frozen: false,
+            without_quorum: Vec::new(),
             replicas: Vec::new(),
             joint,
         }];

@@ -21,6 +21,7 @@ pub(crate) static CLIENT_COMMANDS: &[&Definition] = &[&WRITE];
 /// first.
 pub static WRITE: Definition = Definition {
     id: "write",
+    shortcut: "W",
     allowed_by: Some(Permission::Client),
     icon: "append",
     label: key!("operation-write"),
@@ -28,7 +29,7 @@ pub static WRITE: Definition = Definition {
         if page.cluster().leaders().count() > 1 {
             return Ok(StageMsg::SelectTool(Tool::Pick(Pick::Write)).into());
         }
-        Ok(Msg::Act(Action::Submit { command: next_write(page)?, via: None }))
+        Ok(Msg::Act(Action::Submit { command: next_write(page, 0)?, via: None }))
     })
 };
 
@@ -42,12 +43,13 @@ pub static WRITE_TO: StoreCommand = StoreCommand {
         if !page.cluster().leaders().any(|leader| leader.id == store) {
             return Err(DisabledReason::NotLeader);
         }
-        Ok(Msg::Act(Action::Submit { command: next_write(page)?, via: Some(store) }))
+        Ok(Msg::Act(Action::Submit { command: next_write(page, 0)?, via: Some(store) }))
     })
 };
 
-fn next_write(page: &Page) -> Result<Command, DisabledReason> {
-    let number = next_number(page);
+/// The write that follows after `skipped` others.
+pub(crate) fn next_write(page: &Page, skipped: usize) -> Result<Command, DisabledReason> {
+    let number = next_number(page) + skipped;
     Ok(Command::put(key(page.cluster().shown_region()?, number), number.to_string()))
 }
 

@@ -20,7 +20,6 @@ use crate::{
         presenter::PresenterMsg,
         side_panel::Tab,
         timeline::{TimelineMsg, viewport::ViewportChange},
-        why::WhyMsg,
     },
     fixtures::frame,
     run::WaypointText,
@@ -164,7 +163,6 @@ fn read_only_shortcuts_work_while_viewing_past() {
     };
     assert_eq!(shortcut(","), Some(PlayerMsg::GoTo(Goal::Back).into()));
     assert_eq!(shortcut("."), Some(PlaybackMsg::Step.into()));
-    assert_eq!(shortcut("Y"), Some(WhyMsg::AskAboutSelected.into()));
 }
 
 #[test]
@@ -312,7 +310,6 @@ fn run_loaded_after_navigating_away_is_ignored() {
         PlayerMsg::GoLive.into(),
         Msg::Act(Action::Crash { store: S2 }),
         PlayerMsg::GoTo(time_goal(4_000)).into(),
-        WhyMsg::AskAboutSelected.into(),
         open(),
     ];
     for msg in navigations {

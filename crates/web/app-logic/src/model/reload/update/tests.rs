@@ -84,7 +84,7 @@ fn reload_restores_paused_moment_and_accepts_commands() {
     let mut old = open_page(before.clone());
     old.session.selected = Some(S3);
     old.side_panel.tab = Some(Tab::Data);
-    old.inspector.sections.insert(Section::Log);
+    old.inspector.sections.insert(Section::Raft);
 
     let mut model = load_page("", old.view_state());
     let messages = open_cluster(&mut model, true, first_frame_after_reload(5_000));
@@ -96,7 +96,7 @@ fn reload_restores_paused_moment_and_accepts_commands() {
     let to = Goal::Moment(ReplayMoment { event: before.event, now: Some(before.now) });
     assert_eq!(*go, ReplayJob::Go { to, region: before.region.id });
     assert_eq!((model.session.selected(), model.side_panel.tab), (Some(S3), Some(Tab::Data)));
-    assert!(model.inspector.is_open(Section::Log));
+    assert!(model.inspector.is_open(Section::Raft));
 
     let result = Ok(ReplayResult { frame: Some(Box::new(before)), ..ReplayResult::default() });
     receive(&mut model, FromConductor::Replay { id, result });

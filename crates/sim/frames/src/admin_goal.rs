@@ -1,7 +1,7 @@
 //! What an administrative request is meant to achieve, and whether the cluster shows it.
 
+use crate::{RegionFrame, action::Action};
 use bytes::Bytes;
-use frames::{RegionFrame, action::Action};
 use types::{
     id::{PeerId, RegionId, StoreId},
     scheduler::{OperatorRequest, OperatorStep},
@@ -83,7 +83,8 @@ impl AdminGoal {
     }
 
     /// The store that gets a replica.
-    pub(crate) const fn new_member(&self) -> Option<StoreId> {
+    #[must_use]
+    pub const fn new_member(&self) -> Option<StoreId> {
         match self {
             Self::Member(store) | Self::Voter(store) | Self::Moved { to: store, .. } => {
                 Some(*store)
@@ -94,7 +95,8 @@ impl AdminGoal {
 
     /// Whether the region has changed from `before` to `now` as intended. Merges, compactions and
     /// snapshots leave no lasting trace in a region, so only the stores' facts show them.
-    pub(crate) fn is_shown_by(&self, before: &Region, now: &RegionFrame) -> bool {
+    #[must_use]
+    pub fn is_shown_by(&self, before: &Region, now: &RegionFrame) -> bool {
         let region = &now.region;
         let has_peer = |store: &StoreId| region.peer_on(*store).is_some();
         let is_voter = |store: &StoreId| {

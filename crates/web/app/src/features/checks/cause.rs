@@ -32,7 +32,7 @@ pub fn Cause(props: &CauseProps) -> Html {
                 }
                 { &props.text }
             </span>
-            <button type="button" class="causes__time" title={t.t(key!("why-go"))}
+            <button type="button" class="causes__time" title={t.t(key!("cause-go"))}
                 data-testid="cause-time" onclick={dispatch.on(PlayerMsg::GoTo(props.goal))}>
                 { format_seconds(props.at.get()) }{ " s" }
             </button>
