@@ -182,12 +182,11 @@ fn tour_leads_to_snapshot_at_any_pace() {
 fn compaction_and_restart_explain_snapshot() {
     let mut run = Run::new(Settings::default());
     run.watch(Action::Crash { store: S2 });
-    assert_phases(&run.watch(put(None)), &["is sending x = 1", "replicating", "is committed"]);
-    let phases = ["S1 is compacting", "log entry 3", "S2 lacks some of them"];
+    assert_phases(&run.watch(put(None)), &["Writing x = 1", "is committed"]);
+    let phases = ["S1 is compacting", "S2 lacks some of them"];
     assert_phases(&run.watch(compact()), &phases);
     let phases = [
-        "S2 is restarting",
-        "S1 is sending a snapshot to S2. S2 was behind",
+        "S2 is catching up from a snapshot. S2 was behind",
         "S2 installed a snapshot at index 3. S2 was behind, and the leader had compacted",
     ];
     assert_phases(&run.watch(Action::Start { store: S2 }), &phases);
@@ -198,7 +197,7 @@ fn compaction_and_restart_explain_snapshot() {
 fn requested_snapshot_explains_no_op() {
     let mut run = Run::new(Settings::default());
     let captions = run.watch(admin(AdminCommand::SendSnapshot { to: PeerId::new(2) }));
-    assert_phases(&captions, &["so a no-op comes first", "on its way", "S2 installed a snapshot"]);
+    assert_phases(&captions, &["so a no-op comes first", "S2 installed a snapshot"]);
 }
 
 #[test]
@@ -216,11 +215,11 @@ fn compaction_of_other_region_names_it() {
 fn membership_change_explains_compaction() {
     let mut run = Run::new(Settings { replicas: 3, ..Settings::default() });
     let request = OperatorRequest::RemovePeer { region: R1, store: S2 };
-    let phases = ["S2 is leaving R1", "log entry", "S2 left, and deleted", "Entry 1 was compacted"];
+    let phases = ["S2 is leaving R1", "S2 left, and deleted", "Entry 1 was compacted"];
     assert_phases(&run.watch(Action::Operator { request }), &phases);
 
     let request = OperatorRequest::AddPeer { region: R1, store: S4 };
-    let phases = ["S4 is joining R1", "A new replica has no data", "S4 is now a voter"];
+    let phases = ["S4 is joining R1", "gets a snapshot", "S4 is now a voter"];
     assert_phases(&run.watch(Action::Operator { request }), &phases);
 }
 
@@ -234,7 +233,7 @@ fn split_ends_scheduler_command_and_explains_new_log() {
 
     let has_command = |frame: &Frame| SchedulerScene::new(frame, false, false).is_some();
     assert!(run.sim.run_until_condition(1_000, |sim| has_command(&sim.conductor_mut().frame())));
-    let phases = ["R1 is splitting", "log entry", "R1 split at m"];
+    let phases = ["R1 is splitting", "R1 split at m"];
     assert_phases(&run.watch_ms(500), &phases);
     assert!(!has_command(&run.frame()));
 
@@ -251,7 +250,7 @@ fn crash_reports_elections_in_other_regions() {
     run.watch(split());
     let store = run.frame().regions[1].leader.expect("the new region has a leader");
     run.act(Action::Crash { store });
-    assert_phases(&run.watch_ms(3_000), &["1 other region has lost its leader", "R2 elected"]);
+    assert_phases(&run.watch_ms(3_000), &["needs a new leader", "R2 elected"]);
 }
 
 #[test]
@@ -283,11 +282,8 @@ fn repair_is_narrated_as_a_whole() {
         Settings { replicas: 3, repair: true, store_down_ms: 2_000, ..Settings::default() };
     let mut run = Run::new(settings);
     run.act(Action::Crash { store: S2 });
-    let phases = [
-        "S2 crashed",
-        "The scheduler is replacing lost replicas",
-        "The scheduler has replaced the lost replicas",
-    ];
+    let phases =
+        ["S2 crashed", "has been down for 2 s", "The scheduler has replaced the lost replicas"];
     assert_phases(&run.watch_ms(5_000), &phases);
 }
 
@@ -299,4 +295,86 @@ fn setting_is_named_by_its_label() {
     run.act(set("latency_ms_max", 40));
     let title = Caption::of_frame(&run.frame(), true).title;
     assert!(!format!("{title:?}").contains("latency_ms_max"), "{title:?}");
+}
+
+#[test]
+fn last_caption_agrees_with_the_data_wherever_a_write_loses_its_leader() {
+    for fault in [Action::Crash { store: S1 }, isolate_s1()] {
+        let mut writing = Run::new(Settings::default());
+        writing.act(put(Some(S1)));
+        let end = writing.sim.conductor().now().plus(1_000_000);
+        while writing.frame().latest_action_end().is_none() {
+            let mut run = Run { sim: writing.sim.clone() };
+            run.act(fault.clone());
+            run.sim.run_ms(30_000);
+
+            let frame = run.frame();
+            let table = frame.data.as_ref().expect("the data is known");
+            let copies = table.rows.iter().filter(|row| row.values.iter().any(Option::is_some));
+            let expected = match copies.count() {
+                0 => "x = 1 was not written.",
+                4.. => "is committed.",
+                copies => panic!("{copies} replicas have the key"),
+            };
+            let caption = phone_caption(&frame);
+            assert!(caption.contains(expected), "{fault:?} at {}: {caption}", writing.frame().now);
+            assert!(writing.sim.advance(end), "the write does not end");
+        }
+    }
+}
+
+#[test]
+fn handling_a_message_does_not_hide_the_commit() {
+    let mut run = Run::new(Settings::default());
+    run.act(put(None));
+    while run.frame().messages.is_empty() {
+        run.sim.run_ms(1);
+    }
+    let id = run.frame().messages[0].id;
+    let delay = Action::Message {
+        id,
+        duplicate: false,
+        action: frames::action::MessageAction::Delay { ms: 1 },
+    };
+    assert_phases(&run.watch(delay), &["Writing x = 1", "x = 1 is committed"]);
+}
+
+#[test]
+fn region_bar_and_caption_agree_on_the_quorum() {
+    let mut run = Run::new(Settings::default());
+    let stores = || (1..=5).map(StoreId::new);
+    let ways =
+        stores().flat_map(|from| stores().filter(move |to| *to != from).map(move |to| (from, to)));
+    assert_phases(&run.watch(Action::Block { ways: ways.collect() }), &["No quorum"]);
+    let frame = run.frame();
+    assert_eq!(
+        app_logic::features::regions::RegionStatus::of(&frame, &frame.regions[0]),
+        app_logic::features::regions::RegionStatus::NoQuorum
+    );
+}
+
+#[test]
+fn store_that_has_missed_a_split_shows_its_keys() {
+    let mut run = Run::new(Settings::default());
+    for action in [put(None), isolate_s1(), split()] {
+        run.watch(action);
+    }
+    run.sim.conductor_mut().select_region(RegionId::new(2));
+    let data = app_logic::features::data::DataView::new(&run.frame()).expect("the data is known");
+    assert!(data.rows[0].is_unsplit && !data.rows[1].is_unsplit);
+    assert_eq!(data.rows[0].contents, data.rows[1].contents);
+}
+
+#[test]
+fn split_of_a_bounded_region_names_its_end() {
+    let mut run = Run::new(Settings::default());
+    run.watch(split());
+    let request = OperatorRequest::Split { region: R1, key: Some("c".into()) };
+    assert_phases(&run.watch(Action::Operator { request }), &["from c up to m"]);
+}
+
+#[test]
+fn repair_says_what_it_lacks() {
+    let mut run = Run::new(Settings { repair: true, replicas: 5, ..Settings::default() });
+    assert_phases(&run.watch(Action::Crash { store: S2 }), &["no other running store"]);
 }

@@ -73,7 +73,7 @@ fn check_no_error(browser: &Browser) -> Result<()> {
             PageNotice::Crashed(..)
                 | PageNotice::NoMoment(ReplayError::NotFound { .. })
                 | PageNotice::AdminFailed(AdminOperation {
-                    state: AdminState::Failed(AdminError::NoOperator),
+                    state: AdminState::Failed(AdminError::NoChange),
                     ..
                 })
         )

@@ -7,7 +7,7 @@ use frames::{
     action::{Action, ActionOutcome, AdminOperation},
 };
 use types::{
-    admin::{AdminError, AdminState},
+    admin::AdminError,
     id::{PeerId, RegionId, StoreId},
     raft::Role,
     store::{Command, Region},
@@ -64,7 +64,7 @@ impl Goal {
 /// Checks that every pending admin request eventually finishes.
 pub(super) fn check_no_pending_requests(session: &mut Session) -> Result<()> {
     let has_ended = run_until(session, RECOVERY_TIMEOUT_MS, |session| {
-        session.frame().admin.iter().all(|request| request.state != AdminState::Pending)
+        session.frame().admin.iter().all(|request| !request.state.is_pending())
     })?;
     ensure!(has_ended, "a request never completed: {:?}", session.frame().admin);
     Ok(())

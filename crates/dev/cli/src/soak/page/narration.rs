@@ -22,6 +22,8 @@ const R1: RegionId = RegionId::new(1);
 
 /// The real time between two frames, in milliseconds.
 const FRAME_MS: u64 = 50;
+/// The real time that a text must stay, unless the user's next click replaces it.
+const MIN_TEXT_MS: u64 = 1_500;
 
 struct Viewer {
     sim: Simulation<Server>,
@@ -69,6 +71,7 @@ impl Viewer {
         let mut shown: Vec<(String, u64)> = Vec::new();
         for _ in 0..seconds * 1_000 / FRAME_MS {
             let Caption { title, details, .. } = Caption::of_frame(&self.frame(), true);
+            assert!(details.len() <= 2, "{name}: {details:?}");
             let sentences = [title].into_iter().chain(details);
             let text = sentences.map(|text| ENGLISH.translate(&text)).collect::<Vec<_>>().join(" ");
             match shown.last_mut() {
@@ -77,6 +80,12 @@ impl Viewer {
             }
             self.wait_for_next_frame();
         }
+        for (nth, (text, ms)) in shown.iter().enumerate() {
+            let later = &shown[nth + 1..];
+            assert!(later.is_empty() || *ms >= MIN_TEXT_MS, "{name} flickers: {shown:#?}");
+            assert!(later.iter().all(|(other, _)| other != text), "{name} goes back: {shown:#?}");
+        }
+
         self.transcript += &format!("> {name}\n");
         for (text, ms) in shown {
             self.transcript += &format!("{:>2}.{:02} s  {text}\n", ms / 1_000, ms % 1_000 / 10);
@@ -127,6 +136,8 @@ fn tour_matches_transcript() {
     viewer.watch("Compact", compact, 6);
     viewer.watch("Restart", Action::Start { store: followers[0] }, 10);
     viewer.watch("Remove a follower", remove(followers[1]), 12);
+    let request = OperatorRequest::AddPeer { region: R1, store: followers[1] };
+    viewer.watch("Add it again", Action::Operator { request }, 20);
     viewer.watch("Split", split(R1, "m"), 12);
     assert_golden("captions/tour", &viewer.transcript);
 

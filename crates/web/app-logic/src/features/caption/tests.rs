@@ -1,9 +1,9 @@
 //! Tests of what the caption says about a frame. The `page` soak has tests with real runs.
 
 use frames::{
-    ActionReport, BeforeAction, EntrySummary, Frame, Incident, IncidentKind, LoggedOperation,
-    Members, OperationFrame, OperationState, Outage, OverwrittenEntry, ProcessStatus, RegionEvent,
-    RegionEventKind, SchedulerCommand, SchedulerCommandKind,
+    ActionReport, BeforeAction, Frame, Incident, IncidentKind, LoggedOperation, OperationFrame,
+    OperationState, Outage, OverwrittenEntry, ProcessStatus, RegionEvent, RegionEventKind,
+    SchedulerCommand, SchedulerCommandKind,
     action::{Action, AdminOperation},
 };
 use types::{
@@ -25,6 +25,12 @@ use crate::{
 
 fn stores(ids: &[u64]) -> Vec<StoreId> {
     ids.iter().copied().map(StoreId::new).collect()
+}
+
+/// Marks the stores that the conductor would find without a quorum.
+fn deny_quorum(frame: &mut Frame, ids: &[u64]) {
+    frame.regions = frame_with_data(&[], &[]).regions;
+    frame.regions[0].without_quorum = stores(ids);
 }
 
 fn narrate(frame: &Frame) -> String {
@@ -65,7 +71,12 @@ fn frame_with_write(saved: usize) -> Frame {
         before: BeforeAction::default(),
         other_elections: Vec::new(),
     });
-    frame.logged.push(LoggedOperation { operation: id, region: frame.region.id, at });
+    frame.logged.push(LoggedOperation {
+        operation: id,
+        region: frame.region.id,
+        at,
+        outcome: frames::EntryOutcome::Undecided,
+    });
     for store in &mut frame.stores[..saved] {
         store.last = at;
         store.durable = at.index;
@@ -82,7 +93,7 @@ fn first_election_is_narrated() {
     frame.stores[2].role = Role::Candidate;
     frame.stores[2].votes = vec![(StoreId::new(3), true), (StoreId::new(1), false)];
     let expected = "S3 is asking for votes. To lead term 6, it needs the votes of 3 of the 5 \
-                    stores. So far, it has 1.";
+                    stores.";
     assert_eq!(narrate(&frame), expected);
 
     frame.stores[2].role = Role::Leader;
@@ -90,15 +101,13 @@ fn first_election_is_narrated() {
 }
 
 #[test]
-fn write_counts_disks_until_it_commits() {
-    let expected = "S1 is replicating x = 1. It commits when 3 of the 5 stores have saved it. \
-                    So far, 2 have.";
-    assert_eq!(narrate(&frame_with_write(2)), expected);
-    assert!(narrate(&frame_with_write(3)).ends_with("S1 is waiting for their replies."));
-
-    let mut frame = frame_with_write(3);
-    frame.stores[0].commit = LogIndex::new(7);
-    assert_starts_with(&frame, "S1 has committed x = 1.");
+fn write_keeps_its_text_while_stores_save_it() {
+    for saved in 0..=5 {
+        assert_eq!(
+            narrate(&frame_with_write(saved)),
+            "Writing x = 1. It commits when 3 of the 5 stores have saved it."
+        );
+    }
 }
 
 #[test]
@@ -127,23 +136,15 @@ fn queued_write_does_not_replace_write_in_progress() {
         sendings: 0,
         ..frame.operations[0].clone()
     });
-    assert_starts_with(&frame, "S1 is replicating x = 1.");
+    assert_starts_with(&frame, "Writing x = 1.");
 }
 
 #[test]
 fn write_to_minority_cannot_commit() {
     let mut frame = frame_with_write(2);
     frame.cut = vec![stores(&[1, 2]), stores(&[3, 4, 5])];
+    deny_quorum(&mut frame, &[1, 2]);
     assert_starts_with(&frame, "S1 cannot commit x = 1.");
-}
-
-#[test]
-fn unknown_result_names_the_isolated_store_after_it_steps_down() {
-    let mut frame = frame_with_write(1);
-    frame.cut = vec![stores(&[1]), stores(&[2, 3, 4, 5])];
-    frame.stores[0].role = Role::Follower;
-    frame.operations[0].state = OperationState::Unknown { since: frame.now };
-    assert_starts_with(&frame, "The result of x = 1 is unknown. S1 could not reach a majority");
 }
 
 #[test]
@@ -166,6 +167,7 @@ fn only_the_users_own_discarded_write_is_reported() {
 fn leader_that_gets_no_replies_is_still_called_the_leader() {
     let mut frame = frame(1_000);
     frame.blocked = (2..=5).map(|from| (StoreId::new(from), StoreId::new(1))).collect();
+    deny_quorum(&mut frame, &[1]);
     assert_starts_with(&frame, "The leader cannot reach a majority.");
 }
 
@@ -173,6 +175,7 @@ fn leader_that_gets_no_replies_is_still_called_the_leader() {
 fn isolated_leader_is_not_the_leader_of_the_majority() {
     let mut frame = frame(1_000);
     frame.cut = vec![stores(&[1, 2]), stores(&[3, 4, 5])];
+    deny_quorum(&mut frame, &[1, 2]);
     assert_starts_with(&frame, "The majority has no leader.");
 
     frame.stores[2].role = Role::Leader;
@@ -183,20 +186,12 @@ fn isolated_leader_is_not_the_leader_of_the_majority() {
 }
 
 #[test]
-fn leader_counts_quorum_by_its_own_configuration() {
-    let mut frame = frame(1_000);
-    frame.cut = vec![stores(&[1, 2]), stores(&[3, 4, 5])];
-    frame.stores[0].members = Some(Members { voters: stores(&[1, 2, 3]), ..Members::default() });
-    let text = narrate(&frame);
-    assert!(text.starts_with("S1 is the leader.") && text.contains("2 of the 3 voters"), "{text}");
-}
-
-#[test]
 fn lost_quorum_offers_restart_unless_disks_are_gone() {
     let mut frame = frame(1_000);
     for store in &mut frame.stores[2..] {
         store.status = ProcessStatus::Crashed;
     }
+    deny_quorum(&mut frame, &[1, 2, 3, 4, 5]);
     frame.outages.push(Outage {
         region: frame.region.id,
         is_permanent: false,
@@ -222,6 +217,7 @@ fn lost_quorum_offers_restart_unless_disks_are_gone() {
 fn partition_without_majority_offers_heal() {
     let mut frame = frame(1_000);
     frame.cut = vec![stores(&[1, 2]), stores(&[3, 4]), stores(&[5])];
+    deny_quorum(&mut frame, &[1, 2, 3, 4, 5]);
     assert_eq!(Caption::of_frame(&frame, true).offer, Some(Offer::Heal));
 }
 
@@ -231,13 +227,7 @@ fn frame_with_request(command: AdminCommand, state: AdminState) -> Frame {
     let id = AdminId::new(1);
     let request = AdminRequest { region: frame.region.id, command };
     let action = Action::Admin { store: StoreId::new(2), request };
-    frame.admin.push(AdminOperation {
-        id,
-        action: action.clone(),
-        state,
-        is_waiting: false,
-        updated_at: frame.now,
-    });
+    frame.admin.push(AdminOperation { id, action: action.clone(), state, updated_at: frame.now });
     frame.latest_action = Some(ActionReport {
         action,
         at: frame.now,
@@ -251,25 +241,10 @@ fn frame_with_request(command: AdminCommand, state: AdminState) -> Frame {
 }
 
 #[test]
-fn request_that_a_quorum_has_saved_waits_for_replies() {
-    let target = RegionId::new(2);
-    let narrate_saved = |saved| {
-        let merge = AdminCommand::Step(OperatorStep::Merge { target });
-        let mut frame = frame_with_request(merge, AdminState::Pending);
-        frame.stores = frame_with_write(saved).stores;
-        frame.stores[0].summaries = vec![(LogIndex::new(7), EntrySummary::PrepareMerge { target })];
-        narrate(&frame)
-    };
-    assert!(narrate_saved(2).ends_with("So far, 2 have."));
-    assert!(narrate_saved(4).ends_with("Enough have, and S1 is waiting for their replies."));
-}
-
-#[test]
 fn waiting_request_says_so_during_a_joint_change() {
-    let mut frame = frame_with_request(AdminCommand::CompactLog { keep: 0 }, AdminState::Pending);
-    frame.admin[0].is_waiting = true;
+    let mut frame = frame_with_request(AdminCommand::CompactLog { keep: 0 }, AdminState::Waiting);
     frame.regions[0].joint = Some(JointVoters { old: stores(&[1, 2]), new: stores(&[1, 3]) });
-    assert_starts_with(&frame, "S2 is compacting its log. It waits until the earlier request");
+    assert_starts_with(&frame, "S2 is compacting its log. It starts when");
 }
 
 #[test]
@@ -291,7 +266,7 @@ fn balancing_after_a_repair_is_not_called_a_repair() {
         due: frame.now,
         last_sent: frame.now,
     });
-    assert_starts_with(&frame, "The scheduler is balancing");
+    assert_starts_with(&frame, "Balancing is on");
 }
 
 #[test]

@@ -7,13 +7,26 @@ use crate::{commands::tests::open_page, fixtures::frame};
 fn with_crashed(index: usize) -> Frame {
     let mut frame = frame(2_000);
     frame.stores[index].status = ProcessStatus::Crashed;
+    let peers =
+        frame.stores.iter().filter_map(|store| frames::PeerBefore::new(store, frame.region.epoch));
+    frame.latest_action = Some(frames::ActionReport {
+        action: Action::Crash { store: frame.stores[index].id },
+        at: frame.now,
+        region: frame.region.id,
+        request: None,
+        operation: None,
+        before: frames::BeforeAction { peers: peers.collect(), ..Default::default() },
+        other_elections: Vec::new(),
+    });
     frame
 }
 
 #[test]
 fn crash_of_a_follower_completes_its_step() {
     let mut guide = Guide::default();
-    guide.record(&frame(1_000), &with_crashed(1));
+    guide.record(&with_crashed(0));
+    assert_eq!(guide.done, [], "S1 is the leader");
+    guide.record(&with_crashed(1));
     assert_eq!(guide.done, [Step::Crash]);
 }
 
@@ -25,7 +38,7 @@ fn removal_does_not_complete_the_compaction_step() {
     let (region, store, at) = (frame.region.id, StoreId::new(1), frame.now);
     frame.region_events = kinds.map(|kind| RegionEvent { region, store, at, kind }).to_vec();
     let mut guide = Guide::default();
-    guide.record(&frame, &frame);
+    guide.record(&frame);
     assert_eq!(guide.done, [Step::Membership]);
 }
 
@@ -46,10 +59,14 @@ fn hint_asks_for_no_click_while_a_snapshot_is_due() {
 #[test]
 fn starting_over_clears_the_ticks() {
     let mut model = open_page(frame(1_000));
+    model.session.startup.is_ready = true;
+    model.stage.mode = Some(crate::features::map::StageMode::Map);
     crate::testing::receive_frame(&mut model, with_crashed(1));
     assert_eq!(model.guide.done, [Step::Crash]);
     crate::testing::dispatch(&mut model, Msg::Confirm(crate::commands::RESET.command()));
-    assert_eq!(model.guide.done, []);
+    crate::testing::receive_frame(&mut model, with_crashed(1));
+    assert_eq!(model.guide.done, [], "the frame is from the old cluster");
+    assert_eq!(model.stage.mode, None);
 }
 
 #[test]

@@ -27,7 +27,7 @@ pub fn CurrentStep(&CurrentStepProps { shows_crash }: &CurrentStepProps) -> Html
     if !is_open {
         return Html::default();
     }
-    let waiting = html! { <p class="muted" aria-busy="true">{ t.t(key!("why-wait")) }</p> };
+    let waiting = html! { <p class="muted" aria-busy="true">{ t.t(key!("steps-wait")) }</p> };
     let Some(view) = &*view else {
         return waiting;
     };

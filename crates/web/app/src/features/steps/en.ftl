@@ -6,6 +6,7 @@ steps-side = Store whose steps are listed
 steps-all = All
 steps-close = Close the steps
 steps-run = Run further
+steps-wait = Replaying the run…
 steps-incomplete = The run ends before the stores are done with this operation.
 steps-injected-bug = This cluster has an injected bug. The values are real, but the notes describe a correct store.
 steps-omitted = { $count } later steps are not listed.

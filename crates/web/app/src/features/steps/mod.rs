@@ -30,7 +30,7 @@ pub fn StepsTab() -> Html {
         use_selector(move |page| StepsView::new(page, &t))
     };
     let Some(view) = &*view else {
-        return html! { <p class="muted">{ t.t(key!("why-wait")) }</p> };
+        return html! { <p class="muted">{ t.t(key!("steps-wait")) }</p> };
     };
     let items = view.items.iter().enumerate().map(|(index, item)| {
         html! {

@@ -6,6 +6,7 @@ steps-side = 显示哪个节点的步骤
 steps-all = 全部
 steps-close = 关闭分步查看
 steps-run = 继续运行
+steps-wait = 正在回放运行…
 steps-incomplete = 运行到此为止，节点还没有处理完这个操作。
 steps-injected-bug = 这个集群注入了 bug。数值是真实的，但说明描述的是正确的节点。
 steps-omitted = 之后还有 { $count } 步未列出。
