@@ -114,7 +114,7 @@ const fn operator_action(request: OperatorRequest) -> Action {
 async fn wait_for_admin_success(page: &mut Page) {
     let state = page.run_until(|frame| {
         let state = frame.admin.last()?.state;
-        (state != AdminState::Pending).then_some(state)
+        (!state.is_pending()).then_some(state)
     });
     assert_eq!(state.await, AdminState::Done);
     page.run_ms(CATCH_UP_MS).await;

@@ -264,7 +264,7 @@ impl LiveCluster {
         self.act(action).await;
         let outcome = |frame: &Frame| {
             let state = frame.admin.last()?.state;
-            (state != AdminState::Pending).then_some(state)
+            (!state.is_pending()).then_some(state)
         };
         assert_eq!(self.wait_for_frame("outcome", outcome).await, AdminState::Done);
     }

@@ -76,7 +76,8 @@ fn store_loads(ctx: &PlanContext<'_>, operators: &Operators) -> Vec<StoreLoad> {
     loads
 }
 
-/// Skips regions with the wrong number of replicas, which `repair` handles.
+/// Skips regions with the wrong number of replicas or with a silent peer, which `repair` handles.
+/// Moving a healthy replica away would leave such a region one fault from losing its quorum.
 fn movable_region<'a>(
     ctx: &PlanContext<'a>,
     operators: &Operators,
@@ -85,7 +86,7 @@ fn movable_region<'a>(
     let info = ctx.cluster.map().get(id)?;
     let is_free = ctx.cluster.has_heartbeat_from(id) && operators.get(id).is_none();
     let is_complete = info.region.peers.len() as u64 == ctx.options.max_replicas;
-    (is_free && is_complete && info.leader.is_some() && info.has_quorum()).then_some(info)
+    (is_free && is_complete && info.leader.is_some() && info.down.is_empty()).then_some(info)
 }
 
 /// Plans a move to the emptiest available store without a replica, if that improves the balance.

@@ -24,7 +24,7 @@ pub fn plan_steps(
     request: &OperatorRequest,
     new: Option<PeerId>,
 ) -> Result<Vec<OperatorStep>, AdminError> {
-    info.leader.ok_or(AdminError::NoLeader)?;
+    info.leader.ok_or(AdminError::Busy)?;
     // Reject unreachable target stores up front. Such an operator would be canceled immediately,
     // but only after its first step had been sent.
     let check_reachable = |store: StoreId| match ctx.unreachable_at(store) {
@@ -37,7 +37,7 @@ pub fn plan_steps(
             return Err(AdminError::HasPeer(store));
         }
         check_reachable(store)?;
-        let id = new.ok_or(AdminError::SchedulerNotReady)?;
+        let id = new.ok_or(AdminError::Busy)?;
         Ok(PeerMeta { id, store })
     };
     match *request {
@@ -46,7 +46,9 @@ pub fn plan_steps(
         }
         OperatorRequest::RemovePeer { store, .. } => {
             let peer = peer_on(store)?;
-            let steps = steps::plan_remove_peer(ctx, info, store, None);
+            // A new leader reports every follower as pending until it has heard from it.
+            let successor = ctx.best_successor(info, &[]);
+            let steps = steps::plan_remove_peer(ctx, info, store, successor);
             let steps = steps.ok_or(AdminError::NoSuccessor)?;
             if info.needs_for_quorum(peer) {
                 return Err(AdminError::UnsafeChange);
@@ -78,6 +80,7 @@ pub fn plan_steps(
             _ => Ok(vec![OperatorStep::Split { key: key.clone() }]),
         },
         OperatorRequest::Cancel { .. }
+        | OperatorRequest::Stop { .. }
         | OperatorRequest::Merge { .. }
         | OperatorRequest::TakeOffline { .. }
         | OperatorRequest::BringOnline { .. } => Err(AdminError::Unsupported),

@@ -33,22 +33,22 @@ impl Scheduler {
         source: &RegionInfo,
         target: RegionId,
     ) -> Result<Vec<OperatorStep>, AdminError> {
-        let right = self.cluster.map().get(target).cloned().ok_or(AdminError::SchedulerNotReady)?;
+        let right = self.cluster.map().get(target).cloned().ok_or(AdminError::Busy)?;
         if !source.region.is_left_neighbor_of(&right.region) {
             return Err(AdminError::NotAdjacent);
         }
-        source.leader.ok_or(AdminError::NoLeader)?;
+        source.leader.ok_or(AdminError::Busy)?;
         if !source.learners.is_empty() || !right.learners.is_empty() {
-            return Err(AdminError::ChangeInProgress);
+            return Err(AdminError::Busy);
         }
         let ctx = self.plan_context();
         let mut stores = right.region.peers.iter().map(|peer| peer.store);
         let is_unreachable = |store: &_| ctx.unreachable_at(*store).is_none_or(|at| at <= ctx.now);
         if let Some(store) = stores.find(is_unreachable) {
-            return Err(AdminError::ReplicaBehind(store));
+            return Err(AdminError::PeerDown(store));
         }
         if let Some(store) = down_store_of_target(source, &right) {
-            return Err(AdminError::ReplicaBehind(store));
+            return Err(AdminError::PeerDown(store));
         }
         // Unusable replicas go first, because the quorum may need the others until then.
         let only_in = |one: &RegionInfo, other: &RegionInfo| {
@@ -59,7 +59,7 @@ impl Scheduler {
         let mut plan = Vec::new();
         let mut added = None;
         if let Some(store) = only_in(&right, source) {
-            let id = self.allocate_peer_id().ok_or(AdminError::SchedulerNotReady)?;
+            let id = self.allocate_peer_id().ok_or(AdminError::Busy)?;
             added = Some(PeerMeta { id, store });
             plan = steps::plan_add_peer(&self.options, PeerMeta { id, store });
         }

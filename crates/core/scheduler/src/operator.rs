@@ -127,7 +127,7 @@ impl Operator {
             }
             (OperatorEnd::Unreachable, _, Some(target)) => AdminError::PeerDown(target.store),
             (OperatorEnd::TimedOut | OperatorEnd::Unreachable, ..) => AdminError::TimedOut,
-            (OperatorEnd::Canceled, ..) => AdminError::Canceled,
+            (OperatorEnd::Canceled, ..) => AdminError::Replaced,
             (OperatorEnd::Superseded | OperatorEnd::RegionGone, ..) => AdminError::RegionChanged,
         })
     }

@@ -397,7 +397,7 @@ impl Scheduler {
         let Some(first) = self.ids.allocate(self.table, change.added.len() as u64) else {
             output.admin_replies.push(AdminReply {
                 request: change.request,
-                state: AdminState::Failed(AdminError::SchedulerNotReady),
+                state: AdminState::Failed(AdminError::Busy),
             });
             return Err(Refused::NoIds);
         };
@@ -426,6 +426,10 @@ impl Scheduler {
             }
             OperatorRequest::BringOnline { store } => self.set_store_state(store, StoreState::Up),
             OperatorRequest::Cancel { region } => self.handle_cancel_request(region, output),
+            OperatorRequest::Stop { region } => {
+                self.operators.end_operator(region, OperatorEnd::Canceled);
+                Ok(AdminState::Done)
+            }
             _ => self.start_manual_operator(event, request, output),
         };
         output
@@ -439,7 +443,7 @@ impl Scheduler {
         region: RegionId,
         output: &mut Output,
     ) -> Result<AdminState, AdminError> {
-        self.operators.get(region).ok_or(AdminError::NoOperator)?;
+        self.operators.get(region).ok_or(AdminError::NoChange)?;
         self.mark_orphan_peer(region, None);
         self.operators.end_operator(region, OperatorEnd::Canceled);
         if let Some(info) = self.cluster.map().get(region).cloned() {
@@ -455,7 +459,7 @@ impl Scheduler {
         output: &mut Output,
     ) -> Result<AdminState, AdminError> {
         let region = request.region().ok_or(AdminError::Unsupported)?;
-        let info = self.cluster.map().get(region).cloned().ok_or(AdminError::SchedulerNotReady)?;
+        let info = self.cluster.map().get(region).cloned().ok_or(AdminError::Busy)?;
         let new = manual::needs_peer_id(request).then(|| self.allocate_peer_id());
         let mut steps = match *request {
             OperatorRequest::Merge { target, .. } => self.plan_merge(&info, target)?,
@@ -481,8 +485,7 @@ impl Scheduler {
         store: StoreId,
         state: StoreState,
     ) -> Result<AdminState, AdminError> {
-        let known =
-            self.cluster.stores_mut().get_mut(store).ok_or(AdminError::SchedulerNotReady)?;
+        let known = self.cluster.stores_mut().get_mut(store).ok_or(AdminError::Busy)?;
         known.state = state;
         self.changed_stores.insert(store);
         Ok(AdminState::Done)
@@ -526,6 +529,10 @@ impl Scheduler {
         output.from_scheduler.extend(self.region_ids.iter_mut().flat_map(RegionIds::release));
         output.wake_at = self.wake_at();
         output.admin_replies.extend(self.operators.take_replies());
+        let for_requests = self.operators.running().filter(|operator| {
+            matches!(operator.reason(), OperatorReason::Manual | OperatorReason::RemoveExtra)
+        });
+        output.busy_regions.extend(for_requests.map(Operator::region));
     }
 
     /// Builds the next disk write, unless one is in progress. It contains all changes since the

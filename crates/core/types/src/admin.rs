@@ -15,20 +15,21 @@ number! {
     AdminId, "admin "
 }
 
-/// How long a request may run before it ends with [`AdminError::TimedOut`] or
-/// [`AdminError::Expired`], in milliseconds of virtual time.
+/// How long a request may wait or run before it reports [`AdminError::TimedOut`], in milliseconds
+/// of virtual time.
 pub const ADMIN_TIMEOUT_MS: u64 = 20_000;
 
 /// The progress of an administrative request.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum AdminState {
+    /// The request starts when the earlier ones for its region have ended.
+    Waiting,
     Pending,
     /// The request has taken effect.
     Done,
     /// The request has not taken effect, and never will.
     Failed(AdminError),
-    /// The request cannot finish now, but may still take effect. It becomes `Done` or `Failed` once
-    /// that is known.
+    /// The request cannot finish now, but may still take effect.
     Interrupted(AdminError),
 }
 
@@ -36,7 +37,7 @@ impl AdminState {
     /// Whether the request has no result yet, and nothing but time stands in its way.
     #[must_use]
     pub const fn is_pending(self) -> bool {
-        matches!(self, Self::Pending)
+        matches!(self, Self::Waiting | Self::Pending)
     }
     /// Whether the state can no longer change.
     #[must_use]
@@ -49,7 +50,7 @@ impl AdminState {
     pub const fn error(self) -> Option<AdminError> {
         match self {
             Self::Failed(error) | Self::Interrupted(error) => Some(error),
-            Self::Pending | Self::Done => None,
+            Self::Waiting | Self::Pending | Self::Done => None,
         }
     }
 }
@@ -63,6 +64,15 @@ pub struct AdminReply {
     pub state: AdminState,
 }
 
+/// A peer's report of whether it is an idle leader: one that holds no step, and whose log has no
+/// unapplied command other than those of clients. No earlier request can then change the region.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct LeaderActivity {
+    pub region: crate::id::RegionId,
+    /// The peer's term, or `None` if it is busy or does not lead.
+    pub idle_term: Option<crate::raft::Term>,
+}
+
 /// Why an administrative request did not complete.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
 pub enum AdminError {
@@ -70,27 +80,23 @@ pub enum AdminError {
     StoreDown(StoreId),
     #[error("the scheduler is down or unreachable; restart or reconnect it")]
     SchedulerUnavailable,
-    /// The scheduler has not yet received a heartbeat from the region or store, or has not yet
-    /// reserved any IDs on disk.
-    #[error("the scheduler is not ready; try again")]
-    SchedulerNotReady,
+    #[error("{0} is paused; resume it")]
+    Paused(StoreId),
     #[error("{0} has no peer of the region; choose another store")]
     NoPeer(StoreId),
     #[error("{0} already has a peer of the region; choose another store")]
     HasPeer(StoreId),
     #[error("{0} is not the leader; send the request to the leader")]
     NotLeader(StoreId),
-    #[error("the region has no leader; try again after the election")]
-    NoLeader,
+    #[error("{0} is the leader now, and needs no snapshot; choose a follower")]
+    IsLeader(StoreId),
     #[error("the peer is not a voter; choose a voter")]
     NotVoter,
     #[error("the region is already in the requested state")]
     NoChange,
-    #[error("another membership change is in progress; try again when it is complete")]
-    ChangeInProgress,
-    #[error("leadership is being transferred; try again when the transfer is complete")]
-    TransferInProgress,
-    #[error("too many entries are uncommitted; try again later")]
+    /// An election, a transfer, a membership change or a merge is in progress, too many entries are
+    /// uncommitted, or the scheduler has only just started.
+    #[error("the region or the scheduler is busy; try again in a moment")]
     Busy,
     #[error("too few healthy voters would remain; check their stores, links and disks")]
     UnsafeChange,
@@ -103,8 +109,6 @@ pub enum AdminError {
     CutOff(StoreId),
     #[error("no majority of the voters is running, connected and able to write; restore one")]
     NoQuorum,
-    #[error("{0} lost its leadership before the request took effect; try again")]
-    LeaderChanged(StoreId),
     #[error("{0} did not win its election; check that it can reach a majority")]
     TransferFailed(StoreId),
     #[error("a reload restarted the cluster; check the region and try again")]
@@ -123,29 +127,20 @@ pub enum AdminError {
     TooFewKeys,
     #[error("no applied entries can be compacted; write more entries first")]
     NothingToCompact,
-    #[error("the scheduler has no operator for the region")]
-    NoOperator,
     #[error("the command is not supported by this cluster")]
     Unsupported,
     #[error("the region changed while the request was in progress; try again")]
     RegionChanged,
-    #[error("a later request for the region canceled this one")]
-    Canceled,
+    #[error("a later request for the region replaced this one")]
+    Replaced,
+    #[error("the move stopped halfway, and {0} stays a voter; remove it or the old replica")]
+    HalfMoved(StoreId),
     #[error("the request did not complete in time; check for paused stores and slow links")]
     TimedOut,
     #[error("the target is not the region's right neighbor; choose adjacent regions")]
     NotAdjacent,
     #[error("the regions have different voters or learners; move them to the same stores")]
     NotAligned,
-    #[error("a merge is in progress; try again when it is complete")]
-    MergeInProgress,
-    #[error("a merge needs every replica, but {0} is behind; restart or reconnect it")]
-    ReplicaBehind(StoreId),
-    #[error("the merge was rolled back because the target region changed; try again")]
-    MergeRolledBack,
-    /// The request was still waiting for a paused process at its deadline, and was withdrawn.
-    #[error("the request expired before it was processed; resume the store and try again")]
-    Expired,
     #[error("the snapshot did not reach {0}, which caught up from the log instead; try again")]
     SnapshotLost(StoreId),
 }

@@ -136,6 +136,10 @@ pub struct Output {
     /// The scheduler's responses to route requests.
     pub routes: Vec<RouteReply>,
     pub admin_replies: Vec<AdminReply>,
+    /// The leaders on this store that have become idle, or are no longer.
+    pub leader_activity: Vec<crate::admin::LeaderActivity>,
+    /// All regions in which the scheduler is carrying out or undoing a user's request.
+    pub busy_regions: Vec<crate::id::RegionId>,
     /// The state changes that the store reports to the checkers and the UI, in the order in which
     /// they occurred.
     pub facts: Vec<Fact>,
@@ -156,6 +160,8 @@ impl Output {
         self.from_scheduler.clear();
         self.routes.clear();
         self.admin_replies.clear();
+        self.leader_activity.clear();
+        self.busy_regions.clear();
         self.facts.clear();
         self.wake_at = None;
         self.stop = None;

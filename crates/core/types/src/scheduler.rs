@@ -288,7 +288,11 @@ pub enum OperatorRequest {
         /// The first key of the new region, or `None` to split in the middle.
         key: Option<Bytes>,
     },
-    /// Cancels the operator of a region.
+    /// Ends the operator of a region where it is, so that a later request can start.
+    Stop {
+        region: RegionId,
+    },
+    /// Cancels the operator of a region, and removes the replica that it has added.
     Cancel {
         region: RegionId,
     },
@@ -318,6 +322,7 @@ impl OperatorRequest {
             | Self::TransferLeader { region, .. }
             | Self::Split { region, .. }
             | Self::Merge { region, .. }
+            | Self::Stop { region }
             | Self::Cancel { region } => Some(*region),
             Self::TakeOffline { .. } | Self::BringOnline { .. } => None,
         }
@@ -334,6 +339,7 @@ impl OperatorRequest {
             Self::TransferLeader { .. }
             | Self::Split { .. }
             | Self::Merge { .. }
+            | Self::Stop { .. }
             | Self::Cancel { .. }
             | Self::BringOnline { .. } => false,
         }

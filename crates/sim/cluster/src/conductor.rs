@@ -114,7 +114,6 @@ pub struct Conductor {
     deliveries: Deliveries,
     #[serde(skip)]
     incidents: Vec<Incident>,
-    #[serde(skip)]
     admin: AdminTracker,
     #[serde(skip)]
     history: History,
@@ -334,7 +333,8 @@ impl Conductor {
         self.run_hash
     }
 
-    /// A hash of all state that affects the run, excluding the stores themselves.
+    /// A hash of the conductor's own state, including its requests. It leaves out the stores, and
+    /// the view of them that is derived from their outputs.
     #[must_use]
     pub fn state_hash(&self) -> u64 {
         codec::hash_of(self)

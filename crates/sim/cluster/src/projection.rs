@@ -6,6 +6,7 @@ mod actors;
 mod commands;
 mod data;
 mod deliveries;
+mod owners;
 mod quorum;
 mod report;
 mod rows;
@@ -69,6 +70,8 @@ pub(crate) struct Projection {
     facts_skipped: u64,
     logged: VecDeque<LoggedOperation>,
     reports: report::Reports,
+    /// The regions in which the scheduler works on a request.
+    scheduler_regions: Vec<RegionId>,
     /// The event at which the simulation pauses. `is_reached` records whether it has occurred.
     until: Option<Until>,
     is_reached: bool,
@@ -91,6 +94,8 @@ struct RegionView {
     /// Whether a newer region contains this one's start key, which happens only after a merge. The
     /// view is hidden but kept, because lagging stores may still have its peers.
     is_replaced: bool,
+    /// The epoch and the term of the newest heartbeat that the running scheduler has received.
+    reported: Option<(RegionEpoch, types::raft::Term)>,
 }
 
 impl RegionView {
@@ -103,6 +108,7 @@ impl RegionView {
             joint: None,
             loaded_by: None,
             is_replaced: false,
+            reported: None,
         }
     }
 }
@@ -120,6 +126,8 @@ struct PeerProjection {
     region: Option<Region>,
     /// Whether a snapshot message has arrived since the peer last applied anything.
     offered_snapshot: bool,
+    /// See [`types::admin::LeaderActivity`].
+    idle_term: Option<types::raft::Term>,
 }
 
 impl RegionView {
@@ -555,6 +563,9 @@ impl Projection {
     /// Clears the volatile state of a store whose process exited. `open_write` is the write that
     /// was in flight. Whether it reached the disk is known only after the store restarts.
     pub(crate) fn on_process_end(&mut self, store: StoreId, open_write: Option<Cycle>) {
+        if store == StoreId::SCHEDULER {
+            self.on_scheduler_end();
+        }
         self.data.on_process_end(store);
         for view in self.regions.values_mut() {
             if let Some(entry) = view.peers.get_mut(&store) {
@@ -625,6 +636,7 @@ impl PeerProjection {
             initial_members: None,
             region: None,
             offered_snapshot: false,
+            idle_term: None,
         }
     }
 

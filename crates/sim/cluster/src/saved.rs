@@ -64,8 +64,7 @@ pub struct SavedCluster {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SavedRequest {
     pub(crate) action: Action,
-    /// `None` if the request is not about a known region.
-    pub(crate) start: Option<RequestStart>,
+    pub(crate) start: RequestStart,
 }
 
 /// The saved state of a store, excluding its disk.
@@ -116,7 +115,7 @@ pub(crate) fn version_mismatch_message(action: &str, kind: &str, found: u32, kno
 }
 
 /// The version of the encoding of [`SavedCluster`].
-pub const SAVED_VERSION: u32 = 11;
+pub const SAVED_VERSION: u32 = 12;
 
 /// The maximum length of [`SavedCluster::pending_admin`].
 pub(crate) const MAX_PENDING_ADMIN: usize = 16;

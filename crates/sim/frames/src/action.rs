@@ -357,8 +357,6 @@ pub struct AdminOperation {
     pub id: AdminId,
     pub action: Action,
     pub state: AdminState,
-    /// Whether the request is pending, and waits for an earlier one for the same region.
-    pub is_waiting: bool,
-    /// The time at which the request ended, or at which it was submitted if it is still pending.
+    /// When the request entered its state.
     pub updated_at: VirtualTime,
 }

@@ -1,7 +1,11 @@
 //! Checks the reported results of administrative requests against the stores themselves.
 //!
-//! A request ends exactly once, and is reported as done if and only if it took effect. The
-//! conductor derives results from the stores' facts, so this reads their memory instead.
+//! A request ends exactly once, and each cause is true when it is reported. The requests that are
+//! done, replayed in the order in which they ended, give the voters and ranges that the stores
+//! have. The conductor derives results from the stores' outputs, so this reads their memory.
+
+mod causes;
+mod layout;
 
 use std::collections::BTreeMap;
 
@@ -10,14 +14,18 @@ use frames::{
     AdminGoal,
     action::{Action, AdminOperation},
 };
-use scheduler::operator::Operator;
 use types::{
-    admin::{AdminId, AdminState},
+    admin::{AdminError, AdminId, AdminState},
     id::{RegionId, StoreId},
     raft::{LogIndex, Role},
-    store::{AdminCommand, Region},
+    store::Region,
     time::{US_PER_MS, VirtualTime},
 };
+
+use self::layout::{Layout, Regions};
+
+/// A region may split by itself if its size limit is below this many bytes.
+const REACHABLE_REGION_BYTES: u64 = 1 << 20;
 
 /// A reported result that is wrong or late.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -36,8 +44,11 @@ pub struct RequestOracle {
     /// Request IDs start over at a reload.
     segment: u32,
     requests: BTreeMap<AdminId, Watched>,
-    /// The goals of the interrupted requests that a reload has unlisted.
-    unlisted: Vec<AdminGoal>,
+    regions: Regions,
+    /// What the results so far imply, or `None` if something else may have changed the regions.
+    expected: Option<Layout>,
+    /// Whether the scheduler or a store has been free to change regions without a request.
+    is_self_driven: bool,
 }
 
 #[derive(Debug, Clone)]
@@ -48,8 +59,6 @@ struct Watched {
     /// `None` if there is no effect to look for.
     start: Option<Start>,
     has_had_effect: bool,
-    /// Whether anything else could have had the same effect since the request started.
-    has_rival: bool,
 }
 
 /// The state of a request's region when the request started.
@@ -87,130 +96,144 @@ impl RequestOracle {
                 self.observe(sim)?;
             }
         }
-        self.check_failures(sim)
+        self.check_layout(sim)
     }
 
     fn observe(&mut self, sim: &Simulation<Server>) -> Result<(), WrongResult> {
         let conductor = sim.conductor();
+        self.regions.observe(sim);
+        self.is_self_driven |= is_self_driven(sim);
         let mut before_reload = Vec::new();
         if std::mem::replace(&mut self.segment, conductor.event().segment) != self.segment {
             before_reload.extend(std::mem::take(&mut self.requests).into_values());
         }
-        for old in &before_reload {
-            if let (AdminState::Interrupted(_), Some(start)) = (old.state, &old.start) {
-                self.unlisted.push(start.goal.clone());
-            }
-        }
+
         let mut listed = BTreeMap::new();
         for operation in conductor.admin_operations() {
-            let is_same =
-                |old: &&Watched| old.action == operation.action && old.state == AdminState::Pending;
-            let known = self.requests.remove(&operation.id);
-            let mut request = known
-                .or_else(|| before_reload.iter().find(is_same).cloned())
-                .unwrap_or_else(|| Watched::new(sim, &operation.action));
-            request.update(sim, &operation, self.max_running_ms)?;
+            let same = before_reload
+                .iter()
+                .position(|old| old.action == operation.action && !old.state.is_final());
+            let mut request = self
+                .requests
+                .remove(&operation.id)
+                .or_else(|| Some(before_reload.remove(same?)))
+                .unwrap_or_else(|| Watched::new(sim, &self.regions, &operation));
+            let was_open = !request.state.is_final();
+            request.update(sim, &self.regions, &operation, self.max_running_ms)?;
+            if was_open && request.state.is_final() {
+                self.expected = self.expected.take().and_then(|layout| request.apply(layout));
+            }
             listed.insert(operation.id, request);
         }
         self.requests = listed;
-        Ok(())
+        self.check_owners(sim)
     }
 
-    /// Checks that no failed request has taken effect, unless something else could have had it.
-    fn check_failures(&mut self, sim: &Simulation<Server>) -> Result<(), WrongResult> {
-        let goals: BTreeMap<AdminId, AdminGoal> = self
-            .requests
-            .iter()
-            .filter_map(|(id, request)| Some((*id, request.start.as_ref()?.goal.clone())))
-            .collect();
-        let has_unknown_cause =
-            is_scheduling_by_itself(sim) || self.requests.values().any(Watched::has_unknown_goal);
-        for (id, request) in &mut self.requests {
-            let Some(start) = &request.start else {
-                continue;
-            };
-            let is_rival = |goal| can_coincide(goal, &start.goal);
-            request.has_rival |= has_unknown_cause
-                || self.unlisted.iter().any(is_rival)
-                || goals.iter().any(|(other, goal)| other != id && is_rival(goal));
-            let has_failed = matches!(request.state, AdminState::Failed(_));
-            if has_failed
-                && !request.has_rival
-                && is_deliberate(&start.goal)
-                && start.is_in_effect(sim)
-            {
-                return Err(request.error("it took effect"));
+    /// Checks that the scheduler does not replace a request behind the user's back.
+    fn check_owners(&self, sim: &Simulation<Server>) -> Result<(), WrongResult> {
+        let mut started = self.requests.values().filter(|request| {
+            matches!(request.state, AdminState::Interrupted(cause) if cause != AdminError::Reloaded)
+                && causes::is_displaced(&request.action, sim)
+        });
+        match (started.next(), started.next()) {
+            (Some(first), Some(second)) if first.action.region() == second.action.region() => {
+                Err(first.error("a later request has canceled its operator"))
             }
+            _ => Ok(()),
         }
-        Ok(())
+    }
+
+    /// Once all requests have ended, checks that their results explain the regions.
+    fn check_layout(&mut self, sim: &Simulation<Server>) -> Result<(), WrongResult> {
+        if self.is_self_driven || self.requests.values().any(|request| !request.state.is_final()) {
+            return Ok(());
+        }
+        self.regions.observe(sim);
+        let actual = self.regions.layout();
+        match (self.expected.replace(actual.clone()), self.requests.values().last()) {
+            (Some(expected), Some(last)) if expected != actual && expected != Layout::default() => {
+                Err(last.error(format!(
+                    "the results imply {expected:?}, and the stores have {actual:?}"
+                )))
+            }
+            _ => Ok(()),
+        }
     }
 }
 
 /// Whether the scheduler may move replicas without a request. Its operators outlast the settings.
-fn is_scheduling_by_itself(sim: &Simulation<Server>) -> bool {
+fn is_self_driven(sim: &Simulation<Server>) -> bool {
     let settings = sim.conductor().settings();
-    let scheduler = sim.node(StoreId::SCHEDULER).and_then(Server::scheduler);
-    let mut operators = scheduler.into_iter().flat_map(|at| at.operators().running());
-    settings.repair || settings.balance_region || operators.any(Operator::is_automatic)
-}
-
-/// Whether only a request can have this effect. Elections, snapshots and compactions also happen by
-/// themselves.
-const fn is_deliberate(goal: &AdminGoal) -> bool {
-    goal.changes_members() || matches!(goal, AdminGoal::Split(Some(_)))
-}
-
-fn can_coincide(first: &AdminGoal, second: &AdminGoal) -> bool {
-    let moves_replicas =
-        |goal: &AdminGoal| goal.changes_members() || matches!(goal, AdminGoal::MergedInto(_));
-    first == second || moves_replicas(first) && moves_replicas(second)
+    settings.repair
+        || settings.balance_region
+        || settings.merge_max_bytes > 0
+        || (1..REACHABLE_REGION_BYTES).contains(&settings.region_max_bytes)
 }
 
 impl Watched {
-    fn new(sim: &Simulation<Server>, action: &Action) -> Self {
+    fn new(sim: &Simulation<Server>, regions: &Regions, reported: &AdminOperation) -> Self {
         Self {
-            action: action.clone(),
+            action: reported.action.clone(),
             state: AdminState::Pending,
             started_at: sim.conductor().now(),
-            start: Start::new(sim, action),
+            start: Start::new(sim, regions, &reported.action),
             has_had_effect: false,
-            has_rival: false,
         }
     }
 
     fn update(
         &mut self,
         sim: &Simulation<Server>,
+        regions: &Regions,
         reported: &AdminOperation,
         max_running_ms: Option<u64>,
     ) -> Result<(), WrongResult> {
-        if reported.is_waiting {
-            *self = Self::new(sim, &reported.action);
-        }
         let before = std::mem::replace(&mut self.state, reported.state);
-        if before.is_final() && before == self.state {
-            return Ok(());
+        if before.is_final() {
+            return if before == self.state {
+                Ok(())
+            } else {
+                Err(self.error(format!("it had already ended as {before:?}")))
+            };
         }
-        let is_correction = matches!(before, AdminState::Interrupted(_)) && self.state.is_final();
-        if before != AdminState::Pending && before != self.state && !is_correction {
-            return Err(self.error(format!("it had already ended as {before:?}")));
+        if self.state == AdminState::Waiting {
+            *self = Self::new(sim, regions, reported);
+        }
+        self.action.clone_from(&reported.action);
+
+        if let (Some(cause), Some(region)) =
+            (self.state.error(), self.action.region().and_then(|id| regions.get(id)))
+            && before.error() != Some(cause)
+            && !causes::is_true(cause, reported, region, sim)
+        {
+            return Err(self.error("that is not the case"));
         }
         self.has_had_effect |= self.start.as_ref().is_none_or(|start| start.is_in_effect(sim));
         if self.state == AdminState::Done && !self.has_had_effect {
             return Err(self.error("no store shows its effect"));
         }
+        if before != AdminState::Pending {
+            self.started_at = sim.conductor().now();
+        }
         let running_ms = sim.conductor().now().since(self.started_at) / US_PER_MS;
-        if before == AdminState::Pending && max_running_ms.is_some_and(|max| running_ms > max) {
+        if max_running_ms.is_some_and(|max| running_ms > max) {
             return Err(self.error(format!("it had no result for {running_ms} ms")));
         }
         Ok(())
     }
 
-    /// Whether the request may change a region in a way that the oracle does not follow.
-    fn has_unknown_goal(&self) -> bool {
-        let is_election = matches!(&self.action, Action::Admin { request, .. }
-            if request.command == AdminCommand::Campaign);
-        self.start.is_none() && !is_election
+    /// The layout after this request has ended, or `None` if its result does not determine it.
+    fn apply(&self, layout: Layout) -> Option<Layout> {
+        let Start { goal, region, .. } = self.start.as_ref()?;
+        match (self.state, goal) {
+            (AdminState::Done, _) => layout.after(&region.start, goal),
+            (AdminState::Failed(AdminError::HalfMoved(store)), _) => {
+                layout.after(&region.start, &AdminGoal::Voter(store))
+            }
+            // The scheduler chooses the moves that prepare a merge, and does not undo them.
+            (_, AdminGoal::MergedInto(_)) => None,
+            _ => Some(layout),
+        }
     }
 
     fn error(&self, problem: impl Into<String>) -> WrongResult {
@@ -220,9 +243,9 @@ impl Watched {
 }
 
 impl Start {
-    fn new(sim: &Simulation<Server>, action: &Action) -> Option<Self> {
+    fn new(sim: &Simulation<Server>, regions: &Regions, action: &Action) -> Option<Self> {
         let replicas = replicas(sim, action.region()?);
-        let region = replicas.iter().map(|replica| replica.region).max_by_key(|at| at.epoch)?;
+        let region = regions.get(action.region()?)?;
         Some(Self {
             goal: AdminGoal::of(action, region)?,
             region: region.clone(),

@@ -29,6 +29,11 @@ impl Peer {
             }
             AdminCommand::ChangePeers { .. } => Err(AdminError::Unsupported),
             AdminCommand::TransferLeader { to } => self.transfer_leader(*to),
+            AdminCommand::CompactLog { keep } if ctx.options.dialect.own_compaction => {
+                // 6.824: a server takes its own snapshot, whatever its role, and tells nobody.
+                self.compact_to(self.compaction_point(*keep)?);
+                return Ok(AdminState::Done);
+            }
             AdminCommand::CompactLog { keep } => self.propose_compaction(*keep),
             AdminCommand::SendSnapshot { to } => self.force_snapshot(*to, ctx),
             AdminCommand::Step(step) => self.run_operator_step(step, Some(ctx.cause), ctx),
@@ -111,7 +116,7 @@ impl Peer {
         self.check_leader()?;
         self.check_not_merging()?;
         if self.raft.conf_state().is_joint() {
-            return Err(AdminError::ChangeInProgress);
+            return Err(AdminError::Busy);
         }
         Ok(())
     }
@@ -131,7 +136,7 @@ impl Peer {
         // A transfer to the current leader cancels any pending transfer, so pass it to Raft too.
         self.raft.transfer_leader(to).map_err(|error| match error {
             TransferError::NotAVoter { .. } => AdminError::NotVoter,
-            TransferError::NoLeader => AdminError::NoLeader,
+            TransferError::NoLeader => AdminError::Busy,
         })?;
         if self.raft.leader() == Some(to) {
             return Err(AdminError::NoChange);
@@ -143,11 +148,12 @@ impl Peer {
         self.check_leader()?;
         self.check_not_merging()?;
         if self.raft.transferee().is_some() {
-            return Err(AdminError::TransferInProgress);
+            return Err(AdminError::Busy);
         }
-        let Some(follower) = self.region.peer(to).filter(|peer| *peer != self.meta) else {
-            return Err(AdminError::RegionChanged);
-        };
+        if to == self.meta.id {
+            return Err(AdminError::IsLeader(self.meta.store));
+        }
+        let follower = self.region.peer(to).ok_or(AdminError::RegionChanged)?;
         if self.is_down(to, ctx) {
             return Err(AdminError::PeerDown(follower.store));
         }
@@ -262,7 +268,41 @@ impl Peer {
         self.raft
             .propose(codec::encode(proposal).into())
             .map_err(|error| self.to_admin_error(&error))?;
+        self.last_internal = types::raft::LogPosition {
+            index: self.raft.log().last_index(),
+            term: self.raft.term(),
+        };
         Ok(())
+    }
+
+    /// Reports when the peer becomes an idle leader, or stops being one.
+    pub(crate) fn report_activity(&mut self, ctx: &mut PeerContext<'_>) {
+        let idle_term = self.is_idle_leader(ctx).then(|| self.raft.term());
+        if std::mem::replace(&mut self.idle_term, idle_term) != idle_term {
+            ctx.output
+                .leader_activity
+                .push(types::admin::LeaderActivity { region: self.region.id, idle_term });
+        }
+    }
+
+    fn is_idle_leader(&self, ctx: &PeerContext<'_>) -> bool {
+        if self.check_stable_leader().is_err() || self.is_blocked() {
+            return false;
+        }
+
+        let (log, term) = (self.raft.log(), self.raft.term());
+        let has_own_entry = log.term(self.applied) == Some(term);
+        // Without a no-op, only a client makes the leader commit an entry of its own.
+        let has_no_backlog =
+            !ctx.options.dialect.no_op_on_election && self.applied == log.last_index();
+        let has_proposal =
+            self.last_internal.term == term && self.last_internal.index > self.applied;
+        (has_own_entry || has_no_backlog)
+            && !has_proposal
+            && !self.raft.has_pending_conf_change()
+            && self.raft.transferee().is_none()
+            && self.held_steps.is_empty()
+            && self.merge.is_idle()
     }
 
     pub(super) const fn to_admin_error(&self, error: &ProposeError) -> AdminError {
@@ -270,10 +310,10 @@ impl Peer {
             ProposeError::NotLeader { .. } | ProposeError::Removed => {
                 AdminError::NotLeader(self.meta.store)
             }
-            ProposeError::Transferring { .. } => AdminError::TransferInProgress,
-            ProposeError::TooMuchUncommitted { .. } => AdminError::Busy,
-            ProposeError::ChangePending { .. }
-            | ProposeError::BadChange(ConfChangeError::StillJoint) => AdminError::ChangeInProgress,
+            ProposeError::Transferring { .. }
+            | ProposeError::TooMuchUncommitted { .. }
+            | ProposeError::ChangePending { .. }
+            | ProposeError::BadChange(ConfChangeError::StillJoint) => AdminError::Busy,
             ProposeError::BadChange(_) => AdminError::UnsafeChange,
         }
     }

@@ -230,6 +230,12 @@ impl Peer {
     /// Proposes to compact the log, except for the last `keep` applied entries.
     pub(super) fn propose_compaction(&mut self, keep: u64) -> Result<(), AdminError> {
         self.check_leader()?;
+        let to = self.compaction_point(keep)?;
+        self.propose_internal(&Proposal::CompactLog { to })
+    }
+
+    /// The last entry to drop, so that `keep` applied entries stay.
+    pub(super) fn compaction_point(&self, keep: u64) -> Result<LogPosition, AdminError> {
         let index = LogIndex::new(self.applied.get().saturating_sub(keep));
         let index = self.max_compactable_index(index, MAX_RETAINED_LOG_BYTES);
         let log = self.raft.log();
@@ -237,8 +243,7 @@ impl Peer {
             return Err(AdminError::NothingToCompact);
         }
         let term = log.term(index).ok_or(AdminError::NothingToCompact)?;
-        let to = LogPosition { index, term };
-        self.propose_internal(&Proposal::CompactLog { to })
+        Ok(LogPosition { index, term })
     }
 
     fn maybe_request_split(&self, ctx: &mut PeerContext<'_>) {

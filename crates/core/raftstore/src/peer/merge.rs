@@ -63,7 +63,7 @@ pub(super) struct SnapshotPoint {
 impl Peer {
     pub(super) const fn check_not_merging(&self) -> Result<(), AdminError> {
         match self.merge.prepared {
-            Some(_) => Err(AdminError::MergeInProgress),
+            Some(_) => Err(AdminError::Busy),
             None => Ok(()),
         }
     }
@@ -81,10 +81,10 @@ impl Peer {
             return Err(AdminError::NotAdjacent);
         }
         if !self.merge.is_idle() || target.merge.prepared.is_some() {
-            return Err(AdminError::MergeInProgress);
+            return Err(AdminError::Busy);
         }
         if target.raft.conf_state().is_joint() {
-            return Err(AdminError::ChangeInProgress);
+            return Err(AdminError::Busy);
         }
         let is_voter = |peer: &Self, store| {
             peer.region
@@ -146,7 +146,7 @@ impl Peer {
         }
         if let Some(check) = self.merge.check.take() {
             match (self.try_prepare_merge(&check), check.request) {
-                (Err(AdminError::ReplicaBehind(_)), _) if ctx.ticks < check.deadline => {
+                (Err(AdminError::PeerDown(_)), _) if ctx.ticks < check.deadline => {
                     if is_due {
                         self.send_replica_checks(&check, ctx);
                     }
@@ -192,7 +192,7 @@ impl Peer {
         let mut slowest = self.meta.store;
         for peer in &self.region.peers {
             if !check.ready.contains(&peer.id) {
-                return Err(AdminError::ReplicaBehind(peer.store));
+                return Err(AdminError::PeerDown(peer.store));
             }
             if matched(peer) < base {
                 base = matched(peer);
@@ -202,7 +202,7 @@ impl Peer {
         let tail = || log.entries(base.next(), log.last_index());
         let bytes: usize = tail().map(|entry| entry.data.len()).sum();
         if base < log.truncated().index || bytes > MAX_TAIL_BYTES {
-            return Err(AdminError::ReplicaBehind(slowest));
+            return Err(AdminError::PeerDown(slowest));
         }
         let merge = Merge {
             source: self.region.clone(),

@@ -199,6 +199,10 @@ pub(crate) struct Peer {
     other_peers: SortedMap<PeerId, PeerMeta>,
     activity: MemberActivity,
     held_steps: Vec<HeldStep>,
+    /// The position of the last command that this peer has proposed for itself.
+    last_internal: LogPosition,
+    /// What the peer has last reported in a [`types::admin::LeaderActivity`].
+    idle_term: Option<types::raft::Term>,
     sending: Sending,
     pub(crate) receiving: Option<Box<Receiving>>,
     installing: Option<Box<Installing>>,
@@ -260,6 +264,8 @@ impl Peer {
             other_peers: SortedMap::new(),
             activity: MemberActivity::default(),
             held_steps: Vec::new(),
+            last_internal: LogPosition::default(),
+            idle_term: None,
             sending: Sending::default(),
             receiving: None,
             installing: None,

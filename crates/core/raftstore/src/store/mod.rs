@@ -410,6 +410,7 @@ impl Store {
         peer.adopt_store_responses(&self.hibernating.responses, ticks);
         step(peer, &mut ctx)?;
         peer.wake_if_not_idle(ticks);
+        peer.report_activity(&mut ctx);
         let effects = std::mem::take(&mut ctx.effects);
         self.refresh_peer_bookkeeping(region);
         effects.into_iter().try_for_each(|effect| self.handle_effect(region, effect, output))

@@ -4,23 +4,32 @@
 
 use frames::{
     AdminGoal,
-    action::{Action, AdminOperation, Misuse},
+    action::{Action, Misuse},
 };
 use types::{
     admin::{AdminError, AdminId, AdminReply, AdminState},
     id::StoreId,
-    io::{Delivered, Input},
-    scheduler::{OperatorRequest, OperatorStep, VoterChange},
+    scheduler::{OperatorRequest, OperatorStep},
     sorted::SortedSet,
     store::{AdminCommand, MAX_KEY_BYTES},
 };
 
 use super::{Conductor, actions::check_length};
 use crate::{
-    admin_tracker::{Progress, RequestStart, TrackedRequest},
+    admin_tracker::{Phase, RequestStart, TrackedRequest},
     queue::Event,
     saved::{MAX_PENDING_ADMIN, SavedRequest},
 };
+
+/// What happens to a request when it is due.
+#[derive(Debug, Clone, Copy)]
+pub(super) enum Turn {
+    Deliver(StoreId),
+    Wait,
+    /// Wait, while the scheduler stops this region's blocked operator.
+    Replace(types::id::RegionId),
+    Refuse(AdminError),
+}
 
 impl Conductor {
     pub(super) fn check_admin_command(
@@ -75,7 +84,10 @@ impl Conductor {
 
     /// Tracks an [`Action::Admin`] or [`Action::Operator`], and sends it to its recipient.
     pub(super) fn submit_request(&mut self, action: Action) {
-        let id = self.admin.submit(action.clone(), self.now);
+        let id = self.admin.submit(action.clone(), Phase::Sent, self.now);
+        if self.admin.ahead_of(self.admin.get(id)).next().is_some() {
+            self.advance_request(id, Phase::Waiting);
+        }
         self.projection.on_action_request(id);
         self.send_request(id, action);
     }
@@ -92,144 +104,158 @@ impl Conductor {
         });
     }
 
-    /// The pending requests, for [`Conductor::restore_admin_requests`].
-    pub(super) fn saved_requests(&self) -> Vec<SavedRequest> {
-        let save = |request: &TrackedRequest| {
-            let action = request.operation.action.clone();
-            let start = match &request.progress {
-                Some(progress) => Some(progress.start.clone()),
-                None => self.request_start(&action),
-            };
-            SavedRequest { action, start }
+    /// Decides what happens to a request that is due at its owner.
+    pub(super) fn admit_request(&mut self, id: AdminId) -> Turn {
+        let turn = self.turn_of(self.admin.get(id));
+        let start = self.request_start(&self.admin.get(id).action);
+        let request = self.admin.get_mut(id);
+        match turn {
+            Turn::Wait | Turn::Replace(_) => request.advance(Phase::Waiting, self.now),
+            Turn::Refuse(error) => request.advance(Phase::Failed(error), self.now),
+            Turn::Deliver(owner) => {
+                if let Action::Admin { store, .. } = &mut request.action {
+                    *store = owner;
+                }
+                request.advance(Phase::Delivered, self.now);
+                request.start = Some(start);
+            }
+        }
+        turn
+    }
+
+    fn turn_of(&self, request: &TrackedRequest) -> Turn {
+        let region = request.regions().first().and_then(|region| self.region_state(*region));
+        let leader = region.as_ref().and_then(|region| {
+            region.leader.filter(|leader| !region.without_quorum.contains(leader))
+        });
+        // The leader may have changed while the request waited.
+        let follows_leader = request.phase() == Phase::Waiting && !request.is_for_scheduler();
+        if !follows_leader && let Some(error) = self.absence(request.owner()) {
+            return Turn::Refuse(error);
+        }
+        let Some(region) = region else {
+            return Turn::Deliver(request.owner());
         };
+        if request.regions().iter().any(|region| self.projection.is_merged_away(*region)) {
+            return Turn::Refuse(AdminError::RegionChanged);
+        }
+        if request.is_overdue(self.now) {
+            return Turn::Refuse(if region.has_quorum() {
+                AdminError::TimedOut
+            } else {
+                AdminError::NoQuorum
+            });
+        }
+
+        let mut ahead = self.admin.ahead_of(request);
+        if let Some(turn) = ahead.find_map(|earlier| self.turn_behind(earlier, leader.is_some())) {
+            return turn;
+        }
+
+        // The scheduler must plan against the region as it is now.
+        let is_known = |region: &types::id::RegionId| {
+            self.projection.newest_region(*region).is_none()
+                || self.projection.is_known_to_scheduler(*region)
+        };
+        let is_outdated = request.is_for_scheduler() && !request.regions().iter().all(is_known);
+        match leader {
+            _ if !follows_leader && !is_outdated => Turn::Deliver(request.owner()),
+            Some(leader) if follows_leader => Turn::Deliver(leader),
+            Some(leader) if !self.network.are_connected(leader, StoreId::SCHEDULER) => {
+                Turn::Refuse(AdminError::SchedulerUnavailable)
+            }
+            _ if region.has_quorum() => Turn::Wait,
+            _ => Turn::Refuse(AdminError::NoQuorum),
+        }
+    }
+
+    /// What a request does about the open request `earlier`, or `None` if it may overtake it.
+    fn turn_behind(&self, earlier: &TrackedRequest, has_leader: bool) -> Option<Turn> {
+        let is_blocked = super::outcomes::Attempt::new(self, earlier)
+            .is_some_and(|attempt| attempt.obstacle().is_some());
+        // Without a leader, the later request would get no further.
+        if !is_blocked || !has_leader {
+            return Some(Turn::Wait);
+        }
+
+        let region = earlier.action.region()?;
+        if !earlier.is_for_scheduler() {
+            let changes_region =
+                !matches!(earlier.goal()?, AdminGoal::Snapshot(_) | AdminGoal::Compacted);
+            changes_region.then_some(Turn::Wait)
+        } else if self.projection.has_operator(region) && self.is_responsive(StoreId::SCHEDULER) {
+            Some(Turn::Replace(region))
+        } else {
+            // A scheduler that restarts drops an operator whose region has changed.
+            self.is_alive(StoreId::SCHEDULER).then_some(Turn::Wait)
+        }
+    }
+
+    fn request_start(&self, action: &Action) -> RequestStart {
+        let region = action.region().and_then(|region| self.projection.newest_region(region));
+        let leader = region.and_then(|region| self.projection.leader_of(region.id));
+        RequestStart {
+            delivery: self.event,
+            at: self.now,
+            region: region.cloned(),
+            term: leader.map(|leader| leader.term).unwrap_or_default(),
+            truncated: leader.map(|leader| leader.truncated.index).unwrap_or_default(),
+            last: leader.map(|leader| leader.last.index).unwrap_or_default(),
+        }
+    }
+
+    /// Moves a request on. One that a leader has refused because of an earlier one is sent again.
+    pub(super) fn advance_request(&mut self, id: AdminId, phase: Phase) {
+        let request = self.admin.get(id);
+        let was_too_early =
+            matches!(phase, Phase::Failed(AdminError::Busy | AdminError::RegionChanged))
+                && request.phase().state() == AdminState::Pending
+                && !request.is_for_scheduler()
+                && self.admin.has_overlapped(request);
+        if was_too_early {
+            self.send_request(id, request.action.clone());
+        }
         self.admin
-            .unresolved()
-            .filter(|request| request.state(self.now) == AdminState::Pending)
-            .take(MAX_PENDING_ADMIN)
-            .map(save)
-            .collect()
-    }
-
-    /// Interrupts the requests that were pending before a reload. Even one that was waiting may
-    /// have started after the cluster was last saved.
-    pub(super) fn restore_admin_requests(&mut self, pending: &[SavedRequest]) {
-        for SavedRequest { action, start } in pending {
-            let id = self.admin.submit(action.clone(), self.now);
-            let request = self.admin.get_mut(id).expect("the request was just submitted");
-            // A region that was merged away is not saved.
-            request.progress = start
-                .clone()
-                .filter(|start| self.projection.newest_region(start.region.id).is_some())
-                .and_then(|start| Progress::new(action, start));
-            let state = match request.progress {
-                Some(_) => AdminState::Interrupted(AdminError::Reloaded),
-                None => AdminState::Failed(AdminError::Reloaded),
-            };
-            request.report(state, self.now);
-        }
-    }
-
-    /// Readdresses a request that has waited for its turn to the current leader, and returns it.
-    pub(super) fn follow_leader(&mut self, id: AdminId) -> Option<StoreId> {
-        let tracked = self.admin.get_mut(id).filter(|request| request.has_waited())?;
-        let Action::Admin { store, request } = &mut tracked.operation.action else {
-            return None;
-        };
-        *store = self.projection.leader_of(request.region)?.id;
-        Some(*store)
-    }
-
-    /// Starts tracking the effect of a request immediately before its recipient processes it, or
-    /// withdraws the request if it must not run anymore. A paused store can receive a request long
-    /// after it was sent.
-    pub(super) fn review_input(&mut self, delivered: &mut Delivered) {
-        if !matches!(delivered.input, Input::Admin(_) | Input::Operator(_)) {
-            return;
-        }
-        let Some(request) = self.admin.delivered_by(delivered.event) else {
-            return;
-        };
-        let AdminOperation { id, action, .. } = request.operation.clone();
-        if !request.hand_over(self.now) {
-            delivered.input = Input::Wake;
-            return;
-        }
-        let progress = self.request_start(&action).and_then(|start| Progress::new(&action, start));
-        if let Some(error) = progress.as_ref().and_then(|progress| self.refusal(&action, progress))
-        {
-            self.report_request(id, AdminState::Failed(error));
-            delivered.input = Input::Wake;
-        } else {
-            self.admin.get_mut(id).expect("the request is tracked").progress = progress;
-        }
-    }
-
-    /// Why a request cannot start, although its recipient may not know that yet. A leader notices a
-    /// crash only after an election timeout, and the scheduler learns the members from a leader.
-    fn refusal(&self, action: &Action, progress: &Progress) -> Option<AdminError> {
-        match (action, &progress.goal) {
-            (_, &AdminGoal::Snapshot(store)) if !self.is_alive(store) => {
-                Some(AdminError::StoreDown(store))
-            }
-            (Action::Operator { .. }, _)
-                if self.projection.is_merged_away(progress.start.region.id) =>
-            {
-                Some(AdminError::RegionChanged)
-            }
-            (
-                Action::Operator { .. },
-                &(AdminGoal::NoPeer(store) | AdminGoal::Moved { from: store, .. }),
-            ) if progress.start.region.peer_on(store).is_none() => Some(AdminError::NoPeer(store)),
-            _ => None,
-        }
-    }
-
-    fn request_start(&self, action: &Action) -> Option<RequestStart> {
-        let region = self.projection.newest_region(action.region()?)?;
-        let owner = match action {
-            Action::Admin { store, .. } => self.projection.replica_on(region.id, *store),
-            _ => None,
-        };
-        Some(RequestStart {
-            region: region.clone(),
-            term: owner.map(|owner| owner.term).unwrap_or_default(),
-            truncated: owner.map(|owner| owner.truncated.index).unwrap_or_default(),
-            last: owner.map(|owner| owner.last.index).unwrap_or_default(),
-        })
-    }
-
-    /// Records the result of a request, or sends it again if an earlier one was in its way.
-    pub(super) fn report_request(&mut self, id: AdminId, result: AdminState) {
-        let Some(request) = self.admin.get_mut(id) else {
-            return;
-        };
-        if request.retry_after(result, self.now) {
-            let action = request.operation.action.clone();
-            self.send_request(id, action);
-        } else {
-            request.report(result, self.now);
-        }
+            .get_mut(id)
+            .advance(if was_too_early { Phase::Waiting } else { phase }, self.now);
     }
 
     pub(super) fn on_admin_reply(&mut self, reply: AdminReply) {
-        if let Some(request) = self.admin.delivered_by(reply.request) {
-            let id = request.operation.id;
-            let state = match request.explain_refusal(reply.state) {
-                AdminState::Interrupted(error @ AdminError::UnsafeChange)
-                    if !self.is_change_under_way(id) =>
-                {
-                    AdminState::Failed(error)
-                }
-                state => state,
-            };
-            self.report_request(id, state);
-        }
+        let Some(request) =
+            self.admin.open().find(|request| request.delivery() == Some(reply.request))
+        else {
+            return;
+        };
+        let phase = match (reply.state, request.phase()) {
+            (AdminState::Waiting | AdminState::Pending, _) => Phase::Running,
+            (AdminState::Done, _) => Phase::Done,
+            (AdminState::Failed(error), _) => Phase::Failed(error),
+            // The owner sees only that time has run out, and not the fault that is the reason.
+            (
+                AdminState::Interrupted(AdminError::TimedOut | AdminError::TooFewKeys),
+                Phase::Blocked(cause),
+            )
+            | (AdminState::Interrupted(cause), _) => Phase::Abandoned(cause),
+        };
+        self.advance_request(request.id, phase);
     }
 
-    /// Fails a membership change because the request for its new peer IDs, or the response, was
-    /// lost.
-    pub(super) fn on_peer_id_request_failed(&mut self, change: &VoterChange, error: AdminError) {
-        let state = AdminState::Failed(error);
-        self.on_admin_reply(AdminReply { request: change.request, state });
+    /// The open requests, for [`Conductor::restore_admin_requests`].
+    pub(super) fn saved_requests(&self) -> Vec<SavedRequest> {
+        let save = |request: &TrackedRequest| SavedRequest {
+            action: request.action.clone(),
+            start: request.start.clone().unwrap_or_else(|| self.request_start(&request.action)),
+        };
+        self.admin.open().take(MAX_PENDING_ADMIN).map(save).collect()
+    }
+
+    /// A reload has ended every owner. Even a request that was waiting may have started after the
+    /// cluster was last saved.
+    pub(super) fn restore_admin_requests(&mut self, open: &[SavedRequest]) {
+        for SavedRequest { action, start } in open {
+            let id =
+                self.admin.submit(action.clone(), Phase::Abandoned(AdminError::Reloaded), self.now);
+            self.admin.get_mut(id).start = Some(start.clone());
+        }
     }
 }

@@ -1,8 +1,8 @@
 //! Builds frames: the views of the cluster state that the UI renders.
 
 use frames::{
-    ClientMessage, FactFrame, Frame, MAX_FRAME_OPERATIONS, MessageFrame, OperationFrame,
-    OperationState, Pace, ProcessStatus, StoreFrame, action::AdminOperation,
+    ClientMessage, Frame, MAX_FRAME_OPERATIONS, MessageFrame, OperationFrame, OperationState, Pace,
+    ProcessStatus, StoreFrame, action::AdminOperation,
 };
 use types::{
     id::{OperationId, RegionId, StoreId},
@@ -60,7 +60,7 @@ impl Conductor {
             operations: self.newest_operations(),
             logged: self.projection.logged_operations(),
             costs: self.costs.to_frame(),
-            admin: self.admin.operations(self.now).collect(),
+            admin: self.admin.operations().collect(),
             load: self.meter.frame(self.now),
             facts,
             facts_skipped,
@@ -114,7 +114,7 @@ impl Conductor {
 
     /// The administrative requests that a frame would list, oldest first.
     pub fn admin_operations(&self) -> impl Iterator<Item = AdminOperation> {
-        self.admin.operations(self.now)
+        self.admin.operations()
     }
 
     pub(crate) fn region_start(&self, region: RegionId) -> Option<&[u8]> {

@@ -76,6 +76,12 @@ impl Conductor {
         for fact in output.facts.drain(..) {
             self.merge_fact(store, &clock, fact);
         }
+        for activity in output.leader_activity.drain(..) {
+            self.projection.on_leader_activity(store, activity);
+        }
+        if is_alive && store == StoreId::SCHEDULER {
+            self.projection.on_scheduler_output(&output.busy_regions);
+        }
         if is_alive {
             self.apply_write_and_timer(store, event, &mut output);
         }

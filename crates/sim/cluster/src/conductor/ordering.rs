@@ -9,7 +9,7 @@ use frames::{
     action::{Action, AdminOperation},
 };
 use types::{
-    admin::{AdminId, AdminState},
+    admin::AdminId,
     id::StoreId,
     store::{AdminCommand, AdminRequest},
 };
@@ -55,7 +55,7 @@ impl Conductor {
     /// There are none under a workload, whose writes never end, or before the user's first request,
     /// so that the soaks still restart stores in the middle of a compaction.
     fn ordered_compactions(&self) -> impl Iterator<Item = AdminOperation> {
-        self.admin.operations(self.now).filter(|operation| {
+        self.admin.operations().filter(|operation| {
             let Action::Admin {
                 request: AdminRequest { region, command: AdminCommand::CompactLog { keep: 0 } },
                 ..
@@ -63,7 +63,7 @@ impl Conductor {
             else {
                 return false;
             };
-            operation.state == AdminState::Pending
+            operation.state.is_pending()
                 && self.now.since(operation.updated_at) < MAX_WAIT_US
                 && !self.has_workload()
                 && self.clients[&UI_CLIENT].operations().next().is_some()

@@ -5,7 +5,6 @@
 
 use frames::{MessageDetail, MessageFrame, OperationState, RegionFrame, action::Action};
 use types::{
-    admin::AdminState,
     id::{OperationId, RegionId, StoreId},
     raft::MessageKind,
     settings::Settings,
@@ -266,7 +265,7 @@ impl Conductor {
     fn has_open_request(&self) -> bool {
         let mut operations = self.clients[&UI_CLIENT].operations();
         operations.any(|operation| operation.state == OperationState::Open)
-            || self.admin.operations(self.now).any(|request| request.state == AdminState::Pending)
+            || self.admin.operations().any(|request| request.state.is_pending())
     }
 
     /// Whether the scheduler will replace a replica or merge two regions once a timeout expires.

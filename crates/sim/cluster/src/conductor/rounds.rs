@@ -3,18 +3,17 @@
 
 use frames::{LossReason, PendingIo};
 use types::{
-    admin::{AdminError, AdminState},
     event::EventId,
     id::{Cycle, StoreId},
     io::{Delivered, Envelope, Input, Output},
-    scheduler::{FromScheduler, ToScheduler},
+    scheduler::ToScheduler,
     sorted::SortedMap,
     store::Request,
     time::VirtualTime,
     view::CrashMoment,
 };
 
-use super::{Conductor, OpenRound, PendingOutput, expect_slot};
+use super::{Conductor, OpenRound, PendingOutput, admin::Turn, expect_slot};
 use crate::{
     fingerprint,
     queue::{Event, Flight, Key},
@@ -173,10 +172,8 @@ impl Conductor {
                     pending_requests.insert(store, PendingRequest::Inputs(waiting));
                 }
             }
-            Event::Admin { id, .. } | Event::Operator { id: Some(id), .. }
-                if self.admin.wait_for_turn(id, self.now) || self.waits_for_write(id) =>
-            {
-                self.postpone(event);
+            Event::Admin { id, .. } | Event::Operator { id: Some(id), .. } => {
+                self.deliver_admin_request(id, event, pending_requests);
             }
             Event::ToScheduler { .. }
             | Event::FromScheduler { .. }
@@ -190,14 +187,29 @@ impl Conductor {
                     self.deliver_input(store, Input::Rules(rules), pending_requests);
                 }
             }
-            Event::Admin { id, store, request } => {
-                let store = self.follow_leader(id).unwrap_or(store);
-                if self.is_up(store) {
-                    self.admin.mark_delivered(id, self.event);
-                    self.deliver_input(store, Input::Admin(*request), pending_requests);
-                } else {
-                    self.report_request(id, AdminState::Failed(AdminError::StoreDown(store)));
-                }
+        }
+    }
+
+    fn deliver_admin_request(
+        &mut self,
+        id: types::admin::AdminId,
+        event: Event,
+        pending_requests: &mut PendingRequests,
+    ) {
+        let turn = if self.waits_for_write(id) { Turn::Wait } else { self.admit_request(id) };
+        match (turn, event) {
+            (Turn::Refuse(_), _) => {}
+            (Turn::Deliver(store), Event::Admin { request, .. }) => {
+                self.deliver_input(store, Input::Admin(*request), pending_requests);
+            }
+            (Turn::Deliver(_), event) => self.handle_scheduler_event(event, pending_requests),
+            (Turn::Wait, event) => {
+                self.postpone(event);
+            }
+            (Turn::Replace(region), event) => {
+                let stop = Input::Operator(types::scheduler::OperatorRequest::Stop { region });
+                self.deliver_input(StoreId::SCHEDULER, stop, pending_requests);
+                self.postpone(event);
             }
         }
     }
@@ -278,27 +290,18 @@ impl Conductor {
         match event {
             Event::ToScheduler { from, message } => {
                 if self.try_reach_scheduler(from) {
+                    if let ToScheduler::Region(heartbeat) = &*message {
+                        self.projection.on_heartbeat_delivered(heartbeat);
+                    }
                     let input = Input::ToScheduler { from, message: *message };
                     self.deliver_input(scheduler, input, pending_requests);
-                } else if let ToScheduler::AskPeerIds(change) = &*message {
-                    self.on_peer_id_request_failed(change, AdminError::SchedulerUnavailable);
                 }
             }
             Event::FromScheduler { to, message } => {
-                if let FromScheduler::Step { region, .. } = *message {
-                    self.admin.on_scheduler_step(region);
-                }
-                let error = if self.network.is_blocked(scheduler, to) {
+                if self.network.is_blocked(scheduler, to) {
                     self.counter.fault_counts.scheduler_unreached += 1;
-                    AdminError::SchedulerUnavailable
                 } else if self.is_up(to) {
                     self.deliver_input(to, Input::FromScheduler(*message), pending_requests);
-                    return;
-                } else {
-                    AdminError::StoreDown(to)
-                };
-                if let FromScheduler::PeerIds { change, .. } = &*message {
-                    self.on_peer_id_request_failed(change, error);
                 }
             }
             Event::FindRoute { request } => {
@@ -306,14 +309,9 @@ impl Conductor {
                     self.deliver_input(scheduler, Input::FindRoute(*request), pending_requests);
                 }
             }
-            Event::Operator { id, request } => {
+            Event::Operator { request, .. } => {
                 if self.try_reach_scheduler(scheduler) {
-                    if let Some(id) = id {
-                        self.admin.mark_delivered(id, self.event);
-                    }
                     self.deliver_input(scheduler, Input::Operator(*request), pending_requests);
-                } else if let Some(id) = id {
-                    self.report_request(id, AdminState::Failed(AdminError::SchedulerUnavailable));
                 }
             }
             other => unreachable!("not a scheduler event: {other:?}"),
@@ -438,10 +436,7 @@ impl Conductor {
                     let config = Box::new(self.boot_config(store, incarnation));
                     (event, StoreRequest::Boot { config, now, event })
                 }
-                PendingRequest::Inputs(mut inputs) => {
-                    for delivered in &mut inputs {
-                        self.review_input(delivered);
-                    }
+                PendingRequest::Inputs(inputs) => {
                     let last = inputs.last().expect("an envelope has an input");
                     (last.event, StoreRequest::Handle(Envelope { now, inputs }))
                 }

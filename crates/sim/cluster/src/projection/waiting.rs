@@ -54,11 +54,6 @@ impl Projection {
         Some(&self.peer_on(region, store)?.frame)
     }
 
-    /// Whether `store` has a peer of `region` that has received its data.
-    pub(crate) fn has_replica(&self, region: RegionId, store: StoreId) -> bool {
-        self.regions.get(&region).is_some_and(|view| view.member_on(store).is_some())
-    }
-
     /// The leader with the highest term.
     pub(crate) fn leader_of(&self, region: RegionId) -> Option<&StoreFrame> {
         self.regions.get(&region)?.leader()

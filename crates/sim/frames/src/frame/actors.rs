@@ -2,7 +2,6 @@
 
 use serde::{Deserialize, Serialize};
 use types::{
-    admin::AdminState,
     id::{OperationId, RegionId, StoreId},
     scheduler::OperatorStep,
     store::{RegionEpoch, RequestId},
@@ -80,7 +79,7 @@ impl Frame {
         };
         let is_transferred = matches!(step, OperatorStep::TransferLeader { .. })
             && current.leader.is_some_and(|leader| leader != command.store);
-        let is_requested = self.admin.iter().any(|request| request.state == AdminState::Pending);
+        let is_requested = self.admin.iter().any(|request| request.state.is_pending());
         current.region.epoch == command.epoch && !is_transferred && (*is_automatic || is_requested)
     }
 }

@@ -122,7 +122,7 @@ fn scheduler_reports_result_of_each_operator_request() {
         (split_request(""), Err(AdminError::BadSplitKey)),
         (OperatorRequest::AddPeer { region, store: s2 }, Err(AdminError::HasPeer(s2))),
         (OperatorRequest::RemovePeer { region, store: s4 }, Err(AdminError::NoPeer(s4))),
-        (OperatorRequest::Cancel { region }, Err(AdminError::NoOperator)),
+        (OperatorRequest::Cancel { region }, Err(AdminError::NoChange)),
     ] {
         let mut sim = five_store_cluster(true);
         send_operator_request(&mut sim, request.clone());

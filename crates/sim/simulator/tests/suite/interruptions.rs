@@ -1,9 +1,9 @@
 //! A request ends exactly once, promptly and truthfully, whatever interrupts it.
 
-use cluster::{
-    rng::Rng,
-    sim::{Simulation, SimulationConfig},
-};
+mod cases;
+mod series;
+
+use cluster::sim::{Simulation, SimulationConfig};
 use frames::{
     StoreFrame,
     action::{Action, MessageAction},
@@ -39,14 +39,20 @@ impl Run {
     }
 
     fn with_preset(replicas: u64, preset: Preset) -> Self {
+        Self::with_settings(
+            Settings { preset, replicas, ..Settings::default() },
+            RequestOracle::with_deadline(MAX_RUNNING_MS),
+        )
+    }
+
+    fn with_settings(settings: Settings, oracle: RequestOracle) -> Self {
         let mut config = SimulationConfig::without_faults(1);
-        config.cluster.settings =
-            Settings { preset, scheduler: true, replicas, ..Settings::default() };
+        config.cluster.settings = Settings { scheduler: true, ..settings };
         let mut sim = Simulation::new(config);
         sim.conductor_mut().enable_invariant_checks();
         sim.conductor_mut().stop_recording();
         sim.run_ms(20);
-        let mut run = Self { sim, oracle: RequestOracle::with_deadline(MAX_RUNNING_MS) };
+        let mut run = Self { sim, oracle };
         run.act(to_s1(AdminCommand::Campaign));
         run.wait(1_000);
         write(&mut run.sim, "a", "1");
@@ -127,14 +133,14 @@ fn second_request_waits_for_the_first() {
 #[test]
 fn outdated_scheduler_causes_no_false_result() {
     let add = to_scheduler(OperatorRequest::AddPeer { region: R1, store: store(1) });
-    for (second, error) in
-        [(remove(1), AdminError::NoPeer(store(1))), (add, AdminError::SchedulerNotReady)]
+    for (second, result) in
+        [(remove(1), AdminState::Failed(AdminError::NoPeer(store(1)))), (add, AdminState::Done)]
     {
         let mut run = Run::new(3);
         run.act(change_voters(&[2, 3, 4]));
         run.act(second);
         run.wait(3_000);
-        assert_eq!(run.results(2), [AdminState::Done, AdminState::Failed(error)]);
+        assert_eq!(run.results(2), [AdminState::Done, result]);
     }
 }
 
@@ -422,67 +428,4 @@ fn each_request_survives_each_interruption() {
 #[ignore = "slow: runs 1,400 clusters"]
 fn each_request_survives_each_interruption_at_any_gap() {
     assert_eq!(sweep(&[0, 10, 20, 45, 60, 90, 130, 250, 500]), [""; 0]);
-}
-
-/// Sends a request, and then a few more requests, faults and repairs in quick succession.
-fn check_random_series(mut run: Run, requests: &[Action], seed: u64) -> Result<(), String> {
-    let mut rng = Rng::new(&seed);
-    let mut trace = Vec::new();
-    let wait = |run: &mut Run, ms, trace: &[String]| {
-        run.oracle.run_ms(&mut run.sim, ms).map_err(|wrong| format!("{wrong}, after {trace:?}"))
-    };
-    let mut crashed = SCHEDULER;
-    for step in 0..rng.between(3, 5) {
-        let victim = store(rng.between(1, 5));
-        let action = match if step == 0 { 0 } else { rng.below(9) } {
-            0 | 1 => Some(requests[rng.index(requests.len())].clone()),
-            2 | 3 => {
-                crashed = store(rng.below(5));
-                Some(Action::Crash { store: crashed })
-            }
-            4 => Some(Action::Start { store: crashed }),
-            5 => {
-                let (near, far) = (1..=5).map(store).partition(|_| rng.chance(500));
-                Some(Action::Partition { groups: vec![near, far] })
-            }
-            6 => Some(Action::Heal),
-            7 => Some(Action::FillDisk { store: victim, full: true }),
-            _ => None,
-        };
-        let gap_ms = if rng.chance(750) { rng.below(100) } else { rng.below(1_500) };
-        trace.push(format!("{action:?}, {gap_ms} ms"));
-        match action {
-            // Some actions do not apply, such as starting a store that is running.
-            Some(action) => drop(run.sim.act(action)),
-            None => run.sim.reload(),
-        }
-        wait(&mut run, gap_ms, &trace)?;
-    }
-    wait(&mut run, 6_000, &trace)?;
-    let settings = *run.sim.conductor().settings();
-    run.sim.heal(&settings);
-    for store in (0..=5).map(store) {
-        drop(run.sim.act(Action::Start { store }));
-    }
-    wait(&mut run, 8_000, &trace)?;
-    match run.sim.conductor().admin_operations().find(|request| !request.state.is_final()) {
-        Some(open) => Err(format!("{open:?} is still open, after {trace:?}")),
-        None => Ok(()),
-    }
-}
-
-#[test]
-#[ignore = "slow: runs 1,000 clusters"]
-fn each_request_survives_a_series_of_interruptions() {
-    let (start, requests) = sweep_start();
-    let requests: Vec<_> = requests.into_iter().map(|(action, _)| action).collect();
-    let failures: Vec<_> = (0..1_000)
-        .filter_map(|seed| {
-            Some(format!(
-                "seed {seed}: {}",
-                check_random_series(start.clone(), &requests, seed).err()?
-            ))
-        })
-        .collect();
-    assert!(failures.is_empty(), "{}", failures.join("\n"));
 }

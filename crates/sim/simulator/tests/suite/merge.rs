@@ -109,7 +109,7 @@ fn rollback_fails_merge_request() {
         let state = frame(&mut sim).admin.iter().rev().nth(1).map(|request| request.state);
         let first = regions(&mut sim).remove(0);
         assert_eq!(state == Some(AdminState::Done), first.id == target);
-        let is_rolled_back = state == Some(AdminState::Failed(AdminError::MergeRolledBack));
+        let is_rolled_back = state == Some(AdminState::Failed(AdminError::RegionChanged));
         assert_eq!(is_rolled_back, first.id == R1 && first.epoch.version == 4);
         rollbacks += u32::from(is_rolled_back);
         write(&mut sim, "a", "3");

@@ -61,7 +61,6 @@ mod tests {
         let mut frame = frame(0);
         frame.now = VirtualTime::new(now_us);
         frame.admin.push(AdminOperation {
-            is_waiting: false,
             id: AdminId::new(1),
             action: Action::Operator { request },
             state,

@@ -70,7 +70,9 @@ pub(crate) fn describe_operator_request(request: &OperatorRequest) -> Message {
         OperatorRequest::Merge { region, target } => {
             message!(about(key!("done-operator-merge"), region), target = target.to_string())
         }
-        OperatorRequest::Cancel { region } => about(key!("done-operator-cancel"), region),
+        OperatorRequest::Stop { region } | OperatorRequest::Cancel { region } => {
+            about(key!("done-operator-cancel"), region)
+        }
         OperatorRequest::TakeOffline { store } => {
             store_message(key!("done-operator-offline"), *store)
         }
@@ -111,7 +113,7 @@ pub(crate) fn describe_failure(operation: &AdminOperation) -> Vec<Message> {
         AdminState::Interrupted(error) => {
             vec![message!("admin-interrupted", request), describe_error(error)]
         }
-        AdminState::Pending | AdminState::Done => Vec::new(),
+        AdminState::Waiting | AdminState::Pending | AdminState::Done => Vec::new(),
     }
 }
 
@@ -119,15 +121,11 @@ pub(crate) fn describe_error(error: AdminError) -> Message {
     match error {
         AdminError::StoreDown(store) => store_message(key!("admin-store-down"), store),
         AdminError::SchedulerUnavailable => message!("admin-scheduler-unavailable"),
-        AdminError::SchedulerNotReady => message!("admin-scheduler-not-ready"),
         AdminError::NoPeer(store) => store_message(key!("admin-no-peer"), store),
         AdminError::HasPeer(store) => store_message(key!("admin-has-peer"), store),
         AdminError::NotLeader(store) => store_message(key!("admin-not-leader"), store),
-        AdminError::NoLeader => message!("admin-no-leader"),
         AdminError::NotVoter => message!("admin-not-voter"),
         AdminError::NoChange => message!("admin-no-change"),
-        AdminError::ChangeInProgress => message!("admin-change-in-progress"),
-        AdminError::TransferInProgress => message!("admin-transfer-in-progress"),
         AdminError::Busy => message!("admin-busy"),
         AdminError::UnsafeChange => message!("admin-unsafe-change"),
         AdminError::PeerDown(store) => store_message(key!("admin-peer-down"), store),
@@ -138,24 +136,21 @@ pub(crate) fn describe_error(error: AdminError) -> Message {
         AdminError::BadSplitKey => message!("admin-bad-split-key"),
         AdminError::TooFewKeys => message!("admin-too-few-keys"),
         AdminError::NothingToCompact => message!("admin-nothing-to-compact"),
-        AdminError::Expired => message!("admin-expired"),
-        AdminError::NoOperator => message!("admin-no-operator"),
         AdminError::Unsupported => message!("admin-unsupported"),
         AdminError::RegionChanged => message!("admin-region-changed"),
-        AdminError::Canceled => message!("admin-canceled"),
+        AdminError::Replaced => message!("admin-replaced"),
+        AdminError::Paused(store) => store_message(key!("admin-paused"), store),
+        AdminError::IsLeader(store) => store_message(key!("admin-is-leader"), store),
+        AdminError::HalfMoved(store) => store_message(key!("admin-half-moved"), store),
         AdminError::EmptyVoter(store) => store_message(key!("admin-empty-voter"), store),
         AdminError::DiskFull(store) => store_message(key!("admin-disk-full"), store),
         AdminError::CutOff(store) => store_message(key!("admin-cut-off"), store),
         AdminError::NoQuorum => message!("admin-no-quorum"),
-        AdminError::LeaderChanged(store) => store_message(key!("admin-leader-changed"), store),
         AdminError::TransferFailed(store) => store_message(key!("admin-transfer-failed"), store),
         AdminError::SnapshotLost(store) => store_message(key!("admin-snapshot-lost"), store),
         AdminError::Reloaded => message!("admin-reloaded"),
         AdminError::TimedOut => message!("admin-timed-out"),
         AdminError::NotAdjacent => message!("admin-not-adjacent"),
         AdminError::NotAligned => message!("admin-not-aligned"),
-        AdminError::MergeInProgress => message!("admin-merge-in-progress"),
-        AdminError::ReplicaBehind(store) => store_message(key!("admin-replica-behind"), store),
-        AdminError::MergeRolledBack => message!("admin-merge-rolled-back"),
     }
 }

@@ -78,7 +78,7 @@ impl Request {
                 }
             }
             Self::Admin { id, status, .. } => {
-                if let Some(current) = conductor.admin_requests().status(*id, conductor.now()) {
+                if let Some(current) = conductor.admin_requests().status(*id) {
                     *status = current;
                 }
             }
@@ -90,7 +90,7 @@ impl Request {
     pub(super) fn interrupt(&mut self, resumed: &Conductor) {
         match self {
             Self::Operation { state: OperationState::Open, .. } => self.refresh(resumed),
-            Self::Admin { status, .. } if status.state == AdminState::Pending => {
+            Self::Admin { status, .. } if status.state.is_pending() => {
                 status.state = AdminState::Interrupted(AdminError::Reloaded);
             }
             _ => {}
@@ -120,7 +120,7 @@ impl Request {
             Self::Entry(at) => entry.position() == *at,
             Self::Admin { kind, status, .. } => {
                 // After a timeout, a matching entry is more likely to be another request's.
-                let is_pending = status.state == AdminState::Pending;
+                let is_pending = status.state.is_pending();
                 status.delivery.is_some() && is_pending && kind.is_carried_out_by(entry)
             }
             Self::Operation { .. } | Self::Crash(_) | Self::PlannedCrash(_) | Self::Restart(_) => {

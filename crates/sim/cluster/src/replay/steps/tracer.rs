@@ -139,7 +139,7 @@ impl Tracer {
     ) {
         let conductor = &replayer.conductor;
         if let Request::Admin { id, status, .. } = &mut self.request
-            && let Some(current) = conductor.admin_requests().status(*id, moment.at)
+            && let Some(current) = conductor.admin_requests().status(*id)
         {
             // A request may get its result in this round, which must not hide the round's steps.
             status.delivery = current.delivery;

@@ -85,7 +85,7 @@ fn frozen_region_rejects_requests_and_changes() {
         OperatorStep::Merge { target: R2 },
     ] {
         env.run_step(R1, step);
-        assert_eq!(env.take_admin_error(), Some(AdminError::MergeInProgress));
+        assert_eq!(env.take_admin_error(), Some(AdminError::Busy));
     }
     env.heal();
     env.assert_merged(&["a", "x"]);

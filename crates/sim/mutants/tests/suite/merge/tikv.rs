@@ -82,7 +82,7 @@ fn second_merge_waits_for_peer_that_missed_rollback() {
     env.write(R1, "b", "2");
     env.run_step(R1, MERGE);
     env.run_ms(2_000);
-    assert_eq!(env.take_admin_error(), Some(AdminError::ReplicaBehind(S3)));
+    assert_eq!(env.take_admin_error(), Some(AdminError::PeerDown(S3)));
     env.heal();
     env.run_step(R1, MERGE);
     env.assert_merged(&["a", "b"]);
@@ -195,7 +195,7 @@ fn merge_waits_for_missing_target_peer() {
     env.run_step(R1, MERGE);
     env.run_ms(2_000);
     assert_eq!(env.keys_on(4, R1), ["a"]);
-    assert_eq!(env.take_admin_error(), Some(AdminError::ReplicaBehind(S4)));
+    assert_eq!(env.take_admin_error(), Some(AdminError::PeerDown(S4)));
     assert_eq!(env.count(1, PrepareMerge), 0);
 }
 

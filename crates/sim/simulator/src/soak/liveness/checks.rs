@@ -106,6 +106,7 @@ impl LivenessRun<'_> {
         match self.send_request(action, REQUEST_TIMEOUT_MS)? {
             AdminState::Done => Ok(()),
             AdminState::Interrupted(AdminError::RegionChanged)
+            | AdminState::Failed(AdminError::RegionChanged)
                 if self.canceled_operators(region) > canceled =>
             {
                 Ok(())
@@ -140,7 +141,7 @@ impl LivenessRun<'_> {
             self.run_ms(POLL_INTERVAL_MS)?;
             let request = self.sim.conductor_mut().frame().admin.pop();
             let state = request.expect("the request is tracked").state;
-            if state != AdminState::Pending {
+            if !state.is_pending() {
                 return Ok(state);
             }
         }

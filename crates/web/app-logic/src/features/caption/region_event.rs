@@ -5,7 +5,7 @@ use frames::{
     SchedulerCommandKind,
 };
 use i18n::{key, message};
-use types::{admin::AdminState, id::StoreId};
+use types::id::StoreId;
 
 use super::{Caption, NEWS_US, report::Report, result::describe_split, snapshot, store_message};
 use crate::{
@@ -111,7 +111,7 @@ fn describe(event: &RegionEvent, frame: &Frame) -> Option<Caption> {
         }
         // While a request is in progress, this is only one of its steps.
         RegionEventKind::MembersChanged
-            if frame.admin.iter().all(|request| request.state != AdminState::Pending) =>
+            if frame.admin.iter().all(|request| !request.state.is_pending()) =>
         {
             let mut stores: Vec<StoreId> =
                 frame.region.peers.iter().map(|peer| peer.store).collect();

@@ -84,7 +84,9 @@ impl<'a> Report<'a> {
 
     /// Whether the action is a request that waits for an earlier one.
     pub(super) fn is_waiting(self) -> bool {
-        self.frame.latest_request().is_some_and(|request| request.is_waiting)
+        self.frame
+            .latest_request()
+            .is_some_and(|request| request.state == types::admin::AdminState::Waiting)
     }
 
     /// Whether `event` happened soon enough to be reported with the action.

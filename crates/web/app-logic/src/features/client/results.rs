@@ -199,7 +199,8 @@ mod tests {
     fn write_names_its_index_only_if_it_was_appended_once() {
         let done = OperationState::Done { at: VirtualTime::ZERO, result: CommandResult::Put };
         let mut frame = frame_with_put(done, 1);
-        let logged = LoggedOperation { outcome: frames::EntryOutcome::Undecided,
+        let logged = LoggedOperation {
+            outcome: frames::EntryOutcome::Undecided,
             operation: OperationId::new(1),
             region: frame.region.id,
             at: LogPosition { index: LogIndex::new(2), term: Term::new(1) },

@@ -120,9 +120,7 @@ impl Step {
         match self {
             Self::Write => write(page, 1),
             Self::Inside => crate::commands::STEPS.command().availability(page),
-            Self::WriteMore => {
-                write(page, WRITES_FOR_SPLIT - 1)
-            }
+            Self::WriteMore => write(page, WRITES_FOR_SPLIT - 1),
             Self::Crash => CRASH.on(last_follower(page)?).availability(page),
             Self::Partition => {
                 PARTITION.command().availability(page)?;

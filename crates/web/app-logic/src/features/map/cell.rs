@@ -3,7 +3,6 @@
 use frames::{Frame, RegionFrame, ReplicaFrame, Standing, action::Action};
 use i18n::{key, message};
 use types::{
-    admin::AdminState,
     data::DataSummary,
     id::{RegionId, StoreId},
     raft::Role,
@@ -167,7 +166,7 @@ pub fn describe_contents(data: &DataSummary) -> Arg {
 
 /// Whether a request to move or remove this replica is in progress.
 fn is_asked_to_leave(frame: &Frame, replica_of: RegionId, replica_on: StoreId) -> bool {
-    frame.admin.iter().filter(|request| request.state == AdminState::Pending).any(|request| {
+    frame.admin.iter().filter(|request| request.state.is_pending()).any(|request| {
         matches!(
             request.action,
             Action::Operator {

@@ -118,7 +118,7 @@ pub(crate) fn title(step: &Step) -> Message {
         StepKind::Started(_) => say(key!("steps-started")),
         StepKind::OperationEnded(state) => Message::new(operation_end_key(state)),
         StepKind::RequestEnded(state) => Message::new(match state {
-            AdminState::Pending => key!("steps-request-pending"),
+            AdminState::Waiting | AdminState::Pending => key!("steps-request-pending"),
             AdminState::Done => key!("steps-request-done"),
             AdminState::Interrupted(_) => {
                 key!("steps-request-unconfirmed")

@@ -91,6 +91,7 @@ fn action_store(action: &Action) -> Option<StoreId> {
         | OperatorRequest::TakeOffline { store }
         | OperatorRequest::BringOnline { store } => Some(store),
         OperatorRequest::Split { .. }
+        | OperatorRequest::Stop { .. }
         | OperatorRequest::Cancel { .. }
         | OperatorRequest::Merge { .. } => None,
     }
@@ -115,7 +116,9 @@ fn action_icon(action: &Action) -> &'static str {
 const fn operator_icon(request: &OperatorRequest) -> &'static str {
     match request {
         OperatorRequest::AddPeer { .. } => "plus",
-        OperatorRequest::RemovePeer { .. } | OperatorRequest::Cancel { .. } => "x",
+        OperatorRequest::RemovePeer { .. }
+        | OperatorRequest::Stop { .. }
+        | OperatorRequest::Cancel { .. } => "x",
         OperatorRequest::MovePeer { .. } => "move",
         OperatorRequest::TransferLeader { .. } => "transfer",
         OperatorRequest::Split { .. } => "split",

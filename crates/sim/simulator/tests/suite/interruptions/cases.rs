@@ -1,0 +1,125 @@
+//! Reported cases in which a fault and a second request meet.
+
+use frames::action::Action;
+use types::{
+    admin::{
+        AdminError,
+        AdminState::{Done, Failed},
+    },
+    id::PeerId,
+    scheduler::OperatorRequest,
+    store::AdminCommand,
+};
+
+use super::{R1, Run, remove, to_s1, to_scheduler};
+use crate::support::{frame, store};
+
+pub(super) fn split(key: &'static str) -> Action {
+    to_scheduler(OperatorRequest::Split { region: R1, key: Some(key.into()) })
+}
+
+pub(super) fn add(id: u64) -> Action {
+    to_scheduler(OperatorRequest::AddPeer { region: R1, store: store(id) })
+}
+
+pub(super) fn move_replica(from: u64, to: u64) -> Action {
+    to_scheduler(OperatorRequest::MovePeer { region: R1, from: store(from), to: store(to) })
+}
+
+pub(super) fn transfer(id: u64) -> Action {
+    to_scheduler(OperatorRequest::TransferLeader { region: R1, to: store(id) })
+}
+
+fn compact() -> Action {
+    to_s1(AdminCommand::CompactLog { keep: 0 })
+}
+
+const fn crash(id: u64) -> Action {
+    Action::Crash { store: store(id) }
+}
+
+const fn restart(id: u64) -> Action {
+    Action::Start { store: store(id) }
+}
+
+impl Run {
+    /// Performs each action, and then waits for its milliseconds.
+    fn play(&mut self, script: impl IntoIterator<Item = (Action, u64)>) {
+        for (action, ms) in script {
+            self.act(action);
+            self.wait(ms);
+        }
+    }
+}
+
+#[test]
+fn both_splits_happen_when_the_majority_returns() {
+    let mut run = Run::new(5);
+    run.play([(crash(1), 0), (crash(2), 0), (crash(3), 0), (split("m"), 300), (split("e"), 300)]);
+    run.play([(restart(1), 0), (restart(2), 0), (restart(3), 8_000)]);
+    assert_eq!(run.results(2), [Done; 2]);
+    assert_eq!(frame(&mut run.sim).regions.len(), 3);
+}
+
+#[test]
+fn added_store_stays_after_a_later_transfer() {
+    let mut run = Run::new(3);
+    run.play([(add(4), 50), (crash(4), 20), (restart(4), 0), (transfer(2), 8_000)]);
+    assert_eq!(run.results(2), [Done; 2]);
+    assert_eq!(run.members(), [1, 2, 3, 4]);
+}
+
+#[test]
+fn leader_can_be_removed_right_after_its_election() {
+    let mut run = Run::new(5);
+    run.play([(compact(), 1_000), (to_s1(AdminCommand::TransferLeader { to: PeerId::new(2) }), 0)]);
+    while frame(&mut run.sim).regions[0].leader != Some(store(2)) {
+        run.wait(1);
+    }
+    for gap_ms in [0, 5, 20] {
+        let mut run = run.clone();
+        run.wait(gap_ms);
+        run.play([(remove(2), 3_000)]);
+        assert_eq!(run.members(), [1, 3, 4, 5]);
+    }
+}
+
+#[test]
+fn compaction_on_a_paused_leader_does_not_hold_up_a_split() {
+    let mut run = Run::new(5);
+    run.play([(compact(), 0), (Action::Pause { store: store(1) }, 2_000), (split("m"), 2_000)]);
+    assert_eq!(run.results(2), [Failed(AdminError::Paused(store(1))), Done]);
+}
+
+#[test]
+fn snapshot_for_the_successor_says_that_it_leads() {
+    let mut run = Run::new(5);
+    let snapshot = run.snapshot(2);
+    run.play([(remove(1), 5), (snapshot, 2_000)]);
+    assert_eq!(run.results(2), [Done, Failed(AdminError::IsLeader(store(2)))]);
+}
+
+#[test]
+fn move_to_a_crashed_store_says_that_it_stays() {
+    let mut run = Run::new(5);
+    run.play([(remove(5), 2_000), (move_replica(4, 5), 30), (crash(5), 15_000)]);
+    assert_eq!(run.results(1), [Failed(AdminError::HalfMoved(store(5)))]);
+    assert_eq!(run.members(), [1, 2, 3, 4, 5]);
+}
+
+#[test]
+fn dead_store_that_blocks_a_request_can_be_removed() {
+    for blocked in [add(4), move_replica(3, 4)] {
+        let mut run = Run::new(3);
+        run.play([(blocked, 30), (crash(4), 500), (remove(4), 1_500)]);
+        assert_eq!(run.results(1), [Done]);
+        assert_eq!(run.members(), [1, 2, 3]);
+    }
+}
+
+#[test]
+fn blocked_request_says_that_it_was_replaced() {
+    let mut run = Run::new(5);
+    run.play([(crash(2), 0), (transfer(2), 50), (split("m"), 3_000)]);
+    assert_eq!(run.results(2), [Failed(AdminError::Replaced), Done]);
+}
