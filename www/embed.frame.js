@@ -16,8 +16,8 @@ const postToHost = (message, ports) => {
 };
 
 /**
- * Fetches a file named in an attribute through the host element. Resolves to null if the host has
- * no such file. The second argument comes from `withRetries`.
+ * Fetches a file named in an attribute through the host element. Resolves to null if the host gets
+ * no response. The second argument comes from `withRetries`.
  */
 export function fetchThroughPage(address, { options: { signal }, onData }) {
   return new Promise((resolve, reject) => {
@@ -30,6 +30,7 @@ export function fetchThroughPage(address, { options: { signal }, onData }) {
     port1.onmessage = ({ data }) => {
       clearTimeout(timer);
       if (data === "fetching") onData();
+      else if (data >= 400 && data < 600) resolve(new Response(null, { status: data }));
       else resolve(data instanceof Blob ? new Response(data) : null);
     };
     postToHost({ event: "file", address }, [port2]);

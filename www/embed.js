@@ -118,7 +118,8 @@
       addEventListener("resize", this.#onResize);
       addEventListener("beforeprint", this.#onPrint);
       // However the page switches its theme, the inherited color changes and ends this transition.
-      this.style.transition = "color 1ms";
+      // Themes turn all transitions off while they switch, so this one must be important.
+      this.style.setProperty("transition", "color 1ms", "important");
       this.addEventListener("transitionend", this.#onRecolor);
       this.#observer.observe(this);
     }
@@ -136,7 +137,10 @@
     attributeChangedCallback(name, old, value) {
       if (!this.#frame || old === value) return;
       this.#rejectPending("the cluster was replaced");
+      // Navigating a frame that is in the page would add an entry to the page's history.
+      this.#frame.remove();
       this.#frame.src = this.address;
+      this.append(this.#frame);
     }
 
     /** The URL of the frame. It also works in a plain iframe. */
@@ -144,7 +148,9 @@
       const linked = /** @type {HTMLAnchorElement} */ (this.querySelector("a[href]"))?.href;
       if (/^https?:/.test(linked)) this.#fallbackUrl ??= linked;
       const base = SCRIPT_URL ?? this.#fallbackUrl ?? document.baseURI;
-      const url = parseUrl(this.getAttribute("src") || "./", base) ?? new URL("./", base);
+      // Any other scheme, such as `javascript:`, could run in this page's origin.
+      const source = parseUrl(this.getAttribute("src") || "./", base);
+      const url = /^https?:$/.test(source?.protocol) ? source : new URL("./", base);
       // A share link either names a scenario or contains its run in the fragment.
       const link = this.getAttribute("link");
       const { hash, searchParams } = parseUrl(link ?? "about:blank", document.baseURI) ?? {};
@@ -335,7 +341,8 @@
       const onData = () => port.postMessage("fetching");
       onData();
       const response = isNamed ? await fetch(address).catch(() => null) : null;
-      port.postMessage(response?.ok ? await readBounded(response, onData).catch(() => null) : null);
+      if (response?.ok) port.postMessage(await readBounded(response, onData).catch(() => null));
+      else port.postMessage(response?.status);
     }
 
     // Dispatches a key that the embed did not handle on this page, so that a presentation remote

@@ -165,3 +165,71 @@ pub(crate) async fn wait_for_snippets(page: &Page) -> Result<()> {
     })
     .await
 }
+
+/// Waits until `condition`, a JavaScript expression, holds in the frame of an element.
+async fn wait_in_frame(page: &Page, element: &str, condition: &str) -> Result<()> {
+    let driver = &page.session.driver;
+    page.eval::<Value>(&format!("document.querySelector({element:?}).scrollIntoView()"), &[])
+        .await?;
+    until(condition, TIMEOUT, || async {
+        let Ok(frame) = driver.find(thirtyfour::By::Css(format!("{element} iframe"))).await else {
+            return Ok(None);
+        };
+        frame.enter_frame().await?;
+        let holds: bool = page.eval(&format!("return Boolean({condition})"), &[]).await?;
+        driver.enter_default_frame().await?;
+        Ok(holds.then_some(()))
+    })
+    .await
+}
+
+#[tokio::test]
+async fn element_leaves_its_host_alone() -> Result<()> {
+    run_parallel(|fixture| async move {
+        let (_site, page) = open_example(&fixture, "/course.html").await?;
+        page.eval_async::<u64>(COUNT_STORES, &[json!("#election")]).await?;
+        let state = "return [history.length, document.activeElement.tagName, window.ran ?? false]";
+        page.eval::<Value>(
+            "document.body.appendChild(document.createElement('input')).focus()",
+            &[],
+        )
+        .await?;
+        let before: Value = page.eval(state, &[]).await?;
+
+        for (name, value, shown) in [
+            ("src", "javascript:parent.ran=true//", ".figure"),
+            ("symptom", "no leader", "dialog[open]"),
+            ("stores", "99", ".blocking-screen"),
+        ] {
+            let set =
+                format!("document.querySelector('#election').setAttribute('{name}', '{value}')");
+            page.eval::<Value>(&set, &[]).await?;
+            wait_in_frame(&page, "#election", &format!("document.querySelector('{shown}')"))
+                .await?;
+            let after: Value = page.eval(state, &[]).await?;
+            ensure!(after == before, "{name}: {before} became {after}");
+        }
+        Ok(())
+    })
+    .await
+}
+
+mod nightly {
+    use super::*;
+
+    #[tokio::test]
+    async fn mkdocs_material_switches_the_theme_and_names_a_missing_file() -> Result<()> {
+        run_parallel(|fixture| async move {
+            let (_site, page) = open_example(&fixture, "/mkdocs/index.html").await?;
+            for theme in ["light", "dark", "light"] {
+                let has_theme =
+                    format!("document.querySelector('[data-phase=open][data-theme={theme}]')");
+                wait_in_frame(&page, "[scenario=figure-8]", &has_theme).await?;
+                let switch = thirtyfour::By::Css("label[for^=__palette]:not([hidden])");
+                page.session.driver.find(switch).await?.click().await?;
+            }
+            wait_in_frame(&page, "#mistyped", "document.body?.innerText.includes('404')").await
+        })
+        .await
+    }
+}

@@ -43,5 +43,29 @@ pub(crate) fn build(dist: &Path, tools: &InstalledTools, steps: &mut Steps) -> R
         command.arg("build").arg(dir.join("book"));
         steps.run_command("book", command.arg("--dest-dir").arg(dir.join("site/book")))?;
     }
+    // Only `--extended` installs MkDocs, because it needs Python.
+    if let Ok(mkdocs) = tools.program_path("mkdocs") {
+        mkdocs_sources()?.write(&dir.join("mkdocs"))?;
+        let mut command = exec::command(&mkdocs);
+        command.envs(mkdocs.ancestors().nth(2).map(|packages| ("PYTHONPATH", packages)));
+        command.current_dir(dir.join("mkdocs")).args(["build", "--site-dir", "../site/mkdocs"]);
+        steps.run_command("mkdocs", &mut command)?;
+    }
     Ok(dir.join("site"))
+}
+
+/// The MkDocs site of the tests, with the first two snippets of the guide in their places.
+fn mkdocs_sources() -> Result<Files> {
+    let guide = crate::files::read_text(&exec::root().join("docs/guide/embedding.md"))?;
+    let snippets = guide.split("```html").skip(1).filter_map(|rest| rest.split("```").next());
+    let directory = exec::root().join("tests/e2e/mkdocs");
+    let mut page = crate::files::read_text(&directory.join("index.md"))?;
+    for (marker, snippet) in ["<!-- element -->", "<!-- iframe -->"].into_iter().zip(snippets) {
+        page = page.replace(marker, snippet.trim());
+    }
+
+    let mut sources = Files::default();
+    sources.add("docs/index.md", page.into());
+    sources.add_file_by_base_name(&directory.join("mkdocs.yml"))?;
+    Ok(sources)
 }

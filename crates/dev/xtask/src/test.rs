@@ -258,6 +258,9 @@ impl TestEnvironment {
         if needs_page && options.all {
             needed.push(MDBOOK);
         }
+        if needs_page && options.extended {
+            needed.push(tools::MKDOCS);
+        }
         let tools = tools::prepare(&needed, steps)?;
         let needs_runner = has(&[Group::Chromium, Group::Core, Group::Firefox]);
         let (site, runner) = steps.run_concurrently(

@@ -166,7 +166,8 @@ impl AdminTracker {
         &self,
         request: &TrackedRequest,
     ) -> impl Iterator<Item = &TrackedRequest> {
-        let takes_turns = |either: &TrackedRequest| either.is_for_scheduler() || either.phase == Phase::Waiting;
+        let takes_turns =
+            |either: &TrackedRequest| either.is_for_scheduler() || either.phase == Phase::Waiting;
         self.open().filter(move |earlier| {
             earlier.precedes(request) && (takes_turns(earlier) || takes_turns(request))
         })

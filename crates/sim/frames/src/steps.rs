@@ -207,6 +207,8 @@ pub enum StepKind {
     },
     PeerCreated {
         region: RegionId,
+        /// The message that has created the peer, or `None` if a split has.
+        by: Option<MessageKind>,
     },
     PeerDestroyed {
         region: RegionId,

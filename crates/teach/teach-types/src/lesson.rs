@@ -122,6 +122,17 @@ pub struct Index {
     pub paths: Vec<Path>,
     /// The challenges, from the easiest to the hardest.
     pub challenges: Vec<ChallengeEntry>,
+    /// The [`identifiers`] in each lesson, by its ID, for search. A test generates them.
+    pub identifiers: std::collections::BTreeMap<String, String>,
+}
+
+/// The words of `text` that are names from code, such as `nextIndex` or `conf_ver`.
+pub fn identifiers(text: &str) -> impl Iterator<Item = &str> {
+    let is_joint = |pair: &[u8]| {
+        pair[0].is_ascii_lowercase() && (pair[1].is_ascii_uppercase() || pair[1] == b'_')
+    };
+    text.split(|ch: char| !ch.is_ascii_alphanumeric() && ch != '_')
+        .filter(move |word| word.as_bytes().windows(2).any(is_joint))
 }
 
 /// Lessons about one subject.
@@ -152,7 +163,9 @@ pub struct Entry {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Path {
-    /// The intended audience.
+    /// The course in whose row the path is listed, if any.
+    pub course: Option<String>,
+    /// The intended audience, or the part of the course.
     pub audience: Text,
     /// The ids of the lessons, in order.
     pub lessons: Vec<String>,

@@ -7,7 +7,7 @@ use frames::{Frame, action::Action};
 use serde::{Deserialize, Serialize};
 pub use teach_types::challenge::{Challenge, ChallengeEntry, CorrectRun};
 pub use teach_types::lesson::{
-    Answer, Chapter, Entry, GoalResult, Index, Inside, Lesson, Path, Table, Task, Text,
+    Answer, Chapter, Entry, GoalResult, Index, Inside, Lesson, Path, Table, Task, Text, identifiers,
 };
 
 use crate::{RequestId, ScriptFailure, course::CourseTest, scenario::ScenarioFile};

@@ -83,3 +83,9 @@ pub async fn copy(text: &str) -> bool {
 pub fn warn(text: &str) {
     web_sys::console::warn_1(&text.into());
 }
+
+/// Whether moving the focus leaves a host page alone: this page is not embedded, or is in use.
+#[must_use]
+pub fn may_take_focus() -> bool {
+    window().parent() == Ok(Some(window())) || document().has_focus() == Ok(true)
+}

@@ -64,11 +64,7 @@ pub(super) fn use_modal(onclose: &Callback<()>) -> Modal {
     use_effect_with(node.clone(), |node| {
         let opener = browser::focused_element();
         let dialog = node.cast::<HtmlDialogElement>().expect("the node is a mounted <dialog>");
-        let _ = dialog.show_modal();
-        // The browser would focus the close button, which Space would then press by accident.
-        if !matches!(dialog.query_selector("[autofocus]"), Ok(Some(_))) {
-            let _ = dialog.focus();
-        }
+        open(&dialog);
         move || {
             dialog.close();
             if let Some(opener) = opener.filter(|_| browser::focused_element().is_none()) {
@@ -117,6 +113,19 @@ pub(super) fn use_modal(onclose: &Callback<()>) -> Modal {
         })
     };
     Modal { node, onkeydown, oncancel, onmousedown, onclick }
+}
+
+fn open(dialog: &HtmlDialogElement) {
+    // Each method that shows a dialog also focuses it.
+    if !browser::may_take_focus() {
+        return dialog.set_open(true);
+    }
+
+    let _ = dialog.show_modal();
+    // The browser would focus the close button, which Space would then press by accident.
+    if !matches!(dialog.query_selector("[autofocus]"), Ok(Some(_))) {
+        let _ = dialog.focus();
+    }
 }
 
 fn is_on_backdrop(event: &MouseEvent, dialog: &NodeRef) -> bool {

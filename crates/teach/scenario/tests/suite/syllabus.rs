@@ -43,7 +43,7 @@ fn syllabus_is_current_and_complete() {
     let mut figures = links("figures", "scenario=ID");
     figures.extend(links("../examples/figures", "scenario=examples/figures/ID.toml"));
     let lessons = links("lessons", "lesson=ID");
-    let challenges = links("challenges", "scenario=scenarios/challenges/ID.toml");
+    let challenges = links("challenges", "scenario=challenge-ID");
     let row = |topic: &Topic| {
         let figures = cell(&topic.figures, &figures);
         let lessons = cell(&topic.lessons, &lessons);

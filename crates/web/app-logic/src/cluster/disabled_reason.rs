@@ -50,6 +50,8 @@ pub enum DisabledReason {
     NoVoters,
     /// The cluster's members cannot change.
     FixedMembers,
+    /// The cluster follows 6.824, which has no splits.
+    FixedRange,
     /// The store is down.
     Down,
     /// The store is loading its disk.
@@ -131,6 +133,7 @@ impl DisabledReason {
             Self::SameVoters => key!("why-same-voters"),
             Self::NoVoters => key!("why-no-voters"),
             Self::FixedMembers => key!("why-fixed-members"),
+            Self::FixedRange => key!("why-fixed-range"),
             Self::Down => key!("menu-is-down"),
             Self::Starting => key!("why-starting"),
             Self::Paused => key!("why-paused"),

@@ -168,7 +168,11 @@ impl Tracer {
         let first_step = self.steps.len();
         if call.is_boot && self.crashed.remove(&call.store) {
             let rows = saved_rows(context.machine.disk(), self.region);
-            self.add(context, StepKind::Started(rows));
+            let loaded = call.output.facts.iter().find(|fact| {
+                fact.region == self.region
+                    && matches!(fact.body, types::view::FactBody::Started { .. })
+            });
+            self.push(context.moment, Some(call.store), StepKind::Started(rows), loaded);
         }
         let is_durable = self.on_durable(context);
         for delivered in &call.inputs {

@@ -135,7 +135,12 @@ impl Narrator<'_> {
             old = join_stores(&joint.old, ", "),
             new = join_stores(&joint.new, ", ")
         );
-        Some(Caption::new(message!("caption-joint")).detail(rule))
+        let is_tinykv = self.frame.settings.preset == types::raft::Preset::TinyKv;
+        Some(
+            Caption::new(message!("caption-joint"))
+                .detail(rule)
+                .details(is_tinykv.then(|| message!("caption-joint-not-in-course"))),
+        )
     }
 
     fn describe_write(&self) -> Caption {

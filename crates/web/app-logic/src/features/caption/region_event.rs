@@ -44,7 +44,8 @@ pub(super) fn describe_loss(frame: &Frame, report: Option<Report<'_>>) -> Option
         if is_correct_raft { key!("caption-loss-uncommitted") } else { key!("caption-loss") };
     let caption =
         Caption::new(title).detail(message!(cause, index)).details(describe_client(frame, lost));
-    Some(caption.warning())
+    let subject = frames::steps::Subject::Entry { at: lost.position, seen: event.at.prev() };
+    Some(Caption { offer: Some(super::Offer::Steps(subject)), ..caption.warning() })
 }
 
 /// Whether `entry` is one of the user's own writes. A workload retries its own, and the result of

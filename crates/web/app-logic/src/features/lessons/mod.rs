@@ -116,10 +116,12 @@ pub(crate) mod tests {
         model.lessons.index = Some(Index {
             chapters: vec![Chapter { title: text(), lessons }],
             paths: vec![Path {
+                course: None,
                 audience: text(),
                 lessons: vec!["partition".to_owned(), "third".to_owned()],
             }],
             challenges: Vec::new(),
+            identifiers: Default::default(),
         });
         for (path, next) in [(None, "second"), (Some(0), "third"), (Some(7), "second")] {
             model.session.setup.path = path;

@@ -60,6 +60,7 @@ pub fn search(page: &Page, locale: &Locale) -> Vec<Hit> {
     let can_open_runs = !page.session.setup.embed;
     hits.extend(query.scenarios().filter(|_| can_open_runs));
     hits.extend(query.lessons().take(MAX_LESSONS));
+    hits.extend(query.step_notes().take(MAX_TERMS));
     hits.extend(query.course_tests().filter(|_| can_open_runs).take(MAX_TESTS));
     hits.extend(query.symptoms());
     hits.extend(query.terms().take(MAX_TERMS));
@@ -149,18 +150,47 @@ impl Query<'_> {
     }
 
     fn lessons(&self) -> impl Iterator<Item = Hit> {
-        self.page
-            .lessons
-            .all()
-            .map(|lesson| Hit {
+        self.page.lessons.all().filter(|lesson| self.matches(&self.words_of(lesson))).map(
+            |lesson| Hit {
                 id: format!("lesson-{}", lesson.id),
                 icon: "lesson",
                 title: localize(self.locale, &lesson.title),
                 detail: localize(self.locale, &lesson.reading),
                 msg: Some(Msg::Navigate(self.page.session.setup.lesson_url(Some(&lesson.id)))),
                 ..Hit::in_group(key!("lessons-title"))
+            },
+        )
+    }
+
+    /// A lesson's title and reading, its courses, and the identifiers in its texts and its steps.
+    fn words_of(&self, lesson: &protocol::lesson::Entry) -> String {
+        let mut words =
+            vec![localize(self.locale, &lesson.title), localize(self.locale, &lesson.reading)];
+        words.extend(crate::features::steps::functions_in_lesson(&lesson.id).map(str::to_owned));
+        if let Some(index) = &self.page.lessons.index {
+            let paths = index.paths.iter().filter(|path| path.lessons.contains(&lesson.id));
+            words.extend(paths.filter_map(|path| path.course.clone()));
+            words.extend(index.identifiers.get(&lesson.id).cloned());
+        }
+        words.join(" ")
+    }
+
+    /// The notes of *Step by step* that use the identifier in the query.
+    fn step_notes(&self) -> impl Iterator<Item = Hit> {
+        let notes =
+            self.locale.keys().filter(|key| key.starts_with("steps-") && key.ends_with("-note"));
+        notes.filter_map(|key| {
+            let note = self.locale.lookup(key);
+            let name = protocol::lesson::identifiers(&note)
+                .find(|name| name.eq_ignore_ascii_case(self.text))?;
+            Some(Hit {
+                id: key.to_owned(),
+                icon: "step",
+                title: name.to_owned(),
+                detail: note.clone(),
+                ..Hit::in_group(key!("steps-title"))
             })
-            .filter(|hit| self.matches(&format!("{} {}", hit.title, hit.detail)))
+        })
     }
 
     fn course_tests(&self) -> impl Iterator<Item = Hit> {

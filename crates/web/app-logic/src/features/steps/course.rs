@@ -26,14 +26,28 @@ pub(super) struct Job {
     pub(super) tinykv: &'static str,
     pub(super) mit: &'static str,
     pub(super) source: &'static str,
+    /// The lesson that shows this job.
+    lesson: &'static str,
+}
+
+impl Job {
+    const fn shown_in(self, lesson: &'static str) -> Self {
+        Self { lesson, ..self }
+    }
+}
+
+/// The courses' names for the jobs that `lesson` shows.
+pub(crate) fn functions_in_lesson(lesson: &str) -> impl Iterator<Item = &'static str> {
+    JOBS.into_iter().filter(move |job| job.lesson == lesson).flat_map(|job| [job.tinykv, job.mit])
 }
 
 const fn job(tinykv: &'static str, mit: &'static str, source: &'static str) -> Job {
-    Job { tinykv, mit, source }
+    Job { tinykv, mit, source, lesson: "inside-write" }
 }
 
 const ACCEPT: Job = job("peerMsgHandler.HandleMsg", "rsm.Submit", "raftstore/src/store/mod.rs");
-const ASK_FOR_IDS: Job = job("onPrepareSplitRegion", "", "raftstore/src/peer/admin.rs");
+const ASK_FOR_IDS: Job =
+    job("onPrepareSplitRegion", "", "raftstore/src/peer/admin.rs").shown_in("inside-split");
 const PROPOSE: Job = job("proposeRaftCommand", "Raft.Start", "raftstore/src/peer/propose.rs");
 const APPEND: Job = job("Raft.handleAppendEntries", "AppendEntries", "raft/src/replication.rs");
 const READY: Job = job("HandleRaftReady", "", "raftstore/src/peer/ready.rs");
@@ -46,26 +60,37 @@ const FLUSH: Job = job("HandleRaftReady", "", "raftstore/src/store/write.rs");
 const READ: Job = job("", "", "raftstore/src/peer/read.rs");
 const RESPOND: Job = job("Callback.Done", "rsm.Submit", "raftstore/src/peer/apply.rs");
 const GENERATE: Job =
-    job("PeerStorage.Snapshot", "Persister.ReadSnapshot", "raftstore/src/peer/snapshot/send.rs");
+    job("PeerStorage.Snapshot", "Persister.ReadSnapshot", "raftstore/src/peer/snapshot/send.rs")
+        .shown_in("inside-snapshot");
 const TRANSFER: Job =
-    job("snapRunner", "InstallSnapshot", "raftstore/src/peer/snapshot/receive.rs");
+    job("snapRunner", "InstallSnapshot", "raftstore/src/peer/snapshot/receive.rs")
+        .shown_in("inside-snapshot");
 const INSTALL: Job = job(
     "PeerStorage.ApplySnapshot",
     "StateMachine.Restore",
     "raftstore/src/peer/snapshot/install.rs",
-);
-const COMPACT: Job = job("ScheduleCompactLog", "Raft.Snapshot", "raftstore/src/storage.rs");
-const CHANGE: Job = job("RawNode.ApplyConfChange", "", "raftstore/src/peer/change.rs");
-const SPLIT: Job = job("HandleRaftReady", "", "raftstore/src/peer/split.rs");
-const SAVE_REGION: Job = job("meta.WriteRegionState", "", "raftstore/src/storage.rs");
+)
+.shown_in("inside-snapshot");
+const COMPACT: Job = job("ScheduleCompactLog", "Raft.Snapshot", "raftstore/src/storage.rs")
+    .shown_in("log-compaction");
+const CHANGE: Job = job("RawNode.ApplyConfChange", "", "raftstore/src/peer/change.rs")
+    .shown_in("single-server-changes");
+const SPLIT: Job =
+    job("HandleRaftReady", "", "raftstore/src/peer/split.rs").shown_in("inside-split");
+const SAVE_REGION: Job =
+    job("meta.WriteRegionState", "", "raftstore/src/storage.rs").shown_in("inside-split");
 const MERGE: Job = job("", "", "raftstore/src/peer/merge.rs");
-const CREATE: Job = job("createPeer", "", "raftstore/src/store/lifecycle.rs");
-const REPLICATE: Job = job("maybeCreatePeer", "", "raftstore/src/store/route.rs");
-const DESTROY: Job = job("destroyPeer", "", "raftstore/src/store/lifecycle.rs");
-const ELECT: Job = job("Raft.becomeLeader", "RequestVote", "raft/src/election.rs");
-const START: Job = job("Raftstore.loadPeers", "Raft.readPersist", "raftstore/src/boot.rs");
+const CREATE: Job =
+    job("createPeer", "", "raftstore/src/store/lifecycle.rs").shown_in("inside-split");
+const REPLICATE: Job =
+    job("maybeCreatePeer", "", "raftstore/src/store/route.rs").shown_in("single-server-changes");
+const DESTROY: Job =
+    job("destroyPeer", "", "raftstore/src/store/lifecycle.rs").shown_in("two-peer-removal");
+const ELECT: Job =
+    job("Raft.becomeLeader", "RequestVote", "raft/src/election.rs").shown_in("leader-election");
+const START: Job = job("Raftstore.loadPeers", "Raft.readPersist", "raftstore/src/boot.rs")
+    .shown_in("persistent-state");
 
-#[cfg(test)]
 pub(super) const JOBS: [Job; 26] = [
     ACCEPT,
     ASK_FOR_IDS,
@@ -151,7 +176,7 @@ fn job_of(step: &Step, steps: &Steps) -> Option<Job> {
             | RegionChange::CommitMerge
             | RegionChange::RollbackMerge => MERGE,
         },
-        StepKind::PeerCreated { region } if *region == steps.region => REPLICATE,
+        StepKind::PeerCreated { by: Some(_), .. } => REPLICATE,
         StepKind::PeerCreated { .. } => CREATE,
         StepKind::PeerDestroyed { .. } => DESTROY,
         StepKind::Elected { .. } => ELECT,

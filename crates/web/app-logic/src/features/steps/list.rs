@@ -102,7 +102,7 @@ fn follows_snapshot(steps: &[Step], position: usize) -> bool {
 
 impl ListedStep {
     fn new(position: usize, step: &Step) -> Self {
-        let (name, note) = (step.kind.name(), note(&step.kind));
+        let (name, note) = (step.kind.name(), note(step));
         Self { position, name, title: title(step), note, folded: 0 }
     }
 }

@@ -105,7 +105,7 @@ pub(crate) fn title(step: &Step) -> Message {
         StepKind::RegionChanged { region, by } => {
             message!(say(region_keys(*by).0), region = region.id.to_string())
         }
-        StepKind::PeerCreated { region } => {
+        StepKind::PeerCreated { region, .. } => {
             message!(say(key!("steps-created")), region = region.to_string())
         }
         StepKind::PeerDestroyed { region } => {
@@ -140,7 +140,7 @@ const fn operation_end_key(state: &OperationState) -> Key {
 
 pub(crate) fn describe_step(step: &Step) -> StepDetails {
     let mut details = StepDetails {
-        note: note(&step.kind),
+        note: note(step),
         fields: fields(&step.kind),
         contents: StoreContents::of(step),
         ..StepDetails::default()
@@ -153,13 +153,16 @@ pub(crate) fn describe_step(step: &Step) -> StepDetails {
 }
 
 /// Why the step matters.
-pub(super) fn note(kind: &StepKind) -> Option<Message> {
-    Some(Message::new(match kind {
+pub(super) fn note(step: &Step) -> Option<Message> {
+    Some(Message::new(match &step.kind {
         StepKind::Requested(_) | StepKind::Accepted | StepKind::Elected { .. } => return None,
         StepKind::AskedForIds => key!("steps-asked-for-ids-note"),
         StepKind::Proposed { has_callback: true, .. } => key!("steps-proposed-callback-note"),
         StepKind::Proposed { command: Some(EntrySummary::NoOp), .. } => {
             key!("steps-proposed-no-op-note")
+        }
+        StepKind::Proposed { command: Some(EntrySummary::Probe), .. } => {
+            key!("steps-proposed-probe-note")
         }
         StepKind::Proposed { .. } => key!("steps-proposed-note"),
         StepKind::Appended { .. } => key!("steps-appended-note"),
@@ -184,11 +187,14 @@ pub(super) fn note(kind: &StepKind) -> Option<Message> {
         StepKind::SnapshotGenerated { .. } => key!("steps-generated-note"),
         StepKind::Compacted { .. } => key!("steps-compacted-note"),
         StepKind::RegionChanged { by, .. } => region_keys(*by).1,
+        StepKind::PeerCreated { by: Some(kind), .. } => {
+            return Some(message!("steps-created-empty-note", kind = format!("{kind:?}")));
+        }
         StepKind::PeerCreated { .. } => key!("steps-created-note"),
         StepKind::PeerDestroyed { .. } => key!("steps-destroyed-note"),
         StepKind::Crashed(loss) if loss.was_writing => key!("steps-crashed-writing-note"),
         StepKind::Crashed(_) => key!("steps-crashed-note"),
-        StepKind::Started(_) => key!("steps-started-note"),
+        StepKind::Started(_) => return describe_recovery(step),
         StepKind::OperationEnded(OperationState::Failed { error, .. }) => {
             let reason = variants::describe_reply_error(error);
             return Some(message!("caption-write-error", reason));
@@ -201,6 +207,19 @@ pub(super) fn note(kind: &StepKind) -> Option<Message> {
         }
         StepKind::OperationEnded(_) | StepKind::RequestEnded(_) => return None,
     }))
+}
+
+/// Says which entries a restarted store applies again.
+fn describe_recovery(step: &Step) -> Option<Message> {
+    let types::view::FactBody::Started { applied, truncated, .. } = &step.fact.as_ref()?.body
+    else {
+        return None;
+    };
+    Some(message!(
+        "steps-started-note",
+        applied = applied.get(),
+        first = truncated.index.next().get()
+    ))
 }
 
 /// The keys of the title and the note.

@@ -181,8 +181,15 @@ impl OpenSubject {
             return;
         }
         let focus = self.focus.take();
-        let first = focus.as_ref().and_then(|focus| focus.find(&steps.steps));
-        self.side = focus.as_ref().and_then(|focus| focus.store).or_else(|| main_store(&steps));
+        let first = match &focus {
+            Some(focus) => focus.find(&steps.steps),
+            None => key_step(&steps),
+        };
+        let side = match &focus {
+            Some(focus) => focus.store,
+            None => first.and_then(|first| steps.steps[first].store),
+        };
+        self.side = side.or_else(|| main_store(&steps));
         // A lesson may be about a step that is usually folded.
         self.is_unfolded = first.is_some_and(|first| {
             !listed_steps(&steps, self.side, false)
@@ -247,7 +254,25 @@ fn subject_of_entry(session: &Session, id: crate::features::logs::EntryId) -> Op
     Some(Subject::Entry { at, seen: session.frame()?.now })
 }
 
-/// The store whose steps are listed at first: the receiver of a requested snapshot, or else the
+/// The position of the step that sets an operation apart from an ordinary write, if any. The steps
+/// open there, on the side of its store.
+fn key_step(steps: &Steps) -> Option<usize> {
+    steps.steps.iter().position(|step| match &step.kind {
+        StepKind::PeerCreated { by, .. } => by.is_some(),
+        StepKind::PeerDestroyed { .. } => true,
+        StepKind::Started(_) => {
+            matches!(steps.subject, Subject::Action { action: Action::Start { .. }, .. })
+        }
+        StepKind::Responded(Err(error)) => matches!(
+            error,
+            types::store::ReplyError::StaleCommand { .. }
+                | types::store::ReplyError::EpochNotMatch { .. }
+        ),
+        _ => false,
+    })
+}
+
+/// The store whose steps are listed without a [`key_step`]: the receiver of a requested snapshot, or else the
 /// store that proposed the last entry.
 fn main_store(steps: &Steps) -> Option<StoreId> {
     if let Subject::Action { action: Action::Admin { request, .. }, .. } = &steps.subject

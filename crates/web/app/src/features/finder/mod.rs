@@ -32,7 +32,8 @@ fn Finder() -> Html {
         <Dialog wide=true class="finder" test_id="finder" title={t.t(key!("finder-title"))}
             onclose={dispatch.on(Msg::Close)}>
             <p class="muted">{ t.t(key!("finder-explained")) }</p>
-            <textarea class="field finder__query" data-testid="finder-text" autofocus=true
+            <textarea class="field finder__query" data-testid="finder-text"
+                autofocus={ui::browser::may_take_focus()}
                 rows={rows.to_string()} spellcheck="false" autocapitalize="off"
                 aria-label={t.t(key!("finder-label"))} placeholder={t.t(key!("finder-hint"))}
                 value={finder.text.clone()}

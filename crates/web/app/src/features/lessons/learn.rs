@@ -95,11 +95,18 @@ fn Lessons(IndexProps { index }: &IndexProps) -> Html {
                 note={t.t(message!("lessons-count", count = path.lessons.len()))} />
         })
     };
+    let paths: Vec<_> = index.paths.iter().enumerate().collect();
+    let rows = paths.chunk_by(|(_, a), (_, b)| a.course == b.course).map(|row| {
+        let course = row[0].1.course.clone();
+        html! {
+            <Section title={course.unwrap_or_else(|| t.t(key!("lessons-paths")))}>
+                { for row.iter().copied().filter_map(path) }
+            </Section>
+        }
+    });
     html! {
         <>
-            <Section title={t.t(key!("lessons-paths"))}>
-                { for index.paths.iter().enumerate().filter_map(path) }
-            </Section>
+            <div class="catalog-paths">{ for rows }</div>
             for chapter in &index.chapters {
                 <Section title={localize(&t, &chapter.title)}>
                     { for chapter.lessons.iter().map(lesson) }

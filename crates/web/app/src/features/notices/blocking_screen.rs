@@ -44,7 +44,9 @@ pub fn BlockingScreen() -> Html {
     // Focus the card instead of a button, which a user who is typing could press by accident.
     let card = use_node_ref();
     use_effect_with(card.clone(), |card| {
-        if let Some(card) = card.cast::<HtmlElement>() {
+        if let Some(card) = card.cast::<HtmlElement>()
+            && ui::browser::may_take_focus()
+        {
             let _ = card.focus();
         }
     });

@@ -127,10 +127,11 @@ fn Viewport(ViewportProps { diagram }: &ViewportProps) -> Html {
             }
         }
     };
-    let onwheel = {
+    // In an embed, the wheel scrolls the host page.
+    let onwheel = use_selector(|page| !page.session.setup.embed).then(|| {
         let node = node.clone();
         change.reform(move |event: WheelEvent| wheel_change(&event, Pointer::new(&node, &event)))
-    };
+    });
     let onkeydown = move |event: KeyboardEvent| {
         if let Some(key_change) = key_change(&event.key()) {
             event.prevent_default();

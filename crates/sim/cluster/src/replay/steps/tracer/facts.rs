@@ -138,9 +138,9 @@ impl Tracer {
                 let is_own = self.attempts.keys().any(|request| request.read_id() == *id);
                 is_own.then_some(StepKind::ReadConfirmed { index: *index })
             }
-            FactBody::Raft(RaftFact::Compacted { to }) => {
-                (is_effect && self.compacts()).then_some(StepKind::Compacted { to: *to })
-            }
+            FactBody::Raft(RaftFact::Compacted { to }) => (is_effect && self.compacts()
+                || self.compacts_alone(context))
+            .then_some(StepKind::Compacted { to: *to }),
             FactBody::RegionChanged { region, by, .. } => {
                 let is_step = match by {
                     RegionChange::Snapshot => is_receiver,
@@ -150,7 +150,15 @@ impl Tracer {
             }
             FactBody::Started { .. } if !context.call.is_boot => {
                 let is_split_off = is_effect && self.other_region == Some(region);
-                (is_split_off || is_receiver).then_some(StepKind::PeerCreated { region })
+                let by = context.call.inputs.iter().find_map(|delivered| match &delivered.input {
+                    types::io::Input::Message(message)
+                        if message.region == region && !is_split_off =>
+                    {
+                        Some(message.body.kind())
+                    }
+                    _ => None,
+                });
+                (is_split_off || is_receiver).then_some(StepKind::PeerCreated { region, by })
             }
             FactBody::PeerRemoved { .. } => {
                 self.removes_peer_of(store).then_some(StepKind::PeerDestroyed { region })
@@ -209,6 +217,16 @@ impl Tracer {
 
     pub(super) fn compacts(&self) -> bool {
         self.proposed_commands().any(|command| matches!(command, EntrySummary::Compact { .. }))
+    }
+
+    /// Whether the store was asked to take its own snapshot, as in 6.824, and has not saved it yet.
+    pub(super) fn compacts_alone(&self, context: &Context<'_>) -> bool {
+        let last = self.steps.iter().rfind(|step| step.store == Some(context.call.store));
+        context.conductor.settings().dialect().own_compaction
+            && matches!(self.request.admin_kind(), Some(AdminKind::Compaction))
+            && last.is_some_and(|step| {
+                matches!(step.kind, StepKind::Accepted | StepKind::Compacted { .. })
+            })
     }
 
     pub(super) fn removes_peer_of(&self, store: StoreId) -> bool {

@@ -80,7 +80,9 @@ impl Tracer {
                     || (flushes_entry && self.changes_region(store))
             }
             WritePurpose::Destroy => self.removes_peer_of(store),
-            WritePurpose::Compaction => flushes_entry && self.compacts(),
+            WritePurpose::Compaction => {
+                flushes_entry && self.compacts() || self.compacts_alone(context)
+            }
             WritePurpose::Vote => self.awaits_snapshot(store) || is_election,
             WritePurpose::Log => is_election,
             WritePurpose::Apply => is_election && !write.has_data,

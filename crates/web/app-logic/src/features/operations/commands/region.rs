@@ -243,6 +243,9 @@ pub fn move_peer_action(
 /// Returns the reason if the split is not possible now.
 pub fn split_action(cluster: Cluster<'_>, key: &str) -> Result<Action, DisabledReason> {
     let region = cluster.shown_region()?;
+    if cluster.settings().preset == types::raft::Preset::Mit6824 {
+        return Err(DisabledReason::FixedRange);
+    }
     cluster.ensure_scheduler_up()?;
     let key = (!key.is_empty()).then(|| Bytes::copy_from_slice(key.as_bytes()));
     if let Some(key) = &key
