@@ -3,7 +3,7 @@
 /// A benchmark case: a number of passes of the same workload.
 #[derive(Debug, Clone, Copy)]
 pub struct Case {
-    /// The name by which `cargo xtask bench` selects the case.
+    /// The name by which `cargo xtask bench core` selects the case.
     pub name: &'static str,
     /// Number of Raft groups that share the event loop.
     pub groups: usize,

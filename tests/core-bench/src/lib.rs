@@ -1,7 +1,7 @@
 //! Benchmarks our Raft core against raft-rs (the `raft` crate on crates.io). Both run the same
 //! workloads through the same trait and event loop.
 //!
-//! `cargo xtask bench` builds this crate natively and for Node.js, runs every case on both, and
+//! `cargo xtask bench core` builds this crate natively and for Node.js, runs every case on both, and
 //! computes the ratios and the table. Both implementations share:
 //!
 //! - the cases and their pass counts, the settings ([`core`]), the allocator and the build profile;

@@ -1,5 +1,5 @@
 //! `core-bench CASE REFERENCE ROUNDS` prints its samples as a JSON array. `REFERENCE` is `raft_rs`,
-//! `raft_rs_lean` or `instrumented`. This binary is run by `cargo xtask bench`.
+//! `raft_rs_lean` or `instrumented`. This binary is run by `cargo xtask bench core`.
 
 use std::sync::LazyLock;
 use std::time::Instant;

@@ -80,7 +80,7 @@ mod release {
     use super::*;
 
     /// Checks the number of requests during a first visit. Also saves the requested paths, so that
-    /// `cargo xtask figures --check` can add up the file sizes.
+    /// `cargo xtask bench page --check` can add up the file sizes.
     #[tokio::test]
     #[ignore = "slow: takes 30 seconds"]
     async fn first_visit_makes_few_requests() -> Result<()> {

@@ -2,9 +2,7 @@
 
 #![no_main]
 
-#[path = "../../../crates/core/raft/tests/hostile/sequence.rs"]
-mod sequence;
-
+use harness::sequence;
 use libfuzzer_sys::fuzz_target;
 
 struct FromBytes<'a>(&'a [u8]);

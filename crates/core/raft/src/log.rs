@@ -532,5 +532,4 @@ fn offset(first: LogIndex, index: LogIndex) -> usize {
 }
 
 #[cfg(test)]
-#[path = "log/tests.rs"]
 mod tests;

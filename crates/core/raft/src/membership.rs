@@ -180,5 +180,4 @@ fn remove_from_list(list: &mut Vec<PeerId>, peer: PeerId) {
 }
 
 #[cfg(test)]
-#[path = "membership/tests.rs"]
 mod tests;

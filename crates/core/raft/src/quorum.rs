@@ -122,5 +122,4 @@ impl EntryQuorum {
 }
 
 #[cfg(test)]
-#[path = "quorum/tests.rs"]
 mod tests;

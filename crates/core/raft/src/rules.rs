@@ -136,5 +136,4 @@ pub static CORRECT: Rules = Rules {
 };
 
 #[cfg(test)]
-#[path = "rules/tests.rs"]
 mod tests;

@@ -4,7 +4,6 @@
 //! depend on the number of threads. See `docs/internals/soak.md`.
 
 mod document;
-mod page;
 mod run;
 mod shrink;
 

@@ -58,7 +58,11 @@ impl Browser {
     /// Finds the browser and its driver, installing them if possible.
     pub(crate) fn prepare(self, steps: &mut Steps) -> Result<InstalledBrowser> {
         let programs = match self {
-            Self::Chromium => chromium::prepare(steps)?,
+            Self::Chromium => {
+let programs = chromium::prepare(steps)?;
+programs.browser.as_deref().map(chromium::check_start).transpose()?;
+programs
+}
             Self::Firefox => {
                 let [browser] = system_packages::prepare([FIREFOX], steps)?;
                 let tools = tools::prepare(&[GECKODRIVER], steps)?;
@@ -88,6 +92,8 @@ impl InstalledBrowser {
             Browser::WebKit => ("webkit", "WEBKIT", "WEBKITDRIVER"),
         };
         command.env("E2E_BROWSER", name);
+// WebKitGTK has no options for these. The other browsers' are in their capabilities.
+command.env("TZ", "UTC").env("LANGUAGE", "en_US").env("GTK_THEME", "Adwaita");
         command.envs(self.programs.browser.iter().map(|path| (browser, path)));
         command.env(driver, &self.programs.driver);
     }

@@ -15,7 +15,6 @@ mod course;
 mod engine_tools;
 mod examples;
 mod exec;
-mod figures;
 mod files;
 mod go;
 mod lab;
@@ -83,7 +82,8 @@ enum Command {
     Clean(clean::Clean),
     /// Take screenshots of the page into `target/shots/`.
     Shots(shots::Shots),
-    /// Benchmark the Raft core against raft-rs.
+    /// Measure the performance of the Raft core or of the page.
+#[command(subcommand)]
     Bench(bench::Bench),
     /// Trunk's `pre_build` hook: installs what Trunk needs.
     #[command(hide = true)]
@@ -97,8 +97,6 @@ enum Command {
     /// Cargo's runner for WebAssembly tests.
     #[command(hide = true)]
     WasmRunner(wasm_runner::WasmRunner),
-    /// Measure the page's load time, latency and resource usage.
-    Figures(figures::Figures),
 }
 
 fn main() -> ExitCode {
@@ -135,7 +133,6 @@ fn run(options: Options, steps: &mut Steps) -> Result<ExitCode> {
         Command::Clean(command) => clean::run(&command),
         Command::Shots(command) => shots::run(&command, steps),
         Command::Bench(command) => bench::run(&command, steps),
-        Command::Figures(command) => figures::run(&command, steps),
     }?;
     Ok(ExitCode::SUCCESS)
 }

@@ -12,7 +12,7 @@ mod incidents;
 mod lateness;
 mod machines;
 mod manual_clients;
-mod merge;
+mod outputs;
 mod messages;
 mod ordering;
 mod outages;

@@ -84,12 +84,10 @@ fn slow_follower_applies_every_entry() {
     });
     network.campaign(1);
     network.isolate(3);
-    for _ in 0..50 {
-        network.propose(1, "nine byte");
-    }
-    network.heal();
+    let commands: Vec<String> = (0..50).map(|nth| format!("entry {nth:03}")).collect();
+for command in &commands { network.propose(1, command); } network.heal();
     network.send_heartbeats(1);
-    assert_eq!(network.applied_commands(3), vec!["nine byte"; 50]);
+    assert_eq!(network.applied_commands(3), commands);
 }
 
 mod async_apply {

@@ -6,7 +6,7 @@ use types::{
     store::AdminCommand,
 };
 
-use crate::harness::{R1, R2, TestEnv, config, peer, region, to_bytes};
+use harness::store::{R1, R2, TestEnv, config, peer, region, to_bytes};
 
 /// Three voters, and a learner on store 4.
 fn cluster_with_learner() -> TestEnv {

@@ -13,9 +13,10 @@ use types::{
     store::ColumnFamily,
 };
 
+use harness::store::{R1, edit_apply_state, edit_raft_state, edit_row, put, request, to_bytes};
 use crate::{
     damage::healthy_disks,
-    harness::{R1, edit_apply_state, edit_raft_state, edit_row, put, request, to_bytes},
+    
 };
 
 type Disks = Vec<(StoreId, DiskImage)>;

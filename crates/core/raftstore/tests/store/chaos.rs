@@ -7,7 +7,7 @@ use types::{
     store::{ColumnFamily, CommandResult},
 };
 
-use crate::harness::{TestEnv, get, put, to_bytes};
+use harness::store::{TestEnv, get, put, to_bytes};
 
 #[derive(Debug, Clone)]
 enum Step {

@@ -7,7 +7,7 @@ use types::{
     view::FactBody,
 };
 
-use crate::harness::{TestEnv, get, pair, put, to_bytes};
+use harness::store::{TestEnv, get, pair, put, to_bytes};
 
 fn run_workload(env: &mut TestEnv) -> u64 {
     let leader = env.wait_for_leader();
@@ -98,7 +98,7 @@ fn store_boots_after_crash_at_any_write() {
             assert_eq!(audit::check(&disks).findings, []);
             let mut output = types::io::Output::default();
             let store = raftstore::Store::boot(
-                &crate::harness::config(n, 3, 9),
+                &harness::store::config(n, 3, 9),
                 &disk.image(),
                 types::time::StoreTime::new(5),
                 types::event::EventId::default(),

@@ -11,7 +11,7 @@ use types::{
     time::StoreTime,
 };
 
-use crate::harness::{R1, TestEnv, get, pair, peer, put, region, request, unwrap_raft_mut};
+use harness::store::{R1, TestEnv, get, pair, peer, put, region, request, unwrap_raft_mut};
 
 fn follower_stores(leader: u64) -> [u64; 2] {
     let mut others = (1..=3).filter(|n| *n != leader);

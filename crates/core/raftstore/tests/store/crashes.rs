@@ -11,7 +11,7 @@ use types::{
     store::{AdminCommand, AdminRequest, PeerMeta},
 };
 
-use crate::harness::{R1, R2, TestEnv, config, put, request, to_bytes};
+use harness::store::{R1, R2, TestEnv, config, put, request, to_bytes};
 
 /// Returns a cluster whose region has a single peer. The other store is unreachable.
 fn single_peer_cluster(rules: Option<&'static str>) -> TestEnv {

@@ -10,7 +10,7 @@ use types::{
     time::StoreTime,
 };
 
-use crate::harness::{R1, TestEnv, config, edit_row, put};
+use harness::store::{R1, TestEnv, config, edit_row, put};
 
 pub(crate) fn healthy_disks() -> Vec<(StoreId, DiskImage)> {
     let mut env = TestEnv::new(3);

@@ -7,7 +7,7 @@ use types::{
     store::{AdminCommand, AdminRequest, ReadMode, ReplyError, Request},
 };
 
-use crate::harness::{R1, TestEnv, config, put, request, to_bytes, unwrap_raft_mut};
+use harness::store::{R1, TestEnv, config, put, request, to_bytes, unwrap_raft_mut};
 
 const R2: RegionId = RegionId::new(2);
 

@@ -13,7 +13,7 @@ use types::{
     view::FactBody,
 };
 
-use crate::harness::{R1, TICK_US, TestEnv, config, get, put, request};
+use harness::store::{R1, TICK_US, TestEnv, config, get, put, request};
 
 fn written_keys(write: &DiskWrite) -> Vec<RowKey> {
     let keys = write.ops.iter().map(|op| match op {
@@ -79,7 +79,7 @@ impl SingleStore {
 }
 
 fn matched_indexes(output: &Output) -> Vec<u64> {
-    let bodies = output.messages.iter().map(|message| &crate::harness::unwrap_raft(message).body);
+    let bodies = output.messages.iter().map(|message| &harness::store::unwrap_raft(message).body);
     bodies
         .filter_map(|body| match body {
             MessageBody::AppendResponse { result: AppendResult::Matched { index } } => {
@@ -158,7 +158,7 @@ fn vote_response_waits_for_durable_vote() {
     assert!(output.messages.is_empty() && output.write.is_some());
     let output = single.complete_write();
     assert_eq!(
-        crate::harness::unwrap_raft(&output.messages[0]).body,
+        harness::store::unwrap_raft(&output.messages[0]).body,
         MessageBody::RequestVoteResponse { granted: true, commit: last }
     );
 }

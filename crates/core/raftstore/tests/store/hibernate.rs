@@ -10,7 +10,7 @@ use types::{
     store::{AdminCommand, HibernateMessage, PeerMessage, PeerMeta, StoreMessage},
 };
 
-use crate::harness::{R1, R2, TestEnv, config, to_bytes};
+use harness::store::{R1, R2, TestEnv, config, to_bytes};
 
 /// Options that enable hibernation on any store with more than one peer.
 fn hibernation_options() -> StoreOptions {
@@ -44,6 +44,7 @@ fn hibernating_cluster_with_stores(stores: u64, regions: u64) -> (TestEnv, u64) 
     (env, leader)
 }
 
+#[easy_ext::ext]
 impl TestEnv {
     /// Transfers the leadership of a region to a store.
     fn transfer_leader_to(&mut self, store: u64, region: RegionId) {

@@ -14,7 +14,6 @@ mod crashes;
 mod damage;
 mod dialects;
 mod durability;
-mod harness;
 mod hibernate;
 mod regions;
 mod removed;

@@ -14,7 +14,7 @@ use types::{
 
 use raftstore::{Refused, rows::PeerState};
 
-use crate::harness::{R1, R2, TestEnv, config, get, peer, put, request, to_bytes, unwrap_raft};
+use harness::store::{R1, R2, TestEnv, config, get, peer, put, request, to_bytes, unwrap_raft};
 
 fn base_options() -> StoreOptions {
     config(1, 1, 1).options

@@ -13,7 +13,7 @@ use types::{
 
 use raftstore::{Refused, rows::PeerState};
 
-use crate::harness::{R1, R2, TestEnv, config, get, peer, put, to_bytes, unwrap_raft};
+use harness::store::{R1, R2, TestEnv, config, get, peer, put, to_bytes, unwrap_raft};
 
 /// How long to wait so that every peer without a leader runs its stale peer check.
 const STALE_CHECK_MS: u64 = 15_000;
@@ -31,6 +31,7 @@ fn removal_notice(region: &Region, id: u64) -> Input {
     Input::FromScheduler(FromScheduler::Removed { region, peer })
 }
 
+#[easy_ext::ext]
 impl TestEnv {
     /// The last `ValidatePeer` request that store `n` sent.
     fn last_validation_request(&self, n: u64) -> Option<ToScheduler> {

@@ -9,7 +9,7 @@ use types::{
     store::{AdminCommand, Command, CommandResult, ReadMode, ReplyError, Request, RequestId},
 };
 
-use crate::harness::{R1, TestEnv, config, get, peer, request, to_bytes};
+use harness::store::{R1, TestEnv, config, get, peer, request, to_bytes};
 
 type ReadResult = Result<CommandResult, ReplyError>;
 

@@ -10,7 +10,7 @@ use types::{
     store::{AdminCommand, AdminRequest, ReadMode},
 };
 
-use crate::harness::{R1, TestEnv, config, peer, put, request, unwrap_raft};
+use harness::store::{R1, TestEnv, config, peer, put, request, unwrap_raft};
 
 fn base_options() -> StoreOptions {
     config(1, 1, 1).options

@@ -17,7 +17,7 @@ use types::{
     view::SnapshotState,
 };
 
-use crate::harness::{CrashPlan, CrashPoint, R1, R2, TestEnv, config, peer, put, unwrap_raft};
+use harness::store::{CrashPlan, CrashPoint, R1, R2, TestEnv, config, peer, put, unwrap_raft};
 
 mod crashes;
 mod generation;
@@ -72,6 +72,7 @@ fn make_store_lag(env: &mut TestEnv, keys: u64) {
     assert!(env.node(leader).view().truncated.index > env.node(LAGGING_STORE).view().last.index);
 }
 
+#[easy_ext::ext]
 impl TestEnv {
     /// Counts all chunks from now on and drops those that `keep` rejects. `keep` receives the
     /// number of chunks sent so far.

@@ -8,7 +8,7 @@ use std::thread;
 
 use simulator::soak::{self, Profile, SeedReport, Totals};
 
-use super::{Soak, build_injected_bug, page, shrink};
+use super::{Soak, build_injected_bug, shrink};
 use crate::progress::ProgressReporter;
 
 /// Runs every seed and returns the totals. Failures are printed as they occur, in seed order.
@@ -79,7 +79,7 @@ fn print_report(report: &SeedReport, options: &Soak, progress: &ProgressReporter
 /// Runs one seed. A panic outside a store is reported as a failure of the simulator itself.
 fn run_seed(options: &Soak, seed: u64) -> SeedReport {
     let run = AssertUnwindSafe(|| match options.profile {
-        Profile::Page => page::run(seed),
+        Profile::Page => page_soak::run(seed),
         profile => soak::run(seed, profile, options.rule.map(build_injected_bug)),
     });
     panic::catch_unwind(run).unwrap_or_else(|payload| {

@@ -11,9 +11,9 @@
 use anyhow::{Context, Result, ensure};
 use serde::Deserialize;
 
-use super::Bench;
+use super::CoreBench;
 use super::program::{Program, median};
-use crate::figures::Figure;
+use super::page::Measurement;
 use crate::steps::{StepDisplay, Steps};
 use crate::system_packages::{self, SystemPackage};
 
@@ -78,9 +78,9 @@ struct Sample {
 }
 
 /// Builds and runs the benchmarks and compares the results.
-pub(super) fn run(options: &Bench, steps: &mut Steps) -> Result<Vec<Figure>> {
+pub(super) fn run(options: &CoreBench, steps: &mut Steps) -> Result<Vec<Measurement>> {
     system_packages::prepare([PROTOC], steps)?;
-    let mut figures = Vec::new();
+    let mut measurements = Vec::new();
     for (platform, build) in PLATFORMS {
         let timing_program = build(&[], steps)?;
         let timed = steps
@@ -92,16 +92,16 @@ pub(super) fn run(options: &Bench, steps: &mut Steps) -> Result<Vec<Figure>> {
         for (index, benchmark) in BENCHMARKS.iter().enumerate() {
             let name = format!("{}.{platform}", benchmark.name);
             let context = || format!("{name} cannot be compared");
-            figures.push(
+            measurements.push(
                 compare_speed(&name, benchmark.operation, &timed[index]).with_context(context)?,
             );
-            figures.push(
+            measurements.push(
                 compare_allocations(&name, benchmark.operation, &counted[index])
                     .with_context(context)?,
             );
         }
     }
-    Ok(figures)
+    Ok(measurements)
 }
 
 /// Returns the samples of each of the [`BENCHMARKS`].
@@ -115,13 +115,13 @@ fn measure_all(program: &Program, rounds: u32, progress: &StepDisplay) -> Result
         .collect()
 }
 
-fn compare_speed(name: &str, operation: &str, samples: &[Sample]) -> Result<Figure> {
+fn compare_speed(name: &str, operation: &str, samples: &[Sample]) -> Result<Measurement> {
     ensure_same_work(samples)?;
     let ratios = samples
         .chunks(SAMPLES_PER_ROUND)
         .map(|round| total_seconds(theirs(round)) / total_seconds(ours(round)))
         .collect();
-    Ok(Figure {
+    Ok(Measurement {
         name: name.to_owned(),
         value: median_speed(ours(samples))?,
         unit: format!("{operation}s per second"),
@@ -130,11 +130,11 @@ fn compare_speed(name: &str, operation: &str, samples: &[Sample]) -> Result<Figu
     })
 }
 
-fn compare_allocations(name: &str, operation: &str, samples: &[Sample]) -> Result<Figure> {
+fn compare_allocations(name: &str, operation: &str, samples: &[Sample]) -> Result<Measurement> {
     ensure_same_work(samples)?;
     let value = allocations_per_operation(ours(samples))?;
     let reference = allocations_per_operation(theirs(samples))?;
-    Ok(Figure {
+    Ok(Measurement {
         name: format!("{name}.allocations"),
         value,
         unit: format!("allocations per {operation}"),
@@ -210,12 +210,12 @@ mod tests {
     #[test]
     fn ratio_is_median_of_round_ratios() {
         let samples = make_samples(&[(1.0, 3.0), (1.0, 30.0), (2.0, 8.0), (1.0, 1.0), (1.0, 5.0)]);
-        let figure = compare_speed("a", "proposal", &samples).expect("samples should be valid");
-        assert_eq!((figure.value, figure.reference), (1_000.0, Some(200.0)));
-        assert_eq!(figure.ratio, Some(4.0));
-        let figure =
+        let measurement = compare_speed("a", "proposal", &samples).expect("samples should be valid");
+        assert_eq!((measurement.value, measurement.reference), (1_000.0, Some(200.0)));
+        assert_eq!(measurement.ratio, Some(4.0));
+        let measurement =
             compare_allocations("a", "proposal", &samples).expect("samples should be valid");
-        assert_eq!((figure.value, figure.ratio), (2.0, Some(4.5)));
+        assert_eq!((measurement.value, measurement.ratio), (2.0, Some(4.5)));
     }
 
     #[test]

@@ -25,6 +25,7 @@ fn rejects_directory_without_page() {
 }
 
 #[test]
+#[ignore = "needs Node"]
 fn archive_and_npm_package_contain_the_site() -> Result<()> {
     let site = fake_site()?;
     let dir = exec::report_dir("release-tests")?;
@@ -64,6 +65,7 @@ fn site_keeps_latest_patch_of_each_release() -> Result<()> {
 }
 
 #[test]
+#[ignore = "needs Node"]
 fn hosted_site_links_to_its_release_once_that_is_published() -> Result<()> {
     let mut page = Files::default();
     page.add_from_disk("index.html", &exec::root().join("index.html"))?;

@@ -413,7 +413,7 @@ impl Conductor {
             waiting.append(&mut pause.waiting);
             pause.waiting = std::mem::take(&mut waiting);
         }
-        self.merge_output(store, incarnation, self.event, output);
+        self.apply_output(store, incarnation, self.event, output);
         if self.slots[&store].is_alive() && !waiting.is_empty() {
             pending_requests.insert(store, PendingRequest::Inputs(waiting));
         }
@@ -477,7 +477,7 @@ impl Conductor {
         };
         for (store, pending) in round.pending {
             let output = pending.output.expect("all outputs arrived");
-            self.merge_output(store, pending.incarnation, pending.event, output);
+            self.apply_output(store, pending.incarnation, pending.event, output);
         }
         self.review_requests();
     }

@@ -11,7 +11,7 @@ use frames::{ProcessStatus, action::Action};
 use mutants::{CATALOG, InjectedBug, RULE_REGISTRIES};
 use types::{id::StoreId, io::Stop, time::VirtualTime};
 
-use crate::support::map_on_two_threads;
+use harness::searches::map_on_two_threads;
 
 const END_TIME: VirtualTime = VirtualTime::new(15_000_000);
 

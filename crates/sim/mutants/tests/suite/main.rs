@@ -3,8 +3,6 @@
 mod crashes;
 mod docs;
 mod fixtures;
-#[path = "../../../../core/raftstore/tests/store/harness.rs"]
-mod harness;
 mod live;
 mod merge;
 mod mutation;
@@ -12,4 +10,3 @@ mod observer;
 mod shrink;
 mod shrink_stores;
 mod stores;
-mod support;

@@ -16,7 +16,7 @@ use mutants::{CATALOG, InjectedBug};
 use simulator::group::trial::{self, Reason, Trial};
 use types::{raft::Preset, verdict::Invariant};
 
-use crate::support::map_on_two_threads;
+use harness::searches::map_on_two_threads;
 
 /// Maximum number of seeds to try before an injected bug counts as undetected.
 const MAX_SEEDS_PER_BUG: u64 = 300;

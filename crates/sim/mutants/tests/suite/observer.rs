@@ -4,7 +4,7 @@ use cluster::checker_adapter::{data_change, disk_changes};
 use invariants::{Checker, Moment, Observation};
 use types::{id::PeerId, raft::ConfState, time::VirtualTime};
 
-use crate::harness::{Observer, R1, StoreEvent};
+use harness::store::{Observer, R1, StoreEvent};
 
 /// Returns an observer that checks the invariants on every event. Failure messages start with
 /// `label`.

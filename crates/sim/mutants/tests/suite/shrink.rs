@@ -11,7 +11,7 @@ use mutants::{CATALOG, InjectedBug};
 use raft::CORRECT;
 use simulator::group::trial::{self, Reason, Trial, shrink_trial};
 
-use crate::support::{map_on_two_threads, write_report_file};
+use harness::searches::{map_on_two_threads, write_report_file};
 
 /// Maximum number of candidate runs to try when shrinking one failure.
 const MAX_SHRINK_RUNS: u32 = 1_500;

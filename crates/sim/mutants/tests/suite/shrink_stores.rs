@@ -9,7 +9,7 @@
 use mutants::RULE_REGISTRIES;
 use simulator::soak::{InjectedBug, InjectedRaftBug, Profile, ShrunkFailure, shrink};
 
-use crate::support::{map_on_two_threads, write_report_file};
+use harness::searches::{map_on_two_threads, write_report_file};
 
 /// Maximum number of candidate runs to try when shrinking one failure.
 const MAX_SHRINK_RUNS: u32 = 400;

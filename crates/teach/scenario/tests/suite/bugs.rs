@@ -14,7 +14,7 @@ use scenario::{
 use teach_types::demo::{BUG_DEMO_FILES, BUG_DEMOS};
 use types::{disk::RowKey, id::StoreId, io::Stop};
 
-use crate::support::map_on_two_threads;
+use harness::searches::map_on_two_threads;
 
 /// No condition can test the effect of this bug, which is a row on disk.
 const BUG_WITH_EFFECT_ON_DISK: &str = "apply_state_not_deleted";

@@ -4,7 +4,7 @@ use mutants::{RULE_REGISTRIES, STORES};
 use simulator::soak::{self, InjectedBug, Profile};
 use teach_types::demo::BUG_DEMOS;
 
-use crate::support::{STORE_BUGS_WITH_OWN_TEST, map_on_two_threads};
+use harness::searches::{STORE_BUGS_WITH_OWN_TEST, map_on_two_threads};
 
 /// A soak must find a bug within this many seeds.
 const MAX_SEEDS_PER_BUG: u64 = 20;

@@ -250,7 +250,7 @@ mod nightly {
     #[test]
     #[ignore = "slow: more seeds"]
     fn every_course_test_passes_with_non_default_seed() {
-        crate::support::map_on_two_threads(load_tests(), |test| {
+        harness::searches::map_on_two_threads(load_tests(), |test| {
             let seed = test.bug.as_ref().map_or(1, |bug| bug.seed) + 1;
             let result = run_test_with_bug_and_seed(&test, None, seed, RULE_REGISTRIES)
                 .unwrap_or_else(|e| panic!("{e}"));

@@ -15,7 +15,5 @@ mod replica_reads;
 mod scenarios;
 #[cfg(not(target_arch = "wasm32"))]
 mod schema;
-#[path = "../../../../sim/mutants/tests/suite/support.rs"]
-mod support;
 mod syllabus;
 mod texts;

@@ -85,11 +85,11 @@ pub fn msg_for_key(press: &KeyPress, page: &Page) -> Option<Msg> {
         return None;
     }
     let tool = page.stage.partition.tool;
-    let has_stages = page.session.waypoint_position().is_some();
+    let has_waypoints = page.session.waypoint_position().is_some();
     match press.key.as_str() {
         " " if press.focus == Focus::Page => Some(Msg::Player(PlayerMsg::PlayOrPause)),
-        "PageDown" if has_stages => Some(PlayerMsg::Next.into()),
-        "PageUp" if has_stages => Some(PlayerMsg::Back.into()),
+        "PageDown" if has_waypoints => Some(PlayerMsg::Next.into()),
+        "PageUp" if has_waypoints => Some(PlayerMsg::Back.into()),
         "End" if page.session.player().is_some() => Some(Msg::Player(PlayerMsg::GoLive)),
         "Home" if page.session.player().is_some() => {
             Some(Msg::Player(PlayerMsg::GoTo(Goal::Time(VirtualTime::ZERO))))

@@ -67,8 +67,8 @@ impl Startup {
         let Some(file) = &self.file else {
             return setup.options.scenario.map(|id| OtherRun::BuiltIn(id.to_owned()));
         };
-        let has_stages = file.script.as_ref()?.stages.len() > 1;
-        has_stages.then(|| OtherRun::Scenario(file.text.clone()))
+        let has_waypoints = file.script.as_ref()?.stages.len() > 1;
+        has_waypoints.then(|| OtherRun::Scenario(file.text.clone()))
     }
 
     /// Whether the embed's figure is loading, so that there is nothing to show yet.

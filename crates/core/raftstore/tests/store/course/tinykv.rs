@@ -27,7 +27,7 @@ use types::{
     view::SnapshotState,
 };
 
-use crate::harness::{
+use harness::store::{
     R1, R2, TestEnv, config, edit_apply_state, edit_raft_state, edit_row, get, peer, put, region,
     request, to_bytes, unwrap_raft,
 };
@@ -53,6 +53,7 @@ fn peer_at(id: u64, store: u64) -> PeerMeta {
     PeerMeta { id: PeerId::new(id), store: StoreId::new(store) }
 }
 
+#[easy_ext::ext]
 impl TestEnv {
     /// Crashes store `n`, applies `change` to its disk image, and restarts it.
     fn restart_with_edited_disk(&mut self, n: u64, change: impl FnOnce(&mut DiskImage)) {

@@ -11,7 +11,7 @@ use types::{
 };
 
 use super::{LAGGING_STORE, as_chunk, cluster_with_lagging_store, small_chunk_options};
-use crate::harness::{R1, TestEnv, put};
+use harness::store::{R1, TestEnv, put};
 
 /// The number of large values to write so that snapshot generation takes several steps.
 const LARGE_VALUE_COUNT: u64 = 20;

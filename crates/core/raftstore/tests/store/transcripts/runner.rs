@@ -13,7 +13,7 @@ use types::{
 };
 
 use super::format;
-use crate::harness::{Observer, R1, StoreEvent, TestEnv, config, get, put, request, to_bytes};
+use harness::store::{Observer, R1, StoreEvent, TestEnv, config, get, put, request, to_bytes};
 
 type Result<T> = std::result::Result<T, Box<dyn Error>>;
 

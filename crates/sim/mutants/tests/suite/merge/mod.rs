@@ -14,7 +14,7 @@ use types::{
     view::RegionChange::{CommitMerge, PrepareMerge, RollbackMerge, Snapshot},
 };
 
-use crate::harness::{CrashPlan, CrashPoint, R1, R2, TestEnv, get, put, to_bytes};
+use harness::store::{CrashPlan, CrashPoint, R1, R2, TestEnv, get, put, to_bytes};
 use setup::{R3, is_raft, member, two_regions};
 
 type Script = fn(&mut TestEnv);

@@ -14,8 +14,9 @@ use types::{
     view::{FactBody, RegionChange},
 };
 
+use harness::store::{R1, R2, TestEnv, config, to_bytes};
 use crate::{
-    harness::{R1, R2, TestEnv, config, to_bytes},
+    
     observer::invariant_observer,
 };
 
@@ -44,8 +45,9 @@ pub(crate) fn two_regions(change: fn(&mut StoreOptions)) -> TestEnv {
     env
 }
 
-impl TestEnv {
-    pub(crate) fn make_leader(&mut self, region: RegionId, n: u64) {
+#[easy_ext::ext(MergeSteps)]
+pub(crate) impl TestEnv {
+    fn make_leader(&mut self, region: RegionId, n: u64) {
         if self.wait_for_leader_of(region) != n {
             let to = self.node(n).peer(region).expect("no peer").peer;
             self.run_admin(region, AdminCommand::TransferLeader { to });
@@ -54,19 +56,19 @@ impl TestEnv {
         assert_eq!(self.leader_of(region), Some(n));
     }
 
-    pub(crate) fn drop_messages(&mut self, is_dropped: fn(&StoreMessage) -> bool) {
+    fn drop_messages(&mut self, is_dropped: fn(&StoreMessage) -> bool) {
         self.intercept = Some(Box::new(move |message| !is_dropped(message)));
     }
 
     /// Ends all network faults, and runs long enough for stale peers to be destroyed.
-    pub(crate) fn heal(&mut self) {
+    fn heal(&mut self) {
         self.intercept = None;
         self.isolated.clear();
         self.run_ms(6_000);
     }
 
     /// Runs until the input after which `is_done` holds.
-    pub(crate) fn run_until(&mut self, mut is_done: impl FnMut(&mut Self) -> bool) {
+    fn run_until(&mut self, mut is_done: impl FnMut(&mut Self) -> bool) {
         for _ in 0..500 {
             self.settle_until(&mut is_done);
             if is_done(self) {
@@ -79,23 +81,23 @@ impl TestEnv {
     }
 
     /// Delivers a command to a region's leader without processing the resulting messages.
-    pub(crate) fn start_admin(&mut self, region: RegionId, command: AdminCommand) {
+    fn start_admin(&mut self, region: RegionId, command: AdminCommand) {
         let leader = self.wait_for_leader_of(region);
         self.deliver(leader, Input::Admin(AdminRequest { region, command }));
     }
 
-    pub(crate) fn start_merge(&mut self, source: RegionId, target: RegionId) {
+    fn start_merge(&mut self, source: RegionId, target: RegionId) {
         self.start_admin(source, AdminCommand::Step(OperatorStep::Merge { target }));
     }
 
-    pub(crate) fn start_split(&mut self, region: RegionId, key: &str) {
+    fn start_split(&mut self, region: RegionId, key: &str) {
         let (key, new_peers) = (to_bytes(key), (21..=23).map(PeerId::new).collect());
         self.start_admin(region, AdminCommand::Split { key, new_region: R3, new_peers });
     }
 
     /// Merges R1 into R2, stopping as soon as S1 has appended `PrepareMerge`. Returns the number
     /// of entries in the merge's tail.
-    pub(crate) fn propose_prepare_merge(&mut self) -> usize {
+    fn propose_prepare_merge(&mut self) -> usize {
         let tail = |env: &mut Self| match env.node(1).peer(R1)?.log.pop()?.proposal? {
             Proposal::PrepareMerge(merge) => Some(merge.tail.len()),
             _ => None,
@@ -106,14 +108,14 @@ impl TestEnv {
     }
 
     /// Starts a merge whose target splits before it can commit.
-    pub(crate) fn start_doomed_merge(&mut self) {
+    fn start_doomed_merge(&mut self) {
         self.propose_prepare_merge();
         self.start_split(R2, "t");
     }
 
     /// Freezes R1 on S1 and S2. The merge cannot commit, because S3 leads R2 and its peer of R1
     /// receives no Raft messages.
-    pub(crate) fn freeze(&mut self) {
+    fn freeze(&mut self) {
         self.make_leader(R2, 3);
         self.drop_messages(|message| {
             is_raft(message, R1) && [message.from, message.to].contains(&member(3, 3))
@@ -124,7 +126,7 @@ impl TestEnv {
     }
 
     /// Sends a command to a store at its peer's current epoch, without advancing time.
-    pub(crate) fn request(
+    fn request(
         &mut self,
         n: u64,
         region: RegionId,
@@ -138,7 +140,7 @@ impl TestEnv {
     }
 
     /// The number of region changes of this kind that a store has reported.
-    pub(crate) fn count(&self, n: u64, change: RegionChange) -> usize {
+    fn count(&self, n: u64, change: RegionChange) -> usize {
         let facts = self.facts.iter().filter(|(store, _)| store.get() == n);
         facts
             .filter(
@@ -148,7 +150,7 @@ impl TestEnv {
     }
 
     /// The last admin error since the previous call.
-    pub(crate) fn take_admin_error(&mut self) -> Option<AdminError> {
+    fn take_admin_error(&mut self) -> Option<AdminError> {
         let outputs = std::mem::take(&mut self.trace).into_iter();
         let outputs = outputs.map(|bytes| codec::decode::<Output>(&bytes).expect("a valid output"));
         outputs.flat_map(|output| output.admin_replies).rev().find_map(|reply| match reply.state {
@@ -157,12 +159,12 @@ impl TestEnv {
         })
     }
 
-    pub(crate) fn state_on_disk(&mut self, n: u64, region: RegionId) -> Option<PeerState> {
+    fn state_on_disk(&mut self, n: u64, region: RegionId) -> Option<PeerState> {
         self.node(n).region_state(region).map(|row| row.state)
     }
 
     /// Asserts that the first three stores have merged R1 into R2, which has `keys` on disk.
-    pub(crate) fn assert_merged(&mut self, keys: &[&str]) {
+    fn assert_merged(&mut self, keys: &[&str]) {
         for n in 1..=3 {
             self.restart(n);
             assert_eq!(self.state_on_disk(n, R1), Some(PeerState::Merged { target: R2 }), "S{n}");

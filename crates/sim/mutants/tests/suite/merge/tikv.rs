@@ -21,7 +21,7 @@ use super::{
     crash_at_every_write,
     setup::{R3, is_raft, member, two_regions},
 };
-use crate::harness::{R1, R2, TestEnv, get, put, request};
+use harness::store::{R1, R2, TestEnv, get, put, request};
 
 const S3: StoreId = StoreId::new(3);
 const S4: StoreId = StoreId::new(4);

@@ -29,7 +29,7 @@ impl Presenter {
     pub(crate) fn update(&mut self, msg: PresenterMsg, context: &Context, requests: &mut Requests) {
         let session = context.session;
         let now = session.frame().map(|frame| frame.now).unwrap_or_default();
-        let has_stages = session.waypoint_position().is_some();
+        let has_waypoints = session.waypoint_position().is_some();
         let times = || session.history().headlines().map(|line| line.at);
         let newest = || session.history().headlines().next().map(|line| line.number);
         match msg {
@@ -37,8 +37,8 @@ impl Presenter {
                 *self = Self { on: msg == PresenterMsg::Enter, until: None };
                 requests.close_overlay();
             }
-            PresenterMsg::Previous if has_stages => requests.push(PlayerMsg::Back),
-            PresenterMsg::Next if has_stages => requests.push(PlayerMsg::Next),
+            PresenterMsg::Previous if has_waypoints => requests.push(PlayerMsg::Back),
+            PresenterMsg::Next if has_waypoints => requests.push(PlayerMsg::Next),
             PresenterMsg::Previous => {
                 let shown = times().filter(|at| *at <= now).max();
                 if let Some(at) = times().filter(|at| Some(*at) < shown).max() {

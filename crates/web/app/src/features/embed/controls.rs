@@ -33,7 +33,7 @@ pub(super) fn FigureControls(
     let dispatch = use_dispatch();
     let is_open = *use_selector(|page| page.session.is_open());
     let reset = use_selector(reset_figure);
-    let has_stages = *use_selector(|page| page.session.waypoint_position().is_some());
+    let has_waypoints = *use_selector(|page| page.session.waypoint_position().is_some());
     let is_figure = *use_selector(|page| page.session.shows_figure());
     let href = match &*use_selector(FullPage::new) {
         FullPage::Query(query) => query.clone(),
@@ -42,7 +42,7 @@ pub(super) fn FigureControls(
     html! {
         <footer class="figure-controls">
             <PlayButton labeled=true />
-            if has_steps && has_stages {
+            if has_steps && has_waypoints {
                 <WaypointButtons />
             } else if has_steps {
                 <Button test_id="past-back" disabled={!is_open}

@@ -28,7 +28,7 @@ pub fn PlaybackBar() -> Html {
     let is_wide = use_element_size(&bar).width >= MIN_WIDE_WIDTH;
     let is_past = *use_selector(|page| page.session.player().is_some());
     // A lesson has its own *Back* and *Next*.
-    let has_stages =
+    let has_waypoints =
         *use_selector(|page| page.session.waypoint_position().is_some() && !shows_lesson(page));
     let (prefers_timeline, set_prefers_timeline) = use_preference("timeline", false);
     // A scenario about the load graphs opens the timeline without changing the preference.
@@ -50,14 +50,14 @@ pub fn PlaybackBar() -> Html {
     let class = classes!(
         "playback__bar",
         is_past.then_some("playback__bar--past"),
-        has_stages.then_some("playback__bar--stages")
+        has_waypoints.then_some("playback__bar--stages")
     );
 
     html! {
         <section class="playback" aria-label={t.t(key!("transport-label"))} data-testid="playback">
             <div ref={bar} {class}>
                 <PlayButton />
-                if has_stages {
+                if has_waypoints {
                     <WaypointButtons />
                 } else {
                     if shows_past {

@@ -18,13 +18,8 @@ use cluster::rng::Rng;
 use protocol::Goal;
 use types::{event::EventId, id::StoreId};
 
-use super::{
-    browser::Browser,
-    display::check_logs_equal_disks,
-    screen::Screen,
-    session::Session,
-    user::{User, split_region},
-};
+use super::{browser::Browser, display::check_logs_equal_disks, screen::Screen};
+use crate::{session::Session, user::{User, split_region}};
 
 /// The number of random steps of a run. A longer run would not fit into a link.
 const STEPS: u32 = 16;

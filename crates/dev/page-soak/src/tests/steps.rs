@@ -13,7 +13,7 @@ use frames::{
 };
 use types::{scheduler::OperatorRequest, time::VirtualTime};
 
-use super::{run_phases, session::Session, user::User};
+use crate::{run_phases, session::Session, user::User};
 
 /// The number of client operations, and of administrative requests, that are drawn from each run.
 const DRAWS: usize = 3;

@@ -1,13 +1,12 @@
-//! Shared test helpers.
+//! Helpers for the searches that must detect each injected bug.
 
-#![allow(dead_code, reason = "each test target uses only some helpers")]
 #![allow(clippy::disallowed_methods, reason = "tests write report files")]
 
 use std::collections::VecDeque;
 use std::sync::Mutex;
 
 /// The store bugs that `mutants/tests/suite/stores.rs` tests.
-pub(crate) const STORE_BUGS_WITH_OWN_TEST: [&str; 6] = [
+pub const STORE_BUGS_WITH_OWN_TEST: [&str; 6] = [
     "leader_hint_missing",
     "proposals_dropped_on_destroy",
     "split_at_start_key",
@@ -17,7 +16,7 @@ pub(crate) const STORE_BUGS_WITH_OWN_TEST: [&str; 6] = [
 ];
 
 /// Maps `work` over `items` on two threads, preserving the order of results.
-pub(crate) fn map_on_two_threads<T: Send, R: Send>(
+pub fn map_on_two_threads<T: Send, R: Send>(
     items: Vec<T>,
     work: impl Fn(T) -> R + Sync,
 ) -> Vec<R> {
@@ -41,8 +40,8 @@ pub(crate) fn map_on_two_threads<T: Send, R: Send>(
 }
 
 /// Writes a report file to the `target` directory.
-pub(crate) fn write_report_file(name: &str, text: &str) {
-    let target = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../target");
+pub fn write_report_file(name: &str, text: &str) {
+    let target = concat!(env!("CARGO_MANIFEST_DIR"), "/../../target");
     std::fs::create_dir_all(target).expect("failed to create target directory");
     std::fs::write(format!("{target}/{name}"), text).expect("failed to write report");
 }

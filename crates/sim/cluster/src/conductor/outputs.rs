@@ -36,7 +36,7 @@ fn hash_without_facts(output: &mut Output) -> u64 {
 impl Conductor {
     /// Applies a store's output, deriving message IDs from `event`. If the process has since
     /// exited, its messages are still sent, but its write and timer are ignored.
-    pub(super) fn merge_output(
+    pub(super) fn apply_output(
         &mut self,
         store: StoreId,
         incarnation: Incarnation,
@@ -74,7 +74,7 @@ impl Conductor {
             self.projection.on_boot_begins(store);
         }
         for fact in output.facts.drain(..) {
-            self.merge_fact(store, &clock, fact);
+            self.apply_fact(store, &clock, fact);
         }
         for activity in output.leader_activity.drain(..) {
             self.projection.on_leader_activity(store, activity);
@@ -92,7 +92,7 @@ impl Conductor {
     }
 
     /// Passes a fact that `store` reported to everything that tracks facts.
-    fn merge_fact(&mut self, store: StoreId, clock: &StoreClock, fact: Fact) {
+    fn apply_fact(&mut self, store: StoreId, clock: &StoreClock, fact: Fact) {
         if let FactBody::Data(report) = fact.body {
             return self.projection.on_data_report(store, fact.region, report, self.now);
         }

@@ -13,7 +13,7 @@ use types::raft::{
 };
 
 /// A source of random numbers.
-pub(crate) trait RandomSource {
+pub trait RandomSource {
     /// Returns a random number in `0..bound`.
     fn random_below(&mut self, bound: u64) -> u64;
 
@@ -24,7 +24,7 @@ pub(crate) trait RandomSource {
 }
 
 /// Flow control limits that are low enough for a short random sequence to reach them.
-pub(crate) const LIMITS: Limits = Limits {
+pub const LIMITS: Limits = Limits {
     in_flight_appends: 3,
     in_flight_bytes: 120,
     append_entries: 4,
@@ -35,13 +35,13 @@ pub(crate) const LIMITS: Limits = Limits {
 };
 
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub(crate) struct Counts {
+pub struct Counts {
     /// The number of messages that the peer accepted.
-    pub(crate) accepted: u64,
+    pub accepted: u64,
     /// The number of messages that the peer rejected with an error.
-    pub(crate) rejected: u64,
+    pub rejected: u64,
     /// The number of events that ended with the peer in the leader role.
-    pub(crate) as_leader: u64,
+    pub as_leader: u64,
 }
 
 /// Sends random messages to a peer, with random timers, proposals and disk writes in between.
@@ -49,7 +49,7 @@ pub(crate) struct Counts {
 /// # Panics
 ///
 /// Panics if a rejected message changes the peer's state or a limit is exceeded.
-pub(crate) fn run_random_sequence(rng: &mut dyn RandomSource, messages: usize) -> Counts {
+pub fn run_random_sequence(rng: &mut dyn RandomSource, messages: usize) -> Counts {
     if rng.one_in(2) {
         Driver::new(rng, Instrumented::TRACED).deliver_random_messages(rng, messages)
     } else {

@@ -30,8 +30,8 @@ const S4: StoreId = StoreId::new(4);
 
 static ENGLISH: LazyLock<Locale> = LazyLock::new(|| {
     let texts = concat!(
-        include_str!("../../../../../web/app/src/features/caption/en.ftl"),
-        include_str!("../../../../../web/app/src/features/regions/en.ftl"),
+        include_str!("../../../../web/app/src/features/caption/en.ftl"),
+        include_str!("../../../../web/app/src/features/regions/en.ftl"),
     );
     Locale::parse(Lang::En, texts)
 });

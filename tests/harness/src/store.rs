@@ -1,7 +1,6 @@
 //! Runs stores in one loop with in-memory disks and a shared message queue. Every output is checked
 //! to ensure that no message is sent before the state that it depends on is durable.
 
-#![allow(dead_code, reason = "each test target uses only some helpers")]
 
 use std::collections::{BTreeSet, VecDeque};
 use std::sync::Arc;
@@ -28,24 +27,22 @@ use types::{
     view::{Fact, PeerView},
 };
 
-// The explicit path is needed because other test targets include this file with `#[path]`.
-#[path = "harness/regions.rs"]
 mod regions;
 
-pub(crate) const R1: RegionId = RegionId::new(1);
+pub const R1: RegionId = RegionId::new(1);
 /// The region that a split of R1 creates.
-pub(crate) const R2: RegionId = RegionId::new(2);
-pub(crate) const TICK_US: u64 = 50_000;
+pub const R2: RegionId = RegionId::new(2);
+pub const TICK_US: u64 = 50_000;
 
-pub(crate) fn to_bytes(text: &str) -> Bytes {
+pub fn to_bytes(text: &str) -> Bytes {
     Bytes::copy_from_slice(text.as_bytes())
 }
 
-pub(crate) fn peer(n: u64) -> PeerMeta {
+pub fn peer(n: u64) -> PeerMeta {
     PeerMeta { id: PeerId::new(n), store: StoreId::new(n) }
 }
 
-pub(crate) fn region(stores: u64) -> Region {
+pub fn region(stores: u64) -> Region {
     Region {
         id: R1,
         start: Bytes::new(),
@@ -55,7 +52,7 @@ pub(crate) fn region(stores: u64) -> Region {
     }
 }
 
-pub(crate) fn config(store: u64, stores: u64, incarnation: u64) -> BootConfig {
+pub fn config(store: u64, stores: u64, incarnation: u64) -> BootConfig {
     let settings = Settings { scheduler: true, ..Settings::default() };
     BootConfig {
         store: StoreId::new(store),
@@ -75,20 +72,20 @@ pub(crate) fn config(store: u64, stores: u64, incarnation: u64) -> BootConfig {
     }
 }
 
-pub(crate) fn put(key: &str, value: &str) -> Command {
+pub fn put(key: &str, value: &str) -> Command {
     Command::put(to_bytes(key), to_bytes(value))
 }
 
 /// Builds a (column family, key, value) tuple in the default column family, as in `PeerView::data`.
-pub(crate) fn pair(key: &str, value: &str) -> (ColumnFamily, Bytes, Bytes) {
+pub fn pair(key: &str, value: &str) -> (ColumnFamily, Bytes, Bytes) {
     (ColumnFamily::Default, to_bytes(key), to_bytes(value))
 }
 
-pub(crate) fn get(key: &str) -> Command {
+pub fn get(key: &str) -> Command {
     Command::get(to_bytes(key))
 }
 
-pub(crate) fn request(seq: u64, command: Command) -> Request {
+pub fn request(seq: u64, command: Command) -> Request {
     Request {
         id: RequestId { client: ClientId::new(1), seq },
         region: R1,
@@ -99,30 +96,30 @@ pub(crate) fn request(seq: u64, command: Command) -> Request {
 }
 
 /// A test server: its disk and, unless the server is down, its running store.
-pub(crate) struct Node {
-    pub(crate) id: StoreId,
-    pub(crate) store: Option<Store>,
-    pub(crate) disk: MemoryDisk,
+pub struct Node {
+    pub id: StoreId,
+    pub store: Option<Store>,
+    pub disk: MemoryDisk,
     /// Every write that reached the disk.
-    pub(crate) writes: Vec<DiskWrite>,
+    pub writes: Vec<DiskWrite>,
     in_flight: Option<Arc<DiskWrite>>,
     /// Whether the disk is stalled and completes no writes.
-    pub(crate) disk_stalls: bool,
+    pub disk_stalls: bool,
     /// Returns `true` for the row operations that a faulty disk drops from every write. By default,
     /// no operation is dropped.
-    pub(crate) drops_op: fn(&RowOp) -> bool,
+    pub drops_op: fn(&RowOp) -> bool,
     wake_at: StoreTime,
     incarnation: u64,
 }
 
 impl Node {
-    pub(crate) fn view(&self) -> PeerView {
+    pub fn view(&self) -> PeerView {
         let view = self.store.as_ref().expect("store should be up").view();
         view.peers.into_iter().next().expect("store has no peer")
     }
 
     /// Persists the in-flight write without notifying the store.
-    pub(crate) fn persist_write(&mut self) {
+    pub fn persist_write(&mut self) {
         if let Some(write) = self.in_flight.take() {
             let mut write = Arc::unwrap_or_clone(write);
             write.ops.retain(|op| !(self.drops_op)(op));
@@ -131,86 +128,86 @@ impl Node {
         }
     }
 
-    pub(crate) fn pending_write(&self) -> Option<&DiskWrite> {
+    pub fn pending_write(&self) -> Option<&DiskWrite> {
         self.in_flight.as_deref()
     }
 
-    pub(crate) const fn wake_at(&self) -> StoreTime {
+    pub const fn wake_at(&self) -> StoreTime {
         self.wake_at
     }
 
-    pub(crate) fn raft_state(&self) -> Option<RaftState> {
+    pub fn raft_state(&self) -> Option<RaftState> {
         self.raft_state_of(R1)
     }
 
-    pub(crate) fn raft_state_of(&self, region: RegionId) -> Option<RaftState> {
+    pub fn raft_state_of(&self, region: RegionId) -> Option<RaftState> {
         match self.row(RowKey::RaftState { region })? {
             Content::RaftState(state) => Some(state),
             other => panic!("{other:?}"),
         }
     }
 
-    pub(crate) fn region_state(&self, region: RegionId) -> Option<RegionState> {
+    pub fn region_state(&self, region: RegionId) -> Option<RegionState> {
         match self.row(RowKey::RegionState { region })? {
             Content::RegionState(state) => Some(*state),
             other => panic!("{other:?}"),
         }
     }
 
-    pub(crate) fn row(&self, key: RowKey) -> Option<Content> {
+    pub fn row(&self, key: RowKey) -> Option<Content> {
         let value = self.disk.rows().get(&key)?.clone();
         Some(rows::decode(&Row { key, value }).expect("row should decode"))
     }
 
     /// Returns a view of this store's peer of `region`, or `None` if the store is down or has no
     /// such peer.
-    pub(crate) fn peer(&self, region: RegionId) -> Option<PeerView> {
+    pub fn peer(&self, region: RegionId) -> Option<PeerView> {
         let view = self.store.as_ref()?.view();
         view.peers.into_iter().find(|peer| peer.region.id == region)
     }
 }
 
-pub(crate) struct TestEnv {
-    pub(crate) nodes: Vec<Node>,
+pub struct TestEnv {
+    pub nodes: Vec<Node>,
     queue: VecDeque<(StoreId, Input)>,
-    pub(crate) now: u64,
+    pub now: u64,
     event: EventId,
     /// Stores that are partitioned from all others.
-    pub(crate) isolated: BTreeSet<StoreId>,
-    pub(crate) replies: Vec<(StoreId, Reply)>,
-    pub(crate) facts: Vec<(StoreId, Fact)>,
+    pub isolated: BTreeSet<StoreId>,
+    pub replies: Vec<(StoreId, Reply)>,
+    pub facts: Vec<(StoreId, Fact)>,
     /// The encoded outputs of all stores, in order.
-    pub(crate) trace: Vec<Vec<u8>>,
+    pub trace: Vec<Vec<u8>>,
     next_request: u64,
     /// The number of replicas of the first region.
     replicas: u64,
     /// All messages to the scheduler, newest last.
-    pub(crate) to_scheduler: Vec<(StoreId, ToScheduler)>,
-    pub(crate) options: StoreOptions,
+    pub to_scheduler: Vec<(StoreId, ToScheduler)>,
+    pub options: StoreOptions,
     /// The rule registry and the name of the bug to inject into stores that start from now on.
-    pub(crate) rules: Option<(RuleRegistry, &'static str)>,
+    pub rules: Option<(RuleRegistry, &'static str)>,
     /// The callback that receives every store event.
     observer: Option<Observer>,
     /// The number of completed writes.
-    pub(crate) writes_done: u64,
+    pub writes_done: u64,
     /// The sequence numbers of the writes whose completion caused a store to send a message or
     /// reply.
-    pub(crate) writes_with_messages: BTreeSet<u64>,
+    pub writes_with_messages: BTreeSet<u64>,
     /// The planned crash, if any.
-    pub(crate) crash: Option<CrashPlan>,
+    pub crash: Option<CrashPlan>,
     /// Modifies or drops messages in flight.
-    pub(crate) intercept: Option<Intercept>,
+    pub intercept: Option<Intercept>,
 }
 
 /// A hook that may modify a message in flight. Returning `false` drops the message.
-pub(crate) type Intercept = Box<dyn FnMut(&mut StoreMessage) -> bool>;
+pub type Intercept = Box<dyn FnMut(&mut StoreMessage) -> bool>;
 
 /// A callback invoked for each store event.
-pub(crate) type Observer = Box<dyn FnMut(StoreTime, EventId, StoreId, StoreEvent<'_>)>;
+pub type Observer = Box<dyn FnMut(StoreTime, EventId, StoreId, StoreEvent<'_>)>;
 
 /// An event reported to an observer.
 #[derive(Debug, Clone, Copy)]
-pub(crate) enum StoreEvent<'a> {
+pub enum StoreEvent<'a> {
     /// A client's request arrived.
     Request(&'a Request),
     /// The store produced an output.
@@ -224,14 +221,14 @@ pub(crate) enum StoreEvent<'a> {
 /// A plan to crash and restart the store that performs the `nth` write. Writes are counted across
 /// all stores.
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct CrashPlan {
-    pub(crate) nth: u64,
-    pub(crate) point: CrashPoint,
+pub struct CrashPlan {
+    pub nth: u64,
+    pub point: CrashPoint,
 }
 
 /// When a crash happens relative to a write.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum CrashPoint {
+pub enum CrashPoint {
     /// The write is lost.
     BeforeWrite,
     /// The write is persisted, but the messages that waited for it are never sent.
@@ -241,20 +238,20 @@ pub(crate) enum CrashPoint {
 }
 
 impl CrashPoint {
-    pub(crate) const ALL: [Self; 3] = [Self::BeforeWrite, Self::AfterWrite, Self::AfterMessages];
+    pub const ALL: [Self; 3] = [Self::BeforeWrite, Self::AfterWrite, Self::AfterMessages];
 }
 
 impl TestEnv {
-    pub(crate) fn new(stores: u64) -> Self {
+    pub fn new(stores: u64) -> Self {
         Self::with_options(stores, stores, config(1, 1, 1).options)
     }
 
-    pub(crate) fn with_options(stores: u64, replicas: u64, options: StoreOptions) -> Self {
+    pub fn with_options(stores: u64, replicas: u64, options: StoreOptions) -> Self {
         Self::with_observer(stores, replicas, options, None)
     }
 
     /// Like [`TestEnv::with_options`], but also reports every event to `observer`.
-    pub(crate) fn with_observer(
+    pub fn with_observer(
         stores: u64,
         replicas: u64,
         options: StoreOptions,
@@ -297,7 +294,7 @@ impl TestEnv {
         env
     }
 
-    pub(crate) fn node(&mut self, n: u64) -> &mut Node {
+    pub fn node(&mut self, n: u64) -> &mut Node {
         &mut self.nodes[n as usize - 1]
     }
 
@@ -306,12 +303,12 @@ impl TestEnv {
         self.event
     }
 
-    pub(crate) fn start(&mut self, n: u64) {
+    pub fn start(&mut self, n: u64) {
         self.try_start(n).expect("store should boot");
     }
 
     /// Starts a store from its disk, returning the error if it fails to boot.
-    pub(crate) fn try_start(&mut self, n: u64) -> Result<(), Stop> {
+    pub fn try_start(&mut self, n: u64) -> Result<(), Stop> {
         let (event, now) = (self.next_event(), StoreTime::new(self.now));
         let (replicas, options) = (self.replicas, self.options);
         let (rule_registry, rules) = self.rules.unzip();
@@ -350,7 +347,7 @@ impl TestEnv {
     }
 
     /// Crashes a store. Its in-flight write is persisted only if `keep_write` is set.
-    pub(crate) fn crash(&mut self, n: u64, keep_write: bool) {
+    pub fn crash(&mut self, n: u64, keep_write: bool) {
         let was_up = self.node(n).store.take().is_some();
         if keep_write && self.node(n).pending_write().is_some() {
             self.persist_write_and_notify_observer(n);
@@ -365,11 +362,11 @@ impl TestEnv {
     }
 
     /// Delivers one input to a store immediately.
-    pub(crate) fn deliver(&mut self, n: u64, input: Input) {
+    pub fn deliver(&mut self, n: u64, input: Input) {
         self.deliver_all(n, vec![input]);
     }
 
-    pub(crate) fn deliver_all(&mut self, n: u64, inputs: Vec<Input>) {
+    pub fn deliver_all(&mut self, n: u64, inputs: Vec<Input>) {
         let inputs = inputs.into_iter().map(|input| Delivered { event: self.next_event(), input });
         let inputs: Vec<Delivered> = inputs.collect();
         if self.node(n).store.is_some() {
@@ -464,7 +461,7 @@ impl TestEnv {
     }
 
     /// Completes a store's in-flight write, or crashes the store if a crash is planned for it.
-    pub(crate) fn complete_write(&mut self, n: u64) {
+    pub fn complete_write(&mut self, n: u64) {
         if self.node(n).pending_write().is_some() {
             self.writes_done += 1;
             if let Some(plan) = self.crash.filter(|plan| plan.nth == self.writes_done) {
@@ -506,12 +503,12 @@ impl TestEnv {
     }
 
     /// Delivers queued inputs, including any that they trigger, until none are deliverable.
-    pub(crate) fn settle(&mut self) {
+    pub fn settle(&mut self) {
         self.settle_until(|_| false);
     }
 
     /// Like [`TestEnv::settle`], but stops as soon as `is_done` returns `true`.
-    pub(crate) fn settle_until(&mut self, mut is_done: impl FnMut(&mut Self) -> bool) {
+    pub fn settle_until(&mut self, mut is_done: impl FnMut(&mut Self) -> bool) {
         let mut stalled = VecDeque::new();
         while !is_done(self)
             && let Some((to, input)) = self.queue.pop_front()
@@ -528,7 +525,7 @@ impl TestEnv {
     }
 
     /// Advances virtual time, waking each store at its requested time.
-    pub(crate) fn run_ms(&mut self, ms: u64) {
+    pub fn run_ms(&mut self, ms: u64) {
         let end = self.now + ms * 1_000;
         loop {
             self.settle();
@@ -546,7 +543,7 @@ impl TestEnv {
     }
 
     /// Returns the ID of the store whose peer is the leader with the highest term.
-    pub(crate) fn leader(&self) -> Option<u64> {
+    pub fn leader(&self) -> Option<u64> {
         let views = self.nodes.iter().filter(|node| node.store.is_some());
         let views = views.map(|node| (node.id, node.view()));
         let leaders = views.filter(|(_, view)| view.role == Role::Leader);
@@ -554,7 +551,7 @@ impl TestEnv {
         newest.map(|(id, _)| id.get())
     }
 
-    pub(crate) fn wait_for_leader(&mut self) -> u64 {
+    pub fn wait_for_leader(&mut self) -> u64 {
         for _ in 0..100 {
             self.run_ms(100);
             if let Some(leader) = self.leader() {
@@ -565,7 +562,7 @@ impl TestEnv {
     }
 
     /// Submits a command to a store and returns the request ID.
-    pub(crate) fn submit(&mut self, n: u64, command: Command) -> RequestId {
+    pub fn submit(&mut self, n: u64, command: Command) -> RequestId {
         let request = request(self.next_request, command);
         self.next_request += 1;
         let id = request.id;
@@ -573,13 +570,13 @@ impl TestEnv {
         id
     }
 
-    pub(crate) fn replies_to(&self, id: RequestId) -> Vec<&Reply> {
+    pub fn replies_to(&self, id: RequestId) -> Vec<&Reply> {
         let replies = self.replies.iter().map(|(_, reply)| reply);
         replies.filter(|reply| reply.id == id).collect()
     }
 
     /// Submits a command to a store, drains the queue, and returns the single reply.
-    pub(crate) fn call(&mut self, n: u64, command: Command) -> Reply {
+    pub fn call(&mut self, n: u64, command: Command) -> Reply {
         let id = self.submit(n, command);
         self.settle();
         let responses = self.replies_to(id);
@@ -587,14 +584,14 @@ impl TestEnv {
         responses[0].clone()
     }
 
-    pub(crate) fn disk_images(&self) -> Vec<(StoreId, DiskImage)> {
+    pub fn disk_images(&self) -> Vec<(StoreId, DiskImage)> {
         let images = self.nodes.iter();
         images.map(|node| (node.id, node.disk.image())).collect()
     }
 
     /// Builds the first heartbeat from the leader of R1 to `to`, which makes the receiving store
     /// create that peer.
-    pub(crate) fn first_heartbeat(&mut self, to: PeerMeta) -> StoreMessage {
+    pub fn first_heartbeat(&mut self, to: PeerMeta) -> StoreMessage {
         let leader = self.wait_for_leader_of(R1);
         let region = self.region_on(leader, R1);
         let body = MessageBody::Heartbeat { commit: LogIndex::ZERO, round: 0 };
@@ -607,7 +604,7 @@ impl TestEnv {
         }
     }
 
-    pub(crate) fn store_message(from: u64, to: u64, term: u64, body: MessageBody) -> StoreMessage {
+    pub fn store_message(from: u64, to: u64, term: u64, body: MessageBody) -> StoreMessage {
         StoreMessage {
             region: R1,
             epoch: region(1).epoch,
@@ -625,12 +622,12 @@ impl TestEnv {
 }
 
 /// Unwraps the Raft message in a store message.
-pub(crate) fn unwrap_raft(message: &StoreMessage) -> &types::raft::Message {
+pub fn unwrap_raft(message: &StoreMessage) -> &types::raft::Message {
     message.body.raft().expect("expected a Raft message")
 }
 
 /// Like `unwrap_raft`, but returns a mutable reference.
-pub(crate) fn unwrap_raft_mut(message: &mut StoreMessage) -> &mut types::raft::Message {
+pub fn unwrap_raft_mut(message: &mut StoreMessage) -> &mut types::raft::Message {
     match &mut message.body {
         PeerMessage::Raft(inner) => inner,
         other => panic!("{other:?}"),
@@ -638,7 +635,7 @@ pub(crate) fn unwrap_raft_mut(message: &mut StoreMessage) -> &mut types::raft::M
 }
 
 /// Edits the row at `key` and recomputes its checksum.
-pub(crate) fn edit_row(image: &mut DiskImage, key: &RowKey, change: impl FnOnce(&mut Content)) {
+pub fn edit_row(image: &mut DiskImage, key: &RowKey, change: impl FnOnce(&mut Content)) {
     let row = image.rows.iter_mut().find(|row| row.key == *key);
     let row = row.expect("row should exist");
     let mut content = rows::decode(row).expect("row should decode");
@@ -647,7 +644,7 @@ pub(crate) fn edit_row(image: &mut DiskImage, key: &RowKey, change: impl FnOnce(
 }
 
 /// Edits the Raft state of the first region.
-pub(crate) fn edit_raft_state(image: &mut DiskImage, change: impl FnOnce(&mut RaftState)) {
+pub fn edit_raft_state(image: &mut DiskImage, change: impl FnOnce(&mut RaftState)) {
     edit_row(image, &RowKey::RaftState { region: R1 }, |content| match content {
         Content::RaftState(state) => change(state),
         other => panic!("{other:?}"),
@@ -655,7 +652,7 @@ pub(crate) fn edit_raft_state(image: &mut DiskImage, change: impl FnOnce(&mut Ra
 }
 
 /// Edits the apply state of the first region.
-pub(crate) fn edit_apply_state(image: &mut DiskImage, change: impl FnOnce(&mut ApplyState)) {
+pub fn edit_apply_state(image: &mut DiskImage, change: impl FnOnce(&mut ApplyState)) {
     edit_row(image, &RowKey::ApplyState { region: R1 }, |content| match content {
         Content::ApplyState(state) => change(state),
         other => panic!("{other:?}"),

@@ -2,42 +2,20 @@
 //!
 //! The user goes through the same commands and forms as in the browser. A run has three phases:
 //!
-//! 1. The [`user`] performs random actions, including page reloads and clicks in the past.
+//! 1. The `user` performs random actions, including page reloads and clicks in the past.
 //! 2. All faults are healed. Every request must have ended. Every region with a quorum must then
 //!    accept a write and bring its voters up to date.
 //! 3. The user sends more requests to the healthy cluster. Each must take effect or be rejected
 //!    with a reason. Then the regions are checked again.
 //!
-//! Between these actions, the user submits client commands ([`traffic`]). The invariants and the
+//! Between these actions, the user submits client commands (`traffic`). The invariants and the
 //! client history are checked throughout.
 
-#[cfg(test)]
-mod browser;
-#[cfg(test)]
-mod caption;
-#[cfg(test)]
-mod catalogs;
 mod checks;
-#[cfg(test)]
-mod display;
-#[cfg(test)]
-mod figures;
-#[cfg(test)]
-mod lessons;
-#[cfg(test)]
-mod narration;
-#[cfg(test)]
-mod positions;
-#[cfg(test)]
-mod screen;
 mod session;
-#[cfg(test)]
-mod steps;
 #[cfg(test)]
 mod tests;
 mod traffic;
-#[cfg(test)]
-mod transcript;
 mod user;
 
 use simulator::soak::{Activity, Failure, Profile, SeedReport};
@@ -50,7 +28,8 @@ const RANDOM_STEPS: u32 = 40;
 const HEALTHY_ROUNDS: u32 = 3;
 
 /// Runs the `page` profile with one seed and reports the result.
-pub(super) fn run(seed: u64) -> SeedReport {
+#[must_use]
+pub fn run(seed: u64) -> SeedReport {
     let mut user = User::new(seed);
     let mut session = Session::open(user.random_settings(seed));
     let result = run_phases(&mut user, &mut session);

@@ -4,14 +4,14 @@ use super::*;
 
 impl TestEnv {
     /// Returns the ID of the store whose peer of `region` is the leader with the highest term.
-    pub(crate) fn leader_of(&self, region: RegionId) -> Option<u64> {
+    pub fn leader_of(&self, region: RegionId) -> Option<u64> {
         let peers = self.nodes.iter().filter_map(|node| Some((node.id, node.peer(region)?)));
         let leaders = peers.filter(|(_, view)| view.role == Role::Leader);
         let newest = leaders.max_by_key(|(_, view)| view.hard_state.term);
         newest.map(|(id, _)| id.get())
     }
 
-    pub(crate) fn wait_for_leader_of(&mut self, region: RegionId) -> u64 {
+    pub fn wait_for_leader_of(&mut self, region: RegionId) -> u64 {
         for _ in 0..200 {
             if let Some(leader) = self.leader_of(region) {
                 return leader;
@@ -21,18 +21,18 @@ impl TestEnv {
         panic!("{region} has no leader");
     }
 
-    pub(crate) fn run_admin(&mut self, region: RegionId, command: AdminCommand) {
+    pub fn run_admin(&mut self, region: RegionId, command: AdminCommand) {
         let leader = self.wait_for_leader_of(region);
         let request = AdminRequest { region, command };
         self.deliver(leader, Input::Admin(request));
         self.run_ms(300);
     }
 
-    pub(crate) fn run_step(&mut self, region: RegionId, step: OperatorStep) {
+    pub fn run_step(&mut self, region: RegionId, step: OperatorStep) {
         self.run_admin(region, AdminCommand::Step(step));
     }
 
-    pub(crate) fn split_region(&mut self, key: &str, peers: &[u64]) {
+    pub fn split_region(&mut self, key: &str, peers: &[u64]) {
         self.run_admin(
             R1,
             AdminCommand::Split {
@@ -43,12 +43,12 @@ impl TestEnv {
         );
     }
 
-    pub(crate) fn region_on(&mut self, n: u64, region: RegionId) -> Region {
+    pub fn region_on(&mut self, n: u64, region: RegionId) -> Region {
         self.node(n).peer(region).expect("peer should exist").region
     }
 
     /// Sends a command to a region's leader, using the current epoch.
-    pub(crate) fn call_region(
+    pub fn call_region(
         &mut self,
         region: RegionId,
         command: Command,
@@ -56,7 +56,7 @@ impl TestEnv {
         self.call_with_session(region, command, None)
     }
 
-    pub(crate) fn call_with_session(
+    pub fn call_with_session(
         &mut self,
         region: RegionId,
         command: Command,
@@ -75,12 +75,12 @@ impl TestEnv {
         responses[0].result.clone()
     }
 
-    pub(crate) fn write(&mut self, region: RegionId, key: &str, value: &str) {
+    pub fn write(&mut self, region: RegionId, key: &str, value: &str) {
         let result = self.call_region(region, put(key, value));
         assert_eq!(result, Ok(CommandResult::Put), "{key}");
     }
 
-    pub(crate) fn read(&mut self, region: RegionId, key: &str) -> Option<String> {
+    pub fn read(&mut self, region: RegionId, key: &str) -> Option<String> {
         match self.call_region(region, get(key)) {
             Ok(CommandResult::Get { value }) => {
                 value.map(|value| String::from_utf8_lossy(&value).into_owned())
@@ -90,19 +90,19 @@ impl TestEnv {
     }
 
     /// The keys that a store's peer of `region` holds in memory.
-    pub(crate) fn keys_on(&self, n: u64, region: RegionId) -> Vec<String> {
+    pub fn keys_on(&self, n: u64, region: RegionId) -> Vec<String> {
         let node = &self.nodes[n as usize - 1];
         let pairs = node.peer(region).map(|view| view.data).unwrap_or_default();
         let keys = pairs.iter().map(|(_, key, _)| String::from_utf8_lossy(key));
         keys.map(std::borrow::Cow::into_owned).collect()
     }
 
-    pub(crate) fn assert_consistent(&self) {
+    pub fn assert_consistent(&self) {
         let report = audit::check(&self.disk_images());
         assert!(report.is_clean(), "{:?}", report.findings);
     }
 
-    pub(crate) fn restart(&mut self, n: u64) {
+    pub fn restart(&mut self, n: u64) {
         self.crash(n, false);
         self.start(n);
     }

@@ -1,4 +1,4 @@
-//! `cargo xtask figures`: measures the page's load time, latency and resource usage.
+//! `cargo xtask bench page`: measures the page's load time, latency and resource usage.
 //!
 //! Measurements are saved in `target/bench/` as lists of `{name, value, unit, reference, ratio}`,
 //! one file per source. `tests/bench` measures the page in Chromium. This module adds the size of a
@@ -34,7 +34,6 @@ const GOALS: &[(&str, f64)] = &[
     ("CPU, paused", 3.0),
     ("CPU, hidden", 3.0),
     ("frames", 30.0),
-    ("frames, during student tests", 30.0),
     ("main thread per frame, 5 stores", 4.0),
     ("layouts, paused", 0.0),
     ("style recalculations, paused", 0.0),
@@ -57,11 +56,6 @@ const GOALS: &[(&str, f64)] = &[
     ("random seek", 400.0),
     ("one step back", 50.0),
     ("first step", 500.0),
-    ("student run of 60 s, open", 1_000.0),
-    ("student run of 60 s, memory", 150.0),
-    ("student run of 60 s, frames", 30.0),
-    ("student run of 60 s, random seek", 100.0),
-    ("student run of 120 s, random seek", 100.0),
 ];
 
 /// The targets that are multiples of the floor.
@@ -75,9 +69,9 @@ const MAX_FIRST_VISIT_KB: f64 = 3_072.0;
 const FIRST_VISIT_LABEL: &str = "first visit, with gzip";
 const REQUEST_COUNT_LABEL: &str = "requests";
 
-/// Options of `figures`.
+/// Options of `bench page`.
 #[derive(Debug, Args)]
-pub(crate) struct Figures {
+pub(crate) struct PageBench {
     /// Run only these benchmarks: a module of `tests/bench`, such as `startup` or `load`, or a
     /// single benchmark, such as `load::measure_scale`.
     filter: Option<String>,
@@ -97,7 +91,7 @@ pub(crate) struct Figures {
 
 /// A named measurement with its unit.
 #[derive(Clone, Debug, Serialize, Deserialize)]
-pub(crate) struct Figure {
+pub(crate) struct Measurement {
     pub(crate) name: String,
     pub(crate) value: f64,
     pub(crate) unit: String,
@@ -108,11 +102,11 @@ pub(crate) struct Figure {
 }
 
 /// Measures the page, prints the results with their targets, and saves them.
-pub(crate) fn run(options: &Figures, steps: &mut Steps) -> Result<()> {
+pub(crate) fn run(options: &PageBench, steps: &mut Steps) -> Result<()> {
     if options.check {
-        let figures = measure_first_visit(&page::dist_dir())?;
-        save_and_print("figures", &figures)?;
-        return check_first_visit_size(&figures);
+        let measurements = measure_first_visit(&page::dist_dir())?;
+        save_and_print("page", &measurements)?;
+        return check_first_visit_size(&measurements);
     }
     let site = build_site(options, steps)?;
     let mut command = benchmark_command(options.filter.as_deref(), steps)?;
@@ -126,21 +120,21 @@ pub(crate) fn run(options: &Figures, steps: &mut Steps) -> Result<()> {
 
     // If one benchmark fails, the results of the others are still printed.
     let benchmark_result = steps.run_command("measure", &mut command);
-    let mut figures = Vec::new();
+    let mut measurements = Vec::new();
     for file in saved_benchmark_files()? {
-        figures.extend(load_saved_json::<Vec<Figure>>(&file)?);
+        measurements.extend(load_saved_json::<Vec<Measurement>>(&file)?);
     }
     if options.filter.is_none() && benchmark_result.is_ok() {
-        figures.extend(measure_first_visit(&site)?);
+        measurements.extend(measure_first_visit(&site)?);
     }
-    save_and_print("figures", &figures)?;
+    save_and_print("page", &measurements)?;
     benchmark_result?;
-    ensure!(!figures.is_empty(), "no benchmark matches the filter");
+    ensure!(!measurements.is_empty(), "no benchmark matches the filter");
     Ok(())
 }
 
 /// Builds the page if needed, and the test hooks. Returns the directory to measure.
-fn build_site(options: &Figures, steps: &mut Steps) -> Result<PathBuf> {
+fn build_site(options: &PageBench, steps: &mut Steps) -> Result<PathBuf> {
     let quick = page::Trunk::prepare(page::Profile::Quick, steps)?;
     quick.build_test_hooks(steps)?;
     if let Some(dir) = std::env::var_os("E2E_DIST") {
@@ -184,24 +178,24 @@ fn saved_benchmark_files() -> Result<Vec<PathBuf>> {
 }
 
 /// Saves measurements to `target/bench/NAME.json` and prints them as a table.
-pub(crate) fn save_and_print(name: &str, figures: &[Figure]) -> Result<()> {
+pub(crate) fn save_and_print(name: &str, measurements: &[Measurement]) -> Result<()> {
     let path = exec::report_dir("bench")?.join(format!("{name}.json"));
     let text =
-        serde_json::to_string_pretty(figures).context("cannot serialize the measurements")?;
+        serde_json::to_string_pretty(measurements).context("cannot serialize the measurements")?;
     std::fs::write(&path, text).with_context(|| format!("cannot write {}", path.display()))?;
-    println!("\n{}", format_table(figures));
+    println!("\n{}", format_table(measurements));
     println!("written to {}", path.display());
     Ok(())
 }
 
 /// Reads saved measurements.
 fn load_saved_json<T: serde::de::DeserializeOwned>(path: &Path) -> Result<T> {
-    let text = read_text(path).context("run `cargo xtask figures` without --check first")?;
+    let text = read_text(path).context("run `cargo xtask bench page` without --check first")?;
     serde_json::from_str(&text).with_context(|| format!("cannot parse {}", path.display()))
 }
 
 /// Measures the requests that the end-to-end test of a first visit has recorded.
-fn measure_first_visit(dist: &Path) -> Result<Vec<Figure>> {
+fn measure_first_visit(dist: &Path) -> Result<Vec<Measurement>> {
     let paths: Vec<String> = load_saved_json(&exec::report_dir("bench")?.join("fetched.json"))?;
     ensure!(!paths.is_empty(), "no browser requests were recorded");
     let files: BTreeSet<PathBuf> = paths
@@ -211,15 +205,15 @@ fn measure_first_visit(dist: &Path) -> Result<Vec<Figure>> {
         .collect();
     let bytes: usize = compressed_sizes(&Vec::from_iter(files))?.iter().sum();
     Ok(vec![
-        Figure::new(FIRST_VISIT_LABEL, bytes as f64 / 1_024.0, "KB"),
-        Figure::new(REQUEST_COUNT_LABEL, paths.len() as f64, "in 30 s"),
+        Measurement::new(FIRST_VISIT_LABEL, bytes as f64 / 1_024.0, "KB"),
+        Measurement::new(REQUEST_COUNT_LABEL, paths.len() as f64, "in 30 s"),
     ])
 }
 
-fn check_first_visit_size(figures: &[Figure]) -> Result<()> {
-    let size = figures
+fn check_first_visit_size(measurements: &[Measurement]) -> Result<()> {
+    let size = measurements
         .iter()
-        .find(|figure| figure.name == FIRST_VISIT_LABEL)
+        .find(|measurement| measurement.name == FIRST_VISIT_LABEL)
         .context("the first visit was not measured")?;
     ensure!(
         size.value <= MAX_FIRST_VISIT_KB,
@@ -243,7 +237,7 @@ fn compressed_sizes(files: &[PathBuf]) -> Result<Vec<usize>> {
     serde_json::from_slice(&stdout).context("cannot parse the sizes printed by Node")
 }
 
-impl Figure {
+impl Measurement {
     fn new(name: &str, value: f64, unit: &str) -> Self {
         Self { name: name.to_owned(), value, unit: unit.to_owned(), reference: None, ratio: None }
     }
@@ -253,23 +247,23 @@ fn find_goal(goals: &[(&str, f64)], name: &str) -> Option<f64> {
     goals.iter().find(|(known, _)| *known == name).map(|(_, goal)| *goal)
 }
 
-/// Returns the target value of `figure`, which is either fixed or a multiple of its reference.
-fn goal_of(figure: &Figure) -> Option<f64> {
-    find_goal(GOALS, &figure.name)
-        .or_else(|| Some(find_goal(RELATIVE_GOALS, &figure.name)? * figure.reference?))
+/// Returns the target value of `measurement`, which is either fixed or a multiple of its reference.
+fn goal_of(measurement: &Measurement) -> Option<f64> {
+    find_goal(GOALS, &measurement.name)
+        .or_else(|| Some(find_goal(RELATIVE_GOALS, &measurement.name)? * measurement.reference?))
 }
 
-fn format_table(figures: &[Figure]) -> String {
+fn format_table(measurements: &[Measurement]) -> String {
     let headings = ["value", "reference", "ratio", "goal"].map(str::to_owned);
     let mut lines = vec![format_row("", headings, "")];
-    for figure in figures {
+    for measurement in measurements {
         let cells = [
-            format_cell(Some(figure.value), 2),
-            format_cell(figure.reference, 2),
-            format_cell(figure.ratio, 2),
-            format_cell(goal_of(figure), 0),
+            format_cell(Some(measurement.value), 2),
+            format_cell(measurement.reference, 2),
+            format_cell(measurement.ratio, 2),
+            format_cell(goal_of(measurement), 0),
         ];
-        lines.push(format_row(&figure.name, cells, &figure.unit));
+        lines.push(format_row(&measurement.name, cells, &measurement.unit));
     }
     lines.join("\n")
 }
@@ -289,14 +283,14 @@ mod tests {
 
     #[test]
     fn first_visit_may_download_three_mebibytes() {
-        let check = |kb| check_first_visit_size(&[Figure::new(FIRST_VISIT_LABEL, kb, "KB")]);
+        let check = |kb| check_first_visit_size(&[Measurement::new(FIRST_VISIT_LABEL, kb, "KB")]);
         assert!(check(3_072.0).is_ok());
         assert!(check(3_073.0).is_err());
     }
 
     #[test]
     fn table_shows_value_and_goal() {
-        let text = format_table(&[Figure::new("stage drawn", 612.34, "ms")]);
+        let text = format_table(&[Measurement::new("stage drawn", 612.34, "ms")]);
         let line = text.lines().nth(1).expect("table should have a row");
         let columns: Vec<&str> = line.split_whitespace().collect();
         assert_eq!(columns, ["stage", "drawn", "612.34", "350", "ms"]);
@@ -304,10 +298,10 @@ mod tests {
 
     #[test]
     fn table_shows_floor_ratio_and_relative_goal() {
-        let text = format_table(&[Figure {
+        let text = format_table(&[Measurement {
             reference: Some(40.0),
             ratio: Some(1.5),
-            ..Figure::new("200/s, CPU", 60.0, "%")
+            ..Measurement::new("200/s, CPU", 60.0, "%")
         }]);
         let line = text.lines().nth(1).expect("table should have a row");
         let columns: Vec<&str> = line.split_whitespace().collect();

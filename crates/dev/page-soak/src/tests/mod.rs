@@ -1,0 +1,14 @@
+//! Tests of the page's logic on simulated clusters. Their transcripts are in `tests/transcripts`.
+
+mod browser;
+mod caption;
+mod catalogs;
+mod display;
+mod figures;
+mod lessons;
+mod narration;
+mod positions;
+mod screen;
+mod soak;
+mod steps;
+mod transcript;
