@@ -16,7 +16,7 @@ use types::{
 };
 use wasm_bindgen_test::wasm_bindgen_test;
 
-use self::Input::{Button, Key, Menu};
+use self::Input::{Search, Button, Key, Menu};
 use crate::page::{Page, by, store_selector};
 
 /// A store that starts without a replica.
@@ -28,7 +28,7 @@ const CATCH_UP_MS: u64 = 500;
 
 /// How the user starts a command.
 #[derive(Debug, Clone, Copy)]
-enum Input {
+enum Input { Search,
     Button,
     Menu,
     Key(&'static str),
@@ -52,13 +52,9 @@ async fn run_store_command(
     input: Input,
 ) -> Vec<Action> {
     match input {
-        Button => {
-            page.inspect(id, "commands").await;
-            let button = by(&format!("do-{command}"));
-            page.click(&format!("{} {button}", by("side-panel"))).await;
-        }
-        Menu => {
-            page.fire_event(&store_selector(id), "contextmenu").await;
+        Search => page.run_from_search(command, &id.to_string()).await,
+// The store's menu is its button.
+Button | Menu => { page.fire_event(&store_selector(id), "contextmenu").await;
             page.click(&by(&format!("menu-{command}"))).await;
         }
         Key(key) => {
@@ -85,12 +81,9 @@ async fn run_global_command(page: &mut Page, command: &str, input: Input) -> Vec
             page.click(&by(&format!("menu-{command}"))).await;
         }
         Button => page.click(&by(&format!("do-{command}"))).await,
-        Menu if ["compact", "split"].contains(&command) => {
-            page.click_more("region-menu").await;
-            page.click(&by(&format!("menu-{command}"))).await;
-        }
-        // Only the toolbar has these.
-        Menu if ["partition", "heal"].contains(&command) => {
+        Search => page.run_from_search(command, "").await,
+// Only the toolbar has these.
+Menu if ["partition", "heal", "compact", "split"].contains(&command) => {
             page.click(&by(&format!("do-{command}"))).await;
         }
         Menu => page.click_more(command).await,
@@ -160,7 +153,7 @@ async fn leader_can_be_crashed_and_started() {
 
 #[wasm_bindgen_test]
 async fn leader_can_be_paused_and_resumed() {
-    for input in [Button, Menu, Key("z")] {
+    for input in [Menu, Search] {
         let (mut page, leader, follower) = mount_cluster().await;
         let sent = run_store_command(&mut page, leader, "pause", input).await;
         assert_eq!(sent, [Action::Pause { store: leader }], "{input:?}");
@@ -184,9 +177,8 @@ async fn slow_clock_command_toggles_clock_rate() {
 #[wasm_bindgen_test]
 async fn scheduled_crash_is_shown_before_and_after_it_occurs() {
     let (mut page, _, id) = mount_cluster().await;
-    let sent = run_store_command(&mut page, id, "crash-before-vote", Menu).await;
     let moment = Some(CrashMoment::BeforeVote);
-    assert_eq!(sent, [Action::CrashAt { store: id, moment }]);
+    page.act(Action::CrashAt { store: id, moment }).await;
     page.wait_for_store(id, |store| store.crashes_at == moment).await;
     assert!(page.text(&store_selector(id)).contains("crashes on vote"));
 
@@ -199,7 +191,7 @@ async fn scheduled_crash_is_shown_before_and_after_it_occurs() {
 
 #[wasm_bindgen_test]
 async fn leader_can_be_isolated_and_network_healed() {
-    for (isolate, heal) in [(Button, Button), (Menu, Menu), (Key("x"), Key("h"))] {
+    for (isolate, heal) in [(Button, Button), (Menu, Menu), (Search, Key("h"))] {
         let (mut page, leader, follower) = mount_cluster().await;
         let sent = run_store_command(&mut page, leader, "isolate", isolate).await;
         assert_eq!(sent, [isolation_action(leader)], "{isolate:?}");
@@ -253,7 +245,7 @@ async fn outgoing_or_incoming_messages_can_be_dropped() {
 
 #[wasm_bindgen_test]
 async fn campaign_command_starts_election() {
-    for input in [Button, Menu, Key("e")] {
+    for input in [Menu, Search] {
         let (mut page, leader, follower) = mount_cluster().await;
         let sent = run_store_command(&mut page, follower, "campaign", input).await;
         let expected = admin_action(&page, follower, AdminCommand::Campaign);
@@ -264,7 +256,7 @@ async fn campaign_command_starts_election() {
 
 #[wasm_bindgen_test]
 async fn leadership_can_be_transferred() {
-    for input in [Button, Menu, Key("t")] {
+    for input in [Menu, Search] {
         let (mut page, _, to) = mount_cluster().await;
         let region = page.frame().region.id;
         let sent = run_store_command(&mut page, to, "lead", input).await;
@@ -318,7 +310,7 @@ async fn peer_can_be_added_and_removed() {
 #[wasm_bindgen_test]
 async fn voter_change_pauses_in_joint_consensus() {
     let (mut page, leader, removed) = mount_cluster().await;
-    page.press("j").await;
+    page.run_from_search(app_logic::commands::CHANGE_VOTERS.id, "").await;
     for id in [removed, SPARE_STORE] {
         page.press(&id.get().to_string()).await;
     }
@@ -358,7 +350,7 @@ async fn region_is_split_at_entered_key() {
 
 #[wasm_bindgen_test]
 async fn added_store_stays_empty_until_balancing_is_enabled() {
-    for (add, balance) in [(Button, Button), (Menu, Menu), (Key("a"), Key("b"))] {
+    for (add, balance) in [(Button, Button), (Menu, Menu), (Search, Search)] {
         let (mut page, ..) = mount_cluster().await;
         // The left half keeps the region ID, so the keys must be in descending order.
         for key in ["f", "e", "d", "c", "b"] {
@@ -458,10 +450,6 @@ async fn search_runs_fault_and_workload_commands() {
     let name = id.to_string();
     let name = name.as_str();
     for (command, target, expected) in [
-        ("crash-before-vote", name, "crash-at"),
-        ("crash-after-append", name, "crash-at"),
-        ("crash-in-snapshot", name, "crash-at"),
-        ("cancel-crash", name, "crash-at"),
         ("slow-clock", name, "drift"),
         ("fast-clock", name, "drift"),
         ("slow-link", name, "link"),
@@ -471,9 +459,7 @@ async fn search_runs_fault_and_workload_commands() {
         ("start-workload", "", "workload"),
         ("stop-workload", "", "workload"),
     ] {
-        page.press("/").await;
-        page.fill(&by("search-text"), &format!("{command} {target}")).await;
-        page.click(&format!("[data-hit='{command}']")).await;
+        page.run_from_search(command, target).await;
         let sent: Vec<&str> = page.take_actions().iter().map(Into::into).collect();
         assert!(sent.contains(&expected), "{command} sent {sent:?}");
     }

@@ -32,7 +32,7 @@ fn symptom_selector(id: &str) -> String {
 async fn user_finds_cause_by_error_message_and_watches_its_demo() {
     let mut page = Page::with_leader("scheduler=off").await;
     page.enable_replays();
-    page.press("w").await;
+    page.run_from_search("finder", "").await;
     page.fill(&by("finder-text"), PANIC_LINE).await;
     answer_query(&mut page).await;
     let found = page.data_attr(&by("finder-found"), "symptom");

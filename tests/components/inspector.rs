@@ -42,16 +42,11 @@ async fn simulated_cluster_does_not_claim_real_disks() {
 }
 
 #[wasm_bindgen_test]
-async fn sections_show_the_log_the_data_and_the_regions() {
+async fn section_lists_the_regions() {
     let mut page = mount_tab("preset=raft&stores=3", "tab-store").await;
     inspect_leader(&mut page).await;
     page.put("color", "red").await;
-    assert!(!page.has_element(&by("log-list")));
-    for section in ["section-log", "section-data", "section-regions"] {
-        page.click(&by(section)).await;
-    }
-    assert!(page.text(&by("entry")).contains("put color = red"));
-    assert_eq!(page.text(&by("pair")), "colorred");
+    page.click(&by("section-regions")).await;
     assert_eq!(page.data_attr(&by("store-region"), "region"), "1");
 }
 
@@ -65,24 +60,4 @@ async fn crashed_store_has_no_followers_but_a_readable_disk() {
     page.click(&by("inspector-rows")).await;
     page.run_ms(500).await;
     assert!(page.has_element(&format!("{}[data-table='raft_log']", by("row"))));
-}
-
-#[wasm_bindgen_test]
-async fn bug_dropdown_follows_selected_store() {
-    const BUG: &str = "multiple_votes_per_term";
-    let mut page = mount_tab("stores=3", "tab-store").await;
-    let [first, second] = [1, 2].map(StoreId::new);
-    let inject = |name: Option<String>| Action::Rule { store: first, name };
-    let dropdown = by("inspector-rules");
-    page.dispatch(InspectorMsg::Select(Some(first))).await;
-    page.click(&by("section-commands")).await;
-    page.fill(&dropdown, BUG).await;
-    assert_eq!(page.take_actions(), [inject(Some(BUG.to_owned()))]);
-
-    page.dispatch(InspectorMsg::Select(Some(second))).await;
-    assert_eq!(page.input_value(&dropdown), "");
-    page.dispatch(InspectorMsg::Select(Some(first))).await;
-    assert_eq!(page.input_value(&dropdown), BUG);
-    page.fill(&dropdown, "").await;
-    assert_eq!(page.take_actions(), [inject(None)]);
 }

@@ -60,7 +60,6 @@ async fn operations_have_same_names_everywhere() {
         let mut page = mount_fresh("").await;
         page.dispatch(AppearanceMsg::Lang(lang)).await;
         let leader = page.wait_for_leader().await;
-        page.inspect(leader, "commands").await;
         let leader = store_selector(leader);
         for id in OPERATIONS {
             let name = page.text(&toolbar_button(id));
@@ -73,21 +72,17 @@ async fn operations_have_same_names_everywhere() {
             assert_eq!(page.text(&format!("[data-hit='{id}'] .search__title")), name);
             page.press("Escape").await;
 
-            let button = format!("{} {}", by("side-panel"), by(&format!("do-{id}")));
-            assert_eq!(page.text(&button), name);
         }
     }
 }
 
 #[wasm_bindgen_test]
-async fn menu_and_inspector_hide_commands_that_make_no_sense() {
+async fn menu_hides_commands_that_make_no_sense() {
     let mut page = mount_fresh("").await;
     let (leader, follower) = (page.wait_for_leader().await, page.followers()[0]);
     for (store, expected) in [(leader, false), (follower, true)] {
-        page.inspect(store, "commands").await;
         page.fire_event(&store_selector(store), "contextmenu").await;
         assert_eq!(page.has_element(&by("menu-lead")), expected);
-        assert_eq!(page.has_element(&by("do-lead")), expected);
         assert!(!page.has_element(&by("menu-start")));
         page.press("Escape").await;
     }

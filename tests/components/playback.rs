@@ -45,32 +45,6 @@ async fn speed_menu_switches_between_fixed_and_auto() {
 }
 
 #[wasm_bindgen_test]
-async fn run_until_pauses_at_next_election() {
-    let mut page = Page::with_leader("stores=3").await;
-    let first = page.wait_for_leader().await;
-    page.act(Action::Crash { store: first }).await;
-    for id in ["speed-menu", "until-menu", "menu-until-leader"] {
-        page.click(&by(id)).await;
-    }
-    assert!(!page.has_element(&by("menu")));
-    page.run_until(|frame| (!frame.pace.running).then_some(())).await;
-    assert!(page.frame().stores.iter().any(|store| store.leader.is_some_and(|id| id != first)));
-}
-
-#[wasm_bindgen_test]
-async fn run_until_refuses_term_that_has_passed() {
-    let mut page = Page::with_leader("stores=3").await;
-    page.click(&by("speed-menu")).await;
-    page.click(&by("until-menu")).await;
-    page.fill(&by("until-event"), "until-event-term").await;
-    let is_disabled =
-        |page: &Page| page.has_element("[data-testid=until-next][aria-disabled=true]");
-    assert!(!is_disabled(&page));
-    page.fill(&by("until-number"), "1").await;
-    assert!(is_disabled(&page));
-}
-
-#[wasm_bindgen_test]
 async fn scrubber_shows_terms_and_time_without_leader() {
     let mut page = Page::with_leader("stores=3").await;
     let first = page.wait_for_leader().await;

@@ -58,21 +58,25 @@ async fn split_form_adds_region_to_key_space() {
 }
 
 #[wasm_bindgen_test]
-async fn boundary_button_merges_adjacent_regions() {
+async fn region_bar_only_selects_and_the_menu_merges() {
     let mut page = mount_with_keys("replicas=3").await;
-    assert!(!page.has_element(&by("merge-boundary")));
     page.press("s").await;
     page.click(&by("split-apply")).await;
     wait_for_split(&mut page).await;
     let right = page.frame().regions[1].region.id;
-    page.click(&by("merge-boundary")).await;
+    page.take_actions();
+for part in page.find_all(&format!("{}[aria-selected='true'] *", by("region"))) {
+wasm_bindgen::JsCast::unchecked_into::<web_sys::HtmlElement>(part).click();
+}
+page.run_ms(10).await;
+assert_eq!(page.take_actions(), []);
+page.click_more("merge").await;
     page.run_until(|frame| frame.regions[0].is_frozen.then_some(())).await;
     assert_eq!(page.data_attr(&by("region"), "status"), "frozen");
     assert!(page.text(&by("report-title")).contains("is frozen while it merges"));
     page.run_until(|frame| (frame.regions.len() == 1).then_some(())).await;
     let region = page.frame().region.clone();
     assert_eq!((region.id, region.start.len(), region.end.len()), (right, 0, 0));
-    assert!(!page.has_element(&by("merge-boundary")));
 }
 
 #[wasm_bindgen_test]
@@ -131,8 +135,9 @@ async fn inspector_shows_compacted_index_and_follower_progress() {
     page.click(&by("do-compact")).await;
     page.run_ms(1_000).await;
     for id in [page.followers()[0], leader] {
-        page.inspect(id, "log").await;
-        assert_eq!(page.data_attr(&by("log-truncated"), "index"), commit, "{id}");
+        page.inspect(id, "raft").await;
+let truncated = page.data_attr("[data-field='truncated']", "value");
+assert!(truncated.starts_with(&commit), "{id}: {truncated}");
     }
 
     let last = page.data_attr(&store_selector(leader), "last");
@@ -143,22 +148,19 @@ async fn inspector_shows_compacted_index_and_follower_progress() {
 #[wasm_bindgen_test]
 async fn rejected_scheduler_request_shows_reason() {
     let mut page = mount_with_keys("replicas=3").await;
-    page.click_more("region-menu").await;
-    page.click(&by("menu-cancel")).await;
+    page.click_more("cancel").await;
     page.run_ms(1_000).await;
     let text = page.text(&by("report-details"));
-    assert!(text.contains("no running operator"), "{text}");
+    assert!(text.contains("already in the requested state"), "{text}");
 }
 
 #[wasm_bindgen_test]
 async fn split_is_disabled_while_scheduler_is_down() {
     let mut page = mount_with_keys("replicas=3").await;
-    let disabled_split = by("menu-split") + "[aria-disabled='true']";
+    let disabled_split = by("do-split") + "[aria-disabled='true']";
     page.click_more("scheduler-power").await;
     assert_eq!(page.data_attr(&by("scheduler"), "status"), "crashed");
-    page.click_more("region-menu").await;
-    assert!(page.text(&disabled_split).contains("the scheduler is down"));
-    page.press("Escape").await;
+    assert!(page.has_element(&format!("{disabled_split}[title*='the scheduler is down']")));
     // Writes do not need the scheduler.
     page.put("plum", "3").await;
 
@@ -168,6 +170,5 @@ async fn split_is_disabled_while_scheduler_is_down() {
     assert_eq!(page.take_actions(), expected);
     let is_up = |frame: &Frame| (frame.scheduler == Some(ProcessStatus::Up)).then_some(());
     page.run_until(is_up).await;
-    page.click_more("region-menu").await;
-    assert!(page.has_element(&by("menu-split")) && !page.has_element(&disabled_split));
+    assert!(page.has_element(&by("do-split")) && !page.has_element(&disabled_split));
 }

@@ -35,8 +35,6 @@ async fn workload_survives_election_and_can_be_stopped() {
     page.click(&by("do-stop-workload")).await;
     assert_eq!(page.take_actions(), [Action::Workload(None)]);
     assert!(page.frame().load.running.is_none());
-    let leader = page.wait_for_leader().await;
-    page.dispatch(InspectorMsg::ShowSection(leader, Section::Data)).await;
     page.run_ms(500).await;
-    assert!(page.text(&by("pair")).starts_with("k0"));
+    assert!(page.text(&by("data-key")).starts_with("k0"));
 }

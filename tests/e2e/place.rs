@@ -34,17 +34,19 @@ async fn paused_joint_consensus_survives_reloads() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.live_page("&replicas=3").await?;
         page.put("kept", "1").await?;
-        press(&page, "j1245\u{e007}").await?;
+        crate::rows::run_from_search(&page, app_logic::commands::CHANGE_VOTERS.id).await?;
+page.find(&by("voters-apply")).await?;
+press(&page, "1245\u{e007}").await?;
         page.find(&by("joint")).await?;
         wait_until_saved(&page, page.pause().await?.now).await?;
         page.click(&by("tab-store")).await?;
-        page.click(&by("section-log")).await?;
+        page.click(&by("section-regions")).await?;
         let before = read_store_attributes(&page).await?;
         for _ in 0..2 {
             reload_page(&page).await?;
             wait_for_store_attributes(&page, &before).await?;
             page.find(&by("joint")).await?;
-            page.find(&by("log-list")).await?;
+            page.find(&by("store-region")).await?;
             ensure!(!page.frame().await?.pace.running);
         }
         page.click(&by("transport-play")).await?;

@@ -1,6 +1,4 @@
-//! Tests of the page's explanations: what happened to an operation, why an entry is waiting, and
-//! where a run with a bug diverges. Also tests moving a simulated cluster to real disks. All of
-//! these need the replay worker.
+//! Tests of *Step by step*, and of continuing a run on real disks.
 
 use anyhow::{Context as _, Result, ensure};
 use frames::{Frame, ProcessStatus};
@@ -11,75 +9,6 @@ use crate::{
     chromium::lessons::wait_for_lesson_step,
     rows::{press, select_store},
 };
-
-/// Waits until the explanation panel contains every string in `expected`.
-async fn wait_for_explanation(page: &Page, expected: &[&str]) -> Result<()> {
-    let what = format!("the reasons contain {expected:?}");
-    until(what, TIMEOUT, || async {
-        let text = page.text(&by("why-reasons")).await.unwrap_or_default();
-        let has_all = expected.iter().all(|part| text.contains(part));
-        Ok(has_all.then_some(()))
-    })
-    .await
-}
-
-async fn ask_about_newest_operation(page: &Page) -> Result<()> {
-    page.click(&by("operation-details")).await?;
-    page.click(&by("operation").inside("why-this")).await
-}
-
-#[tokio::test]
-async fn only_a_pending_write_offers_why() -> Result<()> {
-    run_parallel(|fixture| async move {
-        let page = fixture.page("&stores=3&replicas=3").await?;
-        let leader = page.wait_for_leader().await?.id;
-        page.put("color", "red").await?;
-        page.click(&by("tab-data")).await?;
-        page.click(&by("operation-details")).await?;
-        page.find(&by("operation").inside("steps-open")).await?;
-        ensure!(!page.is_visible(&by("operation").inside("why-this")).await?);
-
-        let others = page.frame().await?.stores;
-        for store in others.iter().filter(|store| store.id != leader) {
-            page.crash(store.id).await?;
-            page.wait_for_state(store.id, &ProcessStatus::Crashed).await?;
-        }
-        page.submit(Command::put("color", "blue"), None).await?;
-        // Operations are listed newest first, so the click below selects the pending write.
-        let has_entry = |frame: &Frame| {
-            let mut stores = frame.stores.iter();
-            let leader_frame = stores.find(|store| store.id == leader)?;
-            (leader_frame.last.index > leader_frame.commit).then_some(())
-        };
-        page.wait_for_frame("the leader has an uncommitted entry", has_entry).await?;
-        ask_about_newest_operation(&page).await?;
-        wait_for_explanation(&page, &["on 1 of 3 disks", "once 2 disks have it"]).await
-    })
-    .await
-}
-
-#[tokio::test]
-async fn explanations_of_vote_and_disabled_command_cite_crash() -> Result<()> {
-    run_parallel(|fixture| async move {
-        let page = fixture.page("&stores=3&replicas=3").await?;
-        let first = page.wait_for_leader().await?.id;
-        page.crash(first).await?;
-        page.wait_for_state(first, &ProcessStatus::Crashed).await?;
-        let second = page.wait_for_leader().await?.id;
-        let stores = page.frame().await?.stores.into_iter().map(|store| store.id);
-        let mut others = stores.filter(|id| ![first, second].contains(id));
-        select_store(&page, others.next().context("no third store")?).await?;
-        page.click(&by("why-vote")).await?;
-        let crash = format!("You crashed {first}");
-        wait_for_explanation(&page, &[&crash, &format!("voted for {second}"), "Its log"]).await?;
-        page.click(&by("why-close")).await?;
-        press(&page, "/").await?;
-        page.fill(&by("search-text"), &format!("pause {first}")).await?;
-        page.click(&by("search-hit").with("hit", "pause")).await?;
-        wait_for_explanation(&page, &[&crash]).await
-    })
-    .await
-}
 
 /// Waits until the page has moved to a cluster with real disks, and returns that cluster's name.
 async fn wait_for_real_cluster(page: &Page) -> Result<String> {

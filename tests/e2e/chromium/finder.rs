@@ -29,7 +29,7 @@ async fn finder_loads_after_a_failed_download() -> Result<()> {
         let page = fixture.page("").await?;
         page.wait_for_leader().await?;
         fixture.server.reconfigure(Hosting { is_down: true, ..Hosting::default() });
-        press(&page, "w").await?;
+        crate::rows::run_from_search(&page, "finder").await?;
         page.find(&by("download-problem")).await?;
 
         fixture.server.reconfigure(Hosting::default());

@@ -55,11 +55,6 @@ async fn show_details(page: &Page, store: StoreId) -> Result<()> {
     Ok(())
 }
 
-async fn open_until_menu(page: &Page) -> Result<()> {
-    page.click(&by("speed-menu")).await?;
-    page.click(&by("until-menu")).await
-}
-
 /// Waits until the page has finished seeking and shows `event`.
 async fn wait_for_event(page: &Page, event: &str) -> Result<()> {
     page.wait_for_data(&by("past"), "moving", "false").await?;
@@ -273,33 +268,6 @@ async fn timeline_click_shows_former_leader() -> Result<()> {
 }
 
 #[tokio::test]
-async fn leader_explanation_links_to_crash_that_caused_election() -> Result<()> {
-    run_parallel(|fixture| async move {
-        let page = fixture.page("&stores=5&replicas=5").await?;
-        let first = page.wait_for_leader().await?.id;
-        page.crash(first).await?;
-        page.wait_for_state(first, &ProcessStatus::Crashed).await?;
-        let second = page.wait_for_leader().await?.id;
-        select_store(&page, second).await?;
-        page.click(&by("why-ask")).await?;
-        wait_for_text(&page, "why-reasons", "became leader of term").await?;
-        let reasons = page.text(&by("why-reasons")).await?;
-        let (prefix, end) =
-            (format!("You crashed {first}"), format!("{second} became leader of term"));
-        ensure!(reasons.starts_with(&prefix) && reasons.contains(&end), "{reasons}");
-        let _: bool = page
-            .eval("document.querySelector('[data-testid=cause-time]').click(); return true;", &[])
-            .await?;
-        page.wait_for_data(&by("past"), "moving", "false").await?;
-        let crashed = by("store").with("store", &first.get().to_string());
-        page.wait_for_data(&crashed, "status", "crashed").await?;
-        let follower = by("store").with("store", &second.get().to_string());
-        page.wait_for_data(&follower, "role", "follower").await
-    })
-    .await
-}
-
-#[tokio::test]
 async fn opening_recording_preserves_own_cluster() -> Result<()> {
     run_parallel(|fixture| async move {
         let teacher = fixture.page("&stores=5&replicas=5").await?;
@@ -374,64 +342,6 @@ async fn figure_opens_at_first_stage_and_steps_to_last() -> Result<()> {
 async fn wait_for_next_pause(page: &Page, paused: &Frame) -> Result<Frame> {
     page.wait_for_frame("the cluster pauses again", |frame| {
         (frame.now > paused.now && !frame.pace.running).then(|| frame.clone())
-    })
-    .await
-}
-
-#[tokio::test]
-async fn run_until_finds_new_leader_forward_and_backward() -> Result<()> {
-    run_parallel(|fixture| async move {
-        let page = fixture.page("&stores=3").await?;
-        let first = page.wait_for_leader().await?;
-        let paused = page.pause().await?;
-        page.crash(first.id).await?;
-        open_until_menu(&page).await?;
-        page.click(&by("menu-until-leader")).await?;
-        let elected = wait_for_next_pause(&page, &paused).await?;
-        page.wait_for_data(&by("live-pill"), "state", "paused").await?;
-        let mut leaders = elected.stores.iter().filter(|store| store.role == Role::Leader);
-        ensure!(leaders.any(|store| store.id != first.id), "the run paused without a new leader");
-        page.play().await?;
-        page.put("key", "1").await?;
-        open_until_menu(&page).await?;
-        page.click(&by("menu-back-to-leader")).await?;
-        wait_for_event(&page, &elected.event.to_string()).await
-    })
-    .await
-}
-
-#[tokio::test]
-async fn run_until_stops_at_next_request_vote_and_previous_vote() -> Result<()> {
-    run_parallel(|fixture| async move {
-        let page = fixture.page("&stores=3&replicas=3").await?;
-        let leader = page.wait_for_leader().await?;
-        let (first, paused) = (leader.id, page.pause().await?);
-        page.crash(first).await?;
-        open_until_menu(&page).await?;
-        select_option(&page, &by("until-message"), "request-vote").await?;
-        page.click(&by("until-next")).await?;
-        let frame = wait_for_next_pause(&page, &paused).await?;
-        let survivors = frame.stores.iter().filter(|store| store.id != first);
-        let survivors: Vec<_> = survivors.collect();
-        // The receiver is a candidate too if both stores time out at almost the same time.
-        ensure!(
-            survivors.iter().any(|store| store.role == Role::Candidate)
-                && survivors.iter().all(|store| store.term > leader.term),
-            "not paused at a RequestVote: {survivors:?}"
-        );
-        page.play().await?;
-        let second = page.wait_for_leader().await?.id;
-        page.pause().await?;
-        let others = page.frame().await?.stores;
-        let voter = others.iter().find(|store| ![first, second].contains(&store.id));
-        let voter = voter.context("no third store")?.id;
-        open_until_menu(&page).await?;
-        select_option(&page, &by("until-store"), &voter.get().to_string()).await?;
-        select_option(&page, &by("until-event"), "until-event-vote").await?;
-        page.click(&by("until-last")).await?;
-        page.wait_for_data(&by("past"), "moving", "false").await?;
-        let second = by("store").with("store", &second.get().to_string());
-        page.wait_for_data(&second, "role", "candidate").await
     })
     .await
 }

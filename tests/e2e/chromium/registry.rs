@@ -5,8 +5,7 @@ use anyhow::{Result, ensure};
 use app_logic::{
     cluster::links::Links,
     commands::{
-        CHANGE_VOTERS, CLOCK, CONTINUE_FROM_PAST, Command, LINK_COMMANDS, SCHEDULED_CRASHES,
-        START_WORKLOAD, STEP_BACK, STOP_WORKLOAD,
+        CHANGE_VOTERS, CLOCK, CONTINUE_FROM_PAST, Command, LINK_COMMANDS, START_WORKLOAD, STEP_BACK, STOP_WORKLOAD,
     },
 };
 use cluster::{
@@ -24,8 +23,7 @@ use crate::rows::{find_follower, find_leader, press, store_selector, wait_for_le
 /// The crash, clock, link and workload commands, ordered so that each is enabled when its turn
 /// comes and none crashes `store`.
 fn commands_in_runnable_order(store: StoreId) -> Vec<Command> {
-    let on_store = [SCHEDULED_CRASHES.commands, CLOCK.commands].concat();
-    let on_store = on_store.into_iter().map(|command| command.on(store));
+    let on_store = CLOCK.commands.iter().map(|command| command.on(store));
     let on_links = LINK_COMMANDS.iter().map(|command| command.on(Links::Of(store)));
     let workload = [START_WORKLOAD.command(), STOP_WORKLOAD.command()];
     on_store.chain(on_links).chain(workload).collect()

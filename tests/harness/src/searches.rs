@@ -16,10 +16,7 @@ pub const STORE_BUGS_WITH_OWN_TEST: [&str; 6] = [
 ];
 
 /// Maps `work` over `items` on two threads, preserving the order of results.
-pub fn map_on_two_threads<T: Send, R: Send>(
-    items: Vec<T>,
-    work: impl Fn(T) -> R + Sync,
-) -> Vec<R> {
+pub fn map_on_two_threads<T: Send, R: Send>(items: Vec<T>, work: impl Fn(T) -> R + Sync) -> Vec<R> {
     let items = Mutex::new(items.into_iter().enumerate().collect::<VecDeque<_>>());
     let done = Mutex::new(Vec::new());
     std::thread::scope(|scope| {

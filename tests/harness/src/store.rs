@@ -1,7 +1,6 @@
 //! Runs stores in one loop with in-memory disks and a shared message queue. Every output is checked
 //! to ensure that no message is sent before the state that it depends on is durable.
 
-
 use std::collections::{BTreeSet, VecDeque};
 use std::sync::Arc;
 

@@ -39,8 +39,9 @@ const CHROMIUM_FLAGS: &[&str] = &[
     "--disable-quic",
     "--disable-dev-shm-usage",
     "--window-size=1440,900",
-// The page follows the browser's language, and the tests must not.
-"--lang=en-US", "--accept-lang=en-US",
+    // The page follows the browser's language, and the tests must not.
+    "--lang=en-US",
+    "--accept-lang=en-US",
 ];
 /// Flags that disable background throttling. Used unless [`Options::throttle_background`] is set.
 const CHROMIUM_NO_THROTTLING_FLAGS: &[&str] = &[
@@ -488,10 +489,13 @@ fn chromium_capabilities(options: &Options, profile: &Path) -> Result<Capabiliti
     arguments.push("--no-proxy-server".to_owned());
     arguments.push(format!("--user-data-dir={}", profile.display()));
     // Blink numbers the dark scheme 0, and the light one 1.
-arguments.push(format!("--blink-settings=preferredColorScheme={}", u8::from(!options.dark)));
+    arguments.push(format!("--blink-settings=preferredColorScheme={}", u8::from(!options.dark)));
     if options.low_cpu {
-        arguments.extend(CHROMIUM_LOW_CPU_FLAGS.iter().map(|flag| (*flag).into())); } else { arguments.push("--force-prefers-no-reduced-motion".to_owned()); }
-let mut preferences = serde_json::Map::new();
+        arguments.extend(CHROMIUM_LOW_CPU_FLAGS.iter().map(|flag| (*flag).into()));
+    } else {
+        arguments.push("--force-prefers-no-reduced-motion".to_owned());
+    }
+    let mut preferences = serde_json::Map::new();
     if options.no_site_data {
         preferences.insert("profile.default_content_setting_values.cookies".into(), json!(2));
     }
@@ -528,10 +532,10 @@ fn firefox_capabilities(options: &Options, profile: &Path) -> Result<Capabilitie
         ("browser.sessionstore.resume_from_crash", json!(false)),
         ("toolkit.startup.max_resumed_crashes", json!(-1)),
         // Ignore the user's own settings.
-("intl.accept_languages", json!("en-US")),
-("ui.systemUsesDarkTheme", json!(u8::from(options.dark))),
-("ui.prefersReducedMotion", json!(0)),
-// Write console output to the driver's log.
+        ("intl.accept_languages", json!("en-US")),
+        ("ui.systemUsesDarkTheme", json!(u8::from(options.dark))),
+        ("ui.prefersReducedMotion", json!(0)),
+        // Write console output to the driver's log.
         ("devtools.console.stdout.content", json!(true)),
     ];
     if options.no_site_data {

@@ -11,10 +11,10 @@ use crate::steps::Steps;
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum Bench {
-/// Compare the Raft core with raft-rs.
-Core(CoreBench),
-/// Measure the page's load time, latency and resource usage.
-Page(page::PageBench),
+    /// Compare the Raft core with raft-rs.
+    Core(CoreBench),
+    /// Measure the page's load time, latency and resource usage.
+    Page(page::PageBench),
 }
 
 /// Options of `bench core`.
@@ -28,7 +28,7 @@ pub(crate) struct CoreBench {
 /// Runs the benchmarks, then prints and saves the results.
 pub(crate) fn run(options: &Bench, steps: &mut Steps) -> Result<()> {
     match options {
-Bench::Core(options) => page::save_and_print("core", &core::run(options, steps)?),
-Bench::Page(options) => page::run(options, steps),
-}
+        Bench::Core(options) => page::save_and_print("core", &core::run(options, steps)?),
+        Bench::Page(options) => page::run(options, steps),
+    }
 }

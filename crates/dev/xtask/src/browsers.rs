@@ -59,10 +59,10 @@ impl Browser {
     pub(crate) fn prepare(self, steps: &mut Steps) -> Result<InstalledBrowser> {
         let programs = match self {
             Self::Chromium => {
-let programs = chromium::prepare(steps)?;
-programs.browser.as_deref().map(chromium::check_start).transpose()?;
-programs
-}
+                let programs = chromium::prepare(steps)?;
+                programs.browser.as_deref().map(chromium::check_start).transpose()?;
+                programs
+            }
             Self::Firefox => {
                 let [browser] = system_packages::prepare([FIREFOX], steps)?;
                 let tools = tools::prepare(&[GECKODRIVER], steps)?;
@@ -92,8 +92,8 @@ impl InstalledBrowser {
             Browser::WebKit => ("webkit", "WEBKIT", "WEBKITDRIVER"),
         };
         command.env("E2E_BROWSER", name);
-// WebKitGTK has no options for these. The other browsers' are in their capabilities.
-command.env("TZ", "UTC").env("LANGUAGE", "en_US").env("GTK_THEME", "Adwaita");
+        // WebKitGTK has no options for these. The other browsers' are in their capabilities.
+        command.env("TZ", "UTC").env("LANGUAGE", "en_US").env("GTK_THEME", "Adwaita");
         command.envs(self.programs.browser.iter().map(|path| (browser, path)));
         command.env(driver, &self.programs.driver);
     }

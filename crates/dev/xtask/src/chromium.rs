@@ -38,10 +38,17 @@ struct ManagerOutput {
 
 /// Returns the browser and its driver. Installs whichever is missing.
 pub(crate) fn prepare(steps: &mut Steps) -> Result<Programs> {
-let browser = match std::env::var(BROWSER_VARIABLE) {
-Ok(name) => Some(exec::find_program(&name).with_context(|| format!("{BROWSER_VARIABLE} is {name}, which is not a program"))?),
-Err(_) => CHROMIUM.programs.iter().filter_map(|name| exec::find_program(name)).min_by_key(|program| is_snap(program)),
-};
+    let browser = match std::env::var(BROWSER_VARIABLE) {
+        Ok(name) => Some(
+            exec::find_program(&name)
+                .with_context(|| format!("{BROWSER_VARIABLE} is {name}, which is not a program"))?,
+        ),
+        Err(_) => CHROMIUM
+            .programs
+            .iter()
+            .filter_map(|name| exec::find_program(name))
+            .min_by_key(|program| is_snap(program)),
+    };
     // A downloaded Chrome would lack its system libraries on Linux.
     if browser.is_none() && cfg!(target_os = "linux") {
         return install_debian_packages(steps);
@@ -66,34 +73,41 @@ Err(_) => CHROMIUM.programs.iter().filter_map(|name| exec::find_program(name)).m
 
 /// Whether `program` is a snap, or the script with which Ubuntu starts one.
 fn is_snap(program: &Path) -> bool {
-program.starts_with("/snap") || std::fs::read_to_string(program).is_ok_and(|script| script.contains("/snap/bin/"))
+    program.starts_with("/snap")
+        || std::fs::read_to_string(program).is_ok_and(|script| script.contains("/snap/bin/"))
 }
 
 /// Starts `browser` as its driver will: with a profile in the temporary directory, where the
 /// browser reports its port.
 pub(crate) fn check_start(browser: &Path) -> Result<()> {
-let profile = std::env::temp_dir().join(format!("raft-playground-{}", std::process::id()));
-let log = exec::report_dir("logs")?.join("browser-start.log");
-let mut command = exec::command(browser);
-command.args(["--headless", "--no-sandbox", "--no-first-run", "--remote-debugging-port=0"]);
-command.arg(format!("--user-data-dir={}", profile.display())).arg("about:blank");
-command.stdout(std::process::Stdio::null()).stderr(std::fs::File::create(&log)?);
-let mut process = command.spawn().with_context(|| format!("cannot start {}", browser.display()))?;
+    let profile = std::env::temp_dir().join(format!("raft-playground-{}", std::process::id()));
+    let log = exec::report_dir("logs")?.join("browser-start.log");
+    let mut command = exec::command(browser);
+    command.args(["--headless", "--no-sandbox", "--no-first-run", "--remote-debugging-port=0"]);
+    command.arg(format!("--user-data-dir={}", profile.display())).arg("about:blank");
+    command.stdout(std::process::Stdio::null()).stderr(std::fs::File::create(&log)?);
+    let mut process =
+        command.spawn().with_context(|| format!("cannot start {}", browser.display()))?;
 
-let started = std::time::Instant::now();
-let has_port = || profile.join("DevToolsActivePort").exists();
-while !has_port() && process.try_wait()?.is_none() && started.elapsed() < START_TIMEOUT {
-std::thread::sleep(std::time::Duration::from_millis(50));
-}
-let is_usable = has_port();
-process.kill()?;
-process.wait()?;
-// The browser's helper processes may still hold some of its files.
-drop(std::fs::remove_dir_all(&profile));
+    let started = std::time::Instant::now();
+    let has_port = || profile.join("DevToolsActivePort").exists();
+    while !has_port() && process.try_wait()?.is_none() && started.elapsed() < START_TIMEOUT {
+        std::thread::sleep(std::time::Duration::from_millis(50));
+    }
+    let is_usable = has_port();
+    process.kill()?;
+    process.wait()?;
+    // The browser's helper processes may still hold some of its files.
+    drop(std::fs::remove_dir_all(&profile));
 
-ensure!(is_usable, "{} does not start, or cannot write to the temporary directory, as is the case for a snap \
-         (see {}). Install Google Chrome, or set {BROWSER_VARIABLE} to another browser's path", browser.display(), log.display());
-Ok(())
+    ensure!(
+        is_usable,
+        "{} does not start, or cannot write to the temporary directory, as is the case for a snap \
+         (see {}). Install Google Chrome, or set {BROWSER_VARIABLE} to another browser's path",
+        browser.display(),
+        log.display()
+    );
+    Ok(())
 }
 
 fn is_debian_chromium_without_driver() -> bool {
@@ -147,16 +161,17 @@ mod tests {
     use crate::stand_in::{Server, write_program};
 
     #[test]
-fn snap_is_recognized_and_fails_with_advice() -> Result<()> {
-let browser = exec::report_dir("snap tests")?.join("chromium-browser");
-write_program(&browser, "/snap/bin/chromium")?;
-assert!(is_snap(&browser) && !is_snap(Path::new("/bin/sh")));
-let error = check_start(&browser).expect_err("the browser reports no port").to_string();
-assert!(error.contains("set CHROMIUM"), "{error}");
-Ok(())
-}
+    fn snap_is_recognized_and_fails_with_advice() -> Result<()> {
+        let browser = exec::report_dir("snap tests")?.join("chromium-browser");
+        write_program(&browser, "/snap/bin/chromium")?;
+        assert!(is_snap(&browser) && !is_snap(Path::new("/bin/sh")));
+        let error = check_start(&browser).expect_err("the browser reports no port").to_string();
+        assert!(error.contains("set CHROMIUM"), "{error}");
+        Ok(())
+    }
 
-#[test] #[ignore = "installs Selenium Manager"]
+    #[test]
+    #[ignore = "installs Selenium Manager"]
     fn matching_driver_is_downloaded_or_the_error_has_a_command() -> Result<()> {
         let dir = exec::report_dir("driver tests 驱动")?;
         exec::remove_dir(&dir)?;

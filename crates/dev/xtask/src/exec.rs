@@ -29,12 +29,12 @@ pub(crate) fn root() -> PathBuf {
 
 /// Returns Cargo's target directory. Only Cargo knows all the places that can configure it.
 pub(crate) fn target_dir() -> PathBuf {
-static CONFIGURED: std::sync::LazyLock<Option<PathBuf>> = std::sync::LazyLock::new(|| {
-let output = run(cargo().args(["metadata", "--no-deps", "--format-version", "1"])).ok()?;
-let metadata: serde_json::Value = serde_json::from_slice(&output).ok()?;
-Some(metadata["target_directory"].as_str()?.into())
-});
-CONFIGURED.clone().unwrap_or_else(|| root().join("target"))
+    static CONFIGURED: std::sync::LazyLock<Option<PathBuf>> = std::sync::LazyLock::new(|| {
+        let output = run(cargo().args(["metadata", "--no-deps", "--format-version", "1"])).ok()?;
+        let metadata: serde_json::Value = serde_json::from_slice(&output).ok()?;
+        Some(metadata["target_directory"].as_str()?.into())
+    });
+    CONFIGURED.clone().unwrap_or_else(|| root().join("target"))
 }
 
 /// Creates and returns a directory for logs, screenshots or measurements. The directory is always
@@ -54,22 +54,25 @@ pub(crate) fn command(program: impl AsRef<OsStr>) -> Command {
     for (name, _) in std::env::vars_os() {
         let name = name.to_string_lossy().into_owned();
         if name.starts_with("CARGO_PKG_") || name.starts_with("CARGO_MANIFEST_") {
-            command.env_remove(&name); } }
+            command.env_remove(&name);
+        }
+    }
 
-// The tests talk to WebDriver and to their own servers, which a proxy cannot reach.
-let names = ["no_proxy", "NO_PROXY"];
-let exempt = with_loopback(names.iter().find_map(|name| std::env::var(name).ok()).as_deref());
-command.envs(names.map(|name| (name, &exempt)));
-command }
+    // The tests talk to WebDriver and to their own servers, which a proxy cannot reach.
+    let names = ["no_proxy", "NO_PROXY"];
+    let exempt = with_loopback(names.iter().find_map(|name| std::env::var(name).ok()).as_deref());
+    command.envs(names.map(|name| (name, &exempt)));
+    command
+}
 
 /// Adds this machine to the user's list of hosts that need no proxy.
 fn with_loopback(hosts: Option<&str>) -> String {
-const LOOPBACK: &str = "localhost,127.0.0.1,::1";
-match hosts {
-None | Some("") => LOOPBACK.to_owned(),
-Some(hosts) if hosts == "*" || hosts.ends_with(LOOPBACK) => hosts.to_owned(),
-Some(hosts) => format!("{hosts},{LOOPBACK}"),
-}
+    const LOOPBACK: &str = "localhost,127.0.0.1,::1";
+    match hosts {
+        None | Some("") => LOOPBACK.to_owned(),
+        Some(hosts) if hosts == "*" || hosts.ends_with(LOOPBACK) => hosts.to_owned(),
+        Some(hosts) => format!("{hosts},{LOOPBACK}"),
+    }
 }
 
 /// Creates a command for the same Cargo that launched this program.

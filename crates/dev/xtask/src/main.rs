@@ -83,7 +83,7 @@ enum Command {
     /// Take screenshots of the page into `target/shots/`.
     Shots(shots::Shots),
     /// Measure the performance of the Raft core or of the page.
-#[command(subcommand)]
+    #[command(subcommand)]
     Bench(bench::Bench),
     /// Trunk's `pre_build` hook: installs what Trunk needs.
     #[command(hide = true)]

@@ -252,7 +252,11 @@ impl Release {
 /// A download that someone has changed. Unlike an unreachable host, the user must hear of it.
 #[derive(Debug, thiserror::Error)]
 #[error("{url} has the checksum {found} instead of {expected}; check your proxy or mirror")]
-struct WrongChecksum { url: String, found: String, expected: String }
+struct WrongChecksum {
+    url: String,
+    found: String,
+    expected: String,
+}
 
 pub(crate) fn has_micromamba() -> bool {
     exec::find_program(MICROMAMBA).is_some()
@@ -329,7 +333,9 @@ impl Tool {
         };
         let mut installed = install_from(self.sources[0]);
         for fallback in &self.sources[1..] {
-            if installed.as_ref().is_err_and(|error| !error.is::<WrongChecksum>()) { installed = install_from(*fallback); }
+            if installed.as_ref().is_err_and(|error| !error.is::<WrongChecksum>()) {
+                installed = install_from(*fallback);
+            }
         }
         installed.with_context(|| format!("cannot install {name} {version}"))?;
         std::fs::rename(&partial, dir)
@@ -346,7 +352,10 @@ impl Tool {
         curl.args(["--speed-limit", "10000", "--speed-time", "15", url, "--output", name]);
         exec::run(curl.current_dir(dir))?;
         let digest = hex_digest(&std::fs::read(dir.join(name))?);
-        ensure!(digest == *sha256, WrongChecksum { url: url.clone(), found: digest, expected: sha256.clone() });
+        ensure!(
+            digest == *sha256,
+            WrongChecksum { url: url.clone(), found: digest, expected: sha256.clone() }
+        );
         exec::run(exec::tar(dir).args(["-xf", name]))?;
         // An archive contains either the bare program or a directory named after the archive.
         let bin_dir = dir.join("bin");

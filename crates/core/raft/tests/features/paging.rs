@@ -84,8 +84,11 @@ fn slow_follower_applies_every_entry() {
     });
     network.campaign(1);
     network.isolate(3);
-    let commands: Vec<String> = (0..50).map(|nth| format!("entry {nth:03}")).collect();
-for command in &commands { network.propose(1, command); } network.heal();
+    let commands: Vec<&str> = (0..50).map(|nth| &*format!("entry {nth:03}").leak()).collect();
+    for command in &commands {
+        network.propose(1, command);
+    }
+    network.heal();
     network.send_heartbeats(1);
     assert_eq!(network.applied_commands(3), commands);
 }

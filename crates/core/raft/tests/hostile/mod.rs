@@ -2,10 +2,9 @@
 //! 200 random messages for peers of every preset. `tests/fuzz` runs the same sequences with
 //! a coverage-guided fuzzer.
 
-
+use harness::sequence::{self, Counts, RandomSource};
 use rand_core::{Rng as _, SeedableRng};
 use rand_xoshiro::Xoshiro256StarStar;
-use harness::sequence::{self, Counts, RandomSource};
 use types::codec;
 use types::id::PeerId;
 use types::raft::{

@@ -13,11 +13,8 @@ use types::{
     store::ColumnFamily,
 };
 
+use crate::damage::healthy_disks;
 use harness::store::{R1, edit_apply_state, edit_raft_state, edit_row, put, request, to_bytes};
-use crate::{
-    damage::healthy_disks,
-    
-};
 
 type Disks = Vec<(StoreId, DiskImage)>;
 

@@ -72,7 +72,7 @@ fn make_store_lag(env: &mut TestEnv, keys: u64) {
     assert!(env.node(leader).view().truncated.index > env.node(LAGGING_STORE).view().last.index);
 }
 
-#[easy_ext::ext]
+#[easy_ext::ext(SnapshotSteps)]
 impl TestEnv {
     /// Counts all chunks from now on and drops those that `keep` rejects. `keep` receives the
     /// number of chunks sent so far.

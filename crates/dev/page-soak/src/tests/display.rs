@@ -32,7 +32,7 @@ use types::{
     view::PeerView,
 };
 
-use crate::{session::Session};
+use crate::session::Session;
 
 /// A running store's replica of the displayed region.
 struct Replica {

@@ -26,7 +26,10 @@ use types::{
     time::VirtualTime,
 };
 
-use super::{browser::Browser, transcript::{ENGLISH, assert_golden, describe}};
+use super::{
+    browser::Browser,
+    transcript::{ENGLISH, assert_golden, describe},
+};
 
 fn open(scenario: &str) -> Browser {
     let mut browser = Browser::open(Setup::from_query(&format!("scenario={scenario}")));

@@ -15,7 +15,10 @@ use protocol::{
 };
 use types::id::StoreId;
 
-use super::{browser::Browser, transcript::{ENGLISH, assert_golden, describe}};
+use super::{
+    browser::Browser,
+    transcript::{ENGLISH, assert_golden, describe},
+};
 
 /// No task may keep the reader waiting for longer, in real milliseconds.
 const MAX_TASK_MS: u64 = 30_000;

@@ -16,7 +16,7 @@ use types::{
     store::{AdminCommand, AdminRequest, Command},
 };
 
-use super::{transcript::{ENGLISH, assert_golden}};
+use super::transcript::{ENGLISH, assert_golden};
 
 const R1: RegionId = RegionId::new(1);
 

@@ -19,7 +19,10 @@ use protocol::Goal;
 use types::{event::EventId, id::StoreId};
 
 use super::{browser::Browser, display::check_logs_equal_disks, screen::Screen};
-use crate::{session::Session, user::{User, split_region}};
+use crate::{
+    session::Session,
+    user::{User, split_region},
+};
 
 /// The number of random steps of a run. A longer run would not fit into a link.
 const STEPS: u32 = 16;

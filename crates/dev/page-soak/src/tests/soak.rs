@@ -12,8 +12,13 @@ use types::{
     store::Command,
 };
 
-use super::{display};
-use crate::{checks::{self, Goal}, run, run_phases, session::Session, user::{User, change_voters, merge_regions, split_region}};
+use super::display;
+use crate::{
+    checks::{self, Goal},
+    run, run_phases,
+    session::Session,
+    user::{User, change_voters, merge_regions, split_region},
+};
 
 const R1: RegionId = RegionId::new(1);
 const S1: StoreId = StoreId::new(1);

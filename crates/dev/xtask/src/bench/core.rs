@@ -12,8 +12,8 @@ use anyhow::{Context, Result, ensure};
 use serde::Deserialize;
 
 use super::CoreBench;
-use super::program::{Program, median};
 use super::page::Measurement;
+use super::program::{Program, median};
 use crate::steps::{StepDisplay, Steps};
 use crate::system_packages::{self, SystemPackage};
 
@@ -210,7 +210,8 @@ mod tests {
     #[test]
     fn ratio_is_median_of_round_ratios() {
         let samples = make_samples(&[(1.0, 3.0), (1.0, 30.0), (2.0, 8.0), (1.0, 1.0), (1.0, 5.0)]);
-        let measurement = compare_speed("a", "proposal", &samples).expect("samples should be valid");
+        let measurement =
+            compare_speed("a", "proposal", &samples).expect("samples should be valid");
         assert_eq!((measurement.value, measurement.reference), (1_000.0, Some(200.0)));
         assert_eq!(measurement.ratio, Some(4.0));
         let measurement =

@@ -20,9 +20,9 @@ use types::{
     },
 };
 
-use harness::store::{CrashPlan, CrashPoint, R1, R2, TestEnv, config, to_bytes};
 use crate::observer::invariant_observer;
 use harness::searches::map_on_two_threads;
+use harness::store::{CrashPlan, CrashPoint, R1, R2, TestEnv, config, to_bytes};
 
 /// The region created by the "split in half" step.
 const SPLIT_REGION: RegionId = RegionId::new(3);

@@ -12,8 +12,8 @@ use types::{
     store::{AdminCommand, Command, ReplyError},
 };
 
-use harness::store::{R1, R2, TestEnv, config, peer, put, to_bytes};
 use harness::searches::STORE_BUGS_WITH_OWN_TEST;
+use harness::store::{R1, R2, TestEnv, config, peer, put, to_bytes};
 
 /// Runs a scenario on a three-store cluster and returns whether it behaved correctly.
 type Case = fn(&mut TestEnv) -> bool;

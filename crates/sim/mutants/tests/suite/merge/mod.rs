@@ -15,7 +15,7 @@ use types::{
 };
 
 use harness::store::{CrashPlan, CrashPoint, R1, R2, TestEnv, get, put, to_bytes};
-use setup::{R3, is_raft, member, two_regions};
+use setup::{MergeSteps, R3, is_raft, member, two_regions};
 
 type Script = fn(&mut TestEnv);
 

@@ -14,11 +14,8 @@ use types::{
     view::{FactBody, RegionChange},
 };
 
+use crate::observer::invariant_observer;
 use harness::store::{R1, R2, TestEnv, config, to_bytes};
-use crate::{
-    
-    observer::invariant_observer,
-};
 
 /// The region that [`TestEnv::start_split`] creates, with peers 21 to 23.
 pub(crate) const R3: RegionId = RegionId::new(3);

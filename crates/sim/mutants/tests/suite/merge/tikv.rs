@@ -19,7 +19,7 @@ use types::{
 
 use super::{
     crash_at_every_write,
-    setup::{R3, is_raft, member, two_regions},
+    setup::{MergeSteps, R3, is_raft, member, two_regions},
 };
 use harness::store::{R1, R2, TestEnv, get, put, request};
 

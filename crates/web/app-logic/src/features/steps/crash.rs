@@ -168,7 +168,7 @@ fn ending_reason(
     ending: &Step,
 ) -> Option<Message> {
     let StepKind::OperationEnded(state) = &ending.kind else {
-        return note(&ending.kind);
+        return note(ending);
     };
     let is_response = |step: &&Step| matches!(step.kind, StepKind::Responded(Ok(_)));
     match state {
@@ -186,7 +186,7 @@ fn ending_reason(
         OperationState::Open | OperationState::NeverSent { .. } => {
             Some(message!("steps-then-no-response"))
         }
-        OperationState::Failed { .. } | OperationState::Unknown { .. } => note(&ending.kind),
+        OperationState::Failed { .. } | OperationState::Unknown { .. } => note(ending),
     }
 }
 
