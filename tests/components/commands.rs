@@ -16,7 +16,7 @@ use types::{
 };
 use wasm_bindgen_test::wasm_bindgen_test;
 
-use self::Input::{Search, Button, Key, Menu};
+use self::Input::{Button, Key, Menu, Search};
 use crate::page::{Page, by, store_selector};
 
 /// A store that starts without a replica.
@@ -28,7 +28,8 @@ const CATCH_UP_MS: u64 = 500;
 
 /// How the user starts a command.
 #[derive(Debug, Clone, Copy)]
-enum Input { Search,
+enum Input {
+    Search,
     Button,
     Menu,
     Key(&'static str),
@@ -53,8 +54,9 @@ async fn run_store_command(
 ) -> Vec<Action> {
     match input {
         Search => page.run_from_search(command, &id.to_string()).await,
-// The store's menu is its button.
-Button | Menu => { page.fire_event(&store_selector(id), "contextmenu").await;
+        // The store's menu is its button.
+        Button | Menu => {
+            page.fire_event(&store_selector(id), "contextmenu").await;
             page.click(&by(&format!("menu-{command}"))).await;
         }
         Key(key) => {
@@ -82,8 +84,8 @@ async fn run_global_command(page: &mut Page, command: &str, input: Input) -> Vec
         }
         Button => page.click(&by(&format!("do-{command}"))).await,
         Search => page.run_from_search(command, "").await,
-// Only the toolbar has these.
-Menu if ["partition", "heal", "compact", "split"].contains(&command) => {
+        // Only the toolbar has these.
+        Menu if ["partition", "heal", "compact", "split"].contains(&command) => {
             page.click(&by(&format!("do-{command}"))).await;
         }
         Menu => page.click_more(command).await,

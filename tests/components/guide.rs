@@ -23,8 +23,7 @@ async fn steps_tick_off_until_the_guide_is_finished() {
     }
     assert!(page.text(&by("report-details")).contains("still acts as the leader"));
 
-    let steps =
-        ["heal", "crash", "write-more", "compact", "snapshot", "membership", "split"];
+    let steps = ["heal", "crash", "write-more", "compact", "snapshot", "membership", "split"];
     for step in steps {
         assert!(!page.has_element(&by("guide-finished")), "{step}");
         page.click(&by(&format!("guide-{step}"))).await;

@@ -71,7 +71,6 @@ async fn operations_have_same_names_everywhere() {
             page.press("/").await;
             assert_eq!(page.text(&format!("[data-hit='{id}'] .search__title")), name);
             page.press("Escape").await;
-
         }
     }
 }

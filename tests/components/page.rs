@@ -458,11 +458,11 @@ impl Page {
         self.click(&by(&format!("menu-{command}"))).await;
     }
 
-pub(crate) async fn run_from_search(&mut self, command: &str, target: &str) {
-self.press("/").await;
-self.fill(&by("search-text"), &format!("{command} {target}")).await;
-self.click(&format!("[data-hit='{command}']")).await;
-}
+    pub(crate) async fn run_from_search(&mut self, command: &str, target: &str) {
+        self.press("/").await;
+        self.fill(&by("search-text"), &format!("{command} {target}")).await;
+        self.click(&format!("[data-hit='{command}']")).await;
+    }
 
     /// Opens a built-in scenario from *Learn*.
     pub(crate) async fn open_figure(&mut self, id: &str) {
@@ -489,4 +489,3 @@ fn new_conductor() -> FakeConductor {
     conductor.answers_jobs = false;
     conductor
 }
-

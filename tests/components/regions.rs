@@ -65,12 +65,12 @@ async fn region_bar_only_selects_and_the_menu_merges() {
     wait_for_split(&mut page).await;
     let right = page.frame().regions[1].region.id;
     page.take_actions();
-for part in page.find_all(&format!("{}[aria-selected='true'] *", by("region"))) {
-wasm_bindgen::JsCast::unchecked_into::<web_sys::HtmlElement>(part).click();
-}
-page.run_ms(10).await;
-assert_eq!(page.take_actions(), []);
-page.click_more("merge").await;
+    for part in page.find_all(&format!("{}[aria-selected='true'] *", by("region"))) {
+        wasm_bindgen::JsCast::unchecked_into::<web_sys::HtmlElement>(part).click();
+    }
+    page.run_ms(10).await;
+    assert_eq!(page.take_actions(), []);
+    page.click_more("merge").await;
     page.run_until(|frame| frame.regions[0].is_frozen.then_some(())).await;
     assert_eq!(page.data_attr(&by("region"), "status"), "frozen");
     assert!(page.text(&by("report-title")).contains("is frozen while it merges"));
@@ -136,8 +136,8 @@ async fn inspector_shows_compacted_index_and_follower_progress() {
     page.run_ms(1_000).await;
     for id in [page.followers()[0], leader] {
         page.inspect(id, "raft").await;
-let truncated = page.data_attr("[data-field='truncated']", "value");
-assert!(truncated.starts_with(&commit), "{id}: {truncated}");
+        let truncated = page.data_attr("[data-field='truncated']", "value");
+        assert!(truncated.starts_with(&commit), "{id}: {truncated}");
     }
 
     let last = page.data_attr(&store_selector(leader), "last");

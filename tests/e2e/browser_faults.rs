@@ -210,8 +210,7 @@ async fn page_runs_under_strict_csp_without_external_requests() -> Result<()> {
             let page = Page::new(session.clone(), &url);
             page.open().await?;
             check_put_and_get(&page).await?;
-            for id in ["section-raft", "section-regions", "section-process", "tab-disk"]
-            {
+            for id in ["section-raft", "section-regions", "section-process", "tab-disk"] {
                 page.click(&by("store").with("store", "1")).await?;
                 page.click(&by(id)).await?;
             }

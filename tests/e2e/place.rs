@@ -35,8 +35,8 @@ async fn paused_joint_consensus_survives_reloads() -> Result<()> {
         let page = fixture.live_page("&replicas=3").await?;
         page.put("kept", "1").await?;
         crate::rows::run_from_search(&page, app_logic::commands::CHANGE_VOTERS.id).await?;
-page.find(&by("voters-apply")).await?;
-press(&page, "1245\u{e007}").await?;
+        page.find(&by("voters-apply")).await?;
+        press(&page, "1245\u{e007}").await?;
         page.find(&by("joint")).await?;
         wait_until_saved(&page, page.pause().await?.now).await?;
         page.click(&by("tab-store")).await?;

@@ -228,13 +228,16 @@ async fn orphaned_disks_are_wiped_only_on_confirmation() -> Result<()> {
         let disk = Database::new(&cluster, StoreId::new(1));
         ensure!(!disk.rows(&page).await?.is_empty());
 
-page.click(&by("blocked-new")).await?;
-page.click(&by("dialog-apply")).await?;
-page.wait_until_open().await?;
-page.wait_for_leader().await?;
-ensure!(page.get("kept").await?.is_none(), "the new cluster has the old data");
-ensure!(disk.rows(&page).await?.iter().all(|row| row.table != "data"), "the old disk was not wiped");
-Ok(())
+        page.click(&by("blocked-new")).await?;
+        page.click(&by("dialog-apply")).await?;
+        page.wait_until_open().await?;
+        page.wait_for_leader().await?;
+        ensure!(page.get("kept").await?.is_none(), "the new cluster has the old data");
+        ensure!(
+            disk.rows(&page).await?.iter().all(|row| row.table != "data"),
+            "the old disk was not wiped"
+        );
+        Ok(())
     })
     .await
 }

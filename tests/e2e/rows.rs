@@ -285,9 +285,8 @@ pub(crate) async fn select_store(page: &Page, store: StoreId) -> Result<()> {
     wait_for_selection(page, store).await
 }
 
-
 pub(crate) async fn run_from_search(page: &Page, command: &str) -> Result<()> {
-press(page, "/").await?;
-page.paste(&by("search-text"), command).await?;
-page.click(&by("search-hit").with("hit", command)).await
+    press(page, "/").await?;
+    page.paste(&by("search-text"), command).await?;
+    page.click(&by("search-hit").with("hit", command)).await
 }

@@ -5,23 +5,23 @@ use std::{env, fs, path::Path};
 /// Set this environment variable to rewrite the tables. It also updates the transcripts.
 const UPDATE_ENV_VAR: &str = "UPDATE_GOLDENFILES";
 
-/// Asserts that the first table below `heading` in `docs/<page>` has exactly these rows. With
+/// Asserts that the first table below `heading` in the file `page` has exactly these rows. With
 /// `UPDATE_GOLDENFILES=1`, writes them to the page instead.
 ///
 /// # Panics
 ///
 /// Panics if the rows differ, or if there is no such page, heading or table.
 pub fn assert_rows(page: &str, heading: &str, rows: &[String]) {
-    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs").join(page);
+    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..").join(page);
     let text = fs::read_to_string(&path).expect("failed to read the page");
     let generated = replace_rows(&text, heading, rows)
-        .unwrap_or_else(|| panic!("docs/{page} has no table below {heading:?}"));
+        .unwrap_or_else(|| panic!("{page} has no table below {heading:?}"));
     if generated == text {
         return;
     }
     assert!(
         env::var_os(UPDATE_ENV_VAR).is_some(),
-        "the table below {heading:?} in docs/{page} is outdated: rerun with {UPDATE_ENV_VAR}=1"
+        "the table below {heading:?} in {page} is outdated: rerun with {UPDATE_ENV_VAR}=1"
     );
     fs::write(path, generated).expect("failed to write the page");
 }

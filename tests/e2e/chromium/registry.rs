@@ -5,7 +5,8 @@ use anyhow::{Result, ensure};
 use app_logic::{
     cluster::links::Links,
     commands::{
-        CHANGE_VOTERS, CLOCK, CONTINUE_FROM_PAST, Command, LINK_COMMANDS, START_WORKLOAD, STEP_BACK, STOP_WORKLOAD,
+        CHANGE_VOTERS, CLOCK, CONTINUE_FROM_PAST, Command, LINK_COMMANDS, START_WORKLOAD,
+        STEP_BACK, STOP_WORKLOAD,
     },
 };
 use cluster::{

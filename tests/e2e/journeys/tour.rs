@@ -62,8 +62,8 @@ async fn follow_readme_tour(pause: Duration) -> Result<()> {
         page.wait_for_leader().await?;
         visitor.click_operation("write").await?;
         page.find(&by("data-cell")).await?;
-visitor.click(&by("steps-open")).await?;
-visitor.click(&by("steps-close")).await?;
+        visitor.click(&by("steps-open")).await?;
+        visitor.click(&by("steps-close")).await?;
 
         visitor.click_operation("partition").await?;
         visitor.click(&by("partition-apply")).await?;
@@ -120,18 +120,29 @@ async fn guide_leads_through_six_operations() -> Result<()> {
         let page = fixture.page("&scheduler=on&welcome=1").await?;
         page.wait_for_leader().await?;
         check_tabs_stay_in_place(&page).await?;
-for name in ["write", "inside", "partition", "heal", "crash", "write-more", "compact", "snapshot", "membership", "split"] {
-let step = by(&format!("guide-{name}"));
-page.wait_for_data(&step, "done", "false").await?;
-page.click(&step).await?;
-if name == "inside" {
-page.wait_for_data(&by("past"), "moving", "false").await?;
-page.click(&by("tab-start")).await?;
-}
-page.wait_for_data(&step, "done", "true").await?;
-}
-page.find(&by("guide-finished")).await?;
-check_tabs_stay_in_place(&page).await?;
+        for name in [
+            "write",
+            "inside",
+            "partition",
+            "heal",
+            "crash",
+            "write-more",
+            "compact",
+            "snapshot",
+            "membership",
+            "split",
+        ] {
+            let step = by(&format!("guide-{name}"));
+            page.wait_for_data(&step, "done", "false").await?;
+            page.click(&step).await?;
+            if name == "inside" {
+                page.wait_for_data(&by("past"), "moving", "false").await?;
+                page.click(&by("tab-start")).await?;
+            }
+            page.wait_for_data(&step, "done", "true").await?;
+        }
+        page.find(&by("guide-finished")).await?;
+        check_tabs_stay_in_place(&page).await?;
 
         page.pause().await?;
         audit_page(&page, fixture.kind, "ring with two regions").await?;
@@ -141,23 +152,22 @@ check_tabs_stay_in_place(&page).await?;
     .await
 }
 
-
 /// Clicks every tab at three window sizes, and returns to the guide.
 async fn check_tabs_stay_in_place(page: &Page) -> Result<()> {
-const READ_TABS: &str = "
+    const READ_TABS: &str = "
         await new Promise((resolve) => requestAnimationFrame(() => setTimeout(resolve)));
         return [...document.querySelectorAll('.side-panel [role=tab]')].map((tab) => {
             const { x, y } = tab.getBoundingClientRect();
             return [tab.dataset.testid, Math.round(x), Math.round(y)];
         });";
-for size in [(390, 664), (1280, 640), (1440, 790)] {
-tests::harness::resize_window(page, size).await?;
-let before: Vec<(String, i32, i32)> = page.eval_async(READ_TABS, &[]).await?;
-for (tab, ..) in before.iter().rev() {
-page.click(&by(tab)).await?;
-let after: Vec<(String, i32, i32)> = page.eval_async(READ_TABS, &[]).await?;
-ensure!(after == before, "{tab} at {size:?} moves {before:?} to {after:?}");
-}
-}
-Ok(())
+    for size in [(390, 664), (1280, 640), (1440, 790)] {
+        tests::harness::resize_window(page, size).await?;
+        let before: Vec<(String, i32, i32)> = page.eval_async(READ_TABS, &[]).await?;
+        for (tab, ..) in before.iter().rev() {
+            page.click(&by(tab)).await?;
+            let after: Vec<(String, i32, i32)> = page.eval_async(READ_TABS, &[]).await?;
+            ensure!(after == before, "{tab} at {size:?} moves {before:?} to {after:?}");
+        }
+    }
+    Ok(())
 }

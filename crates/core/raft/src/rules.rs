@@ -6,7 +6,7 @@
 //!
 //! "Paper" is the extended version of "In Search of an Understandable Consensus Algorithm".
 //! "Thesis" is "Consensus: Bridging Theory and Practice". A pitfall such as X2 is a mistake that
-//! the rule avoids; `docs/reference/pitfalls.md` lists them.
+//! the rule avoids; `mutants/PITFALLS.md` lists them.
 
 use types::id::PeerId;
 use types::raft::{ConfState, HardState, LogIndex, MessageKind, Term, VoteVerdict};

@@ -2,7 +2,7 @@
 //!
 //! A store calls these functions through a [`Rules`] table so that an injected bug can replace any
 //! one of them. Labels such as "X11" and "S3-8" identify the student mistakes that a rule avoids;
-//! see `docs/reference/pitfalls.md`.
+//! see `mutants/PITFALLS.md`.
 //!
 //! Some correct rules return a constant. They exist only so that an injected bug can override them.
 

@@ -37,7 +37,7 @@ impl Scheduler {
 
     /// Makes `child` inherit the operator of `parent` after a split. If the operator was moving a
     /// replica, the child has both the old and the new replica, and gets an operator that completes
-    /// the move. If the move was canceled, the child's extra replica is marked for removal.
+    /// the move. If the parent's new replica is marked for removal, so is the child's.
     pub(crate) fn inherit_operator(
         &mut self,
         parent: RegionId,
@@ -51,7 +51,7 @@ impl Scheduler {
         };
         if is_aborted {
             if let Some(added_peer) = inherit::find_inherited_peer(&steps, child)
-                && child.region.peers.len() > self.max_replicas()
+                && self.orphan_peers.get(&parent).is_some()
             {
                 self.orphan_peers.insert(child.id(), added_peer);
             }

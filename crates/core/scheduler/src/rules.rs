@@ -1,7 +1,7 @@
 //! The scheduler's decision rules, implemented as small pure functions.
 //!
 //! A scheduler calls them through a [`Rules`] table, so that an injected bug can replace one of
-//! them. IDs such as X21 refer to the common mistakes listed in `docs/reference/pitfalls.md`.
+//! them. IDs such as X21 refer to the common mistakes listed in `mutants/PITFALLS.md`.
 
 pub use raftstore::RuleRegistry;
 use types::{raft::Term, store::RegionEpoch};

@@ -20,7 +20,7 @@ use crate::{
     },
 };
 
-/// An injected bug that accepts every heartbeat (pitfall X21 in `docs/reference/pitfalls.md`).
+/// An injected bug that accepts every heartbeat (pitfall X21 in `mutants/PITFALLS.md`).
 static ACCEPTS_EVERY_HEARTBEAT: Rules =
     Rules { check_heartbeat: |_| HeartbeatVerdict::Fresh, ..CORRECT };
 

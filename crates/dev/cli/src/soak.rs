@@ -35,7 +35,7 @@ pub(crate) struct Soak {
     /// Shrink each failing run, and print the remaining steps.
     #[arg(long)]
     shrink: bool,
-    /// Inject a bug from `docs/reference/injected-bugs.md` (Raft) or `docs/reference/pitfalls.md`
+    /// Inject a bug from `docs/reference/injected-bugs.md` (Raft) or `crates/sim/mutants/PITFALLS.md`
     /// (stores and the scheduler).
     #[arg(long, value_name = "NAME", value_parser = parse_bug_name)]
     rule: Option<&'static str>,
@@ -87,7 +87,7 @@ fn parse_bug_name(name: &str) -> Result<&'static str> {
     mutants::static_bug_name(name).ok_or_else(|| {
         anyhow!(
             "unknown injected bug `{name}`; see docs/reference/injected-bugs.md for Raft bugs and \
-             docs/reference/pitfalls.md for store and scheduler bugs"
+             crates/sim/mutants/PITFALLS.md for store and scheduler bugs"
         )
     })
 }

@@ -6,7 +6,7 @@
 //!
 //! The entry point is [`RULE_REGISTRIES`], in which hosts look up a bug by name. Names are stable,
 //! because links and recordings contain them. See `docs/reference/injected-bugs.md` and
-//! `docs/reference/pitfalls.md`.
+//! `mutants/PITFALLS.md`.
 
 #![deny(clippy::float_arithmetic)]
 

@@ -119,6 +119,8 @@ fn check_replica(
 ) -> Result<(), String> {
     let (shown, truth) = match (region.replica_on(store), truth) {
         (None, None) => return Ok(()),
+        // The store holds these keys in its replica of the parent.
+        (Some(shown), None) if shown.standing == Standing::Unsplit => return Ok(()),
         (Some(shown), Some(truth)) => (shown, truth),
         (shown, _) => return Err(format!("the replica is wrongly shown as {shown:?}")),
     };

@@ -1,7 +1,7 @@
 //! Runs the tests of TinyKV and MIT 6.824 and records them for playback.
 //!
 //! The files in `www/scenarios/course/` define each test as a list of scripted steps. See
-//! `docs/reference/course-tests.md` for the script syntax.
+//! `tests/course-tests.md` for the script syntax.
 
 mod clients;
 mod failure;

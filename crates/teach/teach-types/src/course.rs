@@ -39,7 +39,7 @@ impl CourseTest {
 pub struct CourseStep {
     /// A description of what the step does and what it checks.
     pub text: Text,
-    /// The script for this step. See `docs/reference/course-tests.md` for the syntax.
+    /// The script for this step. See `tests/course-tests.md` for the syntax.
     pub lines: Vec<String>,
 }
 

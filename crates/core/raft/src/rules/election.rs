@@ -1,6 +1,6 @@
 //! Terms and elections (paper, sections 5.1, 5.2 and 5.4.1).
 //!
-//! Pitfall IDs such as X7 refer to `docs/reference/pitfalls.md`.
+//! Pitfall IDs such as X7 refer to `crates/sim/mutants/PITFALLS.md`.
 
 use types::id::PeerId;
 use types::raft::{HardState, LogIndex, LogPosition, MessageKind, Role, Term, VoteVerdict};

@@ -1,6 +1,6 @@
 //! Follower-side replication rules (paper, sections 5.3 and 7).
 //!
-//! Pitfall IDs such as X4 refer to `docs/reference/pitfalls.md`.
+//! Pitfall IDs such as X4 refer to `crates/sim/mutants/PITFALLS.md`.
 
 use types::raft::{LogIndex, LogPosition, Term};
 

@@ -1,7 +1,7 @@
 //! Leader-side replication rules (paper, section 5.3) and leadership transfer (thesis, section
 //! 3.10).
 //!
-//! Pitfall IDs such as X27 refer to `docs/reference/pitfalls.md`.
+//! Pitfall IDs such as X27 refer to `crates/sim/mutants/PITFALLS.md`.
 
 use types::id::PeerId;
 use types::raft::{LogIndex, Term};

@@ -1,6 +1,6 @@
 //! Membership changes (paper, section 6; thesis, chapter 4).
 //!
-//! Pitfall IDs such as S3-9 refer to `docs/reference/pitfalls.md`.
+//! Pitfall IDs such as S3-9 refer to `crates/sim/mutants/PITFALLS.md`.
 
 use types::id::PeerId;
 use types::raft::{ConfState, LogIndex};

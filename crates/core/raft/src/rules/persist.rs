@@ -1,7 +1,7 @@
 //! Rules for when state must be persisted (paper, figure 2: "updated on stable storage before
 //! responding to RPCs").
 //!
-//! Pitfall IDs such as X9 refer to `docs/reference/pitfalls.md`.
+//! Pitfall IDs such as X9 refer to `crates/sim/mutants/PITFALLS.md`.
 
 use types::raft::{HardState, LogIndex, MessageKind};
 

@@ -1,7 +1,7 @@
 //! The Raft tests of the TinyKV course, projects 2AA, 2AB, 2AC, 2C and 3A.
 //!
 //! Each test name starts with the name of the course test, in snake case and without `Test` or the
-//! project suffix. `docs/reference/course-tests.md` lists all 75. Every peer uses the TinyKV
+//! project suffix. `tests/course-tests.md` lists all 75. Every peer uses the TinyKV
 //! preset, with an election timeout of 10 ticks and a heartbeat every tick. Where a course test
 //! compares whole messages, so does its port.
 //!

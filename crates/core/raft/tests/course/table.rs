@@ -1,4 +1,4 @@
-//! The source of the tables in part A of `docs/reference/course-tests.md`.
+//! The source of the tables in part A of `tests/course-tests.md`.
 
 /// Formats a table row for each course test, from its name, its ports and how they differ from the
 /// original. A row that names a missing port fails to compile.
@@ -15,7 +15,7 @@ macro_rules! rows {
 }
 
 fn assert_documented(project: &str, rows: &[String]) {
-    doc_table::assert_rows("reference/course-tests.md", &format!("Project {project}"), rows);
+    doc_table::assert_rows("tests/course-tests.md", &format!("Project {project}"), rows);
 }
 
 #[test]

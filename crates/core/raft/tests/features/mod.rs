@@ -1,6 +1,6 @@
 //! Tests for extensions to the basic Raft protocol.
 //!
-//! `docs/reference/raft-features.md` lists every feature with its tests.
+//! `README.md` lists every feature with its tests.
 
 mod check_quorum;
 #[cfg(not(target_arch = "wasm32"))]

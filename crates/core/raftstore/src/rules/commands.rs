@@ -1,6 +1,6 @@
 //! Rules about commands, clients and replies.
 //!
-//! Pitfall IDs such as X11 refer to `docs/reference/pitfalls.md`.
+//! Pitfall IDs such as X11 refer to `crates/sim/mutants/PITFALLS.md`.
 
 use types::{
     id::RegionId,

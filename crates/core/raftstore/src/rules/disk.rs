@@ -1,6 +1,6 @@
 //! Rules for what a peer persists and how it recovers after a restart.
 //!
-//! Pitfall IDs such as X11 refer to `docs/reference/pitfalls.md`.
+//! Pitfall IDs such as X11 refer to `crates/sim/mutants/PITFALLS.md`.
 
 use types::raft::{LogIndex, LogPosition, Term};
 

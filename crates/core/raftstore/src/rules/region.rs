@@ -1,6 +1,6 @@
 //! Rules for a region's membership and key range.
 //!
-//! Pitfall IDs such as X11 refer to `docs/reference/pitfalls.md`.
+//! Pitfall IDs such as X11 refer to `crates/sim/mutants/PITFALLS.md`.
 
 use types::{
     id::{PeerId, StoreId},

@@ -1,6 +1,6 @@
 //! Ports of the 22 tests in TinyKV project 3C, with the same names.
 //!
-//! `tinykv` contains the table of tests, which also appears in `docs/reference/course-tests.md`.
+//! `tinykv` contains the table of tests, which also appears in `tests/course-tests.md`.
 
 mod balance;
 mod regions;

@@ -12,7 +12,7 @@ struct Row {
     /// The name of the course test, without `Test`.
     course: &'static str,
     script: fn(Variant),
-    /// A description for `docs/reference/course-tests.md`.
+    /// A description for `tests/course-tests.md`.
     description: &'static str,
     /// The bugs that must make this test fail, as named in [`BUGS`].
     fails_with: &'static [&'static str],
@@ -122,7 +122,7 @@ impl Row {
         Some(message.unwrap_or_default().replace('\n', " "))
     }
 
-    /// Formats this test as a table row for `docs/reference/course-tests.md`.
+    /// Formats this test as a table row for `tests/course-tests.md`.
     fn markdown_row(&self) -> String {
         let (course, name, description) = (self.course, self.name, self.description);
         let bugs = self.fails_with.join("; ");
@@ -159,5 +159,5 @@ fn each_test_detects_its_listed_bugs() {
 fn course_tests_doc_matches_table() {
     assert_eq!(ROWS.len(), 22);
     let lines: Vec<String> = ROWS.iter().map(Row::markdown_row).collect();
-    doc_table::assert_rows("reference/course-tests.md", "TinyKV scheduler tests", &lines);
+    doc_table::assert_rows("tests/course-tests.md", "TinyKV scheduler tests", &lines);
 }

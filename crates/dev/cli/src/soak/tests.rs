@@ -58,5 +58,5 @@ fn injected_bug_requires_compatible_profile() {
         }
     }
     let error = parse_bug_name("no_such_rule").expect_err("must fail");
-    assert!(error.to_string().contains("docs/reference/pitfalls.md"), "{error}");
+    assert!(error.to_string().contains("mutants/PITFALLS.md"), "{error}");
 }

@@ -22,7 +22,7 @@ fn docs_reference_existing_bugs() {
     for bug in CATALOG {
         assert!(mutations.iter().any(|name| name == bug.name), "{}", bug.name);
     }
-    for name in quoted(include_str!("../../../../../docs/reference/pitfalls.md")) {
+    for name in quoted(include_str!("../../PITFALLS.md")) {
         assert!(mutants::static_bug_name(&name).is_some(), "{name}");
     }
 }

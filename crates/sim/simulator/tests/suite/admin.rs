@@ -178,7 +178,8 @@ fn restart_interrupts_pending_admin_request() {
         let mut sim = five_store_cluster(true);
         act(&mut sim, Action::Pause { store: store(4) });
         send_operator_request(&mut sim, OperatorRequest::AddPeer { region: R1, store: store(4) });
-        assert_eq!(wait_for_results(&mut sim), [AdminState::Pending]);
+        let paused = AdminState::Interrupted(AdminError::Paused(store(4)));
+        assert_eq!(wait_for_results(&mut sim), [paused]);
         restart(&mut sim);
         let state = sim.conductor().admin_operations().last().map(|request| request.state);
         assert_eq!(state, Some(AdminState::Interrupted(cause)));

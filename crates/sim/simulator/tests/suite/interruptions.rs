@@ -285,7 +285,7 @@ fn removal_that_is_in_the_log_is_not_reported_as_refused() {
     run.act(Action::FillDisk { store: store(3), full: true });
     isolate(&mut run.sim, &[store(4), store(5)]);
     run.wait(1_500);
-    assert_eq!(run.results(1), [AdminState::Interrupted(AdminError::NoQuorum)]);
+    assert_eq!(run.results(1), [AdminState::Interrupted(AdminError::UnsafeChange)]);
     run.act(Action::FillDisk { store: store(3), full: false });
     run.act(Action::Heal);
     run.wait(3_000);
@@ -306,7 +306,7 @@ fn move_that_the_membership_has_overtaken_is_dropped() {
     start_store(&mut run.sim, SCHEDULER);
     run.wait(5_000);
     assert_eq!(run.members(), [1, 3, 4]);
-    let dropped = AdminState::Failed(AdminError::SchedulerUnavailable);
+    let dropped = AdminState::Failed(AdminError::HalfMoved(store(4)));
     assert_eq!(run.results(2), [dropped, AdminState::Done]);
 }
 

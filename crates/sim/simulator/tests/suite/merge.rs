@@ -91,7 +91,7 @@ fn merge_names_replica_that_is_down() {
     crash(&mut sim, store(3));
     let before = regions(&mut sim);
     merge_directly(&mut sim, target);
-    let error = AdminError::StoreDown(store(3));
+    let error = AdminError::PeerDown(store(3));
     assert_eq!(last_result(&mut sim), Some(AdminState::Failed(error)));
     assert_eq!(regions(&mut sim), before);
 }

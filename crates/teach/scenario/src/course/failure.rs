@@ -19,7 +19,7 @@ pub(super) enum Failure {
     Parse(#[from] ParseError),
     #[error(transparent)]
     Syntax(#[from] SyntaxError),
-    #[error("unknown instruction {0:?}; see docs/reference/course-tests.md")]
+    #[error("unknown instruction {0:?}; see tests/course-tests.md")]
     UnknownInstruction(String),
     #[error(transparent)]
     Misuse(#[from] Misuse),

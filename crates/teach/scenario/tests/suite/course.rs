@@ -185,7 +185,7 @@ fn every_course_test_is_run_and_documented() {
     let declared: BTreeSet<String> = TEST_NAMES.iter().map(|name| normalize_name(name)).collect();
     assert_eq!(found, declared);
     assert_eq!(found.len(), tests.len(), "duplicate test name");
-    let page = include_str!("../../../../../docs/reference/course-tests.md");
+    let page = include_str!("../../../../../tests/course-tests.md");
     let documented: Vec<&str> = page.lines().filter(|line| line.starts_with("| Test")).collect();
     let rows = tests.iter().map(|test| {
         let bug = test.bug.as_ref().map_or("", |bug| bug.name.as_str());

@@ -56,7 +56,7 @@ fn syllabus_is_current_and_complete() {
     let mut page = String::new();
     for (heading, topics) in &tables {
         let rows: Vec<String> = topics.iter().map(row).collect();
-        doc_table::assert_rows("guide/syllabus.md", heading, &rows);
+        doc_table::assert_rows("docs/guide/syllabus.md", heading, &rows);
         page.extend(rows);
     }
     for (id, link) in figures.iter().chain(&lessons).chain(&challenges) {

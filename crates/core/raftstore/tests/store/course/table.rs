@@ -1,4 +1,4 @@
-//! The source of the test table in `docs/reference/course-tests.md`.
+//! The source of the test table in `tests/course-tests.md`.
 
 use super::tinykv;
 
@@ -86,5 +86,5 @@ fn course_tests_doc_matches_table() {
         format!("| {course} | `tinykv::{ours}` | {difference} |")
     };
     let lines: Vec<String> = ROWS.iter().map(line).collect();
-    doc_table::assert_rows("reference/course-tests.md", "TinyKV raftstore unit tests", &lines);
+    doc_table::assert_rows("tests/course-tests.md", "TinyKV raftstore unit tests", &lines);
 }

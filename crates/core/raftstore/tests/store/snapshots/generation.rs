@@ -10,7 +10,9 @@ use types::{
     view::SnapshotState,
 };
 
-use super::{SnapshotSteps, LAGGING_STORE, as_chunk, cluster_with_lagging_store, small_chunk_options};
+use super::{
+    LAGGING_STORE, SnapshotSteps, as_chunk, cluster_with_lagging_store, small_chunk_options,
+};
 use harness::store::{R1, TestEnv, put};
 
 /// The number of large values to write so that snapshot generation takes several steps.

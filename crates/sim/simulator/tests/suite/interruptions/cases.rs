@@ -64,12 +64,12 @@ fn both_splits_happen_when_the_majority_returns() {
 #[test]
 fn added_store_stays_after_a_later_transfer() {
     let start = Run::new(3);
-for gap_ms in (20..=80).step_by(10) {
-let mut run = start.clone();
-run.play([(add(4), gap_ms), (crash(4), 20), (restart(4), 0), (transfer(2), 8_000)]);
-assert_eq!(run.results(2), [Done; 2], "{gap_ms} ms");
-assert_eq!(run.members(), [1, 2, 3, 4], "{gap_ms} ms");
-}
+    for gap_ms in (20..=80).step_by(10) {
+        let mut run = start.clone();
+        run.play([(add(4), gap_ms), (crash(4), 20), (restart(4), 0), (transfer(2), 8_000)]);
+        assert_eq!(run.results(2), [Done; 2], "{gap_ms} ms");
+        assert_eq!(run.members(), [1, 2, 3, 4], "{gap_ms} ms");
+    }
 }
 
 #[test]

@@ -1,7 +1,6 @@
 //! The form that sends reads and writes.
 
 use app_logic::{
-    commands,
     features::{
         challenges::ChallengeView,
         client::{self, ClientMsg, CommandKind, Field},
@@ -12,10 +11,7 @@ use i18n::{Key, key};
 use ui::{self, Button, Choice, Select, Variant, browser};
 use yew::prelude::*;
 
-use crate::{
-    features::commands::CommandButton,
-    hooks::{use_dispatch, use_selector, use_translation},
-};
+use crate::hooks::{use_dispatch, use_selector, use_translation};
 
 #[function_component]
 pub(super) fn Form() -> Html {

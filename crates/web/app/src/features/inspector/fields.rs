@@ -1,13 +1,9 @@
 //! Lists of names and values.
 
 use app_logic::features::inspector::Field;
-use i18n::key;
 use yew::prelude::*;
 
-use crate::{
-    features::glossary::Term,
-    hooks::{use_dispatch, use_translation},
-};
+use crate::{features::glossary::Term, hooks::use_translation};
 
 #[derive(Debug, Properties, PartialEq)]
 pub(super) struct FieldsProps {

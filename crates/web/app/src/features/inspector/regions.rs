@@ -1,15 +1,12 @@
 //! The list of a store's replicas.
 
 use app_logic::features::{inspector::RegionTable, regions::RegionMsg};
-use i18n::{Key, key, message};
-use ui::{ArrowKeyGroup, Icon, ShowMore, use_list_limit};
+use i18n::{Key, key};
+use ui::ArrowKeyGroup;
 use yew::prelude::*;
 
 use super::section::Unavailable;
-use crate::{
-    features::glossary::Term,
-    hooks::{use_dispatch, use_selector, use_translation},
-};
+use crate::hooks::{use_dispatch, use_selector, use_translation};
 
 /// The locale keys of the headings in the table of regions.
 const REGION_COLUMNS: [Key; 5] = [

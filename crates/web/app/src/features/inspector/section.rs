@@ -2,7 +2,6 @@
 
 use app_logic::features::inspector::{InspectorMsg, Section, unavailable_reason};
 use ui::Icon;
-use web_sys::HtmlElement;
 use yew::prelude::*;
 
 use crate::hooks::{use_dispatch, use_selector, use_translation};

@@ -4,7 +4,6 @@ use app_logic::features::{
     inspector::{self, FieldGroup, Section, StoreSummary},
     side_panel::Tab,
 };
-use ui::ArrowKeyGroup;
 use yew::prelude::*;
 
 use super::{

@@ -4,7 +4,6 @@ use std::rc::Rc;
 
 use app_logic::features::logs::{Cell, Columns, Direction, EntryId, LogEntry, LogRow, Standing};
 use i18n::{Key, key};
-use types::raft::LogIndex;
 use ui::Icon;
 use yew::prelude::*;
 

@@ -5,7 +5,7 @@ use app_logic::{
     features::map::{MapControls, SchedulerPolicy, StageMode},
 };
 use i18n::{key, message};
-use ui::{Button, Choice, IconButton, Segmented, Variant};
+use ui::{Button, Choice, Segmented, Variant};
 use yew::prelude::*;
 
 use crate::{

@@ -1,10 +1,9 @@
 use app_logic::{
-    Msg, Overlay,
     features::playback::{PlaybackMsg, SPEEDS},
     text::format::format_speed,
 };
 use i18n::key;
-use ui::{Button, Menu, MenuItem, MenuSeparator, Variant};
+use ui::{Button, Menu, MenuItem, Variant};
 use yew::prelude::*;
 
 use crate::hooks::{use_dispatch, use_selector, use_translation};

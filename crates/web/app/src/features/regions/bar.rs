@@ -1,14 +1,13 @@
 //! Every region, in key order.
 
 use app_logic::{
-    Msg, Overlay, commands,
+    Msg,
     features::{
         map::StageMode,
         regions::{RegionMsg, RegionSummary},
     },
 };
 use i18n::key;
-use ui::IconButton;
 use yew::prelude::*;
 
 use super::segment::{RegionSegment, element_id};

@@ -1,13 +1,11 @@
 //! One region in the bar.
 
 use app_logic::{
-    Msg,
     features::regions::{RegionMsg, RegionSummary, describe_range},
     text::format::{format_size, join_stores},
 };
-use i18n::{format::display_bytes, key, message};
+use i18n::{format::display_bytes, message};
 use types::id::RegionId;
-use ui::Icon;
 use yew::prelude::*;
 
 use super::region_class;

@@ -13,7 +13,7 @@ use protocol::DiskKind;
 use ui::{Choice, Icon, Menu, MenuSeparator, Segmented};
 use yew::prelude::*;
 
-use super::{checkbox::Checkbox, open_file::OpenFile};
+use super::open_file::OpenFile;
 use crate::{
     features::commands::CommandMenuItem,
     hooks::{use_dispatch, use_selector, use_translation},
