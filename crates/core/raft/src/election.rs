@@ -8,6 +8,7 @@ use types::raft::{
     Role, RoleReason, Term, VoteVerdict,
 };
 
+use crate::Bug;
 use crate::instrumentation::Instrumentation;
 use crate::peer::Peer;
 use crate::quorum::{VoteResult, majority};
@@ -326,7 +327,11 @@ impl<O: Instrumentation> Peer<O> {
             .filter(|&member| member != self.id)
             .map(|member| self.new_progress(member, next))
             .collect();
-        self.pending_change = rule!(self.instrumentation, initial_pending_change_index(last));
+        // Any entry of the log may be an unapplied membership change.
+        self.pending_change = last;
+        if self.instrumentation.injects(Bug::PendingConfChangeIgnored) {
+            self.pending_change = LogIndex::ZERO;
+        }
         self.reads.reset();
         self.uncommitted_bytes = 0;
         if self.config.no_op_on_election {

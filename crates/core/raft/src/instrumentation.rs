@@ -31,6 +31,7 @@
 
 use std::fmt::Debug;
 
+use crate::Bug;
 use crate::rules::{CORRECT, Rules};
 
 /// Selects a peer's rules and whether it emits facts (trace events). Tracing never changes the
@@ -44,6 +45,12 @@ pub trait Instrumentation: Copy + Debug {
     /// change during the peer's lifetime. A Ready that contains only facts still gets its own
     /// sequence number.
     fn is_tracing(self) -> bool;
+
+    /// Whether the fail point `bug` is active. Never true in a correct peer.
+    #[inline]
+    fn injects(self, bug: Bug) -> bool {
+        self.custom_rules().is_some_and(|rules| rules.bugs.contains(&bug))
+    }
 }
 
 /// Uses the correct rules and emits no facts. Has no runtime overhead.

@@ -130,6 +130,7 @@ extern crate wasm_test as wasm_bindgen_test;
 pub mod rules;
 
 mod assertions;
+mod bug;
 mod change;
 mod check;
 mod config;
@@ -149,6 +150,7 @@ mod timer;
 mod transfer;
 mod writes;
 
+pub use crate::bug::Bug;
 pub use crate::change::decode_conf_change;
 pub use crate::config::{Config, Lease, Limits, MAX_TERM_OR_INDEX, Restored};
 pub use crate::error::{

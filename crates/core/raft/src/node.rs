@@ -9,6 +9,7 @@ use types::raft::{
     Role, RoleReason, Snapshot, Term,
 };
 
+use crate::Bug;
 use crate::config::{Config, Restored};
 use crate::error::{
     CompactError, ConfChangeError, ConfigError, ProposeError, ReadError, SnapshotError, StepError,
@@ -409,9 +410,11 @@ impl<O: Instrumentation> RawNode<O> {
             assert_eq!(first, Some(from), "{}: entries to apply up to {to}", self.peer.id);
         }
         if let Some(last) = committed.last() {
-            let commit = self.peer.hard_state.commit;
-            self.peer.applying =
-                rule!(self.peer.instrumentation, applying_index(last.index, commit));
+            // A Ready is limited in size, so the commit index may be higher.
+            self.peer.applying = last.index;
+            if self.peer.instrumentation.injects(Bug::CommittedEntriesSkipped) {
+                self.peer.applying = self.peer.hard_state.commit;
+            }
         }
         committed
     }

@@ -7,6 +7,7 @@ use types::raft::{
 };
 use types::{id::PeerId, sorted::SortedMap};
 
+use crate::Bug;
 use crate::check::is_leader_message;
 use crate::config::{Config, Restored, check_timing};
 use crate::error::{ConfigError, StepError};
@@ -259,7 +260,8 @@ impl<O: Instrumentation> Peer<O> {
         if fired.election && self.needs_quorum_check() {
             self.check_quorum_or_step_down();
         }
-        if fired.election && rule!(self.instrumentation, should_abort_transfer(fired.election)) {
+        // A transfer blocks proposals, so it must end (thesis, section 3.10).
+        if fired.election && !self.instrumentation.injects(Bug::TransferNeverAborted) {
             self.end_transfer(TransferEnd::TimedOut);
         }
         if fired.heartbeat && self.is_leader() {

@@ -9,6 +9,7 @@ use types::{
     },
 };
 
+use crate::Bug;
 use crate::{
     StepError,
     error::ProposeError,
@@ -336,10 +337,10 @@ impl<O: Instrumentation> Peer<O> {
     /// followers.
     pub(crate) fn advance_commit(&mut self) {
         self.assert_leader("commit entries");
-        let own = rule!(
-            self.instrumentation,
-            leader_match_index(self.log.persisted(), self.log.last_index())
-        );
+        let mut own = self.log.persisted();
+        if self.instrumentation.injects(Bug::OwnEntriesCountedBeforePersist) {
+            own = self.log.last_index();
+        }
         let reached = self.quorum_value(own, Progress::matched);
         let verdict = rule!(
             self.instrumentation,
@@ -449,9 +450,12 @@ impl<O: Instrumentation> Peer<O> {
                 let end = prev.index.plus(entries.len() as u64);
                 self.append_received_entries(prev, end, entries);
                 self.update_follower_commit(leader_commit, end);
-                AppendResult::Matched {
-                    index: rule!(self.instrumentation, acked_index(end, self.log.last_index())),
+                // Entries after `end` may differ from the leader's.
+                let mut index = end;
+                if self.instrumentation.injects(Bug::FollowerAcksLastIndex) {
+                    index = self.log.last_index();
                 }
+                AppendResult::Matched { index }
             }
             PrevVerdict::Panic(message) => return Err(StepError::Panic { message }),
             PrevVerdict::Behind => AppendResult::Matched { index: self.hard_state.commit },

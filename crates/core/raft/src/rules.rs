@@ -2,7 +2,7 @@
 //! implements.
 //!
 //! A peer's [`crate::Instrumentation`] can supply a [`Rules`] table with one rule replaced. This is
-//! how the `mutants` crate injects bugs.
+//! how the `mutants` crate injects bugs. A mistake that involves no decision is a [`Bug`].
 //!
 //! "Paper" is the extended version of "In Search of an Understandable Consensus Algorithm".
 //! "Thesis" is "Consensus: Bridging Theory and Practice". A pitfall such as X2 is a mistake that
@@ -11,6 +11,7 @@
 use types::id::PeerId;
 use types::raft::{ConfState, HardState, LogIndex, MessageKind, Term, VoteVerdict};
 
+use crate::Bug;
 use crate::quorum::{self, VoteResult};
 
 mod election;
@@ -47,6 +48,8 @@ macro_rules! rule {
 /// meaning of a field, see the function of the same name.
 #[derive(Debug, Clone, Copy)]
 pub struct Rules {
+    /// The fail points that are active.
+    pub bugs: &'static [Bug],
     pub should_respond_to_stale_message: fn(MessageKind) -> bool,
     pub vote_after_entering_term: fn(HardState, Term) -> Option<PeerId>,
     pub may_campaign: fn(&CampaignCheck) -> bool,
@@ -63,11 +66,9 @@ pub struct Rules {
     pub initial_next_index: fn(LogIndex) -> LogIndex,
     pub check_log_consistency: fn(&PrevCheck) -> PrevVerdict,
     pub decide_log_splice: fn(&SpliceCheck) -> Splice,
-    pub acked_index: fn(LogIndex, LogIndex) -> LogIndex,
     pub follower_commit_index: fn(LogIndex, LogIndex, LogIndex) -> LogIndex,
     pub decide_snapshot_restore: fn(&SnapshotCheck) -> SnapshotVerdict,
     pub next_index_after_rejection: fn(&Rejection) -> LogIndex,
-    pub leader_match_index: fn(LogIndex, LogIndex) -> LogIndex,
     pub quorum_index: fn(&mut [LogIndex]) -> LogIndex,
     pub joint_quorum_index: fn(LogIndex, LogIndex) -> LogIndex,
     pub decide_commit: fn(&CommitCheck) -> CommitVerdict,
@@ -75,23 +76,20 @@ pub struct Rules {
     pub needs_retransmission: fn(&RepairCheck) -> bool,
     pub may_propose: fn(Option<PeerId>) -> bool,
     pub may_send_timeout_now: fn(LogIndex, LogIndex) -> bool,
-    pub should_abort_transfer: fn(bool) -> bool,
     pub counts_toward_quorum: fn(MemberKind) -> bool,
     pub may_propose_conf_change: fn(&ChangeCheck) -> bool,
-    pub initial_pending_change_index: fn(LogIndex) -> LogIndex,
     pub membership_at_startup: fn(Option<ConfState>, Vec<PeerId>) -> ConfState,
-    pub membership_after_snapshot: fn(&ConfState, &ConfState) -> ConfState,
     pub may_serve_reads: fn(Option<Term>, Term) -> bool,
     pub required_read_round: fn(u64) -> u64,
     pub holds_lease: fn(&LeaseCheck) -> bool,
     pub decide_message_release: fn(&PersistCheck) -> Release,
     pub durable_index: fn(LogIndex, LogIndex) -> LogIndex,
     pub max_apply_index: fn(LogIndex, LogIndex) -> LogIndex,
-    pub applying_index: fn(LogIndex, LogIndex) -> LogIndex,
 }
 
 /// The correct rules, as specified in the Raft paper and thesis, with no injected bug.
 pub static CORRECT: Rules = Rules {
+    bugs: &[],
     should_respond_to_stale_message,
     vote_after_entering_term,
     may_campaign,
@@ -108,11 +106,9 @@ pub static CORRECT: Rules = Rules {
     initial_next_index,
     check_log_consistency,
     decide_log_splice,
-    acked_index,
     follower_commit_index,
     decide_snapshot_restore,
     next_index_after_rejection,
-    leader_match_index,
     quorum_index: quorum::quorum_index,
     joint_quorum_index: quorum::joint_quorum_index,
     decide_commit,
@@ -120,19 +116,15 @@ pub static CORRECT: Rules = Rules {
     needs_retransmission,
     may_propose,
     may_send_timeout_now,
-    should_abort_transfer,
     counts_toward_quorum,
     may_propose_conf_change,
-    initial_pending_change_index,
     membership_at_startup,
-    membership_after_snapshot,
     may_serve_reads,
     required_read_round,
     holds_lease,
     decide_message_release,
     durable_index,
     max_apply_index,
-    applying_index,
 };
 
 #[cfg(test)]

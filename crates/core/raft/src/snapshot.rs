@@ -7,6 +7,7 @@ use types::raft::{
     Snapshot,
 };
 
+use crate::Bug;
 use crate::error::{CompactError, SnapshotError, StepError};
 use crate::instrumentation::Instrumentation;
 use crate::membership::Membership;
@@ -188,9 +189,10 @@ impl<O: Instrumentation> Peer<O> {
         self.log.reset(last, prefix_hash, common_index);
         self.applying = last.index;
         self.report_fact(|_| RaftFact::SnapshotRestored { last, prefix_hash });
-        let own = self.membership.state();
-        let members =
-            rule!(self.instrumentation, membership_after_snapshot(own, &snapshot.conf_state));
+        let mut members = snapshot.conf_state.clone();
+        if self.instrumentation.injects(Bug::SnapshotMembershipIgnored) {
+            members = self.membership.state().clone();
+        }
         if let Ok(membership) = Membership::new(members) {
             self.set_membership(membership);
         }

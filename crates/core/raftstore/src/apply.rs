@@ -7,6 +7,7 @@ use types::store::{
 };
 
 use crate::{
+    Bug,
     data::Data,
     rules::{Rules, ScanCheck},
     sessions::{SessionLookup, Sessions},
@@ -48,7 +49,10 @@ pub(crate) fn execute_request(
     data: &mut Data,
     request: &Request,
 ) -> Result<CommandResult, ReplyError> {
-    (rules.enforce_apply_time_check)(check_request(region, request))?;
+    // The region may have split since the request was proposed.
+    if !rules.injects(Bug::KeyRangeNotCheckedOnApply) {
+        check_request(region, request)?;
+    }
     Ok(match &request.command {
         Command::Put { cf, key, value } => {
             data.put(*cf, key, value.clone());
@@ -123,7 +127,7 @@ pub(crate) fn execute_request_once(
         SessionLookup::Older(seq) => Err(ReplyError::SessionAhead { seq }),
         SessionLookup::New => {
             let result = execute_request(rules, region, data, request)?;
-            if (rules.should_record_result)(request.command.is_write()) {
+            if !rules.injects(Bug::SessionResultsNotRecorded) {
                 sessions.record(client, seq, result.clone());
             }
             Ok(result)

@@ -18,6 +18,7 @@ use types::{
 };
 
 use crate::{
+    Bug,
     contents::{Contents, RegionRows},
     data::Data,
     peer::{
@@ -339,8 +340,14 @@ pub(crate) fn make_peer(
     let apply = state.storage.apply_state();
     let rules = store.rules;
     let truncated = apply.truncated.index;
-    let end = (rules.last_index_on_restart)(truncated, state.storage.last_index());
-    let applied = (rules.applied_index_on_restart)(truncated, apply.applied);
+    let mut applied = apply.applied;
+    if rules.injects(Bug::EntryReappliedOnRestart) {
+        applied = applied.prev().max(truncated);
+    }
+    let mut end = state.storage.last_index();
+    if rules.injects(Bug::LogLostOnRestart) {
+        end = truncated;
+    }
     entries.retain(|entry| entry.index <= end);
     let restored = Restored {
         hard_state: state.storage.hard_state(),

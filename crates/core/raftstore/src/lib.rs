@@ -103,6 +103,7 @@ extern crate wasm_test as wasm_bindgen_test;
 mod apply;
 pub mod audit;
 mod boot;
+mod bug;
 mod contents;
 mod data;
 pub mod image;
@@ -121,6 +122,7 @@ mod ticks;
 mod view;
 
 pub use crate::apply::append_value;
+pub use crate::bug::Bug;
 pub use crate::pairs::{Measured, Pairs, Sums};
 pub use crate::refused::Refused;
 pub use crate::rule_registry::RuleRegistry;

@@ -16,10 +16,11 @@ use types::{
 };
 
 use crate::{
+    Bug,
     contents::{self, Inconsistency, RegionRows},
     peer::snapshot,
     rows::{self, ApplyState, Content, LogRun, PeerState, RaftState, RegionState},
-    rules::{CORRECT, Flush, PeerRow, Rules},
+    rules::{CORRECT, Rules},
     sessions,
 };
 
@@ -162,18 +163,12 @@ impl PeerStorage {
     /// Returns the operations that delete the peer's non-data rows and write its tombstone.
     pub(crate) fn destroy_ops(&self, tombstone: RegionState) -> Vec<RowOp> {
         let region = self.region;
-        let candidates = [
-            (PeerRow::RaftLog, self.delete_log_op()),
-            (PeerRow::RaftState, RowOp::Delete(RowKey::RaftState { region })),
-            (PeerRow::ApplyState, RowOp::Delete(RowKey::ApplyState { region })),
-            (PeerRow::Session, sessions::delete_all_op(region)),
-            (PeerRow::Snapshot, snapshot::delete_rows_op(region)),
-        ];
-        let mut ops: Vec<RowOp> = candidates
-            .into_iter()
-            .filter(|(row, _)| (self.rules.is_deleted_with_peer)(*row))
-            .map(|(_, op)| op)
-            .collect();
+        let mut ops = vec![self.delete_log_op(), RowOp::Delete(RowKey::RaftState { region })];
+        if !self.rules.injects(Bug::ApplyStateNotDeleted) {
+            ops.push(RowOp::Delete(RowKey::ApplyState { region }));
+        }
+        ops.push(sessions::delete_all_op(region));
+        ops.push(snapshot::delete_rows_op(region));
         ops.push(self.region_state_op(tombstone));
         ops
     }
@@ -221,13 +216,13 @@ impl PeerStorage {
     /// rows.
     pub(crate) fn flush_ops(
         &mut self,
-        by: Flush,
         applied: LogIndex,
         data: Vec<RowOp>,
+        fail_point: Bug,
     ) -> Vec<RowOp> {
         self.apply.applied = applied;
         let mut ops = data;
-        if (self.rules.should_write_applied_index)(by) {
+        if !self.rules.injects(fail_point) {
             ops.push(self.apply_state_op());
         }
         if std::mem::take(&mut self.is_compacted) {
@@ -338,7 +333,10 @@ impl PeerStorage {
             self.apply.truncated.index,
             self.last.index
         );
-        self.last = (self.rules.last_position_after_append)(self.last, last.position());
+        self.last.index = last.index;
+        if !self.rules.injects(Bug::LastTermNotUpdated) {
+            self.last.term = last.term;
+        }
         let keep = pending.entries.partition_point(|entry| entry.index < first.index);
         pending.entries.truncate(keep);
         pending.entries.extend(entries);
@@ -449,7 +447,7 @@ impl PeerStorage {
                 self.last.index,
                 self.written_commit
             );
-            ops.extend(self.flush_ops(Flush::Data, applied, data));
+            ops.extend(self.flush_ops(applied, data, Bug::AppliedIndexNotPersisted));
         }
         if ops.is_empty() && has_no_ready {
             return None;
@@ -476,7 +474,8 @@ impl PeerStorage {
             "{region}: entries {first} to {last} have a gap"
         );
         assert_eq!(last, self.last.index, "{region}: the log row must end the log");
-        let from = (self.rules.first_index_to_delete)(first, last);
+        let from =
+            if self.rules.injects(Bug::StaleEntriesNotDeleted) { last.next() } else { first };
         if self.runs.last().is_some_and(|last| *last >= from) {
             self.runs.retain(|first| *first < from);
             ops.push(RowOp::DeleteRange {

@@ -2,7 +2,7 @@
 //!
 //! Every decision of the Raft core, a store or the scheduler is a function pointer in a table
 //! ([`raft::Rules`], [`raftstore::Rules`], [`scheduler::rules::Rules`]). An injected bug replaces
-//! one of them and leaves the rest of the code unchanged.
+//! one of them, or activates a fail point ([`raft::Bug`], [`raftstore::Bug`]).
 //!
 //! The entry point is [`RULE_REGISTRIES`], in which hosts look up a bug by name. Names are stable,
 //! because links and recordings contain them. See `docs/reference/injected-bugs.md` and

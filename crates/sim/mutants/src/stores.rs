@@ -1,13 +1,9 @@
 //! Injected bugs in stores.
 
 use raftstore::{
-    CORRECT, Rules,
-    rules::{
-        ClearScope, CopyReason, Flush, PeerRow, ReplyCheck, ReplyVerdict, SessionVerdict,
-        decide_reply,
-    },
+    Bug, CORRECT, Rules,
+    rules::{ReplyCheck, ReplyVerdict, SessionVerdict, decide_reply},
 };
-use types::raft::{LogPosition, MessageKind};
 
 use crate::StoreBug;
 
@@ -29,32 +25,30 @@ macro_rules! bugs {
 }
 
 bugs! {
-    key_range_not_checked_on_apply { enforce_apply_time_check: |_| Ok(()) }
+    key_range_not_checked_on_apply { bugs: &[Bug::KeyRangeNotCheckedOnApply] }
     duplicates_not_detected { check_session: |_| SessionVerdict::New }
-    session_results_not_recorded { should_record_result: |_| false }
-    snapshot_without_sessions { should_copy_sessions: |by| by != CopyReason::Snapshot }
-    snapshot_without_data { should_install_snapshot_data: |_| false }
-    split_without_sessions { should_copy_sessions: |by| by != CopyReason::Split }
-    applies_out_of_order { next_apply_offset: |nth, count| (nth ^ 1).min(count - 1) }
+    session_results_not_recorded { bugs: &[Bug::SessionResultsNotRecorded] }
+    snapshot_without_sessions { bugs: &[Bug::SnapshotWithoutSessions] }
+    snapshot_without_data { bugs: &[Bug::SnapshotWithoutData] }
+    split_without_sessions { bugs: &[Bug::SplitWithoutSessions] }
+    applies_out_of_order { bugs: &[Bug::AppliesOutOfOrder] }
     proposal_matched_by_index_only { decide_reply: match_by_index_only }
     result_sent_to_oldest_proposal { decide_reply: reply_to_oldest_waiter }
     results_not_sent { decide_reply: drop_result_replies }
     stale_command_not_reported { decide_reply: drop_stale_command_replies }
-    proposals_dropped_on_destroy { unknown_result_reply: |_| None }
-    leader_hint_missing { leader_hint: |_| None }
+    proposals_dropped_on_destroy { bugs: &[Bug::ProposalsDroppedOnDestroy] }
+    leader_hint_missing { bugs: &[Bug::LeaderHintMissing] }
     follower_read_skips_apply_wait { is_read_index_applied: |_, _| true }
-    vote_requests_not_sent { should_send_message: |kind| kind != MessageKind::RequestVote }
+    vote_requests_not_sent { bugs: &[Bug::VoteRequestsNotSent] }
     conf_ver_incremented_twice {
-        needs_proposal: |_| true,
+        bugs: &[Bug::ConfChangeProposedAgain, Bug::ConfVerAlwaysIncremented],
         is_conf_change_current: |_, _| true,
-        should_increment_conf_ver: |_| true,
     }
     conf_change_reapplied {
-        should_write_applied_index: |by| by != Flush::Barrier,
+        bugs: &[Bug::RegionChangeWithoutAppliedIndex, Bug::ConfVerAlwaysIncremented],
         is_conf_change_current: |_, _| true,
-        should_increment_conf_ver: |_| true,
     }
-    conf_change_applied_only_on_leader { should_apply_conf_change: |leads| leads }
+    conf_change_applied_only_on_leader { bugs: &[Bug::ConfChangeAppliedOnlyOnLeader] }
     leader_removed_without_transfer {
         must_transfer_leader_first: |_, _| false,
         tombstone_commit_position: |_| None,
@@ -71,30 +65,22 @@ bugs! {
     }
     scan_skips_start_key { is_in_scan: |check| check.key > check.start }
     scan_only_in_first_region { is_in_scan: |check| check.region_start.is_empty() }
-    merge_source_keeps_serving { should_serve_request: |_| true }
-    merge_without_catching_up { should_catch_up_source: || false }
+    merge_source_keeps_serving { bugs: &[Bug::MergeSourceKeepsServing] }
+    merge_without_catching_up { bugs: &[Bug::MergeWithoutCatchingUp] }
     merge_without_epoch_check { is_merge_target_current: |_, _| true }
     merge_rolled_back_without_proof { should_roll_back_merge: |check| !check.is_leader }
-    merge_without_sessions { should_copy_sessions: |by| by != CopyReason::Merge }
-    region_range_not_registered { should_update_range_map: |is_first| !is_first }
-    uninitialized_peer_clears_range {
-        data_to_clear: |is_initialized| {
-            if is_initialized { ClearScope::OwnPairs } else { ClearScope::WholeRange }
-        },
-    }
-    apply_state_not_deleted { is_deleted_with_peer: |row| row != PeerRow::ApplyState }
+    merge_without_sessions { bugs: &[Bug::MergeWithoutSessions] }
+    region_range_not_registered { bugs: &[Bug::RegionRangeNotRegistered] }
+    uninitialized_peer_clears_range { bugs: &[Bug::UninitializedPeerClearsRange] }
+    apply_state_not_deleted { bugs: &[Bug::ApplyStateNotDeleted] }
     log_not_compacted { can_compact_log: |_| false }
     log_size_not_checked { is_log_too_large: |_, _| false }
     unlimited_log_compacted { is_log_too_large: |bytes, limit| bytes >= limit }
-    applied_index_not_persisted { should_write_applied_index: |by| by != Flush::Data }
-    stale_entries_not_deleted { first_index_to_delete: |_, last| last.next() }
-    last_term_not_updated {
-        last_position_after_append: |old, new| LogPosition { term: old.term, ..new },
-    }
-    log_lost_on_restart { last_index_on_restart: |truncated, _| truncated }
-    entry_reapplied_on_restart {
-        applied_index_on_restart: |truncated, applied| applied.prev().max(truncated),
-    }
+    applied_index_not_persisted { bugs: &[Bug::AppliedIndexNotPersisted] }
+    stale_entries_not_deleted { bugs: &[Bug::StaleEntriesNotDeleted] }
+    last_term_not_updated { bugs: &[Bug::LastTermNotUpdated] }
+    log_lost_on_restart { bugs: &[Bug::LogLostOnRestart] }
+    entry_reapplied_on_restart { bugs: &[Bug::EntryReappliedOnRestart] }
     compacted_entry_accessed { raft: &crashes::INDEX_INTO_COMPACTED_LOG }
     prev_index_underflow { raft: &crashes::PREV_OFFSET_UNDERFLOW }
     panic_on_missing_entry { raft: &crashes::MISSING_TERM_IS_FATAL }

@@ -82,14 +82,6 @@ pub fn decide_log_splice(check: &SpliceCheck) -> Splice {
     }
 }
 
-/// Returns the index that a follower acknowledges for an append, which is the last index in the
-/// message. The follower's log may be longer, but the extra entries may differ from the leader's
-/// (pitfall X2).
-#[must_use]
-pub fn acked_index(message_end: LogIndex, _last: LogIndex) -> LogIndex {
-    message_end
-}
-
 /// Returns the follower's commit index after an append: the leader's commit index, capped at the
 /// last index in the message (paper, figure 2, AppendEntries, rule 5). Later entries in the
 /// follower's log may differ from the leader's (pitfall X3).

@@ -36,13 +36,6 @@ pub fn next_index_after_rejection(rejection: &Rejection) -> LogIndex {
     rejection.possible_match.next().clamp(floor, ceiling)
 }
 
-/// The leader's own match index, which is its persisted index. Entries that are only in memory do
-/// not count toward the quorum.
-#[must_use]
-pub fn leader_match_index(durable: LogIndex, _last: LogIndex) -> LogIndex {
-    durable
-}
-
 /// The input of [`decide_commit`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct CommitCheck {
@@ -120,11 +113,4 @@ pub fn may_propose(transferee: Option<PeerId>) -> bool {
 #[must_use]
 pub fn may_send_timeout_now(matched: LogIndex, last: LogIndex) -> bool {
     matched == last
-}
-
-/// Whether to abort a leadership transfer. A transfer must end after an election timeout (thesis,
-/// section 3.10). Otherwise a stuck transfer would block proposals forever (pitfall X13).
-#[must_use]
-pub fn should_abort_transfer(timeout_passed: bool) -> bool {
-    timeout_passed
 }

@@ -34,23 +34,9 @@ pub fn may_propose_conf_change(check: &ChangeCheck) -> bool {
     check.applied >= check.pending
 }
 
-/// Upper bound on the index of an unapplied membership change in a new leader's log. To avoid
-/// scanning the log, this is conservatively the last index.
-#[must_use]
-pub fn initial_pending_change_index(last: LogIndex) -> LogIndex {
-    last
-}
-
 /// The membership at startup. The persisted membership takes precedence over the initial voters,
 /// because it includes all later changes (pitfalls S2-5, S4-1).
 #[must_use]
 pub fn membership_at_startup(disk: Option<ConfState>, voters: Vec<PeerId>) -> ConfState {
     disk.unwrap_or_else(|| ConfState::from_voters(voters))
-}
-
-/// The membership after restoring a snapshot. It must come from the snapshot, because the changes
-/// that produced it are no longer in the log (pitfall S0-9).
-#[must_use]
-pub fn membership_after_snapshot(_own: &ConfState, snapshot: &ConfState) -> ConfState {
-    snapshot.clone()
 }

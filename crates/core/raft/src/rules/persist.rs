@@ -81,11 +81,3 @@ pub fn durable_index(written: LogIndex, intact: LogIndex) -> LogIndex {
 pub fn max_apply_index(commit: LogIndex, durable: LogIndex) -> LogIndex {
     commit.min(durable)
 }
-
-/// Returns the index of the last entry passed to the host for applying (etcd: `applying`). This is
-/// `last_returned`, the index of the last committed entry in the Ready. A Ready is limited in size,
-/// so the commit index may be higher, and using the commit index would skip entries (pitfall X9).
-#[must_use]
-pub fn applying_index(last_returned: LogIndex, _commit: LogIndex) -> LogIndex {
-    last_returned
-}

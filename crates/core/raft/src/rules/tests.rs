@@ -131,9 +131,8 @@ fn only_stale_requests_get_a_response() {
 }
 
 #[test]
-fn transfer_blocks_proposals_until_it_times_out() {
+fn transfer_blocks_proposals() {
     assert!(may_propose(None) && !may_propose(Some(PeerId::new(2))));
-    assert!(should_abort_transfer(true) && !should_abort_transfer(false));
 }
 
 #[test]

@@ -188,11 +188,12 @@ fn count_runs_until_failure(rules: &'static Rules) -> Option<usize> {
 
 #[test]
 fn safety_checks_detect_injected_durability_bugs() {
-    static LEADER_MATCH: Rules = Rules { leader_match_index: |_, last| last, ..CORRECT };
+    static LEADER_MATCH: Rules =
+        Rules { bugs: &[raft::Bug::OwnEntriesCountedBeforePersist], ..CORRECT };
     static RELEASE: Rules = Rules { decide_message_release: |_| Release::Immediate, ..CORRECT };
     static LATE_WRITE: Rules = Rules { durable_index: |written, _| written, ..CORRECT };
     for (name, rules) in [
-        ("leader_match_index", &LEADER_MATCH),
+        ("own entries", &LEADER_MATCH),
         ("decide_message_release", &RELEASE),
         ("durable_index", &LATE_WRITE),
     ] {

@@ -477,7 +477,7 @@ mod injected_bugs {
     #[test]
     #[should_panic(expected = "no agreement")]
     fn detects_transfer_that_never_times_out() {
-        static RULES: Rules = Rules { should_abort_transfer: |_| false, ..CORRECT };
+        static RULES: Rules = Rules { bugs: &[raft::Bug::TransferNeverAborted], ..CORRECT };
         run_seeds_with_rules(2_275, &RULES, Preset::TinyKv, |config| config);
     }
 }

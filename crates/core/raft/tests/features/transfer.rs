@@ -384,7 +384,7 @@ fn follower_ignores_forwarded_transfer_request() {
 
 #[test]
 fn injected_rule_keeps_transfer_past_timeout() {
-    static NEVER_ABORTS: Rules = Rules { should_abort_transfer: |_| false, ..CORRECT };
+    static NEVER_ABORTS: Rules = Rules { bugs: &[raft::Bug::TransferNeverAborted], ..CORRECT };
     let starts = (1..=3).map(|id| (config(id, 3), Restored::default()));
     let mut network = Network::with_instrumentation(starts.collect(), Instrumented::TRACED);
     network.node_mut(1).set_rules(&NEVER_ABORTS);

@@ -3,16 +3,19 @@
 use bytes::Bytes;
 use raft::{ConfChangeError, ProposeError, TransferError};
 use types::{
+    admin::LeaderActivity,
     admin::{AdminError, AdminState},
     codec,
     event::EventId,
     id::{PeerId, StoreId},
+    raft::LogPosition,
     raft::Role,
     scheduler::{OperatorStep, ToScheduler, VoterChange},
     store::{AdminCommand, PeerMeta, Proposal, Split},
 };
 
 use super::{Peer, PeerContext, guard::GuardedStep};
+use crate::Bug;
 
 impl Peer {
     /// Starts an admin command. Returns [`AdminState::Pending`] if it completes asynchronously.
@@ -62,7 +65,11 @@ impl Peer {
         ctx: &mut PeerContext<'_>,
     ) -> Result<(), AdminError> {
         match *step {
-            OperatorStep::AddPeer { peer } if (self.rules.must_join_as_learner)(is_automatic) => {
+            // Nothing shows yet that the leader can use a store that the scheduler chose, and an
+            // unusable voter enlarges the quorum (thesis, section 4.2.1).
+            OperatorStep::AddPeer { peer }
+                if is_automatic && !self.rules.injects(Bug::VoterAddedWithoutCatchingUp) =>
+            {
                 self.run_operator_step(&OperatorStep::AddLearner { peer }, None, ctx)
             }
             OperatorStep::TransferLeader { to } => {
@@ -268,10 +275,8 @@ impl Peer {
         self.raft
             .propose(codec::encode(proposal).into())
             .map_err(|error| self.to_admin_error(&error))?;
-        self.last_internal = types::raft::LogPosition {
-            index: self.raft.log().last_index(),
-            term: self.raft.term(),
-        };
+        self.last_internal =
+            LogPosition { index: self.raft.log().last_index(), term: self.raft.term() };
         Ok(())
     }
 
@@ -279,9 +284,7 @@ impl Peer {
     pub(crate) fn report_activity(&mut self, ctx: &mut PeerContext<'_>) {
         let idle_term = self.is_idle_leader(ctx).then(|| self.raft.term());
         if std::mem::replace(&mut self.idle_term, idle_term) != idle_term {
-            ctx.output
-                .leader_activity
-                .push(types::admin::LeaderActivity { region: self.region.id, idle_term });
+            ctx.output.leader_activity.push(LeaderActivity { region: self.region.id, idle_term });
         }
     }
 

@@ -10,7 +10,7 @@ use types::{
 
 use super::{Peer, PeerContext, decode_proposal, housekeeping::MAX_RETAINED_LOG_BYTES};
 use crate::{
-    apply,
+    Bug, apply,
     rules::{CompactionCheck, ReplyCheck, ReplyVerdict},
 };
 
@@ -32,8 +32,11 @@ impl Peer {
                 self.waiting.extend(committed[nth..].iter().cloned());
                 break;
             }
-            let next = (self.rules.next_apply_offset)(nth, committed.len());
-            self.apply_entry_and_reply(&committed[next], ctx)?;
+            let mut entry = &committed[nth];
+            if self.rules.injects(Bug::AppliesOutOfOrder) {
+                entry = committed.get(nth ^ 1).unwrap_or(entry);
+            }
+            self.apply_entry_and_reply(entry, ctx)?;
         }
         if !committed.is_empty() && !self.is_blocked {
             self.report_applied(ctx);

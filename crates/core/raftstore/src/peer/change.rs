@@ -9,7 +9,7 @@ use types::{
 };
 
 use super::{Effect, Peer, PeerContext};
-use crate::rows::PeerState;
+use crate::{Bug, rows::PeerState};
 
 impl Peer {
     /// Applies a committed membership change. The change is ignored if it was proposed for a
@@ -22,7 +22,9 @@ impl Peer {
     ) -> Result<(), Stop> {
         let change =
             raft::decode_conf_change(entry).ok_or_else(|| self.missing_command_error(entry))?;
-        if !(self.rules.should_apply_conf_change)(self.raft.role() == Role::Leader) {
+        if self.rules.injects(Bug::ConfChangeAppliedOnlyOnLeader)
+            && self.raft.role() != Role::Leader
+        {
             return Ok(());
         }
         let Some(added) = self.validated_new_peers(&change) else {
@@ -40,7 +42,7 @@ impl Peer {
             }
         }
         self.forget_removed_members();
-        if !(self.rules.should_increment_conf_ver)(conf_state != old) {
+        if conf_state == old && !self.rules.injects(Bug::ConfVerAlwaysIncremented) {
             // Emit the trace facts for this entry now. If they were emitted after a later split or
             // membership change, it would be unclear which entry produced them.
             self.report_applied(ctx);

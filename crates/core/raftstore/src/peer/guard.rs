@@ -150,7 +150,7 @@ impl Peer {
     ///
     /// Peers that `change` adds are not counted. They cannot have persisted anything yet, and
     /// counting them as unusable would prevent a user from replacing a failed peer. The scheduler
-    /// adds learners instead; see [`crate::rules::must_join_as_learner`].
+    /// adds learners instead; see [`Self::run_scheduler_step`].
     pub(super) fn quorum_after(
         &self,
         change: &ConfChange,

@@ -16,7 +16,7 @@ use types::{
 };
 
 use super::{Effect, Peer, PeerContext, decode_proposal, decode_request};
-use crate::{apply, data::Data, rows::PeerState, rules::CopyReason, sessions::Sessions};
+use crate::{Bug, apply, data::Data, rows::PeerState, sessions::Sessions};
 
 /// How long the leader waits for all replicas to be ready, in minimum election timeouts.
 const CHECK_ELECTION_TIMEOUTS: u64 = ClockRate::MAX_DRIFT_FACTOR;
@@ -328,7 +328,7 @@ impl Peer {
             }
             reached = entry.index;
             if let Some(request) = decode_request(entry)
-                && (self.rules.should_catch_up_source)()
+                && !self.rules.injects(Bug::MergeWithoutCatchingUp)
             {
                 // A rejected command has no effect, as on the peers that applied it from the log.
                 apply::execute_request_once(
@@ -363,7 +363,7 @@ impl Peer {
         );
         assert!(self.is_blocked, "{} continued before it absorbed {}", self.region.id, source.id);
         self.data.absorb(data);
-        if (self.rules.should_copy_sessions)(CopyReason::Merge) {
+        if !self.rules.injects(Bug::MergeWithoutSessions) {
             self.sessions.absorb(sessions);
         }
         self.region.start = source.start.clone();

@@ -46,10 +46,11 @@ use types::{
 };
 
 use crate::{
+    Bug,
     data::Data,
     refused::Refused,
     rows::{PeerState, RegionState},
-    rules::{Flush, Rules},
+    rules::Rules,
     sessions::Sessions,
     storage::{InFlight, PeerStorage},
     ticks::TickCounter,
@@ -202,7 +203,7 @@ pub(crate) struct Peer {
     /// The position of the last command that this peer has proposed for itself.
     last_internal: LogPosition,
     /// What the peer has last reported in a [`types::admin::LeaderActivity`].
-    idle_term: Option<types::raft::Term>,
+    idle_term: Option<Term>,
     sending: Sending,
     pub(crate) receiving: Option<Box<Receiving>>,
     installing: Option<Box<Installing>>,
@@ -381,7 +382,7 @@ impl Peer {
     /// Returns the row operations that flush all applied data.
     fn flush_all(&mut self) -> Vec<types::disk::RowOp> {
         let ops = self.take_dirty_rows();
-        self.storage.flush_ops(Flush::Barrier, self.applied, ops)
+        self.storage.flush_ops(self.applied, ops, Bug::RegionChangeWithoutAppliedIndex)
     }
 
     /// Removes and returns the pending request with the lowest log index, if that index is at most
@@ -398,8 +399,8 @@ impl Peer {
     pub(crate) fn fail_pending_requests(&mut self, to: LogIndex, ctx: &mut PeerContext<'_>) {
         let region = self.region.id;
         while let Some((_, id)) = self.pop_pending_request(to) {
-            if let Some(error) = (self.rules.unknown_result_reply)(region) {
-                ctx.reject_request(id, error);
+            if !self.rules.injects(Bug::ProposalsDroppedOnDestroy) {
+                ctx.reject_request(id, ReplyError::Undetermined { region });
             }
         }
     }

@@ -12,7 +12,7 @@ use types::{
 };
 
 use super::{Effect, LargeCommand, Peer, PeerContext, guard::StepAttempt, usable::Usability};
-use crate::{apply, refused::Refused};
+use crate::{Bug, apply, refused::Refused};
 
 /// The size in bytes above which a retried command reuses its pending log entry instead of being
 /// appended again.
@@ -38,7 +38,7 @@ impl Peer {
             self.append_no_op();
         }
         apply::check_request(&self.region, request)?;
-        if !(self.rules.should_serve_request)(self.merge.prepared.is_some()) {
+        if !self.may_serve() {
             return Err(ReplyError::ServerIsBusy { reason: BusyReason::Merging });
         }
         if is_busy {
@@ -112,11 +112,18 @@ impl Peer {
         }
     }
 
+    /// A region that is frozen for a merge serves nothing, not even reads, because the target may
+    /// already be accepting writes for its keys.
+    pub(super) fn may_serve(&self) -> bool {
+        self.merge.prepared.is_none() || self.rules.injects(Bug::MergeSourceKeepsServing)
+    }
+
     pub(super) fn not_leader_error(&self, leader: Option<PeerId>) -> ReplyError {
-        ReplyError::NotLeader {
-            region: self.region.id,
-            leader: (self.rules.leader_hint)(leader.and_then(|id| self.region.peer(id))),
+        let mut leader = leader.and_then(|id| self.region.peer(id));
+        if self.rules.injects(Bug::LeaderHintMissing) {
+            leader = None;
         }
+        ReplyError::NotLeader { region: self.region.id, leader }
     }
 
     /// Proposes a membership change that arrived after entry `tested_after`, if that is known to be
@@ -130,7 +137,8 @@ impl Peer {
     ) -> Result<StepAttempt, AdminError> {
         self.check_not_merging()?;
         let is_in_effect = steps.iter().all(|step| self.is_step_in_effect(step));
-        if !(self.rules.needs_proposal)(is_in_effect) {
+        // The scheduler resends a step until a heartbeat shows the result.
+        if is_in_effect && !self.rules.injects(Bug::ConfChangeProposedAgain) {
             return Err(AdminError::NoChange);
         }
         let change = self.build_conf_change(steps, jointly).ok_or(AdminError::RegionChanged)?;

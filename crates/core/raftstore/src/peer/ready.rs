@@ -5,6 +5,7 @@ use types::{
     disk::RowOp,
     event::EventId,
     io::Stop,
+    raft::MessageKind,
     raft::{Entry, LogIndex, Message, MessageBody, Role},
     store::{PeerMessage, StoreMessage},
     time::StoreTime,
@@ -12,6 +13,7 @@ use types::{
 };
 
 use super::{ElectionTimer, Peer, PeerContext};
+use crate::Bug;
 
 impl Peer {
     /// Sets Raft's clock to `now_us` and, unless the peer is hibernating, ticks Raft up to `ticks`.
@@ -133,7 +135,9 @@ impl Peer {
 
     fn send_messages(&self, messages: &mut Vec<Message>, ctx: &mut PeerContext<'_>) {
         for message in messages.drain(..) {
-            if !(self.rules.should_send_message)(message.body.kind()) {
+            if self.rules.injects(Bug::VoteRequestsNotSent)
+                && message.body.kind() == MessageKind::RequestVote
+            {
                 continue;
             }
             let Some(to) = self.find_peer(message.to) else {

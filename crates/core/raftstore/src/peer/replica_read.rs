@@ -95,7 +95,7 @@ impl Peer {
     /// The epoch and range are checked when the read is served, because a split or
     /// `PrepareMerge` may have been applied in the meantime.
     pub(super) fn serve_replica_reads(&mut self, ctx: &mut PeerContext<'_>) {
-        let may_serve = (self.rules.should_serve_request)(self.merge.prepared.is_some());
+        let may_serve = self.may_serve();
         self.replica_reads.0.retain(|read| {
             let is_applied = |index| (self.rules.is_read_index_applied)(index, self.applied);
             let result = match read.index {

@@ -8,11 +8,7 @@ use types::{
 };
 
 use super::{Child, Effect, Peer, PeerContext};
-use crate::{
-    rows::PeerState,
-    rules::{CopyReason, SplitCheck},
-    sessions::Sessions,
-};
+use crate::{Bug, rows::PeerState, rules::SplitCheck, sessions::Sessions};
 
 impl Peer {
     /// Whether a split is valid: it must have the region's current epoch, a key inside the region,
@@ -53,11 +49,10 @@ impl Peer {
         let conf_state = self.child_conf_state(split);
         self.region.end = split.key.clone();
         self.region.epoch.version += 1;
-        let sessions = if (self.rules.should_copy_sessions)(CopyReason::Split) {
-            self.sessions.clone()
-        } else {
-            Sessions::default()
-        };
+        let mut sessions = self.sessions.clone();
+        if self.rules.injects(Bug::SplitWithoutSessions) {
+            sessions = Sessions::default();
+        }
         let child = Child {
             region: new_region,
             conf_state,

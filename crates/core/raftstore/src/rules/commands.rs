@@ -2,23 +2,7 @@
 //!
 //! Pitfall IDs such as X11 refer to `crates/sim/mutants/PITFALLS.md`.
 
-use types::{
-    id::RegionId,
-    raft::{LogIndex, LogPosition, MessageKind},
-    store::{PeerMeta, ReplyError},
-};
-
-/// Decides whether to execute a committed request, given the `result` of checking its region, epoch
-/// and key again at apply time. The region may have changed since the proposal, so this second
-/// check is authoritative. Without it, a key could be written to the wrong region after a split
-/// (pitfalls X11 and S4-10).
-///
-/// # Errors
-///
-/// Returns the error in `result` unchanged.
-pub fn enforce_apply_time_check(result: Result<(), ReplyError>) -> Result<(), ReplyError> {
-    result
-}
+use types::raft::{LogIndex, LogPosition};
 
 /// The input of [`is_in_scan`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -69,39 +53,6 @@ pub fn check_session(check: &SessionCheck) -> SessionVerdict {
     }
 }
 
-/// Whether a session records an operation's result. Reads must be recorded too, or a retried
-/// operation would be executed again (pitfall S2-7).
-#[must_use]
-pub fn should_record_result(_is_write: bool) -> bool {
-    true
-}
-
-/// The reason for copying a region's state.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum CopyReason {
-    /// A snapshot copies the state to another store.
-    Snapshot,
-    /// A split copies the state to another region.
-    Split,
-    /// A merge copies the source's state to the target.
-    Merge,
-}
-
-/// Whether sessions are copied along with the data. After a snapshot without sessions, a retried
-/// operation would be treated as new (pitfall S1-3).
-#[must_use]
-pub fn should_copy_sessions(_reason: CopyReason) -> bool {
-    true
-}
-
-/// Returns the offset of the next entry to apply in a batch of `count` committed entries, `nth` of
-/// which are already applied. Entries must be applied in log order. A Go implementation that
-/// applies them from two goroutines can reorder them (pitfall X28).
-#[must_use]
-pub fn next_apply_offset(nth: usize, _count: usize) -> usize {
-    nth
-}
-
 /// The input of [`decide_reply`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct ReplyCheck {
@@ -146,31 +97,9 @@ pub fn decide_reply(check: &ReplyCheck) -> ReplyVerdict {
     }
 }
 
-/// The reply to a request whose result this peer can no longer determine, because the peer was
-/// removed or a snapshot replaced its log. Without a reply, the client would wait forever (pitfall
-/// X18).
-#[must_use]
-pub fn unknown_result_reply(region: RegionId) -> Option<ReplyError> {
-    Some(ReplyError::Undetermined { region })
-}
-
-/// The leader hint that a follower returns to a client. Without it, the client has to try each
-/// store in turn (pitfall S4-6).
-#[must_use]
-pub fn leader_hint(known: Option<PeerMeta>) -> Option<PeerMeta> {
-    known
-}
-
 /// Whether a replica may serve a follower read. The read index often arrives before the entries up
 /// to it, and serving the read then would miss acknowledged writes (thesis, section 6.4, step 4).
 #[must_use]
 pub fn is_read_index_applied(read_index: LogIndex, applied: LogIndex) -> bool {
     read_index <= applied
-}
-
-/// Whether to send a Raft message of the given kind. Always true: if a store dropped some kinds, no
-/// leader could be elected (pitfall S2-6).
-#[must_use]
-pub fn should_send_message(_kind: MessageKind) -> bool {
-    true
 }

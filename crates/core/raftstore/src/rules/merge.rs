@@ -2,24 +2,11 @@
 
 use types::store::RegionEpoch;
 
-/// Whether a leader serves a client request. A region that is frozen for a merge serves none, not
-/// even reads, because the target may already be accepting writes for its keys.
-#[must_use]
-pub fn should_serve_request(is_frozen: bool) -> bool {
-    !is_frozen
-}
-
 /// Whether a committed `CommitMerge` takes effect, given the target's epoch when the merge was
 /// prepared. After any change, the regions may be misaligned and the source may have rolled back.
 #[must_use]
 pub fn is_merge_target_current(prepared: RegionEpoch, current: RegionEpoch) -> bool {
     prepared == current
-}
-
-/// Whether a lagging source peer executes its missing commands before the target takes its data.
-#[must_use]
-pub fn should_catch_up_source() -> bool {
-    true
 }
 
 /// The input of [`should_roll_back_merge`]: what one store has applied of a merge's target.

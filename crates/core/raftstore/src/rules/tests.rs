@@ -81,7 +81,6 @@ fn conf_change_stays_valid_after_split() {
     let epoch = |conf_ver, version| RegionEpoch { conf_ver, version };
     assert!(is_conf_change_current(epoch(3, 1), epoch(3, 2)));
     assert!(!is_conf_change_current(epoch(3, 1), epoch(4, 1)));
-    assert!(needs_proposal(false) && !needs_proposal(true));
     assert!(
         must_transfer_leader_first(2, true)
             && !must_transfer_leader_first(2, false)

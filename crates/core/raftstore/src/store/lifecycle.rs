@@ -10,7 +10,7 @@ use types::{
 
 use super::Store;
 use crate::{
-    boot,
+    Bug, boot,
     data::Data,
     peer::{Child, InitialState, Peer, snapshot},
     rows::{PeerState, RegionState},
@@ -58,7 +58,7 @@ impl Store {
     /// Updates the range map after a region changes or is initialized.
     pub(super) fn update_range(&mut self, before: &Region, after: &Region) {
         let is_first = before.peers.is_empty();
-        if !(self.rules.should_update_range_map)(is_first) {
+        if self.rules.injects(Bug::RegionRangeNotRegistered) && is_first {
             return;
         }
         if !is_first {

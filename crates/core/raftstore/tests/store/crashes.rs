@@ -2,7 +2,7 @@
 //! bug that writes the rows separately, and expects corruption. The `mutants` crate tests a crash
 //! at every write.
 
-use raftstore::{CORRECT, RuleRegistry, Rules, rules::Flush};
+use raftstore::{Bug, CORRECT, RuleRegistry, Rules};
 use types::{
     disk::{DiskWrite, RowKey, RowOp, Table},
     id::{PeerId, StoreId},
@@ -27,17 +27,15 @@ fn single_peer_cluster(rules: Option<&'static str>) -> TestEnv {
 /// An injected bug that reapplies commands after a restart. The flush for a split omits the applied
 /// index, and commands are not checked against the region when they are applied.
 static REPLAYS_COMMANDS: Rules = Rules {
-    should_write_applied_index: |by| by != Flush::Barrier,
-    enforce_apply_time_check: |_| Ok(()),
+    bugs: &[Bug::RegionChangeWithoutAppliedIndex, Bug::KeyRangeNotCheckedOnApply],
     ..CORRECT
 };
 
 /// An injected bug that reapplies membership changes after a restart. The flush for a membership
 /// change omits the applied index, and the epoch check is skipped.
 static REPLAYS_CONF_CHANGES: Rules = Rules {
-    should_write_applied_index: |by| by != Flush::Barrier,
+    bugs: &[Bug::RegionChangeWithoutAppliedIndex, Bug::ConfVerAlwaysIncremented],
     is_conf_change_current: |_, _| true,
-    should_increment_conf_ver: |_| true,
     ..CORRECT
 };
 

@@ -2,7 +2,7 @@
 
 use raft::rules::{ChangeCheck, MemberKind};
 use types::id::PeerId;
-use types::raft::{ConfState, LogIndex};
+use types::raft::ConfState;
 
 /// A leader counts acknowledgments from learners toward the quorum that commits an entry.
 pub(super) fn count_learners(_kind: MemberKind) -> bool {
@@ -14,21 +14,10 @@ pub(super) fn allow_concurrent_changes(_check: &ChangeCheck) -> bool {
     true
 }
 
-/// A new leader proposes a membership change while a change from an earlier leader is still
-/// unapplied.
-pub(super) fn ignore_inherited_change(_last: LogIndex) -> LogIndex {
-    LogIndex::ZERO
-}
-
 /// A restarted peer uses its initial membership instead of the persisted one.
 pub(super) fn ignore_persisted_membership(
     _disk: Option<ConfState>,
     voters: Vec<PeerId>,
 ) -> ConfState {
     ConfState::from_voters(voters)
-}
-
-/// A peer ignores the membership in a restored snapshot.
-pub(super) fn ignore_snapshot_membership(own: &ConfState, _snapshot: &ConfState) -> ConfState {
-    own.clone()
 }

@@ -26,11 +26,6 @@ pub(super) fn ack_before_persist(check: &PersistCheck) -> Release {
     release_immediately(check, MessageKind::AppendResponse)
 }
 
-/// A leader counts its own unpersisted entries toward a commit.
-pub(super) fn count_unpersisted_own_entries(_durable: LogIndex, last: LogIndex) -> LogIndex {
-    last
-}
-
 /// A peer treats all entries up to `written` as persisted when a disk write completes, even if some
 /// of them were replaced while the write was in flight.
 pub(super) fn trust_stale_write_completion(written: LogIndex, _intact: LogIndex) -> LogIndex {
@@ -40,9 +35,4 @@ pub(super) fn trust_stale_write_completion(written: LogIndex, _intact: LogIndex)
 /// A store applies entries before persisting them.
 pub(super) fn apply_before_persist(commit: LogIndex, _durable: LogIndex) -> LogIndex {
     commit
-}
-
-/// Entries that commit while an earlier batch is being handed to the host are never applied.
-pub(super) fn skip_newly_committed_entries(given: LogIndex, commit: LogIndex) -> LogIndex {
-    given.max(commit)
 }

@@ -45,12 +45,6 @@ pub(super) fn always_truncate(check: &SpliceCheck) -> Splice {
     }
 }
 
-/// A follower acknowledges its whole log instead of only the appended entries. The acknowledgment
-/// can thus cover stale entries that the leader does not have.
-pub(super) fn ack_last_index(_message_end: LogIndex, last: LogIndex) -> LogIndex {
-    last
-}
-
 /// A follower caps its commit index at its own last index instead of the last matching index, so it
 /// can commit entries that were never compared with the leader's log.
 pub(super) fn commit_to_last_index(
@@ -123,10 +117,5 @@ pub(super) fn send_unclamped_commit_index(_matched: LogIndex, commit: LogIndex) 
 /// A leader never resends its commit index, so a follower that missed it stays behind until the
 /// next write.
 pub(super) fn never_resend_commit_index(_check: &RepairCheck) -> bool {
-    false
-}
-
-/// A leadership transfer never times out, so a transfer to an unresponsive peer blocks all writes.
-pub(super) fn never_abort_transfer(_timeout_passed: bool) -> bool {
     false
 }

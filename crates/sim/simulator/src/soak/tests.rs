@@ -46,12 +46,10 @@ fn injected_raft_bug_reports_failure_and_trace() {
     );
 }
 
-static DROPS_VOTE_REQUESTS: raftstore::Rules = raftstore::Rules {
-    should_send_message: |kind| kind != types::raft::MessageKind::RequestVote,
-    ..raftstore::CORRECT
-};
+static DROPS_VOTE_REQUESTS: raftstore::Rules =
+    raftstore::Rules { bugs: &[raftstore::Bug::VoteRequestsNotSent], ..raftstore::CORRECT };
 static ADDS_VOTERS_DIRECTLY: raftstore::Rules =
-    raftstore::Rules { must_join_as_learner: |_| false, ..raftstore::CORRECT };
+    raftstore::Rules { bugs: &[raftstore::Bug::VoterAddedWithoutCatchingUp], ..raftstore::CORRECT };
 static ACCEPTS_STALE_HEARTBEATS: scheduler::rules::Rules = scheduler::rules::Rules {
     check_heartbeat: |_| scheduler::rules::HeartbeatVerdict::Fresh,
     ..scheduler::rules::CORRECT

@@ -19,10 +19,10 @@ use super::{
     Receiving, receive,
 };
 use crate::{
+    Bug,
     contents::RegionRows,
     data::{self, Data},
     rows::{PeerState, RegionState},
-    rules::ClearScope,
     sessions::Sessions,
     snapshot::Unpacked,
 };
@@ -108,7 +108,7 @@ impl Peer {
             region: self.region.id,
             reason: "a validated snapshot cannot be read".to_owned(),
         })?;
-        if !(self.rules.should_install_snapshot_data)(installing.data.len()) {
+        if self.rules.injects(Bug::SnapshotWithoutData) {
             installing.data = Data::default();
         }
         self.waiting.clear();
@@ -206,10 +206,12 @@ impl Peer {
     /// belongs to other regions.
     pub(crate) fn delete_data_ops(&self) -> Vec<RowOp> {
         let Region { start, end, .. } = &self.region;
-        let mut ops = match (self.rules.data_to_clear)(self.is_initialized()) {
-            ClearScope::Nothing => Vec::new(),
-            ClearScope::OwnPairs => self.data.delete_range_ops(start, end),
-            ClearScope::WholeRange => data::clear_range_ops(ColumnFamily::ALL, start, end),
+        let mut ops = if self.is_initialized() {
+            self.data.delete_range_ops(start, end)
+        } else if self.rules.injects(Bug::UninitializedPeerClearsRange) {
+            data::clear_range_ops(ColumnFamily::ALL, start, end)
+        } else {
+            Vec::new()
         };
         if let Some(installing) = &self.installing {
             let Region { start, end, .. } = &installing.region;

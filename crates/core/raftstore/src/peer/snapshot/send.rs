@@ -14,7 +14,7 @@ use types::{
 
 use super::super::{Peer, PeerContext, merge::SnapshotPoint};
 use crate::{
-    rules::CopyReason,
+    Bug,
     sessions::Sessions,
     snapshot::{Chunk, Chunks, Header, Packer},
 };
@@ -318,11 +318,8 @@ impl Peer {
         let term = log.term(index)?;
         let chunk_bytes = ctx.options.snapshot_chunk_bytes;
         let none = Sessions::default();
-        let sessions = if (self.rules.should_copy_sessions)(CopyReason::Snapshot) {
-            &self.sessions
-        } else {
-            &none
-        };
+        let sessions =
+            if self.rules.injects(Bug::SnapshotWithoutSessions) { &none } else { &self.sessions };
         Some(Box::new(Generation {
             last: LogPosition { index, term },
             prefix_hash: log.prefix_hash(index)?,
